@@ -4,8 +4,9 @@ import { NEVER } from 'rxjs';
 import { describe, expect, test } from 'vitest';
 import { DurabilityGate, PendingWrites } from '../../../packages/core/src/actor/durability-gate.js';
 import { NO_BALLOT } from '../../../packages/core/src/consensus/ballot.js';
+import { AcceptorBench } from './acceptor-bench.js';
+import { addressOf, ballotOf, entryOf } from './fixtures.js';
 import { ScriptedCluster } from './scripted-cluster.js';
-import { AcceptorBench, addressOf, ballotOf, entryOf } from './synod.js';
 
 const failure = (invariant: string): Error =>
   expect.objectContaining({ code: 'ASSERTION_FAILED', message: expect.stringContaining(invariant) });

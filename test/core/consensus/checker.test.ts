@@ -1,10 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import { Checker } from './checker.js';
-import { ballotOf, entryOf, Synod } from './synod.js';
+import { ballotOf, entryOf } from './fixtures.js';
+import { SingleSlotCluster } from './single-slot-cluster.js';
 
-describe('the checker of schedules catches', () => {
-  test('an acceptor that forgets at its restart what it promised: it votes for a ballot that it had barred (S2.4)', () => {
-    const synod = new Synod();
+describe('the checker of scripted clusters detects', () => {
+  test('an acceptor that loses its promise in a restart, and then votes for a lower ballot (S2.4)', () => {
+    const synod = new SingleSlotCluster();
     const p1 = synod.proposer('1.A', 'x');
     p1.prepare('a1', 'a2');
     synod.proposer('2.B', 'y').prepare('a2', 'a3');
@@ -13,8 +14,8 @@ describe('the checker of schedules catches', () => {
     expect(() => p1.accept('a1', 'a2')).toThrow('VoteGuard');
   });
 
-  test('an acceptor that voted without persisting: the next proposer does not find what was chosen (S2.2)', () => {
-    const synod = new Synod();
+  test('an acceptor that voted without persisting, so that the next proposer misses the chosen value (S2.2)', () => {
+    const synod = new SingleSlotCluster();
     const p1 = synod.proposer('1.A', 'x');
     p1.prepare('a1', 'a2');
     p1.accept('a1', 'a2');
@@ -27,7 +28,7 @@ describe('the checker of schedules catches', () => {
     expect(() => p2.accept('a3')).toThrow('SafeAt');
   });
 
-  test('a learner that executes what no quorum voted for', () => {
+  test('a learner that executes an entry without a quorum of votes', () => {
     const checker = new Checker(2);
     checker.watch('a1', { event: 'vote', ballot: ballotOf('1.A'), first: 0, entries: [entryOf('x')] });
     expect(() => checker.watch('a1', { event: 'apply', slot: 0, entry: entryOf('x'), repeated: false })).toThrow('LearnSound');

@@ -1,12 +1,11 @@
 import type { TraceEvent } from '@synod/core/consensus';
 import { type Ballot, compareBallots, formatBallot, NO_BALLOT } from '../../../packages/core/src/consensus/ballot.js';
 import type { ConsensusEvent, ProposeEvent, VoteEvent } from '../../../packages/core/src/consensus/trace-events.js';
-import type { Entry } from '../../../packages/core/src/replication/log/entry.js';
-import { sameEntry } from '../../../packages/core/src/replication/log/entry.js';
+import { type Entry, sameEntry } from '../../../packages/core/src/replication/log/entry.js';
 
 /**
- * Watches everything that the nodes of a transcript do, across their lives, and throws at the first step that breaks an invariant
- * that these names stand for: Agreement, OneValuePerBallot, PromiseMonotone, VoteGuard, LearnSound, PrefixExec.
+ * Observes the trace events of all nodes, across restarts, and throws at the first one that violates an invariant:
+ * Agreement, OneValuePerBallot, SafeAt, PromiseMonotone, VoteGuard, LearnSound or PrefixExec.
  */
 export class Checker {
   readonly #promised = new Map<string, Ballot>();
@@ -17,7 +16,7 @@ export class Checker {
 
   constructor(private readonly quorum: number) {}
 
-  /** What was chosen in a slot, if anything: a fact about history, whoever knows of it. */
+  /** Returns the entry that is chosen in a slot, even if no node knows it yet. */
   chosen(slot: number): Entry | undefined {
     return this.#chosen.get(slot);
   }

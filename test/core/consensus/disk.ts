@@ -3,12 +3,12 @@ import { EMPTY, NEVER, type Observable, Subject } from 'rxjs';
 import type { Journal, JournalRecord } from '../../../packages/core/src/actor/durability-gate.js';
 import { recoveredOf } from '../../../packages/core/src/actor/system.js';
 
-/** What a node of a transcript persisted. `stuck`: appends go on, but nothing becomes durable until `sync`. */
+/** The in-memory disk of a scripted node. While `stuck` is set, no append becomes durable until `sync`. */
 export class Disk implements Journal {
   stuck = false;
   free = Number.POSITIVE_INFINITY;
-  /** Checkpoints take for ever. */
-  savesNothing = false;
+  /** While set, checkpoints never complete. */
+  stallsCheckpoints = false;
   #records: (JournalRecord & { readonly position: number })[] = [];
   readonly #checkpoints = new Map<string, { readonly covers: number; readonly pieces: readonly Uint8Array[] }>();
   #position = 0;
@@ -33,7 +33,7 @@ export class Disk implements Journal {
 
   checkpoint(role: string, covers: number, state: Iterable<Uint8Array>): Observable<never> {
     if (covers > this.#position) throw new Error(`a checkpoint of ${role} covers ${covers}, but only ${this.#position} are durable`);
-    if (this.savesNothing) return NEVER;
+    if (this.stallsCheckpoints) return NEVER;
     this.#checkpoints.set(role, { covers, pieces: [...state] });
     this.#records = this.#records.filter((record) => record.role !== role || record.position >= covers);
     return EMPTY;
@@ -43,7 +43,7 @@ export class Disk implements Journal {
     return this.free;
   }
 
-  /** A disk of the same node with what is durable here now. */
+  /** Returns a copy of the durable contents. */
   copy(): Disk {
     const copy = new Disk(this.generation);
     copy.#records = [...this.#records];
@@ -52,7 +52,7 @@ export class Disk implements Journal {
     return copy;
   }
 
-  /** What is in flight becomes durable; from now on everything does at once. */
+  /** Completes the pending append, and clears `stuck`. */
   sync(): void {
     this.stuck = false;
     const inFlight = this.#inFlight;
@@ -65,25 +65,25 @@ export class Disk implements Journal {
   crash(): void {
     this.#inFlight = undefined;
     this.stuck = false;
-    this.savesNothing = false;
+    this.stallsCheckpoints = false;
   }
 
   recovered(role: string): RecoveredRole {
     return recoveredOf(new Map(this.roles.map((key) => [key, this.#recovered(key)])), role) ?? { records: [] };
   }
 
-  /** Whose records it has: those of what roles set aside among them. */
+  /** The storage keys that have records or a checkpoint. */
   get roles(): readonly string[] {
     return [...new Set([...this.#checkpoints.keys(), ...this.#records.map(({ role }) => role)])];
   }
 
-  /** What it keeps for that role beside its checkpoint, in bytes. */
+  /** Returns the size of a role's records, excluding its checkpoint. */
   bytesOf(role: string): number {
     return this.#records.reduce((sum, record) => sum + (record.role === role ? record.bytes.length : 0), 0);
   }
 
-  /** Replaces a record of that role, as a version with a mistake might have written it. */
-  damage(role: string, record: Uint8Array): void {
+  /** Replaces every record of a role, as a faulty release might have written it. */
+  corrupt(role: string, record: Uint8Array): void {
     this.#records = this.#records.map((one) => (one.role === role ? { ...one, bytes: record } : one));
   }
 

@@ -19,13 +19,13 @@ const bench = () => {
   return { kept, change, checkpoints };
 };
 
-test('a checkpoint follows what is persisted', () => {
+test('a change triggers a checkpoint', () => {
   const { change, checkpoints } = bench();
   change(1);
   expect(checkpoints).toEqual([1]);
 });
 
-test('what is persisted while a checkpoint is under way shares the next, which has the newest state', () => {
+test('changes during a checkpoint share the next one, which has the newest state', () => {
   const { kept, change, checkpoints } = bench();
   for (const to of [1, 2, 3]) change(to);
   expect(checkpoints).toEqual([1]);
@@ -33,7 +33,7 @@ test('what is persisted while a checkpoint is under way shares the next, which h
   expect(checkpoints).toEqual([1, 3]);
 });
 
-test('no checkpoint follows one since which nothing was persisted', () => {
+test('no further checkpoint is written without a change', () => {
   const { kept, change, checkpoints } = bench();
   change(1);
   kept.checkpointed();

@@ -3,11 +3,11 @@ import { decodeCommands } from '../../../packages/core/src/replication/log/batch
 import { type Entry, EntryType } from '../../../packages/core/src/replication/log/entry.js';
 import { VersionedMachine } from '../../../packages/core/src/replication/versioned-machine.js';
 
-/** Keeps the commands in the order in which they were applied; a query answers with them all. */
-export class Listing implements StateMachine<string, number, unknown, string[]> {
+/** A state machine that appends each command to a list. A query returns the list. */
+export class ListMachine implements StateMachine<string, number, unknown, string[]> {
   applied: string[] = [];
 
-  /** `isBad`: whether it throws at a command, once that has done something. */
+  /** The machine throws after appending a command for which `isBad` returns true. */
   constructor(
     private readonly isBad: (command: string) => boolean = () => false,
     private readonly suffix = '',
@@ -29,21 +29,21 @@ export class Listing implements StateMachine<string, number, unknown, string[]> 
   }
 }
 
-/** The same in versions up to this one: from the second on, each adds its number to the commands. */
-export const versionedListing = (newest: number): StateMachine =>
+/** Returns a list machine with versions 1 to `newest`. From version 2 on, each appends its number to every command. */
+export const versionedListMachine = (newest: number): StateMachine =>
   new VersionedMachine([
-    { version: 1, create: () => new Listing() as StateMachine },
+    { version: 1, create: () => new ListMachine() as StateMachine },
     ...Array.from({ length: newest - 1 }, (_, i) => ({
       version: i + 2,
       create: (before?: StateMachine) => {
-        const now = new Listing(undefined, String(i + 2));
-        now.applied = [...((before as Listing | undefined)?.applied ?? [])];
+        const now = new ListMachine(undefined, String(i + 2));
+        now.applied = [...((before as ListMachine | undefined)?.applied ?? [])];
         return now as StateMachine;
       },
     })),
   ]);
 
-/** `no-op`, `open`, or the commands of a batch. */
+/** Returns the type of an entry, or the commands of a batch. */
 export const textOf = ({ type, payload }: Entry): string => {
   if (type === EntryType.Noop) return 'no-op';
   if (type === EntryType.Tick) return 'tick';
@@ -53,3 +53,6 @@ export const textOf = ({ type, payload }: Entry): string => {
     .map((command) => msgpack<string>().decode(command))
     .join(' ');
 };
+
+/** @deprecated Use `ListMachine`. */
+export const Listing = ListMachine;

@@ -3,8 +3,8 @@ import { expect } from 'vitest';
 import { type Ballot, eraOf } from '../../../packages/core/src/consensus/ballot.js';
 import { ScriptedCluster } from './scripted-cluster.js';
 
-/** A cluster of the nodes in `first`, led by the first of them; those in `later` are there to come in. */
-export const led = (first: string, later: string): ScriptedCluster => {
+/** Returns a cluster whose members are the letters of `first`, led by the first one. The letters of `later` are nodes that may join. */
+export const clusterOf = (first: string, later: string): ScriptedCluster => {
   const t = new ScriptedCluster({ topology: colocated([...first]), newcomers: [...later] })
     .deliverAll()
     .elect(first[0] as string, ...first);
@@ -13,7 +13,7 @@ export const led = (first: string, later: string): ScriptedCluster => {
   return t.runFor(1500);
 };
 
-/** The eras of the ballots with which a node did this. */
+/** Returns the era of the ballot of each such event on a node. */
 export const eras = (t: ScriptedCluster, node: string, event: 'stand' | 'lead' | 'promise' | 'vote'): readonly number[] =>
   t.traced.filter((one) => one.node === node && one.event === event).map((one) => eraOf((one as unknown as { ballot: Ballot }).ballot));
 
@@ -22,8 +22,8 @@ export const lastEra = (t: ScriptedCluster, node: string, event: 'stand' | 'lead
 
 export const leaders = (t: ScriptedCluster, ...nodes: string[]): readonly string[] => nodes.filter((node) => t.leads(node));
 
-/** A command at that node, answered within 5 s, while these nodes hear each other. */
-export const serves = (t: ScriptedCluster, at: string, command: string, ...nodes: string[]): readonly string[] => {
+/** Expects a command to complete within 5 s while only these nodes (default: all) communicate. Returns the commands applied at `at`. */
+export const expectServes = (t: ScriptedCluster, at: string, command: string, ...nodes: string[]): readonly string[] => {
   const ticket = t.submit(at, command);
   t.runFor(5000, ...nodes);
   expect(t.outcomeOf(ticket)).toEqual(expect.any(Number));

@@ -17,7 +17,7 @@ import { encodeCommands } from '../../../packages/core/src/replication/log/batch
 import { Replica } from '../../../packages/core/src/replication/replica.js';
 import type { Observers } from '../../../packages/core/src/simulation/observer-dispatcher.js';
 import type { Disk } from './disk.js';
-import { Listing, versionedListing } from './list-machine.js';
+import { ListMachine, versionedListMachine } from './list-machine.js';
 
 const GROUP = 'log';
 const ROLES = ['proposer', 'leader', 'acceptor', 'learner'] as const;
@@ -26,29 +26,29 @@ const CODECS = { command: msgpack(), result: msgpack(), query: msgpack(), answer
 
 export const addressIn = (book: AddressBook, node: string, role: RoleName | 'client'): Address => book.of(node, GROUP, role);
 
-/** What a life of a node touches. */
-export interface World {
+/** The dependencies of one incarnation of a node. */
+export interface NodeEnvironment {
   readonly addresses: AddressBook;
   readonly scheduler: SchedulerLike;
   readonly disk: Disk;
   readonly wallClock: () => number;
   readonly random: Random;
-  /** Members change, and this node is or is not one of those that the cluster begins with; undefined where they never do. */
+  /** Whether the node joins an existing cluster. Undefined if the membership is fixed. */
   readonly joins?: boolean | undefined;
-  /** The newest version of the state machine that its program knows. */
+  /** The newest state machine version that the node supports. */
   readonly program: number;
-  /** Whether the state machine throws at a command. */
+  /** Whether the state machine throws on a command. */
   isBad(command: string): boolean;
-  /** They see what the roles recover and receive. */
+  /** Receive the recovered state and the messages of each role. */
   readonly observers: Pick<Observers, 'received' | 'recovered'>;
-  say(envelope: Envelope): void;
+  transmit(envelope: Envelope): void;
   notice(notice: Notice): void;
-  /** Throws if what happened must not. */
+  /** Throws if the event violates an invariant. */
   watch(event: TraceEvent): void;
 }
 
-/** One life of a node: the real roles on a real actor system, from what its disk holds to its crash. */
-export class Life {
+/** One run of a node, from recovery to crash: the real roles on a real actor system. */
+export class Incarnation {
   readonly system: ActorSystem;
   readonly machine: StateMachine;
   readonly client: MultiPaxosClient;
@@ -58,10 +58,10 @@ export class Life {
     readonly node: string,
     topology: Topology,
     options: MultiPaxosOptions,
-    { addresses, scheduler, disk, wallClock, random, joins, observers, program, isBad, say, notice, watch }: World,
+    { addresses, scheduler, disk, wallClock, random, joins, observers, program, isBad, transmit, notice, watch }: NodeEnvironment,
     protocol: LogProtocol = multiPaxosLog,
   ) {
-    this.machine = program > 1 ? versionedListing(program) : (new Listing(isBad) as StateMachine);
+    this.machine = program > 1 ? versionedListMachine(program) : (new ListMachine(isBad) as StateMachine);
     const now = (): number => scheduler.now();
     const tracer = new Tracer(node, 'rules', now);
     this.system = new ActorSystem(
@@ -72,7 +72,7 @@ export class Life {
         scheduler,
         journal: disk,
         position: disk.position,
-        outbox: { push: say, flush: () => {} },
+        outbox: { push: transmit, flush: () => {} },
         random,
         logger: silentLogger,
         wallClock,
@@ -113,7 +113,7 @@ export class Life {
 
   #actors(topology: Topology, options: MultiPaxosOptions, protocol: LogProtocol, joins?: boolean): Record<RoleName, Actor> {
     const first = placed(topology, protocol.quorumsOf);
-    // Each role learns by itself of other members.
+    // Each role tracks the membership separately.
     const placement = () =>
       joins === undefined ? first : new Roster(first, topology, groupQuorums(protocol.quorumsOf, protocol.rules ?? {}), joins);
     const replica = new Replica(this.machine, CODECS, options.sessions);

@@ -1,7 +1,7 @@
 import type { Invariant } from '@synod/core/simulation';
 import { Observers } from '../../../packages/core/src/simulation/observer-dispatcher.js';
 
-/** What watches a transcript: throws at the first step that breaks one of these. */
+/** Returns observers that throw at the first step that violates one of these invariants. */
 export const observersOf = (invariants: readonly Invariant[]): Observers =>
   new Observers(
     invariants.map(({ name, watch }) =>

@@ -1,4 +1,4 @@
-import { group, memoryStorage, replicated, restoreNode, state } from '@synod/core';
+import { backupCopy, colocated, group, memoryStorage, multiPaxos as multiPaxosProtocol, replicated, restoreNode, state } from '@synod/core';
 import { listWorkload, SimulatedCluster } from '@synod/core/simulation';
 import { describe, expect, test } from 'vitest';
 import { withDefaults as multiPaxos } from '../../../packages/core/src/consensus/multi-paxos/options.js';
@@ -10,8 +10,10 @@ import { withFastDefaults as fastPaxos } from '../../../packages/fast-paxos/src/
 import { withDefaults as speculativePaxos } from '../../../packages/speculative-paxos/src/options.js';
 import { normalizeOptions as zmq } from '../../../packages/transport-zmq/src/options.js';
 import { plainList } from '../../simulation/plain-list.js';
-import { ALONE, backupOf, quickPaxos, startAlone } from '../../support/single-node.js';
+import { VirtualCluster } from '../../support/virtual-cluster.js';
 import { Bench } from '../actor/harness.js';
+
+const ALONE = { self: 'a', cluster: colocated(['a']) };
 
 describe('option aliases', () => {
   const range = { min: 500.5, max: 900 };
@@ -72,8 +74,11 @@ describe('the activation of a later version', () => {
 });
 
 test('restoreNode reports progress to onProgress and to its deprecated name', async () => {
-  const empty = group('empty', quickPaxos(), state({ initial: {}, apply: () => 0, read: () => 0 }));
-  const backup = await backupOf(await startAlone(memoryStorage(), empty));
+  const empty = group('empty', multiPaxosProtocol(), state({ initial: {}, apply: () => 0, read: () => 0 }));
+  const cluster = new VirtualCluster({ topology: ALONE.cluster, parts: [empty] }).startAll().autoAdvance();
+  const chunks: Uint8Array[] = [];
+  for await (const chunk of cluster.node('a').backup()) chunks.push(chunk.slice());
+  const backup = backupCopy('backup', () => chunks);
   for (const name of ['onProgress', 'tell']) {
     const steps: object[] = [];
     await restoreNode({ ...ALONE, name: 'second', [name]: (step: object) => steps.push(step) }, [backup], memoryStorage(), empty);

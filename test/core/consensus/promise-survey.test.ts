@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 
 const NONCE = 7;
 
-/** Asked by `a`, in a square whose rows and columns are quorums. */
+/** Returns a survey by `a` over a 2×2 grid of acceptors. */
 const bench = () => {
   const book = new AddressBook();
   const addressOf = (role: string, node = 'a'): Address => book.of(node, 'log', role);
@@ -39,7 +39,7 @@ const bench = () => {
   return { survey, ask };
 };
 
-test('a survey asks every acceptor, and again those alone that have not answered', () => {
+test('a survey asks every acceptor, and then only the ones that have not replied', () => {
   const { survey, ask } = bench();
   expect(ask()).toEqual(['acceptor a', 'acceptor b', 'acceptor c', 'acceptor d']);
   expect(survey.answered('b', NONCE)).toBe(true);
@@ -55,7 +55,7 @@ test('a survey is done once acceptors of every phase-1 quorum have answered', ()
   expect(survey.done).toBe(true);
 });
 
-test('an answer to an earlier life counts for nothing', () => {
+test('a reply to an earlier incarnation is ignored', () => {
   const { survey } = bench();
   for (const node of ['a', 'b', 'c', 'd']) expect(survey.answered(node, NONCE - 1)).toBe(false);
   expect(survey.done).toBe(false);

@@ -9,22 +9,22 @@ type Given = ConstructorParameters<typeof PendingReads>;
 
 const NODES = ['A', 'B', 'C'];
 
-/** The reads of the proposer of B alone, where A leads: what they send, and which calls were told something. */
+/** Runs the reads of B's proposer in isolation, with A as the leader. Records the sent messages and the completed calls. */
 export const readsOfB = (
   options: Partial<MultiPaxosOptions> = {},
   { belief = {}, members = {} }: { readonly belief?: Partial<Given[2]>; readonly members?: object } = {},
 ) => {
   const sent: [node: string, message: Message][] = [];
-  const told: QueryCall[] = [];
+  const completed: QueryCall[] = [];
   const context = { self: { node: 'B' }, now: () => 0, random: new SeededRandom(1), address: (_: string, node: string) => ({ node }) };
   const effects = { send: ({ node }: { node: string }, message: Message) => sent.push([node, message]) };
   const membership = { newest: { era: 0 }, settled: { era: 0 } };
   const known = { acceptors: NODES, learners: ['B'], quorum: majority(NODES), membership, ...members };
   const given = [context, effects, { leader: 'A', learner: 'B', ...belief }, known] as unknown as [Given[0], Given[1], Given[2], Given[3]];
   const reads = new PendingReads(...given, withDefaults(options), (calls) => {
-    for (const call of calls) if (call !== undefined) told.push(call as QueryCall);
+    for (const call of calls) if (call !== undefined) completed.push(call as QueryCall);
   });
   const call = (deadline = 1000, consistency: QueryCall['consistency'] = 'linearizable') =>
     new QueryCall(new Uint8Array(1), deadline, { resolve: () => {}, reject: () => {} }, consistency);
-  return { reads, sent, told, call };
+  return { reads, sent, completed, call };
 };

@@ -12,7 +12,9 @@ import { placementOf } from '../../../packages/core/src/consensus/multi-paxos/ro
 import { meetsEveryPhase1 } from '../../../packages/core/src/consensus/quorum.js';
 import { findDisjointQuorums } from '../../../packages/core/src/consensus/quorums/intersection.js';
 import { quorumsOf } from '../../../packages/core/src/consensus/quorums/quorum-module.js';
-import { Cluster, follow } from '../node/cluster.js';
+import { counters } from '../../support/counters.js';
+import { follow } from '../../support/follow.js';
+import { VirtualCluster } from '../../support/virtual-cluster.js';
 
 const nodes = (count: number): string[] => 'abcdefghijklmnopqrst'.slice(0, count).split('');
 
@@ -30,12 +32,12 @@ const refusal = (make: () => unknown): string => {
 const subsets = (members: readonly string[]): Set<string>[] =>
   Array.from({ length: 1 << members.length }, (_, set) => new Set(members.filter((_, i) => (set & (1 << i)) !== 0)));
 
-describe('quorums that a rule makes all meet, and others are refused', () => {
-  test('majorities', () => {
+describe('quorum rules produce intersecting quorums, or are rejected', () => {
+  test('majorities always intersect', () => {
     for (let size = 1; size <= 7; size++) expect(findDisjointQuorums(majority(nodes(size)))).toBeUndefined();
   });
 
-  test('counts, exactly if together they are more than there are acceptors', () => {
+  test('counts are accepted exactly if their sum exceeds the number of acceptors', () => {
     const sized = fc.integer({ min: 1, max: 7 }).chain((size) => {
       const count = fc.integer({ min: 1, max: size });
       return fc.record({ size: fc.constant(size), phase1: count, phase2: count });
@@ -49,7 +51,7 @@ describe('quorums that a rule makes all meet, and others are refused', () => {
     );
   });
 
-  test('weights, exactly if no two quorums miss each other', () => {
+  test('weights are accepted exactly if no two quorums are disjoint', () => {
     const given = fc.array(fc.integer({ min: 1, max: 5 }), { minLength: 1, maxLength: 6 }).chain((weights) => {
       const needed = fc.integer({ min: 1, max: weights.reduce((sum, weight) => sum + weight) });
       return fc.record({ weights: fc.constant(weights), phase1: needed, phase2: needed });
@@ -81,7 +83,7 @@ describe('quorums that a rule makes all meet, and others are refused', () => {
     expect(system.fingerprint).toBe('grid(a,b;c,d)');
   });
 
-  test('sets, one by one', () => {
+  test('explicit sets are matched regardless of order', () => {
     const system = sets({
       phase1: [['a', 'b'], ['c']],
       phase2: [
@@ -103,15 +105,15 @@ describe('quorums that a rule makes all meet, and others are refused', () => {
     ).toBe(system.fingerprint);
   });
 
-  test('a rule of somebody’s own is looked at, too', () => {
-    const anybody: Quorums = (members) => ({
+  test('a custom rule is checked too', () => {
+    const anyNode: Quorums = (members) => ({
       members,
       isPhase1: (one) => members.some((node) => one.has(node)),
       isPhase2: (one) => members.some((node) => one.has(node)),
-      fingerprint: 'anybody',
+      fingerprint: 'anyNode',
     });
-    expect(refusal(() => quorumsOf(nodes(3), anybody))).toBe(
-      'anybody: the phase-1 quorum a does not intersect the phase-2 quorum c; a leader that asks the first would miss a value chosen by the second',
+    expect(refusal(() => quorumsOf(nodes(3), anyNode))).toBe(
+      'anyNode: the phase-1 quorum a does not intersect the phase-2 quorum c; a leader that asks the first would miss a value chosen by the second',
     );
   });
 });
@@ -119,24 +121,28 @@ describe('quorums that a rule makes all meet, and others are refused', () => {
 describe('a rule is refused', () => {
   test.each<[string, Quorums, string]>([
     [
-      'S5: two and two of four',
+      'with two and two of four acceptors (S5)',
       counts({ phase1: 2, phase2: 2 }),
       'counts: the phase-1 quorum a, b does not intersect the phase-2 quorum c, d; phase1 2 and phase2 2 must together be more than the 4 acceptors',
     ],
-    ['with more than there are', counts({ phase1: 5, phase2: 1 }), 'counts: phase1 is 5; it must be a whole number from 1 to 4'],
-    ['with a part of an acceptor', counts({ phase1: 4, phase2: 1.5 }), 'counts: phase2 is 1.5; it must be a whole number from 1 to 4'],
     [
-      'with a weight for somebody else',
+      'with a count above the number of acceptors',
+      counts({ phase1: 5, phase2: 1 }),
+      'counts: phase1 is 5; it must be a whole number from 1 to 4',
+    ],
+    ['with a fractional count', counts({ phase1: 4, phase2: 1.5 }), 'counts: phase2 is 1.5; it must be a whole number from 1 to 4'],
+    [
+      'with a weight for an unknown node',
       weighted({ weights: { a: 1, b: 1, c: 1, e: 1 } }),
       'weighted: weights names "e", which is not an acceptor; the acceptors are a, b, c, d',
     ],
     [
-      'without a weight for somebody',
+      'without a weight for an acceptor',
       weighted({ weights: { a: 1, b: 1, c: 1 } }),
       'weighted: weights.d is undefined; it must be a whole number from 1 to 1000000',
     ],
     [
-      'with weights that leave two apart',
+      'with weights that allow disjoint quorums',
       weighted({ weights: { a: 3, b: 1, c: 1, d: 1 }, phase1: 3, phase2: 3 }),
       'weighted: the phase-1 quorum a does not intersect the phase-2 quorum b, c, d; phase1 3 and phase2 3 should together be more than 6, the total weight',
     ],
@@ -146,11 +152,11 @@ describe('a rule is refused', () => {
       grid([['a', 'b'], ['c']]),
       'grid: row 1 holds 1 acceptors, and row 0 2; all rows must have the same length',
     ],
-    ['with a grid that lacks somebody', grid([['a'], ['b'], ['c']]), 'grid: d appears 0 times; every acceptor must appear exactly once'],
+    ['with a grid that omits an acceptor', grid([['a'], ['b'], ['c']]), 'grid: d appears 0 times; every acceptor must appear exactly once'],
     ['without sets', sets({ phase1: [['a']], phase2: [] }), 'sets: phase2 is empty; list at least one quorum'],
     ['with an empty set', sets({ phase1: [[]], phase2: [['a']] }), 'sets: phase1[0] is empty; a quorum needs at least one acceptor'],
     [
-      'with sets that do not meet',
+      'with disjoint sets',
       sets({ phase1: [['a', 'b']], phase2: [['b'], ['c', 'd']] }),
       'sets: the phase-1 quorum a, b does not intersect the phase-2 quorum c, d; every phase-1 quorum must have an acceptor in common with every phase-2 quorum',
     ],
@@ -158,19 +164,19 @@ describe('a rule is refused', () => {
     expect(refusal(() => rule(nodes(4)))).toBe(message);
   });
 
-  test('with so many acceptors that not all sets can be looked at, by its arithmetic', () => {
+  test('by arithmetic if there are too many acceptors to enumerate the sets', () => {
     const weights = Object.fromEntries(nodes(20).map((node) => [node, 3]));
     expect(weighted({ weights })(nodes(20)).isPhase1(new Set(nodes(11)))).toBe(true);
     expect(refusal(() => weighted({ weights, phase1: 30, phase2: 30 })(nodes(20)))).toContain('there are too many to check');
   });
 
-  test('when the node is made', () => {
-    const cluster = new Cluster();
-    expect(refusal(() => cluster.add('a', quorums(counts({ phase1: 1, phase2: 1 }))))).toContain('does not intersect');
+  test('when the node is created', () => {
+    const cluster = new VirtualCluster({ parts: [counters, quorums(counts({ phase1: 1, phase2: 1 }))] });
+    expect(refusal(() => cluster.start('a'))).toContain('does not intersect');
   });
 });
 
-test('who has members of every phase-1 quorum is told from who has not', () => {
+test('meetsEveryPhase1 recognizes the sets that intersect every phase-1 quorum', () => {
   const system = grid([
     ['a', 'b'],
     ['c', 'd'],
@@ -188,63 +194,54 @@ describe('five acceptors, of which two choose and four elect', () => {
   const few = quorums(counts({ phase1: 4, phase2: 2 }));
   const ids = nodes(5);
 
-  const formed = (): Cluster => {
-    const cluster = new Cluster(colocated(ids));
-    for (const id of ids) cluster.add(id, few);
-    cluster.run(2000);
-    return cluster;
-  };
+  const unstarted = (): VirtualCluster => new VirtualCluster({ topology: colocated(ids), parts: [counters, few] });
 
-  const stop = (cluster: Cluster, ...stopped: string[]): void => {
-    for (const id of stopped) follow(cluster.node(id).stop$());
-  };
-
-  /** What became of a command at this node, after some seconds. */
-  const added = (cluster: Cluster, id: string) => {
-    const answer = follow(cluster.client(id).submit$({ add: 1 }, { deadline: 10_000 }));
+  /** Submits a command at this node, and returns its outcome after the deadline. */
+  const added = (cluster: VirtualCluster, id: string) => {
+    const answer = follow(cluster.node(id).of(counters).submit$({ add: 1 }, { deadline: 10_000 }));
     cluster.run(11_000);
     return answer;
   };
 
-  test('S5: three crashes leave writes and linearizable reads alive, and the loss of the leader blocks the election', () => {
-    const cluster = formed();
-    const { leader } = cluster;
+  test('S5: writes and linearizable reads survive three crashes, but the loss of the leader then blocks the election', () => {
+    const cluster = unstarted().startAll();
+    const leader = cluster.leader();
     const [left, ...lost] = ids.filter((id) => id !== leader) as [string, string, string, string];
-    stop(cluster, ...lost);
+    cluster.stop(...lost);
     expect(added(cluster, left).value).toBe(1);
-    const read = follow(cluster.client(left).query$('total'));
+    const read = follow(cluster.node(left).of(counters).query$('total'));
     cluster.run(1000);
     expect(read.value).toBe(1);
 
-    stop(cluster, leader);
+    cluster.stop(leader);
     expect(added(cluster, left).error).toMatchObject({ code: 'UNAVAILABLE' });
-    for (const id of lost.slice(0, 2)) cluster.add(id, few);
+    for (const id of lost.slice(0, 2)) cluster.start(id);
     expect(added(cluster, left).error).toMatchObject({ code: 'UNAVAILABLE' });
-    cluster.add(lost[2] as string, few);
+    cluster.start(lost[2] as string);
     expect(added(cluster, left).value).toBe(2);
   });
 
-  test('do not understand a node that was given others', () => {
-    const cluster = new Cluster(colocated(ids));
-    for (const id of ids.slice(0, 4)) cluster.add(id, few);
+  test('reject the frames of a node with other quorums', () => {
+    const cluster = unstarted();
+    for (const id of ids.slice(0, 4)) cluster.start(id);
     const events: unknown[] = [];
-    cluster.add('e').events$.subscribe(({ event, reason }) => events.push([event, reason]));
+    cluster.start('e', { parts: [counters] }).events$.subscribe(({ event, reason }) => events.push([event, reason]));
     cluster.run(5000);
     expect(events).toContainEqual(['frame refused', expect.stringContaining('group')]);
-    expect(() => cluster.leader).toThrow('nobody leads');
+    expect(() => cluster.leader()).toThrow('no node is the leader');
   });
 
-  test('are not exchanged for others under data in which somebody voted', () => {
-    const cluster = formed();
+  test('cannot be reconfigured by restarting a node that has voted', () => {
+    const cluster = unstarted().startAll();
     added(cluster, 'a');
-    stop(cluster, 'e');
-    expect(() => cluster.add('e')).toThrow(
+    cluster.stop('e');
+    expect(() => cluster.start('e', { parts: [counters] })).toThrow(
       /voted in group counters under counts\(4,2;a,b,c,d,e\), but is now configured with majority\(a,b,c,d,e\)/,
     );
   });
 });
 
-test('a leader on a grid waits for an acceptor of every column before the first ballot of its life, and for its own column alone later', () => {
+test('a candidate on a grid needs a reply from every column before its first ballot, and only its own column later', () => {
   const context = {
     ...{ random: new SeededRandom(1), now: () => 0, self: { node: 'a', group: 'g', role: 'leader' } },
     ...{ address: (role: string, node = 'a') => ({ node, group: 'g', role }), recovered: { records: [] } },
@@ -263,11 +260,34 @@ test('a leader on a grid waits for an acceptor of every column before the first 
   };
   const first = preVote();
   expect(first.answered('a', true)).toBe(false);
-  // A column, which would be enough to elect; but what the other column promised is not known.
+  // One column could elect it, but the promises of the other column are unknown.
   expect(first.answered('c', true)).toBe(false);
   expect(first.answered('b', false)).toBe(true);
   expect(ballots.take()).toEqual({ round: 1, node: 'a' });
   const second = preVote();
   expect(second.answered('a', true)).toBe(false);
   expect(second.answered('c', true)).toBe(true);
+});
+
+describe('majorities', () => {
+  test('every phase-1 quorum intersects every phase-2 quorum, and non-members do not count', () => {
+    fc.assert(
+      fc.property(fc.integer({ min: 1, max: 9 }), fc.nat(), fc.nat(), (n, x, y) => {
+        const members = Array.from({ length: n }, (_, i) => `n${i}`);
+        const pick = (bits: number): Set<string> => new Set(members.filter((_, i) => bits & (1 << i)));
+        const [q1, q2] = [pick(x), pick(y)];
+        const quorum = majority(members);
+        if (quorum.isPhase1(q1) && quorum.isPhase2(q2)) expect([...q1].some((node) => q2.has(node))).toBe(true);
+        expect(quorum.isPhase1(new Set([...q1, 'stranger']))).toBe(quorum.isPhase1(q1));
+      }),
+    );
+    expect(majority(['b', 'a']).fingerprint).toBe(majority(['a', 'b']).fingerprint);
+  });
+
+  test('truncation requires snapshots on a majority of the voters, or on all learners if they are fewer', () => {
+    const placed = (acceptors: string[], learners: string[]) =>
+      placementOf({ playing: (role) => (role === 'acceptor' ? acceptors : role === 'learner' ? learners : ['a']) }).snapshots;
+    expect(placed(['a', 'b', 'c'], ['a', 'b', 'c', 'd'])).toEqual({ learners: ['a', 'b', 'c'], needed: 2 });
+    expect(placed(['a', 'b', 'c'], ['a', 'x'])).toEqual({ learners: ['a', 'x'], needed: 2 });
+  });
 });

@@ -9,40 +9,40 @@ import type { Observers } from '../../../packages/core/src/simulation/observer-d
 import { Checker } from './checker.js';
 import { Disk } from './disk.js';
 import { textOf } from './list-machine.js';
-import { addressIn, Life, type RoleName, type World } from './node-incarnation.js';
+import { addressIn, Incarnation, type NodeEnvironment, type RoleName } from './node-incarnation.js';
 import { observersOf } from './observers-of.js';
 import { ScriptedWire } from './scripted-wire.js';
 import type { Link } from './wire.js';
-import { expectTaken } from './wire-check.js';
+import { expectDecodable } from './wire-check.js';
 
-export interface Setting {
+export interface ScriptedClusterOptions {
   readonly topology?: Topology;
   readonly options?: Partial<MultiPaxosOptions>;
-  /** Multi-Paxos unless said; of another, no checker watches the votes. */
+  /** Default: Multi-Paxos. The checker does not observe other protocols. */
   readonly protocol?: LogProtocol;
-  /** How far the clocks of nodes are ahead, ms; those of the others are right. */
+  /** How far each node's wall clock is ahead, in ms. Default: 0. */
   readonly clocks?: Readonly<Record<string, number>>;
-  /** Nodes besides, that are there to become members: then members can change, and all invariants of that watch instead of the checker. */
+  /** Extra nodes that may join. Setting this enables membership changes, and replaces the checker with `invariants`. */
   readonly newcomers?: readonly string[];
-  /** Those of the protocol, with newcomers; of Multi-Paxos unless said. */
+  /** The invariants to check if `newcomers` is set. Default: all invariants of Multi-Paxos. */
   readonly invariants?: readonly Invariant[];
 }
 
-/** The time of day when a transcript begins, ms since the epoch. */
-export const NOON = 1_800_000_000_000;
+/** The wall-clock time at which a scripted cluster starts. */
+export const START_TIME_MS = 1_800_000_000_000;
 
 /**
- * Multi-Paxos under a script. Every node runs the real roles on a real actor system and a disk that survives it; what one node
- * says to another lies on the wire until the script delivers, loses or goes on holding it, and time moves only when the script
- * says so. Within a node everything happens at once. A checker watches all of it.
+ * Multi-Paxos under the control of a test. Every node runs the real roles on a real actor system, with a disk that survives crashes.
+ * A message between nodes stays pending until the test delivers or drops it, and time advances only when the test advances it.
+ * Messages within a node are delivered immediately. A checker observes every step.
  */
 export class ScriptedCluster extends ScriptedWire {
   readonly scheduler = new VirtualScheduler();
   readonly events: (NodeEvent & { node: string })[] = [];
   readonly checker: Checker;
-  /** What clients were told, in order: the ticket, and the result, the answer, or the code of the error. */
-  readonly told: { readonly ticket: number; readonly outcome: unknown }[] = [];
-  /** What roles traced, in order. */
+  /** The outcomes of client calls, in order of completion: a result or an error. */
+  readonly outcomes: { readonly ticket: number; readonly outcome: unknown }[] = [];
+  /** The trace events of all roles, in order. */
   readonly traced: (TraceEvent & { readonly node: string })[] = [];
   readonly #book: AddressBook;
   readonly #topology: Topology;
@@ -51,20 +51,27 @@ export class ScriptedCluster extends ScriptedWire {
   readonly #newcomers: readonly string[] | undefined;
   readonly #observers: Observers;
   readonly #disks = new Map<string, Disk>();
-  readonly #lives = new Map<string, Life>();
-  /** Nodes whose data say that members have changed: then they join a cluster that stands, whoever they are. */
+  readonly #incarnations = new Map<string, Incarnation>();
+  /** Nodes that knew of a membership change when they crashed. They restart as joining nodes. */
   readonly #join = new Set<string>();
   readonly clocks: Record<string, number>;
-  /** By node, the commands at which its program throws. */
-  readonly bad: Record<string, readonly string[]> = {};
-  /** By node, the newest version of the state machine that the program of its next life knows. */
-  readonly programs: Record<string, number> = {};
+  /** The commands on which each node's state machine throws. */
+  readonly failingCommands: Record<string, readonly string[]> = {};
+  /** The newest state machine version that each node supports from its next start. */
+  readonly programVersions: Record<string, number> = {};
   #ticket = 0;
-  readonly #reckoned = new Map<string, Envelope>();
-  readonly #before = new WeakMap<Envelope, Envelope>();
+  readonly #timeEstimates = new Map<string, Envelope>();
+  readonly #precedingEstimate = new WeakMap<Envelope, Envelope>();
   #started = 0;
 
-  constructor({ topology = colocated(['A', 'B', 'C']), options = {}, protocol, clocks = {}, newcomers, invariants }: Setting = {}) {
+  constructor({
+    topology = colocated(['A', 'B', 'C']),
+    options = {},
+    protocol,
+    clocks = {},
+    newcomers,
+    invariants,
+  }: ScriptedClusterOptions = {}) {
     super();
     this.clocks = { ...clocks };
     this.#protocol = protocol;
@@ -79,19 +86,19 @@ export class ScriptedCluster extends ScriptedWire {
     for (const node of [...topology.nodes, ...(newcomers ?? [])]) this.start(node);
   }
 
-  /** All nodes know each other; nobody leads. */
+  /** Lets all nodes enrol with each other. No leader is elected. */
   form(): this {
     return this.deliverAll();
   }
 
-  /** A cluster that `leader` leads, with a session open for each of `clients`, and everything known everywhere. */
-  static withLeader(leader: string, clients: readonly string[] = [leader], setting: Setting = {}): ScriptedCluster {
-    const transcript = new ScriptedCluster(setting).form().elect(leader).deliverAll();
-    for (const client of clients) transcript.submit(client, `hello from ${client}`);
-    return transcript.deliverAll().commit().deliverAll().sendLogTime(leader);
+  /** Returns a cluster with an elected leader and an open session for each client, in which all nodes are up to date. */
+  static withLeader(leader: string, clients: readonly string[] = [leader], setting: ScriptedClusterOptions = {}): ScriptedCluster {
+    const cluster = new ScriptedCluster(setting).form().elect(leader).deliverAll();
+    for (const client of clients) cluster.submit(client, `hello from ${client}`);
+    return cluster.deliverAll().commit().deliverAll().sendLogTime(leader);
   }
 
-  /** All that may lead hear the log time, as from a later heartbeat of the leader. */
+  /** Sends the log time to all other candidates, as a later heartbeat of the leader would. */
   sendLogTime(leader: string): this {
     const time = Number(this.gauges(leader, 'learner').logTime);
     for (const node of this.#topology.playing('leader'))
@@ -104,46 +111,46 @@ export class ScriptedCluster extends ScriptedWire {
   start(node: string): this {
     let disk = this.#disks.get(node);
     if (disk === undefined) this.#disks.set(node, (disk = new Disk(`${node}#1`)));
-    const world = {
+    const environment = {
       addresses: this.#book,
       scheduler: this.scheduler,
       disk,
-      wallClock: () => NOON + this.scheduler.now() + (this.clocks[node] ?? 0),
+      wallClock: () => START_TIME_MS + this.scheduler.now() + (this.clocks[node] ?? 0),
       random: new SeededRandom(++this.#started),
       joins: this.#newcomers && (this.#newcomers.includes(node) || this.#join.has(node) || disk.generation !== `${node}#1`),
-      say: (envelope: Envelope) => this.#say(envelope),
-      program: this.programs[node] ?? 1,
-      isBad: (command: string) => this.bad[node]?.includes(command) === true,
+      transmit: (envelope: Envelope) => this.#transmit(envelope),
+      program: this.programVersions[node] ?? 1,
+      isBad: (command: string) => this.failingCommands[node]?.includes(command) === true,
       observers: this.#observers,
-      notice: (notice: Parameters<World['notice']>[0]) => this.events.push({ ...notice, node }),
+      notice: (notice: Parameters<NodeEnvironment['notice']>[0]) => this.events.push({ ...notice, node }),
       watch: (event: TraceEvent) => {
         if (this.#newcomers !== undefined) this.#observers.traced(node, event);
         else if (this.#protocol === undefined) this.checker.watch(node, event);
         this.traced.push({ ...event, node });
       },
-    } satisfies World;
-    const life = new Life(node, this.#topology, this.#options, world, this.#protocol);
-    this.#lives.set(node, life);
-    life.system.start();
-    return this.#turns();
+    } satisfies NodeEnvironment;
+    const incarnation = new Incarnation(node, this.#topology, this.#options, environment, this.#protocol);
+    this.#incarnations.set(node, incarnation);
+    incarnation.system.start();
+    return this.#runPending();
   }
 
-  /** The process is gone: what was not durable, and what it had not yet received, with it. What it sent may still arrive. */
+  /** Kills a node, which loses its unsynced writes and pending input. Messages that it has sent may still arrive. */
   crash(node: string): this {
     if (Number(this.gauges(node, 'proposer').membersVersion) > 0) this.#join.add(node);
-    this.#life(node).system.halt();
-    this.#lives.delete(node);
+    this.#incarnation(node).system.halt();
+    this.#incarnations.delete(node);
     this.disk(node).crash();
     return this.lose(`*→${node}`);
   }
 
-  /** It lives again, and every acceptor that is up has this life on record. */
+  /** Restarts a node and enrols it with every running acceptor. */
   restart(node: string): this {
-    if (this.#lives.has(node)) this.crash(node);
+    if (this.#incarnations.has(node)) this.crash(node);
     return this.start(node).deliverPending(`${node}→*`, 'enrol').deliverPending(`*→${node}`, 'enrolled');
   }
 
-  /** The node comes back under its name with an empty disk. */
+  /** Restarts a node with an empty disk. */
   wipe(node: string): this {
     this.crash(node);
     const disks = Number(this.disk(node).generation.split('#')[1]);
@@ -152,9 +159,9 @@ export class ScriptedCluster extends ScriptedWire {
     return this.start(node);
   }
 
-  /** The node dies, if it lives, and begins a life on a copy of its disk that was made before. */
-  putBack(node: string, copy: Disk): this {
-    if (this.#lives.has(node)) this.crash(node);
+  /** Restarts a node from an earlier copy of its disk. */
+  restoreDisk(node: string, copy: Disk): this {
+    if (this.#incarnations.has(node)) this.crash(node);
     this.#disks.set(node, copy.copy());
     return this.start(node);
   }
@@ -171,13 +178,13 @@ export class ScriptedCluster extends ScriptedWire {
 
   // ── time ───────────────────────────────────────────────────────────────────────────────────────────────────────────
 
-  /** Time goes by: timers fire, and what they say stays on the wire. */
+  /** Advances time. Timers fire, and the messages that they cause stay pending. */
   wait(ms: number): this {
     this.scheduler.runUntil(this.scheduler.now() + ms);
     return this.#check();
   }
 
-  /** Time goes by while everything among these nodes is delivered at once; what goes elsewhere is lost. */
+  /** Advances time, delivering all messages among these nodes (default: all) and dropping the others. */
   runFor(ms: number, ...nodes: string[]): this {
     for (const end = this.scheduler.now() + ms; this.scheduler.now() < end; ) {
       this.wait(Math.min(5, end - this.scheduler.now())).deliverAll(...nodes);
@@ -186,88 +193,91 @@ export class ScriptedCluster extends ScriptedWire {
     return this;
   }
 
-  // ── what nodes do ──────────────────────────────────────────────────────────────────────────────────────────────────
+  // ── node actions ───────────────────────────────────────────────────────────────────────────────────────────────────
 
-  /** `node` stands for election, and talks with these nodes (all, unless named) until it leads or nothing is left to say. */
+  /** Makes `node` campaign, and delivers the election's messages among it and `others` (default: all nodes). */
   elect(node: string, ...others: string[]): this {
     const nodes = others.length > 0 ? [node, ...others] : this.#topology.nodes;
-    this.tell(node, 'leader', { kind: 'electionTimer' });
+    this.trigger(node, 'leader', { kind: 'electionTimer' });
     for (const kind of ['askNode', 'tellNode', 'probe', 'probed', 'prepare', 'promise'])
       this.wire.take(`${nodes}→${nodes}`, [kind]).forEach((envelope) => {
-        this.hand(envelope);
+        this.deliverNow(envelope);
       });
     return this;
   }
 
-  /** Long enough for a leader to tell the commit index where no proposal carries it. */
+  /** Waits until the leader announces its commit index without a proposal to carry it. */
   commit(): this {
     return this.wait(2 * this.#options.commitDelay + 1);
   }
 
-  /** A client of `node` wants `command`; returns its ticket. */
+  /** Submits a command at `node`, and returns a ticket for `outcome`. */
   submit(node: string, command: string, deadline = 5000): number {
-    return this.#call(this.#life(node).client.submit$(command, { deadline }));
+    return this.#call(this.#incarnation(node).client.submit$(command, { deadline }));
   }
 
   query(node: string, consistency: 'linearizable' | 'sequential' | 'local' = 'linearizable', deadline = 5000, atLeast = 0): number {
-    return this.#call(this.#life(node).client.query$(0, { deadline, consistency, atLeast }));
+    return this.#call(this.#incarnation(node).client.query$(0, { deadline, consistency, atLeast }));
   }
 
-  /** What the callers of `node` have seen of the log. */
+  /** Returns the highest log position that the callers of `node` have observed. */
   position(node: string): number {
-    return this.#life(node).client.position;
+    return this.#incarnation(node).client.position;
   }
 
-  /** The caller that was told "unknown" asks again; returns its new ticket. */
+  /** Retries a call whose outcome is unknown, and returns a new ticket. */
   retry(ticket: number, deadline = 5000): number {
     const error = this.outcomeOf(ticket);
     if (!(error instanceof UnknownOutcomeError)) throw new Error(`ticket ${ticket} is not unknown`);
     return this.#call(error.retry$({ deadline }));
   }
 
-  /** An operator wants other members, and asks at `node`; returns a ticket, whose outcome is 'done' at last. */
+  /** Requests a membership change at `node`. Returns a ticket, whose outcome is 'done' on success. */
   changeMembers(node: string, changes: MemberChanges, deadline = 60_000): number {
     const ticket = ++this.#ticket;
-    const tell = (outcome: unknown): void => {
-      this.told.push({ ticket, outcome });
+    const record = (outcome: unknown): void => {
+      this.outcomes.push({ ticket, outcome });
     };
-    this.#life(node)
+    this.#incarnation(node)
       .client.changeMembers$(changes, { deadline })
-      .subscribe({ error: tell, complete: () => tell('done') });
-    return this.#turns() && ticket;
+      .subscribe({ error: record, complete: () => record('done') });
+    return this.#runPending() && ticket;
   }
 
-  /** An operator wants the newest format, and asks at `node`. */
+  /** Requests an upgrade to the newest log format at `node`. */
   upgrade(node: string): Promise<number> {
-    return this.#life(node).client.upgrade({ deadline: 2000 });
+    return this.#incarnation(node).client.upgrade({ deadline: 2000 });
   }
 
-  /** A message of an actor to itself. */
-  tell(node: string, role: RoleName, message: Message): this {
+  /** Delivers a message from a role to itself, such as a timer. */
+  trigger(node: string, role: RoleName, message: Message): this {
     return this.send(`${node}→${node}`, role, role, message);
   }
 
-  /** A message that nobody sent, or that was sent long ago. */
+  /** @deprecated Use `trigger`. */
+  readonly tell = this.trigger;
+
+  /** Injects a message, as if it had been sent long ago. */
   send(link: Link, from: RoleName, to: RoleName, message: Message): this {
     const [sender, receiver] = link.split('→') as [string, string];
-    return this.hand({ from: this.address(sender, from), to: this.address(receiver, to), message });
+    return this.deliverNow({ from: this.address(sender, from), to: this.address(receiver, to), message });
   }
 
-  // ── what is known ──────────────────────────────────────────────────────────────────────────────────────────────────
+  // ── inspection ─────────────────────────────────────────────────────────────────────────────────────────────────────
 
   applied(node: string): readonly string[] {
-    return this.#life(node).machine.query(undefined) as readonly string[];
+    return this.#incarnation(node).machine.query(undefined) as readonly string[];
   }
 
   gauges(node: string, role: RoleName): Readonly<Record<string, unknown>> {
-    return this.#life(node).system.gauges(this.address(node, role));
+    return this.#incarnation(node).system.gauges(this.address(node, role));
   }
 
   leads(node: string): boolean {
     return this.gauges(node, 'leader').phase === 'active';
   }
 
-  /** What the client was told of its ticket: the result or answer, or `unknown`, `refused`; undefined before. */
+  /** Returns the result of a call, or 'unknown' or 'refused'. Returns undefined while the call is pending. */
   outcome(ticket: number): unknown {
     const outcome = this.outcomeOf(ticket);
     if (outcome instanceof UnknownOutcomeError) return 'unknown';
@@ -275,14 +285,14 @@ export class ScriptedCluster extends ScriptedWire {
   }
 
   outcomeOf(ticket: number): unknown {
-    return this.told.find((told) => told.ticket === ticket)?.outcome;
+    return this.outcomes.find((call) => call.ticket === ticket)?.outcome;
   }
 
   failures(node: string): readonly Error[] {
-    return this.#life(node).failures;
+    return this.#incarnation(node).failures;
   }
 
-  /** What was chosen in a slot, for people. */
+  /** Describes the entry that is chosen in a slot. */
   slot(slot: number): string | undefined {
     const entry = this.checker.chosen(slot);
     return entry && textOf(entry);
@@ -292,48 +302,48 @@ export class ScriptedCluster extends ScriptedWire {
     return addressIn(this.#book, node, role);
   }
 
-  #life(node: string): Life {
-    const life = this.#lives.get(node);
-    if (life === undefined) throw new Error(`${node} is down`);
-    return life;
+  #incarnation(node: string): Incarnation {
+    const incarnation = this.#incarnations.get(node);
+    if (incarnation === undefined) throw new Error(`${node} is down`);
+    return incarnation;
   }
 
   #call(result$: Observable<unknown>): number {
     const ticket = ++this.#ticket;
-    const tell = (outcome: unknown): void => {
-      this.told.push({ ticket, outcome });
+    const record = (outcome: unknown): void => {
+      this.outcomes.push({ ticket, outcome });
     };
-    result$.subscribe({ next: tell, error: tell });
-    this.#turns();
+    result$.subscribe({ next: record, error: record });
+    this.#runPending();
     return ticket;
   }
 
-  /** An acceptor says what it reckons the log time to be in the frame of its promise: they arrive together, or not at all. */
-  #say(envelope: Envelope): void {
-    if (this.#protocol === undefined) expectTaken(envelope);
+  /** An acceptor sends its log time estimate in the same frame as its promise, so both are delivered or dropped together. */
+  #transmit(envelope: Envelope): void {
+    if (this.#protocol === undefined) expectDecodable(envelope);
     const link = `${envelope.from.node}→${envelope.to.node}`;
-    if (envelope.message.kind === 'timeReckoned') this.#reckoned.set(link, envelope);
+    if (envelope.message.kind === 'timeReckoned') this.#timeEstimates.set(link, envelope);
     else {
-      const reckoned = this.#reckoned.get(link);
-      if (envelope.message.kind === 'promise' && reckoned !== undefined) this.#before.set(envelope, reckoned);
+      const estimate = this.#timeEstimates.get(link);
+      if (envelope.message.kind === 'promise' && estimate !== undefined) this.#precedingEstimate.set(envelope, estimate);
       this.wire.push(envelope);
     }
   }
 
-  protected hand(envelope: Envelope): this {
-    const system = this.#lives.get(envelope.to.node)?.system;
-    const before = this.#before.get(envelope);
-    if (before !== undefined) system?.deliver(before);
+  protected deliverNow(envelope: Envelope): this {
+    const system = this.#incarnations.get(envelope.to.node)?.system;
+    const precedingEstimate = this.#precedingEstimate.get(envelope);
+    if (precedingEstimate !== undefined) system?.deliver(precedingEstimate);
     system?.deliver(envelope);
-    return this.#turns();
+    return this.#runPending();
   }
 
-  #turns(): this {
+  #runPending(): this {
     return this.wait(0);
   }
 
   #check(): this {
-    for (const { failures } of this.#lives.values()) if (failures[0] !== undefined) throw failures[0];
+    for (const { failures } of this.#incarnations.values()) if (failures[0] !== undefined) throw failures[0];
     return this;
   }
 }

@@ -1,25 +1,25 @@
 import type { Envelope } from '@synod/core/consensus';
 import { type Link, Wire } from './wire.js';
 
-/** More messages than this never follow from each other while no time goes by, unless they would for ever. */
-const MOST_AT_ONCE = 20_000;
+/** More messages than this without any passage of time indicate an infinite exchange. */
+const MAX_INSTANT_MESSAGES = 20_000;
 
-/** What nodes say to each other, as the script has it: delivered, lost, or held to be delivered later. */
+/** The network of a scripted test, which delivers, drops or delays each message explicitly. */
 export abstract class ScriptedWire {
   protected readonly wire = new Wire();
 
-  /** Its receiver gets this message now, if it lives. */
-  protected abstract hand(envelope: Envelope): this;
+  /** Delivers a message immediately, if its receiver is up. */
+  protected abstract deliverNow(envelope: Envelope): this;
 
-  /** Delivers what lies on this link, oldest first: of the named kinds, or all. Fails if nothing does. */
+  /** Delivers the pending messages on a link, oldest first, optionally only those of the given kinds. Throws if there are none. */
   deliver(link: Link, ...kinds: string[]): this {
     const envelopes = this.wire.take(link, kinds);
     if (envelopes.length === 0) throw new Error(`nothing to deliver ${link} ${kinds.join(' ')}; on the wire: ${this.onWire().join('; ')}`);
-    for (const envelope of envelopes) this.hand(envelope);
+    for (const envelope of envelopes) this.deliverNow(envelope);
     return this;
   }
 
-  /** Delivers what lies on this link of these kinds, if anything does. */
+  /** Like `deliver`, but allows the link to be empty. */
   deliverPending(link: Link, ...kinds: string[]): this {
     return this.release(this.wire.take(link, kinds));
   }
@@ -29,51 +29,51 @@ export abstract class ScriptedWire {
     return this;
   }
 
-  /** Takes what lies on the link off the wire, to be handed over later: once, twice, or never. */
+  /** Removes the pending messages from a link, so that `release` can deliver them later, or repeatedly. */
   hold(link: Link, ...kinds: string[]): Envelope[] {
     return this.wire.take(link, kinds);
   }
 
-  /** The same for what is sent from now on, until `heal`: the list grows. */
+  /** Like `hold`, for messages that are sent from now until `heal`. The returned array grows. */
   holdAll(link: Link, ...kinds: string[]): Envelope[] {
-    return this.wire.aside(link, kinds);
+    return this.wire.divert(link, kinds);
   }
 
-  /** Delivers what was held. */
+  /** Delivers held messages. */
   release(envelopes: readonly Envelope[]): this {
-    for (const envelope of envelopes) this.hand(envelope);
+    for (const envelope of envelopes) this.deliverNow(envelope);
     return this;
   }
 
-  /** From now on, what is sent on these links is lost. */
+  /** Drops all future messages on these links. */
   cut(...links: Link[]): this {
     for (const link of links) this.wire.cut(link);
     return this;
   }
 
-  /** From now on, messages of these kinds are lost on this link. */
+  /** Drops future messages of these kinds on this link. */
   mute(link: Link, ...kinds: string[]): this {
     this.wire.cut(link, kinds);
     return this;
   }
 
-  /** No link is cut any more. */
+  /** Undoes `cut`, `mute` and `holdAll`. */
   heal(): this {
     this.wire.heal();
     return this;
   }
 
-  /** Delivers everything among these nodes (all, unless named), and what follows from it, until nothing is left to say. Fails if that never is. */
+  /** Delivers messages among these nodes (default: all) until none is pending. Throws if the exchange does not end. */
   deliverAll(...nodes: string[]): this {
-    for (let left = MOST_AT_ONCE; left > 0; left--) {
+    for (let left = MAX_INSTANT_MESSAGES; left > 0; left--) {
       const envelope = this.wire.next(nodes);
       if (envelope === undefined) return this;
-      this.hand(envelope);
+      this.deliverNow(envelope);
     }
-    throw new Error(`${MOST_AT_ONCE} messages while no time went by, and no end; on the wire: ${this.onWire().slice(0, 12).join('; ')}`);
+    throw new Error(`${MAX_INSTANT_MESSAGES} messages without any passage of time; pending: ${this.onWire().slice(0, 12).join('; ')}`);
   }
 
-  /** What lies on the wire, as `A→B accept`. */
+  /** Lists the pending messages, as `A→B accept`. */
   onWire(link?: Link): string[] {
     return this.wire.lines(link);
   }

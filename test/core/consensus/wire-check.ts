@@ -13,8 +13,8 @@ const codecOf = (node: string, group: string): FrameCodec => {
   return codec;
 };
 
-/** Fails if another node would refuse what one of Multi-Paxos says, as it does where a whole number is due and a fraction comes. */
-export const expectTaken = (envelope: Envelope): void => {
+/** Throws if the receiver's codec would reject this Multi-Paxos message, for example because an integer field holds a fraction. */
+export const expectDecodable = (envelope: Envelope): void => {
   const { from, to, message } = envelope;
   const refusals: string[] = [];
   const refuse = (why: string, detail: string): void => void refusals.push(`${why}: ${detail}`);

@@ -13,18 +13,18 @@ import {
 } from '@synod/core/consensus';
 import { describe, expect, test } from 'vitest';
 
-/** The calls of a node, whose clock the test moves. */
+/** Returns the calls of a node whose clock the test controls. */
 const node = (isCertain = false) => {
   const self = new AddressBook().of('a', 'g', 'proposer');
   let now = 0;
   const timers: number[] = [];
-  const told: [string, CallAnswer['outcome']][] = [];
+  const settled: [string, CallAnswer['outcome']][] = [];
   const begun: [CallBatch, readonly string[]][] = [];
   const perform = (effect: Effect): void => {
     if (effect.effect === 'startTimer') timers.push(now + effect.delay);
     if (effect.effect !== 'send' || effect.message.kind !== 'settled') return;
     const { call, answer } = effect.message as unknown as CallSettled<string>;
-    told.push([call.details, answer.outcome]);
+    settled.push([call.details, answer.outcome]);
   };
   const context = { self, now: () => now, address: (role: string) => new AddressBook().of('a', 'g', role) } as unknown as ActorContext;
   const calls = new BatchedCalls<string>(
@@ -42,7 +42,7 @@ const node = (isCertain = false) => {
     ...{ settle: () => {}, stopped: () => {} },
   });
   return {
-    ...{ calls, told, begun, timers, call },
+    ...{ calls, settled, begun, timers, call },
     submit: (...given: Parameters<typeof call>) => calls.submit({ kind: 'submit', call: call(...given) }),
     at: (time: number) => {
       now = time;
@@ -54,7 +54,7 @@ const node = (isCertain = false) => {
 const done = { outcome: 'done', value: new Uint8Array(0) } as const;
 
 describe('calls of a turn', () => {
-  test('begin in batches of one type, within their bounds, and are numbered', () => {
+  test('are split into numbered batches of one type, within the limits', () => {
     const { submit, calls, begun } = node();
     submit('x', 100, 'command', 6);
     submit('read', 100, 'query');
@@ -70,82 +70,82 @@ describe('calls of a turn', () => {
     expect([calls.floor, calls.size]).toEqual([2, 2]);
   });
 
-  test('wait where the protocol says so, and are refused if that takes too long', () => {
-    const { submit, calls, begun, told, at } = node();
+  test('wait while the protocol is not ready, and are refused at their deadline', () => {
+    const { submit, calls, begun, settled, at } = node();
     submit('x');
     calls.flush(() => false);
     at(100);
     calls.flush();
-    expect([begun, told]).toEqual([[], [['x', 'refused']]]);
+    expect([begun, settled]).toEqual([[], [['x', 'refused']]]);
   });
 
-  test('are refused beyond so many', () => {
-    const { submit, told } = node();
+  test('are refused beyond the limit on callers', () => {
+    const { submit, settled } = node();
     for (const name of 'abcde') submit(name);
-    expect(told).toEqual([['e', 'overloaded']]);
+    expect(settled).toEqual([['e', 'overloaded']]);
   });
 });
 
 describe('a command without an outcome at its deadline', () => {
-  test('is unknown, and who asks again is told what came of it, once', () => {
-    const { submit, calls, call, told, at, timers } = node();
+  test('is unknown, and one retry receives its result', () => {
+    const { submit, calls, call, settled, at, timers } = node();
     submit('x');
     submit('y', 200);
     calls.flush();
     expect(timers).toEqual([100]);
     at(100);
-    expect([told, timers]).toEqual([[['x', 'unknown']], [100, 200]]);
+    expect([settled, timers]).toEqual([[['x', 'unknown']], [100, 200]]);
     calls.ended(1, [done, done]);
     for (const name of ['again', 'and again']) calls.again({ kind: 'again', number: 1, call: call(name) });
-    expect(told.slice(1)).toEqual([
+    expect(settled.slice(1)).toEqual([
       ['y', 'done'],
       ['again', 'done'],
       ['and again', 'unknown'],
     ]);
   });
 
-  test('is waited for by one caller at a time', () => {
-    const { submit, calls, call, told, at } = node();
+  test('accepts one retry at a time', () => {
+    const { submit, calls, call, settled, at } = node();
     submit('x');
     calls.flush();
     at(100);
     for (const name of ['first', 'second']) calls.again({ kind: 'again', number: 1, call: call(name, 300) });
     calls.ended(1, [done]);
-    expect(told.slice(1)).toEqual([
+    expect(settled.slice(1)).toEqual([
       ['second', 'unknown'],
       ['first', 'done'],
     ]);
   });
 
-  test('is refused if it is certain that nothing of its batch happens, and the others of that begin anew', () => {
-    const { submit, calls, told, begun, at } = node(true);
+  test('is refused if its batch certainly has no effect, and the other commands form a new batch', () => {
+    const { submit, calls, settled, begun, at } = node(true);
     submit('x');
     submit('y', 200);
     calls.flush();
     at(100);
-    expect(told).toEqual([['x', 'refused']]);
+    expect(settled).toEqual([['x', 'refused']]);
     calls.flush();
     expect(begun.at(-1)).toEqual([{ first: 3, size: 1 }, ['y']]);
     calls.ended(3, [done]);
-    expect([told.at(-1), calls.size]).toEqual([['y', 'done'], 0]);
+    expect([settled.at(-1), calls.size]).toEqual([['y', 'done'], 0]);
   });
 });
 
-test('a query is refused at its deadline, and its batch is awaited as long as somebody waits', () => {
-  const { submit, calls, told, at } = node();
+test('a query is refused at its deadline, and its batch is awaited while any caller waits', () => {
+  const { submit, calls, settled, at } = node();
   submit('x', 100, 'query');
   submit('y', 200, 'query');
   calls.flush();
   at(100);
-  expect([told, calls.isAwaited({ first: 1, size: 2 })]).toEqual([[['x', 'refused']], true]);
-  // Whoever keeps outcomes must not forget the batch yet.
+  expect([settled, calls.isAwaited({ first: 1, size: 2 })]).toEqual([[['x', 'refused']], true]);
+  // The floor keeps the outcomes of the batch from being discarded.
   expect(calls.floor).toBe(1);
   at(200);
   expect(calls.isAwaited({ first: 1, size: 2 })).toBe(false);
 });
 
-test('of outcomes that have no room together, the largest results are withheld, and none that was refused counts as a result', () => {
+test('if outcomes exceed the size limit, the largest results are withheld, and refusals are kept', () => {
   const doneWith = (bytes: number) => ({ outcome: 'done', value: new Uint8Array(bytes) }) as const;
-  const told = withinBytes([doneWith(9), doneWith(3), failedOutcome('refused', 'for a long reason'), doneWith(4)], 10);
-  expect(told.map(({ outcome }) => outcome)).toEqual(['withheld', 'done', 'refused', 'done']);
+  const settled = withinBytes([doneWith(9), doneWith(3), failedOutcome('refused', 'for a long reason'), doneWith(4)], 10);
+  expect(settled.map(({ outcome }) => outcome)).toEqual(['withheld', 'done', 'refused', 'done']);
 });

@@ -6,7 +6,7 @@ import { ScriptedCluster } from '../scripted-cluster.js';
 const formed = (t: ScriptedCluster, nodes = ['A', 'B', 'C']): string[] => nodes.filter((node) => t.gauges(node, 'acceptor').formed);
 
 describe('formation', () => {
-  test('nobody votes or stands before every acceptor has recorded its generation', () => {
+  test('no node votes or campaigns before every acceptor has recorded its generation', () => {
     const t = new ScriptedCluster();
     t.deliverAll('A', 'B').wait(5000).deliverAll('A', 'B');
     expect(formed(t)).toEqual([]);
@@ -21,7 +21,7 @@ describe('formation', () => {
     expect(['A', 'B', 'C'].filter((node) => t.leads(node))).toHaveLength(1);
   });
 
-  test('survives restarts on the way, and lost questions', () => {
+  test('completes despite restarts and lost messages', () => {
     const t = new ScriptedCluster();
     for (const node of ['A', 'B', 'C']) {
       t.lose('*→A').runFor(400, 'A', 'B').restart(node);
@@ -30,16 +30,16 @@ describe('formation', () => {
     expect(formed(t)).toEqual(['A', 'B', 'C']);
   });
 
-  test('is remembered: nodes that formed once need no more than a majority in their next lives', () => {
+  test('is durable: after a restart, a majority is enough', () => {
     const t = ScriptedCluster.withLeader('A').crash('A').crash('B').crash('C').start('B').start('C');
     expect(formed(t, ['B', 'C'])).toEqual(['B', 'C']);
     t.runFor(2000);
     expect(['B', 'C'].filter((node) => t.leads(node))).toHaveLength(1);
   });
 
-  test('is done for a leader whom a majority of those that formed has on record, so nobody is missed that led and died at once', () => {
+  test('completes for a candidate once a majority of formed acceptors has recorded it, even if the first leader crashes at once', () => {
     const t = new ScriptedCluster().deliverPending('*→*', 'enrol');
-    // The acceptors of B and C hear from A, and their leaders do not.
+    // The replies of A reach the acceptors of B and C, but not their leader roles.
     const answers = t.hold('A→B,C', 'enrolled');
     t.release(answers.filter(({ to }) => to.role === 'acceptor')).form();
     expect(formed(t)).toEqual(['A', 'B', 'C']);
@@ -52,7 +52,7 @@ describe('formation', () => {
     expect(t.applied('B')).toEqual(['x']);
   });
 
-  test('is made up for by a node that missed it, with a majority of those that were there, though one is gone for good', () => {
+  test('completes later for a node that missed it, with a majority of the founders, although one is down permanently', () => {
     const t = new ScriptedCluster({ topology: colocated(['A', 'B', 'C', 'D', 'E']) });
     t.mute('*→C', 'enrolled').runFor(3000);
     expect(formed(t, ['A', 'B', 'C', 'D', 'E'])).toEqual(['A', 'B', 'D', 'E']);
@@ -61,7 +61,7 @@ describe('formation', () => {
   });
 
   describe('once members have changed', () => {
-    /** Whether C is formed by such answers of A and B, after the log has listed it with these data. */
+    /** Returns whether these replies of A and B complete the formation of C, after the log has listed C with generation `listed`. */
     const formedBy = (isFormed: boolean, listed: string | undefined): unknown => {
       const t = new ScriptedCluster({ newcomers: ['D'] });
       const roles = ['proposer', 'leader', 'acceptor', 'learner'];
@@ -85,19 +85,19 @@ describe('formation', () => {
       return t.gauges('C', 'acceptor').formed;
     };
 
-    test('is a matter of those that were there, and of nobody else', () => {
+    test('can be confirmed only by formed acceptors', () => {
       expect([formedBy(false, FOUNDER_GENERATION), formedBy(true, FOUNDER_GENERATION)]).toEqual([false, true]);
     });
 
-    test('is not for a node that may have been replaced: others have its new data on record as well', () => {
+    test('is not confirmed for a node that may have been replaced, because others have recorded its new data too', () => {
       expect([formedBy(true, undefined), formedBy(true, 'C#1')]).toEqual([false, false]);
     });
   });
 
-  test('refuses a node that lost its disk: it neither votes nor stands under its old name, and says why', () => {
+  test('rejects a node that lost its disk: it neither votes nor campaigns under its old name, and reports why', () => {
     const t = ScriptedCluster.withLeader('A');
     t.submit('A', 'x');
-    // Chosen by A and B alone; B then loses its disk.
+    // Only A and B vote for x. B then loses its disk.
     t.lose('A→C').deliverAll('A', 'B');
     expect(t.slot(3)).toBe('x');
     t.wipe('B').crash('A').runFor(10_000);
@@ -106,22 +106,22 @@ describe('formation', () => {
     const refused = t.events.filter(({ event }) => event === 'generation refused');
     expect(refused.map(({ node, by }) => [node, by])).toContainEqual(['B', 'C']);
     expect(refused[0]?.reason).toMatch(/the data of node B was lost or replaced.*its data has generation B#2, but C has B#1 on record/);
-    // With A back there are two that remember, and x is safe.
+    // Once A is back, two nodes have their data, and x survives.
     t.start('A').runFor(3000);
     expect(t.applied('C')).toEqual(['hello from A', 'x']);
   });
 
-  test('refuses the old name on each node that has it on record, however often it asks', () => {
+  test('reports the rejection of a wiped node at most once per peer, however often it asks', () => {
     const t = ScriptedCluster.withLeader('A').wipe('C').runFor(5000);
     expect(t.gauges('C', 'acceptor').formed).toBe(false);
     expect(t.events.filter(({ event, node }) => event === 'generation refused' && node === 'C').length).toBeLessThanOrEqual(2);
-    // The others serve on.
+    // The other nodes keep serving.
     const x = t.submit('A', 'x');
     t.runFor(200);
     expect(t.outcome(x)).toBe(2);
   });
 
-  test('records a generation before it says so', () => {
+  test('persists a generation before confirming it', () => {
     const t = new ScriptedCluster();
     t.disk('B').stuck = true;
     t.deliver('A→B', 'enrol');
@@ -130,7 +130,7 @@ describe('formation', () => {
     expect(formed(t)).toEqual(['A', 'B', 'C']);
   });
 
-  test('asks of a node that only leads what it asks of one that votes', () => {
+  test('applies to a leader-only node as it does to a voter', () => {
     const placed = topology({ L: ['proposer', 'leader', 'learner'], x: ['acceptor'], y: ['acceptor'], z: ['acceptor'] });
     const t = ScriptedCluster.withLeader('L', ['L'], { topology: placed });
     t.wipe('L').runFor(5000);

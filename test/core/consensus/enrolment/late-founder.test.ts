@@ -17,7 +17,7 @@ const missed = (): ScriptedCluster => {
 
 test('a founding node that crashed before its enrolment was confirmed votes after a restart, even if the members have changed', () => {
   const t = missed();
-  // It has the data with which it began.
+  // C restarts with its original data.
   t.start('C').runFor(10_000);
   expect(t.gauges('C', 'acceptor')).toMatchObject({ admitted: true, noVote: undefined });
   // Three of four voting nodes are up.
@@ -35,7 +35,7 @@ test('a founding node also votes if it learned of the change and crashed again b
   expect(t.gauges('C', 'acceptor')).toMatchObject({ admitted: true, noVote: undefined });
 });
 
-test('a node with an empty disk is not taken for it', () => {
+test('a node with an empty disk is not mistaken for the founding node', () => {
   const t = missed();
   t.start('C').wipe('C').runFor(10_000);
   expect(t.gauges('C', 'acceptor')).toMatchObject({ formed: false, admitted: false, noVote: expect.stringContaining('replace') });

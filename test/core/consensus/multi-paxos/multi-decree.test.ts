@@ -1,14 +1,14 @@
 import { describe, expect, test } from 'vitest';
 import { ScriptedCluster } from '../scripted-cluster.js';
 
-/** Long enough for every acceptor to have heard of no leader, and for a leader that nobody answers to step down. */
-const SILENCE = 1000;
-/** Long enough for the acceptors to support another, and too short for the leader to know that nobody answers it. */
-const STILL_LEADING = 410;
+/** Long enough for every acceptor to consider the leader silent, and for a leader without replies to step down. */
+const SILENCE_MS = 1000;
+/** Long enough for the acceptors to support another candidate, but too short for the leader to step down. */
+const STILL_LEADING_MS = 410;
 
-/** Time in which nothing arrives anywhere. */
+/** Advances time while all messages are lost. */
 const silence = (t: ScriptedCluster): ScriptedCluster => {
-  t.wait(SILENCE).lose('*→*');
+  t.wait(SILENCE_MS).lose('*→*');
   return t;
 };
 
@@ -27,11 +27,11 @@ describe('S4.1: a slot that is decided is left out of a promise', () => {
     expect(t.applied('C').slice(2)).toEqual(['c', 'd']);
   });
 
-  test('what only votes remember is learned from them: the node that knew it decided is gone, the others were told the commit index', () => {
+  test('a value that survives only as a vote is recovered, although another node knows the commit index', () => {
     const t = ScriptedCluster.withLeader('A', ['A', 'B']);
     t.submit('A', 'c');
     t.lose('A→C', 'accept').deliver('A→B', 'accept').deliver('B→A', 'accepted');
-    // C is told that the slot is chosen, without its value; B holds the value, and is not told.
+    // C learns that the slot is chosen, but not its value. B has the value, but does not learn that it is chosen.
     t.commit().lose('A→B').deliver('A→C', 'heartbeat');
     silence(t.crash('A')).elect('B', 'C');
     const d = t.submit('B', 'd');
@@ -44,7 +44,7 @@ describe('S4.1: a slot that is decided is left out of a promise', () => {
 });
 
 describe('S4.2: a stale commit', () => {
-  test('a vote below the ballot of whoever tells the commit index is not taken for the decision', () => {
+  test('a vote below the ballot that announces the commit index is not treated as the decision', () => {
     const t = ScriptedCluster.withLeader('A', ['A', 'B']);
     const x = t.submit('A', 'x');
     t.lose('A→B,C', 'accept');
@@ -54,11 +54,11 @@ describe('S4.2: a stale commit', () => {
     expect([t.slot(5), t.slot(6)]).toEqual(['barrier', 'y']);
     t.commit().deliver('B→A', 'heartbeat');
     expect(t.applied('A').slice(2)).toEqual([]);
-    // It asks the others for what it lacks.
+    // A requests the missing entries from its peers.
     t.wait(60).deliverAll();
     expect(t.applied('A').slice(2)).toEqual(['y']);
     expect(t.outcome(y)).toBe(3);
-    // What A had left open is asked of the new leader, and happens once.
+    // The open command of A is sent to the new leader, and is executed once.
     t.runFor(1000);
     expect(t.outcome(x)).toBe(4);
     for (const node of ['A', 'B', 'C']) expect(t.applied(node).slice(2)).toEqual(['y', 'x']);
@@ -66,7 +66,7 @@ describe('S4.2: a stale commit', () => {
 });
 
 describe('S4.3: a hole', () => {
-  test('is filled with a no-op, what was voted for is proposed again, and new commands go above', () => {
+  test('is filled with a no-op, recovered entries are proposed again, and new commands follow them', () => {
     const t = ScriptedCluster.withLeader('A', ['A', 'C']);
     t.submit('A', 'p');
     t.deliver('A→B', 'accept').lose('A→C').lose('B→A');
@@ -116,7 +116,7 @@ describe('S4.4: a duplicate', () => {
     t.deliverAll().release(requests).deliverAll();
     expect([5, 6, 7].map((slot) => t.slot(slot))).toEqual(['x', 'y', 'x']);
     expect(t.applied('A').slice(2)).toEqual(['x', 'y']);
-    expect(t.told.filter(({ ticket }) => ticket === x)).toHaveLength(1);
+    expect(t.outcomes.filter(({ ticket }) => ticket === x)).toHaveLength(1);
   });
 });
 
@@ -124,7 +124,7 @@ describe('S4.5: a stale read', () => {
   test('at a leader that was cut off waits, and is refused at its deadline rather than answered with old state', () => {
     const t = ScriptedCluster.withLeader('A', ['A', 'B']);
     // A is cut off, and does not know yet.
-    t.wait(STILL_LEADING).lose('*→*');
+    t.wait(STILL_LEADING_MS).lose('*→*');
     expect(t.leads('A')).toBe(true);
     t.elect('B', 'C').deliverAll('B', 'C');
     const w = t.submit('B', 'w');
@@ -137,9 +137,9 @@ describe('S4.5: a stale read', () => {
     expect(t.outcome(read)).toBe('refused');
   });
 
-  test('sees what was acknowledged before it began once its node is back among the others', () => {
+  test('sees every write that was acknowledged before it started, once its node reconnects', () => {
     const t = ScriptedCluster.withLeader('A', ['A', 'B']);
-    t.wait(STILL_LEADING).lose('*→*');
+    t.wait(STILL_LEADING_MS).lose('*→*');
     t.elect('B', 'C').deliverAll('B', 'C');
     t.submit('B', 'w');
     t.deliverAll('B', 'C');
@@ -152,7 +152,7 @@ describe('S4.5: a stale read', () => {
 describe('S4.6: truncation', () => {
   const options = { snapshot: { slots: 10, bytes: 600 }, tail: 3 };
 
-  test('a leader that stands far behind what others have forgotten installs a snapshot, and fills nothing in with no-ops', () => {
+  test('a leader far behind the truncation point installs a snapshot, and fills no slot with a no-op', () => {
     const t = ScriptedCluster.withLeader('A', ['A', 'C'], { options });
     for (let i = 0; i < 40; i++) {
       t.submit('A', `command ${i}`);
@@ -160,7 +160,7 @@ describe('S4.6: truncation', () => {
     }
     t.commit().deliverAll('A', 'B');
     expect(t.gauges('B', 'acceptor').truncatedBelow).toBeGreaterThan(20);
-    // The others keep their newest entries in memory only as long as they live.
+    // A restart clears the tail of the log that B keeps in memory.
     t.restart('B');
     silence(t.crash('A')).elect('C', 'B');
     expect(t.leads('C')).toBe(true);
@@ -172,12 +172,12 @@ describe('S4.6: truncation', () => {
     for (let slot = 5; slot < 45; slot++) expect(t.slot(slot)).toBe(`command ${slot - 5}`);
   });
 
-  test('an acceptor keeps what no majority of the voting nodes holds in durable snapshots', () => {
+  test('an acceptor keeps the slots that are not in durable snapshots on a majority of the voters', () => {
     const t = ScriptedCluster.withLeader('A', ['A'], { options });
     t.lose('*→*');
     for (let i = 0; i < 40; i++) {
       t.submit('A', `command ${i}`);
-      // B votes, but its learner is told of no commit: only A takes snapshots.
+      // B votes, but its learner receives no commit index, so only A takes snapshots.
       t.deliver('A→B', 'accept').deliver('B→A', 'accepted').lose('*→*');
       t.restart('B');
     }

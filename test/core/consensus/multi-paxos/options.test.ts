@@ -1,5 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import { fitToFrameSize, type MultiPaxosSettings, withDefaults } from '../../../../packages/core/src/consensus/multi-paxos/options.js';
+import {
+  DEFAULTS,
+  fitToFrameSize,
+  type MultiPaxosSettings,
+  withDefaults,
+} from '../../../../packages/core/src/consensus/multi-paxos/options.js';
 
 const MIB = 1024 * 1024;
 
@@ -13,7 +18,7 @@ describe('the sizes of messages', () => {
     expect(on(16 * MIB)).toEqual({ commandBytes: MIB, batchBytes: 65_536, resultBytes: 2 * MIB });
   });
 
-  test('are made to fit a narrow transport, such as NATS as it comes', () => {
+  test('shrink to fit a transport with small frames, such as NATS with its defaults', () => {
     expect(on(MIB)).toEqual({ commandBytes: 640 * 1024, batchBytes: 65_536, resultBytes: 704 * 1024 });
   });
 
@@ -24,10 +29,23 @@ describe('the sizes of messages', () => {
       expect(() => on(MIB, settings)).toThrow(/allow messages of up to \d+ bytes, but the transport carries at most 1048576\. Lower them/);
   });
 
-  test('do not fit a transport that carries next to nothing', () => {
+  test('are rejected if the frames of the transport are too small even for the minimum', () => {
     const least = MIB - 639 * 1024;
     expect(on(least).commandBytes).toBe(1024);
     expect(() => on(least - 1)).toThrow(`commandBytes 1024, batchBytes 65536`);
     expect(() => on(100_000)).toThrow('the transport carries at most 100000');
+  });
+});
+
+describe('options', () => {
+  test('that are partly given keep the remaining defaults, at any depth', () => {
+    const whole = withDefaults({ retry: 200.5, window: { slots: 8 }, election: { most: 9000 } });
+    expect(whole).toEqual({
+      ...DEFAULTS,
+      retry: 200.5,
+      window: { slots: 8, bytes: DEFAULTS.window.bytes },
+      election: { least: DEFAULTS.election.least, most: 9000 },
+    });
+    expect(withDefaults({})).toEqual(DEFAULTS);
   });
 });

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { ScriptedCluster } from '../scripted-cluster.js';
-import { Synod } from '../synod.js';
+import { SingleSlotCluster } from '../single-slot-cluster.js';
 
 describe('S1.1: a ballot is used again', () => {
   test('the checker flags the second value of the ballot at once', () => {
-    const synod = new Synod();
+    const synod = new SingleSlotCluster();
     const before = synod.proposer('1.A', 'x');
     before.prepare('a1', 'a2', 'a3');
     before.accept('a1');
@@ -15,7 +15,7 @@ describe('S1.1: a ballot is used again', () => {
     expect(() => after.accept('a2')).toThrow('OneValuePerBallot');
   });
 
-  test('a leader that restarts takes a new round, finds x, and its old Accept comes too late', () => {
+  test('a restarted leader uses a new round and recovers x, and its old Accept is rejected', () => {
     const t = ScriptedCluster.withLeader('A');
     const x = t.submit('A', 'x');
     const old = t.hold('A→B,C', 'accept');
@@ -32,7 +32,7 @@ describe('S1.1: a ballot is used again', () => {
     expect(t.outcome(x)).toBeUndefined();
   });
 
-  test('a leader that restarts without its disk does not stand at all', () => {
+  test('a leader that restarts without its disk does not campaign', () => {
     const t = ScriptedCluster.withLeader('A');
     t.wipe('A').deliverAll().runFor(3000, 'A');
     t.elect('A');
@@ -43,7 +43,7 @@ describe('S1.1: a ballot is used again', () => {
 
 describe('S1.2: two proposers take the same round', () => {
   test('the higher node id wins, and the two are never promised as equal', () => {
-    const synod = new Synod();
+    const synod = new SingleSlotCluster();
     const [a, b] = [synod.proposer('5.A', 'x'), synod.proposer('5.B', 'y')];
     expect(a.prepare('a1', 'a2', 'a3')).toEqual(['promise', 'promise', 'promise']);
     expect(b.prepare('a1', 'a2')).toEqual(['promise', 'promise']);
@@ -53,13 +53,13 @@ describe('S1.2: two proposers take the same round', () => {
   });
 
   test('the lower node id is refused once the higher was promised', () => {
-    const synod = new Synod();
+    const synod = new SingleSlotCluster();
     synod.proposer('5.B', 'y').prepare('a1');
     expect(synod.proposer('5.A', 'x').prepare('a1')).toEqual(['nack']);
   });
 
   test('rounds compare as numbers, and node ids by code unit', () => {
-    const synod = new Synod();
+    const synod = new SingleSlotCluster();
     synod.proposer('9.A', 'x').prepare('a1');
     expect(synod.proposer('10.A', 'x').prepare('a1')).toEqual(['promise']);
     expect(synod.proposer('9.B', 'x').prepare('a1')).toEqual(['nack']);
@@ -69,8 +69,8 @@ describe('S1.2: two proposers take the same round', () => {
 });
 
 describe('S2.1: a duel', () => {
-  test('proposers that always prepare before the other is accepted decide nothing, and break nothing', () => {
-    const synod = new Synod();
+  test('proposers that keep preempting each other decide nothing, and violate no invariant', () => {
+    const synod = new SingleSlotCluster();
     let last = synod.proposer('1.A', 'x');
     last.prepare('a1', 'a2', 'a3');
     for (let round = 2; round < 20; round++) {
@@ -84,9 +84,9 @@ describe('S2.1: a duel', () => {
     expect(synod.chosen).toBe('x');
   });
 
-  test('leaders that are preempted back off, so that one of two candidates comes to lead', () => {
+  test('preempted candidates back off, so that one of two becomes the leader', () => {
     const t = new ScriptedCluster().form();
-    for (const node of ['A', 'B']) t.tell(node, 'leader', { kind: 'electionTimer' });
+    for (const node of ['A', 'B']) t.trigger(node, 'leader', { kind: 'electionTimer' });
     t.deliver('*→*', 'probe').deliver('*→*', 'probed');
     expect(t.onWire().filter((line) => line.endsWith('prepare'))).toHaveLength(4);
     t.runFor(3000);
@@ -97,7 +97,7 @@ describe('S2.1: a duel', () => {
 
 describe('S2.2: overwritten evidence', () => {
   test('x stays chosen though no majority stores one pair any more, and ballot 3 must pick it', () => {
-    const synod = new Synod();
+    const synod = new SingleSlotCluster();
     const p1 = synod.proposer('1.A', 'x');
     p1.prepare('a1', 'a2');
     p1.accept('a1', 'a2');
@@ -116,7 +116,7 @@ describe('S2.2: overwritten evidence', () => {
 
 describe('S2.3: the value-tally trap', () => {
   test('two acceptors that hold x at different ballots have not chosen it, and a later ballot may choose y', () => {
-    const synod = new Synod();
+    const synod = new SingleSlotCluster();
     const p1 = synod.proposer('1.A', 'x');
     p1.prepare('a1', 'a2');
     p1.accept('a1');
@@ -139,8 +139,8 @@ describe('S2.3: the value-tally trap', () => {
 });
 
 describe('S2.4: a late vote', () => {
-  test('an old Accept is refused by those who promised a higher ballot', () => {
-    const synod = new Synod();
+  test('an old Accept is rejected by acceptors that promised a higher ballot', () => {
+    const synod = new SingleSlotCluster();
     const p1 = synod.proposer('1.A', 'x');
     p1.prepare('a1', 'a2');
     synod.proposer('2.B', 'y').prepare('a1', 'a2');
@@ -150,7 +150,7 @@ describe('S2.4: a late vote', () => {
 
 describe('S2.5: a skipped Prepare', () => {
   test('an acceptor that promised nothing votes at ballot 3, and thereby promises it', () => {
-    const synod = new Synod();
+    const synod = new SingleSlotCluster();
     const p2 = synod.proposer('2.B', 'y');
     p2.prepare('a1', 'a2');
     const p3 = synod.proposer('3.C', 'x');

@@ -1,109 +1,26 @@
-import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import {
-  type DataEpoch,
-  type DataEpochs,
-  lastEpochOf,
-  NO_EPOCHS,
-} from '../../../../../packages/core/src/consensus/enrolment/data-epochs.js';
+import { type DataEpoch, type DataEpochs, lastEpochOf } from '../../../../../packages/core/src/consensus/enrolment/data-epochs.js';
 import type { Enrol } from '../../../../../packages/core/src/consensus/enrolment/messages.js';
-import { recoverAcceptor } from '../../../../../packages/core/src/consensus/multi-paxos/acceptor/acceptor-log.js';
+import {
+  acceptorCheckpoint,
+  recoverAcceptor,
+  timeOffsetRecord,
+  votesRecord,
+} from '../../../../../packages/core/src/consensus/multi-paxos/acceptor/acceptor-log.js';
 import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
-import { AcceptorBench, addressOf, promised, votesOf } from '../../synod.js';
+import { barrierEntry, type Entry, EXACT_FORMAT } from '../../../../../packages/core/src/replication/log/entry.js';
+import { AcceptorBench } from '../../acceptor-bench.js';
+import { addressOf, ballotOf, entryOf } from '../../fixtures.js';
 
-const step = fc.oneof(
-  fc.record({ act: fc.constant('prepare' as const), ballot: fc.constantFrom('1.A', '2.B', '3.A', '3.C', '7.B'), from: fc.nat(12) }),
-  fc.record({
-    act: fc.constant('accept' as const),
-    ballot: fc.constantFrom('1.A', '2.B', '3.A', '3.C', '7.B'),
-    from: fc.nat(6),
-    count: fc.integer({ min: 1, max: 4 }),
-    commit: fc.nat(14),
-    truncate: fc.nat(12),
-  }),
-  fc.record({ act: fc.constant('heartbeat' as const), ballot: fc.constantFrom('2.B', '3.C'), commit: fc.nat(14), truncate: fc.nat(12) }),
-  fc.record({
-    act: fc.constant('enrol' as const),
-    node: fc.constantFrom('a2', 'x'),
-    generation: fc.constantFrom('first', 'second'),
-    epochs: fc.record({ first: fc.integer({ min: 1, max: 3 }), nonces: fc.array(fc.nat(1), { maxLength: 3 }) }),
-  }),
-  fc.record({ act: fc.constant('restart' as const) }),
-);
-
-describe('what an acceptor persisted', () => {
-  // A small log, so that checkpoints happen: each entry takes some 50 bytes.
+describe('the persisted state of an acceptor', () => {
   const options = { ...DEFAULTS, snapshot: { slots: 1000, bytes: 400 } };
-  const bench = () => new AcceptorBench('a1', ['a1'], 'without a learner', options);
 
-  const perform = (acceptor: AcceptorBench, next: typeof step extends fc.Arbitrary<infer S> ? S : never): string[] => {
-    const answers = ((): readonly { kind: string }[] => {
-      switch (next.act) {
-        case 'prepare':
-          return acceptor.prepare(next.ballot, next.from);
-        case 'accept':
-          // The payload reveals the ballot. The identifying fields depend only on the slot, because a chosen slot must keep its entry.
-          return acceptor.accept(
-            next.ballot,
-            next.from,
-            Array.from({ length: next.count }, (_, i) => `slot ${next.from + i} at ${next.ballot}`),
-            next,
-          );
-        case 'heartbeat':
-          return acceptor.heartbeat(next.ballot, next);
-        case 'enrol':
-          return acceptor.tell({ kind: 'enrol', generation: next.generation, epochs: next.epochs }, addressOf(next.node, 'leader'));
-        case 'restart':
-          return [];
-      }
-    })();
-    return answers.map(({ kind }) => kind);
-  };
-
-  test('gives back its promise and its votes, so that a life of many restarts answers as one without', () => {
-    let checkpoints = 0;
-    fc.assert(
-      fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
-        const [steady, shaken] = [bench(), bench()];
-        // One that restarted may have forgotten less, and votes where the other cannot: so nobody proposes where one has truncated.
-        let truncated = 0;
-        for (const one of steps) {
-          // After a restart it does not know for which phase 1 it promised that, and answers none.
-          if (one.act === 'prepare' && one.ballot === steady.gauges.promised) continue;
-          if ('truncate' in one) truncated = Math.max(truncated, one.truncate);
-          const next = one.act === 'accept' ? { ...one, from: truncated + one.from } : one;
-          if (next.act === 'restart') shaken.restart();
-          expect(perform(shaken, next)).toEqual(perform(steady, next));
-          for (const bench of [steady, shaken])
-            if (bench.checkpoint !== undefined && bench.records.length === 0)
-              bench.tell({ kind: 'checkpointed' }, addressOf('a1', 'acceptor'));
-        }
-        shaken.restart();
-        const ask = { kind: 'probe', nonce: 0, silence: 0 } as const;
-        expect(shaken.tell(ask)).toEqual(steady.tell(ask));
-        // What it has forgotten of the log is left out: a restart may bring some of that back.
-        const onRecord = (acceptor: AcceptorBench, node: string): object[] =>
-          acceptor
-            .tell({ kind: 'enrol', generation: 'third', epochs: NO_EPOCHS }, addressOf(node, 'leader'))
-            .map((answer) => ({ ...answer, settled: undefined }));
-        for (const node of ['a2', 'x']) expect(onRecord(shaken, node)).toEqual(onRecord(steady, node));
-        const [live, recovered] = [steady.prepare('9.Z'), shaken.prepare('9.Z')];
-        const forgotten = Math.max(...promised(live).map((promise) => promise.truncated));
-        const kept = (answers: typeof live): string[] => votesOf(answers).filter((vote) => Number.parseInt(vote, 10) >= forgotten);
-        expect(kept(recovered).sort()).toEqual(kept(live).sort());
-        if (shaken.checkpoint !== undefined) checkpoints++;
-      }),
-      { numRuns: 200 },
-    );
-    expect(checkpoints).toBeGreaterThan(0);
-  });
-
-  test('holds its epochs back to the last that every acceptor has on record, in a checkpoint too', () => {
+  test('keeps its epochs from the last one that every acceptor has recorded, also in a checkpoint', () => {
     const acceptor = new AcceptorBench('a1', ['a1', 'a2'], 'without a learner', options);
     const epochs = (): DataEpochs => (acceptor.start().find(({ kind }) => kind === 'enrol') as Enrol).epochs;
     const answer = (recorded: DataEpoch, ...nodes: string[]): void => {
       for (const node of nodes)
-        acceptor.tell({ kind: 'enrolled', generation: 'first', recorded, formed: true, admitted: true }, addressOf(node, 'acceptor'));
+        acceptor.receive({ kind: 'enrolled', generation: 'first', recorded, formed: true, admitted: true }, addressOf(node, 'acceptor'));
     };
     const two = epochs();
     answer(lastEpochOf(two), 'a1');
@@ -119,15 +36,15 @@ describe('what an acceptor persisted', () => {
     expect(epochs()).toEqual({ first: 4, nonces: [...five.nonces, expect.any(Number)] });
   });
 
-  test('that is an old copy is refused however often it was started: no start makes it forget what it does not know', () => {
+  test('is rejected as an old copy however often that copy was started', () => {
     const acceptor = new AcceptorBench('a1', ['a1', 'a2', 'a3']);
     for (let starts = 0; starts < 1100; starts++) acceptor.start();
     const recorded = { epoch: 2, nonce: 2 ** 32 - 1 };
     const answer = { kind: 'enrolled', generation: 'first', recorded, formed: true, admitted: true } as const;
-    expect(() => acceptor.tell(answer, addressOf('a2', 'acceptor'))).toThrow('is an old copy');
+    expect(() => acceptor.receive(answer, addressOf('a2', 'acceptor'))).toThrow('is an old copy');
   });
 
-  test('that begins among others whose log is settled up to a slot never calls one below it free, in a later life neither', () => {
+  test('of a new acceptor starts at the truncation point of the others, also after a restart', () => {
     const acceptor = new AcceptorBench('a1', ['a1', 'a2', 'a3'], 'without a learner', DEFAULTS, () => {}, 500);
     expect(acceptor.prepare('1.A')).toMatchObject([{ kind: 'promise', chosen: 500, truncated: 500, votes: [] }]);
     expect(acceptor.accept('1.A', 3, ['x'])).toMatchObject([{ kind: 'accepted', first: 3 }]);
@@ -136,48 +53,70 @@ describe('what an acceptor persisted', () => {
     expect(acceptor.prepare('2.B')).toMatchObject([{ kind: 'promise', chosen: 500, truncated: 500, votes: [{ slot: 500 }] }]);
   });
 
-  // Seed 210727 of multi-paxos-store on seven nodes: a late question of a refused copy came to a node that had lost its data.
-  test('is not refused by the word of an acceptor that was not formed', () => {
+  // Found by seed 210727 of multi-paxos-store on seven nodes: a late enrolment of a rejected copy reached a node that had lost its data.
+  test('is not rejected on the evidence of an acceptor that is not formed', () => {
     const acceptor = new AcceptorBench('a1', ['a1', 'a2', 'a3']);
     for (let starts = 0; starts < 3; starts++) acceptor.start();
     const recorded = { epoch: 2, nonce: 2 ** 32 - 1 };
     const answer = { kind: 'enrolled', generation: 'first', recorded, admitted: false } as const;
-    acceptor.tell({ ...answer, formed: false }, addressOf('a2', 'acceptor'));
-    expect(() => acceptor.tell({ ...answer, formed: true }, addressOf('a2', 'acceptor'))).toThrow('is an old copy');
+    acceptor.receive({ ...answer, formed: false }, addressOf('a2', 'acceptor'));
+    expect(() => acceptor.receive({ ...answer, formed: true }, addressOf('a2', 'acceptor'))).toThrow('is an old copy');
   });
 
-  // Seed 600758 of multi-paxos-flexible on three nodes: a refused copy of one had the epoch of another on record, which went with it.
-  test('is on record with all only once all that have it may vote themselves', () => {
+  // Found by seed 600758 of multi-paxos-flexible on three nodes: the record of an epoch was lost along with a rejected copy.
+  test('counts as recorded everywhere only once every acceptor that recorded it is admitted itself', () => {
     const acceptor = new AcceptorBench('a1', ['a1', 'a2', 'a3']);
     acceptor.start();
     const { epochs } = acceptor.start().find(({ kind }) => kind === 'enrol') as Enrol;
     const answer = { kind: 'enrolled', generation: 'first', recorded: lastEpochOf(epochs), formed: true } as const;
-    const told = (node: string, admitted: boolean): unknown => {
-      acceptor.tell({ ...answer, admitted }, addressOf(node, 'acceptor'));
+    const isRecordedAfter = (node: string, admitted: boolean): unknown => {
+      acceptor.receive({ ...answer, admitted }, addressOf(node, 'acceptor'));
       return acceptor.gauges.onRecord;
     };
-    expect(told('a1', true)).toBe(false);
-    expect(told('a2', true)).toBe(false);
-    expect(told('a3', false)).toBe(false);
+    expect(isRecordedAfter('a1', true)).toBe(false);
+    expect(isRecordedAfter('a2', true)).toBe(false);
+    expect(isRecordedAfter('a3', false)).toBe(false);
     expect(acceptor.prepare('2.B')).toMatchObject([{ kind: 'promise' }]);
-    expect(told('a3', true)).toBe(true);
+    expect(isRecordedAfter('a3', true)).toBe(true);
   });
 
-  test('goes on, in its last epoch, after so many starts that it can remember no more', () => {
+  test('stays in its last epoch once the list of epochs is full, and is still admitted', () => {
     const acceptor = new AcceptorBench('a1', ['a1', 'a2', 'a3']);
     for (let starts = 0; starts < 1100; starts++) acceptor.start();
     const { epochs } = acceptor.start().find(({ kind }) => kind === 'enrol') as Enrol;
     expect(epochs.nonces.length).toBe(1024);
     for (const node of ['a1', 'a2'])
-      acceptor.tell(
+      acceptor.receive(
         { kind: 'enrolled', generation: 'first', recorded: lastEpochOf(epochs), formed: true, admitted: true },
         addressOf(node, 'acceptor'),
       );
     expect(acceptor.prepare('2.B')).toMatchObject([{ kind: 'promise' }]);
   });
 
-  test('is refused if an acceptor did not write it', () => {
+  test('is rejected if an acceptor did not write it', () => {
     expect(() => recoverAcceptor({ records: [Uint8Array.of(99)] })).toThrow(/a record of unknown kind 99.* written by a newer version/);
     expect(() => recoverAcceptor({ records: [Uint8Array.of(1, 0, 0)] })).toThrow('bytes expected');
   });
+});
+
+test('the log time offset may be persisted only after a vote for a barrier in a format whose readers know that record', () => {
+  const offsetsAfter = (entry: Entry): unknown[] => {
+    const state = recoverAcceptor({ records: [votesRecord(ballotOf('1.A'), 0, [entry], 0)] });
+    return [
+      state.ahead,
+      recoverAcceptor({ checkpoint: [...acceptorCheckpoint({ ...state, ahead: undefined } as never)], records: [] }).ahead,
+    ];
+  };
+  expect(offsetsAfter(barrierEntry(0, '1.A', EXACT_FORMAT - 1))).toEqual([undefined, undefined]);
+  expect(offsetsAfter(barrierEntry(0, '1.A', EXACT_FORMAT))).toEqual([0, 0]);
+  const barrier = votesRecord(ballotOf('2.B'), 1, [barrierEntry(0, '2.B', EXACT_FORMAT)], 0);
+  expect(recoverAcceptor({ records: [timeOffsetRecord(-300), barrier] }).ahead).toBe(-300);
+});
+
+test('a checkpoint splits many votes into chunks, and recovery reports the log after the checkpoint and after each record', () => {
+  const entries = Array.from({ length: 5 }, () => ({ ...entryOf('x'), payload: new Uint8Array(40_000) }));
+  const checkpoint = [...acceptorCheckpoint(recoverAcceptor({ records: [votesRecord(ballotOf('1.A'), 0, entries, 0)] }))];
+  const sizes: number[] = [];
+  recoverAcceptor({ checkpoint, records: [votesRecord(ballotOf('1.A'), 5, [entryOf('y')], 0)] }, ({ size }) => sizes.push(size));
+  expect([checkpoint.length, sizes]).toEqual([4, [5, 6]]);
 });

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import {
   headRecord,
+  membersRecord,
   promiseRecord,
   recoverAcceptor,
 } from '../../../../../packages/core/src/consensus/multi-paxos/acceptor/acceptor-log.js';
@@ -8,7 +9,8 @@ import { DeferredCheckpoint } from '../../../../../packages/core/src/consensus/m
 import { MIN_DEFERRED_VOTE_BYTES } from '../../../../../packages/core/src/consensus/multi-paxos/acceptor/voting-state.js';
 import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
 import type { Membership } from '../../../../../packages/core/src/replication/log/membership-types-and-codecs.js';
-import { AcceptorBench, ballotOf, entryOf } from '../../synod.js';
+import { AcceptorBench } from '../../acceptor-bench.js';
+import { ballotOf, changingTo, entryOf } from '../../fixtures.js';
 
 /** Two of these entries are enough to defer a checkpoint. */
 const ENTRY = { ...entryOf('v'), payload: new Uint8Array(MIN_DEFERRED_VOTE_BYTES / 2) };
@@ -16,7 +18,7 @@ const OPTIONS = { ...DEFAULTS, snapshot: { slots: 1000, bytes: 3 * ENTRY.payload
 
 const vote = (acceptor: AcceptorBench, ballot: string, slots: readonly number[]): void => {
   for (const first of slots)
-    acceptor.tell({ kind: 'accept', ballot: ballotOf(ballot), first, entries: [ENTRY], commit: first, truncate: 0 });
+    acceptor.receive({ kind: 'accept', ballot: ballotOf(ballot), first, entries: [ENTRY], commit: first, truncate: 0 });
 };
 const truncate = (acceptor: AcceptorBench, ballot: string, below: number) => acceptor.heartbeat(ballot, { commit: below, truncate: below });
 
@@ -43,7 +45,7 @@ describe('a checkpoint of an acceptor that retains many bytes of votes', () => {
     expect(recovered(acceptor.checkpoint)).toEqual({ round: 1, below: 3, slots: [] });
     expect(recovered(acceptor.checkpoint, acceptor.records)).toEqual({ round: 1, below: 3, slots: [3, 4] });
 
-    acceptor.tell({ kind: 'checkpointed' });
+    acceptor.receive({ kind: 'checkpointed' });
     vote(acceptor, '1.L', [5]);
     truncate(acceptor, '1.L', 5);
     expect(acceptor.records).toHaveLength(1);
@@ -98,4 +100,9 @@ test('an earlier head record does not lower the promise of a deferred checkpoint
   state.log.truncate(9);
   checkpoint.truncated();
   expect(recoverAcceptor({ checkpoint: [...checkpoint], records: [head] }).promised).toEqual({ round: 2, node: 'b' });
+});
+
+test('a deferred checkpoint follows truncation under the membership that it was created with', () => {
+  const state = recoverAcceptor({ records: [membersRecord(changingTo(['a', 'b']))] });
+  expect(new DeferredCheckpoint(state, 0).followsTruncation).toBe(true);
 });

@@ -3,11 +3,12 @@ import { describe, expect, test } from 'vitest';
 import { acceptorCheckpoint, recoverAcceptor } from '../../../../../packages/core/src/consensus/multi-paxos/acceptor/acceptor-log.js';
 import type { VotedLog } from '../../../../../packages/core/src/consensus/multi-paxos/acceptor/voted-log.js';
 import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
+import { AcceptorBench } from '../../acceptor-bench.js';
+import { ballotOf } from '../../fixtures.js';
 import { ScriptedCluster } from '../../scripted-cluster.js';
-import { AcceptorBench, ballotOf } from '../../synod.js';
 
 describe('a node that restarts', () => {
-  test('goes on from its own snapshot and log, however much newer those of the others are', () => {
+  test('resumes from its own snapshot and log, even if the others have much newer snapshots', () => {
     const options = { snapshot: { slots: 10, bytes: 600 }, tail: 3 };
     const t = new ScriptedCluster({ topology: colocated([...'ABC']), newcomers: [], options }).deliverAll().elect('A').runFor(300);
     t.configure({ ...options, snapshot: { slots: 200, bytes: 12_000 } }).restart('C');
@@ -24,7 +25,7 @@ describe('a node that restarts', () => {
 describe('the votes in a log', () => {
   const proven = (log: VotedLog): boolean[] => [0, 1, 2, 3, 4].map((slot) => log.isProven(slot));
 
-  test('are proven by each leader that said what is chosen, also after checkpoints and restarts', () => {
+  test('stay proven by the commit index of each leader, across checkpoints and restarts', () => {
     const acceptor = new AcceptorBench('a1');
     acceptor.accept('1.A', 0, ['v', 'w', 'x']);
     acceptor.heartbeat('1.A', { commit: 2 });
@@ -42,35 +43,35 @@ describe('the votes in a log', () => {
 
 describe('an acceptor', () => {
   const MIB = 1 << 20;
-  /** It has voted for ten slots of which its learner has saved two, and may forget eight. */
+  /** Returns an acceptor with ten votes, of which its learner has saved two, and the leader allows it to truncate eight. */
   const held = (options: Partial<typeof DEFAULTS> = {}, freeBytes = Number.POSITIVE_INFINITY) => {
     const acceptor = new AcceptorBench('a1', ['a1'], 'with a learner', { ...DEFAULTS, ...options });
     acceptor.freeBytes = freeBytes;
-    acceptor.tell({ kind: 'saved', next: 2 });
+    acceptor.receive({ kind: 'saved', next: 2 });
     acceptor.accept('1.A', 0, [...'0123456789']);
     acceptor.heartbeat('1.A', { commit: 10, truncate: 8 });
     return acceptor;
   };
 
-  test('forgets only what its learner has saved, and the rest once that has', () => {
+  test('truncates only as far as its learner has saved a snapshot', () => {
     const acceptor = held();
     expect(acceptor.gauges.truncatedBelow).toBe(2);
-    acceptor.tell({ kind: 'saved', next: 5 });
+    acceptor.receive({ kind: 'saved', next: 5 });
     expect(acceptor.gauges.truncatedBelow).toBe(5);
-    acceptor.tell({ kind: 'saved', next: 9 });
+    acceptor.receive({ kind: 'saved', next: 9 });
     expect(acceptor.gauges.truncatedBelow).toBe(8);
   });
 
-  test('forgets by leave of the leader that it has promised, and of no earlier one', () => {
+  test('truncates only with the permission of the leader that it has promised', () => {
     const acceptor = held();
     acceptor.prepare('2.B');
-    acceptor.tell({ kind: 'saved', next: 9 });
+    acceptor.receive({ kind: 'saved', next: 9 });
     expect(acceptor.gauges.truncatedBelow).toBe(2);
     acceptor.heartbeat('2.B', { commit: 10, truncate: 7 });
     expect(acceptor.gauges.truncatedBelow).toBe(7);
   });
 
-  test('keeps nothing for its learner if the log would be too large, room is short, or the learner lacks entries anyway', () => {
+  test('retains nothing for its learner if the log would be too large, disk space is low, or the learner already has a gap', () => {
     expect(held({ logBytes: 100 }).gauges.truncatedBelow).toBe(8);
     expect(held({}, MIB).gauges.truncatedBelow).toBe(8);
     const acceptor = held({}, MIB);

@@ -28,21 +28,21 @@ describe('an election', () => {
     expect(rounds(t)).toEqual([1, 2]);
   });
 
-  test('puts its round on disk before the first Prepare leaves', () => {
+  test('persists its round before sending the first Prepare', () => {
     const t = new ScriptedCluster().form();
     t.disk('A').stuck = true;
-    t.tell('A', 'leader', { kind: 'electionTimer' }).lose('A→*', 'askNode').deliver('A→B,C', 'probe').deliver('B,C→A', 'probed');
+    t.trigger('A', 'leader', { kind: 'electionTimer' }).lose('A→*', 'askNode').deliver('A→B,C', 'probe').deliver('B,C→A', 'probed');
     expect(t.onWire('A→*')).toEqual([]);
     t.disk('A').sync();
     t.wait(0);
     expect(t.onWire('A→*')).toEqual(['A→B prepare', 'A→C prepare']);
   });
 
-  test('counts a promise only when it is durable at the acceptor, that of its own node like any other', () => {
+  test('counts a promise only once it is durable, even that of the local acceptor', () => {
     const t = new ScriptedCluster().form();
     t.disk('A').stuck = true;
     t.disk('B').stuck = true;
-    t.tell('A', 'leader', { kind: 'electionTimer' }).lose('A→C').deliver('A→B', 'probe').deliver('B→A', 'probed');
+    t.trigger('A', 'leader', { kind: 'electionTimer' }).lose('A→C').deliver('A→B', 'probe').deliver('B→A', 'probed');
     t.disk('A').sync();
     t.wait(0);
     t.disk('A').stuck = true;
@@ -55,7 +55,7 @@ describe('an election', () => {
 
   test('is won by promises, never by nacks, however many', () => {
     const t = new ScriptedCluster({ topology: colocated(nodes) }).form();
-    t.tell('A', 'leader', { kind: 'electionTimer' }).deliver('A→*', 'probe').deliver('*→A', 'probed');
+    t.trigger('A', 'leader', { kind: 'electionTimer' }).deliver('A→*', 'probe').deliver('*→A', 'probed');
     const nack = { kind: 'nack', ballot: { round: 1, node: 'A' }, promised: { round: 1, node: 'A' } } as const;
     for (const node of ['B', 'C', 'D', 'E']) t.send(`${node}→A`, 'acceptor', 'leader', nack);
     expect(t.leads('A')).toBe(false);
@@ -65,10 +65,10 @@ describe('an election', () => {
     expect(t.leads('A')).toBe(true);
   });
 
-  test('gives a ballot to one machine only, though another runs under the same name and takes the same', () => {
+  test('grants a ballot to only one of two machines that run under the same name', () => {
     const t = new ScriptedCluster({ topology: colocated(nodes) }).form();
-    t.tell('A', 'leader', { kind: 'electionTimer' }).deliver('A→*', 'probe').deliver('*→A', 'probed');
-    // The other A is asked for nothing here, but has the promises of a majority.
+    t.trigger('A', 'leader', { kind: 'electionTimer' }).deliver('A→*', 'probe').deliver('*→A', 'probed');
+    // The other machine named A already has the promises of a majority.
     for (const node of ['C', 'D', 'E'])
       t.send(`A→${node}`, 'leader', 'acceptor', { kind: 'prepare', ballot: { round: 1, node: 'A' }, nonce: 1, from: 0 } as Message);
     expect(t.hold('C,D,E→A', 'promise')).toHaveLength(3);
@@ -80,7 +80,7 @@ describe('an election', () => {
 
   test('counts a node that promises twice once, and no promise for another ballot', () => {
     const t = new ScriptedCluster({ topology: colocated(nodes) }).form();
-    t.tell('A', 'leader', { kind: 'electionTimer' }).deliver('A→*', 'probe').deliver('*→A', 'probed');
+    t.trigger('A', 'leader', { kind: 'electionTimer' }).deliver('A→*', 'probe').deliver('*→A', 'probed');
     t.deliver('A→B', 'prepare');
     const promises = t.hold('B→A', 'promise');
     for (let i = 0; i < 3; i++) t.release(promises);
@@ -110,24 +110,24 @@ describe('pre-vote', () => {
 
   test('requires a quorum without leader contact: an acceptor with recent contact refuses', () => {
     const t = ScriptedCluster.withLeader('A').runFor(500);
-    t.tell('C', 'leader', { kind: 'electionTimer' }).deliverAll();
+    t.trigger('C', 'leader', { kind: 'electionTimer' }).deliverAll();
     expect(rounds(t)).toEqual([1]);
     expect(t.onWire('C→*').filter((line) => line.endsWith('prepare'))).toEqual([]);
   });
 
-  test('counts an answer however long it was on its way: a slow network elects a leader too', () => {
+  test('counts a reply however long it was in transit, so that a slow network can elect a leader', () => {
     const t = new ScriptedCluster().form();
-    t.tell('A', 'leader', { kind: 'electionTimer' }).deliver('A→B', 'probe');
+    t.trigger('A', 'leader', { kind: 'electionTimer' }).deliver('A→B', 'probe');
     const late = t.hold('B→A', 'probed');
-    // By then its own acceptor has been asked many times, and just now.
-    t.wait(3000).tell('A', 'leader', { kind: 'electionTimer' }).lose('*→*');
+    // By then the local acceptor has been probed many times, most recently just now.
+    t.wait(3000).trigger('A', 'leader', { kind: 'electionTimer' }).lose('*→*');
     t.release(late);
     expect(t.onWire('A→B,C')).toEqual(['A→B prepare', 'A→C prepare']);
   });
 
-  test('counts an answer no longer when it came long ago', () => {
+  test('does not count a reply that was received long ago', () => {
     const t = new ScriptedCluster({ topology: colocated(nodes) }).form();
-    t.tell('A', 'leader', { kind: 'electionTimer' }).lose('A→*', 'askNode').deliver('A→B,C', 'probe').deliver('B→A', 'probed');
+    t.trigger('A', 'leader', { kind: 'electionTimer' }).lose('A→*', 'askNode').deliver('A→B,C', 'probe').deliver('B→A', 'probed');
     const late = t.hold('C→A', 'probed');
     t.wait(1000).lose('*→*');
     t.release(late);
@@ -136,10 +136,10 @@ describe('pre-vote', () => {
 
   test('withdraws the support of an acceptor that has since had contact with a leader', () => {
     const t = new ScriptedCluster({ topology: colocated(nodes) }).form();
-    t.tell('A', 'leader', { kind: 'electionTimer' }).deliver('A→B,C,D', 'probe').deliver('B→A', 'probed');
+    t.trigger('A', 'leader', { kind: 'electionTimer' }).deliver('A→B,C,D', 'probe').deliver('B→A', 'probed');
     const [answer] = t.hold('C→A', 'probed');
-    const heard = { ...answer!.message, silent: false } as never;
-    t.send('B→A', 'acceptor', 'leader', heard);
+    const refusal = { ...answer!.message, silent: false } as never;
+    t.send('B→A', 'acceptor', 'leader', refusal);
     t.release([answer!]);
     expect(t.onWire('A→*').filter((line) => line.endsWith('prepare'))).toEqual([]);
     t.deliver('D→A', 'probed');
@@ -171,7 +171,7 @@ describe('check-quorum', () => {
     expect(leaders(t)).toHaveLength(1);
   });
 
-  test('quorum loss: the only node that still reaches a majority comes to lead', () => {
+  test('quorum loss: the only node that still reaches a majority becomes the leader', () => {
     // Every node, including the leader C, reaches only A.
     const t = ScriptedCluster.withLeader('C', ['A', 'C'], { topology: colocated(nodes) });
     for (const node of nodes) for (const other of nodes) if (node !== 'A' && other !== 'A' && node !== other) t.cut(`${node}→${other}`);
@@ -182,7 +182,7 @@ describe('check-quorum', () => {
     expect(t.outcome(written)).toBe(3);
   });
 
-  test('constrained: a node with an old log that alone reaches a majority leads, and catches up', () => {
+  test('constrained election: the only node that reaches a majority becomes the leader despite an old log, and catches up', () => {
     const t = ScriptedCluster.withLeader('C', ['C'], { topology: colocated(nodes) }).cut('C,B,D,E→A');
     for (let i = 0; i < 10; i++) t.submit('C', `command ${i}`);
     t.runFor(100).heal();
@@ -193,10 +193,10 @@ describe('check-quorum', () => {
     expect(t.applied('A')).toHaveLength(11);
   });
 
-  test('a leader whose own disk hangs gives way, though the others answer', () => {
+  test('a leader whose disk hangs steps down, although the other acceptors respond', () => {
     const t = ScriptedCluster.withLeader('A');
     t.disk('A').stuck = true;
-    // Something to persist, so that its own acceptor waits for the disk.
+    // The command makes the local acceptor wait for the disk.
     t.submit('A', 'x');
     t.runFor(10_000);
     expect(t.leads('A')).toBe(false);
@@ -219,7 +219,7 @@ describe('a leader that is preempted', () => {
     expect(t.applied('C')).toContain('x');
   });
 
-  test('follows a leader whose ballot no acceptor has refused: a ballot that was merely tried does not hide a leader', () => {
+  test('follows an active leader even if its own failed ballot was higher', () => {
     // D has no local acceptor, and its Prepare messages are lost.
     const t = new ScriptedCluster({
       topology: topology({
@@ -230,7 +230,7 @@ describe('a leader that is preempted', () => {
         z: ['acceptor'],
       }),
     }).form();
-    t.tell('D', 'leader', { kind: 'electionTimer' }).deliver('D→x,y', 'probe').deliver('x,y→D', 'probed').lose('D→*', 'prepare');
+    t.trigger('D', 'leader', { kind: 'electionTimer' }).deliver('D→x,y', 'probe').deliver('x,y→D', 'probed').lose('D→*', 'prepare');
     t.elect('A').deliverAll('A', 'x', 'y', 'z');
     t.cut('D→x,y,z').runFor(3000).heal().runFor(1000);
     expect(t.gauges('D', 'leader').leader).toBe('A');
@@ -243,7 +243,7 @@ describe('a leader that is preempted', () => {
 describe('a node whose learner is still replaying decided slots', () => {
   const large = 'x'.repeat(200_000);
 
-  test('puts off its election, and proposes none of that again', () => {
+  test('postpones its election, and does not propose the decided slots again', () => {
     const t = ScriptedCluster.withLeader('A');
     for (let i = 0; i < 40; i++) {
       t.submit('A', `${i} ${large}`);
@@ -252,31 +252,31 @@ describe('a node whose learner is still replaying decided slots', () => {
     const chosen = t.gauges('A', 'acceptor').chosen as number;
     for (const node of ['A', 'B', 'C']) t.restart(node);
     expect(t.gauges('A', 'learner').behind).toBeGreaterThan(30);
-    t.tell('A', 'leader', { kind: 'electionTimer' });
+    t.trigger('A', 'leader', { kind: 'electionTimer' });
     expect(t.onWire('A→*').filter((line) => line.endsWith('probe'))).toEqual([]);
     t.wait(100).lose('*→*').elect('A').deliverAll();
     expect(t.leads('A')).toBe(true);
     expect(t.events.filter(({ event, node }) => event === 'leading' && node === 'A').at(-1)?.from).toBeGreaterThanOrEqual(chosen - 1);
   });
 
-  test('stands for election if its learner makes no progress: the missing slots may exist only as votes', () => {
+  test('campaigns if its learner makes no progress, because the missing slots may exist only as votes', () => {
     const t = new ScriptedCluster().form();
-    t.tell('A', 'learner', { kind: 'chosen', first: 0, entries: [], commit: 7 } as never);
+    t.trigger('A', 'learner', { kind: 'chosen', first: 0, entries: [], commit: 7 } as never);
     expect(t.gauges('A', 'learner').behind).toBe(7);
-    t.tell('A', 'leader', { kind: 'electionTimer' });
+    t.trigger('A', 'leader', { kind: 'electionTimer' });
     expect(t.onWire('A→B,C')).toContain('A→B probe');
   });
 
-  test('waits for a learner that fetches a snapshot, as long as fragments come', () => {
+  test('postpones its election while snapshot fragments keep arriving', () => {
     const t = ScriptedCluster.withLeader('A').cut('*→C').wait(1000);
-    const stands = (fetched: number): boolean => {
-      t.lose('*→*').tell('C', 'leader', { kind: 'learnerState', next: 1, behind: 40, fetched, time: 0, format: 2 } as never);
-      t.tell('C', 'leader', { kind: 'electionTimer' });
+    const campaigns = (fetched: number): boolean => {
+      t.lose('*→*').trigger('C', 'leader', { kind: 'learnerState', next: 1, behind: 40, fetched, time: 0, format: 2 } as never);
+      t.trigger('C', 'leader', { kind: 'electionTimer' });
       return t.onWire('C→*').some((line) => line.endsWith('probe'));
     };
-    expect([stands(1), stands(2), stands(2)]).toEqual([false, false, false]);
-    // None has come since.
+    expect([campaigns(1), campaigns(2), campaigns(2)]).toEqual([false, false, false]);
+    // No further fragment arrives.
     t.wait(2000);
-    expect(stands(0)).toBe(true);
+    expect(campaigns(0)).toBe(true);
   });
 });

@@ -14,26 +14,30 @@ import {
   Told,
   whileSynchronized,
 } from '../../../../simulator/src/subjects/replaced-parts.js';
-import { Cluster, counterAt } from '../../../node/cluster.js';
-import { ScriptedCluster, type Setting } from '../../scripted-cluster.js';
+import { counter, counters } from '../../../../support/counters.js';
+import { VirtualCluster } from '../../../../support/virtual-cluster.js';
+import { ScriptedCluster, type ScriptedClusterOptions } from '../../scripted-cluster.js';
 
 const NODES = ['A', 'B', 'C'];
 
-const replaced = (ways: LeaderStrategies, options: Setting['options'] = {}): Setting => ({
+const replaced = (strategies: LeaderStrategies, options: ScriptedClusterOptions['options'] = {}): ScriptedClusterOptions => ({
   options,
-  protocol: { ...multiPaxosLog, leader: (context, effects, placement, given) => new Leader(context, effects, placement, given, ways) },
+  protocol: {
+    ...multiPaxosLog,
+    leader: (context, effects, placement, given) => new Leader(context, effects, placement, given, strategies),
+  },
 });
 const leaders = (t: ScriptedCluster, among = NODES): string[] => among.filter((node) => t.leads(node));
 
-describe('a group with another election', () => {
-  test('is led by the best that is there', () => {
+describe('a group with a custom election rule', () => {
+  test('is led by the most preferred running node', () => {
     const t = new ScriptedCluster(replaced({ election: () => ['C', 'B', 'A'] })).runFor(3000);
     expect(leaders(t)).toEqual(['C']);
     t.crash('C').runFor(3000);
     expect(leaders(t, ['A', 'B'])).toEqual(['B']);
   });
 
-  test('is never led by a node that the rule leaves out, even if no other is there', () => {
+  test('is never led by a node that the rule omits, even if no other node is up', () => {
     const t = new ScriptedCluster(replaced({ election: ({ nodes }) => nodes.filter((node) => node === 'B') })).runFor(3000);
     expect(leaders(t)).toEqual(['B']);
     t.crash('B').runFor(20_000);
@@ -43,43 +47,43 @@ describe('a group with another election', () => {
   });
 
   test('passes the eligible nodes and their progress to its rule', () => {
-    let told: Candidates | undefined;
+    let received: Candidates | undefined;
     const asked = replaced({
       election: (candidates) => {
-        told = candidates;
+        received = candidates;
         return furthestFirst(candidates);
       },
     });
     const t = ScriptedCluster.withLeader('A', ['A', 'B'], asked).runFor(5000);
-    expect(told?.nodes).toEqual(NODES);
-    expect(NODES.map((node) => told?.executed(node))).toEqual(NODES.map((node) => t.gauges(node, 'learner').applied));
+    expect(received?.nodes).toEqual(NODES);
+    expect(NODES.map((node) => received?.executed(node))).toEqual(NODES.map((node) => t.gauges(node, 'learner').applied));
   });
 });
 
-test('the one that has executed most stands first', () => {
+test('the example rule furthestFirst prefers the node that has executed the most', () => {
   const executed = (node: string): number => ({ a: 5, b: 7, c: 5 })[node] ?? 0;
   expect(furthestFirst({ group: 'g', nodes: ['a', 'b', 'c'], executed })).toEqual(['b', 'a', 'c']);
 });
 
-test('another back-off decides how long a leader may be silent', () => {
-  const patient = replaced({ backOff: (bounds, random) => new Doubling({ least: 10 * bounds.least, most: 10 * bounds.most }, random) });
-  const t = ScriptedCluster.withLeader('A', ['A'], patient).crash('A').runFor(3500);
+test('a custom backoff sets how long a leader may be silent', () => {
+  const slow = replaced({ backOff: (bounds, random) => new Doubling({ least: 10 * bounds.least, most: 10 * bounds.most }, random) });
+  const t = ScriptedCluster.withLeader('A', ['A'], slow).crash('A').runFor(3500);
   expect(leaders(t, ['B', 'C'])).toEqual([]);
   t.runFor(5000);
   expect(leaders(t, ['B', 'C'])).toHaveLength(1);
 });
 
-test('a duel doubles the patience up to its bound, and progress ends that', () => {
-  const patience = new Doubling({ least: 100, most: 350 }, { uint32: () => 0 });
+test('the example backoff doubles the timeout on preemption up to its maximum, and resets it on progress', () => {
+  const backoff = new Doubling({ least: 100, most: 350 }, { uint32: () => 0 });
   const times = [1, 2, 3].map(() => {
-    patience.preempted();
-    return patience.time;
+    backoff.preempted();
+    return backoff.time;
   });
-  patience.progressed();
-  expect([...times, patience.time]).toEqual([200, 350, 350, 100]);
+  backoff.progressed();
+  expect([...times, backoff.time]).toEqual([200, 350, 350, 100]);
 });
 
-test('another way to pick values is asked after each phase 1', () => {
+test('a custom value selection is called after each phase 1', () => {
   const open: number[] = [];
   const t = ScriptedCluster.withLeader('A', ['A'], replaced({ picks: () => new Told((slots) => open.push(slots)) }));
   expect(open).toEqual([0]);
@@ -88,7 +92,7 @@ test('another way to pick values is asked after each phase 1', () => {
   expect(open).toHaveLength(2);
 });
 
-test('another phase 2 proposes the commands of clients', () => {
+test('a custom phase 2 proposes the commands of clients', () => {
   const t = ScriptedCluster.withLeader('A', ['A'], replaced({ phase2: (term) => new Measured(term) }));
   const ticket = t.submit('A', 'x');
   t.runFor(1000);
@@ -135,39 +139,34 @@ test('a phase 2 that breaks its contract is caught by the specification in simul
   });
 });
 
-describe('a part of a group', () => {
-  test('is bound like quorums', () => {
-    const cluster = new Cluster();
-    for (const self of ['a', 'b', 'c'])
-      cluster.add(
-        self,
-        group(
-          'others',
-          multiPaxos(),
-          counterAt(self),
-          election(() => ['b']),
-        ),
-      );
-    cluster.run(3000);
+describe('a strategy given as a part of a group', () => {
+  test('applies to that group', () => {
+    const others = group(
+      'others',
+      multiPaxos(),
+      counter,
+      election(() => ['b']),
+    );
+    const cluster = new VirtualCluster({ parts: [counters, others] }).startAll().run(1000);
     expect(cluster.node('a').status().groups.others?.leader).toBe('b');
   });
 
-  test('that its protocol does in a way of its own is refused', () => {
+  test('is rejected if the protocol replaces that step itself', () => {
     const fast = group(
       'counters',
       fastPaxos(),
-      counterAt('a'),
+      counter,
       phase2((term) => new Measured(term)),
     );
     const make = () => createNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), memoryStorage(), fast);
     expect(make).toThrow(expect.objectContaining({ code: 'OVERLAPPING_PARTS', message: expect.stringContaining('phase2') }));
   });
 
-  test('that was given twice is refused by its name', () => {
+  test('is rejected by name if it is given twice', () => {
     const twice = group(
       'counters',
       multiPaxos(),
-      counterAt('a'),
+      counter,
       election(() => ['a']),
       election(() => []),
     );
@@ -178,20 +177,15 @@ describe('a part of a group', () => {
   });
 
   test('an election without a candidate is reported as a reason for having no leader', () => {
-    const cluster = new Cluster();
-    for (const self of ['a', 'b', 'c'])
-      cluster.add(
-        self,
-        group(
-          'others',
-          multiPaxos(),
-          counterAt(self),
-          election(() => ['d']),
-        ),
-      );
-    cluster.run(3000);
-    const { counters, others } = cluster.node('a').status().groups;
-    expect(counters?.obstacle).toBeUndefined();
-    expect(others).toMatchObject({ leader: undefined, obstacle: expect.stringContaining('election(…) must name one that is up') });
+    const others = group(
+      'others',
+      multiPaxos(),
+      counter,
+      election(() => ['d']),
+    );
+    const cluster = new VirtualCluster({ parts: [counters, others] }).startAll().run(1000);
+    const { groups } = cluster.node('a').status();
+    expect(groups.counters?.obstacle).toBeUndefined();
+    expect(groups.others).toMatchObject({ leader: undefined, obstacle: expect.stringContaining('election(…) must name one that is up') });
   });
 });

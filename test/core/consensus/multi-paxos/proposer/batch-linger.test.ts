@@ -1,17 +1,17 @@
 import { expect, test } from 'vitest';
 import { ScriptedCluster } from '../../scripted-cluster.js';
 
-/** So many callers of B ask one after the other, and nobody has answered. */
+/** Submits this many commands at B, without delivering any message. */
 const asked = (callers: number): { t: ScriptedCluster; tickets: number[] } => {
   const t = ScriptedCluster.withLeader('A', ['B']);
   return { t, tickets: Array.from({ length: callers }, (_, i) => t.submit('B', `command ${i}`)) };
 };
 
-test('while few ask, each command leaves at once', () => {
+test('with few callers, each command is sent immediately', () => {
   expect(asked(7).t.onWire('B→A')).toHaveLength(7);
 });
 
-test('while many ask, commands wait for those under way, and then leave together', () => {
+test('with many callers, commands wait for the batches in flight, and are then sent together', () => {
   const { t, tickets } = asked(20);
   const before = t.onWire('B→A').length;
   expect(before).toBeLessThan(10);
@@ -21,7 +21,7 @@ test('while many ask, commands wait for those under way, and then leave together
   for (const ticket of tickets) expect(t.outcome(ticket)).toBeTypeOf('number');
 });
 
-test('nobody waits long for an answer that does not come', () => {
+test('lingering commands are sent after 5 ms even if no reply arrives', () => {
   const { t } = asked(20);
   const before = t.onWire('B→A').length;
   t.wait(5);

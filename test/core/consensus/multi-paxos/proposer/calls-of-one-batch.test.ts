@@ -1,38 +1,47 @@
-import { colocated, group, multiPaxos, type ReplicatedClient, stateMachine } from '@synod/core';
+import { group, multiPaxos, type ProtocolPart, type ReplicatedClient, stateMachine } from '@synod/core';
+import { always, calm } from '@synod/core/simulation';
 import { epaxos } from '@synod/epaxos';
 import { speculativePaxos } from '@synod/speculative-paxos';
 import { expect, test } from 'vitest';
-import { TotalsCluster, totals } from '../../../../support/totals-cluster.js';
-import { Cluster, follow } from '../../../node/cluster.js';
+import { follow } from '../../../../support/follow.js';
+import { type Add, totals } from '../../../../support/totals.js';
+import { VirtualCluster } from '../../../../support/virtual-cluster.js';
 
-test('speculativePaxos: a query is answered though another one of its batch was given up, and a command overtakes it', () => {
-  const cluster = new TotalsCluster(speculativePaxos(totals), colocated(['a', 'b', 'c']), ['outside']).begun();
-  cluster.add('outside', 'x');
+/** Returns three members, and a client on a node of its own. */
+const clusterWithClient = (protocol: ProtocolPart<ReplicatedClient<Add, number, string, number>>) => {
+  const handle = group('totals', protocol);
+  const cluster = new VirtualCluster({ parts: [handle], network: { ...calm, delay: always(5) } }).startAll(['a', 'b', 'c', 'client']);
+  return { cluster, client: cluster.node('client').of(handle) };
+};
+
+test('speculativePaxos: a query completes although another query of its batch timed out and a command overtakes it', () => {
+  const { cluster, client } = clusterWithClient(speculativePaxos(totals));
+  follow(client.submit$({ to: 'x', add: 1 }));
   cluster.run(1000);
-  cluster.world.network.partition(['outside'], ['a', 'b', 'c']);
-  const query = (deadline: number) => follow(cluster.at('outside').query$('x', { deadline }));
+  cluster.isolate('client');
+  const query = (deadline: number) => follow(client.query$('x', { deadline }));
   const [short, long] = [query(500), query(20_000)];
   cluster.run(1000);
   expect(short.error).toBeDefined();
-  cluster.world.network.heal();
-  cluster.add('outside', 'x');
+  cluster.network.heal();
+  follow(client.submit$({ to: 'x', add: 1 }));
   cluster.run(5000);
   expect(long.value).toBeDefined();
 });
 
-test('epaxos: a command happens though another one of its batch was given up while no member could be reached', () => {
-  const cluster = new TotalsCluster(epaxos(totals), colocated(['a', 'b', 'c']), ['guest']).begun();
-  cluster.world.network.partition(['guest'], ['a', 'b', 'c']);
-  const short = cluster.add('guest', 'x', 1, 500);
-  const long = cluster.add('guest', 'x', 10, 20_000);
+test('epaxos: a command is executed although another command of its batch timed out while no member was reachable', () => {
+  const { cluster, client } = clusterWithClient(epaxos(totals));
+  cluster.isolate('client');
+  const short = follow(client.submit$({ to: 'x', add: 1 }, { deadline: 500 }));
+  const long = follow(client.submit$({ to: 'x', add: 10 }, { deadline: 20_000 }));
   cluster.run(1000);
   expect([short.error, long.error]).toMatchObject([{ code: 'UNAVAILABLE' }, undefined]);
-  cluster.world.network.heal();
+  cluster.network.heal();
   cluster.run(2000);
   expect(long.value).toBe(10);
 });
 
-/** Commands and results that a codec of the user's own cannot decode. */
+/** A custom codec that cannot decode the value "bad". */
 const strict = {
   encode: (value: unknown) => new TextEncoder().encode(String(value)),
   decode(bytes: Uint8Array) {
@@ -42,8 +51,7 @@ const strict = {
   },
 };
 
-test('multiPaxos: a command that no replica can decode, and a result that its caller cannot, cost no other call of the batch anything', () => {
-  const cluster = new Cluster();
+test('multiPaxos: an undecodable command or result does not affect the other calls of its batch', () => {
   const echo = () =>
     group(
       'echo',
@@ -57,12 +65,11 @@ test('multiPaxos: a command that no replica can decode, and a result that its ca
       })),
     );
   const handle = echo();
-  for (const self of ['a', 'b', 'c']) cluster.add(self, handle as never);
-  cluster.run(2000);
+  const cluster = new VirtualCluster({ parts: [handle] }).startAll();
   const client = cluster.node('a').of(handle) as unknown as ReplicatedClient;
-  const told = ['one', 'bad', 'two', 'ask for bad', 'three'].map((command) => follow(client.submit$(command)));
+  const calls = ['one', 'bad', 'two', 'ask for bad', 'three'].map((command) => follow(client.submit$(command)));
   cluster.run(1000);
-  expect(told.map(({ value, error }) => value ?? (error as Error & { code?: string }).code ?? (error as Error).message)).toEqual([
+  expect(calls.map(({ value, error }) => value ?? (error as Error & { code?: string }).code ?? (error as Error).message)).toEqual([
     'did one',
     'COMMAND_REFUSED',
     'did two',

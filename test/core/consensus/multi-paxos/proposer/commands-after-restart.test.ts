@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { lastEra, led, serves } from '../../membership-helpers.js';
+import { clusterOf, expectServes, lastEra } from '../../membership-helpers.js';
 import type { ScriptedCluster } from '../../scripted-cluster.js';
 
-/** Until the log has said that the members are others. */
+/** Runs until the membership change is decided. */
 const untilDecided = (t: ScriptedCluster, at: string): ScriptedCluster => {
   for (let left = 2000; t.gauges(at, 'proposer').membersVersion !== 1; left--) {
     if (left === 0) throw new Error('nothing was decided');
@@ -11,24 +11,24 @@ const untilDecided = (t: ScriptedCluster, at: string): ScriptedCluster => {
   return t;
 };
 
-test('a single node takes commands after a restart, though a newcomer died before it could vote', () => {
-  const t = led('A', 'B');
+test('a single node accepts commands after a restart, although a new member crashed before it could vote', () => {
+  const t = clusterOf('A', 'B');
   t.changeMembers('A', { add: ['B'], force: true });
   untilDecided(t, 'A').crash('B').runFor(1000);
   expect(lastEra(t, 'A', 'lead')).toBe(0);
-  serves(t, 'A', 'x');
+  expectServes(t, 'A', 'x');
   t.crash('A').start('A').runFor(5000);
   expect(t.leads('A')).toBe(true);
-  expect(serves(t, 'A', 'y')).toEqual(['begun', 'x', 'y']);
+  expect(expectServes(t, 'A', 'y')).toEqual(['begun', 'x', 'y']);
 });
 
-test('three of five voting nodes take commands after a restart of one, though two of the next ones died before a change took effect', () => {
-  const t = led('ABCDE', '');
+test('three of five voters accept commands after one restarts, although two remaining members crashed before a change took effect', () => {
+  const t = clusterOf('ABCDE', '');
   t.changeMembers('A', { remove: ['D', 'E'] });
   untilDecided(t, 'A').crash('B').crash('C').runFor(2000);
   expect(lastEra(t, 'A', 'lead')).toBe(0);
-  serves(t, 'A', 'x');
+  expectServes(t, 'A', 'x');
   t.restart('A').wait(1000).lose('*→*').elect('A', 'D', 'E').runFor(5000);
   expect(t.leads('A')).toBe(true);
-  expect(serves(t, 'A', 'y')).toEqual(['begun', 'x', 'y']);
+  expect(expectServes(t, 'A', 'y')).toEqual(['begun', 'x', 'y']);
 });

@@ -2,19 +2,19 @@ import { colocated } from '@synod/core';
 import { describe, expect, test } from 'vitest';
 import { ScriptedCluster } from '../../scripted-cluster.js';
 
-/** Long enough for every acceptor to have heard of no leader. */
-const SILENCE = 1000;
+/** Long enough for every acceptor to consider the leader silent. */
+const SILENCE_MS = 1000;
 const FIVE = colocated(['A', 'B', 'C', 'D', 'E']);
 
 const silence = (t: ScriptedCluster): ScriptedCluster => {
-  t.wait(SILENCE).lose('*→*');
+  t.wait(SILENCE_MS).lose('*→*');
   return t;
 };
 
 const times = (applied: readonly string[], command: string): number => applied.filter((one) => one === command).length;
 
-/** A leads, and x of a client of B is chosen by the votes of A and `voters`; A executes it, and dies before anybody hears of it. */
-const chosenInSecret = (t: ScriptedCluster, voters: string, deadline?: number): number => {
+/** Lets A and `voters` choose the command x of B. The leader A executes it, and crashes before any other node learns the decision. */
+const chosenUnannounced = (t: ScriptedCluster, voters: string, deadline?: number): number => {
   const x = t.submit('B', 'x', deadline);
   t.deliver('B→A', 'request').deliver(`A→${voters}`, 'accept').deliver(`${voters}→A`, 'accepted');
   expect(t.applied('A')).toContain('x');
@@ -23,10 +23,10 @@ const chosenInSecret = (t: ScriptedCluster, voters: string, deadline?: number): 
   return x;
 };
 
-describe('S4.4: a duplicate of what is chosen, and known to votes alone', () => {
+describe('S4.4: a duplicate of a command that is chosen, but known only from votes', () => {
   test('a new leader that did not vote for it proposes it again in its slot, and the client has one result', () => {
     const t = ScriptedCluster.withLeader('A', ['A', 'B']);
-    const x = chosenInSecret(t, 'C');
+    const x = chosenUnannounced(t, 'C');
     silence(t).elect('B', 'C').deliverAll();
     expect([5, 6, 7].map((slot) => t.slot(slot))).toEqual(['x', 'barrier', undefined]);
     expect(t.outcome(x)).toBe(3);
@@ -34,11 +34,11 @@ describe('S4.4: a duplicate of what is chosen, and known to votes alone', () => 
     for (const node of ['A', 'B', 'C']) expect(t.applied(node).slice(2)).toEqual(['x']);
   });
 
-  test('a retry that comes before the new leader leads waits for it, and is not proposed beside what phase 1 found', () => {
+  test('a retry that arrives during the election waits for it, and is not proposed in addition to the recovered entry', () => {
     const t = ScriptedCluster.withLeader('A', ['A', 'B']);
-    const x = chosenInSecret(t, 'C', 60_000);
+    const x = chosenUnannounced(t, 'C', 60_000);
     silence(t);
-    // B asks again, and turns to this leader and that, while nobody leads.
+    // B retries at one node after another while there is no leader.
     for (let asked = false; !asked; asked = t.onWire('B→C').includes('B→C request')) t.wait(50);
     t.deliver('B→C', 'request');
     expect(t.onWire('C→A')).not.toContain('C→A request');
@@ -47,9 +47,9 @@ describe('S4.4: a duplicate of what is chosen, and known to votes alone', () => 
     expect(t.outcome(x)).toBe(3);
   });
 
-  test('a retry that comes after the new leader has executed it wins a slot of its own, and has the first result', () => {
+  test('a retry that arrives after the new leader has executed the command takes another slot, and returns the first result', () => {
     const t = ScriptedCluster.withLeader('A', ['A', 'B']);
-    const x = chosenInSecret(t, 'C');
+    const x = chosenUnannounced(t, 'C');
     silence(t).elect('C', 'B').lose('C→B', 'leading').deliver('C→B', 'accept').deliver('B→C', 'accepted');
     expect([5, 6, 7].map((slot) => t.slot(slot))).toEqual(['x', 'barrier', undefined]);
     // The reply is lost a second time.
@@ -60,18 +60,18 @@ describe('S4.4: a duplicate of what is chosen, and known to votes alone', () => 
     for (const node of ['B', 'C']) expect(t.applied(node).filter((command) => command === 'x')).toEqual(['x']);
   });
 
-  test('one surviving vote of three is enough: of five nodes two are gone', () => {
+  test('one surviving vote of three is enough when two of five nodes have crashed', () => {
     const t = ScriptedCluster.withLeader('A', ['A', 'B'], { topology: FIVE });
-    const x = chosenInSecret(t, 'D,E');
+    const x = chosenUnannounced(t, 'D,E');
     silence(t.crash('D')).elect('C', 'B', 'E').deliverAll().commit().deliverAll();
     expect(t.slot(5)).toBe('x');
     expect(t.outcome(x)).toBe(3);
     for (const node of ['B', 'C', 'E']) expect(times(t.applied(node), 'x')).toBe(1);
   });
 
-  test('leader after leader executes it and dies before its reply: it happens once', () => {
+  test('the command takes effect once although successive leaders execute it and crash before replying', () => {
     const t = ScriptedCluster.withLeader('A', ['A', 'B'], { topology: FIVE });
-    const x = chosenInSecret(t, 'D,E');
+    const x = chosenUnannounced(t, 'D,E');
     silence(t).elect('C', 'B', 'D');
     t.deliver('C→D,E', 'accept').deliver('D,E→C', 'accepted');
     expect(times(t.applied('C'), 'x')).toBe(1);
@@ -83,21 +83,21 @@ describe('S4.4: a duplicate of what is chosen, and known to votes alone', () => 
     for (const node of FIVE.nodes) expect(times(t.applied(node), 'x')).toBe(1);
   });
 
-  test('a caller that was told "unknown" in between has the first result when it asks again', async () => {
+  test('a caller that retries after an unknown outcome receives the first result', async () => {
     const t = ScriptedCluster.withLeader('A', ['A', 'B']);
-    const x = chosenInSecret(t, 'C', 500);
+    const x = chosenUnannounced(t, 'C', 500);
     silence(t);
     expect(t.outcome(x)).toBe('unknown');
     t.elect('C', 'B').deliverAll();
     const again = t.retry(x);
     t.runFor(500, 'B', 'C');
-    // Promises have had their turn.
+    // Let promise callbacks run.
     await new Promise((resolve) => setImmediate(resolve));
     expect(t.outcome(again)).toBe(3);
     for (const node of ['B', 'C']) expect(times(t.applied(node), 'x')).toBe(1);
   });
 
-  test('a session whose opening was chosen in secret is the one that the client is given by the next leader', () => {
+  test("the next leader returns the session whose opening was chosen without the client's knowledge", () => {
     const t = ScriptedCluster.withLeader('A', ['A']);
     const x = t.submit('B', 'x');
     t.deliver('B→A', 'request').deliver('A→C', 'accept').deliver('C→A', 'accepted');

@@ -8,11 +8,11 @@ import { LeaderHint } from '../../../../../packages/core/src/consensus/multi-pax
 import { ReadProxy } from '../../../../../packages/core/src/consensus/multi-paxos/reads/read-proxy.js';
 import { placementOf } from '../../../../../packages/core/src/consensus/multi-paxos/role-placement.js';
 import { encodeOutcomes, type Outcome } from '../../../../../packages/core/src/replication/log/batch-encoding.js';
+import { addressOf } from '../../fixtures.js';
 import { readsOfB } from '../../proposer-reads.js';
 import { ScriptedCluster } from '../../scripted-cluster.js';
-import { addressOf } from '../../synod.js';
 
-test('a node that sees all but the leader serves commands and reads through another, and says so', () => {
+test('a node that reaches all nodes except the leader relays commands and reads through a peer, and reports it', () => {
   const t = ScriptedCluster.withLeader('A', ['A', 'B']);
   t.runFor(1000).cut('A→B', 'B→A');
   const commands = [1, 2, 3].map((i) => {
@@ -24,7 +24,7 @@ test('a node that sees all but the leader serves commands and reads through anot
   const read = t.query('B');
   t.runFor(2000);
   expect(t.outcome(read)).toEqual(t.applied('A'));
-  // It is as quick as through two nodes, not as long as a leader is waited for.
+  // The call takes two hops, and does not wait for the leader to time out.
   const quick = t.submit('B', 'quick');
   t.runFor(100);
   expect(t.outcome(quick)).toBe(6);
@@ -34,7 +34,7 @@ test('a node that sees all but the leader serves commands and reads through anot
   ]);
 });
 
-test('it does not say that the leader answers again while it has given up the other, and asks its own node', () => {
+test('a late reply through an abandoned relay is not reported as a recovery of the leader', () => {
   const t = ScriptedCluster.withLeader('A', ['A', 'B']);
   t.runFor(1000).cut('A→B', 'B→A').submit('B', 'x');
   t.runFor(2000);
@@ -47,7 +47,7 @@ test('it does not say that the leader answers again while it has given up the ot
   expect(t.events.map(({ event }) => event)).not.toContain('leader answers');
 });
 
-test('it says which leader answers again', () => {
+test('the recovery of the direct link is reported with the name of the leader', () => {
   const t = ScriptedCluster.withLeader('A', ['A', 'B']);
   t.runFor(1000).cut('A→B', 'B→A');
   const submitFor = (seconds: number) => {
@@ -62,7 +62,7 @@ test('it says which leader answers again', () => {
   expect(t.events.filter(({ event }) => event === 'leader answers')).toMatchObject([{ node: 'B', leader: 'A' }]);
 });
 
-test('a leader that does not answer is not asked for 5 s, nor taken for the one that passes on', () => {
+test('an unresponsive leader is neither contacted nor used as a relay for 5 s', () => {
   let now = 0;
   const nodes = ['A', 'B', 'C'];
   const belief = new LeaderHint('A', placementOf(colocated(nodes)), new SeededRandom(1), () => now);
@@ -81,7 +81,7 @@ test('a leader that does not answer is not asked for 5 s, nor taken for the one 
 });
 
 describe('a leader that answered late once', () => {
-  /** Its answer came so many ms after it had been given up. */
+  /** Returns a hint whose leader replied `ms` after it had timed out. */
   const late = (ms: number): LeaderHint => {
     let now = 0;
     const belief = new LeaderHint('A', placementOf(colocated(['A', 'B', 'C'])), new SeededRandom(1), () => now);
@@ -92,21 +92,21 @@ describe('a leader that answered late once', () => {
     return belief;
   };
 
-  test('is given twice as long from then on, but 3 s at most, and less again once it answers sooner', () => {
+  test('gets twice its latency as timeout, at most 3 s, and a shorter one once it replies faster', () => {
     expect([100, 4000].map((ms) => late(ms).timeoutMs)).toEqual([2 * (DEFAULTS.retry + 100), 3000]);
-    // It says nothing of how long an answer takes that was asked for more than once.
+    // A reply to a resent request gives no latency sample.
     const same = late(4000);
     same.answered('C');
     expect(same.timeoutMs).toBe(3000);
-    const patienceFor = (took: number): number => {
+    const timeoutAfter = (took: number): number => {
       const belief = late(4000);
       for (let i = 0; i < 200; i++) belief.answered('C', took);
       return belief.timeoutMs;
     };
-    expect([10, 600, 5000].map(patienceFor)).toEqual([DEFAULTS.retry, 1200, 3000]);
+    expect([10, 600, 5000].map(timeoutAfter)).toEqual([DEFAULTS.retry, 1200, 3000]);
   });
 
-  test('is not waited for once more if that does not help: others pass its answers on, and the way to it is cut', () => {
+  test('gets the default timeout again if it times out once more, because its replies may be relayed over a broken link', () => {
     const belief = late(4000);
     belief.suspectLeader();
     belief.answered('C');
@@ -114,7 +114,7 @@ describe('a leader that answered late once', () => {
   });
 });
 
-test('two nodes that take each other for the leader do not send a proposer to and fro without a pause', () => {
+test('two nodes that name each other as the leader cannot redirect a proposer in a tight loop', () => {
   let now = 0;
   const belief = new LeaderHint('C', placementOf(colocated(['A', 'B', 'C'])), new SeededRandom(1), () => now);
   const goes = (): number => Array.from({ length: 100 }, (_, i) => belief.onHint(i % 2 === 0 ? 'A' : 'B')).filter(Boolean).length;
@@ -123,7 +123,7 @@ test('two nodes that take each other for the leader do not send a proposer to an
   expect(goes()).toBe(3);
 });
 
-test('nor does a node that is no member take it for that one', () => {
+test('a client outside the cluster does not use the unresponsive leader as a relay either', () => {
   const belief = new LeaderHint('D', placementOf(colocated(['A', 'B', 'C'])), new SeededRandom(1), () => 0);
   belief.onHint('C');
   const through = Array.from({ length: 6 }, () => {
@@ -133,7 +133,7 @@ test('nor does a node that is no member take it for that one', () => {
   expect(new Set(through)).toEqual(new Set(['A', 'B', undefined]));
 });
 
-test('a node passes nothing on that leads, or whose own leader role did not answer', () => {
+test('a proposer uses no relay once it knows a new leader, or if the unresponsive leader is its own node', () => {
   const beliefOf = (own: string, leader: string): LeaderHint => {
     const belief = new LeaderHint(own, placementOf(colocated(['A', 'B', 'C'])), new SeededRandom(1), () => 0);
     belief.onHint(leader);
@@ -147,7 +147,7 @@ test('a node passes nothing on that leads, or whose own leader role did not answ
   expect([own.unresponsiveLeader, own.onHint('A'), own.leader]).toEqual([undefined, true, 'A']);
 });
 
-test('what a node answers that passes on a read is told to the node that asks, as far as it is new there', () => {
+test('a relay forwards only the new answers of a read to the requesting node', () => {
   const sent: unknown[] = [];
   const effects = { send: (_: unknown, message: unknown) => sent.push(message) } as unknown as Effects<MultiPaxosMessage>;
   const reads = new ReadProxy(
@@ -163,7 +163,7 @@ test('what a node answers that passes on a read is told to the node that asks, a
   expect(sent).toEqual([{ kind: 'answers', id: 5, index: 7, first: 1, outcomes: encodeOutcomes([outcomes[1]]) }]);
 });
 
-test('a read of another node is not passed on once more, or two nodes without the leader would send it to and fro', () => {
+test('a relayed read is not relayed again, so that it cannot loop between two nodes without a leader', () => {
   const passedOn = (ask: 'start' | 'startProxied'): readonly string[] => {
     const { reads, sent, call } = readsOfB({}, { belief: { leader: 'C', relay: 'C' } });
     reads[ask]([call()]);

@@ -13,7 +13,7 @@ const count = (applied: readonly string[], command: string): number => applied.f
 
 const call = (): CommandCall => new CommandCall(new Uint8Array(1), 1000, { resolve: () => {}, reject: () => {} });
 
-/** Promises have had their turn. */
+/** Lets promise callbacks run. */
 const settled = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 describe('a command', () => {
@@ -49,7 +49,7 @@ describe('a command', () => {
     for (const node of ['B', 'C']) expect(count(t.applied(node), 'x')).toBe(1);
   });
 
-  test('whose outcome was unknown is asked for again by its caller, and was executed once', () => {
+  test('whose outcome was unknown can be retried, and is executed once', () => {
     const t = ScriptedCluster.withLeader('A', ['A', 'B']);
     const x = t.submit('B', 'x', 200);
     t.deliver('B→A', 'request').deliver('A→C', 'accept').deliver('C→A', 'accepted').lose('A→B').cut('A→B', 'C→B').runFor(300);
@@ -59,11 +59,11 @@ describe('a command', () => {
     t.runFor(2000);
     expect(t.outcome(again)).toBe(3);
     for (const node of ['A', 'B', 'C']) expect(count(t.applied(node), 'x')).toBe(1);
-    // What was told once stays known.
+    // A further retry returns the same result.
     expect(t.outcome(t.retry(x))).toBe(3);
   });
 
-  test('has its own result when its caller asks again, though that of another came first', () => {
+  test('returns its own result on a retry, even if the reply to another command arrived first', () => {
     const t = ScriptedCluster.withLeader('A', ['A', 'B']);
     const tickets = ['x', 'y'].map((command) => t.submit('B', command, 200));
     t.deliver('B→A', 'request').deliver('A→C', 'accept').deliver('C→A', 'accepted');
@@ -78,10 +78,10 @@ describe('a command', () => {
 
   test.each([
     ['late', NEWEST_FORMAT],
-    // Without a last moment, as in a log of that format, no time is too late for the others.
+    // Format 1 has no deadlines, so other copies of the request never expire.
     ['late', 1],
     ['too many outstanding', NEWEST_FORMAT],
-  ] as const)('is still under way when one copy of it is answered with "%s": another may be executed (format %i)', (status, format) => {
+  ] as const)('stays pending if one copy is rejected as "%s", because another may be executed (format %i)', (status, format) => {
     const t = ScriptedCluster.withLeader('A', ['A', 'B'], { options: { format } });
     const x = t.submit('B', 'x');
     const requests = t.hold('B→A', 'request');
@@ -94,7 +94,7 @@ describe('a command', () => {
     expect([t.outcome(x), count(t.applied('A'), 'x')]).toEqual([3, 1]);
   });
 
-  test('is asked for again and again through the error that its caller was told first', () => {
+  test('can be retried repeatedly through its first error', () => {
     const t = ScriptedCluster.withLeader('A', ['A', 'B']);
     const x = t.submit('B', 'x', 200);
     t.lose('*→*').cut('A→B', 'C→B').runFor(300);
@@ -112,7 +112,7 @@ describe('a command', () => {
     for (const node of ['A', 'B', 'C']) expect(count(t.applied(node), 'x')).toBe(1);
   });
 
-  test('stays unknown if there is no room to ask for it again: nobody is told that nothing happened', async () => {
+  test('stays unknown, and is not reported as refused, if the queue is too full to retry it', async () => {
     let room = true;
     let last: Submit | Retry | Ask | undefined;
     const send = (message: Submit | Retry | Ask): void => {
@@ -139,7 +139,7 @@ describe('a command', () => {
     expect(last).toMatchObject({ kind: 'retry', unknown: calls[0] });
   });
 
-  test('goes to the leader that its proposer shows, until that does not answer', () => {
+  test('is sent to the leader in the status of its proposer, which is cleared when that leader times out', () => {
     const t = ScriptedCluster.withLeader('A', ['B']);
     expect(t.gauges('B', 'proposer').leader).toBe('A');
     t.submit('B', 'x');
@@ -147,7 +147,7 @@ describe('a command', () => {
     expect(t.gauges('B', 'proposer').leader).toBeUndefined();
   });
 
-  test('is executed though its caller would wait for ever', () => {
+  test('with an infinite deadline is executed', () => {
     const t = ScriptedCluster.withLeader('A', ['B']);
     const x = t.submit('B', 'x', Number.POSITIVE_INFINITY);
     t.deliverAll().wait(10).deliverAll();
@@ -163,7 +163,7 @@ describe('a command', () => {
     expect(tickets.map((ticket) => t.outcomeOf(ticket))).toMatchObject([undefined, undefined, { code: 'OVERLOADED' }]);
   });
 
-  test('is awaited as long as one caller of its batch is, though another may ask again no more', () => {
+  test('keeps its batch in flight while any caller of that batch still waits', () => {
     const outstanding = new InFlightBatches(100, encodeCommands);
     const [shared, alone] = [outstanding.add([call(), call()]), outstanding.add([call()])];
     for (const batch of [shared, alone]) outstanding.abandon(batch, 0);
@@ -172,7 +172,7 @@ describe('a command', () => {
     expect(outstanding.commands).toBe(2);
   });
 
-  test('can be asked for until its room is needed, the oldest first to go', () => {
+  test('can be retried until its space is needed, and the oldest is evicted first', () => {
     const outstanding = new InFlightBatches(100, encodeCommands);
     const calls = [call(), call(), call()];
     const batches = calls.map((one) => outstanding.add([one]));
@@ -182,7 +182,7 @@ describe('a command', () => {
     expect(calls.map((one) => outstanding.resume(one, call()))).toEqual([undefined, ...batches.slice(1)]);
   });
 
-  test('is given up at its deadline though others come all the time', () => {
+  test('times out at its deadline although other commands keep arriving', () => {
     const t = ScriptedCluster.withLeader('A', ['A', 'B']);
     t.cut('B→*');
     const x = t.submit('B', 'x', 200);
@@ -193,7 +193,7 @@ describe('a command', () => {
     expect(t.outcome(x)).toBe('unknown');
   });
 
-  test('that never left its proposer is refused at its deadline: nothing happened', () => {
+  test('that never left its proposer is refused at its deadline, and has no effect', () => {
     const t = new ScriptedCluster().form();
     const x = t.submit('A', 'x', 100);
     t.wait(200);
@@ -204,7 +204,7 @@ describe('a command', () => {
 });
 
 describe('a session', () => {
-  test('is opened once though the client asks again and again', () => {
+  test('is opened once although the request is duplicated', () => {
     const t = new ScriptedCluster().form().elect('A').deliverAll();
     const x = t.submit('B', 'x');
     const opens = t.hold('B→A', 'request');
@@ -214,14 +214,14 @@ describe('a session', () => {
     expect(t.gauges('A', 'learner').sessions).toBe(1);
   });
 
-  test('of an earlier life answers nothing to the next: a restarted proposer opens its own', () => {
+  test('is not reused by a restarted proposer, which ignores its replies', () => {
     const t = ScriptedCluster.withLeader('A', ['A', 'B']);
     t.submit('B', 'x');
     t.deliver('B→A', 'request').deliver('A→C', 'accept').deliver('C→A', 'accepted');
     const replies = t.hold('A→B', 'reply');
     t.restart('B').submit('B', 'first');
     t.runFor(500);
-    // Its batch has the number that x had in the other session.
+    // This batch has the same sequence number as x had in the old session.
     const y = t.submit('B', 'y');
     expect(t.release(replies).outcome(y)).toBeUndefined();
     t.runFor(500);
@@ -229,7 +229,7 @@ describe('a session', () => {
     expect(t.applied('A').slice(2)).toEqual(['x', 'first', 'y']);
   });
 
-  test('of an earlier life is not taken for the one that a restarted proposer opens, however late its opening is answered', () => {
+  test('is not adopted by a restarted proposer that receives a late reply to the old opening', () => {
     const t = new ScriptedCluster().form().elect('A').deliverAll();
     t.submit('B', 'x');
     t.deliver('B→A', 'request').deliver('A→C', 'accept').deliver('C→A', 'accepted');
@@ -260,7 +260,7 @@ describe('a session', () => {
     expect(t.applied('A')).not.toContain('x');
   });
 
-  test('that was forgotten while its client was idle leaves nothing unknown: the next command is sent under another', () => {
+  test('that was evicted while its client was idle causes no unknown outcome: the next command uses a new session', () => {
     const options = { sessions: { sessions: 2, bytes: 1 << 20, outstanding: 100 } };
     const t = ScriptedCluster.withLeader('A', ['B'], { options });
     t.submit('A', 'newer');
@@ -272,7 +272,7 @@ describe('a session', () => {
     for (const node of ['A', 'B', 'C']) expect(count(t.applied(node), 'x')).toBe(1);
   });
 
-  test('that was forgotten is not taken for its successor because an answer from then comes late', () => {
+  test('that was evicted is not adopted again because of a late reply to its opening', () => {
     const options = { sessions: { sessions: 2, bytes: 1 << 20, outstanding: 100 } };
     const t = new ScriptedCluster({ options }).form().elect('A').deliverAll();
     t.submit('B', 'first');
@@ -282,13 +282,13 @@ describe('a session', () => {
     for (const node of ['A', 'C']) t.submit(node, `from ${node}`);
     t.runFor(6000).submit('B', 'second');
     t.runFor(6000);
-    // B asks whether its session is still there.
+    // B checks whether its session still exists.
     const x = t.submit('B', 'x');
     t.release(opened).runFor(1000);
     expect([t.outcome(x), count(t.applied('A'), 'x')]).toEqual([5, 1]);
   });
 
-  test('that nothing was heard of for long is kept if it is still there, and so is what its client does not know yet', () => {
+  test('that was silent for long is reused if it still exists, and keeps the results of unknown outcomes', () => {
     const t = ScriptedCluster.withLeader('A', ['A', 'B']);
     const x = t.submit('B', 'x', 200);
     t.deliver('B→A', 'request').lose('A→B').cut('A→B', 'C→B').runFor(6000);
@@ -301,7 +301,7 @@ describe('a session', () => {
     expect(t.gauges('A', 'learner').sessions).toBe(2);
   });
 
-  test('that nothing is heard of lets no new command go: it is refused, and not unknown', () => {
+  test('that cannot be confirmed sends no new command, so the command is refused rather than unknown', () => {
     const t = ScriptedCluster.withLeader('A', ['A', 'B']);
     t.cut('B→*').runFor(6000);
     const x = t.submit('B', 'x', 1000);
@@ -321,7 +321,7 @@ describe('a session', () => {
     expect(tickets.map((ticket) => t.outcome(ticket))).toEqual([5, 4, 3]);
   });
 
-  test('makes room for new commands when those that nobody waits for any more have filled its window', () => {
+  test('evicts abandoned commands that fill its window to make room for new ones', () => {
     const options = { window: { slots: 1024, bytes: 300_000 } };
     const t = ScriptedCluster.withLeader('A', ['A', 'B'], { options });
     const large = Array.from({ length: 3 }, (_, i) => t.submit('B', `${i}`.repeat(100_000), 500));
@@ -331,16 +331,16 @@ describe('a session', () => {
     const x = t.submit('B', 'x', 2000);
     t.runFor(1500);
     expect(t.outcome(x)).toBeTypeOf('number');
-    // Its number was given up for that.
+    // The batch of this command was evicted.
     const again = t.retry(large[0] as number);
     t.runFor(100);
     expect(t.outcome(again)).toBe('unknown');
   });
 
   test.each([
-    ['numbers', { sessions: { sessions: 10, bytes: 1 << 20, outstanding: 4 } }],
+    ['sequence numbers', { sessions: { sessions: 10, bytes: 1 << 20, outstanding: 4 } }],
     ['bytes', { window: { slots: 1024, bytes: 150_000 } }],
-  ])('never gives up a command that somebody waits for, though its window has no more %s for the next', (_, options) => {
+  ])('never evicts a command whose caller still waits, even if its window has run out of %s', (_, options) => {
     const t = ScriptedCluster.withLeader('A', ['A', 'B'], { options });
     const tickets = ['x', 'y', 'z'].map((command) => t.submit('B', command.repeat(100_000)));
     t.runFor(1000);
@@ -349,7 +349,7 @@ describe('a session', () => {
 });
 
 describe('exactly one learner answers a command', () => {
-  test("the leader's, if it has one", () => {
+  test("the learner on the leader's node, if there is one", () => {
     const t = ScriptedCluster.withLeader('A', ['A', 'B', 'C']);
     const replies: string[] = [];
     for (const node of ['A', 'B', 'C']) t.submit(node, `from ${node}`);
@@ -361,7 +361,7 @@ describe('exactly one learner answers a command', () => {
     expect(replies.sort()).toEqual(['A→B reply', 'A→C reply']);
   });
 
-  test('else the one that the request names, and another if that one is gone', () => {
+  test('otherwise the learner named in the request, or another if that one is down', () => {
     const placed = topology({
       front: ['proposer', 'leader'],
       x: ['acceptor'],

@@ -2,28 +2,29 @@ import { colocated, multiPaxos } from '@synod/core';
 import { fastPaxos } from '@synod/fast-paxos';
 import { describe, expect, test } from 'vitest';
 import { DEFAULTS, withDefaults } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
+import { AcceptorBench } from '../../acceptor-bench.js';
+import { addressOf, ballotOf } from '../../fixtures.js';
 import { ScriptedCluster } from '../../scripted-cluster.js';
-import { AcceptorBench, addressOf, ballotOf } from '../../synod.js';
 
 const LEASE = { reads: 'lease' } as const;
-/** With the defaults, ms: as long as an acceptor grants one, and as a leader counts on it. */
-const GRANTED = 400;
-const HELD = (400 * 0.95) / 1.05;
+/** How long an acceptor grants a lease with the default options, and how long the leader relies on it. */
+const GRANTED_MS = 400;
+const HELD_MS = (400 * 0.95) / 1.05;
 
 const askLease = (acceptor: AcceptorBench, ballot: string, asked = 0) =>
-  acceptor.tell({ kind: 'askLease', ballot: ballotOf(ballot), asked, lasts: GRANTED }, addressOf(ballotOf(ballot).node, 'leader'));
-const endLease = (acceptor: AcceptorBench, ballot: string) => acceptor.tell({ kind: 'endLease', ballot: ballotOf(ballot) });
+  acceptor.receive({ kind: 'askLease', ballot: ballotOf(ballot), asked, lasts: GRANTED_MS }, addressOf(ballotOf(ballot).node, 'leader'));
+const endLease = (acceptor: AcceptorBench, ballot: string) => acceptor.receive({ kind: 'endLease', ballot: ballotOf(ballot) });
 const supports = (acceptor: AcceptorBench, node: string): unknown => {
-  const [answer] = acceptor.tell({ kind: 'probe', nonce: 0, silence: 0 }, addressOf(node, 'leader'));
+  const [answer] = acceptor.receive({ kind: 'probe', nonce: 0, silence: 0 }, addressOf(node, 'leader'));
   return answer && 'silent' in answer && answer.silent;
 };
 
 describe('an acceptor that has granted a lease', () => {
-  test('promises no other node before that is over by its clock, and supports none', () => {
+  test('neither promises nor supports another node until the lease expires on its own clock', () => {
     const acceptor = new AcceptorBench('a1');
     acceptor.prepare('1.A');
     expect(askLease(acceptor, '1.A', 7)).toEqual([{ kind: 'leaseGranted', ballot: ballotOf('1.A'), asked: 7 }]);
-    acceptor.now += GRANTED - 1;
+    acceptor.now += GRANTED_MS - 1;
     expect(acceptor.prepare('2.B')).toEqual([]);
     expect(supports(acceptor, 'B')).toBe(false);
     expect(acceptor.accept('1.A', 0, ['x'])).toMatchObject([{ kind: 'accepted' }]);
@@ -32,7 +33,7 @@ describe('an acceptor that has granted a lease', () => {
     expect(acceptor.prepare('2.B')).toMatchObject([{ kind: 'promise' }]);
   });
 
-  test('promises the same node, which leads no more if it stands again', () => {
+  test('promises a higher ballot of the lease holder, which stops leading when it campaigns again', () => {
     const acceptor = new AcceptorBench('a1');
     askLease(acceptor, '1.A');
     expect(supports(acceptor, 'A')).toBe(true);
@@ -40,10 +41,10 @@ describe('an acceptor that has granted a lease', () => {
     expect(acceptor.prepare('3.B')).toEqual([]);
   });
 
-  test('promises others at once if the leader gives it back, and not by a late word of an earlier one', () => {
+  test('promises other nodes as soon as the holder releases the lease, but ignores a late release by an earlier leader', () => {
     const acceptor = new AcceptorBench('a1');
     askLease(acceptor, '1.A');
-    // Others have promised B meanwhile: so the lease of A is over.
+    // Other acceptors have promised B in the meantime, so the lease of A has expired.
     askLease(acceptor, '2.B');
     endLease(acceptor, '1.A');
     expect(acceptor.prepare('3.C')).toEqual([]);
@@ -67,7 +68,7 @@ describe('an acceptor that has granted a lease', () => {
     const honours = (): void => {
       acceptor.restart();
       expect(acceptor.prepare('2.B')).toEqual([]);
-      acceptor.now += GRANTED - 1;
+      acceptor.now += GRANTED_MS - 1;
       expect(acceptor.prepare('2.B')).toEqual([]);
     };
     honours();
@@ -88,14 +89,14 @@ describe('an acceptor that has granted a lease', () => {
 });
 
 describe('a leader with a lease', () => {
-  /** Time goes by, and all is delivered, until A asks for a lease; that lies on the wire. */
+  /** Runs the cluster until a lease request of A is pending. */
   const untilAsked = (t: ScriptedCluster): ScriptedCluster => {
     t.deliverAll();
     for (let ms = 0; ms < 1000 && !t.onWire().includes('A→B askLease'); ms++) t.deliverAll().wait(1);
     expect(t.onWire()).toContain('A→B askLease');
     return t;
   };
-  /** A leads, and its last lease was asked for in this moment. */
+  /** Returns a cluster whose leader A has just renewed its lease. */
   const leased = () => untilAsked(ScriptedCluster.withLeader('A', ['A', 'B'], { options: LEASE })).deliverAll();
 
   test('answers reads without a message', () => {
@@ -105,25 +106,25 @@ describe('a leader with a lease', () => {
     expect(t.onWire()).toEqual([]);
   });
 
-  test('asks a quorum again once its clock says that it may be over', () => {
+  test('confirms reads with a quorum again once the lease may have expired on its clock', () => {
     const t = leased().cut('*→A', 'A→*');
-    t.wait(HELD - 1);
+    t.wait(HELD_MS - 1);
     expect(t.outcome(t.query('A'))).toEqual(['hello from A', 'hello from B']);
     t.wait(2);
     expect(t.outcome(t.query('A'))).toBeUndefined();
   });
 
-  test('counts it from when it asked, however long the answer took', () => {
-    const t = ScriptedCluster.withLeader('A', ['A'], { options: LEASE }).mute('*→A', 'leaseGranted').runFor(GRANTED);
+  test('measures the lease from its request, however long the reply took', () => {
+    const t = ScriptedCluster.withLeader('A', ['A'], { options: LEASE }).mute('*→A', 'leaseGranted').runFor(GRANTED_MS);
     expect(t.outcome(t.query('A'))).toBeUndefined();
     const granted = untilAsked(t.deliverAll().heal()).deliver('A→B', 'askLease').hold('B→A', 'leaseGranted');
     t.cut('A→*', '*→A').lose('*→*').wait(200).release(granted);
     expect(t.outcome(t.query('A'))).toEqual(['hello from A']);
-    t.wait(HELD - 200);
+    t.wait(HELD_MS - 200);
     expect(t.outcome(t.query('A'))).toBeUndefined();
   });
 
-  test('tells another node from which index on its learner may answer, and the acceptor there that all of that is chosen', () => {
+  test('sends the read index to another node, and the commit index to the acceptor there', () => {
     const t = leased();
     const x = t.submit('A', 'x');
     t.deliver('A→C', 'accept').deliver('C→A', 'accepted');
@@ -134,16 +135,16 @@ describe('a leader with a lease', () => {
     expect(t.outcome(read)).toEqual(['hello from A', 'hello from B', 'x']);
   });
 
-  test('has none, and asks for each read, where acceptors know no leases', () => {
+  test('confirms each read with a quorum if the acceptors do not support leases', () => {
     const t = ScriptedCluster.withLeader('A', ['A'], { options: LEASE }).mute('*→*', 'askLease', 'leaseGranted');
-    t.wait(GRANTED).deliverAll().wait(60).deliverAll();
+    t.wait(GRANTED_MS).deliverAll().wait(60).deliverAll();
     const read = t.query('A');
     expect(t.outcome(read)).toBeUndefined();
     t.deliverAll();
     expect(t.outcome(read)).toEqual(['hello from A']);
   });
 
-  test('gives it back when it leads no more, so that another can at once', () => {
+  test('releases it when it steps down, so that another node can lead immediately', () => {
     const t = ScriptedCluster.withLeader('A', ['A', 'B'], { options: LEASE, newcomers: ['D'], topology: colocated(['A', 'B', 'C']) });
     const change = t.changeMembers('B', { remove: ['A'] });
     let released = false;
@@ -159,13 +160,13 @@ describe('a leader with a lease', () => {
 });
 
 describe('the options of leases', () => {
-  test('name what they may be', () => {
+  test('are validated with messages that name the allowed values', () => {
     expect(() => multiPaxos({ reads: 'quickly' as 'lease' })).toThrow('reads is "quickly"; it must be "index" or "lease"');
     expect(() => withDefaults({ ...LEASE, clockDrift: 0.9 })).toThrow(/clockDrift is 0.9; it must be far enough below 1 that a lease/);
     expect(withDefaults({ clockDrift: 0.9 }).reads).toBe('index');
   });
 
-  test('are refused where others than the leader decide', () => {
+  test('are rejected by a protocol that can choose commands without the leader', () => {
     expect(() => fastPaxos(LEASE)).toThrow('reads is "lease"; it must be "index", because commands can be chosen without the leader');
   });
 });

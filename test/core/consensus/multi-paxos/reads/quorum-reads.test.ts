@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { NO_BALLOT } from '../../../../../packages/core/src/consensus/ballot.js';
 import type { AskEnd, Query } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
-import { led } from '../../membership-helpers.js';
+import { clusterOf } from '../../membership-helpers.js';
 import { readsOfB } from '../../proposer-reads.js';
 import { ScriptedCluster } from '../../scripted-cluster.js';
 
@@ -26,7 +26,7 @@ describe('a read by quorum', () => {
     expect(t.outcome(read)).toEqual(HELLO);
   });
 
-  test('goes on while nobody leads, until acceptors have heard no leader for the longest election timeout', () => {
+  test('works without a leader, until the acceptors have had no leader contact for the maximum election timeout', () => {
     const t = served()
       .crash('A')
       .wait(DEFAULTS.election.most - 1)
@@ -39,7 +39,7 @@ describe('a read by quorum', () => {
     expect(t.onWire()).toEqual(['B→A askEnd']);
   });
 
-  test('waits for what a leader that died had under way, which may have been chosen', () => {
+  test('waits for the in-flight proposals of a crashed leader, which may have been chosen', () => {
     const t = served();
     t.submit('A', 'x');
     t.deliver('A→C', 'accept').crash('A').lose('*→*');
@@ -50,7 +50,7 @@ describe('a read by quorum', () => {
     expect(t.outcome(read)).toEqual([...HELLO, 'x']);
   });
 
-  test('waits for the barrier of a new leader, which may have found what the acceptors that were asked do not know', () => {
+  test('waits for the barrier of a new leader, which may have recovered entries that the queried acceptors lack', () => {
     const t = served(['A', 'B', 'C', 'D', 'E']);
     t.submit('A', 'x');
     t.lose('A→*').wait(1000).lose('*→*').elect('B', 'A', 'C');
@@ -63,7 +63,7 @@ describe('a read by quorum', () => {
     expect(t.outcome(read)).toEqual([...HELLO, 'x']);
   });
 
-  test('asks the leader if too few acceptors answer in time, and from then on at once until they answer again', () => {
+  test('falls back to the leader if too few acceptors reply in time, and keeps using it until they reply again', () => {
     const t = served().mute('*→*', 'askEnd');
     const read = t.query('B');
     expect(t.deliverAll().outcome(read)).toBeUndefined();
@@ -76,18 +76,18 @@ describe('a read by quorum', () => {
     expect(t.onWire()).toEqual(['B→A askEnd', 'B→C askEnd']);
   });
 
-  test('is not answered by a learner that knows of later acceptors than were asked', () => {
-    const t = led('ABC', 'D');
+  test('is not answered by a learner that knows a later era than that of the queried acceptors', () => {
+    const t = clusterOf('ABC', 'D');
     t.changeMembers('A', { add: ['D'] });
     t.runFor(5000);
     for (const era of [0, 1]) {
       const told = { by: new Set(['A', 'C']), era, promised: NO_BALLOT };
-      t.tell('B', 'learner', { kind: 'query', origin: 'B', id: era, index: 0, queries: [], told } as Query);
+      t.trigger('B', 'learner', { kind: 'query', origin: 'B', id: era, index: 0, queries: [], told } as Query);
     }
     expect(t.traced.filter(({ event }) => event === 'read by quorum')).toMatchObject([{ era: 1 }]);
   });
 
-  test('is answered on the node that was asked, though its learner has lost its role since: others would not hear who was asked', () => {
+  test('is answered by the local learner even if it has lost its role, because the queried acceptors are not sent to other nodes', () => {
     const { reads, sent, call } = readsOfB({ reads: 'quorum' }, { belief: { learner: 'A' } });
     reads.start([call()]);
     const [[, { id }]] = sent as unknown as [[string, AskEnd]];
@@ -95,7 +95,7 @@ describe('a read by quorum', () => {
     expect(sent.at(-1)).toMatchObject(['B', { kind: 'query', index: 3, told: { by: new Set(['A', 'C']) } }]);
   });
 
-  test('waits for the furthest slot that one of those acceptors has voted in, whichever answers first', () => {
+  test('waits for the highest slot in which a queried acceptor has voted, regardless of the order of the replies', () => {
     for (const ends of [
       [3, 5],
       [5, 3],
@@ -109,7 +109,7 @@ describe('a read by quorum', () => {
     }
   });
 
-  test('asks the leader alone while the acceptors change, and where no learner can wait for what acceptors tell', () => {
+  test('uses only the leader during a membership change, and on a node without a learner', () => {
     for (const members of [{ membership: { newest: { era: 1 }, settled: { era: 0 } } }, { learners: ['A'] }]) {
       const { reads, sent, call } = readsOfB({ reads: 'quorum' }, { members });
       reads.start([call()]);

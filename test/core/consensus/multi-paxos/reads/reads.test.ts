@@ -4,14 +4,14 @@ import { ReadIndexRounds } from '../../../../../packages/core/src/consensus/mult
 import { majority } from '../../../../../packages/core/src/consensus/quorums/majority.js';
 import { ScriptedCluster } from '../../scripted-cluster.js';
 
-/** Long enough for the acceptors to support another, and too short for the leader to know that nobody answers it. */
-const STILL_LEADING = 410;
+/** Long enough for the acceptors to support another candidate, but too short for the leader to step down. */
+const STILL_LEADING_MS = 410;
 
 describe('a linearizable read', () => {
   test('is answered once a quorum has answered a heartbeat that was sent after it', () => {
     const t = ScriptedCluster.withLeader('A');
     t.wait(50);
-    // An answer to an earlier heartbeat, still on its way, proves nothing for a later read.
+    // A delayed reply to an earlier heartbeat does not confirm a later read.
     t.deliver('A→B,C', 'heartbeat');
     const early = t.hold('B,C→A', 'heard');
     const read = t.query('A');
@@ -34,8 +34,8 @@ describe('a linearizable read', () => {
 
   test('is not confirmed by an acceptor that has promised a higher ballot', () => {
     const t = ScriptedCluster.withLeader('A');
-    t.wait(STILL_LEADING).lose('*→*');
-    t.tell('B', 'leader', { kind: 'electionTimer' }).deliver('B→C', 'probe').deliver('C→B', 'probed').deliver('B→C', 'prepare');
+    t.wait(STILL_LEADING_MS).lose('*→*');
+    t.trigger('B', 'leader', { kind: 'electionTimer' }).deliver('B→C', 'probe').deliver('C→B', 'probed').deliver('B→C', 'prepare');
     const read = t.query('A');
     t.deliver('A→B,C', 'heartbeat');
     expect(t.onWire('B,C→A')).toContain('C→A nack');
@@ -44,10 +44,10 @@ describe('a linearizable read', () => {
     expect(t.leads('A')).toBe(false);
   });
 
-  test('at another node is served from what the leader knows to be chosen, once that is executed there', () => {
+  test("at a follower is served once the leader's commit index is executed there", () => {
     const t = ScriptedCluster.withLeader('A', ['A', 'B']);
     const x = t.submit('A', 'x');
-    // B votes, but has not been told of the commit.
+    // B votes, but has not received the commit index.
     t.deliver('A→B', 'accept').deliver('B→A', 'accepted');
     expect(t.outcome(x)).toBe(3);
     const read = t.query('B');
@@ -60,7 +60,7 @@ describe('a linearizable read', () => {
     expect(t.outcome(read)).toEqual(['hello from A', 'hello from B', 'x']);
   });
 
-  test('waits at a new leader until its barrier is chosen, for only then it knows everything that may have been', () => {
+  test('waits until the barrier of a new leader is chosen, because only then does it know every chosen slot', () => {
     const t = ScriptedCluster.withLeader('A', ['A', 'B']);
     const x = t.submit('A', 'x');
     t.deliver('A→C', 'accept').deliver('C→A', 'accepted');
@@ -94,7 +94,7 @@ describe('a linearizable read', () => {
     expect(rounds.onHeartbeatAck('a', later, 9)).toMatchObject([{ commit: 7 }]);
   });
 
-  test('of a node without a learner is answered by one, from the same index', () => {
+  test('at a node without a learner is answered by a remote learner', () => {
     const cluster = topology({ front: ['proposer', 'leader'], x: ['acceptor'], y: ['acceptor'], z: ['acceptor'], l: ['learner'] });
     const t = ScriptedCluster.withLeader('front', ['front'], { topology: cluster });
     const read = t.query('front');
@@ -104,7 +104,7 @@ describe('a linearizable read', () => {
 });
 
 describe('the other reads', () => {
-  test('sequential: sees at least what its node has shown to its callers, and asks no leader', () => {
+  test('sequential: sees everything that the callers of its node have seen, without contacting the leader', () => {
     const t = ScriptedCluster.withLeader('A', ['A', 'B']);
     const x = t.submit('B', 'x');
     t.deliver('B→A', 'request').deliver('A→C', 'accept').deliver('C→A', 'accepted').deliver('A→B', 'reply');
@@ -117,7 +117,7 @@ describe('the other reads', () => {
     expect(t.outcome(sequential)).toEqual(['hello from A', 'hello from B', 'x']);
   });
 
-  test('sequential: sees what the callers of another node were told, if given their position', () => {
+  test('sequential: sees everything that the callers of another node have seen, given their position', () => {
     const t = ScriptedCluster.withLeader('A', ['A', 'B']);
     const before = t.position('A');
     const x = t.submit('A', 'x');
@@ -142,7 +142,7 @@ describe('the other reads', () => {
     expect(t.position('B')).toBeLessThan(1000);
   });
 
-  test('local: is answered by a node that is cut off from everybody', () => {
+  test('local: is answered by a fully partitioned node', () => {
     const t = ScriptedCluster.withLeader('A').cut('*→C', 'C→*');
     const read = t.query('C', 'local');
     expect(t.outcome(read)).toEqual(['hello from A']);

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { ScriptedCluster } from '../../scripted-cluster.js';
 
-const stop = (t: ScriptedCluster, node: string): ScriptedCluster => t.tell(node, 'learner', { kind: 'saveState' });
+const stop = (t: ScriptedCluster, node: string): ScriptedCluster => t.trigger(node, 'learner', { kind: 'saveState' });
 const isSaving = (t: ScriptedCluster, node: string): unknown => t.gauges(node, 'learner').saving;
 
 test('a stopping node first executes what it has voted for, and then nothing more', () => {
@@ -17,7 +17,7 @@ test('a stopping node first executes what it has voted for, and then nothing mor
   expect([t.outcome(later), t.applied('B').at(-1)]).toEqual([3, 'voted']);
 });
 
-test('it does not wait for a vote that is never decided', () => {
+test('a stopping node does not wait for a vote that is never decided', () => {
   const t = ScriptedCluster.withLeader('A');
   t.submit('A', 'undecided');
   stop(t.lose('*→*'), 'A').runFor(1000, 'A');
@@ -25,9 +25,9 @@ test('it does not wait for a vote that is never decided', () => {
   expect([snapshot, saving]).toEqual([applied, false]);
 });
 
-test('it waits for a slow snapshot, unless the disk is full', () => {
+test('a stopping node waits for a slow snapshot, unless the disk is full', () => {
   const t = ScriptedCluster.withLeader('A');
-  t.disk('B').savesNothing = true;
+  t.disk('B').stallsCheckpoints = true;
   expect(isSaving(stop(t, 'B').runFor(5000), 'B')).toBe(true);
   t.disk('B').free = 0;
   expect(isSaving(t.runFor(1000), 'B')).toBe(false);

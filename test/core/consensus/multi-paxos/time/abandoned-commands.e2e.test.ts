@@ -10,20 +10,20 @@ import { StateStreamFetcher } from '../../../../../packages/core/src/consensus/m
 import type { ExecutedRequest, StateRequest } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { InFlightBatches } from '../../../../../packages/core/src/consensus/multi-paxos/proposer/in-flight-batches.js';
 import { encodeCommands } from '../../../../../packages/core/src/replication/log/batch-encoding.js';
-import { addressOf } from '../../synod.js';
+import { addressOf } from '../../fixtures.js';
 
 setFlagsFromString('--expose-gc');
 const collect = runInNewContext('gc') as () => void;
 
-/** Those that something still holds. */
+/** Returns the objects that survive a garbage collection. */
 const held = async (made: readonly WeakRef<object>[]): Promise<readonly unknown[]> => {
-  // A reference that was just made holds what it is to until this turn ends.
+  // A new WeakRef keeps its target alive until the end of the current turn.
   await new Promise((resolve) => setImmediate(resolve));
   collect();
   return made.map((one) => one.deref()).filter((one) => one !== undefined);
 };
 
-test('of commands whose callers gave up, a proposer keeps no more than its window, however many they were', async () => {
+test('a proposer retains at most one window of abandoned commands', async () => {
   const outstanding = new InFlightBatches(1000, encodeCommands);
   const giveUp = (): readonly WeakRef<object>[] => {
     const call = new CommandCall(new Uint8Array(100), 0, { resolve: () => {}, reject: () => {} });
@@ -37,10 +37,10 @@ test('of commands whose callers gave up, a proposer keeps no more than its windo
   expect(outstanding.size).toBe(2);
 });
 
-test('of readers that left without a word, a proposer keeps nothing once they have what they asked for', async () => {
-  let said: Message | undefined;
+test('a proposer retains nothing for readers that leave without notice after their last reply', async () => {
+  let sent: Message | undefined;
   const context = { self: { node: 'A' }, now: () => 0, random: new SeededRandom(1), address: () => undefined };
-  const effects = { send: (_: unknown, message: Message) => (said = message), startTimer: () => {} };
+  const effects = { send: (_: unknown, message: Message) => (sent = message), startTimer: () => {} };
   const given = [context, effects, { learners: ['A'] }, 300] as unknown as ConstructorParameters<typeof StateStreamFetcher>;
   const [changes, states] = [new ChangePageFetcher(...given), new StateStreamFetcher(...given)];
   const learner = addressOf('A', 'learner');
@@ -48,21 +48,21 @@ test('of readers that left without a word, a proposer keeps nothing once they ha
   const readChanges = (): WeakRef<object> => {
     const reading = new ChangeFeedCursor();
     changes.readChanges({ kind: 'readChanges', reading, slot: 3 });
-    const { reader } = said as ExecutedRequest;
+    const { reader } = sent as ExecutedRequest;
     changes.executed({ kind: 'executed', reader, slot: 3, at: 0, size: 1, first: 0, next: 4, end: 4, bytes }, learner);
     return new WeakRef(reading);
   };
   const readState = (): WeakRef<object> => {
     const reading = new StateCursor(0);
     states.readOn({ kind: 'readOn', reading, fragment: 0 });
-    const { transfer } = said as StateRequest;
+    const { transfer } = sent as StateRequest;
     states.snapshotFragment({ kind: 'snapshotFragment', transfer, cut: 7, fragment: 0, next: 5, ends: false, last: false, bytes }, learner);
     return new WeakRef(reading);
   };
   const left = [readChanges(), readState()];
-  expect(said).toMatchObject({ kind: 'readSoFar' });
-  said = undefined;
+  expect(sent).toMatchObject({ kind: 'readSoFar' });
+  sent = undefined;
   expect(await held(left)).toEqual([]);
-  // They live until here, so it is not they that were collected.
+  // This keeps the fetchers alive until here, so the cursors were not collected merely along with them.
   expect([changes, states]).toHaveLength(2);
 });

@@ -7,10 +7,10 @@ import { ScriptedCluster } from '../../scripted-cluster.js';
 
 const formatAt = (t: ScriptedCluster, node: string): unknown => t.gauges(node, 'learner').format;
 
-/** A cluster whose log was begun by nodes that know no newer format, by default the first alone. */
+/** Returns a cluster whose log was created by nodes that support no newer format. */
 const old = (format = 1): ScriptedCluster => ScriptedCluster.withLeader('A', ['A', 'B'], { options: { format } });
 
-/** One after the other is replaced by a newer version. */
+/** Upgrades the nodes to the current release, one at a time. */
 const replaced = (t: ScriptedCluster, ...nodes: string[]): ScriptedCluster => {
   t.configure({});
   for (const node of nodes) t.crash(node).runFor(100).start(node).runFor(2000);
@@ -24,7 +24,7 @@ describe('the format of a log', () => {
     expect(t.slot(0)).toBe('barrier');
   });
 
-  test('is the first if a voter answers heartbeats but not the question for its format, as the first release does', () => {
+  test('is 1 if a voter replies to heartbeats but not to format requests, as the first release does', () => {
     const t = new ScriptedCluster().form().mute('*→C', 'askNode').elect('A', 'B');
     const x = t.submit('A', 'x');
     t.runFor(1000);
@@ -52,7 +52,7 @@ describe('the format of a log', () => {
     expect(formatAt(t, 'A')).toBe(NEWEST_FORMAT);
   });
 
-  test('stays as it was while nodes are replaced one by one, and one may go back', () => {
+  test('is unchanged during a rolling upgrade, so that a node can be downgraded', () => {
     const t = replaced(old(), 'C', 'B', 'A');
     t.submit('B', 'x');
     t.runFor(1000);
@@ -76,10 +76,10 @@ describe('the format of a log', () => {
     expect(formatAt(t, 'A')).toBe(1);
   });
 
-  test('is not changed later by a call that was given up', async () => {
+  test('is not changed later by a call that timed out', async () => {
     const t = replaced(old(4), 'C', 'A', 'B').wait(1000).lose('*→*').elect('A', 'B').runFor(1000);
     expect(t.leads('A')).toBe(true);
-    // A alone votes for a command and the switch.
+    // Only A votes for a command and the format switch.
     t.mute('A→B,C', 'accept').submit('A', 'x');
     const upgraded = t.upgrade('A');
     t.runFor(2100);
@@ -125,17 +125,17 @@ test('an upgrade call ends when its last caller gives up, and a later call ignor
   const effects = { send: (_: unknown, message: MultiPaxosMessage) => sent.push(message) };
   const given = [context, effects, { leader: 'A' }, { format: NEWEST_FORMAT, retry: 300 }];
   const upgrade = new PendingUpgrade(...(given as unknown as ConstructorParameters<typeof PendingUpgrade>));
-  const told = () => sent.splice(0).filter(({ kind }) => kind === 'upgraded');
+  const replies = () => sent.splice(0).filter(({ kind }) => kind === 'upgraded');
   for (const deadline of [1000, 500]) upgrade.start({ kind: 'upgrade', deadline });
   upgrade.tick(999);
-  expect(told()).toEqual([]);
+  expect(replies()).toEqual([]);
   upgrade.tick(1000);
-  expect(told()).toEqual([{ kind: 'upgraded', isDone: false, known: undefined }]);
+  expect(replies()).toEqual([{ kind: 'upgraded', isDone: false, known: undefined }]);
   upgrade.formatIs({ kind: 'formatIs', format: NEWEST_FORMAT, missing: [] });
   upgrade.formatIs({ kind: 'formatIs', format: 1, missing: ['C'] });
   upgrade.start({ kind: 'upgrade', deadline: 2000 });
   upgrade.tick(2000);
-  expect(told()).toEqual([{ kind: 'upgraded', isDone: false, known: undefined }]);
+  expect(replies()).toEqual([{ kind: 'upgraded', isDone: false, known: undefined }]);
   // No caller wants the upgrade any more, and an upgrade cannot be undone.
   upgrade.tick(3000);
   expect(sent).toEqual([]);

@@ -3,10 +3,10 @@ import { ScriptedCluster } from '../../scripted-cluster.js';
 
 const ALL = ['A', 'B', 'C'];
 
-/** These nodes start again, one after the other, with a program that knows this version. */
+/** Restarts these nodes one at a time, with a program that supports this version. */
 const deploy = (t: ScriptedCluster, version: number, ...nodes: string[]): ScriptedCluster => {
   for (const node of nodes) {
-    t.programs[node] = version;
+    t.programVersions[node] = version;
     t.crash(node).runFor(100).start(node).runFor(1500);
   }
   return t;
@@ -17,7 +17,7 @@ const versions = (t: ScriptedCluster): readonly unknown[] => ALL.map((node) => v
 const listed = (t: ScriptedCluster, ...nodes: string[]): readonly string[] => nodes.map((node) => t.applied(node).slice(1).join(' '));
 
 describe('a version of the state machine', () => {
-  test('is in force at one place of the log, once every learner knows it', () => {
+  test('is activated at one log position, once every learner supports it', () => {
     const t = deploy(ScriptedCluster.withLeader('A'), 2, 'B', 'C');
     t.submit('B', 'x');
     t.runFor(2000);
@@ -29,19 +29,19 @@ describe('a version of the state machine', () => {
     expect(listed(t, ...ALL)).toEqual(['x y2', 'x y2', 'x y2']);
   });
 
-  test('does not come while a learner is away, which may have the old program', () => {
+  test('is not activated while a learner is down, because it may run the old program', () => {
     const t = deploy(ScriptedCluster.withLeader('A'), 2, 'B', 'A').crash('C').runFor(5000, 'A', 'B');
     expect(['A', 'B'].map((node) => versionAt(t, node))).toEqual([1, 1]);
-    t.programs.C = 2;
+    t.programVersions.C = 2;
     t.start('C').runFor(5000);
     expect(versions(t)).toEqual([2, 2, 2]);
   });
 
-  test('is the same for all if the leader dies after it alone has voted for the switch', () => {
+  test('is the same on all nodes if the leader crashes after only it has voted for the switch', () => {
     const t = deploy(ScriptedCluster.withLeader('A'), 2, ...ALL.slice(0, 2));
-    t.programs.C = 2;
+    t.programVersions.C = 2;
     t.crash('C').runFor(100).start('C');
-    // Whoever leads says so to nobody.
+    // Run until the leader proposes the switch, and then drop its messages.
     while (
       !t.traced.some(
         ({ event, entries }) => event === 'propose' && (entries as { payload: Uint8Array }[]).some(({ payload }) => payload.length === 5),
@@ -63,7 +63,7 @@ describe('a version of the state machine', () => {
     expect(rest).toEqual([first, first]);
   });
 
-  test('is kept in snapshots, for a learner that was away for long, and for the next life of all', () => {
+  test('is stored in snapshots, for lagging learners and for restarts', () => {
     const options = { snapshot: { slots: 4, bytes: 1 << 20 }, tail: 1 };
     const t = deploy(ScriptedCluster.withLeader('A', ['A'], { options }), 2, ...ALL).runFor(3000);
     expect(versions(t)).toEqual([2, 2, 2]);
@@ -87,10 +87,10 @@ describe('a version of the state machine', () => {
     const t = deploy(ScriptedCluster.withLeader('A'), 2, ...ALL).runFor(3000);
     t.submit('A', 'x');
     t.runFor(1000).crash('C');
-    t.programs.C = 1;
+    t.programVersions.C = 1;
     expect(() => t.start('C').runFor(3000)).toThrow(expect.objectContaining({ code: 'OLDER_PROGRAM' }));
     t.crash('C');
-    t.programs.C = 3;
+    t.programVersions.C = 3;
     t.start('C').runFor(3000);
     expect(listed(t, ...ALL)).toEqual(['x2', 'x2', 'x2']);
   });

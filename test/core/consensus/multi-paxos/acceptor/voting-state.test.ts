@@ -1,0 +1,148 @@
+import { describe, expect, test } from 'vitest';
+import { beginOf } from '../../../../../packages/core/src/consensus/ballot.js';
+import { recoverAcceptor } from '../../../../../packages/core/src/consensus/multi-paxos/acceptor/acceptor-log.js';
+import { Voting } from '../../../../../packages/core/src/consensus/multi-paxos/acceptor/voting-state.js';
+import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
+import { barrierEntry, EXACT_FORMAT } from '../../../../../packages/core/src/replication/log/entry.js';
+import { settledEntry } from '../../../../../packages/core/src/replication/log/member-entries.js';
+import { AcceptorBench } from '../../acceptor-bench.js';
+import { addressOf, ballotOf, changingTo, entryOf, rosterOf } from '../../fixtures.js';
+import { RoleBench } from '../../role-bench.js';
+
+describe('an acceptor writes a checkpoint', () => {
+  const BYTES = 32_000;
+
+  /** Returns how many votes of `size` bytes trigger a checkpoint while `kept` slots are retained, or undefined if 100 do not. */
+  const votes = (kept: number, size = 1000, freeBytes = Number.POSITIVE_INFINITY, acceptor = benchOf()): number | undefined => {
+    acceptor.freeBytes = freeBytes;
+    const entries = [{ ...entryOf('x'), payload: new Uint8Array(size) }];
+    const begin = (acceptor.gauges.chosen as number) + 1;
+    for (let slot = begin; slot < begin + 100; slot++) {
+      const before = acceptor.records.length;
+      const truncate = Math.max(0, slot - kept);
+      acceptor.receive({ kind: 'accept', ballot: ballotOf('1.A'), first: slot, entries, commit: slot, truncate });
+      if (acceptor.records.length <= before) return slot - begin + 1;
+    }
+    return undefined;
+  };
+  const benchOf = () =>
+    new AcceptorBench('a1', ['a1'], 'without a learner', { ...DEFAULTS, snapshot: { ...DEFAULTS.snapshot, bytes: BYTES } });
+
+  test('once its new votes exceed half a snapshot interval and the retained votes', () => {
+    expect(votes(1)).toBe(15);
+    const acceptor = benchOf();
+    votes(30, 1000, undefined, acceptor);
+    acceptor.receive({ kind: 'checkpointed' });
+    expect(votes(30, 1000, undefined, acceptor)).toBe(31);
+  });
+
+  test('only after it has truncated something', () => {
+    expect(votes(100)).toBeUndefined();
+  });
+
+  test('earlier if disk space is low, but only if that frees more than it writes', () => {
+    expect([votes(1, 1000, 0), votes(10, 1000, 0), votes(1, 1, 0)]).toEqual([4, 22, 14]);
+  });
+
+  test('one at a time', () => {
+    const acceptor = benchOf();
+    expect([votes(1, 1000, undefined, acceptor), votes(1, 1000, undefined, acceptor)]).toEqual([15, undefined]);
+    acceptor.receive({ kind: 'checkpointed' });
+    expect(acceptor.records).toEqual([]);
+  });
+});
+
+const checkpointed = (acceptor: AcceptorBench) => recoverAcceptor({ checkpoint: acceptor.checkpoint ?? [], records: [] });
+
+describe('the commit index is persisted', () => {
+  test('with a vote, and then not a second time', () => {
+    const acceptor = new AcceptorBench('a1');
+    acceptor.accept('1.A', 0, ['x', 'y'], { commit: 1 });
+    const { length } = acceptor.records;
+    acceptor.now = 1000;
+    acceptor.heartbeat('1.A', { commit: 1 });
+    acceptor.heartbeat('1.A', { commit: 1, round: 2 });
+    expect([acceptor.records.length, recoverAcceptor({ records: acceptor.records }).log.commit]).toEqual([length, 1]);
+  });
+
+  test.each(['promise', 'vote'])('before a %s for the next leader, so that it still proves the earlier votes after a restart', (step) => {
+    const acceptor = new AcceptorBench('a1');
+    acceptor.accept('1.A', 0, ['x']);
+    acceptor.heartbeat('1.A', { commit: 1 });
+    if (step === 'promise') acceptor.prepare('2.B');
+    else acceptor.accept('2.B', 1, ['y'], { commit: 1 });
+    expect(recoverAcceptor({ records: acceptor.records }).log.isProven(0)).toBe(true);
+  });
+});
+
+test.each<[string, (acceptor: AcceptorBench) => unknown]>([
+  ['a promise', (acceptor) => acceptor.prepare('2.A')],
+  ['a vote', (acceptor) => acceptor.accept('1.A', 0, ['x'])],
+  ['a first lease', (acceptor) => acceptor.receive({ kind: 'askLease', ballot: ballotOf('1.A'), asked: 0, lasts: 100 })],
+])('%s starts the timer for the next data epoch, by which an old copy is detected', (_, act) => {
+  const acceptor = new AcceptorBench('a1');
+  acceptor.prepare('1.A');
+  acceptor.restart();
+  expect(acceptor.timers).not.toContain('epoch');
+  act(acceptor);
+  expect(acceptor.timers).toContain('epoch');
+});
+
+test('a promise cannot be lowered, even by a protocol that asks for it', () => {
+  const t = new RoleBench('acceptor');
+  const voting = new Voting(t.context, t.effects, rosterOf(), DEFAULTS);
+  voting.promise(ballotOf('2.B'));
+  expect(() => voting.promise(ballotOf('1.A'))).toThrow('a promise never decreases');
+});
+
+test('a vote for the entry that settles an era persists the settlement first', () => {
+  const acceptor = new AcceptorBench('a1', ['a1', 'a2']);
+  acceptor.receive({ kind: 'members', membership: changingTo(['a1', 'a2'], ['a1', 'a2']) });
+  acceptor.restart();
+  const ballot = { round: beginOf(1) + 1, node: 'A' };
+  acceptor.receive({ kind: 'accept', ballot, first: 9, entries: [settledEntry(0, '1.A', { era: 1, floor: 5 })], commit: 0, truncate: 0 });
+  const { membership, log } = recoverAcceptor({ records: acceptor.records.slice(0, -1) });
+  expect([membership?.settled, log.size]).toEqual([{ era: 1, floor: 5 }, 0]);
+});
+
+test('a newcomer that becomes a member durably discards its earlier records of other nodes', () => {
+  const acceptor = new AcceptorBench('a1', ['a1', 'a2']);
+  acceptor.receive({ kind: 'enrol', generation: 'stale', epochs: { first: 1, nonces: [0] } }, addressOf('a2', 'acceptor'));
+  acceptor.receive({ kind: 'members', membership: changingTo(['a1/first', 'a2'], ['a1', 'a2']) });
+  expect(recoverAcceptor({ records: acceptor.records }).admission.enrolled.size).toBe(0);
+});
+
+test('a heartbeat that truncates the log starts a due checkpoint, which includes the membership and the log time offset', () => {
+  const acceptor = new AcceptorBench('a1', ['a1'], 'without a learner', { ...DEFAULTS, snapshot: { slots: 1000, bytes: 10 } });
+  const membership = changingTo(['a1', 'a2'], ['a1']);
+  acceptor.receive({ kind: 'members', membership });
+  acceptor.receive({
+    kind: 'accept',
+    ballot: ballotOf('1.A'),
+    first: 0,
+    entries: [barrierEntry(9000, '1.A', EXACT_FORMAT)],
+    commit: 0,
+    truncate: 0,
+  });
+  expect(recoverAcceptor({ records: acceptor.records }).ahead).toBe(9000);
+  acceptor.heartbeat('1.A', { commit: 1, truncate: 1 });
+  expect(checkpointed(acceptor)).toMatchObject({ membership, ahead: 9000 });
+});
+
+test('the log is retained for a local learner that has no snapshot yet', () => {
+  const acceptor = new AcceptorBench('a1', ['a1'], 'with a learner');
+  acceptor.receive({ kind: 'saved', next: 0 });
+  acceptor.accept('1.A', 0, ['x', 'y'], { commit: 2, truncate: 2 });
+  expect(acceptor.gauges.truncatedBelow).toBe(0);
+});
+
+test('a small vote is copied out of the received frame, and a large one is not', () => {
+  const t = new RoleBench('acceptor');
+  const voting = new Voting(t.context, t.effects, rosterOf(), DEFAULTS);
+  const isCopied = [10, 100_000].map((bytes, slot) => {
+    const payload = new Uint8Array(bytes);
+    voting.vote(ballotOf('1.A'), slot, [{ ...entryOf('x'), payload }], 0);
+    return voting.log.get(slot)?.entry.payload.buffer !== payload.buffer;
+  });
+  expect(isCopied).toEqual([true, false]);
+});

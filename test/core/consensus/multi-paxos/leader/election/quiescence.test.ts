@@ -1,0 +1,64 @@
+import { colocated, topology } from '@synod/core';
+import { expect, test } from 'vitest';
+import { Quiescence } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/election/quiescence.js';
+import { DEFAULTS } from '../../../../../../packages/core/src/consensus/multi-paxos/options.js';
+import { placementOf } from '../../../../../../packages/core/src/consensus/multi-paxos/role-placement.js';
+import { RoleBench } from '../../../role-bench.js';
+
+/** Returns the state of leader a, created at time 1000. `idleAt` reports an idle heartbeat interval. */
+const quiescenceOf = (placed = colocated(['a', 'b', 'c'])) => {
+  const t = Object.assign(new RoleBench('leader'), { now: 1000, alive: ['b', 'c'] });
+  const quiescence = new Quiescence(t.context, placementOf(placed), DEFAULTS);
+  const idleAt = (now: number, responsive = 'abc', next = 0): Quiescence => {
+    t.now = now;
+    quiescence.update(true, next, (node) => responsive.includes(node));
+    return quiescence;
+  };
+  const acknowledge = (nodes: string, round: number): void => {
+    for (const node of nodes) quiescence.onHeartbeatAck(node, round);
+  };
+  return { t, quiescence, idleAt, acknowledge };
+};
+
+test('invitations start after eight heartbeat intervals without work or new slots', () => {
+  const { idleAt } = quiescenceOf();
+  expect([idleAt(1399).invites('b'), idleAt(1400).invites('b')]).toEqual([undefined, true]);
+  expect([1450, 1849, 1850].map((now) => idleAt(now, 'abc', 1).invites('b'))).toEqual([undefined, undefined, true]);
+});
+
+test('quiescence needs every responsive acceptor to acknowledge a heartbeat with an invitation', () => {
+  const { idleAt, acknowledge } = quiescenceOf();
+  acknowledge('abc', 9);
+  idleAt(1400).invites('b', 10);
+  idleAt(1450).invites('b', 11);
+  acknowledge('ab', 10);
+  acknowledge('c', 9);
+  expect([idleAt(1500).isQuiesced, idleAt(1500, 'ab').isQuiesced]).toEqual([false, true]);
+});
+
+test('work ends quiescence and its invitations, and discards the acknowledgments', () => {
+  const { quiescence, idleAt, acknowledge } = quiescenceOf();
+  idleAt(1400).invites('b', 10);
+  acknowledge('abc', 10);
+  idleAt(1450).busy();
+  expect([quiescence.isQuiesced, quiescence.invites('b')]).toEqual([false, undefined]);
+  idleAt(1850).invites('b', 20);
+  expect(idleAt(1900).isQuiesced).toBe(false);
+  acknowledge('abc', 19);
+  expect(idleAt(1950).isQuiesced).toBe(false);
+});
+
+test('a responsive node without node heartbeats prevents quiescence, and a dead node is only not invited', () => {
+  const { t, idleAt } = quiescenceOf();
+  t.alive = ['b'];
+  expect([idleAt(1400).invites('b'), idleAt(1400, 'ab').invites('b'), idleAt(1400, 'ab').invites('c')]).toEqual([
+    undefined,
+    true,
+    undefined,
+  ]);
+});
+
+test('a leader without a learner never invites', () => {
+  const { idleAt } = quiescenceOf(topology({ a: ['leader', 'acceptor'], b: ['*'], c: ['*'] }));
+  expect(idleAt(9000).invites('b')).toBeUndefined();
+});

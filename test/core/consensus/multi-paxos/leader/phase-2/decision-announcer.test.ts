@@ -1,0 +1,86 @@
+import { colocated, topology } from '@synod/core';
+import { AddressBook, type Effect, Effects } from '@synod/core/consensus';
+import { describe, expect, test } from 'vitest';
+import { SlowHandlers } from '../../../../../../packages/core/src/actor/slow-handlers.js';
+import type { Backlog } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/backlog.js';
+import { Decisions } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/decision-announcer.js';
+import type { Phase2 } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/phase-2.js';
+import type { Phase2Context } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/phase-2-context.js';
+import { placementOf } from '../../../../../../packages/core/src/consensus/multi-paxos/role-placement.js';
+import { entryOf } from '../../../fixtures.js';
+import { ABC_PLACEMENT, Phase2Bench } from '../phase-2-bench.js';
+
+describe('a leader announces chosen entries', () => {
+  const decisionsOf = (node: string, placement = ABC_PLACEMENT) => {
+    const leader = new Phase2Bench(node, placement);
+    const phase2 = { commit: 5, carried: 0, proposedAt: Number.NEGATIVE_INFINITY };
+    return { leader, phase2, decisions: new Decisions(leader.context, phase2 as Phase2, { resume: () => {} } as Backlog) };
+  };
+
+  test('once to each learner without a local acceptor, and to its own learner', () => {
+    const placement = placementOf(topology({ a: ['*'], b: ['acceptor', 'leader'], l: ['leader', 'learner'], m: ['learner'] }));
+    const sent = ['a', 'b', 'l'].map((node) => {
+      const { leader, decisions } = decisionsOf(node, placement);
+      decisions.chosen(0, [entryOf('x')]);
+      return leader.sent;
+    });
+    expect(sent).toEqual([
+      ['decided → a', 'decided → l', 'decided → m'],
+      ['decided → l', 'decided → m'],
+      ['decided → l', 'decided → m'],
+    ]);
+  });
+
+  test('to acceptors after a short delay, unless a heartbeat or a proposal has carried the commit index', () => {
+    const heartbeats = (announced: number, carried: number): readonly number[] => {
+      const { leader, phase2, decisions } = decisionsOf('a');
+      if (announced > 0) decisions.heartbeat(1, announced);
+      phase2.carried = carried;
+      leader.sent;
+      decisions.announce();
+      const atOnce = leader.sent.length;
+      if (atOnce === 0) decisions.commitTimer();
+      return [atOnce, leader.sent.length];
+    };
+    expect([heartbeats(5, 3), heartbeats(3, 5), heartbeats(3, 4)]).toEqual([
+      [0, 0],
+      [0, 0],
+      [3, 0],
+    ]);
+    const { leader, phase2, decisions } = decisionsOf('a');
+    phase2.commit = 6;
+    for (let times = 0; times < 2; times++) decisions.chosen(0, [entryOf('x')]);
+    expect(leader.timers).toHaveLength(1);
+    leader.sent;
+    decisions.commitTimer();
+    expect(leader.sent).toHaveLength(3);
+  });
+});
+
+/** Returns the effects of leader A when a slot is chosen, after its learner twice took `ms` for a message of this kind. */
+const effectsAfter = (kind: string, ms: number): readonly string[] => {
+  const addresses = new AddressBook();
+  const address = (role: string, node = 'A') => addresses.of(node, 'group', role);
+  const slowHandlers = new SlowHandlers();
+  for (let run = 0; run < 2; run++) slowHandlers.record({ from: address('leader'), to: address('learner'), message: { kind } }, ms);
+  const effects: Effect[] = [];
+  const leader = {
+    context: { self: address('leader'), address, shared: () => slowHandlers },
+    effects: new Effects((effect) => effects.push(effect)),
+    placement: placementOf(colocated(['A', 'B', 'C'])),
+    options: { commitDelay: 5 },
+    truncation: { below: 0 },
+    first: 0,
+  } as unknown as Phase2Context;
+  new Decisions(leader, { commit: 1, carried: 0 } as Phase2, { resume: () => {} } as Backlog).chosen(0, []);
+  return effects.map((effect) => (effect.effect === 'send' ? `${effect.message.kind} to ${effect.to.node}` : effect.effect));
+};
+
+test('followers get the commit index immediately if execution is slow, so that they execute in parallel with the leader', () => {
+  expect(effectsAfter('decided', 400)).toEqual(['decided to A', 'heartbeat to A', 'heartbeat to B', 'heartbeat to C']);
+});
+
+test('the commit index waits for the next proposal if execution is fast, even if queries are slow', () => {
+  expect(effectsAfter('decided', 0.1)).toEqual(['decided to A', 'startTimer']);
+  expect(effectsAfter('query', 400)).toEqual(['decided to A', 'startTimer']);
+});

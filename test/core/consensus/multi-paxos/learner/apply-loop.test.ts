@@ -1,0 +1,176 @@
+import { describe, expect, test, vi } from 'vitest';
+import { Execution } from '../../../../../packages/core/src/consensus/multi-paxos/learner/apply-loop.js';
+import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
+import { type Entry, sizeOfEntry } from '../../../../../packages/core/src/replication/log/entry.js';
+import { NONCE_BYTES } from '../../../../../packages/core/src/replication/log/sessions.js';
+import { addressOf, kindsOf, rosterOf } from '../../fixtures.js';
+import { ListMachine } from '../../list-machine.js';
+import { RoleBench } from '../../role-bench.js';
+import { batchOf, LOG_START, NOOP, replicaOf } from './log-fixtures.js';
+
+/** Returns an apply loop that has executed `LOG_START`. Each command takes `commandMs`, and the command "bad" throws. */
+const executionOf = (commandMs = 0) => {
+  const t = new RoleBench('learner');
+  const machine = new ListMachine((command) => {
+    t.now += commandMs;
+    return command === 'bad';
+  });
+  const replica = replicaOf(machine);
+  const snapshots = { executed: vi.fn(), size: 0 };
+  const replay = { executed: vi.fn() };
+  const guard = { awaitsMark: false, isBlocking: false, admits: () => true, survived: vi.fn(), defersFailure: () => false };
+  const host = { isFrozen: () => false, sendResults: vi.fn(), executed: vi.fn(), repairs: () => false };
+  const execution = new Execution(t.context, t.effects, rosterOf(), DEFAULTS, replica, snapshots, replay, guard as never, host);
+  const proceed = vi.fn(() => execution.proceed());
+  t.role = { proceed };
+  execution.take(0, LOG_START);
+  for (const spy of [snapshots.executed, replay.executed, host.executed]) spy.mockClear();
+  return { t, machine, replica, execution, snapshots, replay, guard, host, proceed };
+};
+
+test('each executed entry reaches the tail, the replay check, the snapshot writer and the host, and each batch the crash guard', () => {
+  const { execution, snapshots, replay, guard, host } = executionOf();
+  const entries = [batchOf('x'), NOOP];
+  execution.take(2, entries);
+  expect([execution.entryAt(2), execution.entryAt(3), guard.survived.mock.calls]).toEqual([...entries, [[2]]]);
+  expect(snapshots.executed.mock.calls.flat()).toEqual(entries.map(sizeOfEntry));
+  expect([replay.executed.mock.calls.map(([entry]) => entry), host.executed.mock.calls.length]).toEqual([entries, 2]);
+});
+
+test('entries that overlap the executed ones are executed once', () => {
+  const { execution, machine } = executionOf();
+  for (const entries of [[batchOf('x')], [batchOf('x'), batchOf('y', 2)]]) execution.take(2, entries);
+  expect(machine.applied).toEqual(['x', 'y']);
+});
+
+test('another entry for an executed or buffered slot fails an assertion', () => {
+  const { execution, guard } = executionOf();
+  guard.isBlocking = true;
+  execution.take(2, [batchOf('x')]);
+  for (const slot of [1, 2]) expect(() => execution.take(slot, [NOOP])).toThrow('a chosen slot never changes its value');
+});
+
+test('execution yields after 5 ms, and schedules another turn only while the next entry is buffered', () => {
+  const { t, execution, replica, proceed } = executionOf(2.5);
+  execution.take(
+    2,
+    Array.from({ length: 7 }, (_, i) => batchOf('x', i + 1)),
+  );
+  execution.take(20, [NOOP]);
+  expect(replica.next).toBe(5);
+  execution.proceed();
+  expect(replica.next).toBe(8);
+  t.receive({ kind: 'proceed' });
+  expect([replica.next, proceed.mock.calls.length]).toEqual([9, 2]);
+});
+
+test.each<[string, (bench: ReturnType<typeof executionOf>, isOn: boolean) => unknown]>([
+  ['the state is in doubt', ({ replica }, isInDoubt) => Object.assign(replica, { isInDoubt })],
+  ['the crash guard blocks', ({ guard }, isBlocking) => Object.assign(guard, { isBlocking })],
+  ['the crash guard does not admit the batch', ({ guard }, isOn) => Object.assign(guard, { admits: () => !isOn })],
+  ['the final snapshot is being written', ({ host }, isOn) => Object.assign(host, { isFrozen: () => isOn })],
+  ['the state machine is busy', ({ replica }, isOn) => vi.spyOn(replica, 'isBusy', 'get').mockReturnValue(isOn)],
+])('a batch stays buffered while %s', (reason, set) => {
+  const bench = executionOf();
+  const { t, execution, machine } = bench;
+  set(bench, true);
+  execution.take(2, [batchOf('x')]);
+  execution.proceed();
+  expect([machine.applied, execution.missing, t.timers.busy]).toEqual([[], 3, reason.endsWith('busy') ? 1 : undefined]);
+  set(bench, false);
+  execution.proceed();
+  expect(machine.applied).toEqual(['x']);
+});
+
+test('the reorder buffer may exceed its limit only while a skip entry is awaited', () => {
+  const { execution, guard } = executionOf();
+  const many = new Array<Entry>(8193).fill(NOOP);
+  expect(execution.take(3, many)).toBe(false);
+  guard.awaitsMark = true;
+  expect(execution.take(3, many)).toBe(true);
+});
+
+test('after a snapshot is installed, execution continues from its slot and frees the buffered entries below it', () => {
+  const { execution, replica } = executionOf();
+  const large = { ...NOOP, payload: new Uint8Array(40 << 20) };
+  execution.take(3, [large]);
+  const donor = replicaOf();
+  for (const entry of [...LOG_START, NOOP, NOOP, NOOP]) donor.execute(entry);
+  replica.restore(donor.snapshot());
+  expect(() => execution.take(5, [NOOP])).toThrow('slots execute in order');
+  execution.installed();
+  execution.take(5, [NOOP]);
+  execution.proceed();
+  expect([replica.next, execution.take(9, [large])]).toEqual([6, true]);
+});
+
+describe('an error', () => {
+  const fail = (): never => {
+    throw new Error('broken');
+  };
+
+  test('of the replica is thrown, unless the host repairs the state', () => {
+    const { execution, replica, host, guard } = executionOf();
+    vi.spyOn(replica, 'execute').mockImplementation(fail);
+    expect(() => execution.take(2, [batchOf('x')])).toThrow('broken');
+    host.repairs = () => true;
+    execution.take(2, [batchOf('x')]);
+    expect(guard.survived.mock.calls).toEqual([[2]]);
+  });
+
+  test('of the replay check is thrown, unless the crash guard defers it, which puts the state in doubt', () => {
+    const [thrown, deferred] = [executionOf(), executionOf()];
+    for (const { replay } of [thrown, deferred]) replay.executed.mockImplementation(fail);
+    expect(() => thrown.execution.take(2, [NOOP])).toThrow('broken');
+    deferred.guard.defersFailure = () => true;
+    deferred.execution.take(2, [NOOP]);
+    expect(deferred.replica.isInDoubt).toBe(true);
+  });
+
+  test('of a command clears the crash guard, and is handled only once the guard no longer blocks', () => {
+    const handled = [false, true].map((isBlocking) => {
+      const { execution, guard } = executionOf();
+      const threw = vi.spyOn(execution.throws, 'threw').mockImplementation(() => {});
+      guard.survived.mockImplementation(() => Object.assign(guard, { isBlocking }));
+      execution.take(2, [batchOf('bad')]);
+      return threw.mock.calls.length;
+    });
+    expect(handled).toEqual([1, 0]);
+  });
+});
+
+describe('a reply', () => {
+  test('is sent for slots that the local leader decided, and for entries that name this learner', () => {
+    const { execution, host } = executionOf();
+    execution.answersBelow(3);
+    execution.take(2, [batchOf('v'), batchOf('w', 2), batchOf('x', 3, { learner: 'a' }), batchOf('y', 4, { learner: 'a', origin: '' })]);
+    expect(host.sendResults.mock.calls).toMatchObject([
+      [addressOf('b', 'proposer'), { session: 1, seq: 1, status: 'executed', index: 3, nonce: { length: 0 }, time: 0 }],
+      [addressOf('b', 'proposer'), { seq: 3, index: 5 }],
+    ]);
+  });
+
+  test('to an opening has the nonce and the session, and the log time only if the client supports it', () => {
+    const { t, execution } = executionOf();
+    const open = (bytes: number): Entry => ({ ...(LOG_START[1] as Entry), time: 7, learner: 'a', payload: new Uint8Array(bytes).fill(1) });
+    execution.take(2, [open(NONCE_BYTES), open(NONCE_BYTES + 1)]);
+    expect(t.take('reply')).toMatchObject([
+      { status: 'opened', session: 2, nonce: open(NONCE_BYTES).payload, time: undefined },
+      { status: 'opened', session: 3, time: 7 },
+    ]);
+  });
+
+  test('to an outcome query follows its ballot, but only if the barrier of that ballot is executed', () => {
+    const kindsAfter = (fields: Partial<Entry>): string[] => {
+      const { t, execution } = executionOf();
+      execution.take(2, [batchOf('x', 1, { learner: 'a', time: 9, ...fields })]);
+      return kindsOf(t.take('lateAt', 'reply'));
+    };
+    expect([{ until: 0 }, { until: 5 }, { until: 0, firstBallot: '2.z' }, {}].map(kindsAfter)).toEqual([
+      ['lateAt', 'reply'],
+      ['reply'],
+      ['reply'],
+      [],
+    ]);
+  });
+});

@@ -1,0 +1,116 @@
+import { type ActorContext, type Effect, Effects } from '@synod/core/consensus';
+import { describe, expect, test } from 'vitest';
+import { SnapshotWriter } from '../../../../../packages/core/src/consensus/multi-paxos/snapshots/snapshot-writer.js';
+
+describe('a snapshot is due', () => {
+  const MEBIBYTE = 1024 * 1024;
+
+  /** Creates a snapshot writer for a state of `state` bytes. */
+  const writing = (state = 1, logBytes = 0) => {
+    const replica = {
+      next: 0,
+      checkpoint: () => [new Uint8Array(state)],
+      checkpointSync: undefined,
+      onCheckpointDurable: () => {},
+      bytesOnDisk: undefined,
+      verification: undefined,
+    };
+    const node = { now: 0, written: 0, free: Number.POSITIVE_INFINITY, replica };
+    const perform = (effect: Effect): void => {
+      if (effect.effect !== 'checkpoint') return;
+      for (const _ of effect.state) node.written++;
+    };
+    const context = { now: () => node.now, random: { uint32: () => 0 }, tracing: false, freeBytes: () => node.free };
+    const every = { slots: 1e9, bytes: 8 * MEBIBYTE };
+    const writer = new SnapshotWriter(context as unknown as ActorContext, new Effects(perform), every, node.replica, logBytes);
+    return { node, writer };
+  };
+
+  /** Returns the MiB of log between two snapshots of a state of `state` bytes. */
+  const logged = (state: number, logBytes: number): number => {
+    const { node, writer } = writing(state, logBytes);
+    const next = (): number => {
+      const before = node.written;
+      for (let bytes = 0; ; bytes += MEBIBYTE) {
+        writer.writeIfDue(false);
+        if (node.written > before) return bytes;
+        writer.executed(MEBIBYTE);
+      }
+    };
+    // The first snapshot reveals the size of the state.
+    next();
+    writer.written();
+    return next() / MEBIBYTE;
+  };
+
+  test.each([
+    ['a small state after the configured number of bytes', 1, 8],
+    ['a large state after as many bytes of log as the state has', 40, 40],
+    ['a huge state before the log is full', 400, 256],
+    ['a large state after the configured number of bytes if the log limit is small', 40, 8, 16],
+  ])('for %s', (_, state, expected, logMebibytes = 1024) => {
+    expect(logged(state * MEBIBYTE, logMebibytes * MEBIBYTE)).toBe(expected);
+  });
+
+  test.each([
+    ['a minimum size', 1, MEBIBYTE / 4],
+    ['the size of the last snapshot', MEBIBYTE, MEBIBYTE],
+  ])('early on a nearly full disk, once the log to truncate exceeds %s', (_, state, least) => {
+    const { node, writer } = writing(state);
+    writer.request(1);
+    node.replica.next = 1;
+    writer.writeIfDue(false);
+    writer.written();
+    node.free = MEBIBYTE;
+    writer.executed(least - 1);
+    writer.writeIfDue(false);
+    expect(node.written).toBe(1);
+    writer.executed(1);
+    writer.writeIfDue(false);
+    expect(node.written).toBe(2);
+  });
+
+  test('once the last one is durable, and commands executed since its start do not count as saved', () => {
+    const { node, writer } = writing();
+    for (const next of [10, 20]) {
+      node.replica.next = next;
+      writer.executed(8 * MEBIBYTE);
+      writer.writeIfDue(false);
+    }
+    writer.written();
+    expect([node.written, writer.next]).toEqual([1, 10]);
+    writer.writeIfDue(false);
+    writer.written();
+    expect([node.written, writer.next]).toEqual([2, 20]);
+  });
+
+  test('soon after a gap in the local log, once the learner has caught up, at intervals that grow with the time to write one', () => {
+    const { node, writer } = writing();
+    /** Returns whether a gap at this time starts a snapshot. */
+    const closes = (now: number, behind = false): boolean => {
+      const before = node.written;
+      node.now = now;
+      writer.recordGap();
+      writer.writeIfDue(behind);
+      return node.written > before;
+    };
+    expect([closes(0, true), closes(0)]).toEqual([false, true]);
+    writer.written();
+    expect([closes(59_999), closes(60_000)]).toEqual([false, true]);
+    node.now += 10_000;
+    writer.written();
+    expect([closes(269_999), closes(270_000)]).toEqual([false, true]);
+  });
+
+  test('as soon as the requested slot is executed, even if a late request names a lower slot', () => {
+    const { node, writer } = writing();
+    writer.request(20);
+    writer.request(0);
+    node.replica.next = 19;
+    writer.writeIfDue(false);
+    expect(node.written).toBe(0);
+    node.replica.next = 20;
+    writer.writeIfDue(false);
+    expect(node.written).toBe(1);
+  });
+});
