@@ -96,7 +96,7 @@ test("an actor's context has lastHeartbeat under its deprecated name too", () =>
   const found: unknown[] = [];
   const actor = bench.add('one', (_text, _effects, { lastHeartbeat, pulseOf }) => found.push(lastHeartbeat, pulseOf));
   bench.start();
-  bench.tell(actor, 'anything');
+  bench.deliver(actor, 'anything');
   bench.run();
   expect(found).toEqual([expect.any(Function), found[0]]);
 });

@@ -18,8 +18,8 @@ export const instrument = (source: string, mutants: readonly (Mutant & { readonl
     }
     // The replacement is evaluated beside the original only if it cannot have side effects.
     const isPure = kind !== 'statement' && !/\(|\+\+|--|=/.test(replacement.replace(/^Math\.m..\(/, ''));
-    const observe = isPure ? `observe(${id}, (${replacement}\n), ` : `reach(${id}, `;
-    return wrap(`(mutantSwitches.isActive(${id}) ? (${replacement}\n) : mutantSwitches.${observe}(`, ')))');
+    const original = isPure ? `mutantSwitches.observe(${id}, (${replacement}\n), ` : `(mutantSwitches.reach(${id}), `;
+    return wrap(`(mutantSwitches.isActive(${id}) ? (${replacement}\n) : ${original}(`, ')))');
   });
   let copied = 0;
   let result = '';
@@ -44,18 +44,21 @@ export class MutantSwitches {
     return id === this.active;
   }
 
-  reach<T>(id: number, value: T): T {
+  reach(id: number): void {
     if (this.active === undefined) this.reached.add(id);
-    return value;
   }
 
   observe<T>(id: number, mutated: unknown, value: T): T {
-    return (typeof mutated === 'boolean' ? Boolean(value) : value) === mutated ? value : this.reach(id, value);
+    if (mutated === false ? value : value !== mutated) this.reach(id);
+    return value;
   }
 
   compare(id: number, operator: '<' | '<=' | '>' | '>=', left: number, right: number): boolean {
     const isActive = this.isActive(id);
-    if (left === right) return this.reach(id, (operator.length === 2) !== isActive);
+    if (left === right) {
+      this.reach(id);
+      return (operator.length === 2) !== isActive;
+    }
     return operator === '<' ? left < right : operator === '<=' ? left <= right : operator === '>' ? left > right : left >= right;
   }
 }

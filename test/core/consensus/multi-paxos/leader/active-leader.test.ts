@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { Proposals } from '../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/phase-2.js';
 import { type MultiPaxosMessage, NO_ANSWER } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { EntryType, formatOf, NEWEST_FORMAT, sizeOfEntry } from '../../../../../packages/core/src/replication/log/entry.js';
-import { ballotOf, entryOf } from '../../fixtures.js';
+import { ballotOf, changingTo, entryOf, settledAt } from '../../fixtures.js';
 import { ALL_ACCEPTORS, LeaderBench, learnerStateOf, readOf, requestOf } from './leader-bench.js';
 
 const NO_PAYLOAD = new Uint8Array(0);
@@ -254,4 +254,38 @@ describe('an idle leader', () => {
     for (const node of 'abc') t.receive({ kind: 'leaseGranted', ballot: t.ballot, asked: t.now }, `acceptor@${node}`);
     expect([t.gauges.lease, t.follow('2.b').receiversOf('endLease')]).toEqual([true, ALL_ACCEPTORS]);
   });
+});
+
+describe('an idle leader stays active', () => {
+  const idle = () => Object.assign(LeaderBench.active(), { alive: ['b', 'c'] });
+
+  test('while it waits for clock readings', () => {
+    expect(idle().receive({ kind: 'believeClocks' }).beat(20).isQuiescent).toBe(false);
+  });
+
+  test('while an acceptor replies to it but sends no node heartbeats', () => {
+    expect(Object.assign(idle(), { alive: ['b'] }).beat(20).isQuiescent).toBe(false);
+  });
+
+  test('after a switch of the format', () => {
+    const t = LeaderBench.active({ learner: { format: 4 } })
+      .quiesce()
+      .receive(learnerStateOf({ format: 5 }));
+    expect([t.isQuiescent, t.proposed().map(formatOf)]).toEqual([false, [5]]);
+  });
+});
+
+test('a quiescent leader reports no lease, and a leader that steps down stops its timer for spare acceptors', () => {
+  const t = LeaderBench.active({ options: { reads: 'lease' } }).quiesce();
+  for (const node of 'abc') t.receive({ kind: 'leaseGranted', ballot: t.ballot, asked: t.now }, `acceptor@${node}`);
+  expect(t.gauges.lease).toBe(false);
+  t.receive(requestOf(1)).receive(requestOf(2));
+  expect([t.timers.spare, t.follow('2.b').timers.spare]).toEqual([5, undefined]);
+});
+
+test('a leader counts for truncation only the snapshots of the learners in its own era', () => {
+  const t = new LeaderBench({ options: { tail: 0 } }).receive({ kind: 'members', membership: settledAt(0, changingTo(['a', 'b', 'd'])) });
+  t.promise(t.campaign('ab'), 'ab').vote('ab');
+  const truncationAfter = (node: string) => t.progress(node, 11, { snapshot: 8 }).fire('heartbeat').take('heartbeat').at(-1)?.truncate;
+  expect(['a', 'c', 'd'].map(truncationAfter)).toEqual([0, 0, 8]);
 });

@@ -56,16 +56,16 @@ export class LeaderBench extends RoleBench {
     return new LeaderBench(options).elect().vote().clear();
   }
 
-  /** Lets b and c support the pending pre-vote. */
-  support(promised = NO_BALLOT): this {
+  /** Lets these acceptors support the pending pre-vote. */
+  support(promised = NO_BALLOT, nodes = 'bc'): this {
     const { nonce } = this.take('probe').at(-1) as PreVote;
-    for (const node of 'bc') this.receive({ kind: 'probed', nonce, silent: true, promised }, `acceptor@${node}`);
+    for (const node of nodes) this.receive({ kind: 'probed', nonce, silent: true, promised }, `acceptor@${node}`);
     return this;
   }
 
   /** Runs the election until phase 1 has started, and returns its Prepare. */
-  campaign(): Prepare {
-    const prepare = this.fire('election').support().take('prepare').at(-1) as Prepare;
+  campaign(supporters = 'bc'): Prepare {
+    const prepare = this.fire('election').support(NO_BALLOT, supporters).take('prepare').at(-1) as Prepare;
     this.ballot = prepare.ballot;
     return prepare;
   }

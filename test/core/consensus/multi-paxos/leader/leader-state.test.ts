@@ -210,3 +210,19 @@ describe('a request to take over', () => {
       expect(takeOver(t, '3.b').take()).toEqual([]);
   });
 });
+
+test('a candidate ignores the replies to its previous pre-vote', () => {
+  const t = new LeaderBench().fire('election');
+  const [{ nonce }] = t.take('probe') as [Sent<'probe'>];
+  t.follow('1.b');
+  t.now += 1000;
+  t.fire('election');
+  for (const node of 'abc') t.receive({ kind: 'probed', nonce, silent: true, promised: NO_BALLOT }, `acceptor@${node}`);
+  expect(t.gauges.phase).toBe('probing');
+});
+
+test("a follower ignores the timers of phase 1 and of a leader, and does not announce the leader to other nodes' proposers", () => {
+  const t = new LeaderBench({ topology: topology({ a: ['*'], b: ['*'], c: ['*'], p: ['proposer'] }) }).follow('1.b');
+  expect(t.receiversOf('leaderIs')).toEqual(['proposer@a']);
+  expect(t.receive({ kind: 'scoutTimer' }).receive({ kind: 'heartbeatTimer' }).take()).toEqual([]);
+});

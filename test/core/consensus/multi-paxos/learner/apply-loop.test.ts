@@ -3,6 +3,7 @@ import { Execution } from '../../../../../packages/core/src/consensus/multi-paxo
 import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
 import { type Entry, sizeOfEntry } from '../../../../../packages/core/src/replication/log/entry.js';
 import { NONCE_BYTES } from '../../../../../packages/core/src/replication/log/sessions.js';
+import { skippedCommandsEntry } from '../../../../../packages/core/src/replication/log/skipped-commands.js';
 import { addressOf, kindsOf, rosterOf } from '../../fixtures.js';
 import { ListMachine } from '../../list-machine.js';
 import { RoleBench } from '../../role-bench.js';
@@ -173,4 +174,17 @@ describe('a reply', () => {
       [],
     ]);
   });
+});
+
+test('a skip entry is registered before the batch that it cancels is executed', () => {
+  const { execution } = executionOf();
+  const mark = vi.spyOn(execution.throws, 'mark');
+  execution.take(2, [batchOf('x'), skippedCommandsEntry(0, '1.a', { slot: 2, commands: [0] })]);
+  expect(mark.mock.calls).toEqual([[2, 3]]);
+});
+
+test('the tail keeps 10 000 entries even if the option is smaller', () => {
+  const { execution } = executionOf();
+  execution.take(2, new Array<Entry>(2000).fill(NOOP));
+  expect(execution.entryAt(0)).toBe(LOG_START[0]);
 });

@@ -626,6 +626,20 @@ describe('a learner', () => {
     expect(t.fire('report').checkpoints).toHaveLength(1);
   });
 
+  test.each<[string, (t: RoleBench, replica: Replica) => unknown]>([
+    ['is in doubt', (_, replica) => Object.assign(replica, { isInDoubt: true })],
+    ['is stopping', (t) => t.receive({ kind: 'saveState' })],
+  ])('that %s neither starts a transfer nor completes one', (_, change) => {
+    const outcomes = [false, true].map((hasStarted) => {
+      const replica = replicaOf();
+      const t = start({ replica, placed: topology({ a: ['learner'], b: ['*'] }) });
+      if (hasStarted) t.receive({ kind: 'snapshotOffer', next: 4 }, 'learner@b');
+      change(t, replica);
+      return transfer(upToDate(), t).notices.map(({ event }) => event);
+    });
+    expect(outcomes).toEqual([[], ['snapshot transfer']]);
+  });
+
   test('does not install a snapshot of the slot that it has reached', () => {
     const t = feed(start().receive({ kind: 'snapshotOffer', next: 4 }, 'learner@b'), 0, 4);
     expect(transfer(upToDate(), t).notices.map(({ event }) => event)).toEqual(['snapshot transfer']);

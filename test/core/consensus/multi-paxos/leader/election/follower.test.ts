@@ -97,3 +97,12 @@ describe('a quiescent leader', () => {
     expect(at(400).expired()).toBe(true);
   });
 });
+
+test('a follower whose timer has expired treats the next leader as connected and not quiescent', () => {
+  const { t, follower, at } = following();
+  follower.rest();
+  expect(at(1000).expired()).toBe(true);
+  expect(follower.nodeSilent('b', 0)).toBe(false);
+  follower.wake();
+  expect(t.timers.election).toBe(100);
+});

@@ -43,3 +43,12 @@ describe('proposals', () => {
     expect(leader.chosen).toBe(1);
   });
 });
+
+test('proposals that were too many to send at once are sent with the next heartbeat, without waiting for the retry interval', () => {
+  const leader = new Phase2Bench('a', ABC_PLACEMENT, { window: { slots: 2, bytes: 1e9 } });
+  const proposals = new Proposals(leader.context);
+  proposals.propose(new Array<Entry>(5).fill(entryOfBytes(1024 * 1024)));
+  expect(leader.sent).toHaveLength(9);
+  proposals.beat(0);
+  expect(leader.sent).toHaveLength(6);
+});
