@@ -16,7 +16,7 @@ test.each(['22.3.0', '22', '24'])(
     for (const megabytes of [64, 256]) {
       const args = [`--max-old-space-size=${megabytes}`, '--input-type=module', '--eval', FILLING];
       const { stdout } = await run(node, args, { cwd: TESTS });
-      expect(stdout).toBe('OVERLOADED\nreads go on\nthere is room again\n');
+      expect(stdout).toBe('OVERLOADED\nreads continue\nthere is room again\n');
     }
     await run(node, ['--input-type=module', '--eval', "await import('@synod/storage-level')"], { cwd: TESTS });
   },
