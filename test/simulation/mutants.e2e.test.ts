@@ -28,7 +28,7 @@ describe('an invariant catches the planted bug, in a history that passes without
 });
 
 test.each([
-  ['window-without-end', 'multi-paxos', 102],
+  ['window-without-end', 'multi-paxos', 104],
   ['log-without-end', 'multi-paxos-apart', 114],
 ])('BoundedLog catches %s without the other invariants', async (name, protocol, seed) => {
   const known = { protocol, nodes: 3, seed, profile: 'standard' } as const;

@@ -7,7 +7,6 @@ import { REFRESH_COMMAND, readRecords } from '../simulator/src/mutation/records.
 const WITHOUT_RECORD: readonly string[] = [
   'two-checkpoints-at-once',
   'formed-after-it-was-replaced',
-  'log-without-end',
   'slots-counted-again',
   'lease-without-room-for-drift',
   'older-snapshot-installed',
