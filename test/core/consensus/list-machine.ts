@@ -55,4 +55,4 @@ export const textOf = ({ type, payload }: Entry): string => {
 };
 
 /** @deprecated Use `ListMachine`. */
-export const Listing = ListMachine;
+export { ListMachine as Listing };
