@@ -40,6 +40,8 @@ test('the bookings example loses no booking while nodes are killed and upgraded 
   await expect.poll(async () => (await ask('a', 'GET', '')).body).toEqual([]);
   const booked: string[] = [];
   let isOver = false;
+  // The load is light while a process starts, which would otherwise compete with it for the CPU.
+  let isStarting = false;
   onTestFinished(() => {
     isOver = true;
   });
@@ -49,16 +51,20 @@ test('the bookings example loses no booking while nodes are killed and upgraded 
         const seat = `${home}${caller}-${nth}`;
         const answered = await ask(NODES[(i + nth) % 3] as string, 'PUT', `${seat}?who=${seat}`).catch(() => undefined);
         if (answered?.status === 200) booked.push(seat);
-        else await wait(20);
+        if (answered?.status !== 200) await wait(20);
+        if (isStarting) await wait(500);
       }
     }),
   );
+  const bookMore = (count: number) => expect.poll(() => booked.length).toBeGreaterThan(booked.length + count);
   for (const id of [...NODES, ...NODES]) {
-    const before = booked.length;
+    await bookMore(20);
     await cluster.node(id).kill('SIGKILL');
-    await expect.poll(() => booked.length).toBeGreaterThan(before + 50);
+    await bookMore(50);
     // Without `--first`, the node runs the second version.
+    isStarting = true;
     await cluster.start(id);
+    isStarting = false;
   }
   isOver = true;
   await Promise.all(callers);

@@ -207,7 +207,7 @@ test('a message that is corrupted in transit is not delivered, and its connectio
   await resendUntil(() => a.transport.send('shop', bytes('to the shop')), received(shop, 'to the shop'));
   proxy.change('answers');
   a.transport.send('shop', bytes('changed'));
-  await reported(shop, 'disconnected');
+  expect(await reported(shop, 'disconnected')).toMatchObject({ reason: 'its messages cannot be decrypted' });
   await deliverToA(shop, a, 'to a again');
   await resendUntil(() => a.transport.send('shop', bytes('to the shop again')), received(shop, 'to the shop again'));
   proxy.change('requests');
