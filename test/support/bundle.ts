@@ -7,10 +7,13 @@ import { type Plugin, rolldown } from 'rolldown';
 /** Packages with native addons, which they find relative to their own files. */
 const NATIVE = ['classic-level', 'fs-native-extensions', 'zeromq'];
 
+/** The ways in which a module creates a `require` for its own location. */
+const OWN_REQUIRE = /createRequire\((?:typeof __filename === 'string' \? __filename : )?import\.meta\.url\)/g;
+
 /** Makes a bundled module resolve packages from its original location. */
 const originalLocations: Plugin = {
   name: 'original-locations',
-  transform: (code, id) => code.replaceAll('createRequire(import.meta.url)', `createRequire('${pathToFileURL(id).href}')`),
+  transform: (code, id) => code.replace(OWN_REQUIRE, () => `createRequire(${JSON.stringify(id)})`),
   resolveId: (id, importer) =>
     importer !== undefined && NATIVE.includes(id)
       ? { id: pathToFileURL(createRequire(importer).resolve(id)).href, external: true }
