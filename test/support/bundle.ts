@@ -13,7 +13,7 @@ const OWN_REQUIRE = /createRequire\((?:typeof __filename === 'string' \? __filen
 /** Makes a bundled module resolve packages from its original location. */
 const originalLocations: Plugin = {
   name: 'original-locations',
-  transform: (code, id) => code.replace(OWN_REQUIRE, () => `createRequire(${JSON.stringify(id)})`),
+  transform: (code, id) => code.replace(OWN_REQUIRE, () => `createRequire(${JSON.stringify(pathToFileURL(id).href)})`),
   resolveId: (id, importer) =>
     importer !== undefined && NATIVE.includes(id)
       ? { id: pathToFileURL(createRequire(importer).resolve(id)).href, external: true }
