@@ -93,6 +93,7 @@ export {
   Replicated,
   type ReplicatedOptions,
   replicated,
+  type VersionChanges,
 } from './node/replicated.js';
 export { logOf, type ReplicatedLog, type ValueClient, type ValueLog } from './node/value-client-types.js';
 export { type Codec, msgpack } from './replication/codec.js';

@@ -17,9 +17,10 @@ import {
   valuePart,
 } from '../wiring/group.js';
 import { type NoAsyncCommand, type NoAsyncRead, type NoPromises, noPromise, refuseAsync } from '../wiring/reject-async.js';
+import { inheritFunctions, type VersionFunctions } from './inherited-functions.js';
 import type { Node, OffersClient } from './node.js';
 import { valueClient } from './value-client.js';
-import type { NamedCall, ValueClient } from './value-client-types.js';
+import type { CallsIn, NamedCall, ValueClient } from './value-client-types.js';
 
 type Commands<State> = Readonly<Record<string, (value: State, argument: never, context: CommandContext) => unknown>>;
 type Queries<State> = Readonly<Record<string, (value: State, argument: never) => unknown>>;
@@ -78,6 +79,31 @@ export interface NextReplicatedOptions<Before, State, Changes, Asked, Reads = No
   readonly initial?: never;
   readonly name?: string;
   readonly protocol?: ProtocolPart<ReplicatesStateMachine>;
+}
+
+/** Like `NoInfer`, which TypeScript lacks before 5.4. */
+type NotInferred<T> = [T][T extends unknown ? 0 : never];
+
+/** Options of `Replicated.next`: the differences between a new version and the previous one. */
+export interface VersionChanges<Before, State, Changes, Reads, Removed> {
+  /** The version number. Defaults to the previous version's number plus 1. */
+  readonly version?: number;
+  /** When the cluster switches to this version. Defaults to `automatic`, whatever the previous version chose. */
+  readonly activation?: NonNullable<NextVersion<unknown, never>['activation']>;
+  /** Converts a copy of the old value, deterministically. The result must still suit the inherited functions. Defaults to no change. */
+  migrate?(before: Before): State;
+  /** New commands, and replacements for inherited ones. */
+  readonly commands?: Changes & Commands<NotInferred<State>> & NoPromises<Changes, NoAsyncCommand>;
+  /** New reads, and replacements for inherited ones. */
+  readonly reads?: Reads & Readers<NotInferred<State>> & NoPromises<Reads, NoAsyncRead>;
+  /** The names of the commands and reads that this version does not inherit. */
+  readonly remove?: readonly Removed[];
+}
+
+/** The parts of a version's definition that `Replicated.next` inherits. */
+interface InheritedDefinition extends VersionFunctions {
+  readonly version: number;
+  readonly parts: readonly ContainerModule[];
 }
 
 /** The properties of an earlier `replicated({ … })` value that a new version of it needs, when given that value as `before`. */
@@ -143,8 +169,26 @@ export class Replicated<Client, State = unknown> extends ContainerModule impleme
     private readonly queries: readonly string[],
     readonly protocol: ProtocolPart<ReplicatesStateMachine>,
     readonly machine: HasState<State>,
+    private readonly definition?: InheritedDefinition,
   ) {
     super((options) => group.load(options));
+  }
+
+  /**
+   * Defines the next version of this value from its differences, as in `v7.next({ commands: { claim } })`. The version inherits the name,
+   * the protocol, the further parts, and all other commands and reads. Throws `ConfigurationError` (`BAD_STATE_MACHINE`, `BAD_VERSION`).
+   */
+  // The type of `this` is a parameter, so that a `Replicated` stays assignable to one with a wider client or state.
+  next<OldClient, Old, New extends Old = Old, Changes = None, Reads = None, Removed extends keyof CallsIn<OldClient> = never>(
+    this: Replicated<OldClient, Old>,
+    changes: VersionChanges<Old, New, Changes, Reads, Removed>,
+  ): Replicated<ValueClient<Omit<CallsIn<OldClient>, Removed | keyof Changes | keyof Reads> & CallsOf<Changes, None, Reads>>, New> {
+    const { definition } = this;
+    if (definition === undefined)
+      throw new ConfigurationError('BAD_VERSION', 'next({ … }) needs a value from replicated({ … }). Use its option "before" instead');
+    const functions = inheritFunctions(definition, changes);
+    const { version = definition.version + 1, activation, migrate = (old: Old) => old } = changes;
+    return defineValue({ ...functions, version, activation, migrate, before: this }, definition.parts);
   }
 
   on(node: Node): Client {
@@ -185,6 +229,10 @@ export function replicated<Before, State, Changes, Asked = None, Reads = None>(
   ...parts: ContainerModule[]
 ): Replicated<ValueClient<CallsOf<Changes, Asked, Reads>>, State>;
 export function replicated(given: object = {}, ...parts: ContainerModule[]): Replicated<never> {
+  return defineValue(given, parts);
+}
+
+const defineValue = <Client, State>(given: object, parts: readonly ContainerModule[]): Replicated<Client, State> => {
   checkBefore(given);
   checkNames(given);
   const next = 'before' in given ? (given as NextReplicatedOptions<unknown, unknown, Commands<unknown>, Queries<unknown>>) : undefined;
@@ -217,9 +265,17 @@ export function replicated(given: object = {}, ...parts: ContainerModule[]): Rep
     next === undefined ? { ...rules, initial } : { ...next, ...rules, before: next.before.machine, isNew },
     'replicated',
     reads === undefined ? 'as released' : 'now',
-  ) as StatePart<unknown, NamedCall, unknown, NamedCall, unknown>;
-  return new Replicated(group(name, protocol, machine, ...parts), Object.keys(commands), Object.keys(readers), protocol, machine);
-}
+  ) as StatePart<State, NamedCall, unknown, NamedCall, unknown>;
+  const definition = { version: next?.version ?? 1, commands, reads, queries, parts };
+  return new Replicated(
+    group(name, protocol, machine, ...parts),
+    Object.keys(commands),
+    Object.keys(readers),
+    protocol,
+    machine,
+    definition,
+  );
+};
 
 /**
  * Returns a lookup of functions by name. Using a decoded string as a property key is slow, so the last name is cached in the form that the

@@ -1,0 +1,50 @@
+import { ConfigurationError } from '../errors.js';
+
+type Functions = Readonly<Record<string, unknown>>;
+
+/** The commands and reads of one version of a replicated value. `queries` is the deprecated name of `reads`. */
+export interface VersionFunctions {
+  readonly commands: Functions;
+  readonly reads?: Functions | undefined;
+  readonly queries?: Functions | undefined;
+}
+
+const OPTION_NAMES = ['version', 'activation', 'migrate', 'commands', 'reads', 'remove'];
+
+const refuse = (problem: string): never => {
+  throw new ConfigurationError('BAD_STATE_MACHINE', `next({ … }): ${problem}`);
+};
+
+const isRecord = (value: unknown): value is Functions => typeof value === 'object' && value !== null && !Array.isArray(value);
+
+/**
+ * Returns the commands and reads of the version that `Replicated.next(options)` defines. Throws `ConfigurationError` (`BAD_STATE_MACHINE`)
+ * for options that would otherwise be ignored.
+ */
+export const inheritFunctions = (previous: VersionFunctions, options: unknown): VersionFunctions => {
+  if (!isRecord(options)) return refuse('the argument is not an object. Pass the changes, such as { commands: { … } }');
+  for (const name of Object.keys(options))
+    if (!OPTION_NAMES.includes(name)) refuse(`there is no option "${name}". Use ${OPTION_NAMES.join(', ')}`);
+  const { commands = {}, reads = {}, remove = [], migrate } = options;
+  if (!isRecord(commands) || !isRecord(reads)) return refuse('commands and reads must be objects that map names to functions');
+  if (migrate !== undefined && typeof migrate !== 'function') refuse('migrate is not a function. Omit it to keep the value unchanged');
+  if (!Array.isArray(remove)) return refuse('remove is not an array. Pass the names of commands and reads, such as ["release"]');
+
+  const previousReads = previous.reads ?? previous.queries;
+  const previousNames = Object.keys({ ...previous.commands, ...previousReads });
+  const definedNames = Object.keys({ ...commands, ...reads });
+  for (const name of remove) {
+    if (!previousNames.includes(name))
+      refuse(`cannot remove "${String(name)}", which the previous version lacks. It has ${previousNames.join(', ')}`);
+    if (definedNames.includes(name)) refuse(`"${name}" is both removed and defined. To replace it, leave it out of remove`);
+  }
+
+  const inherited = (functions: Functions = {}): Functions =>
+    Object.fromEntries(Object.entries(functions).filter(([name]) => !remove.includes(name) && !definedNames.includes(name)));
+  // The name of the option selects the codecs of results, so a version keeps the option that its predecessor used, even if it is empty.
+  const readsOption = previous.queries === undefined ? 'reads' : 'queries';
+  return {
+    commands: { ...inherited(previous.commands), ...commands },
+    ...((previousReads ?? options.reads) !== undefined && { [readsOption]: { ...inherited(previousReads), ...reads } }),
+  };
+};
