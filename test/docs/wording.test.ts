@@ -4,17 +4,22 @@ import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { textOf } from './blocks.js';
 
-const PACKAGES = fileURLToPath(new URL('../../packages/', import.meta.url));
+const ROOT = fileURLToPath(new URL('../../', import.meta.url));
+const GENERATED = ['node_modules', 'dist'];
 
-const sources = readdirSync(PACKAGES).flatMap((name) =>
-  readdirSync(join(PACKAGES, name, 'src'), { recursive: true, encoding: 'utf8' })
-    .filter((file) => /\.tsx?$/.test(file))
-    .map((file) => ({ path: join(name, 'src', file), lines: readFileSync(join(PACKAGES, name, 'src', file), 'utf8').split('\n') })),
-);
+const typeScriptFilesIn = (folder: string): readonly string[] =>
+  readdirSync(join(ROOT, folder), { withFileTypes: true }).flatMap((entry) => {
+    if (entry.isDirectory()) return GENERATED.includes(entry.name) ? [] : typeScriptFilesIn(join(folder, entry.name));
+    return /\.tsx?$/.test(entry.name) ? [join(folder, entry.name)] : [];
+  });
+
+const sources = [...readdirSync(join(ROOT, 'packages')).map((name) => join('packages', name, 'src')), 'test']
+  .flatMap(typeScriptFilesIn)
+  .map((path) => ({ path, text: readFileSync(join(ROOT, path), 'utf8') }));
 
 /** Returns the location of each line that matches. */
 const matching = (isMatch: (line: string) => boolean): readonly string[] =>
-  sources.flatMap(({ path, lines }) => lines.flatMap((line, i) => (isMatch(line) ? [`${path}:${i + 1}`] : [])));
+  sources.flatMap(({ path, text }) => text.split('\n').flatMap((line, i) => (isMatch(line) ? [`${path}:${i + 1}`] : [])));
 
 /** The first column of the table in the contributing guide. */
 const retired = (textOf('docs/contributing.md').split('\n| retired |')[1] ?? '')
@@ -23,13 +28,25 @@ const retired = (textOf('docs/contributing.md').split('\n| retired |')[1] ?? '')
   .slice(2)
   .flatMap((row) => row.split('|')[1]?.trim().split(', ') ?? []);
 
+const RETIRED_WORD = new RegExp(`\\b(${retired?.join('|')})\\b`, 'i');
+
+/** The string that starts the arguments of `test(`, `describe(` or the call that follows a table of cases. */
+const TITLE = /(?:\b(?:test|it|describe)(?:\.concurrent)?|\))\(\s*(['"`])((?:\\.|(?!\1).)* (?:\\.|(?!\1).)*)\1,/g;
+
 /** Returns the prose of a comment line, without code and quotations. Lines that name a rule must match the specification, so they have none. */
 const proseOf = (line: string): string => (/^\s*(\/\*|\*|\/\/(?! [a-z]\w*: ))/.test(line) ? line.replace(/`[^`]*`|"[^"]*"/g, '') : '');
 
 test('comments use no retired word', () => {
   expect(retired).toContain('somebody');
-  const pattern = new RegExp(`\\b(${retired?.join('|')})\\b`, 'i');
-  expect(matching((line) => pattern.test(proseOf(line)))).toEqual([]);
+  expect(matching((line) => RETIRED_WORD.test(proseOf(line)))).toEqual([]);
+});
+
+test('test titles use no retired word', () => {
+  const titles = sources
+    .filter(({ path }) => path.startsWith('test'))
+    .flatMap(({ path, text }) => [...text.matchAll(TITLE)].map(([, , title = '']) => ({ path, title })));
+  expect(titles.map(({ title }) => title)).toContain('test titles use no retired word');
+  expect(titles.filter(({ title }) => RETIRED_WORD.test(title.replace(/"[^"]*"|\$\{[^}]*\}/g, '')))).toEqual([]);
 });
 
 test('no comment starts with "Of" or "The same,"', () => {
