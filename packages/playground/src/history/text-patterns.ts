@@ -2,7 +2,7 @@
  * Every pattern with which the playground matches text from other packages: transcript lines, message descriptions and violations.
  *
  * Saved recordings contain only this text, so the code that displays them cannot switch on event kinds. If a phrase changes, add a pattern
- * and keep the old one for existing files. `test/playground/text-patterns.test.ts` checks the patterns against the current phrases.
+ * and keep the old one for existing files. `test/playground/history/text-patterns.test.ts` checks the patterns against the current phrases.
  */
 
 /**
