@@ -88,7 +88,12 @@ export default defineConfig(({ mode }) => ({
           ...LONG_RUN,
           name: 'e2e',
           include: [E2E],
-          globalSetup: ['test/support/nats-setup.ts', 'test/support/programs-setup.ts', 'test/support/servers-setup.ts'],
+          globalSetup: [
+            'test/support/nats-setup.ts',
+            'test/support/programs-setup.ts',
+            'test/support/servers-setup.ts',
+            'test/support/build-once-setup.ts',
+          ],
         },
       },
     ],

@@ -3,7 +3,7 @@ import type { TracedEvent } from '@synod/core/tracing';
 import { describe, expect, test } from 'vitest';
 import { subjectOf } from '../simulator/src/campaign.js';
 import { readExploreOptions } from '../simulator/src/explore/options.js';
-import { played, violationIn } from '../simulator/src/explore/replay-schedule.js';
+import { replaySchedule, violationIn } from '../simulator/src/explore/replay-schedule.js';
 import { Search } from '../simulator/src/explore/search.js';
 import type { Step } from '../simulator/src/explore/step.js';
 import { walk } from '../simulator/src/explore/walk.js';
@@ -40,7 +40,7 @@ test('late votes of a fast round may hold back log time, like late votes of a cl
     { do: 'ask', node: 'a', what: 'command', times: 1, apart: 0, deadline: 300 },
     { do: 'pass', ms: 9300 },
   ];
-  expect(await played({ protocol: 'fast-paxos', nodes: 4, seed: 625311, steps })).toBeUndefined();
+  expect(await replaySchedule({ protocol: 'fast-paxos', nodes: 4, seed: 625311, steps })).toBeUndefined();
 });
 
 test('restoring copies that contain a command that throws is not a violation, since the program must be fixed first', async () => {
@@ -49,7 +49,7 @@ test('restoring copies that contain a command that throws is not a violation, si
     { do: 'ask', node: 'b', what: 'command', times: 2, apart: 0, deadline: 5000 },
     { do: 'restore', nodes: ['a'] },
   ];
-  expect(await played({ protocol: 'multi-paxos-throws', nodes: 2, seed: 415913, steps })).toBeUndefined();
+  expect(await replaySchedule({ protocol: 'multi-paxos-throws', nodes: 2, seed: 415913, steps })).toBeUndefined();
 });
 
 test('a step can be triggered by an event at a node, and a link can drop one kind of message', () => {

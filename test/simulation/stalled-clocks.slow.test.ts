@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { played } from '../simulator/src/explore/replay-schedule.js';
+import { replaySchedule } from '../simulator/src/explore/replay-schedule.js';
 import type { Step } from '../simulator/src/explore/step.js';
 
 test('a caller whose clock stalled does not time out before its deadline', async () => {
@@ -14,7 +14,7 @@ test('a caller whose clock stalled does not time out before its deadline', async
     { do: 'ask', node: 'a', besides: ['outside'], what: 'other', times: 1, apart: 0, deadline: 2000 },
     { do: 'pass', ms: 1500 },
   ];
-  expect(await played({ protocol: 'register', nodes: 3, seed: 186_543, steps })).toBeUndefined();
+  expect(await replaySchedule({ protocol: 'register', nodes: 3, seed: 186_543, steps })).toBeUndefined();
 });
 
 test('a caller that receives the clock reading of a proposer late does not time out before its deadline', async () => {
@@ -26,7 +26,7 @@ test('a caller that receives the clock reading of a proposer late does not time 
     { do: 'hear', among: [['a', 'outside']], but: [] },
     { do: 'ask', node: 'outside', what: 'command', times: 1, apart: 0, deadline: 300 },
   ];
-  expect(await played({ protocol: 'register', nodes: 2, seed: 26_055, steps })).toBeUndefined();
+  expect(await replaySchedule({ protocol: 'register', nodes: 2, seed: 26_055, steps })).toBeUndefined();
 });
 
 test('a register proposer whose clock stalled works correspondingly longer for a caller on another node', async () => {
@@ -39,7 +39,7 @@ test('a register proposer whose clock stalled works correspondingly longer for a
     { do: 'pass', ms: 1000 },
     { do: 'ask', node: 'a', besides: ['b', 'c', 'outside'], what: 'other', times: 2, apart: 0, deadline: 2000 },
   ];
-  expect(await played({ protocol: 'register', nodes: 3, seed: 438_546, steps })).toBeUndefined();
+  expect(await replaySchedule({ protocol: 'register', nodes: 3, seed: 438_546, steps })).toBeUndefined();
 });
 
 test('an old proposal of a coordinator sets log time back, as a stalled clock does', async () => {
@@ -57,5 +57,5 @@ test('an old proposal of a coordinator sets log time back, as a stalled clock do
     { do: 'pass', ms: 11_000 },
     { do: 'release', from: 'b', to: '*', again: false },
   ];
-  expect(await played({ protocol: 'fast-paxos', nodes: 4, seed: 106_241, steps })).toBeUndefined();
+  expect(await replaySchedule({ protocol: 'fast-paxos', nodes: 4, seed: 106_241, steps })).toBeUndefined();
 });

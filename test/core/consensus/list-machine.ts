@@ -53,6 +53,3 @@ export const textOf = ({ type, payload }: Entry): string => {
     .map((command) => msgpack<string>().decode(command))
     .join(' ');
 };
-
-/** @deprecated Use `ListMachine`. */
-export { ListMachine as Listing };

@@ -254,9 +254,6 @@ export class ScriptedCluster extends ScriptedWire {
     return this.send(`${node}→${node}`, role, role, message);
   }
 
-  /** @deprecated Use `trigger`. */
-  readonly tell = this.trigger;
-
   /** Injects a message, as if it had been sent long ago. */
   send(link: Link, from: RoleName, to: RoleName, message: Message): this {
     const [sender, receiver] = link.split('→') as [string, string];

@@ -52,7 +52,7 @@ test('an acceptor casts no fast vote in a slot that it knows to be decided', () 
 test('neither the coordinator nor learners add votes of an earlier ballot to those of the current one', () => {
   const t = opened();
   const before = { round: 1, node: 'A' };
-  t.tell('A', 'leader', { kind: 'fallBack', ballot: before, reason: 'told so' } as never).runFor(100);
+  t.trigger('A', 'leader', { kind: 'fallBack', ballot: before, reason: 'told so' } as never).runFor(100);
   const x = t.submit('B', 'x');
   t.deliver('B→A', 'fastPropose').deliver('A→B', 'fastAccepted').deliver('B→A', 'fastAccepted');
   const [vote] = t.hold('B→C', 'fastAccepted');

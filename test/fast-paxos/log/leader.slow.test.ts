@@ -83,7 +83,7 @@ describe('a coordinator', () => {
       t.traced.filter(({ event, entry, node }) => event === 'apply' && node === 'A' && (entry as Entry).type === EntryType.Tick);
     t.submit('C', 'y');
     t.deliver('C→B,D,E', 'fastPropose').lose('*→*');
-    t.tell('A', 'leader', { kind: 'learnerState', next: chosen(t), behind: 0, time: 0, deadline: t.scheduler.now() + 1 } as never);
+    t.trigger('A', 'leader', { kind: 'learnerState', next: chosen(t), behind: 0, time: 0, deadline: t.scheduler.now() + 1 } as never);
     t.wait(2).deliverAll();
     t.runFor(500);
     expect(executed(t)).toEqual(everywhere('y'));
@@ -95,7 +95,7 @@ describe('a coordinator', () => {
     const x = t.submit('B', 'x');
     const y = t.submit('C', 'y');
     t.deliver('B→A', 'fastPropose').deliver('C→A', 'fastPropose').lose('*→*');
-    t.tell('A', 'leader', { kind: 'fallBack', ballot: BALLOT, reason: 'told so' } as never);
+    t.trigger('A', 'leader', { kind: 'fallBack', ballot: BALLOT, reason: 'told so' } as never);
     // No time passes, so no proposer retries.
     t.deliverAll();
     expect(t.applied('A').slice(3)).toEqual(['x', 'y']);
@@ -115,7 +115,7 @@ describe('a coordinator', () => {
     expect([happened(t, 'fallBack'), t.gauges('A', 'leader').fast]).toEqual([true, false]);
     t.runFor(250);
     expect(t.gauges('A', 'leader').fast).toBe(true);
-    t.tell('A', 'leader', { kind: 'fallBack', ballot: BALLOT, reason: 'told so late' } as Message);
+    t.trigger('A', 'leader', { kind: 'fallBack', ballot: BALLOT, reason: 'told so late' } as Message);
     expect([t.leads('A'), t.gauges('A', 'leader').fast]).toEqual([true, true]);
   });
 
@@ -143,7 +143,7 @@ describe('a coordinator', () => {
       return Math.floor((bytes() - before) / 1000);
     };
     const open = grows();
-    t.tell('A', 'leader', { kind: 'fallBack', ballot: BALLOT, reason: 'told so' } as Message).deliverAll();
+    t.trigger('A', 'leader', { kind: 'fallBack', ballot: BALLOT, reason: 'told so' } as Message).deliverAll();
     expect([open, grows()]).toEqual([4, 4]);
   });
 
@@ -168,7 +168,7 @@ describe('a coordinator', () => {
 
   test('announces its open ballot to an unlisted proposer, but not before it is open', () => {
     const t = opened();
-    t.tell('A', 'leader', { kind: 'fallBack', ballot: BALLOT, reason: 'told so' } as Message).deliverAll();
+    t.trigger('A', 'leader', { kind: 'fallBack', ballot: BALLOT, reason: 'told so' } as Message).deliverAll();
     forge(t, 'guest', { ...REQUEST, origin: 'guest' });
     expect([t.leads('A'), t.onWire('A→guest')]).toEqual([true, []]);
     t.wait(51);

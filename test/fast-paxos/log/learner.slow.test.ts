@@ -103,7 +103,7 @@ describe('a proposer', () => {
   test('does not return to a closed ballot or a taken slot because of a late message', () => {
     const t = opened();
     const before = { round: 1, node: 'A' };
-    t.tell('A', 'leader', { kind: 'fallBack', ballot: before, reason: 'told so' } as never).runFor(100);
+    t.trigger('A', 'leader', { kind: 'fallBack', ballot: before, reason: 'told so' } as never).runFor(100);
     const propose = (command: string) => {
       t.submit('B', command);
       const [proposal] = t.hold('B→C', 'fastPropose');
@@ -168,7 +168,7 @@ describe('a linearizable read', () => {
       topology: topology({ ...acceptors, L: ['leader'], P: learning, Q: learning }),
       protocol: { ...log, quorumsOf: (members) => log.quorumsOf(members, quorums) },
     }).runFor(200);
-    t.tell('L', 'leader', { kind: 'fallBack', ballot: { round: 1, node: 'L' }, reason: 'told so' } as never).deliverAll();
+    t.trigger('L', 'leader', { kind: 'fallBack', ballot: { round: 1, node: 'L' }, reason: 'told so' } as never).deliverAll();
     const x = t.submit('P', 'x');
     t.deliver('P→L', 'fastPropose').deliver('L→A,B', 'accept').deliver('A,B→L', 'accepted').deliver('L→P', 'decided');
     expect(t.outcome(x)).toBe(3);

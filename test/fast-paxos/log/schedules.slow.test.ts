@@ -213,7 +213,7 @@ describe('a coordinator', () => {
 
   test('opens a ballot only after it knows all values that earlier ballots may have chosen', () => {
     const t = opened().mute('*→A', 'accepted');
-    t.tell('A', 'leader', { kind: 'fallBack', ballot: BALLOT, reason: 'told so' } as never);
+    t.trigger('A', 'leader', { kind: 'fallBack', ballot: BALLOT, reason: 'told so' } as never);
     t.runFor(200);
     expect([t.leads('A'), t.gauges('A', 'leader').fast]).toEqual([true, false]);
     t.heal().runFor(500);

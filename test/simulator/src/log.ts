@@ -2,5 +2,3 @@
 export const log = (text: string): void => {
   process.stderr.write(`${text}\n`);
 };
-
-export { log as tell };

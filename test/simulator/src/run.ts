@@ -1,6 +1,6 @@
 import type { Verdict } from '@synod/core/simulation';
 import { Campaign } from './campaign.js';
-import { played } from './explore/replay-schedule.js';
+import { replaySchedule } from './explore/replay-schedule.js';
 import { reportFailure } from './failure.js';
 import { INTERRUPTED } from './interrupted.js';
 import { listing } from './list.js';
@@ -36,7 +36,7 @@ const replay = async (saved: Saved, { json, recordsIn }: SimulateOptions): Promi
   const run = play(saved, write, recorder && [recorder]);
   if (recorder !== undefined && recordsIn !== undefined) log(`\n${lookAt(saveRecording(recorder, run, recordsIn))}\n`);
   // Restored copies of disks are checked separately, after the walk.
-  const violation = run.verdict.verdict === 'passed' && 'steps' in saved ? await played(saved) : undefined;
+  const violation = run.verdict.verdict === 'passed' && 'steps' in saved ? await replaySchedule(saved) : undefined;
   const judged: Verdict =
     violation === undefined ? run.verdict : { verdict: 'violated', invariant: violation.rule, what: violation.what, at: run.time };
   const verdict = JSON.stringify({ ...judged, hash: run.hash, time: run.time });

@@ -5,13 +5,13 @@ import { barrierEntry, type Entry, EntryType, emptyEntry } from '../../../../pac
 import { membersEntry, settledEntry } from '../../../../packages/core/src/replication/log/member-entries.js';
 import { FOUNDER_GENERATION, type Membership } from '../../../../packages/core/src/replication/log/membership-types-and-codecs.js';
 import { Replica } from '../../../../packages/core/src/replication/replica.js';
-import { Listing } from '../../consensus/list-machine.js';
+import { ListMachine } from '../../consensus/list-machine.js';
 
 const CODECS = { command: msgpack(), result: msgpack(), query: msgpack(), answer: msgpack() };
 
 /** Creates a replica in which the leader of ballot 1 has opened session 1. */
-const started = (format: number): { replica: Replica; listing: Listing } => {
-  const listing = new Listing();
+const started = (format: number): { replica: Replica; listing: ListMachine } => {
+  const listing = new ListMachine();
   const replica = new Replica(listing as StateMachine, CODECS);
   replica.execute(barrierEntry(0, '1.A', format));
   replica.execute({ ...emptyEntry(EntryType.Noop, 0), type: EntryType.Open, firstBallot: '1.A', payload: Uint8Array.of(1) });
@@ -113,7 +113,7 @@ describe('a cluster that is restored from the state of another', () => {
   });
 
   test('accepts its own ballots if an earlier release kept the last ballot of the other cluster, and no session exists', () => {
-    const listing = new Listing();
+    const listing = new ListMachine();
     const replica = new Replica(listing as StateMachine, CODECS);
     for (const entry of [barrierEntry(0, '70.A', 4), barrierEntry(0, '1.A', 5)]) replica.execute(entry);
     expect(replica.format).toBe(5);

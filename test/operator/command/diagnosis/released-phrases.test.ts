@@ -9,13 +9,18 @@ import { findingsOf } from '../../../../packages/operator/src/command/diagnosis/
 import { eventText } from '../../../../packages/operator/src/event-text.js';
 import { explainConnectFailure } from '../../../../packages/transport-tcp/src/connect-failure.js';
 import { readHello, WireError } from '../../../../packages/transport-tcp/src/wire.js';
-import { Cluster } from '../../../core/node/cluster.js';
+import { counters } from '../../../support/counters.js';
+import { VirtualCluster } from '../../../support/virtual-cluster.js';
 
 const TIME = 1_000_000;
 
 let cachedStatus: NodeStatus | undefined;
+/** Returns the status of node a in a cluster of three, of which only the given nodes have started. */
+const statusWith = (started?: readonly string[]): NodeStatus =>
+  new VirtualCluster({ parts: [counters] }).startAll(started).node('a').status();
+
 /** The status of a node in a healthy cluster, which is started only once. */
-const healthyStatus = (): NodeStatus => (cachedStatus ??= Cluster.of().node('a').status());
+const healthyStatus = (): NodeStatus => (cachedStatus ??= statusWith());
 
 /** Returns the findings for a cluster in which only node a responds, without the parts that quote the node's own text. */
 const conclusions = (changed: Partial<OperatorStatus>) => {
@@ -86,10 +91,10 @@ describe('synod why draws the same conclusions from a code with any text as from
 
 describe('messages have a code, and keep the phrases that a released synod why matches', () => {
   test('obstacles', () => {
-    const { obstacle = '', obstacleDiagnosis } = Cluster.of('a', 'b').node('a').status().groups.counters as GroupStatus;
+    const { obstacle = '', obstacleDiagnosis } = statusWith(['a', 'b']).groups.counters as GroupStatus;
     expect(obstacleDiagnosis).toEqual({ code: 'AWAITING_BOOTSTRAP', nodes: ['c'] });
     expect(legacyText.obstacle(obstacle)).toBe('AWAITING_BOOTSTRAP');
-    expect(Cluster.of().node('a').status().groups.counters).not.toHaveProperty('obstacleDiagnosis');
+    expect(statusWith().groups.counters).not.toHaveProperty('obstacleDiagnosis');
   });
 
   test('a node with replaced data', () => {

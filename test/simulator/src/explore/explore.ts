@@ -3,7 +3,7 @@ import { subjectOf } from '../campaign.js';
 import { save } from '../play.js';
 import { lookAt } from '../recorded.js';
 import { turn } from '../yield-event-loop.js';
-import { played, violationIn } from './replay-schedule.js';
+import { replaySchedule, violationIn } from './replay-schedule.js';
 import { Search } from './search.js';
 import { shrinkSchedule } from './shrink.js';
 import type { Schedule, Task, Violation, WorkerMessage } from './task.js';
@@ -58,7 +58,7 @@ const simplest = async (schedule: Schedule, violation: Violation) => {
       mayBeLonger = true;
       return false;
     }
-    const found = await played(less);
+    const found = await replaySchedule(less);
     if (found?.rule !== violation.rule) return false;
     last = found;
     return true;

@@ -18,12 +18,12 @@ export const reportOf = ({ rule, what, schedule, before, took, mayBeLonger, save
 };
 
 const testOf = ({ protocol, nodes, seed, steps }: Schedule, rule: string): string => `import { expect, test } from 'vitest';
-import { played } from '../simulator/src/explore/replay-schedule.js';
+import { replaySchedule } from '../simulator/src/explore/replay-schedule.js';
 import type { Step } from '../simulator/src/explore/step.js';
 
 test('${rule} holds in this schedule', async () => {
   const steps: readonly Step[] = [
 ${steps.map((step) => `    ${JSON.stringify(step)},`).join('\n')}
   ];
-  expect(await played({ protocol: '${protocol}', nodes: ${nodes}, seed: ${seed}, steps })).toBeUndefined();
+  expect(await replaySchedule({ protocol: '${protocol}', nodes: ${nodes}, seed: ${seed}, steps })).toBeUndefined();
 });`;

@@ -21,7 +21,7 @@ export const violationIn = async (
 };
 
 /** Replays a schedule, and resolves with its violation, if any. */
-export const played = async ({ protocol, nodes, seed, steps }: Schedule): Promise<Violation | undefined> => {
+export const replaySchedule = async ({ protocol, nodes, seed, steps }: Schedule): Promise<Violation | undefined> => {
   await turn();
   const subject = subjectOf(protocol, nodes);
   return violationIn(subject, walk(subject, seed, steps));

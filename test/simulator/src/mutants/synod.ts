@@ -7,7 +7,7 @@ import type { Mutant } from './mutant.js';
  * - The backoff, the proposer hint, and the recipients of votes and decisions: a node that misses the decision asks for it.
  * - `leaderIs`: it is only a hint.
  * - Attempt, and matching replies to its ballot: a history has one decree, and votes for two values at two ballots are too rare. The
- *   schedules in test/core/synod cover them.
+ *   schedules in test/core/consensus/synod cover them.
  */
 
 const protocol = 'synod';
