@@ -15,44 +15,26 @@ export const first = replicated({
 });
 
 /** One more command. */
-export const withTransfer = replicated({
-  version: 2,
-  before: first,
-  migrate: (old) => old,
-  commands: {
-    claim: (value, { tenant, owner }: Claim) => (value.owners[tenant] ??= owner),
-    release: (value, tenant: string) => delete value.owners[tenant],
-    transfer: (value, { tenant, owner }: Claim) => (value.owners[tenant] = owner),
-  },
-  reads: { ownerOf: (value, tenant: string) => value.owners[tenant] ?? null },
+export const withTransfer = first.next({
+  commands: { transfer: (value, { tenant, owner }: Claim) => (value.owners[tenant] = owner) },
 });
 
 /** One more field. */
-export const withChanges = replicated({
-  version: 3,
-  before: withTransfer,
-  migrate: (old) => ({ ...old, changes: Object.keys(old.owners).length }),
+export const withTransferCount = withTransfer.next({
+  migrate: (old) => ({ ...old, transfers: 0 }),
   commands: {
-    claim: (value, { tenant, owner }: Claim) => {
-      if (value.owners[tenant] === undefined) value.changes++;
-      return (value.owners[tenant] ??= owner);
-    },
-    release: (value, tenant: string) => {
-      value.changes++;
-      return delete value.owners[tenant];
-    },
     transfer: (value, { tenant, owner }: Claim) => {
-      value.changes++;
+      value.transfers++;
       return (value.owners[tenant] = owner);
     },
   },
-  reads: { ownerOf: (value, tenant: string) => value.owners[tenant] ?? null, changes: (value) => value.changes },
+  reads: { transfers: (value) => value.transfers },
 });
 
-/** Another rule for an old command, and one command less. */
+/** Another rule for an old command, without one command and one field. */
 export const withoutRelease = replicated({
   version: 4,
-  before: withChanges,
+  before: withTransferCount,
   migrate: ({ owners }) => ({ owners }),
   commands: {
     // Owners are written in lower case from now on.
