@@ -3,10 +3,10 @@ import { natsTransport } from '@synod/transport-nats';
 import { tcpTransport } from '@synod/transport-tcp';
 import { zmqTransport } from '@synod/transport-zmq';
 import { expect, onTestFinished, test } from 'vitest';
+import { authority } from '../support/certificates.js';
 import { freePorts } from '../support/machine.js';
 import { runningNatsServer } from '../support/nats-server.js';
 import { LONG_DEADLINE } from '../support/single-node.js';
-import { authority } from '../transport-nats/credentials.js';
 
 type Part = ReturnType<typeof memoryTransport>;
 

@@ -5,8 +5,8 @@ import { colocated } from '@synod/core';
 import type { TransportNetwork, TransportSetting, TransportUnderTest } from '@synod/core/testing';
 import { type TcpTls, TcpTransport } from '@synod/transport-tcp';
 import { prefix, prefixed, writeHello } from '../../packages/transport-tcp/src/wire.js';
+import { authority } from '../support/certificates.js';
 import { freePorts } from '../support/machine.js';
-import { authority } from '../transport-nats/credentials.js';
 
 const HOST = '127.0.0.1';
 /** Ids under which the suite starts joining nodes. */

@@ -7,9 +7,9 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
+import { authority } from '../support/certificates.js';
 import { runningNatsServer } from '../support/nats-server.js';
 import { ProcessCluster } from '../support/process-cluster.js';
-import { authority } from '../transport-nats/credentials.js';
 import { freeEndpoints } from '../transport-zmq/support.js';
 import { blocksOf, textOf, withPackagesOfClone } from './blocks.js';
 

@@ -11,8 +11,8 @@ import { threeNodes } from '../../packages/redis-store/src/cluster/three-node-co
 import { type KvConfig, parseConfig } from '../../packages/redis-store/src/config.js';
 import { startFailure } from '../../packages/redis-store/src/operator/start-failure.js';
 import { type StoreNode, startStoreClient, startStoreNode } from '../../packages/redis-store/src/start-store-node.js';
+import { type Authority, authority } from '../support/certificates.js';
 import { directory } from '../support/machine.js';
-import { type Authority, authority } from '../transport-nats/credentials.js';
 import { call } from './support/store.js';
 
 const TLS = { key: '{node}.key', cert: '{node}.pem', ca: 'ca.pem' };

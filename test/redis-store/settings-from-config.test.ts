@@ -10,7 +10,7 @@ import { effectiveMaxClients } from '../../packages/redis-store/src/server/conne
 import { RedisServer } from '../../packages/redis-store/src/server/redis-server.js';
 import type { ServerSettings } from '../../packages/redis-store/src/server/settings.js';
 import { serverSettingsOf } from '../../packages/redis-store/src/settings-from-config.js';
-import { authority } from '../transport-nats/credentials.js';
+import { authority } from '../support/certificates.js';
 import { backendOf, LocalClient } from './support/local-client.js';
 import { RawClient } from './support/raw-client.js';
 import { startServer } from './support/server.js';

@@ -6,7 +6,7 @@ import { createServer } from 'node:tls';
 import { nkeys, usernamePasswordAuthenticator } from 'nats';
 import { filter, firstValueFrom } from 'rxjs';
 import { expect, onTestFinished, test } from 'vitest';
-import { authority, EXPIRED, THIS_ADDRESS, THIS_NAME } from './credentials.js';
+import { authority, EXPIRED, THIS_ADDRESS, THIS_NAME } from '../support/certificates.js';
 import { operator, tlsConfiguration } from './server-configuration.js';
 import { bytes, directory, natsServer, probe, received, reported, resendUntil, runningNatsServer, started } from './support.js';
 

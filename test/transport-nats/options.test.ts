@@ -2,7 +2,7 @@ import { ConfigurationError, colocated } from '@synod/core';
 import { type NatsOptions, NatsTransport } from '@synod/transport-nats';
 import { nkeyAuthenticator, nkeys } from 'nats';
 import { describe, expect, test } from 'vitest';
-import { authority } from './credentials.js';
+import { authority } from '../support/certificates.js';
 import { operator } from './server-configuration.js';
 
 const servers = 'nats://10.0.0.1:4222';

@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { encodeAccount, encodeOperator, encodeUser, fmtCreds } from '@nats-io/jwt';
 import { nkeys } from 'nats';
-import type { AltName, Authority, EXPIRED } from './credentials.js';
+import type { AltName, Authority, EXPIRED } from '../support/certificates.js';
 import { directory } from './support.js';
 
 /** Returns the `tls` block of a server whose certificate is issued by `of`. With `clients`, it requires client certificates of that authority. */

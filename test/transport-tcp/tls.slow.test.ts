@@ -6,7 +6,7 @@ import type { TcpTls } from '@synod/transport-tcp';
 import { filter, firstValueFrom, from, lastValueFrom, merge, toArray } from 'rxjs';
 import { generate } from 'selfsigned';
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { type Authority, authority, EXPIRED, NOT_YET_VALID } from '../transport-nats/credentials.js';
+import { type Authority, authority, EXPIRED, NOT_YET_VALID } from '../support/certificates.js';
 import {
   ANY_PORT,
   addressOf,

@@ -2,8 +2,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { accessFrom, connectToStore } from '../../../packages/redis-store/src/operator/connect.js';
+import { authority } from '../../support/certificates.js';
 import { directory } from '../../support/machine.js';
-import { authority } from '../../transport-nats/credentials.js';
 import { startServer } from '../support/server.js';
 
 const ping = async (port: number, flags: Parameters<typeof accessFrom>[0]): Promise<string> => {

@@ -31,7 +31,10 @@ export class WriteLoad {
   }
 
   start(writers: number): void {
-    this.#writers = Array.from({ length: writers }, (_, i) => new DemoWriter(`w${this.#writerCount++}`, this.#addresses, this.#journal, i, THINK_TIME_MS));
+    this.#writers = Array.from(
+      { length: writers },
+      (_, i) => new DemoWriter(`w${this.#writerCount++}`, this.#addresses, this.#journal, i, THINK_TIME_MS),
+    );
   }
 
   /** Resolves once `count` more writes are acknowledged, at least one of which was sent after this call. */
