@@ -43,7 +43,7 @@ test.each([
   const replica = new Replica();
   for (const key of ['x', 'y']) for (let id = 1; id <= 5; id++) replica.run('XADD', key, `${id}-0`, 'result', 'r'.repeat(1 << 20));
   for (const key of ['x', 'y']) replica.run('XGROUP', 'CREATE', key, 'g', 0);
-  if (who.includes('it has')) while (replica.run(command!, ...words, 'STREAMS', 'x', 'y', '>', '>') !== null);
+  if (who.includes('pending')) while (replica.run(command!, ...words, 'STREAMS', 'x', 'y', '>', '>') !== null);
   const last: Record<string, string> = { x: '0', y: '0' };
   const parts: string[] = [];
   const next = () => {
