@@ -3,8 +3,8 @@ import type { Effects } from '../../../actor/effect.js';
 import type { Changes, ChangeTold, MembersAre, MembersWish, MultiPaxosMessage } from '../messages.js';
 import type { LeaderHint } from '../proposer/leader-hint.js';
 
-/** Time in ms without a response after which the request goes to another node. A leader responds to every resend. */
-const RESPONSE_TIMEOUT_MS = 3000;
+/** Min time in ms without a response after which the request goes to another node. A leader responds to every resend. */
+const MIN_RESPONSE_TIMEOUT_MS = 3000;
 
 /**
  * A pending membership change at the proposer that received the operator's request. Resends the request to the current leader until the
@@ -37,7 +37,7 @@ export class PendingMemberChange {
   begin({ kind: _, deadline, ...changes }: MembersWish): void {
     this.#request = { id: this.context.random.uint32(), changes, deadline };
     this.#resendAt = 0;
-    this.#suspectAt = this.context.now() + RESPONSE_TIMEOUT_MS;
+    this.#suspectAt = this.context.now() + this.#timeoutMs;
     this.tick(this.context.now());
   }
 
@@ -46,7 +46,7 @@ export class PendingMemberChange {
    */
   answered({ id, status, reason }: MembersAre): void {
     if (id !== this.#request?.id) return;
-    this.#suspectAt = this.context.now() + RESPONSE_TIMEOUT_MS;
+    this.#suspectAt = this.context.now() + this.#timeoutMs;
     if (status !== 'waiting') return this.#end(status, reason);
     if (reason === this.#reason) return;
     this.#reason = reason;
@@ -63,7 +63,7 @@ export class PendingMemberChange {
     // A node that is not a member has no other way to learn that the leader has crashed or was removed.
     if (now >= this.#suspectAt) {
       this.leaderHint.suspectLeader();
-      this.#suspectAt = now + RESPONSE_TIMEOUT_MS;
+      this.#suspectAt = now + this.#timeoutMs;
     }
     const { node } = this.context.self;
     this.effects.send(this.context.address('leader', this.leaderHint.leader), {
@@ -73,6 +73,11 @@ export class PendingMemberChange {
       hops: 0,
       ...changes,
     });
+  }
+
+  /** Spans at least two resends, because a healthy leader is silent between them. */
+  get #timeoutMs(): number {
+    return Math.max(MIN_RESPONSE_TIMEOUT_MS, 2 * this.options.retry);
   }
 
   #end(status: ChangeTold['status'], reason: string): void {
