@@ -66,7 +66,7 @@ export default defineConfig(({ mode }) => ({
     pool: 'forks',
     // More than there are cores, since many tests wait most of the time.
     maxWorkers: 3,
-    setupFiles: ['test/support/file-timer.ts'],
+    setupFiles: ['test/support/file-timer.ts', 'test/support/property-seed.ts'],
     // `minimal` prints only failures and the summary. `default` adds a line per file, as progress.
     reporters: [
       process.env.npm_lifecycle_event === 'test' ? 'minimal' : 'default',

@@ -1,9 +1,10 @@
 import { findProgram } from '../../packages/redis-store/src/cluster/find-program.js';
 import { installServer } from './apt-get.js';
 
-/** Global setup: installs the servers that tests start. */
+/** Global setup: installs the servers and tools that tests start. */
 export const setup = (): void => {
   if (findProgram('redis-server') === undefined) installServer('redis-server');
+  if (findProgram('ps') === undefined) installServer('procps');
   // The benchmark runs without etcd, but its etcd client would then be untested.
   if (findProgram('etcd') === undefined) installServer('etcd-server');
 };
