@@ -43,6 +43,7 @@ test('locks stay exclusive during a rolling upgrade while workers of both versio
   const tokens: number[] = [];
   const turns = new Map<string, number>();
   let isOver = false;
+  const working: Promise<void>[] = [];
   /** Acquires and releases the lock in a loop. A replacement worker counts its turns under the `name` of the first. */
   const work = async (self: string, program: URL, name = self): Promise<void> => {
     const settings: WorkerSettings = { self, doors, lease: 30_000 };
@@ -69,18 +70,22 @@ test('locks stay exclusive during a rolling upgrade while workers of both versio
       const outcome = await gone.catch(unlessReleased);
       if (outcome === undefined) return work(`${self}2`, program, name);
       expect(outcome.held).toBe(true);
+      // Until the upgrade, waiters poll instead of queueing, so a worker that acquires again at once would starve them.
+      await sleep(2 * HOLD_MS);
     }
   };
   const progress = async (workers: readonly string[], count: number): Promise<void> => {
     const before = new Map(turns);
     const more = (self: string): number => (turns.get(self) ?? 0) - (before.get(self) ?? 0);
-    await vi.waitFor(() => expect(Math.min(...workers.map(more))).toBeGreaterThanOrEqual(count), LONG);
+    const isReached = vi.waitFor(() => expect(workers.filter((self) => more(self) < count)).toEqual([]), LONG);
+    // A worker ends early only if it fails.
+    await Promise.race([isReached, ...working]);
   };
 
   const { node: oldNode, worker: oldWorker } = await bundleLockService(released.url('/'), join(data, 'released'));
   const { node: newNode, worker: newWorker } = await bundleLockService(new URL('../../', import.meta.url), join(data, 'current'));
   await Promise.all(NODES.map((self) => node(self, oldNode)));
-  const working = [work('old', oldWorker), work('new', newWorker)];
+  working.push(work('old', oldWorker), work('new', newWorker));
   await progress(['old', 'new'], 1);
   const [first, second, third] = NODES as [string, string, string];
   for (const [self, program] of [
