@@ -1,7 +1,7 @@
 import { group, multiPaxos, type Part, type RunningNode, replicated, type StateMachine, state, stateMachine } from '@synod/core';
 import { firstValueFrom } from 'rxjs';
 import { expect, test } from 'vitest';
-import { VirtualCluster } from '../../../support/virtual-cluster.js';
+import { EPOCH_MS, VirtualCluster } from '../../../support/virtual-cluster.js';
 
 /** Long enough for the replicas to compare their states. */
 const COMPARISON_MS = 10_000;
@@ -217,9 +217,11 @@ test('a clock that affects only results stops no node, and each node warns once'
 
 test('a node whose "apply" puts a clock into the state stops, and names that', async () => {
   const right = ledger(claimOrRelease);
+  // In virtual time, the replay of a command can fall into the same real millisecond as its execution.
+  let nowMs = EPOCH_MS;
   const clock = ledger((owners, command) => {
     claimOrRelease(owners, command);
-    if (command.kind === 'claim') owners[command.tenant] = new Date().toISOString();
+    if (command.kind === 'claim') owners[command.tenant] = new Date(nowMs++).toISOString();
     return command.kind;
   });
   const { nodes } = await deployed(right, right, clock);
