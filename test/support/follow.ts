@@ -1,6 +1,6 @@
 import type { Observable } from 'rxjs';
 
-/** What an observable has emitted so far: its last value, its error, and whether it has completed. */
+/** The observed state of an observable: its last value, its error, and whether it has completed. */
 export interface Followed<T> {
   value?: T;
   error?: unknown;

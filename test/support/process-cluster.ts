@@ -20,7 +20,7 @@ const TIMEOUT_MS = 120_000;
 /** How to start the process of a node. */
 export interface Launch {
   readonly command: readonly string[];
-  /** What the process prints when it serves. */
+  /** The line that the process prints when it is ready. */
   readonly ready: string | RegExp;
 }
 

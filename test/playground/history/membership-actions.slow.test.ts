@@ -93,7 +93,7 @@ test('a node that lost its disk has no vote until it is replaced', () => {
   expect(recording.at(DONE_MS).members).toMatchObject({ isSettled: true });
 });
 
-test('changes are made one after the other, even if the node that received them crashes', () => {
+test('changes are made sequentially, even if the node that received them crashes', () => {
   const run = new InteractiveRun();
   run.leader();
   run.act({ do: 'add' });

@@ -181,7 +181,7 @@ describe('a cluster of three', () => {
     expect(seen).toMatchObject([{ members: ['a', 'b'], left: [], settled: true }]);
   });
 
-  test('keeps serving while all of its machines move, one after the other', () => {
+  test('keeps serving while all of its machines move, one at a time', () => {
     const cluster = three();
     expect(cluster.submit('a', 1)).toBe(1);
     for (const self of ['a', 'b', 'c']) {

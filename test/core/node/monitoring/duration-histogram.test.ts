@@ -9,7 +9,7 @@ test('a node reports turn and sync durations in its status and metrics', async (
   const cluster = new VirtualCluster({ topology: colocated(['a']) }).autoAdvance();
   const time = cluster.scheduler;
   let spentMs = 0;
-  // Virtual time stands still during a turn, so the state machine moves the clock itself.
+  // Virtual time does not advance during a turn, so the state machine moves the clock itself.
   const scheduler = { now: () => time.now() + spentMs, schedule: time.schedule.bind(time) };
   const busy = state({
     initial: { done: 0 },

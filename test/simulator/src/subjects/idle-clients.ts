@@ -8,7 +8,7 @@ const timed = (name: string, role: string, kind: string): Coverage => ({
   watch: (seen) => ({ traces: [], hears: [kind], received: () => seen() }),
 });
 
-/** A node has so many callers that it delays commands to batch them. */
+/** A node has enough callers to delay commands for batching. */
 export const gathered: Coverage = timed('commands gather', 'proposer', 'gatherTimer');
 
 /** Acceptors that no quorum needed received their proposals later, in a batch. */
