@@ -1,5 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
+import { EarlyFailureReporter } from './test/support/early-failure-reporter.js';
 import { RunJournal } from './test/support/run-journal.js';
 import { byTier } from './test/support/tier.js';
 
@@ -70,6 +71,7 @@ export default defineConfig(({ mode }) => ({
     // `minimal` prints only failures and the summary. `default` adds a line per file, as progress.
     reporters: [
       process.env.npm_lifecycle_event === 'test' ? 'minimal' : 'default',
+      ...(process.env.npm_lifecycle_event === 'test:long' ? [new EarlyFailureReporter()] : []),
       new RunJournal(process.env.SYNOD_TESTS_JOURNAL ?? source('.synod/test-times.tsv')),
     ],
     silent: 'passed-only',
