@@ -132,6 +132,9 @@ export const TRACKED_FORMAT = 8;
 /** The first format in which the checksum of `WriteVerification` covers every write. */
 export const COMPLETE_CHECKSUM_FORMAT = 9;
 
+/** The first format in which a command that throws is an ordinary result, and one digest covers a slot's results, throws and writes. */
+export const THROWN_RESULT_FORMAT = 10;
+
 /** Returns the oldest log format that can represent the configuration. */
 export const formatOfMembers = ({ quorums }: Pick<Configuration, 'quorums'>): number =>
   quorums === undefined ? MEMBERS_FORMAT : QUORUMS_FORMAT;
@@ -158,6 +161,7 @@ export const formatOf = ({ type, firstBallot, payload }: Entry): number | undefi
  * | 7 | 209a3f0 | same encoding; after a command, the state equals what a snapshot would restore; values that snapshots cannot preserve are refused |
  * | 8 | 055e6179 | the same entries, executed as transactions with an undo log; snapshots of values are streamed and hold no commands; superseded entries do not advance log time |
  * | 9 | 00a118bd | same encoding; the checksum of SQLite's named writes also covers virtual tables, failed statements and migrations |
+ * | 10 | unreleased | each command of a value is its own transaction, and its error is its result; replicas compare their writes |
  *
  * Every version can open the data of all earlier versions. The last barrier determines the log's format, so all replicas switch at the same
  * slot. A new log starts with the newest format that its nodes support (`FirstFormat`). An existing log keeps its format until `upgrade()`
@@ -165,7 +169,7 @@ export const formatOf = ({ type, firstBallot, payload }: Entry): number | undefi
  *
  * To change the format, give entries and snapshots an encoding that is unique to the new format, increment this number, and add a row.
  */
-export const NEWEST_FORMAT = COMPLETE_CHECKSUM_FORMAT;
+export const NEWEST_FORMAT = THROWN_RESULT_FORMAT;
 
 /** Returns true if ballot `a` is lower than `b`, comparing rounds and then nodes. Both are strings, as in `Entry.firstBallot`. */
 export const isLowerBallot = (a: string, b: string): boolean => {
