@@ -32,7 +32,8 @@ const textOfEvent = (event: NodeEvent, self?: string): string => {
     case 'leader answers':
       return `gets responses from leader ${event.leader} again`;
     case 'unavailable':
-      return `has been unavailable for ${event.seconds} s: ${event.reason}`;
+    case 'read-only':
+      return `has been ${event.event} for ${event.seconds} s: ${event.reason}`;
     case 'available':
       return `is available again after ${event.seconds} s`;
     case 'clock off':

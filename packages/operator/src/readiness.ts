@@ -1,5 +1,7 @@
 import type { GroupStatus, NodeStatus } from '@synod/core';
 import { oneLine } from '@synod/core/text';
+import { isPlacedElsewhere } from './group-placement.js';
+import { reportedVerdict } from './reported-verdict.js';
 
 /** Max lag in log entries at which a node still serves callers as they expect, and counts as ready. */
 const MAX_READY_LAG_ENTRIES = 10_000;
@@ -8,7 +10,7 @@ const MAX_LISTED_GROUPS = 5;
 
 /**
  * Readiness check: returns a human-readable reason why this node should not receive callers, or undefined if it is ready. Uses only the
- * node's local status.
+ * node's local status. A node that refuses only writes stays ready, since it serves reads and the deletions that free space.
  *
  * Groups that other nodes do not have yet, or have dropped, are ignored. Such a group can serve only once those nodes are redeployed too,
  * and a rolling deployment waits for each node to become ready.
@@ -18,7 +20,7 @@ export const whyNotReady = ({ state, groups, identity }: Pick<NodeStatus, 'state
   const isOldCluster = identity !== undefined || Object.values(groups).some(({ isNew }) => isNew !== true);
   const problems = Object.entries(groups).flatMap(([group, status]) => {
     if ((status.isNew && isOldCluster) || status.lackedBy !== undefined) return [];
-    const problem = problemOf(status);
+    const problem = problemOf(status, isPlacedElsewhere(status, groups));
     return problem === undefined ? [] : [oneLine(`group ${group}: ${problem}`)];
   });
   if (problems.length === 0) return undefined;
@@ -26,10 +28,12 @@ export const whyNotReady = ({ state, groups, identity }: Pick<NodeStatus, 'state
   return [...problems.slice(0, MAX_LISTED_GROUPS), ...(more > 0 ? [`and ${more} more groups`] : [])].join('\n');
 };
 
-const problemOf = ({ quarantined, obstacle, noVote, catchingUp, chosen, applied }: GroupStatus): string | undefined => {
-  if (quarantined !== undefined) return `this node has quarantined slot ${quarantined.slot}: run "synod why"`;
-  if (obstacle !== undefined) return obstacle;
-  if (noVote !== undefined) return `this node has no vote: ${noVote}`;
+const problemOf = (status: GroupStatus, needsNoVote: boolean): string | undefined => {
+  const { noVote, catchingUp, chosen, applied } = status;
+  const { reads, cause, reason } = reportedVerdict(status, 'running');
+  // `catchingUp` is the more precise reason for a stall: it reports the progress of the download.
+  if (!reads && (cause !== 'REPLICA_STALLED' || catchingUp === undefined)) return reason;
+  if (noVote !== undefined && !needsNoVote) return `this node has no vote: ${noVote}`;
   if (catchingUp !== undefined) return `this node is catching up: ${catchingUp}`;
   const behind = (chosen ?? 0) - (applied ?? chosen ?? 0);
   return behind > MAX_READY_LAG_ENTRIES ? `this node is catching up, and ${behind} entries behind` : undefined;

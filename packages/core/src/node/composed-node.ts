@@ -318,7 +318,18 @@ export class ComposedNode implements Node {
       system === undefined
         ? undefined
         : missingGroupsOf(system, this.#components.addresses.of(this.configuredIdentity.self, NODES, MISSING_GROUPS));
-    return { identity: this.#identity, addresses: this.#components.addresses, system, traffic: this.#components.traffic, lackedBy };
+    const { addresses, traffic, scheduler } = this.#components;
+    return {
+      identity: this.#identity,
+      addresses,
+      system,
+      traffic,
+      lackedBy,
+      directory: this.#directoryBinding?.heard,
+      state: this.#state === 'new' ? 'starting' : this.#state,
+      isMemoryFull: () => this.#clients?.memory.isShort(scheduler.now()) ?? false,
+      stalledSlot: (group) => this.#healthMonitor.stalledSlot(group),
+    };
   }
 
   // ── starting ───────────────────────────────────────────────────────────────────────────────────────────────────────

@@ -6,6 +6,7 @@ import type { Message } from '../actor/envelope.js';
 import type { Meter } from '../actor/meter.js';
 import type { MessageCodec } from '../encoding/message-codec.js';
 import type { NoVoteDiagnosis, ObstacleDiagnosis } from '../text/diagnosis-codes.js';
+import type { Verdict, VerdictEvidence } from '../text/verdict.js';
 import type { AcceptorChangeCheck } from './dependent-group.js';
 import type { QuarantinedBatch } from './quarantined-batch.js';
 import type { Purpose, Salvage } from './salvage-interfaces.js';
@@ -16,6 +17,8 @@ export interface GroupStatus {
   readonly roles: readonly string[];
   /** The protocol's name and version, such as `multi-paxos/2`. Absent if the node runs an older version of Synod. */
   readonly protocol?: string;
+  /** Whether the group can serve this node's callers now, and if not, why. Absent if the node runs an older version of Synod. */
+  readonly verdict?: Verdict;
   /** The current leader, as far as this node knows. */
   readonly leader?: string;
   /** The leader's ballot, in human-readable form. */
@@ -60,13 +63,17 @@ export interface GroupStatus {
 }
 
 /** The subset of `GroupStatus` that nodes poll continuously. */
-export interface BriefStatus {
+export interface BriefStatus extends Pick<VerdictEvidence, 'quarantined' | 'health' | 'fullDisks'> {
   readonly leader?: string | undefined;
   readonly obstacle?: string | undefined;
   readonly obstacleDiagnosis?: ObstacleDiagnosis | undefined;
   readonly members?: readonly string[] | undefined;
   readonly membersVersion?: number | undefined;
   readonly change?: string | undefined;
+  /** True if this node is a candidate for leadership, and so notices that a leader is missing. Absent if the protocol does not report it. */
+  readonly mayLead?: boolean | undefined;
+  /** The first chosen slot that this node's replica has not executed, if there is one. */
+  readonly unexecutedSlot?: number | undefined;
 }
 
 /** The status values (gauges) that each role of a group publishes, by role name. */

@@ -1,4 +1,4 @@
-import { legacyText } from '@synod/core/text';
+import { legacyText, type OutageCause } from '@synod/core/text';
 
 /** The text that the CLI prints for a refused TCP connection: the host is up, but no process listens on the port. */
 export const NOTHING_LISTENS = 'nothing listens there';
@@ -9,6 +9,21 @@ export const HANGS = 'the process accepts connections, but does not respond: it 
 /** Advice for a hung process. */
 export const HUNG_PROCESS_ADVICE =
   'If it stays busy, a command may never finish: kill and restart the node. After hanging twice at the same command, the node quarantines it';
+
+/** A few words for each cause of an outage, for tables. */
+export const CAUSE_LABELS: Readonly<Record<OutageCause, string>> = {
+  NOT_RUNNING: 'not running',
+  THREAD_BLOCKED: 'thread blocked',
+  NO_QUORUM: 'no quorum',
+  NO_REPLICA: 'no replica',
+  COMMAND_QUARANTINED: 'command quarantined',
+  REPLICA_CHECKING: 'replica checking',
+  REPLICA_REPAIRING: 'replica repairing',
+  REPLICA_FAILED: 'replica failed',
+  REPLICA_STALLED: 'replica stalled',
+  DISKS_FULL: 'disk full',
+  MEMORY_FULL: 'memory full',
+};
 
 /** Formats a list: "a", "a and b", "a, b and c". A long list is cut to its first `maxNames` names, followed by the number of the rest. */
 export const formatList = (names: readonly string[], maxNames = 5): string => {

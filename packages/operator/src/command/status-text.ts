@@ -1,8 +1,8 @@
-import { type ClusterView, type GroupView, isBlocked, isUp, type NodeView, unqueriedNodes } from './cluster/cluster-view.js';
+import { type ClusterView, type GroupView, isGroupWide, isUp, type NodeView, unqueriedNodes } from './cluster/cluster-view.js';
 import { unresponsiveText } from './cluster/unresponsive-text.js';
-import type { Finding } from './diagnosis/finding.js';
+import { type Finding, groupByValue } from './diagnosis/finding.js';
 import { writeTurnOf } from './diagnosis/long-write-locks.js';
-import { bytesText, countText, formatList, groupsText, msText, table } from './format.js';
+import { bytesText, CAUSE_LABELS, countText, formatList, groupsText, msText, table } from './format.js';
 
 /** Max number of groups that are listed one per line. More are summarized. */
 const MAX_LISTED_GROUPS = 12;
@@ -15,8 +15,8 @@ export const statusText = (clusterView: ClusterView, findings: readonly Finding[
     ...table([NODE_HEADERS, ...clusterView.nodes.map((node) => nodeCells(node, clusterView, findings))]),
     '',
     ...(clusterView.groups.length <= MAX_LISTED_GROUPS
-      ? table([GROUP_HEADERS, ...clusterView.groups.map(groupCells)])
-      : groupsSummary(clusterView.groups)),
+      ? table([GROUP_HEADERS, ...clusterView.groups.map((group) => groupCells(group, clusterView))])
+      : groupsSummary(clusterView)),
     ...clusterView.groups.flatMap(writeTurnLines),
     ...(clusterView.silent.length > 0 ? ['', ...unresponsiveText(clusterView.silent)] : []),
     ...(others.length > 0
@@ -58,24 +58,27 @@ const nodeCells = (node: NodeView, { groups }: ClusterView, findings: readonly F
 
 const GROUP_HEADERS = ['GROUP', 'LEADER', 'CHOSEN', 'STATE'];
 
-const groupCells = (group: GroupView): readonly string[] => [
+const groupCells = (group: GroupView, view: ClusterView): readonly string[] => [
   group.name,
   group.leader ?? '-',
   group.chosen === undefined ? '-' : countText(group.chosen),
-  stateOf(group),
+  outageText(group, view) ?? ([...group.told.values()].some(({ change }) => change !== undefined) ? 'members change' : 'serves'),
 ];
 
-/** Returns the STATE column of a group. A missing leader is not enough to report it as blocked, because some protocols have none. */
-const stateOf = (group: GroupView): string => {
-  const { told: reports } = group;
-  const isFull = [...reports.values()].some(({ fullDisks = [] }) => (fullDisks as readonly string[]).length > 0);
-  if (isBlocked(group)) return 'nothing can be decided';
-  if (isFull) return 'reads only';
-  return [...reports.values()].some(({ change }) => change !== undefined) ? 'members change' : 'serves';
+/** Returns a group's verdict in a few words, or undefined if it serves. */
+const outageText = (group: GroupView, view: ClusterView): string | undefined => {
+  const { reads, cause } = group.verdict;
+  if (cause === undefined) return undefined;
+  const where = isGroupWide(group, view) ? '' : ` at ${formatList([...group.told.keys()])}`;
+  return `${reads ? 'reads only' : 'unavailable'}${where} (${CAUSE_LABELS[cause] ?? cause})`;
 };
 
-const groupsSummary = (groups: readonly GroupView[]): readonly string[] => {
-  const blocked = groups.filter(isBlocked).map(({ name }) => name);
-  if (blocked.length === 0) return [`${groups.length} groups, and all serve`];
-  return [`${groups.length} groups; ${groups.length - blocked.length} serve, and nothing can be decided in ${groupsText(blocked)}`];
+const groupsSummary = (view: ClusterView): readonly string[] => {
+  const byOutage = groupByValue(view.groups.map((group) => [group.name, outageText(group, view)] as const));
+  const outages = [...byOutage].flatMap(([text, names]) => (text === undefined ? [] : `${groupsText(names)}: ${text}`));
+  const { length } = view.groups;
+  return [
+    outages.length === 0 ? `${length} groups, and all serve` : `${length} groups; ${byOutage.get(undefined)?.length ?? 0} serve`,
+    ...outages,
+  ];
 };

@@ -21,7 +21,8 @@ export const why: Command = {
   words: 0,
   run: async ({ places: addresses, values, print }) => {
     const { view, findings } = await diagnoseUntilStable(addresses);
-    if (values.json) print(JSON.stringify({ well: !hasProblems(findings), findings }, undefined, 2));
+    const verdicts = Object.fromEntries(view.groups.map(({ name, verdict }) => [name, verdict]));
+    if (values.json) print(JSON.stringify({ well: !hasProblems(findings), verdicts, findings }, undefined, 2));
     else {
       if (!hasProblems(findings)) print(`${healthySummary(view)}${findings.length > 0 ? '\n\nNotes:' : ''}`);
       findings.forEach(({ text, advice }, i) => {

@@ -44,9 +44,9 @@ export class Warnings {
     for (const [key, warning] of this.#active) if (isClearedBy(warning, event)) this.#active.delete(key);
     // A `listening` status means that the message broker is reachable again, so clear the warnings that it was unreachable or slow.
     if (status === 'listening') for (const before of ['unreachable', 'slow']) this.#active.delete(keyOf({ ...event, status: before }));
-    // Store only events that give a reason. Skip a disconnected peer or an unavailable group, because `GET /status` already reports both in
+    // Store only events that give a reason. Skip a disconnected peer or a group's outage, because `GET /status` already reports both in
     // other fields.
-    if (typeof reason !== 'string' || status === 'disconnected' || event.event === 'unavailable') return;
+    if (typeof reason !== 'string' || status === 'disconnected' || event.event === 'unavailable' || event.event === 'read-only') return;
     const key = keyOf(event);
     this.#active.delete(key);
     this.#active.set(key, {

@@ -1,4 +1,5 @@
 import type { Durations, GroupStatus, Measures, NodeStatus } from '@synod/core';
+import { isPlacedElsewhere } from '../group-placement.js';
 
 /** A snapshot of a node's status and measurements, from which metrics are read. */
 export interface MetricsSnapshot {
@@ -138,10 +139,24 @@ export const METRICS: readonly Metric[] = [
       certificates.map(({ name, warning }) => ({ labels: { certificate: name }, value: warning === undefined ? 0 : 1 })),
   ),
   gauge(
+    'synod_group_check',
+    '1 if a condition for serving the group holds on this node, 0 if it fails; absent if this node cannot check it',
+    ['group', 'check'],
+    ({ status }) =>
+      Object.entries(status.groups).flatMap(([group, { verdict }]) =>
+        Object.entries(verdict?.checks ?? {}).map(([check, passed]) => ({ labels: { group, check }, value: passed ? 1 : 0 })),
+      ),
+  ),
+  gauge('synod_group_outage', '1 while this node cannot serve writes to the group, with the cause', ['group', 'cause'], ({ status }) =>
+    Object.entries(status.groups).flatMap(([group, { verdict }]) =>
+      verdict?.cause === undefined ? [] : [{ labels: { group, cause: verdict.cause }, value: 1 }],
+    ),
+  ),
+  gauge(
     'synod_group_blocked',
     '1 if nothing can be decided in the group, as far as this node knows',
     GROUP,
-    perGroup(({ obstacle }) => (obstacle === undefined ? 0 : 1)),
+    perGroup(({ obstacle, verdict }) => (obstacle === undefined && verdict?.cause !== 'NO_QUORUM' ? 0 : 1)),
   ),
   gauge(
     'synod_group_has_leader',
@@ -157,9 +172,9 @@ export const METRICS: readonly Metric[] = [
   ),
   gauge(
     'synod_group_has_vote',
-    '0 if this node has no vote in the group',
+    '0 if this node has no vote in the group; absent if it is a member of other groups only',
     GROUP,
-    perGroup(({ noVote }) => (noVote === undefined ? 1 : 0)),
+    perGroup((group, { groups }) => (group.noVote === undefined ? 1 : isPlacedElsewhere(group, groups) ? undefined : 0)),
   ),
   gauge(
     'synod_group_chosen_index',

@@ -330,7 +330,7 @@ test('a thousand groups are summarized, and the unavailable ones are named', () 
   );
   const view = viewOf(NODES.map((node) => answer(node, { groups })));
   const lines = statusText(view, findingsOf(view));
-  expect(lines).toContain('1000 groups; 998 serve, and nothing can be decided in groups g000 and g001');
+  expect(lines).toEqual(expect.arrayContaining(['1000 groups; 998 serve', 'groups g000 and g001: unavailable (no quorum)']));
   expect(lines.length).toBeLessThan(12);
 });
 

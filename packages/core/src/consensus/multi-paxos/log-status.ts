@@ -17,7 +17,7 @@ export const logStatus = (gauges: Gauges, leaderlessReason: string): Readonly<Re
     ...proposerGauges,
     ...leader,
     ...(leader.executed !== undefined && { executed: executedBy(leader.executed as Progress) }),
-    ...briefLogStatus(gauges, leaderlessReason),
+    ...leadershipStatus(gauges, leaderlessReason),
     digests,
     format: highest(learner.format, proposer.format) ?? 1,
     chosen: highest(leader.chosen, learner.chosen, acceptor.chosen),
@@ -30,7 +30,20 @@ const executedBy = (progress: Progress): Readonly<Record<string, number>> =>
   Object.fromEntries([...progress].map(([node, { applied }]) => [node, applied]));
 
 /** Builds the subset of the status that is polled frequently. */
-export const briefLogStatus = ({ leader = {}, acceptor = {}, proposer = {} }: Gauges, leaderlessReason: string): BriefStatus => {
+export const briefLogStatus = (gauges: Gauges, leaderlessReason: string): BriefStatus => {
+  const { leader = {}, learner = {} } = gauges;
+  const { chosen, applied, quarantined, health }: Gauges[string] = learner.isDormant ? {} : learner;
+  return {
+    ...leadershipStatus(gauges, leaderlessReason),
+    mayLead: canDetectLeader(leader),
+    fullDisks: leader.phase === 'active' ? leader.fullDisks : undefined,
+    unexecutedSlot: Number(chosen) > Number(applied) ? applied : undefined,
+    quarantined,
+    health,
+  } as BriefStatus;
+};
+
+const leadershipStatus = ({ leader = {}, acceptor = {}, proposer = {} }: Gauges, leaderlessReason: string): BriefStatus => {
   const { members, membersVersion, unknownQuorums, underWay, change = underWay } = proposer;
   const detectsLeader = canDetectLeader(leader);
   const noLeaderText = detectsLeader ? [leaderlessReason, underWay].filter(Boolean).join('; ') : undefined;

@@ -1,5 +1,6 @@
 import { type Observable, Subject } from 'rxjs';
 import type { Logger } from '../../actor/logger.js';
+import type { Verdict } from '../../text/verdict.js';
 import type { NodeEvent } from '../node-event.js';
 
 /**
@@ -72,34 +73,35 @@ export class EventReporter {
   }
 
   /**
-   * Tracks a group's availability; called periodically for each group. `obstacle` is the reason why the group is unavailable, if it is. An
-   * outage is reported after a few seconds, again when its reason changes, at growing intervals while it lasts, and when it ends.
+   * Tracks a group's verdict; called periodically for each group. An outage is reported after a few seconds, again when its reason changes,
+   * at growing intervals while it lasts, and when it ends.
    */
-  trackAvailability(group: string, obstacle: string | undefined, now: number): void {
+  trackVerdict(group: string, { reads, cause, reason }: Verdict, now: number): void {
     const outage = this.#outages.get(group);
-    if (obstacle === undefined) {
+    if (reason === undefined) {
       this.#outages.delete(group);
       if (outage?.told) this.#reportOutage({ event: 'available', group, seconds: secondsOf(now - outage.since) });
     } else if (outage === undefined) {
       this.#outages.set(group, {
         since: now,
-        reason: obstacle,
+        reason,
         told: false,
         next: now + OUTAGE_REPORT_DELAY_MS,
         pause: INITIAL_REPORT_INTERVAL_MS,
       });
     } else {
-      if (outage.told && outage.reason !== obstacle) outage.next = Math.min(outage.next, now + OUTAGE_REPORT_DELAY_MS);
-      outage.reason = obstacle;
+      if (outage.told && outage.reason !== reason) outage.next = Math.min(outage.next, now + OUTAGE_REPORT_DELAY_MS);
+      outage.reason = reason;
       if (now < outage.next) return;
       outage.told = true;
       outage.next = now + outage.pause;
       outage.pause = Math.min(2 * outage.pause, MAX_REPORT_INTERVAL_MS);
-      this.#reportOutage({ event: 'unavailable', group, reason: obstacle, seconds: secondsOf(now - outage.since) });
+      const details = { group, cause, reason, seconds: secondsOf(now - outage.since) };
+      this.#reportOutage(reads ? { event: 'read-only', ...details } : { event: 'unavailable', ...details });
     }
   }
 
-  /** Flushes the log lines after a round of `trackAvailability` calls. Of many simultaneous outages, it logs a few and the number of the rest. */
+  /** Flushes the log lines after a round of `trackVerdict` calls. Of many simultaneous outages, it logs a few and the number of the rest. */
   flushLog(): void {
     const lines = this.#lines.splice(0);
     for (const line of lines.slice(0, MAX_LINES_PER_CHECK)) this.logger.warn(line);
@@ -116,7 +118,7 @@ export class EventReporter {
     this.#lines.push(
       reason === undefined
         ? `group ${group} is available again after ${seconds} s`
-        : `group ${group} has been unavailable for ${seconds} s: ${reason}`,
+        : `group ${group} has been ${event.event} for ${seconds} s: ${reason}`,
     );
   }
 }

@@ -1,11 +1,13 @@
 import type { AddressBook } from '../../actor/address.js';
 import type { ActorSystem } from '../../actor/system.js';
-import type { ObstacleDiagnosis } from '../../text/diagnosis-codes.js';
+import type { Verdict } from '../../text/verdict.js';
 import type { NodeIdentity } from '../../wiring/injection-tokens.js';
 import type { BriefStatus, Gauges, GroupStatus } from '../../wiring/protocol.js';
+import type { DirectoryView } from '../directory/messages.js';
 import type { MissingGroups } from '../directory/missing-groups-probe.js';
 import type { FrameRouter } from '../network/frame-router.js';
 import { type ResolvedGroup, rolesOn } from '../startup/resolved-group.js';
+import { verdictOf } from './group-verdict.js';
 import { unavailableReason } from './unavailable-reason.js';
 
 /** The node state from which a group's status is built. */
@@ -15,19 +17,26 @@ export interface GroupStatusInputs {
   readonly system: ActorSystem | undefined;
   readonly traffic: FrameRouter;
   readonly lackedBy: MissingGroups | undefined;
+  readonly directory: DirectoryView | undefined;
+  /** The state of the node. */
+  readonly state: string;
+  isMemoryFull(): boolean;
+  /** Returns the slot at which the health monitor last found the group's replica stalled, if it did. */
+  stalledSlot(group: string): number | undefined;
 }
 
 /** Returns a group's status, built from the gauges of its roles on this node. */
 export const statusOf = (resolved: ResolvedGroup, groupStatusInputs: GroupStatusInputs): GroupStatus => {
   const gauges = gaugesOf(resolved, groupStatusInputs);
   const { obstacle: _, obstacleDiagnosis: __, unformed: ___, stalled: ____, ...status } = resolved.protocol.status(gauges);
-  const obstacle = obstacleIn(resolved, gauges, groupStatusInputs);
+  const { obstacle, obstacleDiagnosis = { code: 'UNAVAILABLE' }, verdict } = briefStatusOf(resolved, groupStatusInputs, gauges);
   const lackedBy = groupStatusInputs.lackedBy?.get(resolved.group.name);
   return {
     ...status,
     protocol: resolved.protocol.name,
     roles: Object.keys(gauges),
-    ...(obstacle !== undefined && { obstacle, obstacleDiagnosis: diagnosisIn(resolved, gauges) }),
+    verdict,
+    ...(obstacle !== undefined && { obstacle, obstacleDiagnosis }),
     ...(isNew(gauges, groupStatusInputs) && { isNew: true }),
     ...(obstacle !== undefined && lackedBy !== undefined && { lackedBy }),
   };
@@ -43,11 +52,22 @@ const isNew = ({ acceptor, ...others }: Gauges, { identity: { self, topology }, 
   return isConnected && Object.values(others).some(({ unformed }) => unformed === true);
 };
 
-/** Returns the few fields of a group's status that the node polls continuously, including why the group is unavailable, if it is. */
-export const briefStatusOf = (resolved: ResolvedGroup, groupStatusInputs: GroupStatusInputs): BriefStatus => {
-  const { protocol } = resolved;
-  const gauges = gaugesOf(resolved, groupStatusInputs);
-  return { ...(protocol.brief ?? protocol.status)(gauges), obstacle: obstacleIn(resolved, gauges, groupStatusInputs) };
+/** Returns the few fields of a group's status that the node polls continuously, including the verdict. */
+export const briefStatusOf = (
+  resolved: ResolvedGroup,
+  inputs: GroupStatusInputs,
+  gauges = gaugesOf(resolved, inputs),
+): BriefStatus & { readonly verdict: Verdict } => {
+  const { group, protocol } = resolved;
+  const { identity, traffic, lackedBy } = inputs;
+  const reported: BriefStatus = (protocol.brief ?? protocol.status)(gauges);
+  const stall = stallIn(gauges);
+  const brief: BriefStatus = {
+    ...reported,
+    obstacle: stall ?? unavailableReason(identity, reported, traffic, traffic.refusalOrHandshakeFailure, lackedBy?.get(group.name)),
+    ...(stall !== undefined && { obstacleDiagnosis: { code: 'THREAD_BLOCKED' } }),
+  };
+  return { ...brief, verdict: verdictOf(resolved, Object.keys(gauges), brief, inputs) };
 };
 
 const gaugesOf = ({ group, protocol }: ResolvedGroup, { identity, addresses, system }: GroupStatusInputs): Gauges => {
@@ -62,23 +82,3 @@ const gaugesOf = ({ group, protocol }: ResolvedGroup, { identity, addresses, sys
  */
 const stallIn = (gauges: Gauges): string | undefined =>
   Object.values(gauges).find(({ stalled }) => stalled !== undefined)?.stalled as string | undefined;
-
-const diagnosisIn = ({ protocol }: ResolvedGroup, gauges: Gauges): ObstacleDiagnosis => {
-  if (stallIn(gauges) !== undefined) return { code: 'THREAD_BLOCKED' };
-  const { obstacleDiagnosis }: BriefStatus = (protocol.brief ?? protocol.status)(gauges);
-  return obstacleDiagnosis ?? { code: 'UNAVAILABLE' };
-};
-
-const obstacleIn = (
-  { group, protocol }: ResolvedGroup,
-  gauges: Gauges,
-  { identity, traffic, lackedBy }: GroupStatusInputs,
-): string | undefined =>
-  stallIn(gauges) ??
-  unavailableReason(
-    identity,
-    (protocol.brief ?? protocol.status)(gauges),
-    traffic,
-    traffic.refusalOrHandshakeFailure,
-    lackedBy?.get(group.name),
-  );

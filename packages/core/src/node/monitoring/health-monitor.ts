@@ -1,4 +1,5 @@
 import { type SchedulerLike, type Subscription, timer } from 'rxjs';
+import type { Verdict } from '../../text/verdict.js';
 import type { BriefStatus } from '../../wiring/protocol.js';
 import type { ResolvedGroup } from '../startup/resolved-group.js';
 import type { CertificateMonitor } from './certificate-monitor.js';
@@ -13,23 +14,30 @@ const SAMPLES_PER_CHECK = 4;
  * Max number of groups whose availability one periodic health check examines. With a thousand groups, each is examined every ten seconds.
  */
 const MAX_GROUPS_PER_CHECK = 100;
+/**
+ * Number of consecutive checks that must find the same chosen slot unexecuted before the replica counts as stalled. Checks are counted
+ * instead of time, so that a suspended process does not blame its replica.
+ */
+const CHECKS_UNTIL_STALLED = 5;
 
 /**
- * The health monitor of a running node. Measures event-loop lag, and polls for unavailable groups, membership changes and expiring
- * certificates.
+ * The health monitor of a running node. Measures event-loop lag, and polls for each group's verdict, stalled replicas, membership
+ * changes and expiring certificates.
  */
 export class HealthMonitor {
   #lag = 0;
   #nextGroupIndex = 0;
   /** Names of the unavailable groups, in which nothing can be decided. */
   readonly #unavailable = new Set<string>();
+  /** For each group whose replica is behind: its next slot, and the number of checks that have found it there. */
+  readonly #unexecuted = new Map<string, { readonly slot: number; readonly checks: number }>();
 
   constructor(
     private readonly scheduler: SchedulerLike,
     private readonly eventReporter: EventReporter,
     private readonly metricsRegistry: MetricsRegistry,
     private readonly certificates: Pick<CertificateMonitor, 'check'>,
-    private readonly statusOf: (group: ResolvedGroup) => BriefStatus,
+    private readonly statusOf: (group: ResolvedGroup) => BriefStatus & { readonly verdict: Verdict },
     /** Called periodically while any group is unavailable, and once more when all are available again. */
     private readonly onUnavailable: (groups: readonly string[]) => void,
   ) {}
@@ -37,6 +45,12 @@ export class HealthMonitor {
   /** The last measured event-loop lag, in ms. */
   get lag(): number {
     return this.#lag;
+  }
+
+  /** Returns the chosen slot that the group's replica has failed to execute during the last checks, if there is one. */
+  stalledSlot(group: string): number | undefined {
+    const { slot, checks = 0 } = this.#unexecuted.get(group) ?? {};
+    return checks >= CHECKS_UNTIL_STALLED ? slot : undefined;
   }
 
   start(groups: readonly ResolvedGroup[]): Subscription {
@@ -59,12 +73,19 @@ export class HealthMonitor {
       this.#nextGroupIndex = (this.#nextGroupIndex + 1) % groups.length;
       const each = groups[this.#nextGroupIndex] as ResolvedGroup;
       const status = this.statusOf(each);
-      this.eventReporter.trackAvailability(each.group.name, status.obstacle, now);
+      this.#trackExecution(each.group.name, status.unexecutedSlot);
+      this.eventReporter.trackVerdict(each.group.name, status.verdict, now);
       this.metricsRegistry.updateMembershipGauges(each.group.name, status);
       if (status.obstacle === undefined) this.#unavailable.delete(each.group.name);
       else this.#unavailable.add(each.group.name);
     }
     if (before + this.#unavailable.size > 0) this.onUnavailable([...this.#unavailable].slice(0, MAX_GROUPS_PER_CHECK));
     this.eventReporter.flushLog();
+  }
+
+  #trackExecution(group: string, slot: number | undefined): void {
+    const before = this.#unexecuted.get(group);
+    if (slot === undefined) this.#unexecuted.delete(group);
+    else this.#unexecuted.set(group, { slot, checks: before?.slot === slot ? before.checks + 1 : 1 });
   }
 }

@@ -1,7 +1,8 @@
 import type { GroupStatus } from '@synod/core';
-import { type ConnectionDiagnosis, legacyText } from '@synod/core/text';
+import { type ConnectionDiagnosis, groupVerdict, legacyText, type Verdict } from '@synod/core/text';
 import type { Warning } from '../../http/active-warnings.js';
 import type { OperatorStatus } from '../../http/status.js';
+import { reportedVerdict } from '../../reported-verdict.js';
 import type { AdminAddress } from '../admin-address.js';
 import type { CliError } from '../cli-error.js';
 import { HANGS } from '../format.js';
@@ -25,6 +26,8 @@ export interface NodeView {
 /** The state of one group, as inferred from the status responses. */
 export interface GroupView {
   readonly name: string;
+  /** Whether the group serves writes and reads, judging by the responding nodes. */
+  readonly verdict: Verdict;
   readonly leader?: string;
   readonly members: readonly string[];
   /** All log entries below this slot are chosen. */
@@ -32,7 +35,7 @@ export interface GroupView {
   /** Number of chosen entries that each node has not executed yet. */
   readonly behind: ReadonlyMap<string, number>;
   /** The group's status as reported by each responding node. */
-  readonly told: ReadonlyMap<string, GroupStatus>;
+  readonly told: ReadonlyMap<string, GroupStatus & { readonly verdict: Verdict }>;
 }
 
 /** A view of the whole cluster, merged from the status responses of its nodes. */
@@ -101,7 +104,11 @@ const reachabilityOf = (
 };
 
 const groupOf = (name: string, statuses: readonly OperatorStatus[]): GroupView => {
-  const reports = new Map(statuses.flatMap(({ node, groups }) => (groups[name] === undefined ? [] : [[node, groups[name]] as const])));
+  const reports: GroupView['told'] = new Map(
+    statuses.flatMap(({ node, state, groups: { [name]: report } }) =>
+      report === undefined ? [] : [[node, { ...report, verdict: reportedVerdict(report, state) }] as const],
+    ),
+  );
   // Prefer the report of a node that considers itself the leader. A deposed leader that is unaware of its successor has chosen fewer slots.
   const withLeader = [...reports]
     .filter(([, { leader }]) => leader !== undefined)
@@ -116,6 +123,7 @@ const groupOf = (name: string, statuses: readonly OperatorStatus[]): GroupView =
   );
   return {
     name,
+    verdict: groupVerdict([...reports.values()].map(({ verdict }) => verdict)),
     ...(best?.leader !== undefined && { leader: best.leader }),
     members: newest?.members ?? [],
     ...(chosen !== undefined && { chosen }),
@@ -127,9 +135,12 @@ const groupOf = (name: string, statuses: readonly OperatorStatus[]): GroupView =
 const highest = (a: number | undefined, b: number | undefined): number | undefined =>
   a === undefined || b === undefined ? (a ?? b) : Math.max(a, b);
 
-/** Returns true if the group cannot decide anything. A missing leader is not enough, since some protocols are leaderless. */
-export const isBlocked = ({ leader, told: reports }: GroupView): boolean =>
-  leader === undefined && [...reports.values()].some(({ obstacle }) => obstacle !== undefined);
+/** Returns true if the group cannot decide anything, because it has no quorum. */
+export const isBlocked = ({ verdict }: GroupView): boolean => verdict.cause === 'NO_QUORUM';
+
+/** Returns true if the group has an outage that affects all nodes. Nodes that were not queried may still have a replica, and memory. */
+export const isGroupWide = ({ verdict: { cause } }: GroupView, view: ClusterView): boolean =>
+  cause === 'NO_QUORUM' || cause === 'DISKS_FULL' || (cause !== undefined && unqueriedNodes(view).length === 0);
 
 /** Returns true if the node appears to be up: it responded, or another node is in contact with it. */
 export const isUp = ({ status, heardBy }: NodeView): boolean => status !== undefined || heardBy.length > 0;

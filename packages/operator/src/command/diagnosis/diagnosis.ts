@@ -1,13 +1,13 @@
 import type { ClusterView } from '../cluster/cluster-view.js';
-import { cutOffFromLeader, fullDisks, withoutLeader } from './availability.js';
 import { divergedReplicas } from './divergence.js';
 import { duplicateNodes } from './duplicate-nodes.js';
 import { engineMismatches } from './engine-versions.js';
 import { type Check, type Finding, SEVERITIES } from './finding.js';
 import { hungNodes } from './hung-nodes.js';
 import { longWriteTurns } from './long-write-locks.js';
+import { lowDiskSpace } from './low-disk-space.js';
 import { blockedUpgrades, frequentElections, overloadedNodes, skewedClocks, slowDisks } from './node-health.js';
-import { quarantined } from './quarantined.js';
+import { groupOutages, nodeOutages } from './outages.js';
 import { laggingNodes, notRunning, partitions, unreachableMembers, unresponsiveAddresses, withoutVote } from './reachability.js';
 import { transportMismatches } from './transport-mismatch.js';
 import { versionSkew } from './versions.js';
@@ -15,9 +15,8 @@ import { expiredCertificates, expiringCertificates, longLogs, pendingMemberChang
 
 /** All checks of `synod why`. Findings of equal severity are reported in this order. */
 const CHECKS: readonly Check[] = [
-  quarantined,
-  withoutLeader,
-  fullDisks,
+  groupOutages,
+  lowDiskSpace,
   divergedReplicas,
   hungNodes,
   duplicateNodes,
@@ -25,7 +24,7 @@ const CHECKS: readonly Check[] = [
   unreachableMembers,
   expiredCertificates,
   partitions,
-  cutOffFromLeader,
+  nodeOutages,
   notRunning,
   withoutVote,
   expiringCertificates,

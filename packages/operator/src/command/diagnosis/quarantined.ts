@@ -1,6 +1,7 @@
+import type { GroupView } from '../cluster/cluster-view.js';
 import { type QuarantineView, quarantinesOf } from '../cluster/quarantines.js';
 import { formatList } from '../format.js';
-import type { Check, Finding } from './finding.js';
+import type { Finding, Severity } from './finding.js';
 
 const RETRY_ADVICE = 'stop the node gracefully (SIGTERM) and start it: it then retries the command';
 const MAX_LISTED_COMMANDS = 20;
@@ -33,14 +34,14 @@ const adviceFor = ({ group, slot, batch, threw, retryInMs, executedBy }: Quarant
  * Reports nodes that have quarantined a slot: they stopped executing a group's log at a batch of commands that repeatedly killed or hung
  * them, or that throws when it is executed after a crash.
  */
-export const quarantined: Check = ({ groups }) =>
+export const quarantineFindings = (groups: readonly GroupView[], weight: Severity): readonly Finding[] =>
   quarantinesOf(groups).map((quarantine): Finding => {
-    const { group, slot, threw, nodes, executedBy } = quarantine;
+    const { group, slot, threw, nodes } = quarantine;
     const [subject, s] = nodes.length === 1 ? ['Node', 's'] : ['Nodes', ''];
     const cause = threw === undefined ? 'repeatedly died or hung' : `throw${s}`;
     return {
       code: 'COMMAND_QUARANTINED',
-      weight: executedBy.length > 0 ? 'may soon' : 'nothing commits',
+      weight,
       text: `${subject} ${formatList(nodes)} ${cause} at slot ${slot} of group ${group}, and execute${s} nothing from there on. The slot contains ${contentsOf(quarantine)}.${threw === undefined ? '' : ` It throws ${threw}`}`,
       advice: adviceFor(quarantine),
       short: `quarantines slot ${slot}`,

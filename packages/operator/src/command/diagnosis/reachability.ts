@@ -1,10 +1,11 @@
 import { type ConnectionDiagnosis, legacyText } from '@synod/core/text';
+import { isPlacedElsewhere } from '../../group-placement.js';
 import { type ClusterView, hasJustResumed, isBlocked, isHanging, isUp, isWarmingUp, type NodeView } from '../cluster/cluster-view.js';
 import { unresponsiveText } from '../cluster/unresponsive-text.js';
 import { countText, formatList, groupsText, msText, NOTHING_LISTENS, sentence, withCommands } from '../format.js';
 import { type Check, type Finding, groupByValue } from './finding.js';
+import { awaitsBootstrap } from './lost-quorum.js';
 import { transportsDiffer } from './transport-mismatch.js';
-import { awaitsBootstrap } from './unavailable-reason.js';
 import { CERTIFICATE_ADVICE, hasExpiredCertificate } from './warnings.js';
 
 /** Reports members that no node can reach. Members with the same symptoms share one finding. */
@@ -185,11 +186,11 @@ export const withoutVote: Check = ({ nodes, groups, ...view }) => [
   ...[
     ...groupByValue(
       groups.flatMap(({ name, told: reports }) =>
-        [...reports].flatMap(([node, { noVote, noVoteDiagnosis }]): [string, string][] =>
-          noVote === undefined
-            ? []
-            : [[name, JSON.stringify([node, noVote, (noVoteDiagnosis ?? legacyText.noVote(noVote))?.code === 'DATA_REPLACED'])]],
-        ),
+        [...reports].flatMap(([node, report]): [string, string][] => {
+          const { noVote, noVoteDiagnosis } = report;
+          if (noVote === undefined || isPlacedElsewhere(report, nodes.find((each) => each.name === node)?.status?.groups ?? {})) return [];
+          return [[name, JSON.stringify([node, noVote, (noVoteDiagnosis ?? legacyText.noVote(noVote))?.code === 'DATA_REPLACED'])]];
+        }),
       ),
     ),
   ].map(([key, names]): Finding => {

@@ -14,10 +14,19 @@ const MAX_REFUSAL_AGE_MS = 15_000;
 const LONG_LOG_BYTES = 256_000_000;
 
 /** Warning events that stay in effect until the node reports that they have ended. */
-const PERSISTENT_EVENTS = ['clock off', 'disks full', 'log time ahead', 'log time behind', 'served through another'];
+const PERSISTENT_EVENTS = ['clock off', 'log time ahead', 'log time behind', 'served through another'];
 
 /** Warning events that the `warnings` check does not report, because other fields of a node's status carry the same information. */
-const SKIPPED_EVENTS = ['disks full', 'generation refused', 'change waits', 'stepped down', 'failed', 'certificate runs out'];
+const SKIPPED_EVENTS = [
+  'disks full',
+  'command quarantined',
+  'replica health',
+  'generation refused',
+  'change waits',
+  'stepped down',
+  'failed',
+  'certificate runs out',
+];
 
 /** Reports the warnings that nodes have raised and not cleared. */
 export const warnings: Check = ({ nodes }) => {

@@ -76,15 +76,12 @@ export class DiskBackpressure implements LeaderPart {
   }
 
   #reportChange(): void {
-    const { context, effects } = this.leader;
-    const { logger, self } = context;
+    const { effects } = this.leader;
     if (!this.isBusy) {
       effects.notify({ event: 'disks have room' });
-      logger.info('the disks have free space again: new commands are accepted', { group: self.group });
       return;
     }
     const reason = `the disks of ${this.#nodes.join(', ')} are nearly full: new commands are refused; reads still work. Free disk space there`;
     effects.notify({ event: 'disks full', nodes: this.#nodes, reason });
-    logger.warn(reason, { group: self.group });
   }
 }

@@ -1,0 +1,187 @@
+/** Turns the verdicts of groups and nodes into findings, by adding the remedy for each cause. */
+
+import type { OutageCause } from '@synod/core/text';
+import { type ClusterView, type GroupView, isGroupWide, isHanging, isUp, isWarmingUp } from '../cluster/cluster-view.js';
+import { CAUSE_LABELS, formatList, groupsText, sentence, withCommands } from '../format.js';
+import { findDuplicates } from './duplicate-nodes.js';
+import { type Check, type Finding, groupByValue } from './finding.js';
+import { awaitsBootstrap, type LostQuorum, lostQuorumOf } from './lost-quorum.js';
+import { DO_NOT_DELETE_ADVICE, disksText } from './low-disk-space.js';
+import { quarantineFindings } from './quarantined.js';
+import { acceptsConnections, peersUnableToReach } from './reachability.js';
+import { haveSeveralTransports } from './transport-mismatch.js';
+
+/** Some nodes that do not serve some groups, for one reason. */
+interface Outage {
+  readonly cause: OutageCause;
+  readonly reason: string;
+  readonly reads: boolean;
+  readonly nodes: readonly string[];
+  readonly groups: readonly GroupView[];
+  /** True if no node serves these groups. */
+  readonly isTotal: boolean;
+}
+
+/** Reports the groups that no node can serve. */
+export const groupOutages: Check = (view) => findingsFor(view, true);
+
+/** Reports the nodes that cannot serve a group for a cause of their own. */
+export const nodeOutages: Check = (view) => findingsFor(view, false);
+
+const findingsFor = (view: ClusterView, isTotal: boolean): readonly Finding[] => {
+  const outages = outagesOf(view).filter((outage) => outage.isTotal === isTotal);
+  return [...groupByValue(outages.map((outage) => [outage, outage.cause] as const))].flatMap(([cause, all]) =>
+    // A node of a later release may report a cause that this one does not know.
+    (EXPLAIN[cause] ?? advise('Check the log of that node.'))(all, view),
+  );
+};
+
+/** Collects the verdicts that have a cause. Nodes with the same reason in the same groups share one outage. */
+const outagesOf = (view: ClusterView): readonly Outage[] => {
+  const reported = view.groups.flatMap((group) =>
+    [...group.told].flatMap(([node, { verdict }]) => {
+      const { cause, reason = '', reads } = verdict;
+      if (cause === undefined) return [];
+      // Replicas may have stopped for different causes, which all fail the same check.
+      const isTotal = isGroupWide(group, view) && failedCheck(verdict) === failedCheck(group.verdict);
+      return [[{ node, group }, JSON.stringify({ cause, reason, reads, isTotal })] as const];
+    }),
+  );
+  return [...groupByValue(reported)].flatMap(([key, all]) => {
+    const groupsByNode = groupByValue(all.map(({ group, node }) => [group, node] as const));
+    const nodesByGroups = groupByValue([...groupsByNode].map(([node, groups]) => [node, groups.map(({ name }) => name).join()] as const));
+    return [...nodesByGroups.values()].map((nodes) => ({ ...JSON.parse(key), nodes, groups: groupsByNode.get(nodes[0] as string) }));
+  });
+};
+
+const failedCheck = ({ checks }: GroupView['verdict']): string | undefined => Object.entries(checks).find(([, passed]) => !passed)?.[0];
+
+const groupsIn = (outages: readonly Outage[]): readonly GroupView[] => [...new Set(outages.flatMap(({ groups }) => groups))];
+
+type Explainer = (outages: readonly Outage[], view: ClusterView) => readonly Finding[];
+
+const findingOf = ({ cause, reason, reads, nodes, groups, isTotal }: Outage, advice: string): Finding => {
+  const names = groups.map(({ name }) => name);
+  const subject = `${nodes.length === 1 ? 'Node' : 'Nodes'} ${formatList(nodes)}`;
+  const others = isTotal ? ', and no other node can' : groups.every(({ verdict }) => verdict.writes) ? ', although other nodes can' : '';
+  return {
+    code: cause,
+    weight: isTotal ? 'nothing commits' : 'may soon',
+    text: `${subject} cannot serve ${reads ? 'writes' : 'requests'} in ${groupsText(names)}${others}. ${sentence(withCommands(reason))}`,
+    advice,
+    short: CAUSE_LABELS[cause] ?? cause,
+    nodes,
+    groups: names,
+  };
+};
+
+const advise =
+  (advice: string): Explainer =>
+  (outages) =>
+    outages.map((outage) => findingOf(outage, advice));
+
+const lostQuorums: Explainer = (outages, view) => {
+  const reasons = groupsIn(outages).map((group) => [group.name, JSON.stringify(lostQuorumOf(group))] as const);
+  const unreachable = view.nodes.filter((node) => !isUp(node)).map(({ name }) => name);
+  return [...groupByValue(reasons)].map(([key, groups]) => {
+    const { text, code } = JSON.parse(key) as LostQuorum;
+    return {
+      code: 'NO_LEADER',
+      weight: 'nothing commits',
+      text: `Nothing can be decided in ${groupsText(groups)}. ${sentence(withCommands(text))}`,
+      advice: quorumAdvice(view, code, unreachable),
+      short: '',
+      nodes: unreachable,
+      groups,
+    };
+  });
+};
+
+const quorumAdvice = (view: ClusterView, code: LostQuorum['code'], unreachable: readonly string[]): string => {
+  const RESUMES = 'the group resumes once a majority of the voting nodes is connected';
+  if (code === 'VOTERS_LOST_DATA')
+    return 'Restore the previous data of these nodes. If it is permanently lost, the cluster has lost its majority: see "synod recover".';
+  if (haveSeveralTransports(view.nodes)) return 'See below: the nodes use different transports.';
+  if (unreachable.length > 0)
+    return awaitsBootstrap(view)
+      ? `${restartAdvice(view, unreachable)}. No data is lost: nothing has been written yet.`
+      : `${restartAdvice(view, unreachable)}: ${RESUMES}. If their disks are permanently lost, see "synod recover".`;
+  const starting = view.nodes.filter(isWarmingUp).map(({ name }) => name);
+  if (starting.length > 0) return `Wait: ${formatList(starting)} ${starting.length === 1 ? 'is' : 'are'} starting.`;
+  const unsynced = view.nodes.filter(({ status }) => (status?.unsynced ?? 0) > 0).map(({ name }) => name);
+  if (unsynced.length > 0 && view.nodes.every(({ missedBy }) => missedBy.length === 0))
+    return `All nodes are connected, but writes to disk are pending on ${formatList(unsynced)}. If that lasts, check those disks.`;
+  return `Fix the cause above; ${RESUMES}.`;
+};
+
+/** Returns advice on how to bring unreachable nodes back. */
+const restartAdvice = ({ nodes, silent }: ClusterView, unreachable: readonly string[]): string => {
+  const hung = nodes.filter(({ name, hangs }) => hangs && unreachable.includes(name)).map(({ name }) => name);
+  const accepting = nodes
+    .filter(({ name, missedBy }) => unreachable.includes(name) && acceptsConnections(missedBy))
+    .map(({ name }) => name);
+  if (accepting.length > 0) return `See below why ${formatList(accepting)} cannot be reached, although the address accepts connections`;
+  if (hung.length > 0) return `Resume ${formatList(hung)}, which ${hung.length === 1 ? 'is' : 'are'} hung`;
+  return `Start ${silent.some(isHanging) ? `those of ${formatList(unreachable)} that are not running` : formatList(unreachable)}, or repair the network between the nodes`;
+};
+
+/** Skips the nodes that other checks report: those that are starting, were started twice, or are unreachable by all peers. */
+const cutOffNodes: Explainer = (outages, { nodes }) => {
+  const isExplained = (name: string): boolean =>
+    findDuplicates(nodes).some((copy) => copy.name === name) ||
+    nodes.some(
+      (node) => node.name === name && (isWarmingUp(node) || (node.heardBy.length === 0 && peersUnableToReach(node, nodes).length > 0)),
+    );
+  return outages.flatMap((outage) => {
+    const cutOff = outage.nodes.filter((node) => !isExplained(node));
+    if (cutOff.length === 0) return [];
+    const advice = `Repair the network between ${formatList(cutOff)} and the other nodes; until then, send requests to them.`;
+    return [{ ...findingOf({ ...outage, nodes: cutOff }, advice), code: 'SERVES_NOBODY', short: 'unavailable' }];
+  });
+};
+
+const fullDisks: Explainer = (outages, view) =>
+  outages.map((outage) => {
+    const [[leader], [group]] = [outage.nodes, outage.groups];
+    const nodes = group?.told.get(leader as string)?.fullDisks as readonly string[];
+    const advice = `Free some space or enlarge the disks; new commands are then accepted again, without a restart. ${DO_NOT_DELETE_ADVICE}`;
+    const groups = groupsText(outage.groups.map(({ name }) => name));
+    return {
+      ...findingOf(outage, advice),
+      text: `New commands are refused in ${groups}, but reads still work: the ${disksText(nodes, view.nodes)} ${nodes.length === 1 ? 'is' : 'are'} nearly full.`,
+      nodes,
+    };
+  });
+
+/** Adds the replica's own explanation of its health state. */
+const unhealthyReplicas =
+  (advice: string): Explainer =>
+  (outages) =>
+    outages.map((outage) => {
+      const { reason } = (outage.groups[0]?.told.get(outage.nodes[0] as string)?.health ?? {}) as { readonly reason?: string };
+      return findingOf(reason === undefined ? outage : { ...outage, reason: `${outage.reason}: ${reason}` }, advice);
+    });
+
+const stalledReplicas: Explainer = (outages, view) =>
+  advise('Check the log of that node for what it waits for, and start all nodes that are down.')(
+    // The `laggingNodes` check reports a node that catches up while others serve.
+    outages.filter(({ isTotal, nodes, groups }) => isTotal || nodes.some((node) => groups[0]?.told.get(node)?.catchingUp === undefined)),
+    view,
+  );
+
+const EXPLAIN: Readonly<Record<OutageCause, Explainer>> = {
+  // The `notRunning` check reports these nodes, including those that have no groups yet.
+  NOT_RUNNING: () => [],
+  THREAD_BLOCKED: advise(
+    'Wait if the state machine is saving or loading a large state. If a command hangs, the node fails at its timeout: restart it until it has quarantined the command.',
+  ),
+  NO_QUORUM: (outages, view) => (outages[0]?.isTotal ? lostQuorums : cutOffNodes)(outages, view),
+  NO_REPLICA: advise('Start one of those nodes, or repair the network to it.'),
+  COMMAND_QUARANTINED: (outages) => quarantineFindings(groupsIn(outages), outages[0]?.isTotal ? 'nothing commits' : 'may soon'),
+  REPLICA_CHECKING: unhealthyReplicas('The replica waits for the results of the other replicas. Start the nodes that are down.'),
+  REPLICA_REPAIRING: unhealthyReplicas('Wait while the replica copies the state of another node.'),
+  REPLICA_FAILED: unhealthyReplicas('The node stops. Its log shows the error and the remedy.'),
+  REPLICA_STALLED: stalledReplicas,
+  DISKS_FULL: fullDisks,
+  MEMORY_FULL: advise('Reads and deletions still work. Delete data, or raise the budget: memoryBudget(), or maxmemory in the store.'),
+};

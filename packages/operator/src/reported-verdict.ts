@@ -1,0 +1,19 @@
+import type { GroupStatus, NodeStatus } from '@synod/core';
+import { nodeVerdict, type Verdict } from '@synod/core/text';
+
+/** Returns a node's verdict on a group. Older releases report none, so theirs is derived from the fields that they have. */
+export const reportedVerdict = (report: GroupStatus, state: NodeStatus['state']): Verdict => {
+  if (report.verdict !== undefined) return report.verdict;
+  const { roles, obstacle, obstacleDiagnosis, mayLead, format, applied, quarantined, phase } = report;
+  const fullDisks = report.fullDisks as readonly string[] | undefined;
+  return nodeVerdict({
+    state,
+    blockedThread: obstacleDiagnosis?.code === 'THREAD_BLOCKED' ? obstacle : undefined,
+    noQuorum: obstacle,
+    // In a group with a log, which reports its `format`, only the candidates for leadership notice that a leader is missing.
+    watchesQuorum: roles.includes(format === undefined ? 'acceptor' : 'leader') && mayLead !== false,
+    hasReplica: applied !== undefined,
+    quarantined,
+    fullDisks: phase === 'active' || fullDisks?.length ? fullDisks : undefined,
+  });
+};
