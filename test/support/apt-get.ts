@@ -1,4 +1,4 @@
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { isExecutable } from '../../packages/redis-store/src/cluster/find-program.js';
@@ -7,9 +7,16 @@ import { isExecutable } from '../../packages/redis-store/src/cluster/find-progra
 const LOCK = join(tmpdir(), 'synod-tests-apt-get.lock');
 const INSTALL = 'apt-get -q update && apt-get -q -o DPkg::Lock::Timeout=120 install --yes --no-install-recommends "$0"';
 
+const canInstall = (): boolean => process.getuid?.() === 0 && isExecutable('/usr/bin/apt-get');
+
+/** Downloads the package lists, which a new machine may lack. If that fails, `apt-get` uses the lists that it has. */
+export const updatePackageLists = (): void => {
+  if (canInstall()) spawnSync('flock', [LOCK, 'apt-get', '-q', 'update'], { stdio: 'ignore', timeout: 300_000 });
+};
+
 /** Installs a package if that needs no prompt: as root, on Debian or Ubuntu. Elsewhere the tests that need it fail. */
 export const installServer = (name: string): void => {
-  if (process.getuid?.() !== 0 || !isExecutable('/usr/bin/apt-get')) return;
+  if (!canInstall()) return;
   process.stderr.write(`installing ${name}, which tests need: apt-get install ${name}\n`);
   try {
     execFileSync('flock', [LOCK, 'sh', '-c', INSTALL, name], {

@@ -6,8 +6,14 @@
 groups:
   - name: synod
     rules:
+      # Nodes that cannot notice a lost quorum, such as clients, are ignored. Older releases export no checks, and always count.
       - alert: SynodNoQuorum
-        expr: min by (namespace, job, group) (synod_group_blocked) == 1
+        expr: >-
+          min by (namespace, job, group) (
+            synod_group_blocked unless on (namespace, job, instance, group) (
+              synod_group_check{check="running"} unless on (namespace, job, instance, group) synod_group_check{check="quorum"}
+            )
+          ) == 1
         for: 30s
         labels:
           severity: critical
@@ -17,8 +23,53 @@ groups:
             No responding node can serve group {{ $labels.group }}: fewer than a majority are up and connected. Run "synod why" for the
             cause. Start the nodes that are down; if their data is permanently lost, see docs/backup.md.
 
+      # A group fails a check if every node that performs the check fails it.
+      - alert: SynodReplicasStopped
+        expr: >-
+          max by (namespace, job, group) (
+            max by (namespace, job, group, check) (synod_group_check{check=~"running|replica"}) == 0
+          ) and on (namespace, job) synod_node_running == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: No replica of group {{ $labels.group }} executes commands
+          description: >-
+            The replicas have quarantined a command, are blocked or stalled, or are down. Run "synod why" for the cause and the remedy.
+
+      - alert: SynodGroupReadOnly
+        expr: max by (namespace, job, group, check) (synod_group_check{check=~"disk|memory"}) == 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: Group {{ $labels.group }} refuses writes, because the {{ $labels.check }} is full
+          description: >-
+            Reads still work. Run "synod why" to see which nodes lack space. Writes resume as soon as there is space, without a restart.
+
+      # Fires if no node both runs and has a quorum, so it also covers crash loops. A cluster is known if it has reported within a day, or has
+      # a target that is down. The last line covers a Prometheus that knows no node at all.
+      - alert: SynodClusterDown
+        expr: >-
+          max by (namespace, job) (max_over_time(synod_node_running[1d]) or ALERTS{alertname="SynodNodeDown"})
+          unless on (namespace, job) (
+            synod_node_running == 1 unless on (namespace, job, instance) min by (namespace, job, instance) (synod_group_blocked) == 1
+          )
+          unless on (namespace, job) ALERTS{alertname=~"SynodNoQuorum|SynodReplicasStopped", alertstate="firing"}
+          or absent(max_over_time(synod_node_running[1d]) or ALERTS{alertname="SynodNodeDown"})
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: No node of {{ or $labels.job "any Synod cluster" }} is serving
+          description: >-
+            All nodes are down or still starting, or Prometheus has lost its targets. Check the processes and their logs, then the scrape
+            configuration. If the cluster was deleted on purpose, silence this alert for a day.
+
       - alert: SynodNodeCutOff
-        expr: synod_group_blocked == 1 unless on (namespace, job, group) min by (namespace, job, group) (synod_group_blocked) == 1
+        expr: >-
+          synod_group_check{check="quorum"} == 0 and on (namespace, job, group) synod_group_check{check="quorum"} == 1
+          or (synod_group_blocked == 1 unless on (namespace, job, instance) synod_group_check) and on (namespace, job, group) synod_group_blocked == 0
         for: 2m
         labels:
           severity: warning
@@ -27,8 +78,24 @@ groups:
           description: >-
             This node and the other nodes cannot reach each other. Run "synod why" for the missing connections and the remedy.
 
+      - alert: SynodNodeNotServing
+        expr: >-
+          synod_group_check{check=~"running|replica|memory"} == 0
+          and on (namespace, job, group, check) synod_group_check == 1
+          and on (namespace, job, instance) synod_node_running == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} fails the {{ $labels.check }} check of group {{ $labels.group }}, although other nodes pass it"
+          description: >-
+            Its replica has stopped executing commands, or its memory is full. Run "synod why" for the cause and the remedy.
+
+      # The alert refers to itself, so that it outlasts the node's last sample for as long as the target is down.
       - alert: SynodNodeDown
-        expr: up == 0 and on (job, instance) max_over_time(synod_node_running[1d]) == 1
+        expr: >-
+          up == 0 and on (namespace, job, instance)
+          (max_over_time(synod_node_running[1d]) or max_over_time(ALERTS{alertname="SynodNodeDown", alertstate="firing"}[1d]))
         for: 2m
         labels:
           severity: warning
@@ -37,6 +104,20 @@ groups:
           description: >-
             The group stays available while a majority is up, but one more failure may stop it. Run "synod why" to see how to restart or
             replace this node.
+
+      - alert: SynodMemberMissing
+        expr: >-
+          max by (namespace, job) (
+            max by (namespace, job, group) (synod_group_members) - count by (namespace, job, group) (synod_group_has_vote)
+          ) > 0 unless on (namespace, job) ALERTS{alertname="SynodNodeDown"}
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Prometheus has no target for {{ $value }} of the members of {{ $labels.job }}
+          description: >-
+            A node has disappeared from service discovery, as when its pod cannot be scheduled, or the scrape configuration omits it. Run
+            "synod status" to see whether it is up.
 
       - alert: SynodNodeNotRunning
         expr: synod_node_running == 0

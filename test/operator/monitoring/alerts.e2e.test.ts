@@ -1,36 +1,35 @@
-import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { expect, onTestFinished, test } from 'vitest';
-import { stringify } from 'yaml';
-import { withPromtool } from '../../support/promtool.js';
-
-const ALERTS = fileURLToPath(new URL('../../../packages/operator/monitoring/alerts.yaml', import.meta.url));
-
-const check = (...args: readonly string[]): readonly [code: number | null, output: string] =>
-  withPromtool((promtool) => {
-    const { status, stdout, stderr } = spawnSync(promtool, args, { encoding: 'utf8' });
-    return [status, `${stdout}${stderr}`];
-  });
+import { expect, test } from 'vitest';
+import { runChecker } from '../../support/checkers.js';
+import { ALERTS, expectAlerts, type Series } from './alert-rules.js';
 
 /** Returns two hours of a metric for three nodes, in promtool's notation. Node a may have other values. */
-const series = (metric: string, others: string, ofA = others, labels = ',group="kv"'): readonly object[] =>
+const series = (metric: string, others: string, ofA = others, labels = ',group="kv"'): readonly Series[] =>
   ['a', 'b', 'c'].map((node) => ({
     series: `${metric}{job="synod",instance="${node}"${labels}}`,
     values: node === 'a' ? ofA : others,
   }));
 
-const slow = (metric: string): readonly object[] => [
+const check = (name: string, others: string, ofA = others): readonly Series[] =>
+  series('synod_group_check', others, ofA, `,group="kv",check="${name}"`);
+
+const slow = (metric: string): readonly Series[] => [
   ...series(`${metric}_bucket`, '0+10x240', '0+0x240', ',le="0.1"'),
   ...series(`${metric}_bucket`, '0+10x240', '0+10x240', ',le="1"'),
   ...series(`${metric}_bucket`, '0+10x240', '0+10x240', ',le="+Inf"'),
 ];
 
-const CASES: readonly (readonly [alert: string, series: readonly object[]])[] = [
-  ['SynodNoQuorum', series('synod_group_blocked', '1x240')],
-  ['SynodNodeCutOff', series('synod_group_blocked', '0x240', '1x240')],
+const CASES: readonly (readonly [alert: string, series: readonly Series[]])[] = [
+  ['SynodNoQuorum', [...series('synod_group_blocked', '1x240'), ...check('quorum', '0x240')]],
+  ['SynodNoQuorum', [...series('synod_group_blocked', '1x240', '0x240'), ...check('quorum', '0x240', '_x240')]],
+  ['SynodReplicasStopped', check('replica', '0x240', '_x240')],
+  ['SynodReplicasStopped', check('running', '0x240')],
+  ['SynodGroupReadOnly', check('memory', '0x240')],
+  ['SynodGroupReadOnly', check('disk', '_x240', '0x240')],
+  ['SynodClusterDown', series('synod_node_running', '1x20 stale', '1x20 stale', '')],
+  ['SynodNodeCutOff', [...series('synod_group_blocked', '0x240', '1x240'), ...check('quorum', '1x240', '0x240')]],
+  ['SynodNodeNotServing', check('replica', '1x240', '0x240')],
+  ['SynodNodeNotServing', check('memory', '1x240', '0x240')],
+  ['SynodMemberMissing', series('synod_group_has_vote', '1x240', '1x20 stale')],
   ['SynodNodeDown', [...series('up', '1x240', '1x20 0x219', ''), ...series('synod_node_running', '1x240', '1x20 _x219', '')]],
   ['SynodNodeNotRunning', series('synod_node_running', '1x240', '0x240', '')],
   ['SynodNodeWithoutVote', series('synod_group_has_vote', '1x240', '0x240')],
@@ -57,27 +56,55 @@ const HEALTHY = [
   ...series('up', '1x240', '1x240', ''),
   ...series('synod_node_running', '1x240', '1x240', ''),
   ...series('synod_group_blocked', '0x240'),
+  ...['running', 'quorum', 'replica', 'memory'].flatMap((name) => check(name, '1x240')),
+  ...series('synod_group_members', '3x240'),
   ...series('synod_group_has_vote', '1x240'),
   ...series('synod_group_changing_members', '0x240'),
   ...series('synod_leader_changes_total', '1x240'),
   ...series('synod_commands_total', '0+90x240', '0+90x240', ',group="kv",outcome="done"'),
 ];
 
-test('Prometheus reads the alert rules', () => {
-  expect(check('check', 'rules', ALERTS)).toEqual([0, expect.stringContaining(`SUCCESS: ${CASES.length} rules found`)]);
+/** Expects these alerts after 35 minutes, in a healthy cluster whose series are replaced or extended by `changes`. */
+const expectAfter = (changes: readonly Series[], alerts: readonly string[], base = HEALTHY): void => {
+  const merged = new Map([...base, ...changes].map((each) => [each.series, each]));
+  expectAlerts(alerts, { series: [...merged.values()], interval: '30s', at: '35m' });
+};
+
+test('Prometheus reads the alert rules, and each has a case', () => {
+  const { size } = new Set(CASES.map(([alert]) => alert));
+  expect(runChecker('promtool', 'check', 'rules', ALERTS)).toEqual([0, expect.stringContaining(`SUCCESS: ${size} rules found`)]);
 });
 
-test('each alert fires on its condition, and none fires on a healthy cluster', () => {
-  const directory = mkdtempSync(join(tmpdir(), 'synod-alerts-'));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
-  const file = join(directory, 'test.yaml');
-  const firing = (alerts: readonly string[]) => ({
-    expr: 'count by (alertname) (ALERTS{alertstate="firing"})',
-    eval_time: '1h',
-    exp_samples: alerts.map((alert) => ({ labels: `{alertname="${alert}"}`, value: 1 })),
+test('no alert fires on a healthy cluster', () => expectAfter([], []));
+
+test.each(CASES)('%s fires on its condition, and no other alert does (case %#)', (alert, changes) => expectAfter(changes, [alert]));
+
+test('nodes of older releases, which export no checks, raise the alerts about a quorum', () => {
+  const released = HEALTHY.filter((each) => !each.series.startsWith('synod_group_check'));
+  expectAfter(series('synod_group_blocked', '1x240'), ['SynodNoQuorum'], released);
+  expectAfter(series('synod_group_blocked', '0x240', '1x240'), ['SynodNodeCutOff'], released);
+});
+
+test('a Prometheus that has never seen a node raises a critical alert', () => expectAfter([], ['SynodClusterDown'], []));
+
+test('a crash loop raises a critical alert, although no state lasts', () => {
+  const flapping = (value: number): string => `${value} stale `.repeat(40).trim();
+  const changes = [...series('synod_node_running', flapping(1), flapping(1), ''), ...series('synod_group_blocked', flapping(1))];
+  expectAfter(changes, ['SynodClusterDown'], []);
+});
+
+test('the alerts about nodes that are down last for days, and end when the nodes are back', () => {
+  const hours = (others: string, ofA: string, at: string) => ({
+    series: [
+      ...series('up', others, ofA, ''),
+      ...series('synod_node_running', others.replace(' 0x', ' _x'), ofA.replace(' 0x', ' _x'), ''),
+      { series: 'up{job="synod",instance="another program"}', values: '0x100' },
+    ],
+    interval: '1h',
+    at,
   });
-  const cases = [...CASES.map(([alert, given]) => [[alert], given] as const), [[], HEALTHY] as const];
-  const tests = cases.map(([alerts, input_series]) => ({ interval: '30s', input_series, promql_expr_test: [firing(alerts)] }));
-  writeFileSync(file, stringify({ rule_files: [ALERTS], evaluation_interval: '30s', tests }));
-  expect(check('test', 'rules', file)).toEqual([0, expect.stringContaining('SUCCESS')]);
+  const DOWN = '1x2 0x80 1x10';
+  expectAlerts(['SynodNodeDown'], hours('1x100', DOWN, '75h'));
+  expectAlerts(['SynodNodeDown', 'SynodClusterDown'], hours(DOWN, DOWN, '75h'));
+  expectAlerts([], hours(DOWN, DOWN, '90h'));
 });

@@ -61,7 +61,7 @@ test.each(questions)('$title uses only metrics and labels that nodes export: $ex
   }
   const known = [...OF_TARGETS, ...names.flatMap((name) => labels.get(name) ?? [])];
   const kept = matches(/\bby \(([^)]*)\)/g, plain).flatMap(words);
-  expect(known).toEqual(expect.arrayContaining([...kept, ...matches(/\bon \(([^)]*)\)/g, plain).flatMap(words)]));
+  expect(known).toEqual(expect.arrayContaining([...kept, ...matches(/\bon\s+\(([^)]*)\)/g, plain).flatMap(words)]));
   // An aggregation has only the labels that it groups by.
   const usedLabels = texts.flatMap((text) => [...matches(/\$labels\.(\w+)/g, text), ...matches(/\{\{(\w+)\}\}/g, text)]);
   const isSummedUp = /^\s*(min|max|sum|count|histogram_quantile)\b/.test(plain);

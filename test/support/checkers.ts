@@ -1,0 +1,61 @@
+/** The programs that check the deployment files and the alert rules. Each is installed on first use if the machine lacks it. */
+import { execFileSync, spawnSync } from 'node:child_process';
+import { copyFileSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { findProgram } from '../../packages/redis-store/src/cluster/find-program.js';
+import { cachedDirectory } from '../bench/src/cache.js';
+import { installServer, updatePackageLists } from './apt-get.js';
+
+const DOWNLOAD_TIMEOUT_MS = 300_000;
+
+const download = (directory: string, program: string, ...args: readonly string[]): void =>
+  void execFileSync(program, args, { cwd: directory, stdio: ['ignore', 'ignore', 'inherit'], timeout: DOWNLOAD_TIMEOUT_MS });
+
+/** Returns the cached copy of a statically linked program. `unpack` fills a scratch directory, and returns the program's path in it. */
+const cached = (name: string, unpack: (scratch: string) => string): string => {
+  const directory = cachedDirectory(name, (target) => {
+    const scratch = mkdtempSync(join(target, 'scratch-'));
+    copyFileSync(join(scratch, unpack(scratch)), join(target, name));
+    rmSync(scratch, { recursive: true });
+  });
+  return join(directory, name);
+};
+
+const INSTALLERS = {
+  helm: () =>
+    cached('helm', (scratch) => {
+      const micromamba = findProgram('micromamba');
+      if (micromamba === undefined) throw new Error('helm is not installed. Install it, or micromamba, with which the tests download it');
+      download(scratch, micromamba, 'create', '--yes', '--prefix', join(scratch, 'env'), '--channel', 'conda-forge', 'kubernetes-helm');
+      return 'env/bin/helm';
+    }),
+  // The package is only unpacked, because installing it would start a server.
+  promtool: () =>
+    cached('promtool', (scratch) => {
+      updatePackageLists();
+      download(scratch, 'apt-get', '-q', 'download', 'prometheus');
+      download(scratch, 'dpkg-deb', '--extract', readdirSync(scratch)[0]!, '.');
+      return 'usr/bin/promtool';
+    }),
+  'systemd-analyze': () => fromSystemd('systemd-analyze'),
+  'systemd-notify': () => fromSystemd('systemd-notify'),
+};
+
+const fromSystemd = (name: string): string => {
+  installServer('systemd');
+  const path = findProgram(name);
+  if (path === undefined) throw new Error(`${name} is not installed. Install the package systemd`);
+  return path;
+};
+
+export type Checker = keyof typeof INSTALLERS;
+
+/** Returns the path of a checker. */
+export const checker = (name: Checker): string => findProgram(name) ?? INSTALLERS[name]();
+
+/** Runs a checker, and returns its exit code and all its output. */
+export const runChecker = (name: Checker, ...args: readonly string[]): readonly [code: number | null, output: string] => {
+  const { status, stdout, stderr, error } = spawnSync(checker(name), args, { encoding: 'utf8' });
+  if (error !== undefined) throw error;
+  return [status, `${stdout}${stderr}`];
+};
