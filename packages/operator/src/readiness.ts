@@ -1,7 +1,7 @@
 import type { GroupStatus, NodeStatus } from '@synod/core';
 import { oneLine } from '@synod/core/text';
 import { isPlacedElsewhere } from './group-placement.js';
-import { reportedVerdict } from './reported-verdict.js';
+import { isOnlyBehind, reportedVerdict } from './reported-verdict.js';
 
 /** Max lag in log entries at which a node still serves callers as they expect, and counts as ready. */
 const MAX_READY_LAG_ENTRIES = 10_000;
@@ -30,9 +30,8 @@ export const whyNotReady = ({ state, groups, identity }: Pick<NodeStatus, 'state
 
 const problemOf = (status: GroupStatus, needsNoVote: boolean): string | undefined => {
   const { noVote, catchingUp, chosen, applied } = status;
-  const { reads, cause, reason } = reportedVerdict(status, 'running');
-  // `catchingUp` is the more precise reason for a stall: it reports the progress of the download.
-  if (!reads && (cause !== 'REPLICA_STALLED' || catchingUp === undefined)) return reason;
+  const { reads, reason } = reportedVerdict(status, 'running');
+  if (!reads && !isOnlyBehind(status)) return reason;
   if (noVote !== undefined && !needsNoVote) return `this node has no vote: ${noVote}`;
   if (catchingUp !== undefined) return `this node is catching up: ${catchingUp}`;
   const behind = (chosen ?? 0) - (applied ?? chosen ?? 0);

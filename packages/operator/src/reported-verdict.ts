@@ -17,3 +17,7 @@ export const reportedVerdict = (report: GroupStatus, state: NodeStatus['state'])
     fullDisks: phase === 'active' || fullDisks?.length ? fullDisks : undefined,
   });
 };
+
+/** True if a replica has stalled with no other known reason than catching up. `catchingUp` then has the details, such as its progress. */
+export const isOnlyBehind = ({ verdict, stallReason, catchingUp }: GroupStatus): boolean =>
+  verdict?.cause === 'REPLICA_STALLED' && stallReason === undefined && catchingUp !== undefined;

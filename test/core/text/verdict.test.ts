@@ -16,6 +16,7 @@ test.each<[Partial<VerdictEvidence>, OutageCause, reads: boolean]>([
   [{ health: { state: 'repairing' } }, 'REPLICA_REPAIRING', false],
   [{ health: { state: 'failed' } }, 'REPLICA_FAILED', false],
   [{ health: { state: 'serving' }, stalledAt: 7 }, 'REPLICA_STALLED', false],
+  [{ stallReason: 'the database lacks disk space' }, 'REPLICA_STALLED', false],
   [{ hasReplica: false, unreachableReplicas: ['d'] }, 'NO_REPLICA', false],
   [{ fullDisks: ['b', 'c'] }, 'DISKS_FULL', true],
   [{ fullDisks: [], isMemoryFull: true }, 'MEMORY_FULL', true],

@@ -49,6 +49,8 @@ export interface VerdictEvidence {
   readonly watchesQuorum: boolean;
   /** True if the node is a member that executes the group's commands. */
   readonly hasReplica: boolean;
+  /** Why the replica cannot execute its next slot for now, if the state machine reports that. */
+  readonly stallReason?: string | undefined;
   /** All nodes that have a replica, if this node has none and reaches none of them. */
   readonly unreachableReplicas?: readonly string[] | undefined;
   readonly quarantined?: { readonly slot: number } | undefined;
@@ -80,13 +82,14 @@ const PERFORM: Readonly<Record<VerdictCheck, (evidence: VerdictEvidence) => Chec
     // A missing quorum must not hide a quarantine, since the same command may be hanging the other nodes.
     return quarantined === undefined && ['NO_QUORUM', noQuorum];
   },
-  replica: ({ quarantined, health, stalledAt, unreachableReplicas, hasReplica }) => {
+  replica: ({ quarantined, health, stallReason, stalledAt, unreachableReplicas, hasReplica }) => {
     if (quarantined !== undefined) return ['COMMAND_QUARANTINED', `this node has quarantined slot ${quarantined.slot}: run "synod why"`];
     if (health !== undefined && health.state !== 'serving')
       return [
         HEALTH_CAUSES[health.state] ?? 'REPLICA_FAILED',
         `the replica's health is "${health.state}"${health.cause === undefined ? '' : ` (${health.cause})`}`,
       ];
+    if (stallReason !== undefined) return ['REPLICA_STALLED', stallReason];
     if (stalledAt !== undefined) return ['REPLICA_STALLED', `the replica has not executed slot ${stalledAt} for several seconds`];
     if (unreachableReplicas !== undefined)
       return ['NO_REPLICA', `no node that executes commands can be reached (${unreachableReplicas.join(', ')})`];

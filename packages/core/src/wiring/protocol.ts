@@ -63,7 +63,7 @@ export interface GroupStatus {
 }
 
 /** The subset of `GroupStatus` that nodes poll continuously. */
-export interface BriefStatus extends Pick<VerdictEvidence, 'quarantined' | 'health' | 'fullDisks'> {
+export interface BriefStatus extends Pick<VerdictEvidence, 'quarantined' | 'health' | 'stallReason' | 'fullDisks'> {
   readonly leader?: string | undefined;
   readonly obstacle?: string | undefined;
   readonly obstacleDiagnosis?: ObstacleDiagnosis | undefined;

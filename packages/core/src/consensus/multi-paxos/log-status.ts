@@ -32,7 +32,7 @@ const executedBy = (progress: Progress): Readonly<Record<string, number>> =>
 /** Builds the subset of the status that is polled frequently. */
 export const briefLogStatus = (gauges: Gauges, leaderlessReason: string): BriefStatus => {
   const { leader = {}, learner = {} } = gauges;
-  const { chosen, applied, quarantined, health }: Gauges[string] = learner.isDormant ? {} : learner;
+  const { chosen, applied, quarantined, health, stallReason }: Gauges[string] = learner.isDormant ? {} : learner;
   return {
     ...leadershipStatus(gauges, leaderlessReason),
     mayLead: canDetectLeader(leader),
@@ -40,6 +40,7 @@ export const briefLogStatus = (gauges: Gauges, leaderlessReason: string): BriefS
     unexecutedSlot: Number(chosen) > Number(applied) ? applied : undefined,
     quarantined,
     health,
+    stallReason,
   } as BriefStatus;
 };
 

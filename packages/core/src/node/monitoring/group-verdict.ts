@@ -7,7 +7,17 @@ import type { GroupStatusInputs } from './group-status.js';
 /** Collects this node's evidence about a group, and returns the verdict. `roles` are the group's roles on this node. */
 export const verdictOf = (resolved: ResolvedGroup, roles: readonly string[], brief: BriefStatus, inputs: GroupStatusInputs): Verdict => {
   const { group, protocol, topology } = resolved;
-  const { obstacle, obstacleDiagnosis, members = topology.nodes, mayLead, unexecutedSlot, quarantined, health, fullDisks } = brief;
+  const {
+    obstacle,
+    obstacleDiagnosis,
+    members = topology.nodes,
+    mayLead,
+    unexecutedSlot,
+    quarantined,
+    health,
+    stallReason,
+    fullDisks,
+  } = brief;
   const isMember = members.includes(inputs.identity.self);
   const replicaRole = protocol.roles.find(({ savesState }) => savesState)?.name;
   const hasReplica = isMember && replicaRole !== undefined && roles.includes(replicaRole);
@@ -24,6 +34,7 @@ export const verdictOf = (resolved: ResolvedGroup, roles: readonly string[], bri
     unreachableReplicas: replicas.length > 0 && !replicas.some((node) => responds(node, inputs)) ? replicas : undefined,
     quarantined,
     health,
+    stallReason,
     stalledAt: hasReplica && unexecutedSlot === inputs.stalledSlot(group.name) ? unexecutedSlot : undefined,
     fullDisks,
     isMemoryFull: replicaRole !== undefined && roles.includes(protocol.entry) ? inputs.isMemoryFull() : undefined,

@@ -1,6 +1,7 @@
 /** Turns the verdicts of groups and nodes into findings, by adding the remedy for each cause. */
 
 import type { OutageCause } from '@synod/core/text';
+import { isOnlyBehind } from '../../reported-verdict.js';
 import { type ClusterView, type GroupView, isGroupWide, isHanging, isUp, isWarmingUp } from '../cluster/cluster-view.js';
 import { CAUSE_LABELS, formatList, groupsText, sentence, withCommands } from '../format.js';
 import { findDuplicates } from './duplicate-nodes.js';
@@ -165,7 +166,9 @@ const unhealthyReplicas =
 const stalledReplicas: Explainer = (outages, view) =>
   advise('Check the log of that node for what it waits for, and start all nodes that are down.')(
     // The `laggingNodes` check reports a node that catches up while others serve.
-    outages.filter(({ isTotal, nodes, groups }) => isTotal || nodes.some((node) => groups[0]?.told.get(node)?.catchingUp === undefined)),
+    outages.filter(
+      ({ isTotal, nodes, groups }) => isTotal || !nodes.every((node) => isOnlyBehind(groups[0]?.told.get(node) ?? { roles: [] })),
+    ),
     view,
   );
 
