@@ -32,9 +32,30 @@ export const brandClass = (target: Class, kind: string): void => {
   });
 };
 
-/** Returns a per-object metadata map that all loaded copies of this package share. */
-export const sharedByCopies = <Known>(name: string): WeakMap<object, Known> => {
+/** Metadata that is attached to objects. */
+export interface Metadata<Value> {
+  get(target: object): Value | undefined;
+  set(target: object, value: Value | undefined): void;
+}
+
+/**
+ * Returns access to metadata that all loaded copies of this package share. It is a hidden property of each object, and is neither
+ * inherited nor visible through a proxy. Only this copy knows the metadata of an object that refuses the property.
+ */
+export const sharedByCopies = <Value>(name: string): Metadata<Value> => {
   const key = Symbol.for(`@synod/core/${name}`);
-  const all = globalThis as { [key: symbol]: WeakMap<object, Known> | undefined };
-  return (all[key] ??= new WeakMap());
+  const ofSealedObjects = new WeakMap<object, Value | undefined>();
+  const propertyOf = (target: object) => (target as { [key]?: { owner: object; value: Value | undefined } } | undefined)?.[key];
+  return {
+    get(target) {
+      const property = propertyOf(target);
+      return property !== undefined && property.owner === target ? property.value : ofSealedObjects.get(target);
+    },
+    set(target, value) {
+      const property = propertyOf(target);
+      if (property?.owner === target) property.value = value;
+      else if (property === undefined) Reflect.defineProperty(target, key, { value: { owner: target, value }, configurable: true });
+      if (propertyOf(target)?.owner !== target) ofSealedObjects.set(target, value);
+    },
+  };
 };

@@ -27,7 +27,7 @@ test('a failed rollback reports its cause and the remedy', () => {
       throw new Error('no such file');
     },
   };
-  expect(() => rollBackAfterThrow(history, 'slot 3 ("x")', new Error('cannot'))).toThrow(
+  expect(() => rollBackAfterThrow(history, () => 'slot 3 ("x")', new Error('cannot'))).toThrow(
     expect.objectContaining({
       code: 'NOT_REPEATABLE',
       message: expect.stringMatching(/slot 3 \("x"\).*no such file\. .*Keep all data in the state/),

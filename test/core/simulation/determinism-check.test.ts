@@ -26,8 +26,7 @@ test('the determinism check rejects a nondeterministic command, and a determinis
     },
     appliedTwice(),
   );
-  const warnings: string[] = [];
-  const logs = logger({ ...silentLogger, warn: (message) => void warnings.push(message) });
+  const logs = logger(silentLogger);
   const node = await startNode(
     { self: 'a', cluster: colocated(['a']) },
     memoryTransport(new MemoryNetwork()),
@@ -39,10 +38,8 @@ test('the determinism check rejects a nondeterministic command, and a determinis
   const client = node.of(notes);
   expect(await client.add('one')).toBe(1);
   for (const name of ['stamp', 'count', 'answer', 'now', 'date', 'day', 'hour'] as const) {
-    await expect(client[name]()).rejects.toMatchObject({ code: 'COMMAND_THREW' });
-    expect(warnings.join('\n')).toMatch(
-      new RegExp(`the command \\["${name}"\\] (answers|leaves) .* (when it is executed again|after a restart)`),
-    );
+    const reason = new RegExp(`the command \\["${name}"\\] (answers|leaves) .* (when it is executed again|after a restart)`);
+    await expect(client[name]()).rejects.toMatchObject({ code: 'COMMAND_THREW', message: expect.stringMatching(reason) });
   }
   expect(Math.abs(Date.now() - performance.timeOrigin - performance.now())).toBeLessThan(60_000);
   expect(await client.isDate()).toEqual([true, false]);

@@ -1,14 +1,12 @@
 import { ByteReader, MalformedError, sameBytes } from '../encoding/byte-reader-writer.js';
 import { digestBytes, digestText, extendDigest } from '../encoding/digest.js';
 import { OverloadedError, SynodError } from '../errors.js';
-import { applyFailedMessage, formatThrown } from '../replication/apply-errors.js';
+import { applyFailedMessage } from '../replication/apply-errors.js';
 import { type Codec, msgpack } from '../replication/codec.js';
+import { CommandRunner } from '../replication/command-runner.js';
 import { describeValue } from '../replication/divergence/first-difference.js';
 import type { At, StateMachine, StateMachineCodecs } from '../replication/state-machine.js';
-import { isNotPlain } from '../replication/values/deep-copy.js';
 import { plainData } from '../replication/values/plain-data-codec.js';
-import { wasRolledBack } from '../replication/values/value-state.js';
-import { hasOwnState } from '../replication/values/wrapper-registry.js';
 import { unwrapManagedState } from '../replication/versioned-machine.js';
 import type { ClientPort } from '../wiring/protocol.js';
 import { type CallOutcome, failedOutcome, withinBytes } from './calls/call-messages.js';
@@ -130,19 +128,19 @@ export class CommandExecutor {
     } catch {
       return failedOutcome('invalid', 'the command cannot be decoded');
     }
-    try {
-      return this.#outcomeOf('command', codecs.result, this.#execute(command, at));
-    } catch (cause) {
-      if (!this.#isUpgraded || !wasRolledBack(cause) || hasOwnState(this.machine) || this.#mayBeLocalFailure(payload, cause))
-        throw new ExecutionError('APPLY_FAILED', applyFailedMessage(`${this.unit} ${at.index} (${describeValue(command)})`, cause), {
-          cause,
-        });
-      if (isNotPlain(cause)) return failedOutcome('unkept', cause.message);
-      return failedOutcome(
-        'threw',
-        `the state machine threw at ${this.unit} ${at.index}, so this command has no effect: ${formatThrown(cause)}`,
-      );
-    }
+    let outcome: CallOutcome | undefined;
+    const failure = new CommandRunner(this.machine, {
+      apply: () => {
+        outcome = this.#outcomeOf('command', codecs.result, this.#execute(command, at));
+      },
+      decode: () => codecs.command.decode(payload),
+      positionOf: () => `${this.unit} ${at.index}`,
+    }).run(0, at);
+    if (failure === undefined) return outcome as CallOutcome;
+    if (failure.kind === 'threw' || (failure.kind === 'unkept' && failure.isUndone)) return { outcome: failure.kind, value: failure.bytes };
+    // These protocols log no verdict on a throw that other replicas may not share, so this node stops.
+    const { cause } = failure;
+    throw new ExecutionError('APPLY_FAILED', applyFailedMessage(`${this.unit} ${at.index} (${describeValue(command)})`, cause), { cause });
   }
 
   /** Executes a batch. Results that exceed the total of `resultBytes` are withheld. Throws `ExecutionError`. */
@@ -258,21 +256,6 @@ export class CommandExecutor {
 
   #outcomeOf(type: 'command' | 'query', codec: Codec<unknown>, result: unknown): CallOutcome {
     return this.#isUpgraded ? losslessCallOutcome(type, codec, result) : { outcome: 'done', value: codec.encode(result).slice() };
-  }
-
-  /**
-   * Returns true if other replicas have probably executed the command that threw here: this node ran out of stack or memory, or its program
-   * rejects a command that the sender's program validated. Replicas do not compare throws, so this node must then stop.
-   */
-  #mayBeLocalFailure(payload: Uint8Array, cause: unknown): boolean {
-    if (cause instanceof RangeError && /call stack|allocation failed/i.test(cause.message)) return true;
-    try {
-      // Decode again, because the command may have mutated its argument.
-      this.machine.validate?.(this.codecs.command.decode(payload));
-      return false;
-    } catch {
-      return true;
-    }
   }
 }
 

@@ -30,21 +30,21 @@ export const noEffectMessage = (where: string): string =>
   `the state machine threw at ${where}, so this command has no effect; what it threw is in the log of each node that executed it`;
 
 /** Rolls a state machine back to before a command that threw `cause`. Throws `ApplyError`. */
-export const rollBackAfterThrow = (history: { rollback(): boolean }, where: string, cause: unknown): void => {
-  const threw = `the state machine threw at ${where}: ${formatThrown(cause)}`;
+export const rollBackAfterThrow = (history: { rollback(): boolean }, where: () => string, cause: unknown): void => {
   let isRolledBack: boolean;
   try {
     isRolledBack = history.rollback();
   } catch (replayError) {
+    const threw = `the state machine threw at ${where()}: ${formatThrown(cause)}`;
     const other = `It also threw while replaying earlier commands for the rollback: ${formatThrown(replayError)}`;
-    const cause =
+    const advice =
       'This means that "apply" depends on more than the command and the state. Keep all data in the state, and use no clock or randomness';
-    throw new ApplyError('NOT_REPEATABLE', `${threw} ${other} ${cause}. This node is stopping, because its state is lost. Restart it`, {
+    throw new ApplyError('NOT_REPEATABLE', `${threw} ${other} ${advice}. This node is stopping, because its state is lost. Restart it`, {
       cause: replayError,
     });
   }
   if (!isRolledBack)
-    throw new ApplyError('APPLY_FAILED', `${applyFailedMessage(where, cause)}; its state is too large to roll back`, { cause });
+    throw new ApplyError('APPLY_FAILED', `${applyFailedMessage(where(), cause)}; its state is too large to roll back`, { cause });
 };
 
 /** Describes a command's position in the log, and the command itself if known. */

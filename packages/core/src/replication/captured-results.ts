@@ -1,7 +1,7 @@
 import type { BatchCodec, Codec } from './codec.js';
 import type { Outcome } from './log/batch-encoding.js';
-import { simpleCopy } from './values/deep-copy.js';
 import { exactOutcome, isPreservedByCodec } from './values/lossless-results.js';
+import { simpleCopy } from './values/plain-data.js';
 
 /**
  * Captures each result of a batch as it is right after its command has run. A result may be part of the state, which the next command can

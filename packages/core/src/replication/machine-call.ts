@@ -1,4 +1,4 @@
-import type { ExecutionRules } from './execution-rules.js';
+import type { ExecutionRules } from './legacy/legacy-executor.js';
 import type { At } from './state-machine.js';
 
 /** One call to the state machine at a position in the log. */
@@ -10,7 +10,7 @@ export interface MachineCall {
   readonly at: At;
   /** The indexes of the batch's commands that are skipped, also in a replay, because the state machine threw on them. */
   readonly passedOver: ReadonlySet<number> | undefined;
-  /** The execution rules that applied to these commands, which depend on the log format. A replay must use the same ones. */
+  /** The rules under which a log format below 10 executed these commands. A replay must use the same ones. */
   readonly rules?: ExecutionRules;
   /** The log format at the time of the call. Absent in calls read from a snapshot. */
   readonly format?: number;

@@ -1,33 +1,38 @@
 import type { ObservableInput } from 'rxjs';
 import { MalformedError } from '../encoding/byte-reader-writer.js';
+import { digestBytes, extendDigest } from '../encoding/digest.js';
 import { StorageError } from '../errors.js';
 import { ApplyError, type CommandFailure, formatThrown } from './apply-errors.js';
-import { BatchExecutor, type CommandBatches } from './batch-executor.js';
 import { lengthPrefixed } from './codec.js';
-import { describeValue } from './divergence/first-difference.js';
+import { describeBatch, describeCommand } from './describe-commands.js';
 import { type Digest, Digests } from './divergence/periodic-digests.js';
 import { RecentQueries } from './divergence/recent-queries.js';
 import type { StateRepair } from './divergence/repair-hook-interfaces.js';
 import { ResultDigestLog, type ResultDigests } from './divergence/result-digests.js';
+import type { SlotDigest } from './divergence/slot-digest.js';
 import { compareStates, type StateComparison } from './divergence/state-comparison.js';
-import type { Outcome } from './log/batch-encoding.js';
+import type { BatchOutcome, CommandBatches, Executor, ExecutorParts } from './executor.js';
+import { executorFor, executorOfCall } from './legacy/executor-selection.js';
+import { type FormatRules, rulesOfFormat } from './legacy/format-rules.js';
+import { type Outcome, replicatedSizeOf } from './log/batch-encoding.js';
 import { ChangeLog } from './log/change-feed-buffer.js';
-import { type Entry, EntryType, EXACT_FORMAT, isSuperseded, TRACKED_FORMAT, versionOf } from './log/entry.js';
+import { type Entry, EntryType, isSuperseded, versionOf } from './log/entry.js';
 import { LogState } from './log/log-state.js';
 import type { Membership } from './log/membership-types-and-codecs.js';
 import { DEFAULT_SESSION_LIMITS, type SessionLimits, type SessionSummary, SessionTable } from './log/sessions.js';
 import { decodeSnapshotHeader, encodeSnapshotHeader } from './log/snapshot-header.js';
-import { MAX_EAGER_COPY_BYTES } from './rollback-log.js';
+import { MAX_EAGER_COPY_BYTES, RollbackLog } from './rollback-log.js';
 import type { Restoring, StateMachine, StateMachineCodecs, WriteTurnStatus } from './state-machine.js';
-import { UNDECODABLE_QUERY } from './undecodable-calls.js';
-import { exactOutcome, isPreservedByCodec } from './values/lossless-results.js';
 import { answerVersionQuery, checkKnown, digestOf } from './versioned-machine.js';
 
 /** The outcome of a slot, for the proposer that waits for it. */
 export type SlotOutcome =
   | { readonly outcome: 'opened'; readonly session: number }
-  /** The batch was executed, with these results. `repeated` is true for a retry of a batch that an earlier slot had already executed. */
-  | { readonly outcome: 'executed'; readonly results: Uint8Array; readonly repeated: boolean }
+  /**
+   * The batch was executed, with these results. `repeated` is true for a retry of a batch that an earlier slot had already executed. `threw`
+   * lists the commands whose result is their error.
+   */
+  | { readonly outcome: 'executed'; readonly results: Uint8Array; readonly repeated: boolean; readonly threw?: readonly CommandFailure[] }
   | { readonly outcome: 'stale' | 'no session' | 'too many outstanding' }
   /**
    * The entry had no effect, because it came after its deadline or after a later leader had started. If it is a batch, it was not executed
@@ -62,6 +67,7 @@ const LATE: SlotOutcome = { outcome: 'late' };
 const ADVANCE_RESUME_DELAY_MS = 10;
 
 const MAX_COMMAND_CHARACTERS = 200;
+const MAX_U32 = 2 ** 32 - 1;
 
 const utf8 = new TextEncoder();
 
@@ -73,7 +79,13 @@ export class Replica extends LogState {
   readonly #sessions: SessionTable;
   readonly #digests = new Digests(() => digestOf(this.machine));
   readonly #resultDigests = new ResultDigestLog();
-  readonly #batchExecutor: BatchExecutor;
+  readonly #parts: ExecutorParts;
+  readonly #history: RollbackLog;
+  #executor: Executor;
+  #rules = rulesOfFormat(this.format);
+  /** The outcome of the batch in the slot that is being executed. */
+  #batch: BatchOutcome | undefined;
+  #lastDigest: SlotDigest | undefined;
   readonly #queries = new RecentQueries();
   /**
    * True while a majority of replicas disagrees with this one. Until the divergence is resolved, it must execute nothing and its state is
@@ -84,7 +96,7 @@ export class Replica extends LogState {
 
   constructor(
     private readonly machine: StateMachine,
-    private readonly codecs: StateMachineCodecs,
+    codecs: StateMachineCodecs,
     limits: SessionLimits = DEFAULT_SESSION_LIMITS,
     readonly resultBytes = Number.POSITIVE_INFINITY,
     private readonly batches: CommandBatches = { commands: lengthPrefixed(codecs.command), results: lengthPrefixed(codecs.result) },
@@ -94,8 +106,21 @@ export class Replica extends LogState {
     readonly another?: () => Replica,
   ) {
     super();
-    this.#sessions = new SessionTable(limits);
-    this.#batchExecutor = new BatchExecutor(machine, codecs, batches, resultBytes);
+    this.#sessions = new SessionTable(limits, replicatedSizeOf);
+    this.#history = new RollbackLog(machine, (payload, call) => executorOfCall(call, this.#parts).replay(payload, call));
+    this.#parts = { machine, codecs, batches, resultBytes, history: this.#history };
+    this.#history.setFormat(this.format);
+    this.#executor = executorFor(this.format, this.#parts);
+  }
+
+  /** The execution rules of the log's current format. */
+  get rules(): FormatRules {
+    return this.#rules;
+  }
+
+  /** The digest of the last slot that `execute` completed. */
+  get lastDigest(): SlotDigest {
+    return this.#lastDigest as SlotDigest;
   }
 
   get sessions(): number {
@@ -116,11 +141,16 @@ export class Replica extends LogState {
     return this.#resultDigests.take(this.next, digestOf(this.machine) ?? '');
   }
 
+  /** Discards the digests that have yet to be compared with other replicas, or that a membership change would compare again. */
+  discardResultDigests(): void {
+    this.#resultDigests.clear(this.next);
+  }
+
   /**
    * Returns a digest of the state changes since the previous call. Undefined if writes are not tracked, or if the state is on disk, where a
    * replay may not repeat the writes.
    */
-  takeWriteDigest(): number | undefined {
+  #takeWriteDigest(): number | undefined {
     const digest = this.machine.onDisk === undefined ? this.machine.takeWriteDigest?.() : undefined;
     return digest === undefined ? undefined : digest >>> 0;
   }
@@ -132,15 +162,13 @@ export class Replica extends LogState {
 
   /** Returns a truncated, human-readable description of a batch, or of one command in it. */
   describe(payload: Uint8Array, command?: number): string {
-    return this.#batchExecutor.describe(payload, command);
+    return describeBatch(this.#parts, payload, command);
   }
 
   /** Returns a truncated description of each command in a batch. An undecodable batch counts as one command. */
   describeEach(payload: Uint8Array): readonly string[] {
     try {
-      return this.batches.commands
-        .decodeAll(payload)
-        .map((command) => this.#batchExecutor.describeCommand(command, MAX_COMMAND_CHARACTERS));
+      return this.batches.commands.decodeAll(payload).map((command) => describeCommand(this.#parts, command, MAX_COMMAND_CHARACTERS));
     } catch {
       return [this.describe(payload)];
     }
@@ -169,11 +197,11 @@ export class Replica extends LogState {
    */
   prepareReplay(): (() => Replica) | undefined {
     const { another: createReplica } = this;
-    const replay = this.#batchExecutor.history.prepareReplay();
+    const replay = this.#history.prepareReplay();
     if (createReplica === undefined || replay === undefined) return undefined;
     return () => {
       const other = createReplica();
-      replay(other.#batchExecutor.history);
+      replay(other.#history);
       return other;
     };
   }
@@ -264,12 +292,34 @@ export class Replica extends LogState {
    * Throws `ApplyError`.
    */
   execute(entry: Entry, skipped?: ReadonlySet<number>): SlotOutcome | RolledBackBatch | undefined {
+    const slot = this.next;
+    // Discard the digest of earlier writes, which stem from a restore or from an execution that was rolled back.
+    this.#takeWriteDigest();
+    this.#batch = undefined;
+    const outcome = this.#executeEntry(entry, skipped);
+    if (outcome?.outcome !== 'threw') this.#recordDigest(slot, skipped !== undefined);
+    return outcome;
+  }
+
+  #recordDigest(slot: number, isPartial: boolean): void {
+    const { digested, compared } = this.#batch ?? {};
+    const results = digested === undefined ? 0 : digestBytes(digested) || 1;
+    const reported = this.#takeWriteDigest();
+    const writes = this.verification?.slotDigest(slot) ?? reported;
+    const maxResultBytes = Math.min(this.resultBytes, MAX_U32);
+    this.#lastDigest = { slot, results, resultBytes: digested?.length ?? 0, maxResultBytes, writes, isPartial };
+    const comparedResults = compared === undefined ? results : digestBytes(compared) || 1;
+    const comparedWrites = this.#rules.comparesWrites ? reported : undefined;
+    this.#resultDigests.executed(slot, comparedResults, comparedWrites);
+    if (results !== 0) this.#digests.addResults(comparedWrites ? extendDigest(comparedResults, comparedWrites) : comparedResults);
+  }
+
+  #executeEntry(entry: Entry, skipped: ReadonlySet<number> | undefined): SlotOutcome | RolledBackBatch | undefined {
     const index = this.next;
     this.#digests.beforeSlot(index);
-    const rules = this.format >= EXACT_FORMAT ? 'exact' : 'as released';
-    this.#batchExecutor.history.prepare(rules);
+    this.#executor.prepare();
     const previousTime = this.time;
-    this.#advanceTime(index, this.format >= TRACKED_FORMAT && isSuperseded(entry, this.ballot) ? previousTime : entry.time);
+    this.#advanceTime(index, this.#rules.ignoresSupersededTime && isSuperseded(entry, this.ballot) ? previousTime : entry.time);
     this.advanceTo(index + 1, this.time);
     switch (entry.type) {
       case EntryType.Open:
@@ -277,7 +327,7 @@ export class Replica extends LogState {
         return { outcome: 'opened', session: this.#sessions.open(nonceOf(entry.payload), index) };
       case EntryType.Batch: {
         if (skipped !== undefined) this.passed.add(index);
-        if (this.#sessions.isUnused) this.#batchExecutor.history.prepareInitial();
+        if (this.#sessions.isUnused) this.#history.prepareInitial();
         const admission = this.#sessions.admit(entry.session, entry.seq, entry.floor);
         // Detect a retry before checking lateness, so that a batch that was already executed is never reported as having had no effect.
         // Spec rule "end: it has not happened"
@@ -286,16 +336,18 @@ export class Replica extends LogState {
         // A batch has no effect if its deadline has passed, or if a later leader started without it.
         // Spec rule "execute: it is not too late"
         if (this.#isLate(entry)) return LATE;
-        const execution = this.#batchExecutor.execute(entry.payload, { index, time: this.time }, skipped, rules);
+        const execution = this.#executor.execute(entry.payload, { index, time: this.time }, skipped);
         if (!('results' in execution)) {
           this.advanceTo(index, previousTime);
-          return { outcome: 'threw', threw: execution };
+          const commands = this.batches.commands.decodeAll(entry.payload);
+          const descriptionOf = ({ command }: CommandFailure): string => describeCommand(this.#parts, commands[command]);
+          return { outcome: 'threw', threw: execution.map((one) => ({ ...one, what: one.what ?? descriptionOf(one) })) };
         }
-        const { results, compared } = execution;
+        const { results, threw } = execution;
+        this.#batch = execution;
         this.#sessions.executed(entry.session, entry.seq, results, true);
-        this.#digests.addResults(this.#resultDigests.executed(index, compared));
         this.changes.add({ slot: index, time: this.time, commands: entry.payload, results });
-        return { outcome: 'executed', results, repeated: false };
+        return { outcome: 'executed', results, repeated: false, ...(threw && { threw }) };
       }
       case EntryType.Tick:
         return entry.payload.length > 0 && this.#isLate(entry) ? LATE : undefined;
@@ -304,7 +356,9 @@ export class Replica extends LogState {
       case EntryType.Settled:
         if (this.#isLate(entry)) return LATE;
         this.follow(entry, index);
-        this.#batchExecutor.history.setFormat(this.format);
+        this.#setFormat(this.format);
+        // A new member has received no reports so far, and its own were not compared.
+        if (entry.type !== EntryType.Barrier) this.#resultDigests.rewind();
         this.#activateVersion(versionOf(entry) ?? 1, index);
         return undefined;
       default:
@@ -316,21 +370,17 @@ export class Replica extends LogState {
     const version = answerVersionQuery(bytes, this.machine);
     if (version !== undefined) return { ok: true, bytes: version };
     try {
-      if (this.#batchExecutor.isTooNew(this.codecs.query, bytes)) return refusal(UNDECODABLE_QUERY);
-      const query = this.codecs.query.decode(bytes);
-      this.#queries.record(query);
-      const answer = this.machine.query(query);
-      if (this.format < EXACT_FORMAT || isPreservedByCodec(this.codecs.answer, answer))
-        return { ok: true, bytes: this.codecs.answer.encode(answer) };
-      return exactOutcome(answer, () => `the query ${describeValue(query)}`, 'Nothing happened', this.#batchExecutor.onlyExactResults);
+      return this.#executor.query(bytes, this.#recordQuery);
     } catch (error) {
       return refusal(error);
     }
   }
 
+  readonly #recordQuery = (query: unknown): void => this.#queries.record(query);
+
   /** True if taking a snapshot costs negligible time. */
   get isSmall(): boolean {
-    return this.#batchExecutor.history.isSmall;
+    return this.#history.isSmall;
   }
 
   /**
@@ -343,8 +393,8 @@ export class Replica extends LogState {
 
   /** Returns a snapshot of the state after slot `next - 1`. Later slots do not affect it. */
   snapshot(): Iterable<Uint8Array> {
-    const { history } = this.#batchExecutor;
-    return this.#withHeader(history.callsSinceSnapshot, history.snapshot());
+    const { since, chunks } = this.#executor.snapshot();
+    return this.#withHeader(since, chunks);
   }
 
   /**
@@ -416,13 +466,13 @@ export class Replica extends LogState {
     const head = iterator.next();
     if (head.done) throw new MalformedError('the snapshot is empty');
     const applyHeader = this.#parseHeader(head.value);
-    this.#batchExecutor.history.restore({ [Symbol.iterator]: () => iterator });
+    this.#history.restore({ [Symbol.iterator]: () => iterator });
     applyHeader();
   }
 
   /** Like `restore`, but takes the snapshot one chunk at a time. */
   restoring(): Restoring {
-    const state = this.#batchExecutor.history.restoring();
+    const state = this.#history.restoring();
     let applyHeader: (() => void) | undefined;
     return {
       add: (chunk) => {
@@ -444,13 +494,19 @@ export class Replica extends LogState {
   #parseHeader(chunk: Uint8Array): () => void {
     const head = decodeSnapshotHeader(chunk);
     return () => {
-      this.#batchExecutor.history.setFormat(head.format);
-      if (head.since !== undefined) this.#batchExecutor.history.replayCalls(head.since);
+      this.#setFormat(head.format);
+      if (head.since !== undefined) this.#executor.replaySince?.(head.since);
       this.#sessions.restore(head.sessions);
       this.changes.restore(head.next, head.changes);
       this.#digests.reset();
       this.restoreLog(head);
     };
+  }
+
+  #setFormat(format: number): void {
+    this.#history.setFormat(format);
+    this.#executor = executorFor(format, this.#parts);
+    this.#rules = rulesOfFormat(format);
   }
 
   /**
@@ -478,7 +534,7 @@ export class Replica extends LogState {
         { cause },
       );
     }
-    this.#batchExecutor.history.add({ payload: undefined, at, passedOver: undefined, version });
+    this.#history.add({ payload: undefined, at, passedOver: undefined, version });
   }
 
   #advanceTime(index: number, time: number): void {
@@ -488,7 +544,7 @@ export class Replica extends LogState {
     if (deadline === undefined || deadline > this.time) return;
     try {
       machine.advance?.(this.time);
-      this.#batchExecutor.history.add({ payload: undefined, at: { index, time: this.time }, passedOver: undefined });
+      this.#history.add({ payload: undefined, at: { index, time: this.time }, passedOver: undefined });
     } catch (cause) {
       const where = `the state machine threw while log time advanced at slot ${index}: ${formatThrown(cause)}`;
       throw new ApplyError(

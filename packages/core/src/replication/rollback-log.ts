@@ -1,6 +1,4 @@
-import type { ExecutionRules } from './execution-rules.js';
-import { decodeCalls, encodeCalls } from './legacy/call-encoding.js';
-import { TRACKED_FORMAT } from './log/entry.js';
+import { rulesOfFormat } from './legacy/format-rules.js';
 import type { MachineCall } from './machine-call.js';
 import type { Restoring, StateMachine } from './state-machine.js';
 import { checkState, unwrapManagedState } from './versioned-machine.js';
@@ -12,16 +10,13 @@ import { checkState, unwrapManagedState } from './versioned-machine.js';
 export const MAX_EAGER_COPY_BYTES = 1024 * 1024;
 /** Max size in bytes of a state of which a copy is kept for rolling back a command that throws. */
 const MAX_COPY_BYTES = 32 * 1024 * 1024;
-/**
- * How often the state is copied for rollback: after commands totalling `bytes` plus `times` × the size of the last copy. This keeps the
- * cost of copying negligible.
- */
-const COPY_INTERVAL = { bytes: 256 * 1024, times: 16 };
-/**
- * How often the state is copied when snapshots consist of the last copy plus the commands since, as for large values in log format 7. It is
- * shorter than `COPY_INTERVAL`, because restoring such a snapshot replays all those commands.
- */
-const NORMALIZED_COPY_INTERVAL = { bytes: 64 * 1024, times: 2 };
+/** How often the state is copied for rollback: after commands totalling `bytes` plus `times` × the size of the last copy. */
+export interface CopyInterval {
+  readonly bytes: number;
+  readonly times: number;
+}
+/** The usual interval, which keeps the cost of copying negligible. */
+const COPY_INTERVAL: CopyInterval = { bytes: 256 * 1024, times: 16 };
 /** Approximate memory overhead of a call in bytes, beyond its commands. */
 const CALL_OVERHEAD_BYTES = 256;
 /** Max total size in bytes of the state machine calls that are retained for replay in a rollback. */
@@ -41,11 +36,8 @@ const RECOPY_AFTER_CALLS = 16;
  * Rollback log of a state machine: an earlier copy of its state, plus the calls made since. Restoring the copy and replaying the calls
  * recovers the state before a command that threw. The machine's state must be read and replaced only through this object.
  *
- * A value in format 8 rolls back with its undo log instead. A copy of it is kept only while it is small, to diagnose a diverged replica. A
+ * A replicated value rolls back with its undo log instead. A copy of it is kept only while it is small, to diagnose a diverged replica. A
  * wrapper around such a value may have its own state, and so keeps its copy.
- *
- * In format 7, a value that is too large to be normalized after every slot is normalized when it is copied. This happens at the same slots
- * on every replica, even after a restart, because a snapshot consists of the last copy and the calls since.
  *
  * State that lives on disk is never copied.
  */
@@ -64,12 +56,7 @@ export class RollbackLog implements Pick<StateMachine, 'snapshot' | 'restore'> {
   #nextCopyAtBytes = 0;
   /** The sequence number of the current slot's first state machine call. */
   #slotStart = 0;
-  /**
-   * True if the state is normalized (replaced by what a snapshot would restore) only when it is copied, as for a large value in log format
-   * 7. Snapshots then consist of that copy plus the calls since.
-   */
-  #isNormalizedAtCopy = false;
-
+  #pinned: CopyInterval | undefined;
   #format = 1;
 
   /**
@@ -91,7 +78,7 @@ export class RollbackLog implements Pick<StateMachine, 'snapshot' | 'restore'> {
 
   /** Switches to the log format that applies from this point on. */
   setFormat(format: number): void {
-    const isNowTracked = this.#format < TRACKED_FORMAT && format >= TRACKED_FORMAT;
+    const isNowTracked = !rulesOfFormat(this.#format).tracksWrites && rulesOfFormat(format).tracksWrites;
     this.#format = format;
     this.#applyFormat();
     const managed = unwrapManagedState(this.machine);
@@ -110,26 +97,35 @@ export class RollbackLog implements Pick<StateMachine, 'snapshot' | 'restore'> {
     if (unwrapManagedState(this.machine)?.prepareInitial() !== true) return;
     this.#onStateReplaced(new StateCopy(0));
     this.#slotStart = this.#firstCallNumber;
-    this.#takeCopy();
+    this.takeCopy();
   }
 
-  /** Takes a copy of the state if one is due. Call it before each slot, with the `rules` under which the slot will be executed. */
-  prepare(rules: ExecutionRules): void {
-    if (this.machine.onDisk !== undefined) return;
+  /** Call before each slot. Returns false if the state is never copied. */
+  beginSlot(): boolean {
+    if (this.machine.onDisk !== undefined) return false;
     this.#slotStart = this.#firstCallNumber + this.#calls.length;
     this.#applyFormat();
-    const managed = rules === 'exact' ? unwrapManagedState(this.machine)?.legacy : undefined;
-    const isLarger = managed?.isSmall === false;
-    const isDue = isLarger === this.#isNormalizedAtCopy ? this.#bytes >= this.#nextCopyAtBytes : this.isSmall;
-    if (!isDue) return;
-    this.#isNormalizedAtCopy = isLarger;
-    if (isLarger) managed?.normalizeNow();
-    this.#takeCopy();
-    if (this.isSmall) return;
-    // The state is too large to be copied periodically, so it can no longer be normalized (replaced by what a snapshot would restore) at
-    // each copy. Let the state schedule its own normalization again.
-    this.#isNormalizedAtCopy = false;
-    managed?.resumeNormalizing();
+    return true;
+  }
+
+  get isCopyDue(): boolean {
+    return this.#bytes >= this.#nextCopyAtBytes;
+  }
+
+  /** The interval set by `pin`, until the state is replaced. */
+  get pinned(): CopyInterval | undefined {
+    return this.#pinned;
+  }
+
+  /** Sets an interval that rollbacks do not shorten, so that all replicas copy the state at the same slots. */
+  pin(interval: CopyInterval | undefined): void {
+    this.#pinned = interval;
+    if (interval !== undefined) this.#nextCopyAtBytes = this.#copyIntervalBytes(this.#copy);
+  }
+
+  /** The last copy of the state and the calls since, if there is a copy. */
+  get base(): { readonly copy: readonly Uint8Array[]; readonly calls: readonly MachineCall[] } | undefined {
+    return this.#copy && { copy: this.#copy, calls: this.#calls };
   }
 
   /** Records a call that the machine has executed. */
@@ -159,9 +155,9 @@ export class RollbackLog implements Pick<StateMachine, 'snapshot' | 'restore'> {
     this.#applyFormat();
     const before = this.#calls.slice(0, this.#slotStart - this.#firstCallNumber);
     const since = this.#calls.slice(before.length);
-    for (const call of before) this.#replay(call);
-    if (before.length > RECOPY_AFTER_CALLS && this.isSmall && !this.#isNormalizedAtCopy) this.#takeCopy();
-    for (const call of since) this.#replay(call);
+    for (const call of before) this.replay(call);
+    if (before.length > RECOPY_AFTER_CALLS && this.isSmall && this.#pinned === undefined) this.takeCopy();
+    for (const call of since) this.replay(call);
     return true;
   }
 
@@ -177,11 +173,12 @@ export class RollbackLog implements Pick<StateMachine, 'snapshot' | 'restore'> {
     return (other) => {
       other.machine.restore(copy.map((chunk) => chunk.slice()));
       other.setFormat(format);
-      for (const call of calls) other.#replay(call);
+      for (const call of calls) other.replay(call);
     };
   }
 
-  #replay(call: MachineCall): void {
+  /** Executes a recorded call again. */
+  replay(call: MachineCall): void {
     const dependsOnFormat = call.version !== undefined || call.format !== undefined;
     if (dependsOnFormat) this.#applyFormat(call.format);
     if (call.payload !== undefined) this.replayCommands(call.payload, call);
@@ -204,20 +201,8 @@ export class RollbackLog implements Pick<StateMachine, 'snapshot' | 'restore'> {
     return managed?.isTracked === true && !managed.isWrapped ? MAX_EAGER_COPY_BYTES : MAX_COPY_BYTES;
   }
 
-  /**
-   * The encoded calls to replay on top of `snapshot`, when that returns an earlier copy of the state. Undefined if it returns the current
-   * state.
-   */
-  get callsSinceSnapshot(): Uint8Array | undefined {
-    return this.#isNormalizedAtCopy && this.#copy !== undefined ? encodeCalls(this.#calls) : undefined;
-  }
-
-  /**
-   * Returns a snapshot of the machine's current state, or an earlier copy if `callsSinceSnapshot` is defined. A new snapshot is also kept,
-   * as it is read, as the copy for rollbacks.
-   */
+  /** Returns a snapshot of the machine's current state. It is also kept, as it is read, as the copy for rollbacks. */
   snapshot(): Iterable<Uint8Array> {
-    if (this.#isNormalizedAtCopy && this.#copy !== undefined) return this.#copy;
     if (this.machine.onDisk !== undefined) return this.machine.snapshot();
     this.#isRecording = true;
     const copy = new StateCopy(this.#maxCopyBytes);
@@ -233,7 +218,7 @@ export class RollbackLog implements Pick<StateMachine, 'snapshot' | 'restore'> {
     })();
   }
 
-  /** Restores the machine's state. If the snapshot included `callsSinceSnapshot`, call `replayCalls` next. */
+  /** Restores the machine's state. */
   restore(chunks: Iterable<Uint8Array>): void {
     if (this.machine.onDisk !== undefined) return this.machine.restore(chunks);
     const copy = new StateCopy(MAX_COPY_BYTES, (first) => checkState(this.machine, first));
@@ -268,21 +253,8 @@ export class RollbackLog implements Pick<StateMachine, 'snapshot' | 'restore'> {
     };
   }
 
-  /**
-   * Completes the restore of a snapshot that holds an earlier copy of the state, by replaying the state machine calls made after that copy.
-   * Throws `MalformedError`.
-   */
-  replayCalls(encodedCalls: Uint8Array): void {
-    unwrapManagedState(this.machine)?.legacy?.normalizeNow();
-    this.#isNormalizedAtCopy = true;
-    this.#nextCopyAtBytes = this.#copyIntervalBytes(this.#copy);
-    for (const call of decodeCalls(encodedCalls)) {
-      this.#replay(call);
-      this.add(call);
-    }
-  }
-
-  #takeCopy(): void {
+  /** Copies the state as it is before the current slot. */
+  takeCopy(): void {
     const copy = new StateCopy(this.#maxCopyBytes);
     for (const _ of copy.tee(this.machine.snapshot())) if (copy.isTooLarge) break;
     if (!copy.isComplete) this.#clear();
@@ -294,7 +266,7 @@ export class RollbackLog implements Pick<StateMachine, 'snapshot' | 'restore'> {
    * that a snapshot of the previous state that is still being read cannot become that base.
    */
   #onStateReplaced(copy: StateCopy): void {
-    this.#isNormalizedAtCopy = false;
+    this.#pinned = undefined;
     this.#clear();
     this.#firstCallNumber++;
     this.#storeCopy(copy, this.#firstCallNumber);
@@ -317,7 +289,7 @@ export class RollbackLog implements Pick<StateMachine, 'snapshot' | 'restore'> {
 
   #copyIntervalBytes(copy: readonly Uint8Array[] = []): number {
     const size = copy.reduce((sum, { length }) => sum + length, 0);
-    const { bytes, times } = this.#isNormalizedAtCopy ? NORMALIZED_COPY_INTERVAL : COPY_INTERVAL;
+    const { bytes, times } = this.#pinned ?? COPY_INTERVAL;
     return size > MAX_EAGER_COPY_BYTES ? Number.POSITIVE_INFINITY : bytes + times * size;
   }
 

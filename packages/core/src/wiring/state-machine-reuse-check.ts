@@ -18,4 +18,4 @@ export const claimMachine = (machine: object, purpose: string): void => {
 };
 
 /** Undoes `claimMachine` for a state machine instance that has executed no command, so that it can be used elsewhere. */
-export const unclaimMachine = (machine: object): void => void PURPOSES.delete(machine);
+export const unclaimMachine = (machine: object): void => PURPOSES.set(machine, undefined);

@@ -81,8 +81,8 @@ test('a program that throws at a command that its predecessor executed stops the
   const failure = firstValueFrom(second.failure$);
   await lastValueFrom(second.start$(), { defaultValue: undefined });
   expect(await failure).toMatchObject({
-    code: 'APPLY_FAILED',
-    message: expect.stringMatching(/another version of your program may have executed it/),
+    code: 'REPLAY_DIFFERS',
+    message: expect.stringMatching(/returns different results than when it was first executed/),
   });
   const third = await cluster.startAsync('a', { parts: [repaired] });
   expect(await third.of(repaired).query('total')).toBe(9);

@@ -100,8 +100,15 @@ test('a skip that names the wrong command kills one node, and changes nothing', 
   expect(results()).toEqual([2, 'COMMAND_THREW']);
 });
 
-test.each([[['a']], [ALL]])('the nodes %j, killed while a command throws, stay up and can skip just that command', async (names) => {
-  const fragile = new Fragile(names);
+test('nodes that are killed while a command throws need no operator', () => {
+  const fragile = new Fragile();
+  fragile.submitTogether('a', ['x', 'throw and die']);
+  fragile.supervise();
+  expect(fragile.lists()).toEqual(ALL.map(() => ['first', 'x']));
+});
+
+test.each([[['a']], [ALL]])('in format 9, the nodes %j, killed while a command throws, can skip just that command', async (names) => {
+  const fragile = new Fragile(names, multiPaxos({ format: 9 }));
   fragile.submitTogether('a', ['x', 'throw and die']);
   fragile.supervise();
   expect(names.map((name) => fragile.quarantined(name)?.threw)).toEqual(names.map(() => 'Error: no.'));

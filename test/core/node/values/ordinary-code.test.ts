@@ -105,10 +105,11 @@ test('a stored class instance becomes plain data after its command, and each nod
 });
 
 test('a command that returns a Promise has no effect, and its caller gets an error', () => {
-  const { cluster, submit, query } = deployed();
+  const { submit, query } = deployed();
   submit(['join', 'ada']);
-  expect(submit(['later'])).toEqual([expect.objectContaining({ code: 'COMMAND_THREW' })]);
-  expect(cluster.log.join('\n')).toMatch(/\["later"\]\): TypeError: it returned a Promise/);
+  expect(submit(['later'])).toMatchObject([
+    { code: 'COMMAND_THREW', message: expect.stringContaining('TypeError: it returned a Promise') },
+  ]);
   expect(query('a', 'names')).toEqual(['ada']);
 });
 

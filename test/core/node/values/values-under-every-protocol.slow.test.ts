@@ -168,7 +168,7 @@ test('a command that throws does not affect the random numbers of other commands
     cluster.run(2000);
     return submitted.flatMap(({ value }) => value ?? []);
   };
-  const expected = numbers(['draw', 'draw']);
-  expect(new Set(expected).size).toBe(2);
-  expect(numbers(['draw', 'fail', 'draw'])).toEqual(expected);
+  const expected = numbers(['draw', 'draw', 'draw']);
+  expect(new Set(expected).size).toBe(3);
+  expect(numbers(['draw', 'fail', 'draw'])).toEqual([expected[0], expected[2]]);
 });

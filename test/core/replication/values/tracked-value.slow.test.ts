@@ -113,8 +113,8 @@ test.each([
         expect(resultsIn(driver.execute(entry).results)).toEqual(expected);
         expect(driver.query(null)).toBe(model.text);
       }
-      const [one, other] = [steady, restarting].map(({ machine }) => [
-        unwrapManagedState(machine)?.takeWriteDigest(),
+      const [one, other] = [steady, restarting].map(({ machine, replica }) => [
+        replica.lastDigest.writes,
         unwrapManagedState(machine)?.digest(),
       ]);
       expect(one?.[0]).toBe(other?.[0]);

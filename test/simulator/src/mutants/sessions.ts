@@ -79,8 +79,8 @@ export const sessionMutants: readonly Mutant[] = [
   {
     name: 'snapshot-of-what-comes-later',
     file: replica,
-    find: 'history.callsSinceSnapshot, history.snapshot()',
-    replace: 'history.callsSinceSnapshot, { [Symbol.iterator]: () => history.snapshot()[Symbol.iterator]() }',
+    find: 'this.#withHeader(since, chunks)',
+    replace: 'this.#withHeader(since, { [Symbol.iterator]: () => this.#executor.snapshot().chunks[Symbol.iterator]() })',
     breaks: 'a snapshot is a view that later slots do not change',
   },
 ];

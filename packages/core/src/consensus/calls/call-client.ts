@@ -2,6 +2,7 @@ import { firstValueFrom, type Observable } from 'rxjs';
 import { errorFrom } from '../../errors.js';
 import type { QueryOptions, ReplicatedClient, SubmitOptions } from '../../replication/client-types-and-errors.js';
 import type { StateMachineCodecs } from '../../replication/state-machine.js';
+import { commandThrewError } from '../../replication/thrown-errors.js';
 import type { ClientPort } from '../../wiring/protocol.js';
 import { withCallMetrics } from '../call-meter.js';
 import { callDeadline, consistencyOf, positionOf } from '../call-options.js';
@@ -173,7 +174,8 @@ export class CallClient<Details = undefined> implements ReplicatedClient {
     // Spec rule "tell: it is done only if it happened"
     if (outcome === 'done') return resolveWith(settle, callContent.type === 'query' ? this.codecs.answer : this.codecs.result, value);
     if (outcome === 'exact') return resolveAs(settle, () => losslessResultOf(value));
-    const why = outcome === 'lost' ? 'refused' : outcome === 'threw' && callContent.type === 'query' ? 'failed' : outcome;
+    if (outcome === 'threw' && callContent.type === 'command') return settle.reject(commandThrewError(value));
+    const why = outcome === 'lost' ? 'refused' : outcome === 'threw' ? 'failed' : outcome;
     settle.reject(errorOf(why, utf8.decode(value), this.port));
   }
 

@@ -52,12 +52,11 @@ export const resolveAs = <Value>(settle: Settle<Value>, read: () => Value): void
  * Why a call has no result:
  * - `failed`: the state machine's `query` threw;
  * - `withheld`: the call was executed, but its result is too large to send;
- * - `threw`: the state machine threw on the command, which has no effect;
  * - `unkept`: the command would have stored something that a snapshot cannot preserve, and has no effect;
  * - `invalid`: no replica accepts the command, or knows whether it did;
  * - `refused`, `overloaded`: the call had no effect.
  */
-export type NoResult = 'failed' | 'withheld' | 'threw' | 'unkept' | 'invalid' | 'refused' | 'overloaded';
+export type NoResult = 'failed' | 'withheld' | 'unkept' | 'invalid' | 'refused' | 'overloaded';
 
 /** Returns the error for the caller of a call without a result. */
 export const errorOf = (why: NoResult, reason: string, port: Pick<ClientPort, 'obstacle'>): Error => {
@@ -66,8 +65,6 @@ export const errorOf = (why: NoResult, reason: string, port: Pick<ClientPort, 'o
       return new QueryError(reason);
     case 'withheld':
       return new ResultWithheldError(reason);
-    case 'threw':
-      return new RefusedError('COMMAND_THREW', reason);
     case 'unkept':
       return new RefusedError('NOT_PLAIN_DATA', reason);
     case 'invalid':

@@ -3,6 +3,7 @@ import { recoveredOf } from '../../actor/system.js';
 import { ConfigurationError } from '../../errors.js';
 import type { CommandFailure } from '../../replication/apply-errors.js';
 import { describeCommandPosition, divergedSnapshotError, replayFailedError } from '../../replication/apply-errors.js';
+import type { SlotDigest } from '../../replication/divergence/slot-digest.js';
 import { type Entry, sameEntry } from '../../replication/log/entry.js';
 import type { Membership } from '../../replication/log/membership-types-and-codecs.js';
 import { type SkippedCommands, skippedCommandsIn } from '../../replication/log/skipped-commands.js';
@@ -19,7 +20,7 @@ import type { Picks } from './leader/phase-1/value-selection.js';
 import type { Roster } from './members/membership-view.js';
 import type { MultiPaxosOptions } from './options.js';
 import { copyReplayDivergedError, describeMismatch } from './replay/replay-errors.js';
-import { executeAndDigest, type SlotDigest, SlotDigests } from './replay/slot-digests.js';
+import { SlotDigests } from './replay/slot-digests.js';
 
 /** The acceptor state recovered from one node's disk. */
 interface RecoveredAcceptor {
@@ -135,8 +136,8 @@ export class LogSalvage implements Salvage {
     if (this.purpose === 'restore' && mark !== undefined && !replica.passed.has(mark.slot))
       throw divergedSnapshotError(mark, this.#restoredFrom ?? 'one node');
     const skipped = this.#marked.has(slot) ? replica.lookAhead().scan(entryAt) : undefined;
-    const { outcome, digest } = executeAndDigest(replica, entry, skipped && new Set(skipped));
-    if (outcome?.outcome !== 'threw') return this.#verify(entry, digest);
+    const outcome = replica.execute(entry, skipped?.length ? new Set(skipped) : undefined);
+    if (outcome?.outcome !== 'threw') return this.#verify(entry, replica.lastDigest);
     const [{ command, cause, what }] = outcome.threw as [CommandFailure];
     throw replayFailedError(describeCommandPosition(slot, command, what), cause);
   }

@@ -20,7 +20,7 @@ const VERSION_REMEDY = 'Changed logic needs a new state machine version (docs/up
 
 /** Builds the operator message for replicas that returned different results although most of them have the same state. */
 export const resultsDivergedMessage = (nodes: string, where: string): string =>
-  `${nodes} returned different results in ${where}. A majority has the same state, so no node stops. Either their programs compute the result differently, or it depends on a clock, randomness, or other input that differs between nodes. In "apply", use the time that is passed in`;
+  `${nodes} returned different results in ${where}, or wrote in different ways. A majority has the same state, so no node stops. Either their programs compute the result differently, or it depends on a clock, randomness, or other input that differs between nodes. In "apply", use the time that is passed in`;
 
 /**
  * Builds the operator message for replicas that diverged with no majority for any state. `path` leads to the first difference, if known.

@@ -47,5 +47,5 @@ export const decodeCalls = (bytes: Uint8Array): readonly MachineCall[] =>
     ...(version !== undefined && { version }),
     at: { index: slot, time },
     passedOver: passedOver.length === 0 ? undefined : new Set(passedOver),
-    ...(isExact && { rules: 'exact' as const }),
+    rules: isExact ? 'exact' : 'as released',
   }));

@@ -1,6 +1,7 @@
-import { deepCopy, droppedValueMessage, type NotPlainError } from '../values/deep-copy.js';
+import { deepCopy, droppedValueMessage } from '../values/deep-copy.js';
 import type { Entries } from '../values/entries.js';
 import type { WarnOnce } from '../values/managed-state.js';
+import type { NotPlainError } from '../values/plain-data.js';
 import { EntriesView } from './entries-view.js';
 import type { LegacyState } from './legacy-state.js';
 import { NormalizedEntries } from './normalized-entries.js';

@@ -1,7 +1,7 @@
 import { native } from '../../encoding/native-bytes.js';
 import { msgpack } from '../codec.js';
-import { kindOf } from '../values/deep-copy.js';
 import { Entries } from '../values/entries.js';
+import { kindOf } from '../values/plain-data.js';
 import { childrenOf } from '../values/property-paths.js';
 
 const codec = msgpack<unknown>();

@@ -1,5 +1,6 @@
 import { sameBytes } from '../../encoding/byte-reader-writer.js';
-import { deepCopy, kindOf } from '../values/deep-copy.js';
+import { deepCopy } from '../values/deep-copy.js';
+import { kindOf } from '../values/plain-data.js';
 
 /** The mutating methods of `Map` and `Set`. */
 const MUTATING_METHODS: Readonly<Record<string, readonly string[]>> = { Map: ['set', 'delete', 'clear'], Set: ['add', 'delete', 'clear'] };

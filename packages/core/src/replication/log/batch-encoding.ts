@@ -30,6 +30,8 @@ export interface Outcome {
   readonly threw?: true;
   /** True if the command has no effect because it would have stored a value that snapshots cannot preserve. */
   readonly unkept?: true;
+  /** From log format 10, the error of a command that threw (`encodeThrown`). Absent if it did not fit in the reply. */
+  readonly error?: Uint8Array;
   /** The result in a lossless encoding (`../values/lossless-results.ts`). Older releases cannot read this field, and use `bytes`. */
   readonly exact?: Uint8Array;
   /** The reason, in UTF-8, why the result is not plain data and so has no lossless encoding. Older releases cannot read this field. */
@@ -50,6 +52,8 @@ const OutcomeCode = {
   Exact: 5,
   /** Marks a record after the ordinary outcomes that explains why a command's result is not plain data, and so has no lossless encoding. */
   NoData: 6,
+  /** Marks a record with the error that a command threw. These records come last, and are not part of the replicated state. */
+  Error: 7,
 } as const;
 
 export const encodeOutcomes = (outcomes: readonly Outcome[]): Uint8Array => {
@@ -103,8 +107,8 @@ export const decodeOutcomes = (payload: Uint8Array): readonly [Outcome, ...Outco
   for (let i = 0; i < count; i++) {
     const code = reader.u8();
     const bytes = reader.blob();
-    if (code === OutcomeCode.Exact || code === OutcomeCode.NoData) {
-      readExtension(outcomes, code === OutcomeCode.Exact ? 'exact' : 'noData', bytes);
+    if (code >= OutcomeCode.Exact && code <= OutcomeCode.Error) {
+      readExtension(outcomes, code === OutcomeCode.Exact ? 'exact' : code === OutcomeCode.NoData ? 'noData' : 'error', bytes);
       continue;
     }
     outcomes[i] = {
@@ -119,7 +123,7 @@ export const decodeOutcomes = (payload: Uint8Array): readonly [Outcome, ...Outco
   return outcomes as [Outcome, ...Outcome[]];
 };
 
-const readExtension = (outcomes: Outcome[], what: 'exact' | 'noData', bytes: Uint8Array): void => {
+const readExtension = (outcomes: Outcome[], what: 'exact' | 'noData' | 'error', bytes: Uint8Array): void => {
   const number = bytes.length < 4 ? outcomes.length : new DataView(bytes.buffer, bytes.byteOffset).getUint32(0);
   const outcome = outcomes[number];
   if (outcome === undefined) throw new MalformedError('details refer to an outcome that does not exist');
@@ -141,6 +145,40 @@ export const encodeSeparateResults = (outcomes: readonly Outcome[]): Uint8Array 
   const bytes = new Uint8Array(1 + encoded.length);
   bytes.set(encoded, 1);
   return bytes;
+};
+
+/** Size in bytes of the code, length and command index that precede the contents of an extra record. */
+const EXTENSION_HEADER_BYTES = 9;
+
+/** Appends the errors of the commands that threw to the output of `encodeSeparateResults`, as far as they fit in `maxBytes` in total. */
+export const withThrownErrors = (
+  results: Uint8Array,
+  errors: readonly (readonly [command: number, error: Uint8Array])[],
+  maxBytes: number,
+): Uint8Array => {
+  let size = 0;
+  const fitting = errors.filter(([, { length }]) => {
+    const fits = results.length + size + EXTENSION_HEADER_BYTES + length <= maxBytes;
+    if (fits) size += EXTENSION_HEADER_BYTES + length;
+    return fits;
+  });
+  const writer = new ByteWriter(size);
+  for (const [command, error] of fitting) writeExtension(writer, OutcomeCode.Error, command, error);
+  const bytes = new Uint8Array(results.length + size);
+  bytes.set(results);
+  bytes.set(writer.bytes, results.length);
+  const view = new DataView(bytes.buffer);
+  view.setUint32(1, view.getUint32(1) + fitting.length);
+  return bytes;
+};
+
+/** Returns the size in bytes of a batch's results without their thrown errors, which is the same on every replica. */
+export const replicatedSizeOf = (results: Uint8Array): number => {
+  if (results[0] !== ResultsLayout.OneByOne) return results.length;
+  const view = new DataView(results.buffer, results.byteOffset, results.length);
+  let end = 5;
+  while (end < results.length && results[end] !== OutcomeCode.Error) end += 5 + view.getUint32(end + 1);
+  return end;
 };
 
 /** V8 keeps typed arrays up to this size on its heap, where a copy is much cheaper than a view. */

@@ -65,7 +65,11 @@ export class SessionTable {
   /** The session that `admit` last moved to the end of the LRU order, unless another has been opened since. */
   #newest: Session | undefined;
 
-  constructor(private readonly limits: SessionLimits = DEFAULT_SESSION_LIMITS) {}
+  /** `sizeOf` returns the bytes that a result counts towards the limit. All replicas must count alike, to evict the same sessions. */
+  constructor(
+    private readonly limits: SessionLimits = DEFAULT_SESSION_LIMITS,
+    private readonly sizeOf = (result: Uint8Array): number => result.length,
+  ) {}
 
   get size(): number {
     return this.#sessions.size;
@@ -137,8 +141,8 @@ export class SessionTable {
     // Copy a view, because it would keep its whole buffer in memory for the lifetime of the session.
     const isView = !ownsBuffer && result.length < result.buffer.byteLength;
     session.results.set(seq, isView ? result.slice() : result);
-    session.bytes += result.length;
-    this.#bytes += result.length;
+    session.bytes += this.sizeOf(result);
+    this.#bytes += this.sizeOf(result);
     this.#evict();
   }
 
@@ -147,8 +151,8 @@ export class SessionTable {
     for (const [seq, result] of session.results)
       if (seq < floor) {
         session.results.delete(seq);
-        session.bytes -= result.length;
-        this.#bytes -= result.length;
+        session.bytes -= this.sizeOf(result);
+        this.#bytes -= this.sizeOf(result);
       }
   }
 
@@ -198,7 +202,7 @@ export class SessionTable {
         const seq = reader.index();
         const result = reader.blob().slice();
         session.results.set(seq, result);
-        session.bytes += result.length;
+        session.bytes += this.sizeOf(result);
       }
       this.#bytes += session.bytes;
       this.#sessions.set(id, session);

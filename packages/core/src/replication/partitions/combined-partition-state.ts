@@ -23,13 +23,11 @@ export class SharedValues implements ManagedState<ByPartition> {
   readonly legacy = undefined;
   isWrapped = false;
   /**
-   * One transaction for each partition that the current log slot has touched, in the order in which they began. Undefined between slots.
+   * The transaction of each partition that the current log slot has touched, in the order in which they began. Undefined between slots.
    */
-  #transactions: SlotTransaction[] | undefined;
-  /** Counts the slot transactions begun so far, and so identifies the current one. It is not the slot's position in the log. */
-  #slot = 0;
-  /** For each partition, the slot counter of the last transaction that it joined, so that it joins each only once. */
-  readonly #enlistedIn: number[];
+  #transactions: Map<number, SlotTransaction> | undefined;
+  /** The transactions that the running command has touched. Undefined unless the slot has savepoints. */
+  #sinceSavepoint: SlotTransaction[] | undefined;
   readonly #first: ManagedState<unknown>;
   /** True if all partitions record their writes in an undo log. Cached, because it changes only with the log format. */
   #isTracked: boolean | undefined;
@@ -40,7 +38,6 @@ export class SharedValues implements ManagedState<ByPartition> {
     readonly takeWriteDigest: () => number,
   ) {
     for (const state of states) state.isWrapped = true;
-    this.#enlistedIn = states.map(() => -1);
     this.#first = states[0] as ManagedState<unknown>;
   }
 
@@ -88,23 +85,38 @@ export class SharedValues implements ManagedState<ByPartition> {
 
   beginSlot(): SlotTransaction | undefined {
     if (!this.isTracked) return undefined;
-    const transactions: SlotTransaction[] = [];
+    const transactions = new Map<number, SlotTransaction>();
     this.#transactions = transactions;
-    this.#slot++;
     // The partitions' transactions must end in reverse order, because each one wraps the global `structuredClone` until it ends.
-    const end = (how: keyof SlotTransaction) => (): void => {
-      this.#transactions = undefined;
-      while (transactions.length > 0) (transactions.pop() as SlotTransaction)[how]();
+    const end = (how: 'commit' | 'rollback') => (): void => {
+      this.#transactions = this.#sinceSavepoint = undefined;
+      for (const transaction of [...transactions.values()].reverse()) transaction[how]();
     };
-    return { commit: end('commit'), rollback: end('rollback') };
+    return {
+      commit: end('commit'),
+      rollback: end('rollback'),
+      savepoint: () => {
+        this.#sinceSavepoint = [];
+      },
+      rollbackToSavepoint: () => {
+        for (const transaction of this.#sinceSavepoint ?? []) transaction.rollbackToSavepoint();
+      },
+    };
   }
 
   /** Adds the partition at `index` to the open slot's transaction, if there is one. Call it before the partition is modified. */
   enlist(index: number): void {
-    if (this.#transactions === undefined || this.#enlistedIn[index] === this.#slot) return;
-    this.#enlistedIn[index] = this.#slot;
-    const transaction = (this.states[index] as ManagedState<unknown>).beginSlot();
-    if (transaction !== undefined) this.#transactions.push(transaction);
+    if (this.#transactions === undefined) return;
+    const transaction = this.#transactions.get(index) ?? (this.states[index] as ManagedState<unknown>).beginSlot();
+    if (transaction === undefined) return;
+    this.#transactions.set(index, transaction);
+    if (this.#sinceSavepoint?.includes(transaction) !== false) return;
+    this.#sinceSavepoint.push(transaction);
+    transaction.savepoint();
+  }
+
+  hasRolledBack(error: unknown): boolean {
+    return this.states.some((state) => state.hasRolledBack(error));
   }
 
   copy(): ByPartition {

@@ -1,6 +1,6 @@
-import { NotPlainError } from './deep-copy.js';
 import { ValueIterator } from './iterator-base-class.js';
 import { ABSENT } from './mutation-digest.js';
+import { NotPlainError } from './plain-data.js';
 import { INSPECT, ProxyView } from './proxy-view.js';
 import { expose, isForeign, Owned, rawOf } from './tracked-object-marker.js';
 import { type Adopt, beginWrite, type Container } from './transaction.js';

@@ -1,8 +1,8 @@
 import { ArrayView } from './array-view.js';
 import { CollectionView } from './collection-view.js';
 import { type Leaf, LeafView } from './date-and-binary-view.js';
-import { kindOf } from './deep-copy.js';
 import { MAP, RECORD, SET } from './native-container-operations.js';
+import { kindOf } from './plain-data.js';
 import { RecordView, recordKeys } from './record-view.js';
 import { Owned, type TrackerFactory } from './tracked-object-marker.js';
 

@@ -1,7 +1,7 @@
 import { append, type Contents, classify, contentsOf, ownedEmptyOf, ownedLeaf, Shape } from './container-contents.js';
 import { digestOfImage, imageOf, type Leaf, leafOf, typeOfLeaf } from './date-and-binary-view.js';
-import { kindOf, NotPlainError } from './deep-copy.js';
 import { ABSENT, digestOfWrite } from './mutation-digest.js';
+import { kindOf, NotPlainError } from './plain-data.js';
 import { stepTo } from './property-paths.js';
 import { isForeign, isObject, Owned, rawOf } from './tracked-object-marker.js';
 

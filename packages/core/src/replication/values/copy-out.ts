@@ -1,7 +1,7 @@
 import { append, type Contents, classify, contentsOf, emptyOf, Shape } from './container-contents.js';
 import { imageOf, type Leaf, leafOf, typeOfLeaf } from './date-and-binary-view.js';
-import { NotPlainError } from './deep-copy.js';
 import { Entries } from './entries.js';
+import { NotPlainError } from './plain-data.js';
 import { isObject, Owned, rawOf } from './tracked-object-marker.js';
 
 const PLAIN_PROTOTYPES = new Set<unknown>([Object.prototype, Array.prototype, Map.prototype, Set.prototype, null]);

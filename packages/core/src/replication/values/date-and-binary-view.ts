@@ -1,8 +1,8 @@
 import { sameBytes } from '../../encoding/byte-reader-writer.js';
 import { digestBytes } from '../../encoding/digest.js';
 import { areNative, native } from '../../encoding/native-bytes.js';
-import { kindOf } from './deep-copy.js';
 import { digestOfWrite } from './mutation-digest.js';
+import { kindOf } from './plain-data.js';
 import type { Tracker } from './tracked-object-marker.js';
 import { activeTransaction, type BeforeImage, type Transaction } from './transaction.js';
 
@@ -50,6 +50,8 @@ export const leafOf = (type: string, image: Image): Leaf => {
 export class LeafView implements Tracker {
   /** The transaction that has already saved this value's contents for rollback, if any. */
   #savedIn: Transaction | undefined;
+  /** The savepoint of that transaction after which the contents were last saved. */
+  #savedAt = 0;
 
   constructor(private readonly leaf: Leaf) {
     Object.preventExtensions(leaf);
@@ -57,14 +59,23 @@ export class LeafView implements Tracker {
 
   expose(): object {
     const transaction = activeTransaction();
-    if (transaction !== undefined && transaction !== this.#savedIn) this.#save(transaction);
+    if (transaction === undefined) return this.leaf;
+    if (transaction !== this.#savedIn) this.#save(transaction);
+    else if (transaction.savepoints !== this.#savedAt) this.#saveForCommand(transaction);
     return this.leaf;
   }
 
+  #saveForCommand(transaction: Transaction): void {
+    const before = new LeafImage(this.leaf);
+    this.#savedAt = transaction.savepoints;
+    transaction.onCommandRollback(() => before.restore());
+  }
+
   #save(transaction: Transaction): void {
-    const outer = this.#savedIn;
+    const [outer, outerSavedAt] = [this.#savedIn, this.#savedAt];
     const before = new LeafImage(this.leaf);
     this.#savedIn = transaction;
+    this.#savedAt = transaction.savepoints;
     transaction.preserve(this.leaf);
     transaction.watch(before);
     transaction.onCommit(() => {
@@ -72,6 +83,7 @@ export class LeafView implements Tracker {
     });
     transaction.onRollback(() => {
       this.#savedIn = outer;
+      this.#savedAt = outerSavedAt;
       before.restore();
     });
   }

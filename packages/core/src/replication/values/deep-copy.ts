@@ -1,5 +1,5 @@
 import { areNative, native } from '../../encoding/native-bytes.js';
-import { RefusedError } from '../../errors.js';
+import { kindOf, NotPlainError } from './plain-data.js';
 import { pathTo } from './property-paths.js';
 
 /** A deep copy of a value as a snapshot would preserve it. The copy shares no objects with the program. */
@@ -21,23 +21,6 @@ export type SharingPolicy = 'as it is' | 'own';
 
 /** Whether the functions in an object that also has data properties are refused as non-data, or omitted from the copy like methods. */
 export type MethodPolicy = 'refused' | 'left out';
-
-/** Reports a value that snapshots cannot preserve, and its path. */
-export class NotPlainError extends RefusedError {
-  constructor(
-    /** The path and the problem, such as `.users[3].greet is a function`. */
-    readonly found: string,
-  ) {
-    super(
-      'NOT_PLAIN_DATA',
-      `the value would have something that no snapshot keeps: value${found}. Keep data there, and functions in the program`,
-    );
-  }
-}
-
-/** Returns true for a `NotPlainError`, including one from another copy of this package. */
-export const isNotPlain = (error: unknown): error is NotPlainError =>
-  error instanceof RefusedError && error.code === 'NOT_PLAIN_DATA' && 'found' in error;
 
 /**
  * Builds the operator's warning that a value which snapshots cannot preserve was dropped from the state, because the command that stored it
@@ -68,23 +51,6 @@ export const deepCopy = <Value>(
 
 /** Max nesting depth of data. Reading needs stack space for each level, and every replica must accept the same data. */
 const MAX_NESTING_DEPTH = 1000;
-
-/** Returns true if the value is a mutable plain object or array that contains no other object, which is the common case. */
-export const isSimple = (value: unknown): value is object => {
-  if (typeof value !== 'object' || value === null || !Object.isExtensible(value)) return false;
-  if (Object.getPrototypeOf(value) !== Object.prototype && !Array.isArray(value)) return false;
-  for (const key in value) {
-    const part = (value as Readonly<Record<string, unknown>>)[key];
-    if (typeof part === 'object' ? part !== null : typeof part === 'function' || typeof part === 'symbol') return false;
-  }
-  return true;
-};
-
-/** Fast path of `deepCopy` for values that satisfy `isSimple`. Returns undefined for any other value. */
-export const simpleCopy = <Value>(value: Value): Value | undefined => {
-  if (!isSimple(value)) return undefined;
-  return Array.isArray(value) ? (value.slice() as Value) : { ...value };
-};
 
 const BYTES_PER_SIZE_UNIT = 16;
 
@@ -223,8 +189,5 @@ class Copier {
     return new (globalThis as unknown as Readonly<Record<string, new (bytes: ArrayBufferLike) => ArrayBufferView>>)[kind]!(bytes);
   }
 }
-
-/** Returns the type tag that `Object.prototype.toString` reports, which also works for objects from another realm. */
-export const kindOf = (value: object): string => Object.prototype.toString.call(value).slice('[object '.length, -1);
 
 const hasToJSON = (value: object): value is { toJSON(): unknown } => 'toJSON' in value && typeof value.toJSON === 'function';

@@ -1,6 +1,6 @@
 import { brandClass } from '../../duplicate-package-support.js';
-import type { NotPlainError } from './deep-copy.js';
 import { readPage, writePages } from './entry-pages.js';
+import type { NotPlainError } from './plain-data.js';
 
 /**
  * Values by string keys, in insertion order: a `Map` whose `set` returns the value. Use it as the `initial` of `replicated` or `state`. A command

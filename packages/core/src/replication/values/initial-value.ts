@@ -1,8 +1,9 @@
 import { ConfigurationError } from '../../errors.js';
 import { Adopter } from './copy-in.js';
-import { deepCopy, isNotPlain } from './deep-copy.js';
+import { deepCopy } from './deep-copy.js';
 import { Entries } from './entries.js';
 import { locate } from './find-path.js';
+import { isNotPlain } from './plain-data.js';
 import { pathTo } from './property-paths.js';
 import { lostMethodsOf } from './warnings.js';
 

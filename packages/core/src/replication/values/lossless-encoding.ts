@@ -1,5 +1,5 @@
 import { areNative, native } from '../../encoding/native-bytes.js';
-import { kindOf } from './deep-copy.js';
+import { kindOf } from './plain-data.js';
 
 /**
  * Lossless encoding: data as a tree that survives a MessagePack round trip exactly. Most data is already such a tree. A value that

@@ -1,8 +1,9 @@
 import { type Codec, isMsgpack } from '../codec.js';
 import type { Outcome } from '../log/batch-encoding.js';
 import { compatibleEncoding, decodeData, encodeCopy, PLAIN_BYTES } from './compatible-data-encoding.js';
-import { deepCopy, type NotPlainError } from './deep-copy.js';
+import { deepCopy } from './deep-copy.js';
 import { isOrdinary, treeOf } from './lossless-encoding.js';
+import type { NotPlainError } from './plain-data.js';
 import { EXACT } from './value-codecs.js';
 
 const utf8 = new TextEncoder();

@@ -6,6 +6,10 @@ import type { Restoring } from '../state-machine.js';
 export interface SlotTransaction {
   commit(): void;
   rollback(): void;
+  /** Marks the start of a command. */
+  savepoint(): void;
+  /** Undoes the writes since the last savepoint. The transaction continues. */
+  rollbackToSavepoint(): void;
 }
 
 /**
@@ -56,6 +60,8 @@ export interface ManagedState<State> {
    * transaction.
    */
   beginSlot(): SlotTransaction | undefined;
+  /** Returns true if `error` is what a command outside a slot transaction threw last, and that command was rolled back. */
+  hasRolledBack(error: unknown): boolean;
   /** Returns a deep copy of the state. */
   copy(): State;
   /**
@@ -120,6 +126,10 @@ export class CustomCodecState<State> implements SingleValue<State> {
   }
 
   beginSlot(): undefined {}
+
+  hasRolledBack(): boolean {
+    return false;
+  }
 
   runCommand<Result>(command: (state: State) => Result): Result {
     return command(this.#value);

@@ -1,4 +1,4 @@
-import { NotPlainError } from './deep-copy.js';
+import { NotPlainError } from './plain-data.js';
 import { RAW, rawOf, type Tracker } from './tracked-object-marker.js';
 import { activeTransaction } from './transaction.js';
 

@@ -82,6 +82,14 @@ export class TrackedValue {
     if (this.#slot !== undefined) this.#end().rollback();
   }
 
+  savepoint(): void {
+    this.#slot?.savepoint();
+  }
+
+  rollbackToSavepoint(): void {
+    this.#slot?.rollbackToSavepoint();
+  }
+
   #end(): Transaction {
     const slot = this.#slot as Transaction;
     this.#slot = undefined;

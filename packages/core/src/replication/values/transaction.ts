@@ -67,6 +67,14 @@ export class Transaction {
   #lastLoggedIn: object | undefined;
   #lastLoggedKey: unknown;
   #lastLoggedKeyDigest: number | undefined;
+  /** Number of savepoints so far, which identifies the running command. */
+  savepoints = 0;
+  /** The undo log, the digest and the lengths of `#onCommit` and `#images` at the last savepoint. */
+  #savedUndoLog: UndoRecord | undefined;
+  #savedDigest = 0;
+  #savedCommitActions = 0;
+  #savedImages = 0;
+  #commandUndoLog: UndoRecord | undefined;
 
   constructor(public snapshots: readonly OpenSnapshot[]) {}
 
@@ -96,10 +104,33 @@ export class Transaction {
     this.#undoLog = { undo, previous: this.#undoLog };
   }
 
-  /**
-   * Returns true if this key was the last one overwritten, so the undo log already restores it. A counter then costs only one undo record
-   * per slot.
-   */
+  /** Registers an action that only `rollbackToSavepoint` needs, because an earlier `onRollback` action covers the whole transaction. */
+  onCommandRollback(undo: () => void): void {
+    if (this.savepoints > 0) this.#commandUndoLog = { undo, previous: this.#commandUndoLog };
+  }
+
+  /** Marks the start of a command, to which `rollbackToSavepoint` returns. */
+  savepoint(): void {
+    this.savepoints++;
+    this.#savedUndoLog = this.#undoLog;
+    this.#savedDigest = this.digest;
+    this.#savedCommitActions = this.#onCommit?.length ?? 0;
+    this.#savedImages = this.#images?.length ?? 0;
+    this.#commandUndoLog = this.#lastLoggedIn = undefined;
+  }
+
+  /** Undoes the writes since the last savepoint. The transaction continues. */
+  rollbackToSavepoint(): void {
+    undoUpTo(this.#commandUndoLog, undefined);
+    undoUpTo(this.#undoLog, this.#savedUndoLog);
+    this.#undoLog = this.#savedUndoLog;
+    this.digest = this.#savedDigest;
+    this.#onCommit?.splice(this.#savedCommitActions);
+    this.#images?.splice(this.#savedImages);
+    this.savepoint();
+  }
+
+  /** Returns true if this key was the last one overwritten since the last savepoint, so the undo log already restores it. */
   isLastLogged(raw: object, key: unknown): boolean {
     return raw === this.#lastLoggedIn && key === this.#lastLoggedKey;
   }
@@ -171,10 +202,13 @@ export class Transaction {
   }
 
   rollback(): void {
-    while (this.#undoLog !== undefined) {
-      const { undo, previous } = this.#undoLog;
-      this.#undoLog = previous;
-      undo();
-    }
+    const undoLog = this.#undoLog;
+    this.#undoLog = undefined;
+    undoUpTo(undoLog, undefined);
   }
 }
+
+/** Runs the records of an undo log that are newer than `end`, newest first. */
+const undoUpTo = (newest: UndoRecord | undefined, end: UndoRecord | undefined): void => {
+  for (let record = newest; record !== end && record !== undefined; record = record.previous) record.undo();
+};

@@ -1,23 +1,8 @@
 import { ABSENT } from './mutation-digest.js';
 import type { CollectionStorage, Storage } from './native-container-operations.js';
+import { Overlay } from './overlay.js';
 import { isForeign } from './tracked-object-marker.js';
 import { type Adopt, activeTransaction, beginWrite, type Container, type Transaction } from './transaction.js';
-
-/**
- * A transaction's deletions from a container, and its later insertions. They are deferred until commit, because reinserting a deleted key
- * on rollback would change the key order.
- */
-interface Overlay {
-  readonly owner: Transaction;
-  /** Keys that the transaction has deleted, but that stay in the underlying container until commit. */
-  readonly deleted: Set<unknown>;
-  /** Inserted entries that are not in the underlying container yet. In iteration order, they follow its entries. */
-  appended: Map<unknown, unknown>;
-  /** True if the undo log has a full copy of the container. Deletions then need not be deferred. */
-  isSaved: boolean;
-  /** How often iterators have skipped a key whose deletion is deferred. After too many skips, the deletions are applied early. */
-  skipped: number;
-}
 
 /**
  * Transactional access to a record, `Map` or `Set`: every write can be rolled back. Keys and values are the underlying objects, never
@@ -69,7 +54,7 @@ export class Table<Native extends Storage = Storage> implements Container {
       if (Object.is(old, value)) return;
       transaction.record(key, old, value);
       transaction.store(this, key, key);
-      if (overlay !== undefined) overlay.appended.set(key, value);
+      if (overlay !== undefined) overlay.append(key, value);
       else {
         this.#logInsert(transaction, key);
         storage.set(raw, key, value);
@@ -92,9 +77,9 @@ export class Table<Native extends Storage = Storage> implements Container {
     const transaction = beginWrite(this.raw);
     transaction.record(key, this.get(key), ABSENT);
     const overlay = this.overlayOf(transaction);
-    if (overlay.appended.delete(key)) return true;
+    if (overlay.removeAppended(key)) return true;
     if (overlay.isSaved) this.storage.delete(this.raw, key);
-    else overlay.deleted.add(key);
+    else overlay.deferDeletion(key);
     return true;
   }
 
@@ -107,8 +92,7 @@ export class Table<Native extends Storage = Storage> implements Container {
       if (overlay?.appended.has(key)) overlay.appended.set(key, adopt(value));
       else storage.set(raw, key, adopt(value));
     }
-    if (overlay !== undefined && keys.some(isForeign))
-      overlay.appended = new Map(Array.from(overlay.appended, ([key, value]) => [isForeign(key) ? adopt(key) : key, value]));
+    if (overlay !== undefined && keys.some(isForeign)) overlay.replaceKeys((key) => (isForeign(key) ? adopt(key) : key));
   }
 
   /**
@@ -118,7 +102,7 @@ export class Table<Native extends Storage = Storage> implements Container {
   protected overlayOf(owner: Transaction): Overlay {
     const outer = this.overlay;
     if (outer?.owner === owner) return outer;
-    const overlay = { owner, deleted: new Set(outer?.deleted), appended: new Map(outer?.appended), isSaved: false, skipped: 0 };
+    const overlay = new Overlay(owner, outer);
     this.overlay = overlay;
     owner.onRollback(() => {
       this.overlay = outer;
@@ -146,7 +130,7 @@ export class CollectionTable extends Table<CollectionStorage> {
     const overlay = this.overlayOf(transaction);
     this.#save(overlay);
     this.storage.clear(this.raw);
-    overlay.appended.clear();
+    for (const key of overlay.appended.keys()) overlay.removeAppended(key);
   }
 
   /** Returns true if an iterator must skip this key, because it was deleted but stays in the underlying container until commit. */
@@ -169,8 +153,6 @@ export class CollectionTable extends Table<CollectionStorage> {
       storage.clear(raw);
       for (const [i, key] of keys.entries()) storage.set(raw, key, values[i]);
     });
-    overlay.isSaved = true;
-    for (const key of overlay.deleted) storage.delete(raw, key);
-    overlay.deleted.clear();
+    for (const key of overlay.takeDeleted()) storage.delete(raw, key);
   }
 }

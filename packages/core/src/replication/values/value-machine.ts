@@ -7,7 +7,7 @@ import type { At, Restoring, StateMachine, StateMachineCodecs } from '../state-m
 import { Entries } from './entries.js';
 import { CustomCodecState, type ManagedState, type SingleValue, type WarnOnce } from './managed-state.js';
 import { ReducerWarning } from './reducer-warning.js';
-import { type StateOrigin, ValueState, wasRolledBack } from './value-state.js';
+import { type StateOrigin, ValueState } from './value-state.js';
 import { valueSnapshot } from './wrapper-registry.js';
 
 /** A state machine whose whole state is one value of plain data. */
@@ -34,12 +34,12 @@ const MAX_DESCRIPTION_CHARACTERS = 200;
 /** Max number of distinct warnings that one state machine reports to the operator. Further ones are dropped. */
 const MAX_WARNINGS = 100;
 
-const MANAGED_STATES = sharedByCopies<ManagedState<unknown>>('held');
+const MANAGED_STATES = sharedByCopies<ManagedState<unknown>>('managed-state');
 
 /** Returns the state of a value-based machine, or undefined for any other machine. */
 export const managedStateOf = (machine: object): ManagedState<unknown> | undefined => MANAGED_STATES.get(machine);
 
-export const setManagedState = (machine: object, state: ManagedState<unknown>): void => void MANAGED_STATES.set(machine, state);
+export const setManagedState = (machine: object, state: ManagedState<unknown>): void => MANAGED_STATES.set(machine, state);
 
 /**
  * The warning for an async `apply`. It is not an error, because an async `apply` that awaits nothing works if its callers ignore the
@@ -117,7 +117,7 @@ export const valueMachine = <State, Command, Result, Query, Answer>(
     try {
       return managed.runCommand(applyLatest);
     } catch (error) {
-      if (!wasRolledBack(error)) throw error;
+      if (!managed.hasRolledBack(error)) throw error;
       if (requested !== undefined) requested.isNeeded = false;
       warnOnce(`threw ${formatThrown(error)}`, `a command threw and had no effect: ${formatThrown(error).slice(0, -1)}`);
       throw error;

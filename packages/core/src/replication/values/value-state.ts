@@ -1,15 +1,13 @@
-import { sharedByCopies } from '../../duplicate-package-support.js';
 import { sameBytes } from '../../encoding/byte-reader-writer.js';
 import { digestBytes, extendDigest } from '../../encoding/digest.js';
-import { formatThrown } from '../apply-errors.js';
 import { resetContexts } from '../command-context.js';
+import { compatibleSnapshot } from '../legacy/compatible-snapshot.js';
 import { DataState } from '../legacy/data-state.js';
 import { EntriesState } from '../legacy/entries-state.js';
 import type { LegacyState } from '../legacy/legacy-state.js';
 import { losesMethods, msgpackCopy } from '../legacy/msgpack-copy.js';
 import { EXACT_FORMAT, TRACKED_FORMAT } from '../log/entry.js';
 import type { Restoring } from '../state-machine.js';
-import { compatibleSnapshot } from './compatible-snapshot.js';
 import { Adopter } from './copy-in.js';
 import { detach } from './copy-out.js';
 import { Entries } from './entries.js';
@@ -37,14 +35,6 @@ const AMBIGUOUS_INITIAL =
 const OLDER_INITIAL =
   'this log has a format below 7, so commands see "initial" as release 3ac3ade5 and earlier ones copied it (a Map as an object, a Set as an array, a hole as undefined, bytes as a Buffer). If a later release created this log, its commands may now give different results: see "Logs of earlier releases" in docs/upgrade.md';
 
-const ROLLED_BACK = sharedByCopies<true>('rolled back');
-
-/**
- * Returns true if a command threw `error` and its writes were already rolled back, as happens when it runs in a transaction of its own
- * instead of one for the whole slot.
- */
-export const wasRolledBack = (error: unknown): boolean => ROLLED_BACK.has(Object(error));
-
 /**
  * A replicated value that follows the rules of its log's format. From format 8 on, writes are tracked (`tracked-value.ts`). Below it, and under
  * protocols without formats, the rules of earlier releases apply (`../legacy/`). Every replica converts its value at the slot where format 8
@@ -68,6 +58,7 @@ export class ValueState<State> implements ManagedState<State> {
   #isPristine = true;
   #isFormatless = false;
   #hasDigest: boolean;
+  #rolledBack: { readonly error: unknown } | undefined;
   readonly #isEntries: boolean;
   readonly #apiStyle: ApiStyle;
   /** If the state is an `entries()` map: the `Entries` object that commands receive, cached together with the map that it wraps. */
@@ -156,6 +147,10 @@ export class ValueState<State> implements ManagedState<State> {
     return new ValueSlot(state, this.#resetContexts);
   }
 
+  hasRolledBack(error: unknown): boolean {
+    return this.#rolledBack !== undefined && Object.is(this.#rolledBack.error, error);
+  }
+
   readonly #resetContexts = (state: TrackedValue): void => resetContexts(this.#toCommandState(expose(state.root)));
 
   runCommand<Result>(command: (state: State) => Result): Result {
@@ -178,10 +173,9 @@ export class ValueState<State> implements ManagedState<State> {
       const result = state.run(run);
       state.commit();
       return result as Result;
-    } catch (thrown) {
+    } catch (error) {
       state.rollback();
-      const error = Object(thrown) === thrown ? (thrown as object) : new Error(formatThrown(thrown), { cause: thrown });
-      ROLLED_BACK.set(error, true);
+      this.#rolledBack = { error };
       throw error;
     }
   }
@@ -378,5 +372,13 @@ class ValueSlot implements SlotTransaction {
   rollback(): void {
     this.state.rollback();
     this.onRollback(this.state);
+  }
+
+  savepoint(): void {
+    this.state.savepoint();
+  }
+
+  rollbackToSavepoint(): void {
+    this.state.rollbackToSavepoint();
   }
 }

@@ -25,11 +25,11 @@ export const valueSnapshot = (chunks: Iterable<Uint8Array>): Iterable<Uint8Array
   return chunks;
 };
 
-export const isValueSnapshot = (chunks: Iterable<Uint8Array>): boolean => VALUE_SNAPSHOTS.has(chunks);
+export const isValueSnapshot = (chunks: Iterable<Uint8Array>): boolean => VALUE_SNAPSHOTS.get(chunks) === true;
 
 /** Returns true if `machine` is a wrapper that builds its own snapshots, and so may have state in addition to the value. */
 export const hasOwnState = (machine: StateMachine): boolean => {
-  if (!WRAPPED.has(machine)) return false;
+  if (WRAPPED.get(machine) === undefined) return false;
   const chunks = machine.snapshot();
   chunks[Symbol.iterator]().return?.();
   return !isValueSnapshot(chunks);

@@ -15,6 +15,7 @@ const reportsOf = (placed?: Topology) => {
     ...{ next: 5, time: 9, format: NEWEST_FORMAT, barrier: '1.b' },
     ...{ deadline: undefined as number | undefined, membership: undefined as Membership | undefined },
     takeResultDigests: vi.fn(() => 'digests'),
+    discardResultDigests: vi.fn(),
   };
   const catchUp = { behind: 0, fetched: 0 };
   const reports = new LearnerReports(t.context, t.effects, rosterOf(placed), replica as unknown as Replica, catchUp);
@@ -108,5 +109,5 @@ test('a repair is reported at its start and end, and its pending result digests 
   reports.repaired(0);
   expect(t.take('learnerState').map(({ isRepairing }) => isRepairing)).toEqual([true, undefined]);
   expect([t.receiversOf('repaired'), t.take('progress')[0]?.answers]).toEqual([['leader@a'], 'digests']);
-  expect(replica.takeResultDigests).toHaveBeenCalledTimes(3);
+  expect(replica.discardResultDigests).toHaveBeenCalledOnce();
 });

@@ -1,5 +1,6 @@
 import { RefusedError } from '../../../errors.js';
 import type { Outcome } from '../../../replication/log/batch-encoding.js';
+import { commandThrewError } from '../../../replication/thrown-errors.js';
 import type { ClientPort } from '../../../wiring/protocol.js';
 import { errorOf } from '../../calls/call-completion.js';
 import type { Settlement } from '../messages.js';
@@ -13,8 +14,11 @@ const utf8 = new TextDecoder();
 /**
  * Returns the error for a call that reached a replica but produced no result: it threw, was invalid, or its result was too large to send.
  */
-export const failureError = ({ bytes, withheld, threw, unkept }: Outcome, isQuery: boolean, port: Pick<ClientPort, 'obstacle'>): Error =>
-  errorOf(isQuery ? 'failed' : threw ? 'threw' : unkept ? 'unkept' : withheld ? 'withheld' : 'invalid', utf8.decode(bytes), port);
+export const failureError = (outcome: Outcome, isQuery: boolean, port: Pick<ClientPort, 'obstacle'>): Error => {
+  const { bytes, withheld, threw, unkept, error = bytes } = outcome;
+  if (threw && !isQuery) return commandThrewError(error);
+  return errorOf(isQuery ? 'failed' : unkept ? 'unkept' : withheld ? 'withheld' : 'invalid', utf8.decode(bytes), port);
+};
 
 /** Returns the error for a call that certainly had no effect. */
 export const refusalError = (

@@ -2,6 +2,7 @@ import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
 import { assertionFailed } from '../../../assertion.js';
+import { type CommandFailure, describeCommandPosition, formatThrown } from '../../../replication/apply-errors.js';
 import { type Entry, EntryType, sizeOfEntry } from '../../../replication/log/entry.js';
 import { skippedCommandsIn } from '../../../replication/log/skipped-commands.js';
 import type { Replica, SlotOutcome } from '../../../replication/replica.js';
@@ -13,7 +14,6 @@ import type { MultiPaxosMessage, Reply } from '../messages.js';
 import type { MultiPaxosOptions } from '../options.js';
 import type { CrashGuard } from '../quarantine/crash-guard.js';
 import type { ReplayCheck } from '../replay/replay-check.js';
-import { executeAndDigest } from '../replay/slot-digests.js';
 import { LogTail } from '../snapshots/log-tail.js';
 import type { SnapshotWriter } from '../snapshots/snapshot-writer.js';
 import { ReorderBuffer } from './reorder-buffer.js';
@@ -37,6 +37,8 @@ const MAX_RUN_MS = 5;
 const BUSY_POLL_INTERVAL_MS = 1;
 /** Max number of batches whose commands `describe` lists. */
 const MAX_DESCRIBED_BATCHES = 3;
+/** Min interval in ms between two `command threw` events about ordinary throws. */
+const THROW_EVENT_INTERVAL_MS = 1000;
 const EMPTY_BYTES = new Uint8Array(0);
 
 /** The callbacks of the learner that owns the apply loop. */
@@ -66,6 +68,7 @@ export class Execution {
   );
   /** This learner sends the proposers the results for all slots below this one, because the leader on its own node got them chosen. */
   #answeringBelow = 0;
+  #reportedThrowAt = Number.NEGATIVE_INFINITY;
 
   constructor(
     private readonly context: ActorContext,
@@ -196,15 +199,14 @@ export class Execution {
     if (isBatch && skipped === undefined && !this.guard.admits()) return false;
     const mark = this.replica.skippedBy(entry);
     if (mark !== undefined && !this.throws.checkMark(mark)) return false;
-    let executed: ReturnType<typeof executeAndDigest>;
+    let outcome: ReturnType<Replica['execute']>;
     try {
-      executed = executeAndDigest(this.replica, entry, skipped);
+      outcome = this.replica.execute(entry, skipped);
     } catch (error) {
       if (!this.host.repairs(error)) throw error;
       this.guard.survived(slot);
       return false;
     }
-    const { outcome, digest } = executed;
     if (outcome?.outcome === 'threw') {
       this.guard.survived(slot);
       // Handling the exception may stop the node, so do not handle it while the crash guard's on-disk record still blames this batch. The
@@ -213,13 +215,14 @@ export class Execution {
       return false;
     }
     try {
-      this.replay.executed(entry, digest);
+      this.replay.executed(entry, this.replica.lastDigest);
     } catch (error) {
       if (!this.guard.defersFailure(error)) throw error;
       this.replica.isInDoubt = true;
       return false;
     }
     if (isBatch) this.guard.survived(slot);
+    if (outcome?.outcome === 'executed' && outcome.threw !== undefined) this.#reportThrows(slot, entry, outcome.threw);
     this.tail.push(entry);
     this.snapshots.executed(sizeOfEntry(entry));
     if (tracesEntries(this.context, slot, [entry])) {
@@ -231,6 +234,16 @@ export class Execution {
     if (outcome !== undefined && this.#mustReply(slot, entry)) this.#reply(entry, outcome);
     this.host.executed();
     return true;
+  }
+
+  /** Reports commands whose error is their result. Throws are ordinary, so only a sample is reported, and none is logged. */
+  #reportThrows(slot: number, { payload }: Entry, threw: readonly CommandFailure[]): void {
+    const now = this.context.now();
+    if (now < this.#reportedThrowAt + THROW_EVENT_INTERVAL_MS) return;
+    this.#reportedThrowAt = now;
+    const [{ command, cause }] = threw as [CommandFailure];
+    const where = describeCommandPosition(slot, command, this.replica.describe(payload, command));
+    this.effects.notify({ event: 'command threw', reason: `the state machine threw at ${where}: ${formatThrown(cause)}` });
   }
 
   #mustReply(slot: number, { origin, learner }: Entry): boolean {

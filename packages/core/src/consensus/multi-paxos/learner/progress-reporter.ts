@@ -101,7 +101,7 @@ export class LearnerReports {
     if (this.roster.runs(this.context.self.node, 'leader')) this.effects.send(this.context.address('leader'), { kind: 'repaired' });
     this.#lastReport.applied = -1;
     // Discard the result digests that are not reported yet, because they came from the faulty state that was just replaced.
-    this.replica.takeResultDigests();
+    this.replica.discardResultDigests();
     this.broadcastProgress(snapshotEnd);
   }
 
@@ -121,7 +121,7 @@ export class LearnerReports {
     const answers = hasChanged && format >= VERSIONS_FORMAT ? this.replica.takeResultDigests() : undefined;
     for (const node of this.roster.mayLead) {
       const leader = this.context.address('leader', node);
-      this.effects.send(leader, { ...progress, answers });
+      this.effects.send(leader, { ...progress, answers, writes: answers?.writes });
       if (!this.roster.runs(node, 'learner')) this.effects.send(leader, { kind: 'wantsTick', applied, deadline: this.#wantedTick });
     }
   }

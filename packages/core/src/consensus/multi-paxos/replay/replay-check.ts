@@ -1,11 +1,12 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
+import type { SlotDigest } from '../../../replication/divergence/slot-digest.js';
 import type { Entry } from '../../../replication/log/entry.js';
 import type { Replica } from '../../../replication/replica.js';
 import type { MultiPaxosMessage } from '../messages.js';
 import type { MultiPaxosOptions } from '../options.js';
 import { describeMismatch, replayDivergedError } from './replay-errors.js';
-import { digestRecord, type SlotDigest, SlotDigests } from './slot-digests.js';
+import { digestRecord, SlotDigests } from './slot-digests.js';
 
 /** Max digests per record, which keeps a record near 64 KiB. */
 const MAX_DIGESTS_PER_RECORD = 2048;

@@ -1,48 +1,7 @@
 import { ByteReader } from '../../../encoding/byte-reader-writer.js';
-import { digestBytes } from '../../../encoding/digest.js';
 import { flag, index, list, orNone, structure, u32 } from '../../../encoding/field-codecs.js';
-import type { Entry } from '../../../replication/log/entry.js';
-import type { Replica, RolledBackBatch, SlotOutcome } from '../../../replication/replica.js';
+import type { SlotDigest } from '../../../replication/divergence/slot-digest.js';
 import { recordOf } from '../../storage-records.js';
-
-/** A digest of the results and writes of one executed slot. */
-export interface SlotDigest {
-  readonly slot: number;
-  /** Hash of the encoded results of the slot's commands; 0 if no command ran. */
-  readonly results: number;
-  /** Size in bytes of the encoded results of the slot's commands. */
-  readonly resultBytes: number;
-  /** The size limit in bytes that applied to the results; larger ones were withheld. */
-  readonly maxResultBytes: number;
-  /** Digest of the state changes; undefined if the state machine does not track them. */
-  readonly writes: number | undefined;
-  /** True if a later log entry (a skip) had cancelled commands of the batch when it was executed. */
-  readonly isPartial: boolean;
-}
-
-const MAX_U32 = 2 ** 32 - 1;
-
-/** Executes the next slot like `Replica.execute`, and computes the digest of its results and writes. */
-export const executeAndDigest = (
-  replica: Replica,
-  entry: Entry,
-  skipped: ReadonlySet<number> | undefined,
-): { readonly outcome: SlotOutcome | RolledBackBatch | undefined; readonly digest: SlotDigest } => {
-  const slot = replica.next;
-  // Reset the digest of state writes first, so that it excludes those of an earlier snapshot restore or rolled-back execution.
-  replica.takeWriteDigest();
-  const outcome = replica.execute(entry, skipped);
-  const results = outcome?.outcome === 'executed' && !outcome.repeated ? outcome.results : undefined;
-  const digest = {
-    slot,
-    results: results === undefined ? 0 : digestBytes(results) || 1,
-    resultBytes: results?.length ?? 0,
-    maxResultBytes: Math.min(replica.resultBytes, MAX_U32),
-    writes: replica.verification?.slotDigest(slot) ?? replica.takeWriteDigest(),
-    isPartial: skipped !== undefined,
-  };
-  return { outcome, digest };
-};
 
 /** A storage record of per-slot digests. On recovery, its `digests` replace all those read so far for slots at or above `from`. */
 interface DigestRecord {

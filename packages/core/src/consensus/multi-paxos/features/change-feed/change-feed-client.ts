@@ -1,5 +1,4 @@
 import { RefusedError } from '../../../../errors.js';
-import type { CommandBatches } from '../../../../replication/batch-executor.js';
 import {
   type Change,
   type ChangedState,
@@ -13,6 +12,7 @@ import {
   readPosition,
 } from '../../../../replication/change-feed-types.js';
 import { QueryError } from '../../../../replication/client-types-and-errors.js';
+import type { CommandBatches } from '../../../../replication/executor.js';
 import { type Outcome, readResults } from '../../../../replication/log/batch-encoding.js';
 import type { ExecutedBatch } from '../../../../replication/log/executed-batch-codec.js';
 import { decodeBatches } from '../../../../replication/log/executed-batch-codec.js';

@@ -3,16 +3,16 @@ import type { Effects } from '../../../../actor/effect.js';
 import type { ResultDigests } from '../../../../replication/divergence/result-digests.js';
 import type { Roster } from '../../members/membership-view.js';
 import type { Contradicted, MultiPaxosMessage } from '../../messages.js';
-import { type DigestGroups, LearnerDigestTable } from './learner-digest-table.js';
+import { type DigestGroups, type DigestPart, LearnerDigestTable } from './learner-digest-table.js';
 
 /**
- * Time in ms for which replicas' command results are not compared, after differing results caused a comparison of their states. Results
- * that contain a clock reading always differ, and would trigger it constantly.
+ * Time in ms for which replicas' results are not compared, after differing results caused a comparison of their states. Results that contain
+ * a clock reading always differ, and would trigger it constantly. The comparison of writes pauses only if the writes differed.
  */
 const COMPARISON_COOLDOWN_MS = 600_000;
 
 /**
- * Detects diverged replicas by comparing the digests that learners report of their command results and, where available, their states.
+ * Detects diverged replicas by comparing the digests that learners report of their results, their writes and, where available, their states.
  * Notifies this node's learner if it differs from the majority, or if there is no majority; the learner then decides by comparing states.
  * If another learner diverges, warns the operator once.
  */
@@ -21,7 +21,9 @@ export class DivergenceDetector {
   /** The slot at which two learners' state digests last matched. A later divergence is reported as starting here. */
   #equalBelow = 0;
   #isWarned = false;
-  #cooldownUntil = Number.NEGATIVE_INFINITY;
+  #cooldownUntil = { results: Number.NEGATIVE_INFINITY, writes: Number.NEGATIVE_INFINITY };
+  /** The part of the digests in which the last difference was found. */
+  #differing: DigestPart = 'results';
   /**
    * The nodes whose replicas differ from this node's, each with the slots in question, for the node's status. They stop if the majority has
    * this node's state.
@@ -41,8 +43,10 @@ export class DivergenceDetector {
     const at = resultDigests.first + resultDigests.digests.length;
     // Remove the reporting learner from the list of diverged nodes. It has either recovered, or the comparison below detects it again.
     this.#clearDiverged([node]);
-    for (const { slot: answered, states } of this.#reported.add(node, resultDigests)) {
-      const slot = answered === undefined || this.#isCoolingDown ? undefined : answered;
+    for (const { states, ...slots } of this.#reported.add(node, resultDigests)) {
+      const part = (['writes', 'results'] as const).find((each) => slots[each] !== undefined && !this.#isCoolingDown(each));
+      const slot = part && slots[part];
+      if (part !== undefined || states === 'other') this.#differing = part ?? 'results';
       if (states === 'other' && this.#statesDiffer(slot ?? Math.min(this.#equalBelow, at - 1), slot ?? at - 1, at)) return;
       if (slot !== undefined) return this.#answersDiffer(slot);
       if (states === 'other') return;
@@ -55,13 +59,13 @@ export class DivergenceDetector {
    * the comparison of results for a while.
    */
   onLearnerContinues(node: string): void {
-    this.#cooldownUntil = this.context.now() + COMPARISON_COOLDOWN_MS;
+    this.#coolDown();
     this.#clearDiverged([node]);
   }
 
   /** Notes that this node's replica was repaired: discards its old digests, and resumes comparing command results immediately. */
   repaired(): void {
-    this.#cooldownUntil = Number.NEGATIVE_INFINITY;
+    this.#cooldownUntil = { results: Number.NEGATIVE_INFINITY, writes: Number.NEGATIVE_INFINITY };
     this.#reported.delete(this.#own);
   }
 
@@ -77,7 +81,7 @@ export class DivergenceDetector {
   }
 
   #answersDiffer(slot: number): void {
-    const groups = this.#reported.byAnswer(slot);
+    const groups = this.#reported.bySlot(slot, this.#differing);
     const sameState = this.#reported.sameStateAfter(slot);
     const isKnown = this.#isMajority(sameState);
     if (isKnown && groups.flat().every((node) => sameState.includes(node))) {
@@ -104,7 +108,8 @@ export class DivergenceDetector {
     if (isMajority)
       return this.#warn(known.filter((node) => !largestGroup.includes(node)).join(' and '), slots, largestGroup.join(' and '));
     // Conclude that no digest has a majority only once all learners have reported, because a missing report could still create one.
-    if (known.length === this.roster.learners.length && !this.#isCoolingDown) this.#notifyLearner(from, to, groups, 'differ');
+    if (known.length === this.roster.learners.length && !this.#isCoolingDown(this.#differing))
+      this.#notifyLearner(from, to, groups, 'differ');
   }
 
   #warn(minority: string, slots: string, majority: string): void {
@@ -120,7 +125,7 @@ export class DivergenceDetector {
    * it has diverged, and stops or continues.
    */
   #notifyLearner(from: number, to: number, groups: DigestGroups, majorityStatus: Contradicted['most']): void {
-    if (majorityStatus !== 'hold another state') this.#cooldownUntil = this.context.now() + COMPARISON_COOLDOWN_MS;
+    if (majorityStatus !== 'hold another state') this.#coolDown();
     const others = groups.flat().filter((node) => node !== this.#own);
     if (this.roster.learners.includes(this.#own))
       this.effects.send(this.context.address('learner'), { kind: 'contradicted', from, to, others, most: majorityStatus });
@@ -130,8 +135,12 @@ export class DivergenceDetector {
     return this.context.self.node;
   }
 
-  get #isCoolingDown(): boolean {
-    return this.context.now() < this.#cooldownUntil;
+  #coolDown(): void {
+    this.#cooldownUntil.results = this.#cooldownUntil[this.#differing] = this.context.now() + COMPARISON_COOLDOWN_MS;
+  }
+
+  #isCoolingDown(part: DigestPart): boolean {
+    return this.context.now() < this.#cooldownUntil[part];
   }
 
   #isMajority(nodes: readonly string[] = []): boolean {

@@ -1,9 +1,9 @@
-import { encodeData } from './compatible-data-encoding.js';
-import { classify, contentsOf } from './container-contents.js';
-import { detach } from './copy-out.js';
-import { NotPlainError } from './deep-copy.js';
-import { writePages } from './entry-pages.js';
-import { isObject, Owned } from './tracked-object-marker.js';
+import { encodeData } from '../values/compatible-data-encoding.js';
+import { classify, contentsOf } from '../values/container-contents.js';
+import { detach } from '../values/copy-out.js';
+import { writePages } from '../values/entry-pages.js';
+import { NotPlainError } from '../values/plain-data.js';
+import { isObject, Owned } from '../values/tracked-object-marker.js';
 
 /**
  * Returns a snapshot in the encoding of earlier releases, or undefined if that encoding cannot represent the value exactly. It serves

@@ -1,0 +1,24 @@
+import { EXACT_FORMAT, THROWN_RESULT_FORMAT, TRACKED_FORMAT } from '../log/entry.js';
+
+/** The ways in which execution differs between log formats. All are true in the newest format. */
+export interface FormatRules {
+  /** From format 7: the state equals what a snapshot of it would restore, so states can be compared through snapshots. */
+  readonly hasExactSnapshots: boolean;
+  /** From format 8: the writes to a replicated value are tracked in an undo log. */
+  readonly tracksWrites: boolean;
+  /** From format 8: the entries of a deposed leader do not advance log time. */
+  readonly ignoresSupersededTime: boolean;
+  /** From format 10: a command's error is its result. */
+  readonly throwsAreResults: boolean;
+  /** From format 10: replicas compare their writes, in addition to their results. */
+  readonly comparesWrites: boolean;
+}
+
+/** Returns the execution rules of a log format. Code outside `legacy/` asks this function instead of comparing formats. */
+export const rulesOfFormat = (format: number): FormatRules => ({
+  hasExactSnapshots: format >= EXACT_FORMAT,
+  tracksWrites: format >= TRACKED_FORMAT,
+  ignoresSupersededTime: format >= TRACKED_FORMAT,
+  throwsAreResults: format >= THROWN_RESULT_FORMAT,
+  comparesWrites: format >= THROWN_RESULT_FORMAT,
+});
