@@ -50,6 +50,17 @@ export class OverloadedError extends RefusedError {
   }
 }
 
+/** The node's memory is full, so a command that may grow the state had no effect. The code is `OVERLOADED`. */
+export class MemoryFullError extends OverloadedError {
+  static {
+    brandClass(MemoryFullError, 'MemoryFullError');
+  }
+
+  constructor() {
+    super('this node is almost out of memory. Delete data, or raise its memory budget (docs/performance.md)');
+  }
+}
+
 /** The node is stopping or has failed, and accepts no further calls. */
 export class StoppedError extends SynodError {
   static {

@@ -27,12 +27,13 @@ export { type Restored, type RestoreOptions, restoreNode } from './node/backup/r
 export { type BackupPiece, backupPieces } from './node/backup/stream-backup-chunks.js';
 export { createNode, type JoinOptions, type NodeOptions } from './node/create-node.js';
 export { memoryStorage, memoryTransport } from './node/in-memory-modules.js';
+export { MemoryBudget, memoryBudget } from './node/memory/memory-budget.js';
 export { DURATION_BOUNDS, type Durations } from './node/monitoring/duration-histogram.js';
 export type { Count, Measure, Measures, NodeDurations } from './node/monitoring/metrics-registry.js';
 export { schedulerOn } from './node/monotonic-scheduler.js';
 export type { NamedGroups, Node, OffersClient, RunningNode } from './node/node.js';
 export type { NodeEvent } from './node/node-event.js';
-export type { NodeStatus } from './node/node-status-type.js';
+export type { MemoryStatus, NodeStatus } from './node/node-status-type.js';
 export { startNode } from './node/start-node.js';
 export { THREADS, type ThreadPort, type Threads } from './node/threads/port.js';
 export { groupsAmong, runGroups } from './node/threads/worker-runtime.js';
@@ -170,7 +171,16 @@ export type {
 
 // ── Errors.
 
-export { ConfigurationError, errorFrom, OverloadedError, RefusedError, StoppedError, StorageError, SynodError } from './errors.js';
+export {
+  ConfigurationError,
+  errorFrom,
+  MemoryFullError,
+  OverloadedError,
+  RefusedError,
+  StoppedError,
+  StorageError,
+  SynodError,
+} from './errors.js';
 export { type CallError, type CallErrorCode, isCallError } from './replication/call-error-codes.js';
 export { QueryError, ResultWithheldError, UnknownOutcomeError } from './replication/client-types-and-errors.js';
 

@@ -43,6 +43,15 @@ export interface RoleGauges {
   [detail: string]: unknown;
 }
 
+/** The node's memory budget, by which a role sizes the logs and buffers that it keeps. */
+export interface MemoryShare {
+  readonly budgetBytes: number;
+  /** Number of groups that share the budget. */
+  readonly groups: number;
+  /** Reports that a command was executed. A node whose memory is full then checks soon whether that has freed some. */
+  executed(): void;
+}
+
 /**
  * An actor's access to its node: clocks, randomness, addresses and its recovered data. No method blocks, and actors share no state except
  * through `shared`.
@@ -83,6 +92,8 @@ export interface ActorContext {
   wallClock(): number;
   /** Returns `Storage.freeBytes` of this node's storage, or Infinity if the storage does not report it. */
   freeBytes?(): number;
+  /** The node's memory budget. Absent if it has none, as in a simulation. */
+  readonly memory?: MemoryShare | undefined;
   /**
    * Returns the last heartbeat from another node, or undefined if none has arrived yet or its release sends none. Calling this also makes
    * this node send heartbeats to that node.

@@ -61,6 +61,7 @@ export const contextOf = (
     now: () => parts.scheduler.now(),
     wallClock: parts.wallClock,
     freeBytes: () => parts.journal.freeBytes?.() ?? Number.POSITIVE_INFINITY,
+    memory: parts.memory,
     lastHeartbeat,
     pulseOf: lastHeartbeat,
     watchNodes: () => parts.watchNodes?.(),

@@ -1,4 +1,4 @@
-import type { NodeHeartbeat } from './actor.js';
+import type { MemoryShare, NodeHeartbeat } from './actor.js';
 import type { NodeScheduler } from './actor-scheduler.js';
 import type { AddressBook } from './address.js';
 import type { Journal } from './durability-gate.js';
@@ -47,6 +47,7 @@ export interface SystemParts {
   readonly lostAt?: (node: string) => number | undefined;
   /** Returns this node's current processing lag in ms. Implements `ActorContext.lag`. */
   readonly lag?: () => number;
+  readonly memory?: MemoryShare | undefined;
   /** True if the outbox accepts messages for `EVERY_NODE`. */
   readonly broadcasts?: boolean;
   /** The node's actors in worker threads. Absent if all of its actors are in this system. */

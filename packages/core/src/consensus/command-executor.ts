@@ -1,6 +1,6 @@
 import { ByteReader, MalformedError, sameBytes } from '../encoding/byte-reader-writer.js';
 import { digestBytes, digestText, extendDigest } from '../encoding/digest.js';
-import { OverloadedError, SynodError } from '../errors.js';
+import { MemoryFullError, SynodError } from '../errors.js';
 import { applyFailedMessage } from '../replication/apply-errors.js';
 import { type Codec, msgpack } from '../replication/codec.js';
 import { CommandRunner } from '../replication/command-runner.js';
@@ -37,8 +37,7 @@ export const checkOf =
   (port: Pick<ClientPort, 'isShortOfMemory' | 'now'>, machine: StateMachine) =>
   (command: unknown, now = port.now()): void => {
     machine.validate?.(command);
-    if (port.isShortOfMemory(now) && !machine.removes?.(command))
-      throw new OverloadedError('this process is almost out of memory. Give it more memory, or store less data (docs/performance.md)');
+    if (port.isShortOfMemory(now) && !machine.removes?.(command)) throw new MemoryFullError();
   };
 
 /** The state machine could not reproduce the other replicas' execution, so the node stops. */

@@ -9,6 +9,7 @@ export type {
   Actor,
   ActorContext,
   ActorDecorator,
+  MemoryShare,
   NodeHeartbeat,
   /** @deprecated Use `NodeHeartbeat`. */
   NodeHeartbeat as Pulse,

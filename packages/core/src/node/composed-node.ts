@@ -28,7 +28,7 @@ import type { TracedEvent } from '../actor/tracer.js';
 import { ConfigurationError, errorFrom, StoppedError } from '../errors.js';
 import type { Recovered } from '../storage/storage.js';
 import type { Group } from '../wiring/group.js';
-import { MEMORY, type Memory, type NodeIdentity, RANDOM, WALL_CLOCK } from '../wiring/injection-tokens.js';
+import { type NodeIdentity, RANDOM, WALL_CLOCK } from '../wiring/injection-tokens.js';
 import type { Partitioned } from '../wiring/partitioned.js';
 import type { AdminContext } from './admin/admin-context.js';
 import type { Members } from './admin/members.js';
@@ -153,6 +153,7 @@ export class ComposedNode implements Node {
       const { threads, scheduler } = this.#components;
       if (threads !== undefined && isMemberOrJoining(this.configuredIdentity))
         this.#threads = new GroupThreads(threads, scheduler, (error) => void this.#shutDown('failed', error));
+      this.#components.memory.threads = this.#threads;
       return concat(
         this.#components.services.start$(this),
         defer(() => this.#threads?.loaded$ ?? EMPTY).pipe(takeUntil(this.#ended$)),
@@ -384,6 +385,7 @@ export class ComposedNode implements Node {
       traffic,
       tracer,
       counters,
+      memory: this.#components.memory,
     };
     const failed = (error: Error): void => void this.#shutDown('failed', error);
     assemble(startupContext, initialTopology, recovered, failed, (assembly) => this.#connect(assembly));
@@ -424,8 +426,7 @@ export class ComposedNode implements Node {
       identity: () => this.#identity,
       directoryView: () => this.#directoryBinding?.heard,
     };
-    const processMemory = get(this.deployment.container, MEMORY);
-    const memory: Memory = { isShort: (now) => processMemory.isShort(now) || (this.#threads?.isShortOfMemory ?? false) };
+    const { memory } = this.#components;
     return new Clients(this.#identity, groups, this.#components.addresses, this.#components.scheduler, node, memory);
   }
 

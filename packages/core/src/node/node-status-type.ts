@@ -3,6 +3,16 @@ import type { GroupStatus } from '../wiring/protocol.js';
 import type { KnownCertificate } from './monitoring/certificate-monitor.js';
 import type { NodeDurations } from './monitoring/metrics-registry.js';
 
+/** A node's memory usage. The sizes are absent if the program bound a memory monitor of its own. */
+export interface MemoryStatus {
+  /** True while the node refuses commands that may grow the state. */
+  readonly isFull: boolean;
+  /** Bytes that were live at the last full garbage collection, in all of the node's threads. */
+  readonly usedBytes?: number;
+  /** The usage at which memory is full: the budget, or less if V8's heap would fill up first. */
+  readonly limitBytes?: number;
+}
+
 /** The status of a node and its groups. */
 export interface NodeStatus {
   readonly node: string;
@@ -36,6 +46,8 @@ export interface NodeStatus {
    * report it.
    */
   readonly stateBytes?: number;
+  /** Absent if memory is neither measured nor full, as in a browser. */
+  readonly memory?: MemoryStatus;
   /** The certificates that the node uses, if any, with their expiry times. */
   readonly certificates?: readonly KnownCertificate[];
   /** Event-loop lag: the time in ms by which the last status timer was late. */

@@ -137,7 +137,7 @@ export interface StateMachine<Command = unknown, Result = unknown, Query = unkno
   undo?(command: Command): () => void;
   /** Validates a command on the caller's node before anything is sent. If it throws, the command is refused. */
   validate?(command: Command): void;
-  /** Returns true if the command can only shrink the state. When memory is low, only such commands are accepted. */
+  /** Returns true if the command does not grow the state, or is needed to shrink it. While memory is full, only these are accepted. */
   removes?(command: Command): boolean;
   /**
    * The name and version of any external engine that executes the commands, such as `SQLite 3.53.1`. Operators are notified if it differs

@@ -128,5 +128,5 @@ export const LOGGER = token<Logger>('logger');
 export const TRACING = token<Tracing>('tracing');
 /** Token for the node's metrics sink. */
 export const METRICS = token<Metrics>('metrics');
-/** Token for the memory monitor, which by default watches this process. */
+/** Token for the memory monitor, by default a `MemoryBudget`. Bound by the part `memoryBudget`. */
 export const MEMORY = token<Memory>('memory');

@@ -20,6 +20,7 @@ export const nodeStatus = (
   const { refusal } = traffic;
   const freeBytes = state === 'running' ? storage.freeBytes?.() : undefined;
   const stateBytes = state === 'running' ? storage.stateBytes?.() : undefined;
+  const memory = state === 'running' ? components.memory.status() : undefined;
   return {
     node,
     version: VERSION,
@@ -37,6 +38,7 @@ export const nodeStatus = (
     ...(refusal !== undefined && { refusal }),
     ...(freeBytes !== undefined && Number.isFinite(freeBytes) && { freeBytes }),
     ...(stateBytes !== undefined && { stateBytes }),
+    ...(memory !== undefined && { memory }),
     ...(certificates.all.length > 0 && { certificates: certificates.all }),
     lag,
     counters: counters.all,

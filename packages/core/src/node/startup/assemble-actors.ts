@@ -23,6 +23,7 @@ import { KnownVoters } from '../identity/known-voters.js';
 import { ANNOUNCER } from '../identity/messages.js';
 import { ResendBuffer, ResendingOutbox } from '../identity/resending-outbox.js';
 import { storedBootstrapSet } from '../identity/stored-identity.js';
+import type { NodeMemory } from '../memory/node-memory.js';
 import { timedJournal } from '../monitoring/duration-histogram.js';
 import type { MetricsRegistry } from '../monitoring/metrics-registry.js';
 import { codecOf, type FrameRouter } from '../network/frame-router.js';
@@ -49,6 +50,7 @@ export interface StartupContext {
   readonly traffic: FrameRouter;
   readonly tracer: Tracer;
   readonly counters: MetricsRegistry;
+  readonly memory: NodeMemory;
   readonly threads: GroupThreads | undefined;
 }
 
@@ -68,7 +70,7 @@ export interface Assembly {
 
 /** Creates a node's actor system and its actors. `connect` is called before the first actor starts. */
 export const assemble = (
-  { scope, groups: wired, addresses, traffic, tracer, counters, threads, ...given }: StartupContext,
+  { scope, groups: wired, addresses, traffic, tracer, counters, memory, threads, ...given }: StartupContext,
   initialTopology: InitialTopology,
   recovered: Recovered,
   onFailure: (error: Error) => void,
@@ -130,6 +132,7 @@ export const assemble = (
       watchNodes: () => liveness.watch(),
       lostAt: (node) => traffic.lostAt(node),
       lag: () => liveness.lag,
+      memory: memory.shareAmong(groups.length),
       broadcasts: transport.broadcast !== undefined,
       elsewhere: threads,
     },
@@ -180,7 +183,7 @@ export const assemble = (
       outbox.sendAgain();
       threads.sendAgain(node);
     };
-    threads.begin(node, identity, recovered, storage.stateDirectory);
+    threads.begin(node, identity, recovered, storage.stateDirectory, memory.budget?.budgetBytes);
   }
   for (const { group, protocol, container: inner, actors } of wired)
     for (const role of rolesOn(identity, protocol)) {

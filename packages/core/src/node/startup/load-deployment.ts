@@ -36,7 +36,7 @@ import { type Mode, type Steps, step } from '../../wiring/setup-steps.js';
 import { ALL_ROLES, type Topology } from '../../wiring/topology.js';
 import { SERVICE } from '../background-services.js';
 import { memoryStorage } from '../in-memory-modules.js';
-import { processMemory } from '../monitoring/process-memory.js';
+import { MemoryBudget } from '../memory/memory-budget.js';
 import { monotonicScheduler } from '../monotonic-scheduler.js';
 import { THREADS } from '../threads/port.js';
 import { actorsIn } from '../user-actors/define-actor.js';
@@ -51,6 +51,7 @@ const SINGLETON_PARTS: readonly (readonly [ServiceIdentifier, what: string])[] =
   [RANDOM, 'source of randomness (RANDOM)'],
   [LOGGER, 'logger'],
   [METRICS, 'metrics'],
+  [MEMORY, 'memory budget'],
 ];
 
 function* bindDefaults(container: Container, parent: Container | undefined, { self }: NodeIdentity): Steps<void> {
@@ -70,7 +71,7 @@ function* bindDefaults(container: Container, parent: Container | undefined, { se
   bind<Random>(RANDOM, systemRandom());
   bind<Logger>(LOGGER, consoleLogger(self));
   bind<Tracing>(TRACING, 'off');
-  if (!container.isBound(MEMORY)) container.bind(MEMORY).toDynamicValue(processMemory);
+  if (!container.isBound(MEMORY)) container.bind(MEMORY).toConstantValue(new MemoryBudget());
   for (const [token, what] of given) yield* one(container, token, 'the node', what);
 }
 

@@ -9,6 +9,7 @@ import { ACTOR_DECORATOR } from '../../wiring/decorate-actors.js';
 import {
   CERTIFICATES,
   LOGGER,
+  MEMORY,
   METRICS,
   type NodeIdentity,
   SCHEDULER,
@@ -17,6 +18,7 @@ import {
   WALL_CLOCK,
 } from '../../wiring/injection-tokens.js';
 import { SERVICE, Services } from '../background-services.js';
+import { NodeMemory } from '../memory/node-memory.js';
 import { CertificateMonitor } from '../monitoring/certificate-monitor.js';
 import { EventReporter } from '../monitoring/event-reporter.js';
 import { MetricsRegistry } from '../monitoring/metrics-registry.js';
@@ -39,6 +41,7 @@ export class NodeComponents {
   readonly tracer: Tracer;
   readonly traffic: FrameRouter;
   readonly services: Services;
+  readonly memory: NodeMemory;
   readonly certificates: CertificateMonitor;
   /** The worker threads for groups; undefined if all groups run in this thread. */
   readonly threads: Threads | undefined;
@@ -55,6 +58,7 @@ export class NodeComponents {
     this.addresses = new AddressBook([...topology.nodes, self]);
     this.traffic = new FrameRouter(this.transport, scheduler, this.counters, this.eventReporter, this.tracer);
     this.services = new Services(container.isBound(SERVICE) ? container.getAll(SERVICE) : []);
+    this.memory = new NodeMemory(get(container, MEMORY), scheduler);
     const certificates = [
       ...(this.transport.certificates === undefined ? [] : [this.transport.certificates]),
       ...(container.isBound(CERTIFICATES) ? container.getAll(CERTIFICATES) : []),

@@ -40,8 +40,10 @@ export interface WorkerInit {
    * worker's must match.
    */
   readonly groups: ReadonlyMap<string, string>;
-  /** True if the node has more than one group in total. A worker cannot determine this, since it may load only some of them. */
-  readonly hasSeveralGroups: boolean;
+  /** Number of groups that the node has in total. A worker cannot determine this, since it may load only some of them. */
+  readonly groupCount: number;
+  /** The node's memory budget; undefined if the program bound a memory monitor of its own. */
+  readonly budgetBytes: number | undefined;
   /**
    * The names of the exports that the worker must load from the application module given to `threads(…)`. If undefined, it loads all
    * exports that contain groups.
@@ -111,6 +113,8 @@ export interface ToThread {
   /** Acknowledges the worker's checkpoint writes: the roles whose checkpoints the main thread has made durable. */
   readonly saved?: readonly string[];
   readonly surroundings?: LivenessView;
+  /** Live bytes in the node's other threads. The worker responds with its `load`. */
+  readonly otherThreadsBytes?: number;
   readonly questions?: readonly AdminRequest[];
   /** The actors for which the worker should evaluate the gauges that are functions. These may be expensive, so they run only on request. */
   readonly compute?: readonly PlainAddress[];
@@ -189,6 +193,8 @@ export interface ThreadLoad {
   readonly queued: number;
   /** True if the worker thread is so low on memory that its groups' state should not grow. */
   readonly isShort: boolean;
+  /** Live bytes in the worker; 0 if they are not measured. */
+  readonly usedBytes: number;
 }
 
 /** One batch of messages from a worker to the main thread. */

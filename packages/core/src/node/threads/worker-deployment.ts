@@ -65,7 +65,7 @@ export function* wireWorker(
     const assigned = [...workerInit.groups].map(([name, signature]) => requireSameGroup(name, signature, byName.get(name)));
     claimReplicas(scope, identity, assigned);
     for (const { container, protocol } of assigned) {
-      container.rebind(ONE_OF_MANY).toConstantValue(workerInit.hasSeveralGroups);
+      container.rebind(ONE_OF_MANY).toConstantValue(workerInit.groupCount > 1);
       yield* preload(
         container,
         offloadableRoles(identity, protocol).map(({ actor }) => actor),

@@ -98,7 +98,7 @@ export class GroupThread {
   #groups: readonly string[] = [];
   #needsClose = false;
   #hasEnded = false;
-  load: ThreadLoad = { handled: 0, queued: 0, isShort: false };
+  load: ThreadLoad = { handled: 0, queued: 0, isShort: false, usedBytes: 0 };
 
   /**
    * The node fails if the worker is blocked for longer than `timeoutMs`. `onLoaded` receives the names of the groups that the worker has
@@ -190,6 +190,11 @@ export class GroupThread {
     const lostAt = new Map(nodes.map((node) => [node, traffic.lostAt(node)]));
     const livenessView: LivenessView = { pulses: pulses.lastHeartbeats(nodes), busySince, lostAt, lag, freeBytes: journal.freeBytes };
     this.#portBatcher.next.surroundings = livenessView;
+  }
+
+  /** Sends the worker the live bytes of the node's other threads, which count against the same budget. */
+  sendMemoryUsage(otherThreadsBytes: number): void {
+    if (this.#node !== undefined && !this.#hasEnded) this.#portBatcher.next.otherThreadsBytes = otherThreadsBytes;
   }
 
   /** Sends an admin call to the worker, and emits its answer. */

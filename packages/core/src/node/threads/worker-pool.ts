@@ -61,7 +61,7 @@ export class GroupThreads implements WorkerActors {
   #exportedGroups: ReadonlySet<string> = new Set();
   #exports: ModuleExports | undefined;
   #selection: Selection | undefined;
-  #hasSeveralGroups = false;
+  #groupCount = 0;
   #addresses: AddressBook | undefined;
   #self = '';
 
@@ -110,7 +110,7 @@ export class GroupThreads implements WorkerActors {
     const { self } = identity;
     this.#self = self;
     this.#addresses = addresses;
-    this.#hasSeveralGroups = groups.length > 1;
+    this.#groupCount = groups.length;
     const plan = planPlacement(this.#exports, this.#exportedGroups, scope, groups);
     this.#selection = plan.selection;
     if (!isMemberOrJoining(identity)) return;
@@ -145,13 +145,14 @@ export class GroupThreads implements WorkerActors {
   }
 
   /** Sends each worker its configuration and recovered data. */
-  begin(node: ThreadHost, identity: NodeIdentity, recovered: Recovered, stateDirectory: string | undefined): void {
+  begin(node: ThreadHost, identity: NodeIdentity, recovered: Recovered, stateDirectory: string | undefined, budgetBytes?: number): void {
     const { transport, tracer } = node;
     for (const thread of this.#threads) {
       const workerInit: WorkerInit = {
         identity: plainIdentity(identity),
         groups: this.#groups.get(thread) ?? new Map(),
-        hasSeveralGroups: this.#hasSeveralGroups,
+        groupCount: this.#groupCount,
+        budgetBytes,
         exports: this.#selection?.exports,
         withheld: this.#selection?.withheld ?? [],
         isMonitored: this.#isMonitored,
@@ -213,6 +214,15 @@ export class GroupThreads implements WorkerActors {
   /** True if any worker is short of memory. */
   get isShortOfMemory(): boolean {
     return this.#threads.some(({ load }) => load.isShort);
+  }
+
+  get usedBytes(): number {
+    return this.#threads.reduce((sum, { load }) => sum + load.usedBytes, 0);
+  }
+
+  shareMemoryUsage(mainThreadBytes: number): void {
+    const total = mainThreadBytes + this.usedBytes;
+    for (const thread of this.#threads) thread.sendMemoryUsage(total - thread.load.usedBytes);
   }
 
   /** True if a worker runs this group. */

@@ -5,12 +5,14 @@ import { Tracer } from '../../actor/tracer.js';
 import { errorFrom } from '../../errors.js';
 import type { Scope } from '../../wiring/container-scope.js';
 import { groupsIn } from '../../wiring/group-like.js';
-import { LOGGER, MEMORY, type Memory, RANDOM, WALL_CLOCK } from '../../wiring/injection-tokens.js';
+import { LOGGER, MEMORY, RANDOM, WALL_CLOCK } from '../../wiring/injection-tokens.js';
 import { parentAmong } from '../../wiring/parent-container.js';
 import { type Mode, runAsync, runSync, type Steps } from '../../wiring/setup-steps.js';
 import { resyncLogTime$ } from '../admin/resync-log-time.js';
 import { skipInThread$ } from '../admin/skip-batch.js';
 import { prepareStop$, transferLeadership$ } from '../admin/transfer-leadership.js';
+import { MemoryBudget } from '../memory/memory-budget.js';
+import { NodeMemory } from '../memory/node-memory.js';
 import { get, nodeScopeOf } from '../startup/load-deployment.js';
 import { BulkWork } from './long-call-notifier.js';
 import type { AdminRequest, FromThread, ToThread, WorkerInit } from './messages.js';
@@ -64,7 +66,7 @@ class WorkerRuntime {
   readonly #frames: { readonly to: string; readonly frame: Uint8Array }[] = [];
   readonly #liveness: WorkerLiveness;
   readonly #journal: ThreadJournal;
-  #memory: Memory | undefined;
+  #memory: NodeMemory | undefined;
   #actors: ThreadActors | undefined;
   #scope: Scope | undefined;
   #wiring: Promise<void> | undefined;
@@ -107,6 +109,7 @@ class WorkerRuntime {
       const actors = this.#actors;
       if (actors === undefined) return;
       if (run) actors.system.start();
+      if (message.otherThreadsBytes !== undefined) this.#updateMemory(message.otherThreadsBytes);
       const countDropped = (): void => this.#metricsBuffer.of(undefined).count('messages.dropped');
       if (frames !== undefined) for (const frame of unpack(frames)) actors.deliverFrame(frame, countDropped);
       for (const message of local) actors.system.deliverLocal(envelopeOf(actors.addresses, message));
@@ -141,7 +144,8 @@ class WorkerRuntime {
     const tracer = new Tracer(identity.self, workerInit.tracing, () => scheduler.now());
     if (tracer.rules) tracer.events$.subscribe((event) => this.#portBatcher.add('told', { kind: 'trace', event: { ...event } }));
     const wallClock = get(container, WALL_CLOCK);
-    this.#memory = get(container, MEMORY);
+    const { budgetBytes, groupCount } = workerInit;
+    this.#memory = new NodeMemory(budgetBytes === undefined ? get(container, MEMORY) : new MemoryBudget(budgetBytes), scheduler);
     const systemParts = {
       scheduler,
       journal: this.#journal,
@@ -149,6 +153,7 @@ class WorkerRuntime {
       logger: get(container, LOGGER),
       wallClock: () => wallClock.now(),
       tracer,
+      memory: this.#memory.shareAmong(groupCount),
       meterOf: (group: string) => this.#metricsBuffer.of(group),
       turned: (ms: number) => this.#onTurn(ms),
       beforeSlowHandler: () => this.#portBatcher.flush(),
@@ -202,8 +207,19 @@ class WorkerRuntime {
       next.gauges = [...(next.gauges ?? []), ...this.#gaugeDiffer.changed(actors.actors, (actor) => actors.system.gauges(actor))];
     next.measured = [...(next.measured ?? []), ...this.#metricsBuffer.drain()];
     this.#reportDelayMs = Math.min(Math.max(REPORT_DELAY_MS, (this.scheduler.now() - startedAt) / MAX_REPORT_SHARE), MAX_REPORT_DELAY_MS);
-    const { handled = 0, queued = 0 } = actors?.system ?? {};
-    next.load = { handled, queued, isShort: this.#memory?.isShort(this.scheduler.now()) ?? false };
+    this.#reportLoad();
+  }
+
+  #reportLoad(): void {
+    const { handled = 0, queued = 0 } = this.#actors?.system ?? {};
+    const isShort = this.#memory?.isShort(this.scheduler.now()) ?? false;
+    this.#portBatcher.next.load = { handled, queued, isShort, usedBytes: this.#memory?.budget?.usedBytes ?? 0 };
+  }
+
+  #updateMemory(otherThreadsBytes: number): void {
+    const budget = this.#memory?.budget;
+    if (budget !== undefined) budget.otherThreadsBytes = otherThreadsBytes;
+    this.#reportLoad();
   }
 
   #completeBatch(next: { -readonly [Field in keyof FromThread]?: FromThread[Field] }, transferList: ArrayBufferLike[]): void {

@@ -30,7 +30,7 @@ export class ChangeLog {
 
   /** `limits` bounds the retained batches. If `isInSnapshots` is true, they are also written to the replica's snapshots. */
   constructor(
-    private readonly limits: ChangeLimits = DEFAULT_CHANGE_LIMITS,
+    private limits: ChangeLimits = DEFAULT_CHANGE_LIMITS,
     private readonly isInSnapshots = false,
   ) {}
 
@@ -39,6 +39,11 @@ export class ChangeLog {
    */
   static withRetention(retainBytes: number): ChangeLog {
     return retainBytes === 0 ? new ChangeLog() : new ChangeLog({ batches: Number.POSITIVE_INFINITY, bytes: retainBytes }, true);
+  }
+
+  /** Lowers the default size limit to `bytes`. A configured retention stays as it is. */
+  limitTo(bytes: number): void {
+    if (!this.isInSnapshots) this.limits = { ...this.limits, bytes: Math.min(this.limits.bytes, bytes) };
   }
 
   /** The earliest slot from which the change feed can be served: every batch executed in this slot or later is retained. */

@@ -31,6 +31,7 @@ import type { MultiPaxosOptions } from '../options.js';
 import { GrantedLease } from '../reads/granted-lease.js';
 import type { Placement } from '../role-placement.js';
 import { DiskHeadroom } from '../snapshots/disk-headroom.js';
+import { withinRetentionBudget } from '../snapshots/log-memory.js';
 import { LogTimeEstimator } from '../time/log-time-estimator.js';
 import {
   type AcceptorState,
@@ -296,7 +297,8 @@ export class Voting {
    */
   #retainsForLearner(below: number): boolean {
     const isUseful = this.log.truncatedBelow <= this.#snapshottedBelow && this.#snapshottedBelow < below;
-    return isUseful && this.log.bytes <= this.options.logBytes * MAX_RETAINED_LOG_FRACTION && !this.room.isLow;
+    const maxBytes = withinRetentionBudget(this.context, this.options.logBytes * MAX_RETAINED_LOG_FRACTION);
+    return isUseful && this.log.bytes <= maxBytes && !this.room.isLow;
   }
 
   #truncate(below: number, ballot?: Ballot): void {

@@ -4,6 +4,7 @@ import type { Roster } from '../members/membership-view.js';
 import { MemberChanges } from '../members/reconfiguration-coordinator.js';
 import type { MultiPaxosMessage } from '../messages.js';
 import type { MultiPaxosOptions } from '../options.js';
+import { logShareBytes } from '../snapshots/log-memory.js';
 import { Truncation } from '../snapshots/log-truncation-policy.js';
 import { ClusterClock } from '../time/cluster-clock.js';
 import { VersionTracker } from '../versions/version-tracker.js';
@@ -32,7 +33,7 @@ export class PeerTracker {
     const { learners, needed } = roster.snapshots;
     const peers = new Peers();
     this.learners = new LearnerTracker(context, effects, roster, peers);
-    this.truncation = new Truncation(learners, needed, options.tail, options.logBytes);
+    this.truncation = new Truncation(learners, needed, options.tail, options.logBytes, logShareBytes(context, options.snapshot.bytes) / 2);
     this.nodeInfo = new NodeInfoPoller(context, effects, roster, peers);
     this.clocks = new ClusterClock(context, effects, roster, peers);
     this.versions = new VersionTracker(context, roster, peers);

@@ -14,7 +14,7 @@ import type { MultiPaxosMessage, Reply } from '../messages.js';
 import type { MultiPaxosOptions } from '../options.js';
 import type { CrashGuard } from '../quarantine/crash-guard.js';
 import type { ReplayCheck } from '../replay/replay-check.js';
-import { LogTail } from '../snapshots/log-tail.js';
+import { type LogTail, logTailFor } from '../snapshots/log-tail.js';
 import type { SnapshotWriter } from '../snapshots/snapshot-writer.js';
 import { ReorderBuffer } from './reorder-buffer.js';
 
@@ -22,13 +22,6 @@ import { ReorderBuffer } from './reorder-buffer.js';
 const MAX_BUFFERED_SLOTS = 8192;
 /** Max total size in bytes of the entries that a learner buffers before it can execute them. */
 const MAX_BUFFERED_BYTES = 64 * 1024 * 1024;
-/** Min number of executed entries that a learner keeps in memory, so that lagging learners can catch up from it without a snapshot. */
-const MIN_TAIL_SLOTS = 10_000;
-/**
- * Beyond the min number, a learner keeps executed entries for lagging learners while their size is at most this fraction of its last
- * snapshot. A large state justifies more: a node then takes longer to restart, and fetching the state instead of the entries costs more.
- */
-const TAIL_SNAPSHOT_FRACTION = 1 / 8;
 /** Max number of buffered entries that a learner executes before it yields to other work. */
 const MAX_ENTRIES_PER_RUN = 128;
 /** Max time in ms that a learner executes entries before it yields to other work. The last entry may overrun it. */
@@ -94,12 +87,7 @@ export class Execution {
         return entry && replica.describe(entry.payload, command);
       },
     );
-    const bounds = {
-      slots: Math.max(options.tail, MIN_TAIL_SLOTS),
-      bytes: options.snapshot.bytes / 2,
-      bytesForReceivers: options.logBytes / 4,
-    };
-    this.tail = new LogTail(replica.next, bounds, () => snapshots.size * TAIL_SNAPSHOT_FRACTION);
+    this.tail = logTailFor(context, options, replica, snapshots);
   }
 
   answersBelow(end: number): void {

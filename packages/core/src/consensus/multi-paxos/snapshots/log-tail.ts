@@ -1,4 +1,8 @@
+import type { ActorContext } from '../../../actor/actor.js';
 import { type Entry, sizeOfEntry } from '../../../replication/log/entry.js';
+import type { Replica } from '../../../replication/replica.js';
+import type { MultiPaxosOptions } from '../options.js';
+import { logShareBytes, withinRetentionBudget } from './log-memory.js';
 
 interface Bounds {
   readonly slots: number;
@@ -7,6 +11,13 @@ interface Bounds {
   readonly bytesForReceivers: number;
 }
 
+/** Min number of executed entries that a learner keeps in memory, so that lagging learners can catch up from it without a snapshot. */
+const MIN_TAIL_SLOTS = 10_000;
+/**
+ * Beyond the min number, a learner keeps executed entries for lagging learners while their size is at most this fraction of its last
+ * snapshot. A large state justifies more: a node then takes longer to restart, and fetching the state instead of the entries costs more.
+ */
+const TAIL_SNAPSHOT_FRACTION = 1 / 8;
 /** Approximate memory overhead of an entry in bytes, excluding its payload. */
 const ENTRY_OVERHEAD_BYTES = 250;
 /**
@@ -140,5 +151,25 @@ export class LogTail {
     for (const { next } of this.#receivers.values()) this.#retainedFrom = Math.min(this.#retainedFrom, next);
   }
 }
+
+/** Creates a learner's tail, and fits it and the replica's change feed buffer into the group's share of the memory budget. */
+export const logTailFor = (
+  context: Pick<ActorContext, 'memory'>,
+  { tail, snapshot, logBytes }: Pick<MultiPaxosOptions, 'snapshot' | 'tail' | 'logBytes'>,
+  replica: Pick<Replica, 'next' | 'changes'>,
+  snapshots: { readonly size: number },
+): LogTail => {
+  const shareBytes = logShareBytes(context, snapshot.bytes);
+  const bytesForState = (): number => withinRetentionBudget(context, snapshots.size * TAIL_SNAPSHOT_FRACTION);
+  const bounds = {
+    slots: Math.max(tail, MIN_TAIL_SLOTS),
+    get bytes() {
+      return shareBytes >= snapshot.bytes ? snapshot.bytes / 2 : Math.min(snapshot.bytes / 2, Math.max(shareBytes / 2, bytesForState()));
+    },
+    bytesForReceivers: withinRetentionBudget(context, logBytes / 4),
+  };
+  replica.changes.limitTo(shareBytes);
+  return new LogTail(replica.next, bounds, bytesForState);
+};
 
 const weightOf = (entry: Entry): number => sizeOfEntry(entry) + ENTRY_OVERHEAD_BYTES;

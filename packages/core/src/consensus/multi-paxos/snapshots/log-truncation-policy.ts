@@ -7,6 +7,8 @@ const MARKS_PER_LOG = 1024;
  * commands are large.
  */
 const TAIL_SIZE_DIVISOR = 32;
+/** Min number of samples within the entries that are kept for lagging learners. */
+const MARKS_PER_TAIL = 4;
 
 /**
  * Log truncation (compaction) policy at the leader. Slots may be truncated once enough learners have them in durable snapshots, except for
@@ -24,6 +26,8 @@ export class Truncation {
   #proposedBytes = 0;
   #truncatedBytes = 0;
   #below = 0;
+  readonly #maxTailBytes: number;
+  readonly #bytesPerMark: number;
   /** All slots below this one are covered by the durable snapshots of enough learners to allow truncation. */
   #snapshottedBelow = 0;
   /** Returns an upper bound on the truncation point that applies however far the learners' snapshots reach. Set by `limitTo`. */
@@ -32,14 +36,18 @@ export class Truncation {
   /**
    * A slot may be truncated once `needed` of the `learners` have it in a snapshot. These are the learners on voting nodes if they are a
    * majority of those nodes, otherwise all learners. `tail` is the number of slots kept for lagging learners. `maxBytes` is the log size at
-   * which the leader accepts no more commands.
+   * which the leader accepts no more commands. `tailBytes` is the max size of the tail that the memory budget allows.
    */
   constructor(
     private learners: readonly string[],
     private needed: number,
     private readonly tail: number,
-    private readonly maxBytes: number,
-  ) {}
+    maxBytes: number,
+    tailBytes = Number.POSITIVE_INFINITY,
+  ) {
+    this.#maxTailBytes = Math.min(maxBytes / TAIL_SIZE_DIVISOR, tailBytes);
+    this.#bytesPerMark = Math.min(maxBytes / MARKS_PER_LOG, this.#maxTailBytes / MARKS_PER_TAIL);
+  }
 
   /** All slots below this one may be truncated. */
   get below(): number {
@@ -86,7 +94,7 @@ export class Truncation {
     this.#next = slot + 1;
     if (slot < this.#below) return;
     this.#proposedBytes += bytes;
-    if (this.#proposedBytes - (this.#marks.at(-1)?.bytes ?? 0) >= this.maxBytes / MARKS_PER_LOG)
+    if (this.#proposedBytes - (this.#marks.at(-1)?.bytes ?? 0) >= this.#bytesPerMark)
       this.#marks.push({ slot, bytes: this.#proposedBytes });
   }
 
@@ -136,7 +144,7 @@ export class Truncation {
   #tailStartWithinLimit(end: number): number {
     const marks = this.#marks.filter(({ slot }) => slot < end);
     const upTo = marks.at(-1)?.bytes ?? this.#truncatedBytes;
-    const maxTailBytes = this.maxBytes / TAIL_SIZE_DIVISOR;
+    const maxTailBytes = this.#maxTailBytes;
     if (upTo - this.#truncatedBytes <= maxTailBytes) return 0;
     return (marks.find(({ bytes }) => upTo - bytes <= maxTailBytes)?.slot ?? end - 1) + 1;
   }

@@ -4,6 +4,7 @@ import type { Replica } from '../../../replication/replica.js';
 import type { ConsensusEvent } from '../../trace-events.js';
 import type { MultiPaxosMessage } from '../messages.js';
 import { DiskHeadroom } from './disk-headroom.js';
+import { LogMemory } from './log-memory.js';
 import { StateSize } from './state-size-estimator.js';
 
 /**
@@ -37,6 +38,7 @@ export function* withByteCount(chunks: Iterable<Uint8Array>, onTotal: (bytes: nu
  * Writes durable snapshots of this node's state, one at a time. A snapshot is due after a configured amount of log, or earlier if:
  *
  * - The local log has a gap, because the learner fetched entries from peers. Nothing beyond the gap could be recovered from this disk.
+ * - The logs of the node's groups exceed their part of the memory budget.
  * - Disk space is low and the snapshot frees more log than it occupies. New commands are refused, so they would never make it due.
  */
 export class SnapshotWriter {
@@ -45,6 +47,7 @@ export class SnapshotWriter {
   /** Bytes of log executed since the last snapshot was started. */
   #bytes = 0;
   readonly #headroom: DiskHeadroom;
+  readonly #logMemory: LogMemory;
   readonly #stateSize: StateSize;
   #next: number;
   /** The first slot not covered by the snapshot being written; undefined if none is. */
@@ -77,6 +80,7 @@ export class SnapshotWriter {
     this.#stateSize = new StateSize(lastSize);
     this.#next = replica.next;
     this.#headroom = new DiskHeadroom(context, interval);
+    this.#logMemory = new LogMemory(context, interval.bytes, () => (replica.bytesOnDisk === undefined ? this.size : 0));
     this.#jitterFactor = this.#drawJitterFactor();
   }
 
@@ -122,6 +126,7 @@ export class SnapshotWriter {
     this.#slots++;
     this.#bytes += bytes;
     this.#stateSize.executed(bytes);
+    this.#logMemory.executed(bytes);
   }
 
   /** Records that the learner executed entries that are missing from the local log. */
@@ -149,6 +154,7 @@ export class SnapshotWriter {
     this.#startedAt = this.context.now();
     this.#slots = 0;
     this.#bytes = 0;
+    this.#logMemory.onSnapshotStarted();
     this.#jitterFactor = this.#drawJitterFactor();
     this.#writingBelow = this.replica.next;
     const { checkpointSync } = this.replica;
@@ -197,6 +203,7 @@ export class SnapshotWriter {
     // log. Do the same under write verification, where a changed program might otherwise replay from another initial state.
     const isFirst = this.#next === 0 && this.#slots > 0 && (this.replica.bytesOnDisk ?? this.replica.verification) !== undefined;
     if (isFirst || closesGap || isRequested || this.#slots >= slots * factor || this.#bytes >= bytes * factor) return true;
+    if (this.#logMemory.isExceeded(this.#jitterFactor)) return true;
     return this.#bytes >= Math.max(this.#headroom.leastLogged, this.size) && this.#headroom.isLow;
   }
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { oldSpaceLimit } from '../../../../packages/core/src/node/monitoring/heap-limit.js';
+import { oldSpaceLimit } from '../../../../packages/core/src/node/memory/heap-limit.js';
 
 const MB = 1024 * 1024;
 const [NODE_20, NODE_24] = ['11.3.244.8-node.38', '13.6.233.17-node.53'];

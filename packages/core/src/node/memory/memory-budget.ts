@@ -1,0 +1,142 @@
+import { ContainerModule } from 'inversify';
+import { brandClass } from '../../duplicate-package-support.js';
+import { ConfigurationError } from '../../errors.js';
+import { MEMORY, type Memory } from '../../wiring/injection-tokens.js';
+import { type HeapMeter, type HeapUsage, heapMeter } from './heap-meter.js';
+
+/** The default budget, as a fraction of the system's memory. The rest is for garbage, and for a second state while a snapshot is installed. */
+const DEFAULT_BUDGET_FRACTION = 1 / 2;
+/** Min budget in bytes. An empty node uses about half of it. */
+const MIN_BUDGET_BYTES = 64 * 1024 * 1024;
+/** Max fraction of V8's heap that live objects may occupy. Above 0.8, V8 treats ineffective garbage collections as fatal. */
+const MAX_LIVE_HEAP_FRACTION = 0.75;
+/** Max fraction of the limit by which usage may grow beyond it before a garbage collection shows how much of that is live. */
+const MAX_OVERSHOOT_FRACTION = 1 / 8;
+/** Time in ms for which a measurement is cached. */
+const MEASUREMENT_TTL_MS = 1;
+/** While usage is above the limit, garbage is collected after `pauses` times the last collection's duration, but at most every `minMs`. */
+const PERIODIC_COLLECTION = { minMs: 1000, pauses: 50 };
+/**
+ * While memory is full, a command may have freed some. Collections that check this are `pauses` times their duration apart on average, and
+ * `burst` of them may follow each other at once.
+ */
+const PROMPT_COLLECTION = { pauses: 20, burst: 3 };
+
+/**
+ * A node's memory budget: a limit on the live memory of its process, inside and outside V8's heap. It is measured, so it covers the state,
+ * logs and buffers of all groups. Where memory cannot be measured, as in a browser, it is never full.
+ */
+export class MemoryBudget implements Memory {
+  static {
+    brandClass(MemoryBudget, 'MemoryBudget');
+  }
+
+  readonly budgetBytes: number;
+  /** Live bytes in the node's other threads. Set by the node. */
+  otherThreadsBytes = 0;
+  #isFull = false;
+  #hasExecuted = false;
+  #measuredAt = Number.NEGATIVE_INFINITY;
+  #periodicCollectionAt = Number.NEGATIVE_INFINITY;
+  /** The time until which past collections have used up the allowance of `PROMPT_COLLECTION`, and the cost of the last one, in ms. */
+  #debt = { until: Number.NEGATIVE_INFINITY, cost: 0 };
+
+  /**
+   * `budgetBytes` defaults to half of the container's memory limit, or of the machine's memory. Throws `ConfigurationError` (`BAD_OPTION`)
+   * if it is too small.
+   */
+  constructor(
+    budgetBytes?: number,
+    private readonly meter: HeapMeter | undefined = heapMeter(),
+  ) {
+    if (budgetBytes !== undefined) checkBudget(budgetBytes);
+    const systemBytes = meter?.systemBytes ?? Number.POSITIVE_INFINITY;
+    this.budgetBytes = budgetBytes ?? Math.max(MIN_BUDGET_BYTES, Math.floor(DEFAULT_BUDGET_FRACTION * systemBytes));
+  }
+
+  /** Max bytes of live objects in this thread's V8 heap. */
+  get heapLimitBytes(): number {
+    return this.meter?.heapLimitBytes ?? Number.POSITIVE_INFINITY;
+  }
+
+  /** Bytes that were live in this thread at its last full garbage collection. */
+  get usedBytes(): number {
+    const { heap = 0, external = 0 } = this.meter?.live ?? {};
+    return heap + external;
+  }
+
+  /** The usage of all threads at which memory is full. It is below the budget if V8's heap would fill up first. */
+  get limitBytes(): number {
+    const outsideHeap = this.otherThreadsBytes + (this.meter?.live.external ?? 0);
+    return Math.min(this.budgetBytes, Math.floor(outsideHeap + MAX_LIVE_HEAP_FRACTION * this.heapLimitBytes));
+  }
+
+  isShort(now: number): boolean {
+    if (this.meter !== undefined && Math.abs(now - this.#measuredAt) >= MEASUREMENT_TTL_MS) {
+      this.#measuredAt = now;
+      this.#isFull = this.#measure(this.meter);
+    }
+    return this.#isFull;
+  }
+
+  /** Records that a command was executed, which may have freed memory. */
+  executed(): void {
+    this.#hasExecuted = true;
+  }
+
+  #measure(meter: HeapMeter): boolean {
+    const load = this.#loadOf(meter.sample());
+    if (load <= 1) return false;
+    if (this.#isCollectionDue(load, this.#loadOf(meter.live), meter.now())) this.#collect(meter);
+    return this.#loadOf(meter.live) > 1;
+  }
+
+  /** Returns usage as a fraction of the tighter limit: the budget, or V8's heap. */
+  #loadOf({ heap, external }: HeapUsage): number {
+    return Math.max((heap + external + this.otherThreadsBytes) / this.budgetBytes, heap / (MAX_LIVE_HEAP_FRACTION * this.heapLimitBytes));
+  }
+
+  /** Called only while usage, including garbage, is above the limit. Below it, V8 alone decides when to collect. */
+  #isCollectionDue(load: number, liveLoad: number, now: number): boolean {
+    if (load > Math.max(1, liveLoad) + MAX_OVERSHOOT_FRACTION || now >= this.#periodicCollectionAt) return true;
+    // V8's own collections run concurrently and leave garbage behind, so they do not suffice to refuse commands.
+    if (!this.#isFull) return liveLoad > 1;
+    return this.#hasExecuted && this.#debt.until - now <= (PROMPT_COLLECTION.burst - 1) * this.#debt.cost;
+  }
+
+  #collect(meter: HeapMeter): void {
+    const start = meter.now();
+    meter.collect();
+    const end = meter.now();
+    const cost = PROMPT_COLLECTION.pauses * (end - start);
+    this.#hasExecuted = false;
+    this.#periodicCollectionAt = end + Math.max(PERIODIC_COLLECTION.minMs, PERIODIC_COLLECTION.pauses * (end - start));
+    // Collections during growth leave no debt, so that the first deletion after memory became full is noticed at once.
+    this.#debt = {
+      until: this.#isFull ? Math.min(Math.max(this.#debt.until, end) + cost, end + PROMPT_COLLECTION.burst * cost) : end,
+      cost,
+    };
+  }
+}
+
+const checkBudget = (bytes: number): void => {
+  if (Number.isSafeInteger(bytes) && bytes >= MIN_BUDGET_BYTES) return;
+  throw new ConfigurationError(
+    'BAD_OPTION',
+    `memoryBudget was given ${typeof bytes === 'string' ? JSON.stringify(bytes) : String(bytes)}. Pass a whole number of bytes, at least ${MIN_BUDGET_BYTES} (64 MiB)`,
+  );
+};
+
+/**
+ * Sets the node's memory budget in bytes, which covers the state, logs and buffers of all its groups. Beyond it, the node refuses commands
+ * that may grow the state. Default: half of the container's memory limit, or of the machine's memory.
+ */
+export const memoryBudget = (bytes: number): ContainerModule => {
+  checkBudget(bytes);
+  return new ContainerModule(
+    ({ bind }) =>
+      void bind(MEMORY)
+        .toDynamicValue(() => new MemoryBudget(bytes))
+        .inSingletonScope(),
+  );
+};

@@ -1,0 +1,55 @@
+import type { SchedulerLike } from 'rxjs';
+import type { MemoryShare } from '../../actor/actor.js';
+import type { Memory } from '../../wiring/injection-tokens.js';
+import type { MemoryStatus } from '../node-status-type.js';
+import { MemoryBudget } from './memory-budget.js';
+
+/** Min interval in ms at which the worker threads are sent the node's memory usage. */
+const THREAD_UPDATE_INTERVAL_MS = 250;
+
+/** The memory of a node's worker threads, each of which has its own heap. */
+export interface ThreadMemory {
+  readonly isShortOfMemory: boolean;
+  /** Live bytes in all workers. */
+  readonly usedBytes: number;
+  /** Sends each worker the live bytes of the other threads. It responds with its own. */
+  shareMemoryUsage(mainThreadBytes: number): void;
+}
+
+/** Applies a node's memory monitor to the node as a whole, including its worker threads. */
+export class NodeMemory implements Memory {
+  threads: ThreadMemory | undefined;
+  /** Undefined if the program bound a monitor of its own, or if memory cannot be measured. */
+  readonly budget: MemoryBudget | undefined;
+  #sharedAt = Number.NEGATIVE_INFINITY;
+
+  constructor(
+    private readonly monitor: Memory,
+    private readonly scheduler: SchedulerLike,
+  ) {
+    this.budget = monitor instanceof MemoryBudget && Number.isFinite(monitor.budgetBytes) ? monitor : undefined;
+  }
+
+  isShort(now: number): boolean {
+    const { threads, budget } = this;
+    if (threads !== undefined && budget !== undefined && now - this.#sharedAt >= THREAD_UPDATE_INTERVAL_MS) {
+      this.#sharedAt = now;
+      budget.otherThreadsBytes = threads.usedBytes;
+      threads.shareMemoryUsage(budget.usedBytes);
+    }
+    return this.monitor.isShort(now) || (threads?.isShortOfMemory ?? false);
+  }
+
+  status(): MemoryStatus | undefined {
+    const isFull = this.isShort(this.scheduler.now());
+    const { budget } = this;
+    if (budget === undefined) return isFull ? { isFull } : undefined;
+    return { isFull, usedBytes: budget.usedBytes + budget.otherThreadsBytes, limitBytes: budget.limitBytes };
+  }
+
+  /** Returns the actors' view of the budget, on a node that has this many groups. */
+  shareAmong(groups: number): MemoryShare | undefined {
+    const { budget } = this;
+    return budget && { budgetBytes: budget.budgetBytes, groups, executed: () => budget.executed() };
+  }
+}

@@ -1,0 +1,62 @@
+import { expect, test } from 'vitest';
+import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
+import { LogMemory, logShareBytes } from '../../../../../packages/core/src/consensus/multi-paxos/snapshots/log-memory.js';
+import { logTailFor } from '../../../../../packages/core/src/consensus/multi-paxos/snapshots/log-tail.js';
+import { Truncation } from '../../../../../packages/core/src/consensus/multi-paxos/snapshots/log-truncation-policy.js';
+import { ChangeLog } from '../../../../../packages/core/src/replication/log/change-feed-buffer.js';
+import { EntryType, emptyEntry } from '../../../../../packages/core/src/replication/log/entry.js';
+
+const MIB = 1024 * 1024;
+const SNAPSHOT_BYTES = DEFAULTS.snapshot.bytes;
+
+const contextOf = (budgetMib: number, groups: number) => {
+  let instance: unknown;
+  return {
+    memory: { budgetBytes: budgetMib * MIB, groups, executed: () => {} },
+    shared: <T>(type: new () => T): T => (instance ??= new type()) as T,
+  };
+};
+
+/** Executes commands of 1 MiB in the busy groups in turn, and returns the MiB that all groups hold when the first snapshot is due. */
+const loggedUntilSnapshot = ({ budgetMib = 16_000, groups = 1, busy = groups, stateMib = 0 }: Record<string, number>): number => {
+  const context = contextOf(budgetMib, groups);
+  const logs = Array.from({ length: groups }, () => new LogMemory(context, SNAPSHOT_BYTES, () => stateMib * MIB));
+  for (let total = 1; ; total++) {
+    const log = logs[total % busy]!;
+    log.executed(MIB);
+    if (log.isExceeded(1)) return total;
+  }
+};
+
+test.each([
+  ['one group keeps 64 MiB of log', {}, 64],
+  ['32 groups keep no more than one', { groups: 32 }, 64],
+  ['a busy group uses the shares of idle ones', { groups: 32, busy: 1 }, 64],
+  ['a small budget lowers the limit', { budgetMib: 128 }, 8],
+  ['a snapshot waits for as much log as it writes', { budgetMib: 512, stateMib: 50 }, 50],
+  ['the log of a large state stays within an eighth of the budget', { budgetMib: 512, stateMib: 300 }, 64],
+])('%s', (_, node, mebibytes) => {
+  expect(loggedUntilSnapshot(node)).toBe(mebibytes);
+});
+
+test('a node without a budget sets no limit', () => {
+  const log = new LogMemory({}, SNAPSHOT_BYTES, () => 0);
+  log.executed(1e12);
+  expect(log.isExceeded(1)).toBe(false);
+});
+
+test("the entries for lagging learners and change feeds fit into a group's share", () => {
+  const context = contextOf(16_000, 32);
+  const shareBytes = logShareBytes(context, SNAPSHOT_BYTES);
+  const changes = new ChangeLog();
+  const tail = logTailFor(context, DEFAULTS, { next: 0, changes }, { size: 0 });
+  const truncation = new Truncation(['a'], 1, DEFAULTS.tail, DEFAULTS.logBytes, shareBytes / 2);
+  const payload = new Uint8Array(100_000);
+  for (let slot = 0; slot < 100; slot++) {
+    tail.push({ ...emptyEntry(EntryType.Noop, 0), payload });
+    changes.add({ slot, commands: payload, results: new Uint8Array(0) } as Parameters<ChangeLog['add']>[0]);
+    truncation.proposed(slot, payload.length);
+  }
+  truncation.snapshotted('a', 100);
+  expect([100 - tail.first, 100 - changes.first, 100 - truncation.below]).toEqual([10, 20, 10]);
+});
