@@ -63,9 +63,11 @@ test.each([
 });
 
 test('other threads count against the budget', () => {
-  const { budget, isFull } = budgetOf100({ objects: 60 });
-  expect(isFull()).toBe(false);
-  budget.otherThreadsBytes = 50 * MIB;
+  const { heap, budget, isFull } = budgetOf100({ objects: 60 });
+  budget.otherThreads = { live: 0, recent: 50 * MIB };
+  // The other threads may hold only garbage, so each thread first finds out how much of its own memory is live.
+  expect([isFull(), heap.collections]).toEqual([false, 1]);
+  budget.otherThreads = { live: 50 * MIB, recent: 0 };
   expect(isFull()).toBe(true);
 });
 

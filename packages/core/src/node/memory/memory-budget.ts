@@ -22,6 +22,16 @@ const PERIODIC_COLLECTION = { minMs: 1000, pauses: 50 };
  */
 const PROMPT_COLLECTION = { pauses: 20, burst: 3 };
 
+/** The memory of one or more threads, in bytes. */
+export interface ThreadUsage {
+  /** Live at the last full garbage collection. */
+  readonly live: number;
+  /** Allocated since then, whether it is live or garbage. */
+  readonly recent: number;
+}
+
+export const NO_USAGE: ThreadUsage = { live: 0, recent: 0 };
+
 /**
  * A node's memory budget: a limit on the live memory of its process, inside and outside V8's heap. It is measured, so it covers the state,
  * logs and buffers of all groups. Where memory cannot be measured, as in a browser, it is never full.
@@ -32,8 +42,9 @@ export class MemoryBudget implements Memory {
   }
 
   readonly budgetBytes: number;
-  /** Live bytes in the node's other threads. Set by the node. */
-  otherThreadsBytes = 0;
+  /** The memory of the node's other threads. Set by the node. */
+  otherThreads = NO_USAGE;
+  #sampledBytes = 0;
   #isFull = false;
   #hasExecuted = false;
   #measuredAt = Number.NEGATIVE_INFINITY;
@@ -59,15 +70,20 @@ export class MemoryBudget implements Memory {
     return this.meter?.heapLimitBytes ?? Number.POSITIVE_INFINITY;
   }
 
-  /** Bytes that were live in this thread at its last full garbage collection. */
-  get usedBytes(): number {
+  /** The memory of this thread, as of the last call of `isShort`. */
+  get thisThread(): ThreadUsage {
     const { heap = 0, external = 0 } = this.meter?.live ?? {};
-    return heap + external;
+    return { live: heap + external, recent: Math.max(0, this.#sampledBytes - heap - external) };
+  }
+
+  /** Bytes that were live in all threads at their last full garbage collections. */
+  get usedBytes(): number {
+    return this.thisThread.live + this.otherThreads.live;
   }
 
   /** The usage of all threads at which memory is full. It is below the budget if V8's heap would fill up first. */
   get limitBytes(): number {
-    const outsideHeap = this.otherThreadsBytes + (this.meter?.live.external ?? 0);
+    const outsideHeap = this.otherThreads.live + (this.meter?.live.external ?? 0);
     return Math.min(this.budgetBytes, Math.floor(outsideHeap + MAX_LIVE_HEAP_FRACTION * this.heapLimitBytes));
   }
 
@@ -85,15 +101,17 @@ export class MemoryBudget implements Memory {
   }
 
   #measure(meter: HeapMeter): boolean {
-    const load = this.#loadOf(meter.sample());
-    if (load <= 1) return false;
-    if (this.#isCollectionDue(load, this.#loadOf(meter.live), meter.now())) this.#collect(meter);
+    const usage = meter.sample();
+    this.#sampledBytes = usage.heap + usage.external;
+    if (this.#loadOf(usage, this.otherThreads.recent) <= 1) return false;
+    if (this.#isCollectionDue(this.#loadOf(usage), this.#loadOf(meter.live), meter.now())) this.#collect(meter);
     return this.#loadOf(meter.live) > 1;
   }
 
   /** Returns usage as a fraction of the tighter limit: the budget, or V8's heap. */
-  #loadOf({ heap, external }: HeapUsage): number {
-    return Math.max((heap + external + this.otherThreadsBytes) / this.budgetBytes, heap / (MAX_LIVE_HEAP_FRACTION * this.heapLimitBytes));
+  #loadOf({ heap, external }: HeapUsage, extraBytes = 0): number {
+    const total = heap + external + this.otherThreads.live + extraBytes;
+    return Math.max(total / this.budgetBytes, heap / (MAX_LIVE_HEAP_FRACTION * this.heapLimitBytes));
   }
 
   /** Called only while usage, including garbage, is above the limit. Below it, V8 alone decides when to collect. */
@@ -109,6 +127,7 @@ export class MemoryBudget implements Memory {
     meter.collect();
     const end = meter.now();
     const cost = PROMPT_COLLECTION.pauses * (end - start);
+    this.#sampledBytes = 0;
     this.#hasExecuted = false;
     this.#periodicCollectionAt = end + Math.max(PERIODIC_COLLECTION.minMs, PERIODIC_COLLECTION.pauses * (end - start));
     // Collections during growth leave no debt, so that the first deletion after memory became full is noticed at once.

@@ -2,7 +2,7 @@ import type { SchedulerLike } from 'rxjs';
 import type { MemoryShare } from '../../actor/actor.js';
 import type { Memory } from '../../wiring/injection-tokens.js';
 import type { MemoryStatus } from '../node-status-type.js';
-import { MemoryBudget } from './memory-budget.js';
+import { MemoryBudget, type ThreadUsage } from './memory-budget.js';
 
 /** Min interval in ms at which the worker threads are sent the node's memory usage. */
 const THREAD_UPDATE_INTERVAL_MS = 250;
@@ -10,10 +10,8 @@ const THREAD_UPDATE_INTERVAL_MS = 250;
 /** The memory of a node's worker threads, each of which has its own heap. */
 export interface ThreadMemory {
   readonly isShortOfMemory: boolean;
-  /** Live bytes in all workers. */
-  readonly usedBytes: number;
-  /** Sends each worker the live bytes of the other threads. It responds with its own. */
-  shareMemoryUsage(mainThreadBytes: number): void;
+  /** Sends each worker the usage of the other threads, to which it responds with its own. Returns the workers' total so far. */
+  exchangeMemoryUsage(mainThread: ThreadUsage): ThreadUsage;
 }
 
 /** Applies a node's memory monitor to the node as a whole, including its worker threads. */
@@ -34,8 +32,7 @@ export class NodeMemory implements Memory {
     const { threads, budget } = this;
     if (threads !== undefined && budget !== undefined && now - this.#sharedAt >= THREAD_UPDATE_INTERVAL_MS) {
       this.#sharedAt = now;
-      budget.otherThreadsBytes = threads.usedBytes;
-      threads.shareMemoryUsage(budget.usedBytes);
+      budget.otherThreads = threads.exchangeMemoryUsage(budget.thisThread);
     }
     return this.monitor.isShort(now) || (threads?.isShortOfMemory ?? false);
   }
@@ -44,7 +41,7 @@ export class NodeMemory implements Memory {
     const isFull = this.isShort(this.scheduler.now());
     const { budget } = this;
     if (budget === undefined) return isFull ? { isFull } : undefined;
-    return { isFull, usedBytes: budget.usedBytes + budget.otherThreadsBytes, limitBytes: budget.limitBytes };
+    return { isFull, usedBytes: budget.usedBytes, limitBytes: budget.limitBytes };
   }
 
   /** Returns the actors' view of the budget, on a node that has this many groups. */

@@ -2,6 +2,7 @@ import type { RecoveredRole, RoleGauges } from '../../actor/actor.js';
 import type { Logger } from '../../actor/logger.js';
 import type { Tracing } from '../../actor/tracer.js';
 import type { TransportCapabilities } from '../../transport/transport.js';
+import type { ThreadUsage } from '../memory/memory-budget.js';
 import type { PackedBuffers } from './packed-buffers.js';
 
 // Messages between a node's main thread (sockets, disk, callers) and its worker threads (groups). All of them are structured-cloneable.
@@ -113,8 +114,8 @@ export interface ToThread {
   /** Acknowledges the worker's checkpoint writes: the roles whose checkpoints the main thread has made durable. */
   readonly saved?: readonly string[];
   readonly surroundings?: LivenessView;
-  /** Live bytes in the node's other threads. The worker responds with its `load`. */
-  readonly otherThreadsBytes?: number;
+  /** The memory of the node's other threads. The worker responds with its `load`. */
+  readonly otherThreads?: ThreadUsage;
   readonly questions?: readonly AdminRequest[];
   /** The actors for which the worker should evaluate the gauges that are functions. These may be expensive, so they run only on request. */
   readonly compute?: readonly PlainAddress[];
@@ -193,8 +194,7 @@ export interface ThreadLoad {
   readonly queued: number;
   /** True if the worker thread is so low on memory that its groups' state should not grow. */
   readonly isShort: boolean;
-  /** Live bytes in the worker; 0 if they are not measured. */
-  readonly usedBytes: number;
+  readonly memory: ThreadUsage;
 }
 
 /** One batch of messages from a worker to the main thread. */

@@ -23,6 +23,7 @@ import type { WallClock } from '../../wiring/injection-tokens.js';
 import { formatGroupNames } from '../admin/admin-context.js';
 import type { NodeLiveness } from '../failure-detector/failure-detector-host.js';
 import type { ResendBuffer } from '../identity/resending-outbox.js';
+import { NO_USAGE, type ThreadUsage } from '../memory/memory-budget.js';
 import type { MetricsRegistry } from '../monitoring/metrics-registry.js';
 import type { FrameRouter } from '../network/frame-router.js';
 import { LocalReads } from './forwarded-read-tracker.js';
@@ -98,7 +99,7 @@ export class GroupThread {
   #groups: readonly string[] = [];
   #needsClose = false;
   #hasEnded = false;
-  load: ThreadLoad = { handled: 0, queued: 0, isShort: false, usedBytes: 0 };
+  load: ThreadLoad = { handled: 0, queued: 0, isShort: false, memory: NO_USAGE };
 
   /**
    * The node fails if the worker is blocked for longer than `timeoutMs`. `onLoaded` receives the names of the groups that the worker has
@@ -192,9 +193,9 @@ export class GroupThread {
     this.#portBatcher.next.surroundings = livenessView;
   }
 
-  /** Sends the worker the live bytes of the node's other threads, which count against the same budget. */
-  sendMemoryUsage(otherThreadsBytes: number): void {
-    if (this.#node !== undefined && !this.#hasEnded) this.#portBatcher.next.otherThreadsBytes = otherThreadsBytes;
+  /** Sends the worker the memory of the node's other threads, which counts against the same budget. */
+  sendMemoryUsage(otherThreads: ThreadUsage): void {
+    if (this.#node !== undefined && !this.#hasEnded) this.#portBatcher.next.otherThreads = otherThreads;
   }
 
   /** Sends an admin call to the worker, and emits its answer. */

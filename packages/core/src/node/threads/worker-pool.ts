@@ -24,6 +24,7 @@ import type { Scope } from '../../wiring/container-scope.js';
 import { LOGGER, type NodeIdentity } from '../../wiring/injection-tokens.js';
 import { formatGroupNames } from '../admin/admin-context.js';
 import { HEARTBEAT_GROUP } from '../failure-detector/messages.js';
+import { NO_USAGE, type ThreadUsage } from '../memory/memory-budget.js';
 import { closeAll$ } from '../startup/close-all.js';
 import { get } from '../startup/load-deployment.js';
 import { isMemberOrJoining, offloadableRoles, type ResolvedGroup, type WiredGroup } from '../startup/resolved-group.js';
@@ -216,13 +217,14 @@ export class GroupThreads implements WorkerActors {
     return this.#threads.some(({ load }) => load.isShort);
   }
 
-  get usedBytes(): number {
-    return this.#threads.reduce((sum, { load }) => sum + load.usedBytes, 0);
-  }
-
-  shareMemoryUsage(mainThreadBytes: number): void {
-    const total = mainThreadBytes + this.usedBytes;
-    for (const thread of this.#threads) thread.sendMemoryUsage(total - thread.load.usedBytes);
+  exchangeMemoryUsage(mainThread: ThreadUsage): ThreadUsage {
+    const plus = (one: ThreadUsage, other: ThreadUsage, sign = 1): ThreadUsage => ({
+      live: one.live + sign * other.live,
+      recent: one.recent + sign * other.recent,
+    });
+    const workers = this.#threads.reduce((sum, { load }) => plus(sum, load.memory), NO_USAGE);
+    for (const thread of this.#threads) thread.sendMemoryUsage(plus(plus(mainThread, workers), thread.load.memory, -1));
+    return workers;
   }
 
   /** True if a worker runs this group. */

@@ -11,7 +11,7 @@ import { type Mode, runAsync, runSync, type Steps } from '../../wiring/setup-ste
 import { resyncLogTime$ } from '../admin/resync-log-time.js';
 import { skipInThread$ } from '../admin/skip-batch.js';
 import { prepareStop$, transferLeadership$ } from '../admin/transfer-leadership.js';
-import { MemoryBudget } from '../memory/memory-budget.js';
+import { MemoryBudget, NO_USAGE, type ThreadUsage } from '../memory/memory-budget.js';
 import { NodeMemory } from '../memory/node-memory.js';
 import { get, nodeScopeOf } from '../startup/load-deployment.js';
 import { BulkWork } from './long-call-notifier.js';
@@ -109,7 +109,7 @@ class WorkerRuntime {
       const actors = this.#actors;
       if (actors === undefined) return;
       if (run) actors.system.start();
-      if (message.otherThreadsBytes !== undefined) this.#updateMemory(message.otherThreadsBytes);
+      if (message.otherThreads !== undefined) this.#updateMemory(message.otherThreads);
       const countDropped = (): void => this.#metricsBuffer.of(undefined).count('messages.dropped');
       if (frames !== undefined) for (const frame of unpack(frames)) actors.deliverFrame(frame, countDropped);
       for (const message of local) actors.system.deliverLocal(envelopeOf(actors.addresses, message));
@@ -213,12 +213,12 @@ class WorkerRuntime {
   #reportLoad(): void {
     const { handled = 0, queued = 0 } = this.#actors?.system ?? {};
     const isShort = this.#memory?.isShort(this.scheduler.now()) ?? false;
-    this.#portBatcher.next.load = { handled, queued, isShort, usedBytes: this.#memory?.budget?.usedBytes ?? 0 };
+    this.#portBatcher.next.load = { handled, queued, isShort, memory: this.#memory?.budget?.thisThread ?? NO_USAGE };
   }
 
-  #updateMemory(otherThreadsBytes: number): void {
+  #updateMemory(otherThreads: ThreadUsage): void {
     const budget = this.#memory?.budget;
-    if (budget !== undefined) budget.otherThreadsBytes = otherThreadsBytes;
+    if (budget !== undefined) budget.otherThreads = otherThreads;
     this.#reportLoad();
   }
 
