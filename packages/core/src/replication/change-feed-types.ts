@@ -9,11 +9,12 @@ export interface Change<Command = unknown, Result = unknown> extends At {
   /** The position after this command, from which the feed can be resumed. Treat it as opaque: its format may change. */
   readonly position: string;
   readonly state?: undefined;
+  readonly migrated?: undefined;
 }
 
 /**
- * Delivered in place of commands that are no longer retained: the state after all of them. The next change follows this state without a
- * gap.
+ * A copy of the state, delivered in place of commands that are no longer retained, or after a migration. The next change follows this state
+ * without a gap.
  */
 export interface ChangedState<Query = unknown, Answer = unknown> extends At {
   readonly state: {
@@ -21,6 +22,8 @@ export interface ChangedState<Query = unknown, Answer = unknown> extends At {
     query(query: Query): Answer;
   };
   readonly position: string;
+  /** True if this state is delivered only because it was migrated to a new version. The feed has then skipped no command. */
+  readonly migrated?: boolean | undefined;
   readonly command?: undefined;
   readonly result?: undefined;
 }
@@ -58,10 +61,13 @@ export interface CommandBoundary {
 /** A parsed change feed position. `log` uniquely identifies the log. */
 export interface Position extends CommandBoundary {
   readonly log: string;
+  /** True if the reader has passed a migration, and has not received the state since. */
+  readonly needsState: boolean;
 }
 
 /** Formats a change feed position as a string. `log` uniquely identifies the log. */
-export const formatPosition = (log: string, { slot, index }: CommandBoundary): string => `${log}/${slot}.${index}`;
+export const formatPosition = (log: string, { slot, index }: CommandBoundary, needsState = false): string =>
+  `${log}/${slot}.${index}${needsState ? 's' : ''}`;
 
 /**
  * Validates the options of `changes`. Throws `ConfigurationError` (`BAD_OPTION`) if they are not an object: a caller that passed a bare
@@ -82,8 +88,9 @@ export const readBeginOption = (given: ChangesOptions['begin'] = 'first'): (type
 
 /** Parses a change feed position. Throws `ConfigurationError` (`BAD_OPTION`) if it is invalid. */
 export const readPosition = (text: string): Position => {
-  const [, log, slot, index] = (typeof text === 'string' && /^(.+)\/(\d{1,16})\.(\d{1,10})$/.exec(text)) || [];
-  if (log !== undefined && Number.isSafeInteger(Number(slot))) return { log, slot: Number(slot), index: Number(index) };
+  const [, log, slot, index, suffix] = (typeof text === 'string' && /^(.+)\/(\d{1,16})\.(\d{1,10})(s?)$/.exec(text)) || [];
+  if (log !== undefined && Number.isSafeInteger(Number(slot)))
+    return { log, slot: Number(slot), index: Number(index), needsState: suffix === 's' };
   throw new ConfigurationError('BAD_OPTION', `after is ${shown(text)}. Pass the unmodified position of a change of this group, or omit it`);
 };
 

@@ -15,7 +15,7 @@ import { QueryError } from '../../../../replication/client-types-and-errors.js';
 import type { CommandBatches } from '../../../../replication/executor.js';
 import { type Outcome, readResults } from '../../../../replication/log/batch-encoding.js';
 import type { ExecutedBatch } from '../../../../replication/log/executed-batch-codec.js';
-import { decodeBatches } from '../../../../replication/log/executed-batch-codec.js';
+import { decodeBatches, isMigrationMarker } from '../../../../replication/log/executed-batch-codec.js';
 import type { Replica } from '../../../../replication/replica.js';
 import type { StateMachineCodecs } from '../../../../replication/state-machine.js';
 import { hasResult, outcomeFor, resultIn } from '../../../../replication/values/lossless-results.js';
@@ -25,9 +25,10 @@ import { ChunkAssembler } from '../../../state-transfer/fragments.js';
 import type { ChangePage, ChangesRead, ReadChanges } from '../../messages.js';
 import { type ReadCursorPort, ReadCursors } from './client-read-cursors.js';
 import { ChangeFeedCursor } from './cursor-types.js';
+import { MigrationReporter } from './migration-reporter.js';
 
 /** The node interface that `ChangeFeedClient` needs. */
-type ChangeFeedPort = ReadCursorPort<ReadChanges> & Pick<ClientPort, 'logs'>;
+type ChangeFeedPort = ReadCursorPort<ReadChanges> & Pick<ClientPort, 'logs' | 'now'>;
 
 /**
  * What a change feed needs to decode commands and results, and to load a snapshot of the state if the requested changes are no longer
@@ -112,7 +113,9 @@ export class ChangeFeedClient {
         : { slot: from === 'first' ? 0 : await this.groupOperations.end(), index: 0 };
       let isChecked = !hasPosition;
       let wantsState = from === 'state';
+      const migration = new MigrationReporter(from, this.changeFeedPort, (atLeast) => this.#fetchState(reading, log, atLeast));
       for (;;) {
+        if (migration.isPending) yield* migration.reportAt(commandBoundary);
         const found = wantsState ? 'forgotten' : await this.#fetchPage(reading, commandBoundary.slot);
         if (found === undefined || reading.isOver) return;
         if (found === 'forgotten') {
@@ -120,14 +123,20 @@ export class ChangeFeedClient {
           const state = await this.#fetchState(reading, log, commandBoundary.index > 0 ? commandBoundary.slot + 1 : commandBoundary.slot);
           if (state === undefined) return;
           commandBoundary = { slot: state.index + 1, index: 0 };
+          migration.stateDelivered();
           yield state;
           continue;
         }
         // The reader's position is beyond the log of the learner that replied. Either that learner lags or the position is invalid, so
         // check whether the group's log reaches the position.
         if (!isChecked && found.end < commandBoundary.slot) isChecked = await this.#reaches(commandBoundary.slot);
-        for (const batch of decodeBatches(found.bytes))
-          yield* this.#changesIn(batch, log, batch.slot === commandBoundary.slot ? commandBoundary.index : 0);
+        for (const batch of decodeBatches(found.bytes)) {
+          const index = batch.slot === commandBoundary.slot ? commandBoundary.index : 0;
+          if (migration.isPending) yield* migration.reportAt({ slot: batch.slot, index });
+          if (reading.isOver) return;
+          migration.read(isMigrationMarker(batch));
+          yield* this.#changesIn(batch, log, index, migration.isPending);
+        }
         if (found.next > commandBoundary.slot) commandBoundary = { slot: found.next, index: 0 };
       }
     } finally {
@@ -135,8 +144,8 @@ export class ChangeFeedClient {
     }
   }
 
-  /** Yields the changes of a batch, starting at command number `first`. */
-  *#changesIn({ slot, time, commands: bytes, results }: ExecutedBatch, log: string, first: number): Generator<Change> {
+  /** Yields the changes of a batch, starting at command number `first`. `needsState` is stored in their positions. */
+  *#changesIn({ slot, time, commands: bytes, results }: ExecutedBatch, log: string, first: number, needsState: boolean): Generator<Change> {
     const { codecs, batches } = this.decoder;
     const read = readResults(results);
     const outcomes = 'outcomes' in read ? read.outcomes.map((outcome) => outcomeFor(codecs.result, outcome)) : undefined;
@@ -153,7 +162,7 @@ export class ChangeFeedClient {
       if (outcome !== undefined && isRefused(outcome)) continue;
       // After a batch's last command, point the resume position at the next slot: learners may have discarded this one when the reader
       // resumes.
-      const position = formatPosition(log, i < last ? { slot, index: i + 1 } : { slot: slot + 1, index: 0 });
+      const position = formatPosition(log, i < last ? { slot, index: i + 1 } : { slot: slot + 1, index: 0 }, needsState);
       yield { command: commands[i], result: values?.[i], position, index: slot, time };
     }
   }
