@@ -7,39 +7,26 @@ type Claim = { readonly tenant: string; readonly owner: string };
 export const first = replicated({
   name: 'ledger',
   initial: { owners: {} as Record<string, string> },
-  commands: {
-    claim: (value, { tenant, owner }: Claim) => (value.owners[tenant] ??= owner),
-    release: (value, tenant: string) => delete value.owners[tenant],
-  },
+  commands: { claim: (value, { tenant, owner }: Claim) => (value.owners[tenant] ??= owner) },
   reads: { ownerOf: (value, tenant: string) => value.owners[tenant] ?? null },
 });
 
-/** One more command. */
 export const withTransfer = first.next({
   commands: { transfer: (value, { tenant, owner }: Claim) => (value.owners[tenant] = owner) },
 });
 
-/** One more field. */
 export const withTransferCount = withTransfer.next({
   migrate: (old) => ({ ...old, transfers: 0 }),
-  commands: {
-    transfer: (value, { tenant, owner }: Claim) => {
-      value.transfers++;
-      return (value.owners[tenant] = owner);
-    },
-  },
   reads: { transfers: (value) => value.transfers },
 });
 
-/** Another rule for an old command, without one command and one field. */
-export const withoutRelease = replicated({
-  version: 4,
-  before: withTransferCount,
-  migrate: ({ owners }) => ({ owners }),
+export const onlyNewest = replicated({
+  name: 'ledger',
+  version: 3,
+  initial: { owners: {} as Record<string, string>, transfers: 0 }, // Only for a new cluster.
   commands: {
-    // Owners are written in lower case from now on.
-    claim: (value, { tenant, owner }: Claim) => (value.owners[tenant] ??= owner.toLowerCase()),
-    transfer: (value, { tenant, owner }: Claim) => (value.owners[tenant] = owner.toLowerCase()),
+    claim: (value, { tenant, owner }: Claim) => (value.owners[tenant] ??= owner),
+    transfer: (value, { tenant, owner }: Claim) => (value.owners[tenant] = owner),
   },
-  reads: { ownerOf: (value, tenant: string) => value.owners[tenant] ?? null },
+  reads: { ownerOf: (value, tenant: string) => value.owners[tenant] ?? null, transfers: (value) => value.transfers },
 });

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import { VirtualCluster } from '../support/virtual-cluster.js';
-import { first, withoutRelease, withTransfer, withTransferCount } from './ledgers.js';
+import { first, onlyNewest, withTransfer, withTransferCount } from './ledgers.js';
 
 /** The commands and reads that callers use in every version. */
 type Ledger = typeof first;
 const VERSIONS: readonly (readonly [change: string, before: Ledger, after: Ledger, version: number])[] = [
   ['a command is added', first, withTransfer as unknown as Ledger, 2],
   ['a field is added', withTransfer as unknown as Ledger, withTransferCount as unknown as Ledger, 3],
-  ['a rule changes, and a command is removed', withTransferCount as unknown as Ledger, withoutRelease as unknown as Ledger, 4],
+  ['the earlier versions are deleted', withTransferCount as unknown as Ledger, onlyNewest as unknown as Ledger, 3],
 ];
 
 test.each(VERSIONS)('%s in a rolling upgrade, and no acknowledged command is lost', async (_, before, after, version) => {

@@ -1,4 +1,4 @@
-import { MemoryStorage, memoryStorage, RefusedError, type Replicated, replicated } from '@synod/core';
+import { colocated, RefusedError, type Replicated, replicated } from '@synod/core';
 import { describe, expect, expectTypeOf, test } from 'vitest';
 import { startSingleNode, VirtualCluster } from '../../support/virtual-cluster.js';
 
@@ -87,7 +87,7 @@ describe('replicated({ … }) refuses', () => {
     ],
     ['reads and queries', { initial: {}, commands: {}, reads: {}, queries: {} }, 'has both "reads" and "queries"'],
     ['a definition without commands', { initial: {} }, 'commands is undefined'],
-    ['a later version without the one before', { version: 2, initial: {}, commands: {} }, 'version is 2, but "before" is missing'],
+    ['a later version without the one before', { version: 2, commands: {} }, 'version is 2, but "before" is missing'],
     ['a migration without a previous version', { migrate: () => ({}), commands: {} }, '"migrate" is set, but "before" is missing'],
     ['an undefined previous version', { version: 2, before: undefined, migrate: () => ({}), commands: {} }, 'before is undefined'],
     [
@@ -108,15 +108,17 @@ describe('replicated({ … }) refuses', () => {
 test.each<[string, (old: { owners: Record<string, string> }) => unknown, string]>([
   ['returns nothing', (old) => void Object.assign(old, { changes: 0 }), 'returned undefined'],
   ['is async', async (old) => old, 'returned a Promise'],
-])('a migration that %s is refused at startup, because the state would be lost', async (_, migrate, message) => {
+])('a migration that %s does not take effect, because the state would be lost', async (_, migrate, message) => {
   const first = tenants();
-  const disk = new MemoryStorage();
-  const started = (part: Replicated<never>) => startSingleNode(memoryStorage(disk), part);
-  const node = await started(first as never);
-  await node.of(first).claim({ tenant: 't1', owner: 'ada' });
-  await node.stop();
+  const cluster = new VirtualCluster({ topology: colocated(['a']), parts: [first] }).startAll().autoAdvance();
+  await cluster.node('a').of(first).claim({ tenant: 't1', owner: 'ada' });
   const second = replicated({ version: 2, before: first, migrate, commands: {} } as never);
-  await expect(started(second as never)).rejects.toMatchObject({ name: 'ConfigurationError', message: expect.stringContaining(message) });
-  const again = await started(first as never);
+  const upgrade = cluster
+    .restart('a', { parts: [second] })
+    .of(second.group)
+    .upgrade();
+  await expect(upgrade).rejects.toMatchObject({ code: 'NEWER_VERSION' });
+  expect(cluster.log).toEqual([expect.stringContaining(message)]);
+  const again = cluster.restart('a', { parts: [first] });
   expect(await again.of(first).ownerOf('t1')).toBe('ada');
 });

@@ -161,6 +161,7 @@ export const observed = [await node.of(raffle).draw([]), await node.of(raffle).d
 await node.stop();`,
       expected: [{ error: 'no names' }, { winner: 'ada' }],
     },
+    printing(`${imports('replicated')}\n${COUNTERS}`, [2, 2]),
     printing(imports(IN_MEMORY), [2, 2]),
     {
       before: imports(IN_MEMORY),
@@ -214,7 +215,7 @@ export const observed = [total, health, node.status().state];`,
     },
   ],
   'docs/upgrade-your-application.md': [
-    ...new Array(4).fill({ excerptOf: 'test/docs/ledgers.ts' }),
+    ...new Array(3).fill({ excerptOf: 'test/docs/ledgers.ts' }),
     {
       before: "import { first, withTransfer } from '../../docs/ledgers.js';",
       replace: { '  storage:': '  runs: 2,\n  storage:' },

@@ -50,8 +50,10 @@ type IfAny<Reads, Then> = [keyof Reads] extends [never] ? unknown : Then;
 export interface ReplicatedOptions<State, Changes, Asked, Reads = None> extends ReplicatedFunctions<State, Changes, Asked, Reads> {
   /** The name of the value's group, which must be unique within the deployment. Defaults to `replicated`. */
   readonly name?: string;
-  /** The initial value: an object or an array of plain data. */
+  /** The initial value of a new group: an object or an array of plain data. The log records the first leader's. */
   readonly initial: State;
+  /** The version number, if the definitions of earlier versions were deleted. Defaults to 1. (`docs/upgrade-your-application.md`) */
+  readonly version?: number;
   /** The consensus protocol. Defaults to `multiPaxos()`. */
   readonly protocol?: ProtocolPart<ReplicatesStateMachine>;
 }
@@ -240,6 +242,7 @@ const defineValue = <Client, State>(given: object, parts: readonly ContainerModu
   const {
     name = before?.group.name ?? 'replicated',
     initial,
+    version = 1,
     commands,
     reads,
     queries,
@@ -262,11 +265,11 @@ const defineValue = <Client, State>(given: object, parts: readonly ContainerModu
   };
   const isNew = ([callName]: NamedCall): boolean => !next?.before.commands.includes(callName);
   const machine = valuePart(
-    next === undefined ? { ...rules, initial } : { ...next, ...rules, before: next.before.machine, isNew },
+    next === undefined ? { ...rules, initial, version } : { ...next, ...rules, before: next.before.machine, isNew },
     'replicated',
     reads === undefined ? 'as released' : 'now',
   ) as StatePart<State, NamedCall, unknown, NamedCall, unknown>;
-  const definition = { version: next?.version ?? 1, commands, reads, queries, parts };
+  const definition = { version, commands, reads, queries, parts };
   return new Replicated(
     group(name, protocol, machine, ...parts),
     Object.keys(commands),
@@ -296,7 +299,7 @@ const lookupIn = <Run>(functions: Readonly<Record<string, unknown>>, kind: strin
 
 /** Validates the `before` option, which gives the previous version of a replicated value. Throws `ConfigurationError` (`BAD_VERSION`). */
 const checkBefore = (given: object): void => {
-  if (!('before' in given)) return checkFirst(given);
+  if (!('before' in given)) return void checkFirst(given);
   const { before } = given;
   if (typeof before === 'object' && before !== null && 'machine' in before && 'commands' in before) return;
   throw new ConfigurationError(

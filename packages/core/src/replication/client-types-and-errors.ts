@@ -86,6 +86,9 @@ export interface LogClient<Command = unknown, Result = unknown, Query = unknown,
    * this version: it is irreversible, and older versions can no longer participate. A new log starts with the newest format. Rejects with
    * `RefusedError`: `OLD_NODES`, naming the nodes that do not support the format or do not respond, or `UNAVAILABLE` if there is no leader
    * that supports log formats.
+   *
+   * Also switches the state machine to this program's newest version, and resolves only once that version is active. Rejects with
+   * `NEWER_VERSION` if it is not active by the deadline.
    */
   upgrade(options?: SubmitOptions): Promise<number>;
 }

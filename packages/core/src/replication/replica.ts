@@ -12,18 +12,21 @@ import { ResultDigestLog, type ResultDigests } from './divergence/result-digests
 import type { SlotDigest } from './divergence/slot-digest.js';
 import { compareStates, type StateComparison } from './divergence/state-comparison.js';
 import type { BatchOutcome, CommandBatches, Executor, ExecutorParts } from './executor.js';
+import { checkLogStart } from './initial-snapshot.js';
 import { executorFor, executorOfCall } from './legacy/executor-selection.js';
 import { type FormatRules, rulesOfFormat } from './legacy/format-rules.js';
 import { type Outcome, replicatedSizeOf } from './log/batch-encoding.js';
 import { ChangeLog } from './log/change-feed-buffer.js';
 import { type Entry, EntryType, isSuperseded, versionOf } from './log/entry.js';
+import { migrationMarker } from './log/executed-batch-codec.js';
+import { InitialStateAssembler } from './log/initial-state.js';
 import { LogState } from './log/log-state.js';
 import type { Membership } from './log/membership-types-and-codecs.js';
 import { DEFAULT_SESSION_LIMITS, type SessionLimits, type SessionSummary, SessionTable } from './log/sessions.js';
 import { decodeSnapshotHeader, encodeSnapshotHeader } from './log/snapshot-header.js';
 import { MAX_EAGER_COPY_BYTES, RollbackLog } from './rollback-log.js';
 import type { Restoring, StateMachine, StateMachineCodecs, WriteTurnStatus } from './state-machine.js';
-import { answerVersionQuery, checkKnown, digestOf } from './versioned-machine.js';
+import { answerVersionQuery, checkKnown, digestOf, unwrapManagedState } from './versioned-machine.js';
 
 /** The outcome of a slot, for the proposer that waits for it. */
 export type SlotOutcome =
@@ -76,6 +79,7 @@ const utf8 = new TextEncoder();
  * from the log only is in `LogState`. A replica counts no votes: the caller of `execute` must pass only decided slots, in order.
  */
 export class Replica extends LogState {
+  readonly initial = new InitialStateAssembler();
   readonly #sessions: SessionTable;
   readonly #digests = new Digests(() => digestOf(this.machine));
   readonly #resultDigests = new ResultDigestLog();
@@ -215,6 +219,14 @@ export class Replica extends LogState {
   get version(): number {
     return this.machine.versions?.inForce ?? 1;
   }
+  /** The oldest version of the state machine that this program supports. */
+  get oldestVersion(): number {
+    return this.machine.versions?.known[0] ?? 1;
+  }
+  /** True if the state machine was defined with `replicated` or `state`. */
+  get isValue(): boolean {
+    return unwrapManagedState(this.machine) !== undefined;
+  }
   /** The newest version of the state machine that this program supports. */
   get newestVersion(): number {
     return this.machine.versions?.known.at(-1) ?? 1;
@@ -316,6 +328,7 @@ export class Replica extends LogState {
 
   #executeEntry(entry: Entry, skipped: ReadonlySet<number> | undefined): SlotOutcome | RolledBackBatch | undefined {
     const index = this.next;
+    if (this.format === 1) checkLogStart(this.machine, entry);
     this.#digests.beforeSlot(index);
     this.#executor.prepare();
     const previousTime = this.time;
@@ -323,11 +336,11 @@ export class Replica extends LogState {
     this.advanceTo(index + 1, this.time);
     switch (entry.type) {
       case EntryType.Open:
-        if (this.#isLate(entry)) return LATE;
+        if (this.#isLate(entry) || this.initial.isIncomplete) return LATE;
         return { outcome: 'opened', session: this.#sessions.open(nonceOf(entry.payload), index) };
       case EntryType.Batch: {
         if (skipped !== undefined) this.passed.add(index);
-        if (this.#sessions.isUnused) this.#history.prepareInitial();
+        if (!this.#rules.recordsInitialState && this.#sessions.isUnused) this.#history.prepareInitial();
         const admission = this.#sessions.admit(entry.session, entry.seq, entry.floor);
         // Detect a retry before checking lateness, so that a batch that was already executed is never reported as having had no effect.
         // Spec rule "end: it has not happened"
@@ -355,15 +368,28 @@ export class Replica extends LogState {
       case EntryType.Members:
       case EntryType.Settled:
         if (this.#isLate(entry)) return LATE;
-        this.follow(entry, index);
-        this.#setFormat(this.format);
+        this.#executeControlEntry(entry, index);
         // A new member has received no reports so far, and its own were not compared.
         if (entry.type !== EntryType.Barrier) this.#resultDigests.rewind();
-        this.#activateVersion(versionOf(entry) ?? 1, index);
         return undefined;
       default:
         return undefined;
     }
+  }
+
+  /** Executes an entry that may change the leader, the members, the format or the version, or hold a part of the initial state. */
+  #executeControlEntry(entry: Entry, index: number): void {
+    const { recordsInitialState } = this.#rules;
+    const needsInitial = this.initial.isIncomplete || (this.format === 1 && this.#sessions.size === 0);
+    this.follow(entry, index);
+    this.#setFormat(this.format);
+    const chunks = needsInitial ? this.initial.add(entry) : undefined;
+    if (this.initial.isIncomplete) return;
+    if (chunks !== undefined) {
+      this.#history.restore(chunks);
+      this.#setFormat(this.format);
+    } else if (!recordsInitialState && this.#rules.recordsInitialState && this.#sessions.isUnused) this.#history.prepareInitial();
+    this.#activateVersion(versionOf(entry) ?? 1, index);
   }
 
   query(bytes: Uint8Array): Outcome {
@@ -443,6 +469,7 @@ export class Replica extends LogState {
       sessions: this.#sessions.snapshot(),
       changes: this.changes.encode(),
       since,
+      initial: this.initial.encode(),
     });
     const isOnDisk = this.machine.onDisk !== undefined;
     return (function* () {
@@ -498,6 +525,7 @@ export class Replica extends LogState {
       if (head.since !== undefined) this.#executor.replaySince?.(head.since);
       this.#sessions.restore(head.sessions);
       this.changes.restore(head.next, head.changes);
+      this.initial.restore(head.initial);
       this.#digests.reset();
       this.restoreLog(head);
     };
@@ -535,6 +563,7 @@ export class Replica extends LogState {
       );
     }
     this.#history.add({ payload: undefined, at, passedOver: undefined, version });
+    if (this.version === version) this.changes.add(migrationMarker(index, this.time));
   }
 
   #advanceTime(index: number, time: number): void {

@@ -3,7 +3,10 @@ import type { StateMachine } from './state-machine.js';
 /** One version of a state machine: its rules, and its migration from the previous version's state. */
 export interface Version {
   readonly version: number;
-  /** Creates a fresh machine, or one with the state migrated from `before`, the previous version's machine. Does not modify `before`. */
+  /**
+   * Creates a machine with the state migrated from `before`, the previous version's machine, which is not modified. Without `before`, the
+   * first version has its initial state, and a later one is fit only for `restore`.
+   */
   create(before?: StateMachine): StateMachine;
   /** Like `create`, but an on-disk machine gets this version's persistent directory instead of a temporary one. */
   open?(before?: StateMachine): StateMachine;
@@ -11,6 +14,8 @@ export interface Version {
   remove?(): void;
   /** Closes a machine of any version that is no longer used. */
   release?(machine: StateMachine): void;
+  /** Logs a warning for the operator. */
+  warn?(message: string): void;
   /** True if the log switches to this version only at an operator's request (`upgrade`). */
   readonly waits?: boolean;
   /** Returns true if the previous version does not support the command. */

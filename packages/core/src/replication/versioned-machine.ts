@@ -14,20 +14,20 @@ export const checkVersion = (version: number, before = 1): number => {
   if (Number.isInteger(version) && version > before && version <= 0xffff_ffff) return version;
   throw new ConfigurationError(
     'BAD_VERSION',
-    `version is ${typeof version === 'string' ? JSON.stringify(version) : String(version)}, and the previous version is ${before}. Use a higher integer`,
+    `version is ${typeof version === 'string' ? JSON.stringify(version) : String(version)}${before === 0 ? '. Use a positive integer' : `, and the previous version is ${before}. Use a higher integer`}`,
   );
 };
 
 /**
  * Validates the options of a state machine that names no previous version (`before`). Throws `ConfigurationError` (`BAD_VERSION`) if they
- * set `migrate`, or a `version` other than 1.
+ * set `migrate`, or a later `version` without `initial`. Returns the version.
  */
-export const checkFirst = (options: object): void => {
-  const { version = 1 } = options as { readonly version?: unknown };
-  if (version === 1 && !('migrate' in options)) return;
+export const checkFirst = (options: object): number => {
+  const { version = 1 } = options as { readonly version?: number };
+  if (!('migrate' in options) && (version === 1 || 'initial' in options)) return checkVersion(version, 0);
   throw new ConfigurationError(
     'BAD_VERSION',
-    `${version === 1 ? '"migrate" is set' : `version is ${String(version)}`}, but "before" is missing. Pass the definition of the previous version, which is needed until all nodes support the new one`,
+    `${'migrate' in options ? '"migrate" is set' : `version is ${String(version)}`}, but "before" is missing. Pass the definition of the previous version. Once the status shows canDeleteBefore, replace "before" and "migrate" with "initial"`,
   );
 };
 
@@ -119,6 +119,15 @@ export const unwrapManagedState = (machine: object): ManagedState<unknown> | und
 export const digestOf = (machine: StateMachine): string | undefined =>
   machine.digest?.() ?? (machine instanceof VersionedMachine ? machine.digestOfValue : managedStateOf(machine)?.digest());
 
+/** Throws `ConfigurationError` (`BAD_VERSION`) if only one of two versions keeps its state on disk. `version` is that of `later`. */
+const checkSameStorage = (earlier: StateMachine, later: StateMachine, version: number): void => {
+  if ((earlier.onDisk === undefined) === (later.onDisk === undefined)) return;
+  throw new ConfigurationError(
+    'BAD_VERSION',
+    `version ${version} of the state machine differs from the previous version in "onDisk". Keep all versions on disk, or all in memory`,
+  );
+};
+
 /**
  * A state machine that delegates to the active version, and migrates to another version on request. It starts with the first version that
  * it supports.
@@ -126,7 +135,7 @@ export const digestOf = (machine: StateMachine): string | undefined =>
 export class VersionedMachine implements StateMachine, MachineVersions {
   readonly versions = this;
   #machine: StateMachine;
-  #activeVersion = 1;
+  #activeVersion: number;
   /** A spare instance of the state machine's newest version, which serves the calls that do not depend on the state. */
   readonly #newest: StateMachine;
   /** Manages one directory for each version of a state machine that keeps its state on disk. Undefined if the state is in memory. */
@@ -138,8 +147,10 @@ export class VersionedMachine implements StateMachine, MachineVersions {
 
   constructor(private readonly chain: readonly [Version, ...Version[]]) {
     const newest = chain.at(-1) as Version;
-    this.#machine = this.#createAt(1);
-    this.#newest = this.#createAt(newest.version);
+    this.#activeVersion = chain[0].version;
+    this.#machine = chain[0].create();
+    this.#newest = newest === chain[0] ? this.#machine : newest.create();
+    checkSameStorage(this.#machine, this.#newest, newest.version);
     const { undo, digest, codecs } = this.#newest;
     if (undo !== undefined) this.undo = (command) => (this.#machine.undo as NonNullable<typeof undo>)(command);
     if (digest !== undefined) this.digest = () => this.#prefixDigest(this.#machine.digest?.() ?? '');
@@ -191,8 +202,12 @@ export class VersionedMachine implements StateMachine, MachineVersions {
   switchTo(version: number): void {
     if (version === this.#activeVersion) return;
     const directories = this.#directories;
-    const migrate = (next: Version, before: StateMachine): StateMachine =>
-      directories !== undefined && next.version === version ? directories.migrate(before, version) : next.create(before);
+    const migrate = (next: Version, before: StateMachine): StateMachine => {
+      const after = directories !== undefined && next.version === version ? directories.migrate(before, version) : next.create(before);
+      const loss = managedStateOf(after)?.migrationLoss;
+      if (loss !== undefined) next.warn?.(`"migrate" returned something that is not data, and it was dropped: ${loss}`);
+      return after;
+    };
     this.#replace(this.#migrateSteps(this.#machine, this.#activeVersion, version, migrate), version);
   }
 
@@ -200,13 +215,15 @@ export class VersionedMachine implements StateMachine, MachineVersions {
   tryNewest(): void {
     const copy = this.#createAt(this.#activeVersion);
     copy.restore(this.#machine.snapshot());
-    const migrated = this.#migrateSteps(copy, this.#activeVersion, (this.chain.at(-1) as Version).version);
-    const loss = managedStateOf(migrated)?.migrationLoss;
-    if (loss !== undefined)
+    const migrated = this.#migrateSteps(copy, this.#activeVersion, (this.chain.at(-1) as Version).version, (next, before) => {
+      const after = next.create(before);
+      const loss = managedStateOf(after)?.migrationLoss;
+      if (loss === undefined) return after;
       throw new ConfigurationError(
         'BAD_STATE_MACHINE',
         `"migrate" returned something that is not data: ${loss}. Convert it to data, or leave it out`,
       );
+    });
     // Read a whole snapshot of the migrated state and discard it, so that the dry run throws if that state cannot be serialized.
     for (const _ of migrated.snapshot());
     this.#release(migrated);
@@ -284,9 +301,12 @@ export class VersionedMachine implements StateMachine, MachineVersions {
     };
   }
 
-  /** Creates a state machine of `version` by migrating a fresh one of the first version. The caller will replace its state. */
+  /** Creates a state machine of a known `version`, under the rules of the current log format. The caller must restore its state. */
   #createAt(version: number): StateMachine {
-    return this.#migrateSteps(this.chain[0].create(), 1, version);
+    const machine = (this.chain.find((each) => each.version === version) as Version).create();
+    const format = this.managedState?.format;
+    if (format !== undefined) managedStateOf(machine)?.setFormat(format);
+    return machine;
   }
 
   /**
@@ -297,18 +317,14 @@ export class VersionedMachine implements StateMachine, MachineVersions {
     machine: StateMachine,
     fromVersion: number,
     version: number,
-    migrate = (next: Version, before: StateMachine) => next.create(before),
+    migrate: (next: Version, before: StateMachine) => StateMachine,
   ): StateMachine {
     checkKnown(this, 'the log', version);
     return this.chain
       .filter((next) => next.version > fromVersion && next.version <= version)
       .reduce((before, next) => {
         const after = migrate(next, before);
-        if ((before.onDisk === undefined) !== (after.onDisk === undefined))
-          throw new ConfigurationError(
-            'BAD_VERSION',
-            `version ${next.version} of the state machine differs from the previous version in "onDisk". Keep all versions on disk, or all in memory`,
-          );
+        checkSameStorage(before, after, next.version);
         if (before !== this.#machine) this.#release(before);
         return after;
       }, machine);

@@ -3,6 +3,7 @@ import { sharedByCopies } from '../duplicate-package-support.js';
 import { ConfigurationError } from '../errors.js';
 import type { LogClient } from '../replication/client-types-and-errors.js';
 import type { StateMachine } from '../replication/state-machine.js';
+import { Entries } from '../replication/values/entries.js';
 import { type ApiStyle, checkInitialValue } from '../replication/values/initial-value.js';
 import type { OwnCopy } from '../replication/values/read-only-types.js';
 import { VALUE_CODECS } from '../replication/values/value-codecs.js';
@@ -105,7 +106,7 @@ export function stateMachine(
     if (before !== undefined) next?.migrate(before, now as never);
     return now;
   };
-  return partOf(next, factory, '', create);
+  return partOf(next ?? 1, factory, '', create);
 }
 
 /** A compile-time marker that carries the `State` type of a state machine module. */
@@ -185,7 +186,7 @@ export const valuePart = (
   if (typeof machine !== 'object' || typeof machine?.apply !== 'function')
     throw new ConfigurationError('BAD_STATE_MACHINE', 'state({ … }) has no function "apply". Pass an object with initial, apply and read');
   const next = 'before' in given ? (given as NextValue<unknown, unknown, unknown, unknown, unknown, unknown>) : undefined;
-  if (next === undefined) checkFirst(given);
+  const firstVersion = next === undefined ? checkFirst(given) : 1;
   if (next !== undefined && typeof next.migrate !== 'function')
     throw new ConfigurationError(
       'BAD_STATE_MACHINE',
@@ -198,18 +199,35 @@ export const valuePart = (
   const warning =
     next === undefined && machine.stateCodec === undefined ? checkInitialValue(`${maker}({ … }): initial`, machine.initial, apiStyle) : '';
   const codecs = { ...VALUE_CODECS[apiStyle], ...machine.codecs };
+  let isEntries: boolean | undefined;
   const create = (logWarning: LogWarning | undefined) => (before: StateMachine | undefined) => {
-    const initial = before === undefined || next === undefined ? machine.initial : runMigration(next, managedStateOf(before)?.copy());
+    const isBlank = next !== undefined && before === undefined;
+    const initial = next === undefined ? machine.initial : before === undefined ? {} : runMigration(next, managedStateOf(before)?.copy());
     const warn = (message: string): void => logWarning?.(`${maker}({ … }): ${message}`);
     const instance = valueMachine({ ...machine, query, initial, codecs }, warn, {
       before: before && managedStateOf(before),
       written: apiStyle,
+      blank: isBlank ? { holdsEntries: () => (isEntries ??= holdsEntries(part)) } : undefined,
     }) as StateMachine;
     const answer = instance.query.bind(instance);
     instance.query = (request) => noPromise(`state({ … }): ${readerName}`, answer(request));
     return instance;
   };
-  return partOf(next, create, warning);
+  const part: StatePart<unknown, unknown, unknown, unknown, unknown> = partOf(next ?? firstVersion, create, warning);
+  return part;
+};
+
+/**
+ * Returns true if the newest version of a value holds `entries()`, for a snapshot of an older format, which does not record that. Only
+ * migrating the initial value reveals it. If `migrate` needs real data, the previous version's kind is assumed.
+ */
+const holdsEntries = (part: object): boolean => {
+  const ignore = (): never => undefined as never;
+  let machine: StateMachine | undefined;
+  try {
+    for (const { factory } of MACHINE_CHAINS.get(part) ?? []) machine = factory(ignore, ignore)(machine);
+  } catch {}
+  return machine !== undefined && managedStateOf(machine)?.value instanceof Entries;
 };
 
 /**
@@ -233,13 +251,14 @@ const partWith = (chain: MachineChain, warning: string): StatePart<unknown, unkn
   return part;
 };
 
+/** `next` links the definition to the previous version, or is the definition's version number if there is none. */
 const partOf = (
-  next: NextVersion<object, never> | undefined,
+  next: NextVersion<object, never> | number,
   factory: MachineDefinition['factory'],
   warning = '',
   source?: MachineSource,
 ): StatePart<unknown, unknown, unknown, unknown, unknown> => {
-  if (next === undefined) return partWith([{ version: 1, factory, remark: warning, ...(source && { source }) }], warning);
+  if (typeof next === 'number') return partWith([{ version: next, factory, remark: warning, ...(source && { source }) }], warning);
   const { before, isNew } = next;
   const earlier = MACHINE_CHAINS.get(before);
   if (earlier === undefined)

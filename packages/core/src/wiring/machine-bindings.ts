@@ -114,6 +114,7 @@ const build = (chain: MachineChain, { warn }: MachineOwner, instances: MachineIn
       };
     return {
       ...rest,
+      warn,
       create: factory(warn, instance()),
       open: factory(warn, instance(rest.version)),
       release: (machine) => {
@@ -122,7 +123,7 @@ const build = (chain: MachineChain, { warn }: MachineOwner, instances: MachineIn
       remove: () => instances.remove(rest.version),
     };
   }) as [Version, ...Version[]];
-  return versions.length > 1 ? new VersionedMachine(versions) : (versions[0].open as Version['create'])();
+  return versions.length > 1 || versions[0].version > 1 ? new VersionedMachine(versions) : (versions[0].open as Version['create'])();
 };
 
 /**

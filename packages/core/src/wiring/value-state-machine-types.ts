@@ -22,7 +22,10 @@ export interface SyncFunctions<Apply, Read> {
 /** A state machine whose whole state is one small plain-data value, which only `apply` can modify. */
 export interface ReadableValue<State, Command, Result, Query, Answer>
   extends Omit<ValueMachine<State, Command, Result, Query, Answer>, 'apply' | 'query'>,
-    ReadOnlyFunctions<State, Command, Result, Query, Answer> {}
+    ReadOnlyFunctions<State, Command, Result, Query, Answer> {
+  /** The version number, if the definitions of earlier versions were deleted. Defaults to 1. */
+  readonly version?: number;
+}
 
 type Reader = ValueMachine<unknown, unknown, unknown, unknown, unknown>['query'];
 

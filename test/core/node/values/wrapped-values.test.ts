@@ -41,7 +41,8 @@ test('a wrapped value has the rules of format 8, and is rolled back without a co
   const client = (await startSingleNode(wrapped)).of(wrapped);
   const outcomes = await outcomesOf(client, ['a', 'throw', 'function', 'b']);
   expect(outcomes).toEqual([new Set('a'), 'COMMAND_THREW', 'NOT_PLAIN_DATA', new Set('ab')]);
-  expect(restore).not.toHaveBeenCalled();
+  // Only the initial state was restored, from the log.
+  expect(restore).toHaveBeenCalledOnce();
 });
 
 test.each([7, 8])('a throw also rolls back the state of the wrapper, in a log that began with format %i', async (format) => {

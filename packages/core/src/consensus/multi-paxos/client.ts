@@ -1,4 +1,4 @@
-import { catchError, concatMap, ignoreElements, lastValueFrom, type Observable, of } from 'rxjs';
+import { catchError, concatMap, ignoreElements, lastValueFrom, type Observable, of, type SchedulerLike } from 'rxjs';
 import type { Change, ChangedState, Changes, ChangesOptions } from '../../replication/change-feed-types.js';
 import {
   type LogClient,
@@ -34,6 +34,7 @@ import type {
   Upgrade,
   Upgraded,
 } from './messages.js';
+import { awaitVersion } from './versions/await-version.js';
 import { UpgradeCalls } from './versions/format-upgrade-client.js';
 import { VersionGate } from './versions/version-gate.js';
 
@@ -71,6 +72,9 @@ export class MultiPaxosClient implements LogClient, GivesState {
     newReplica?: () => Replica,
     /** Returns the state machine version that a command requires. Absent if there is only one version. */
     requiredVersion?: (command: unknown) => number,
+    /** The newest state machine version in this program, which `upgrade` waits for. */
+    private readonly newestVersion = 1,
+    private readonly scheduler?: SchedulerLike,
   ) {
     if (requiredVersion !== undefined) this.#versions = new VersionGate(requiredVersion, (options) => this.#activeVersion(options));
     this.#calls = new LogCalls(multiPaxosClientPort, codecs, validate, commandBytes, results);
@@ -117,7 +121,13 @@ export class MultiPaxosClient implements LogClient, GivesState {
   }
 
   upgrade(options?: SubmitOptions): Promise<number> {
-    return this.#upgrades.start(options);
+    if (this.newestVersion === 1) return this.#upgrades.start(options);
+    return awaitVersion(this.newestVersion, options, {
+      now: () => this.multiPaxosClientPort.now(),
+      requestUpgrade: (deadline) => this.#upgrades.start({ deadline }),
+      readVersion: (deadline) => lastValueFrom(this.#activeVersion({ deadline })),
+      scheduler: this.scheduler,
+    });
   }
 
   changeMembers(changes: MemberChanges, options?: SubmitOptions): Promise<void> {

@@ -1,10 +1,12 @@
 import type { ServiceIdentifier } from 'inversify';
+import type { SchedulerLike } from 'rxjs';
 import type { Actor, ActorContext } from '../../actor/actor.js';
 import type { Effects } from '../../actor/effect.js';
 import type { Message } from '../../actor/envelope.js';
 import { extended, type Role, react } from '../../actor/role-to-actor.js';
 import { ConfigurationError } from '../../errors.js';
 import { batchOf } from '../../replication/codec.js';
+import { initialSnapshotOf } from '../../replication/initial-snapshot.js';
 import { ChangeLog } from '../../replication/log/change-feed-buffer.js';
 import { Replica } from '../../replication/replica.js';
 import type { StateMachine } from '../../replication/state-machine.js';
@@ -15,6 +17,7 @@ import {
   NODE_IDENTITY,
   ONE_OF_MANY,
   QUORUMS_AT_FIRST,
+  SCHEDULER,
   STATE_MACHINE,
   STATE_MACHINES,
   type StateMachines,
@@ -104,9 +107,11 @@ export const replicatedLog = (given: LogVariant, settings: MultiPaxosSettings = 
       [PLACEMENT, OPTIONS, STATE_MACHINE],
     );
     bind(LEADER).toResolvedValue(
-      (placement, options, strategies) =>
-        actor(options, (context, effects) => protocol.leader(context, effects, placement, options, strategies), placement),
-      [PLACEMENT, OPTIONS, STRATEGIES],
+      (placement, options, given, machine) => {
+        const strategies = { ...given, initialState: () => initialSnapshotOf(machine) };
+        return actor(options, (context, effects) => protocol.leader(context, effects, placement, options, strategies), placement);
+      },
+      [PLACEMENT, OPTIONS, STRATEGIES, STATE_MACHINE],
     );
     bind(ACCEPTOR).toResolvedValue(
       (placement, options, strategies) =>
@@ -133,8 +138,16 @@ export const replicatedLog = (given: LogVariant, settings: MultiPaxosSettings = 
           strategies: LeaderStrategies,
           machine: StateMachine,
           machines: StateMachines | undefined,
-        ) => buildProtocol(protocol, options, placement, strategies, machine, machines),
-        [OPTIONS, PLACEMENT, STRATEGIES, STATE_MACHINE, { serviceIdentifier: STATE_MACHINES, optional: true }],
+          scheduler: SchedulerLike | undefined,
+        ) => buildProtocol(protocol, options, placement, strategies, machine, machines, scheduler),
+        [
+          OPTIONS,
+          PLACEMENT,
+          STRATEGIES,
+          STATE_MACHINE,
+          { serviceIdentifier: STATE_MACHINES, optional: true },
+          { serviceIdentifier: SCHEDULER, optional: true },
+        ],
       )
       .inSingletonScope();
   });
@@ -183,6 +196,7 @@ const buildProtocol = (
   { picks, election }: LeaderStrategies,
   machine: StateMachine,
   machines?: StateMachines,
+  scheduler?: SchedulerLike,
 ): Protocol => ({
   name,
   entry: 'proposer',
@@ -214,7 +228,7 @@ const buildProtocol = (
     const { sessions, resultBytes } = options;
     return `${placement.quorum.fingerprint} ${fingerprint}${JSON.stringify([sessions.sessions, sessions.bytes, sessions.outstanding, resultBytes])}`;
   },
-  client: (port) => client(port, options, machine, machines),
+  client: (port) => client(port, options, machine, machines, scheduler),
   ...(changesMembers && { changesMembers: 'by call' }),
   status: (gauges) => logStatus(gauges, leaderlessReason(election)),
   brief: (gauges) => briefLogStatus(gauges, leaderlessReason(election)),
@@ -231,7 +245,13 @@ const buildProtocol = (
     ),
 });
 
-const client = (port: ClientPort, options: MultiPaxosOptions, machine: StateMachine, machines?: StateMachines): MultiPaxosClient => {
+const client = (
+  port: ClientPort,
+  options: MultiPaxosOptions,
+  machine: StateMachine,
+  machines?: StateMachines,
+  scheduler?: SchedulerLike,
+): MultiPaxosClient => {
   const codecs = codecsOf(machine);
   const replicated = new MultiPaxosClient(
     port,
@@ -242,6 +262,8 @@ const client = (port: ClientPort, options: MultiPaxosOptions, machine: StateMach
     batchOf(codecs.command),
     machines && (() => replicaOf(machines.create(), options)),
     machine.versions && ((command) => machine.versions?.needs(command) ?? 1),
+    machine.versions?.known.at(-1),
+    scheduler,
   );
   port.replies$.subscribe({
     next: (message) => replicated.onResponse(message as ProposerResponse),

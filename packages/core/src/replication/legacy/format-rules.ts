@@ -12,6 +12,10 @@ export interface FormatRules {
   readonly throwsAreResults: boolean;
   /** From format 10: replicas compare their writes, in addition to their results. */
   readonly comparesWrites: boolean;
+  /** From format 10: a new log records the initial state of a value, and a snapshot can be restored without `initial`. */
+  readonly recordsInitialState: boolean;
+  /** From format 10: `v8.serialize` refuses a `Map` or `Set` that has uncommitted deletions, instead of returning its old contents. */
+  readonly marksPendingChanges: boolean;
 }
 
 /** Returns the execution rules of a log format. Code outside `legacy/` asks this function instead of comparing formats. */
@@ -21,4 +25,6 @@ export const rulesOfFormat = (format: number): FormatRules => ({
   ignoresSupersededTime: format >= TRACKED_FORMAT,
   throwsAreResults: format >= THROWN_RESULT_FORMAT,
   comparesWrites: format >= THROWN_RESULT_FORMAT,
+  recordsInitialState: format >= THROWN_RESULT_FORMAT,
+  marksPendingChanges: format >= THROWN_RESULT_FORMAT,
 });

@@ -23,6 +23,8 @@ export interface SnapshotHeader {
   readonly passed?: Uint8Array | undefined;
   /** Encoded state machine calls to replay after restoring the state that follows this header. Present if that state is an earlier copy. */
   readonly since?: Uint8Array | undefined;
+  /** The encoded parts of an initial state that is still incomplete (`InitialStateAssembler`). */
+  readonly initial?: Uint8Array | undefined;
 }
 
 const EMPTY_BYTES = new Uint8Array(0);
@@ -37,14 +39,15 @@ const noChanges = (next: number): Uint8Array => {
 
 /** Encodes a snapshot header. */
 export const encodeSnapshotHeader = (header: SnapshotHeader): Uint8Array => {
-  const { format, next, time, ballot = '', membership, sessions, passed, since, changes = passed && noChanges(next) } = header;
+  const { format, next, time, ballot = '', membership, sessions, passed, initial } = header;
+  const { since = initial && EMPTY_BYTES, changes = passed && noChanges(next) } = header;
   const members = membership === undefined ? EMPTY_BYTES : encodeMembership(membership);
   const formatFieldBytes = (format > 1 ? sizeOfAscii(ballot) : 0) + (format >= MEMBERS_FORMAT ? sizeOfBlob(members) : 0);
   const writer = new ByteWriter(
     21 +
       sessions.length +
       formatFieldBytes +
-      [changes, passed, since].reduce((size, blob) => size + (blob === undefined ? 0 : sizeOfBlob(blob)), 0),
+      [changes, passed, since, initial].reduce((size, blob) => size + (blob === undefined ? 0 : sizeOfBlob(blob)), 0),
   );
   writer.u8(format);
   writer.f64(next);
@@ -56,6 +59,7 @@ export const encodeSnapshotHeader = (header: SnapshotHeader): Uint8Array => {
   if (changes !== undefined) writer.blob(changes);
   if (passed !== undefined) writer.blob(passed);
   if (since !== undefined) writer.blob(since);
+  if (initial !== undefined) writer.blob(initial);
   return writer.bytes;
 };
 
@@ -71,9 +75,11 @@ export const decodeSnapshotHeader = (chunk: Uint8Array): SnapshotHeader => {
   const sessions = reader.blob();
   const changes = reader.remaining > 0 ? reader.blob() : undefined;
   const passed = reader.remaining > 0 ? reader.blob() : undefined;
-  const since = reader.remaining > 0 ? reader.blob() : undefined;
+  const calls = reader.remaining > 0 ? reader.blob() : undefined;
+  const initial = reader.remaining > 0 ? reader.blob() : undefined;
+  const since = initial === undefined ? calls : undefined;
   const membership = members.length === 0 ? undefined : decodeMembership(members);
-  return { format, next, time, ballot: ballot || undefined, membership, sessions, changes, passed, since };
+  return { format, next, time, ballot: ballot || undefined, membership, sessions, changes, passed, since, initial };
 };
 
 /**

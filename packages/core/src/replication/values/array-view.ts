@@ -1,11 +1,22 @@
 import { ValueIterator } from './iterator-base-class.js';
 import { ABSENT } from './mutation-digest.js';
 import { NotPlainError } from './plain-data.js';
-import { INSPECT, ProxyView } from './proxy-view.js';
+import { fillWhenPrinted, INSPECT, ProxyView } from './proxy-view.js';
 import { expose, isForeign, Owned, rawOf } from './tracked-object-marker.js';
 import { type Adopt, beginWrite, type Container } from './transaction.js';
 
 class Placeholder extends Array<unknown> {
+  static {
+    fillWhenPrinted(Placeholder.prototype, (placeholder) => placeholder.#view.expose());
+  }
+
+  readonly #view: ArrayView;
+
+  constructor(view: ArrayView) {
+    super();
+    this.#view = view;
+  }
+
   [INSPECT](): object {
     return Array.prototype.slice.call(this);
   }
@@ -28,7 +39,7 @@ const indexOf = (key: string): number => {
 /** Proxy handler that tracks the writes to an array in a replicated value. */
 export class ArrayView extends ProxyView<unknown[]> implements Container {
   protected createPlaceholder(): object {
-    return new Placeholder();
+    return new Placeholder(this);
   }
 
   protected read(key: string | symbol): unknown {

@@ -28,6 +28,8 @@ export interface AdoptionPolicy {
   readonly onLoss?: (part: unknown, problem: string) => void;
   /** Called for each class instance, which loses its methods in the copy. */
   readonly onInstance?: (instance: object) => void;
+  /** Called for each object whose copy lacks some of its enumerable properties. */
+  readonly onDroppedKeys?: (owner: object, keys: readonly (string | symbol)[]) => void;
 }
 
 interface PendingCopy {
@@ -89,6 +91,7 @@ export class Adopter {
   #copy(value: object, depth: number): unknown {
     const kind = classify(value);
     if (kind === 'leaf') {
+      if (!ArrayBuffer.isView(value)) this.#reportLosses(value, kind);
       const image = imageOf(value as Leaf);
       this.#record(undefined, digestOfImage(image));
       return ownedLeaf(leafOf(typeOfLeaf(value as Leaf), image));
@@ -105,9 +108,25 @@ export class Adopter {
     }
     const shape = typeof kind === 'string' ? Shape.Record : kind;
     const contents = shape <= Shape.Dictionary ? this.#fieldsOf(value, shape, depth) : contentsOf(value, shape);
+    this.#reportLosses(value, contents.shape);
     const copy = ownedEmptyOf(shape);
     this.#pendingCopies.push({ copy, contents, depth });
     return copy;
+  }
+
+  /** Reports the properties that a copy of this kind lacks, and the methods of a subclass of a collection or date. */
+  #reportLosses(value: object, kind: Shape | 'leaf'): void {
+    const { onInstance, onDroppedKeys } = this.policy;
+    if (onDroppedKeys === undefined) return;
+    let dropped: readonly (string | symbol)[] = Object.getOwnPropertySymbols(value);
+    if (dropped.length > 0) dropped = dropped.filter((key) => Object.prototype.propertyIsEnumerable.call(value, key));
+    if (kind !== Shape.Record && kind !== Shape.Dictionary) {
+      if (isSubclassInstance(value)) onInstance?.(value);
+      const keys = kind === Shape.SparseArray ? [] : Object.keys(value);
+      const items = kind === Shape.Array ? (value as unknown[]).length : 0;
+      if (keys.length > items) dropped = [...keys.slice(items), ...dropped];
+    }
+    if (dropped.length > 0) onDroppedKeys(value, dropped);
   }
 
   /**
@@ -135,6 +154,13 @@ export class Adopter {
     if (this.policy.locate !== undefined) throw new NotPlainError(`${this.policy.locate(part)}${problem}`);
   }
 }
+
+/** True if a collection or date has a prototype in addition to its built-in one and `Object.prototype`, in any realm. */
+const isSubclassInstance = (value: object): boolean => {
+  let prototypes = 0;
+  for (let each = Object.getPrototypeOf(value); each !== null; each = Object.getPrototypeOf(each)) prototypes++;
+  return prototypes > 2;
+};
 
 /** Describes an object whose contents are not its enumerable properties, such as a `Blob` or an iterator. Undefined for other objects. */
 export const hiddenContents = (value: object): string | undefined => {

@@ -5,7 +5,7 @@ import { Entries } from './entries.js';
 import { locate } from './find-path.js';
 import { isNotPlain } from './plain-data.js';
 import { pathTo } from './property-paths.js';
-import { lostMethodsOf } from './warnings.js';
+import { lossWarnings, lostMethodsOf } from './warnings.js';
 
 /**
  * The API style of a program: `now` if it defines `reads` or `read`; `as released` if it defines the older `queries` or `query`, or
@@ -41,13 +41,15 @@ const instanceWarning = (label: string, instance: object): string => {
 };
 
 /**
- * Returns a warning if the initial value has a part that commands may not store, such as a getter; otherwise ''. Earlier releases accepted
- * such parts in `initial`, so they are not refused.
+ * Returns a warning if the initial value has a part that commands may not store, such as a getter, or that its copy drops; otherwise
+ * ''. Earlier releases accepted such parts in `initial`, so they are not refused.
  */
 const unstorableWarning = (label: string, initial: unknown): string => {
   try {
-    new Adopter({ locate: (part) => locate(initial, part) }).adopt(initial);
-    return '';
+    let warning = '';
+    const pathOf = (part: unknown): string => locate(initial, part);
+    new Adopter({ locate: pathOf, ...lossWarnings(label, (_kind, message) => (warning ||= message), pathOf) }).adopt(initial);
+    return warning;
   } catch (error) {
     if (!isNotPlain(error)) throw error;
     return `${label}${error.found}, so commands see only a fixed copy of its data. ${REMEDY}`;

@@ -100,11 +100,13 @@ export class CustomCodecState<State> implements SingleValue<State> {
   format: number | undefined;
   #value: State;
 
+  /** If `isBlank` is true, `initial` is a placeholder until the state is restored, and the codec may not support it. */
   constructor(
     initial: State,
     private readonly codec: Codec<State>,
+    isBlank = false,
   ) {
-    this.#value = codec.decode(codec.encode(initial));
+    this.#value = isBlank ? initial : codec.decode(codec.encode(initial));
   }
 
   get value(): State {

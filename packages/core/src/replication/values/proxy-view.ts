@@ -6,6 +6,33 @@ import { activeTransaction } from './transaction.js';
 export const INSPECT = Symbol.for('nodejs.util.inspect.custom');
 
 /**
+ * Makes the placeholders of a class printable by `console.dir`, which bypasses both the traps and `INSPECT`. It does read the target's
+ * `Symbol.toStringTag` before it lists the keys, so that getter fills the placeholder with the current contents.
+ */
+export const fillWhenPrinted = <Placeholder extends object>(
+  prototype: Placeholder,
+  proxyOf: (placeholder: Placeholder) => object,
+): void => {
+  // Without a constructor of its own, a placeholder is printed as a plain object or array.
+  Reflect.deleteProperty(prototype, 'constructor');
+  Object.defineProperty(prototype, Symbol.toStringTag, {
+    get(this: Placeholder): undefined {
+      if (this === prototype) return;
+      const proxy = proxyOf(this);
+      empty(this);
+      for (const key of Object.keys(proxy))
+        Object.defineProperty(this, key, { value: Reflect.get(proxy, key), writable: true, enumerable: true, configurable: true });
+      if (Array.isArray(this)) this.length = (proxy as unknown[]).length;
+    },
+  });
+};
+
+const empty = (placeholder: object): void => {
+  if (Array.isArray(placeholder)) placeholder.length = 0;
+  for (const key of Object.keys(placeholder)) Reflect.deleteProperty(placeholder, key);
+};
+
+/**
  * The proxy through which commands see a record or an array.
  *
  * Its target is an empty placeholder, not the raw object, because `Object.freeze` irreversibly freezes the target. Freezing, sealing or
@@ -113,6 +140,7 @@ export abstract class ProxyView<Raw extends object> implements ProxyHandler<obje
 
   #mirror(target: object): object {
     if (target !== this.#placeholder) return target;
+    empty(target);
     for (const key of this.keys()) Reflect.defineProperty(target, key, this.getOwnPropertyDescriptor(target, key) as PropertyDescriptor);
     Object.setPrototypeOf(target, this.getPrototypeOf());
     this.#placeholder = undefined;

@@ -1,10 +1,20 @@
 import { RECORD } from './native-container-operations.js';
-import { INSPECT, ProxyView } from './proxy-view.js';
+import { fillWhenPrinted, INSPECT, ProxyView } from './proxy-view.js';
 import { expose, type TableReader } from './tracked-object-marker.js';
 import { activeTransaction } from './transaction.js';
 import { Table } from './transactional-container.js';
 
 class Placeholder {
+  static {
+    fillWhenPrinted(Placeholder.prototype, (placeholder) => placeholder.#view.expose());
+  }
+
+  readonly #view: RecordView;
+
+  constructor(view: RecordView) {
+    this.#view = view;
+  }
+
   [INSPECT](): object {
     return { ...this };
   }
@@ -16,7 +26,7 @@ export class RecordView extends ProxyView<Record<string | symbol, unknown>> {
   table: Table | undefined;
 
   protected createPlaceholder(): object {
-    return new Placeholder();
+    return new Placeholder(this);
   }
 
   protected read(key: string | symbol): unknown {

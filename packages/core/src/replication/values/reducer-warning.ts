@@ -35,10 +35,7 @@ export class ReducerWarning {
     }
   }
 
-  /**
-   * Stops checking whether `apply` is a reducer. Call it when the initial state is replaced, because the check compares the state with the
-   * initial one.
-   */
+  /** Stops checking whether `apply` is a reducer. */
   end(): void {
     this.#isDone = true;
   }

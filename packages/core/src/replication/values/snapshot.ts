@@ -44,7 +44,26 @@ const MIN_REMEMBERED_ITEMS = 256;
 
 const codec = msgpack<readonly [tags: Uint8Array, operands: readonly unknown[]]>();
 
-export const isSnapshotHeader = (chunk: Uint8Array): boolean => sameBytes(chunk, HEADER);
+/** From log format 10 on, the header of a value whose root is a map records how commands see that map. */
+const MAP_HEADERS = {
+  Map: Uint8Array.of(...HEADER, ...new TextEncoder().encode(' Map')),
+  entries: Uint8Array.of(...HEADER, ...new TextEncoder().encode(' entries')),
+};
+type MapKind = keyof typeof MAP_HEADERS;
+
+export const mapKindIn = (header: Uint8Array): MapKind | undefined =>
+  sameBytes(header, MAP_HEADERS.Map) ? 'Map' : sameBytes(header, MAP_HEADERS.entries) ? 'entries' : undefined;
+
+/** Replaces the header of a snapshot with the one for a map of this kind. */
+export function* withMapKind(chunks: Iterable<Uint8Array>, kind: MapKind): Generator<Uint8Array, void, undefined> {
+  let isHeader = true;
+  for (const chunk of chunks) {
+    yield isHeader ? MAP_HEADERS[kind].slice() : chunk;
+    isHeader = false;
+  }
+}
+
+export const isSnapshotHeader = (chunk: Uint8Array): boolean => sameBytes(chunk, HEADER) || mapKindIn(chunk) !== undefined;
 
 interface Frame {
   readonly contents: Contents;

@@ -66,8 +66,8 @@ export class TrackedValue {
   }
 
   /** Starts a slot transaction. Follow it with any number of `run` calls, and then `commit` or `rollback`. */
-  begin(): void {
-    this.#slot = new Transaction(this.#openSnapshots());
+  begin(marksPendingChanges = false): void {
+    this.#slot = new Transaction(this.#openSnapshots(), marksPendingChanges);
     this.#outerClone = wrapClone();
   }
 

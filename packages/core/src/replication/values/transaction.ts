@@ -76,7 +76,11 @@ export class Transaction {
   #savedImages = 0;
   #commandUndoLog: UndoRecord | undefined;
 
-  constructor(public snapshots: readonly OpenSnapshot[]) {}
+  /** If `marksPendingChanges` is true, a `Map` or `Set` gets a marker while it lacks some of the transaction's changes (`CollectionTable`). */
+  constructor(
+    public snapshots: readonly OpenSnapshot[],
+    readonly marksPendingChanges = false,
+  ) {}
 
   /** Makes this the transaction that records all writes. Returns the previously active transaction, which must be passed to `leave`. */
   enter(): Transaction | undefined {

@@ -116,6 +116,12 @@ export class Table<Native extends Storage = Storage> implements Container {
   }
 }
 
+/**
+ * A key that the underlying collection holds while it lacks deferred changes. Native code bypasses the overlay, and would silently return
+ * stale contents. It cannot serialize a symbol, so it throws instead, and quotes this description.
+ */
+const PENDING_CHANGES = Symbol('this Map or Set has uncommitted changes. Pass structuredClone(it) instead');
+
 /** Transactional access to a `Map` or `Set`, which adds `size`, `clear` and support for iterators. */
 export class CollectionTable extends Table<CollectionStorage> {
   get size(): number {
@@ -130,6 +136,7 @@ export class CollectionTable extends Table<CollectionStorage> {
     const overlay = this.overlayOf(transaction);
     this.#save(overlay);
     this.storage.clear(this.raw);
+    overlay.takeDeleted();
     for (const key of overlay.appended.keys()) overlay.removeAppended(key);
   }
 
@@ -139,8 +146,26 @@ export class CollectionTable extends Table<CollectionStorage> {
     if (overlay === undefined || !overlay.deleted.has(key)) return false;
     // Once iterators have skipped more deleted keys than the container has entries, apply the deferred deletions now. Otherwise draining a
     // queue from its head would take quadratic time.
-    if (++overlay.skipped > this.storage.size(this.raw) && overlay.owner === activeTransaction()) this.#save(overlay);
+    if (++overlay.skipped > this.storage.size(this.raw) && overlay.owner === activeTransaction()) {
+      this.#save(overlay);
+      this.#mark(overlay);
+    }
     return true;
+  }
+
+  protected override overlayOf(owner: Transaction): Overlay {
+    const overlay = super.overlayOf(owner);
+    this.#mark(overlay);
+    return overlay;
+  }
+
+  /** Adds `PENDING_CHANGES` as a key whose deletion is deferred, which hides it from commands and removes it on commit. */
+  #mark(overlay: Overlay): void {
+    const { raw, storage } = this;
+    if (!overlay.owner.marksPendingChanges || storage.has(raw, PENDING_CHANGES)) return;
+    storage.set(raw, PENDING_CHANGES, undefined);
+    overlay.owner.onRollback(() => storage.delete(raw, PENDING_CHANGES));
+    overlay.deferDeletion(PENDING_CHANGES);
   }
 
   /** Saves a full copy of the container in the undo log, and then applies the deferred deletions to the container. */

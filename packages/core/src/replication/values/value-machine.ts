@@ -3,7 +3,7 @@ import { oneLine } from '../../text/sanitize-line.js';
 import { formatThrown } from '../apply-errors.js';
 import type { Codec } from '../codec.js';
 import { describeValue } from '../divergence/first-difference.js';
-import type { At, Restoring, StateMachine, StateMachineCodecs } from '../state-machine.js';
+import type { At, StateMachine, StateMachineCodecs } from '../state-machine.js';
 import { Entries } from './entries.js';
 import { CustomCodecState, type ManagedState, type SingleValue, type WarnOnce } from './managed-state.js';
 import { ReducerWarning } from './reducer-warning.js';
@@ -87,14 +87,12 @@ export const valueMachine = <State, Command, Result, Query, Answer>(
     );
   };
   const managed: SingleValue<State> =
-    stateCodec === undefined ? new ValueState(initial, stateOrigin, warnOnce) : new CustomCodecState(initial, stateCodec);
-  // Warn if the user's `migrate` returned non-data that was dropped. Dry runs and copies of the state machine, which have no log format,
-  // stay silent.
-  if (managed.migrationLoss !== undefined && managed.format !== undefined)
-    warn(`"migrate" returned something that is not data, and it was dropped: ${managed.migrationLoss}`);
+    stateCodec === undefined
+      ? new ValueState(initial, stateOrigin, warnOnce)
+      : new CustomCodecState(initial, stateCodec, stateOrigin.blank !== undefined);
   const reducerWarning = new ReducerWarning(managed.value, warn);
   // Turn off the check for an `apply` written as a reducer if the state is `entries()`: a map with methods is unlikely to be used that way.
-  if (initial instanceof Entries) reducerWarning.end();
+  if (initial instanceof Entries || stateOrigin.blank !== undefined) reducerWarning.end();
   let hasWarnedAsync = false;
   /**
    * Set once the user's `undo` has created a rollback function for the next command. `isNeeded` becomes false if that command throws,
@@ -142,16 +140,6 @@ export const valueMachine = <State, Command, Result, Query, Answer>(
       if (request.isNeeded) outsideCommand(() => void revert());
     };
   };
-  const restoring = (): Restoring => {
-    const { add, finish } = managed.restoring();
-    return {
-      add,
-      finish() {
-        reducerWarning.end();
-        finish();
-      },
-    };
-  };
   const machine: StateMachine<Command, Result, Query, Answer> & { takeWriteDigest(): number } = {
     apply(command, at) {
       const result = execute(command, at);
@@ -170,11 +158,11 @@ export const valueMachine = <State, Command, Result, Query, Answer>(
       ),
     snapshot: () => valueSnapshot(managed.snapshot()),
     restore(chunks) {
-      const state = restoring();
+      const state = managed.restoring();
       for (const chunk of chunks) state.add(chunk);
       state.finish();
     },
-    restoring,
+    restoring: () => managed.restoring(),
     takeWriteDigest: () => managed.takeWriteDigest(),
     ...(undo && { undo: (command: Command) => undoOf(undo, command) }),
     ...(validate && { validate }),

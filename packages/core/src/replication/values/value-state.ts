@@ -4,6 +4,7 @@ import { resetContexts } from '../command-context.js';
 import { compatibleSnapshot } from '../legacy/compatible-snapshot.js';
 import { DataState } from '../legacy/data-state.js';
 import { EntriesState } from '../legacy/entries-state.js';
+import { rulesOfFormat } from '../legacy/format-rules.js';
 import type { LegacyState } from '../legacy/legacy-state.js';
 import { losesMethods, msgpackCopy } from '../legacy/msgpack-copy.js';
 import { EXACT_FORMAT, TRACKED_FORMAT } from '../log/entry.js';
@@ -14,16 +15,21 @@ import { Entries } from './entries.js';
 import { locate } from './find-path.js';
 import type { ApiStyle } from './initial-value.js';
 import type { ManagedState, SlotTransaction, WarnOnce } from './managed-state.js';
-import { isSnapshotHeader, SnapshotReader, SnapshotWriter } from './snapshot.js';
+import { isSnapshotHeader, mapKindIn, SnapshotReader, SnapshotWriter, withMapKind } from './snapshot.js';
 import { expose } from './tracked-object-marker.js';
 import { TrackedValue } from './tracked-value.js';
-import { instanceWarner, isDevelopment, writingReadMessage } from './warnings.js';
+import { isDevelopment, lossWarnings, writingReadMessage } from './warnings.js';
 
 /** How a state was created: from which previous version of the state machine, if any, and with which API style (`written`). */
 export interface StateOrigin {
   /** The state of the state machine's previous version, if the initial value is the result of migrating that state. */
   readonly before?: ManagedState<unknown> | undefined;
   readonly written?: ApiStyle;
+  /**
+   * Present if the initial value is a placeholder until the state is restored. `holdsEntries` is consulted if the snapshot does not record
+   * whether the value is `entries()`.
+   */
+  readonly blank?: { holdsEntries(): boolean } | undefined;
 }
 
 /** Max size in bytes of a state for which a digest is computed for operators to compare. */
@@ -59,26 +65,26 @@ export class ValueState<State> implements ManagedState<State> {
   #isFormatless = false;
   #hasDigest: boolean;
   #rolledBack: { readonly error: unknown } | undefined;
-  readonly #isEntries: boolean;
+  #isEntries: boolean;
+  readonly #blank: StateOrigin['blank'];
   readonly #apiStyle: ApiStyle;
   /** If the state is an `entries()` map: the `Entries` object that commands receive, cached together with the map that it wraps. */
   #facade: { readonly map: unknown; readonly entries: Entries<unknown> } | undefined;
 
   constructor(
     initial: State,
-    { before, written = 'now' }: StateOrigin,
+    { before, written = 'now', blank }: StateOrigin,
     private readonly warnOnce: WarnOnce,
   ) {
     this.format = before?.format;
     this.#apiStyle = written;
     this.#isEntries = initial instanceof Entries;
     this.#hasDigest = !this.#isEntries;
-    this.#initial = before === undefined ? { value: initial } : undefined;
-    if (before === undefined) this.#state = this.#legacyOf(initial, 'own');
+    this.#blank = blank;
+    this.#initial = before === undefined && blank === undefined ? { value: initial } : undefined;
+    if (blank !== undefined) this.#state = this.#trackedOf(this.#toOwned(initial));
+    else if (before === undefined) this.#state = this.#legacyOf(initial, 'own');
     else {
-      // A dry run of a state migration, which has no log format, passes through several versions at once. Carry forward what an earlier
-      // step dropped, so that it is reported at the end; a real migration reports it at each step.
-      if (before.format === undefined) this.migrationLoss = before.migrationLoss;
       const owned = this.#adoptMigrated(initial);
       const isTracked = before.format !== undefined && this.isTracked;
       this.#state = isTracked ? this.#trackedOf(owned) : this.#legacyOf(this.#copyForFormat(initial), 'as it is');
@@ -143,7 +149,7 @@ export class ValueState<State> implements ManagedState<State> {
   beginSlot(): SlotTransaction | undefined {
     const state = this.#current();
     if (!(state instanceof TrackedValue)) return undefined;
-    state.begin();
+    state.begin(rulesOfFormat(this.format ?? 1).marksPendingChanges);
     return new ValueSlot(state, this.#resetContexts);
   }
 
@@ -200,22 +206,32 @@ export class ValueState<State> implements ManagedState<State> {
 
   snapshot(): Iterable<Uint8Array> {
     const state = this.#current();
+    if (state instanceof TrackedValue && state.root instanceof Map && rulesOfFormat(this.format ?? 1).recordsInitialState)
+      return withMapKind(state.snapshot(), this.#isEntries ? 'entries' : 'Map');
     if (!(state instanceof TrackedValue) || this.format !== undefined) return state.snapshot();
     return compatibleSnapshot(state.root, this.#isEntries) ?? state.snapshot();
   }
 
   restoring(): Restoring {
     let reader: SnapshotReader | undefined;
+    let mapKind: ReturnType<typeof mapKindIn>;
     const legacyChunks: Uint8Array[] = [];
     return {
       add: (chunk) => {
         if (reader !== undefined) reader.add(chunk);
-        else if (legacyChunks.length === 0 && isSnapshotHeader(chunk)) reader = new SnapshotReader();
+        else if (legacyChunks.length === 0 && isSnapshotHeader(chunk)) [reader, mapKind] = [new SnapshotReader(), mapKindIn(chunk)];
         else legacyChunks.push(chunk);
       },
       finish: () => {
+        const root = reader?.finish();
+        if (this.#blank !== undefined) {
+          const mayBeEntries = reader === undefined || root instanceof Map;
+          this.#isEntries = mapKind === undefined ? mayBeEntries && this.#blank.holdsEntries() : mapKind === 'entries';
+          this.#hasDigest = !this.#isEntries;
+          if (this.#isPristine && this.#isEntries && reader === undefined) this.#state = this.#legacyOf(new Entries() as State, 'own');
+        }
         if (reader === undefined) this.#restoreLegacy(legacyChunks);
-        else this.#install(reader.finish());
+        else this.#install(root);
         this.#isPristine = false;
         this.migrationLoss = undefined;
       },
@@ -286,7 +302,12 @@ export class ValueState<State> implements ManagedState<State> {
     const onLoss = (part: unknown, problem: string): void => {
       this.migrationLoss ??= `value${locate(root, part)}${problem}`;
     };
-    return new Adopter({ onLoss }).adopt(root);
+    const warnings = lossWarnings(
+      '"migrate"',
+      (_kind, message) => this.warnOnce('initial', message),
+      (part) => locate(root, part),
+    );
+    return new Adopter({ onLoss, ...warnings }).adopt(root);
   }
 
   #install(root: unknown): void {
@@ -296,7 +317,7 @@ export class ValueState<State> implements ManagedState<State> {
 
   #trackedOf(root: unknown): TrackedValue {
     const pathTo = (part: unknown): string => locate(tracked.root, part);
-    const tracked: TrackedValue = new TrackedValue(root, { locate: pathTo, onInstance: instanceWarner(this.warnOnce, pathTo) });
+    const tracked: TrackedValue = new TrackedValue(root, { locate: pathTo, ...lossWarnings('a command', this.warnOnce, pathTo) });
     return tracked;
   }
 

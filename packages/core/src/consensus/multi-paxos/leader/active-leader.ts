@@ -81,7 +81,7 @@ export class ActiveLeader implements LeaderContext {
     private readonly peerTracker: PeerTracker,
     { ballot, placement, version }: ElectionResult,
     phase1: Phase1Result,
-    { phase2, confirmation, guard }: Pick<Required<LeaderStrategies>, 'phase2' | 'confirmation' | 'guard'>,
+    { phase2, confirmation, guard, initialState }: Required<LeaderStrategies>,
     parts: readonly LeaderPartClass[] = [],
   ) {
     const { truncation, nodeInfo, clocks } = peerTracker;
@@ -104,7 +104,7 @@ export class ActiveLeader implements LeaderContext {
     this.phase2 = phase2(leader);
     this.decisions = new Decisions(leader, this.phase2, this.backlog);
     this.reconfigurationFinalizer = new ReconfigurationFinalizer(leader);
-    this.barrier = new Barrier(leader, this.phase2, nodeInfo, this.backlog, learner, found);
+    this.barrier = new Barrier(leader, this.phase2, nodeInfo, this.backlog, learner, found, initialState);
     this.#age = new LeaderAge(leader, this.barrier);
     this.reads = new LinearizableReads(leader, this.phase2, this.decisions, confirmation);
     this.#checkQuorum = new CheckQuorum(context.self.node, placement, now);

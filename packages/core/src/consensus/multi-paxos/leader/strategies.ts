@@ -1,6 +1,7 @@
 import { ContainerModule, type ServiceIdentifier } from 'inversify';
 import type { Random } from '../../../actor/random.js';
 import { ConfigurationError } from '../../../errors.js';
+import type { InitialSnapshot } from '../../../replication/log/initial-state.js';
 import { ElectionTimeout, type TimeoutPolicy } from '../../election/election-timeout.js';
 import type { JointQuorum } from '../../membership/joint-quorum.js';
 import type { Roster } from '../members/membership-view.js';
@@ -68,6 +69,8 @@ export interface LeaderStrategies {
    * created for each ballot.
    */
   readonly guard?: (leader: Phase2Context) => Guard;
+  /** Returns the state to record at the start of a new log, if any. `replicatedLog` provides it, and a protocol only passes it on. */
+  readonly initialState?: () => InitialSnapshot | undefined;
 }
 
 /** Returns the default strategies, used where neither the group nor its protocol provides one. */
@@ -78,6 +81,7 @@ export const defaultStrategies = (roster: Roster): Required<LeaderStrategies> =>
   phase2: (leader) => new Proposals(leader, 'sparing'),
   confirmation: () => 'lease',
   guard: () => ({ takes: () => true }),
+  initialState: () => undefined,
 });
 
 const tokenOf = (name: string) => Symbol.for(`@synod/core/log/${name}`) as ServiceIdentifier<unknown>;

@@ -118,6 +118,7 @@ export const multiPaxosPhrases: Phrasebook = {
       return status === 'done' ? 'the change is done' : `the change is ${status === 'waiting' ? 'not done' : 'refused'}: ${reason}`;
     },
     takeOver: 'take over from {ballot}',
+    needsInitialState: 'the initial state is incomplete',
     canExecute: 'I know version {version} of the state machine',
     throwsAt: 'my state machine throws at slot {slot}',
     hasExecuted: 'I have executed slot {slot}',

@@ -1,6 +1,8 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
+import type { Entry } from '../../../replication/log/entry.js';
+import { initialPartOf } from '../../../replication/log/initial-state.js';
 import type { Replica } from '../../../replication/replica.js';
 import type { Roster } from '../members/membership-view.js';
 import { MESSAGE_CHUNK_BYTES } from '../message-size-limits.js';
@@ -34,12 +36,19 @@ export class Donor {
 
   /** Answers a learner that has all slots below `next`, with entries or a snapshot offer. */
   catchUp({ next }: CatchUp, requester: Address): void {
-    const entries = next < this.tail.first ? [] : this.tail.from(next, MESSAGE_CHUNK_BYTES);
+    const retained = next < this.tail.first ? [] : this.tail.from(next, MESSAGE_CHUNK_BYTES);
+    const entries = next === 0 && this.#dependsOnInitial(retained[0]) ? [] : retained;
     this.tail.onCatchUpRequest(requester.node, next, entries.length, this.context.now());
     if (next >= this.replica.next) return;
     if (entries.length === 0 && this.replica.isInDoubt) return;
     if (entries.length === 0) return this.effects.send(requester, { kind: 'snapshotOffer', next: this.replica.next });
     this.effects.send(requester, { kind: 'caughtUp', first: next, entries, commit: this.replica.next });
+  }
+
+  /** True if the log was upgraded, and a replay from its `first` entry would start from the requester's own `initial`. */
+  #dependsOnInitial(first: Entry | undefined): boolean {
+    const { replica } = this;
+    return first !== undefined && replica.rules.recordsInitialState && initialPartOf(first) === undefined && replica.isValue;
   }
 
   /** Sends the requested snapshot fragment. `read` creates a point-in-time view of the state. */

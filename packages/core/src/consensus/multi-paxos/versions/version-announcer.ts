@@ -28,6 +28,8 @@ export class VersionAnnouncer {
   #trialSucceeded = false;
   #announcements = 0;
   #nextTrialAt: number;
+  /** The slot after the last one in the log that the local acceptor recovered at startup. Undefined until it has reported that. */
+  #recoveredEnd: number | undefined;
 
   constructor(
     private readonly context: ActorContext,
@@ -37,6 +39,23 @@ export class VersionAnnouncer {
     private readonly catchingUp: { readonly behind: number },
   ) {
     this.#nextTrialAt = replica.next === 0 ? Number.NEGATIVE_INFINITY : context.now() + TRIAL_MIGRATION_DELAY_MS;
+  }
+
+  /** Handles the local acceptor's report that the log on its disk ends before slot `end`. */
+  found(end: number): void {
+    const wasUnknown = this.#isStateUnknown;
+    this.#recoveredEnd = end;
+    if (end > 0 && wasUnknown) this.#nextTrialAt = this.context.now() + TRIAL_MIGRATION_DELAY_MS;
+    else if (wasUnknown) this.announce();
+  }
+
+  /** True while a replicated value holds an initial state that may not be the group's state, so that `migrate` must not run on it. */
+  get #isStateUnknown(): boolean {
+    const { replica, roster } = this;
+    if (!replica.isValue) return false;
+    if (replica.next > 0) return replica.initial.isIncomplete;
+    const { node } = this.context.self;
+    return !roster.learners.includes(node) || (roster.acceptors.includes(node) && this.#recoveredEnd !== 0);
   }
 
   /**
@@ -53,7 +72,7 @@ export class VersionAnnouncer {
         kind: 'versionTimer',
       },
     );
-    if (!this.#canMigrate) return;
+    if (this.#isStateUnknown || !this.#canMigrate) return;
     const waits = this.replica.waitsForOperator;
     for (const node of this.roster.mayLead)
       this.effects.send(this.context.address('leader', node), { kind: 'canExecute', version: newestVersion, waits });

@@ -1,3 +1,4 @@
+import { rulesOfFormat } from '../../../../replication/legacy/format-rules.js';
 import {
   barrierEntry,
   type Entry,
@@ -7,7 +8,9 @@ import {
   GIVEN_UP_FORMAT,
   VERSIONS_FORMAT,
 } from '../../../../replication/log/entry.js';
+import { type InitialSnapshot, initialStateEntries } from '../../../../replication/log/initial-state.js';
 import { ballotName } from '../../../ballot.js';
+import { MESSAGE_CHUNK_BYTES } from '../../message-size-limits.js';
 import type { LearnerState } from '../../messages.js';
 import { FirstFormat } from '../../versions/initial-format-negotiation.js';
 import type { VersionTracker } from '../../versions/version-tracker.js';
@@ -32,6 +35,8 @@ export class Barrier {
    * entry.
    */
   #firstFormat: FirstFormat | undefined;
+  /** The slot after this leader's last part of the initial state; 0 if it has proposed none. */
+  #initialStateEnd = 0;
 
   /**
    * `learner` is the local learner's state, and `found` holds the entries that phase 1 recovered. They determine the log format to start
@@ -44,6 +49,7 @@ export class Barrier {
     private readonly backlog: Backlog,
     learner: LearnerState,
     found: readonly Entry[],
+    private readonly initialState: () => InitialSnapshot | undefined = () => undefined,
   ) {
     // Avoid spreading into `Math.max`: after a long outage there may be more entries than a call takes arguments.
     this.#format = found.reduce((newest, entry) => Math.max(newest, formatFound(entry)), learner.format);
@@ -67,11 +73,11 @@ export class Barrier {
   }
 
   /**
-   * True while the leader's first own entry (the barrier) waits for the format of a new log to be negotiated. Nothing else may be proposed
-   * until then.
+   * True while the format of a new log is being negotiated, or its initial state is not chosen yet. Nothing else may be proposed until
+   * then, or a later leader could find that entry without the initial state.
    */
   get isWaiting(): boolean {
-    return this.#firstFormat !== undefined;
+    return this.#firstFormat !== undefined || this.phase2.commit < this.#initialStateEnd;
   }
 
   /** True once this leader's first own entry (the barrier) is chosen, so that everything an earlier leader may have chosen is known. */
@@ -119,16 +125,31 @@ export class Barrier {
     if (format === undefined) return;
     this.#format = format;
     if (this.#format >= VERSIONS_FORMAT) this.#version = common;
-    this.#propose();
+    if (!this.proposeInitialState()) this.#propose();
+  }
+
+  /**
+   * Proposes barriers that record this node's initial state, at most once. Returns false if it proposes nothing. The local state machine
+   * must not have executed a command.
+   */
+  proposeInitialState(): boolean {
+    const initial = rulesOfFormat(this.#format).recordsInitialState && this.#initialStateEnd === 0 ? this.initialState() : undefined;
+    if (initial === undefined) return false;
+    const { ballot, options } = this.leader;
+    const barrier = barrierEntry(this.leader.stamp(), ballotName(ballot), this.#format, this.#version);
+    const entries = initialStateEntries(barrier, initial, Math.min(MESSAGE_CHUNK_BYTES, options.commandBytes + options.batchBytes));
+    this.#initialStateEnd = this.phase2.next + entries.length;
+    this.#propose(entries);
+    return true;
   }
 
   heartbeatAnswered(node: string): void {
     this.#firstFormat?.heartbeatAnswered(node);
   }
 
-  #propose(): void {
+  #propose(entries: readonly Entry[] = [this.#entry()]): void {
     this.#firstFormat = undefined;
-    this.phase2.propose([this.#entry()]);
+    this.phase2.propose(entries);
     this.backlog.resume();
   }
 
