@@ -1,4 +1,4 @@
-import { decorate, group, multiPaxos, state, THREADS, type Threads } from '@synod/core';
+import { decorate, group, multiPaxos, state, stateMachine, THREADS, type Threads } from '@synod/core';
 import { simulatedThreads } from '@synod/core/simulation';
 import { ContainerModule } from 'inversify';
 import { EMPTY, throwError } from 'rxjs';
@@ -26,6 +26,42 @@ test('a group that the worker module does not export runs in the main thread', a
   const node = await startSingleNode(here, there, simulatedThreads(2, there));
   expect([await node.of(here).submit(2), await node.of(there).submit('add')]).toEqual([2, 1]);
   await node.stop();
+});
+
+/** Returns a group whose state machine has its own files, and calls `onClose` with the number of commands that it has executed. */
+const onDiskGroup = (onClose: (executed: number) => void) =>
+  group(
+    'files',
+    multiPaxos(),
+    stateMachine(() => {
+      let executed = 0;
+      const snapshot = () => [Uint8Array.of(executed)];
+      return {
+        apply: (_: 'add') => ++executed,
+        query: (_: 'count') => executed,
+        snapshot,
+        restore: ([chunk]: Iterable<Uint8Array>) => void (executed = chunk![0]!),
+        onDisk: { checkpoint: snapshot, saved() {}, bytes: () => 1, close: () => onClose(executed) },
+      };
+    }),
+  );
+
+test('a stop closes the state machine that a worker has run, once', async () => {
+  const closed: number[] = [];
+  const files = onDiskGroup((executed) => closed.push(executed));
+  const node = await startSingleNode(files, simulatedThreads(1, files));
+  await node.of(files).submit('add');
+  await node.stop();
+  expect(closed.filter((executed) => executed > 0)).toEqual([1]);
+});
+
+test("a stop fails with the error of closing a worker's state machine", async () => {
+  const files = onDiskGroup((executed) => {
+    if (executed > 0) throw new Error('cannot close');
+  });
+  const node = await startSingleNode(files, simulatedThreads(1, files));
+  await node.of(files).submit('add');
+  await expect(node.stop()).rejects.toThrow('cannot close');
 });
 
 test('the node fails to start with the error of a thread that cannot start', async () => {

@@ -3,6 +3,7 @@ import { lastValueFrom, type Observable, type SchedulerLike } from 'rxjs';
 import type { Logger } from '../../actor/logger.js';
 import { Tracer } from '../../actor/tracer.js';
 import { errorFrom } from '../../errors.js';
+import type { StateMachine } from '../../replication/state-machine.js';
 import type { Scope } from '../../wiring/container-scope.js';
 import { groupsIn } from '../../wiring/group-like.js';
 import { LOGGER, MEMORY, RANDOM, WALL_CLOCK } from '../../wiring/injection-tokens.js';
@@ -68,6 +69,7 @@ class WorkerRuntime {
   readonly #journal: ThreadJournal;
   #memory: NodeMemory | undefined;
   #actors: ThreadActors | undefined;
+  #machines: readonly StateMachine[] = [];
   #scope: Scope | undefined;
   #wiring: Promise<void> | undefined;
   #bulkWork: BulkWork | undefined;
@@ -126,7 +128,18 @@ class WorkerRuntime {
     // virtual time cannot wait for a promise.
     if (this.#wiring !== undefined) await this.#wiring;
     this.#actors?.system.halt();
-    const failure = this.mode === 'async' && (await this.#scope?.close().catch((error) => plainError(errorFrom(error))));
+    // Drop the actors, because a scheduled report would read their status values from closed state machines.
+    this.#actors = undefined;
+    const errors: unknown[] = [];
+    // A group's client closes its state machine, but clients run in the main thread, which has its own instances.
+    for (const machine of this.#machines)
+      try {
+        machine.onDisk?.close();
+      } catch (error) {
+        errors.push(error);
+      }
+    if (this.mode === 'async') await this.#scope?.close().catch((error) => errors.push(error));
+    const failure = errors.length > 0 && plainError(errorFrom(errors[0]));
     this.port.post({ isClosed: true, ...(failure && { failure }) } satisfies FromThread, []);
   }
 
@@ -139,6 +152,7 @@ class WorkerRuntime {
     const { container } = scope;
     const relayed = { scheduler, logger: this.#logger, wallClock: { now: () => Date.now() + this.#clockOffsetMs } };
     const groups = yield* wireWorker(scope, this.mode, identity, parts, workerInit, relayed);
+    this.#machines = groups.flatMap(({ machine }) => machine ?? []);
     if (workerInit.isMonitored) this.#bulkWork = new BulkWork(this.port);
     for (const { group, machine } of groups) if (machine && workerInit.groups.has(group.name)) this.#bulkWork?.instrument(machine);
     const tracer = new Tracer(identity.self, workerInit.tracing, () => scheduler.now());
