@@ -105,7 +105,7 @@ test.each(['.ldb', 'CURRENT'])('a database that lost its %s is refused, and left
   expect(filesIn(at, '.ldb')).toEqual(before);
 });
 
-/** Returns the directory that `kill -9` would leave, and the length of the log of LevelDB at each acknowledgment. */
+/** Returns the directory that `kill -9` would leave if none of the batches was acknowledged, and the length of LevelDB's log after each. */
 const killed = (...batches: string[]) => {
   const at = directory();
   return withStorage(at, async (storage) => {
@@ -155,12 +155,11 @@ test('corruption in the log is refused if a later batch is intact', async () => 
   expect(await outcome(at)).toBe('DAMAGED_LOG');
 });
 
-test('a truncated or empty log is refused once the manifest has recorded its records', async () => {
+test('a truncated or empty log is refused as soon as its records are acknowledged', async () => {
   const at = directory();
   await withStorage(at, async (storage) => {
     const log = filesIn(at, '.log').at(-1) as string;
     await append(storage, 'one', 'two', 'three');
-    await expect.poll(() => readFileSync(join(at, 'CONTENTS'), 'latin1')).toContain('"position":3');
     for (const left of [0, 60]) {
       const copy = copyOf(at);
       truncateSync(join(copy, log), left);
@@ -171,10 +170,31 @@ test('a truncated or empty log is refused once the manifest has recorded its rec
   });
 });
 
-test('corruption at the end of an unclosed, just-written log looks like a torn write: LevelDB silently drops the rest of the block', async () => {
-  const { at, log, acknowledged } = await killed('one', 'two', 'three');
-  flip(log, (acknowledged[0] as number) + 20);
-  expect(await outcome(at)).toMatchObject({ position: 2, records: ['one', 'one'] });
+test('corruption of the last record is refused, even if the crash follows its acknowledgment immediately', async () => {
+  const at = directory();
+  await withStorage(at, async (storage) => {
+    await append(storage, 'one');
+    await append(storage, 'two');
+    const copy = copyOf(at);
+    const log = join(copy, filesIn(copy, '.log').at(-1) as string);
+    flip(log, statSync(log).size - 1);
+    expect(await outcome(copy)).toBe('DAMAGED_LOG');
+  });
+});
+
+test('corruption of the write that commits a checkpoint is refused', async () => {
+  const at = directory();
+  await withStorage(at, async (storage) => {
+    await append(storage, 'one');
+    let copy = '';
+    // Crash before the covered records are deleted.
+    const clear = vi.spyOn(ClassicLevel.prototype, 'clear').mockImplementationOnce(async () => void (copy = copyOf(at)));
+    onTestFinished(() => clear.mockRestore());
+    await done(storage.checkpoint(ACCEPTOR, 1, pieces('state')));
+    const log = join(copy, filesIn(copy, '.log').at(-1) as string);
+    flip(log, statSync(log).size - 1);
+    expect(await outcome(copy)).toBe('DAMAGED_LOG');
+  });
 });
 
 test('corruption in the log cannot destroy the identity', async () => {

@@ -1,68 +1,54 @@
 import { Manifest, type ManifestLocation, type Steps, sequence } from '@synod/storage-file/log';
 import { lastValueFrom } from 'rxjs';
-
-/** Delay in ms from an append until its acknowledgement is recorded in the manifest. */
-const MANIFEST_WRITE_DELAY_MS = 100;
+import type { CheckpointHead } from './key-layout.js';
 
 const runSteps = <T>(steps: () => Steps<T>): Promise<T> => lastValueFrom(sequence(steps));
 
-interface AckManifestData {
-  /** All records below this position were acknowledged. */
+/** How far the database has been written. Both numbers only grow. */
+export interface Progress {
+  /** The position after the last record. */
   position: number;
+  /** The sum over all roles of one plus the number of the active checkpoint. Earlier releases did not record it. */
+  checkpoints?: number;
 }
 
+export const progressOf = (state: {
+  readonly position: number;
+  readonly heads: ReadonlyMap<string, CheckpointHead>;
+}): Required<Progress> => ({
+  position: state.position,
+  checkpoints: [...state.heads.values()].reduce((sum, { number }) => sum + number + 1, 0),
+});
+
 /**
- * Records how far the log has been acknowledged, in a file outside the database, so that recovery can detect lost records. LevelDB itself
- * would silently treat a corrupt end of its log, or a missing log, as a write torn by a crash.
+ * Records how far the database has been acknowledged, in a file outside of it, so that recovery can detect lost writes. LevelDB itself would
+ * silently treat a corrupt end of its log, or a missing log, as a write torn by a crash.
  */
 export class AckWatermark {
-  #saved: number;
-  #timer: ReturnType<typeof setTimeout> | undefined;
+  private constructor(private readonly manifest: Manifest<Progress>) {}
 
-  /**
-   * `manifest` is the file that stores the acknowledged log position. `run` starts background saves, which the storage awaits before
-   * closing.
-   */
-  private constructor(
-    private readonly manifest: Manifest<AckManifestData>,
-    private readonly run: (work: () => Promise<void>) => Promise<void>,
-  ) {
-    this.#saved = manifest.facts.position;
-  }
-
-  /** Opens the file that stores the acknowledged log position. Returns undefined if it is missing or corrupt. */
-  static async open(manifestLocation: ManifestLocation, run: AckWatermark['run']): Promise<AckWatermark | undefined> {
+  /** Opens the watermark's file. Returns undefined if it is missing or corrupt. */
+  static async open(manifestLocation: ManifestLocation): Promise<AckWatermark | undefined> {
     const names = await lastValueFrom(manifestLocation.disk.list() as ReturnType<typeof sequence<readonly string[]>>);
-    const manifest = await runSteps(() => Manifest.open<AckManifestData>(manifestLocation, names));
-    return manifest && new AckWatermark(manifest, run);
+    const manifest = await runSteps(() => Manifest.open<Progress>(manifestLocation, names));
+    return manifest && new AckWatermark(manifest);
   }
 
-  static async create(manifestLocation: ManifestLocation, position: number, run: AckWatermark['run']): Promise<AckWatermark> {
-    return new AckWatermark(await runSteps(() => Manifest.create(manifestLocation, { position })), run);
+  static async create(manifestLocation: ManifestLocation, progress: Progress): Promise<AckWatermark> {
+    return new AckWatermark(await runSteps(() => Manifest.create(manifestLocation, progress)));
   }
 
-  get position(): number {
-    return this.manifest.facts.position;
+  get acknowledged(): Readonly<Progress> {
+    return this.manifest.facts;
   }
 
-  /** Advances the acknowledged position. It is saved after a short delay, together with any later appends. */
-  advanceTo(position: number): void {
-    this.manifest.facts.position = position;
-    this.#timer ??= setTimeout(() => {
-      this.#timer = undefined;
-      // An error here fails the whole storage, and the next call reports it.
-      this.run(() => this.save()).catch(() => {});
-    }, MANIFEST_WRITE_DELAY_MS);
+  /** Advances the watermark durably. Call it after a write is durable in the database, and before acknowledging that write. */
+  save(progress: Progress): Promise<void> {
+    Object.assign(this.manifest.facts, progress);
+    return runSteps(() => this.manifest.save());
   }
 
-  async save(): Promise<void> {
-    const { position } = this;
-    if (position !== this.#saved) await runSteps(() => this.manifest.save());
-    this.#saved = position;
-  }
-
-  async close(): Promise<void> {
-    clearTimeout(this.#timer);
-    await runSteps(() => this.manifest.close());
+  close(): Promise<void> {
+    return runSteps(() => this.manifest.close());
   }
 }

@@ -2,7 +2,7 @@ import { StoppedError, StorageError } from '@synod/core';
 import type { LogRecord, Recovered, Storage, StorageCapabilities, StorageIdentity } from '@synod/core/storage';
 import { type Attempt, DiskSpaceBudget, SMALL, sequence, wait } from '@synod/storage-file/log';
 import { asyncScheduler, firstValueFrom, from, lastValueFrom, throwError, timeout } from 'rxjs';
-import { AckWatermark } from './ack-watermark.js';
+import { AckWatermark, progressOf } from './ack-watermark.js';
 import { Compaction } from './compaction.js';
 import { CLOSE_TIMEOUT_MS, closeTimeoutError, corruptLogError, storageFailed } from './errors.js';
 import { identify, upgrade } from './identity.js';
@@ -41,7 +41,7 @@ const COMPACTION_HEADROOM_BYTES = 8 << 20;
 const CHUNK_BATCH_BYTES = 256 << 10;
 
 /**
- * Stores records and checkpoints in LevelDB. One `append` is one batch, and one sync of LevelDB's log.
+ * Stores records and checkpoints in LevelDB. One `append` is one batch: a sync of LevelDB's log, and then one of the `AckWatermark`.
  *
  * Errors are `StorageError`s, by code: `STORAGE_LOCKED`, `FOREIGN_STORAGE`, `UNKNOWN_FORMAT`, `DAMAGED_IDENTITY`, `DAMAGED_CHECKPOINT` from
  * `open`; `BATCH_TOO_LARGE` from `append`; `INVALID_CHECKPOINT` from `checkpoint`; `DAMAGED_LOG`, `NO_SPACE` and `STORAGE_FAILED` from any
@@ -99,8 +99,8 @@ export class LevelStorage implements Storage {
       await this.#awaitGuarded(db.batch([...batch, put(POSITION, sealJson(POSITION, position))], DURABLE));
       // Advance the log position and the per-role record counts only after the batch is durable.
       this.#state.position = position;
-      this.#ackWatermark?.advanceTo(position);
       for (const [role, count] of counts) this.#state.counts.set(role, count);
+      await this.#ackWatermark?.save({ position });
     });
   }
 
@@ -123,6 +123,7 @@ export class LevelStorage implements Storage {
       await this.#awaitGuarded(db.put(headKey(role), sealJson(headKey(role), { number, pieces, covers, records }), DURABLE));
       const older = heads.get(role);
       heads.set(role, { number, pieces, covers, records });
+      await this.#ackWatermark?.save(progressOf(this.#state));
       // Delete the records and the older checkpoint that the new checkpoint replaces. After a crash, the next `open` finishes this cleanup.
       const freed = [recordsBelow(role, covers), ...(older ? [allChunks(older.number)] : [])];
       for (const range of freed) await db.clear(range);
@@ -166,19 +167,19 @@ export class LevelStorage implements Storage {
           { segmentBytes, scheduler: asyncScheduler, logger, label: lockedDirectory.disk.directory },
         );
         const location = { disk: lockedDirectory.disk, generation, take: budget.take };
-        const run = (work: () => Promise<void>): Promise<void> => this.#run(work);
-        this.#ackWatermark = isOldFormat ? undefined : await AckWatermark.open(location, run);
+        this.#ackWatermark = isOldFormat ? undefined : await AckWatermark.open(location);
         if (!this.#ackWatermark && !isOldFormat) throw corruptLogError(directory, 'its file CONTENTS is missing or damaged');
-        const { roles, sizes, ...found } = await recover(db, directory, this.#ackWatermark?.position ?? 0, () => this.#check());
+        const acknowledged = this.#ackWatermark?.acknowledged ?? { position: 0 };
+        const { roles, sizes, ...found } = await recover(db, directory, acknowledged, () => this.#check());
         for (const [role, bytes] of sizes) budget.recordCheckpointSize(role, bytes);
-        this.#ackWatermark?.advanceTo(found.position);
+        await this.#ackWatermark?.save(progressOf(found));
         this.#state = found;
         const { newGeneration, isPastReturn = () => true } = identity;
         if (isOldFormat)
           this.#upgrade = async () => {
             if (generation !== newGeneration && !isPastReturn()) return;
             this.#upgrade = undefined;
-            this.#ackWatermark = await AckWatermark.create(location, this.#state.position, run);
+            this.#ackWatermark = await AckWatermark.create(location, progressOf(this.#state));
             await upgrade(db, identity, generation);
           };
         await this.#upgrade?.();
@@ -302,11 +303,9 @@ export class LevelStorage implements Storage {
   async #shutDown(): Promise<void> {
     while (this.#running.size > 0) await Promise.allSettled(this.#running);
     try {
-      // Flush LevelDB's log into a table. Tables are checked more strictly, while corruption at the end of the log looks like a torn batch.
+      // Flush LevelDB's log into a table. Without a watermark, as in storage format 1, corruption at the end of the log looks like a torn batch.
       if (this.#failure === undefined) await this.#database?.compactRange(POSITION, POSITION);
       await this.#database?.close();
-      // Try to save the acknowledged log position. If that fails, as on a full disk, the next start finds the end of the log without it.
-      await this.#ackWatermark?.save().catch(() => {});
     } finally {
       await this.#ackWatermark?.close();
       await this.#directory?.release();

@@ -1,4 +1,5 @@
 import type { RecoveredRole } from '@synod/core/storage';
+import { type Progress, progressOf } from './ack-watermark.js';
 import { corruptCheckpointError, corruptLogError } from './errors.js';
 import {
   type CheckpointHead,
@@ -37,10 +38,11 @@ const UNCACHED = { fillCache: false } as const;
  *
  * `check` throws if the storage has been closed in the meantime, since recovery may take a long time.
  */
-export const recover = async (db: Database, directory: string, acknowledged: number, check: () => void): Promise<RecoveredState> => {
+export const recover = async (db: Database, directory: string, acknowledged: Progress, check: () => void): Promise<RecoveredState> => {
   const position = unsealJson<number>(POSITION, await db.get(POSITION, UNCACHED));
   if (position === undefined) throw corruptLogError(directory, `${POSITION} is missing or wrong`);
-  if (position < acknowledged) throw corruptLogError(directory, `${acknowledged} records were acknowledged, and it ends after ${position}`);
+  if (position < acknowledged.position)
+    throw corruptLogError(directory, `${acknowledged.position} records were acknowledged, and it ends after ${position}`);
   const roles = new Map<string, { checkpoint?: Uint8Array[]; records: Uint8Array[] }>();
   const sizes = new Map<string, number>();
   const heads = new Map<string, CheckpointHead>();
@@ -76,6 +78,8 @@ export const recover = async (db: Database, directory: string, acknowledged: num
   }
   const all = [...counts.values()].reduce((sum, count) => sum + count, 0);
   if (all !== position) throw corruptLogError(directory, `there were ${position} records, and ${all} are left`);
+  if (progressOf({ position, heads }).checkpoints < (acknowledged.checkpoints ?? 0))
+    throw corruptLogError(directory, 'an acknowledged checkpoint is missing');
   return { position, roles, sizes, counts, heads, nextNumber: await deleteLeftovers(db, heads) };
 };
 
