@@ -2,8 +2,11 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { FlowProducer, Queue, Worker } from 'bullmq';
 import { Redis } from 'ioredis';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { freePorts } from '../../../packages/redis-store/src/cluster/reserve-ports.js';
+import { Copy } from '../../../packages/redis-store/src/transfer/copy.js';
+import { Endpoint } from '../../../packages/redis-store/src/transfer/endpoint.js';
+import { connectToUrl, parseRedisUrl } from '../../../packages/redis-store/src/transfer/redis-url.js';
 import { Program, programCalled } from '../../support/program.js';
 import { Cluster, EVENTUALLY } from '../support/cluster.js';
 import { LocalClient } from '../support/local-client.js';
@@ -124,6 +127,33 @@ test.each(['import', 'export'])('a BullMQ queue with delayed jobs, flows and a j
   await expect.poll(() => imported.getWorkersCount(), EVENTUALLY).toBe(1);
 });
 
+test('a copy of 5,000 keys takes fewer than 100 sequential round trips', async () => {
+  const [{ redis, url }, port] = [await startRedis(), await startServer()];
+  await redis.mset(Object.fromEntries(Array.from({ length: 5_000 }, (_, i) => [`key:${i}`, i])));
+  const endpoints = await Promise.all([url, `redis://${host}:${port}`].map((each) => connectToUrl(parseRedisUrl(each))));
+  // Hold back the replies until all commands in flight are answered, so that the number of rounds does not depend on timing.
+  const { send } = Endpoint.prototype;
+  let [rounds, unanswered] = [0, 0];
+  const held: (() => void)[] = [];
+  const spy = vi.spyOn(Endpoint.prototype, 'send').mockImplementation(async function (this: Endpoint, command) {
+    if (unanswered++ === 0) rounds++;
+    const reply = send.call(this, command);
+    await reply.catch(() => {});
+    await new Promise<void>((resolve) => {
+      held.push(resolve);
+      if (--unanswered === 0) for (const release of held.splice(0)) release();
+    });
+    return reply;
+  });
+  onTestFinished(() => {
+    spy.mockRestore();
+    for (const each of endpoints) each.close();
+  });
+  await new Copy(endpoints[0]!, endpoints[1]!, { database: 0, log: () => {} }).run();
+  expect(await clientOf(port).dbsize()).toBe(5_000);
+  expect(rounds).toBeLessThan(100);
+});
+
 test('unsupported data is listed before anything is written', async () => {
   const [{ redis, url }, port] = [await startRedis('', '--databases', '20'), await startServer()];
   await redis.set('huge', 'x'.repeat((4 << 20) + 1));
@@ -173,7 +203,7 @@ test('the comparison finds keys that change in the source during the copy', asyn
 
 test('a source without the commands of Redis 7 keeps its expiry times', async () => {
   const [{ redis, url }, port] = [
-    await startRedis('', '--rename-command', 'PEXPIRETIME', '', '--rename-command', 'FUNCTION', ''),
+    await startRedis('', '--rename-command', 'PEXPIRETIME', '', '--rename-command', 'FUNCTION', '', '--rename-command', 'MEMORY', ''),
     await startServer(),
   ];
   await redis.set('lock', 'a', 'PXAT', 4_102_444_800_000);

@@ -3,6 +3,7 @@ import { DATABASE_COUNT } from '../store/limits.js';
 import { Compatibility } from './compatibility.js';
 import { type Endpoint, isTooLarge, type Value } from './endpoint.js';
 import { commandsFor, differenceOf, readKey } from './key-data.js';
+import { forEachInWindow, type WindowLimits } from './sliding-window.js';
 
 export interface CopyOptions {
   /** The only database to copy. Default: all. */
@@ -28,9 +29,10 @@ export class CopyError extends Error {
   }
 }
 
-/** Max number of keys in memory and in flight at a time. */
-const CONCURRENT_KEYS = 64;
-const CONCURRENT_COMMANDS_PER_KEY = 64;
+/** Bounds the keys that are in memory and in flight at a time, and likewise the commands that write one key. */
+const WINDOW: WindowLimits = { items: 1_024, bytes: 16 << 20 };
+/** The size in bytes that is assumed for a key if the source does not report one. */
+const UNKNOWN_KEY_BYTES = WINDOW.bytes / 64;
 const PROGRESS_INTERVAL_MS = 2_000;
 const MAX_NAME_LENGTH = 100;
 
@@ -39,10 +41,14 @@ const describeKey = (database: number, key: string): string =>
 
 const pluralize = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
 
+function* withSizes<T>(items: Iterable<T>, sizeOf: (item: T) => number): Iterable<readonly [T, number]> {
+  for (const item of items) yield [item, sizeOf(item)];
+}
+
 /** Copies keys between two servers in three passes: it checks everything without writing, copies, and compares. */
 export class Copy {
-  /** The names of the source server's keys that are to be copied, by database number. */
-  readonly #keys = new Map<number, Set<string>>();
+  /** The source server's keys that are to be copied, by database number, each with its approximate size in bytes. */
+  readonly #keys = new Map<number, Map<string, number>>();
   /** The keys that the target does not support, by database. */
   readonly #skipped = new Map<number, Set<string>>();
 
@@ -83,7 +89,7 @@ export class Copy {
     const libraries = (await source.tryCall<Value[]>('FUNCTION', 'LIST')) ?? [];
     if (libraries.length > 0) refuse(`the source has Redis functions (FUNCTION LIST shows ${libraries.length})`);
     for (const database of await this.#sourceDatabases()) {
-      const keys = await this.#scanSource(database);
+      const keys = await this.#sizesOf(await this.#scanSource(database));
       if ((await target.tryCall('SELECT', String(database))) !== undefined) this.#keys.set(database, keys);
       else if (keys.size > 0) refuse(`db ${database} with ${pluralize(keys.size, 'key')}, because the target has no such database`);
     }
@@ -131,24 +137,35 @@ export class Copy {
     return keys;
   }
 
+  /** Asks the source for the sizes of keys in its selected database. They determine how many keys fit into the window. */
+  async #sizesOf(keys: ReadonlySet<string>): Promise<Map<string, number>> {
+    const sizes = new Map<string, number>();
+    let isSupported = true;
+    await forEachInWindow(
+      withSizes(keys, (key) => key.length),
+      WINDOW,
+      async (key) => {
+        const usage = isSupported ? await this.source.tryCall<string | null>('MEMORY', 'USAGE', key) : undefined;
+        if (usage === undefined) isSupported = false;
+        sizes.set(key, Number(usage ?? UNKNOWN_KEY_BYTES));
+      },
+    );
+    return sizes;
+  }
+
   async #copyKey(key: string): Promise<void> {
     const data = await readKey(this.source, key);
     if (data === undefined) return;
-    let window: Promise<unknown>[] = [this.target.call('DEL', key)];
-    for (const command of commandsFor(key, data)) {
-      window.push(this.target.send(command));
-      if (window.length < CONCURRENT_COMMANDS_PER_KEY) continue;
-      await Promise.all(window);
-      window = [];
-    }
-    await Promise.all(window);
+    const commands = withSizes(commandsFor(key, data), (words) => words.reduce((sum, { length }) => sum + length, 0));
+    await forEachInWindow(commands, WINDOW, async (command) => void (await this.target.send(command)));
   }
 
   async #compare(): Promise<void> {
     const { source, target, options } = this;
     // Keys that were added to the source meanwhile also count as differences.
     for (const [database, keys] of this.#keys)
-      for (const key of await this.#scanSource(database)) if (!this.#skipped.get(database)!.has(key)) keys.add(key);
+      for (const key of await this.#scanSource(database))
+        if (!keys.has(key) && !this.#skipped.get(database)!.has(key)) keys.set(key, UNKNOWN_KEY_BYTES);
     let different = 0;
     await this.#forEachKey('compared', async (database, key) => {
       const difference = differenceOf(...(await Promise.all([readKey(source, key), readKey(target, key)])), Date.now());
@@ -171,17 +188,20 @@ export class Copy {
     try {
       for (const [database, keys] of this.#keys) {
         await Promise.all([this.source, this.target].map((each) => each.call('SELECT', String(database))));
-        const all = [...keys];
-        for (let i = 0; i < all.length; i += CONCURRENT_KEYS) {
-          const batch = all.slice(i, i + CONCURRENT_KEYS);
-          const results = await Promise.allSettled(batch.map((key) => work(database, key)));
-          for (const [index, result] of results.entries()) {
-            if (result.status === 'fulfilled') continue;
-            if (!isTooLarge(result.reason)) throw result.reason;
-            // Retry the key by itself: the store fails pipelined reads together if their replies are too large in total.
-            await work(database, batch[index]!);
+        const tooLarge: string[] = [];
+        await forEachInWindow(keys, WINDOW, async (key) => {
+          try {
+            await work(database, key);
+            done++;
+          } catch (error) {
+            if (!isTooLarge(error)) throw error;
+            tooLarge.push(key);
           }
-          done += batch.length;
+        });
+        // Retry these keys one by one: the store fails pipelined reads together if their replies are too large in total.
+        for (const key of tooLarge) {
+          await work(database, key);
+          done++;
         }
       }
     } finally {

@@ -21,12 +21,19 @@ export const isTooLarge = (error: unknown): boolean => isReplyError(error, /^ERR
 const NOT_AVAILABLE = /^(ERR|NOPERM)/;
 
 const PAGE_SIZE = 1_000;
+const KEYS_PER_MGET = 128;
+
+/** Converts a word for ioredis, which encodes strings as UTF-8, but handles them much faster than buffers. */
+const encode = (word: string): string | Buffer => (Buffer.byteLength(word) === word.length ? word : Buffer.from(word, 'latin1'));
 
 /** The options of ioredis that an `Endpoint` relies on. */
-export const CLIENT_OPTIONS = { protocol: 2, stringNumbers: true, commandTimeout: 60_000 } as const;
+export const CLIENT_OPTIONS = { protocol: 2, stringNumbers: true, socketTimeout: 60_000 } as const;
 
 /** One side of a copy: a Redis server, or a node of the store. */
 export class Endpoint {
+  /** The MGET that has not been sent yet, and that further keys can join. */
+  #mget: { readonly keys: string[]; readonly values: Promise<readonly (string | null)[] | undefined> } | undefined;
+
   /**
    * Wraps a connection to the source or target of a copy. `redis` must have been created with `CLIENT_OPTIONS`. `name` identifies the
    * server in messages, and contains no password.
@@ -43,8 +50,8 @@ export class Endpoint {
   /** Like `call`, but takes the command as an array, because it may have too many arguments to spread into a function call. */
   async send<T extends Value = Value>([name, ...args]: Command): Promise<T> {
     try {
-      const words = args.map((arg) => Buffer.from(arg, 'latin1'));
-      return decode(await this.redis.callBuffer(name, words)) as T;
+      this.#coalesceWrites();
+      return decode(await this.redis.callBuffer(name, args.map(encode))) as T;
     } catch (error) {
       throw isReplyError(error) ? error : new Error(`${this.name}: ${(error as Error).message}`, { cause: error });
     }
@@ -56,6 +63,23 @@ export class Endpoint {
       if (!isReplyError(error, NOT_AVAILABLE)) throw error;
       return undefined;
     });
+  }
+
+  /**
+   * Reads a key as part of an MGET that concurrent calls share. Resolves with undefined if the key holds no string, or if the server refuses
+   * the MGET, for example because its reply is too large.
+   */
+  async tryGet(key: string): Promise<string | undefined> {
+    if (this.#mget === undefined || this.#mget.keys.length === KEYS_PER_MGET) {
+      const keys: string[] = [];
+      const values = new Promise(process.nextTick).then(() => {
+        if (this.#mget?.keys === keys) this.#mget = undefined;
+        return this.tryCall<(string | null)[]>('MGET', ...keys);
+      });
+      this.#mget = { keys, values };
+    }
+    const index = this.#mget.keys.push(key) - 1;
+    return (await this.#mget.values)?.[index] ?? undefined;
   }
 
   /**
@@ -98,5 +122,13 @@ export class Endpoint {
 
   close(): void {
     this.redis.disconnect();
+  }
+
+  /** Sends all commands of this iteration of the event loop in one write, which also lets the store batch them. */
+  #coalesceWrites(): void {
+    const { stream } = this.redis;
+    if (stream.writableCorked > 0) return;
+    stream.cork();
+    setImmediate(() => stream.uncork());
   }
 }

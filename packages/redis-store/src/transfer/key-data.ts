@@ -28,8 +28,8 @@ const EXPIRY_TOLERANCE_MS = 2_000;
 /** Reads a key completely. Returns undefined if it does not exist, or is removed or replaced while it is read. */
 export const readKey = async (from: Endpoint, key: string): Promise<KeyData | undefined> => {
   try {
-    const type = await from.call<string>('TYPE', key);
-    const content = type === 'none' ? undefined : await readContent(from, key, type);
+    const value = await from.tryGet(key);
+    const content: Content | undefined = value === undefined ? await readContent(from, key) : { type: 'string', value };
     if (content === undefined) return undefined;
     const expiry = await readExpiry(from, key);
     return expiry === '-2' ? undefined : { ...content, expiresAt: expiry === '-1' ? undefined : expiry };
@@ -39,8 +39,11 @@ export const readKey = async (from: Endpoint, key: string): Promise<KeyData | un
   }
 };
 
-const readContent = async (from: Endpoint, key: string, type: string): Promise<Content | undefined> => {
+const readContent = async (from: Endpoint, key: string): Promise<Content | undefined> => {
+  const type = await from.call<string>('TYPE', key);
   switch (type) {
+    case 'none':
+      return undefined;
     case 'string': {
       const value = await from.call<string | null>('GET', key);
       return value === null ? undefined : { type, value };
@@ -114,8 +117,9 @@ const readExpiry = async (from: Endpoint, key: string): Promise<string> => {
   return Number(left) < 0 ? left : String(BigInt(seconds) * 1000n + BigInt(micros) / 1000n + BigInt(left));
 };
 
-/** Yields the commands that create the key on a server where it does not exist. */
+/** Yields the commands that create or replace the key. */
 export function* commandsFor(key: string, data: KeyData): Iterable<Command> {
+  if (data.type !== 'string') yield ['DEL', key];
   if (data.type === 'string') yield ['SET', key, data.value];
   else if (data.type === 'list') yield* batched('RPUSH', key, data.value, (item) => [item]);
   else if (data.type === 'set') yield* batched('SADD', key, data.value, (member) => [member]);
