@@ -1,5 +1,5 @@
 import { test } from 'vitest';
-import { RULES_2_FORMAT, TYPES_FORMAT } from '../../../packages/redis-store/src/store/log-format-versions.js';
+import { RULES_2_FORMAT, RULES_3_FORMAT, TYPES_FORMAT } from '../../../packages/redis-store/src/store/log-format-versions.js';
 import { LocalClient, STATUS } from '../support/local-client.js';
 import { bulk, RawClient } from '../support/raw-client.js';
 import { startServer } from '../support/server.js';
@@ -47,4 +47,13 @@ test('a log that really is old keeps its rules', async () => {
   await first.expect('-ERR the cluster was created by an older version');
   last.send(FORMAT_MS);
   await last.expect('$11\r\n-2147483648\r\n');
+});
+
+test.each([
+  [RULES_3_FORMAT - 1, '-ERR the cluster was created by an older version'],
+  [RULES_3_FORMAT, '*1\r\n:1\r\n'],
+])("BITFIELD is refused until the log's format rules out older nodes (format %i)", async (format, reply) => {
+  const client = await startingNode(format);
+  client.send(bulk('BITFIELD', 'k', 'INCRBY', 'u8', '0', '1'));
+  await client.expect(reply);
 });

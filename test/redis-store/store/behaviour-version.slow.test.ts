@@ -1,7 +1,7 @@
 import { NEWEST_FORMAT } from '@synod/core/consensus';
 import { expect, test } from 'vitest';
 import { commandForFormat, STORE_COMMANDS } from '../../../packages/redis-store/src/store/commands.js';
-import { RULES_2_FORMAT, TYPES_FORMAT } from '../../../packages/redis-store/src/store/log-format-versions.js';
+import { RULES_2_FORMAT, RULES_3_FORMAT, TYPES_FORMAT } from '../../../packages/redis-store/src/store/log-format-versions.js';
 import { call, plain, Replica } from '../support/store.js';
 
 /** Runs a command as a node proposes it while the log has this format. */
@@ -21,8 +21,11 @@ const restored = (replica: Replica): Replica => {
 test('a new log has version 2 of the rules, and an older one gets only opcodes that its nodes know', () => {
   expect(NEWEST_FORMAT).toBeGreaterThanOrEqual(RULES_2_FORMAT);
   for (const command of STORE_COMMANDS.values()) {
-    expect(commandForFormat(command, RULES_2_FORMAT)).toBe(command);
-    if (command.rules === 2) expect(commandForFormat(command, TYPES_FORMAT)).toMatchObject({ op: command.op - 256, rules: 1 });
+    expect(commandForFormat(command, RULES_3_FORMAT)).toBe(command);
+    if (command.name.startsWith('BITFIELD')) continue;
+    const op = command.group === 'scripting' ? command.op - 256 : command.op;
+    expect(commandForFormat(command, RULES_2_FORMAT)).toMatchObject({ op, rules: command.rules });
+    if (command.rules === 2) expect(commandForFormat(command, TYPES_FORMAT)).toMatchObject({ op: op - 256, rules: 1 });
   }
 });
 

@@ -88,6 +88,7 @@ const INDEPENDENT_OF_SIZE = linesOf(`
   GET short; SET string v; GETDEL short; MGET m1 m2; MSET m1 a; INCR number; INCRBY number 2; DECR number; DECRBY number 2; INCRBYFLOAT number 0.5
   APPEND short x; APPEND bitmap x; STRLEN bitmap; SETEX m1 9 v; PSETEX m1 9 v; SETNX string v; MSETNX string v; GETSET short v; GETEX short EX 9; DELEX string
   GETRANGE bitmap 5 9; SUBSTR string 5 9; SETRANGE bitmap 7 x; SETBIT bitmap 7 1; GETBIT bitmap 7; BITCOUNT bitmap 5 9; BITPOS bitmap 1 5 9
+  BITFIELD bitmap INCRBY u8 7 1; BITFIELD_RO bitmap GET u8 7
   HSET hash f v; HSETNX hash f v; HMSET hash f v; HGET hash m1; HMGET hash m1; HDEL hash m1; HLEN hash; HEXISTS hash m1; HSTRLEN hash m1
   HINCRBY hash m1 1; HINCRBYFLOAT hash m1 1; HSCAN hash 0; HRANDFIELD hash; HRANDFIELD hash 5 WITHVALUES; HRANDFIELD hash -5
   DEL set; UNLINK zset; EXISTS set; TOUCH set; TYPE bitmap; TTL set; PTTL set; EXPIRE bitmap 9; PEXPIRE string 9; EXPIREAT set 9; PEXPIREAT set 9

@@ -108,6 +108,34 @@ test('the templates cover the whole command table', () => {
   expect(missing.map(({ name }) => name)).toEqual([]);
 });
 
+test('BITFIELD has the replies and effects of Redis for any sequence of subcommands', async () => {
+  const type = fc.oneof(
+    { weight: 30, arbitrary: fc.tuple(fc.constantFrom('i', 'u'), fc.integer({ min: 1, max: 64 })).map((parts) => parts.join('')) },
+    fc.constantFrom('i0', 'i65', 'u08', 'I8', 'i', ''),
+  );
+  const offset = fc.oneof(
+    { weight: 30, arbitrary: fc.tuple(fc.constantFrom('', '#'), fc.nat(70)).map((parts) => parts.join('')) },
+    fc.constantFrom('#', '#-1', '#4294967295', '32765'),
+  );
+  // The arithmetic of Redis overflows if it compares a value close to -2^63 with the bounds of a narrower field.
+  const value = fc.oneof(fc.bigInt(-300n, 300n), fc.bigInt(-(2n ** 62n), 2n ** 63n - 1n)).map(String);
+  const subcommand = fc.oneof(
+    { weight: 10, arbitrary: fc.tuple(fc.constant('GET'), type, offset) },
+    { weight: 20, arbitrary: fc.tuple(fc.constantFrom('SET', 'incrby'), type, offset, value) },
+    { weight: 10, arbitrary: fc.tuple(fc.constant('OVERFLOW'), fc.constantFrom('WRAP', 'sat', 'FAIL')) },
+    fc.constantFrom(['GET', 'u8'], ['OVERFLOW', 'never'], ['SET', 'u8', '0', 'x']),
+  );
+  const command = fc
+    .tuple(
+      fc.constantFrom('BITFIELD', 'BITFIELD', 'BITFIELD_RO'),
+      fc.constantFrom('s', 'b', 'new', 'l'),
+      fc.array(subcommand, { maxLength: 6 }),
+    )
+    .map(([name, key, subcommands]) => [name, key, ...subcommands.flat()]);
+  for (const commands of fc.sample(fc.array(command, { minLength: 8 }), { seed: FIRST_SEED, numRuns: 5 * ROUNDS }))
+    await compare([...commands, ['GET', 'new']]);
+});
+
 test.each(TEMPLATES)('%s terminates with the reply and the effect that Redis has', async (template) => {
   // The first command has the same key, so that the second also meets extreme values in the state.
   const key = template.split(' ').find((word) => /^(s|n|h|l|z|x)(\||$)/.test(word));

@@ -24,6 +24,7 @@ export const TEMPLATES: readonly string[] = `
   SET n #; SET s v EX|PX|EXAT|PXAT #; SETEX s # v; PSETEX s # v; GETEX s EX|PX|EXAT|PXAT #; INCR n; DECR n; INCRBY n #; DECRBY n #; INCRBYFLOAT n #
   GETRANGE s|b # #; SUBSTR s # #; SETRANGE s|b|new # xy; APPEND b|n #; LCS s t IDX MINMATCHLEN #
   SETBIT s|b|new # 0|1; SETBIT s 3 #; GETBIT s|b #; BITCOUNT s|b # #; BITCOUNT s|b # # BIT|BYTE; BITPOS s #; BITPOS s|b 0|1 #; BITPOS s|b 0|1 # # BIT|BYTE
+  BITFIELD s|b|new OVERFLOW WRAP|SAT|FAIL INCRBY i1|u7|i33|u63|i64 0|5|4093 #; BITFIELD s|b|new SET i9|u63|i64 # #; BITFIELD_RO s|b|new GET i9|u63|i64 #
   HSET h a #; HINCRBY h a #; HINCRBYFLOAT h a #; HRANDFIELD h|none #; HRANDFIELD h # WITHVALUES; HSCAN h 0 COUNT #; HSCAN h #
   EXPIRE s #; PEXPIRE s #; EXPIREAT s #; PEXPIREAT s #; SCAN 0 COUNT #; SCAN #; MOVE s #; COPY s new DB #; SWAPDB # #; MEMORY USAGE s SAMPLES #
   SORT l|z ALPHA LIMIT # #; SORT_RO l|z BY nosort LIMIT # # ASC|DESC; SORT l|z ALPHA LIMIT # # STORE new; SORT numbers; RPUSH numbers #

@@ -166,6 +166,8 @@ export const SYNTAX: Readonly<Record<string, string>> = {
   GETBIT: 'key offset',
   BITCOUNT: 'key [start end [BYTE|BIT]]',
   BITPOS: 'key bit [start [end [BYTE|BIT]]]',
+  BITFIELD: 'key [GET encoding offset|SET encoding offset value|INCRBY encoding offset increment|OVERFLOW (WRAP|SAT|FAIL)]…',
+  BITFIELD_RO: 'key [GET encoding offset]…',
   BITOP: '(AND|OR|XOR|NOT) destkey key…',
   EXPIRE: `key seconds ${CONDITION}`,
   PEXPIRE: `key milliseconds ${CONDITION}`,

@@ -1,6 +1,6 @@
 import type { StoreCommand } from '../store/command-definition.js';
 import { commandForFormat, needsNewFormat, STORE_COMMANDS } from '../store/commands.js';
-import { NEW_FORMAT, RULES_2_FORMAT } from '../store/log-format-versions.js';
+import { NEW_FORMAT, RULES_3_FORMAT } from '../store/log-format-versions.js';
 import type { Failure } from '../store/reply.js';
 import type { Backend } from './backend-interface.js';
 import { unavailable } from './error-replies.js';
@@ -37,8 +37,13 @@ export class LogFormat {
    */
   get current(): number {
     if (this.backend.protocol === 'epaxos') return NEW_FORMAT;
-    if (this.#format < RULES_2_FORMAT && performance.now() - this.#readAt >= STATUS_CACHE_MS) this.#read();
+    if (this.#format < RULES_3_FORMAT && performance.now() - this.#readAt >= STATUS_CACHE_MS) this.#read();
     return this.#format;
+  }
+
+  /** True if the log has reached `format`. Once it has, this no longer reads the node's status. */
+  isAtLeast(format: number): boolean {
+    return this.#format >= format || this.current >= format;
   }
 
   /**
@@ -46,7 +51,8 @@ export class LogFormat {
    * node may not know the command.
    */
   versionOf(command: StoreCommand): StoreCommand | undefined {
-    return needsNewFormat(command) ? commandForFormat(command, this.current) : command;
+    if (!needsNewFormat(command) || commandForFormat(command, this.#format) === command) return command;
+    return commandForFormat(command, this.current);
   }
 
   /**
@@ -54,7 +60,7 @@ export class LogFormat {
    * downgraded to an older version.
    */
   get isInDoubt(): boolean {
-    return !this.#isConfirmed && this.backend.protocol !== 'epaxos' && this.current < RULES_2_FORMAT;
+    return !this.#isConfirmed && this.backend.protocol !== 'epaxos' && this.current < RULES_3_FORMAT;
   }
 
   /**

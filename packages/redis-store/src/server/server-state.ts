@@ -79,7 +79,7 @@ export class ServerState {
    * stays true.
    */
   get supportsNewCommands(): boolean {
-    return this.logFormat.current >= NEW_FORMAT;
+    return this.logFormat.isAtLeast(NEW_FORMAT);
   }
 
   /**

@@ -1,4 +1,4 @@
-import { BIT_COMMANDS } from './bits/commands.js';
+import { BIT_COMMANDS, BITFIELD_COMMANDS } from './bits/commands.js';
 import { ALL_KEYS, KEYS_AND_VALUES, NO_KEYS, ONE_KEY, type StoreCommand, storeCommandsOf, TWO_KEYS } from './command-definition.js';
 import * as moves from './copy-and-move.js';
 import * as expiry from './expiry-commands.js';
@@ -7,7 +7,7 @@ import * as introspection from './introspection-commands.js';
 import * as keys from './key-commands.js';
 import { lcs } from './lcs.js';
 import { LIST_COMMANDS } from './lists/commands.js';
-import { RULES_2_FORMAT, SCRIPTS_FORMAT, TYPES_FORMAT } from './log-format-versions.js';
+import { RULES_2_FORMAT, RULES_3_FORMAT, SCRIPTS_FORMAT, TYPES_FORMAT } from './log-format-versions.js';
 import { FIRST_EDITION, FOURTH_EDITION, SECOND_EDITION, THIRD_EDITION } from './lua/environment-versions.js';
 import { PEER_MESSAGE } from './peer-message.js';
 import { PUBLISH } from './publishing.js';
@@ -41,8 +41,7 @@ const [first, second] = [FIRST_EDITION, SECOND_EDITION].map((edition) => scriptC
   ScriptCommands,
   ScriptCommands,
 ];
-const scripts = scriptCommands(() => STORE_COMMANDS, THIRD_EDITION);
-const fourth = scriptCommands(() => STORE_COMMANDS, FOURTH_EDITION);
+const scripts = scriptCommands(() => BEFORE_BITFIELD, THIRD_EDITION);
 /**
  * The Redis flags of EVAL and its variants: scripts cannot call them, and their keys have no fixed positions, because a key count precedes
  * them.
@@ -170,13 +169,13 @@ const byName = (commands: readonly StoreCommand[]): ReadonlyMap<string, StoreCom
 
 const NEWEST_OF_VERSION_1 = byName(VERSION_1);
 
-const SCRIPTS_OF_VERSION_2: Readonly<Record<string, StoreCommand['run']>> = {
-  EVAL: fourth.evaluate,
-  EVAL_RO: fourth.evaluateReadonly,
-  EVALSHA: fourth.evaluateHash,
-  EVALSHA_RO: fourth.evaluateHashReadonly,
-  SCRIPT: fourth.script,
+/** Returns the script commands of the fourth version of the Lua sandbox, by name. Their scripts can call `commands`. */
+const scriptsCalling = (commands: () => ReadonlyMap<string, StoreCommand>): Readonly<Record<string, StoreCommand['run']>> => {
+  const { evaluate, evaluateReadonly, evaluateHash, evaluateHashReadonly, script } = scriptCommands(commands, FOURTH_EDITION);
+  return { EVAL: evaluate, EVAL_RO: evaluateReadonly, EVALSHA: evaluateHash, EVALSHA_RO: evaluateHashReadonly, SCRIPT: script };
 };
+
+const SCRIPTS_OF_VERSION_2 = scriptsCalling(() => BEFORE_BITFIELD);
 
 /**
  * True if a command gets a second opcode for its corrected behaviour (`behaviour-version.ts`): a later release may have changed its
@@ -200,8 +199,23 @@ const VERSION_2 = [...NEWEST_OF_VERSION_1.values()].filter(isRevised).map(
   }),
 );
 
+/** The newest commands that all nodes support below `RULES_3_FORMAT`, by name. */
+const BEFORE_BITFIELD: ReadonlyMap<string, StoreCommand> = byName([...VERSION_1, ...VERSION_2]);
+
+/**
+ * The commands that need `RULES_3_FORMAT`. They include the script commands, because a script in an older log entry must still get an
+ * error if it calls BITFIELD.
+ */
+const SINCE_BITFIELD: readonly StoreCommand[] = [
+  ...BITFIELD_COMMANDS.map((command): StoreCommand => ({ ...command, rules: 2 })),
+  ...Object.entries(scriptsCalling(() => STORE_COMMANDS)).map(([name, run]) => {
+    const command = BEFORE_BITFIELD.get(name)!;
+    return { ...command, op: command.op + VERSION_2_OFFSET, run };
+  }),
+];
+
 /** The supported Redis commands by name, each in its newest version. */
-export const STORE_COMMANDS = byName([...VERSION_1, ...VERSION_2]);
+export const STORE_COMMANDS: ReadonlyMap<string, StoreCommand> = byName([...BEFORE_BITFIELD.values(), ...SINCE_BITFIELD]);
 
 /**
  * The first opcode unknown to releases without lists, sets and streams. Commands from here on may be replicated only once the log's format
@@ -235,9 +249,10 @@ export const SECOND_SCRIPTS = scriptsFrom(78);
  * some node may not know the command at all.
  */
 export const commandForFormat = (command: StoreCommand, format: number): StoreCommand | undefined => {
-  if (format >= RULES_2_FORMAT) return command;
-  const older = command.rules === 1 ? command : NEWEST_OF_VERSION_1.get(command.name)!;
-  if (format >= TYPES_FORMAT || !needsNewFormat(older)) return older;
+  if (format >= RULES_3_FORMAT) return command;
+  if (format >= RULES_2_FORMAT) return command.rules === 1 ? command : BEFORE_BITFIELD.get(command.name);
+  const older = command.rules === 1 ? command : NEWEST_OF_VERSION_1.get(command.name);
+  if (older === undefined || format >= TYPES_FORMAT || !needsNewFormat(older)) return older;
   return (format >= SCRIPTS_FORMAT ? SECOND_SCRIPTS : FIRST_SCRIPTS).get(command.name);
 };
 
@@ -245,6 +260,7 @@ export const commandForFormat = (command: StoreCommand, format: number): StoreCo
 export const COMMAND_OF_OP: readonly (StoreCommand | undefined)[] = [
   ...VERSION_1,
   ...VERSION_2,
+  ...SINCE_BITFIELD,
   WATCH_KEYS,
   CHECK_KEYS,
   PEER_MESSAGE,

@@ -28,6 +28,9 @@ export const TYPES_FORMAT = 7;
  */
 export const RULES_2_FORMAT = 8;
 
+/** The log format version from which all nodes are known to support BITFIELD and BITFIELD_RO, also in scripts. */
+export const RULES_3_FORMAT = 10;
+
 /** The highest opcode known to nodes that read only the original command encoding (`OLD_FORMAT`). */
 const LAST_OLD_OP = 23;
 

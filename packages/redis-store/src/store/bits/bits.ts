@@ -10,13 +10,13 @@ import { limitWork } from '../work-limit.js';
 
 type Words = readonly string[];
 
-const BAD_OFFSET = new Failure('ERR bit offset is not an integer or out of range');
+export const BAD_OFFSET = new Failure('ERR bit offset is not an integer or out of range');
 const BAD_BIT = new Failure('ERR bit is not an integer or out of range');
 
-/** Parses a bit offset. Bit 0 is the most significant bit of the first byte. */
-const offsetOf = (text: string): number | undefined => {
-  const offset = parseInteger(text);
-  return offset !== undefined && offset >= 0 && offset < 2 ** 32 ? Number(offset) : undefined;
+/** Parses a bit offset that is given in units of `width` bits. Bit 0 is the most significant bit of the first byte. */
+export const offsetOf = (text: string, width = 1): number | undefined => {
+  const offset = Number(parseInteger(text)) * width;
+  return offset >= 0 && offset < 2 ** 32 ? offset : undefined;
 };
 
 const bitAt = (value: string, offset: number): 0 | 1 => ((value.charCodeAt(offset >> 3) >> (7 - (offset & 7))) & 1) as 0 | 1;
