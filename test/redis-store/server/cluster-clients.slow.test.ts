@@ -147,3 +147,23 @@ test('Sentinel replies use the announced addresses, which nodes learn from each 
   expect(await addresses('MASTERS')).toEqual(['synod kv-a.test:7097', 'kv kv-a.test:7097']);
   await expect.poll(() => addresses('SENTINELS', 'synod'), EVENTUALLY).toEqual(['b kv-b.test:7098', 'c kv-c.test:7099']);
 });
+
+test('a node that stops names a successor on +switch-master, and the others name themselves once it is down', async () => {
+  const cluster = await Cluster.start(() => ({ address: { host: '127.0.0.1' } }));
+  const addressOf = (id: string): string => `127.0.0.1 ${cluster.node(id).port}`;
+  const eventsAt = async (id: string): Promise<readonly string[]> => {
+    const events: string[] = [];
+    const client = cluster.client(id).on('message', (_channel, event) => events.push(event));
+    await expect.poll(() => client.call('SENTINEL', 'SENTINELS', 'synod'), EVENTUALLY).toHaveLength(2);
+    await client.subscribe('+switch-master');
+    return events;
+  };
+  const [atA, atB] = await Promise.all([eventsAt('a'), eventsAt('b')]);
+  await cluster.node('a').server.close();
+  await expect.poll(() => atA.at(-1), EVENTUALLY).toBeOneOf(['b', 'c'].map((id) => `synod ${addressOf('a')} ${addressOf(id)}`));
+  await cluster.node('a').backend.node.stop();
+  // The failure detector would take 30 s on this transport.
+  const { members } = cluster.node('b').backend;
+  vi.spyOn(members, 'list').mockReturnValue(members.list().map((each) => ({ ...each, answers: each.node !== 'a' })));
+  await expect.poll(() => atB, EVENTUALLY).toContain(`synod ${addressOf('a')} ${addressOf('b')}`);
+});

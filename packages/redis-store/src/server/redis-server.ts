@@ -64,6 +64,7 @@ export class RedisServer {
   async close(): Promise<void> {
     clearInterval(this.#checkTimer);
     const closed = new Promise<void>((resolve) => this.#server.close(() => resolve()));
+    this.#serverState.failover.announceDeparture();
     for (const { connection } of this.#serverState.sessions) connection.end();
     // Clients that are still in the TLS handshake have no commands in flight.
     for (const socket of this.#handshaking.values()) socket.destroy();

@@ -1,14 +1,10 @@
 import { Failure, Status } from '../store/reply.js';
 import { containerOf, type LocalCommand, type LocalHandler } from './local-command.js';
 import { MapReply, NULL_ARRAY, type ServerReply } from './resp-encoder.js';
+import { MASTER_NAME, otherNodes, ownAddress } from './sentinel-addresses.js';
 import type { ServerState } from './server-state.js';
 import type { Session } from './session.js';
 import type { ClientAddress } from './settings.js';
-
-/**
- * The master name that this node reports in SENTINEL MASTERS, where redis-py looks it up. All other SENTINEL subcommands accept any name.
- */
-const MASTER_NAME = 'synod';
 
 /** Redis Sentinel's flags for an instance that clients must avoid. */
 const DOWN = 's_down,disconnected';
@@ -19,25 +15,6 @@ const describeInstance = (
   flags: string,
   extraFields: Readonly<Record<string, string>> = {},
 ): MapReply => new MapReply(Object.entries({ name, ip: host, port: String(port), runid: name, flags, ...extraFields }));
-
-/** Returns this node's announced address, or else the local address of the connection. */
-const ownAddress = ({ localAddress }: Session, { settings, port }: ServerState): Omit<ClientAddress, 'id'> => ({
-  host: settings.announce?.host ?? localAddress.slice(0, localAddress.lastIndexOf(':')).replace(/^::ffff:/, ''),
-  port: settings.announce?.port ?? port,
-});
-
-/** Returns the other nodes that serve Redis clients. An address that a node has announced overrides the configured one. */
-const otherNodes = ({ settings, backend, cluster }: ServerState): readonly (ClientAddress & { readonly isUp: boolean })[] => {
-  const { node, peers } = backend.status();
-  const members = backend.members.list();
-  const configured = new Map(settings.others?.map((address) => [address.id, address]));
-  const nodes = cluster === undefined ? [...configured.keys()] : members.map((member) => member.node);
-  return nodes.flatMap((id) => {
-    const address = cluster?.peers.addressOf(id) ?? configured.get(id);
-    const isUp = members.find((member) => member.node === id)?.answers ?? peers[id] === 'connected';
-    return address === undefined || id === node ? [] : { ...address, isUp };
-  });
-};
 
 const others = (serverState: ServerState, kind: string, extraFields?: Readonly<Record<string, string>>): ServerReply =>
   otherNodes(serverState).map((address) => describeInstance(address.id, address, address.isUp ? kind : `${kind},${DOWN}`, extraFields));
@@ -64,6 +41,7 @@ const replicas: LocalHandler = (_args, _session, serverState) =>
 const masterHandler =
   (answer: LocalHandler, refuse: (reason: string, session: Session, serverState: ServerState) => ServerReply): LocalHandler =>
   (args, session, serverState) => {
+    if (args[0] !== undefined) serverState.failover.setMasterName(session, args[0]);
     const reason = serverState.availability.whyNotServing;
     if (reason !== undefined) return refuse(reason, session, serverState);
     serverState.isSentinelMaster = true;

@@ -11,6 +11,7 @@ import { listLocalClients } from './client-list.js';
 import { ClientMemoryLimit } from './client-memory-limit.js';
 import { ClientStats, type LookupCounts } from './client-stats.js';
 import { LogTime } from './clock-skew.js';
+import { FailoverAnnouncer } from './failover-announcer.js';
 import { LogFormat } from './format-version-tracker.js';
 import { infoText } from './info.js';
 import { LIMITS } from './limits.js';
@@ -34,6 +35,7 @@ export class ServerState {
   /** Exchanges subscriber counts, addresses and client lists with the other nodes' Redis servers; undefined if the store has no log. */
   readonly cluster: ClusterView | undefined;
   readonly pubsub: PubSub;
+  readonly failover: FailoverAnnouncer = new FailoverAnnouncer(this);
   readonly startedAt = Date.now();
   stats = new ClientStats();
   port = 0;
@@ -134,7 +136,9 @@ export class ServerState {
     // Record whether this node has a replica that can wake clients blocked in commands such as BLPOP. Without one, they must poll.
     if (blockedClients !== undefined) blockedClients.isFed = this.#hadReplica;
     if (!availability.isStalled) this.cluster?.refresh();
+    void this.failover.check();
     if (!availability.isStalled && !lostReplica) return;
+    if (!wasStalled) this.failover.announceDeparture();
     pubsub.disconnectAll();
     // This node has lost the cluster or its replica. Unlike subscribers, which miss messages, other clients are only delayed, so disconnect
     // them only if the stall has lasted for two checks or the replica is gone.

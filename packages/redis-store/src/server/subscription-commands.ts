@@ -9,7 +9,7 @@ const NO_REPLICA = new Failure(
 );
 
 /**
- * Matches the pub/sub channels on which Redis Sentinel announces failovers and similar events. The store never publishes on them, so any
+ * Matches the pub/sub channels on which Redis Sentinel announces failovers and similar events. These events do not pass through the log, so any
  * node accepts subscriptions to them, even one without a replica.
  */
 const SENTINEL_EVENT = /^(\+?switch-master|(\[-\+\]|[-+])([so]down|slave|sentinel|slave-reconf-done))$/;
