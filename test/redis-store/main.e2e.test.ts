@@ -46,6 +46,29 @@ test('with --json, a node logs each event as one line of JSON', async () => {
   expect(node.rows.at(-1)).toMatchObject({ event: 'stopped' });
 });
 
+test('a stop lasts as long as its snapshot progresses, and a further SIGTERM does not abort it', async () => {
+  const cluster = await ProcessCluster.open({ ids: ['a'] });
+  // From the signal on, each write takes a second, until the node has reported 10 s of progress.
+  const slowDisk = `
+    import fs from 'node:fs';
+    import { syncBuiltinESMExports } from 'node:module';
+    const [write, log] = [fs.write, process.stdout.write.bind(process.stdout)];
+    let [isStopping, reports] = [false, 0];
+    process.on('SIGINT', () => (isStopping = true));
+    process.stdout.write = (line) => ((reports += line.includes('final snapshot')), log(line));
+    fs.write = (...args) => (isStopping && reports < 2 ? setTimeout(write, 1000, ...args) : write(...args));
+    syncBuiltinESMExports();`;
+  const { command, ready } = cluster.storeLaunch('a', 'main.js');
+  const preload = `--import=data:text/javascript,${encodeURIComponent(slowDisk)}`;
+  const node = await cluster.startWith('a', { command: command.toSpliced(1, 0, preload), ready });
+  await node.prints('node a leads');
+  for (let i = 0; i < 16; i++) await cluster.call('a', 'SET', `key:${i}`, 'x'.repeat(1 << 20));
+  node.child.kill('SIGINT');
+  await node.prints('is still writing its final snapshot');
+  expect(await node.kill('SIGTERM')).toBe(0);
+  expect(node.output.match(/final snapshot/g)!.length).toBeGreaterThanOrEqual(2);
+});
+
 test('a Redis port that is in use exits with 1, and an address of another machine with 2; both name the configuration key', async () => {
   const cluster = await ProcessCluster.open({ ids: ['a'], config: { storage: 'memory' } });
   const run = (file: string) => cluster.program('main.js', '--config', file, '--node', 'a').ending();

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Logger, type NodeEvent, StorageError } from '@synod/core';
+import { lastValueFrom } from 'rxjs';
 import {
   choiceFrom,
   EXIT_FAILURE,
@@ -92,16 +93,14 @@ paths "key", "cert" and "ca", in which {node} stands for the id of each node. do
 ${ENVIRONMENT_HELP}
 
 The node logs to stdout, and prints fatal errors to stderr. The exit code is 2 after a usage or configuration error, 1 after a failure, and
-0 after SIGINT or SIGTERM, which stop the node cleanly; if its disk does not respond within seconds, it kills itself.
+0 after SIGINT or SIGTERM, which stop the node cleanly. That takes as long as its final snapshot. If its disk stops responding for 30
+seconds, the node kills itself. A second SIGINT ends it at once.
 `;
 
-/**
- * Max time in ms for a clean stop once the clients are disconnected: 1 s to save states, 4 s for the storage to report a hung disk, and 1 s
- * to spare.
- */
-const SHUTDOWN_TIMEOUT_MS = 6_000;
-/** Interval in ms between progress messages during a long recovery. */
-const RECOVERY_PROGRESS_INTERVAL_MS = 5_000;
+/** Max time in ms to close the node after its final snapshot: 4 s for the storage to report a hung disk, and 2 s to spare. */
+const CLOSE_TIMEOUT_MS = 6_000;
+/** Interval in ms between progress messages during a long recovery or stop. */
+const PROGRESS_INTERVAL_MS = 5_000;
 
 /** Max time in ms to wait for other members to report whether they require a Redis password. */
 const PASSWORD_CHECK_TIMEOUT_MS = 5_000;
@@ -150,7 +149,10 @@ const run = async (config: KvConfig, self: NodeConfig, json: boolean): Promise<v
   const logEvent = eventLogger(self, json);
   // Until the node runs there is nothing to close. Exiting leaves the same state as a crash.
   let stop = (): void => process.exit(0);
-  for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => stop());
+  // Only a second Ctrl-C aborts the stop. Supervisors send SIGTERM to a node that may have received a signal already.
+  let interrupts = 0;
+  process.on('SIGINT', () => (++interrupts > 1 ? process.exit(EXIT_FAILURE) : stop()));
+  process.on('SIGTERM', () => stop());
   // Do not outlive the parent process.
   process.on('disconnect', () => stop());
 
@@ -170,7 +172,7 @@ const run = async (config: KvConfig, self: NodeConfig, json: boolean): Promise<v
   const starting = startStoreNode(config, self, loggerOf(logEvent), onStartupEvent, port.parts).catch((error) => {
     throw startFailure(error, config, self);
   });
-  const backend = await withProgress(starting, RECOVERY_PROGRESS_INTERVAL_MS, (seconds) =>
+  const backend = await withProgress(starting, PROGRESS_INTERVAL_MS, (seconds) =>
     logEvent({
       event: isRecovering ? 'still recovering' : 'still starting',
       data,
@@ -192,13 +194,17 @@ const run = async (config: KvConfig, self: NodeConfig, json: boolean): Promise<v
   const server = new RedisServer(backend, settings);
   const close = async (): Promise<void> => {
     await server.close();
-    setTimeout(() => killWithError(new Error(`node ${id} did not stop in ${SHUTDOWN_TIMEOUT_MS} ms`)), SHUTDOWN_TIMEOUT_MS).unref();
-    await node.stop();
+    const stopped = node.stop();
+    // The final snapshot needs no timeout here, because the node abandons it if it stalls. The node's events end with the snapshot.
+    const saved = Promise.race([stopped, lastValueFrom(node.events$, { defaultValue: undefined })]);
+    await withProgress(saved, PROGRESS_INTERVAL_MS, (seconds) => logEvent({ event: 'still stopping', data, seconds }));
+    setTimeout(() => killWithError(new Error(`node ${id} did not stop in ${CLOSE_TIMEOUT_MS} ms`)), CLOSE_TIMEOUT_MS).unref();
+    await stopped;
     process.exit(0);
   };
   stop = () => {
     port.stopping();
-    stop = () => process.exit(EXIT_FAILURE);
+    stop = () => {};
     close().catch((error) => (error instanceof StorageError ? killWithError(storageFailure(error, config, self)) : exitWithError(error)));
   };
 

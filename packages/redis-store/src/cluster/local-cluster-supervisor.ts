@@ -84,7 +84,8 @@ export class LocalStore {
   async stop(code: number): Promise<never> {
     if (!this.#stopping) {
       this.#stopping = true;
-      await Promise.all(this.#processes.filter(({ running }) => running).map((each) => each.stop()));
+      const stopped = Promise.all(this.#processes.filter(({ running }) => running).map((each) => each.stop()));
+      await withProgress(stopped, PROGRESS_INTERVAL_MS, (seconds) => log(`the nodes are still stopping (${seconds} s)`));
       removeRunFile(this.config);
       const others = await this.#restartedNodes();
       if (others.length > 0)

@@ -107,9 +107,10 @@ export class NodeProcess {
     this.#child.kill('SIGCONT');
   }
 
-  /** Sends SIGTERM, and SIGKILL if the process has not exited within `timeoutMs` ms. */
-  async stop(timeoutMs = 10_000): Promise<void> {
+  /** Sends SIGTERM, and SIGKILL if the process prints nothing for `timeoutMs` ms. A node reports progress while it writes its final snapshot. */
+  async stop(timeoutMs = 15_000): Promise<void> {
     const timer = setTimeout(() => this.#child.kill('SIGKILL'), timeoutMs);
+    this.#child.stdout!.on('data', () => timer.refresh());
     await this.kill('SIGTERM');
     clearTimeout(timer);
   }

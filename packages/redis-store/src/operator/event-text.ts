@@ -21,6 +21,8 @@ const textOfEvent = (event: NodeEvent, self: string | undefined, hasOperators: b
       if (event.reason !== undefined)
         return `has not started yet (${event.seconds} s): ${String(event.reason).replace(`node ${self} `, 'it ')}`;
       return `${event.event === 'still starting' ? 'is still starting' : `is still recovering its data from ${event.data}`}${event.servers === undefined ? '' : `, or finds no server at ${event.servers}`}${event.join === undefined ? '' : `, or is trying to join through ${event.join}`} (${event.seconds} s)`;
+    case 'still stopping':
+      return `is still writing its final snapshot to ${event.data} (${event.seconds} s)`;
     default:
       return nodeEventText(event, self);
   }
