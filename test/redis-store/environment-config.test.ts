@@ -118,6 +118,14 @@ describe('a security setting from the environment', () => {
     expect(guarded({})).toEqual(described());
   });
 
+  test('configures TLS and maxclients of the Redis port', () => {
+    const variables = { SYNOD_REDIS_TLS_CERT: 'kv.pem', SYNOD_REDIS_TLS_KEY: '/kv.key', SYNOD_REDIS_MAXCLIENTS: '50' };
+    const tls = { cert: '/somewhere/kv.pem', key: '/kv.key' };
+    expect(guarded({ ...variables, SYNOD_REDIS_TLS_CA: '' }).redis).toEqual({ tls, maxclients: 50 });
+    expect(guarded(variables, described({ redis: { tls, maxclients: 50 } })).redis).toEqual({ tls, maxclients: 50 });
+    expect(guarded({ ...variables, SYNOD_REDIS_TLS_CA: '/ca.pem' }).redis?.tls).toEqual({ ...tls, ca: '/ca.pem' });
+  });
+
   test.each(['two words ', 'two words \n', '\ttwo words\r\n\n'])('has no surrounding whitespace: %j', (text) => {
     for (const variables of [{ SYNOD_REDIS_PASSWORD: text }, { SYNOD_REDIS_PASSWORD_FILE: `${fileWith(text)} ` }])
       expect(guarded(variables).redis).toEqual({ requirepass: 'two words' });
@@ -130,6 +138,16 @@ describe('a security setting from the environment', () => {
     [{ SYNOD_REDIS_PASSWORD: 'x' }, { redis: { requirepass: 'y' } }, 'conflicts with another password in kv.json (redis)'],
     [{ SYNOD_REDIS_PASSWORD: 'x' }, { redis: { users: { default: 'y' } } }, 'conflicts with another password in kv.json (redis)'],
     [{ SYNOD_TLS_KEY: 'k', SYNOD_TLS_CERT: 'c', SYNOD_TLS_CA: 'a' }, { transport: 'zmq' }, 'SYNOD_TLS_KEY: found with the transport "zmq"'],
+    [{ SYNOD_REDIS_TLS_CERT: 'c' }, {}, 'SYNOD_REDIS_TLS_KEY: found nothing; expected the path of a PEM file'],
+    [{ SYNOD_REDIS_TLS_CA: 'a' }, {}, 'SYNOD_REDIS_TLS_KEY: found nothing'],
+    [
+      { SYNOD_REDIS_TLS_CERT: 'c', SYNOD_REDIS_TLS_KEY: 'k' },
+      { redis: { tls: { cert: 'x', key: 'y' } } },
+      'conflicts with redis.tls in kv.json',
+    ],
+    [{ SYNOD_REDIS_MAXCLIENTS: '0' }, {}, 'SYNOD_REDIS_MAXCLIENTS: found "0"; expected a whole number from 1 to 10,000'],
+    [{ SYNOD_REDIS_MAXCLIENTS: 'many' }, {}, 'SYNOD_REDIS_MAXCLIENTS: found "many"; expected a whole number'],
+    [{ SYNOD_REDIS_MAXCLIENTS: '5' }, { redis: { maxclients: 6 } }, 'conflicts with redis.maxclients in kv.json'],
   ])('that cannot be applied fails the start: %j with %j', (variables, more, problem) => {
     expect(() => guarded(variables, described(more))).toThrow(problem);
   });

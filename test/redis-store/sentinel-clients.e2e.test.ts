@@ -23,7 +23,8 @@ test('ioredis, node-redis and redis-py connect with TLS to the announced name, a
     extensions: [{ name: 'subjectAltName', altNames: [{ type: 2, value: 'localhost' }] }],
   });
   const announce = { host: 'localhost' };
-  const cluster = await Cluster.start(() => ({ tls: { cert, key }, announce, address: announce }));
+  const tls = { cert, key };
+  const cluster = await Cluster.start(() => ({ tls: { current: () => tls }, announce, address: announce }));
   const ports = cluster.ids.map((id) => String(cluster.node(id).port));
   const clients = CLIENTS.map((command) => processes.spawn([...command, cert, ...ports], {}, processes.directory));
   await Promise.all(clients.map((client) => client.prints('wrote at a')));

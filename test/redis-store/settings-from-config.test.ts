@@ -4,6 +4,8 @@ import { createConnection } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type ConnectionOptions, connect } from 'node:tls';
+import { CERTIFICATES } from '@synod/core';
+import { Container } from 'inversify';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { parseConfig } from '../../packages/redis-store/src/config.js';
 import { effectiveMaxClients } from '../../packages/redis-store/src/server/connection-limits.js';
@@ -48,7 +50,7 @@ test('the port needs no password unless one is configured', () => {
 test('a PEM file may have a byte order mark, and a key given in place of its path is not printed', async () => {
   const { certificate, key } = await (await authority()).issue('a', 'both');
   const tls = { cert: 'cert.pem', key: 'key.pem' };
-  expect(settingsFrom({ tls }, { 'cert.pem': `\ufeff${certificate}`, 'key.pem': `\ufeff${key}` }).tls?.cert).toEqual(
+  expect(settingsFrom({ tls }, { 'cert.pem': `\ufeff${certificate}`, 'key.pem': `\ufeff${key}` }).tls?.current().cert).toEqual(
     Buffer.from(certificate),
   );
   expect(() => settingsFrom({ tls: { ...tls, key } })).toThrow(/key: found the text of a PEM file; expected the path of a PEM file$/);
@@ -97,6 +99,46 @@ test('with a certificate the port accepts only TLS, and with a CA only clients t
   expect(await pingBy(closed, { ca, cert: client.certificate, key: client.key })).toBe('+PONG\r\n');
   for (const show of [{}, { cert: stranger.certificate, key: stranger.key }])
     expect(await pingBy(closed, { ca, ...show })).not.toContain('PONG');
+});
+
+test('new clients get a renewed certificate, and unusable files are reported once and ignored', async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'synod-settings-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const tls = { cert: join(directory, 'cert.pem'), key: join(directory, 'key.pem'), ca: join(directory, 'ca.pem') };
+  const issue = async () => {
+    const own = await authority();
+    const [server, client] = await Promise.all([own.issue('kv', 'server'), own.issue('shop', 'client')]);
+    const files = { cert: server.certificate, key: server.key, ca: own.certificate };
+    return { files, client: { ca: own.certificate, cert: client.certificate, key: client.key } };
+  };
+  const install = (files: Partial<typeof tls>): void => {
+    for (const [field, text] of Object.entries(files)) writeFileSync(tls[field as keyof typeof tls], text);
+  };
+  const [old, renewed] = await Promise.all([issue(), issue()]);
+  install(old.files);
+  const reasons: string[] = [];
+  const settings = serverSettingsOf({ file: 'kv.json', redis: { tls } }, (reason) => reasons.push(reason));
+  const container = new Container();
+  container.load(settings.tls!.monitored());
+  const monitored = container.get(CERTIFICATES);
+  const port = await startServer(settings);
+
+  for (const [files, reason] of [
+    [{ cert: renewed.files.cert }, 'do not match'],
+    [{ cert: '' }, 'not a certificate and its key'],
+    [{ ...renewed.files, ca: '' }, 'redis.tls.ca: found a file without a certificate'],
+  ] as const) {
+    install(files);
+    expect(await pingBy(port, old.client)).toBe('+PONG\r\n');
+    expect(monitored()[0]).toMatchObject({ name: 'redis.tls.cert', notReplaced: expect.stringContaining(reason) });
+    expect(reasons.splice(0)).toEqual([expect.stringContaining(reason)]);
+  }
+
+  install(renewed.files);
+  expect(await pingBy(port, renewed.client)).toBe('+PONG\r\n');
+  expect(await pingBy(port, { ...old.client, ca: renewed.client.ca })).not.toContain('PONG');
+  expect(await pingBy(port, { ca: renewed.client.ca })).not.toContain('PONG');
+  expect(monitored()[0]).not.toHaveProperty('notReplaced');
 });
 
 test('a connection still in its TLS handshake is dropped immediately when the server closes', async () => {

@@ -1,18 +1,24 @@
 import { resolve } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { ConfigError, type KvConfig, type NodeConfig } from './config.js';
+import { describeValue } from './describe-value.js';
 import type { PeerTls } from './peer-tls-config.js';
+import { type RedisSettings, redisSettings } from './redis-settings-schema.js';
 import { type Environment, readSecret } from './secrets.js';
 
 const PASSWORD = 'SYNOD_REDIS_PASSWORD';
 const TLS = { key: 'SYNOD_TLS_KEY', cert: 'SYNOD_TLS_CERT', ca: 'SYNOD_TLS_CA' } as const;
+const REDIS_TLS = { key: 'SYNOD_REDIS_TLS_KEY', cert: 'SYNOD_REDIS_TLS_CERT', ca: 'SYNOD_REDIS_TLS_CA' } as const;
+const MAXCLIENTS = 'SYNOD_REDIS_MAXCLIENTS';
+
+/** The variables that `withSecuritySettings` reads. */
+export const SECURITY_VARIABLES = [PASSWORD, `${PASSWORD}_FILE`, ...Object.values(TLS), ...Object.values(REDIS_TLS), MAXCLIENTS];
 
 /**
  * Environment overrides that unset the password and TLS variables. A `TrialStore` (a temporary local cluster) must not inherit them from
  * another store, since its clients have no password.
  */
-export const NO_SECURITY_ENV: Environment = Object.fromEntries(
-  [PASSWORD, `${PASSWORD}_FILE`, ...Object.values(TLS)].map((name) => [name, undefined]),
-);
+export const NO_SECURITY_ENV: Environment = Object.fromEntries(SECURITY_VARIABLES.map((name) => [name, undefined]));
 
 /**
  * Returns the password that the environment sets for a node's Redis port. Throws `ConfigError` if the variable is set but empty, so that a
@@ -27,17 +33,28 @@ const redisPasswordIn = (env: Environment, { redis }: Pick<NodeConfig, 'redis'>)
   );
 };
 
-/** Returns the certificate paths for TLS between nodes. Throws `ConfigError` if only some of them are set. */
-const peerTlsIn = (env: Environment, directory: string): PeerTls | undefined => {
-  const paths = Object.entries(TLS).map(([field, name]) => [field, name, env[name]?.trim() || undefined] as const);
-  if (paths.every(([, , path]) => path === undefined)) return undefined;
-  const missing = paths.find(([, , path]) => path === undefined);
-  if (missing !== undefined) throw new ConfigError(`${missing[1]}: found nothing; expected the path of a PEM file`);
-  return Object.fromEntries(paths.map(([field, , path]) => [field, resolve(directory, path!)])) as PeerTls;
+/**
+ * Returns the paths of PEM files in the given variables, by field, or undefined if none is set. Throws `ConfigError` if only some are set,
+ * unless the missing one is the `optional` field.
+ */
+const pathsIn = <Paths>(env: Environment, variables: Record<keyof Paths, string>, directory: string, optional?: keyof Paths) => {
+  const paths = Object.entries<string>(variables).map(([field, name]) => ({ field, name, path: env[name]?.trim() }));
+  if (paths.every(({ path }) => !path)) return undefined;
+  const missing = paths.find(({ field, path }) => !path && field !== optional);
+  if (missing !== undefined) throw new ConfigError(`${missing.name}: found nothing; expected the path of a PEM file`);
+  return Object.fromEntries(paths.flatMap(({ field, path }) => (path ? [[field, resolve(directory, path)]] : []))) as Paths;
+};
+
+const maxClientsIn = (env: Environment): number | undefined => {
+  const text = env[MAXCLIENTS]?.trim();
+  if (!text) return undefined;
+  const { data, error } = redisSettings.shape.maxclients.safeParse(/^\d+$/.test(text) ? Number(text) : text);
+  if (error !== undefined) throw new ConfigError(`${MAXCLIENTS}: found ${describeValue(text)}; expected ${error.issues[0]!.message}`);
+  return data;
 };
 
 /**
- * Adds the environment's security settings (Redis password and TLS between nodes) to a configuration from any source. Throws `ConfigError`
+ * Adds the environment's security settings (of the Redis port, and TLS between nodes) to a configuration from any source. Throws `ConfigError`
  * if they cannot be applied, because a node must never silently serve without them.
  */
 export const withSecuritySettings = (config: KvConfig, self: NodeConfig, env: Environment, directory = process.cwd()): KvConfig => {
@@ -46,12 +63,19 @@ export const withSecuritySettings = (config: KvConfig, self: NodeConfig, env: En
   const configuredPassword = redis?.requirepass ?? redis?.users?.default;
   if (password !== undefined && configuredPassword !== undefined && configuredPassword !== password)
     throw new ConfigError(`${PASSWORD}: conflicts with another password in ${file} (redis). Set only one of them`);
-  const tls = config.tls ?? peerTlsIn(env, directory);
+  const tls = config.tls ?? pathsIn<PeerTls>(env, TLS, directory);
   if (tls !== undefined && transport !== 'tcp')
     throw new ConfigError(`${TLS.key}: found with the transport "${transport}", but only "tcp" uses these certificates`);
-  return {
-    ...config,
-    ...(tls && { tls }),
-    ...(password !== undefined && configuredPassword === undefined && { redis: { ...redis, requirepass: password } }),
+  const redisTls = pathsIn<NonNullable<RedisSettings['tls']>>(env, REDIS_TLS, directory, 'ca');
+  if (redisTls !== undefined && !isDeepStrictEqual(redisTls, redis?.tls ?? redisTls))
+    throw new ConfigError(`${REDIS_TLS.cert}: conflicts with redis.tls in ${file}. Set only one of them`);
+  const maxclients = maxClientsIn(env);
+  if (maxclients !== undefined && maxclients !== (redis?.maxclients ?? maxclients))
+    throw new ConfigError(`${MAXCLIENTS}: conflicts with redis.maxclients in ${file}. Set only one of them`);
+  const added: RedisSettings = {
+    ...(password !== undefined && configuredPassword === undefined && { requirepass: password }),
+    ...(redisTls && { tls: redisTls }),
+    ...(maxclients !== undefined && { maxclients }),
   };
+  return { ...config, ...(tls && { tls }), ...(Object.keys(added).length > 0 && { redis: { ...redis, ...added } }) };
 };

@@ -157,7 +157,9 @@ const run = async (config: KvConfig, self: NodeConfig, json: boolean): Promise<v
   process.on('disconnect', () => stop());
 
   const data = dataLocationText(config, self);
-  const wanted = serverSettingsOf(config);
+  const wanted = serverSettingsOf(config, (reason) =>
+    logEvent({ event: 'certificates refused', reason: `keeps using the current certificate of its Redis port: ${reason}` }),
+  );
   const { maxclients, why: whyFewer } = effectiveMaxClients(wanted.maxclients);
   const settings = { ...wanted, maxclients, hasOperators: self.operator !== undefined, ...addressesOf(config, self) };
   if (whyFewer !== undefined && self.redis !== undefined) logEvent({ event: 'lets in fewer clients', reason: whyFewer });
@@ -169,7 +171,8 @@ const run = async (config: KvConfig, self: NodeConfig, json: boolean): Promise<v
     logEvent(event);
   };
   const isRecovering = hasPersistedData(config, self);
-  const starting = startStoreNode(config, self, loggerOf(logEvent), onStartupEvent, port.parts).catch((error) => {
+  const parts = wanted.tls === undefined ? port.parts : [...port.parts, wanted.tls.monitored()];
+  const starting = startStoreNode(config, self, loggerOf(logEvent), onStartupEvent, parts).catch((error) => {
     throw startFailure(error, config, self);
   });
   const backend = await withProgress(starting, PROGRESS_INTERVAL_MS, (seconds) =>

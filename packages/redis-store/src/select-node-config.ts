@@ -2,16 +2,14 @@ import { UsageError } from './cli-helpers.js';
 import { ConfigError, type KvConfig, readConfig } from './config.js';
 import { defaultConfig } from './default-config.js';
 import { DEPLOYMENT_VARIABLES, environmentConfig, isInEnvironment } from './environment-config.js';
+import { SECURITY_VARIABLES } from './environment-security.js';
 import { type JoinOptions, joiningConfig } from './joining-config.js';
 import type { Environment } from './secrets.js';
 
 /** The command-line options of `redis-store node` that select its deployment. */
 export type NodeFlags = Omit<JoinOptions, 'join'> & { readonly join?: string | undefined };
 
-const SECURITY_VARIABLES = ['REDIS_PASSWORD', 'REDIS_PASSWORD_FILE', 'TOKEN', 'TOKEN_FILE', 'TLS_KEY', 'TLS_CERT', 'TLS_CA'].map(
-  (name) => `SYNOD_${name}`,
-);
-const VARIABLES = [...DEPLOYMENT_VARIABLES, ...SECURITY_VARIABLES];
+const VARIABLES = [...DEPLOYMENT_VARIABLES, ...SECURITY_VARIABLES, 'SYNOD_TOKEN', 'SYNOD_TOKEN_FILE'];
 
 /**
  * Selects the deployment of a node: from `--join`, `--config` or the environment, in this order. The built-in demo is used only if

@@ -1,6 +1,5 @@
 import { join } from 'node:path';
 import {
-  CERTIFICATES,
   colocated,
   group,
   type JoinOptions,
@@ -14,13 +13,11 @@ import {
   stateMachine,
   topology,
 } from '@synod/core';
-import { certificatesOf } from '@synod/core/transport';
 import { recorder } from '@synod/operator';
-import { ContainerModule } from 'inversify';
+import type { ContainerModule } from 'inversify';
 import { type ConsensusSettings, dataDirectoryOf, type KvConfig, type NodeConfig } from './config.js';
 import { clientTransportOf, egalitarian, type LogConsensusSettings, protocolOf, storageIn, transportOf } from './node-components.js';
 import { remarkOf } from './peer-password-check.js';
-import { readPem } from './pem-file.js';
 import type { Backend, StoreClient } from './server/backend-interface.js';
 import { ObservedMachine, PeerChannel } from './server/peers/peer-channel.js';
 import { withoutDigest } from './store/deferred-hashing.js';
@@ -52,17 +49,6 @@ export const storeGroup = (settings: LogConsensusSettings, listeners?: LocalList
  * one log.
  */
 export const unorderedGroup = (machine: () => TimestampedMachine) => group(STORE, egalitarian(machine));
-
-/**
- * Registers the Redis port's TLS certificates with the Synod node, so that it warns about them as it does about its own certificates. The
- * files are read only once.
- */
-const certificatesForClients = ({ redis }: KvConfig): readonly ContainerModule[] => {
-  if (redis?.tls === undefined) return [];
-  const { cert, ca } = redis.tls;
-  const found = certificatesOf({ cert: readPem(cert), ca: ca && readPem(ca) }, 'redis.tls');
-  return [new ContainerModule(({ bind }) => void bind(CERTIFICATES).toConstantValue(() => found))];
-};
 
 /**
  * Creates the flight recorder, which keeps traces of the node's activity for debugging. It saves them in the node's data directory, unless
@@ -111,7 +97,6 @@ export const startStoreNode = async (
       transportOf(config, self),
       storage,
       logTo({ ...silentLogger, warn }),
-      ...certificatesForClients(config),
       recorderOf(config, self),
       ...extraParts,
     );

@@ -1,4 +1,4 @@
-import { createServer, type Server, type Socket } from 'node:net';
+import { createServer, type Server, type ServerOpts, type Socket } from 'node:net';
 import { createServer as createTlsServer } from 'node:tls';
 import { CHECK_INTERVAL_MS } from './availability.js';
 import type { Backend } from './backend-interface.js';
@@ -29,8 +29,7 @@ export class RedisServer {
     this.#serverState = new ServerState(backend, settings);
     const options = { allowHalfOpen: true, noDelay: true, keepAlive: true, keepAliveInitialDelay: KEEP_ALIVE_SECONDS * 1000 };
     const { tls } = settings;
-    this.#server =
-      tls === undefined ? createServer(options) : createTlsServer({ ...options, ...tls, handshakeTimeout: TLS_HANDSHAKE_TIMEOUT_MS });
+    this.#server = tls === undefined ? createServer(options) : createReloadingTlsServer(options, tls);
     this.#server.on('connection', (socket) => this.#connect(socket));
     this.#server.on(tls === undefined ? 'connection' : 'secureConnection', (socket) => this.#serve(socket));
     // Node leaves the socket open after a failed handshake.
@@ -101,5 +100,17 @@ export class RedisServer {
     else if (!socket.writableEnded) new Connection(this.#serverState, socket);
   }
 }
+
+/** Creates a TLS server that presents the current certificate to each new client. Established connections are not affected. */
+const createReloadingTlsServer = (options: ServerOpts, tls: NonNullable<ServerSettings['tls']>): Server => {
+  let active = tls.current();
+  const server = createTlsServer({ ...options, ...active, handshakeTimeout: TLS_HANDSHAKE_TIMEOUT_MS });
+  // The listener must precede the one with which Node.js starts the handshake.
+  return server.prependListener('connection', () => {
+    const current = tls.current();
+    if (current !== active) server.setSecureContext(current);
+    active = current;
+  });
+};
 
 const remoteKeyOf = ({ remoteAddress, remotePort }: Socket): string => `${remoteAddress} ${remotePort}`;
