@@ -19,7 +19,7 @@ const restored = (replica: Replica): Replica => {
 };
 
 test('a new log has version 2 of the rules, and an older one gets only opcodes that its nodes know', () => {
-  expect(NEWEST_FORMAT).toBeGreaterThanOrEqual(RULES_2_FORMAT);
+  expect(NEWEST_FORMAT).toBeGreaterThanOrEqual(RULES_3_FORMAT);
   for (const command of STORE_COMMANDS.values()) {
     expect(commandForFormat(command, RULES_3_FORMAT)).toBe(command);
     if (command.name.startsWith('BITFIELD')) continue;

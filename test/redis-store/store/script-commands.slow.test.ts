@@ -85,7 +85,7 @@ test('scripts keep their released behavior until the log switches to a format th
   const opAt = (format: number, name: string, protocol?: ProtocolName): number | undefined =>
     doorAt(format, protocol).supportedVersionOf(STORE_COMMANDS.get(name)!)?.op;
   expect([opAt(4, 'EVAL'), opAt(5, 'EVAL'), opAt(7, 'EVAL'), opAt(7, 'EVAL', 'epaxos'), opAt(1, 'GET')]).toEqual([54, 78, 82, 54, 1]);
-  expect([opAt(8, 'EVAL'), opAt(8, 'EVAL', 'epaxos')]).toEqual([today.op, 54]);
+  expect([opAt(8, 'EVAL'), opAt(9, 'EVAL'), opAt(10, 'EVAL'), opAt(10, 'EVAL', 'epaxos')]).toEqual([338, 338, today.op, 54]);
   // Nodes that do not know the command would diverge.
   expect([opAt(6, 'LPUSH'), opAt(7, 'LPUSH'), opAt(7, 'LPUSH', 'epaxos')]).toEqual([undefined, 100, undefined]);
   const replica = new Replica();
