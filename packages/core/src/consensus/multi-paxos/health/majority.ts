@@ -1,12 +1,19 @@
-import type { Roster } from '../../members/membership-view.js';
+import type { Roster } from '../members/membership-view.js';
+
+type Learners = { readonly learners: { readonly length: number } };
+
+/** Returns the number of learners that form a majority. Every decision about the health of a replica counts with this function. */
+export const majorityOf = ({ learners }: Learners): number => Math.floor(learners.length / 2) + 1;
+
+export const isMajority = (count: number, roster: Learners): boolean => count >= majorityOf(roster);
 
 /**
- * Returns how many learners must agree on a checksum: a majority, because no other majority can then replace their state.
+ * Returns how many learners must agree before callers get a reply: a majority, because no other majority can then contradict them.
  *
  * Fewer suffice if the learners that are `down` or `behind` leave no majority, but the group is meant to be available without them:
  * learners that do not vote, members that are being added, and as many voters as the acceptors can lose.
  */
-export const verificationQuorum = (
+export const availableMajority = (
   { learners, acceptors, membership, quorum }: Pick<Roster, 'learners' | 'acceptors' | 'membership' | 'quorum'>,
   down: readonly string[],
   behind: readonly string[],
@@ -19,5 +26,5 @@ export const verificationQuorum = (
   // Weighted and flexible quorums can decide without a majority of the voters.
   const decidesWithout = votersIn(down) > minority && quorum.isPhase2(new Set(acceptors.filter((node) => !down.includes(node))));
   const tolerated = absent.length - votersIn(absent) + (decidesWithout ? votersIn(down) : Math.min(votersIn(absent), minority));
-  return Math.min(Math.floor(learners.length / 2) + 1, learners.length - tolerated);
+  return Math.min(majorityOf({ learners }), learners.length - tolerated);
 };

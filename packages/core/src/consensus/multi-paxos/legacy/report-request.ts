@@ -1,4 +1,4 @@
-import type { SnapshotAhead, SnapshotSize } from '../../messages.js';
+import type { SnapshotAhead, SnapshotSize } from '../messages.js';
 
 /**
  * Asks another learner for its `ChecksumReport`. Older releases drop unknown messages, which would look like a node that is down. The

@@ -4,6 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { ScriptedCluster } from '../../scripted-cluster.js';
 
 const ALL = ['A', 'B', 'C'];
+const FORMAT_9 = { format: 9 };
 
 /** Makes the state machine throw at "bad" on the given nodes only. */
 const throwing = (t: ScriptedCluster, ...nodes: string[]): ScriptedCluster => {
@@ -11,11 +12,12 @@ const throwing = (t: ScriptedCluster, ...nodes: string[]): ScriptedCluster => {
   return t;
 };
 
-const throwingOn = (...nodes: string[]): ScriptedCluster => throwing(ScriptedCluster.withLeader('A'), ...nodes);
+const throwingOn = (...nodes: string[]): ScriptedCluster =>
+  throwing(ScriptedCluster.withLeader('A', ['A'], { options: FORMAT_9 }), ...nodes);
 
 const listed = (t: ScriptedCluster, ...nodes: string[]): readonly string[] => nodes.map((node) => t.applied(node).slice(1).join(' '));
 
-describe('a command on which the state machine throws', () => {
+describe('in format 9, a command on which the state machine throws', () => {
   test('has no effect on any node, and the caller receives an error', () => {
     const t = throwingOn(...ALL);
     const [x, bad, y] = ['x', 'bad', 'y'].map((command) => t.submit('A', command)) as [number, number, number];
@@ -203,7 +205,7 @@ describe('a command on which the state machine throws', () => {
   test('also stops a node that installed a snapshot from that node', () => {
     const placed = topology({ A: ['*'], B: ['*'], C: ['*'], L: ['learner'] });
     const t = throwing(
-      ScriptedCluster.withLeader('A', ['A'], { topology: placed, options: { snapshot: { slots: 10, bytes: 6000 }, tail: 3 } }),
+      ScriptedCluster.withLeader('A', ['A'], { topology: placed, options: { ...FORMAT_9, snapshot: { slots: 10, bytes: 6000 }, tail: 3 } }),
       'A',
       'B',
     );
@@ -236,7 +238,7 @@ describe('a command on which the state machine throws', () => {
   });
 
   test('keeps its effect under a new leader, which waits for the report of every learner', () => {
-    const t = throwing(ScriptedCluster.withLeader('C'), 'A', 'B');
+    const t = throwing(ScriptedCluster.withLeader('C', ['C'], { options: FORMAT_9 }), 'A', 'B');
     const bad = t.submit('C', 'bad');
     t.deliverAll();
     expect(t.outcome(bad)).toBe(2);

@@ -1,0 +1,156 @@
+/** The states of a replica. Only a `serving` replica executes the log. */
+export type HealthState = 'serving' | 'checking' | 'repairing' | 'quarantined' | 'failed';
+
+/**
+ * The reason why a replica is not serving:
+ * - `threw`: its state machine threw, and other replicas may not have;
+ * - `crashed`: its node died or hung in a batch;
+ * - `outvoted`: its digests contradict those of a majority;
+ * - `damaged`: its state machine reports that its data is unusable;
+ * - `replay differs`: a slot gives another digest than before a restart;
+ * - `executed alone`: it executed a command that the log cancels.
+ */
+export type HealthCause = 'threw' | 'crashed' | 'outvoted' | 'damaged' | 'replay differs' | 'executed alone';
+
+/** A detector's observation about a replica. */
+export interface Finding {
+  readonly cause: HealthCause;
+  /** The first slot in question. */
+  readonly slot: number;
+  /** A human-readable description. */
+  readonly reason: string;
+}
+
+/** The health of a replica, as its node's status shows it. A serving replica has only a `state`. */
+export interface ReplicaHealthStatus extends Partial<Finding> {
+  readonly state: HealthState;
+}
+
+/** The replicas whose snapshot may replace a state. It must include all slots below `next`. */
+export interface RepairSource {
+  readonly next: number;
+  readonly donors: readonly string[];
+}
+
+/** The whole state of the health state machine. */
+export interface Health {
+  readonly status: ReplicaHealthStatus;
+  /** Present while the replica is repairing. */
+  readonly source?: RepairSource | undefined;
+  /** The durable record. It is present while the state on disk is known to be wrong, so that a restart repeats the repair. */
+  readonly record?: RepairSource | undefined;
+  /** The error with which a failed replica stops its node. Undefined if it needed too many repairs. */
+  readonly error?: unknown;
+  /** Number of consecutive repairs, and the time and slot at which the last one ended. */
+  readonly repairs: { readonly count: number; readonly at: number; readonly next: number };
+}
+
+/** The input of the health state machine. */
+export type Evidence =
+  /** The replica must wait until the other replicas have been consulted. */
+  | ({ readonly kind: 'suspected' } & Finding)
+  /** The next batch needs an operator's decision. */
+  | ({ readonly kind: 'halted' } & Finding)
+  /** The suspicion or quarantine with this cause is over. */
+  | { readonly kind: 'cleared'; readonly cause: HealthCause }
+  /** The replica cannot continue from its state. `donors` can; `error` stops the node if it cannot be repaired. */
+  | ({ readonly kind: 'confirmed'; readonly donors: readonly string[]; readonly next?: number; readonly error?: unknown } & Finding)
+  /** The replica cannot continue, and no repair helps. */
+  | ({ readonly kind: 'fatal'; readonly error: unknown } & Finding)
+  /** The node has started with the record of an unfinished repair. */
+  | { readonly kind: 'recovered'; readonly record: RepairSource }
+  /** Another replica's snapshot has replaced the state, or that state has become durable. */
+  | { readonly kind: 'installed' | 'saved' };
+
+/** The facts about a replica on which a transition depends. */
+export interface Circumstances {
+  readonly now: number;
+  /** The next slot to execute. */
+  readonly next: number;
+  /** True if the state machine allows a wrong state to be replaced (`StateMachine.repair`). */
+  readonly hasRepairHooks: boolean;
+}
+
+/** Max number of repairs in a row. At the next one the node stops, because the cause is evidently not in the state. */
+export const MAX_CONSECUTIVE_REPAIRS = 2;
+/** Time in ms after a repair from which another one no longer counts as consecutive. */
+const STABLE_AFTER_MS = 600_000;
+
+const SERVING: ReplicaHealthStatus = { state: 'serving' };
+
+export const HEALTHY: Health = { status: SERVING, repairs: { count: 0, at: Number.NEGATIVE_INFINITY, next: 0 } };
+
+/** Returns true if the cause only prevents the next slot, and leaves the state before it correct. */
+const sparesState = (cause: HealthCause | undefined): boolean => cause === undefined || cause === 'threw' || cause === 'crashed';
+
+/** Returns true if the replica's state is a correct prefix of the log, so that it may be read, saved and copied. */
+export const isTrusted = ({ status }: Health): boolean => status.state !== 'failed' && sparesState(status.cause);
+
+/** Returns true if the replica can continue only from another replica's snapshot. */
+export const needsSnapshot = ({ status }: Health): boolean =>
+  status.state === 'repairing' || (status.state === 'checking' && status.cause === 'damaged');
+
+/** Returns true if another repair would stop the node. */
+export const isOutOfRepairs = ({ repairs }: Health, now: number): boolean =>
+  repairs.count >= MAX_CONSECUTIVE_REPAIRS && now - repairs.at < STABLE_AFTER_MS;
+
+/** The transition function of replica health. Returns `health` itself if the evidence changes nothing. (`RULES.md` §13) */
+export const transition = (health: Health, evidence: Evidence, circumstances: Circumstances): Health => {
+  const { state, cause } = health.status;
+  if (state === 'failed') return health;
+  switch (evidence.kind) {
+    case 'suspected': {
+      // Doubt about the state takes precedence over a blocked slot, and certain damage over a disputed digest.
+      const isWorse = sparesState(cause) ? !sparesState(evidence.cause) : state === 'checking' && cause === 'outvoted';
+      const applies = state === 'serving' || (isWorse && evidence.cause !== cause && !sparesState(evidence.cause));
+      return applies ? enter(health, 'checking', evidence) : health;
+    }
+    case 'halted':
+      return state === 'serving' || (state === 'checking' && cause === 'threw') ? enter(health, 'quarantined', evidence) : health;
+    case 'cleared':
+      return state !== 'repairing' && cause === evidence.cause ? { ...health, status: SERVING } : health;
+    case 'confirmed': {
+      const isKnown = sparesState(evidence.cause)
+        ? state === 'repairing' || !sparesState(cause)
+        : state === 'repairing' && !sparesState(cause);
+      return isKnown ? health : confirm(health, evidence, circumstances);
+    }
+    case 'fatal':
+      return { ...enter(health, 'failed', evidence), error: evidence.error };
+    case 'recovered': {
+      const { record } = evidence;
+      const reason = 'this node stopped before its state was repaired';
+      return { ...enter(health, 'repairing', { cause: 'outvoted', slot: record.next, reason }), source: record, record };
+    }
+    case 'installed': {
+      const repairs = { count: health.repairs.count, at: circumstances.now, next: circumstances.next };
+      if (state === 'repairing') return { ...health, status: SERVING, source: undefined, repairs };
+      return state !== 'serving' && sparesState(cause) ? { ...health, status: SERVING } : health;
+    }
+    case 'saved':
+      return health.record !== undefined && isTrusted(health) ? { ...health, record: undefined } : health;
+  }
+};
+
+const enter = (health: Health, state: HealthState, { cause, slot, reason }: Finding): Health => ({
+  ...health,
+  status: { state, cause, slot, reason },
+  source: undefined,
+});
+
+const confirm = (
+  health: Health,
+  evidence: Extract<Evidence, { kind: 'confirmed' }>,
+  { now, next, hasRepairHooks }: Circumstances,
+): Health => {
+  const { donors, error } = evidence;
+  const isIntact = sparesState(evidence.cause);
+  // An intact state only skips ahead, as in catch-up. A wrong one is replaced only if the state machine allows that.
+  if (donors.length === 0 || !(isIntact || hasRepairHooks)) return { ...enter(health, 'failed', evidence), error };
+  // The snapshot must not be older than the current state, because other roles rely on the progress that the replica has reported.
+  const source = { next: Math.max(1, next, evidence.next ?? 0, health.record?.next ?? 0), donors };
+  const record = isIntact ? health.record : source;
+  if (isOutOfRepairs(health, now)) return { ...enter(health, 'failed', evidence), record, error };
+  const count = now - health.repairs.at < STABLE_AFTER_MS ? health.repairs.count + 1 : 1;
+  return { ...enter(health, 'repairing', evidence), source, record, repairs: { ...health.repairs, count } };
+};

@@ -1,0 +1,56 @@
+import { expect, test } from 'vitest';
+import {
+  type Evidence,
+  HEALTHY,
+  type Health,
+  type HealthCause,
+  isTrusted,
+  transition,
+} from '../../../../packages/core/src/replication/health/health-transition.js';
+
+const finding = (cause: HealthCause) => ({ cause, slot: 5, reason: cause });
+const suspected = (cause: HealthCause): Evidence => ({ kind: 'suspected', ...finding(cause) });
+const confirmed = (cause: HealthCause, donors = ['b']): Evidence => ({ kind: 'confirmed', ...finding(cause), donors });
+const cleared = (cause: HealthCause): Evidence => ({ kind: 'cleared', cause });
+const HALTED: Evidence = { kind: 'halted', ...finding('crashed') };
+const FATAL: Evidence = { kind: 'fatal', ...finding('replay differs'), error: 'stop' };
+const INSTALLED: Evidence = { kind: 'installed' };
+
+const after = (evidence: readonly Evidence[], { hasRepairHooks = true, now = 0, from = HEALTHY } = {}): Health =>
+  evidence.reduce((health, each) => transition(health, each, { now, next: 7, hasRepairHooks }), from);
+
+test.each<[string, Evidence[], string, boolean]>([
+  ['a throw blocks only the next slot', [suspected('threw')], 'checking threw', true],
+  ['a verdict ends the wait', [suspected('threw'), cleared('threw')], 'serving', true],
+  ['a contradicting digest hides the state', [suspected('outvoted')], 'checking outvoted', false],
+  ['it takes precedence over a throw', [suspected('threw'), suspected('outvoted'), cleared('threw')], 'checking outvoted', false],
+  ['a throw does not replace it', [suspected('outvoted'), suspected('threw'), confirmed('threw'), HALTED], 'checking outvoted', false],
+  ['damage takes precedence over it', [suspected('outvoted'), suspected('damaged'), cleared('outvoted')], 'checking damaged', false],
+  ['a quarantine ends with a retry or skip', [HALTED, cleared('crashed')], 'serving', true],
+  ['a quarantine ends with a later snapshot', [HALTED, INSTALLED], 'serving', true],
+  ['a repair ends only with a snapshot', [confirmed('outvoted'), cleared('outvoted'), suspected('damaged')], 'repairing outvoted', false],
+  ['a wrong state replaces the repair of a throw', [confirmed('threw'), confirmed('outvoted')], 'repairing outvoted', false],
+  ['a repair needs a donor', [confirmed('threw', [])], 'failed threw', false],
+  ['a failure is final', [FATAL, INSTALLED, cleared('replay differs'), confirmed('outvoted')], 'failed replay differs', false],
+])('%s', (_, evidence, expected, trusted) => {
+  const health = after(evidence);
+  expect([`${health.status.state} ${health.status.cause ?? ''}`.trim(), isTrusted(health)]).toEqual([expected, trusted]);
+});
+
+test('without repair hooks, a wrong state fails, and an intact one is repaired', () => {
+  const states = [confirmed('outvoted'), confirmed('threw')].map((evidence) => after([evidence], { hasRepairHooks: false }).status.state);
+  expect(states).toEqual(['failed', 'repairing']);
+});
+
+test('a wrong state has a durable record until its replacement is saved, and an intact one has none', () => {
+  const record = { next: 7, donors: ['b'] };
+  expect(after([confirmed('outvoted'), { kind: 'saved' }, INSTALLED]).record).toEqual(record);
+  expect(after([confirmed('outvoted'), INSTALLED, { kind: 'saved' }]).record).toBeUndefined();
+  expect(after([confirmed('threw')])).toMatchObject({ source: record, record: undefined });
+  expect(after([{ kind: 'recovered', record }])).toMatchObject({ status: { state: 'repairing' }, source: record });
+});
+
+test('the third repair within ten minutes fails', () => {
+  const from = after([confirmed('threw'), INSTALLED, confirmed('damaged'), INSTALLED]);
+  expect([599_999, 600_000].map((now) => after([confirmed('outvoted')], { from, now }).status.state)).toEqual(['failed', 'repairing']);
+});

@@ -1,0 +1,15 @@
+import { rulesOf, without } from '@synod/core/specification';
+import { expect, test } from 'vitest';
+import { healthSpecification, healthWorld } from '../../../../packages/core/src/specification/multi-paxos/health-specification.js';
+import { expectSafe, expectViolation } from '../assertions.js';
+
+const THREE = ['a', 'b', 'c'];
+
+test('replicas agree on a batch whose error may be local, and only wrong states are replaced', () => {
+  const { dangers } = expectSafe(healthSpecification(THREE), healthWorld(THREE), 1);
+  expect(dangers.map(({ what }) => what).sort()).toEqual(['a skip overrules a silent replica', 'both verdicts are requested']);
+});
+
+test.each(rulesOf(healthSpecification(THREE)))('removing the rule "%s: %s" violates an invariant', (action, rule) => {
+  expectViolation(without(healthSpecification(THREE), action, rule), healthWorld(THREE));
+});
