@@ -37,6 +37,7 @@ export type { MemoryStatus, NodeStatus } from './node/node-status-type.js';
 export { startNode } from './node/start-node.js';
 export { THREADS, type ThreadPort, type Threads } from './node/threads/port.js';
 export { groupsAmong, runGroups } from './node/threads/worker-runtime.js';
+export type { ReplicaHealthStatus } from './replication/health/health-transition.js';
 export { MemoryStorage } from './storage/memory-storage.js';
 export { MemoryNetwork } from './transport/memory-transport.js';
 export { VERSION } from './version.js';

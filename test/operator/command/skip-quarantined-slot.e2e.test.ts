@@ -31,7 +31,7 @@ test.each([
     };
     return { kill, lineWith, exited };
   };
-  for (const args of [[fault], []]) {
+  for (const args of [[fault], [], []]) {
     const hanging = start(...args);
     const at = args.length > 0 ? await hanging.lineWith('http://') : undefined;
     await hanging.lineWith('stuck');

@@ -112,6 +112,7 @@ export const reportCommandFailures = (
   effects: Effects,
   slot: number,
   failures: readonly CommandFailure[],
+  advice: string,
 ): void => {
   const byReason = new Map<string, { readonly first: CommandFailure; times: number }>();
   for (const one of failures) {
@@ -124,9 +125,7 @@ export const reportCommandFailures = (
     const where = `${describeCommandPosition(slot, first.command, first.what)}${times === 1 ? '' : `, and at ${times - 1} more of that batch`}`;
     const reason = `the state machine threw at ${where}: ${why}`;
     effects.notify({ event: 'command threw', reason });
-    logger.warn(
-      `${reason} A command that throws has no effect, and its caller gets an error. To reject a command, return a result that indicates the rejection`,
-    );
+    logger.warn(`${reason} The command has no effect, and its caller gets an error. ${advice}`);
   }
 };
 

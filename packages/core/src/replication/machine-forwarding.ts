@@ -78,6 +78,7 @@ export const wrapOnDisk = (target: () => StateMachine, overrides: Partial<StateO
     sync: () => disk().sync?.() ?? [],
     saved: () => disk().saved(),
     isBusy: () => disk().isBusy?.() ?? false,
+    stalled: () => disk().stalled?.(),
     discard: () => disk().discard?.(),
     bytes: () => disk().bytes(),
     close: () => disk().close(),

@@ -12,6 +12,7 @@ import { ResultDigestLog, type ResultDigests } from './divergence/result-digests
 import type { SlotDigest } from './divergence/slot-digest.js';
 import { compareStates, type StateComparison } from './divergence/state-comparison.js';
 import type { BatchOutcome, CommandBatches, Executor, ExecutorParts } from './executor.js';
+import { ReplicaHealth } from './health/replica-health.js';
 import { checkLogStart } from './initial-snapshot.js';
 import { executorFor, executorOfCall } from './legacy/executor-selection.js';
 import { type FormatRules, rulesOfFormat } from './legacy/format-rules.js';
@@ -91,11 +92,7 @@ export class Replica extends LogState {
   #batch: BatchOutcome | undefined;
   #lastDigest: SlotDigest | undefined;
   readonly #queries = new RecentQueries();
-  /**
-   * True while a majority of replicas disagrees with this one. Until the divergence is resolved, it must execute nothing and its state is
-   * not exposed.
-   */
-  isInDoubt = false;
+  readonly health: ReplicaHealth = new ReplicaHealth(this);
   #timesSetAside = 0;
 
   constructor(
@@ -145,9 +142,14 @@ export class Replica extends LogState {
     return this.#resultDigests.take(this.next, digestOf(this.machine) ?? '');
   }
 
-  /** Discards the digests that have yet to be compared with other replicas, or that a membership change would compare again. */
+  /** Discards all digests for the comparison with other replicas, because they stem from a state that was replaced. */
   discardResultDigests(): void {
     this.#resultDigests.clear(this.next);
+  }
+
+  /** Excludes the slots that were already compared from the next comparison after a membership change. */
+  discardReportedDigests(): void {
+    this.#resultDigests.discardReported();
   }
 
   /**
@@ -349,7 +351,13 @@ export class Replica extends LogState {
         // A batch has no effect if its deadline has passed, or if a later leader started without it.
         // Spec rule "execute: it is not too late"
         if (this.#isLate(entry)) return LATE;
-        const execution = this.#executor.execute(entry.payload, { index, time: this.time }, skipped);
+        let execution: ReturnType<Executor['execute']>;
+        try {
+          execution = this.#executor.execute(entry.payload, { index, time: this.time }, skipped);
+        } catch (error) {
+          if (this.stallReason !== undefined) this.advanceTo(index, previousTime);
+          throw error;
+        }
         if (!('results' in execution)) {
           this.advanceTo(index, previousTime);
           const commands = this.batches.commands.decodeAll(entry.payload);
@@ -362,8 +370,11 @@ export class Replica extends LogState {
         this.changes.add({ slot: index, time: this.time, commands: entry.payload, results });
         return { outcome: 'executed', results, repeated: false, ...(threw && { threw }) };
       }
-      case EntryType.Tick:
+      case EntryType.Tick: {
+        const verdict = this.verdictIn(entry);
+        if (verdict?.commands.length === 0) this.passed.uphold(verdict.slot);
         return entry.payload.length > 0 && this.#isLate(entry) ? LATE : undefined;
+      }
       case EntryType.Barrier:
       case EntryType.Members:
       case EntryType.Settled:
@@ -456,6 +467,11 @@ export class Replica extends LogState {
   /** True if `execute` would currently block on disk I/O. */
   get isBusy(): boolean {
     return this.machine.onDisk?.isBusy?.() === true;
+  }
+
+  /** The reason why an on-disk state cannot execute commands for now, if any. A batch that failed meanwhile is still the next slot. */
+  get stallReason(): string | undefined {
+    return this.machine.onDisk?.stalled?.();
   }
 
   /** Size in bytes of an on-disk state. Undefined if the state is in memory. */

@@ -52,6 +52,12 @@ export interface StateOnDisk {
    */
   isBusy?(): boolean;
   /**
+   * Returns why the machine cannot apply commands for now, such as a full disk. If `apply` throws and this then returns a reason, the machine
+   * has undone all commands of that slot, and the slot is executed again once `isBusy` is false. Meanwhile no snapshot is requested for
+   * other nodes. Must be cheap, and may be called after `close`.
+   */
+  stalled?(): string | undefined;
+  /**
    * Rolls back everything that was applied but not yet committed. Called when the node stops because the last slot must not reach the disk.
    * `close` follows.
    */
@@ -96,10 +102,10 @@ export interface MachineVersions {
  * A replicated state machine. Every replica applies the same commands in the same order and must reach the same state, so it must be deterministic:
  * use no clock, no random numbers, and no iteration order that is not part of the state.
  *
- * If `apply` throws on all replicas alike, the command has no effect and its caller gets a `RefusedError` (`COMMAND_THREW`). This is slow,
- * because the state is rolled back from a copy; to reject a command, return a result that reports the rejection. The replica stops instead
- * if the protocol has no log of batches, if the state exceeds 32 MiB, or if no other replica throws. Values of `replicated` and `state`
- * have an undo log, and no such size limit.
+ * If `apply` throws on a majority of the replicas, the command has no effect and its caller gets a `RefusedError` (`COMMAND_THREW`). This is
+ * slow, because the state is rolled back from a copy and the replicas must agree; to reject a command, return a result. The replica stops
+ * instead if the protocol has no log of batches, or if the state exceeds 32 MiB. Values of `replicated` and `state` have an undo log, so
+ * their commands may throw freely.
  */
 export interface StateMachine<Command = unknown, Result = unknown, Query = unknown, Answer = unknown> {
   apply(command: Command, at: At): Result;

@@ -84,7 +84,9 @@ const PERFORM: Readonly<Record<VerdictCheck, (evidence: VerdictEvidence) => Chec
   },
   replica: ({ quarantined, health, stallReason, stalledAt, unreachableReplicas, hasReplica }) => {
     if (quarantined !== undefined) return ['COMMAND_QUARANTINED', `this node has quarantined slot ${quarantined.slot}: run "synod why"`];
-    if (health !== undefined && health.state !== 'serving')
+    // A wait for the verdict on a throw usually takes one round trip. If it lasts, the replica is reported as stalled.
+    const awaitsVerdict = health?.state === 'checking' && health.cause === 'threw' && stalledAt === undefined;
+    if (health !== undefined && health.state !== 'serving' && !awaitsVerdict)
       return [
         HEALTH_CAUSES[health.state] ?? 'REPLICA_FAILED',
         `the replica's health is "${health.state}"${health.cause === undefined ? '' : ` (${health.cause})`}`,

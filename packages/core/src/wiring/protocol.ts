@@ -5,6 +5,7 @@ import type { Notice } from '../actor/effect.js';
 import type { Message } from '../actor/envelope.js';
 import type { Meter } from '../actor/meter.js';
 import type { MessageCodec } from '../encoding/message-codec.js';
+import type { ReplicaHealthStatus } from '../replication/health/health-transition.js';
 import type { NoVoteDiagnosis, ObstacleDiagnosis } from '../text/diagnosis-codes.js';
 import type { Verdict, VerdictEvidence } from '../text/verdict.js';
 import type { AcceptorChangeCheck } from './dependent-group.js';
@@ -31,6 +32,10 @@ export interface GroupStatus {
    * The batch of commands at which this node has stopped executing the log, because the node repeatedly crashed or hung while executing it.
    */
   readonly quarantined?: QuarantinedBatch;
+  /** The health of this node's replica. Absent if the node has none, or the protocol does not report it. */
+  readonly health?: ReplicaHealthStatus;
+  /** The reason why the state machine cannot execute commands for now, such as a full disk. */
+  readonly stallReason?: string;
   /**
    * Human-readable description of the state or log entries that this node still lacks. Absent if the node is up to date, or the protocol
    * does not report this.

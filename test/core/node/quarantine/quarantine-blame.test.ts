@@ -32,7 +32,7 @@ test.each([
       },
     };
   };
-  const bookings = group('bookings', multiPaxos(), stateMachine(machine));
+  const bookings = group('bookings', multiPaxos({ format: 7 }), stateMachine(machine));
   const start = (): void => {
     cluster.start('a', { parts: [counters, bookings] });
     cluster.run(3000);
@@ -97,8 +97,8 @@ test.each([
   submitToAll(() => 'first');
   supervise(1);
   submitToAll((name) => name);
-  supervise(10);
-  expect([quarantining(), deaths]).toEqual([['poisoned'], 2]);
+  supervise(15);
+  expect([quarantining(), deaths]).toEqual([['poisoned'], 3]);
   const list = follow(
     cluster
       .node('a')

@@ -15,14 +15,14 @@ test.each(DEPLOYMENTS)(
   async (_, names, protocol) => {
     const fragile = poisoned(names, protocol);
     expect(names.map((name) => fragile.quarantined(name)?.commands)).toEqual(names.map(() => '"poison"'));
-    expect(fragile.deaths).toEqual(Object.fromEntries(names.map((name) => [name, 2])));
+    expect(fragile.deaths).toEqual(Object.fromEntries(names.map((name) => [name, 3])));
     expect(fragile.cluster.log).toContainEqual(expect.stringMatching(/died or hung at slot \d+ of group list \("poison"\)/));
     expect(await fragile.skip('a')).toBe('skipped');
     expect(fragile.submit('a', 'next', 3000).value).toBe(2);
     for (const name of names) fragile.kill(name);
     fragile.supervise();
     expect(fragile.lists()).toEqual(names.map(() => ['first', 'next']));
-    expect(Object.values(fragile.deaths)).toEqual(names.map(() => 2));
+    expect(Object.values(fragile.deaths)).toEqual(names.map(() => 3));
     expect(names.map((name) => fragile.quarantined(name))).toEqual(names.map(() => undefined));
   },
 );
@@ -40,10 +40,10 @@ test('a quarantine survives a crash, and an orderly restart tries the command ag
   const fragile = poisoned(['a']);
   fragile.kill('a');
   fragile.supervise();
-  expect([fragile.deaths.a, fragile.quarantined('a')?.commands]).toEqual([2, '"poison"']);
+  expect([fragile.deaths.a, fragile.quarantined('a')?.commands]).toEqual([3, '"poison"']);
   fragile.restartGracefully('a');
   fragile.supervise();
-  expect([fragile.deaths.a, fragile.quarantined('a')?.commands]).toEqual([3, '"poison"']);
+  expect([fragile.deaths.a, fragile.quarantined('a')?.commands]).toEqual([5, '"poison"']);
   fragile.vulnerable.clear();
   fragile.restartGracefully('a');
   expect(fragile.lists()).toEqual([['first', 'poison']]);
@@ -54,7 +54,7 @@ test('an unskipped command is tried once more after a minute, and then stays qua
   expect(fragile.quarantined('a')?.retryInMs).toBeGreaterThan(40_000);
   expect(whyNotReady(fragile.cluster.node('a').status())).toMatch(/has quarantined slot \d+/);
   for (let i = 0; i < 8; i++) fragile.supervise();
-  expect([fragile.deaths.a, fragile.quarantined('a')?.commands, fragile.quarantined('a')?.retryInMs]).toEqual([3, '"poison"', undefined]);
+  expect([fragile.deaths.a, fragile.quarantined('a')?.commands, fragile.quarantined('a')?.retryInMs]).toEqual([4, '"poison"', undefined]);
 });
 
 test('a refused skip gives the operator another minute', async () => {
@@ -64,7 +64,18 @@ test('a refused skip gives the operator another minute', async () => {
   expect(fragile.quarantined('a')?.retryInMs).toBeGreaterThan(40_000);
 });
 
-test('two kills that happen to hit the same harmless command need no operator', () => {
+test('a node that is killed during its first replay quarantines nothing', () => {
+  const fragile = new Fragile(['a']);
+  fragile.submit('a', 'poison');
+  fragile.start('a');
+  fragile.cluster.run(2000);
+  expect(fragile.deaths.a).toBe(2);
+  fragile.vulnerable.clear();
+  fragile.start('a');
+  expect([fragile.lists(), fragile.cluster.log.filter((line) => line.includes('died or hung'))]).toEqual([[['first', 'poison']], []]);
+});
+
+test('three kills that happen to hit the same harmless command need no operator', () => {
   const fragile = poisoned(['a']);
   fragile.vulnerable.clear();
   fragile.cluster.run(50_000);
@@ -94,7 +105,7 @@ test('the other commands of the batch take effect if the skip names the one at f
 test('a skip that names the wrong command kills one node, and changes nothing', async () => {
   const { fragile, results } = withBatch('x', 'poison');
   expect(await fragile.skip('a', { commands: [0] })).not.toBe('skipped');
-  expect(fragile.deaths).toEqual({ a: 3, b: 2, c: 2 });
+  expect(fragile.deaths).toEqual({ a: 4, b: 3, c: 3 });
   fragile.supervise();
   expect(await fragile.skip('b', { commands: [1] })).toBe('skipped');
   expect(results()).toEqual([2, 'COMMAND_THREW']);
@@ -134,7 +145,7 @@ test('a command that another node has executed is tried once more, and cannot be
   fragile.vulnerable.delete('b');
   fragile.submit('a', 'poison');
   fragile.supervise();
-  expect([fragile.deaths, fragile.quarantined('c')?.executedBy]).toEqual([{ c: 3 }, ['a', 'b']]);
+  expect([fragile.deaths, fragile.quarantined('c')?.executedBy]).toEqual([{ c: 4 }, ['a', 'b']]);
   expect(await fragile.skip('c', { force: true })).toBe('ALREADY_EXECUTED');
   expect(await fragile.skip('a', { slot: fragile.quarantined('c')?.slot as number })).toBe('NOT_QUARANTINED');
   expect(fragile.submit('a', 'next', 3000).value).toBe(3);
@@ -158,7 +169,7 @@ test('a skip needs force while a node is unreachable, and that node applies the 
   // It has learned the mark from the others, and has no vote for it.
   fragile.kill('c');
   fragile.supervise();
-  expect([fragile.lists(), fragile.deaths.c]).toEqual([ALL.map(() => ['first']), 2]);
+  expect([fragile.lists(), fragile.deaths.c]).toEqual([ALL.map(() => ['first']), 3]);
 });
 
 test('a node that has promised a skip does not try the command again, even after an orderly restart', async () => {

@@ -34,7 +34,7 @@ export const learnerMutants: readonly Mutant[] = [
   {
     name: 'executed-before-the-prefix',
     file: execution,
-    find: 'if (first <= next && !this.replica.isInDoubt)\n            while (',
+    find: 'if (first <= next)\n            while (',
     replace: 'while (',
     breaks: 'a learner executes a slot after all below it',
   },

@@ -25,11 +25,7 @@ export class ResultDigestLog {
 
   /** Records the digests of an executed slot. `writes` is undefined if the writes are not compared. */
   executed(slot: number, results: number, writes: number | undefined): void {
-    if (this.#results.length >= 2 * MAX_REPORTED_SLOTS) {
-      this.#results = this.#results.slice(MAX_REPORTED_SLOTS);
-      this.#writes = this.#writes.slice(MAX_REPORTED_SLOTS);
-      this.#first += MAX_REPORTED_SLOTS;
-    }
+    if (this.#results.length >= 2 * MAX_REPORTED_SLOTS) this.#dropOldest(MAX_REPORTED_SLOTS);
     this.#advanceTo(slot);
     this.#results.push(results);
     this.#writes.push(writes === undefined ? 0 : writes || 1);
@@ -47,6 +43,16 @@ export class ResultDigestLog {
   /** Includes the slots that were already reported in the next report. */
   rewind(): void {
     this.#unreported = 0;
+  }
+
+  discardReported(): void {
+    this.#dropOldest(Math.max(0, this.#unreported - this.#first));
+  }
+
+  #dropOldest(slots: number): void {
+    this.#results = this.#results.slice(slots);
+    this.#writes = this.#writes.slice(slots);
+    this.#first += slots;
   }
 
   /** Discards all digests. `next` is the next slot to execute. */

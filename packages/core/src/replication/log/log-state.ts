@@ -61,9 +61,16 @@ export abstract class LogState {
 
   /**
    * If `entry`, in slot `next`, records that commands of an earlier batch are skipped, returns them. Returns undefined for any other entry,
-   * and for one from a deposed leader.
+   * for one from a deposed leader, and if an earlier verdict has let the batch stand.
    */
   skippedBy(entry: Entry): SkippedCommands | undefined {
+    const verdict = this.verdictIn(entry);
+    // Spec rule "log: it is the first verdict"
+    return verdict === undefined || verdict.commands.length === 0 || this.passed.isUpheld(verdict.slot) ? undefined : verdict;
+  }
+
+  /** Returns the verdict on an earlier batch that `entry`, in slot `next`, holds. An entry from a deposed leader holds none. */
+  protected verdictIn(entry: Entry): SkippedCommands | undefined {
     return this.isAbandoned(entry, true) ? undefined : skippedCommandsIn(entry);
   }
 

@@ -3,7 +3,7 @@ import { type Field, index, list, structure, u32 } from '../../encoding/field-co
 import { type Entry, EntryType, emptyEntry } from './entry.js';
 import type { LeaderFence } from './leader-fence.js';
 
-/** The commands of a batch that are skipped because the state machine threw while applying them. */
+/** The verdict on a batch: the commands that are skipped. From log format 10, a verdict without commands lets the batch stand. */
 export interface SkippedCommands {
   readonly slot: number;
   /** The indexes of the skipped commands in the batch, in order. */
@@ -62,7 +62,16 @@ export class LookAhead {
  */
 const MAX_REMEMBERED_BATCHES = 10_000;
 
-const historyField = structure<{ readonly since: number; readonly slots: readonly number[] }>({ since: index, slots: list(index, 8) });
+const slotsField = list(index, 8);
+const historyField = structure<{ readonly since: number; readonly slots: readonly number[] }>({ since: index, slots: slotsField });
+
+/** Adds a slot to a bounded set. Returns the slot that it evicts, or -1. */
+const addBounded = (slots: Set<number>, slot: number): number => {
+  slots.add(slot);
+  const evicted = slots.size > MAX_REMEMBERED_BATCHES ? (slots.values().next().value as number) : -1;
+  slots.delete(evicted);
+  return evicted;
+};
 
 /**
  * The most recent batches in which commands were skipped. They are stored in snapshots, because a node that installs a snapshot may still
@@ -71,14 +80,23 @@ const historyField = structure<{ readonly since: number; readonly slots: readonl
 export class SkipHistory {
   #slots = new Set<number>();
   /**
-   * The slot from which this history is valid. Skips in earlier batches are unknown, because the state came from a snapshot of an older
-   * release, which did not record them.
+   * The slot from which this history is valid. Skips in earlier batches are unknown, because they were evicted, or the state came from a
+   * snapshot of an older release, which did not record them.
    */
   #since = 0;
+  /** The most recent batches that a verdict has let stand. Later verdicts on them have no effect. */
+  #upheld = new Set<number>();
 
   add(slot: number): void {
-    this.#slots.add(slot);
-    if (this.#slots.size > MAX_REMEMBERED_BATCHES) this.#slots.delete(this.#slots.values().next().value as number);
+    this.#since = Math.max(this.#since, addBounded(this.#slots, slot) + 1);
+  }
+
+  uphold(slot: number): void {
+    addBounded(this.#upheld, slot);
+  }
+
+  isUpheld(slot: number): boolean {
+    return this.#upheld.has(slot);
   }
 
   /** Returns false if every command of the batch in `slot` is known to have taken effect. */
@@ -88,8 +106,10 @@ export class SkipHistory {
 
   encode(): Uint8Array {
     const history = { since: this.#since, slots: [...this.#slots] };
-    const writer = new ByteWriter(historyField.size(history));
+    const upheld = [...this.#upheld];
+    const writer = new ByteWriter(historyField.size(history) + (upheld.length > 0 ? slotsField.size(upheld) : 0));
     historyField.write(history, writer);
+    if (upheld.length > 0) slotsField.write(upheld, writer);
     return writer.bytes;
   }
 
@@ -98,7 +118,9 @@ export class SkipHistory {
    * that snapshot, if any. Throws `MalformedError`.
    */
   restore(next: number, saved: Uint8Array | undefined): void {
-    const { since, slots } = saved === undefined ? { since: next, slots: [] } : historyField.read(new ByteReader(saved));
+    const reader = saved && new ByteReader(saved);
+    const { since, slots } = reader === undefined ? { since: next, slots: [] } : historyField.read(reader);
+    this.#upheld = new Set(reader?.remaining ? slotsField.read(reader) : []);
     this.#since = since;
     this.#slots = new Set(slots);
   }

@@ -18,8 +18,8 @@ const executionOf = (commandMs = 0) => {
   });
   const replica = replicaOf(machine);
   const snapshots = { executed: vi.fn(), size: 0 };
-  const replay = { executed: vi.fn() };
-  const guard = { awaitsMark: false, isBlocking: false, admits: () => true, survived: vi.fn(), defersFailure: () => false };
+  const replay = { executed: vi.fn(), hasDigest: () => false };
+  const guard = { awaitsMark: false, isBlocking: false, admits: () => true, survived: vi.fn() };
   const host = { isFrozen: () => false, sendResults: vi.fn(), executed: vi.fn(), repairs: () => false };
   const execution = new Execution(t.context, t.effects, rosterOf(), DEFAULTS, replica, snapshots, replay, guard as never, host);
   const proceed = vi.fn(() => execution.proceed());
@@ -66,7 +66,11 @@ test('execution yields after 5 ms, and schedules another turn only while the nex
 });
 
 test.each<[string, (bench: ReturnType<typeof executionOf>, isOn: boolean) => unknown]>([
-  ['the state is in doubt', ({ replica }, isInDoubt) => Object.assign(replica, { isInDoubt })],
+  [
+    'the state is in doubt',
+    ({ replica }, isOn) =>
+      replica.health.report(isOn ? { kind: 'suspected', cause: 'outvoted', slot: 0, reason: '' } : { kind: 'cleared', cause: 'outvoted' }),
+  ],
   ['the crash guard blocks', ({ guard }, isBlocking) => Object.assign(guard, { isBlocking })],
   ['the crash guard does not admit the batch', ({ guard }, isOn) => Object.assign(guard, { admits: () => !isOn })],
   ['the final snapshot is being written', ({ host }, isOn) => Object.assign(host, { isFrozen: () => isOn })],
@@ -111,21 +115,23 @@ describe('an error', () => {
   };
 
   test('of the replica is thrown, unless the host repairs the state', () => {
-    const { execution, replica, host, guard } = executionOf();
-    vi.spyOn(replica, 'execute').mockImplementation(fail);
-    expect(() => execution.take(2, [batchOf('x')])).toThrow('broken');
-    host.repairs = () => true;
-    execution.take(2, [batchOf('x')]);
-    expect(guard.survived.mock.calls).toEqual([[2]]);
+    const [thrown, repaired] = [executionOf(), executionOf()];
+    for (const { replica } of [thrown, repaired]) vi.spyOn(replica, 'execute').mockImplementation(fail);
+    expect(() => thrown.execution.take(2, [batchOf('x')])).toThrow('broken');
+    repaired.host.repairs = () => true;
+    repaired.execution.take(2, [batchOf('x')]);
+    expect(repaired.guard.survived.mock.calls).toEqual([[2]]);
   });
 
-  test('of the replay check is thrown, unless the crash guard defers it, which puts the state in doubt', () => {
-    const [thrown, deferred] = [executionOf(), executionOf()];
-    for (const { replay } of [thrown, deferred]) replay.executed.mockImplementation(fail);
-    expect(() => thrown.execution.take(2, [NOOP])).toThrow('broken');
-    deferred.guard.defersFailure = () => true;
-    deferred.execution.take(2, [NOOP]);
-    expect(deferred.replica.isInDoubt).toBe(true);
+  test('of a state machine that lacks a resource leaves the batch buffered, and it is tried again', () => {
+    const { t, execution, replica, machine } = executionOf();
+    const stallReason = vi.spyOn(replica, 'stallReason', 'get').mockReturnValue('the disk is full');
+    vi.spyOn(replica, 'execute').mockImplementationOnce(fail);
+    execution.take(2, [batchOf('x')]);
+    expect([machine.applied, t.timers.busy, replica.health.isServing]).toEqual([[], 100, true]);
+    stallReason.mockRestore();
+    execution.proceed();
+    expect(machine.applied).toEqual(['x']);
   });
 
   test('of a command clears the crash guard, and is handled only once the guard no longer blocks', () => {

@@ -86,7 +86,7 @@ const learning = ({ now = () => 0, isBad, placed = placementOf(colocated(['a', '
 const noop = emptyEntry(EntryType.Noop, 0);
 
 /** Returns the first entry that the leader of a ballot proposes. */
-const begun = (ballot: string): Entry => barrierEntry(0, ballot, NEWEST_FORMAT);
+const begun = (ballot: string, format = NEWEST_FORMAT): Entry => barrierEntry(0, ballot, format);
 /** In slot 1, this entry opens session 1. */
 const opened: Entry = { ...noop, type: EntryType.Open, origin: 'b', firstBallot: '1.a', payload: new Uint8Array(NONCE_BYTES) };
 const command = (words: string, seq = 1): Entry => ({
@@ -159,9 +159,9 @@ describe('a learner whose log has skip entries for a command', () => {
     expect([gauges.applied, machine.applied]).toEqual([6, []]);
   });
 
-  test('stops immediately if another command of that batch throws, which the other learners have executed', () => {
+  test('in format 9, stops immediately if another command of that batch throws, which the other learners have executed', () => {
     const { learner } = learning({ isBad: (word) => word === 'y' });
-    const entries = [begun('1.a'), opened, command('x y'), without('1.a')];
+    const entries = [begun('1.a', 9), opened, command('x y'), without('1.a')];
     learner.found({ kind: 'found', end: 4, marked: new Map([[2, 3]]) });
     expect(() => learner.chosen({ kind: 'chosen', first: 0, entries, commit: 4 })).toThrow(
       expect.objectContaining({ code: 'THREW_ALONE', message: expect.stringMatching(/slot 2, command 1/) }),
@@ -182,10 +182,10 @@ describe('a learner whose log has skip entries for a command', () => {
   });
 });
 
-test('a learner that throws stops once too few others could still throw, even if one that reported success has crashed', () => {
+test('in format 9, a learner that throws stops once too few others could still throw, even if one that reported success has crashed', () => {
   const { learner } = learning({ isBad: (word) => word === 'x' });
   learner.found({ kind: 'found', end: 0, marked: new Map() });
-  learner.chosen({ kind: 'chosen', first: 0, entries: [begun('1.a'), opened, command('x')], commit: 3 });
+  learner.chosen({ kind: 'chosen', first: 0, entries: [begun('1.a', 9), opened, command('x')], commit: 3 });
   const executed = (node: string): void =>
     learner.hasExecuted({ kind: 'hasExecuted', slot: 2, answered: false }, addressOf(node, 'learner'));
   executed('b');
@@ -539,10 +539,10 @@ describe('a learner', () => {
   test('writes no snapshot of a state that is in doubt, and catches up on that at its next report', () => {
     const replica = replicaOf();
     const t = upToDate({ replica });
-    replica.isInDoubt = true;
+    replica.health.report({ kind: 'suspected', cause: 'outvoted', slot: 0, reason: '' });
     expect(t.receive({ kind: 'saveBelow', below: 4 }).checkpoints).toEqual([]);
     expect(t.receive({ kind: 'snapshotOffer', next: 9 }, 'learner@b').take('snapshotRequest')).toEqual([]);
-    replica.isInDoubt = false;
+    replica.health.report({ kind: 'cleared', cause: 'outvoted' });
     expect(t.fire('report').checkpoints).toHaveLength(1);
   });
 
@@ -627,7 +627,7 @@ describe('a learner', () => {
   });
 
   test.each<[string, (t: RoleBench, replica: Replica) => unknown]>([
-    ['is in doubt', (_, replica) => Object.assign(replica, { isInDoubt: true })],
+    ['is in doubt', (_, replica) => replica.health.report({ kind: 'suspected', cause: 'outvoted', slot: 0, reason: '' })],
     ['is stopping', (t) => t.receive({ kind: 'saveState' })],
   ])('that %s neither starts a transfer nor completes one', (_, change) => {
     const outcomes = [false, true].map((hasStarted) => {

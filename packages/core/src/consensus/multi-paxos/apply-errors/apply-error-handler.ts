@@ -5,20 +5,20 @@ import type { CommandFailure } from '../../../replication/apply-errors.js';
 import {
   describeCommandPosition,
   executedAloneError,
-  replayFailedError,
+  formatThrown,
   reportCommandFailures,
   threwAloneError,
 } from '../../../replication/apply-errors.js';
+import type { Finding } from '../../../replication/health/health-transition.js';
 import type { Entry } from '../../../replication/log/entry.js';
 import { type LookAhead, type SkippedCommands, skippedCommandsField } from '../../../replication/log/skipped-commands.js';
 import type { Replica } from '../../../replication/replica.js';
 import { recordOf, unknownRecord } from '../../storage-records.js';
+import { ThrowAgreement, type ThrowRecords, UPGRADE_ADVICE } from '../legacy/throw-agreement.js';
 import type { Roster } from '../members/membership-view.js';
 import type { Found, HasExecuted, MultiPaxosMessage, ThrowsAt } from '../messages.js';
-import type { CrashGuard } from '../quarantine/crash-guard.js';
-
-/** The methods of `CrashGuard` that remember across a restart that the state machine threw on a batch. */
-export type ApplyErrorGuard = Pick<CrashGuard, 'threwBefore' | 'recordThrow' | 'withdrawThrow' | 'isWriting' | 'quarantineThrowing'>;
+import { MajorityPoll } from './majority-poll.js';
+import type { PollContext, ThrowingBatch, ThrowPoll } from './throw-poll.js';
 
 /** The type tag of the records that list commands which this learner executed and other replicas skipped. */
 const DIVERGED_RECORD_TAG = 1;
@@ -32,80 +32,59 @@ export const divergedCommandsIn = (records: Iterable<Uint8Array>): readonly Skip
     return skippedCommandsField.read(reader);
   });
 
-/** A batch on which this learner has paused execution, until the log decides which of its commands to skip. */
+const RESULT_ADVICE = 'This error pauses the group until the replicas agree on it. To reject a command, return a result';
+
+/** A batch before which this learner has paused, until the log holds a verdict on it. */
 interface PausedBatch {
-  readonly slot: number;
-  /** When the learner paused execution before this batch. */
-  readonly since: number;
   readonly ahead: LookAhead;
-  /**
-   * The last slot to search for a skip mark, the log entry that cancels commands of this batch. If undefined, the learner waits until a
-   * mark appears.
-   */
-  readonly upTo?: number;
-  /** The commands at which the state machine throws; undefined if the batch was not tried. */
-  readonly threw?: readonly CommandFailure[];
-  /**
-   * The latest report of each node about this batch: true if it throws at the same commands, and so counts towards the quorum needed to
-   * skip them.
-   */
-  readonly said: Map<string, boolean>;
-  /**
-   * True if another node has executed the paused batch, or its state machine throws at different commands of that batch than this node's.
-   */
-  isDisputed: boolean;
+  /** The last slot to search for the verdict. Infinite if the batch threw here, so that the learner cannot continue without one. */
+  readonly upTo: number;
+  /** Absent if the batch was not tried. */
+  readonly poll?: ThrowPoll;
+}
+
+/** The facts about a learner's log that the handler needs. */
+export interface ExecutedLog {
+  entryAt(slot: number): Entry | undefined;
+  /** Returns true if this learner is responsible for replying to the callers of `slot`. */
+  repliesFor(slot: number): boolean;
+  /** Returns true if this node has stored a digest of `slot`, and so has executed it before. */
+  hasDigest(slot: number): boolean;
 }
 
 /**
- * Handles exceptions from the state machine's `apply`. A later log entry (a mark) records which commands of the batch have no effect. The
- * outcome is therefore the same for every replica, now or after a restart, with this program or a fixed one.
- *
- * A learner that throws pauses before the batch and notifies the others. Once it knows that the nodes of a phase-1 quorum of acceptors
- * throw at the same commands, it asks the leader for the mark. A node does not count towards that quorum if it:
- *
- * - has executed the batch. If it has replied to the callers, or the remaining nodes are no such quorum, the nodes that throw have
- *   diverged, and stop.
- * - found the batch in its log at startup. An earlier program may have executed it and replied to the caller, and every phase-1 quorum
- *   contains a node that knows the batch. The node does count if it recorded that the batch threw when it was new.
- *
- * If too few nodes count, but none is known to have executed the batch, the batch is quarantined: only an operator knows whether the
- * program has changed.
+ * Applies the log's verdicts on batches. A verdict is a later log entry (a mark) that cancels commands of a batch, or lets the batch stand.
+ * The outcome is therefore the same for every replica, now or after a restart, with this program or a fixed one. A learner on which a batch
+ * was rolled back pauses before it, and polls the others to request a verdict. (`RULES.md` §4.7)
  */
 export class ApplyErrorHandler {
+  readonly #shared: PollContext;
   /**
    * The end of the log that this node found at startup; an earlier run may have executed the slots below it. Infinite until the local
    * acceptor reports it, since other nodes may be ready sooner.
    */
   #recoveredEnd: number;
-  /**
-   * Maps the slot of each batch that may have cancelled commands to the later slot with its skip mark, the entry that lists those commands.
-   */
+  /** Maps the slot of each batch that may have a verdict to the last slot that may hold it. */
   readonly #markSlots = new Map<number, number>();
-  #pausedBatch: PausedBatch | undefined;
-  #hasDiverged = false;
-  /** A deferred fatal error, with which this node stops as soon as its storage records are durable. */
-  #failure: Error | undefined;
-  /** By slot, the commands that this node executed before its last restart, although the other replicas skipped them. */
-  readonly #divergedCommands = new Map<number, ReadonlySet<number>>();
+  #paused: PausedBatch | undefined;
+  /** The last batch for which a verdict was found, and the slot of that verdict. */
+  #verdict: { readonly slot: number; readonly at: number } | undefined;
   /** The first slot that this learner has executed itself since it started. The effects of lower slots came from a snapshot. */
   #firstExecutedSlot: number;
+  /** By slot, the commands that this node executed before its last restart, although the other replicas skipped them. */
+  readonly #divergedCommands = new Map<number, ReadonlySet<number>>();
 
-  /**
-   * Loads the learner's records of commands that it executed and other replicas skipped. `retryMs` is the interval for resending reports
-   * that a batch throws. Throws `StorageError` and `MalformedError`.
-   */
+  /** `retryMs` is the interval for resending reports that a batch throws. Throws `StorageError` and `MalformedError`. */
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
     private readonly roster: Roster,
-    private readonly retryMs: number,
+    retryMs: number,
     private readonly replica: Replica,
-    private readonly guard: ApplyErrorGuard,
-    /** Returns true if this learner is responsible for replying to the callers of `slot`. */
-    private readonly repliesFor: (slot: number) => boolean,
-    /** Returns a human-readable description of a command in a recently executed batch. */
-    private readonly describe: (slot: number, command: number) => string | undefined,
+    private readonly throwRecords: ThrowRecords,
+    private readonly log: ExecutedLog,
   ) {
+    this.#shared = { context, effects, roster, retryMs, health: replica.health, timedOutAt: new Map() };
     this.#firstExecutedSlot = replica.next;
     this.#recoveredEnd = roster.runs(context.self.node, 'acceptor') ? Number.POSITIVE_INFINITY : 0;
     for (const { slot, commands } of divergedCommandsIn(context.recovered.records)) {
@@ -114,226 +93,144 @@ export class ApplyErrorHandler {
     }
   }
 
-  /**
-   * Records where the log that the local acceptor recovered at startup ends, and which of its entries cancel commands of earlier batches.
-   */
+  /** Records where the log that the local acceptor recovered at startup ends, and which of its entries are verdicts. */
   found({ end, marked }: Found): void {
     this.#recoveredEnd = end;
     for (const [slot, by] of marked) this.mark(slot, by);
   }
 
-  /**
-   * Records that slot `by` holds a skip mark, an entry that cancels commands of the batch in `slot`. The mark may still turn out to be
-   * abandoned by a leader change.
-   */
+  /** Records that slot `by` holds a verdict on the batch in `slot`. It may still turn out to be abandoned by a leader change. */
   mark(slot: number, by: number): void {
     if (slot >= this.replica.next) this.#markSlots.set(slot, Math.max(by, this.#markSlots.get(slot) ?? 0));
   }
 
-  /** Ends any pause on a throwing batch, because a snapshot from another learner has replaced the state. */
+  /** Ends any pause, because a snapshot from another learner has replaced the state. */
   installed(): void {
     this.#firstExecutedSlot = this.replica.next;
+    for (const slot of this.#markSlots.keys()) if (slot < this.replica.next) this.#markSlots.delete(slot);
     this.#unpause();
   }
 
-  /**
-   * Returns the positions of the commands to skip in the next batch, or 'wait' if the log has not decided that yet. `entryAt` looks up the
-   * chosen entries of later slots, which may cancel those commands.
-   */
-  next(entryAt: (slot: number) => Entry | undefined): ReadonlySet<number> | undefined | 'wait' {
-    const slot = this.replica.next;
-    if (this.#failure !== undefined) return 'wait';
-    if (this.#pausedBatch === undefined) {
+  /** Returns the positions of the commands to skip in the next batch, or 'wait' if it cannot be executed yet. */
+  next(): ReadonlySet<number> | undefined | 'wait' {
+    const { next: slot, health } = this.replica;
+    if (this.#paused === undefined) {
       const upTo = this.#markSlots.get(slot);
       if (upTo === undefined) return this.#divergedCommands.get(slot);
-      this.#markSlots.delete(slot);
-      this.#pause({ slot, upTo });
-      this.effects.startTimer('throws', this.retryMs, { kind: 'throwsTimer' });
+      this.#pause({ upTo });
     }
-    const { ahead, upTo = Number.POSITIVE_INFINITY, threw = [] } = this.#pausedBatch as PausedBatch;
-    const commands = ahead.scan(entryAt);
-    if (commands === undefined && ahead.next <= upTo) return 'wait';
+    const { ahead, upTo, poll } = this.#paused as PausedBatch;
+    const commands = ahead.scan(this.log.entryAt);
+    if (commands === undefined && ahead.next <= upTo) {
+      // Another suspicion may have replaced this one, and ended since.
+      if (poll !== undefined && health.isServing) health.report({ kind: 'suspected', ...poll.batch });
+      return 'wait';
+    }
+    this.#markSlots.delete(slot);
+    if (commands !== undefined) this.#verdict = { slot, at: ahead.next };
+    // A replica copies the effect of a batch only once the log has decided that it stands.
+    // Spec rule "repair: the log has upheld the batch"
+    if (commands?.length === 0 && poll !== undefined) this.#repair(poll.batch);
     this.#unpause();
-    if (commands === undefined) return undefined;
-    reportCommandFailures(this.context, this.effects, slot, threw);
+    if (commands === undefined || commands.length === 0) return undefined;
+    health.report({ kind: 'cleared', cause: 'crashed' });
+    const advice = this.replica.rules.throwsAreResults ? RESULT_ADVICE : UPGRADE_ADVICE;
+    reportCommandFailures(this.context, this.effects, slot, poll?.batch.threw ?? [], advice);
     return new Set(commands);
   }
 
-  /**
-   * Handles an exception from the state machine at the next entry, which was executed without the commands in `skipped`: pauses, and
-   * notifies the other learners. Throws `ApplyError` if the log has already decided which of the entry's commands to skip.
-   */
-  threw(threw: readonly CommandFailure[], skipped: ReadonlySet<number> | undefined): void {
-    const slot = this.replica.next;
-    const [{ command, cause, what }] = threw as [CommandFailure];
-    if (skipped !== undefined) throw threwAloneError(describeCommandPosition(slot, command, what), cause);
-    this.#pause({ slot, threw });
-    const found = this.#mayHaveExecuted(slot);
-    if (!found) this.guard.recordThrow();
-    this.#countReport(this.context.self.node, { slot, commands: commandsOf(threw), found });
-    this.#broadcastFailure();
+  /** Handles the rollback of the next batch, which was executed without the commands in `skipped`. */
+  threw(failures: readonly CommandFailure[], skipped: ReadonlySet<number> | undefined): void {
+    const { next: slot, health, rules } = this.replica;
+    const threw = failures as ThrowingBatch['threw'];
+    const where = describeCommandPosition(slot, threw[0].command, threw[0].what);
+    const reason = `the state machine threw at ${where}: ${formatThrown(threw[0].cause)}`;
+    const batch: ThrowingBatch = { cause: 'threw', slot, reason, threw, where };
+    if (skipped !== undefined || this.#verdict?.slot === slot) return this.#repair(batch);
+    const commandCount = (): number => this.replica.describeEach((this.log.entryAt(slot) as Entry).payload).length;
+    const poll = rules.throwsAreResults
+      ? new MajorityPoll(this.#shared, batch, this.log.hasDigest(slot), commandCount)
+      : new ThrowAgreement(this.#shared, batch, this.#recoveredEnd, this.throwRecords);
+    this.#pause({ upTo: Number.POSITIVE_INFINITY, poll });
+    health.report({ kind: 'suspected', ...batch });
+    poll.start();
   }
 
-  /**
-   * Timer handler: reports the throwing batch again, since peers may not have reached it yet, or the leader may have changed. Earlier
-   * agreement from peers is discarded: those that still throw repeat it, and the others may have since executed the batch with a fixed
-   * program.
-   */
+  /** Reports that this replica cannot execute the next batch as the log has decided, so that it needs the state of one that can. */
+  #repair({ cause, slot, reason, where, threw }: ThrowingBatch): void {
+    const donors = this.replica.rules.throwsAreResults ? this.roster.learners.filter((node) => node !== this.context.self.node) : [];
+    const next = (this.#verdict?.slot === slot ? this.#verdict.at : slot) + 1;
+    this.replica.health.report({ kind: 'confirmed', cause, slot, reason, donors, next, error: threwAloneError(where, threw[0].cause) });
+  }
+
+  /** Timer handler: repeats the request for a verdict. */
   resend(): void {
-    const { said: reports = new Map<string, boolean>() } = this.#pausedBatch ?? {};
-    for (const [node, agrees] of reports) if (agrees && node !== this.context.self.node) reports.delete(node);
-    this.#broadcastFailure();
-    this.#requestLogExtension();
+    if (this.#paused === undefined) return;
+    const { upTo, poll } = this.#paused;
+    this.effects.startTimer('throws', this.#shared.retryMs, { kind: 'throwsTimer' });
+    if (poll !== undefined) return poll.resend();
+    // This node voted for a verdict in slot `upTo`. That entry may have been abandoned, and an idle log would never reach the slot.
+    for (const node of this.roster.mayLead) this.effects.send(this.context.address('leader', node), { kind: 'extendLog', slot: upTo });
   }
 
-  /**
-   * Asks the leaders to extend the log up to the slot in which this node voted for a skip mark (an entry that cancels commands). The
-   * learner waits for that slot, but the mark may have been abandoned, and an idle log would never reach it.
-   */
-  #requestLogExtension(): void {
-    const slot = this.#pausedBatch?.upTo;
-    if (slot === undefined) return;
-    for (const node of this.roster.mayLead) this.effects.send(this.context.address('leader', node), { kind: 'extendLog', slot });
-    this.effects.startTimer('throws', this.retryMs, { kind: 'throwsTimer' });
-  }
-
-  #broadcastFailure(): void {
-    if (this.#pausedBatch?.threw === undefined || this.#failure !== undefined) return;
-    const { slot, threw } = this.#pausedBatch;
-    const skippedCommands = { slot, commands: commandsOf(threw) };
-    const { learners, mayLead } = this.roster;
-    for (const node of learners)
-      if (node !== this.context.self.node)
-        this.effects.send(this.context.address('learner', node), {
-          kind: 'throwsAt',
-          ...skippedCommands,
-          found: this.#mayHaveExecuted(slot),
-        });
-    if (this.#mayRequestMark)
-      for (const node of mayLead) this.effects.send(this.context.address('leader', node), { kind: 'passOver', ...skippedCommands });
-    this.effects.startTimer('throws', this.retryMs, { kind: 'throwsTimer' });
-  }
-
-  /** Handles another learner's report that its state machine throws on a batch. Throws `ApplyError` if this learner must stop. */
+  /** Handles another learner's report that a batch throws there. */
   throwsAt(report: ThrowsAt, node: string): void {
     const { slot } = report;
-    const hasExecuted = slot >= this.#firstExecutedSlot && slot < this.replica.next && !this.replica.passed.has(slot);
-    if (hasExecuted)
-      return this.effects.send(this.context.address('learner', node), { kind: 'hasExecuted', slot, answered: this.repliesFor(slot) });
-    const before = this.#mayRequestMark;
-    this.#countReport(node, report);
-    if (!before && this.#mayRequestMark) this.#broadcastFailure();
+    const { next, passed, health, rules } = this.replica;
+    if (slot === next) return this.#paused?.poll?.throwsAt(report, node);
+    // In older formats this report stops the sender, so it must not rest on a snapshot.
+    const isKnown = rules.throwsAreResults || slot >= this.#firstExecutedSlot;
+    if (slot < next && isKnown && !passed.has(slot) && health.isTrusted)
+      this.effects.send(this.context.address('learner', node), { kind: 'hasExecuted', slot, answered: this.log.repliesFor(slot) });
   }
 
-  /** Handles another learner's report that it executed the batch. Throws `ApplyError` if this learner must stop. */
   hasExecuted({ slot, answered }: HasExecuted, node: string): void {
-    if (slot !== this.#pausedBatch?.slot) return;
-    this.#pausedBatch.isDisputed = true;
-    this.#excludeNode(node, answered);
+    if (slot === this.replica.next) this.#paused?.poll?.hasExecuted(node, answered);
   }
 
-  /**
-   * Called when a write of the `CrashGuard` is durable. Throws `ApplyError` if this node has failed and was only waiting for that write
-   * before stopping.
-   */
-  recorded(): void {
-    if (this.#failure !== undefined && !this.guard.isWriting) throw this.#failure;
-  }
-
-  /** True if execution is paused until a known later slot is chosen, which may hold a skip mark that cancels commands of the next batch. */
+  /** True if execution is paused until a verdict is found in a later slot. */
   get awaitsMark(): boolean {
-    return this.#pausedBatch?.upTo !== undefined;
+    return this.#paused !== undefined;
   }
 
   /** The commands of the next batch that throw, with their errors. */
   get thrown(): readonly CommandFailure[] {
-    return this.#pausedBatch?.threw ?? [];
+    return this.#paused?.poll?.batch.threw ?? [];
   }
 
   /**
-   * True if this learner executed commands that were cancelled, and is about to stop. It must not snapshot, since that would replace the
-   * record of this divergence.
-   */
-  get hasDiverged(): boolean {
-    return this.#hasDiverged;
-  }
-
-  /**
-   * Checks a skip mark, an entry that cancels commands of an earlier batch, against the state. Returns false if the state contains those
-   * commands' effects, whether this learner executed them or the node whose snapshot it installed. The learner must then not continue.
+   * Checks a verdict that cancels commands against the state. Returns false if the state contains their effects, whether this learner
+   * executed them or the node whose snapshot it installed. The learner must then not continue.
    */
   checkMark({ slot, commands }: SkippedCommands): boolean {
+    // Spec rule "advance: its state agrees with the verdict"
     if (this.replica.passed.has(slot)) return true;
-    if (this.#hasDiverged) return false;
-    this.#hasDiverged = true;
+    this.replica.health.report({ kind: 'suspected', ...executedAlone(slot) });
     this.effects.persist(recordOf(DIVERGED_RECORD_TAG, skippedCommandsField, { slot, commands }), { kind: 'wentAstray', slot, commands });
     return false;
   }
 
   /** Stops the node, because it has executed commands that the other replicas skipped. Called once the record of that is durable. */
-  wentAstray(skippedCommands: SkippedCommands): never {
-    throw executedAloneError(skippedCommands, 'memory', this.describe(skippedCommands.slot, skippedCommands.commands[0] as number));
+  wentAstray(skipped: SkippedCommands): void {
+    const entry = this.log.entryAt(skipped.slot);
+    const error = executedAloneError(skipped, 'memory', entry && this.replica.describe(entry.payload, skipped.commands[0]));
+    this.replica.health.report({ kind: 'fatal', ...executedAlone(skipped.slot), error });
   }
 
-  #pause(batch: Pick<PausedBatch, 'slot' | 'upTo' | 'threw'>): void {
-    this.#pausedBatch = { ...batch, since: this.context.now(), ahead: this.replica.lookAhead(), said: new Map(), isDisputed: false };
-  }
-
-  /**
-   * True if this node may have executed the batch in `slot` before its last restart: the slot was in the recovered log, and no record says
-   * that the batch threw.
-   */
-  #mayHaveExecuted(slot: number): boolean {
-    return slot < this.#recoveredEnd && !this.guard.threwBefore(slot);
+  #pause(batch: Omit<PausedBatch, 'ahead'>): void {
+    this.#paused = { ...batch, ahead: this.replica.lookAhead() };
+    this.effects.startTimer('throws', this.#shared.retryMs, { kind: 'throwsTimer' });
   }
 
   #unpause(): void {
-    this.#pausedBatch = undefined;
+    this.#paused = undefined;
     this.effects.stopTimer('throws');
-  }
-
-  #countReport(node: string, { slot, commands, found }: Omit<ThrowsAt, 'kind'>): void {
-    const { threw, said: reports } = this.#pausedBatch ?? {};
-    if (threw === undefined || reports === undefined || slot !== this.#pausedBatch?.slot) return;
-    const isSame = commandsOf(threw).join() === commands.join();
-    if (!isSame) this.#pausedBatch.isDisputed = true;
-    if (isSame && !found) reports.set(node, true);
-    else this.#excludeNode(node);
-  }
-
-  /**
-   * Records that `node` does not count towards the quorum needed to skip the throwing commands. If the remaining nodes are no quorum, or
-   * callers already received the batch's results, it stops this node or quarantines the batch (halts execution there until an operator
-   * decides).
-   */
-  #excludeNode(node: string, answered = false): void {
-    const { slot, threw, said: reports, isDisputed } = this.#pausedBatch as PausedBatch;
-    if (threw === undefined || this.#failure !== undefined) return;
-    reports.set(node, false);
-    const { acceptors, quorum } = this.roster;
-    if (!answered && quorum.isPhase1(new Set(acceptors.filter((each) => reports.get(each) !== false)))) return;
-    if (!isDisputed && this.guard.quarantineThrowing(commandsOf(threw))) return;
-    const [{ command, cause, what }] = threw as [CommandFailure];
-    this.#failure = (this.#mayHaveExecuted(slot) ? replayFailedError : threwAloneError)(
-      describeCommandPosition(slot, command, what),
-      cause,
-    );
-    // Callers may already have the batch's results. Withdraw the record that the batch threw here before stopping, so that after a restart
-    // this node does not count towards the quorum for skipping it.
-    if (!this.guard.withdrawThrow()) throw this.#failure;
-  }
-
-  /**
-   * True if this learner may ask the leader to skip the throwing commands: enough nodes throw, and any reachable node that executed the
-   * batch has had time to report it.
-   */
-  get #mayRequestMark(): boolean {
-    if (this.#pausedBatch === undefined) return false;
-    const { said: reports, since } = this.#pausedBatch;
-    const { acceptors, learners, quorum } = this.roster;
-    const haveAnswered = learners.every((node) => reports.has(node)) || this.context.now() - since >= this.retryMs;
-    return haveAnswered && quorum.isPhase1(new Set(acceptors.filter((node) => reports.get(node))));
+    this.replica.health.report({ kind: 'cleared', cause: 'threw' });
   }
 }
 
-const commandsOf = (threw: readonly CommandFailure[]): readonly number[] => threw.map(({ command }) => command);
+const executedAlone = (slot: number): Finding => ({
+  cause: 'executed alone',
+  slot,
+  reason: `this node has executed commands of slot ${slot} that the log cancels`,
+});

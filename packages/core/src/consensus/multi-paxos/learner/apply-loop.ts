@@ -7,8 +7,9 @@ import { type Entry, EntryType, sizeOfEntry } from '../../../replication/log/ent
 import { skippedCommandsIn } from '../../../replication/log/skipped-commands.js';
 import type { Replica, SlotOutcome } from '../../../replication/replica.js';
 import { type ConsensusEvent, tracesEntries } from '../../trace-events.js';
-import { type ApplyErrorGuard, ApplyErrorHandler } from '../apply-errors/apply-error-handler.js';
+import { ApplyErrorHandler } from '../apply-errors/apply-error-handler.js';
 import { assertSameChosen } from '../assert-same-chosen.js';
+import type { ThrowRecords } from '../legacy/throw-agreement.js';
 import type { Roster } from '../members/membership-view.js';
 import type { MultiPaxosMessage, Reply } from '../messages.js';
 import type { MultiPaxosOptions } from '../options.js';
@@ -28,6 +29,8 @@ const MAX_ENTRIES_PER_RUN = 128;
 const MAX_RUN_MS = 5;
 /** Time in ms after which a busy state machine is polled again. */
 const BUSY_POLL_INTERVAL_MS = 1;
+/** Time in ms after which a state machine that lacks a resource is polled again. */
+const STALLED_POLL_INTERVAL_MS = 100;
 /** Max number of batches whose commands `describe` lists. */
 const MAX_DESCRIBED_BATCHES = 3;
 /** Min interval in ms between two `command threw` events about ordinary throws. */
@@ -54,11 +57,7 @@ export class Execution {
   readonly tail: LogTail;
   readonly throws: ApplyErrorHandler;
   /** Buffered entries that cannot be executed yet, such as entries above a gap. */
-  readonly #reorderBuffer = new ReorderBuffer(
-    MAX_BUFFERED_SLOTS,
-    MAX_BUFFERED_BYTES,
-    () => this.guard.awaitsMark || this.throws.awaitsMark,
-  );
+  readonly #reorderBuffer = new ReorderBuffer(MAX_BUFFERED_SLOTS, MAX_BUFFERED_BYTES, () => this.awaitsMark);
   /** This learner sends the proposers the results for all slots below this one, because the leader on its own node got them chosen. */
   #answeringBelow = 0;
   #reportedThrowAt = Number.NEGATIVE_INFINITY;
@@ -70,24 +69,21 @@ export class Execution {
     options: Pick<MultiPaxosOptions, 'retry' | 'snapshot' | 'tail' | 'logBytes'>,
     private readonly replica: Replica,
     private readonly snapshots: Pick<SnapshotWriter, 'executed' | 'size'>,
-    private readonly replay: Pick<ReplayCheck, 'executed'>,
-    private readonly guard: Pick<CrashGuard, 'awaitsMark' | 'isBlocking' | 'admits' | 'survived' | 'defersFailure'> & ApplyErrorGuard,
+    private readonly replay: Pick<ReplayCheck, 'executed' | 'hasDigest'>,
+    private readonly guard: Pick<CrashGuard, 'awaitsMark' | 'isBlocking' | 'admits' | 'survived'> & ThrowRecords,
     private readonly host: ExecutionHost,
   ) {
-    this.throws = new ApplyErrorHandler(
-      context,
-      effects,
-      roster,
-      options.retry,
-      replica,
-      guard,
-      (slot) => this.#hasAnswered(slot),
-      (slot, command) => {
-        const entry = this.entryAt(slot);
-        return entry && replica.describe(entry.payload, command);
-      },
-    );
+    this.throws = new ApplyErrorHandler(context, effects, roster, options.retry, replica, guard, {
+      entryAt: (slot) => this.entryAt(slot),
+      repliesFor: (slot) => this.#hasAnswered(slot),
+      hasDigest: (slot) => replay.hasDigest(slot),
+    });
     this.tail = logTailFor(context, options, replica, snapshots);
+  }
+
+  /** True if execution is blocked until a verdict on the next batch is found in a later slot. */
+  get awaitsMark(): boolean {
+    return this.guard.awaitsMark || this.throws.awaitsMark;
   }
 
   answersBelow(end: number): void {
@@ -112,7 +108,7 @@ export class Execution {
     const end = entries.length - start > 1 ? this.context.now() + MAX_RUN_MS : 0;
     const mayContinue = (): boolean => i < entries.length && (i === start || this.context.now() <= end);
     // Execute entries directly while they are next in order and time remains. The rest are buffered, and `proceed` executes them later.
-    if (first <= next && !this.replica.isInDoubt) while (mayContinue() && this.#execute(entries[i] as Entry)) i++;
+    if (first <= next) while (mayContinue() && this.#execute(entries[i] as Entry)) i++;
     for (; i < entries.length; i++) if (!this.#reorderBuffer.add(first + i, entries[i] as Entry)) return false;
     return true;
   }
@@ -122,7 +118,7 @@ export class Execution {
    * that the node can do other work.
    */
   proceed(): void {
-    if (this.replica.isInDoubt || this.#reorderBuffer.isEmpty) return;
+    if (this.#reorderBuffer.isEmpty) return;
     const end = this.context.now() + MAX_RUN_MS;
     let mustWait = false;
     for (let left = MAX_ENTRIES_PER_RUN; left > 0 && !mustWait && this.context.now() <= end; left--) {
@@ -174,16 +170,16 @@ export class Execution {
    * commands take effect.
    */
   #execute(entry: Entry): boolean {
-    if (this.host.isFrozen() || this.replica.isInDoubt || this.guard.isBlocking) return false;
-    if (this.replica.isBusy) {
-      this.effects.startTimer('busy', BUSY_POLL_INTERVAL_MS, { kind: 'proceed' });
-      return false;
-    }
+    const { health } = this.replica;
+    if (this.host.isFrozen() || !health.isTrusted || health.needsSnapshot || this.guard.isBlocking) return false;
+    if (this.replica.isBusy) return this.#retrySoon();
     const slot = this.replica.next;
     if (slot !== this.tail.next) assertionFailed('slots execute in order', { expected: this.tail.next, slot });
     const isBatch = entry.type === EntryType.Batch;
-    const skipped = isBatch ? this.throws.next(this.#laterEntry) : undefined;
-    if (skipped === 'wait') return false;
+    const skipped = isBatch ? this.throws.next() : undefined;
+    // A verdict that was just found may have ended a suspicion or quarantine.
+    // Spec rule "apply: the replica is serving"
+    if (skipped === 'wait' || !health.isServing) return false;
     if (isBatch && skipped === undefined && !this.guard.admits()) return false;
     const mark = this.replica.skippedBy(entry);
     if (mark !== undefined && !this.throws.checkMark(mark)) return false;
@@ -191,24 +187,19 @@ export class Execution {
     try {
       outcome = this.replica.execute(entry, skipped);
     } catch (error) {
-      if (!this.host.repairs(error)) throw error;
-      this.guard.survived(slot);
-      return false;
+      const isStalled = this.replica.next === slot && this.replica.stallReason !== undefined;
+      if (isStalled || this.host.repairs(error)) this.guard.survived(slot);
+      else health.report({ kind: 'fatal', cause: 'threw', slot, reason: formatThrown(error), error });
+      return isStalled && this.#retrySoon();
     }
     if (outcome?.outcome === 'threw') {
       this.guard.survived(slot);
-      // Handling the exception may stop the node, so do not handle it while the crash guard's on-disk record still blames this batch. The
-      // batch runs again once that record is cleared.
+      // Do not report the throw while the crash guard's on-disk record still blames this batch. The batch runs again once that is cleared.
       if (skipped !== undefined || !this.guard.isBlocking) this.throws.threw(outcome.threw, skipped);
       return false;
     }
-    try {
-      this.replay.executed(entry, this.replica.lastDigest);
-    } catch (error) {
-      if (!this.guard.defersFailure(error)) throw error;
-      this.replica.isInDoubt = true;
-      return false;
-    }
+    this.replay.executed(entry, this.replica.lastDigest);
+    if (!health.isServing) return false;
     if (isBatch) this.guard.survived(slot);
     if (outcome?.outcome === 'executed' && outcome.threw !== undefined) this.#reportThrows(slot, entry, outcome.threw);
     this.tail.push(entry);
@@ -247,7 +238,11 @@ export class Execution {
     return entry === undefined || this.#mustReply(slot, entry);
   }
 
-  readonly #laterEntry = (slot: number): Entry | undefined => this.#reorderBuffer.get(slot);
+  #retrySoon(): false {
+    const delayMs = this.replica.stallReason === undefined ? BUSY_POLL_INTERVAL_MS : STALLED_POLL_INTERVAL_MS;
+    this.effects.startTimer('busy', delayMs, { kind: 'proceed' });
+    return false;
+  }
 
   #reply({ type, seq, session: requestSession, origin, payload, firstBallot, until = 0 }: Entry, outcome: SlotOutcome): void {
     const session = outcome.outcome === 'opened' ? outcome.session : requestSession;

@@ -2,6 +2,7 @@ import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
 import { formatThrown } from '../../../replication/apply-errors.js';
+import type { Finding } from '../../../replication/health/health-transition.js';
 import type { Entry } from '../../../replication/log/entry.js';
 import type { Replica } from '../../../replication/replica.js';
 import type { QuarantinedBatch, SkipBatch, SkipOutcome } from '../../../wiring/quarantined-batch.js';
@@ -31,6 +32,7 @@ interface Skip extends SkipBatch {
 /** Reports a quarantined (poison) batch, polls the other replicas about it, and skips it at an operator's request. (`RULES.md` §4.9) */
 export class Quarantine {
   #batch: QuarantinedBatch | undefined;
+  #finding: Finding | undefined;
   #commandCount = 0;
   /** The last response of each other replica. */
   readonly #stances = new Map<string, Stance>();
@@ -58,7 +60,12 @@ export class Quarantine {
     const slot = this.guard.quarantined;
     if (this.#batch !== undefined && this.#batch.slot !== slot) this.#end(this.#batch.slot);
     const entry = slot === undefined || this.#batch !== undefined ? undefined : this.log.entryAt(slot);
-    if (slot === undefined || entry === undefined) return;
+    if (slot !== undefined && entry !== undefined) this.#begin(slot, entry);
+    if (this.#finding !== undefined && this.guard.quarantined !== undefined)
+      this.replica.health.report({ kind: 'halted', ...this.#finding });
+  }
+
+  #begin(slot: number, entry: Entry): void {
     const commands = this.replica.describe(entry.payload);
     const descriptions = this.replica.describeEach(entry.payload);
     const threw = this.log.throws.thrown.slice(0, 1).map(({ cause }) => formatThrown(cause))[0];
@@ -76,6 +83,7 @@ export class Quarantine {
         ? `this node repeatedly died or hung at ${location}`
         : `the state machine threw at ${location}: ${threw} Another version of your program may have executed it before this start`;
     const reason = `${cause}, so the node executes nothing from there on. It still votes. Run "synod why"`;
+    this.#finding = { cause: threw === undefined ? 'crashed' : 'threw', slot, reason };
     this.effects.notify({ event: 'command quarantined', slot, reason });
     this.context.logger.error(reason);
     this.poll();
@@ -90,6 +98,7 @@ export class Quarantine {
     const { slot } = this.#batch;
     this.#advance();
     if (this.#skip === undefined) this.guard.retryIfDue();
+    this.#clearIfRetried();
     const { phase, cancelled: commands = [] } = this.#skip ?? {};
     if (phase === 'marking') {
       for (const node of this.roster.mayLead)
@@ -111,6 +120,11 @@ export class Quarantine {
     if (this.#advance()) this.poll();
     if (stance === 'executed') this.guard.executedElsewhere();
     if (stance === 'running') this.guard.postponeRetry();
+    this.#clearIfRetried();
+  }
+
+  #clearIfRetried(): void {
+    if (this.guard.quarantined === undefined) this.replica.health.report({ kind: 'cleared', cause: 'crashed' });
   }
 
   skipBatch(request: SkipBatch): void {
@@ -211,7 +225,8 @@ export class Quarantine {
     if (isSkipped) this.context.logger.warn(`slot ${slot} (${this.#batch?.commands}) was skipped: the cancelled commands have no effect`);
     if (this.#skip !== undefined)
       this.#reportOutcome(slot, isSkipped ? 'skipped' : 'executed', `another replica has executed slot ${slot}`);
-    this.#batch = this.#skip = undefined;
+    this.#batch = this.#finding = this.#skip = undefined;
+    this.replica.health.report({ kind: 'cleared', cause: 'crashed' });
     this.#stances.clear();
     this.effects.stopTimer('quarantine');
   }

@@ -16,15 +16,17 @@ const QUIET_PERIOD_MS = 1000;
  */
 const MAX_ATTEMPTS_AFTER_CRASH = 64;
 const MAX_ATTEMPTS_AFTER_FAILED_REPLAY = 1024;
-/** Number of failed attempts after which a quarantine is no longer retried automatically. A single crash may be a coincidence. */
-const MAX_ATTEMPTS_PER_BATCH = 2;
+/** Number of failed attempts after which a batch is quarantined. A single one may be a `kill -9` that happened to hit the replay. */
+const ATTEMPTS_BEFORE_QUARANTINE = 2;
+/** Number of failed attempts after which a quarantine is no longer retried automatically. */
+const MAX_ATTEMPTS_PER_BATCH = 3;
 /** Time in ms that an operator has to skip a provisionally quarantined batch before the node retries it. */
 const RETRY_AFTER_MS = 60_000;
 
 /**
  * Crash-loop protection: finds a poison batch that kills or hangs the node, and quarantines it. When replaying a batch that has no stored
- * digest to show that it once finished, the learner first records its slot on disk. If the node dies there, the next start does not execute
- * that slot. Batches chosen after startup are not recorded, so normal operation has no overhead. (`RULES.md` §4.9)
+ * digest to show that it once finished, the learner first records its slot on disk. If the node dies there twice, the next start does not
+ * execute that slot. Batches chosen after startup are not recorded, so normal operation has no overhead. (`RULES.md` §4.9)
  */
 export class CrashGuard {
   readonly #lock: AttemptLock;
@@ -37,7 +39,7 @@ export class CrashGuard {
   #suspect: number | undefined;
   /** The positions of the commands that throw, if an exception caused the quarantine. */
   #throwing: readonly number[] | undefined;
-  /** The slot of the quarantined batch, suspected of crashing the node, that this run is trying to execute again. */
+  /** The slot of the batch, suspected of crashing the node, that this run is trying to execute again. */
   #retried: number | undefined;
   /** The slot after the last vote that the local acceptor recovered at startup. */
   #votedEnd = 0;
@@ -60,14 +62,9 @@ export class CrashGuard {
    */
   #attempt: 'none' | 'open' | 'ending' = 'none';
   #quietUntil: number | undefined;
-  /**
-   * A deferred fatal error. The node stops with it once the disk records that the current batch is no longer running, so that the batch is
-   * not blamed.
-   */
-  #failure: unknown;
 
   /**
-   * Loads the previous run's record of which batch it was executing, and quarantines that batch if it never finished. Throws
+   * Loads the previous run's record of which batch it was executing, and quarantines that batch if it has failed twice. Throws
    * `MalformedError`.
    */
   constructor(
@@ -81,14 +78,14 @@ export class CrashGuard {
     this.#lock = context.shared?.(AttemptLock) ?? new AttemptLock();
     this.#retryAt = context.now() + RETRY_AFTER_MS;
     this.#progress = this.#recovered = progressIn(context.recovered.aside);
-    const { stage, slot } = this.#recovered;
+    const { stage, slot, attempts } = this.#recovered;
     if (slot < Math.max(replica.next, replay.end)) return;
     // Quarantine the batch that the previous run was executing, or had promised not to retry. This node has not finished that batch.
     // Spec rule "quarantine: it has no promise, and has not executed the batch"
-    if (stage === 'attempting' || stage === 'promised') this.#suspect = slot;
-    // The batch threw in the previous run, but the program may have been fixed. Extend the startup replay to include it, so that the
-    // on-disk record that it threw is replaced before it runs again.
-    if (stage === 'threw') this.#replayEnd = slot + 1;
+    if (stage === 'promised' || (stage === 'attempting' && attempts >= ATTEMPTS_BEFORE_QUARANTINE)) this.#suspect = slot;
+    else if (stage === 'attempting') this.#retried = slot;
+    // Extend the startup replay to a batch that runs again, so that its on-disk record is replaced first.
+    if (stage === 'threw' || this.#retried !== undefined) this.#replayEnd = slot + 1;
   }
 
   /** The slot at which execution is halted because its batch crashed the node or threw; undefined if execution is not halted. */
@@ -161,7 +158,8 @@ export class CrashGuard {
     // Never execute the quarantined batch; only the slots before it may run.
     // Spec rule "finish: the batch is not quarantined here"
     if (this.#suspect !== undefined && slot <= this.#suspect) return slot < this.#suspect;
-    if (slot < this.replay.end || slot >= this.#replayEnd || slot === this.#lastFinished || this.isDiskLow()) return true;
+    if (slot < Math.max(this.replay.end, this.#retried ?? 0) || slot >= this.#replayEnd || slot === this.#lastFinished || this.isDiskLow())
+      return true;
     if (this.#attempt === 'open') return !this.isWriting && this.#progress.slot === slot;
     if (this.#recordsSlot(slot)) {
       if (this.#hasFailedReplay && this.#isQuiet()) return false;
@@ -174,7 +172,7 @@ export class CrashGuard {
 
   /** Records that the state machine returned or threw from the batch in `slot`. */
   survived(slot: number): void {
-    if (slot < (this.#suspect ?? 0) || slot + 1 < this.replay.end) return;
+    if (slot < (this.#suspect ?? this.#retried ?? 0) || slot + 1 < this.replay.end) return;
     this.#suspect = this.#throwing = undefined;
     const { stage } = this.#progress;
     if (stage === 'idle' || stage === 'threw') return;
@@ -184,15 +182,9 @@ export class CrashGuard {
     this.#endAttempt();
   }
 
-  /**
-   * Defers a fatal `error` while the disk says that a batch is running, and returns true if it did so. `written` throws the error once that
-   * record is cleared; otherwise the next start would quarantine a batch that finished.
-   */
-  defersFailure(error: unknown): boolean {
-    if (this.#attempt !== 'open' || this.isDiskLow()) return false;
-    this.#failure = error;
-    this.#endAttempt();
-    return true;
+  /** Clears the on-disk record that a batch is running, because the node is about to stop for another reason. */
+  abandonAttempt(): void {
+    if (this.#attempt === 'open' && !this.isDiskLow()) this.#endAttempt();
   }
 
   /** True if the batch in `slot` threw when the previous run reached it, so that this node has never executed it. */
@@ -205,14 +197,9 @@ export class CrashGuard {
     if (!this.isDiskLow()) this.#write({ stage: 'threw', slot: this.replica.next, attempts: 0 });
   }
 
-  /**
-   * Withdraws the record written by `recordThrow`. Returns false if there is none; otherwise the learner is woken once the withdrawal is
-   * durable.
-   */
-  withdrawThrow(): boolean {
-    if (this.#progress.stage !== 'threw' || this.#progress.slot !== this.replica.next) return false;
-    this.#write(IDLE);
-    return true;
+  /** Withdraws the record written by `recordThrow`, if any. */
+  withdrawThrow(): void {
+    if (this.#progress.stage === 'threw' && this.#progress.slot === this.replica.next) this.#write(IDLE);
   }
 
   /**
@@ -246,7 +233,6 @@ export class CrashGuard {
    */
   written(): boolean {
     this.#pendingWrites--;
-    if (this.#failure !== undefined && !this.isWriting) throw this.#failure;
     if (this.isWriting || this.#attempt !== 'ending') return true;
     this.#attempt = 'none';
     const waiting = this.#lock.release(this.context.self);

@@ -31,7 +31,7 @@ export class Queries {
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
-    private readonly replica: Pick<Replica, 'next' | 'barrier' | 'membership' | 'query' | 'isInDoubt'>,
+    private readonly replica: Pick<Replica, 'next' | 'barrier' | 'membership' | 'query' | 'health'>,
     private readonly resultBytes: number,
     private readonly isReadable: (index: number) => boolean,
   ) {}
@@ -42,7 +42,7 @@ export class Queries {
     // Hold the query until the replica has executed all slots below the read index. For a quorum read, those include every slot in which
     // the quorum has voted.
     // Spec rule "readByQuorum: they have voted for nothing from that slot on"
-    if (this.replica.isInDoubt || index > this.replica.next || (quorumRead !== undefined && !this.#hasBegun(quorumRead.promised))) {
+    if (!this.replica.health.isTrusted || index > this.replica.next || (quorumRead !== undefined && !this.#hasBegun(quorumRead.promised))) {
       this.#hold(query);
       return false;
     }

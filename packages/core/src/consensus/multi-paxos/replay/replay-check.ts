@@ -69,12 +69,18 @@ export class ReplayCheck {
     return this.#digests.at(slot)?.isPartial === true;
   }
 
-  /** Verifies or records the digest of `entry`, which the replica has just executed. Throws `ApplyError` (`REPLAY_DIFFERS`). */
+  hasDigest(slot: number): boolean {
+    return this.#digests.at(slot) !== undefined;
+  }
+
+  /** Verifies or records the digest of `entry`, which the replica has just executed. */
   executed(entry: Entry, digest: SlotDigest): void {
     if (digest.slot < this.#digests.end) {
       const verdict = this.#digests.compare(digest);
       if (verdict === 'same' || verdict === 'unknown') return;
-      if (verdict !== 'superseded') this.#mismatch(describeMismatch(this.replica, entry, verdict));
+      const mismatch = verdict === 'superseded' ? undefined : describeMismatch(this.replica, entry, verdict);
+      if (mismatch !== undefined && this.changedReplay !== 'accept') return this.#refuse(digest.slot, mismatch);
+      if (mismatch !== undefined) this.#accept(mismatch);
       this.discardFrom(digest.slot);
     }
     if (digest.results === 0 && !digest.writes) return;
@@ -132,11 +138,12 @@ export class ReplayCheck {
    */
   readonly retained: Iterable<Uint8Array> = { [Symbol.iterator]: () => recordsOf([...this.#digests.all]) };
 
-  #mismatch(mismatch: string): void {
-    if (this.changedReplay !== 'accept') {
-      this.replica.discardUncommitted();
-      throw replayDivergedError(mismatch);
-    }
+  #refuse(slot: number, reason: string): void {
+    this.replica.discardUncommitted();
+    this.replica.health.report({ kind: 'fatal', cause: 'replay differs', slot, reason, error: replayDivergedError(reason) });
+  }
+
+  #accept(mismatch: string): void {
     const reason = `${mismatch}. The option changedReplay is 'accept', so the new outcome stands, here and in later slots`;
     this.effects.notify({ event: 'replay differs', reason });
     this.context.logger.warn(reason);

@@ -40,7 +40,7 @@ export class Donor {
     const entries = next === 0 && this.#dependsOnInitial(retained[0]) ? [] : retained;
     this.tail.onCatchUpRequest(requester.node, next, entries.length, this.context.now());
     if (next >= this.replica.next) return;
-    if (entries.length === 0 && this.replica.isInDoubt) return;
+    if (entries.length === 0 && (!this.replica.health.isTrusted || this.replica.stallReason !== undefined)) return;
     if (entries.length === 0) return this.effects.send(requester, { kind: 'snapshotOffer', next: this.replica.next });
     this.effects.send(requester, { kind: 'caughtUp', first: next, entries, commit: this.replica.next });
   }
@@ -53,6 +53,7 @@ export class Donor {
 
   /** Sends the requested snapshot fragment. `read` creates a point-in-time view of the state. */
   send({ transfer, fragment }: Omit<SnapshotRequest, 'kind'>, requester: Address, read = () => this.replica.snapshot()): void {
+    if (this.replica.stallReason !== undefined) return;
     const now = this.context.now();
     const found = this.#sender.fragment(requester.node, transfer, fragment, now, () => ({ next: this.replica.next, pieces: read() }));
     if (found === undefined) return;

@@ -2,6 +2,7 @@ import { type ActorContext, type Effect, Effects } from '@synod/core/consensus';
 import { describe, expect, test } from 'vitest';
 import { ChangeFeedServer } from '../../../../../../packages/core/src/consensus/multi-paxos/features/change-feed/change-feed-server.js';
 import type { Executed } from '../../../../../../packages/core/src/consensus/multi-paxos/messages.js';
+import { ReplicaHealth } from '../../../../../../packages/core/src/replication/health/replica-health.js';
 import { ChangeLog } from '../../../../../../packages/core/src/replication/log/change-feed-buffer.js';
 import { addressOf } from '../../../fixtures.js';
 
@@ -11,7 +12,7 @@ describe('a client that follows the change feed', () => {
     const effects = new Effects((effect: Effect) => {
       if (effect.effect === 'send' && effect.message.kind === 'executed') sent.push(effect.message as Executed);
     });
-    const node = { now: 0, next: 0, changes: new ChangeLog(), isInDoubt: false };
+    const node = { now: 0, next: 0, changes: new ChangeLog(), health: new ReplicaHealth({ next: 0, repair: undefined }) };
     const context = { now: () => node.now } as unknown as ActorContext;
     const server = new ChangeFeedServer(context, effects, node);
     const execute = (slot: number): void => {
@@ -52,7 +53,7 @@ describe('a client that follows the change feed', () => {
   test('gets no reply from a learner that most others contradict', () => {
     const { node, execute, ask, replies } = following();
     execute(3);
-    node.isInDoubt = true;
+    node.health.report({ kind: 'suspected', cause: 'outvoted', slot: 0, reason: '' });
     ask(0);
     expect(replies()).toEqual([]);
   });

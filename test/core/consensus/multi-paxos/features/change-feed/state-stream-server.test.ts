@@ -2,6 +2,7 @@ import { type ActorContext, type Effect, Effects, type Message } from '@synod/co
 import { SeededRandom } from '@synod/core/simulation';
 import { describe, expect, test } from 'vitest';
 import { StateStreamServer } from '../../../../../../packages/core/src/consensus/multi-paxos/features/change-feed/state-stream-server.js';
+import { ReplicaHealth } from '../../../../../../packages/core/src/replication/health/replica-health.js';
 import { addressOf } from '../../../fixtures.js';
 
 describe('a client that reads a whole state', () => {
@@ -10,7 +11,13 @@ describe('a client that reads a whole state', () => {
     const effects = new Effects((effect: Effect) => {
       if (effect.effect === 'send') sent.push(effect.message);
     });
-    const replica = { next, snapshot: () => [new Uint8Array(10), new Uint8Array(10)], isInDoubt: false, timesSetAside: 0 };
+    const replica = {
+      next,
+      snapshot: () => [new Uint8Array(10), new Uint8Array(10)],
+      health: new ReplicaHealth({ next, repair: undefined }),
+      stallReason: undefined,
+      timesSetAside: 0,
+    };
     const context = { now: () => 0, random: new SeededRandom(1) } as unknown as ActorContext;
     const reads = new StateStreamServer(context, effects, replica);
     /** Returns the replies of the learner to a request for this fragment. */
@@ -30,9 +37,9 @@ describe('a client that reads a whole state', () => {
 
   test('gets no reply from a learner that most others contradict, until the doubt is resolved', () => {
     const { replica, ask } = reading();
-    replica.isInDoubt = true;
+    replica.health.report({ kind: 'suspected', cause: 'outvoted', slot: 0, reason: '' });
     expect(ask(0)).toEqual([]);
-    replica.isInDoubt = false;
+    replica.health.report({ kind: 'cleared', cause: 'outvoted' });
     expect(ask(0)).toMatchObject([{ kind: 'snapshotFragment' }]);
   });
 

@@ -29,12 +29,12 @@ export class ChangeFeedServer implements Role<ExecutedRequest | MoreExecuted | N
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
-    private readonly replica: Pick<Replica, 'next' | 'changes' | 'isInDoubt'>,
+    private readonly replica: Pick<Replica, 'next' | 'changes' | 'health'>,
   ) {}
 
   executedRequest(request: ExecutedRequest, sender: Address): void {
     // Ignore the request while this replica may have diverged. The reader retries, here or elsewhere.
-    if (this.replica.isInDoubt) return;
+    if (!this.replica.health.isTrusted) return;
     const key = `${sender.node} ${request.reader}`;
     this.#waiting.delete(key);
     if (!this.#mustWait(request) || this.#waiting.size >= MAX_WAITING_READERS) return this.#sendPage(request, sender);
@@ -66,7 +66,7 @@ export class ChangeFeedServer implements Role<ExecutedRequest | MoreExecuted | N
   }
 
   #answerDuePolls(isDue: (pendingPoll: PendingPoll) => boolean): void {
-    if (this.replica.isInDoubt) return;
+    if (!this.replica.health.isTrusted) return;
     for (const [key, pendingPoll] of this.#waiting) {
       if (!isDue(pendingPoll)) continue;
       this.#waiting.delete(key);

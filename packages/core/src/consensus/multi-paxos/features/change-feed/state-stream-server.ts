@@ -20,7 +20,7 @@ export class StateStreamServer implements Role<StateRequest | LetGoTimer> {
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
-    private readonly replica: Pick<Replica, 'next' | 'snapshot' | 'isInDoubt' | 'timesSetAside'>,
+    private readonly replica: Pick<Replica, 'next' | 'snapshot' | 'health' | 'stallReason' | 'timesSetAside'>,
   ) {
     this.#sender = new SnapshotSender(context.random, SNAPSHOT_IDLE_TIMEOUT_MS);
   }
@@ -31,7 +31,7 @@ export class StateStreamServer implements Role<StateRequest | LetGoTimer> {
     if (this.#timesSetAside !== this.replica.timesSetAside) this.#sender.endAll();
     this.#timesSetAside = this.replica.timesSetAside;
     // Ignore the request while this replica may have diverged, or is behind the requested slot. The reader retries.
-    if (this.replica.isInDoubt || (fragment === 0 && this.replica.next < atLeast)) return;
+    if (!this.replica.health.isTrusted || this.replica.stallReason !== undefined || (fragment === 0 && this.replica.next < atLeast)) return;
     const takeSnapshot = () => ({ next: this.replica.next, pieces: this.replica.snapshot() });
     const found = this.#sender.fragment(reader, transfer, fragment, this.context.now(), takeSnapshot);
     if (found !== undefined) this.effects.send(requester, found);

@@ -1,6 +1,7 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import type { Effects } from '../../../../actor/effect.js';
 import type { ResultDigests } from '../../../../replication/divergence/result-digests.js';
+import { isMajority } from '../../health/majority.js';
 import type { Roster } from '../../members/membership-view.js';
 import type { Contradicted, MultiPaxosMessage } from '../../messages.js';
 import { type DigestGroups, type DigestPart, LearnerDigestTable } from './learner-digest-table.js';
@@ -95,9 +96,10 @@ export class DivergenceDetector {
 
   #onDivergence(from: number, to: number, groups: DigestGroups, others: 'hold another state' | 'answered otherwise'): void {
     const [largestGroup = []] = groups;
-    const isMajority = this.#isMajority(largestGroup);
+    const hasMajority = this.#isMajority(largestGroup);
     const known = groups.flat();
-    if (isMajority && known.includes(this.#own) && !largestGroup.includes(this.#own))
+    // Spec rule "outvote: a majority has another digest"
+    if (hasMajority && known.includes(this.#own) && !largestGroup.includes(this.#own))
       return this.#notifyLearner(from, to, [largestGroup], others);
     const slots = from === to ? `slot ${from}` : `slots ${from} to ${to}`;
     // List the nodes that differ from this one as diverged right away, because they may stop before enough reports arrive to show a
@@ -105,7 +107,7 @@ export class DivergenceDetector {
     const same = groups.find((nodes) => nodes.includes(this.#own)) ?? largestGroup;
     for (const node of known) if (!same.includes(node)) this.#diverged.set(node, slots);
     this.#updateGauge();
-    if (isMajority)
+    if (hasMajority)
       return this.#warn(known.filter((node) => !largestGroup.includes(node)).join(' and '), slots, largestGroup.join(' and '));
     // Conclude that no digest has a majority only once all learners have reported, because a missing report could still create one.
     if (known.length === this.roster.learners.length && !this.#isCoolingDown(this.#differing))
@@ -144,7 +146,7 @@ export class DivergenceDetector {
   }
 
   #isMajority(nodes: readonly string[] = []): boolean {
-    return nodes.length > this.roster.learners.length / 2;
+    return isMajority(nodes.length, this.roster);
   }
 
   #clearDiverged(nodes: readonly string[]): void {

@@ -2,12 +2,12 @@ import type { ActorContext } from '../../../../actor/actor.js';
 import type { Effects } from '../../../../actor/effect.js';
 import { DeterminismCheck } from '../../../../replication/divergence/determinism-check.js';
 import { allDivergedMessage, divergenceError, resultsDivergedMessage } from '../../../../replication/divergence/divergence-report.js';
-import { EXACT_FORMAT } from '../../../../replication/log/entry.js';
+import type { Finding } from '../../../../replication/health/health-transition.js';
 import type { Replica } from '../../../../replication/replica.js';
+import { majorityOf } from '../../health/majority.js';
 import type { Roster } from '../../members/membership-view.js';
 import type { Contradicted, MultiPaxosMessage, SnapshotFragment } from '../../messages.js';
 import type { RecentLog } from '../../parts.js';
-import type { Repair } from '../../snapshots/replica-repair.js';
 import { PeerStateFetcher } from './peer-state-fetcher.js';
 import { type MajorityVerdict, StateComparator } from './state-comparator.js';
 
@@ -51,7 +51,6 @@ export class DivergenceHandler {
     private readonly roster: Pick<Roster, 'learners' | 'mayLead'>,
     private readonly replica: Replica,
     private readonly log: RecentLog,
-    private readonly repair: Pick<Repair, 'diverged'>,
   ) {}
 
   /** Abandons the investigation of a suspected divergence, because this replica's state is being replaced. */
@@ -60,11 +59,13 @@ export class DivergenceHandler {
   }
 
   contradicted(message: Contradicted): void {
-    if (message.most === 'hold the same')
+    if (message.most === 'hold the same') {
+      this.replica.discardReportedDigests();
       return this.#reportOnce('answers', resultsDivergedMessage(this.#formatNodes(message), this.#formatSlots(message)));
+    }
     const { replica } = this;
     const isOutvoted = message.most !== 'differ';
-    if (isOutvoted) replica.isInDoubt = true;
+    if (isOutvoted) replica.health.report({ kind: 'suspected', ...this.#findingOf(message) });
     if (this.#investigation !== undefined) {
       if (isOutvoted) this.#investigation = { ...this.#investigation, ...message };
       return;
@@ -99,9 +100,9 @@ export class DivergenceHandler {
   #startComparison(own: Replica | undefined, others: readonly string[]): StateComparator | undefined {
     const { another } = this.replica;
     if (own === undefined || another === undefined) return undefined;
-    const kind = this.replica.format >= EXACT_FORMAT ? 'stateToCompare' : 'snapshotRequest';
+    const kind = this.replica.rules.hasExactSnapshots ? 'stateToCompare' : 'snapshotRequest';
     const states = others.map((node) => new PeerStateFetcher(this.context, this.effects, node, another(), kind));
-    const comparator = new StateComparator(own, states, this.roster.learners.length, (slot) => this.log.entryAt(slot));
+    const comparator = new StateComparator(own, states, majorityOf(this.roster), (slot) => this.log.entryAt(slot));
     comparator.requestFragments();
     return comparator;
   }
@@ -112,8 +113,7 @@ export class DivergenceHandler {
   }
 
   /**
-   * Timer handler: checks whether the state comparison has decided if this replica diverged, and acts on the verdict. Throws `ApplyError`
-   * if this node must stop.
+   * Timer handler: checks whether the state comparison has decided if this replica diverged, and acts on the verdict.
    */
   poll(): void {
     const found = this.#investigation;
@@ -128,10 +128,10 @@ export class DivergenceHandler {
     }
     if (!this.#hasDiverged(found, verdict)) return this.#resume(found, verdict);
     if (this.replica.repair !== undefined) {
-      const majority = comparator?.majority ?? found.others;
-      return this.repair.diverged(`this node executed ${this.#formatSlots(found)} differently from ${majority.join(' and ')}`, majority);
+      const donors = comparator?.majority ?? found.others;
+      return this.replica.health.report({ kind: 'confirmed', ...this.#findingOf({ ...found, others: donors }), donors });
     }
-    this.replica.isInDoubt = true;
+    this.replica.health.report({ kind: 'suspected', ...this.#findingOf(found) });
     const state = found.repeat && found.copy();
     this.#pendingStop = { repetition: found.repeat && state && new DeterminismCheck(state, found.repeat) };
     this.#schedulePoll();
@@ -144,18 +144,24 @@ export class DivergenceHandler {
   #hasDiverged({ most }: Investigation, verdict: MajorityVerdict | undefined): boolean {
     if (verdict === 'the same' || verdict === 'no state in common') return false;
     // If no reported digest has a majority, a differing state proves divergence only in log formats whose snapshots preserve the whole
-    // state (`EXACT_FORMAT` and later). Before that, other nodes may run a release whose snapshots do not.
-    return most !== 'differ' || (verdict === 'another state' && this.replica.format >= EXACT_FORMAT);
+    // state. In older formats, other nodes may run a release whose snapshots do not.
+    return most !== 'differ' || (verdict === 'another state' && this.replica.rules.hasExactSnapshots);
   }
 
-  #stop(found: Investigation, determinismCheck: DeterminismCheck | undefined): never {
-    throw divergenceError({
+  #stop(found: Investigation, determinismCheck: DeterminismCheck | undefined): void {
+    const error = divergenceError({
       where: this.#formatSlots(found),
       others: found.others,
       found: found.comparator?.found,
       cause: determinismCheck?.cause,
       queries: this.replica.queries,
     });
+    this.replica.health.report({ kind: 'confirmed', ...this.#findingOf(found), donors: found.others, error });
+  }
+
+  #findingOf(found: Pick<Contradicted, 'from' | 'to' | 'others'>): Finding {
+    const reason = `this node executed ${this.#formatSlots(found)} differently from ${found.others.join(' and ')}`;
+    return { cause: 'outvoted', slot: found.from, reason };
   }
 
   #resume(found: Investigation, verdict: MajorityVerdict | undefined): void {
@@ -164,8 +170,9 @@ export class DivergenceHandler {
     if (verdict === 'the same') this.#reportOnce('answers', resultsDivergedMessage(nodes, where));
     else this.#reportOnce('states', allDivergedMessage(nodes, where, found.comparator?.found?.path));
     for (const node of this.roster.mayLead) this.effects.send(this.context.address('leader', node), { kind: 'goesOn' });
-    if (!this.replica.isInDoubt) return;
-    this.replica.isInDoubt = false;
+    this.replica.discardReportedDigests();
+    if (this.replica.health.isTrusted) return;
+    this.replica.health.report({ kind: 'cleared', cause: 'outvoted' });
     this.effects.send(this.context.self, { kind: 'proceed' });
   }
 

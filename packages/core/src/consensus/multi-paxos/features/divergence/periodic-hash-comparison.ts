@@ -2,9 +2,10 @@ import type { ActorContext } from '../../../../actor/actor.js';
 import type { Effects } from '../../../../actor/effect.js';
 import type { ContentScan } from '../../../../replication/divergence/repair-hook-interfaces.js';
 import type { Replica } from '../../../../replication/replica.js';
+import { isMajority } from '../../health/majority.js';
+import type { Repair } from '../../health/replica-repair.js';
 import type { Roster } from '../../members/membership-view.js';
 import type { ContentDigest, MultiPaxosMessage } from '../../messages.js';
-import type { Repair } from '../../snapshots/replica-repair.js';
 
 /** Pause in ms between two steps of the scan that hashes a replica's contents, so that the node can do its other work. */
 const STEP_PAUSE_MS = 2;
@@ -37,7 +38,7 @@ export class ContentAudit {
     private readonly roster: Pick<Roster, 'learners'>,
     private readonly intervalMs: number,
     private readonly replica: Replica,
-    private readonly repair: Pick<Repair, 'diverged' | 'checkDamage'>,
+    private readonly repair: Pick<Repair, 'checkDamage'>,
   ) {
     this.#period = this.#currentPeriod;
     this.#idleCheckSlot = replica.next;
@@ -74,7 +75,7 @@ export class ContentAudit {
   /** Advances the running scan. Called by a timer. */
   step(): void {
     if (this.#running === undefined) return;
-    if (this.replica.isInDoubt) return this.#endScan();
+    if (!this.replica.health.isTrusted) return this.#endScan();
     const { scan, at, isIdle } = this.#running;
     let digest: string | undefined;
     try {
@@ -110,11 +111,13 @@ export class ContentAudit {
     const reporters = learners.filter((node) => digestOf(node) !== undefined);
     const majority = reporters
       .map((node) => reporters.filter((other) => digestOf(other) === digestOf(node)))
-      .find(({ length }) => length > learners.length / 2);
+      .find(({ length }) => isMajority(length, this.roster));
     if (majority === undefined) {
       if (reporters.length === learners.length) this.#warn(reporters, at);
-    } else if (digestOf(majority[0] as string) !== own)
-      this.repair.diverged(`the contents of this node diverged from those of ${majority.join(' and ')} at slot ${at}`, majority);
+    } else if (digestOf(majority[0] as string) !== own) {
+      const reason = `the contents of this node diverged from those of ${majority.join(' and ')} at slot ${at}`;
+      this.replica.health.report({ kind: 'confirmed', cause: 'outvoted', slot: at, reason, donors: majority });
+    }
   }
 
   #warn(nodes: readonly string[], at: number): void {
@@ -126,7 +129,7 @@ export class ContentAudit {
   }
 
   #scan(isIdle: boolean): void {
-    if (this.#running !== undefined || this.replica.isInDoubt || this.roster.learners.length < 2) return;
+    if (this.#running !== undefined || !this.replica.health.isTrusted || this.roster.learners.length < 2) return;
     try {
       const scan = this.replica.repair?.scan();
       this.#running = scan && { scan, at: this.replica.next, isIdle };

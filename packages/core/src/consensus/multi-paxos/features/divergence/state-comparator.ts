@@ -35,13 +35,13 @@ export class StateComparator {
   #cached: { readonly slot: number; readonly states: number; readonly verdict: MajorityVerdict | undefined } | undefined;
 
   /**
-   * `own` is a copy of this node's state, `others` fetch the states to compare it with, and `learners` is the group's number of learners.
+   * `own` is a copy of this node's state, `others` fetch the states to compare it with, and `majoritySize` learners are a majority.
    * `entryAt` returns a chosen entry, if available locally, for advancing the copies to the same slot.
    */
   constructor(
     private readonly own: Replica,
     private readonly others: readonly PeerStateFetcher[],
-    private readonly learners: number,
+    private readonly majoritySize: number,
     private readonly entryAt: (slot: number) => Entry | undefined,
   ) {
     this.#readable = others;
@@ -86,7 +86,7 @@ export class StateComparator {
     const [own, ...groups] = this.#groupByState(advanced);
     groups.sort((a, b) => b.nodes.length - a.nodes.length);
     this.#stateDifference = groups.find(({ found }) => found !== undefined)?.found;
-    const isMajority = ({ nodes }: SameStateGroup): boolean => nodes.length > this.learners / 2;
+    const isMajority = ({ nodes }: SameStateGroup): boolean => nodes.length >= this.majoritySize;
     if (isMajority(own)) return 'the same';
     this.#majority = groups.find(isMajority)?.nodes;
     if (this.#majority !== undefined) return 'another state';

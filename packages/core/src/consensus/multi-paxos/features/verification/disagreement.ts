@@ -1,3 +1,4 @@
+import { isMajority } from '../../health/majority.js';
 import type { Standing } from '../../messages.js';
 import type { ChecksumLog } from './checksum-log.js';
 import type { PeerChecksums } from './peer-checksums.js';
@@ -8,15 +9,15 @@ type Peers = ReadonlyMap<string, Pick<PeerChecksums, 'report' | 'agreedEnd' | 'd
 const hasLegacy = (peers: Peers): boolean => [...peers.values()].some(({ isLegacy }) => isLegacy);
 
 /**
- * Returns the other learners that have verified a position at which this replica differs, and at least its `verifiedEnd`, if they are a
- * majority of all `learnerCount`. (`RULES.md` §4.10, rule 4)
+ * Returns the other learners that have verified a position at which this replica differs, and at least its `verifiedEnd`, if they are
+ * at least `majoritySize`. (`RULES.md` §4.10, rule 4)
  */
-export const verifiedMajority = (verifiedEnd: number, peers: Peers, learnerCount: number): readonly string[] | undefined => {
+export const verifiedMajority = (verifiedEnd: number, peers: Peers, majoritySize: number): readonly string[] | undefined => {
   if (hasLegacy(peers)) return undefined;
   const nodes = [...peers].flatMap(([node, { report, differsAt = Infinity }]) =>
     (report?.verifiedEnd ?? 0) >= Math.max(differsAt, verifiedEnd) ? [node] : [],
   );
-  return nodes.length > learnerCount / 2 ? nodes.sort() : undefined;
+  return nodes.length >= majoritySize ? nodes.sort() : undefined;
 };
 
 /**
@@ -50,7 +51,7 @@ export const mayBeOutvoted = (verifiedEnd: number, peers: Peers): boolean => {
     ({ report, agreedEnd, isLegacy }) =>
       !isLegacy && (report === undefined || (report.recorded?.next ?? 0) > Math.max(agreedEnd, verifiedEnd)),
   );
-  return unknown.length > (peers.size + 1) / 2;
+  return isMajority(unknown.length, { learners: { length: peers.size + 1 } });
 };
 
 /** Returns true if every other learner has reported one of these standings. */

@@ -2,15 +2,16 @@ import type { ActorContext } from '../../../../actor/actor.js';
 import type { Address } from '../../../../actor/address.js';
 import type { Effects } from '../../../../actor/effect.js';
 import type { WriteVerification } from '../../../../replication/divergence/write-verification.js';
+import { isOutOfRepairs } from '../../../../replication/health/health-transition.js';
 import type { Replica } from '../../../../replication/replica.js';
+import { availableMajority, majorityOf } from '../../health/majority.js';
+import { REPORT_REQUEST } from '../../legacy/report-request.js';
 import type { Roster } from '../../members/membership-view.js';
 import type { ChecksumAt, ChecksumReport, MultiPaxosMessage, Reply, Standing } from '../../messages.js';
 import type { ReplayCheck } from '../../replay/replay-check.js';
 import { ChecksumLog } from './checksum-log.js';
 import { allReport, mayBeOutvoted, overrulingPeers, tieBreakWinner, verifiedMajority } from './disagreement.js';
 import { PeerChecksums } from './peer-checksums.js';
-import { REPORT_REQUEST } from './report-request.js';
-import { verificationQuorum } from './verification-quorum.js';
 
 /** Max number of withheld replies. Beyond that the oldest is dropped, and its proposer retries. */
 const MAX_WITHHELD_REPLIES = 4096;
@@ -36,10 +37,6 @@ export interface VerifierHost {
   isUnsaved(): boolean;
   /** Returns a human-readable list of the commands in the slots from `from` to `to`. */
   describe(from: number, to: number): string;
-  /** Returns true if this replica was repaired so often that another repair would stop its node. */
-  isOutOfRepairs(): boolean;
-  /** Replaces this replica's state with that of one of the `donors`. The slots from `from` on may have been executed wrongly. */
-  repair(problem: string, donors: readonly string[], from: number): void;
 }
 
 /**
@@ -77,7 +74,7 @@ export class WriteVerifier {
     private readonly effects: Effects<MultiPaxosMessage>,
     private readonly roster: Pick<Roster, 'learners' | 'acceptors' | 'membership' | 'quorum' | 'runs'>,
     private readonly retryMs: number,
-    private readonly replica: Pick<Replica, 'next' | 'isInDoubt'>,
+    private readonly replica: Pick<Replica, 'next' | 'health'>,
     private readonly machine: WriteVerification,
     private readonly replay: Pick<ReplayCheck, 'flush'>,
     private readonly host: VerifierHost,
@@ -197,7 +194,7 @@ export class WriteVerifier {
   /** Timer handler: asks the peers for their reports again, in case one was lost. */
   onTimer(): void {
     this.#isTimerRunning = false;
-    if (!this.#needsReports || this.replica.isInDoubt) return;
+    if (!this.#needsReports || !this.replica.health.isTrusted) return;
     this.#sendToPeers(REPORT_REQUEST);
     if (this.#waitingSince === undefined || this.context.now() - this.#waitingSince < WARN_AFTER_MS) return;
     this.#waitingSince = Number.POSITIVE_INFINITY;
@@ -212,7 +209,7 @@ export class WriteVerifier {
 
   /** Records and compares checksums, and sends the replies that have become verified. Call after executing entries, and after each event. */
   update(): void {
-    if (this.replica.isInDoubt) return;
+    if (!this.replica.health.isTrusted) return;
     this.#record();
     this.#removeNonMembers();
     const formerDonors = overrulingPeers(this.#log, this.replica.next, this.#formerPeers);
@@ -257,7 +254,7 @@ export class WriteVerifier {
     const down = others.filter((node) => (this.context.pulseOf?.(node)?.at ?? this.#startedAt) < downBefore);
     const reached = Math.max(this.#verifiedEnd, this.#loadedEnd);
     const behind = others.filter((node) => this.#peer(node).isBehind(reached));
-    return verificationQuorum(this.roster, down, behind);
+    return availableMajority(this.roster, down, behind);
   }
 
   /** Makes the current position durable and reports it, if it includes slots that need verification. */
@@ -306,23 +303,23 @@ export class WriteVerifier {
   /** Decides what to do now that so many learners differ from this replica that it cannot be verified. */
   #resolveDisagreement(): void {
     const peers = this.#peers;
-    const majority = verifiedMajority(this.#verifiedEnd, peers, this.roster.learners.length);
+    const majority = verifiedMajority(this.#verifiedEnd, peers, majorityOf(this.roster));
     if (majority !== undefined) return this.#repair(majority, false);
     if (this.#standing === 'waived' || [...peers.values()].some(({ report }) => report?.standing === 'waived')) return this.#waive();
     this.#setStanding(allReport(peers, 'outnumbered', 'ranked') ? 'ranked' : 'outnumbered');
     if (!allReport(peers, 'ranked')) return;
     const winner = tieBreakWinner(this.context.self.node, this.#verifiedEnd, peers);
     if (peers.get(winner)?.differsAt === undefined) return;
-    if (this.#hasLostTieBreak && this.host.isOutOfRepairs()) this.#waive();
+    if (this.#hasLostTieBreak && isOutOfRepairs(this.replica.health.current, this.context.now())) this.#waive();
     else this.#repair([winner], true);
   }
 
   #repair(donors: readonly string[], isTieBreak: boolean): void {
     this.#hasLostTieBreak = isTieBreak;
-    const problem = isTieBreak
+    const reason = isTieBreak
       ? `${this.#allNodes} all diverged from each other at ${this.#disputedSlots}, so a command was changed, or uses a clock or randomness. This node may lack acknowledged writes`
       : `this node executed ${this.#disputedSlots} differently from ${donors.join(' and ')}`;
-    this.host.repair(problem, donors, this.#verifiedEnd);
+    this.replica.health.report({ kind: 'confirmed', cause: 'outvoted', slot: this.#verifiedEnd, reason, donors });
   }
 
   #waive(): void {
@@ -349,9 +346,9 @@ export class WriteVerifier {
   get #report(): ChecksumReport {
     return {
       kind: 'checksumReport',
-      recorded: this.replica.isInDoubt ? undefined : this.#recorded,
+      recorded: this.replica.health.isTrusted ? this.#recorded : undefined,
       verifiedEnd: this.#verifiedEnd,
-      verifiedChecksum: this.replica.isInDoubt ? undefined : this.#log.history.at(this.#verifiedEnd),
+      verifiedChecksum: this.replica.health.isTrusted ? this.#log.history.at(this.#verifiedEnd) : undefined,
       standing: this.#standing,
       changes: this.#isOutnumbered ? this.#log.history.between(-1, this.#recorded?.next ?? -1) : [],
     };
