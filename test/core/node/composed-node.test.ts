@@ -255,10 +255,10 @@ describe('the status stream of a node', () => {
 
 describe('a node that fails', () => {
   test('stops handling messages, reports the error once to current and late subscribers, and fails its calls', () => {
-    const healthy = group('counters', multiPaxos(), counterAt('no node'));
+    const healthy = group('counters', multiPaxos({ format: 9 }), counterAt('no node'));
     const cluster = new VirtualCluster({ parts: [healthy], mayFail: true }).startAll();
     const follower = cluster.follower();
-    const faulty = group('counters', multiPaxos(), counterAt(follower));
+    const faulty = group('counters', multiPaxos({ format: 9 }), counterAt(follower));
     const node = cluster.restart(follower, { parts: [faulty] });
     cluster.run(2000);
     const failures: Error[] = [];

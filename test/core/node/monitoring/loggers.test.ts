@@ -49,7 +49,7 @@ test('a caller cannot inject log lines, with a custom logger or the default one'
     const console = vi.spyOn(globalThis.console, 'warn').mockImplementation(write);
     onTestFinished(() => console.mockRestore());
     const logs = constantPart(LOGGER, logger);
-    const shop = group('shop', multiPaxos(), state({ initial: {}, apply: refuse, query: () => 0 }));
+    const shop = group('shop', multiPaxos({ format: 9 }), state({ initial: {}, apply: refuse, query: () => 0 }));
     const node = await startSingleNode(shop, logs);
     await expect(node.of(shop).submit('tea\nnode b: \x1b[31mleads')).rejects.toMatchObject({ code: 'COMMAND_THREW' });
   }

@@ -539,7 +539,7 @@ describe('a learner', () => {
   test('writes no snapshot of a state that is in doubt, and catches up on that at its next report', () => {
     const replica = replicaOf();
     const t = upToDate({ replica });
-    replica.health.report({ kind: 'suspected', cause: 'outvoted', slot: 0, reason: '' });
+    replica.health.report({ kind: 'suspected', cause: 'outvoted', slot: 4, reason: '' });
     expect(t.receive({ kind: 'saveBelow', below: 4 }).checkpoints).toEqual([]);
     expect(t.receive({ kind: 'snapshotOffer', next: 9 }, 'learner@b').take('snapshotRequest')).toEqual([]);
     replica.health.report({ kind: 'cleared', cause: 'outvoted' });
@@ -627,7 +627,7 @@ describe('a learner', () => {
   });
 
   test.each<[string, (t: RoleBench, replica: Replica) => unknown]>([
-    ['is in doubt', (_, replica) => replica.health.report({ kind: 'suspected', cause: 'outvoted', slot: 0, reason: '' })],
+    ['is in doubt', (_, replica) => replica.health.report({ kind: 'suspected', cause: 'outvoted', slot: 4, reason: '' })],
     ['is stopping', (t) => t.receive({ kind: 'saveState' })],
   ])('that %s neither starts a transfer nor completes one', (_, change) => {
     const outcomes = [false, true].map((hasStarted) => {
@@ -635,7 +635,7 @@ describe('a learner', () => {
       const t = start({ replica, placed: topology({ a: ['learner'], b: ['*'] }) });
       if (hasStarted) t.receive({ kind: 'snapshotOffer', next: 4 }, 'learner@b');
       change(t, replica);
-      return transfer(upToDate(), t).notices.map(({ event }) => event);
+      return transfer(upToDate(), t).notices.flatMap(({ event }) => (event === 'replica health' ? [] : [event]));
     });
     expect(outcomes).toEqual([[], ['snapshot transfer']]);
   });
