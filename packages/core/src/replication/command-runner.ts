@@ -66,6 +66,9 @@ export class CommandRunner {
 
   /** Returns false if this program rejects a command that the sender's program has validated, so that the programs differ. */
   #isValid(index: number): boolean {
+    const { versions } = this.machine;
+    // `validate` belongs to the newest version, which may reject the commands of an older one that is still active.
+    if (versions !== undefined && versions.inForce !== versions.known.at(-1)) return true;
     try {
       this.machine.validate?.(this.source.decode(index));
       return true;

@@ -16,6 +16,7 @@ import { ReplicaHealth } from './health/replica-health.js';
 import { checkLogStart } from './initial-snapshot.js';
 import { executorFor, executorOfCall } from './legacy/executor-selection.js';
 import { type FormatRules, rulesOfFormat } from './legacy/format-rules.js';
+import { impliesCapability } from './legacy/peer-capabilities.js';
 import { type Outcome, replicatedSizeOf } from './log/batch-encoding.js';
 import { ChangeLog } from './log/change-feed-buffer.js';
 import { type Entry, EntryType, isSuperseded, versionOf } from './log/entry.js';
@@ -288,7 +289,7 @@ export class Replica extends LogState {
 
   /** Returns true if replies to this session's client may include the log time. */
   acceptsLogTime(session: number): boolean {
-    return this.format >= 2 && this.#sessions.acceptsLogTime(session);
+    return impliesCapability(this.format, 'logTimeInReplies') && this.#sessions.acceptsLogTime(session);
   }
 
   /**

@@ -132,3 +132,36 @@ test('a node whose writes differ stops although the value is large, and results 
   expect(failures).toMatchObject([{ code: 'ANSWERED_ALONE' }]);
   expect(nodes[2]?.status().state).toBe('failed');
 });
+
+test('the writes of a node from before it joined are compared', async () => {
+  const program = (fee: number) =>
+    replicated({
+      initial: { ballast: 'x'.repeat(100_000), balance: 9 },
+      commands: { charge: (value) => void (value.balance -= fee) },
+      reads: {},
+    });
+  const cluster = new VirtualCluster({ mayFail: true }).autoAdvance();
+  const right = program(1);
+  const [a] = await Promise.all(['a', 'b', 'c'].map((id) => cluster.startAsync(id, { parts: [right] })));
+  await a?.of(right).charge();
+  await cluster.sleep(3000);
+  const d = await cluster.startAsync('d', { parts: [program(2)], joins: true });
+  const failures: unknown[] = [];
+  d.failure$.subscribe((error) => failures.push(error));
+  await a?.of(right.group).changeMembers({ add: ['d'] });
+  await cluster.sleep(10_000);
+  expect(failures).toMatchObject([{ code: 'ANSWERED_ALONE', message: expect.stringContaining('value.balance') }]);
+});
+
+test('a node whose migration of a large value differs stops', async () => {
+  const v1 = replicated({ initial: { ballast: 'x'.repeat(100_000), fee: 0 }, commands: { noop: () => {} }, reads: {} });
+  const cluster = new VirtualCluster({ mayFail: true }).autoAdvance();
+  const before = await Promise.all(['a', 'b', 'c'].map((id) => cluster.startAsync(id, { parts: [v1] })));
+  await before[0]?.of(v1).noop();
+  await Promise.all(before.map((node) => node.stop()));
+  const start = (id: string) =>
+    cluster.startAsync(id, { parts: [v1.next({ migrate: (value) => ({ ...value, fee: id === 'c' ? 2 : 1 }) })] });
+  const nodes = await Promise.all(['a', 'b', 'c'].map(start));
+  await cluster.sleep(10_000);
+  expect(nodes.map((node) => node.status().state)).toEqual(['running', 'running', 'failed']);
+});

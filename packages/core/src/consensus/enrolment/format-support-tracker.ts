@@ -3,7 +3,7 @@ import type { Address } from '../../actor/address.js';
 import type { Effects } from '../../actor/effect.js';
 import { index, message, since } from '../../encoding/field-codecs.js';
 import type { WireMessages } from '../../encoding/message-codec.js';
-import { TRACKED_FORMAT } from '../../replication/log/entry.js';
+import { formatAnnouncing, impliesCapability } from '../../replication/legacy/peer-capabilities.js';
 import type { AdmissionState } from './admission-log.js';
 import type { AdmissionMessage, Enrol, Enrolled } from './messages.js';
 import { Admission, type AdmittedAmong } from './voter-admission.js';
@@ -69,11 +69,11 @@ export class UpgradingAdmission extends Admission {
   }
 
   announced({ format }: SupportedFormat, { node }: Address): void {
-    if (format >= TRACKED_FORMAT) this.#supporters.add(node);
+    if (impliesCapability(format, 'trackedValues')) this.#supporters.add(node);
   }
 
   override enrol(request: Enrol, sender: Address): void {
-    if (this.upgrader !== undefined) this.#effects.send(sender, { kind: 'supportedFormat', format: TRACKED_FORMAT });
+    if (this.upgrader !== undefined) this.#effects.send(sender, { kind: 'supportedFormat', format: formatAnnouncing('trackedValues') });
     super.enrol(request, sender);
   }
 

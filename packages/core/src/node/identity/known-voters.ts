@@ -1,4 +1,4 @@
-import { GIVEN_UP_FORMAT } from '../../replication/log/entry.js';
+import { impliesCapability } from '../../replication/legacy/peer-capabilities.js';
 import { ALL_ROLES, type Topology } from '../../wiring/topology.js';
 import type { DirectoryView } from '../directory/messages.js';
 import type { MembershipView } from './cluster-id-handshake.js';
@@ -32,7 +32,7 @@ export class KnownVoters implements MembershipView {
   }
 
   get areNew(): boolean {
-    this.#areNew ||= [...this.formats()].some((format) => typeof format === 'number' && format >= GIVEN_UP_FORMAT);
+    this.#areNew ||= [...this.formats()].some((format) => typeof format === 'number' && impliesCapability(format, 'clusterIds'));
     return this.#areNew;
   }
 }

@@ -1,4 +1,4 @@
-import { EXACT_FORMAT, THROWN_RESULT_FORMAT, TRACKED_FORMAT } from '../log/entry.js';
+import { EXACT_FORMAT, NEWEST_FORMAT, THROWN_RESULT_FORMAT, TRACKED_FORMAT } from '../log/entry.js';
 
 /** The ways in which execution differs between log formats. All are true in the newest format. */
 export interface FormatRules {
@@ -18,8 +18,7 @@ export interface FormatRules {
   readonly marksPendingChanges: boolean;
 }
 
-/** Returns the execution rules of a log format. Code outside `legacy/` asks this function instead of comparing formats. */
-export const rulesOfFormat = (format: number): FormatRules => ({
+const rulesAt = (format: number): FormatRules => ({
   hasExactSnapshots: format >= EXACT_FORMAT,
   tracksWrites: format >= TRACKED_FORMAT,
   ignoresSupersededTime: format >= TRACKED_FORMAT,
@@ -28,3 +27,11 @@ export const rulesOfFormat = (format: number): FormatRules => ({
   recordsInitialState: format >= THROWN_RESULT_FORMAT,
   marksPendingChanges: format >= THROWN_RESULT_FORMAT,
 });
+
+const RULES = Array.from({ length: NEWEST_FORMAT + 1 }, (_, format) => rulesAt(format));
+
+/** Returns the execution rules of a log format. Code outside `legacy/` asks this function instead of comparing formats. */
+export const rulesOfFormat = (format: number): FormatRules => RULES[format] ?? rulesAt(format);
+
+/** The formats whose rules a value follows under a protocol without log formats, before and after its upgrade. */
+export const FORMATLESS = { before: EXACT_FORMAT, upgraded: TRACKED_FORMAT } as const;

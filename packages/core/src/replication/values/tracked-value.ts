@@ -30,14 +30,17 @@ export class TrackedValue {
   #slot: Transaction | undefined;
   /** The open snapshots. Held weakly, because a snapshot that is abandoned before it is read is never closed. */
   #snapshots: WeakRef<SnapshotWriter>[] = [];
-  #writeDigest = 0;
+  #writeDigest: number;
   #outerClone = nativeClone;
 
   /** All objects in `root` must already be marked as `Owned`. `policy` decides how the values that commands store are validated. */
   constructor(
     root: unknown,
     private readonly policy: AdoptionPolicy,
+    /** The digest of the writes that created `root`. */
+    writeDigest = 0,
   ) {
+    this.#writeDigest = writeDigest;
     this.#root = root;
   }
 

@@ -1,13 +1,9 @@
-import { sameBytes } from '../../encoding/byte-reader-writer.js';
 import { digestBytes, extendDigest } from '../../encoding/digest.js';
 import { resetContexts } from '../command-context.js';
 import { compatibleSnapshot } from '../legacy/compatible-snapshot.js';
-import { DataState } from '../legacy/data-state.js';
-import { EntriesState } from '../legacy/entries-state.js';
-import { rulesOfFormat } from '../legacy/format-rules.js';
+import { FORMATLESS, rulesOfFormat } from '../legacy/format-rules.js';
+import { InitialCopier } from '../legacy/initial-copier.js';
 import type { LegacyState } from '../legacy/legacy-state.js';
-import { losesMethods, msgpackCopy } from '../legacy/msgpack-copy.js';
-import { EXACT_FORMAT, TRACKED_FORMAT } from '../log/entry.js';
 import type { Restoring } from '../state-machine.js';
 import { Adopter } from './copy-in.js';
 import { detach } from './copy-out.js';
@@ -35,12 +31,6 @@ export interface StateOrigin {
 /** Max size in bytes of a state for which a digest is computed for operators to compare. */
 const MAX_DIGESTED_BYTES = 65_536;
 
-const AMBIGUOUS_INITIAL =
-  'release 3ac3ade5 and earlier ones copied this "initial" differently (a Map became an object, a Set an array, a hole undefined, bytes a Buffer). If such a release wrote this log, its commands may now give different results: see "Protocols without log formats" in docs/upgrade.md. Otherwise, replace "queries" or "query" with "reads" or "read" to end this warning';
-
-const OLDER_INITIAL =
-  'this log has a format below 7, so commands see "initial" as release 3ac3ade5 and earlier ones copied it (a Map as an object, a Set as an array, a hole as undefined, bytes as a Buffer). If a later release created this log, its commands may now give different results: see "Logs of earlier releases" in docs/upgrade.md';
-
 /**
  * A replicated value that follows the rules of its log's format. From format 8 on, writes are tracked (`tracked-value.ts`). Below it, and under
  * protocols without formats, the rules of earlier releases apply (`../legacy/`). Every replica converts its value at the slot where format 8
@@ -55,11 +45,7 @@ export class ValueState<State> implements ManagedState<State> {
    * first use, because the log format is not known earlier.
    */
   #state: LegacyState<State> | TrackedValue;
-  /**
-   * The user's initial value, kept so that `prepareInitial` can copy it as the log's format requires. Undefined if the state was migrated
-   * from an earlier version of the state machine.
-   */
-  readonly #initial: { readonly value: State } | undefined;
+  readonly #copier: InitialCopier<State>;
   /** True while the state is still an exact copy of the user's initial value, so that `prepareInitial` need not compare the two. */
   #isPristine = true;
   #isFormatless = false;
@@ -67,7 +53,6 @@ export class ValueState<State> implements ManagedState<State> {
   #rolledBack: { readonly error: unknown } | undefined;
   #isEntries: boolean;
   readonly #blank: StateOrigin['blank'];
-  readonly #apiStyle: ApiStyle;
   /** If the state is an `entries()` map: the `Entries` object that commands receive, cached together with the map that it wraps. */
   #facade: { readonly map: unknown; readonly entries: Entries<unknown> } | undefined;
 
@@ -77,22 +62,23 @@ export class ValueState<State> implements ManagedState<State> {
     private readonly warnOnce: WarnOnce,
   ) {
     this.format = before?.format;
-    this.#apiStyle = written;
     this.#isEntries = initial instanceof Entries;
     this.#hasDigest = !this.#isEntries;
     this.#blank = blank;
-    this.#initial = before === undefined && blank === undefined ? { value: initial } : undefined;
+    this.#copier = new InitialCopier(before === undefined && blank === undefined ? { value: initial } : undefined, written, warnOnce);
     if (blank !== undefined) this.#state = this.#trackedOf(this.#toOwned(initial));
-    else if (before === undefined) this.#state = this.#legacyOf(initial, 'own');
+    else if (before === undefined) this.#state = this.#copier.stateOf(initial, 'own');
     else {
-      const owned = this.#adoptMigrated(initial);
+      const { root, digest } = this.#adoptMigrated(initial);
       const isTracked = before.format !== undefined && this.isTracked;
-      this.#state = isTracked ? this.#trackedOf(owned) : this.#legacyOf(this.#copyForFormat(initial), 'as it is');
+      this.#state = isTracked
+        ? this.#trackedOf(root, rulesOfFormat(this.format ?? 1).comparesWrites ? digest : 0)
+        : this.#copier.stateOf(this.#copier.copyFor(this.format, initial), 'as it is');
     }
   }
 
   get isTracked(): boolean {
-    return (this.format ?? TRACKED_FORMAT) >= TRACKED_FORMAT;
+    return this.format === undefined || rulesOfFormat(this.format).tracksWrites;
   }
 
   get legacy(): LegacyState<State> | undefined {
@@ -112,35 +98,26 @@ export class ValueState<State> implements ManagedState<State> {
   setFormat(format: number): void {
     this.format = format;
     const { legacy } = this;
-    if (format === EXACT_FORMAT) legacy?.track();
+    if (rulesOfFormat(format).hasExactSnapshots) legacy?.track();
   }
 
   useLegacyRules(): void {
-    this.format = EXACT_FORMAT;
+    this.format = FORMATLESS.before;
     this.#isFormatless = true;
   }
 
   upgrade(): () => void {
     const before = [this.#state, this.format, this.#isFormatless] as const;
     this.#isFormatless = false;
-    this.setFormat(TRACKED_FORMAT);
+    this.setFormat(FORMATLESS.upgraded);
     return () => {
       [this.#state, this.format, this.#isFormatless] = before;
     };
   }
 
   prepareInitial(): boolean {
-    if (this.#initial === undefined || (this.#isPristine && (this.format ?? EXACT_FORMAT) >= EXACT_FORMAT)) return false;
-    const { value } = this.#initial;
-    const wanted = this.#legacyOf(this.#copyForFormat(value), 'own');
-    if ((this.format ?? EXACT_FORMAT) < EXACT_FORMAT) this.#warnIfInitialIsAmbiguous(OLDER_INITIAL);
-    if (!this.#isPristine) {
-      // The state may have been restored from the snapshot of a log without commands. Replace it only if it still equals the initial value,
-      // as copied by this release or an earlier one.
-      const current = this.#bytesOf(this.value);
-      const equals = (other: State): boolean => sameChunks(current, this.#bytesOf(other));
-      if (equals(wanted.value) || !(equals(this.#legacyOf(value, 'own').value) || equals(msgpackCopyIfPossible(value)))) return false;
-    }
+    const wanted = this.#copier.firstState(this.format, this.#isPristine ? undefined : () => this.value);
+    if (wanted === undefined) return false;
     this.#state = wanted;
     this.#isPristine = false;
     return true;
@@ -169,7 +146,7 @@ export class ValueState<State> implements ManagedState<State> {
 
   #runCommand<Result>(command: (state: State) => Result): Result {
     const state = this.#current();
-    if (this.#isPristine && this.#isFormatless) this.#warnIfInitialIsAmbiguous(AMBIGUOUS_INITIAL);
+    if (this.#isPristine && this.#isFormatless) this.#copier.warnIfFormatless();
     this.#isPristine = false;
     if (!(state instanceof TrackedValue)) return command(state.value);
     const run = this.#isEntries ? this.#onExposed(command) : (command as (root: unknown) => Result);
@@ -228,7 +205,8 @@ export class ValueState<State> implements ManagedState<State> {
           const mayBeEntries = reader === undefined || root instanceof Map;
           this.#isEntries = mapKind === undefined ? mayBeEntries && this.#blank.holdsEntries() : mapKind === 'entries';
           this.#hasDigest = !this.#isEntries;
-          if (this.#isPristine && this.#isEntries && reader === undefined) this.#state = this.#legacyOf(new Entries() as State, 'own');
+          if (this.#isPristine && this.#isEntries && reader === undefined)
+            this.#state = this.#copier.stateOf(new Entries() as State, 'own');
         }
         if (reader === undefined) this.#restoreLegacy(legacyChunks);
         else this.#install(root);
@@ -240,10 +218,7 @@ export class ValueState<State> implements ManagedState<State> {
 
   copy(): State {
     const state = this.#current();
-    if (state instanceof TrackedValue) return this.#detachedCopy(state);
-    const source = this.#isPristine && this.#initial !== undefined ? this.#initial.value : state.value;
-    const copy = this.#copyForFormat(source);
-    return copy === source ? state.copy() : copy;
+    return state instanceof TrackedValue ? this.#detachedCopy(state) : this.#copier.copyOf(state, this.format, this.#isPristine);
   }
 
   digest(): string | undefined {
@@ -264,23 +239,11 @@ export class ValueState<State> implements ManagedState<State> {
     return this.#state instanceof TrackedValue ? this.#state.takeWriteDigest() : 0;
   }
 
-  /**
-   * Warns if the user's initial value would differ after the MessagePack copy that earlier releases made. Replicas could then start from
-   * different states, because a log without a format, or below format 7, does not record which release created it.
-   */
-  #warnIfInitialIsAmbiguous(warning: string): void {
-    if (this.#apiStyle === 'now' || this.#initial === undefined) return;
-    const { value } = this.#initial;
-    const earlier = msgpackCopyIfPossible(value);
-    if (earlier !== value && !sameChunks(this.#bytesOf(earlier), this.#bytesOf(this.#legacyOf(value, 'own').value)))
-      this.warnOnce('initial', warning);
-  }
-
   /** Returns the state, first converting it to or from the write-tracking form if the log's format requires the other form. */
   #current(): LegacyState<State> | TrackedValue {
     const state = this.#state;
     if (state instanceof TrackedValue) {
-      if (!this.isTracked) this.#state = this.#legacyOf(this.#detachedCopy(state), 'as it is');
+      if (!this.isTracked) this.#state = this.#copier.stateOf(this.#detachedCopy(state), 'as it is');
     } else if (this.isTracked) this.#install(this.#adoptLegacy(state));
     return this.#state;
   }
@@ -297,7 +260,8 @@ export class ValueState<State> implements ManagedState<State> {
     return new Adopter().adopt(value instanceof Entries ? new Map(value) : value);
   }
 
-  #adoptMigrated(value: State): unknown {
+  /** Returns the tracked copy of a migration's result, and its digest, which counts as the writes of the migration. */
+  #adoptMigrated(value: State): { readonly root: unknown; readonly digest: number } {
     const root = value instanceof Entries ? new Map(value) : value;
     const onLoss = (part: unknown, problem: string): void => {
       this.migrationLoss ??= `value${locate(root, part)}${problem}`;
@@ -307,7 +271,8 @@ export class ValueState<State> implements ManagedState<State> {
       (_kind, message) => this.warnOnce('initial', message),
       (part) => locate(root, part),
     );
-    return new Adopter({ onLoss, ...warnings }).adopt(root);
+    const adopter = new Adopter({ onLoss, ...warnings });
+    return { root: adopter.adopt(root), digest: adopter.digest };
   }
 
   #install(root: unknown): void {
@@ -315,36 +280,23 @@ export class ValueState<State> implements ManagedState<State> {
     else this.#state = this.#trackedOf(root);
   }
 
-  #trackedOf(root: unknown): TrackedValue {
+  #trackedOf(root: unknown, writeDigest = 0): TrackedValue {
     const pathTo = (part: unknown): string => locate(tracked.root, part);
-    const tracked: TrackedValue = new TrackedValue(root, { locate: pathTo, ...lossWarnings('a command', this.warnOnce, pathTo) });
+    const tracked: TrackedValue = new TrackedValue(
+      root,
+      { locate: pathTo, ...lossWarnings('a command', this.warnOnce, pathTo) },
+      writeDigest,
+    );
     return tracked;
   }
 
   #restoreLegacy(chunks: readonly Uint8Array[]): void {
     const state = this.#state;
     if (!(state instanceof TrackedValue)) return state.restore(chunks);
-    const legacy = this.#legacyOf((this.#isEntries ? new Entries() : undefined) as State, 'own');
+    const legacy = this.#copier.stateOf((this.#isEntries ? new Entries() : undefined) as State, 'own');
     legacy.restore(chunks);
     if (state.isInSlot) state.replace(this.#adoptLegacy(legacy));
     else this.#state = legacy;
-  }
-
-  #legacyOf(value: State, sharing: 'own' | 'as it is'): LegacyState<State> {
-    return value instanceof Entries
-      ? (new EntriesState(value, this.warnOnce) as unknown as LegacyState<State>)
-      : new DataState(value, sharing, this.warnOnce);
-  }
-
-  /**
-   * Prepares an initial or migrated value to become the state. Below log format 7 it is copied through MessagePack, as earlier releases
-   * did. A program that uses the newer `reads` API skips that lossy copy if it evidently created the log itself (format 1), or needs
-   * methods that the copy would lose.
-   */
-  #copyForFormat(value: State): State {
-    if ((this.format ?? EXACT_FORMAT) >= EXACT_FORMAT) return value;
-    if (this.#apiStyle === 'now' && (this.format === 1 || losesMethods(value))) return value;
-    return msgpackCopyIfPossible(value);
   }
 
   /** Returns the state as commands receive it: the write-tracking root, wrapped in `Entries` if the value is `entries()`. */
@@ -358,26 +310,7 @@ export class ValueState<State> implements ManagedState<State> {
     const copy = detach(root);
     return (this.#isEntries ? new Entries(copy as Map<string, unknown>) : copy) as State;
   }
-
-  #bytesOf(value: State): Uint8Array[] {
-    return [...new SnapshotWriter(this.#toOwned(value)).chunks()];
-  }
 }
-
-const sameChunks = (one: readonly Uint8Array[], other: readonly Uint8Array[]): boolean =>
-  one.length === other.length && one.every((chunk, i) => sameBytes(chunk, other[i] as Uint8Array));
-
-/**
- * Like `msgpackCopy`, but returns the value itself if MessagePack cannot encode it. Such a value never ran on a release that copied through
- * MessagePack.
- */
-const msgpackCopyIfPossible = <Value>(value: Value): Value => {
-  try {
-    return msgpackCopy(value);
-  } catch {
-    return value;
-  }
-};
 
 /** The open transaction of a slot on a tracked value. */
 class ValueSlot implements SlotTransaction {

@@ -134,7 +134,8 @@ export const healthSpecification = (names: readonly string[]): Specification<Sta
       },
       copy: {
         when: {
-          'the donor has executed the verdict': (state, { from }) => of(state, from).isPast,
+          'the donor has executed the verdict, or the batch that it upholds': (state, { from }) =>
+            of(state, from).isPast || (state.verdict === 'executed' && of(state, from).effect !== 'none'),
           "the donor's state is trusted": (state, { from }) => isTrusted(healthOf(of(state, from))),
         },
         does: (state, { at, from }) => {

@@ -67,8 +67,8 @@ export class ApplyErrorHandler {
   /** Maps the slot of each batch that may have a verdict to the last slot that may hold it. */
   readonly #markSlots = new Map<number, number>();
   #paused: PausedBatch | undefined;
-  /** The last batch for which a verdict was found, and the slot of that verdict. */
-  #verdict: { readonly slot: number; readonly at: number } | undefined;
+  /** The last batch for which a verdict was found. A replica that has executed all slots below `agreedFrom` is known to agree with it. */
+  #verdict: { readonly slot: number; readonly agreedFrom: number } | undefined;
   /** The first slot that this learner has executed itself since it started. The effects of lower slots came from a snapshot. */
   #firstExecutedSlot: number;
   /** By slot, the commands that this node executed before its last restart, although the other replicas skipped them. */
@@ -127,7 +127,7 @@ export class ApplyErrorHandler {
       return 'wait';
     }
     this.#markSlots.delete(slot);
-    if (commands !== undefined) this.#verdict = { slot, at: ahead.next };
+    if (commands !== undefined) this.#verdict = { slot, agreedFrom: (commands.length === 0 ? slot : ahead.next) + 1 };
     // A replica copies the effect of a batch only once the log has decided that it stands.
     // Spec rule "repair: the log has upheld the batch"
     if (commands?.length === 0 && poll !== undefined) this.#repair(poll.batch);
@@ -159,7 +159,7 @@ export class ApplyErrorHandler {
   /** Reports that this replica cannot execute the next batch as the log has decided, so that it needs the state of one that can. */
   #repair({ cause, slot, reason, where, threw }: ThrowingBatch): void {
     const donors = this.replica.rules.throwsAreResults ? this.roster.learners.filter((node) => node !== this.context.self.node) : [];
-    const next = (this.#verdict?.slot === slot ? this.#verdict.at : slot) + 1;
+    const next = this.#verdict?.slot === slot ? this.#verdict.agreedFrom : slot + 1;
     this.replica.health.report({ kind: 'confirmed', cause, slot, reason, donors, next, error: threwAloneError(where, threw[0].cause) });
   }
 

@@ -89,8 +89,7 @@ export class Repair {
 
   /** Returns false if a repair is unconfirmed, or needs a later snapshot than one of all slots below `next`. */
   accepts(next: number): boolean {
-    // After a verdict, only a replica that has executed that entry is known to agree with it.
-    // Spec rule "copy: the donor has executed the verdict"
+    // Spec rule "copy: the donor has executed the verdict, or the batch that it upholds"
     return this.#damage === undefined && next >= this.#minNext;
   }
 

@@ -1,7 +1,7 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
-import { GIVEN_UP_FORMAT, VERSIONS_FORMAT } from '../../../replication/log/entry.js';
+import { impliesCapability } from '../../../replication/legacy/peer-capabilities.js';
 import type { Membership } from '../../../replication/log/membership-types-and-codecs.js';
 import type { Replica } from '../../../replication/replica.js';
 import { PROGRESS_REPORT_INTERVAL_MS } from '../leader/learner-tracker.js';
@@ -118,7 +118,7 @@ export class LearnerReports {
     const repeats = hasChanged ? 0 : this.#lastReport.times + 1;
     this.#lastReport = { applied, snapshot, times: repeats };
     if (this.#mayBackOff && repeats > MAX_BACKOFF_STEPS && repeats % IDLE_REPORT_DIVISOR > 0) return;
-    const answers = hasChanged && format >= VERSIONS_FORMAT ? this.replica.takeResultDigests() : undefined;
+    const answers = hasChanged && impliesCapability(format, 'digestReports') ? this.replica.takeResultDigests() : undefined;
     for (const node of this.roster.mayLead) {
       const leader = this.context.address('leader', node);
       this.effects.send(leader, { ...progress, answers, writes: answers?.writes });
@@ -152,7 +152,7 @@ export class LearnerReports {
   #progress(snapshotEnd: number) {
     const { next: applied, format } = this.replica;
     const snapshot = this.#isAdmitted || !this.roster.acceptors.includes(this.context.self.node) ? snapshotEnd : 0;
-    const by = format >= GIVEN_UP_FORMAT ? this.context.generation : undefined;
+    const by = impliesCapability(format, 'generationInProgress') ? this.context.generation : undefined;
     return { kind: 'progress', applied, snapshot, format: format > 1 ? format : undefined, by } as const;
   }
 

@@ -1,4 +1,5 @@
-import { EXACT_FORMAT, isLowerBallot } from '../../../replication/log/entry.js';
+import { impliesCapability } from '../../../replication/legacy/peer-capabilities.js';
+import { isLowerBallot } from '../../../replication/log/entry.js';
 import { ballotNamed } from '../../ballot.js';
 import type { LeaderClock, Request } from '../messages.js';
 import type { MultiPaxosOptions } from '../options.js';
@@ -49,7 +50,7 @@ export class BatchDeadlines {
     const { node } = ballotNamed(clock.ballot);
     this.#reportingNodes.add(node);
     this.#legacyNodes.delete(node);
-    this.#excludesLegacyNodes ||= clock.format >= EXACT_FORMAT;
+    this.#excludesLegacyNodes ||= impliesCapability(clock.format, 'leaderClockDeadlines');
     return this.#proposalDeadlines.record(clock, at);
   }
 

@@ -1,4 +1,5 @@
-import { EntryType, formatOf, isLowerBallot, isSuperseded, TRACKED_FORMAT } from '../../../replication/log/entry.js';
+import { rulesOfFormat } from '../../../replication/legacy/format-rules.js';
+import { EntryType, formatOf, isLowerBallot, isSuperseded } from '../../../replication/log/entry.js';
 import type { Phase1Result } from '../leader/phase-1/phase-1.js';
 import type { LearnerState } from '../messages/leader.js';
 
@@ -11,11 +12,10 @@ export const timeAfter = (learner: LearnerState, phase1: Phase1Result): number =
   let { time, format } = learner;
   let ballot = learner.next < phase1.first ? highestKnownBallot(learner, phase1) : learner.ballot;
   for (const [, entry] of [...phase1.votes].sort(([a], [b]) => a - b)) {
-    // Ignore the timestamp of a deposed leader's entry that follows a newer leader's first entry, as replicas do in log formats from
-    // `TRACKED_FORMAT` on.
+    // Ignore the timestamp of a deposed leader's entry that follows a newer leader's first entry, if the replicas ignore it.
     // Spec rule "lead: superseded entries carry no log time"
     const isSkipped = isSuperseded(entry, ballot);
-    if (!isSkipped || format < TRACKED_FORMAT) time = Math.max(time, entry.time);
+    if (!isSkipped || !rulesOfFormat(format).ignoresSupersededTime) time = Math.max(time, entry.time);
     if (isSkipped || entry.type !== EntryType.Barrier) continue;
     format = Math.max(format, formatOf(entry) ?? 1);
     ballot = entry.firstBallot;

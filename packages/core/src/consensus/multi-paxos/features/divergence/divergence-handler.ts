@@ -3,6 +3,7 @@ import type { Effects } from '../../../../actor/effect.js';
 import { DeterminismCheck } from '../../../../replication/divergence/determinism-check.js';
 import { allDivergedMessage, divergenceError, resultsDivergedMessage } from '../../../../replication/divergence/divergence-report.js';
 import type { Finding } from '../../../../replication/health/health-transition.js';
+import { impliesCapability } from '../../../../replication/legacy/peer-capabilities.js';
 import type { Replica } from '../../../../replication/replica.js';
 import { majorityOf } from '../../health/majority.js';
 import type { Roster } from '../../members/membership-view.js';
@@ -100,7 +101,7 @@ export class DivergenceHandler {
   #startComparison(own: Replica | undefined, others: readonly string[]): StateComparator | undefined {
     const { another } = this.replica;
     if (own === undefined || another === undefined) return undefined;
-    const kind = this.replica.rules.hasExactSnapshots ? 'stateToCompare' : 'snapshotRequest';
+    const kind = impliesCapability(this.replica.format, 'stateComparison') ? 'stateToCompare' : 'snapshotRequest';
     const states = others.map((node) => new PeerStateFetcher(this.context, this.effects, node, another(), kind));
     const comparator = new StateComparator(own, states, majorityOf(this.roster), (slot) => this.log.entryAt(slot));
     comparator.requestFragments();

@@ -10,7 +10,7 @@ const FRAGMENT_RETRY_MS = 250;
 const MAX_FRAGMENTS = 16;
 
 /**
- * Fetches another learner's state into a separate replica, to compare it with this node's. In log formats below `EXACT_FORMAT`, peers may
+ * Fetches another learner's state into a separate replica, to compare it with this node's. In log formats below 7, peers may
  * run releases without a request for that purpose, so they are asked for an ordinary catch-up snapshot.
  */
 export class PeerStateFetcher {

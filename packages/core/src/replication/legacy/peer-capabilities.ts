@@ -1,0 +1,33 @@
+/**
+ * The capabilities of peers, each with the first log format that implies it. A node that lacks a capability cannot read that format. So
+ * the capability can be relied on for every member of a log in that format, and for a node that reports support for it. Only below that
+ * format does a role fall back on observing how a peer responds.
+ *
+ * Add a row for each new capability, instead of inferring a peer's release from its messages.
+ */
+const FIRST_FORMAT = {
+  /** Replies to a client can carry the log time. */
+  logTimeInReplies: 2,
+  /** Frames carry the cluster's id. */
+  clusterIds: 5,
+  /** Progress reports name the learner's data directory. */
+  generationInProgress: 5,
+  /** Progress reports carry the digests of slots. */
+  digestReports: 6,
+  /** A leader checks the deadlines of requests on its own clock. */
+  leaderClockDeadlines: 7,
+  /** An acceptor reads the records of its clock's offset from log time. */
+  clockOffsetRecords: 7,
+  /** A learner sends its live state for a comparison (`stateToCompare`). */
+  stateComparison: 7,
+  /** A value can be upgraded to tracked writes under a protocol without log formats. */
+  trackedValues: 8,
+} as const;
+
+export type PeerCapability = keyof typeof FIRST_FORMAT;
+
+/** Returns true if every node that reads `format` has the capability. */
+export const impliesCapability = (format: number, capability: PeerCapability): boolean => format >= FIRST_FORMAT[capability];
+
+/** Returns the format with which a node announces a capability. */
+export const formatAnnouncing = (capability: PeerCapability): number => FIRST_FORMAT[capability];
