@@ -17,6 +17,7 @@ describe('under every fault, in all cluster sizes', () => {
     ['multi-paxos-locks', 8],
     ['multi-paxos-on-disk', 4],
     ['multi-paxos-upgraded', 4],
+    ['multi-paxos-values', 24],
     ['multi-paxos-throws', 12],
     ['multi-paxos-versions', 24],
     ['multi-paxos-members', 24],

@@ -22,7 +22,7 @@ export const HELP = `npm run simulate -- [options]
 
 Runs whole clusters in virtual time, with faults, and checks all invariants. A seed determines each history.
 
-  --protocol NAME   the protocol to simulate (default: multi-paxos)
+  --protocol NAME   the protocol to simulate (default: multi-paxos-values; with --mutant, multi-paxos)
   --nodes N,N,...   cluster sizes, used in rotation (default: 3)
   --seed N          the first seed (default: 1)
   --runs N          the number of histories (default: 100)
@@ -79,7 +79,7 @@ export const readOptionsOf = (args?: readonly string[]): SimulateOptions => {
     return typeof text === 'string' ? wholeNumberFrom(name, text, least, most) : unless;
   };
   return {
-    protocol: given.protocol ?? 'multi-paxos',
+    protocol: given.protocol ?? (given.mutant === undefined ? 'multi-paxos-values' : 'multi-paxos'),
     sizes: (given.nodes ?? '3').split(',').map((text) => wholeNumberFrom('nodes', text, 1, MAX_NODES)),
     seed: whole('seed', 1, 0, LARGEST_SEED),
     runs: whole('runs', 100, 1, 1_000_000_000),

@@ -15,6 +15,7 @@ import { replacedFastListOn } from './subjects/replaced-fast-parts.js';
 import { replacedListOn } from './subjects/replaced-parts.js';
 import { speculativeListOn } from './subjects/speculative-paxos.js';
 import { storeOn } from './subjects/store.js';
+import { valueListOn } from './subjects/value-lists.js';
 import { throwingListOn, versionedListOn } from './subjects/versioned-lists.js';
 
 /** The protocols that can be simulated, by name. Each function returns the system under test for the given nodes. */
@@ -29,6 +30,7 @@ export const PROTOCOLS: Readonly<Record<string, (nodes: readonly string[]) => Su
   'multi-paxos-locks': (nodes) => locksOn(colocated(nodes)),
   'multi-paxos-on-disk': (nodes) => listOnDisk(colocated(nodes)),
   'multi-paxos-upgraded': (nodes) => upgradedListOn(colocated(nodes)),
+  'multi-paxos-values': (nodes) => valueListOn(colocated(nodes)),
   'multi-paxos-throws': (nodes) => throwingListOn(colocated(nodes)),
   'multi-paxos-versions': (nodes) => versionedListOn(colocated(nodes)),
   'multi-paxos-members': (nodes) => changingListOn(colocated(nodes)),
