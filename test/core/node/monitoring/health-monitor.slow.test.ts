@@ -103,10 +103,10 @@ test('a group that differs on one node reports this to its callers, and which no
 
 describe('a node that failed', () => {
   test('reports the cause to pending calls, later calls and retries', () => {
-    const healthy = group('counters', multiPaxos(), counterAt('no node'));
+    const healthy = group('counters', multiPaxos({ format: 9 }), counterAt('no node'));
     const cluster = new VirtualCluster({ parts: [healthy], mayFail: true }).startAll();
     const follower = cluster.follower();
-    const faulty = group('counters', multiPaxos(), counterAt(follower));
+    const faulty = group('counters', multiPaxos({ format: 9 }), counterAt(follower));
     const client = cluster.restart(follower, { parts: [faulty] }).of(faulty);
     cluster.run(2000);
     const waiting = follow(client.submit$({ explode: follower }));

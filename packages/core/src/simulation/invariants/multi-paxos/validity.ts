@@ -3,6 +3,7 @@ import type { Invariant, Observer, Report } from '../../../consensus/simulation-
 import type { ConsensusEvent } from '../../../consensus/trace-events.js';
 import { digestBytes } from '../../../encoding/digest.js';
 import { type Entry, EntryType, versionOf } from '../../../replication/log/entry.js';
+import { initialPartOf } from '../../../replication/log/initial-state.js';
 import { skippedCommandsIn } from '../../../replication/log/skipped-commands.js';
 import { describeEntry } from '../ballots/entry-digests.js';
 
@@ -45,11 +46,12 @@ class Validity implements Observer {
   #isValid(entry: Entry): boolean {
     const { type, time, session, seq, floor, payload, until } = entry;
     if (type === EntryType.Open) return this.#nonces.has(digestBytes(payload));
-    // A leader's first new entry (barrier) is valid if its payload is one byte, or if it also names a state machine version to activate.
-    if (type === EntryType.Barrier) return payload.length === 1 || (versionOf(entry) ?? 0) > 1;
+    // A leader's first new entry (barrier) is valid if its payload is one byte, or if it also names a state machine version to activate, or
+    // holds a part of the initial state.
+    if (type === EntryType.Barrier) return payload.length === 1 || (versionOf(entry) ?? 0) > 1 || initialPartOf(entry) !== undefined;
     // Accept any non-empty membership entry here, because the ConfigByLog and SettledTrue invariants check its content.
     if (type === EntryType.Members || type === EntryType.Settled) return payload.length > 0;
-    if (type === EntryType.Tick && payload.length > 0) return (skippedCommandsIn(entry)?.commands.length ?? 0) > 0;
+    if (type === EntryType.Tick && payload.length > 0) return skippedCommandsIn(entry) !== undefined;
     if (type !== EntryType.Batch) return payload.length === 0;
     if (payload.length === 0 && until !== undefined && until < time) return floor <= seq;
     const requests = this.#requestsOf(session);
