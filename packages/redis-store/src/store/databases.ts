@@ -3,6 +3,8 @@ import { Keyspace } from './keyspace.js';
 import { KeyspaceStats } from './keyspace-stats.js';
 import { DATABASE_COUNT } from './limits.js';
 import { LocalListeners } from './local-listeners.js';
+import { allocationLimit, setAllocationLimit } from './memory/allocation-limit.js';
+import { type DataSize, MemoryLimits } from './memory/memory-limits.js';
 import type { OverdueKeyPolicy } from './overdue-key-error.js';
 import { Subscribers } from './replicated-subscriber-counts.js';
 import { ScriptCache } from './script-cache.js';
@@ -24,6 +26,9 @@ export class Databases {
   #published: (readonly [channel: string, message: string])[] = [];
 
   readonly subscribers = new Subscribers();
+  readonly memoryLimits = new MemoryLimits();
+  /** True if the current request runs as Redis runs it when memory is full. */
+  isMemoryFull = false;
   /** The scripts that EVALSHA can run. */
   readonly scripts = new ScriptCache();
   /**
@@ -52,6 +57,16 @@ export class Databases {
   /** Yields each Redis database that holds at least one key, with its number. */
   *used(): Iterable<readonly [number: number, keys: Keyspace]> {
     for (const [number, keys] of this.#all.entries()) if (keys !== undefined && keys.size > 0) yield [number, keys];
+  }
+
+  get dataSize(): DataSize {
+    let [totalBytes, heapBytes] = [0, 0];
+    for (const keys of this.#all) {
+      if (keys === undefined) continue;
+      totalBytes += keys.dataSize.totalBytes;
+      heapBytes += keys.dataSize.heapBytes;
+    }
+    return { totalBytes, heapBytes };
   }
 
   get nextDeadline(): number | undefined {
@@ -149,6 +164,7 @@ export class Databases {
     const undo = outerUndo ?? [];
     const { length } = undo;
     const seed = this.#seed;
+    const allocatable = allocationLimit();
     const record = (to: (() => void)[] | undefined): void => {
       this.#undo = to;
       for (const keys of this.#all) keys?.recordTo(to);
@@ -158,6 +174,7 @@ export class Databases {
       return work(() => {
         record(undefined);
         this.#seed = seed;
+        setAllocationLimit(allocatable);
         while (undo.length > length) undo.pop()!();
       });
     } finally {

@@ -1,6 +1,7 @@
 import type { Collection } from './collections/collection.js';
 import { DeadlineHeap } from './deadline-heap.js';
 import { type Entry, holdsPlainString, UndecodedEntry } from './entry.js';
+import { isHeapString, OVERHEAD_BYTES, sizeOfValue } from './memory/logical-size.js';
 import type { PackedText } from './record-block.js';
 import { StringArena } from './string-arena.js';
 import { type Page, Trie } from './trie.js';
@@ -18,6 +19,8 @@ class TrieEntry implements Entry {
   readonly a: number;
   readonly b: number;
   readonly deadline: number | undefined;
+  /** The size when the entry was stored. A collection may be modified in place before its entry is replaced. */
+  readonly logicalBytes: number;
   /** The entry's index in the deadline heap. */
   heapIndex = -1;
 
@@ -28,6 +31,7 @@ class TrieEntry implements Entry {
     this.a = a;
     this.b = b;
     this.deadline = deadline;
+    this.logicalBytes = sizeOfValue(key, value);
   }
 }
 
@@ -47,9 +51,21 @@ export class Entries {
   });
   #collections = 0;
   #undecodedBytes = 0;
+  #otherBytes = 0;
+  #heapBytes = 0;
 
   get size(): number {
     return this.#stringArena.size + this.#others.size;
+  }
+
+  /** The logical size of all entries (`logical-size.ts`). */
+  get totalBytes(): number {
+    return this.#stringArena.textBytes + OVERHEAD_BYTES.stringKey * this.#stringArena.size + this.#otherBytes;
+  }
+
+  /** The logical size of the entries that occupy V8's heap. */
+  get heapBytes(): number {
+    return this.#heapBytes;
   }
 
   /** Number of entries that hold a collection. */
@@ -142,7 +158,11 @@ export class Entries {
   }
 
   #count(other: TrieEntry, sign: 1 | -1): void {
-    if (!holdsPlainString(other)) this.#collections += sign;
+    const { logicalBytes } = other;
+    const isCollection = !holdsPlainString(other);
+    if (isCollection) this.#collections += sign;
+    this.#otherBytes += sign * logicalBytes;
+    if (isCollection || isHeapString(logicalBytes)) this.#heapBytes += sign * logicalBytes;
     if (other instanceof UndecodedEntry) this.#undecodedBytes += sign * other.length;
     if (other.deadline === undefined) return;
     if (sign > 0) this.#deadlineHeap.add(other);

@@ -1,5 +1,6 @@
 import type { Collection } from './collections/collection.js';
 import { Fingerprint } from './fingerprint.js';
+import { sizeOfString } from './memory/logical-size.js';
 import type { PagedString } from './paged-string.js';
 import type { Item } from './trie.js';
 
@@ -37,6 +38,10 @@ export class UndecodedEntry implements Entry {
   ) {
     this.#value = bytes;
     this.length = bytes.length;
+  }
+
+  get logicalBytes(): number {
+    return sizeOfString(this.key.length, this.length);
   }
 
   get a(): number {

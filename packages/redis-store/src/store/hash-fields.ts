@@ -1,5 +1,6 @@
 import type { Collection } from './collections/collection.js';
 import { avalanche, Fingerprint } from './fingerprint.js';
+import { OVERHEAD_BYTES } from './memory/logical-size.js';
 import { type Item, ordered, type Page, smallCollectionPage, Trie } from './trie.js';
 import { chargeBytes, chargeReads, chargeWrite } from './work-counter.js';
 
@@ -46,6 +47,10 @@ export class Fields implements Collection {
 
   get size(): number {
     return this.#list?.length ?? this.#trie!.size;
+  }
+
+  get logicalBytes(): number {
+    return this.bytes + OVERHEAD_BYTES.member * this.size;
   }
 
   get encoding(): string {

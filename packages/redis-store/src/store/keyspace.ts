@@ -5,6 +5,9 @@ import { Entries, type FrozenEntries } from './entry-table.js';
 import { avalanche, Fingerprint } from './fingerprint.js';
 import type { KeyspaceStats } from './keyspace-stats.js';
 import { MAX_EXPIRED_KEYS_PER_ADVANCE, MAX_PAGE_BYTES } from './limits.js';
+import { chargeAllocation } from './memory/allocation-limit.js';
+import { OVERHEAD_BYTES, sizeOfString } from './memory/logical-size.js';
+import type { DataSize } from './memory/memory-limits.js';
 import { OverdueKeyError, type OverdueKeyPolicy } from './overdue-key-error.js';
 import { PagedString } from './paged-string.js';
 import type { PackedText } from './record-block.js';
@@ -22,6 +25,10 @@ const isStream = (entry: Entry): boolean =>
  * bucket of the hash index.
  */
 const BUCKET_ENTRIES = 512;
+/** Approximate bytes that the first write to a shared collection copies: a fixed part, and a pointer to each of up to `maxPointers` items. */
+const COPY_ON_WRITE = { bytes: 512, pointerBytes: 8, maxPointers: 256 };
+/** Max bytes that a change of the expiry time copies, because short strings are stored together with it. */
+const MAX_EXPIRY_COPY_BYTES = 16 << 10;
 
 /**
  * One Redis database: its keys with their values and expiry times, the replicated clock by which they expire, and a content hash for
@@ -69,6 +76,10 @@ export class Keyspace {
   /** Number of keys, including expired keys that have not been removed yet. */
   get size(): number {
     return this.#entries.size;
+  }
+
+  get dataSize(): DataSize {
+    return this.#entries;
   }
 
   /** Number of keys that hold a collection. */
@@ -133,8 +144,12 @@ export class Keyspace {
     throw new WrongType();
   }
 
-  /** Sets the value and deadline (log time, ms) of a new or existing key. A deadline in the past deletes the key. */
+  /**
+   * Sets the value and deadline (log time, ms) of a new or existing key. A deadline in the past deletes the key. A caller that has built a
+   * collection must charge its allocation.
+   */
   set(key: string, value: string | Collection, at?: number): void {
+    chargeAllocation(sizeOfString(key.length, typeof value === 'string' ? value.length : 0));
     const hash = this.#locate(key);
     const { a, b } = this.#feed(value);
     this.#put(key, hash, value, a, b, at);
@@ -147,6 +162,7 @@ export class Keyspace {
   setBytes(key: string, bytes: Buffer, mayDeferHash: boolean): void {
     const hash = this.#locate(key);
     chargeBytes(bytes.length);
+    chargeAllocation(sizeOfString(key.length, bytes.length));
     const previous = this.#entries.get(key, hash);
     const entry = new UndecodedEntry(key, hash, bytes, this.#largeBytesWritten);
     this.#largeBytesWritten += bytes.length;
@@ -156,7 +172,8 @@ export class Keyspace {
   }
 
   /** Replaces the value and keeps the deadline. */
-  update({ key, deadline }: Entry, value: string | Collection): void {
+  update({ key, deadline }: Pick<Entry, 'key' | 'deadline'>, value: string | Collection): void {
+    if (typeof value === 'string') chargeAllocation(sizeOfString(key.length, value.length));
     const hash = this.#locate(key);
     const { a, b } = this.#feed(value);
     this.#replace({ key, hash, value, a, b, deadline });
@@ -177,11 +194,14 @@ export class Keyspace {
     if (value !== undefined && !(value instanceof collectionClass)) throw new WrongType();
     const current = value ?? new collectionClass(this.#owner);
     const collection = current.owner === this.#owner ? current : (current.successor(this.#owner) as C);
+    const bytesBefore = entry === undefined ? -OVERHEAD_BYTES.collectionKey - key.length : collection.logicalBytes;
     const result = work(collection);
+    const { bytes, pointerBytes, maxPointers } = COPY_ON_WRITE;
+    const copiedBytes = collection === current ? 0 : bytes + pointerBytes * Math.min(collection.size, maxPointers);
+    chargeAllocation(Math.max(0, collection.logicalBytes - bytesBefore) + copiedBytes);
     this.#isQuiet = mode === 'quietly';
     if (collection.size === 0 && !collection.staysEmpty) this.delete(key);
-    else if (entry === undefined) this.set(key, collection);
-    else this.update(entry, collection);
+    else this.update({ key, deadline: entry?.deadline }, collection);
     this.#isQuiet = false;
     return result;
   }
@@ -195,6 +215,7 @@ export class Keyspace {
   /** Appends to a string value and keeps the deadline. Only the new bytes are hashed. */
   append(entry: Entry & { readonly value: string }, tail: string): void {
     const value = entry.value + tail;
+    chargeAllocation(sizeOfString(entry.key.length, value.length));
     // V8 concatenates strings lazily. Reading a char flattens a long chain of short appends.
     if (value.length >> 10 !== entry.value.length >> 10) value.charCodeAt(0);
     const { a, b } = this.#fingerprint.resume(entry.a, entry.b).feed(tail);
@@ -203,7 +224,9 @@ export class Keyspace {
 
   /** Sets an existing key's expiry time, in ms on the replicated clock, or clears it if `at` is undefined. */
   expireAt(entry: Entry, at: number | undefined): void {
-    this.#put(entry.key, entry.hash, entry.value, entry.a, entry.b, at);
+    const { key, value } = entry;
+    if (typeof value === 'string') chargeAllocation(Math.min(sizeOfString(key.length, value.length), MAX_EXPIRY_COPY_BYTES));
+    this.#put(key, entry.hash, value, entry.a, entry.b, at);
   }
 
   /** Deletes a key. Returns true if it existed. */

@@ -20,8 +20,8 @@ export const MIN_LARGE_VALUE_BYTES = 128 << 10;
 const MIN_VIEW_FRACTION = 0.9;
 
 /**
- * Max total bytes of the large string values that are kept as raw buffers outside V8's heap. The node's memory check does not see them, yet
- * a read or a snapshot restore moves them into the heap, so without a limit the store would accept more data than it can read or load.
+ * Max total bytes of the large string values that are kept as raw buffers outside V8's heap. A read or a snapshot restore moves them into
+ * the heap, so without a limit a store whose heap is smaller than its budget could accept more data than it can read or load.
  */
 export const MAX_UNDECODED_BYTES = getHeapStatistics().heap_size_limit / 32;
 

@@ -1,6 +1,8 @@
 import type { Collection } from './collections/collection.js';
 import { Sequence } from './collections/counted-b-tree.js';
 import { avalanche, Fingerprint } from './fingerprint.js';
+import { chargeAllocation } from './memory/allocation-limit.js';
+import { OVERHEAD_BYTES } from './memory/logical-size.js';
 import { chargeBytes, chargeWrite } from './work-counter.js';
 
 /**
@@ -37,12 +39,17 @@ export class PagedString implements Collection, StringView {
   static of(text: string): PagedString {
     const paged = new PagedString({});
     paged.write(0, text);
+    chargeAllocation(paged.logicalBytes);
     return paged;
   }
 
   /** Number of fixed-size pages in which the string is stored. Its length is `bytes`. */
   get size(): number {
     return this.#pages.size;
+  }
+
+  get logicalBytes(): number {
+    return this.bytes + OVERHEAD_BYTES.element * this.size;
   }
 
   get length(): number {

@@ -126,6 +126,11 @@ export class RecordBlock {
     return 4 * (at + HEAD);
   }
 
+  /** Returns the total length of a record's key and value. */
+  textLengthAt(at: number): number {
+    return this.#words[at + KEY]! + this.#words[at + VALUE]!;
+  }
+
   keyAt(at: number): string {
     return this.bytes.toString('latin1', this.textAt(at), this.textAt(at) + this.#words[at + KEY]!);
   }

@@ -4,14 +4,22 @@ import { needsNewFormat, returnsValues } from './commands.js';
 import type { Databases } from './databases.js';
 import { LargeSet } from './large-value-write.js';
 import { MAX_REPLY_BYTES, MAX_TRANSACTION_STEPS, SHORT_SCRIPT_STEPS } from './limits.js';
+import { AllocationLimitExceeded, setAllocationLimit } from './memory/allocation-limit.js';
+import { grows, refusalOf } from './memory/noeviction.js';
 import { OverdueKeyError } from './overdue-key-error.js';
+import { isMemoryFullMark } from './peer-message.js';
 import { Failure, REPLY_TOO_LARGE, type Reply, replyWeight, ScriptLimitFailure } from './reply.js';
 import type { Call, Request, Requests } from './request-types.js';
 import { CHECK_KEYS } from './watch-commands.js';
 import { chargedSteps, takeChargedSteps } from './work-counter.js';
 
-/** The write commands that only delete data, and so are still accepted when the node is low on memory. */
-const REMOVAL_COMMANDS: ReadonlySet<string> = new Set(['DEL', 'UNLINK', 'GETDEL', 'HDEL', 'FLUSHDB', 'FLUSHALL']);
+/** The commands that may allocate far more than their arguments and one value: scripts, and commands that copy or combine keys. */
+const AMPLIFYING_COMMANDS: ReadonlySet<string> = new Set(
+  `EVAL EVALSHA EVAL_RO EVALSHA_RO COPY SORT SORT_RO SUNION SUNIONSTORE SINTERSTORE SDIFF SDIFFSTORE
+  ZUNION ZUNIONSTORE ZINTER ZINTERSTORE ZDIFF ZDIFFSTORE ZRANGESTORE`.split(/\s+/),
+);
+
+const EXCEEDS_MEMORY = new Failure("OOM the request needs more memory than 'maxmemory' leaves on the smallest node; nothing happened");
 
 const TRANSACTION_TOO_LONG = new Failure(
   `EXECABORT Transaction discarded because its commands took more than ${MAX_TRANSACTION_STEPS} steps, which would block all nodes: split it into smaller transactions; nothing happened`,
@@ -20,9 +28,6 @@ const TRANSACTION_TOO_LONG = new Failure(
 /** Returns all calls in the requests, including the calls within transactions. */
 export const callsIn = (requests: Requests): readonly Call[] =>
   requests.flatMap((request) => ('command' in request ? [request] : request.transaction));
-
-/** True if all commands in the requests only delete data, as DEL does. Such writes are still accepted when memory is low. */
-export const onlyRemove = (requests: Requests): boolean => callsIn(requests).every(({ command }) => REMOVAL_COMMANDS.has(command.name));
 
 /** Throws if any request may write, and so cannot run as a query. */
 export const checkQuery = (requests: Requests): void => {
@@ -44,11 +49,13 @@ export const runRequests = (requests: Requests, databases: Databases): readonly 
   let replies: Reply[] = [];
   let remainingBytes = MAX_REPLY_BYTES;
   let steps = SHORT_SCRIPT_STEPS;
+  const isMarkedFull = isMemoryFullMark(requests[0]);
   for (const request of requests) {
+    databases.isMemoryFull = isMarkedFull;
     databases.scriptSteps = databases.commandSteps = 0;
     let reply: Reply;
     try {
-      reply = run(request, databases);
+      reply = databases.memoryLimits.isLimited ? runWithinMemory(request, databases) : run(request, databases);
     } catch (error) {
       if (error instanceof OverdueKeyError) return replies;
       throw error;
@@ -63,6 +70,40 @@ export const runRequests = (requests: Requests, databases: Databases): readonly 
   return replies;
 };
 
+/**
+ * Executes a request under the memory limit that the log records. Above the limit, growing commands are refused. A request that may
+ * allocate much is rolled back if it does not fit.
+ */
+const runWithinMemory = (request: Request, databases: Databases): Reply => {
+  const isCall = 'command' in request;
+  const mayAmplify = isCall ? isAmplifying(request) : hasManyCostlyCalls(request.transaction) || request.transaction.some(isAmplifying);
+  if (isCall && !mayAmplify && request.command.access !== 'write') return run(request, databases);
+  const { memoryLimits, dataSize: before } = databases;
+  const isFull = memoryLimits.isExceededBy(before);
+  if (isFull && grows(request)) return refusalOf(request);
+  if (!isFull && !mayAmplify) return run(request, databases);
+  databases.isMemoryFull ||= isFull;
+  return databases.tentatively((undo) => {
+    setAllocationLimit(Math.max(memoryLimits.roomFor(before), memoryLimits.workingBytes));
+    try {
+      const reply = run(request, databases);
+      const after = databases.dataSize;
+      if (after.totalBytes <= before.totalBytes || memoryLimits.roomFor(after) >= 0) return reply;
+    } catch (error) {
+      if (!(error instanceof AllocationLimitExceeded)) throw error;
+    } finally {
+      setAllocationLimit(undefined);
+    }
+    undo();
+    return refusalOf(request, EXCEEDS_MEMORY);
+  });
+};
+
+const isAmplifying = ({ command }: Call): boolean => AMPLIFYING_COMMANDS.has(command.name);
+
+/** True if more than one of the calls may cost more than its arguments suggest. */
+const hasManyCostlyCalls = (calls: readonly Call[]): boolean => calls.filter(({ command }) => command.rules === 2).length > 1;
+
 const run = (request: Request, databases: Databases): Reply => {
   if ('command' in request) return execute(request, databases);
   const { transaction } = request;
@@ -73,7 +114,7 @@ const run = (request: Request, databases: Databases): Reply => {
   // Check for a script that must roll back the whole transaction if it exceeds a limit. Scripts in the first two versions of the Lua
   // sandbox do not: there the other commands keep their effects.
   const hasAtomicScript = calls.some(({ command }) => command.group === 'scripting' && needsNewFormat(command));
-  const mayTakeTooLong = calls.filter(({ command }) => command.rules === 2).length > 1;
+  const mayTakeTooLong = hasManyCostlyCalls(calls);
   return hasAtomicScript || mayTakeTooLong ? databases.tentatively((undo) => runCalls(calls, databases, undo)) : runCalls(calls, databases);
 };
 

@@ -3,6 +3,7 @@ import { Databases } from './databases.js';
 import { UndecodedEntry } from './entry.js';
 import type { FrozenEntries } from './entry-table.js';
 import type { Keyspace } from './keyspace.js';
+import type { DataSize } from './memory/memory-limits.js';
 import type { Announcement } from './replicated-subscriber-counts.js';
 import { type ChunkDecoder, ChunkReader, ChunkWriter } from './snapshot-chunks.js';
 
@@ -14,13 +15,15 @@ import { type ChunkDecoder, ChunkReader, ChunkWriter } from './snapshot-chunks.j
  *   expires, whether the key existed, its length, and the key.
  * - SKV3: SKV2, followed by the number of nodes that have announced subscribers, and for each the length and JSON of its `Announcement`.
  *   Only logs with version 2 of the command semantics (`behaviour-version.ts`) have announcements.
+ * - SKV4: SKV3, followed by the number of nodes that have recorded a memory limit, and for each its total and heap limits, the length of its
+ *   name, and the name. Only logs from `RULES_3_FORMAT` on have such records.
  *
  * An entry consists of the lengths of key and value (u32), the deadline or -1, the key, and the value. A collection has a type tag in place
  * of the value's length, and its contents in place of the value (`codecs.ts`). All other numbers are f64.
  *
  * SKV1 holds only the strings of database 0. It is written whenever it can represent the state, for nodes that read no other format.
  */
-const [OLD, NEW, WITH_SUBSCRIBERS] = ['SKV1', 'SKV2', 'SKV3'];
+const [OLD, NEW, WITH_SUBSCRIBERS, WITH_LIMITS] = ['SKV1', 'SKV2', 'SKV3', 'SKV4'];
 
 interface FrozenDatabase {
   readonly collections: number;
@@ -41,7 +44,12 @@ export const writeSnapshot = (databases: Databases): Iterable<Uint8Array> => {
     collections: keys.collections,
     entries: keys.freeze(),
   }));
-  const auxiliary = { scripts: databases.scripts.sources(), watched: databases.watched(), subscribers: databases.subscribers.save() };
+  const auxiliary = {
+    scripts: databases.scripts.sources(),
+    watched: databases.watched(),
+    subscribers: databases.subscribers.save(),
+    limits: databases.memoryLimits.byNode,
+  };
   return { [Symbol.iterator]: () => pieces(frozen, auxiliary, time) };
 };
 
@@ -49,18 +57,19 @@ interface AuxiliaryState {
   readonly scripts: readonly string[];
   readonly watched: ReturnType<Databases['watched']>;
   readonly subscribers: readonly Announcement[];
+  readonly limits: ReadonlyMap<string, DataSize>;
 }
 
 function* pieces(
   databases: readonly FrozenDatabase[],
-  { scripts, watched, subscribers }: AuxiliaryState,
+  { scripts, watched, subscribers, limits }: AuxiliaryState,
   time: number,
 ): Generator<Uint8Array> {
   const writer = new ChunkWriter();
   const isOld =
-    scripts.length + watched.length + subscribers.length === 0 &&
+    scripts.length + watched.length + subscribers.length + limits.size === 0 &&
     databases.every(({ number, collections }) => number === 0 && collections === 0);
-  writer.text(isOld ? OLD! : subscribers.length > 0 ? WITH_SUBSCRIBERS! : NEW!);
+  writer.text(isOld ? OLD! : limits.size > 0 ? WITH_LIMITS! : subscribers.length > 0 ? WITH_SUBSCRIBERS! : NEW!);
   writer.f64(time);
   if (!isOld) writer.f64(databases.length);
   else if (databases.length === 0) writer.f64(0);
@@ -101,12 +110,17 @@ function* pieces(
       yield* writer.takeFull();
     }
   }
-  if (subscribers.length > 0) writer.f64(subscribers.length);
+  if (subscribers.length + limits.size > 0) writer.f64(subscribers.length);
   for (const announcement of subscribers) {
     const json = Buffer.from(JSON.stringify(announcement)).toString('latin1');
     writer.f64(json.length);
     writer.text(json);
     yield* writer.takeFull();
+  }
+  if (limits.size > 0) writer.f64(limits.size);
+  for (const [node, { totalBytes, heapBytes }] of limits) {
+    for (const value of [totalBytes, heapBytes, node.length]) writer.f64(value);
+    writer.text(node);
   }
   yield* writer.end();
 }
@@ -137,7 +151,7 @@ export const readSnapshot = (chunks: Iterable<Uint8Array>): Databases => {
 function* read(reader: ChunkReader): ChunkDecoder<Databases> {
   yield* reader.need(OLD!.length + 8);
   const magic = reader.text(OLD!.length);
-  if (magic !== OLD && magic !== NEW && magic !== WITH_SUBSCRIBERS) throw new Error('not a snapshot of this store');
+  if (![OLD, NEW, WITH_SUBSCRIBERS, WITH_LIMITS].includes(magic)) throw new Error('not a snapshot of this store');
   const time = reader.f64();
   const databases = new Databases();
   if (magic === OLD) yield* readEntries(reader, databases.at(0));
@@ -146,9 +160,13 @@ function* read(reader: ChunkReader): ChunkDecoder<Databases> {
     for (let left = yield* readNumber(reader); left > 0; left--) databases.scripts.add(yield* readText(reader, yield* readNumber(reader)));
     for (let left = yield* readNumber(reader); left > 0; left--) yield* readWatched(reader, databases);
   }
-  for (let left = magic === WITH_SUBSCRIBERS ? yield* readNumber(reader) : 0; left > 0; left--) {
+  for (let left = magic === WITH_SUBSCRIBERS || magic === WITH_LIMITS ? yield* readNumber(reader) : 0; left > 0; left--) {
     const json = yield* readText(reader, yield* readNumber(reader));
     databases.subscribers.update(JSON.parse(Buffer.from(json, 'latin1').toString()) as Announcement);
+  }
+  for (let left = magic === WITH_LIMITS ? yield* readNumber(reader) : 0; left > 0; left--) {
+    const limit = { totalBytes: yield* readNumber(reader), heapBytes: yield* readNumber(reader) };
+    databases.memoryLimits.record(yield* readText(reader, yield* readNumber(reader)), limit);
   }
   databases.setTime(time);
   return databases;

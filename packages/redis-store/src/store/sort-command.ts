@@ -5,6 +5,8 @@ import { parseInteger } from './integers.js';
 import type { Keyspace } from './keyspace.js';
 import { MAX_REPLY_BYTES } from './limits.js';
 import { List } from './lists/list.js';
+import { checkAllocation } from './memory/allocation-limit.js';
+import { OVERHEAD_BYTES } from './memory/logical-size.js';
 import { type StringView, viewOf } from './paged-string.js';
 import { Failure, NOT_AN_INTEGER, REPLY_TOO_LARGE, type Reply, replyWeight, SYNTAX_ERROR } from './reply.js';
 import { SetMembers } from './sets/set-value.js';
@@ -66,6 +68,20 @@ const lookUp = (keys: Keyspace, pattern: string, item: string): StringView | nul
   return viewOf(value) ?? null;
 };
 
+/** Looks up the values that the patterns name for each item. Reading a value may copy it, so their total size is limited as they are read. */
+const lookUpAll = (keys: Keyspace, patterns: Words, items: Words): readonly (string | null)[] => {
+  let bytes = 0;
+  const values: (StringView | null)[] = [];
+  for (const item of items)
+    for (const pattern of patterns) {
+      const value = lookUp(keys, pattern, item);
+      bytes += OVERHEAD_BYTES.element + (value?.length ?? 0);
+      checkAllocation(bytes);
+      values.push(value);
+    }
+  return textsOf(values);
+};
+
 /**
  * Converts the string values that SORT has looked up to plain strings. A value that is stored in pages (`PagedString`) is assembled only
  * once, even if many items refer to it.
@@ -95,10 +111,11 @@ const INVALID_SORT_WEIGHT = new Failure("ERR One or more scores can't be convert
 
 const sorted = (keys: Keyspace, items: Words, { by, descending, byText }: Order): Words | Failure => {
   if (by !== undefined) limitWork({ size: 0, bytes: replyWeight(items) + items.length * by.length });
-  const weights = by === undefined ? items : textsOf(items.map((item) => lookUp(keys, by, item)));
+  const weights = by === undefined ? items : lookUpAll(keys, [by], items);
   const bytes = replyWeight(weights);
   if (by !== undefined) limitWork({ size: 0, bytes });
   chargeBytes(bytes);
+  checkAllocation(OVERHEAD_BYTES.member * items.length);
   const weighed = items.map((item, i) => ({ item, weight: weights[i] ?? null }));
   const sign = descending ? -1 : 1;
   if (byText) return weighed.sort((one, other) => sign * compare(one.weight ?? '', other.weight ?? '')).map(({ item }) => item);
@@ -127,9 +144,10 @@ const sortCommand =
     const page = all.slice(skip, skip + limit);
     // Limit the work of the GET lookups, each of which hashes a key built from the item and the pattern.
     limitWork({ size: page.length * get.length, bytes: replyWeight(page) * get.length + page.length * replyWeight(get) });
-    const replies = textsOf(page.flatMap((item) => (get.length === 0 ? [item] : get.map((pattern) => lookUp(keys, pattern, item)))));
+    const replies = get.length === 0 ? page : lookUpAll(keys, get, page);
     if (to === undefined) return replyWeight(replies) > MAX_REPLY_BYTES ? REPLY_TOO_LARGE : replies;
     if (get.length > 0) limitWork({ size: replies.length, bytes: replyWeight(replies) });
+    checkAllocation(OVERHEAD_BYTES.element * replies.length);
     keys.delete(to);
     if (replies.length > 0)
       keys.change(List, to, (list) => {

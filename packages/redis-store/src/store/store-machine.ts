@@ -1,11 +1,11 @@
 import type { At, Restoring, StateMachine, StateMachineCodecs } from '@synod/core';
 import { Databases } from './databases.js';
 import { LocalListeners } from './local-listeners.js';
+import { areAllowedWhileFull } from './memory/noeviction.js';
 import { repliesCodec } from './replies-codec.js';
 import type { Reply } from './reply.js';
 import type { Requests } from './request-types.js';
 import { requestsCodec } from './requests-codec.js';
-import { onlyRemove } from './run-requests.js';
 import { readSnapshot, SnapshotReader, writeSnapshot } from './snapshot.js';
 
 type StoreCodecs = StateMachineCodecs<Requests, readonly Reply[], Requests, readonly Reply[]>;
@@ -28,7 +28,7 @@ export abstract class StoreMachine implements StateMachine<Requests, readonly Re
   abstract query(requests: Requests): readonly Reply[];
 
   removes(requests: Requests): boolean {
-    return onlyRemove(requests);
+    return areAllowedWhileFull(requests);
   }
 
   snapshot(): Iterable<Uint8Array> {

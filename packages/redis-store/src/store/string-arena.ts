@@ -36,6 +36,7 @@ export class StringArena {
    */
   #edition = 1;
   #size = 0;
+  #textBytes = 0;
   readonly #blocks: (RecordBlock | undefined)[] = [new RecordBlock(FIRST_BLOCK_WORDS)];
   readonly #freeBlockNumbers: number[] = [];
   #currentBlockNumber = 0;
@@ -52,6 +53,11 @@ export class StringArena {
 
   get size(): number {
     return this.#size;
+  }
+
+  /** Total bytes of the keys and values in the arena. */
+  get textBytes(): number {
+    return this.#textBytes;
   }
 
   /** Number of keys in the arena that have an expiry time. */
@@ -116,6 +122,7 @@ export class StringArena {
     if (block.deadlineAt(at) >= 0) this.#deadlineHeap.remove(location);
     block.endRecord(at, this.#edition);
     this.#size--;
+    this.#textBytes -= block.textLengthAt(at);
     if (number !== this.#currentBlockNumber) this.#compactIfSparse(number);
     return new PackedEntry(key, block, at);
   }
@@ -174,6 +181,7 @@ export class StringArena {
     if (!this.#index.add(recordHeader.hash, location)) return 0;
     block.add(recordHeader);
     this.#size++;
+    this.#textBytes += keyLength + valueLength;
     return location;
   }
 

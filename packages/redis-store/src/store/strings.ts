@@ -122,8 +122,13 @@ export const getdel = (keys: Keyspace, [key]: readonly string[]): Reply => {
 };
 
 export const mget = (keys: Keyspace, args: readonly string[]): Reply => {
-  const values = args.map((key) => viewOf(keys.get(key)?.value));
-  const bytes = values.reduce((sum, value) => sum + (value?.length ?? replyWeight(null)), 0);
+  let bytes = 0;
+  const values = args.map((key) => {
+    const value = viewOf(keys.get(key)?.value);
+    bytes += value?.length ?? replyWeight(null);
+    // Reading a short value copies it, so keep none once the reply is too large.
+    return bytes > MAX_REPLY_BYTES ? undefined : value;
+  });
   return bytes > MAX_REPLY_BYTES ? REPLY_TOO_LARGE : values.map((value) => value?.slice() ?? null);
 };
 

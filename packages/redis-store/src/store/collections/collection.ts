@@ -12,6 +12,8 @@ export interface Collection {
   readonly size: number;
   /** Total bytes of all strings in the collection. */
   readonly bytes: number;
+  /** The estimated memory of the collection's contents in bytes (`logical-size.ts`). */
+  readonly logicalBytes: number;
   /** True if the key continues to exist when the collection is empty, as a stream does. Other keys are deleted with their last element. */
   readonly staysEmpty: boolean;
   /**

@@ -1,6 +1,7 @@
 import type { Collection } from '../collections/collection.js';
 import { Sequence } from '../collections/counted-b-tree.js';
 import { avalanche, Fingerprint } from '../fingerprint.js';
+import { OVERHEAD_BYTES } from '../memory/logical-size.js';
 import { chargeWrite } from '../work-counter.js';
 
 /**
@@ -36,6 +37,10 @@ export class List implements Collection {
 
   get size(): number {
     return this.#items.size;
+  }
+
+  get logicalBytes(): number {
+    return this.bytes + OVERHEAD_BYTES.element * this.size;
   }
 
   get encoding(): string {

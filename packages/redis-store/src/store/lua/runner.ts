@@ -4,6 +4,8 @@ import type { Databases } from '../databases.js';
 import { parseDatabase } from '../key-commands.js';
 import type { Keyspace } from '../keyspace.js';
 import { MAX_REPLY_BYTES, MAX_VALUE_BYTES } from '../limits.js';
+import { AllocationLimitExceeded } from '../memory/allocation-limit.js';
+import { growthPolicyOf, isGrowing, OUT_OF_MEMORY } from '../memory/noeviction.js';
 import { Failure, OK, REPLY_TOO_LARGE, type Reply, replyWeight, ScriptLimitFailure, VALUE_TOO_LARGE } from '../reply.js';
 import { SHA1_STEPS, sha1 } from '../script-cache.js';
 import { GLOBALS_INDEX, NUMBER, STRING } from './c-api.js';
@@ -62,6 +64,8 @@ export class ScriptRunner {
   #keys!: Keyspace;
   #databases!: Databases;
   #readonly = false;
+  /** True while memory is full and the current script has not written yet, so that it may not call growing commands. */
+  #refusesGrowth = false;
   readonly #compiled = new CompiledScripts();
   /** Cache of commands, by name as scripts spell it. */
   readonly #callable = new Map<string, CallableCommand>();
@@ -76,6 +80,9 @@ export class ScriptRunner {
     this.#keys = keys;
     this.#databases = databases;
     this.#readonly = script.readonly || /^#!lua[^\n]*no-writes/.test(script.source);
+    const policy = databases.isMemoryFull && !this.#readonly ? growthPolicyOf(script.source) : 'always';
+    if (policy === 'refuse the script') return OUT_OF_MEMORY;
+    this.#refusesGrowth = policy === 'after a write';
     // Load the Lua interpreter outside any `try` block: a node that cannot load it must stop, instead of giving an error reply that other
     // replicas would not give.
     const lua = this.#interpreter;
@@ -84,6 +91,7 @@ export class ScriptRunner {
     const stepsBefore = databases.scriptSteps;
     const transpiledReply = this.#runTranspiled(transpiled, script);
     if (transpiledReply !== undefined) return transpiledReply;
+    this.#refusesGrowth = policy === 'after a write';
     const reply = this.#runInLua(script, lua);
     // The script ran twice: as a JavaScript translation that was abandoned, and then in the Lua interpreter. Count the more expensive run
     // against the request's work limit.
@@ -136,6 +144,7 @@ export class ScriptRunner {
         reply = lua.run(steps, (state) => this.#execute(state, script, compiled !== undefined), compiled);
         if (reply instanceof Failure && this.#isOutOfMemory) throw new RangeError('not enough memory');
       } catch (error) {
+        if (error instanceof AllocationLimitExceeded) throw error;
         if (error instanceof LuaError && !this.#isOutOfMemory) return new Failure(`ERR ${error.message}`);
         // Apart from the step limit, only a lack of memory can abort Lua outside a `pcall`.
         reply = error instanceof OutOfSteps ? tooLong(this.edition.steps) : TOO_LARGE;
@@ -257,6 +266,8 @@ export class ScriptRunner {
     if (isForbidden) return NOT_IN_SCRIPTS;
     if (mayBlock && isBlocking(args)) return new Failure(`ERR ${word.toLowerCase()} command is not allowed with BLOCK option from scripts`);
     if (this.#readonly && writes) return new Failure('ERR Write commands are not allowed from read-only scripts.');
+    if (this.#refusesGrowth && isGrowing(command, args)) return OUT_OF_MEMORY;
+    if (writes) this.#refusesGrowth = false;
     return perform(command, args, this.#keys, this.#databases);
   }
 

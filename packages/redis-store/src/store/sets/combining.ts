@@ -1,6 +1,8 @@
 import { parseInteger } from '../integers.js';
 import type { Keyspace } from '../keyspace.js';
 import { MAX_REPLY_BYTES } from '../limits.js';
+import { checkAllocation } from '../memory/allocation-limit.js';
+import { OVERHEAD_BYTES } from '../memory/logical-size.js';
 import { Failure, REPLY_TOO_LARGE, type Reply, replyWeight, SYNTAX_ERROR } from '../reply.js';
 import { limitWork, repeated, totalOf } from '../work-limit.js';
 import { SetMembers } from './set-value.js';
@@ -17,7 +19,7 @@ type Combination = (sets: Sets) => Iterable<string>;
 const union: Combination = (sets) => {
   limitWork(totalOf(sets));
   const members = new Set<string>();
-  for (const set of sets) for (const member of set?.all() ?? []) members.add(member);
+  for (const set of sets) for (const member of set?.all() ?? []) checkAllocation(OVERHEAD_BYTES.element * members.add(member).size);
   return members;
 };
 
@@ -68,6 +70,7 @@ const storeCommand =
   (combine: Combination) =>
   (keys: Keyspace, [to, ...names]: Words): Reply => {
     const members = [...combine(setsOf(keys, names))];
+    checkAllocation(OVERHEAD_BYTES.member * members.length);
     keys.delete(to!);
     if (members.length > 0)
       keys.change(SetMembers, to!, (set) => {

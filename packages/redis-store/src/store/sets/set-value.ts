@@ -33,6 +33,10 @@ export class SetMembers implements Collection {
     return this.fields.bytes;
   }
 
+  get logicalBytes(): number {
+    return this.fields.logicalBytes;
+  }
+
   get encoding(): string {
     if (this.size <= MAX_INTSET_ENTRIES && this.all().every((member) => parseInteger(member) !== undefined)) return 'intset';
     return this.size <= MAX_LISTPACK_ENTRIES ? 'listpack' : 'hashtable';

@@ -1,6 +1,7 @@
 import { parseInteger } from '../integers.js';
 import type { Keyspace } from '../keyspace.js';
 import { MAX_REPLY_BYTES } from '../limits.js';
+import { chargeAllocation, checkAllocation } from '../memory/allocation-limit.js';
 import { Failure, NOT_AN_INTEGER, REPLY_TOO_LARGE, type Reply, replyWeight, SYNTAX_ERROR } from '../reply.js';
 import { countUpTo } from '../sets/combining.js';
 import { SetMembers } from '../sets/set-value.js';
@@ -39,6 +40,9 @@ interface Options {
 /** A union, intersection or difference of sorted sets. `aggregate` merges the scores of a member that is in several of them. */
 type Combination = (sets: readonly Operand[], aggregate: Aggregate) => Scores;
 
+/** Approximate bytes that each member occupies in the temporary map or list of a union or difference. */
+const TEMPORARY_MEMBER_BYTES = 80;
+
 const smallestFirst = (sets: readonly Operand[]): readonly Operand[] => sets.toSorted((one, other) => one.size - other.size);
 
 const union: Combination = (sets, aggregate) => {
@@ -48,6 +52,7 @@ const union: Combination = (sets, aggregate) => {
     for (const [member, score] of set.scores()) {
       const previous = all.get(member);
       all.set(member, previous === undefined ? score : aggregate(previous, score));
+      checkAllocation(TEMPORARY_MEMBER_BYTES * all.size);
     }
   return all;
 };
@@ -70,6 +75,7 @@ function* intersection(sets: readonly Operand[], aggregate: Aggregate): Scores {
  * others.
  */
 const difference: Combination = ([first, ...others]) => {
+  checkAllocation(TEMPORARY_MEMBER_BYTES * first!.size);
   if (first!.size * others.length <= others.reduce((sum, { size }) => sum + size, 0)) {
     limitWork(repeated(first, others.length));
     return [...first!.scores()].filter(([member]) => others.every((set) => set.scoreOf(member) === undefined));
@@ -138,7 +144,10 @@ const parseOptions = (command: string, [amount, ...words]: Words, allowed: RegEx
 
 const combined = (keys: Keyspace, combine: Combination, options: Options): SortedSet => {
   const result = new SortedSet({});
-  for (const [member, score] of combine(operandsOf(keys, options), options.aggregate)) result.set(member, score);
+  for (const [member, score] of combine(operandsOf(keys, options), options.aggregate)) {
+    result.set(member, score);
+    checkAllocation(result.logicalBytes + TEMPORARY_MEMBER_BYTES * result.size);
+  }
   return result;
 };
 
@@ -153,6 +162,7 @@ const replyCommand =
 
 /** Stores a sorted set in a key, replacing any previous value, and returns its size. */
 export const store = (keys: Keyspace, to: string, set: SortedSet): number => {
+  chargeAllocation(set.logicalBytes);
   if (set.size === 0) keys.delete(to);
   else keys.set(to, set);
   return set.size;

@@ -2,6 +2,7 @@ import { parseInteger } from '../integers.js';
 import type { Keyspace } from '../keyspace.js';
 import { MAX_REPLY_BYTES } from '../limits.js';
 import { rangeOf } from '../lists/lists.js';
+import { checkAllocation } from '../memory/allocation-limit.js';
 import { Failure, NOT_AN_INTEGER, REPLY_TOO_LARGE, type Reply, SYNTAX_ERROR } from '../reply.js';
 import { store } from './combining.js';
 import { byLex, byScore, type RangeSelector, scoreText } from './scores.js';
@@ -107,7 +108,10 @@ export const zrangestore = (keys: Keyspace, [to, ...words]: Words): Reply => {
   const selection = select(keys, words, /^(BYSCORE|BYLEX|REV|LIMIT)$/, { by: undefined, reversed: false });
   if (selection instanceof Failure) return selection;
   const set = new SortedSet({});
-  for (const { key: member, score } of selection.items) set.set(member, score);
+  for (const { key: member, score } of selection.items) {
+    set.set(member, score);
+    checkAllocation(set.logicalBytes);
+  }
   return store(keys, to!, set);
 };
 

@@ -1,6 +1,7 @@
 import type { Collection } from '../collections/collection.js';
 import { Sequence } from '../collections/counted-b-tree.js';
 import { avalanche, Fingerprint } from '../fingerprint.js';
+import { OVERHEAD_BYTES } from '../memory/logical-size.js';
 import { type Item, ordered, type Page, smallCollectionPage, Trie } from '../trie.js';
 import { chargeBytes, chargeReads, chargeWrite } from '../work-counter.js';
 
@@ -43,6 +44,10 @@ export class SortedSet implements Collection {
 
   get size(): number {
     return this.#order.size;
+  }
+
+  get logicalBytes(): number {
+    return this.bytes + OVERHEAD_BYTES.member * this.size;
   }
 
   get encoding(): string {

@@ -2,6 +2,7 @@ import { Sequence } from '../collections/counted-b-tree.js';
 import { NameMap } from '../collections/name-map.js';
 import { avalanche, Fingerprint } from '../fingerprint.js';
 import type { Integer } from '../integers.js';
+import { OVERHEAD_BYTES } from '../memory/logical-size.js';
 import { chargeWrite } from '../work-counter.js';
 import { FIRST_ID, idText, isBefore, type StreamId } from './ids.js';
 
@@ -34,6 +35,8 @@ export class ConsumerGroup {
   #consumers = new NameMap<Consumer>();
   #a = 0;
   #b = 0;
+  /** The estimated memory of the consumers and pending entries in bytes (`logical-size.ts`). */
+  logicalBytes = 0;
 
   constructor(
     /** The id of the last entry delivered to the group. */
@@ -137,6 +140,7 @@ export class ConsumerGroup {
     consumerGroup.#consumers = new NameMap(this.#consumers);
     consumerGroup.#a = this.#a;
     consumerGroup.#b = this.#b;
+    consumerGroup.logicalBytes = this.logicalBytes;
     return consumerGroup;
   }
 
@@ -149,10 +153,12 @@ export class ConsumerGroup {
   }
 
   #countPending({ id, consumer, at, deliveries }: PendingEntry, sign: 1 | -1): void {
+    this.logicalBytes += sign * (OVERHEAD_BYTES.streamItem + consumer.length);
     this.#count(`${idText(id)} ${at} ${deliveries} ${consumer}`, sign);
   }
 
   #countConsumer(name: string, { seenAt, activeAt }: Consumer, sign: 1 | -1): void {
+    this.logicalBytes += sign * (OVERHEAD_BYTES.streamItem + name.length);
     this.#count(`${seenAt} ${activeAt} ${name}`, sign);
   }
 

@@ -3,6 +3,7 @@ import { Sequence } from '../collections/counted-b-tree.js';
 import { NameMap } from '../collections/name-map.js';
 import { avalanche, Fingerprint } from '../fingerprint.js';
 import type { Integer } from '../integers.js';
+import { OVERHEAD_BYTES } from '../memory/logical-size.js';
 import { chargeWrite } from '../work-counter.js';
 import type { ConsumerGroup } from './consumer-group.js';
 import { plus } from './counter-arithmetic.js';
@@ -47,6 +48,7 @@ export class Stream implements Collection {
   /** The id of the last entry ever added. */
   last: StreamId = FIRST_ID;
   bytes = 0;
+  logicalBytes = 0;
   /** Number of entries ever added. */
   added: Integer = 0;
   /** The highest id that was deleted, not counting trimming. */
@@ -154,6 +156,7 @@ export class Stream implements Collection {
     stream.#groups = this.#groups && new NameMap(this.#groups);
     stream.last = this.last;
     stream.bytes = this.bytes;
+    stream.logicalBytes = this.logicalBytes;
     stream.added = this.added;
     stream.deleted = this.deleted;
     stream.#a = this.#a;
@@ -162,6 +165,7 @@ export class Stream implements Collection {
   }
 
   #countGroup(name: string, group: ConsumerGroup, sign: 1 | -1): void {
+    this.logicalBytes += sign * (OVERHEAD_BYTES.consumerGroup + name.length + group.logicalBytes);
     const { a, b } = fingerprint.start(name);
     this.#a = (this.#a + sign * avalanche(a ^ group.a)) | 0;
     this.#b = (this.#b + sign * avalanche(b ^ group.b)) | 0;
@@ -171,7 +175,9 @@ export class Stream implements Collection {
     for (const { length } of fields) {
       chargeWrite(length);
       this.bytes += sign * length;
+      this.logicalBytes += sign * (OVERHEAD_BYTES.element + length);
     }
+    this.logicalBytes += sign * OVERHEAD_BYTES.streamItem;
     this.#a = (this.#a + sign * a) | 0;
     this.#b = (this.#b + sign * b) | 0;
   }
