@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { maxmemorySetting } from './memory/maxmemory.js';
 
 const allowed = (what: string): { error: string } => ({ error: what });
 
@@ -21,8 +22,9 @@ export const redisSettings = z.strictObject(
     tls: z.strictObject({ cert: path, key: path, ca: path.optional() }, allowed('an object with cert, key, and optionally ca')).optional(),
     timeout: z.int(TIMEOUT).min(0, TIMEOUT).max(2_000_000, TIMEOUT).optional(),
     maxclients: z.int(CLIENTS).min(1, CLIENTS).max(10_000, CLIENTS).optional(),
+    maxmemory: maxmemorySetting.optional(),
   },
-  allowed('an object with any of requirepass, users, tls, timeout, maxclients'),
+  allowed('an object with any of requirepass, users, tls, timeout, maxclients, maxmemory'),
 );
 
 export type RedisSettings = z.infer<typeof redisSettings>;

@@ -5,6 +5,7 @@ import {
   type JoinOptions,
   type Logger,
   logger as logTo,
+  MEMORY,
   type NodeEvent,
   type NodeOptions,
   type RunningNode,
@@ -14,8 +15,11 @@ import {
   topology,
 } from '@synod/core';
 import { recorder } from '@synod/operator';
-import type { ContainerModule } from 'inversify';
+import { ContainerModule } from 'inversify';
 import { type ConsensusSettings, dataDirectoryOf, type KvConfig, type NodeConfig } from './config.js';
+import { LimitRecorder, RECORD_INTERVAL_MS } from './memory/limit-recorder.js';
+import { maxmemoryOf } from './memory/maxmemory.js';
+import { StoreMemory } from './memory/store-memory.js';
 import { clientTransportOf, egalitarian, type LogConsensusSettings, protocolOf, storageIn, transportOf } from './node-components.js';
 import { remarkOf } from './peer-password-check.js';
 import type { Backend, StoreClient } from './server/backend-interface.js';
@@ -84,6 +88,7 @@ export const startStoreNode = async (
   extraParts: readonly ContainerModule[] = [],
 ): Promise<StoreNode> => {
   const storage = storageIn(config.storage, dataDirectoryOf(config, self), logger);
+  const memory = StoreMemory.of(maxmemoryOf(config.redis?.maxmemory, process.env), process.env);
   let starting = true;
   const warn = (message: string, details: { readonly code?: unknown } = {}): void => {
     const reason = message.replace(/^transport-\w+: /, '');
@@ -91,18 +96,32 @@ export const startStoreNode = async (
     else if (details.code === 'CERTIFICATES_NOT_REPLACED') report({ event: 'certificates refused', reason });
   };
   try {
-    return await startStoreOn(
+    const store = await startStoreOn(
       config,
       startOptionsOf(config, self.id),
       transportOf(config, self),
       storage,
       logTo({ ...silentLogger, warn }),
       recorderOf(config, self),
+      new ContainerModule(({ bind }) => void bind(MEMORY).toConstantValue(memory)),
       ...extraParts,
     );
+    return withMemory(store, memory);
   } finally {
     starting = false;
   }
+};
+
+/** Connects a node's memory budget to its replica, and records its limit in the log for as long as the node runs. */
+const withMemory = (store: StoreNode, memory: StoreMemory): StoreNode => {
+  const { peers, node } = store;
+  if (peers !== undefined) {
+    memory.replica = () => peers.replica();
+    const recorder = new LimitRecorder(store, memory);
+    const timer = setInterval(() => recorder.check(), RECORD_INTERVAL_MS).unref();
+    node.events$.subscribe({ complete: () => clearInterval(timer) });
+  }
+  return { ...store, memory };
 };
 
 /**

@@ -4,6 +4,7 @@ import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import type { NodeEvent } from '@synod/core';
 import { DEPLOYMENT_VARIABLES } from '../environment-config.js';
+import { heapFlags } from '../memory/heap-size.js';
 import type { Environment } from '../secrets.js';
 import { NODE_FLAGS } from './node-flags.js';
 
@@ -57,7 +58,7 @@ export class NodeProcess {
   constructor(readonly options: NodeProcessOptions) {
     const config = options.configFile === undefined ? [] : ['--config', options.configFile];
     this.#child = fork(MAIN, ['--node', options.id, ...config], {
-      execArgv: [...process.execArgv, ...NODE_FLAGS],
+      execArgv: [...process.execArgv, ...NODE_FLAGS, ...heapFlags(options.configFile, { ...process.env, ...options.environment })],
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
       // Do not let the node inherit configuration variables such as SYNOD_PEERS from this process, because they describe another
       // deployment.

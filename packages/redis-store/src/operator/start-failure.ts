@@ -9,6 +9,7 @@ import { commandText } from './shell-command-hints.js';
  * error that names the node and, for a storage error, its directory.
  */
 export const startFailure = (thrown: unknown, config: KvConfig, self: NodeConfig): Error => {
+  if (thrown instanceof ConfigError) return thrown;
   if (thrown instanceof ConfigurationError) return translateConfigurationError(thrown, config, self);
   if (thrown instanceof StorageError && thrown.code === 'FOREIGN_STORAGE')
     return new ConfigError(`${config.file}: data: ${textOf(thrown)}`);

@@ -1,4 +1,5 @@
 import type { LogClient, Members, NodeStatus } from '@synod/core';
+import type { StoreMemory } from '../memory/store-memory.js';
 import type { ProtocolName } from '../protocol-name.js';
 import type { LocalListeners } from '../store/local-listeners.js';
 import type { Reply } from '../store/reply.js';
@@ -22,6 +23,8 @@ export interface Backend {
    * if the store has no log.
    */
   readonly peers?: PeerChannel;
+  /** The node's memory budget; absent if the store does not manage it. */
+  readonly memory?: Pick<StoreMemory, 'budgetBytes' | 'heapLimitBytes' | 'isFull' | 'replica'>;
   /** Returns the node's status, which may lack the state's current digest. */
   status(): NodeStatus;
   /** Returns the reason why the other nodes do not let this node vote, if they have reported one. */

@@ -1,4 +1,4 @@
-import { getHeapStatistics } from 'node:v8';
+import { MemoryBudget } from '@synod/core';
 import { LIMITS } from './limits.js';
 
 /** Memory buffered for one connection, in bytes. */
@@ -16,10 +16,14 @@ export interface EvictableClient {
   evict(): void;
 }
 
-/** The fraction of V8's heap that all connections together may use, and the min limit in bytes for any heap size. */
-const [HEAP_FRACTION, MIN_LIMIT_BYTES] = [1 / 8, 16 << 20];
+/** The fraction of the node's memory budget that all connections together may use, and the min limit in bytes for any budget. */
+const [BUDGET_FRACTION, MIN_LIMIT_BYTES] = [1 / 8, 16 << 20];
 /** A connection that buffers at most this many bytes is not worth evicting. */
 const EVICTION_THRESHOLD_BYTES = 64 << 10;
+
+/** Returns the max bytes that a node with this budget buffers for all clients. Commands that are being read occupy V8's heap. */
+export const clientBytesWithin = (memory: Pick<MemoryBudget, 'budgetBytes' | 'heapLimitBytes'> = new MemoryBudget()): number =>
+  Math.max(MIN_LIMIT_BYTES, BUDGET_FRACTION * Math.min(memory.budgetBytes, memory.heapLimitBytes));
 
 /**
  * Client memory limit: bounds the total buffers of all connections of a node, independently of the per-connection limits, by evicting
@@ -38,7 +42,7 @@ export class ClientMemoryLimit {
   constructor(
     private readonly clients: () => Iterable<EvictableClient>,
     /** Max total bytes buffered. Beyond it, the clients with the largest buffers are evicted. */
-    readonly maxBytes = Math.max(MIN_LIMIT_BYTES, HEAP_FRACTION * getHeapStatistics().heap_size_limit),
+    readonly maxBytes: number,
   ) {}
 
   /**

@@ -1,6 +1,7 @@
 import { acceptsArgumentCount } from '../store/command-definition.js';
 import { parseDatabase } from '../store/key-commands.js';
 import { isOldRequest } from '../store/log-format-versions.js';
+import { isGrowing, OUT_OF_MEMORY } from '../store/memory/noeviction.js';
 import { Failure, wrongArity } from '../store/reply.js';
 import type { Call } from '../store/request-types.js';
 import { requestSize } from '../store/requests-codec.js';
@@ -70,6 +71,13 @@ export const interpret = (words: Words, session: Session, serverState: ServerSta
     if (supported === undefined) return fail(session, serverState.backend.protocol === 'epaxos' ? LEADER_REQUIRED : UPGRADE_REQUIRED);
     const call: Call = { command: supported, args, database: transaction.database ?? session.database };
     if (!isOldRequest(call) && !serverState.supportsNewCommands) return upgradeRequired(words, session, serverState);
+    // Other commands are refused when they are submitted. These would first be queued or wait.
+    if (
+      (transaction.open || name === 'BLMOVE' || name === 'BRPOPLPUSH') &&
+      isGrowing(supported, args) &&
+      serverState.backend.memory?.isFull
+    )
+      return fail(session, OUT_OF_MEMORY);
     if (timestampArgumentIndex(call) > 0 || returnsTimestamp(call)) return timestampTask(call, session, serverState);
     if (name === 'PUBLISH') return publishTask(call, session, serverState);
     if (transaction.open) return queue(session, call);

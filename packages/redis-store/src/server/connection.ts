@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { QueryError } from '@synod/core';
+import { MemoryFullError, QueryError } from '@synod/core';
 import type { Failure, Reply } from '../store/reply.js';
 import { accessOf } from './batch.js';
 import { interpret, protocolError } from './command-dispatch.js';
@@ -11,6 +11,7 @@ import { NO_REPLY, type ServerReply, toResp } from './resp-encoder.js';
 import type { ServerState } from './server-state.js';
 import type { Session } from './session.js';
 import type { StoreTask } from './store-task.js';
+import { submitWhileFull } from './submit-while-full.js';
 import { FollowUp, replyTask, TaskQueue } from './task-queue.js';
 
 /** Grace period in ms for a client to read its last replies and close its end of the connection. */
@@ -166,7 +167,8 @@ export class Connection {
           // One failing read, such as an HSCAN whose reply is too large, fails the whole query. Retry the reads one by one, so that only
           // that read fails.
           isSplit = error instanceof QueryError && batch.length > 1 && accessOf(batch) !== 'write';
-          if (!isSplit) replies = this.#failBatch(batch, failureFrom(error));
+          if (error instanceof MemoryFullError) replies = await this.#sendWhileFull(batch);
+          else if (!isSplit) replies = this.#failBatch(batch, failureFrom(error));
         }
         for (let i = 0; i < replies.length; i++) {
           const { finish } = batch[i]!;
@@ -216,6 +218,12 @@ export class Connection {
       return replies;
     }
     return client.query(requests, access === 'read' ? LINEARIZABLE : LOCAL);
+  }
+
+  #sendWhileFull(batch: readonly StoreTask[]): Promise<readonly Reply[]> {
+    const { backend, logFormat } = this.serverState;
+    const requests = batch.map(({ request }) => request);
+    return submitWhileFull(backend.client, requests, logFormat.current).catch((error) => this.#failBatch(batch, failureFrom(error)));
   }
 
   #failBatch(batch: readonly StoreTask[], failure: Failure): readonly Reply[] {

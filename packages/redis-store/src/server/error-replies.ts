@@ -1,5 +1,6 @@
-import { QueryError, RefusedError, StoppedError, UnknownOutcomeError } from '@synod/core';
+import { MemoryFullError, QueryError, RefusedError, StoppedError, UnknownOutcomeError } from '@synod/core';
 import { legacyText } from '@synod/core/text';
+import { OUT_OF_MEMORY } from '../store/memory/noeviction.js';
 import { Failure } from '../store/reply.js';
 
 /**
@@ -14,6 +15,7 @@ const ADVICE = legacyText.DEADLINE_ADVICE;
  */
 export const failureFrom = (thrown: unknown): Failure => {
   if (thrown instanceof UnknownOutcomeError) return unknownOutcome(thrown);
+  if (thrown instanceof MemoryFullError) return OUT_OF_MEMORY;
   // MISCONF is the error that Redis returns when it cannot write to its disk.
   if (thrown instanceof RefusedError && thrown.code === 'NO_ROOM') return new Failure(`MISCONF ${thrown.message}`);
   if (thrown instanceof RefusedError || thrown instanceof StoppedError) return unavailable(thrown.message.replace(ADVICE, ''));

@@ -5,6 +5,7 @@ import type { ProtocolName } from '../protocol-name.js';
 import type { BlockedClients } from '../store/blocked-clients.js';
 import { NEW_FORMAT } from '../store/log-format-versions.js';
 import type { Reply } from '../store/reply.js';
+import type { Backend } from './backend-interface.js';
 import { REDIS_VERSION } from './limits.js';
 import { KEEP_ALIVE_SECONDS, type ServerSettings } from './settings.js';
 
@@ -20,6 +21,7 @@ export interface InfoSource {
   readonly isServing: boolean;
   /** The reply to DEBUG KEYSPACE for each database; empty if the replica could not be queried. */
   readonly keyspaces: readonly Reply[];
+  readonly memory?: Backend['memory'] | undefined;
   readonly port: number;
   readonly connections: number;
   /** Number of blocked clients. */
@@ -33,6 +35,25 @@ export interface InfoSource {
   readonly now: number;
 }
 
+/** Formats a size as Redis does, such as `1.50M`. */
+const humanSize = (bytes: number): string => {
+  const power = Math.min(4, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
+  return power === 0 ? `${bytes}B` : `${(bytes / 1024 ** power).toFixed(2)}${'BKMGT'[power]}`;
+};
+
+const memoryFields = ({ status, memory }: InfoSource): Record<string, unknown> => {
+  const { heapUsed, external, rss } = process.memoryUsage();
+  const { usedBytes = 0, limitBytes = Number.POSITIVE_INFINITY } = status.memory ?? {};
+  // The current usage includes garbage, which must not make a node look full.
+  const used = Math.max(usedBytes, Math.min(heapUsed + external, limitBytes));
+  const peak = Math.max(used, process.resourceUsage().maxRSS * 1024);
+  const sizes = { used_memory: used, used_memory_rss: rss, used_memory_peak: peak, maxmemory: memory?.budgetBytes ?? 0 };
+  const fields: Record<string, unknown> = {};
+  for (const [name, bytes] of Object.entries(sizes)) Object.assign(fields, { [name]: bytes, [`${name}_human`]: humanSize(bytes) });
+  const dataset = memory?.replica()?.dataSize.totalBytes;
+  return { ...fields, ...(dataset !== undefined && { used_memory_dataset: dataset }), maxmemory_policy: 'noeviction' };
+};
+
 /** Formats the requested sections of INFO as Redis tools expect them. Every serving node accepts writes, so it reports `role:master`. */
 export const infoText = (source: InfoSource, sectionNames: readonly string[]): string => {
   const { status, protocol = 'multi-paxos', group, keyspaces } = source;
@@ -40,7 +61,6 @@ export const infoText = (source: InfoSource, sectionNames: readonly string[]): s
   const { leader, ballot, fast, lease, chosen, applied, roles } = groupStatus;
   const obstacle = obstacleToVoting(groupStatus, source.refusal);
   const uptime = Math.floor((source.now - source.startedAt) / 1000);
-  const memory = process.memoryUsage();
   const cpu = process.cpuUsage();
   const sections: Record<string, Record<string, unknown>> = {
     Server: {
@@ -61,7 +81,7 @@ export const infoText = (source: InfoSource, sectionNames: readonly string[]): s
       timeout: source.settings.timeout,
       tcp_keepalive: KEEP_ALIVE_SECONDS,
     },
-    Memory: { used_memory: memory.heapUsed + memory.external, used_memory_rss: memory.rss, maxmemory: 0, maxmemory_policy: 'noeviction' },
+    Memory: memoryFields(source),
     Persistence: { loading: 0 },
     Stats: source.traffic,
     CPU: { used_cpu_sys: (cpu.system / 1e6).toFixed(6), used_cpu_user: (cpu.user / 1e6).toFixed(6) },

@@ -8,7 +8,7 @@ import { Failure, type Reply, replyWeight } from '../store/reply.js';
 import { Availability } from './availability.js';
 import type { Backend } from './backend-interface.js';
 import { listLocalClients } from './client-list.js';
-import { ClientMemoryLimit } from './client-memory-limit.js';
+import { ClientMemoryLimit, clientBytesWithin } from './client-memory-limit.js';
 import { ClientStats, type LookupCounts } from './client-stats.js';
 import { LogTime } from './clock-skew.js';
 import { FailoverAnnouncer } from './failover-announcer.js';
@@ -70,7 +70,8 @@ export class ServerState {
     if (this.cluster !== undefined) this.#lastId = randomInt(1, 2 ** 20) * 2 ** 32;
     this.pubsub = new PubSub(this.cluster);
     backend.listeners?.hearers.add((channel, message) => this.pubsub.deliver(channel, message));
-    this.memoryLimit = new ClientMemoryLimit(() => Array.from(this.sessions, ({ connection }) => connection), settings.heldBytes);
+    const { heldBytes = clientBytesWithin(backend.memory) } = settings;
+    this.memoryLimit = new ClientMemoryLimit(() => Array.from(this.sessions, ({ connection }) => connection), heldBytes);
     // Input is decoded as latin1, one char per byte, and clients send UTF-8. Convert the configured credentials to the same form.
     const latin1 = (text: string): string => Buffer.from(text).toString('latin1');
     this.#passwords = new Map(Object.entries(settings.users).map(([user, password]) => [latin1(user), digestOf(latin1(password))]));
@@ -167,7 +168,8 @@ export class ServerState {
     const numbers = { timeout, maxclients, port: this.port, databases: DATABASE_COUNT, 'tcp-keepalive': KEEP_ALIVE_SECONDS };
     return {
       ...Object.fromEntries(Object.entries(numbers).map(([name, value]) => [name, String(value)])),
-      ...{ maxmemory: '0', 'maxmemory-policy': 'noeviction', appendonly: 'yes', save: '', 'notify-keyspace-events': '' },
+      maxmemory: String(this.backend.memory?.budgetBytes ?? 0),
+      ...{ 'maxmemory-policy': 'noeviction', appendonly: 'yes', save: '', 'notify-keyspace-events': '' },
       'proto-max-bulk-len': String(MAX_VALUE_BYTES),
     };
   }
@@ -203,6 +205,7 @@ export class ServerState {
         refusal,
         isServing: this.availability.whyNotServing === undefined,
         keyspaces,
+        memory: backend.memory,
         port,
         connections,
         blocked,

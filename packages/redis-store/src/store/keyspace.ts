@@ -27,6 +27,8 @@ const isStream = (entry: Entry): boolean =>
 const BUCKET_ENTRIES = 512;
 /** Approximate bytes that the first write to a shared collection copies: a fixed part, and a pointer to each of up to `maxPointers` items. */
 const COPY_ON_WRITE = { bytes: 512, pointerBytes: 8, maxPointers: 256 };
+/** Approximate bytes that the undo log keeps for each write to a collection. */
+const UNDO_RECORD_BYTES = 160;
 /** Max bytes that a change of the expiry time copies, because short strings are stored together with it. */
 const MAX_EXPIRY_COPY_BYTES = 16 << 10;
 
@@ -198,7 +200,7 @@ export class Keyspace {
     const result = work(collection);
     const { bytes, pointerBytes, maxPointers } = COPY_ON_WRITE;
     const copiedBytes = collection === current ? 0 : bytes + pointerBytes * Math.min(collection.size, maxPointers);
-    chargeAllocation(Math.max(0, collection.logicalBytes - bytesBefore) + copiedBytes);
+    chargeAllocation(Math.max(0, collection.logicalBytes - bytesBefore) + copiedBytes + UNDO_RECORD_BYTES);
     this.#isQuiet = mode === 'quietly';
     if (collection.size === 0 && !collection.staysEmpty) this.delete(key);
     else this.update({ key, deadline: entry?.deadline }, collection);

@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { markedAsMemoryFull } from '../../../../packages/redis-store/src/store/memory/noeviction.js';
 import { memoryLimitCall } from '../../../../packages/redis-store/src/store/peer-message.js';
 import { readSnapshot } from '../../../../packages/redis-store/src/store/snapshot.js';
+import { databasesOf } from '../../memory/databases-of.js';
 import { randomCommand, setupCommands } from '../../support/random-commands.js';
 import { call, plain, Replica } from '../../support/store.js';
 
@@ -31,7 +32,7 @@ const restored = (replica: Replica): Replica => {
   return copy;
 };
 
-const dataSizeOf = ({ machine }: Replica) => machine['databases'].dataSize;
+const dataSizeOf = (replica: Replica) => databasesOf(replica).dataSize;
 
 const OVERSIZED: readonly (readonly [string, ...(string | number)[]])[] = [
   ['ZUNIONSTORE', 'to', 1, 'zset'],
@@ -49,6 +50,7 @@ const OVERSIZED: readonly (readonly [string, ...(string | number)[]])[] = [
   ['EVAL', "for i = 1, 100 do pcall(redis.call, 'COPY', 'text', 'to' .. i) end return string.format('%5s', 1)", 0],
   // The data never grows, but the undo log keeps every version.
   ['EVAL', "for i = 1, 100 do redis.call('COPY', 'text', 'to') redis.call('DEL', 'to') end", 0],
+  ['EVAL', "for i = 1, 1000 do redis.call('LSET', 'list', 0, 'x') end", 0],
   ['EVAL', "for i = 1, 100 do redis.call('EXPIRE', 'text', 1000 + i) end", 0],
 ];
 
@@ -100,7 +102,7 @@ describe('with more data than the limit', () => {
 
   test('data can be removed and renamed, however far it exceeds the limit', () => {
     const replica = filled(LIMIT_BYTES / 4);
-    const script = "redis.call('RENAME', 'set', 'old') for i = 1, 1000 do redis.call('LPOP', 'list') end return redis.call('SET', 'k', 1)";
+    const script = "redis.call('RENAME', 'set', 'old') for i = 1, 10 do redis.call('LPOP', 'list', 100) end return redis.call('SET', 'k', 1)";
     expect(replica.run('EVAL', script, 0)).toBe('OK');
     expect(replica.run('ZREMRANGEBYRANK', 'zset', 0, -1)).toBe(1000);
   });

@@ -2,6 +2,7 @@ import type { At, Restoring } from '@synod/core';
 import { Subject } from 'rxjs';
 import { z } from 'zod';
 import { STORE_COMMANDS } from '../../store/commands.js';
+import type { Databases } from '../../store/databases.js';
 import { KeyValueMachine } from '../../store/key-value-machine.js';
 import type { LocalListeners } from '../../store/local-listeners.js';
 import { RULES_2_FORMAT } from '../../store/log-format-versions.js';
@@ -70,11 +71,16 @@ export class PeerChannel {
   readonly messages$ = new Subject<PeerMessage>();
   /** Emits when a snapshot replaces the state, which means that log entries were skipped or will be executed again. */
   readonly gaps$ = new Subject<void>();
+  /** Returns the state of the local replica; undefined if the node has none. */
+  replica: () => Pick<Databases, 'subscribers' | 'dataSize' | 'memoryLimits'> | undefined = () => undefined;
+
   /**
    * Returns the server processes whose pub/sub subscribers are currently counted in the replicated state, so that unreachable ones can be
    * reported as down.
    */
-  countedNodes: () => readonly Origin[] = () => [];
+  countedNodes(): readonly Origin[] {
+    return this.replica()?.subscribers.active() ?? [];
+  }
 }
 
 /**
@@ -82,20 +88,20 @@ export class PeerChannel {
  * of snapshots that replace the state.
  */
 export class ObservedMachine extends KeyValueMachine {
-  readonly #countedNodes = (): readonly Origin[] => this.databases.subscribers.active();
+  readonly #replica = (): Databases => this.databases;
 
   constructor(
     localListeners: LocalListeners | undefined,
     private readonly channel: PeerChannel,
   ) {
     super(localListeners);
-    channel.countedNodes = this.#countedNodes;
+    channel.replica = this.#replica;
   }
 
   override apply(requests: Requests, at: At): readonly Reply[] {
     // The framework also creates short-lived instances of this machine, for example to replay recent commands, and their constructor takes
     // over the callback. Point it back at this instance, so that the channel does not keep a temporary one.
-    this.channel.countedNodes = this.#countedNodes;
+    this.channel.replica = this.#replica;
     const replies = super.apply(requests, at);
     const message = decodePeerMessage(requests);
     if (message !== undefined) this.channel.messages$.next(message);

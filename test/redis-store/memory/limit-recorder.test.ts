@@ -1,0 +1,62 @@
+import { expect, test } from 'vitest';
+import { LimitRecorder } from '../../../packages/redis-store/src/memory/limit-recorder.js';
+import { RULES_3_FORMAT } from '../../../packages/redis-store/src/store/log-format-versions.js';
+import { backendOf, LocalClient, STATUS } from '../support/local-client.js';
+import { databasesOf } from './databases-of.js';
+
+/** Nodes that share one replica. */
+const cluster = () => {
+  const client = new LocalClient();
+  const databases = databasesOf(client.replica);
+  const state = { format: RULES_3_FORMAT, members: ['a', 'b'] };
+  const backend = backendOf(client);
+  const recorderOf = (node: string, bytes: number): (() => Promise<void>) => {
+    const recorder = new LimitRecorder(
+      {
+        ...backend,
+        status: () => ({ ...STATUS, node, groups: { kv: { roles: [], leader: 'a', format: state.format } } }),
+        members: { ...backend.members, list: () => state.members.map((each) => ({ node: each, roles: ['learner'], answers: true })) },
+      },
+      { dataLimit: { totalBytes: bytes, heapBytes: bytes }, replica: () => databases },
+    );
+    return () => {
+      recorder.check();
+      return new Promise((resolve) => setImmediate(resolve));
+    };
+  };
+  const recorded = () => Object.fromEntries([...databases.memoryLimits.byNode].map(([node, { totalBytes }]) => [node, totalBytes]));
+  return { client, state, recorderOf, recorded };
+};
+
+test('each member records its limit once, and again after it has changed', async () => {
+  const { client, recorderOf, recorded } = cluster();
+  const [a, b] = [recorderOf('a', 1), recorderOf('b', 2)];
+  for (const check of [a, b, a, b, recorderOf('a', 3), b]) await check();
+  expect([recorded(), client.sent.length]).toEqual([{ a: 3, b: 2 }, 3]);
+});
+
+test('the limit of a removed member is dropped', async () => {
+  const { state, recorderOf, recorded } = cluster();
+  const [a, b] = [recorderOf('a', 2), recorderOf('b', 1)];
+  for (const check of [a, b]) await check();
+  state.members = ['a'];
+  for (const check of [a, b]) await check();
+  expect(recorded()).toEqual({ a: 2 });
+});
+
+test('nothing is recorded while older releases may execute the log', async () => {
+  const { client, state, recorderOf } = cluster();
+  state.format = RULES_3_FORMAT - 1;
+  await recorderOf('a', 1)();
+  expect(client.sent).toEqual([]);
+});
+
+test('a record is not repeated while it is in flight, but after it has failed', async () => {
+  const { client, recorderOf, recorded } = cluster();
+  const check = recorderOf('a', 1);
+  client.before = () => Promise.reject(new Error('no leader'));
+  await Promise.all([check(), check()]);
+  client.before = () => {};
+  await check();
+  expect([recorded(), client.sent.length]).toEqual([{ a: 1 }, 2]);
+});
