@@ -20,6 +20,7 @@ These variables also apply with --config and --join:
   SYNOD_REDIS_PASSWORD   the password for Redis clients, like "requirepass" in a file
   SYNOD_REDIS_TLS_KEY, SYNOD_REDIS_TLS_CERT   the paths for TLS on the Redis port. SYNOD_REDIS_TLS_CA also requires client certificates
   SYNOD_REDIS_MAXCLIENTS   the max number of Redis clients (1000)
+  SYNOD_MAXMEMORY  the node's memory budget, such as 2gb. It overrides "maxmemory" in a file
   SYNOD_TLS_KEY, SYNOD_TLS_CERT, SYNOD_TLS_CA   paths as in "tls" of a file
   SYNOD_TOKEN      the token for operators
 

@@ -85,7 +85,7 @@ a read may miss writes made in the meantime (docs/calls.md). The default is "ind
 
 "redis" at the top level (optional) configures the Redis port of every node: an object with "requirepass", a password; "users", such as
 { "shop": "its password" }; "tls", with the paths "cert" and "key", and "ca" to require client certificates; "timeout", the seconds after
-which an idle client is disconnected; "maxclients", 1000 by default.
+which an idle client is disconnected; "maxclients", 1000 by default; "maxmemory", the memory budget of each node, such as "2gb".
 
 "tls" at the top level (optional) encrypts the TCP traffic between nodes, and accepts only peers with a certificate: an object with the
 paths "key", "cert" and "ca", in which {node} stands for the id of each node. docs/security.md explains how to create them.

@@ -9,7 +9,7 @@ import type { Environment } from './secrets.js';
 /** The command-line options of `redis-store node` that select its deployment. */
 export type NodeFlags = Omit<JoinOptions, 'join'> & { readonly join?: string | undefined };
 
-const VARIABLES = [...DEPLOYMENT_VARIABLES, ...SECURITY_VARIABLES, 'SYNOD_TOKEN', 'SYNOD_TOKEN_FILE'];
+const VARIABLES = [...DEPLOYMENT_VARIABLES, ...SECURITY_VARIABLES, 'SYNOD_MAXMEMORY', 'SYNOD_TOKEN', 'SYNOD_TOKEN_FILE'];
 
 /**
  * Selects the deployment of a node: from `--join`, `--config` or the environment, in this order. The built-in demo is used only if
