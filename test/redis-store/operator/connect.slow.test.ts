@@ -20,7 +20,8 @@ test('--user and --pass authenticate, and a wrong password is reported', async (
 test('--cacert refuses a server whose certificate has another issuer', async () => {
   const [own, other, place] = await Promise.all([authority(), authority(), directory()]);
   const { certificate, key } = await own.issue('kv', 'server');
-  const port = await startServer({ tls: { cert: certificate, key } });
+  const tls = { cert: certificate, key };
+  const port = await startServer({ tls: { current: () => tls } });
   writeFileSync(join(place, 'own.pem'), own.certificate);
   writeFileSync(join(place, 'other.pem'), other.certificate);
   expect(await ping(port, { cacert: join(place, 'own.pem') })).toBe('PONG');
