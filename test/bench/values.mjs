@@ -45,22 +45,39 @@ const item = (i) => ({ name: `item ${i}`, count: ((Math.abs(i) * 7919) % 10_007)
 const items = (length) => Array.from({ length }, (_, i) => item(i));
 const mapOf = (size) => new Map(items(size).map((one) => [one.name, one]));
 
-const counter = async () => {
-  const part = core.replicated({ initial: { total: 0 }, commands: { add: (value, n) => (value.total += n) }, reads: {} });
+const wholeNode = async (name, add, call, commandsPerCaller) => {
+  const part = core.replicated({ initial: { total: 0 }, commands: { add }, reads: {} });
   const transport = core.memoryTransport(new core.MemoryNetwork());
   const node = await core.startNode({ self: 'a', cluster: core.colocated(['a']) }, transport, core.memoryStorage(), part);
   const calls = node.of(part);
   const caller = async (commands) => {
-    for (let i = 0; i < commands; i++) await calls.add(1);
+    for (let i = 0; i < commands; i++) await call(calls);
   };
   const rounds = [];
   for (let round = 0; round < 9; round++) {
     const start = cpuMicroseconds();
-    await Promise.all(Array.from({ length: 256 }, () => caller(400)));
-    rounds.push((cpuMicroseconds() - start) / 256 / 400);
+    await Promise.all(Array.from({ length: 256 }, () => caller(commandsPerCaller)));
+    rounds.push((cpuMicroseconds() - start) / 256 / commandsPerCaller);
   }
   await node.stop();
-  report('counter, 256 callers, whole node', Math.min(...rounds), 'µs');
+  report(`${name}, 256 callers, whole node`, Math.min(...rounds), 'µs');
+};
+
+const counter = () =>
+  wholeNode(
+    'counter',
+    (value, n) => (value.total += n),
+    (calls) => calls.add(1),
+    400,
+  );
+
+const rejections = async () => {
+  const call = (calls) => calls.add(1).catch(() => {});
+  await wholeNode('a returned rejection', () => ({ code: 'NO_FUNDS', message: 'insufficient funds' }), call, 20);
+  const fail = () => {
+    throw Object.assign(new Error('insufficient funds'), { code: 'NO_FUNDS' });
+  };
+  await wholeNode('a thrown rejection', fail, call, 20);
 };
 
 const insert = () => {
@@ -107,4 +124,5 @@ const scans = () => {
   report('a read filters 100,000 objects', measure(100, filter.query) / 1000, 'ms');
 };
 
-for (const [name, run] of Object.entries({ counter, insert, snapshot, scans })) if ((process.env.ONLY ?? name) === name) await run();
+for (const [name, run] of Object.entries({ counter, rejections, insert, snapshot, scans }))
+  if ((process.env.ONLY ?? name) === name) await run();

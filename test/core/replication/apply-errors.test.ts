@@ -11,6 +11,7 @@ test('commands of one batch that throw the same error are logged in one line', (
     { notify: (notice: unknown) => void notices.push(notice) } as never,
     12,
     threw,
+    'Return a result',
   );
   expect(lines).toEqual([
     expect.stringMatching(

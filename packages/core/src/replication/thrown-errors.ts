@@ -33,7 +33,7 @@ export const encodeThrown = (where: string, thrown: unknown): Uint8Array => {
 
 const propertiesOf = (thrown: unknown): Properties => {
   if (typeof thrown !== 'object' || thrown === null) return { name: 'Error', message: String(thrown).slice(0, MAX_MESSAGE_CHARACTERS) };
-  const { name = 'Error', message = '', code, stack: _, ...others } = thrown as Properties;
+  const { name = 'Error', message = '', code, ...others } = thrown as Properties;
   return { name: String(name), message: String(message).slice(0, MAX_MESSAGE_CHARACTERS), ...(code !== undefined && { code }), ...others };
 };
 
@@ -64,8 +64,15 @@ export const commandThrewError = (bytes: Uint8Array): RefusedError => {
   const end = bytes.indexOf(0);
   const message =
     decoder.decode(end < 0 ? bytes : bytes.subarray(0, end)) || 'the state machine threw at this command, so it has no effect';
-  const cause = end < 0 ? undefined : errorIn(bytes.subarray(end + 1));
-  return new RefusedError('COMMAND_THREW', message, cause && { cause });
+  // A stack trace would show only the decoding of the reply, and costs more than the rest of the call.
+  const limit: unknown = Reflect.get(Error, 'stackTraceLimit');
+  if (limit !== undefined) Reflect.set(Error, 'stackTraceLimit', 0);
+  try {
+    const cause = end < 0 ? undefined : errorIn(bytes.subarray(end + 1));
+    return new RefusedError('COMMAND_THREW', message, cause && { cause });
+  } finally {
+    if (limit !== undefined) Reflect.set(Error, 'stackTraceLimit', limit);
+  }
 };
 
 const errorIn = (bytes: Uint8Array): Error | undefined => {

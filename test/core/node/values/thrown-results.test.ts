@@ -1,9 +1,14 @@
-import { colocated, group, multiPaxos, partitioned, replicated, state } from '@synod/core';
+import { colocated, group, msgpack, multiPaxos, partitioned, replicated, state } from '@synod/core';
 import { epaxos } from '@synod/epaxos';
 import { fastPaxos } from '@synod/fast-paxos';
 import { speculativePaxos } from '@synod/speculative-paxos';
 import { expect, test } from 'vitest';
+import { encodeCommands, replicatedSizeOf } from '../../../../packages/core/src/replication/log/batch-encoding.js';
+import { Replica } from '../../../../packages/core/src/replication/replica.js';
+import { LogBuilder, ReplicaDriver } from '../../../support/replica-driver.js';
 import { startSingleNode, VirtualCluster } from '../../../support/virtual-cluster.js';
+
+const CURRENT = { Replica, msgpack, encodeCommands };
 
 class NoFundsError extends Error {
   override readonly name = 'NoFundsError';
@@ -164,4 +169,29 @@ test('a node whose migration of a large value differs stops', async () => {
   const nodes = await Promise.all(['a', 'b', 'c'].map(start));
   await cluster.sleep(10_000);
   expect(nodes.map((node) => node.status().state)).toEqual(['running', 'running', 'failed']);
+});
+
+test('a group in format 9 recommends the upgrade, after which its callers receive their errors', async () => {
+  const cluster = new VirtualCluster({ topology: colocated(['a']) }).autoAdvance();
+  const [old, current] = [group('bank', multiPaxos({ format: 9 }), bank()), group('bank', multiPaxos(), bank())];
+  const before = await cluster.startAsync('a', { parts: [old] });
+  expect(await outcomeOf(before.of(old).submit(-1))).toBe('COMMAND_THREW');
+  expect(cluster.log.join('\n')).toContain('Call upgrade() on the group');
+  await before.stop();
+  const client = (await cluster.startAsync('a', { parts: [current] })).of(current);
+  await client.upgrade();
+  await expect(client.submit(-1)).rejects.toMatchObject({ cause: { code: 'NO_FUNDS' } });
+});
+
+test('replicas whose error messages differ agree, and count the same bytes towards the limit of the sessions', () => {
+  const executed = ['no', 'no such account'].map((message) => {
+    const fail = (): never => {
+      throw new Error(message);
+    };
+    const [driver, log] = [new ReplicaDriver(CURRENT, state({ initial: {}, apply: fail, read: () => 0 })), new LogBuilder(CURRENT)];
+    const results = [log.barrier(10), log.open(), log.batch([1, 2])].map((entry) => driver.execute(entry).results).at(-1) as Uint8Array;
+    return { length: results.length, replicated: [replicatedSizeOf(results), driver.replica.lastDigest] };
+  });
+  expect(executed[0]?.length).not.toBe(executed[1]?.length);
+  expect(executed[0]?.replicated).toEqual(executed[1]?.replicated);
 });

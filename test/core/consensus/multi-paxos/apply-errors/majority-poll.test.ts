@@ -1,7 +1,11 @@
 import { topology } from '@synod/core';
 import type { Message } from '@synod/core/consensus';
 import { describe, expect, test } from 'vitest';
+import { MajorityPoll } from '../../../../../packages/core/src/consensus/multi-paxos/apply-errors/majority-poll.js';
+import { rosterOf } from '../../fixtures.js';
+import { RoleBench } from '../../role-bench.js';
 import { ScriptedCluster } from '../../scripted-cluster.js';
+import { replicaOf } from '../learner/log-fixtures.js';
 
 const ALL = ['A', 'B', 'C'];
 
@@ -41,16 +45,26 @@ describe('a batch that throws on a majority', () => {
     expect(listed(t.runFor(2000), ...ALL)).toEqual(['y', 'y', 'y']);
   });
 
-  test('is skipped as a whole if the replicas throw at different commands of it', () => {
-    const t = throwingOn('A').mute('*→*', 'throwsAt', 'hasExecuted');
-    const bad = t.submit('A', 'bad');
-    const slot = t.deliverAll().crash('B').crash('C').gauges('A', 'learner').applied as number;
-    for (const [node, command] of [['B', 1] as const, ['C', 2] as const])
-      t.heal().send(`${node}→A`, 'learner', 'learner', { kind: 'throwsAt', slot, commands: [command], found: false } as Message);
-    throwing(t, ...ALL)
-      .start('B')
-      .runFor(2000, 'A', 'B');
-    expect(t.outcomeOf(bad)).toMatchObject({ code: 'COMMAND_THREW' });
+  test.each([
+    ['the commands on which a majority agrees', [[1], [1]], [1]],
+    ['the whole batch if the replicas throw at different commands', [[1], [2]], [0, 1, 2]],
+  ])('loses %s', (_, [atB = [], atC = []], skipped) => {
+    const t = new RoleBench('learner');
+    const shared = {
+      context: t.context,
+      effects: t.effects,
+      roster: rosterOf(),
+      retryMs: 300,
+      health: replicaOf().health,
+      timedOutAt: new Map(),
+    };
+    const batch = { cause: 'threw', slot: 2, reason: '', where: '', threw: [{ command: 0, cause: 'overflow' }] } as const;
+    const poll = new MajorityPoll(shared, batch, false, () => 3);
+    poll.start();
+    poll.throwsAt({ kind: 'throwsAt', slot: 2, commands: atB, found: false }, 'b');
+    expect(t.take('passOver')).toEqual([]);
+    poll.throwsAt({ kind: 'throwsAt', slot: 2, commands: atC, found: false }, 'c');
+    expect(t.take('passOver')[0]).toMatchObject({ slot: 2, commands: skipped });
   });
 
   test('is skipped where learners are not acceptors', () => {

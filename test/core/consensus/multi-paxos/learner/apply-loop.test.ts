@@ -123,15 +123,16 @@ describe('an error', () => {
     expect(repaired.guard.survived.mock.calls).toEqual([[2]]);
   });
 
-  test('of a state machine that lacks a resource leaves the batch buffered, and it is tried again', () => {
+  test('of a state machine that lacks a resource leaves the batch buffered, and it is tried again under the same verdict', () => {
     const { t, execution, replica, machine } = executionOf();
     const stallReason = vi.spyOn(replica, 'stallReason', 'get').mockReturnValue('the disk is full');
     vi.spyOn(replica, 'execute').mockImplementationOnce(fail);
-    execution.take(2, [batchOf('x')]);
+    execution.take(2, [batchOf('x'), batchOf('y', 2), skippedCommandsEntry(0, '1.a', { slot: 2, commands: [0] })]);
+    execution.proceed();
     expect([machine.applied, t.timers.busy, replica.health.isServing]).toEqual([[], 100, true]);
     stallReason.mockRestore();
     execution.proceed();
-    expect(machine.applied).toEqual(['x']);
+    expect(machine.applied).toEqual(['y']);
   });
 
   test('of a command clears the crash guard, and is handled only once the guard no longer blocks', () => {

@@ -68,7 +68,7 @@ export class ApplyErrorHandler {
   readonly #markSlots = new Map<number, number>();
   #paused: PausedBatch | undefined;
   /** The last batch for which a verdict was found. A replica that has executed all slots below `agreedFrom` is known to agree with it. */
-  #verdict: { readonly slot: number; readonly agreedFrom: number } | undefined;
+  #verdict: { readonly slot: number; readonly skipped: ReadonlySet<number> | undefined; readonly agreedFrom: number } | undefined;
   /** The first slot that this learner has executed itself since it started. The effects of lower slots came from a snapshot. */
   #firstExecutedSlot: number;
   /** By slot, the commands that this node executed before its last restart, although the other replicas skipped them. */
@@ -114,6 +114,8 @@ export class ApplyErrorHandler {
   /** Returns the positions of the commands to skip in the next batch, or 'wait' if it cannot be executed yet. */
   next(): ReadonlySet<number> | undefined | 'wait' {
     const { next: slot, health } = this.replica;
+    // The batch may be tried again after its verdict was found, as when the state machine lacked a resource.
+    if (this.#verdict?.slot === slot) return this.#verdict.skipped;
     if (this.#paused === undefined) {
       const upTo = this.#markSlots.get(slot);
       if (upTo === undefined) return this.#divergedCommands.get(slot);
@@ -127,16 +129,17 @@ export class ApplyErrorHandler {
       return 'wait';
     }
     this.#markSlots.delete(slot);
-    if (commands !== undefined) this.#verdict = { slot, agreedFrom: (commands.length === 0 ? slot : ahead.next) + 1 };
+    const skipped = commands?.length ? new Set(commands) : undefined;
+    if (commands !== undefined) this.#verdict = { slot, skipped, agreedFrom: (skipped === undefined ? slot : ahead.next) + 1 };
     // A replica copies the effect of a batch only once the log has decided that it stands.
     // Spec rule "repair: the log has upheld the batch"
     if (commands?.length === 0 && poll !== undefined) this.#repair(poll.batch);
     this.#unpause();
-    if (commands === undefined || commands.length === 0) return undefined;
+    if (skipped === undefined) return undefined;
     health.report({ kind: 'cleared', cause: 'crashed' });
     const advice = this.replica.rules.throwsAreResults ? RESULT_ADVICE : UPGRADE_ADVICE;
     reportCommandFailures(this.context, this.effects, slot, poll?.batch.threw ?? [], advice);
-    return new Set(commands);
+    return skipped;
   }
 
   /** Handles the rollback of the next batch, which was executed without the commands in `skipped`. */
