@@ -25,7 +25,7 @@ export class StateSalvage implements Salvage {
     const executor = new CommandExecutor(this.machine, codecsOf(this.machine), 'instance');
     if (head !== undefined) restore(graph, executor, snapshot);
     const execute: Execute = (index, { type, payloads, time }) => {
-      if (type === 'upgrade') executor.upgrade();
+      if (type === 'upgrade') executor.upgrade(payloads);
       if (type === 'command') for (const payload of payloads) executor.apply(payload, { index, time });
     };
     let lastTime = 0;

@@ -5,6 +5,7 @@ import {
   type ClientPort,
   checkOf,
   codecsOf,
+  initialChunksOf,
   isReplicatedValue,
   machineProtocolPart,
   refuseDeadlines,
@@ -53,7 +54,11 @@ export function epaxos(...given: readonly unknown[]): ProtocolPart<unknown> {
     roles: {
       leader: (context, effects, placement, options) => new Leader(context, effects, placement, options),
       acceptor: (context, effects, placement, options, replicated) =>
-        admitted<AcceptorMessage>(new Acceptor(context, effects, placement, options, isReplicatedValue(replicated))),
+        admitted<AcceptorMessage>(
+          new Acceptor(context, effects, placement, options, isReplicatedValue(replicated), () =>
+            initialChunksOf(replicated, options.commandBytes),
+          ),
+        ),
       learner: (context, effects, placement, options, replicated) =>
         new Learner(context, effects, placement, options, replicated, codecsOf(replicated), keys !== undefined),
     },

@@ -1,4 +1,4 @@
-import { fields, type LoggedEntry } from '@synod/core/consensus';
+import { digestBytes, extendDigest, fields, type LoggedEntry } from '@synod/core/consensus';
 
 /** A log entry: one batch of calls from a proposer. */
 export interface Command extends LoggedEntry {
@@ -12,6 +12,13 @@ export interface Command extends LoggedEntry {
  * it.
  */
 export const UPGRADE: Command = { type: 'upgrade', life: 0, number: 0, floor: 0, since: 0, origin: '', time: 0, payloads: [] };
+
+/** Returns the upgrade of a new group, which records an initial state. Logs that start with different states get different hashes. */
+export const upgradeFrom = (initial: readonly Uint8Array[]): Command => ({
+  ...UPGRADE,
+  number: initial.reduce((digest, chunk) => extendDigest(digest, digestBytes(chunk)), 0) >>> 0,
+  payloads: initial,
+});
 
 export const commandField = fields.structure<Command>({
   type: fields.oneOf('command', 'query', 'upgrade'),

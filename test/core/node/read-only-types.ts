@@ -189,7 +189,7 @@ const second = replicated({
 export const changes = (node: Node): Promise<number> => node.of(second).changes();
 // @ts-expect-error
 replicated({ version: 2, before: board, migrate: (value) => value, commands, reads: { best: (value) => value.scores.sort() } });
-// @ts-expect-error There is no version before.
+// The definitions of earlier versions were deleted.
 replicated({ version: 2, initial, commands });
 // @ts-expect-error The value comes from the version before.
 replicated({ version: 2, before: board, migrate: (value) => value, initial, commands });

@@ -5,6 +5,7 @@ import { applyFailedMessage } from '../replication/apply-errors.js';
 import { type Codec, msgpack } from '../replication/codec.js';
 import { CommandRunner } from '../replication/command-runner.js';
 import { describeValue } from '../replication/divergence/first-difference.js';
+import { initialSnapshotOf } from '../replication/initial-snapshot.js';
 import type { At, StateMachine, StateMachineCodecs } from '../replication/state-machine.js';
 import { plainData } from '../replication/values/plain-data-codec.js';
 import { unwrapManagedState } from '../replication/versioned-machine.js';
@@ -51,6 +52,18 @@ export class ExecutionError extends SynodError {
  */
 export const isReplicatedValue = (machine: StateMachine): boolean => unwrapManagedState(machine) !== undefined;
 
+/** The first payload of an upgrade command that records an initial state. The chunks of that state follow it. */
+const INITIAL_STATE_MARK = Uint8Array.of(0xc1, ...new TextEncoder().encode('initial state'));
+
+/**
+ * Returns the chunks of a value's initial state, for the command that upgrades a new group (`CommandExecutor.upgrade`). The machine must not
+ * have executed a command. Returns none if they exceed `maxBytes`.
+ */
+export const initialChunksOf = (machine: StateMachine, maxBytes: number): readonly Uint8Array[] => {
+  const chunks = initialSnapshotOf(machine)?.chunks ?? [];
+  return chunks.reduce((bytes, { length }) => bytes + length, 0) > maxBytes ? [] : [INITIAL_STATE_MARK, ...chunks];
+};
+
 /** 32-bit hashes of what a batch of commands returned and of what it wrote to the state, used to detect a replay that differs. */
 export interface BatchDigest {
   readonly results: number;
@@ -73,6 +86,8 @@ const MAX_DESCRIBED_CHARACTERS = 300;
 export class CommandExecutor {
   readonly #legacyCodecs: StateMachineCodecs;
   #isUpgraded = false;
+  /** True until a command is executed or a snapshot is restored. */
+  #isPristine = true;
   #resultDigest = 0;
   #writeDigest = 0;
   /**
@@ -107,9 +122,16 @@ export class CommandExecutor {
    * Switches a machine defined with `replicated` or `state` to data format 8 (lossless encoding, transactional commands), unless already
    * done. All replicas must call this between the same two commands. Returns a function that reverts the switch, once all later commands
    * are undone.
+   *
+   * If no command precedes the switch (`isFirst`), the state is replaced with the one in the upgrade command's payloads
+   * (`initialChunksOf`), so that all replicas start from the same value.
    */
-  upgrade(): () => void {
+  upgrade([mark, ...initial]: readonly Uint8Array[] = [], isFirst = this.#isPristine): () => void {
     if (this.#isUpgraded) return () => {};
+    if (isFirst && mark !== undefined && sameBytes(mark, INITIAL_STATE_MARK)) {
+      this.machine.restore(initial.map((chunk) => new Uint8Array(chunk)));
+      unwrapManagedState(this.machine)?.useLegacyRules();
+    }
     const revert = unwrapManagedState(this.machine)?.upgrade();
     this.#isUpgraded = revert !== undefined;
     return () => {
@@ -120,6 +142,7 @@ export class CommandExecutor {
 
   /** Executes one command. Throws `ExecutionError` if the state machine throws and the command cannot be refused. */
   apply(payload: Uint8Array, at: At): CallOutcome {
+    this.#isPristine = false;
     const codecs = this.#codecs;
     let command: unknown;
     try {
@@ -219,6 +242,7 @@ export class CommandExecutor {
       })(),
     );
     this.#isUpgraded = false;
+    this.#isPristine = false;
     // Reapply the snapshot's data format (upgraded or legacy): restoring a versioned state machine creates a new state object that lacks
     // it.
     if (isUpgraded) this.upgrade();

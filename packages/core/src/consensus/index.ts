@@ -153,6 +153,7 @@ export {
   checkOf,
   codecsOf,
   ExecutionError,
+  initialChunksOf,
   isReplicatedValue,
 } from './command-executor.js';
 export {

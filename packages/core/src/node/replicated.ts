@@ -50,7 +50,7 @@ type IfAny<Reads, Then> = [keyof Reads] extends [never] ? unknown : Then;
 export interface ReplicatedOptions<State, Changes, Asked, Reads = None> extends ReplicatedFunctions<State, Changes, Asked, Reads> {
   /** The name of the value's group, which must be unique within the deployment. Defaults to `replicated`. */
   readonly name?: string;
-  /** The initial value of a new group: an object or an array of plain data. The log records the first leader's. */
+  /** The initial value of a new group: an object or an array of plain data. The log records one node's. */
   readonly initial: State;
   /** The version number, if the definitions of earlier versions were deleted. Defaults to 1. (`docs/upgrade-your-application.md`) */
   readonly version?: number;

@@ -69,7 +69,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
 
   /**
    * `isValue` is true if the state machine was defined with `replicated` or `state`. Only such a machine needs the data format upgrade
-   * (`UPGRADE`).
+   * (`UPGRADE`). `initialState` returns the machine's state, which that command records in a new group.
    */
   constructor(
     private readonly context: ActorContext,
@@ -77,6 +77,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     private readonly placement: Placement,
     private readonly options: EPaxosOptions,
     isValue = false,
+    private readonly initialState: () => readonly Uint8Array[] = () => [],
   ) {
     const { members, quorum } = placement;
     this.#durableState = recoverState(context.recovered, members.length);
@@ -245,7 +246,9 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     // instead.
     if (last !== undefined && !isWithin(last, this.#table.skipped) && this.#table.get(last).command.type === 'upgrade') return;
     this.#upgrade = this.#table.next(this.#self);
-    this.lead({ kind: 'lead', command: UPGRADE });
+    const { skipped, states } = this.#table;
+    const isNewGroup = skipped.every((count) => count === 0) && [...states.values()].every(({ command }) => command.type !== 'command');
+    this.lead({ kind: 'lead', command: { ...UPGRADE, payloads: isNewGroup ? this.initialState() : [] } });
   }
 
   #afterCompaction(): void {

@@ -166,7 +166,7 @@ export class Learner implements Role<LearnerMessage> {
     this.#bytesSinceSnapshot += sizeOfPayloads(command);
     if (tracesAt(this.context, instance)) this.effects.trace({ event: 'execute', instance, command, circle: cycleSize });
     if (command.type === 'upgrade') {
-      this.#executor.upgrade();
+      this.#executor.upgrade(command.payloads);
       return this.#reportFormat();
     }
     const isOwn = ownerOf(instance, this.#graph.executed.length) === this.#self;

@@ -4,6 +4,7 @@ import {
   type Address,
   type Admitting,
   type Effects,
+  initialChunksOf,
   isReplicatedValue,
   type NextStatePart,
   type StatePart,
@@ -11,7 +12,7 @@ import {
   tracesAt,
   UpgradingAdmission,
 } from '@synod/core/consensus';
-import { type Command, sizeOf, UPGRADE } from '../command.js';
+import { type Command, sizeOf, upgradeFrom } from '../command.js';
 import type {
   AcceptorMessage,
   CatchUpRequest,
@@ -62,7 +63,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     private readonly effects: Effects<SpeculativeMessage>,
     private readonly placement: Placement,
     private readonly options: SpeculativePaxosOptions,
-    machine: StateMachine,
+    private readonly machine: StateMachine,
     codecs: StateMachineCodecs,
   ) {
     const { members: acceptors, quorum } = placement;
@@ -95,6 +96,8 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   }
 
   deliver({ command }: Deliver): void {
+    // A view change may have emptied the log, and no command may precede the initial state.
+    if (this.#log.history.length === 0 && command.type !== 'upgrade' && this.#mayExecute) this.#proposeUpgrade();
     const { history, viewState, chosen } = this.#log;
     const slot = history.slotOf(command);
     if (slot !== undefined) return this.#replySender.sendOutcome(slot);
@@ -135,7 +138,9 @@ export class Acceptor implements Admitting<AcceptorMessage> {
    * view change may roll the upgrade back, or the message may be lost.
    */
   #proposeUpgrade(): void {
-    if (!this.#log.isUpgraded && this.admission.mayUpgrade) this.request({ kind: 'request', command: UPGRADE });
+    if (this.#log.isUpgraded || !this.admission.mayUpgrade) return;
+    const initial = this.#log.history.length === 0 ? initialChunksOf(this.machine, this.options.commandBytes) : [];
+    this.request({ kind: 'request', command: upgradeFrom(initial) });
   }
 
   get #mayExecute(): boolean {

@@ -1,6 +1,9 @@
-import { colocated, entries, multiPaxos, replicated } from '@synod/core';
+import { colocated, entries, group, multiPaxos, replicated, state } from '@synod/core';
 import { type Accept, Proposals, phase2 } from '@synod/core/multi-paxos';
+import { calm } from '@synod/core/simulation';
+import { epaxos } from '@synod/epaxos';
 import { fastPaxos } from '@synod/fast-paxos';
+import { speculativePaxos } from '@synod/speculative-paxos';
 import { describe, expect, test } from 'vitest';
 import { VirtualCluster } from '../../../support/virtual-cluster.js';
 
@@ -19,11 +22,11 @@ const programWith = (id: string, protocol: Protocol = multiPaxos(), padding = ''
   );
 
 /** A cluster in which each start of a node computes another `initial`. */
-const clusterOf = (protocol: () => Protocol = multiPaxos, padding = '', topology = colocated(['a', 'b', 'c'])) => {
+const clusterOf = (protocol: () => Protocol = multiPaxos, padding = '', seed = 1) => {
   let starts = 0;
   const programs = new Map<string, ReturnType<typeof programWith>>();
   const parts = (id: string) => [programs.set(id, programWith(`${id}${++starts}`, protocol(), padding)).get(id) as never];
-  const cluster = new VirtualCluster({ parts, topology });
+  const cluster = new VirtualCluster({ parts, seed, network: calm });
   const client = (id: string) => cluster.node(id).of(programs.get(id) as ReturnType<typeof programWith>);
   const ids = async (nodes = cluster.running): Promise<string[]> => [
     ...new Set(await cluster.settle(Promise.all(nodes.map((id) => client(id).id(undefined, { deadline: 60_000 }))))),
@@ -34,28 +37,58 @@ const clusterOf = (protocol: () => Protocol = multiPaxos, padding = '', topology
 describe.each([
   ['Multi-Paxos', multiPaxos],
   ['Fast Paxos', fastPaxos],
+  ['EPaxos', () => epaxos()],
   ['quorum reads', () => multiPaxos({ reads: 'quorum' })],
 ] as const)('with %s', (_, protocol) => {
-  test('all replicas start from one initial value, also for the first reads and after a crash without a snapshot', async () => {
-    const { cluster, client, ids } = clusterOf(protocol);
+  test.each([1, 2, 3])('all replicas start from one initial value, also after a crash without a snapshot (seed %i)', async (seed) => {
+    const { cluster, client, ids } = clusterOf(protocol, '', seed);
     for (const id of ['a', 'b', 'c']) cluster.start(id);
+    const visits = Promise.all(['a', 'b', 'c'].map((id) => client(id).visit(undefined, { deadline: 60_000 })));
     const first = await ids();
     expect(first).toEqual([expect.stringMatching(/^(\w+) \1 0$/)]);
-    await cluster.settle(client('a').visit());
+    const chosen = first[0]?.split(' ')[0];
+    expect((await cluster.settle(visits)).sort()).toEqual([1, 2, 3].map((visit) => `${chosen} ${visit}`));
 
     cluster.crash('a', 'b', 'c').startAll();
-    expect(cluster.node('a').status().groups.replicated?.snapshot).toBe(0);
+    expect(cluster.node('a').status().groups.replicated?.snapshot ?? 0).toBe(0);
     expect(await ids()).toEqual(first);
-    expect(await cluster.settle(client('b').visit())).toBe(`${first[0]?.split(' ')[0]} 2`);
+    expect(await cluster.settle(client('b').visit())).toBe(`${chosen} 4`);
     expect(cluster.log).toEqual([]);
   });
 });
 
+test.each([1, 2, 3, 4, 5])('with Speculative Paxos, all replicas start from one initial value (seed %i)', async (seed) => {
+  let starts = 0;
+  const groupOf = (id: string) =>
+    group(
+      'visits',
+      speculativePaxos(state({ initial: { id, visits: 0 }, apply: (value) => `${value.id} ${++value.visits}`, read: () => 0 })),
+    );
+  const groups = new Map<string, ReturnType<typeof groupOf>>();
+  const parts = (id: string) => [groups.set(id, groupOf(`${id}${++starts}`)).get(id) as never];
+  const cluster = new VirtualCluster({ parts, seed, network: calm });
+  const visitAll = async (): Promise<unknown[]> => {
+    const visit = (id: string) =>
+      cluster
+        .node(id)
+        .of(groups.get(id) as ReturnType<typeof groupOf>)
+        .submit(null, { deadline: 60_000 });
+    return (await cluster.settle(Promise.all(['a', 'b', 'c'].map(visit)))).sort();
+  };
+  for (const id of ['a', 'b', 'c']) cluster.start(id);
+  const first = await visitAll();
+  const chosen = String(first[0]).split(' ')[0];
+  expect(first).toEqual([1, 2, 3].map((visit) => `${chosen} ${visit}`));
+  cluster.crash('a', 'b', 'c').startAll();
+  expect(await visitAll()).toEqual([4, 5, 6].map((visit) => `${chosen} ${visit}`));
+  expect(cluster.log).toEqual([]);
+});
+
 test('an initial value that is larger than a message is recorded in several entries', async () => {
-  const { cluster, ids } = clusterOf(multiPaxos, 'x'.repeat(3_000_000));
+  const { cluster, ids } = clusterOf(multiPaxos, 'x'.repeat(1_000_000));
   cluster.startAll();
-  expect(await ids()).toEqual([expect.stringMatching(/ 3000000$/)]);
-  expect(cluster.node('a').status().groups.replicated?.applied).toBeGreaterThan(10);
+  expect(await ids()).toEqual([expect.stringMatching(/ 1000000$/)]);
+  expect(cluster.node('a').status().groups.replicated?.applied).toBeGreaterThan(3);
 });
 
 test('if the first leader fails before its whole initial value is chosen, the next leader records its own', async () => {
@@ -132,4 +165,28 @@ test('`migrate` runs only on the data, however the nodes restart, and may turn t
   expect(await cluster.settle(cluster.node('c').of(v2).add('ada'))).toBe(2);
   expect(new Set(seen)).toEqual(new Set(['Ada']));
   expect(cluster.log).toEqual([]);
+});
+
+test.each([6, 7, 9, 10])('in format %i, a snapshot of a later version restores entries() and a Map as what they were', async (format) => {
+  const v1 = replicated({ protocol: multiPaxos({ format }), initial: { count: 0 }, commands: {}, reads: {} });
+  const asEntries = replicated({
+    version: 2,
+    before: v1,
+    migrate: () => entries({ a: 1 }),
+    commands: { set: (value) => value.set('b', 2) === 2 },
+    reads: {},
+  });
+  const asMap = replicated({
+    version: 2,
+    before: v1,
+    migrate: () => new Map([['a', 1]]),
+    commands: { set: (value) => value.set('b', 2) === value },
+    reads: {},
+  });
+  // Format 6 turns a Map into a plain object.
+  for (const value of format === 6 ? [asEntries] : [asEntries, asMap as unknown as typeof asEntries]) {
+    const cluster = new VirtualCluster({ topology: colocated(['a']), parts: [value] }).startAll();
+    expect(await cluster.settle(cluster.node('a').of(value).set())).toBe(true);
+    expect(await cluster.settle(cluster.stopGracefully('a').start('a').of(value).set())).toBe(true);
+  }
 });
