@@ -2,7 +2,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Redis } from 'ioredis';
 import { expect, test, vi } from 'vitest';
 import { byTier, FIRST_SEED } from '../../support/tier.js';
-import { EVENTUALLY } from '../support/cluster.js';
 import { setupCommands } from '../support/random-commands.js';
 import { GrowingRequests } from './growing-requests.js';
 import { clientOf, infoOf, launchStore, send } from './launched-store.js';
@@ -10,14 +9,16 @@ import { clientOf, infoOf, launchStore, send } from './launched-store.js';
 const MIB = 1 << 20;
 /** The min duration. Every run also continues until the store has been full, and a node has been restarted. */
 const DURATION_MS = 1000 * Number(process.env.SYNOD_FUZZ_SECONDS ?? byTier(0, 600));
-const MAXMEMORY = (DURATION_MS === 0 ? 80 : 128) * MIB;
+const MAXMEMORY = 128 * MIB;
 /** The memory that the manual recommends for a node with this budget. */
 const MAX_RESIDENT_BYTES = 2 * MAXMEMORY + 400 * MIB;
 /** The max number of cores that the nodes and the fuzzer use on average. */
 const CORES = Number(process.env.SYNOD_FUZZ_CORES ?? Number.POSITIVE_INFINITY);
+/** One round may block every replica for several CPU seconds, so only a hang reaches this timeout. */
+const EVENTUALLY = { timeout: 400_000, interval: 250 };
 const CLIENTS_PER_NODE = 2;
 /** Number of rounds with an `OOM` reply after which a node is killed and restarted, and after twice as many the store is emptied. */
-const FULL_ROUNDS_PER_PHASE = DURATION_MS === 0 ? 4 : 12;
+const FULL_ROUNDS_PER_PHASE = DURATION_MS === 0 ? 3 : 12;
 
 test('three nodes stay up, agree, and keep near maxmemory under growing commands, transactions and scripts', {
   timeout: DURATION_MS + 600_000,

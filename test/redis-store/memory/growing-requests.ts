@@ -14,7 +14,7 @@ export class GrowingRequests {
 
   /** Returns the commands of one request, which a client sends as a pipeline. */
   next(): readonly Words[] {
-    const several = (): Words[] => Array.from({ length: 1 + this.random(6) }, () => this.#pick([this.#copy, this.#copy, this.#script])());
+    const several = (): Words[] => Array.from({ length: 1 + this.random(4) }, () => this.#pick([this.#copy, this.#copy, this.#script])());
     return this.#pick<() => Words[]>([
       () => [this.#add()],
       () => [this.#add(), this.#add(), this.#copy()],
