@@ -18,9 +18,9 @@ const MEASUREMENT_TTL_MS = 1;
 const PERIODIC_COLLECTION = { minMs: 1000, pauses: 50 };
 /**
  * While memory is full, a command may have freed some. Collections that check this are `pauses` times their duration apart on average, and
- * `burst` of them may follow each other at once.
+ * `burst` of them may follow each other at once. V8 aborts after four in a row on a nearly full heap.
  */
-const PROMPT_COLLECTION = { pauses: 20, burst: 3 };
+const PROMPT_COLLECTION = { pauses: 20, burst: 2 };
 
 /** The memory of one or more threads, in bytes. */
 export interface ThreadUsage {
