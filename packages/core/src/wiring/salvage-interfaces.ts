@@ -30,6 +30,11 @@ export interface Salvage {
    * unreadable.
    */
   add(recoveredGroupData: RecoveredGroupData): void;
+  /**
+   * Returns a function that takes the checkpoint of a role in a backup chunk by chunk, so that it need not fit in memory. The `add` for that
+   * backup then omits the checkpoint. Returns undefined for a role that it cannot stream.
+   */
+  receive?(node: string, role: string): ((chunk: Uint8Array) => void) | undefined;
   /** Returns the group's state as reconstructed from all the nodes' data. Called once, after the last `add`. */
   finish(): Salvaged;
 }
@@ -62,6 +67,9 @@ export interface SalvageReport {
 export interface Salvaged extends SalvageReport {
   /** Queries the state, as the client's `query` would. Rethrows errors of the state machine. */
   query(query: unknown): unknown;
-  /** Returns the checkpoints, by role, with which the first node of a new cluster starts. The other nodes start empty. */
-  beginnings(): ReadonlyMap<string, Iterable<Uint8Array>>;
+  /**
+   * Returns the checkpoints, by role, with which the first node of a new cluster starts. The other nodes start empty. With `keepsFiles`, that
+   * node takes over the files of an on-disk state, so a checkpoint only refers to them.
+   */
+  beginnings(keepsFiles?: boolean): ReadonlyMap<string, Iterable<Uint8Array>>;
 }

@@ -3,9 +3,13 @@ import { ConfigurationError } from '../errors.js';
 /** The Node.js built-ins that are loaded at run time. Core also runs in browsers, so it cannot import `node:` modules. */
 interface Builtins {
   'node:fs': {
-    mkdirSync(path: string, options: { recursive: true }): string | undefined;
+    mkdirSync(path: string, options: { recursive: true; mode?: number }): string | undefined;
     mkdtempSync(prefix: string): string;
     rmSync(path: string, options: { recursive: true; force: true }): void;
+    rmdirSync(path: string): void;
+    readdirSync(path: string): string[];
+    existsSync(path: string): boolean;
+    renameSync(from: string, to: string): void;
     openSync(path: string, flags: 'r'): number;
     fsyncSync(descriptor: number): void;
     closeSync(descriptor: number): void;
@@ -17,7 +21,7 @@ interface NodeProcess {
   getBuiltinModule?<Name extends keyof Builtins>(name: Name): Builtins[Name];
 }
 
-const builtin = <Name extends keyof Builtins>(name: Name): Builtins[Name] => {
+export const builtin = <Name extends keyof Builtins>(name: Name): Builtins[Name] => {
   const module = (globalThis as { readonly process?: NodeProcess }).process?.getBuiltinModule?.(name);
   if (module !== undefined) return module;
   throw new ConfigurationError(

@@ -3,8 +3,7 @@ import fs, { createReadStream, type Stats } from 'node:fs';
 import { type FileHandle, open, readdir, rename, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
-import { backupCopy } from '@synod/core';
-import { from, lastValueFrom } from 'rxjs';
+import { backupPieces } from '@synod/core';
 import { CliError, ConnectionLostError, EXIT, usageError } from './cli-error.js';
 
 const BACKUP_EXTENSION = '.backup';
@@ -45,7 +44,7 @@ export const writeChecked = async (
     } finally {
       await handle.close();
     }
-    await lastValueFrom(from(backupCopy(file, () => createReadStream(tempFile)).read()));
+    for await (const _ of backupPieces(file, createReadStream(tempFile)));
     await rename(tempFile, file);
     await syncParentDirectory(file);
     return size;

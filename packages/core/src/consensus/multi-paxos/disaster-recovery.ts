@@ -50,7 +50,7 @@ interface RecoveredVotes {
  * §10)
  */
 export class LogSalvage implements Salvage {
-  #snapshot: { readonly node: string; readonly next: number; readonly pieces: readonly Uint8Array[] } | undefined;
+  #snapshot: { readonly node: string; readonly next: number; readonly install: () => void } | undefined;
   /** The node whose snapshot was the newest. */
   #restoredFrom: string | undefined;
   readonly #copies: RecoveredAcceptor[] = [];
@@ -85,9 +85,23 @@ export class LogSalvage implements Salvage {
     if (checkpoint !== undefined) this.#addSnapshot(node, [...checkpoint], divergedCommandsIn(records));
   }
 
+  receive(node: string, role: string): ((chunk: Uint8Array) => void) | undefined {
+    if (role !== 'learner') return undefined;
+    let add: ((chunk: Uint8Array) => void) | undefined;
+    return (chunk) => (add ??= this.#beginBackup(node, decodeSnapshotHeader(chunk).next))(chunk);
+  }
+
+  /** Returns the receiver of a backup's snapshot. It wins a tie, because a node's own snapshot may only refer to files on its disk. */
+  #beginBackup(node: string, next: number): (chunk: Uint8Array) => void {
+    if (next < (this.#snapshot?.next ?? 1)) return () => {};
+    const restoring = this.replica.restoring();
+    this.#snapshot = { node, next, install: () => restoring.finish() };
+    return (chunk) => restoring.add(chunk);
+  }
+
   finish(): Salvaged {
     const { replica } = this;
-    if (this.#snapshot !== undefined) replica.restore(this.#snapshot.pieces);
+    this.#snapshot?.install();
     this.#restoredFrom = this.#snapshot?.node;
     this.#snapshot = undefined;
     // Look for skip marks (entries that cancel commands) in the votes of all copies. A mark may be in a different copy than its command,
@@ -121,7 +135,7 @@ export class LogSalvage implements Salvage {
       isQuorum: this.#hasBackup || isQuorum,
       onlyUntilBackup: this.#hasBackup && !isQuorum,
       query: this.query,
-      beginnings: () => this.#initialCheckpoints(),
+      beginnings: (keepsFiles = false) => this.#initialCheckpoints(keepsFiles),
     };
   }
 
@@ -161,7 +175,7 @@ export class LogSalvage implements Salvage {
   #addSnapshot(node: string, chunks: readonly Uint8Array[], diverged: readonly SkippedCommands[]): void {
     const { next } = decodeSnapshotHeader(chunks[0] ?? new Uint8Array(0));
     if (this.purpose === 'restore' && diverged.some(({ slot }) => slot < next)) return;
-    if (next > (this.#snapshot?.next ?? 0)) this.#snapshot = { node, next, pieces: chunks };
+    if (next > (this.#snapshot?.next ?? 0)) this.#snapshot = { node, next, install: () => this.replica.restore(chunks) };
   }
 
   /** Records a membership found in the data. Only a restore needs it; reading one node's data does not involve the other members. */
@@ -265,14 +279,14 @@ export class LogSalvage implements Salvage {
    * Returns the initial checkpoints of the restored cluster: a snapshot for the learners, and for the acceptors an empty log in which all
    * slots below the snapshot are chosen and truncated.
    */
-  #initialCheckpoints(): ReadonlyMap<string, Iterable<Uint8Array>> {
+  #initialCheckpoints(keepsFiles: boolean): ReadonlyMap<string, Iterable<Uint8Array>> {
     const log = new VotedLog();
     log.learnCommit(NO_BALLOT, this.replica.next);
     log.truncate(this.replica.next);
     this.replica.clearMembership();
     this.onClusterRestore();
     return new Map([
-      ['learner', this.replica.snapshot()],
+      ['learner', keepsFiles ? [...this.replica.checkpoint()] : this.replica.snapshot()],
       ['acceptor', acceptorCheckpoint({ promised: NO_BALLOT, log, admission: noAdmission() })],
     ]);
   }

@@ -59,6 +59,11 @@ export class BackupReader {
     return this;
   }
 
+  /** The metadata at the start of the backup, once it has been read. */
+  get metadata(): BackupMetadata | undefined {
+    return this.#backupMetadata;
+  }
+
   /** Removes and returns the chunks that were parsed so far, for a caller that cannot hold the whole backup. */
   takeChunks(): Backup['states'] {
     return this.#states.map((state) => ({ ...state, pieces: state.pieces.splice(0) }));

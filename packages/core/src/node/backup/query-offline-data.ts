@@ -43,7 +43,7 @@ export const readData = async (copy: DataCopy, ...parts: readonly Part[]): Promi
   // Use a one-node topology: only one node's votes are read, so the cluster's real nodes and quorums do not matter.
   const identityOf = ({ cluster, node }: PersistedData) => ({ self: node, cluster, topology: colocated([node]) });
   const scope = new Scope(parentAmong(parts));
-  const recovered = await recoverFromCopies(scope, [copy], identityOf, parts, 'read', () => {}).catch(async (error) => {
+  const recovered = await recoverFromCopies(scope, [copy], parts, { purpose: 'read', identityOf }).catch(async (error) => {
     await scope.abort();
     throw error;
   });
@@ -53,7 +53,7 @@ export const readData = async (copy: DataCopy, ...parts: readonly Part[]): Promi
     if (salvaged === undefined) throw new ConfigurationError('UNKNOWN_GROUP', `group ${name} was not given when the data was read`);
     return salvaged;
   };
-  const { groups: _, ...origin } = recovered;
+  const { groups: _, machines: __, ...origin } = recovered;
   return {
     ...origin,
     extractOf: salvagedOf,

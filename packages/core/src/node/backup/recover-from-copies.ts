@@ -2,8 +2,10 @@ import type { ContainerModule } from 'inversify';
 import { from, lastValueFrom } from 'rxjs';
 import type { RecoveredRole } from '../../actor/actor.js';
 import { ConfigurationError, StorageError } from '../../errors.js';
+import type { StateMachine } from '../../replication/state-machine.js';
 import { MemoryStorage } from '../../storage/memory-storage.js';
 import type { DataCopy, PersistedData } from '../../storage/offline-reader-interface.js';
+import type { Storage } from '../../storage/storage.js';
 import type { Scope } from '../../wiring/container-scope.js';
 import { LIMITS, NODE_IDENTITY, type NodeIdentity, STATE_MACHINES, STORAGE } from '../../wiring/injection-tokens.js';
 import { loadParts } from '../../wiring/load-parts.js';
@@ -17,6 +19,7 @@ import { groupsOf } from '../startup/load-deployment.js';
 import { refuseEncrypted } from '../startup/refuse-encrypted-data.js';
 import type { WiredGroup } from '../startup/resolved-group.js';
 import { ACTORS } from '../user-actors/messages.js';
+import { streamOf } from './backup-as-restore-source.js';
 import { refuseHalfRestored } from './restore-mark.js';
 
 /** The cluster and nodes whose data was read. */
@@ -32,56 +35,81 @@ export interface SourceCluster {
 export interface RecoveredGroups extends SourceCluster {
   /** The recovered groups by name, in the order in which they were given. */
   readonly groups: ReadonlyMap<string, Salvaged>;
+  /** The state machine of each group that has one. */
+  readonly machines: ReadonlyMap<string, StateMachine>;
+}
+
+/** What the caller of `recoverFromCopies` provides. */
+export interface Recovery {
+  readonly purpose: Purpose;
+  /** Returns the identity to resolve the groups for. It is called with the first copy's data, preferring a node's data to a backup. */
+  identityOf(first: PersistedData, label: string): NodeIdentity;
+  /** Returns the storage that the state machines see, once the parts are loaded. Default: one without a directory. */
+  storage?(): Promise<Storage>;
+  onReading?(label: string): void;
 }
 
 /**
- * Recovers groups from data copies: reads the copies one at a time and merges the data of each group. `identityOf` returns the identity to
- * resolve the groups for. It is called with the first copy's data, preferring a node's data directory to a backup. Throws `StorageError` or
+ * Recovers groups from data copies: reads the copies one at a time and merges the data of each group. Throws `StorageError` or
  * `ConfigurationError`.
  */
 export const recoverFromCopies = async (
   scope: Scope,
   copies: readonly DataCopy[],
-  identityOf: (first: PersistedData, label: string) => NodeIdentity,
   groups: readonly ContainerModule[],
-  purpose: Purpose,
-  onReading: (label: string) => void,
+  recovery: Recovery,
 ): Promise<RecoveredGroups> => {
   let salvages: ReadonlyMap<string, Salvage> | undefined;
-  let cluster: string | undefined;
+  const machines = new Map<string, StateMachine>();
+  let first: LabelledCopy | undefined;
   const nodes: string[] = [];
   let firstIdentified: { readonly founding: BootstrapSet; readonly label: string } | undefined;
   const waiting: LabelledCopy[] = [];
-  for (const copy of copies) {
-    const { label } = copy;
-    onReading(label);
-    const data = await lastValueFrom(from(copy.read()));
-    refuseEncrypted(data.node, data);
-    refuseHalfRestored(data.node, data);
-    cluster ??= data.cluster;
-    if (data.cluster !== cluster)
+  const checkCluster = ({ label, data }: LabelledCopy): void => {
+    first ??= { label, data: { ...data, roles: new Map() } };
+    if (data.cluster !== first.data.cluster)
       throw new StorageError(
         'FOREIGN_STORAGE',
-        `${copies[0]?.label} holds data of cluster "${cluster}", and ${label} of cluster "${data.cluster}". Use copies from a single cluster`,
+        `${first.label} holds data of cluster "${first.data.cluster}", and ${label} of cluster "${data.cluster}". Use copies from a single cluster`,
       );
+  };
+  const openSalvages = async ({ label, data }: LabelledCopy): Promise<ReadonlyMap<string, Salvage>> =>
+    (salvages ??= await salvagesOf(scope, recovery.identityOf(data, label), groups, recovery, machines));
+  // Read the backups last. They stream into the state machines, and creating those needs the cluster's initial topology, which only a
+  // node's data may record.
+  const ordered = [...copies.entries()].sort(([, a], [, b]) => Number(streamOf(a) !== undefined) - Number(streamOf(b) !== undefined));
+  for (const [nth, [index, copy]] of ordered.entries()) {
+    const { label } = copy;
+    recovery.onReading?.(label);
+    const streamed = streamOf(copy)?.(async (origin) => {
+      checkCluster({ label, data: origin });
+      const opened = await openSalvages({ label, data: origin });
+      // Discard the chunks of a group that was not given, which `addTo` then reports.
+      return (group, role) => (opened.has(group) ? opened.get(group)?.receive?.(origin.node, role) : () => {});
+    });
+    const data = await (streamed ?? lastValueFrom(from(copy.read())));
+    refuseEncrypted(data.node, data);
+    refuseHalfRestored(data.node, data);
+    checkCluster({ label, data });
     const founding = storedBootstrapSet(data);
     if (firstIdentified !== undefined && founding !== undefined && !isSameCluster(firstIdentified.founding, founding))
-      throw differentClustersError(cluster, firstIdentified.label, label);
+      throw differentClustersError(data.cluster, firstIdentified.label, label);
     if (founding !== undefined) firstIdentified ??= { founding, label };
-    nodes.push(data.node);
+    nodes[index] = data.node;
     waiting.push({ label, data });
-    // Hold this backup back until a node's data directory is read or no copies remain: only a data directory may record the cluster's
-    // initial topology.
-    if (salvages === undefined && data.isBackup && nodes.length < copies.length) continue;
-    salvages ??= await salvagesOf(scope, identityOf(data, label), groups, purpose);
-    for (const each of waiting.splice(0)) addTo(salvages, each);
+    // For the same reason, hold back a backup that the caller has wrapped in another copy.
+    if (salvages === undefined && data.isBackup && nth < copies.length - 1) continue;
+    const opened = await openSalvages({ label, data });
+    for (const each of waiting.splice(0)) addTo(opened, each);
   }
-  if (salvages === undefined || cluster === undefined) throw new ConfigurationError('MISSING_PART', 'no backup or data copy was given');
+  if (salvages === undefined || first === undefined) throw new ConfigurationError('MISSING_PART', 'no backup or data copy was given');
+  const { cluster } = first.data;
   const identity = firstIdentified && formatClusterId(firstIdentified.founding);
   return {
     cluster,
     ...(identity !== undefined && { identity }),
     nodes,
+    machines,
     groups: new Map([...salvages].map(([group, salvage]) => [group, salvage.finish()])),
   };
 };
@@ -115,23 +143,29 @@ const salvagesOf = async (
   scope: Scope,
   identity: NodeIdentity,
   parts: readonly ContainerModule[],
-  purpose: Purpose,
+  { purpose, storage }: Recovery,
+  machines: Map<string, StateMachine>,
 ): Promise<ReadonlyMap<string, Salvage>> => {
   const { container } = scope;
   container.bind(NODE_IDENTITY).toConstantValue(identity);
   // Recovery from copies sends no network frames, so their size needs no limit.
   container.bind(LIMITS).toConstantValue({ maxFrameBytes: Number.POSITIVE_INFINITY });
   await runAsync(loadParts(scope, 'the groups', parts));
+  const ownStorage = (await storage?.()) ?? new MemoryStorage();
   // Shadow any storage in the parent container, so that the recovered state machines do not get the directory of the node that owns that
   // storage.
-  if (!container.isCurrentBound(STORAGE)) container.bind(STORAGE).toConstantValue(new MemoryStorage());
+  if (!container.isCurrentBound(STORAGE)) container.bind(STORAGE).toConstantValue(ownStorage);
   const groups = await runAsync(groupsOf(scope, identity));
   if (purpose === 'read') refuseOwnFiles(groups);
   return new Map(
     groups.map(({ group, protocol, machine }) => {
       if (machine !== undefined) {
         claimMachine(machine, `the state of group ${group.name} that is read from a copy`);
-        scope.onClose(() => unclaimMachine(machine));
+        machines.set(group.name, machine);
+        scope.onClose(() => {
+          unclaimMachine(machine);
+          machine.onDisk?.close();
+        });
       }
       const salvage = protocol.salvage?.(purpose);
       if (salvage !== undefined) return [group.name, salvage];

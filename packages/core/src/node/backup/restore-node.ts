@@ -16,6 +16,7 @@ import { withStoredTopology } from '../directory/initial-topology.js';
 import { resolve } from '../startup/resolve-dependencies.js';
 import { recoverFromCopies, type SourceCluster } from './recover-from-copies.js';
 import { DONE, IN_PROGRESS, isHalfRestored, RESTORE_ROLE } from './restore-mark.js';
+import { StagingDirectory } from './staging-directory.js';
 
 /** Options of `restoreNode`. */
 export interface RestoreOptions extends NodeOptions {
@@ -57,47 +58,75 @@ export const restoreNode = async (
   ...parts: readonly Part[]
 ): Promise<Restored> => {
   const scope = new Scope(parentAmong(parts));
-  const summary = await restore(scope, options, copies, storagePart, parts).catch(async (error) => {
+  const staging = new StagingDirectory();
+  try {
+    const summary = await restore(scope, staging, options, copies, storagePart, parts);
+    await scope.close();
+    return summary;
+  } catch (error) {
     await scope.abort();
     throw error;
-  });
-  await scope.close();
-  return summary;
+  } finally {
+    staging.remove();
+  }
 };
 
 const restore = async (
   scope: Scope,
+  staging: StagingDirectory,
   { self, name, cluster, tell = () => {}, onProgress = tell, confirm = () => true }: RestoreOptions,
   copies: readonly DataCopy[],
   storagePart: ContainerModule,
   groups: readonly Part[],
 ): Promise<Restored> => {
   const identity = { self, cluster: name, topology: cluster };
-  const identityFor = (first: PersistedData, label: string) => {
+  const identityOf = (first: PersistedData, label: string) => {
     if (first.cluster === name) throw sameNameError(name, label);
     return withStoredTopology(identity, first);
   };
-  const recovered = await recoverFromCopies(scope, copies, identityFor, groups, 'restore', (reading) => onProgress({ reading }));
-  const checkpoints = checkpointsOf(recovered.groups, (role) => cluster.plays(self, role), self);
-  const { groups: _, ...origin } = recovered;
+  let target: Promise<Storage> | undefined;
+  const resolveTarget = (): Promise<Storage> => (target ??= storageOf(new Scope(scope), storagePart));
+  const recovered = await recoverFromCopies(scope, copies, groups, {
+    purpose: 'restore',
+    identityOf,
+    storage: async () => staging.storageIn((await resolveTarget()).stateDirectory),
+    onReading: (reading) => onProgress({ reading }),
+  });
+  const { groups: _, machines, ...origin } = recovered;
+  const staged = new Map([...machines].flatMap(([group, { onDisk }]) => (onDisk && staging.has(group) ? [[group, onDisk] as const] : [])));
+  const checkpoints = checkpointsOf(recovered.groups, staged, (role) => cluster.plays(self, role), self);
   const summary: Restored = {
     ...origin,
     groups: new Map([...recovered.groups].map(([group, salvaged]) => [group, extractOf(salvaged)])),
   };
   if (!(await confirm(summary))) throw new ConfigurationError('NOT_CONFIRMED', 'the restore was not confirmed. Nothing was written');
-  const target = new Scope(scope);
-  await runAsync(loadParts(target, 'the storage', [storagePart]));
-  const storage = await runAsync(resolve(target.container, STORAGE));
-  await write(storage, { node: self, cluster: name }, checkpoints, (writing) => onProgress({ writing }));
+  const moveFiles = async (isRetry: boolean): Promise<void> => {
+    for (const [group, state] of staged) {
+      await awaitLast(state.sync?.() ?? []);
+      state.close();
+      staging.move(group, isRetry);
+    }
+  };
+  await write(await resolveTarget(), { node: self, cluster: name }, checkpoints, moveFiles, (writing) => onProgress({ writing }));
   return summary;
+};
+
+const storageOf = async (scope: Scope, storagePart: ContainerModule): Promise<Storage> => {
+  await runAsync(loadParts(scope, 'the storage', [storagePart]));
+  return runAsync(resolve(scope.container, STORAGE));
 };
 
 type Checkpoints = ReadonlyMap<string, Iterable<Uint8Array>>;
 
-const checkpointsOf = (groups: ReadonlyMap<string, Salvaged>, hasRole: (role: string) => boolean, self: string): Checkpoints => {
+const checkpointsOf = (
+  groups: ReadonlyMap<string, Salvaged>,
+  staged: ReadonlyMap<string, unknown>,
+  hasRole: (role: string) => boolean,
+  self: string,
+): Checkpoints => {
   const checkpoints = new Map<string, Iterable<Uint8Array>>();
   for (const [group, salvaged] of groups)
-    for (const [role, state] of salvaged.beginnings()) {
+    for (const [role, state] of salvaged.beginnings(staged.has(group))) {
       if (!hasRole(role))
         throw new ConfigurationError(
           'MISSING_ROLE',
@@ -112,6 +141,7 @@ const write = async (
   storage: Storage,
   { node, cluster }: { readonly node: string; readonly cluster: string },
   checkpoints: Checkpoints,
+  moveFiles: (isRetry: boolean) => Promise<void>,
   onWriting: (role: string) => void,
 ): Promise<void> => {
   try {
@@ -120,6 +150,7 @@ const write = async (
     refuseOtherData(recovered, node, checkpoints);
     // Write the marker first, so that no node starts on this data until the restore is marked as complete.
     await awaitLast(storage.append([{ role: RESTORE_ROLE, bytes: IN_PROGRESS }]));
+    await moveFiles(isHalfRestored(recovered));
     for (const [role, state] of checkpoints) {
       onWriting(role);
       await awaitLast(storage.checkpoint(role, 0, state));

@@ -1,0 +1,66 @@
+import { MemoryStorage } from '../../storage/memory-storage.js';
+import type { Storage } from '../../storage/storage.js';
+import { builtin, createDurableDirectory, removeDirectory } from '../../wiring/state-directories.js';
+
+/** No group name contains `@` at its start. */
+const NAME = '@restore';
+const PRIVATE_MODE = 0o700;
+
+/**
+ * The directory in which on-disk state machines are rebuilt during a restore. It is inside the state directory of the new node, so that
+ * their files can be moved into place, and so that nothing of that node changes before the restore is confirmed.
+ */
+export class StagingDirectory {
+  /** The node's state directory, and the outermost directory that was created on the way, once a state machine has asked for a directory. */
+  #created: { readonly parent: string; readonly outermost: string } | undefined;
+
+  /** Returns the storage to show to the state machines. `stateDirectory` is that of the new node's storage, if it has one. */
+  storageIn(stateDirectory: string | undefined): Storage {
+    return Object.defineProperty(new MemoryStorage(), 'stateDirectory', { get: () => stateDirectory && this.#create(stateDirectory) });
+  }
+
+  #create(parent: string): string {
+    const path = `${parent}/${NAME}`;
+    if (this.#created !== undefined) return path;
+    // A restore that was killed leaves its files behind.
+    removeDirectory(path);
+    this.#created = { parent, outermost: builtin('node:fs').mkdirSync(path, { recursive: true, mode: PRIVATE_MODE }) ?? path };
+    return path;
+  }
+
+  /** Returns the directories of a group, one for each version of its state machine. */
+  #directoriesOf(group: string): readonly string[] {
+    if (this.#created === undefined) return [];
+    const names = builtin('node:fs').readdirSync(`${this.#created.parent}/${NAME}`);
+    return names.filter((name) => name === group || name.startsWith(`${group}@`));
+  }
+
+  has(group: string): boolean {
+    return this.#directoriesOf(group).length > 0;
+  }
+
+  /** Moves the files of a group into place, durably. Any that are there already are kept under another name, unless this `isRetry`. */
+  move(group: string, isRetry: boolean): void {
+    const fs = builtin('node:fs');
+    const parent = this.#created?.parent as string;
+    for (const name of this.#directoriesOf(group)) {
+      const path = `${parent}/${name}`;
+      if (isRetry) removeDirectory(path);
+      else if (fs.existsSync(path)) fs.renameSync(path, `${fs.mkdtempSync(`${parent}/@left-`)}/${name}`);
+      fs.renameSync(`${parent}/${NAME}/${name}`, path);
+      createDurableDirectory(parent, name);
+    }
+  }
+
+  /** Deletes what was not moved, and the directories that were created only for it. */
+  remove(): void {
+    if (this.#created === undefined) return;
+    const { parent, outermost } = this.#created;
+    try {
+      removeDirectory(`${parent}/${NAME}`);
+      for (let path = parent; path.length >= outermost.length; path = path.replace(/[/\\][^/\\]*$/, '')) builtin('node:fs').rmdirSync(path);
+    } catch {
+      // The directory is not empty, because the restore has written to it.
+    }
+  }
+}
