@@ -124,12 +124,7 @@ export const SYNC_SITES: Readonly<Record<string, SyncSite>> = {
   'the fdatasync of the WAL': site('sqlite/database-file-handles', 'fdatasyncAsync(this.wal)', RESOLVED, SQLITE),
   'the fsync of a directory of a database': site('sqlite/database-file-handles', 'fsyncAsync(file)', RESOLVED, SQLITE),
   'the sync of the directories of a database': site('sqlite/database-file-handles', 'syncDirectory(directory)', RESOLVED, SQLITE),
-  'the sync of a database at a checkpoint': site(
-    'sqlite/directory-store',
-    '(this.#files.get(db) as DatabaseFileHandles).sync()',
-    RESOLVED,
-    SQLITE,
-  ),
+  'the sync of a database at a checkpoint': site('sqlite/directory-store', 'files.sync()', RESOLVED, SQLITE),
   'the sync of a received database at a checkpoint': site('sqlite/database-file-handles', 'this.incoming?.sync()', RESOLVED, SNAPSHOT),
   'the fsync of a received database': site('sqlite/incoming-file', 'promisify(fsync)(this.file)', RESOLVED, SNAPSHOT),
   'the periodic sync of a received database': site('sqlite/incoming-file', 'promisify(fdatasync)(this.file)', RESOLVED, SNAPSHOT),

@@ -1,7 +1,8 @@
+import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { backupCopy, colocated, MemoryNetwork, memoryTransport, type RunningNode, readData, restoreNode, startNode } from '@synod/core';
-import { sqlite } from '@synod/sqlite';
-import { fileStorage } from '@synod/storage-file';
+import { sqlite, sqliteDatabase } from '@synod/sqlite';
+import { fileCopy, fileStorage } from '@synod/storage-file';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { directory } from '../support/machine.js';
 import { LONG_DEADLINE } from '../support/single-node.js';
@@ -28,6 +29,7 @@ test('after a majority is lost, a new cluster starts from a backup and accepts w
   const backup = backupCopy('shop.backup', () => pieces);
   const data = await readData(backup, items.group);
   expect(data.queryOf(items.group)(['names'])).toEqual(['pen', 'ink']);
+  await data.close();
 
   const folder = await directory();
   const cluster = colocated(['a', 'b', 'c']);
@@ -41,4 +43,40 @@ test('after a majority is lost, a new cluster starts from a backup and accepts w
   const [, b, c] = started as [RunningNode, RunningNode, RunningNode];
   expect(await b.of(items).add('paper', LONG_DEADLINE)).toBe(3);
   expect(await c.of(items).names(undefined, LONG_DEADLINE)).toEqual(['pen', 'ink', 'paper']);
+});
+
+test('a restore streams the database into its final file, and leaves nothing if it fails', async () => {
+  const [shop, folder, cluster] = [sqliteDatabase(), await directory(), colocated(['a'])];
+  const [old, target] = [join(folder, 'old'), join(folder, 'new/a')];
+  const start = async (name: string, directory: string): Promise<RunningNode> => {
+    const node = await startNode({ self: 'a', name, cluster }, memoryTransport(new MemoryNetwork()), fileStorage({ directory }), shop);
+    onTestFinished(() => node.stop());
+    return node;
+  };
+  const node = await start('shop', old);
+  await node.of(shop).execute('CREATE TABLE t AS SELECT zeroblob(1000000) AS body', [], LONG_DEADLINE);
+  const pieces: Uint8Array[] = [];
+  for await (const piece of node.backup()) pieces.push(piece.slice());
+  await node.stop();
+  let stagedBytes = 0;
+  function* watched(): Generator<Uint8Array> {
+    yield* pieces.slice(0, -1);
+    stagedBytes = statSync(join(target, 'state/@restore/sqlite/1.sqlite.part')).size;
+    yield* pieces.slice(-1);
+  }
+  const restore = (copy: Parameters<typeof readData>[0], options = {}) =>
+    restoreNode({ self: 'a', name: 'shop-2', cluster, ...options }, [copy], fileStorage({ directory: target }), shop.group);
+  const backup = backupCopy('backup', watched);
+  await expect(restore(backupCopy('backup', () => pieces.slice(0, -1)))).rejects.toMatchObject({ code: 'BACKUP_TRUNCATED' });
+  await expect(restore(backup, { confirm: () => false })).rejects.toMatchObject({ code: 'NOT_CONFIRMED' });
+  await expect(restore(fileCopy({ directory: old }))).rejects.toMatchObject({ code: 'STATE_ELSEWHERE' });
+  expect([stagedBytes > 1e6, existsSync(join(folder, 'new'))]).toEqual([true, false]);
+
+  const interrupt = (progress: object): void => void ('writing' in progress && expect.unreachable('interrupted'));
+  await expect(restore(backup, { onProgress: interrupt })).rejects.toThrow('interrupted');
+  await restore(backup);
+  expect(readdirSync(join(target, 'state'))).toEqual(['sqlite']);
+  expect(statSync(join(target, 'state/sqlite/1.sqlite')).size).toBeGreaterThan(1e6);
+  const restored = (await start('shop-2', target)).of(shop);
+  expect((await restored.execute('SELECT length(body) FROM t', [], LONG_DEADLINE)).values).toEqual([[1e6]]);
 });

@@ -1,13 +1,13 @@
 import type { ContentScan } from '@synod/core';
 import { digestText } from '@synod/core/consensus';
 import { beforeAll, expect, test } from 'vitest';
-import type { SqliteMachine } from '../../packages/sqlite/dist/state-machine.js';
+import type { NamedWriteMachine } from '../../packages/sqlite/dist/legacy/named-write-machine.js';
 import { checksumsOfAllWrites, machineAfter, SCHEMAS, WRITES, type Write } from './checksummed-writes.js';
 import { buildDriver } from './driver.js';
 
 beforeAll(buildDriver);
 
-const contentsOf = (machine: SqliteMachine): string => {
+const contentsOf = (machine: NamedWriteMachine): string => {
   const scan = machine.repair.scan() as ContentScan;
   let digest: string | undefined;
   while (digest === undefined) digest = scan.step();

@@ -1,6 +1,6 @@
-import type { Db } from '../../packages/sqlite/dist/call-types.js';
+import type { Db } from '../../packages/sqlite/dist/legacy/call-types.js';
+import { NamedWriteMachine } from '../../packages/sqlite/dist/legacy/named-write-machine.js';
 import { MemoryDatabaseStore } from '../../packages/sqlite/dist/memory-store.js';
-import { SqliteMachine } from '../../packages/sqlite/dist/state-machine.js';
 
 export type Write = readonly [sql: string, ...values: readonly unknown[]];
 
@@ -56,7 +56,7 @@ export const WRITES: readonly Write[] = [
 ];
 
 /** Returns a database after one named call that runs `writes` under the rules of a log format, and catches their errors. */
-export const machineAfter = (format: number, schema: string, writes: readonly Write[], migrate = ''): SqliteMachine => {
+export const machineAfter = (format: number, schema: string, writes: readonly Write[], migrate = ''): NamedWriteMachine => {
   const run = (db: Db): void => {
     for (const [sql, ...values] of writes)
       try {
@@ -66,7 +66,7 @@ export const machineAfter = (format: number, schema: string, writes: readonly Wr
       }
   };
   const first = { version: 1, migrate: schema, write: { run }, read: {} };
-  const machine = new SqliteMachine([first, { ...first, version: 2, migrate }], new MemoryDatabaseStore(), () => {});
+  const machine = new NamedWriteMachine([first, { ...first, version: 2, migrate }], new MemoryDatabaseStore(), () => {});
   machine.verification?.setFormat?.(format);
   const { batch } = machine.codecs.command;
   // The codec marks a call as one of format 8 or later.

@@ -2,9 +2,10 @@ import { colocated, MemoryNetwork, memoryTransport, startNode } from '@synod/cor
 import { type Db, sqlite, sqliteDatabase } from '@synod/sqlite';
 import { fileStorage } from '@synod/storage-file';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
-import { type DatabaseDefinition, NO_FUNCTIONS, replyCodec } from '../../packages/sqlite/dist/call-types.js';
+import type { DatabaseDefinition } from '../../packages/sqlite/dist/legacy/call-types.js';
+import { NamedWriteMachine } from '../../packages/sqlite/dist/legacy/named-write-machine.js';
 import { MemoryDatabaseStore } from '../../packages/sqlite/dist/memory-store.js';
-import { SqliteMachine } from '../../packages/sqlite/dist/state-machine.js';
+import { replyCodec } from '../../packages/sqlite/dist/reply.js';
 import { packTransactions } from '../../packages/sqlite/dist/statements/entry.js';
 import { encodeArguments } from '../../packages/sqlite/dist/statements/values.js';
 import { countStatements, STATEMENT_BUDGET } from '../bench/src/sqlite/statement-count.js';
@@ -62,7 +63,7 @@ test.each([
   ['a view', ['CREATE VIEW last AS SELECT last_insert_rowid() AS id'], ['UPDATE items SET name = (SELECT id FROM last)']],
 ])('in a replay, %s does not see the last insert of another transaction', (_, definitions, statements) => {
   const read = { names: (db: Db) => db.prepare('SELECT name FROM items').pluck().all() };
-  const machine = new SqliteMachine([{ ...NO_FUNCTIONS[0], read }], new MemoryDatabaseStore(), () => {});
+  const machine = new NamedWriteMachine([{ version: 1, migrate: '', write: {}, read }], new MemoryDatabaseStore(), () => {});
   const transactions = [[ITEMS, 'INSERT INTO items VALUES (7, 7)', ...definitions], statements].map(
     (all) => [0, new Uint8Array(16), false, all.map((sql) => [sql, encodeArguments()] as const)] as const,
   );
@@ -111,7 +112,7 @@ test.each<[string, (db: Db, nth: number) => unknown]>([
       },
       read: { all: (db) => JSON.stringify(db.prepare('SELECT * FROM items').raw().all()) },
     };
-    const machine = new SqliteMachine([rules], new MemoryDatabaseStore(), () => {});
+    const machine = new NamedWriteMachine([rules], new MemoryDatabaseStore(), () => {});
     const call = (index: number) => replyCodec.decode(machine.apply(['run', index], { index, time: 1e12 + 1e4 * index }).bytes);
     const replies = [0, 1, 2, 3, 4, 5].map(call);
     // A snapshot commits.

@@ -2,34 +2,35 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
-import type { Database } from '../../packages/sqlite/dist/database.js';
 import { DirectoryStore } from '../../packages/sqlite/dist/directory-store.js';
+import type { NamedWriteDatabase } from '../../packages/sqlite/dist/legacy/named-write-database.js';
+import { NamedWriteMachine } from '../../packages/sqlite/dist/legacy/named-write-machine.js';
 import { connect, driverModule } from '../../packages/sqlite/dist/load-driver.js';
-import { SqliteMachine } from '../../packages/sqlite/dist/state-machine.js';
 import { directory } from '../support/machine.js';
 import { buildDriver } from './driver.js';
-import { execute, fixedEnvironment } from './execute.js';
+import { execute, openerOf } from './execute.js';
 
 beforeAll(buildDriver);
 
-const OPEN_ARGUMENTS = ['CREATE TABLE items (slot INTEGER)', fixedEnvironment] as const;
+const opener = openerOf('CREATE TABLE items (slot INTEGER)');
 
 /** A program that opens and closes the database. SQLite deletes the WAL if it sees no other connection. */
 const TOOL = `const loaded = require(process.argv[1]); const db = new (loaded.DatabaseSync ?? loaded)(process.argv[2]); db.exec('SELECT * FROM items'); db.close()`;
 
-const write = (db: Database, slot: number): void => execute(db, slot, (tables) => tables.prepare('INSERT INTO items VALUES (?)').run(slot));
+const write = (db: NamedWriteDatabase, slot: number): void =>
+  execute(db, slot, (tables) => tables.prepare('INSERT INTO items VALUES (?)').run(slot));
 
-const open = (store: DirectoryStore, pieces: Iterable<Uint8Array>): Database => {
+const open = (store: DirectoryStore, pieces: Iterable<Uint8Array>): NamedWriteDatabase => {
   const incoming = store.receiveSnapshot();
   for (const piece of pieces) incoming.add(piece);
-  return incoming.open(...OPEN_ARGUMENTS);
+  return incoming.open(opener);
 };
 
 /** Returns the files of a stopped node: slots 0 to 7 are in its database, and its checkpoint covers slot 0. */
 const stoppedNode = async () => {
   const path = await directory();
   const store = new DirectoryStore(path);
-  const db = store.create(...OPEN_ARGUMENTS);
+  const db = store.create(opener);
   write(db, 0);
   const checkpoint = store.onDisk.checkpoint(db);
   await store.onDisk.sync();
@@ -50,7 +51,7 @@ test('a corrupt database is kept until a checkpoint refers to its replacement', 
   writeFileSync(file, 'x'.repeat(8192));
   const store = new DirectoryStore(path);
   expect(() => open(store, [checkpoint])).toThrow(expect.objectContaining({ code: 'STATE_LOST' }));
-  const db = store.create(...OPEN_ARGUMENTS);
+  const db = store.create(opener);
   onTestFinished(() => db.close());
   store.onDisk.checkpoint(db);
   await store.onDisk.sync();
@@ -64,7 +65,7 @@ test('a new database does not reuse the name of a missing one, so that the missi
   renameSync(file, join(path, 'aside'));
   const store = new DirectoryStore(path);
   expect(() => open(store, [checkpoint])).toThrow(expect.objectContaining({ code: 'STATE_LOST' }));
-  store.create(...OPEN_ARGUMENTS).close();
+  store.create(opener).close();
   expect(existsSync(file)).toBe(false);
   renameSync(join(path, 'aside'), file);
   const db = open(new DirectoryStore(path), [checkpoint]);
@@ -75,7 +76,7 @@ test('a new database does not reuse the name of a missing one, so that the missi
 test('a database that is unknown to the log is moved aside with a warning, and an unused one is deleted', async () => {
   const { path } = await stoppedNode();
   const logged: string[] = [];
-  for (let run = 0; run < 2; run++) new DirectoryStore(path, (message) => logged.push(message)).create(...OPEN_ARGUMENTS).close();
+  for (let run = 0; run < 2; run++) new DirectoryStore(path, (message) => logged.push(message)).create(opener).close();
   const [, aside = ''] = readdirSync(path).toSorted();
   expect(readdirSync(path).toSorted()).toEqual(['1.sqlite', aside]);
   expect(logged).toEqual([expect.stringContaining(`moved to ${join(path, aside)}`)]);
@@ -100,7 +101,7 @@ test('a copy from before a migration counts as older, even if no call followed t
 test('later commits delete the stored results of slots before a checkpoint, and keep the others', async () => {
   const path = await directory();
   const store = new DirectoryStore(path);
-  const db = store.create(...OPEN_ARGUMENTS);
+  const db = store.create(opener);
   onTestFinished(() => db.close());
   for (let slot = 0; slot < 40; slot++) write(db, slot);
   store.onDisk.checkpoint(db);
@@ -114,7 +115,7 @@ test('later commits delete the stored results of slots before a checkpoint, and 
 
 test('a checkpoint becomes durable although its database is closed before the sync', async () => {
   const store = new DirectoryStore(await directory());
-  const db = store.create(...OPEN_ARGUMENTS);
+  const db = store.create(opener);
   write(db, 0);
   store.onDisk.checkpoint(db);
   db.close();
@@ -140,7 +141,7 @@ test('each snapshot transfer includes the current replay progress', async () => 
 test('unread pages are released when the node stops, and are not mistaken for a complete database', async () => {
   const path = await directory();
   const store = new DirectoryStore(path);
-  const db = store.create(...OPEN_ARGUMENTS);
+  const db = store.create(opener);
   const pages = store.pagesOf(db);
   store.onDisk.close();
   db.close();
@@ -153,7 +154,7 @@ test('closing a previous incarnation late does not release the locks of the next
   const path = await directory();
   const file = join(path, '1.sqlite');
   const first = new DirectoryStore(path);
-  const before = first.create(...OPEN_ARGUMENTS);
+  const before = first.create(opener);
   const checkpoint = first.onDisk.checkpoint(before);
   await first.onDisk.sync();
   const db = open(new DirectoryStore(path), [checkpoint]);
@@ -166,7 +167,7 @@ test('closing a previous incarnation late does not release the locks of the next
 
 test('a database whose schema fails is left closed', async () => {
   const path = await directory();
-  expect(() => new DirectoryStore(path).create('CREATE TABLE', fixedEnvironment)).toThrow(/schema/);
+  expect(() => new DirectoryStore(path).create(openerOf('CREATE TABLE'))).toThrow(/schema/);
   // SQLite removes the WAL with the last connection.
   expect(readdirSync(path)).toEqual(['1.sqlite']);
 });
@@ -176,7 +177,11 @@ test('a database that is too new for the program is left closed', async () => {
   const db = open(new DirectoryStore(path), [checkpoint]);
   db.migrate('ALTER TABLE items ADD COLUMN price', 2, db.progress.next);
   db.close();
-  const machine = new SqliteMachine([{ version: 1, migrate: OPEN_ARGUMENTS[0], write: {}, read: {} }], new DirectoryStore(path), () => {});
+  const machine = new NamedWriteMachine(
+    [{ version: 1, migrate: OPEN_ARGUMENTS[0], write: {}, read: {} }],
+    new DirectoryStore(path),
+    () => {},
+  );
   expect(() => machine.restore([checkpoint])).toThrow(expect.objectContaining({ code: 'OLDER_PROGRAM' }));
   expect(readdirSync(path)).toEqual(['1.sqlite']);
 });
@@ -184,7 +189,7 @@ test('a database that is too new for the program is left closed', async () => {
 test.runIf(process.platform === 'linux')('a copy made in this process does not let a tool delete the WAL', async () => {
   const path = await directory();
   const file = join(path, '1.sqlite');
-  const db = new DirectoryStore(path).create(...OPEN_ARGUMENTS);
+  const db = new DirectoryStore(path).create(opener);
   onTestFinished(() => db.close());
   write(db, 0);
   for (const suffix of ['', '-wal', '-shm']) readFileSync(file + suffix);
@@ -196,7 +201,7 @@ test.runIf(process.platform === 'linux')('a copy made in this process does not l
 test('a deleted WAL is noticed before the log is truncated, and at the next commit', async () => {
   const path = await directory();
   const store = new DirectoryStore(path);
-  const db = store.create(...OPEN_ARGUMENTS);
+  const db = store.create(opener);
   onTestFinished(() => db.close());
   write(db, 0);
   rmSync(join(path, '1.sqlite-wal'));

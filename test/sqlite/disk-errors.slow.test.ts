@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import { beforeAll, expect, onTestFinished, test, vi } from 'vitest';
-import type { Db, NamedCall } from '../../packages/sqlite/dist/call-types.js';
 import { DirectoryStore } from '../../packages/sqlite/dist/directory-store.js';
 import type { Connection } from '../../packages/sqlite/dist/driver-types.js';
+import type { Db, NamedCall } from '../../packages/sqlite/dist/legacy/call-types.js';
+import { NamedWriteMachine } from '../../packages/sqlite/dist/legacy/named-write-machine.js';
 import { connect } from '../../packages/sqlite/dist/load-driver.js';
-import { SqliteMachine } from '../../packages/sqlite/dist/state-machine.js';
 import { directory } from '../support/machine.js';
 import { buildDriver } from './driver.js';
 
@@ -40,7 +40,7 @@ const opened = async () => {
     { version: 1, migrate: SCHEMA, ...functions },
     { version: 2, migrate: 'PRAGMA foreign_keys = OFF; CREATE TABLE more AS SELECT zeroblob(1000000)', ...functions },
   ] as const;
-  const machine = new SqliteMachine(versions, new DirectoryStore(folder), () => {});
+  const machine = new NamedWriteMachine(versions, new DirectoryStore(folder), () => {});
   onTestFinished(() => machine.onDisk?.close());
   expect(machine.inForce).toBe(1);
   const own = pragma.mock.contexts[0] as Connection;

@@ -1,8 +1,8 @@
 import { type Db, sqlite, sqliteDatabase } from '@synod/sqlite';
 import { beforeAll, expect, test } from 'vitest';
-import { NO_FUNCTIONS } from '../../packages/sqlite/dist/call-types.js';
+import { NamedWriteMachine } from '../../packages/sqlite/dist/legacy/named-write-machine.js';
 import { MemoryDatabaseStore } from '../../packages/sqlite/dist/memory-store.js';
-import { SqliteMachine } from '../../packages/sqlite/dist/state-machine.js';
+import { statementMachine } from '../../packages/sqlite/dist/state-machine.js';
 import { packTransactions } from '../../packages/sqlite/dist/statements/entry.js';
 import { encodeArguments } from '../../packages/sqlite/dist/statements/values.js';
 import { runUntilRepaired, startVirtual } from './cluster.js';
@@ -110,7 +110,7 @@ test('an edited constraint is also noticed if the database has only ever run sta
 test('replicas compare the stored values, and not the text of statements', () => {
   const digestAfter = (sql: string): string => {
     const write = { add: (db: Db) => db.prepare(sql).run().changes };
-    const machine = new SqliteMachine([{ ...same.versions[0], write }], new MemoryDatabaseStore(), () => {});
+    const machine = new NamedWriteMachine([{ ...same.versions[0], write }], new MemoryDatabaseStore(), () => {});
     const { batch } = machine.codecs.command;
     for (const call of batch?.decodeAll(batch.encodeAll([['add']])) ?? []) machine.apply(call, { index: 0, time: 0 });
     return machine.digest();
@@ -125,7 +125,7 @@ test('the result of an entry of statements depends on its rows, so busy replicas
     const statements = ['CREATE TABLE items (name)', `INSERT INTO items VALUES (${value})`].map((sql) => [sql, encodeArguments()] as const);
     const turn = { writer: 'a 1', seq: 1, base: 1, next: 'release', leaseMs: 1000, isolation: null } as const;
     const entry = { ...turn, ...packTransactions([[0, new Uint8Array(16), false, statements]]) };
-    return new SqliteMachine(NO_FUNCTIONS, new MemoryDatabaseStore(), () => {}).apply(entry, { index: 0, time: 0 }).bytes;
+    return statementMachine(new MemoryDatabaseStore(), () => {}).apply(entry, { index: 0, time: 0 }).bytes;
   };
   expect(resultOf('1 + 1')).toEqual(resultOf('2'));
   expect(resultOf('3')).not.toEqual(resultOf('2'));

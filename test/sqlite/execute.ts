@@ -1,11 +1,12 @@
-import type { Db } from '../../packages/sqlite/dist/call-types.js';
-import type { Database } from '../../packages/sqlite/dist/database.js';
+import type { Db } from '../../packages/sqlite/dist/legacy/call-types.js';
+import { NamedWriteDatabase } from '../../packages/sqlite/dist/legacy/named-write-database.js';
 
-/** A constant time and RNG, for SQL that uses neither. */
-export const fixedEnvironment = () => ({ time: 0, random: () => 0 });
+/** Returns a function that opens a database with this schema, and with a constant time and RNG. */
+export const openerOf = (schema: string) => (at: string | Uint8Array) =>
+  new NamedWriteDatabase(at, schema, () => ({ time: 0, random: () => 0 }));
 
 /** Executes `run` as the call of a slot, and commits it. Rethrows its errors. */
-export const execute = (db: Database, slot: number, run: (tables: Db) => unknown): void => {
+export const execute = (db: NamedWriteDatabase, slot: number, run: (tables: Db) => unknown): void => {
   db.call(
     slot,
     (tables) => {

@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, test } from 'vitest';
-import type { Db } from '../../packages/sqlite/dist/call-types.js';
+import type { Db } from '../../packages/sqlite/dist/legacy/call-types.js';
+import { NamedWriteMachine } from '../../packages/sqlite/dist/legacy/named-write-machine.js';
 import { MemoryDatabaseStore } from '../../packages/sqlite/dist/memory-store.js';
-import { SqliteMachine } from '../../packages/sqlite/dist/state-machine.js';
 import { buildDriver } from './driver.js';
 
 beforeAll(buildDriver);
@@ -22,7 +22,7 @@ const databaseOf = (migrate: string, next = '') => {
     },
   };
   const first = { version: 1, migrate, write, read: {} };
-  const open = () => new SqliteMachine([first, { ...first, version: 2, migrate: next }], new MemoryDatabaseStore(), () => {});
+  const open = () => new NamedWriteMachine([first, { ...first, version: 2, migrate: next }], new MemoryDatabaseStore(), () => {});
   let [machine, index] = [open(), 0];
   const at = () => ({ index: index++, time: 1e12 + index * 864e5 });
   return {

@@ -1,9 +1,10 @@
 import { beforeAll, expect, onTestFinished, test, vi } from 'vitest';
-import { type Db, replyCodec } from '../../packages/sqlite/dist/call-types.js';
 import { DirectoryStore } from '../../packages/sqlite/dist/directory-store.js';
+import type { Db } from '../../packages/sqlite/dist/legacy/call-types.js';
+import { NamedWriteMachine } from '../../packages/sqlite/dist/legacy/named-write-machine.js';
+import { sqlite } from '../../packages/sqlite/dist/legacy/sqlite.js';
 import { MemoryDatabaseStore } from '../../packages/sqlite/dist/memory-store.js';
-import { sqlite } from '../../packages/sqlite/dist/sqlite.js';
-import { SqliteMachine } from '../../packages/sqlite/dist/state-machine.js';
+import { replyCodec } from '../../packages/sqlite/dist/reply.js';
 import { directory } from '../support/machine.js';
 import { EPOCH_MS } from '../support/virtual-cluster.js';
 import { startVirtual } from './cluster.js';
@@ -23,8 +24,8 @@ const before = sqlite({
   ...functions,
 });
 
-const machineWith = (migrate: string): SqliteMachine =>
-  new SqliteMachine(sqlite({ version: 2, before, migrate, ...functions }).versions, new MemoryDatabaseStore(), () => {});
+const machineWith = (migrate: string): NamedWriteMachine =>
+  new NamedWriteMachine(sqlite({ version: 2, before, migrate, ...functions }).versions, new MemoryDatabaseStore(), () => {});
 
 const rebuilding = (rows: string): string => `
   PRAGMA foreign_keys=OFF;
@@ -32,7 +33,7 @@ const rebuilding = (rows: string): string => `
   DROP TABLE users; ALTER TABLE new_users RENAME TO users;
   PRAGMA foreign_keys=ON;`;
 
-const orderOfMissingUser = (machine: SqliteMachine): unknown =>
+const orderOfMissingUser = (machine: NamedWriteMachine): unknown =>
   replyCodec.decode(replyCodec.encode(machine.apply(['order', 9], { index: 0, time: 0 })));
 
 test('rebuilding a table with foreign keys off keeps the referring rows, and keys are enforced afterwards', () => {
@@ -107,7 +108,7 @@ test.each([
     migrate: third,
     ...functions,
   });
-  const machine = new SqliteMachine(versions, new MemoryDatabaseStore(), () => {});
+  const machine = new NamedWriteMachine(versions, new MemoryDatabaseStore(), () => {});
   machine.tryNewest();
   expect([machine.inForce, machine.query(['orders'])]).toEqual([1, [1, 2]]);
   machine.switchTo(3, { index: 0, time: 0 });
@@ -120,7 +121,7 @@ test.each([
 ])('the trial of several versions, of which one turns keys off, throws if %s', async (_, second, message) => {
   const migrations = [second, rebuilding('SELECT id FROM users'), 'DELETE FROM nowhere'];
   const versions = migrations.map((migrate, i) => ({ version: i + 2, migrate, ...functions }));
-  const machine = new SqliteMachine([...before.versions, ...versions], new DirectoryStore(await directory()), () => {});
+  const machine = new NamedWriteMachine([...before.versions, ...versions], new DirectoryStore(await directory()), () => {});
   onTestFinished(() => machine.onDisk?.close());
   machine.switchTo(2, { index: 0, time: 0 });
   expect(() => machine.tryNewest()).toThrow(message);
@@ -137,9 +138,9 @@ test('last_insert_rowid() in a migration does not reflect earlier inserts', () =
 test('a migrated database has no digest while earlier log entries are replayed', async () => {
   const folder = await directory();
   const { versions } = sqlite({ version: 2, before, migrate: 'CREATE TABLE more (id)', ...functions });
-  const [first, second] = [0, 1].map(() => new SqliteMachine(versions, new DirectoryStore(folder), () => {})) as [
-    SqliteMachine,
-    SqliteMachine,
+  const [first, second] = [0, 1].map(() => new NamedWriteMachine(versions, new DirectoryStore(folder), () => {})) as [
+    NamedWriteMachine,
+    NamedWriteMachine,
   ];
   const checkpoint = [...(first.onDisk?.checkpoint() ?? [])];
   await first.onDisk?.sync?.();
@@ -158,7 +159,7 @@ test('a migrated database has no digest while earlier log entries are replayed',
 test('in a trial, deferring foreign keys in one version does not affect the next, as in the real upgrade', () => {
   const migrations = ['PRAGMA defer_foreign_keys = ON', 'INSERT INTO orders VALUES (9)'];
   const versions = migrations.map((migrate, i) => ({ version: i + 2, migrate, ...functions }));
-  const machine = new SqliteMachine([...before.versions, ...versions], new MemoryDatabaseStore(), () => {});
+  const machine = new NamedWriteMachine([...before.versions, ...versions], new MemoryDatabaseStore(), () => {});
   expect(() => machine.tryNewest()).toThrow('FOREIGN KEY');
   machine.switchTo(3, { index: 0, time: 0 });
   expect(machine.inForce).toBe(2);
@@ -178,7 +179,7 @@ test.each(['a trial', 'a call that throws'])('queries are planned as at other no
   const read = { any: (db: Db) => db.prepare("SELECT id FROM jobs WHERE queue = 'mail' AND rank > 990 LIMIT 1").pluck().get() };
   const migrate = 'CREATE TABLE jobs (id, queue, rank); CREATE INDEX queues ON jobs (queue); CREATE INDEX ranks ON jobs (rank); ANALYZE';
   const first = { version: 1, migrate, write, read };
-  const machine = new SqliteMachine([first, { ...first, version: 2, migrate: 'ANALYZE' }], new MemoryDatabaseStore(), () => {});
+  const machine = new NamedWriteMachine([first, { ...first, version: 2, migrate: 'ANALYZE' }], new MemoryDatabaseStore(), () => {});
   machine.apply(['fill'], { index: 0, time: 0 });
   if (where === 'a trial') machine.tryNewest();
   else machine.apply(['analyze'], { index: 1, time: 0 });
@@ -195,14 +196,14 @@ test('a migration that later rows have broken leaves the old version active, unt
   const first = { ...before.versions[0], write };
   const second = { ...first, version: 2, migrate: 'CREATE UNIQUE INDEX one_each ON orders (user)' };
   const logged: string[] = [];
-  const machine = new SqliteMachine([first, second], new MemoryDatabaseStore(), (message) => logged.push(message));
+  const machine = new NamedWriteMachine([first, second], new MemoryDatabaseStore(), (message) => logged.push(message));
   machine.tryNewest();
   machine.apply(['order', 1], { index: 0, time: 0 });
   machine.switchTo(2, { index: 1, time: 0 });
   expect([machine.inForce, logged]).toEqual([1, [expect.stringMatching(/UNIQUE.*Version 1 stays active/)]]);
   machine.apply(['clear'], { index: 2, time: 0 });
 
-  const next = new SqliteMachine([first, second, { ...first, version: 3, migrate: '' }], new MemoryDatabaseStore(), () => {});
+  const next = new NamedWriteMachine([first, second, { ...first, version: 3, migrate: '' }], new MemoryDatabaseStore(), () => {});
   next.restore(machine.snapshot());
   // A new leader repeats the version, while the programs of the nodes may differ.
   next.switchTo(2, { index: 3, time: 0 });

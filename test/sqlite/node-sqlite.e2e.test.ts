@@ -4,6 +4,7 @@ import { beforeAll, expect, test } from 'vitest';
 import { connect } from '../../packages/sqlite/dist/load-driver.js';
 import { nodeSqlite } from '../../packages/sqlite/dist/node-sqlite.js';
 import { checksumsOfAllWrites } from './checksummed-writes.js';
+import { SCRIPTS } from './differential-scripts.js';
 import { buildDriver, nodeWithSqlite } from './driver.js';
 import { databaseSuites } from './suites.js';
 import { transcript } from './transcript.js';
@@ -47,6 +48,16 @@ test('both drivers compute the same checksums', async () => {
     const { checksumsOfAllWrites } = await import(${urlOf('checksummed-writes.ts')});
     console.log(JSON.stringify(checksumsOfAllWrites(9, 'ANALYZE')));`);
   expect(there).toEqual(checksumsOfAllWrites(9, 'ANALYZE'));
+});
+
+test('a database on node:sqlite behaves like plain SQLite', async () => {
+  const outcomes = (await runWithoutAddon(`
+    const { SCRIPTS, runInSqlite, runInSynod } = await import(${urlOf('differential-scripts.ts')});
+    const outcomes = [];
+    for (const script of Object.values(SCRIPTS)) outcomes.push([await runInSynod(script), await runInSqlite(script)]);
+    console.log(JSON.stringify(outcomes));`)) as readonly (readonly [unknown, unknown])[];
+  expect(outcomes).toHaveLength(Object.keys(SCRIPTS).length);
+  for (const [replicated, plain] of outcomes) expect(replicated).toEqual(plain);
 });
 
 test('databases on node:sqlite pass the state machine conformance suite', async () => {

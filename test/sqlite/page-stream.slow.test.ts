@@ -3,13 +3,13 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { beforeAll, expect, onTestFinished, test, vi } from 'vitest';
-import type { Database } from '../../packages/sqlite/dist/database.js';
 import { DatabaseFileHandles } from '../../packages/sqlite/dist/database-file-handles.js';
 import { DirectoryStore } from '../../packages/sqlite/dist/directory-store.js';
+import type { NamedWriteDatabase } from '../../packages/sqlite/dist/legacy/named-write-database.js';
 import { connect } from '../../packages/sqlite/dist/load-driver.js';
 import { directory } from '../support/machine.js';
 import { buildDriver } from './driver.js';
-import { execute, fixedEnvironment } from './execute.js';
+import { execute, openerOf } from './execute.js';
 
 beforeAll(buildDriver);
 
@@ -17,7 +17,7 @@ const SCHEMA = 'CREATE TABLE items (id INTEGER PRIMARY KEY, round INTEGER NOT NU
 const ROWS = 300;
 
 /** Changes every third row, adds some, and removes some. */
-const write = (db: Database, round: number): void =>
+const write = (db: NamedWriteDatabase, round: number): void =>
   execute(db, round, (tables) => {
     tables.prepare('UPDATE items SET round = ? WHERE id % 3 = ?').run(round, round % 3);
     const insert = tables.prepare('INSERT INTO items (round, what) VALUES (?, hex(zeroblob(200)))');
@@ -26,7 +26,7 @@ const write = (db: Database, round: number): void =>
   });
 
 /** Adds rows that each fill a page. */
-const addLarge = (db: Database, round: number, rows: number): void =>
+const addLarge = (db: NamedWriteDatabase, round: number, rows: number): void =>
   execute(db, round, (tables) => {
     const insert = tables.prepare('INSERT INTO items (round, what) VALUES (?, hex(zeroblob(2000)))');
     for (let i = 0; i < rows; i++) insert.run(round);
@@ -52,7 +52,7 @@ const checkpointWal = (path: string): void => {
 test('concurrent transfers each deliver the database as of their start, while writes continue', async () => {
   const folder = await directory();
   const source = new DirectoryStore(join(folder, 'source'));
-  const db = source.create(SCHEMA, fixedEnvironment);
+  const db = source.create(openerOf(SCHEMA));
   onTestFinished(() => db.close());
   const [transfers, expected]: [Iterable<Uint8Array>[], unknown[]] = [[], []];
   for (let round = 0; round < 12; round++) {
@@ -65,7 +65,7 @@ test('concurrent transfers each deliver the database as of their start, while wr
     const to = new DirectoryStore(join(folder, `${i}`));
     const incoming = to.receiveSnapshot();
     for (const piece of pages) incoming.add(piece);
-    incoming.open(SCHEMA, fixedEnvironment).close();
+    incoming.open(openerOf(SCHEMA)).close();
     expect(rowsOf(join(folder, `${i}/1.sqlite`))).toEqual(expected[i]);
   }
 });
@@ -74,7 +74,7 @@ test('a transfer is consistent if the whole WAL is checkpointed just as it start
   const folder = await directory();
   const source = new DirectoryStore(join(folder, 'source'));
   const path = join(folder, 'source/1.sqlite');
-  const db = source.create(SCHEMA, fixedEnvironment);
+  const db = source.create(openerOf(SCHEMA));
   onTestFinished(() => db.close());
   write(db, 0);
   const expected = rowsOf(path);
@@ -90,28 +90,28 @@ test('a transfer is consistent if the whole WAL is checkpointed just as it start
   for (const round of [1, 2]) write(db, round);
   const incoming = new DirectoryStore(join(folder, 'other')).receiveSnapshot();
   for (const piece of pages) incoming.add(piece);
-  incoming.open(SCHEMA, fixedEnvironment).close();
+  incoming.open(openerOf(SCHEMA)).close();
   expect(rowsOf(join(folder, 'other/1.sqlite'))).toEqual(expected);
 });
 
 test('a snapshot includes a WAL whose index has several blocks', async () => {
   const folder = await directory();
   const source = new DirectoryStore(join(folder, 'source'));
-  const db = source.create(SCHEMA, fixedEnvironment);
+  const db = source.create(openerOf(SCHEMA));
   onTestFinished(() => db.close());
   write(db, 0);
   addLarge(db, 1, 10_000);
   write(db, 2);
   const incoming = new DirectoryStore(join(folder, 'other')).receiveSnapshot();
   for (const piece of source.pagesOf(db)) incoming.add(piece);
-  incoming.open(SCHEMA, fixedEnvironment).close();
+  incoming.open(openerOf(SCHEMA)).close();
   expect(rowsOf(join(folder, 'other/1.sqlite'))).toEqual(rowsOf(join(folder, 'source/1.sqlite')));
 });
 
 test('prefetched pages are not overwritten by later reads', async () => {
   const folder = await directory();
   const source = new DirectoryStore(folder);
-  const db = source.create(SCHEMA, fixedEnvironment);
+  const db = source.create(openerOf(SCHEMA));
   onTestFinished(() => db.close());
   // Disable the checkpointer thread, so that the file does not change before the comparison.
   db.onCommit = () => {};
@@ -128,7 +128,7 @@ test('prefetched pages are not overwritten by later reads', async () => {
 test('an incoming snapshot stays a partial file until it is complete, and a new transfer deletes it', async () => {
   const folder = await directory();
   const source = new DirectoryStore(join(folder, 'source'));
-  const db = source.create(SCHEMA, fixedEnvironment);
+  const db = source.create(openerOf(SCHEMA));
   onTestFinished(() => db.close());
   write(db, 0);
   const to = new DirectoryStore(join(folder, 'other'));
@@ -138,7 +138,7 @@ test('an incoming snapshot stays a partial file until it is complete, and a new 
   const incoming = to.receiveSnapshot();
   for (const piece of source.pagesOf(db)) incoming.add(piece);
   expect(readdirSync(join(folder, 'other'))).toEqual(['2.sqlite.part']);
-  incoming.open(SCHEMA, fixedEnvironment).close();
+  incoming.open(openerOf(SCHEMA)).close();
   expect(readdirSync(join(folder, 'other')).filter((name) => !/-(wal|shm)$/.test(name))).toEqual(['2.sqlite']);
 });
 

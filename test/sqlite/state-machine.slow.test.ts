@@ -1,8 +1,9 @@
 import { beforeAll, describe, expect, it, onTestFinished, test, vi } from 'vitest';
-import { type Db, type NamedCall, type Reply, replyCodec } from '../../packages/sqlite/dist/call-types.js';
 import type { Statement } from '../../packages/sqlite/dist/driver-types.js';
+import type { Db, NamedCall } from '../../packages/sqlite/dist/legacy/call-types.js';
+import { NamedWriteMachine } from '../../packages/sqlite/dist/legacy/named-write-machine.js';
 import { MemoryDatabaseStore } from '../../packages/sqlite/dist/memory-store.js';
-import { SqliteMachine } from '../../packages/sqlite/dist/state-machine.js';
+import { type Reply, replyCodec } from '../../packages/sqlite/dist/reply.js';
 import { buildDriver } from './driver.js';
 import { databaseSuites } from './suites.js';
 
@@ -14,7 +15,7 @@ const TABLES = 'CREATE TABLE items (id INTEGER PRIMARY KEY, name TEXT)';
 
 /** Returns a function that calls `run` as a named write on an in-memory database. */
 const machineOf = (run: (db: Db, argument: never) => unknown, migrate = TABLES): ((argument?: unknown) => Reply) => {
-  const machine = new SqliteMachine([{ version: 1, migrate, write: { run }, read: {} }], new MemoryDatabaseStore(), () => {});
+  const machine = new NamedWriteMachine([{ version: 1, migrate, write: { run }, read: {} }], new MemoryDatabaseStore(), () => {});
   let index = 0;
   return (argument) =>
     replyCodec.decode(replyCodec.encode(machine.apply(['run', argument] as NamedCall, { index: index++, time: 1e12 }))) as Reply;
@@ -47,7 +48,7 @@ test('forbidden keywords are accepted in comments and values', () => {
 test('an unfinished iterator does not block later calls', () => {
   const first = (db: Db): unknown => db.prepare('SELECT id FROM items ORDER BY id').pluck().iterate().next().value;
   const add = (db: Db): unknown => db.prepare('INSERT INTO items VALUES (NULL, 1), (NULL, 2)').run().changes && first(db);
-  const machine = new SqliteMachine(
+  const machine = new NamedWriteMachine(
     [{ version: 1, migrate: TABLES, write: { add }, read: { first } }],
     new MemoryDatabaseStore(),
     () => {},
@@ -118,8 +119,8 @@ test('an error thrown by a write function keeps its code', () => {
 
 test('a schema that is edited without a new version causes a warning', () => {
   const logged: string[] = [];
-  const withSchema = (migrate: string): SqliteMachine =>
-    new SqliteMachine([{ version: 1, migrate, write: {}, read: {} }], new MemoryDatabaseStore(), (message) => logged.push(message));
+  const withSchema = (migrate: string): NamedWriteMachine =>
+    new NamedWriteMachine([{ version: 1, migrate, write: {}, read: {} }], new MemoryDatabaseStore(), (message) => logged.push(message));
   const state = [...withSchema(TABLES).snapshot()];
   withSchema(`${TABLES.replaceAll(' ', '\n ')} ; -- the same`).restore(state);
   expect(logged).toEqual([]);
@@ -133,7 +134,7 @@ test('a call that blocks its node causes one warning, which includes a remedy', 
   onTestFinished(() => void vi.useRealTimers());
   const run = (_: Db, ms: number): void => void vi.advanceTimersByTime(ms);
   const rules = { version: 1, migrate: TABLES, write: { long: run }, read: { long: run } };
-  const machine = new SqliteMachine([rules], new MemoryDatabaseStore(), (message) => logged.push(message));
+  const machine = new NamedWriteMachine([rules], new MemoryDatabaseStore(), (message) => logged.push(message));
   for (const index of [0, 1]) machine.apply(['long', 201], { index, time: 0 });
   machine.query(['long', 201]);
   expect(logged).toEqual([
@@ -224,7 +225,7 @@ test('a read may run a statement recursively while it iterates over its rows', (
       yield* [id, ...below(db, id)];
   }
   const read = { all: (db: Db) => [...below(db, 0)] };
-  expect(new SqliteMachine([{ version: 1, migrate, write: {}, read }], new MemoryDatabaseStore(), () => {}).query(['all'])).toEqual([
+  expect(new NamedWriteMachine([{ version: 1, migrate, write: {}, read }], new MemoryDatabaseStore(), () => {}).query(['all'])).toEqual([
     1, 3, 4, 2, 5,
   ]);
 });

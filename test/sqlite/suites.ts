@@ -3,13 +3,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type StateMachinePlace, stateMachineSuite, type TestRunner } from '@synod/core/testing';
 import { from, lastValueFrom } from 'rxjs';
-import type { DatabaseDefinition, EncodedReply, NamedCall, Reply } from '../../packages/sqlite/dist/call-types.js';
 import { DirectoryStore } from '../../packages/sqlite/dist/directory-store.js';
+import type { DatabaseDefinition, NamedCall } from '../../packages/sqlite/dist/legacy/call-types.js';
+import { NamedWriteMachine } from '../../packages/sqlite/dist/legacy/named-write-machine.js';
 import { MemoryDatabaseStore } from '../../packages/sqlite/dist/memory-store.js';
-import { SqliteMachine } from '../../packages/sqlite/dist/state-machine.js';
+import type { EncodedReply, Reply } from '../../packages/sqlite/dist/reply.js';
 import type { Entry } from '../../packages/sqlite/dist/statements/entry.js';
 
-type Machine = SqliteMachine;
+type Machine = NamedWriteMachine;
 type Place = StateMachinePlace<NamedCall | Entry, EncodedReply | Reply, NamedCall | null, unknown>;
 
 const RULES: readonly [DatabaseDefinition] = [
@@ -65,7 +66,7 @@ class RealPlace implements Place {
   }
 
   open(): Machine {
-    const machine = new SqliteMachine(RULES, new DirectoryStore(this.#path), () => {});
+    const machine = new NamedWriteMachine(RULES, new DirectoryStore(this.#path), () => {});
     this.#machine = machine;
     const { onDisk } = machine;
     if (onDisk === undefined) throw new Error('it is not on disk');
@@ -116,6 +117,6 @@ export const databaseSuites = (runner: TestRunner): void => {
   stateMachineSuite(runner, {
     ...subject,
     name: 'of a database in memory',
-    create: () => ({ open: () => new SqliteMachine(RULES, new MemoryDatabaseStore(), () => {}), crash: () => {}, remove: () => {} }),
+    create: () => ({ open: () => new NamedWriteMachine(RULES, new MemoryDatabaseStore(), () => {}), crash: () => {}, remove: () => {} }),
   });
 };

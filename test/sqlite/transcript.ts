@@ -1,8 +1,8 @@
-import type { Db } from '../../packages/sqlite/dist/call-types.js';
-import { prepareForCall } from '../../packages/sqlite/dist/forbidden-sql.js';
+import type { Db } from '../../packages/sqlite/dist/legacy/call-types.js';
+import { prepareForCall } from '../../packages/sqlite/dist/legacy/forbidden-sql.js';
+import { CachedStatement, withAccess } from '../../packages/sqlite/dist/legacy/statement.js';
 import type { connect } from '../../packages/sqlite/dist/load-driver.js';
 import { guardRowids } from '../../packages/sqlite/dist/rowid-limit.js';
-import { CachedStatement, withAccess } from '../../packages/sqlite/dist/statement.js';
 
 const CHANGES: readonly (readonly [sql: string, ...values: readonly unknown[]])[] = [
   ['INSERT INTO t VALUES (1, ?, ?, NULL)', 'x', 5],

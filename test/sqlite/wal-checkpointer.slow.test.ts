@@ -2,14 +2,13 @@ import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
-import { Database } from '../../packages/sqlite/dist/database.js';
 import { DatabaseFileHandles } from '../../packages/sqlite/dist/database-file-handles.js';
 import { DirectoryStore } from '../../packages/sqlite/dist/directory-store.js';
 import { connect } from '../../packages/sqlite/dist/load-driver.js';
 import { WalCheckpointer } from '../../packages/sqlite/dist/wal-checkpointer.js';
 import { directory } from '../support/machine.js';
 import { buildDriver } from './driver.js';
-import { execute, fixedEnvironment } from './execute.js';
+import { execute, openerOf } from './execute.js';
 
 beforeAll(buildDriver);
 
@@ -21,7 +20,7 @@ const MEGABYTES = 20;
 const growing = async () => {
   const folder = await directory();
   const source = new DirectoryStore(join(folder, 'source'));
-  const db = source.create(SCHEMA, fixedEnvironment);
+  const db = source.create(openerOf(SCHEMA));
   onTestFinished(() => db.close());
   const path = join(folder, 'source/1.sqlite');
   const write = (megabytes = 1): void => {
@@ -108,7 +107,7 @@ test.each(['write', 'transfer'])('a %s waits while the checkpointer thread holds
   write(2);
   const incoming = new DirectoryStore(join(folder, 'other')).receiveSnapshot();
   for (const piece of pages) incoming.add(piece);
-  incoming.open(SCHEMA, fixedEnvironment).close();
+  incoming.open(openerOf(SCHEMA)).close();
   expect([countIn(join(folder, 'other/1.sqlite')), countIn(path)]).toEqual([rows, rows + 2]);
 });
 
@@ -129,7 +128,7 @@ test('the WAL is reset under continuous writes', async () => {
 
 test('the WAL is kept if the file could not be synced, because it may hold the only copy of the pages', async () => {
   const path = join(await directory(), '1.sqlite');
-  const db = new Database(path, SCHEMA, fixedEnvironment);
+  const db = openerOf(SCHEMA)(path);
   const file = new DatabaseFileHandles(path);
   const noDescriptor = 2 ** 30;
   const checkpointer = new WalCheckpointer(Object.create({ path, file: noDescriptor }, { frames: { get: () => file.frames } }), db);

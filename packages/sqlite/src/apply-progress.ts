@@ -24,7 +24,7 @@ const statementsOf = (db: Connection) => {
       DELETE FROM _synod_results WHERE first IN (
         SELECT first FROM _synod_results WHERE first < (SELECT max(first) FROM _synod_results WHERE first <= ?) ORDER BY first LIMIT ${MAX_PRUNED_ROWS_PER_COMMIT})`),
     knows: prepare('UPDATE _synod SET knows = ?'),
-    come: prepare('UPDATE _synod SET come = ? WHERE come <> ?'),
+    come: prepare('UPDATE _synod SET come = ?'),
   };
 };
 
@@ -113,6 +113,18 @@ export class ApplyProgress {
     this.markApplied(slot);
   }
 
+  /** True if calls were executed since the last commit. */
+  get hasUncommitted(): boolean {
+    return this.#slotResults.length > 0;
+  }
+
+  /** Forgets the calls of the slot being applied, which will be executed again. `next` and `come` are their values before that slot. */
+  rewind(slot: number, { next, come }: { readonly next: number; readonly come: number }): void {
+    if (this.countIn(slot) > 0) this.#slotResults.pop();
+    this.#next = next;
+    this.come = come;
+  }
+
   /** Marks a log slot as applied to the database, so that the following slot is expected next. */
   markApplied(slot: number): void {
     this.#next = slot + 1;
@@ -130,7 +142,6 @@ export class ApplyProgress {
    */
   write(next: number, digest: number): void {
     const pending = this.#slotResults;
-    this.#slotResults = [];
     this.#statements.next.run(next, digest, next);
     if (pending[0] === undefined) return;
     this.#statements.tell.run(pending[0][0], slotResultsCodec.encode(pending));
@@ -139,8 +150,18 @@ export class ApplyProgress {
     if (this.#statements.forget.run(this.#pruneBelow).changes < MAX_PRUNED_ROWS_PER_COMMIT) this.#pruneBelow = undefined;
   }
 
+  /** Call it after the transaction that `write` ended has committed. */
+  onCommit(): void {
+    this.#slotResults = [];
+  }
+
+  /** True if the database records how far the log replay after a restart has got. */
+  get isReachedStored(): boolean {
+    return this.#storedProgress.come === this.reached;
+  }
+
   /** Stores in the database how far the log replay after a restart has got, which shows which calls are still to be replayed. */
   writeReached(): void {
-    this.#statements.come.run(this.reached, this.reached);
+    this.#statements.come.run(this.reached);
   }
 }

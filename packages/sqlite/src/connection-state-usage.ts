@@ -1,4 +1,4 @@
-import type { Connection } from './driver-types.js';
+import { memoized, type Schema } from './schema-catalog.js';
 
 /*
  * Besides the rows, a connection has two kinds of state that one transaction could pass to the next: the counters `last_insert_rowid()`
@@ -14,8 +14,7 @@ export const usesCounters = (sql: string): boolean => COUNTERS.test(sql);
 /** True if the statement may read `last_insert_rowid()` or `changes()`, or may define something through which a later statement does. */
 export const mayExposeCounters = (sql: string): boolean => COUNTERS_OR_DEFINITION.test(sql);
 
+const isStateless = memoized(({ sql }) => !sql.startsWith('CREATE VIRTUAL ') && !usesCounters(sql));
+
 /** True if the schema has no virtual table, and no trigger, view or default that reads `last_insert_rowid()` or `changes()`. */
-export const isSchemaStateless = (db: Connection): boolean =>
-  (db.prepare('SELECT sql FROM sqlite_schema WHERE sql NOT NULL').pluck().all() as string[]).every(
-    (sql) => !sql.startsWith('CREATE VIRTUAL ') && !usesCounters(sql),
-  );
+export const isSchemaStateless = (schema: Schema): boolean => schema.every(isStateless);

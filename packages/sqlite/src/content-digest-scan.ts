@@ -2,6 +2,7 @@ import type { ContentScan } from '@synod/core';
 import { digestText, extendDigest } from '@synod/core/consensus';
 import { digestOf } from './digest.js';
 import type { Connection } from './driver-types.js';
+import { readSchema } from './schema-catalog.js';
 import { schemaDigest } from './schema-digest.js';
 import { quoteIdentifier, stripComments } from './sql-text.js';
 
@@ -67,7 +68,7 @@ export class DatabaseScan implements ContentScan {
 
   *#run(): Generator<void, void> {
     const { db } = this;
-    this.#sum = extendDigest(schemaDigest(db, isCompared), db.pragma('user_version', { simple: true }) as number);
+    this.#sum = extendDigest(schemaDigest(readSchema(db), isCompared), db.pragma('user_version', { simple: true }) as number);
     for (const [name, type, isWithoutRowid, sql] of db.prepare(TABLES_SQL).raw().all() as [string, string, number, string][]) {
       if (!isCompared(name)) continue;
       const module = type === 'virtual' ? MODULE.exec(stripComments(sql))?.[1]?.toLowerCase() : undefined;

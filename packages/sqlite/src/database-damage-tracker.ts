@@ -3,13 +3,7 @@ import type { ContentScan, StateRepair } from '@synod/core';
 import { DatabaseScan } from './content-digest-scan.js';
 import type { Database } from './database.js';
 import type { DatabaseStore } from './database-store.js';
-import { isLocalFailure } from './result-codes.js';
-
-/** SQLite error codes that indicate a corrupt file. Other errors, such as a full disk, are no reason to abandon the file. */
-const CORRUPTION_CODES = /^SQLITE_(CORRUPT|NOTADB)/;
-
-export const isCorruption = (error: unknown): error is Error =>
-  CORRUPTION_CODES.test(String((error as { readonly code?: unknown } | null | undefined)?.code));
+import { isCorruption, isLocalCorruption, isLocalFailure } from './result-codes.js';
 
 /** Tracks whether a machine's current database is damaged or known to be wrong, and scans it for comparisons with other replicas. */
 export class DatabaseRepair implements StateRepair {
@@ -80,9 +74,7 @@ const stepOf = (scan: DatabaseScan): string | undefined => {
   try {
     return scan.step();
   } catch (error) {
-    // Report only corruption that is specific to this node. SQLite also reports a virtual table as corrupt if a statement made it
-    // inconsistent, which happens on every replica.
-    if (isCorruption(error) && isLocalFailure(error)) return `corrupt ${randomUUID()}`;
+    if (isLocalCorruption(error)) return `corrupt ${randomUUID()}`;
     throw error;
   }
 };

@@ -1,22 +1,30 @@
 import type { Database } from './database.js';
-import type { SqlEnvironment } from './deterministic-functions.js';
 import type { Connection } from './driver-types.js';
 
-/**
- * Arguments for opening a database: the SQL that creates the tables of a new one, and the source of time and randomness for its SQL
- * functions.
- */
-export type OpenArguments = readonly [schema: string, moment: () => SqlEnvironment];
+/** Opens a database from a path, from `:memory:` or from its serialized contents. */
+export type Opener<Db extends Database> = (at: string | Uint8Array) => Db;
 
 /** Restores a database from chunks: either its full contents, or a checkpoint record that names an existing local file. */
 export interface SnapshotReceiver {
   add(chunk: Uint8Array): void;
   /** Opens the database after the last chunk. Throws `StorageError` (`STATE_LOST`) if the database that a checkpoint refers to is gone. */
-  open(...args: OpenArguments): Database;
+  open<Db extends Database>(opener: Opener<Db>): Db;
 }
 
 /** Prefix of a checkpoint record. It is followed by the file number, the log position reached, and the database version. */
 export const CHECKPOINT_PREFIX = 'synod sqlite ';
+
+/** Returns the text after `CHECKPOINT_PREFIX`, or undefined if this first chunk of a state is not a checkpoint record. */
+export const checkpointIn = (chunk: Uint8Array): string | undefined => {
+  const text = Buffer.from(chunk.subarray(0, 64)).toString('latin1');
+  return text.startsWith(CHECKPOINT_PREFIX) ? text.slice(CHECKPOINT_PREFIX.length) : undefined;
+};
+
+/**
+ * Offsets of the two header bytes that are 2 if a database uses a WAL, and otherwise 1.
+ * (https://www.sqlite.org/fileformat2.html#database_header)
+ */
+export const WAL_FLAG_OFFSETS = { first: 18, end: 20 };
 
 /** Storage location of a node's database: a directory or memory. */
 export interface DatabaseStore {
@@ -32,12 +40,14 @@ export interface DatabaseStore {
     keepWhenReplaced(): void;
     /** Closes all snapshot streams returned by `pagesOf` that are still being read. */
     close(): void;
+    /** Called after the database is closed. */
+    afterClose?(): void;
   };
   /** Creates a new database. */
-  create(...args: OpenArguments): Database;
+  create<Db extends Database>(opener: Opener<Db>): Db;
   /** Returns a snapshot of the whole database, in the form that `receiveSnapshot` accepts. */
   pagesOf(db: Database): Iterable<Uint8Array>;
-  /** Commits, and opens a second connection to the database's contents. The caller closes it. */
+  /** Opens a second connection to the database's contents. The caller closes it. */
   readerOf(db: Database): Connection;
   receiveSnapshot(): SnapshotReceiver;
 }

@@ -1,5 +1,6 @@
 import type { Connection, Statement } from './driver-types.js';
 import { connect } from './load-driver.js';
+import { sqliteError } from './result-codes.js';
 import { blankCommentsAndQuoted } from './sql-text.js';
 
 /** The time and randomness available to SQL while a call runs. */
@@ -8,24 +9,12 @@ export interface SqlEnvironment {
   readonly time: number;
   /** Returns a random number in [0, 1). */
   random(): number;
+  /** True in a read, whose results may depend on the machine. */
+  readonly isLocal?: boolean;
 }
 
 /** Returns the local clock and RNG, for work that is not replicated: reads and trial migrations. */
 export const localEnvironment = (): SqlEnvironment => ({ time: Date.now(), random: Math.random });
-
-const refuseInSchema = (): never => {
-  throw new Error(
-    'the schema uses the current time or randomness, which would differ between nodes, because each node creates the tables by itself. Specify such values explicitly, also for columns with a default, or insert these rows in a write',
-  );
-};
-
-/** The `SqlEnvironment` in effect while the initial schema is created. It throws on any use of time or randomness. */
-export const INITIAL_SCHEMA_ENVIRONMENT: SqlEnvironment = {
-  get time() {
-    return refuseInSchema();
-  },
-  random: refuseInSchema,
-};
 
 /** Positions of the time-value arguments of each time function. An omitted time value means the current time. */
 const TIME_FUNCTIONS = { date: [0], time: [0], datetime: [0], julianday: [0], unixepoch: [0], strftime: [1], timediff: [0, 1] } as const;
@@ -33,6 +22,8 @@ const CURRENT_TIME_VALUES = ['now', 'subsec', 'subsecond'];
 /** Modifiers that depend on the machine's time zone. */
 const TIME_ZONE_MODIFIERS = ['localtime', 'utc'];
 const NONDETERMINISTIC_FUNCTIONS = ['sqlite_version', 'sqlite_source_id', 'total_changes'];
+/** SQLite's default limit on the length of a blob. */
+const MAX_BLOB_BYTES = 1_000_000_000;
 
 /** Name prefix of the strict variant of each SQL time function, which throws instead of reading the current time. */
 const STRICT_FUNCTION_PREFIX = '_synod_';
@@ -102,7 +93,7 @@ export const makeFunctionsDeterministic = (db: Connection, environment: () => Sq
         if (hasModifiers && keyword !== 'now') args.push('subsec');
       }
       const zone = args.slice(timeArgIndexes[0] + 1).find((each) => TIME_ZONE_MODIFIERS.includes(wordOf(each).trim()));
-      if (zone !== undefined)
+      if (zone !== undefined && environment().isLocal !== true)
         throw new Error(`${name}(…, '${zone}') depends on the time zone of each machine; store UTC, and convert it where you show it`);
       return callBuiltIn(args);
     };
@@ -118,10 +109,15 @@ export const makeFunctionsDeterministic = (db: Connection, environment: () => Sq
   });
   db.function('randomblob', {}, (size: unknown) => {
     const now = environment();
-    return Buffer.from(Array.from({ length: Math.max(1, Number(size)) }, () => randomBits(now) & 255));
+    const length = Math.floor(Math.max(1, Number(size))) || 0;
+    if (length > MAX_BLOB_BYTES) throw sqliteError('TOOBIG', 'string or blob too big');
+    const blob = Buffer.alloc(length);
+    for (let i = 0; i < length; i++) blob[i] = randomBits(now) & 255;
+    return blob;
   });
   for (const name of NONDETERMINISTIC_FUNCTIONS)
     db.function(name, {}, () => {
+      if (environment().isLocal === true) return plain.prepare(`SELECT ${name}()`).pluck().get();
       throw new Error(`${name}() is not the same at every node; use what run() returns`);
     });
 };

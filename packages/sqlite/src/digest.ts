@@ -23,12 +23,3 @@ export const typedDigestOf = (value: unknown): number => {
   if (ArrayBuffer.isView(value)) return extendDigest(extendDigest(0, digestOf(value)), 5);
   return Object.values(value).reduce((digest: number, part) => extendDigest(digest, typedDigestOf(part)), 6);
 };
-
-/**
- * Returns a digest of a writing statement's text, parameter values and result. Logs older than format 8 use it instead of row checksums.
- */
-export const statementDigest = (text: number, values: readonly unknown[], how: 'run' | 'rows', result: unknown): number => {
-  const run = result as { readonly changes: number; readonly lastInsertRowid: number | bigint };
-  const outcome = how === 'run' ? extendDigest(run.changes, Number(run.lastInsertRowid)) : digestOf(result);
-  return extendDigest(extendDigest(text, digestOf(values)), outcome);
-};

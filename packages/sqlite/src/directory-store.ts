@@ -1,17 +1,18 @@
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { ConfigurationError, StorageError } from '@synod/core';
-import { Database } from './database.js';
-import { isCorruption } from './database-damage-tracker.js';
+import type { Database } from './database.js';
 import { DatabaseFileHandles } from './database-file-handles.js';
 import { ReplacedFiles, removeFile } from './database-quarantine.js';
-import { CHECKPOINT_PREFIX, type DatabaseStore, type OpenArguments, type SnapshotReceiver } from './database-store.js';
+import { CHECKPOINT_PREFIX, checkpointIn, type DatabaseStore, type Opener, type SnapshotReceiver } from './database-store.js';
 import type { Connection } from './driver-types.js';
 import { IncomingFile, PARTIAL_FILE_SUFFIX } from './incoming-file.js';
 import { connect } from './load-driver.js';
 import { PageStream } from './page-stream.js';
+import { isCorruption } from './result-codes.js';
 import { isOlderThanWal, WalBase } from './stale-file-detector.js';
 import { WalCheckpointer } from './wal-checkpointer.js';
+import { WalResetGate } from './wal-reset-gate.js';
 
 const DATABASE_FILE_NAME = /^(\d+)\.sqlite/;
 
@@ -46,11 +47,15 @@ export class DirectoryStore implements DatabaseStore {
 
   readonly onDisk = {
     checkpoint: (db: Database): Uint8Array => {
-      db.commit();
+      const files = this.#files.get(db) as DatabaseFileHandles;
+      // On a full disk, the checkpoint becomes durable only after the database has space to commit.
+      const isCommitted = db.tryCommit();
       // Check that the database file was not deleted or replaced, because the log will be truncated up to this checkpoint.
-      (this.#files.get(db) as DatabaseFileHandles).checkLinked();
+      files.checkLinked();
       this.#lastCheckpoint = { number: this.#fileNumber, next: db.progress.reached };
-      this.#synced = Promise.all([this.#synced, (this.#files.get(db) as DatabaseFileHandles).sync()]).then(() => {});
+      const makeDurable = (): Promise<void> => files.sync();
+      const synced = isCommitted ? makeDurable() : db.nextCommit().then(makeDurable);
+      this.#synced = Promise.all([this.#synced, synced]).then(() => {});
       this.#synced.catch(() => {});
       return Buffer.from(`${CHECKPOINT_PREFIX}${this.#fileNumber} ${db.progress.reached} ${db.version}`);
     },
@@ -74,11 +79,11 @@ export class DirectoryStore implements DatabaseStore {
    * Creates an empty database without deleting existing files, which may be the last copy of the data. The file that the log's checkpoint
    * refers to stays until a later checkpoint refers to another. Other files are moved out of the way.
    */
-  create(...args: OpenArguments): Database {
+  create<Db extends Database>(opener: Opener<Db>): Db {
     mkdirSync(this.path, { recursive: true });
     this.#remove((_, name) => name.endsWith(PARTIAL_FILE_SUFFIX));
     if (this.#fileNumber === 0) this.#setAside();
-    return this.#open(this.#nextNumber(), args);
+    return this.#open(this.#nextNumber(), opener);
   }
 
   #setAside(): void {
@@ -99,7 +104,7 @@ export class DirectoryStore implements DatabaseStore {
   }
 
   readerOf(db: Database): Connection {
-    db.commit();
+    db.commitWrites();
     return connect(db.path as string, { readonly: true });
   }
 
@@ -111,28 +116,25 @@ export class DirectoryStore implements DatabaseStore {
     return {
       add: (chunk) => {
         if (file === undefined) {
-          const text = Buffer.from(chunk.subarray(0, 64)).toString('latin1');
-          if (text.startsWith(CHECKPOINT_PREFIX)) {
-            checkpoint = text.slice(CHECKPOINT_PREFIX.length);
-            return;
-          }
+          checkpoint = checkpointIn(chunk);
+          if (checkpoint !== undefined) return;
           // A new snapshot transfer is starting, so delete the partial file of any earlier one.
           this.#incoming?.remove();
           file = this.#incoming = new IncomingFile(this.#pathOf(number));
         }
         file.add(chunk);
       },
-      open: (...args) => {
-        if (checkpoint !== undefined) return this.#openCheckpointed(checkpoint, args);
+      open: (opener) => {
+        if (checkpoint !== undefined) return this.#openCheckpointed(checkpoint, opener);
         if (file === undefined) throw new StorageError('STATE_LOST', 'the state of a database is empty');
         if (file === this.#incoming) this.#incoming = undefined;
         file.finish();
-        return this.#open(number, args, file);
+        return this.#open(number, opener, file);
       },
     };
   }
 
-  #openCheckpointed(checkpoint: string, args: OpenArguments): Database {
+  #openCheckpointed<Db extends Database>(checkpoint: string, opener: Opener<Db>): Db {
     const [number = 0, checkpointSlot = 0, version = 1] = checkpoint.split(' ').map(Number);
     // Reserve the checkpoint's file number even if that file is missing. If a new database took the name and an operator then restored the
     // old file, SQLite would apply the new database's WAL to it.
@@ -144,9 +146,9 @@ export class DirectoryStore implements DatabaseStore {
     };
     if (!existsSync(path)) throw lostError('is missing');
     if (isOlderThanWal(path)) throw lostError('is an older copy than its WAL');
-    let db: Database;
+    let db: Db;
     try {
-      db = this.#open(number, args);
+      db = this.#open(number, opener);
     } catch (cause) {
       if (cause instanceof ConfigurationError) throw cause;
       const { message } = cause as Error;
@@ -173,9 +175,9 @@ export class DirectoryStore implements DatabaseStore {
   }
 
   /** Opens the database file with this number. `incoming` is set if the file was received from another node. */
-  #open(number: number, args: OpenArguments, incoming?: IncomingFile): Database {
+  #open<Db extends Database>(number: number, opener: Opener<Db>, incoming?: IncomingFile): Db {
     const path = this.#pathOf(number);
-    const db = new Database(path, ...args);
+    const db = opener(path);
     const file = new DatabaseFileHandles(path, incoming);
     this.#files.set(db, file);
     const checkpointer = new WalCheckpointer(file, db);
@@ -185,6 +187,7 @@ export class DirectoryStore implements DatabaseStore {
       base.onCommit();
       checkpointer.onCommit();
     };
+    db.walResetGate = new WalResetGate(checkpointer);
     db.beforeClose = file.releaseLocks;
     db.afterClose = () =>
       checkpointer.close(() => {

@@ -1,6 +1,7 @@
 import { currentTimeReadCount, forbidCurrentTime } from './deterministic-functions.js';
 import type { Connection } from './driver-types.js';
 import { guardRowids, rowidLimitCheck } from './rowid-limit.js';
+import { memoized, type Schema } from './schema-catalog.js';
 import { blankCommentsAndQuoted, quoteIdentifier, stripComments } from './sql-text.js';
 
 // SQLite normally rejects the current time in indexes and generated columns, but that check does not cover this package's replacement time
@@ -8,7 +9,7 @@ import { blankCommentsAndQuoted, quoteIdentifier, stripComments } from './sql-te
 // the same expressions again, using functions that reject 'now'.
 
 /** Splits the parenthesized list that starts at index `open` into its comma-separated terms. */
-const termsAt = (sql: string, open: number): readonly string[] => {
+export const termsAt = (sql: string, open: number): readonly string[] => {
   const blank = blankCommentsAndQuoted(sql);
   const terms: string[] = [];
   for (let [at, from, depth] = [open + 1, open + 1, 1]; depth > 0; at++) {
@@ -30,21 +31,18 @@ const computedExpressions = (type: string, sql: string): { readonly terms: reado
   return { terms, where: where < 0 ? '1' : `(${sql.slice(where)})` };
 };
 
-const DEFINITIONS = `
-  SELECT type, tbl_name, sql FROM sqlite_schema WHERE type IN ('table', 'index') AND sql NOT LIKE 'CREATE VIRTUAL %' ORDER BY name`;
-
 /**
- * Finds the expressions in indexes and generated columns that call time functions. Returns them as query fragments, rewritten to throw if
+ * Finds the expressions in an index or in generated columns that call time functions. Returns them as query fragments, rewritten to throw if
  * they read the current time.
  */
-const timeExpressions = (db: Connection): readonly Readonly<Record<'table' | 'values' | 'where', string>>[] =>
-  (db.prepare(DEFINITIONS).raw().all() as [string, string, string][]).flatMap(([type, table, sql]) => {
-    const { terms, where } = computedExpressions(type, stripComments(sql));
-    const values = terms.filter((term) => forbidCurrentTime(term) !== term).map(forbidCurrentTime);
-    return values.length === 0 && forbidCurrentTime(where) === where
-      ? []
-      : [{ table, values: [1, ...values].join(), where: forbidCurrentTime(where) }];
-  });
+const timeExpressionsOf = memoized(({ type, table, sql }): readonly Readonly<Record<'table' | 'values' | 'where', string>>[] => {
+  if ((type !== 'table' && type !== 'index') || sql === '' || sql.startsWith('CREATE VIRTUAL ')) return [];
+  const { terms, where } = computedExpressions(type, stripComments(sql));
+  const values = terms.filter((term) => forbidCurrentTime(term) !== term).map(forbidCurrentTime);
+  return values.length === 0 && forbidCurrentTime(where) === where
+    ? []
+    : [{ table, values: [1, ...values].join(), where: forbidCurrentTime(where) }];
+});
 
 /** Selects the primary key columns of a `WITHOUT ROWID` table, with their collations. */
 const PRIMARY_KEY_SQL = `
@@ -53,11 +51,12 @@ const PRIMARY_KEY_SQL = `
 
 /**
  * Creates the guard triggers, which reject rows that would break every node: rowids near the maximum, and index or generated values that
- * depend on the current time. The triggers are temporary, so call this after opening the file.
+ * depend on the current time. The triggers are temporary, so call this after opening the file. `newTables`, if
+ * known, lists the only tables that can lack the rowid guard.
  */
-export const createGuardTriggers = (db: Connection): void => {
-  guardRowids(db);
-  for (const [i, { table, values, where }] of timeExpressions(db).entries()) {
+export const createGuardTriggers = (db: Connection, schema: Schema, newTables?: readonly string[]): void => {
+  guardRowids(db, newTables);
+  for (const [i, { table, values, where }] of schema.flatMap(timeExpressionsOf).entries()) {
     const key = db.prepare(PRIMARY_KEY_SQL).raw().all(table) as [name: string, collation: string][];
     const isNew =
       key.map(([name, collation]) => `${quoteIdentifier(name)} = new.${quoteIdentifier(name)} COLLATE ${collation}`).join(' AND ') ||
@@ -73,20 +72,23 @@ export const createGuardTriggers = (db: Connection): void => {
 };
 
 /**
- * Runs `change`, which may create, alter or drop tables and indexes, then installs guard triggers for the resulting schema. If this throws,
- * the caller must roll back the change.
+ * Runs `change`, which may create, alter or drop tables and indexes, then installs guard triggers for the schema that it returns. If this
+ * throws, the caller must roll back the change.
  */
-export const withGuardTriggers = <T>(db: Connection, change: () => T): T => {
+export const withGuardTriggers = <T extends { readonly schema: Schema; readonly newTables?: readonly string[] | undefined }>(
+  db: Connection,
+  change: () => T,
+): T => {
   for (const name of db.prepare("SELECT name FROM temp.sqlite_schema WHERE name GLOB '_synod_time_*'").pluck().all())
     db.exec(`DROP TRIGGER temp.${name}`);
   const readsBefore = currentTimeReadCount();
-  const result = change();
-  for (const { table, values, where } of timeExpressions(db)) {
+  const changed = change();
+  for (const { table, values, where } of changed.schema.flatMap(timeExpressionsOf)) {
     // Evaluate the expressions on a row of NULLs, so that an error shows up even while the table is empty.
     db.exec(`SELECT ${values}, ${where} FROM (SELECT 1) LEFT JOIN main.${quoteIdentifier(table)} ON 0`);
     // Check the existing rows for time-dependent values only if the schema change read the current time.
     if (currentTimeReadCount() > readsBefore) db.exec(`SELECT ${values} FROM main.${quoteIdentifier(table)} WHERE ${where}`);
   }
-  createGuardTriggers(db);
-  return result;
+  createGuardTriggers(db, changed.schema, changed.newTables);
+  return changed;
 };

@@ -3,9 +3,10 @@ export { drizzleClient } from './adapters/drizzle.js';
 export { type KyselyModule, kyselyDialect } from './adapters/kysely.js';
 export { type AdminResult, type DatabaseAdmin, importRemotely, type JsonSqlValue } from './admin/database-admin.js';
 export { type Exported, type ExportOptions, exportFile } from './admin/export-file.js';
-export { type Db, type Read, TransactionError, type Write } from './call-types.js';
 export type { Statement } from './driver-types.js';
-export { type NextSqliteOptions, Sqlite, type SqliteCalls, type SqliteOptions, sqlite } from './sqlite.js';
+export type { Db, Read, Write } from './legacy/call-types.js';
+export { type NextSqliteOptions, Sqlite, type SqliteCalls, type SqliteOptions, sqlite } from './legacy/sqlite.js';
+export { TransactionError } from './result-codes.js';
 export type {
   ImportProgress,
   ManualSqlTransaction,

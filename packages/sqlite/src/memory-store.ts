@@ -1,20 +1,15 @@
 import { StorageError } from '@synod/core';
-import { Database } from './database.js';
-import { CHECKPOINT_PREFIX, type DatabaseStore, type OpenArguments, type SnapshotReceiver } from './database-store.js';
+import type { Database } from './database.js';
+import { checkpointIn, type DatabaseStore, type Opener, type SnapshotReceiver, WAL_FLAG_OFFSETS } from './database-store.js';
 import type { Connection } from './driver-types.js';
 import { connect } from './load-driver.js';
 
 const CHUNK_BYTES = 64 * 1024;
-/**
- * Offsets of the two header bytes that mark a database as using a WAL, which in-memory databases do not support.
- * (https://www.sqlite.org/fileformat2.html#database_header)
- */
-const WAL_FLAG_OFFSETS = { first: 18, end: 20 };
 
 /** Keeps a database in memory. Used for simulations and for inspecting copies of a state. */
 export class MemoryDatabaseStore implements DatabaseStore {
-  create(...args: OpenArguments): Database {
-    return new Database(':memory:', ...args);
+  create<Db extends Database>(opener: Opener<Db>): Db {
+    return opener(':memory:');
   }
 
   pagesOf(db: Database): Iterable<Uint8Array> {
@@ -33,17 +28,14 @@ export class MemoryDatabaseStore implements DatabaseStore {
     const chunks: Uint8Array[] = [];
     return {
       add: (chunk) => chunks.push(chunk),
-      open: (...args) => {
-        if (
-          Buffer.from((chunks[0] ?? Buffer.alloc(0)).subarray(0, 64))
-            .toString('latin1')
-            .startsWith(CHECKPOINT_PREFIX)
-        )
+      open: (opener) => {
+        if (chunks[0] !== undefined && checkpointIn(chunks[0]) !== undefined)
           throw new StorageError(
             'STATE_ELSEWHERE',
             'this database is stored in its own files, in the directory "state" next to the log. Open them with any SQLite tool, or take a backup from a running node',
           );
-        return new Database(Buffer.concat(chunks).fill(1, WAL_FLAG_OFFSETS.first, WAL_FLAG_OFFSETS.end), ...args);
+        // An in-memory database cannot have a WAL.
+        return opener(Buffer.concat(chunks).fill(1, WAL_FLAG_OFFSETS.first, WAL_FLAG_OFFSETS.end));
       },
     };
   }

@@ -1,6 +1,5 @@
-import type { TransactionError } from './call-types.js';
 import type { Connection } from './driver-types.js';
-import { sqliteError } from './result-codes.js';
+import { sqliteError, type TransactionError } from './result-codes.js';
 import { blankCommentsAndQuoted } from './sql-text.js';
 
 /** Max steps for the recursive common table expressions of one statement. Unlike a time limit, a step count is the same on every node. */

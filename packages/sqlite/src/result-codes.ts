@@ -1,4 +1,12 @@
-import { TransactionError } from './call-types.js';
+import { SynodError } from '@synod/core';
+
+/**
+ * The error for a statement or transaction that failed and had no effect. `code` is SQLite's error code, such as
+ * `SQLITE_CONSTRAINT_UNIQUE`. If the function of a named write threw, it is the code of that error, or `THREW` if it has none.
+ */
+export class TransactionError extends SynodError {
+  override readonly name = 'TransactionError';
+}
 
 /** Names of SQLite's primary result codes, indexed by number. (https://www.sqlite.org/rescode.html) */
 const PRIMARY = [
@@ -54,7 +62,12 @@ const CONSTRAINTS = [
 ];
 
 /** Other extended result codes that this package needs to distinguish. */
-const EXTENDED: Readonly<Record<number, string>> = { 267: 'SQLITE_CORRUPT_VTAB', 779: 'SQLITE_CORRUPT_INDEX', 518: 'SQLITE_LOCKED_VTAB' };
+const EXTENDED: Readonly<Record<number, string>> = {
+  267: 'SQLITE_CORRUPT_VTAB',
+  779: 'SQLITE_CORRUPT_INDEX',
+  518: 'SQLITE_LOCKED_VTAB',
+  1034: 'SQLITE_IOERR_FSYNC',
+};
 
 /** Returns the name of a numeric result code, such as `SQLITE_CONSTRAINT_UNIQUE`. */
 export const codeOf = (result: number): string => {
@@ -63,9 +76,11 @@ export const codeOf = (result: number): string => {
   return EXTENDED[result] ?? `SQLITE_${primary}${more ? `_${more}` : ''}`;
 };
 
+export const errorCodeOf = (error: unknown): string => String((error as { readonly code?: unknown } | null | undefined)?.code);
+
 /** Creates a `TransactionError` for a problem that this package detects itself, with the code that SQLite uses for such a problem. */
 export const sqliteError = (
-  name: 'ERROR' | 'BUSY' | 'INTERRUPT' | 'TOOBIG' | 'MISUSE' | 'ABORT' | 'CONSTRAINT_FOREIGNKEY',
+  name: 'ERROR' | 'BUSY' | 'INTERRUPT' | 'TOOBIG' | 'MISUSE' | 'ABORT' | 'NOMEM' | 'FULL' | 'CONSTRAINT_FOREIGNKEY',
   message: string,
 ): TransactionError => new TransactionError(`SQLITE_${name}`, message);
 
@@ -76,5 +91,19 @@ export const sqliteError = (
 const LOCAL_FAILURE_CODES = /^SQLITE_(FULL|IOERR|CORRUPT(?!_VTAB)|NOTADB|BUSY|NOMEM|READONLY|CANTOPEN|PERM|PROTOCOL|INTERNAL)/;
 
 /** True if a SQLite error indicates a failure of this machine rather than a problem with the statement. */
-export const isLocalFailure = (error: unknown): boolean =>
-  LOCAL_FAILURE_CODES.test(String((error as { readonly code?: unknown } | null | undefined)?.code));
+export const isLocalFailure = (error: unknown): boolean => LOCAL_FAILURE_CODES.test(errorCodeOf(error));
+
+/**
+ * SQLite's codes for a lack of disk space, temporary space or memory. It reports an exceeded quota as an I/O error, and a missing temporary
+ * directory as that or as `CANTOPEN`. A failed sync is left out, because repeating it would hide lost pages.
+ */
+const SHORTAGE_CODES = /^SQLITE_(FULL|NOMEM|CANTOPEN|IOERR(?!_FSYNC))/;
+
+/** True if the same work may succeed once this machine has more space. */
+export const isShortage = (error: unknown): error is Error => SHORTAGE_CODES.test(errorCodeOf(error));
+
+/** True if the database file is corrupt. Other errors, such as a full disk, are no reason to abandon the file. */
+export const isCorruption = (error: unknown): error is Error => /^SQLITE_(CORRUPT|NOTADB)/.test(errorCodeOf(error));
+
+/** True for corruption that is specific to this node. A statement can also make a virtual table inconsistent, on every replica. */
+export const isLocalCorruption = (error: unknown): boolean => isCorruption(error) && isLocalFailure(error);

@@ -1,13 +1,14 @@
 import { digestText, extendDigest } from '@synod/core/consensus';
 import { digestOf, typedDigestOf } from './digest.js';
 import type { Connection } from './driver-types.js';
+import { selectTables } from './schema-catalog.js';
 import { quoteIdentifier, withoutQuotes } from './sql-text.js';
 
 /** Max number of arguments in one SQL function call. Every supported SQLite version accepts this many. */
 const MAX_ARGUMENTS = 100;
 
 const UNWATCHED_TABLES = `
-  SELECT name, wr FROM pragma_table_list
+  SELECT name, wr FROM TABLES
   WHERE schema = 'main' AND type = 'table' AND name NOT GLOB '_synod*' AND name NOT GLOB 'sqlite_*'
     AND name NOT IN (SELECT tbl_name FROM temp.sqlite_schema WHERE name GLOB '_synod_row_*')`;
 
@@ -75,10 +76,11 @@ export class RowChecksum {
 
   /**
    * Creates checksum triggers for the tables that have none. Call it after `guardRowids`, which skips tables that have a temporary trigger.
+   * `only` limits the search to these tables.
    */
-  watchTables(): void {
+  watchTables(only?: readonly string[]): void {
     const { db } = this;
-    for (const [table, isWithoutRowid] of db.prepare(UNWATCHED_TABLES).raw().all() as [string, number][]) {
+    for (const [table, isWithoutRowid] of selectTables(db, UNWATCHED_TABLES, only) as [string, number][]) {
       const columns = db.prepare('SELECT name, pk FROM pragma_table_info(?)').raw().all(table) as [name: string, pk: number][];
       const key = isWithoutRowid ? columns.filter(([, pk]) => pk > 0).map(([name]) => quoteIdentifier(name)) : ['_rowid_'];
       const stored = [...key, ...columns.map(([name]) => quoteIdentifier(name))].map((name) => `new.${name}`);

@@ -1,4 +1,5 @@
 import type { Connection } from './driver-types.js';
+import { selectTables } from './schema-catalog.js';
 import { quoteIdentifier } from './sql-text.js';
 
 /**
@@ -11,7 +12,7 @@ const ROWID_LIMIT = 2n ** 63n - 2n ** 32n;
  * recognized by its index.
  */
 const UNGUARDED_TABLES_SQL = `
-  SELECT t.name, c.name FROM pragma_table_list t, pragma_table_info(t.name) c
+  SELECT t.name, c.name FROM TABLES t, pragma_table_info(t.name) c
   WHERE t.schema = 'main' AND t.type = 'table' AND t.name NOT GLOB '_synod*' AND t.name NOT IN (SELECT tbl_name FROM temp.sqlite_schema WHERE type = 'trigger')
     AND c.pk = 1 AND NOT EXISTS (SELECT 1 FROM pragma_index_list(t.name) WHERE origin = 'pk')`;
 
@@ -28,10 +29,10 @@ export const rowidLimitCheck = (key: string): string =>
 /**
  * Creates triggers that reject rowids near the maximum, which a caller could insert like any other key. Past the maximum, SQLite picks
  * rowids at random, so nodes would diverge. With `AUTOINCREMENT` it reports a full disk instead, which would stop every node. Skips tables
- * that already have a temporary trigger.
+ * that already have a temporary trigger. `only` limits the search to these tables.
  */
-export const guardRowids = (db: Connection): void => {
-  for (const [table, key] of db.prepare(UNGUARDED_TABLES_SQL).raw().all() as [string, string][]) {
+export const guardRowids = (db: Connection, only?: readonly string[]): void => {
+  for (const [table, key] of selectTables(db, UNGUARDED_TABLES_SQL, only) as [string, string][]) {
     for (const event of ['BEFORE INSERT', 'AFTER INSERT', `AFTER UPDATE OF ${quoteIdentifier(key)}, rowid, oid, _rowid_`])
       db.exec(`
         CREATE TEMP TRIGGER _synod_${guards++} ${event} ON main.${quoteIdentifier(table)} WHEN new.${quoteIdentifier(key)} >= ${ROWID_LIMIT}

@@ -1,23 +1,29 @@
 import { digestText, extendDigest } from '@synod/core/consensus';
-import type { Connection } from './driver-types.js';
-import { stripCommentsAndQuoted } from './sql-text.js';
+import { memoized, type Schema } from './schema-catalog.js';
 
-/** Returns a digest of SQL text, ignoring comments, whitespace and semicolons. */
-export const sqlTextDigest = (sql: string): number =>
-  digestText(
-    stripCommentsAndQuoted(sql)
-      .replace(/[\s;]+/g, '')
-      .toLowerCase(),
-  );
+const COLUMNS_SQL = `SELECT name || ' ' || upper(type) || ' ' || "notnull" || ' ' || pk FROM pragma_table_xinfo(?) ORDER BY cid`;
 
-const COLUMNS_SQL = `
-  SELECT t.name || ' ' || c.name || ' ' || upper(c.type) || ' ' || c."notnull" || ' ' || c.pk
-  FROM sqlite_schema t, pragma_table_xinfo(t.name) c WHERE t.type = 'table' AND t.name <> '_synod_metadata' ORDER BY t.name, c.cid`;
-const NON_TABLE_OBJECTS_SQL = "SELECT type || ' ' || name FROM sqlite_schema WHERE type <> 'table' ORDER BY type, name";
+/** Describes each column of a table, or any other object by its name. */
+const linesOf = memoized(({ db, type, name }) => {
+  const texts =
+    type === 'table'
+      ? db
+          .prepare(COLUMNS_SQL)
+          .pluck()
+          .all(name)
+          .map((column) => `${name} ${column}`)
+      : [`${type} ${name}`];
+  return texts.map((text) => ({ text, digest: digestText(text) }));
+});
 
-/** Returns a digest of the schema (tables, indexes, views and triggers), independent of how the SQL that created it was written. */
-export const schemaDigest = (db: Connection, includes: (name: string) => boolean = () => true): number =>
-  [COLUMNS_SQL, NON_TABLE_OBJECTS_SQL]
-    .flatMap((sql) => db.prepare(sql).pluck().all() as string[])
-    .filter(includes)
-    .reduce((digest, text) => extendDigest(digest, digestText(text)), 0);
+/**
+ * Returns a digest of the schema (tables, indexes, views and triggers), independent of how the SQL that created it was written. Replicas
+ * compare it, so it must never change.
+ */
+export const schemaDigest = (schema: Schema, includes: (text: string) => boolean = () => true): number => {
+  const tables = schema.filter(({ type, name }) => type === 'table' && name !== '_synod_metadata');
+  let result = 0;
+  for (const object of [...tables, ...schema.filter(({ type }) => type !== 'table')])
+    for (const { text, digest } of linesOf(object)) if (includes(text)) result = extendDigest(result, digest);
+  return result;
+};

@@ -38,6 +38,17 @@ export const isEmpty = (sql: string): boolean => !/[^\s;]/.test(stripCommentsAnd
 
 export const isSchemaChange = (sql: string): boolean => /^[\s;]*(create|drop|alter|analyze|reindex)\b/i.test(stripCommentsAndQuoted(sql));
 
+const ROLLBACK = /\b((insert|update)\s+or|on\s+conflict)\s+rollback\b|\braise\s*\(\s*rollback\b/i;
+const DEFERRED_KEY = /(?<!\bnot\s+)\bdeferrable\s+initially\s+deferred\b/i;
+
+/** True if the SQL uses `ROLLBACK` as a conflict resolution or in `RAISE`. */
+export const usesRollback = (sql: string): boolean => ROLLBACK.test(stripCommentsAndQuoted(sql));
+
+export const hasDeferredKey = (sql: string): boolean => DEFERRED_KEY.test(stripCommentsAndQuoted(sql));
+
+/** Returns the first keyword of a statement in lower case, which determines its type. */
+export const verbOf = (sql: string): string => /^[\s;]*(\w*)/.exec(stripComments(sql))?.[1]?.toLowerCase() ?? '';
+
 const isPlain = (value: unknown): boolean =>
   typeof value === 'string' || typeof value === 'number' || value === null || ArrayBuffer.isView(value);
 

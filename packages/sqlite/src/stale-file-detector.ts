@@ -1,5 +1,6 @@
 import { closeSync, existsSync, openSync, readFileSync, readSync, rmSync, writeFileSync } from 'node:fs';
 import type { DatabaseFileHandles } from './database-file-handles.js';
+import { errorCodeOf } from './result-codes.js';
 
 // Detects a database file that was replaced by an older copy. SQLite applies a WAL to any file with the matching name, and an older file
 // then silently lacks the pages in between. So `N.sqlite-base` records the current WAL's salt, and the slot that the main file had reached
@@ -75,7 +76,12 @@ export class WalBase {
     if (salt === this.#salt) return;
     this.#salt = salt;
     const next = nextSlotIn(file);
-    if (next > 0) writeFileSync(`${path}-base`, `${salt} ${next}`);
+    try {
+      if (next > 0) writeFileSync(`${path}-base`, `${salt} ${next}`);
+    } catch (error) {
+      // On a full disk, do without the check until the next WAL. An empty or outdated record matches no WAL.
+      if (!/^(ENOSPC|EDQUOT)$/.test(errorCodeOf(error))) throw error;
+    }
   }
 
   onClose(): void {

@@ -1,41 +1,46 @@
-import { LOGGER, type MultiPaxosSettings, NODE_IDENTITY, RANDOM, SCHEDULER, StateMachinePart, WALL_CLOCK } from '@synod/core';
+import { LOGGER, NODE_IDENTITY, RANDOM, SCHEDULER, type StateMachine, StateMachinePart, WALL_CLOCK } from '@synod/core';
 import { STATE_MACHINE, STATE_MACHINES } from '@synod/core/consensus';
 import { STORAGE } from '@synod/core/storage';
-import type { DatabaseDefinition, EncodedReply, NamedCall, Reply } from './call-types.js';
+import type { DatabaseStore } from './database-store.js';
 import { DirectoryStore } from './directory-store.js';
 import { MemoryDatabaseStore } from './memory-store.js';
-import { CallSamples } from './pending-migration-check.js';
-import { SqliteMachine } from './state-machine.js';
+import { OfflineStore } from './offline-store.js';
+import type { EncodedReply, Reply } from './reply.js';
+import type { NodeServices } from './statements/local-replica.js';
 
-/**
- * Creates the dependency injection module (part) that provides a node's SQLite state machine. `definitions` lists all versions of the
- * database.
- */
-export const machinePart = (
+/** The place in which a machine runs. */
+export interface MachineHost {
+  readonly store: DatabaseStore;
+  /** Logs a warning for the operator. */
+  readonly warn: (message: string) => void;
+  /** Absent unless the machine is the replica of a running node. */
+  readonly services?: NodeServices;
+  /** The directory of a running node's database, if it is on disk. */
+  readonly directory?: string | undefined;
+}
+
+/** Creates the dependency injection module (part) that provides a node's SQLite state machine. */
+export const machinePart = <Command, Query>(
   name: string,
-  definitions: readonly [DatabaseDefinition, ...DatabaseDefinition[]],
-  { changedReplay }: MultiPaxosSettings,
-): StateMachinePart<NamedCall, EncodedReply | Reply, NamedCall, unknown> =>
+  create: (host: MachineHost) => StateMachine,
+): StateMachinePart<Command, EncodedReply | Reply, Query, unknown> =>
   new StateMachinePart(({ bind }) => {
     bind(STATE_MACHINE)
       .toDynamicValue((context) => {
-        const directory = context.get(STORAGE, { optional: true })?.stateDirectory;
+        const parent = context.get(STORAGE, { optional: true })?.stateDirectory;
+        const directory = parent && `${parent}/${name}`;
         const logger = context.get(LOGGER, { optional: true });
         const warn = (message: string): void => logger?.warn(`group ${name}: ${message}`);
-        const store = directory === undefined ? new MemoryDatabaseStore() : new DirectoryStore(`${directory}/${name}`, warn);
         const node = context.get(NODE_IDENTITY, { optional: true })?.self;
         const scheduler = context.get(SCHEDULER, { optional: true });
         const clock = context.get(WALL_CLOCK, { optional: true });
         const random = context.get(RANDOM, { optional: true });
-        // The node id, scheduler, clock and RNG are absent in a program that only reads a backup, since it runs no node.
-        const services = node !== undefined && scheduler && clock && random ? { node, scheduler, clock, random } : undefined;
-        const own = directory && `${directory}/${name}`;
-        // Store sample calls, which test upgraded write functions at startup, only if the database has a directory. An encrypted database
-        // has none, so the samples' plaintext arguments never reach the disk.
-        const samples = own ? new CallSamples(`${own}/samples.msgpack`, changedReplay === 'accept' ? [] : definitions) : undefined;
-        return new SqliteMachine(definitions, store, warn, services, samples) as never;
+        // The scheduler, clock and RNG are absent in a program that reads or restores a backup, since it runs no node.
+        if (node === undefined || !scheduler || !clock || !random) return create({ store: new OfflineStore(directory), warn });
+        const store = directory === undefined ? new MemoryDatabaseStore() : new DirectoryStore(directory, warn);
+        return create({ store, warn, services: { node, scheduler, clock, random }, directory });
       })
       .inSingletonScope();
     // In-memory copies of the state machine, for inspection and trial runs.
-    bind(STATE_MACHINES).toConstantValue({ create: () => new SqliteMachine(definitions, new MemoryDatabaseStore(), () => {}) as never });
+    bind(STATE_MACHINES).toConstantValue({ create: () => create({ store: new MemoryDatabaseStore(), warn: () => {} }) });
   });

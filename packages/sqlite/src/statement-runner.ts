@@ -1,34 +1,19 @@
 import { extendDigest } from '@synod/core/consensus';
-import { CallChecksum, unwatchedWriteTest } from './call-checksum.js';
 import { isSchemaStateless } from './connection-state-usage.js';
 import { makeFunctionsDeterministic, type SqlEnvironment } from './deterministic-functions.js';
-import { digestOf, statementDigest } from './digest.js';
+import { digestOf } from './digest.js';
 import { DraftSavepoints } from './draft-savepoints.js';
 import type { Connection, Statement } from './driver-types.js';
-import { prepareForCall } from './forbidden-sql.js';
-import { changeSchemaInCall, reloadSchema } from './migration.js';
-import { MAX_RECURSION_STEPS, RecursionLimit } from './recursion-limit.js';
-import { RedoLog } from './redo-log.js';
-import { isLocalFailure } from './result-codes.js';
+import { withGuardTriggers } from './guard-triggers.js';
+import { RecursionLimit } from './recursion-limit.js';
+import { isLocalCorruption } from './result-codes.js';
 import { RowChecksum } from './row-checksum.js';
+import { changedObjects, readSchema, reloadSchema, type Schema } from './schema-catalog.js';
 import { schemaDigest } from './schema-digest.js';
-import { CachedStatement, type DatabaseAccess } from './statement.js';
+import { verbOf } from './sql-text.js';
 
-const MAX_CACHED_STATEMENTS = 1000;
-
-export interface GuardedStatement {
-  readonly sql: string;
-  readonly isSchemaChange: boolean;
-  readonly values: readonly unknown[];
-  readonly moment: SqlEnvironment;
-  readonly maxSteps: number;
-}
-
-/** The database that owns a `StatementRunner`. The runner calls `giveUp` to stop it after a local failure, such as a full disk. */
-interface Host {
-  failure(): unknown;
-  giveUp(error: unknown): void;
-}
+/** Inspects the effect of a schema change, and throws to undo it. */
+export type SchemaCheck = (before: Schema, after: Schema) => void;
 
 /**
  * Runs user statements on a connection, with the checks that keep them deterministic and bounded, and maintains a digest of their writes.
@@ -36,181 +21,129 @@ interface Host {
 export class StatementRunner {
   /** Digest of all writes so far, in log order. */
   digest = 0;
-  /** Savepoints for tentative changes. Any other use of the connection rolls the changes back first. */
+  /** The transaction and savepoints of tentative changes. Any other write rolls the changes back first. */
   readonly drafts: DraftSavepoints;
-  readonly redo: RedoLog;
-  /**
-   * Prepared-statement cache. Cleared on schema changes, because a node that starts later could not prepare a statement for a dropped
-   * table.
-   */
-  readonly #statements = new Map<string, CachedStatement>();
-  readonly #recursion: RecursionLimit;
-  readonly #rowChecksum: RowChecksum;
+  readonly recursion: RecursionLimit;
+  readonly rowChecksum: RowChecksum;
   readonly #resetLastInsertStatement: Statement;
   readonly #flushStatements: readonly Statement[];
   #isFormat8 = false;
-  #isFormat9 = false;
-  #mayWriteUnwatched: ((sql: string) => boolean) | undefined;
   #schemaEpoch = 0;
-  #isStateless: boolean | undefined;
+  /** The schema as last read, and whether it is still current. */
+  #catalog: { readonly schema: Schema; isCurrent: boolean; isStateless?: boolean } = { schema: [], isCurrent: false };
   #defersKeys = false;
   /** The time and randomness that SQL functions use while `run` executes a statement. */
   #sqlEnvironment: SqlEnvironment | undefined;
 
+  /** `environment` applies outside `run`. `onCorruption` stops the database. */
   constructor(
-    private readonly db: Connection,
+    readonly connection: Connection,
     environment: () => SqlEnvironment,
-    private readonly host: Host,
+    private readonly onCorruption: (error: unknown) => void,
   ) {
-    this.#recursion = new RecursionLimit(db);
-    this.#rowChecksum = new RowChecksum(db);
-    this.redo = new RedoLog(environment);
-    makeFunctionsDeterministic(db, () => this.#sqlEnvironment ?? this.redo.environment);
-    db.exec('CREATE TEMP TABLE _synod_zero (id INTEGER PRIMARY KEY)');
-    this.#resetLastInsertStatement = db.prepare('REPLACE INTO temp._synod_zero VALUES (0)');
-    this.#flushStatements = [db.prepare('SAVEPOINT flush'), db.prepare('RELEASE flush')];
-    this.drafts = new DraftSavepoints(db, this);
+    this.recursion = new RecursionLimit(connection);
+    this.rowChecksum = new RowChecksum(connection);
+    makeFunctionsDeterministic(connection, () => this.#sqlEnvironment ?? environment());
+    connection.exec('CREATE TEMP TABLE _synod_zero (id INTEGER PRIMARY KEY)');
+    this.#resetLastInsertStatement = connection.prepare('REPLACE INTO temp._synod_zero VALUES (0)');
+    this.#flushStatements = [connection.prepare('SAVEPOINT flush'), connection.prepare('RELEASE flush')];
+    this.drafts = new DraftSavepoints(connection, this);
   }
 
-  /** A counter that increases whenever the schema may have changed. */
+  /** A counter that increases whenever the schema may have changed. Prepared statements are valid for one epoch. */
   get schemaEpoch(): number {
     return this.#schemaEpoch;
   }
 
+  get schema(): Schema {
+    if (!this.#catalog.isCurrent) this.#catalog = { schema: readSchema(this.connection, this.#catalog.schema), isCurrent: true };
+    return this.#catalog.schema;
+  }
+
   /** True if no part of the schema depends on connection state left by earlier transactions, such as `last_insert_rowid()`. */
   get isSchemaStateless(): boolean {
-    this.#isStateless ??= isSchemaStateless(this.db);
-    return this.#isStateless;
+    const { schema } = this;
+    this.#catalog.isStateless ??= isSchemaStateless(schema);
+    return this.#catalog.isStateless;
   }
 
-  get connection(): Pick<Connection, 'prepare'> {
-    return this.db;
-  }
-
-  /** True if the rules of log format 8 apply: rows are checksummed instead of statements, and recursion is limited. */
+  /** True if the rules of log format 8 apply, which checksum the written rows. SQL statements always run under them. */
   get isFormat8(): boolean {
     return this.#isFormat8;
   }
 
   useFormat8(): void {
-    this.#rowChecksum.watchTables();
-    this.#statements.clear();
+    this.rowChecksum.watchTables();
+    this.schemaChanged();
     this.#isFormat8 = true;
   }
 
-  /** True if the rules of log format 9 apply: named writes and migrations have a complete checksum. Named writes also need `useFormat8`. */
-  get isFormat9(): boolean {
-    return this.#isFormat9;
-  }
-
-  set isFormat9(isOn: boolean) {
-    if (isOn !== this.#isFormat9) this.#statements.clear();
-    this.#isFormat9 = isOn;
-  }
-
-  #checksumOf(sql: string): CallChecksum | undefined {
-    if (!this.#isFormat9) return undefined;
-    this.#mayWriteUnwatched ??= unwatchedWriteTest(this.db);
-    return new CallChecksum(sql, this.#mayWriteUnwatched(sql));
-  }
-
-  /** Returns the cached prepared statement for this SQL, preparing it on first use. */
-  readonly #prepared = (sql: string): CachedStatement => {
-    if (this.host.failure() !== undefined) throw this.host.failure();
-    this.#recursion.remaining = MAX_RECURSION_STEPS;
-    this.redo.startStatement();
-    let prepared = this.#statements.get(sql);
-    if (prepared === undefined) {
-      prepared = new CachedStatement(prepareForCall(this.db, sql, this.#isFormat8), sql, this.#checksumOf(sql));
-      // Bound the cache: a caller that inlines values in its SQL produces a new statement each time.
-      if (this.#statements.size >= MAX_CACHED_STATEMENTS) this.#statements.clear();
-      this.#statements.set(sql, prepared);
-    }
-    this.#rowChecksum.startStatement(prepared.checksum === undefined ? 'untyped' : 'typed');
-    return prepared;
-  };
-
-  readonly readAccess: DatabaseAccess = { prepared: this.#prepared, onIteratorOpened: (sql) => this.#statements.delete(sql) };
-  readonly writeAccess: DatabaseAccess = {
-    prepared: this.#prepared,
-    onWrite: (prepared, values, how, result) => {
-      const changes = how === 'run' ? (result as ReturnType<Statement['run']>).changes : 0;
-      if (prepared.checksum !== undefined) this.#addToDigest(prepared.checksum.ofSuccess(values, this.#rowChecksum));
-      else if (this.#isFormat8) this.#checksumWrite(values, changes > 0);
-      else this.digest = extendDigest(this.digest, statementDigest(prepared.digest, values, how, result));
-      this.redo.add(prepared, values, Array.isArray(result) ? result.length : changes);
-    },
-    changing: (sql, run) => this.#changeSchema(sql, run),
-    threw: (error, failed) => {
-      // Mark the redo log as incomplete: a failed `OR FAIL` statement keeps the rows that it has already changed, and only successful
-      // statements are recorded.
-      this.redo.invalidate();
-      if (failed?.prepared.readonly === false) this.#addToDigest(failed.prepared.checksum?.ofFailure(failed.values) ?? 0);
-      if (!this.db.inTransaction || isLocalFailure(error)) this.host.giveUp(error);
-    },
-  };
-
-  /** Adds the last statement's rows to the digest, by the rule of log format 8. */
-  #checksumWrite(values: readonly unknown[], hasChanges: boolean): void {
-    // Virtual tables have no checksum triggers, so fall back to a digest of the bound values.
-    this.#addToDigest(this.#rowChecksum.value || (hasChanges ? digestOf(values) : 0));
-  }
-
-  #addToDigest(digest: number): void {
-    if (digest === 0) return;
-    if (this.drafts.isOpen) this.drafts.checksums.push(digest);
-    else this.digest = extendDigest(this.digest, digest);
-  }
-
-  /**
-   * Keeps this node's uncommitted speculative changes if they are exactly those of the log entry with this id, and adds them to the digest
-   * of all writes. Returns true if so, in which case the entry needs no replay.
-   */
-  adoptDraft(entry: string): boolean {
-    const checksums = this.drafts.adopt(entry);
-    if (checksums !== undefined) this.digest = checksums.reduce(extendDigest, this.digest);
-    return checksums !== undefined;
-  }
-
-  /** After a failed call has rolled back the shared SQLite transaction, repeats the writes of the earlier write function calls in it. */
-  redoEarlierCalls(): void {
+  /** Runs one SQL statement with its time, randomness and limit on recursion. */
+  run<T>(environment: SqlEnvironment, maxSteps: number, run: () => T): T {
+    this.recursion.remaining = maxSteps;
+    this.#sqlEnvironment = environment;
+    this.rowChecksum.startStatement('untyped');
     try {
-      this.redo.redoEarlierCalls((statement, values, environment) => {
-        this.#recursion.remaining = Number.POSITIVE_INFINITY;
-        this.#sqlEnvironment = environment;
-        statement.as('raw', false)[statement.reader ? 'all' : 'run'](...values);
-      });
+      return run();
+    } catch (error) {
+      if (isLocalCorruption(error)) this.onCorruption(error);
+      throw error;
     } finally {
       this.#sqlEnvironment = undefined;
     }
   }
 
-  #changeSchema<T>(sql: string, run: () => T): T {
-    const result = this.withSchemaChange(sql, () => changeSchemaInCall(this.db, run));
-    if (!this.#isFormat8) return result;
-    // Reload the schema, because the connection may cache `ANALYZE` statistics that the file no longer has. A restarted node would then
-    // choose other query plans, and return rows in another order.
-    if (this.db.prepare("SELECT 1 FROM sqlite_schema WHERE name = 'sqlite_stat1'").get() !== undefined) reloadSchema(this.db);
-    // Exclude the statistics tables, because which ones ANALYZE creates depends on the driver.
-    this.#rowChecksum.add(schemaDigest(this.db, (name) => !name.startsWith('sqlite_stat')));
-    return result;
+  /** Adds the last statement's rows to the digest. */
+  checksumWrite(values: readonly unknown[], hasChanges: boolean): void {
+    // Virtual tables have no checksum triggers, so fall back to a digest of the bound values.
+    this.addToDigest(this.rowChecksum.value || (hasChanges ? digestOf(values) : 0));
   }
 
-  /** Runs `change`, which executes `sql`, and keeps the checksum triggers in sync with the schema. */
-  withSchemaChange<T>(sql: string, change: () => T): T {
-    this.#schemaChanged();
+  addToDigest(digest: number): void {
+    if (digest === 0) return;
+    if (this.drafts.isOpen) this.drafts.checksums.push(digest);
+    else this.digest = extendDigest(this.digest, digest);
+  }
+
+  /** Calls `run`, which executes the schema-changing statement `sql`, and updates the triggers. If anything throws, nothing changes. */
+  changeSchema<T>(sql: string, run: () => T, check?: SchemaCheck): T {
+    const db = this.connection;
+    const before = this.schema;
+    this.schemaChanged();
+    db.exec('SAVEPOINT change');
     try {
-      this.#rowChecksum.unwatchTables(sql);
-      return change();
+      this.rowChecksum.unwatchTables(sql);
+      const { result, schema, newTables } = withGuardTriggers(db, () => {
+        const result = run();
+        const { schema } = this;
+        check?.(before, schema);
+        // A CREATE leaves the existing tables and their triggers as they are, unless it mentions ALTER.
+        const onlyAdds = verbOf(sql) === 'create' && !/\balter\b/i.test(sql);
+        const newTables = onlyAdds
+          ? changedObjects(schema, before).flatMap(({ type, name }) => (type === 'table' ? [name] : []))
+          : undefined;
+        return { result, schema, newTables };
+      });
+      if (!this.#isFormat8) return result;
+      this.rowChecksum.watchTables(newTables);
+      // Reload the schema, because the connection may cache `ANALYZE` statistics that the file no longer has. A restarted node would then
+      // choose other query plans, and return rows in another order.
+      if (schema.some(({ name }) => name === 'sqlite_stat1')) reloadSchema(db);
+      // Exclude the statistics tables, because which ones ANALYZE creates depends on the driver.
+      this.rowChecksum.add(schemaDigest(schema, (text) => !text.startsWith('sqlite_stat')));
+      return result;
+    } catch (error) {
+      if (db.inTransaction) db.exec('ROLLBACK TO change');
+      this.schemaChanged();
+      throw error;
     } finally {
-      if (this.#isFormat8) this.#rowChecksum.watchTables();
+      if (db.inTransaction) db.exec('RELEASE change');
     }
   }
 
-  #schemaChanged(): void {
+  schemaChanged(): void {
     this.#schemaEpoch++;
-    this.#isStateless = this.#mayWriteUnwatched = undefined;
-    this.#statements.clear();
+    this.#catalog.isCurrent = false;
   }
 
   /**
@@ -226,28 +159,8 @@ export class StatementRunner {
   }
 
   schemaRolledBack(): void {
-    this.#schemaChanged();
-    reloadSchema(this.db);
-  }
-
-  /**
-   * Runs one SQL statement, for a read, a speculative transaction or the replay of a log entry. Applies the statement's recursion limit,
-   * time and randomness, and checksums the rows that it writes.
-   */
-  run<Result extends { readonly rowsAffected: number }>(statement: GuardedStatement, run: () => Result): Result {
-    this.#recursion.remaining = statement.maxSteps;
-    this.#sqlEnvironment = statement.moment;
-    this.#rowChecksum.startStatement('untyped');
-    try {
-      const result = statement.isSchemaChange ? this.#changeSchema(statement.sql, run) : run();
-      this.#checksumWrite(statement.values, result.rowsAffected > 0);
-      return result;
-    } catch (error) {
-      if (isLocalFailure(error)) this.host.giveUp(error);
-      throw error;
-    } finally {
-      this.#sqlEnvironment = undefined;
-    }
+    this.schemaChanged();
+    reloadSchema(this.connection);
   }
 
   /** Flushes the writes that FTS5 buffers until the next savepoint. Flushing can change `last_insert_rowid()` and `changes()`. */
@@ -261,7 +174,7 @@ export class StatementRunner {
   }
 
   deferKeys(isOn: boolean): void {
-    if (isOn !== this.#defersKeys) this.db.exec(`PRAGMA defer_foreign_keys = ${Number(isOn)}`);
+    if (isOn !== this.#defersKeys) this.connection.exec(`PRAGMA defer_foreign_keys = ${Number(isOn)}`);
     this.#defersKeys = isOn;
   }
 }

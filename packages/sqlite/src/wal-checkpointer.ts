@@ -4,7 +4,7 @@ import type { DatabaseFileHandles } from './database-file-handles.js';
 import { driverModule } from './load-driver.js';
 
 /** Number of pending WAL frames that triggers a checkpoint. A restart after a crash reads the whole WAL. */
-const CHECKPOINT_THRESHOLD_FRAMES = 4096;
+export const CHECKPOINT_THRESHOLD_FRAMES = 4096;
 /**
  * Thresholds for starting the final WAL checkpoint pass, which blocks calls: at most `frames` WAL frames remain, or writes arrive so fast
  * that a pass fails to cut the backlog to the fraction `shrinks`.
@@ -20,8 +20,8 @@ type Frames = DatabaseFileHandles['frames'];
 const pendingFrames = ({ count, moved }: Frames): number => count - moved;
 
 type Task = 'move' | 'begin anew' | 'close';
-/** The checkpoint worker's reply: `moved` once a pass has copied WAL frames into the database file, or an error. */
-type CheckpointReply = 'moved' | { readonly message: string; readonly code: unknown };
+/** The checkpoint worker's reply: `moved` once a pass has copied WAL frames into the database file, `full` if they did not fit, or an error. */
+type CheckpointReply = 'moved' | 'full' | { readonly message: string; readonly code: unknown };
 
 /**
  * Source of the checkpoint worker, which opens the database with the same driver as the node.
@@ -63,7 +63,9 @@ const WORKER_SOURCE = `
   parentPort.on('message', (task) => {
     try {
       tasks[task]();
-    } catch ({ message, code }) {
+    } catch ({ message, code, errcode }) {
+      // A write that did not fit leaves the WAL intact, and can be repeated.
+      if (code === 'SQLITE_FULL' || errcode === 13) return parentPort.postMessage('full');
       const writer = db;
       try {
         db = open(true);
@@ -86,6 +88,8 @@ export class WalCheckpointer {
   /** The WAL frame counters at the start of the last checkpoint pass. */
   #framesAtPassStart = { count: 0, moved: 0 };
   #pausedUntil = 0;
+  /** True if the final pass waits for the next commit, because it would have rolled back a draft. */
+  #isFinalPassDue = false;
   #isStopped = false;
 
   constructor(
@@ -97,9 +101,21 @@ export class WalCheckpointer {
 
   /** Called after each commit. Starts a checkpoint if enough frames are pending. */
   onCommit(): void {
+    if (this.#isFinalPassDue) return this.#startFinalPass();
     if (this.#isCheckpointing || this.#isStopped || performance.now() < this.#pausedUntil) return;
     const { frames } = this.file;
     if (pendingFrames(frames) >= CHECKPOINT_THRESHOLD_FRAMES) this.#startPass(frames);
+  }
+
+  /** The length of the WAL, or 0 if this checkpointer no longer resets it. */
+  get walFrames(): number {
+    return this.#isStopped ? 0 : this.file.frames.count;
+  }
+
+  /** Starts a checkpoint unless one is running, however few frames are pending. */
+  checkpointNow(): void {
+    if (this.#isFinalPassDue) this.#startFinalPass();
+    else if (!this.#isCheckpointing && !this.#isStopped && !this.db.isLentToCheckpointer) this.#startPass(this.file.frames);
   }
 
   /** Stops the worker, and calls `onClosed` once the worker has no files open. */
@@ -134,7 +150,7 @@ export class WalCheckpointer {
     }
     const { frames } = this.file;
     const pending = pendingFrames(frames);
-    if (pending > FINAL_PASS_THRESHOLDS.frames && frames.moved === this.#framesAtPassStart.moved) {
+    if (checkpointReply === 'full' || (pending > FINAL_PASS_THRESHOLDS.frames && frames.moved === this.#framesAtPassStart.moved)) {
       this.#isCheckpointing = false;
       this.#pausedUntil = performance.now() + READER_WAIT_MS.pause;
     } else if (pending > FINAL_PASS_THRESHOLDS.frames && pending <= pendingFrames(this.#framesAtPassStart) * FINAL_PASS_THRESHOLDS.shrinks)
@@ -143,10 +159,13 @@ export class WalCheckpointer {
   }
 
   #startFinalPass(): void {
+    this.#isFinalPassDue = !this.#isStopped && this.db.runner.drafts.isOpen;
+    if (this.#isFinalPassDue || this.#isStopped) return;
     try {
       this.db.lendToCheckpointer();
     } catch {
-      // The commit failed, perhaps on a full disk. The next call rethrows the error, and the node shuts down in an orderly way.
+      // The commit failed. The database reports that itself, and retries if the disk is full.
+      this.#isCheckpointing = false;
       return;
     }
     this.#postTask('begin anew');

@@ -4,16 +4,16 @@ import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Worker } from 'node:worker_threads';
 import { NodeDisk } from '@synod/storage-file';
-import type { Database } from '../../../packages/sqlite/dist/database.js';
-import { INITIAL_SCHEMA_ENVIRONMENT } from '../../../packages/sqlite/dist/deterministic-functions.js';
 import { DirectoryStore } from '../../../packages/sqlite/dist/directory-store.js';
+import type { NamedWriteDatabase } from '../../../packages/sqlite/dist/legacy/named-write-database.js';
 import { connect } from '../../../packages/sqlite/dist/load-driver.js';
 import { MemoryDatabaseStore } from '../../../packages/sqlite/dist/memory-store.js';
+import { openerOf } from '../../sqlite/execute.js';
 import { done } from '../../support/storage.js';
 import type { Workload } from '../workload.js';
 
 const STATE = 'a/state/shop';
-const OPEN_ARGUMENTS = ['CREATE TABLE items (id INTEGER PRIMARY KEY, data BLOB)', () => INITIAL_SCHEMA_ENVIRONMENT] as const;
+const opener = openerOf('CREATE TABLE items (id INTEGER PRIMARY KEY, data BLOB)');
 
 /** A checkpoint, after which the node may truncate its log; or the end of a pass of the thread that copies the WAL into the database. */
 type Acknowledgment = { readonly file: string; readonly rows: number } | 'WAL copied';
@@ -21,7 +21,7 @@ type Acknowledgment = { readonly file: string; readonly rows: number } | 'WAL co
 /** The number of rows in each database file, or the reason why the file is unusable. */
 type State = ReadonlyMap<string, number | string>;
 
-const insert = (db: Database, rows: number): void => {
+const insert = (db: NamedWriteDatabase, rows: number): void => {
   for (let i = 0; i < rows; i++) {
     const fail = (error: unknown): never => assert.fail(error as Error);
     db.call(
@@ -46,14 +46,18 @@ const rowsIn = (path: string): number | string => {
 };
 
 const storeWorkload = (
-  script: (store: DirectoryStore, checkpoint: (db: Database) => Promise<void>, acknowledge: (event: 'WAL copied') => void) => Promise<void>,
+  script: (
+    store: DirectoryStore,
+    checkpoint: (db: NamedWriteDatabase) => Promise<void>,
+    acknowledge: (event: 'WAL copied') => void,
+  ) => Promise<void>,
 ): Workload<Acknowledgment, State> => ({
   async run(directory, acknowledge) {
     // The node's storage creates the data directory durably.
     const disk = new NodeDisk(join(directory, 'a'));
     await done(disk.lock());
     const store = new DirectoryStore(join(directory, STATE));
-    const checkpoint = async (db: Database): Promise<void> => {
+    const checkpoint = async (db: NamedWriteDatabase): Promise<void> => {
       const [file, rows] = Buffer.from(store.onDisk.checkpoint(db)).toString().split(' ').slice(2);
       await store.onDisk.sync();
       acknowledge({ file: `${file}.sqlite`, rows: Number(rows) });
@@ -76,7 +80,7 @@ const storeWorkload = (
 });
 
 export const sqliteStoreWorkload = storeWorkload(async (store, checkpoint) => {
-  const db = store.create(...OPEN_ARGUMENTS);
+  const db = store.create(opener);
   for (let round = 0; round < 2; round++) {
     insert(db, 2);
     await checkpoint(db);
@@ -87,16 +91,16 @@ export const sqliteStoreWorkload = storeWorkload(async (store, checkpoint) => {
 
 export const sqliteSnapshotWorkload: Workload<Acknowledgment, State> = {
   ...storeWorkload(async (store, checkpoint) => {
-    const old = store.create(...OPEN_ARGUMENTS);
+    const old = store.create(opener);
     insert(old, 1);
     await checkpoint(old);
     const donor = new MemoryDatabaseStore();
-    const source = donor.create(...OPEN_ARGUMENTS);
+    const source = donor.create(opener);
     insert(source, 5);
     const receiver = store.receiveSnapshot();
     // Mark the file as a WAL database, as a donor on disk does. SQLite would otherwise convert it, and sync it in doing so.
     receiver.add(Buffer.concat([...donor.pagesOf(source)]).fill(2, 18, 20));
-    const db = receiver.open(...OPEN_ARGUMENTS);
+    const db = receiver.open(opener);
     old.close();
     await checkpoint(db);
     db.close();
@@ -108,7 +112,7 @@ export const sqliteSnapshotWorkload: Workload<Acknowledgment, State> = {
 };
 
 /** Inserts rows until the thread that copies the WAL has started. Resolves to that thread after its first pass. */
-const fillWal = async (db: Database): Promise<Worker> => {
+const fillWal = async (db: NamedWriteDatabase): Promise<Worker> => {
   const started = once(process, 'worker');
   insert(db, 12);
   const [worker] = (await started) as [Worker];
@@ -118,7 +122,7 @@ const fillWal = async (db: Database): Promise<Worker> => {
 };
 
 export const walResetWorkload = storeWorkload(async (store, checkpoint) => {
-  const db = store.create(...OPEN_ARGUMENTS);
+  const db = store.create(opener);
   insert(db, 2);
   await checkpoint(db);
   const worker = await fillWal(db);
@@ -130,7 +134,7 @@ export const walResetWorkload = storeWorkload(async (store, checkpoint) => {
 
 export const walReaderWorkload: Workload<Acknowledgment, State> = {
   ...storeWorkload(async (store, checkpoint, acknowledge) => {
-    const db = store.create(...OPEN_ARGUMENTS);
+    const db = store.create(opener);
     insert(db, 2);
     await checkpoint(db);
     // The reader keeps the thread from reaching the end of the WAL, so SQLite itself does not sync the database file.

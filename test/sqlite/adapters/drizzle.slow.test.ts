@@ -72,3 +72,30 @@ test('Drizzle migrates once from three nodes, and runs queries, batches and nest
   });
   expect(await names).toEqual([{ name: 'ada' }, { name: 'ben' }]);
 });
+
+test('a write through the database from inside a transaction fails at once, and concurrent ones from outside wait', async () => {
+  const { cluster, clients } = await virtualClients(shop);
+  await clients[0].execute('CREATE TABLE users (id integer PRIMARY KEY, name text, token text, avatar blob)');
+  const db = drizzle(drizzleClient(clients[0]));
+  const [mistaken, outside] = await Promise.allSettled([
+    db.transaction(async () => {
+      await cluster.sleep(100);
+      await db.insert(users).values({ name: 'stray' });
+    }),
+    cluster.sleep(50).then(() => db.insert(users).values({ name: 'outside' })),
+  ]);
+  expect([mistaken, outside]).toMatchObject([{ reason: { cause: { code: 'SQLITE_MISUSE' } } }, { status: 'fulfilled' }]);
+  expect(await db.select({ name: users.name }).from(users)).toEqual([{ name: 'outside' }]);
+});
+
+test('migrations are recognized whatever the text of their record, and refused without a record', async () => {
+  const [db] = (await virtualClients(shop)).clients;
+  await db.batch(['CREATE TABLE "done ""x" (created_at, hash)', 'CREATE TABLE runs (n)']);
+  const client = drizzleClient<{ migrate(statements: readonly object[]): Promise<unknown> }>(db);
+  const change = { sql: 'INSERT INTO runs VALUES (1)', args: [] };
+  const record = { sql: 'with r as (select ?, ?) replace into main.[done "x] select * from r', args: [7, 'hash'] };
+  for (let i = 0; i < 2; i++) await client.migrate([change, record]);
+  for (const unknown of [[change], [record, change], [change, { sql: 'INSERT INTO runs VALUES (?)', args: [7] }]])
+    await expect(client.migrate(unknown)).rejects.toThrow('records its migrations in an unknown way');
+  expect((await db.execute('SELECT * FROM runs')).values).toEqual([[1]]);
+});

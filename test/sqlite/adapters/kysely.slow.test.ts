@@ -41,6 +41,8 @@ test('Kysely migrates once from three nodes, introspects, and runs transactions 
     throw new Error('mine');
   });
   await expect(failing).rejects.toThrow('mine');
+  const stray = a.transaction().execute(() => a.deleteFrom('users').execute());
+  await expect(stray).rejects.toMatchObject({ code: 'SQLITE_MISUSE' });
   const read = b.transaction().setAccessMode('read only');
   expect(await read.execute((inner) => inner.selectFrom('users').select('name').execute())).toEqual([{ name: 'ada' }, { name: 'ben' }]);
 });

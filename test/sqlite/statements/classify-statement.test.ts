@@ -15,6 +15,11 @@ test.each([
   ['vacuum;', { kind: 'vacuum' }],
   ['savepoint sp0', { kind: 'savepoint', name: 'sp0' }],
   ['ROLLBACK TRANSACTION TO SAVEPOINT "A b"', { kind: 'rollback to', name: 'a b' }],
+  ['SAVEPOINT größe', { kind: 'savepoint', name: 'größe' }],
+  ['WITH t AS (SELECT 1 AS éupdate) SELECT * FROM t', { kind: 'read' }],
+  ['PRAGMA schema_version', { kind: 'read' }],
+  ['PRAGMA optimize = 0x10002', { kind: 'optimize' }],
+  ['PRAGMA legacy_alter_table = ON', { kind: 'legacy alter', isOn: true }],
   ['RELEASE sp0', { kind: 'release', name: 'sp0' }],
 ])('%s is planned as %o', (sql, plan) => {
   expect(planOf(sql)).toEqual(plan);
@@ -30,9 +35,9 @@ test.each([
   'PRAGMA recursive_triggers = ON',
   'PRAGMA journal_mode = DELETE',
   'EXPLAIN PRAGMA foreign_keys = OFF',
-  'SELECT * FROM pragma_optimize',
-  'DELETE FROM "_synod"',
-  'CREATE TEMP TABLE t (id)',
+  'PRAGMA wal_checkpoint',
+  'PRAGMA schema_version = 1',
+  'PRAGMA user_version = 1; PRAGMA foreign_keys = OFF',
   'INSERT OR ROLLBACK INTO items VALUES (1)',
   "SELECT '\ud800'",
 ])('%j is refused', (sql) => {

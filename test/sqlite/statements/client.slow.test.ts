@@ -36,12 +36,12 @@ describe.each(['on disk', 'in memory'])('a database %s', (where) => {
     const db = await started();
     const RANDOM = "INSERT INTO items (name) VALUES (hex(randomblob(8)) || unixepoch('subsec') || last_insert_rowid()) RETURNING name";
     const seen = await db.transaction(async (tx) => {
-      const first = await tx.execute(RANDOM);
+      const first = await tx.execute(RANDOM.replace(' || last_insert_rowid()', ''));
       await tx.execute('SELECT random()');
-      await expect(tx.execute('INSERT OR FAIL INTO items VALUES (7, 7), (1, 1)')).rejects.toMatchObject(
+      await expect(tx.execute('INSERT INTO items VALUES (7, random()), (1, 1)')).rejects.toMatchObject(
         coded('SQLITE_CONSTRAINT_PRIMARYKEY'),
       );
-      // This read needs the connection, and sees nothing of the transaction.
+      // This read sees nothing of the transaction.
       expect(await names(db)).toEqual([]);
       const second = await tx.execute(RANDOM);
       return [...first.values, ...second.values].flat();
@@ -112,20 +112,36 @@ describe.each(['on disk', 'in memory'])('a database %s', (where) => {
     ]);
   });
 
-  test('a transaction that waits for its own database times out, and the next writer proceeds', async () => {
+  test('a write through the database from inside a transaction fails at once, and one from outside waits', async () => {
     const db = await started();
-    let inner: Promise<unknown> | undefined;
-    const stuck = db.transaction(
-      async (tx) => {
-        inner = db.execute(ADD, ['inner']);
+    for (const stray of [() => db.execute(ADD, ['inner']), () => db.transaction(() => {})]) {
+      const mistaken = db.transaction(async (tx) => {
         await tx.execute(ADD, ['outer']);
-        await inner;
-      },
-      { timeout: 50 },
-    );
+        await names(db);
+        await stray();
+      });
+      const [outcome] = await Promise.allSettled([mistaken, db.execute('DELETE FROM items WHERE 0')]).then((all) => {
+        expect(all[1].status).toBe('fulfilled');
+        return all;
+      });
+      expect(outcome).toMatchObject({ reason: { ...coded('SQLITE_MISUSE'), message: expect.stringContaining('(tx) instead of db') } });
+    }
+    let afterwards: Promise<unknown> | undefined;
+    await db.transaction(async (tx) => {
+      afterwards = db.execute(ADD, ['not awaited']);
+      await tx.execute(ADD, ['first']);
+    });
+    await afterwards;
+    expect(await names(db)).toEqual(['first', 'not awaited']);
+  });
+
+  test('a transaction that reaches its timeout is rolled back, and the next writer proceeds', async () => {
+    const db = await started();
+    const stuck = db.transaction((tx) => tx.execute(ADD, ['stuck']).then(() => new Promise(() => {})), { timeout: 50 });
+    const next = db.execute(ADD, ['next']);
     await expect(stuck).rejects.toMatchObject({ ...coded('SQLITE_ABORT'), message: expect.stringContaining('50 ms') });
-    await inner;
-    expect(await names(db)).toEqual(['inner']);
+    await next;
+    expect(await names(db)).toEqual(['next']);
   });
 
   test('a transaction beyond the size of an entry is refused with the limit, and large ones in a row are not', async () => {
@@ -214,7 +230,7 @@ describe.each(['on disk', 'in memory'])('a database %s', (where) => {
   });
 
   test('a read-only transaction refuses writes', async () => {
-    // On disk, a read-only transaction runs in a worker thread, which needs real time.
+    // On disk, a read-only transaction runs in a child process, which needs real time.
     const db = where === 'on disk' ? (await startOnDisk(shop))[0].of(shop) : await started();
     await db.batch([ITEMS.replace('TABLE', 'TABLE IF NOT EXISTS'), "INSERT INTO items VALUES (1, x'01')"], LONG_DEADLINE);
     const read = db.transaction(
@@ -229,16 +245,9 @@ describe.each(['on disk', 'in memory'])('a database %s', (where) => {
   });
 });
 
-test('SQL that another node might not understand, or that never ends, does not reach the log', async () => {
+test('a recursion that never ends does not reach the log', async () => {
   const db = (await startVirtual([shop], { onDisk: true })).node('a').of(shop);
-  await db.batch([ITEMS, 'CREATE TABLE soundex (id)', 'DELETE FROM items WHERE id IN (SELECT id FROM items LIMIT 1)']);
-  const others = [
-    'INSERT INTO soundex VALUES (sqlite_compileoption_get(1))',
-    'DELETE FROM items LIMIT 1',
-    'ALTER TABLE items ALTER name SET NOT NULL',
-  ];
-  for (const sql of [...others, 'CREATE VIEW pages AS SELECT * FROM dbstat'])
-    await expect(db.execute(sql)).rejects.toThrow('every supported SQLite');
+  await db.execute(ITEMS);
   const endless = 'WITH n(i) AS (SELECT 1 UNION ALL SELECT i FROM n) DELETE FROM items WHERE id IN n';
   await expect(db.execute(endless)).rejects.toMatchObject(coded('SQLITE_INTERRUPT'));
 });

@@ -66,11 +66,29 @@ test('a file that cannot be imported whole is refused before anything is written
     'u has text that is not valid': "CREATE TABLE u AS SELECT CAST(x'6100e9' AS TEXT) AS after_nul",
     'reserves for the full-text table t': 'CREATE TABLE t_content (body); CREATE VIRTUAL TABLE t USING fts5(body, content = t_content)',
     'are reserved': 'CREATE TABLE _synod_notes (body)',
+    'the table t cannot be used here: SQLite accepts no row': "CREATE TABLE t (born CHECK (born < date('now')))",
+    'the view open cannot be used': 'CREATE TABLE t (state); CREATE VIEW open AS SELECT * FROM t WHERE state = "open"',
+    'the trigger second cannot be used': `
+      CREATE TABLE t (state);
+      CREATE TRIGGER first AFTER INSERT ON t BEGIN SELECT 1; END;
+      CREATE TRIGGER second AFTER UPDATE OF state ON t BEGIN SELECT function_of_the_application(); END`,
     'write ABORT': 'CREATE TABLE t (id UNIQUE ON CONFLICT ROLLBACK)',
   };
   for (const [message, sql] of Object.entries(refusals)) await expect(db.importFile(fileWith(sql))).rejects.toThrow(message);
   await expect(db.importFile(join(folder, 'missing'))).rejects.toMatchObject({ code: 'SQLITE_CANTOPEN' });
   expect((await db.execute('PRAGMA table_info(t)')).rows).toEqual([]);
+});
+
+test('indexes are built after the rows, even one that a foreign key needs', async () => {
+  const path = fileWith(`
+    CREATE TABLE users (name); CREATE UNIQUE INDEX by_name ON users (name); CREATE TABLE orders (user REFERENCES users (name));
+    INSERT INTO users VALUES ('ada'); INSERT INTO orders VALUES ('ada')`);
+  const [a, b] = (await virtualClients(shop)).clients;
+  const target = importTargetOf(a as unknown as ImportClient, 1_000_000);
+  const kinds: string[] = [];
+  await importFile(path, { ...target, send: (request) => target.send(request).then(() => void kinds.push(request.kind)) });
+  expect(kinds).toEqual(['begin', 'rows', 'rows', 'index', 'finish']);
+  await expect(b.execute('DELETE FROM users')).rejects.toMatchObject({ code: 'SQLITE_CONSTRAINT_FOREIGNKEY' });
 });
 
 test('full-text tables are imported with their options', async () => {

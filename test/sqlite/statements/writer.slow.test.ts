@@ -1,4 +1,4 @@
-import { StoppedError } from '@synod/core';
+import { StoppedError, type UnknownOutcomeError } from '@synod/core';
 import { type SqlClient, sqliteDatabase } from '@synod/sqlite';
 import { beforeAll, expect, test } from 'vitest';
 import { LONG_DEADLINE } from '../../support/single-node.js';
@@ -41,6 +41,27 @@ test('when the holder of the write turn stops, its transaction fails and the oth
   await expect(c.execute('DELETE FROM accounts')).rejects.toBeInstanceOf(StoppedError);
   await a.execute('UPDATE accounts SET balance = balance + 5');
   expect(await balances(a)).toEqual([5, 5, 5]);
+});
+
+test('each write of a batch has its own deadline, and the outcome of an expired one can be retrieved', async () => {
+  const { cluster } = await virtualClients(bank);
+  const leader = cluster.leader();
+  const db = cluster.node(leader).of(bank);
+  await db.batch(ACCOUNTS);
+  await cluster.sleep(500);
+  for (const id of cluster.running) if (id !== leader) cluster.pause(id, 2000);
+  const pay = (id: number, deadline: number) => db.execute('UPDATE accounts SET balance = balance + 1 WHERE id = ?', [id], { deadline });
+  const [hasty, patient] = [pay(0, 200).catch((error: unknown) => error), pay(1, 60_000)];
+  const expired = (await Promise.race([hasty, cluster.sleep(300)])) as UnknownOutcomeError;
+  expect(expired).toMatchObject({ code: 'UNKNOWN_OUTCOME' });
+  await expect(expired.retry({ deadline: 100 })).rejects.toMatchObject({ code: 'UNKNOWN_OUTCOME' });
+  await patient;
+  // The log may have refused the batch after a change of leader. Then only the patient write has run again.
+  const paid = await expired.retry().then(
+    () => 1,
+    () => 0,
+  );
+  expect(await balances(db)).toEqual([paid, 1, 0]);
 });
 
 test('every node reports the holder of the write turn', async () => {

@@ -1,9 +1,8 @@
 import { sqliteError } from '../result-codes.js';
 import type { SqlClient, SqlStatement, SqlTransaction } from '../statements/api.js';
+import { TransactionScope } from '../statements/transaction-scope.js';
 import type { SqlResult } from '../statements/values.js';
-
-/** The statement with which Drizzle's migrator ends each migration. Its second argument identifies the migration. */
-const RECORD_MIGRATION = /^INSERT INTO (".+") \("hash", "created_at"\) VALUES\(\?, \?\)$/;
+import { isBatchOfMigrations, migrateOnce } from './drizzle-migrations.js';
 
 /** Converts a result into a libSQL result set, whose rows are objects that can also be read as arrays. */
 const resultSet = ({ columns, rows, values, rowsAffected, lastInsertRowid }: SqlResult) => ({
@@ -22,24 +21,6 @@ const executeOn =
   async ({ sql, args }: SqlStatement) =>
     resultSet(await target.execute(sql, args));
 
-/**
- * Runs migrations, skipping any that are already applied. Drizzle selects the pending migrations before its transaction, so another node
- * may have applied some of them since.
- */
-const migrateOnce = async (tx: SqlTransaction, statements: readonly SqlStatement[]) => {
-  const results: ReturnType<typeof resultSet>[] = [];
-  let first = 0;
-  for (const [i, { sql, args }] of statements.entries()) {
-    const [, table] = RECORD_MIGRATION.exec(sql) ?? [];
-    if (table === undefined && i < statements.length - 1) continue;
-    const [, createdAt] = table === undefined ? [] : (args as readonly number[]);
-    const isApplied = table !== undefined && (await tx.execute(`SELECT 1 FROM ${table} WHERE created_at = ?`, [createdAt])).rows.length > 0;
-    for (const statement of statements.slice(first, i + 1)) results.push(await executeOn(tx)(isApplied ? { sql: '' } : statement));
-    first = i + 1;
-  }
-  return results;
-};
-
 const clientOf = (target: SqlClient | SqlTransaction): SqlClient => {
   if ('begin' in target) return target;
   throw sqliteError(
@@ -49,21 +30,33 @@ const clientOf = (target: SqlClient | SqlTransaction): SqlClient => {
 };
 
 /**
- * Adapts the database to the client interface that `drizzle-orm/libsql` takes: `drizzle(drizzleClient(node.of(shop)))`. It has only the
+ * Adapts the database to the client interface that `drizzle-orm/libsql` takes: `drizzle({ client: drizzleClient(node.of(shop)) })`. It has only the
  * methods that Drizzle calls. `timeout` is the max total time in ms for all pending migrations, 60,000 by default. Given a transaction,
  * such as a read-only one, it runs single queries in that transaction.
  */
-export const drizzleClient = <Client = never>(db: SqlClient | SqlTransaction, migrations: { readonly timeout?: number } = {}): Client =>
-  ({
+export const drizzleClient = <Client = never>(db: SqlClient | SqlTransaction, migrations: { readonly timeout?: number } = {}): Client => {
+  const migrate = async (statements: readonly SqlStatement[]) => {
+    if (statements.length === 0) return [];
+    const { timeout = 60_000 } = migrations;
+    const results = await clientOf(db).transaction((tx) => migrateOnce(tx, statements), { foreignKeys: false, timeout, deadline: timeout });
+    return results.map(resultSet);
+  };
+  const begin = async (scope: TransactionScope) => {
+    const tx = await clientOf(db).begin();
+    const end = (how: 'commit' | 'rollback') => (): Promise<void> => {
+      scope.close();
+      return tx[how]();
+    };
+    return { execute: executeOn(tx), commit: end('commit'), rollback: end('rollback') };
+  };
+  return {
     execute: executeOn(db),
-    batch: async (statements: readonly SqlStatement[]) => (await clientOf(db).batch(statements)).map(resultSet),
-    migrate: async (statements: readonly SqlStatement[]) => {
-      if (statements.length === 0) return [];
-      const { timeout = 60_000 } = migrations;
-      return clientOf(db).transaction((tx) => migrateOnce(tx, statements), { foreignKeys: false, timeout, deadline: timeout });
+    batch: async (statements: readonly SqlStatement[]) =>
+      isBatchOfMigrations(statements) ? migrate(statements) : (await clientOf(db).batch(statements)).map(resultSet),
+    migrate,
+    transaction: () => {
+      const scope = new TransactionScope(db);
+      return scope.enterAfter(begin(scope));
     },
-    transaction: async () => {
-      const tx = await clientOf(db).begin();
-      return { execute: executeOn(tx), commit: tx.commit, rollback: tx.rollback };
-    },
-  }) as Client;
+  } as Client;
+};

@@ -1,6 +1,7 @@
 import { sqliteError } from '../result-codes.js';
 import { quoteIdentifier } from '../sql-text.js';
 import type { ManualSqlTransaction, SqlClient, SqlTransactionOptions } from '../statements/api.js';
+import { TransactionScope } from '../statements/transaction-scope.js';
 import type { SqlValue } from '../statements/values.js';
 
 interface CompiledQuery {
@@ -28,6 +29,7 @@ export interface KyselyModule<Adapter, Compiler, Tables> {
 /** A Kysely connection. It is cheap to create, because it holds no resource other than the current transaction. */
 class Connection {
   tx: ManualSqlTransaction | undefined;
+  #scope: TransactionScope | undefined;
 
   constructor(private readonly db: SqlClient) {}
 
@@ -41,10 +43,19 @@ class Connection {
     yield await this.executeQuery<Row>(query);
   }
 
+  begin(options: SqlTransactionOptions): Promise<void> {
+    this.#scope = options.readOnly === true ? undefined : new TransactionScope(this.db);
+    const started = this.db.begin(options).then((tx) => {
+      this.tx = tx;
+    });
+    return this.#scope?.enterAfter(started) ?? started;
+  }
+
   async end(how: 'commit' | 'rollback'): Promise<void> {
     const { tx } = this;
     // Forget the transaction before ending it, so that the rollback that Kysely calls after a failed commit does nothing.
     this.tx = undefined;
+    this.#scope?.close();
     await tx?.[how]();
   }
 
@@ -59,9 +70,8 @@ const driverOf = (db: SqlClient, options: SqlTransactionOptions) => ({
   destroy: async (): Promise<void> => {},
   acquireConnection: async (): Promise<Pick<Connection, 'executeQuery' | 'streamQuery'>> => new Connection(db),
   releaseConnection: (connection: object): Promise<void> => (connection as Connection).end('rollback'),
-  beginTransaction: async (connection: object, { accessMode }: { readonly accessMode?: string }): Promise<void> => {
-    (connection as Connection).tx = await db.begin({ ...options, readOnly: accessMode === 'read only' });
-  },
+  beginTransaction: (connection: object, { accessMode }: { readonly accessMode?: string }): Promise<void> =>
+    (connection as Connection).begin({ ...options, readOnly: accessMode === 'read only' }),
   commitTransaction: (connection: object): Promise<void> => (connection as Connection).end('commit'),
   rollbackTransaction: (connection: object): Promise<void> => (connection as Connection).end('rollback'),
   savepoint: (connection: object, name: string): Promise<void> => (connection as Connection).control(`SAVEPOINT ${quoteIdentifier(name)}`),

@@ -1,12 +1,10 @@
 import { msgpack } from '@synod/core';
-import type { ImportProgress, SqlClient } from '../statements/api.js';
+import type { ImportProgress } from '../statements/api.js';
 import { planOf } from '../statements/classify-statement.js';
-import type { StatementLog } from '../statements/client.js';
+import type { StatementClient } from '../statements/client.js';
 import { importFile } from '../statements/import-file.js';
-import { type ImportClient, type ImportRequest, importTargetOf } from '../statements/import-target.js';
-import { awaitLocalReplica } from '../statements/read-barrier.js';
-import { SnapshotReader } from '../statements/snapshot-reader.js';
-import { asTransactionError, encodeArguments, type RawResult } from '../statements/values.js';
+import { type ImportRequest, importTargetOf } from '../statements/import-target.js';
+import type { RawResult } from '../statements/values.js';
 
 /**
  * Dependency injection token under which each database registers a `(node: Node) => DatabaseAdmin` factory. `@synod/operator` declares the
@@ -55,16 +53,17 @@ export class DatabaseAdmin {
   constructor(
     readonly name: string,
     readonly maxBytes: number,
-    private readonly node: string,
-    private readonly client: SqlClient & ImportClient,
-    private readonly log: StatementLog,
+    private readonly client: StatementClient,
   ) {}
 
-  /** Runs the statements as one transaction. A single read runs in a reader thread, unless the database is in memory. */
+  /** Runs the statements as one transaction. A single read runs in a reader process, unless the database is in memory. */
   async execute(statements: readonly string[], foreignKeys: boolean): Promise<readonly AdminResult[]> {
     const [sql = ''] = statements;
     const kind = statements.length === 1 ? planOf(sql).kind : undefined;
-    if (kind === 'read') return adminResults([await this.#read(sql)]);
+    if (kind === 'read')
+      return adminResults([
+        await this.client.readTruncated(sql, { maxBytes: MAX_RESULT_BYTES, rowBytes: 0, valueBytes: VALUE_OVERHEAD_BYTES }),
+      ]);
     if (kind === 'vacuum') return adminResults([await this.client.execute(sql)]);
     const requests = statements.map((each) => ({ sql: each, bigints: true }));
     return adminResults(await this.client.batch(requests, { foreignKeys }));
@@ -73,23 +72,6 @@ export class DatabaseAdmin {
   /** Runs one step of a file import that another process sent with `importRemotely`. */
   import(request: Uint8Array): Promise<void> {
     return importTargetOf(this.client, this.maxBytes).send(importCodec.decode(request));
-  }
-
-  async #read(sql: string): Promise<RawResult> {
-    const db = (await awaitLocalReplica(this.log, this.node, { consistency: 'linearizable' }))?.database();
-    if (db?.path === undefined) return this.client.execute(sql, [], { bigints: true });
-    db.commit();
-    const reader = await SnapshotReader.open(db.path);
-    try {
-      return await reader.read(
-        { sql, values: encodeArguments(), bigints: true },
-        { maxBytes: MAX_RESULT_BYTES, valueBytes: VALUE_OVERHEAD_BYTES },
-      );
-    } catch (error) {
-      throw asTransactionError(error);
-    } finally {
-      await reader.close();
-    }
   }
 }
 

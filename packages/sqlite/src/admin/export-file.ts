@@ -2,18 +2,16 @@ import { randomBytes } from 'node:crypto';
 import { closeSync, existsSync, fsyncSync, openSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { backupPieces } from '@synod/core';
-import { TransactionError } from '../call-types.js';
 import { syncDirectory } from '../database-file-handles.js';
+import { WAL_FLAG_OFFSETS } from '../database-store.js';
 import { connect, sqliteVersion } from '../load-driver.js';
-import { sqliteError } from '../result-codes.js';
+import { sqliteError, TransactionError } from '../result-codes.js';
 import { quoteIdentifier } from '../sql-text.js';
 import { withTransactionErrors } from '../statements/convert-driver-errors.js';
 import { IMPORT_MARKER_TABLE } from '../statements/import-target.js';
 
 /** The magic bytes at the start of every SQLite database file. (https://www.sqlite.org/fileformat2.html#database_header) */
 const FILE_MAGIC = Buffer.from('SQLite format 3\0');
-/** Offsets of the two header bytes that mark a database as using a WAL. */
-const WAL_FLAG_OFFSETS = { first: 18, end: 20 };
 
 /** Options of `exportFile`. */
 export interface ExportOptions {
@@ -103,6 +101,8 @@ const stripReplicaTables = (path: string): void => {
   try {
     // The exported file is deleted if this cleanup fails, so it needs no rollback journal on disk.
     db.pragma('journal_mode = MEMORY');
+    // Earlier releases accepted checks that read the current time, which SQLite itself cannot evaluate.
+    db.pragma('ignore_check_constraints = ON');
     const verdict = db.pragma('quick_check(1)', { simple: true });
     if (verdict !== 'ok') throw fileError('CORRUPT', `the database is damaged: ${verdict}. Export from another node or backup`);
     const tables = db.prepare("SELECT name FROM sqlite_schema WHERE type = 'table'").pluck().all() as string[];

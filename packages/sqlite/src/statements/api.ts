@@ -25,7 +25,7 @@ export interface SqlTransactionOptions extends SubmitOptions {
   readonly timeout?: number;
   /** If false, foreign key actions are disabled and the keys are checked only at the end. A migration that rebuilds a table needs this. */
   readonly foreignKeys?: boolean;
-  /** If true, the transaction reads a snapshot in a worker thread and does not block writers. */
+  /** If true, the transaction reads a snapshot in a child process and does not block writers. */
   readonly readOnly?: boolean;
 }
 
@@ -68,7 +68,7 @@ export interface SqlClient {
   execute<Row = Record<string, unknown>>(sql: string, args?: SqlArguments, options?: SqlExecuteOptions): Promise<SqlResult<Row>>;
   /** Runs the statements as one transaction. */
   batch(statements: readonly (string | SqlStatement)[], options?: Omit<SqlTransactionOptions, 'readOnly'>): Promise<SqlResult[]>;
-  /** Runs a transaction by calling `run` once. Commits if `run` resolves, and rolls back if it rejects. */
+  /** Runs a transaction by calling `run` once. Commits if `run` resolves, and rolls back if it rejects. Inside it, write through `tx`. */
   transaction<T>(run: (tx: SqlTransaction) => T | Promise<T>, options?: SqlTransactionOptions): Promise<T>;
   /** Starts a manual transaction, for libraries that commit and roll back themselves. */
   begin(options?: SqlTransactionOptions): Promise<ManualSqlTransaction>;

@@ -1,5 +1,5 @@
 import { ConfigurationError, type LogClient, type QueryOptions } from '@synod/core';
-import { localEnvironment } from '../deterministic-functions.js';
+import { firstValueFrom, timer } from 'rxjs';
 import { sqliteError } from '../result-codes.js';
 import type {
   ManualSqlTransaction,
@@ -12,13 +12,17 @@ import type {
   SqlTransactionOptions,
 } from './api.js';
 import { planOf } from './classify-statement.js';
+import type { Request } from './compiled-statement.js';
+import { withTransactionErrors } from './convert-driver-errors.js';
 import type { BARRIER, Entry } from './entry.js';
-import { Executor, type Request } from './executor.js';
 import { importFile } from './import-file.js';
 import { importTargetOf } from './import-target.js';
+import type { LocalReplica } from './local-replica.js';
 import { awaitLocalReplica } from './read-barrier.js';
-import { SnapshotReader } from './snapshot-reader.js';
-import { endedError, type Job, timeoutError } from './transaction-job.js';
+import type { ResultLimit } from './result-limit.js';
+import { SnapshotTransaction } from './snapshot-transaction.js';
+import { endedError, type Job, strayWriteError } from './transaction-job.js';
+import { TransactionScope } from './transaction-scope.js';
 import { asTransactionError, emptyResult, encodeArguments, type RawResult, type SqlArguments, type SqlResult, withRows } from './values.js';
 import { LEASE_MS, nodeOf } from './write-lease-state.js';
 import { Writer, type WriterOptions } from './writer.js';
@@ -83,10 +87,11 @@ export class StatementClient implements SqlClient {
   ) {}
 
   async execute<Row>(sql: string, args?: SqlArguments, options: SqlExecuteOptions = {}): Promise<SqlResult<Row>> {
-    const { kind } = planOf(sql);
+    const plan = planOf(sql);
+    const { kind } = plan;
     const request = requestOf(sql, args, options);
     if (kind === 'read') return withRows((await this.#read([request], options))[0] as RawResult);
-    if (kind !== 'write' && kind !== 'vacuum' && kind !== 'nothing' && kind !== 'keys off')
+    if ('name' in plan || kind === 'defer keys' || (kind === 'legacy alter' && plan.isOn))
       throw sqliteError('MISUSE', `this statement needs a transaction: ${sql}`);
     const limits = limitsOf(options);
     const [result = emptyResult()] = await (kind === 'vacuum'
@@ -102,9 +107,16 @@ export class StatementClient implements SqlClient {
     return results.map((result) => withRows(result));
   }
 
-  async transaction<T>(run: (tx: SqlTransaction) => T | Promise<T>, options: SqlTransactionOptions = {}): Promise<T> {
-    const { execute, commit, rollback, outcome } = await this.#begin(options);
-    (async () => run({ execute }))().then(commit, rollback);
+  transaction<T>(run: (tx: SqlTransaction) => T | Promise<T>, options: SqlTransactionOptions = {}): Promise<T> {
+    return this.#transaction(run, options, false);
+  }
+
+  async #transaction<T>(run: (tx: SqlTransaction) => T | Promise<T>, options: SqlTransactionOptions, skipsKeyCheck: boolean): Promise<T> {
+    const { execute, commit, rollback, outcome } = await this.#begin(options, skipsKeyCheck);
+    const scope = options.readOnly === true ? undefined : new TransactionScope(this);
+    const result = scope?.enterAfter(Promise.resolve()).then(() => run({ execute })) ?? (async () => run({ execute }))();
+    if (scope !== undefined) Promise.race([result, outcome]).then(scope.close, scope.close);
+    result.then(commit, rollback);
     return outcome as Promise<T>;
   }
 
@@ -132,13 +144,25 @@ export class StatementClient implements SqlClient {
     return importFile(path, importTargetOf(this, this.options.maxBytes), onProgress);
   }
 
-  /** Runs the statements as one transaction in which foreign keys are neither enforced nor checked. Only for imports. */
-  batchUnchecked(statements: readonly SqlStatement[]): Promise<unknown> {
-    const limits = { ...limitsOf({ foreignKeys: false, timeout: DEFAULT_TIMEOUT_MS, deadline: LONG_TIMEOUT_MS }), skipsKeyCheck: true };
+  /** Runs a transaction in which foreign keys are neither enforced nor checked. Only for imports. */
+  transactionUnchecked(run: (tx: SqlTransaction) => Promise<void>): Promise<void> {
+    return this.#transaction(run, { foreignKeys: false, deadline: LONG_TIMEOUT_MS }, true);
+  }
+
+  /** Like `transactionUnchecked`, for a list of statements. */
+  batchUnchecked(statements: readonly SqlStatement[], deadline = LONG_TIMEOUT_MS): Promise<unknown> {
+    const limits = { ...limitsOf({ foreignKeys: false, timeout: DEFAULT_TIMEOUT_MS, deadline }), skipsKeyCheck: true };
     return this.#write(
       statements.map(({ sql, args }) => requestOf(sql, args)),
       limits,
     );
+  }
+
+  /** Runs an operator's read in a reader process if the database is a file, and there stops reading at the limit. */
+  async readTruncated(sql: string, limit: ResultLimit): Promise<RawResult> {
+    const { replica } = await this.#barrier({});
+    if (replica.database().path === undefined) return this.execute(sql, [], { bigints: true });
+    return (await readInProcess(replica, [requestOf(sql, [], { bigints: true })], LONG_TIMEOUT_MS, limit))[0] as RawResult;
   }
 
   async status(): Promise<SqlStatus> {
@@ -164,31 +188,42 @@ export class StatementClient implements SqlClient {
   }
 
   async #read(requests: readonly Request[], options: QueryOptions): Promise<RawResult[]> {
-    const db = (await this.#barrier(options)).replica.database();
+    const { replica } = await this.#barrier(options);
+    const { reader } = replica.database();
     try {
-      return db.read(() => requests.map((request) => Executor.of(db).run(request, 'read', localEnvironment())));
+      return reader.read(requests) ?? readInProcess(replica, requests, Math.min(options.deadline ?? LONG_TIMEOUT_MS, MAX_DELAY_MS));
     } catch (error) {
       throw asTransactionError(error);
     }
   }
 
+  /**
+   * Refuses a write from inside one of this client's transactions, which would wait for that transaction. A write that the transaction does
+   * not await may go ahead, if the transaction ends in this turn of the event loop.
+   */
+  async #refuseStray(scope: TransactionScope): Promise<void> {
+    await firstValueFrom(timer(0, (this.#writer as Writer).replica.services.scheduler));
+    if (scope.isOpen) throw strayWriteError();
+  }
+
   #write(requests: readonly Request[], limits: Limits): Promise<RawResult[]> {
     const writer = this.#writer;
     if (writer === undefined) return this.#attach(limits.deadlineMs).then(() => this.#write(requests, limits));
+    const scope = TransactionScope.enclosing(this);
+    if (scope !== undefined) return this.#refuseStray(scope).then(() => this.#write(requests, limits));
     return new Promise((resolve, reject) => writer.enqueue(jobOf(limits, true, runAll(requests), resolve as Job['resolve'], reject)));
   }
 
-  async #begin(options: SqlTransactionOptions): Promise<TransactionHandle> {
-    const limits = limitsOf(options);
+  async #begin(options: SqlTransactionOptions, skipsKeyCheck = false): Promise<TransactionHandle> {
+    const limits = { ...limitsOf(options), skipsKeyCheck };
     const { readOnly = false } = options;
     if (readOnly) {
-      const db = (await this.#barrier({ deadline: limits.deadlineMs })).replica.database();
+      const { replica } = await this.#barrier({ deadline: limits.deadlineMs });
       // Read from a WAL snapshot if the database is a file. An in-memory one has no WAL, so its read-only transactions take the write lock.
-      if (db.path !== undefined) {
-        db.commit();
-        return snapshotTransaction(await SnapshotReader.open(db.path), limits.timeoutMs);
-      }
+      if (replica.database().path !== undefined) return handleOf(await openSnapshot(replica, limits.deadlineMs, limits.timeoutMs));
     }
+    const scope = TransactionScope.enclosing(this);
+    if (scope !== undefined) await this.#refuseStray(scope);
     const writer = this.#writer ?? (await this.#attach(limits.deadlineMs));
     return new Promise((onStarted, onFailed) => {
       const outcome: Promise<unknown> = new Promise((resolve, reject) => {
@@ -229,39 +264,25 @@ const runAll =
     }
   };
 
-const snapshotTransaction = (reader: SnapshotReader, timeoutMs: number): TransactionHandle => {
-  let closedBy: (() => unknown) | undefined;
-  let end: (settle: () => unknown, reason?: () => unknown) => void = () => {};
-  const outcome = new Promise((resolve) => {
-    // Limit the snapshot's lifetime, because an open snapshot prevents the WAL from being reset.
-    const timer = setTimeout(
-      () =>
-        end(
-          () => Promise.reject(timeoutError(timeoutMs)),
-          () => timeoutError(timeoutMs),
-        ),
-      timeoutMs,
-    );
-    end = (settle, reason = endedError) => {
-      if (closedBy !== undefined) return;
-      closedBy = reason;
-      clearTimeout(timer);
-      void reader.close();
-      resolve(settle());
-    };
-  });
-  // Suppress the unhandled rejection of a transaction that times out. The application sees the timeout on its next call to the transaction.
-  outcome.catch(() => {});
-  return {
-    execute: async (sql, args, options) => {
-      if (closedBy !== undefined) throw closedBy();
-      requireRead(sql);
-      return withRows(
-        await reader.read(requestOf(sql, args, options)).catch((error: unknown) => Promise.reject(asTransactionError(error))),
-      );
-    },
-    commit: (value) => end(() => value),
-    rollback: (error) => end(() => Promise.reject(error)),
-    outcome,
-  };
+const openSnapshot = (replica: LocalReplica, deadlineMs: number, timeoutMs: number): Promise<SnapshotTransaction> =>
+  withTransactionErrors(async () => new SnapshotTransaction(await replica.readers.open(replica.database(), deadlineMs), timeoutMs));
+
+const readInProcess = async (
+  replica: LocalReplica,
+  requests: readonly Request[],
+  timeoutMs: number,
+  truncateAt?: ResultLimit,
+): Promise<RawResult[]> => {
+  const tx = await openSnapshot(replica, Math.max(timeoutMs, DEFAULT_DEADLINE_MS), timeoutMs);
+  return Promise.all(requests.map((request) => tx.read(request, truncateAt))).finally(() => tx.commit(undefined));
 };
+
+const handleOf = (tx: SnapshotTransaction): TransactionHandle => ({
+  execute: async (sql, args, options) => {
+    requireRead(sql);
+    return withRows(await tx.read(requestOf(sql, args, options)));
+  },
+  commit: tx.commit,
+  rollback: tx.rollback,
+  outcome: tx.outcome,
+});

@@ -1,9 +1,8 @@
 import { extendDigest } from '@synod/core/consensus';
 import type { Database } from '../database.js';
 import { sqliteVersion } from '../load-driver.js';
-import { isLocalFailure } from '../result-codes.js';
+import { errorCodeOf, isLocalFailure } from '../result-codes.js';
 import { type Entry, unpackTransactions } from './entry.js';
-import { Executor } from './executor.js';
 
 /** A transaction that succeeded on the node that first ran it, but failed on this replica. `index` is its position in the log entry. */
 export interface SkippedTransaction {
@@ -16,9 +15,8 @@ export interface SkippedTransaction {
  * versions, only a constraint violation shows that, because other errors may come from SQL that this version lacks.
  */
 const provesDivergence = ({ sqlite }: Entry, error: unknown): boolean => {
-  const code = String((error as { readonly code?: unknown } | null | undefined)?.code);
-  if (sqlite === undefined || isLocalFailure(error)) return false;
-  return code.startsWith(sqlite === sqliteVersion() ? 'SQLITE_' : 'SQLITE_CONSTRAINT');
+  if (sqlite === undefined) return false;
+  return errorCodeOf(error).startsWith(sqlite === sqliteVersion() ? 'SQLITE_' : 'SQLITE_CONSTRAINT');
 };
 
 const without = (entry: Entry, skipped: readonly SkippedTransaction[], end = entry.transactions.length): Entry => ({
@@ -34,22 +32,21 @@ const without = (entry: Entry, skipped: readonly SkippedTransaction[], end = ent
  * failure throws.
  */
 export const replayEntry = (db: Database, entry: Entry): readonly SkippedTransaction[] => {
-  const executor = Executor.of(db);
-  const { runner, uncommittedEntries } = db;
+  const { executor, runner, uncommittedEntries } = db;
   const skipped: SkippedTransaction[] = [];
   for (const [index, transaction] of unpackTransactions(entry).entries()) {
     const { digest } = runner;
     try {
       executor.replay(transaction);
     } catch (cause) {
+      if (isLocalFailure(cause)) throw cause;
       if (uncommittedEntries === undefined || !provesDivergence(entry, cause)) {
         const advice = 'If the SQLite of this node is older than that of the others, update it';
         throw new Error(`a logged statement failed on this replica: ${(cause as Error).message}. ${advice}`, { cause });
       }
       // Skip the failed transaction by rolling everything back and redoing the earlier ones. A savepoint instead would slow down every
       // entry.
-      db.restartTransaction();
-      for (const earlier of [...uncommittedEntries, without(entry, skipped, index)].flatMap(unpackTransactions)) executor.replay(earlier);
+      db.restartTransaction([...uncommittedEntries, without(entry, skipped, index)]);
       runner.digest = extendDigest(digest, index + 1);
       skipped.push({ index, error: cause as Error });
     }

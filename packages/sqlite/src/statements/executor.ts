@@ -1,68 +1,85 @@
 import { mayExposeCounters } from '../connection-state-usage.js';
-import type { Database } from '../database.js';
 import type { SqlEnvironment } from '../deterministic-functions.js';
-import type { DriverStatement } from '../driver-types.js';
-import { hasDeferredKey } from '../forbidden-sql.js';
-import { MAX_RECURSION_STEPS, withRecursionLimit } from '../recursion-limit.js';
+import { MAX_RECURSION_STEPS } from '../recursion-limit.js';
 import { sqliteError } from '../result-codes.js';
-import { isSchemaChange, Placeholders } from '../sql-text.js';
+import { memoized } from '../schema-catalog.js';
+import { hasDeferredKey } from '../sql-text.js';
+import { StatementCache } from '../statement-cache.js';
+import type { StatementRunner } from '../statement-runner.js';
+import { CompiledStatement, type Request } from './compiled-statement.js';
 import type { LoggedTransaction } from './entry.js';
+import { checkSchemaChange, type StatementTraits } from './statement-checks.js';
 import { statementEnvironment } from './transaction-environment.js';
-import { decodeArguments, type RawResult } from './values.js';
+import type { RawResult } from './values.js';
 
-const MAX_CACHED_STATEMENTS = 1000;
+/** The usual values of the connection settings that a logged transaction changes around one of its statements. */
+export const DEFAULT_SETTINGS = { legacy_alter_table: 0, analysis_limit: 0 } as const;
 
-interface CompiledStatement {
-  readonly statement: DriverStatement;
-  readonly placeholders: Placeholders;
-  readonly columns: readonly string[];
-  readonly isSchemaChange: boolean;
-  hasBigInts: boolean;
+/** A statement that has passed its checks, with its arguments. */
+export interface CheckedStatement {
+  readonly request: Request;
+  readonly compiled: CompiledStatement;
+  readonly bound: readonly unknown[];
+  readonly traits: StatementTraits;
 }
 
-/** A statement with its encoded arguments. */
-export interface Request {
-  readonly sql: string;
-  readonly values: Uint8Array;
-  readonly bigints: boolean;
-}
+const isDeferredTable = memoized(({ type, sql }) => type === 'table' && hasDeferredKey(sql));
 
-const executors = new WeakMap<Database, Executor>();
-
-/** Prepares and runs statements on one database. For statements that write, the caller must have opened a transaction. */
+/** Prepares and runs statements on the connection that writes. For statements that write, the caller must have opened a transaction. */
 export class Executor {
-  readonly #compiled = new Map<string, CompiledStatement>();
+  /** Cleared on schema changes, because a node that starts later could not prepare a statement for a dropped table. */
+  readonly #compiled = new StatementCache<CompiledStatement>();
   #deferredTables: readonly string[] | undefined;
-  #schemaEpoch: number;
+  #schemaEpoch = -1;
 
-  private constructor(readonly db: Database) {
-    this.#schemaEpoch = db.runner.schemaEpoch;
+  constructor(private readonly runner: StatementRunner) {}
+
+  /** Prepares a caller's statement. Throws if it is invalid or cannot be replicated. */
+  check(request: Request, kind: 'read' | 'write'): CheckedStatement {
+    const compiled = this.#compile(request.sql);
+    const bound = compiled.bind(request);
+    return { request, compiled, bound, traits: compiled.check(kind, bound) };
   }
 
-  static of(db: Database): Executor {
-    let executor = executors.get(db);
-    if (executor === undefined) executors.set(db, (executor = new Executor(db)));
-    return executor;
+  read({ request, compiled, bound }: CheckedStatement, time: number): RawResult {
+    const environment = { time, random: Math.random, isLocal: true };
+    return this.runner.run(environment, MAX_RECURSION_STEPS, () => compiled.run(bound, request.bigints, 'read'));
   }
 
-  run({ sql, values, bigints }: Request, kind: 'read' | 'write', environment: SqlEnvironment, maxSteps = MAX_RECURSION_STEPS): RawResult {
-    const compiled = this.#compile(sql);
-    const { statement, placeholders, columns, isSchemaChange } = compiled;
-    const bound = placeholders.fill(decodeArguments(values));
-    if (bigints !== compiled.hasBigInts) statement.safeIntegers((compiled.hasBigInts = bigints));
-    return this.db.runner.run({ sql, isSchemaChange, values: bound, moment: environment, maxSteps }, (): RawResult => {
-      if (statement.reader) {
-        const rows = statement.all(...bound) as unknown[][];
-        return { columns, values: rows, rowsAffected: kind === 'write' ? rows.length : 0, lastInsertRowid: undefined };
-      }
-      const { changes, lastInsertRowid } = statement.run(...bound);
-      return { columns, values: [], rowsAffected: isSchemaChange || kind === 'read' ? 0 : changes, lastInsertRowid };
+  write({ request, compiled, bound }: CheckedStatement, environment: SqlEnvironment): RawResult {
+    return this.#write(request, compiled, bound, environment, 'write');
+  }
+
+  /** Runs a write without checks or limits, because it has succeeded before or comes from this package. */
+  replayStatement(request: Request, environment: SqlEnvironment): void {
+    const compiled = this.#compile(request.sql);
+    this.#write(request, compiled, compiled.bind(request), environment, 'replay');
+  }
+
+  #write(
+    { sql, bigints }: Request,
+    compiled: CompiledStatement,
+    bound: readonly unknown[],
+    environment: SqlEnvironment,
+    kind: 'write' | 'replay',
+  ): RawResult {
+    const { runner } = this;
+    const run = (): RawResult => compiled.run(bound, bigints, kind);
+    return runner.run(environment, kind === 'write' ? MAX_RECURSION_STEPS : Number.POSITIVE_INFINITY, () => {
+      const result = compiled.isSchemaChange
+        ? runner.changeSchema(sql, run, kind === 'write' ? (before, after) => checkSchemaChange(sql, before, after) : undefined)
+        : run();
+      runner.checksumWrite(bound, result.rowsAffected > 0);
+      return result;
     });
   }
 
-  /** Re-executes a logged transaction that has already succeeded once, on a database with the same contents. */
-  replay([time, seed, defersKeys, statements]: LoggedTransaction): void {
-    const { runner } = this.db;
+  /**
+   * Re-executes a logged transaction that has already succeeded once, on a database with the same contents. `beforeStatement` receives the
+   * index of each statement.
+   */
+  replay([time, seed, defersKeys, statements]: LoggedTransaction, beforeStatement?: (nth: number) => void): void {
+    const { runner } = this;
     const { isSchemaStateless } = runner;
     // Flush the virtual tables' write buffers, to match the transaction's first execution, whose opening savepoint flushed them.
     if (!isSchemaStateless) runner.flushVirtualTables();
@@ -71,48 +88,53 @@ export class Executor {
     // violation count, which could otherwise fail the commit that several log entries share.
     if (defersKeys) runner.deferKeys(true);
     let nth = 0;
-    for (const [sql, values] of statements)
-      this.run({ sql, values, bigints: false }, 'write', statementEnvironment(time, seed, nth++), Number.POSITIVE_INFINITY);
+    try {
+      for (const [sql, values] of statements) {
+        beforeStatement?.(nth);
+        this.replayStatement({ sql, values, bigints: false }, statementEnvironment(time, seed, nth++));
+      }
+    } catch (error) {
+      this.resetSettings();
+      throw error;
+    }
     if (defersKeys) runner.deferKeys(false);
+  }
+
+  resetSettings(): void {
+    for (const [name, value] of Object.entries(DEFAULT_SETTINGS)) this.runner.connection.exec(`PRAGMA ${name} = ${value}`);
   }
 
   /** The tables that have a foreign key which is `INITIALLY DEFERRED`. */
   get deferredTables(): readonly string[] {
     this.#resetIfSchemaChanged();
-    this.#deferredTables ??= (
-      this.db.runner.connection.prepare("SELECT name, sql FROM sqlite_schema WHERE type = 'table'").raw().all() as string[][]
-    )
-      .filter(([, sql = '']) => hasDeferredKey(sql))
-      .map(([name]) => name as string);
+    this.#deferredTables ??= this.runner.schema.filter(isDeferredTable).map(({ name }) => name);
     return this.#deferredTables;
   }
 
   /** Checks the foreign keys of one table, or of all tables. SQLite itself checks deferred keys only on commit. */
   checkForeignKeys(table?: string): void {
     const sql = `SELECT "table", parent FROM pragma_foreign_key_check${table === undefined ? '' : '(?)'} LIMIT 1`;
-    const [child, parent] = (this.#compile(sql).statement.get(...(table === undefined ? [] : [table])) ?? []) as string[];
+    const [[child, parent] = []] = this.#compile(sql).run(table === undefined ? [] : [table], false, 'read').values;
     if (child !== undefined)
       throw sqliteError('CONSTRAINT_FOREIGNKEY', `FOREIGN KEY constraint failed: a row of ${child} refers to a missing row of ${parent}`);
   }
 
+  /** Returns the current `last_insert_rowid()` and `changes()`. */
+  get counters(): readonly [rowid: bigint, changes: bigint] {
+    return this.#compile('SELECT last_insert_rowid(), changes()').run([], true, 'read').values[0] as [bigint, bigint];
+  }
+
   #resetIfSchemaChanged(): void {
-    if (this.#schemaEpoch === this.db.runner.schemaEpoch) return;
-    this.#schemaEpoch = this.db.runner.schemaEpoch;
+    if (this.#schemaEpoch === this.runner.schemaEpoch) return;
+    this.#schemaEpoch = this.runner.schemaEpoch;
     this.#compiled.clear();
     this.#deferredTables = undefined;
   }
 
+  readonly #prepare = (sql: string): CompiledStatement => new CompiledStatement(this.runner.connection, sql);
+
   #compile(sql: string): CompiledStatement {
     this.#resetIfSchemaChanged();
-    let compiled = this.#compiled.get(sql);
-    if (compiled !== undefined) return compiled;
-    const changesSchema = isSchemaChange(sql);
-    const statement = this.db.runner.connection.prepare(changesSchema ? sql : withRecursionLimit(sql));
-    if (statement.reader) statement.raw();
-    const columns = Object.freeze(statement.reader ? statement.columns().map(({ name }) => name) : []);
-    compiled = { statement, placeholders: new Placeholders(sql), columns, isSchemaChange: changesSchema, hasBigInts: false };
-    if (this.#compiled.size >= MAX_CACHED_STATEMENTS) this.#compiled.clear();
-    this.#compiled.set(sql, compiled);
-    return compiled;
+    return this.#compiled.get(sql, this.#prepare);
   }
 }

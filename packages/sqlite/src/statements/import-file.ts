@@ -21,12 +21,11 @@ export const importFile = (path: string, target: ImportTarget, onProgress?: (pro
   });
 
 const copy = async (source: ImportSource, target: ImportTarget, onProgress?: (progress: ImportProgress) => void): Promise<void> => {
-  const totalRows = source.validate();
+  const totalRows = await source.validate();
   const id = randomUUID();
   const tables = source.definitionsOf('table', 'virtual').map(({ name, type }) => ({ name, isVirtual: type === 'virtual' }));
   const create = (...types: Definition['type'][]) => source.definitionsOf(...types).map(({ sql }) => ({ sql }));
-  // Create indexes before the rows, because building one later would block every node.
-  await target.send({ kind: 'begin', id, tables, steps: create('table', 'virtual', 'index') });
+  await target.send({ kind: 'begin', id, tables, steps: create('table', 'virtual') });
   let rows = 0;
   for (const { name } of tables)
     for (const batch of source.batchesOf(name)) {
@@ -34,6 +33,8 @@ const copy = async (source: ImportSource, target: ImportTarget, onProgress?: (pr
       rows += batch.rows.length;
       onProgress?.({ table: name, rows, totalRows });
     }
+  // Build the indexes after the rows. Each transaction would otherwise rewrite index pages all over the file.
+  for (const step of create('index')) await target.send({ kind: 'index', id, steps: [step] });
   // Create triggers after the rows, which already include their effects.
   await target.send({ kind: 'finish', id, steps: [...source.settings(), ...create('view', 'trigger')] });
 };

@@ -1,15 +1,21 @@
 import { isUtf8 } from 'node:buffer';
+import { setImmediate } from 'node:timers/promises';
+import { Database } from '../database.js';
+import { localEnvironment } from '../deterministic-functions.js';
 import type { Connection } from '../driver-types.js';
 import { sqliteError } from '../result-codes.js';
 import { quoteIdentifier, stripComments, stripCommentsAndQuoted } from '../sql-text.js';
 import { planOf } from './classify-statement.js';
 import { IMPORT_MARKER_TABLE, type ImportStep } from './import-target.js';
-import type { SqlValue } from './values.js';
+import { compileUsesOf } from './statement-checks.js';
+import { encodeArguments, type SqlValue } from './values.js';
 
 /** Max size in bytes of one import transaction. It is small because every node replays the transaction on its event loop. */
 const MAX_BATCH_BYTES = 512 * 1024;
 /** Max number of rows in one import transaction. */
 const MAX_BATCH_ROWS = 1000;
+/** Bytes that the check of a file reads before it lets the node do other work. */
+const CHECK_STEP_BYTES = 4 * 1024 * 1024;
 /** Upper bounds in bytes of the overhead per transaction, per row and per value. */
 const BATCH_OVERHEAD_BYTES = 512;
 const ROW_OVERHEAD_BYTES = 24;
@@ -45,6 +51,42 @@ const isReadableFts5 = (sql: string): boolean =>
 /** True for an FTS5 table that indexes the text of another table. */
 const hasExternalContent = ({ type, sql }: Definition): boolean => type === 'virtual' && /\bcontent\s*=/i.test(stripCommentsAndQuoted(sql));
 
+/** Matches the errors of a view or trigger that could run in the program that wrote the file. */
+const NEEDS_OTHER_SQLITE = /should this be a string literal|no such (function|collation)/;
+
+/** Creates the definitions in an empty database, and refuses the first that the import could not create or the application could not use. */
+const tryDefinitions = (source: Pick<ImportSource, 'definitionsOf'>): void => {
+  const db = new Database(':memory:');
+  const refuseObject = ({ type, name }: Definition, { message }: Error): never =>
+    refuse(`the ${type === 'virtual' ? 'table' : type} ${name} cannot be used here: ${message}. Change it in a copy of the file`);
+  const create = (definition: Definition): void => {
+    const { sql } = definition;
+    try {
+      planOf(sql);
+      db.executor.write(db.executor.check({ sql, values: encodeArguments(), bigints: false }, 'write'), localEnvironment());
+    } catch (error) {
+      refuseObject(definition, error as Error);
+    }
+  };
+  const checkUses = (definition: Definition): void => {
+    const objects = db.runner.schema.filter(({ type, name }) => type === definition.type && name === definition.name);
+    for (const use of objects.flatMap(compileUsesOf))
+      if (use instanceof Error && NEEDS_OTHER_SQLITE.test(use.message)) refuseObject(definition, use);
+  };
+  try {
+    for (const definition of source.definitionsOf('table', 'virtual')) create(definition);
+    for (const definition of source.definitionsOf('index', 'view')) create(definition);
+    for (const view of source.definitionsOf('view')) checkUses(view);
+    // Check each trigger before the next one is added to its table, so that an error names the right one.
+    for (const trigger of source.definitionsOf('trigger')) {
+      create(trigger);
+      checkUses(trigger);
+    }
+  } finally {
+    db.close();
+  }
+};
+
 /** Reads the file of an import. The connection must be in a read transaction, so that all reads see one state. */
 export class ImportSource {
   readonly #definitions: readonly Definition[];
@@ -62,10 +104,9 @@ export class ImportSource {
   }
 
   /** Refuses a file whose import would fail partway through or change its data. Returns the number of rows. */
-  validate(): number {
+  async validate(): Promise<number> {
     for (const definition of this.#definitions) {
       const { type, name, sql } = definition;
-      planOf(sql);
       if (name === IMPORT_MARKER_TABLE) refuse('it is a copy of an unfinished import. Import the original file');
       if (type === 'virtual' && !isReadableFts5(sql))
         refuse(`${name} is a virtual table, and not FTS5 with content. Drop it in a copy of the file, and build it again afterwards`);
@@ -73,10 +114,13 @@ export class ImportSource {
       if (hasExternalContent(definition) && this.#hasTable(`${name}_content`))
         refuse(`${name}_content has a name that SQLite reserves for the full-text table ${name}. Rename it in a copy of the file`);
     }
+    tryDefinitions(this);
     const violated = this.file.prepare('SELECT "table" FROM pragma_foreign_key_check').pluck().get();
     if (violated !== undefined) refuse(`rows of ${violated} violate a foreign key. PRAGMA foreign_key_check lists them`);
     this.file.function('_synod_is_utf8', {}, (bytes: Uint8Array) => Number(isUtf8(bytes)));
-    return this.definitionsOf('table', 'virtual').reduce((rows, table) => rows + this.#validateRows(table), 0);
+    let rows = 0;
+    for (const table of this.definitionsOf('table', 'virtual')) rows += await this.#validateRows(table);
+    return rows;
   }
 
   /** Yields the rows of a table, one transaction's worth at a time. */
@@ -123,7 +167,7 @@ export class ImportSource {
   }
 
   /** Checks that a table's rows can be imported unchanged, and returns their number. */
-  #validateRows({ name, sql }: Definition): number {
+  async #validateRows({ name, sql }: Definition): Promise<number> {
     const columns = this.#columnsOf(name);
     const isUtf8File = this.file.pragma('encoding', { simple: true }) === 'UTF-8';
     // Estimate each value's size in UTF-8. Text from a UTF-16 file can grow by a factor of 1.5 when converted.
@@ -134,14 +178,20 @@ export class ImportSource {
       (c) =>
         `CASE WHEN typeof(${c}) = 'text' AND (length(${c}) < octet_length(${c}) OR ${c} GLOB '*[^\x01-\x7f]*') THEN NOT _synod_is_utf8(CAST(${c} AS BLOB)) ELSE 0 END`,
     );
-    const [count, largest, invalidValues] = this.file
-      .prepare(`SELECT count(*), max(${sumOf(sizes)}), total(${isUtf8File ? sumOf(invalid) : 0}) FROM ${this.#fromClause(name)}`)
-      .raw()
-      .get() as [number, number | null, number];
-    const bytes = Math.ceil(largest ?? 0) + columns.length * VALUE_OVERHEAD_BYTES + 2 * Buffer.byteLength(sql) + BATCH_OVERHEAD_BYTES;
+    const select = this.file.prepare(`SELECT ${sumOf(sizes)}, ${isUtf8File ? sumOf(invalid) : 0} FROM ${this.#fromClause(name)}`);
+    let [count, largest, stepBytes] = [0, 0, 0];
+    for (const [size, invalidValues] of select.raw().iterate() as Iterable<[number, number]>) {
+      if (invalidValues > 0) refuse(`${name} has text that is not valid UTF-8. Convert it, or store it as a blob`);
+      count++;
+      largest = Math.max(largest, size);
+      stepBytes += size + 4 * ROW_OVERHEAD_BYTES;
+      if (stepBytes < CHECK_STEP_BYTES) continue;
+      stepBytes = 0;
+      await setImmediate();
+    }
+    const bytes = Math.ceil(largest) + columns.length * VALUE_OVERHEAD_BYTES + 2 * Buffer.byteLength(sql) + BATCH_OVERHEAD_BYTES;
     if (bytes > this.maxBytes)
       refuse(`a row of ${name} has up to ${bytes} bytes, and a transaction may have ${this.maxBytes}. Raise settings.commandBytes`);
-    if (invalidValues > 0) refuse(`${name} has text that is not valid UTF-8. Convert it, or store it as a blob`);
     return count;
   }
 

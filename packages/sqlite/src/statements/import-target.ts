@@ -1,5 +1,4 @@
-import { TransactionError } from '../call-types.js';
-import { sqliteError } from '../result-codes.js';
+import { sqliteError, TransactionError } from '../result-codes.js';
 import { quoteIdentifier } from '../sql-text.js';
 import type { SqlClient, SqlStatement, SqlTransaction } from './api.js';
 import type { SqlValue } from './values.js';
@@ -12,7 +11,8 @@ export const IMPORT_MARKER_TABLE = 'synod_import_in_progress';
 const GUARD_PREFIX = 'synod_import_guard_';
 const GUARDS = `sqlite_schema WHERE type = 'trigger' AND name GLOB '${GUARD_PREFIX}*'`;
 const GUARD_MESSAGE = 'an import has not finished; wait for it, or run it again';
-const SCHEMA_TIMEOUT_MS = 60_000;
+/** Max time in ms for the replicas to build one index. */
+const INDEX_DEADLINE_MS = 3_600_000;
 
 /** One step of a file import: a SQL statement that runs once per argument list in `rows`, or once without arguments. */
 export interface ImportStep {
@@ -28,7 +28,7 @@ export type ImportRequest =
       readonly tables: readonly { readonly name: string; readonly isVirtual: boolean }[];
       readonly steps: readonly ImportStep[];
     }
-  | { readonly kind: 'rows' | 'finish'; readonly id: string; readonly steps: readonly ImportStep[] };
+  | { readonly kind: 'rows' | 'index' | 'finish'; readonly id: string; readonly steps: readonly ImportStep[] };
 
 /** The database that an import writes to, in this process or behind an operator port. */
 export interface ImportTarget {
@@ -38,11 +38,12 @@ export interface ImportTarget {
 }
 
 /**
- * The client operations that an import needs. `batchUnchecked` skips the foreign key check, because the import has already checked the
- * whole file.
+ * The client operations that an import needs. The unchecked ones skip the foreign key check, because the import has already checked
+ * the whole file.
  */
-export interface ImportClient extends Pick<SqlClient, 'transaction' | 'execute'> {
-  batchUnchecked(statements: readonly SqlStatement[]): Promise<unknown>;
+export interface ImportClient extends Pick<SqlClient, 'execute'> {
+  transactionUnchecked(run: (tx: SqlTransaction) => Promise<void>): Promise<void>;
+  batchUnchecked(statements: readonly SqlStatement[], deadline?: number): Promise<unknown>;
 }
 
 const statementsOf = (steps: readonly ImportStep[]): readonly SqlStatement[] =>
@@ -77,21 +78,18 @@ const makeEmpty = async (tx: SqlTransaction): Promise<void> => {
 };
 
 const begin = (db: ImportClient, { id, tables, steps }: Extract<ImportRequest, { kind: 'begin' }>): Promise<void> =>
-  db.transaction(
-    async (tx) => {
-      await makeEmpty(tx);
-      const virtualTables = tables.filter(({ isVirtual }) => isVirtual).map(({ name }) => name);
-      for (const { sql, args } of [
-        { sql: `CREATE TABLE ${IMPORT_MARKER_TABLE} (id NOT NULL, is_locked, virtual_tables)` },
-        { sql: `INSERT INTO ${IMPORT_MARKER_TABLE} VALUES (?, 1, ?)`, args: [id, JSON.stringify(virtualTables)] },
-        ...statementsOf(steps),
-        // SQLite allows no triggers on virtual tables.
-        ...tables.flatMap(({ name, isVirtual }, nth) => (isVirtual ? [] : guardsOf(name, nth))),
-      ])
-        await tx.execute(sql, args);
-    },
-    { foreignKeys: false, timeout: SCHEMA_TIMEOUT_MS, deadline: SCHEMA_TIMEOUT_MS },
-  );
+  db.transactionUnchecked(async (tx) => {
+    await makeEmpty(tx);
+    const virtualTables = tables.filter(({ isVirtual }) => isVirtual).map(({ name }) => name);
+    for (const { sql, args } of [
+      { sql: `CREATE TABLE ${IMPORT_MARKER_TABLE} (id NOT NULL, is_locked, virtual_tables)` },
+      { sql: `INSERT INTO ${IMPORT_MARKER_TABLE} VALUES (?, 1, ?)`, args: [id, JSON.stringify(virtualTables)] },
+      ...statementsOf(steps),
+      // SQLite allows no triggers on virtual tables.
+      ...tables.flatMap(({ name, isVirtual }, nth) => (isVirtual ? [] : guardsOf(name, nth))),
+    ])
+      await tx.execute(sql, args);
+  });
 
 const dropGuards = async (db: ImportClient): Promise<readonly SqlStatement[]> => {
   const { values } = await db.execute(`SELECT name FROM ${GUARDS}`);
@@ -111,7 +109,7 @@ const write = async (db: ImportClient, { kind, id, steps }: ImportRequest): Prom
   const unlock = { sql: `UPDATE ${IMPORT_MARKER_TABLE} SET is_locked = 0, id = CASE id WHEN ? THEN id END`, args: [id] };
   const end = kind === 'finish' ? await dropGuards(db) : [{ sql: `UPDATE ${IMPORT_MARKER_TABLE} SET is_locked = 1` }];
   try {
-    await db.batchUnchecked([unlock, ...statementsOf(steps), ...end]);
+    await db.batchUnchecked([unlock, ...statementsOf(steps), ...end], kind === 'index' ? INDEX_DEADLINE_MS : undefined);
   } catch (error) {
     if (error instanceof TransactionError && !(await isCurrent(db, id)))
       throw sqliteError('ABORT', 'another import has replaced this one; run only one at a time');

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import type { Random, WallClock } from '@synod/core';
 import type { SchedulerLike } from 'rxjs';
 import type { Database } from '../database.js';
+import { ReaderPool } from './reader-pool.js';
 import type { WriterId } from './write-lease-state.js';
 
 /** The id, scheduler, clock and RNG of the node that hosts a replica, for use by that node's SQL client. */
@@ -22,6 +23,7 @@ const collected = new FinalizationRegistry<WriterId>((id) => replicas.delete(id)
  */
 export class LocalReplica {
   readonly id: WriterId;
+  readonly readers = new ReaderPool();
   /** The timestamp that the log assigned to the last applied command. */
   time = 0;
   /** Called whenever the cluster-wide write lock (the write turn) may have changed hands, for example while a slot is being applied. */

@@ -1,9 +1,11 @@
 import { connect } from '../load-driver.js';
-import { stripComments, stripCommentsAndQuoted } from '../sql-text.js';
+import { sqliteError } from '../result-codes.js';
+import { stripCommentsAndQuoted } from '../sql-text.js';
+import type { Bytecode } from './bytecode.js';
 
 /** The functions of SQLite 3.50, the oldest supported version, that both drivers have and whose results depend only on the data. */
 const PORTABLE_FUNCTIONS = new Set(
-  `abs acos acosh asin asinh atan atan2 atanh avg bm25 ceil ceiling changes char coalesce concat concat_ws cos cosh count cume_dist
+  `-> ->> abs acos acosh asin asinh atan atan2 atanh avg bm25 ceil ceiling changes char coalesce concat concat_ws cos cosh count cume_dist
   current_date current_time current_timestamp date datetime degrees dense_rank exp first_value floor format fts5 fts5_get_locale
   fts5_insttoken fts5_locale glob group_concat hex highlight if ifnull iif instr json json_array json_array_length json_error_position
   json_extract json_group_array json_group_object json_insert json_object json_patch json_pretty json_quote json_remove json_replace
@@ -18,11 +20,9 @@ const PORTABLE_FUNCTIONS = new Set(
  * Built-in tables whose contents can differ between nodes: they describe the local file or connection, or exist only in newer SQLite
  * versions.
  */
-const LOCAL_TABLES = /\b(pragma_\w+|dbstat|sqlite_dbpage|sqlite_stmt|sqlite_temp_\w+|sqlite_stat\d|jsonb_each|jsonb_tree)\b/i;
-/** Matches a function call: a name before a parenthesis, unless the preceding keyword shows that it is a table name. */
-const CALL = /(?<!\b(?:into|table|exists|references|view|with|recursive)\s+["`[]?)\b(\w+)["`\]]?\s*\(/gi;
-const STRINGS = /'(?:[^']|'')*'/g;
-const NEWER_SYNTAX = /^[\s;]*(?:alter\s+table\s+\S+?\s*\b(alter|(?:add|drop)\s+(?:constraint|check))\b|(reindex\s+expressions)\b)/i;
+const LOCAL_TABLES = /^(pragma_|jsonb_(each|tree)$|dbstat$|sqlite_(dbpage|stmt)$)/;
+const NEWER_SYNTAX =
+  /^[\s;]*(?:alter\s+table\s+\S+?(?:\s+|(?<=''))(alter|(?:add|drop)\s+(?:constraint|check))\b|(reindex\s+expressions)\b)/i;
 
 let otherFunctions: ReadonlySet<string> | undefined;
 
@@ -42,7 +42,9 @@ const nonPortableFunctions = (): ReadonlySet<string> => {
 const hasLimitedChange = (bare: string): boolean => {
   let depth = 0;
   let verb: string | undefined;
-  for (const [token] of bare.toLowerCase().matchAll(/[()]|(?<![\w$:@])(?:insert|replace|create|update|delete|limit)\b/g)) {
+  for (const [token] of bare
+    .toLowerCase()
+    .matchAll(/[()]|(?<![\w$:@\P{ASCII}])(?:insert|replace|create|update|delete|limit)(?![\w$\P{ASCII}])/gu)) {
     if (token === '(') depth++;
     else if (token === ')') depth--;
     else if (depth === 0 && token === 'limit') return verb === 'update' || verb === 'delete';
@@ -51,13 +53,25 @@ const hasLimitedChange = (bare: string): boolean => {
   return false;
 };
 
-/** Returns the construct in a writing statement that another node's SQLite may lack or evaluate differently, if there is one. */
-export const nonPortablePartOf = (sql: string): string | undefined => {
-  const code = stripComments(sql).replace(STRINGS, "''");
+/** Returns the syntax in a writing statement that another node's SQLite may lack, if there is any. It leaves no trace in the bytecode. */
+export const nonPortableSyntaxOf = (sql: string): string | undefined => {
   const bare = stripCommentsAndQuoted(sql);
-  const called = [...code.matchAll(CALL)].find(([, name = '']) => nonPortableFunctions().has(name.toLowerCase()));
-  if (called !== undefined) return `${called[1]}()`;
   const [, alteration, reindex] = NEWER_SYNTAX.exec(bare) ?? [];
   if (alteration !== undefined) return `ALTER TABLE … ${alteration.toUpperCase()}`;
-  return reindex ?? LOCAL_TABLES.exec(code)?.[1] ?? (hasLimitedChange(bare) ? 'LIMIT in an UPDATE or DELETE' : undefined);
+  return reindex ?? (hasLimitedChange(bare) ? 'LIMIT in an UPDATE or DELETE' : undefined);
+};
+
+/** Returns a function or built-in table that another node's SQLite may lack or evaluate differently. `includes` selects among the names. */
+export const nonPortablePartIn = (code: Bytecode, includes: (name: string) => boolean = () => true): string | undefined => {
+  const called = [...code.functions].find((name) => nonPortableFunctions().has(name) && includes(name));
+  if (called !== undefined) return `${called}()`;
+  const table = code.findBuiltInTable(LOCAL_TABLES);
+  return table !== undefined && includes(table) ? table : undefined;
+};
+
+/** Throws `TransactionError` (`SQLITE_MISUSE`) if there is a `part`. */
+export const refuseNonPortable = (part: string | undefined, sql: string): void => {
+  if (part === undefined) return;
+  const advice = 'Read the values first, and bind them';
+  throw sqliteError('MISUSE', `a write cannot use ${part}, which is not the same in every supported SQLite. ${advice}: ${sql}`);
 };

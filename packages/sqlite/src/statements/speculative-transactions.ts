@@ -1,11 +1,31 @@
 import type { Database } from '../database.js';
-import { hasDeferredKey } from '../forbidden-sql.js';
-import { sqliteError } from '../result-codes.js';
+import type { SqlEnvironment } from '../deterministic-functions.js';
+import { errorCodeOf, sqliteError, TransactionError } from '../result-codes.js';
+import { hasDeferredKey, verbOf } from '../sql-text.js';
 import { type Plan, planOf } from './classify-statement.js';
+import type { Request } from './compiled-statement.js';
 import type { LoggedStatement, LoggedTransaction } from './entry.js';
-import { Executor, type Request } from './executor.js';
+import { type CheckedStatement, DEFAULT_SETTINGS } from './executor.js';
+import { COUNTERS_ADVICE } from './statement-checks.js';
 import { statementEnvironment } from './transaction-environment.js';
-import { emptyResult, type RawResult } from './values.js';
+import { emptyResult, encodeArguments, type RawResult, type SqlArguments } from './values.js';
+
+/** The number of index entries that `PRAGMA optimize` samples, as in SQLite. */
+const OPTIMIZE_ANALYSIS_LIMIT = 2000;
+/** Lists the `ANALYZE` statements that `PRAGMA optimize` would run, for all tables. */
+const OPTIMIZE_PLAN_SQL = 'PRAGMA optimize(0x10003)';
+
+/** Sets `last_insert_rowid()` to the second argument, and `changes()` to the first, but at least to 1. */
+const SET_COUNTERS_SQL = 'WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < ?) REPLACE INTO temp._synod_zero SELECT ? FROM n';
+
+const requestOf = (sql: string, args?: SqlArguments): Request => ({ sql, values: encodeArguments(args), bigints: false });
+
+const partialWriteError = (cause: Error): Error =>
+  new TransactionError(
+    'SQLITE_MISUSE',
+    `${cause.message}. FAIL would keep the rows before that one, but a replicated statement has all of its effects or none, so they were rolled back. Use ABORT or IGNORE, or one statement per row`,
+    { cause },
+  );
 
 /** Upper bounds in bytes of the encoding overhead per statement and per transaction. */
 const STATEMENT_OVERHEAD_BYTES = 16;
@@ -28,7 +48,10 @@ interface OpenTransaction {
   readonly time: number;
   readonly seed: Uint8Array;
   readonly statements: LoggedStatement<string>[];
+  /** The caller's savepoints, outermost first, each with the number of statements before it. */
   readonly savepoints: { readonly name: string; readonly statements: number }[];
+  /** True if any failed statement ends the transaction, so that none needs to be undone on its own. */
+  readonly endsOnError: boolean;
   texts: Set<string> | undefined;
   bytes: number;
   /**
@@ -42,6 +65,11 @@ interface OpenTransaction {
   hasDeferredAll: boolean;
   /** True if a statement of this transaction ran while the schema had an `INITIALLY DEFERRED` foreign key. */
   sawDeferredKey: boolean;
+  /** True while `PRAGMA legacy_alter_table` is on. */
+  usesLegacyAlter: boolean;
+  hasWritten: boolean;
+  /** True if a replay of `statements` may leave another `last_insert_rowid()` or `changes()`, because it omits failures and savepoints. */
+  mayCountersDiffer: boolean;
 }
 
 export interface DraftOptions {
@@ -57,9 +85,9 @@ export interface DraftOptions {
 }
 
 /**
- * Speculative transactions that ran on the local replica but are not in the log yet. The replica rolls their changes
- * back whenever it needs its connection, and the draft replays them before its next statement. They are committed only if they are still
- * in place when the log accepts their entry.
+ * Speculative transactions that ran on the local replica but are not in the log yet. They are committed only if they are still
+ * in place when the log accepts their entry. If the replica must write meanwhile, it rolls them back, and the draft replays them before its
+ * next statement.
  */
 export class Draft {
   #base: number;
@@ -105,46 +133,56 @@ export class Draft {
     this.#isInvalid = true;
   }
 
-  begin(time: number, seed: Uint8Array): void {
-    const { db } = this.#resume();
+  begin(time: number, seed: Uint8Array, endsOnError: boolean): void {
+    const { runner } = this.#resume();
     // Start with a savepoint after an earlier rollback, or if the schema depends on connection state, because a savepoint flushes the write
     // buffers of virtual tables.
-    const hasSavepoint = this.#usesSavepoints || !db.runner.isSchemaStateless;
+    const hasSavepoint = this.#usesSavepoints || !runner.isSchemaStateless;
     this.#open = {
       time,
       seed,
       statements: [],
       savepoints: [],
+      endsOnError,
       texts: undefined,
       bytes: TRANSACTION_OVERHEAD_BYTES,
       hasSavepoint,
       defersAll: false,
       hasDeferredAll: false,
       sawDeferredKey: false,
+      usesLegacyAlter: false,
+      hasWritten: false,
+      mayCountersDiffer: false,
     };
-    if (hasSavepoint) db.runner.drafts.mark();
-    db.runner.resetLastInsert();
+    if (hasSavepoint) runner.drafts.mark();
+    runner.resetLastInsert();
   }
 
   execute(request: Request): RawResult {
     const open = this.#open as OpenTransaction;
     const plan = planOf(request.sql);
-    const executor = this.#resume();
-    if (plan.kind === 'read') return executor.run(request, 'read', { time: open.time, random: Math.random });
-    if (plan.kind === 'write') return this.#write(executor, open, request);
-    this.#control(executor, open, plan, request.sql);
-    return emptyResult();
+    const db = this.#resume();
+    if (plan.kind !== 'read' && plan.kind !== 'write') {
+      this.#control(db, open, plan, request.sql);
+      return emptyResult();
+    }
+    const statement = db.executor.check(request, plan.kind);
+    if (statement.traits.needsEarlierWrite && !open.hasWritten) throw sqliteError('MISUSE', `${COUNTERS_ADVICE}: ${request.sql}`);
+    if (plan.kind === 'read') return db.executor.read(statement, open.time);
+    if (statement.traits.usesCounters && open.mayCountersDiffer) this.#logCounters(db, open);
+    if (!open.usesLegacyAlter || verbOf(request.sql) !== 'alter') return this.#write(db, open, statement);
+    return this.#withSetting(db, open, 'legacy_alter_table', 1, () => this.#write(db, open, statement));
   }
 
   /** Commits the open transaction locally, and returns it for logging, or undefined if it wrote nothing. On an error it is rolled back. */
   commit(): FinishedTransaction | undefined {
     const open = this.#open as OpenTransaction;
     try {
-      const executor = this.#resume();
+      const db = this.#resume();
       const { statements, bytes } = open;
-      if (statements.length > 0 && !this.options.skipsKeyCheck) this.#checkForeignKeys(executor, open);
-      executor.db.runner.deferKeys(false);
-      if (open.hasSavepoint) executor.db.runner.drafts.release();
+      if (statements.length > 0 && !this.options.skipsKeyCheck) this.#checkForeignKeys(db, open);
+      db.runner.deferKeys(false);
+      if (open.hasSavepoint || open.savepoints.length > 0) db.runner.drafts.release(0);
       this.#open = undefined;
       if (statements.length === 0) return undefined;
       const finished = { logged: loggedOf(open), bytes };
@@ -160,7 +198,13 @@ export class Draft {
     const open = this.#open;
     if (open === undefined) return;
     this.#open = undefined;
-    if (this.#undo(open)) this.database().runner.drafts.release();
+    this.#usesSavepoints = true;
+    const { runner } = this.database();
+    if (!runner.drafts.isOpenFor(this)) return;
+    if (!open.hasSavepoint) return runner.drafts.close();
+    runner.drafts.undo(0);
+    runner.drafts.release(0);
+    runner.deferKeys(false);
   }
 
   /**
@@ -180,114 +224,180 @@ export class Draft {
     this.database().runner.drafts.close();
   }
 
-  #checkForeignKeys(executor: Executor, open: OpenTransaction): void {
+  #checkForeignKeys({ executor }: Database, open: OpenTransaction): void {
     if (this.options.areKeysOff || open.hasDeferredAll) executor.checkForeignKeys();
     else if (open.sawDeferredKey) for (const table of executor.deferredTables) executor.checkForeignKeys(table);
   }
 
-  #write(executor: Executor, open: OpenTransaction, request: Request): RawResult {
-    const { sql, values } = request;
-    const { maxBytes, hasNamedWrites } = this.options;
+  /** Returns the size of the transaction with one more statement. Throws `TransactionError` (`SQLITE_TOOBIG`). */
+  #sizeWith(open: OpenTransaction, { sql, values }: Request): number {
+    const { maxBytes } = this.options;
     // Create the set of distinct SQL texts only at the second statement, since most transactions have just one.
     if (open.statements[0] !== undefined) open.texts ??= new Set([open.statements[0][0]]);
     const bytes = open.bytes + values.length + STATEMENT_OVERHEAD_BYTES + (open.texts?.has(sql) ? 0 : Buffer.byteLength(sql) + 8);
-    if (bytes > maxBytes)
-      throw sqliteError(
-        'TOOBIG',
-        `the statements and values of this transaction need ${bytes} bytes, and the limit is ${maxBytes}. Split it, or raise settings.commandBytes`,
-      );
-    if (hasNamedWrites && hasDeferredKey(sql))
-      throw sqliteError('MISUSE', `named writes cannot check deferred foreign keys. Remove "from" before you run: ${sql}`);
+    if (bytes <= maxBytes) return bytes;
+    throw sqliteError(
+      'TOOBIG',
+      `the statements and values of this transaction need ${bytes} bytes, and the limit is ${maxBytes}. Split it, or raise settings.commandBytes`,
+    );
+  }
+
+  /** Calls `run`, which executes `request`, and adds that to the transaction if it succeeds. */
+  #log<T>(open: OpenTransaction, request: Request, run: (environment: SqlEnvironment) => T): T {
+    const bytes = this.#sizeWith(open, request);
+    const result = run(statementEnvironment(open.time, open.seed, open.statements.length));
+    open.statements.push([request.sql, request.values]);
+    open.texts?.add(request.sql);
+    open.bytes = bytes;
+    return result;
+  }
+
+  /** Runs and logs a statement of this package. */
+  #logOwn({ executor }: Database, open: OpenTransaction, sql: string, args?: SqlArguments): void {
+    const request = requestOf(sql, args);
+    this.#log(open, request, (environment) => executor.replayStatement(request, environment));
+  }
+
+  #write(db: Database, open: OpenTransaction, statement: CheckedStatement): RawResult {
+    const { executor, runner } = db;
+    const { request, compiled, traits } = statement;
+    if (this.options.hasNamedWrites && hasDeferredKey(request.sql))
+      throw sqliteError('MISUSE', `named writes cannot check deferred foreign keys. Remove "from" before you run: ${request.sql}`);
+    open.sawDeferredKey ||= executor.deferredTables.length > 0;
+    return this.#log(open, request, (environment) => {
+      // A failed statement is not logged, so it must leave no trace. SQLite undoes it by itself, except under FAIL, or if its result turns
+      // out too large. After a schema change, the connection must also forget the statistics.
+      const mayLeaveTrace = traits.failCodes.size > 0 || compiled.returnsRows || compiled.isSchemaChange;
+      const depth = mayLeaveTrace && !open.endsOnError ? runner.drafts.mark() : undefined;
+      open.mayCountersDiffer ||= depth !== undefined;
+      try {
+        const result = executor.write(statement, environment);
+        if (depth !== undefined) runner.drafts.release(depth);
+        open.hasWritten = true;
+        return result;
+      } catch (error) {
+        open.mayCountersDiffer = true;
+        if (!runner.drafts.isOpenFor(this)) throw error;
+        const code = errorCodeOf(error);
+        const mayKeepRows = traits.failCodes.size > 0 && code.startsWith('SQLITE_CONSTRAINT');
+        const keptRows = mayKeepRows && (executor.counters[1] > 0n || (runner.rowChecksum.count > 0 && traits.failCodes.has(code)));
+        if (depth !== undefined) this.#undo(db, depth, true);
+        throw keptRows ? partialWriteError(error as Error) : error;
+      }
+    });
+  }
+
+  /** Rolls back to a savepoint. If even that fails, rolls back the whole draft, which is then replayed. */
+  #undo({ runner: { drafts } }: Database, depth: number, releases: boolean): void {
     try {
-      open.sawDeferredKey ||= executor.deferredTables.length > 0;
-      const result = executor.run(request, 'write', statementEnvironment(open.time, open.seed, open.statements.length));
-      open.statements.push([sql, values]);
-      open.texts?.add(sql);
-      open.bytes = bytes;
+      drafts.undo(depth);
+      if (releases) drafts.release(depth);
+    } catch {
+      drafts.close();
+    }
+  }
+
+  /** Logs statements that give `last_insert_rowid()` and `changes()` their present values on every replica. */
+  #logCounters(db: Database, open: OpenTransaction): void {
+    const [rowid, changes] = db.executor.counters;
+    this.#logOwn(db, open, 'DELETE FROM temp._synod_zero');
+    this.#logOwn(db, open, SET_COUNTERS_SQL, [changes, rowid]);
+    if (changes === 0n) this.#logOwn(db, open, 'DELETE FROM temp._synod_zero WHERE 0');
+    open.mayCountersDiffer = false;
+  }
+
+  /** Changes a setting of every replica's connection for the statements of `run`. If any step fails, all are undone. */
+  #withSetting<T>(db: Database, open: OpenTransaction, name: keyof typeof DEFAULT_SETTINGS, value: number, run: () => T): T {
+    const { drafts } = db.runner;
+    const [depth, count] = [drafts.mark(), open.statements.length];
+    open.mayCountersDiffer = true;
+    try {
+      this.#logOwn(db, open, `PRAGMA ${name} = ${value}`);
+      const result = run();
+      this.#logOwn(db, open, `PRAGMA ${name} = ${DEFAULT_SETTINGS[name]}`);
+      drafts.release(depth);
       return result;
     } catch (error) {
-      // A failed statement is not logged, so it must leave no trace: no rows from `OR FAIL`, and no `last_insert_rowid()`.
-      this.#restart(executor, open);
+      open.statements.length = count;
+      db.executor.resetSettings();
+      if (drafts.isOpenFor(this)) this.#undo(db, depth, true);
       throw error;
     }
   }
 
-  #control(executor: Executor, open: OpenTransaction, plan: Plan, sql: string): void {
+  /** Runs `PRAGMA optimize`. What it analyzes depends on the connection, so the log gets the resulting statements. */
+  #optimize(db: Database, open: OpenTransaction): void {
+    const planned = db.runner.connection.prepare(OPTIMIZE_PLAN_SQL).pluck().all() as string[];
+    const statements = planned.filter((sql) => !sql.includes('"."_synod'));
+    if (statements.length === 0) return;
+    this.#withSetting(db, open, 'analysis_limit', OPTIMIZE_ANALYSIS_LIMIT, () => {
+      for (const sql of statements) this.#logOwn(db, open, sql);
+    });
+  }
+
+  #control(db: Database, open: OpenTransaction, plan: Plan, sql: string): void {
     if (plan.kind === 'vacuum') throw sqliteError('MISUSE', 'VACUUM cannot run in a transaction or a batch; pass it to execute()');
     // SQLite would ignore this pragma, and the DROP TABLE that usually follows would delete the rows that reference that table.
     if (plan.kind === 'keys off' && !this.options.areKeysOff)
       throw sqliteError('MISUSE', `pass { foreignKeys: false } to transaction() or batch() to run: ${sql}`);
+    if (plan.kind === 'optimize') this.#optimize(db, open);
+    if (plan.kind === 'legacy alter') open.usesLegacyAlter = plan.isOn;
     if (plan.kind === 'defer keys') {
       open.defersAll = plan.isOn;
       open.hasDeferredAll ||= plan.isOn;
-      executor.db.runner.deferKeys(plan.isOn);
+      db.runner.deferKeys(plan.isOn);
     }
     if (!('name' in plan)) return;
     const { savepoints, statements } = open;
-    if (plan.kind === 'savepoint') return void savepoints.push({ name: plan.name, statements: statements.length });
+    open.mayCountersDiffer = true;
+    if (plan.kind === 'savepoint') {
+      db.runner.drafts.mark();
+      return void savepoints.push({ name: plan.name, statements: statements.length });
+    }
     const index = savepoints.findLastIndex(({ name }) => name === plan.name);
     const savepoint = savepoints[index];
     if (savepoint === undefined) throw sqliteError('ERROR', `no such savepoint: ${plan.name}`);
+    const depth = index + Number(open.hasSavepoint);
+    if (plan.kind === 'release') db.runner.drafts.release(depth);
+    else {
+      this.#undo(db, depth, false);
+      statements.length = savepoint.statements;
+    }
     savepoints.length = plan.kind === 'release' ? index : index + 1;
-    if (plan.kind === 'release' || statements.length === savepoint.statements) return;
-    statements.length = savepoint.statements;
-    this.#restart(executor, open);
-  }
-
-  /** Undoes the open transaction. Returns false if the earlier speculative transactions were rolled back too, and must be replayed. */
-  #undo(open: OpenTransaction): boolean {
-    const { drafts } = this.database().runner;
-    this.#usesSavepoints = true;
-    if (open.hasSavepoint) return drafts.undo(this);
-    if (drafts.isOpenFor(this)) drafts.close();
-    return false;
-  }
-
-  /**
-   * Undoes a failed statement or a `ROLLBACK TO`: rolls the open transaction back, and replays its remaining statements, either now or
-   * before its next statement.
-   */
-  #restart(executor: Executor, open: OpenTransaction): void {
-    if (this.#undo(open)) this.#replayOrInvalidate(() => this.#replayOpen(executor, open));
-  }
-
-  #replayOpen(executor: Executor, open: OpenTransaction): void {
-    // Reset `last_insert_rowid()` and `changes()`, because the transaction's next statement may read them. `executor.replay` resets them
-    // only if the replayed statements need it.
-    executor.db.runner.resetLastInsert();
-    executor.replay(loggedOf(open));
-    executor.db.runner.deferKeys(open.defersAll);
   }
 
   /** Makes the connection hold these speculative transactions' changes again, replaying the transactions if they were rolled back. */
-  #resume(): Executor {
+  #resume(): Database {
     if (this.base === undefined) throw writeConflictError();
-    const executor = Executor.of(this.database());
-    const { db } = executor;
-    if (db.runner.drafts.isOpenFor(this)) return executor;
-    db.openDraft(this, this.options.areKeysOff);
-    this.#replayOrInvalidate(() => {
-      for (const { logged } of this.#finishedTransactions) executor.replay(logged);
-      if (this.#open === undefined) return;
-      db.runner.drafts.mark();
-      this.#open.hasSavepoint = true;
-      this.#replayOpen(executor, this.#open);
-    });
-    return executor;
-  }
-
-  /**
-   * Runs `replay`. If it throws, marks these speculative transactions as unable to commit, because they would also fail on the other
-   * replicas and so must not reach the log.
-   */
-  #replayOrInvalidate(replay: () => void): void {
+    const db = this.database();
+    if (db.runner.drafts.isOpenFor(this)) return db;
     try {
-      replay();
+      db.openDraft(this, this.options.areKeysOff);
+      for (const { logged } of this.#finishedTransactions) db.executor.replay(logged);
+      if (this.#open !== undefined) this.#replayOpen(db, this.#open);
     } catch (error) {
+      // The transactions might also fail on the other replicas, so they must not reach the log.
       this.invalidate();
-      this.suspend();
+      db.runner.drafts.close();
       throw error;
     }
+    return db;
+  }
+
+  #replayOpen({ runner, executor }: Database, open: OpenTransaction): void {
+    runner.drafts.mark();
+    open.hasSavepoint = true;
+    open.mayCountersDiffer ||= open.savepoints.length > 0;
+    // Reset `last_insert_rowid()` and `changes()`, because the transaction's next statement may read them. `executor.replay` resets them
+    // only if the replayed statements need it.
+    runner.resetLastInsert();
+    let marked = 0;
+    const setSavepointsBefore = (nth: number): void => {
+      for (; open.savepoints[marked]?.statements === nth; marked++) runner.drafts.mark();
+    };
+    executor.replay(loggedOf(open), setSavepointsBefore);
+    setSavepointsBefore(open.statements.length);
+    runner.deferKeys(open.defersAll);
   }
 }
 

@@ -10,8 +10,8 @@ import {
 } from '@synod/core';
 import { ContainerModule } from 'inversify';
 import { DATABASE_ADMIN, DatabaseAdmin } from '../admin/database-admin.js';
-import { NO_FUNCTIONS } from '../call-types.js';
-import type { Sqlite } from '../sqlite.js';
+import type { Sqlite } from '../legacy/sqlite.js';
+import { statementMachine } from '../state-machine.js';
 import { machinePart } from '../state-machine-module.js';
 import type { SqlClient } from './api.js';
 import { StatementClient, type StatementLog } from './client.js';
@@ -60,7 +60,7 @@ export class SqliteDatabase extends ContainerModule implements OffersClient<SqlC
   }
 
   #adminOn(node: Node): DatabaseAdmin {
-    return new DatabaseAdmin(this.group.name, this.#options.maxBytes, node.id, this.#clientOn(node), node.of(this.group) as StatementLog);
+    return new DatabaseAdmin(this.group.name, this.#options.maxBytes, this.#clientOn(node));
   }
 
   #clientOn(node: Node): StatementClient {
@@ -91,7 +91,11 @@ export const sqliteDatabase = (options: SqliteDatabaseOptions = {}): SqliteDatab
   }
   const { name = 'sqlite', settings = {} } = options;
   return new SqliteDatabase(
-    group(name, multiPaxos(settings), machinePart(name, NO_FUNCTIONS, settings)) as Group<LogClient>,
+    group(
+      name,
+      multiPaxos(settings),
+      machinePart(name, ({ store, warn, services }) => statementMachine(store, warn, services)),
+    ) as Group<LogClient>,
     settings,
     false,
   );

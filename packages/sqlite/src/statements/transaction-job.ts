@@ -1,8 +1,8 @@
-import { RefusedError, UnknownOutcomeError } from '@synod/core';
-import { map, mergeMap, throwError, timer } from 'rxjs';
+import { RefusedError, type SubmitOptions, UnknownOutcomeError } from '@synod/core';
+import { AsyncSubject, catchError, map, mergeMap, type SchedulerLike, throwError, timeout, timer } from 'rxjs';
 import { sqliteError } from '../result-codes.js';
+import type { Request } from './compiled-statement.js';
 import type { EntryResult, Isolation } from './entry.js';
-import type { Request } from './executor.js';
 import { type FinishedTransaction, writeConflictError } from './speculative-transactions.js';
 import type { RawResult } from './values.js';
 import { nodeOf, type WriterId } from './write-lease-state.js';
@@ -54,6 +54,9 @@ export interface WaitingJob {
  * current state.
  */
 export interface EndedJob extends WaitingJob {
+  job: Job;
+  /** The time at which its caller stops waiting for the commit. Infinite once it has stopped. */
+  commitBy: number;
   readonly outcome: { readonly value: unknown } | { readonly error: unknown };
   readonly finished: FinishedTransaction | undefined;
   readonly durationMs: number;
@@ -71,21 +74,50 @@ export const disputedError = (): Error =>
     () => timer(DISPUTED_RETRY_DELAY_MS).pipe(mergeMap(() => throwError(disputedError))),
   );
 
+const mayWrite = ({ job, outcome, finished }: EndedJob): boolean =>
+  'value' in outcome && (finished !== undefined || job.isolation === 'vacuum');
+
+const unconfirmedError = (cause?: unknown): Error =>
+  new RefusedError('UNAVAILABLE', 'the cluster did not confirm this transaction in time; it has written nothing', { cause });
+
+/**
+ * Answers the caller of a transaction whose deadline has passed, while its log entry goes on for callers with later deadlines. The
+ * transaction will not run again, and its outcome goes to the `retry()` of the caller's error.
+ */
+export const expire = (ended: EndedJob, scheduler: SchedulerLike): void => {
+  const { job } = ended;
+  const outcome$ = new AsyncSubject<unknown>();
+  const retry$ = (options?: SubmitOptions) =>
+    outcome$.pipe(
+      catchError((error) => (error instanceof UnknownOutcomeError ? error.retry$(options) : throwError(() => error))),
+      timeout({ first: options?.deadline ?? job.deadlineMs, scheduler, with: () => throwError(unknownError) }),
+    );
+  const unknownError = (): Error =>
+    new UnknownOutcomeError(
+      'the cluster did not confirm this transaction in time, and it may still commit. Call retry() to find out',
+      retry$,
+    );
+  const resolve = (value: unknown): void => {
+    outcome$.next(value);
+    outcome$.complete();
+  };
+  ended.job = { ...job, isRepeatable: false, resolve, reject: (error) => outcome$.error(error) };
+  ended.commitBy = Number.POSITIVE_INFINITY;
+  job.reject(mayWrite(ended) ? unknownError() : unconfirmedError());
+};
+
 /**
  * Returns the error to report for a transaction whose log entry failed with `error`. `written` is the number of transactions in that entry
  * up to this one.
  */
-export const commitError = ({ job, outcome, finished }: EndedJob, written: number, error: unknown): unknown => {
+export const commitError = (ended: EndedJob, written: number, error: unknown): unknown => {
   if (!(error instanceof UnknownOutcomeError)) return error;
-  if (!('value' in outcome) || (finished === undefined && job.isolation !== 'vacuum'))
-    return new RefusedError('UNAVAILABLE', 'the cluster did not confirm this transaction in time; it has written nothing', {
-      cause: error,
-    });
+  if (!mayWrite(ended)) return unconfirmedError(error);
   const resultOf = (reply: unknown): unknown => {
     const { isAccepted, skipped } = (reply as { readonly value: EntryResult }).value;
     if (!isAccepted) throw writeConflictError();
     if (skipped?.some((index) => index < written)) throw disputedError();
-    return outcome.value;
+    return (ended.outcome as { readonly value: unknown }).value;
   };
   return new UnknownOutcomeError(error.message, (options) => error.retry$(options).pipe(map(resultOf)), {
     cause: error,
@@ -109,6 +141,12 @@ export const timeoutError = (timeoutMs: number): Error =>
   sqliteError(
     'ABORT',
     `the transaction was open for more than ${timeoutMs} ms, and was rolled back. Inside a transaction, write through tx and not through the database, and await slow work before or after it; or pass a longer timeout`,
+  );
+
+export const strayWriteError = (): Error =>
+  sqliteError(
+    'MISUSE',
+    'this call was made inside a transaction but through the database, so each would wait for the other. Use the transaction object (tx) instead of db, or make the call after the transaction. Nothing was written',
   );
 
 export const endedError = (): Error => sqliteError('MISUSE', 'the transaction has ended; await each of its statements before it returns');

@@ -1,6 +1,5 @@
 import { msgpack, SynodError } from '@synod/core';
-import { TransactionError } from '../call-types.js';
-import { sqliteError } from '../result-codes.js';
+import { sqliteError, TransactionError } from '../result-codes.js';
 
 /** A value that can be bound to a parameter. A boolean is stored as 1 or 0, and `undefined` as NULL. */
 export type SqlValue = null | undefined | boolean | number | bigint | string | ArrayBuffer | ArrayBufferView;

@@ -1,6 +1,7 @@
 import { isCallError, type LogClient, OverloadedError, RefusedError } from '@synod/core';
 import type { Subscription } from 'rxjs';
 import { sqliteVersion } from '../load-driver.js';
+import { convertDriverError } from './convert-driver-errors.js';
 import { type Entry, type EntryResult, packTransactions } from './entry.js';
 import type { LocalReplica } from './local-replica.js';
 import { Draft, type FinishedTransaction, writeConflictError } from './speculative-transactions.js';
@@ -11,6 +12,7 @@ import {
   disputedError,
   type EndedJob,
   endedError,
+  expire,
   type Job,
   type Session,
   settle,
@@ -29,6 +31,8 @@ const MAX_WAITING_TRANSACTIONS = 65_536;
 const RENEW_MS = LEASE_MS / 4;
 /** Interval in ms between deadline checks. */
 const TICK_MS = 50;
+/** Interval in ms at which the writer checks whether the WAL checkpoint thread has returned the database. */
+const LENT_POLL_MS = 1;
 /** Max time in ms that finished transactions wait for the running one to join their batch, before they are submitted without it. */
 const FLUSH_MS = 2;
 /**
@@ -67,6 +71,8 @@ export class Writer {
   #batch = { startedAt: 0, bytes: 0 };
   #seq = 0;
   #isInFlight = false;
+  /** The transactions in flight whose deadlines are earlier than that of their log entry. */
+  #impatient: EndedJob[] = [];
   /**
    * From the reply to this writer's last log entry: the number of SQL entries applied so far, and the reply's arrival time. The local
    * replica must have applied that many before the next entry is built.
@@ -118,12 +124,13 @@ export class Writer {
       if (this.#isReady) this.#advance();
     } catch (error) {
       // The node has stopped or its database has failed, so no job can succeed.
-      this.#rejectAll(error);
+      this.#rejectAll(convertDriverError(error));
     } finally {
       this.#isStepping = false;
     }
     if (this.#runningJob !== undefined && this.#ended.length > 0 && !this.#isInFlight) this.#scheduleStep(FLUSH_MS);
-    else if (this.#runningJob !== undefined || this.#waiting.length > 0 || this.#ended.length > 0) this.#scheduleStep(TICK_MS);
+    else if (this.#runningJob !== undefined || this.#waiting.length + this.#ended.length + this.#impatient.length > 0)
+      this.#scheduleStep(TICK_MS);
   }
 
   get #isReady(): boolean {
@@ -140,6 +147,8 @@ export class Writer {
     const running = this.#runningJob;
     if (running !== undefined && now - running.startedAt > running.waiting.job.timeoutMs)
       running.abort(timeoutError(running.waiting.job.timeoutMs));
+    for (const jobs of [this.#impatient, this.#ended])
+      for (const ended of jobs) if (ended.commitBy <= now) expire(ended, this.replica.services.scheduler);
     const expired = this.#waiting.filter(({ expiresAt }) => expiresAt <= now);
     if (expired.length === 0) return;
     this.#waiting = this.#waiting.filter(({ expiresAt }) => expiresAt > now);
@@ -150,7 +159,10 @@ export class Writer {
 
   #advance(): void {
     if (this.#draft !== undefined && this.#draft.base === undefined) this.#dropDraft();
-    while (this.#runningJob === undefined && this.#canStart) this.#start(this.#waiting.shift() as WaitingJob);
+    while (this.#runningJob === undefined && this.#canStart) {
+      if (this.#ended.length === 0 && !this.#prepareDraft()) return this.#scheduleStep(LENT_POLL_MS);
+      this.#start(this.#waiting.shift() as WaitingJob);
+    }
     const running = this.#runningJob;
     const isRenewalDue = this.#now - this.#sentAt >= RENEW_MS;
     if (running !== undefined) {
@@ -181,10 +193,23 @@ export class Writer {
     return this.#ended.length < MAX_BATCH.transactions && bytes < MAX_BATCH.bytes && this.#now - startedAt < MAX_BATCH.ms;
   }
 
+  /** Commits the applied entries. Returns false if the WAL checkpoint thread has the database, for which a draft would block the node. */
+  #prepareDraft(): boolean {
+    const db = this.replica.database();
+    db.commit();
+    return !db.isLentToCheckpointer;
+  }
+
   #start(waiting: WaitingJob): void {
     const { job } = waiting;
     const { clock, random } = this.replica.services;
     const startedAt = this.#now;
+    try {
+      // VACUUM cannot be a draft, but must not enter the log before it has succeeded once.
+      if (job.isolation === 'vacuum') this.replica.database().tryVacuum();
+    } catch (error) {
+      return job.reject(asTransactionError(error));
+    }
     if (this.#ended.length === 0) {
       this.#draft = new Draft(this.replica.database, {
         ...this.options,
@@ -207,13 +232,15 @@ export class Writer {
         outcome = { error: asTransactionError(error) };
       }
       this.#runningJob = undefined;
+      const endedAt = this.#now;
       this.#ended.push({
         job,
+        commitBy: endedAt + job.deadlineMs,
         expiresAt: waiting.expiresAt,
         leaseMs: waiting.leaseMs,
         outcome,
         finished,
-        durationMs: this.#now - startedAt,
+        durationMs: endedAt - startedAt,
       });
       this.#batch.bytes += finished?.bytes ?? 0;
       this.#step(false);
@@ -237,7 +264,7 @@ export class Writer {
       rollback: (error) => end({ error }),
     };
     this.#runningJob = { startedAt, waiting, abort };
-    draft.begin(Math.floor(Math.max(clock.now(), this.replica.time)), generateSeed(random));
+    draft.begin(Math.floor(Math.max(clock.now(), this.replica.time)), generateSeed(random), job.isRepeatable);
     job.start(session);
   }
 
@@ -282,13 +309,15 @@ export class Writer {
     };
     const draft = this.#draft;
     draft?.markSent(entryId(entry), logged.length);
-    const deadline = batch.length === 0 ? CONTROL_DEADLINE_MS : Math.min(...batch.map(({ job }) => job.deadlineMs));
+    const deadline = batch.length === 0 ? CONTROL_DEADLINE_MS : Math.max(...batch.map(({ job }) => job.deadlineMs));
+    this.#impatient = batch.filter(({ job }) => job.deadlineMs < deadline);
     this.#isInFlight = true;
     this.#sentAt = this.#now;
     this.log.submit$(entry, { deadline }).subscribe({
       next: (reply) => {
         const { isAccepted, entries, skipped } = (reply as { readonly value: EntryResult }).value;
         this.#isInFlight = this.#hasFailed = false;
+        this.#impatient = [];
         this.#formatError = undefined;
         this.#lastReply = { entries, at: this.#now };
         if (skipped !== undefined) {
@@ -308,6 +337,7 @@ export class Writer {
       error: (error: unknown) => {
         this.#isInFlight = false;
         this.#hasFailed = true;
+        this.#impatient = [];
         draft?.invalidate();
         let written = 0;
         for (const ended of batch) {
@@ -319,7 +349,9 @@ export class Writer {
           this.#tryUpgradeFormat(error) ||
           (isCallError(error) && ['UNAVAILABLE', 'UNKNOWN_OUTCOME', 'OVERLOADED'].includes(error.code));
         if (!isTransient) this.#rejectAll(error);
-        else if (this.#waiting.length > 0 || this.#runningJob !== undefined || this.#ended.length > 0) this.#scheduleStep(TICK_MS);
+        // Step even if no transaction is left, to roll back a draft that was kept for this entry.
+        else if (batch.length + this.#waiting.length + this.#ended.length > 0 || this.#runningJob !== undefined)
+          this.#scheduleStep(TICK_MS);
       },
     });
   }

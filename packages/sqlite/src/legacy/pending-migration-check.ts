@@ -2,8 +2,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { ConfigurationError, msgpack } from '@synod/core';
 import { contextOf } from '@synod/core/consensus';
 import type { DatabaseDefinition, NamedCall } from './call-types.js';
-import type { Database } from './database.js';
 import { laterAddedName } from './missing-schema-names.js';
+import type { NamedWriteDatabase } from './named-write-database.js';
 import { withAccess } from './statement.js';
 
 const MAX_SAMPLE_BYTES = 16 * 1024;
@@ -60,7 +60,7 @@ export class CallSamples {
    * If a schema migration is pending, dry-runs the sampled calls to check that no write function already needs the new schema. Throws
    * `ConfigurationError` (`BAD_VERSION`).
    */
-  check(db: Database): void {
+  check(db: NamedWriteDatabase): void {
     const pending = this.definitions.filter(({ version }) => version > db.version);
     const write = this.definitions.find(({ version }) => version === db.version)?.write;
     if (pending.length === 0 || write === undefined) return;
@@ -71,7 +71,7 @@ export class CallSamples {
       db.openDraft(this, false);
       try {
         const context = contextOf({ index: db.progress.next, time: Date.now() }, 0);
-        withAccess(db.runner.writeAccess, (tables) => run(tables, argument as never, context));
+        withAccess(db.calls.writeAccess, (tables) => run(tables, argument as never, context));
       } catch (cause) {
         const missing = laterAddedName(cause, this.definitions, version);
         if (missing !== undefined)

@@ -10,18 +10,13 @@ import {
   type SubmitOptions,
 } from '@synod/core';
 import { ContainerModule } from 'inversify';
-import {
-  type DatabaseDefinition,
-  type Db,
-  type EncodedReply,
-  type NamedCall,
-  type Read,
-  type Reply,
-  TransactionError,
-  type Write,
-} from './call-types.js';
+import type { EncodedReply, Reply } from '../reply.js';
+import { TransactionError } from '../result-codes.js';
+import { machinePart } from '../state-machine-module.js';
+import type { DatabaseDefinition, Db, NamedCall, Read, Write } from './call-types.js';
 import { checkOptions } from './check-options.js';
-import { machinePart } from './state-machine-module.js';
+import { NamedWriteMachine } from './named-write-machine.js';
+import { CallSamples } from './pending-migration-check.js';
 
 type Writes = Readonly<Record<string, Write>>;
 type Reads = Readonly<Record<string, Read>>;
@@ -71,7 +66,11 @@ export type SqliteCalls<W, R> = { readonly [Name in keyof W]: Call<W[Name], Subm
 
 type Log = LogClient<NamedCall, EncodedReply | Reply, NamedCall, unknown>;
 
-/** A replicated database with named reads and writes. Add it to a node as a part, and pass it to `node.of` to get its client. */
+/**
+ * A replicated database with named reads and writes. Add it to a node as a part, and pass it to `node.of` to get its client.
+ *
+ * @deprecated Use `sqliteDatabase`.
+ */
 export class Sqlite<Client, W = unknown, R = unknown> extends ContainerModule implements OffersClient<Client> {
   readonly #clients = new WeakMap<Node, Client>();
 
@@ -119,6 +118,8 @@ const resultOf = (reply: Reply): unknown => {
 /**
  * Defines a replicated SQLite database, or a later version of one. Every node keeps it on its own disk, and transactions are called by
  * name, as in `node.of(shop).book({ seat, who })`. Throws `ConfigurationError` (`BAD_OPTION`, `BAD_VERSION`).
+ *
+ * @deprecated Use `sqliteDatabase`, which can take over this database with its option `from`.
  */
 export const sqlite = <W, R>(
   options: SqliteOptions<W, R> | NextSqliteOptions<W, R>,
@@ -138,5 +139,13 @@ export const sqlite = <W, R>(
           versions: [{ version: 1, migrate: options.schema, write, read }] as const,
         };
   const rules = versions as unknown as readonly [DatabaseDefinition, ...DatabaseDefinition[]];
-  return new Sqlite(group(name, multiPaxos(settings), machinePart(name, rules, settings)), rules, settings, write, read);
+  const machine = machinePart<NamedCall, NamedCall>(name, ({ store, warn, services, directory }) => {
+    // Store sample calls only if the database has a directory. An encrypted database has none, so their plaintext arguments never reach
+    // the disk.
+    const samples = directory
+      ? new CallSamples(`${directory}/samples.msgpack`, settings.changedReplay === 'accept' ? [] : rules)
+      : undefined;
+    return new NamedWriteMachine(rules, store, warn, services, samples);
+  });
+  return new Sqlite(group(name, multiPaxos(settings), machine), rules, settings, write, read);
 };

@@ -1,23 +1,18 @@
-import type { Connection, Statement } from './driver-types.js';
-import { withRecursionLimit } from './recursion-limit.js';
-import { isSchemaChange, stripComments, stripCommentsAndQuoted } from './sql-text.js';
-
-const ROLLBACK = /\b((insert|update)\s+or|on\s+conflict)\s+rollback\b|\braise\s*\(\s*rollback\b/i;
-const DEFERRED_KEY = /(?<!\bnot\s+)\bdeferrable\s+initially\s+deferred\b/i;
-
-/** True if the SQL uses `ROLLBACK` as a conflict resolution or in `RAISE`. */
-export const usesRollback = (sql: string): boolean => ROLLBACK.test(stripCommentsAndQuoted(sql));
-
-export const hasDeferredKey = (sql: string): boolean => DEFERRED_KEY.test(stripCommentsAndQuoted(sql));
+import type { Connection, Statement } from '../driver-types.js';
+import { withRecursionLimit } from '../recursion-limit.js';
+import { hasDeferredKey, isSchemaChange, stripComments, stripCommentsAndQuoted, usesRollback } from '../sql-text.js';
 
 /**
  * SQL that the application's write functions may not use. Their calls share one SQLite transaction and are answered before it commits, so
  * no call may end that transaction or make its commit fail.
  */
 const FORBIDDEN_PATTERNS = [
-  [ROLLBACK, 'has ROLLBACK, which would take back other calls, too. Write ABORT instead: then the call throws, and nothing of it stays'],
   [
-    DEFERRED_KEY,
+    usesRollback,
+    'has ROLLBACK, which would take back other calls, too. Write ABORT instead: then the call throws, and nothing of it stays',
+  ],
+  [
+    hasDeferredKey,
     'has a foreign key that is INITIALLY DEFERRED, and would be checked only after callers have their answers. Leave these words out, and write rows before those that refer to them',
   ],
 ] as const;
@@ -26,10 +21,7 @@ const FORBIDDEN_PATTERNS = [
  * Checks for SQL that could roll back or fail the SQLite transaction that several calls share. Returns the reason and the remedy as an
  * error message without its subject ("has ROLLBACK, …"), or undefined if there is no problem.
  */
-export const sharedTransactionProblem = (sql: string): string | undefined => {
-  const bare = stripCommentsAndQuoted(sql);
-  return FORBIDDEN_PATTERNS.find(([pattern]) => pattern.test(bare))?.[1];
-};
+export const sharedTransactionProblem = (sql: string): string | undefined => FORBIDDEN_PATTERNS.find(([isIn]) => isIn(sql))?.[1];
 
 /** Statements that a call may not run: each call is already its own transaction, and a temporary table would be gone after a restart. */
 const FORBIDDEN_STATEMENTS =
@@ -37,9 +29,6 @@ const FORBIDDEN_STATEMENTS =
 const QUOTED_TEMP = /^.temp.$/i;
 /** Matches this package's internal tables and the `pragma_` tables, which describe the local file. */
 const INTERNAL_TABLES = /\b(_synod|pragma_)/i;
-
-/** True if the statement creates a temporary object. Valid only for a statement that writes. */
-export const createsTemporary = (sql: string): boolean => FORBIDDEN_STATEMENTS.test(stripCommentsAndQuoted(sql, QUOTED_TEMP));
 
 /** Prepares a statement of a named read or write. Throws if the statement is not allowed in a call. */
 export const prepareForCall = (db: Connection, sql: string, limitsRecursion: boolean): Statement => {

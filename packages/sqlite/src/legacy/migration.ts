@@ -1,6 +1,8 @@
-import type { Connection } from './driver-types.js';
-import { withGuardTriggers } from './guard-triggers.js';
-import { quoteIdentifier, stripCommentsAndQuoted } from './sql-text.js';
+import type { SqlEnvironment } from '../deterministic-functions.js';
+import type { Connection } from '../driver-types.js';
+import { withGuardTriggers } from '../guard-triggers.js';
+import { readSchema, reloadSchema } from '../schema-catalog.js';
+import { quoteIdentifier, stripCommentsAndQuoted } from '../sql-text.js';
 
 /** Pragmas allowed in a schema migration: migration tools emit them, and they behave the same on every node, whenever it started. */
 const HARMLESS_PRAGMAS =
@@ -10,6 +12,20 @@ const QUOTED_ON = /^['"](on|1|true|yes)['"]$/i;
 /** Matches a `CREATE TRIGGER` statement, finding its end the way SQLite does. */
 const TRIGGER = /\bcreate\s+(temp\w*\s+)?trigger\b.*?;\s*end\b/gis;
 const TRANSACTION_CONTROL = /^(begin|commit|end|rollback(?!.*\bto\b)|vacuum|attach)\b/is;
+
+const refuseInSchema = (): never => {
+  throw new Error(
+    'the schema uses the current time or randomness, which would differ between nodes, because each node creates the tables by itself. Specify such values explicitly, also for columns with a default, or insert these rows in a write',
+  );
+};
+
+/** The `SqlEnvironment` in effect while the initial schema is created. It throws on any use of time or randomness. */
+export const INITIAL_SCHEMA_ENVIRONMENT: SqlEnvironment = {
+  get time() {
+    return refuseInSchema();
+  },
+  random: refuseInSchema,
+};
 
 /** Splits SQL into statements, with quoted text and trigger definitions removed. */
 const statementsIn = (sql: string): readonly string[] =>
@@ -55,6 +71,7 @@ export const runMigration = (
       withGuardTriggers(db, () => {
         db.exec(each);
         dropTemporary(db);
+        return { schema: readSchema(db) };
       });
       if (areKeysOff || pragmasIn(each).some((text) => /^defer_foreign_keys/i.test(text))) checkForeignKeys(db);
       db.pragma('defer_foreign_keys = OFF');
@@ -69,28 +86,6 @@ export const runMigration = (
     reloadSchema(db);
   }
 };
-
-/**
- * Executes one schema-changing statement under a savepoint, and rolls it back if it throws. The application's write function may catch the
- * error and continue.
- */
-export const changeSchemaInCall = <T>(db: Connection, run: () => T): T => {
-  db.exec('SAVEPOINT change');
-  try {
-    return withGuardTriggers(db, run);
-  } catch (error) {
-    if (db.inTransaction) db.exec('ROLLBACK TO change');
-    throw error;
-  } finally {
-    if (db.inTransaction) db.exec('RELEASE change');
-  }
-};
-
-/**
- * Forces SQLite to reload the schema. Otherwise it keeps planning with `ANALYZE` statistics that were rolled back, and may return rows in a
- * different order than other nodes.
- */
-export const reloadSchema = (db: Connection): void => void db.pragma('writable_schema = RESET');
 
 /** Drops the user's temporary objects, which a restarted node would not have. */
 const dropTemporary = (db: Connection): void => {

@@ -1,7 +1,7 @@
 import { digestText, extendDigest } from '@synod/core/consensus';
-import { typedDigestOf } from './digest.js';
-import type { Connection } from './driver-types.js';
-import type { RowChecksum } from './row-checksum.js';
+import { digestOf, typedDigestOf } from '../digest.js';
+import type { Connection } from '../driver-types.js';
+import type { RowChecksum } from '../row-checksum.js';
 import {
   isSchemaChange,
   normalized,
@@ -10,13 +10,21 @@ import {
   stripCommentsAndQuoted,
   unquoteIdentifiers,
   withoutQuotes,
-} from './sql-text.js';
+} from '../sql-text.js';
 
 /*
  * The checksum of named writes from log format 9 on. Equal checksums must imply equal writes, so each statement is identified either by its
  * output (the rows, if triggers see all of them) or by its input (the SQL and the bound values). Neither depends on the query plan,
  * which differs between drivers. Changing anything here needs a new log format. (`RULES.md` §4.10)
  */
+
+/** Returns a digest of SQL text, ignoring comments, whitespace and semicolons. */
+export const sqlTextDigest = (sql: string): number =>
+  digestText(
+    stripCommentsAndQuoted(sql)
+      .replace(/[\s;]+/g, '')
+      .toLowerCase(),
+  );
 
 /** Returns a digest of SQL that ignores case, whitespace and comments. */
 export const normalizedSqlDigest = (sql: string): number => digestText(normalized(sql));
@@ -92,3 +100,12 @@ export class CallChecksum {
     return extendDigest(this.#sqlDigest, typedDigestOf(values));
   }
 }
+
+/**
+ * Returns a digest of a writing statement's text, parameter values and result. Logs older than format 8 use it instead of row checksums.
+ */
+export const statementDigest = (text: number, values: readonly unknown[], how: 'run' | 'rows', result: unknown): number => {
+  const run = result as { readonly changes: number; readonly lastInsertRowid: number | bigint };
+  const outcome = how === 'run' ? extendDigest(run.changes, Number(run.lastInsertRowid)) : digestOf(result);
+  return extendDigest(extendDigest(text, digestOf(values)), outcome);
+};

@@ -1,4 +1,4 @@
-import type { SqlEnvironment } from './deterministic-functions.js';
+import type { SqlEnvironment } from '../deterministic-functions.js';
 import type { CachedStatement } from './statement.js';
 
 /**
@@ -27,13 +27,17 @@ export class RedoLog {
   #size = 0;
   #inputs: number[] | undefined;
   #isComplete = false;
+  /** Forwards to `source`, and records the values so that a repeated statement gets the same ones. */
+  readonly #recorder: SqlEnvironment;
+  /** Returns the recorded values while a statement is repeated. */
+  #repeated: SqlEnvironment | undefined;
 
   constructor(source: () => SqlEnvironment) {
     const record = (value: number): number => {
       if (this.#isComplete && this.#grow(1)) (this.#inputs ??= []).push(value);
       return value;
     };
-    this.environment = {
+    this.#recorder = {
       get time() {
         return record(source().time);
       },
@@ -41,11 +45,10 @@ export class RedoLog {
     };
   }
 
-  /**
-   * The source of time and randomness for SQL functions. It forwards to `source`, and records the values so that a repeated statement gets
-   * the same ones.
-   */
-  readonly environment: SqlEnvironment;
+  /** The source of time and randomness for SQL functions. */
+  get environment(): SqlEnvironment {
+    return this.#repeated ?? this.#recorder;
+  }
 
   /** True if the recorded statements can reproduce every change of the open SQLite transaction. */
   get isComplete(): boolean {
@@ -91,18 +94,23 @@ export class RedoLog {
   }
 
   /** Repeats, through `run`, the statements of the calls before the current one. Empties the redo log, so that none is repeated twice. */
-  redoEarlierCalls(run: (statement: CachedStatement, values: readonly unknown[], environment: SqlEnvironment) => void): void {
+  redoEarlierCalls(run: (statement: CachedStatement, values: readonly unknown[]) => void): void {
     const writes = this.#writes.slice(0, this.#earlierWrites);
     this.endTransaction();
     for (const { statement, values, inputs } of writes) {
       let used = 0;
       const next = (): number => inputs[used++] as number;
-      run(statement, values, {
+      this.#repeated = {
         get time() {
           return next();
         },
         random: next,
-      });
+      };
+      try {
+        run(statement, values);
+      } finally {
+        this.#repeated = undefined;
+      }
     }
   }
 

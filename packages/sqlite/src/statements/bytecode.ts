@@ -1,0 +1,121 @@
+import type { Connection } from '../driver-types.js';
+import { codeOf } from '../result-codes.js';
+import { quoteIdentifier, stripComments } from '../sql-text.js';
+
+/** A row of `EXPLAIN`. (https://www.sqlite.org/opcode.html) */
+type Instruction = readonly [address: number, opcode: string, p1: number, p2: number, p3: number, p4: string | null, p5: number];
+
+const TEMP_DATABASE = 1;
+/** The `p2` of a `Halt` whose conflict resolution is `FAIL`. */
+const ON_ERROR_FAIL = 3;
+/** The flag in `p5` of an `OpenWrite` whose table is new, so that `p2` is not a root page. */
+const ROOT_IN_REGISTER = 0x10;
+
+const CALLS = /^(Function|PureFunc|AggStep1?)$/;
+const OPENS = /^(OpenRead|OpenWrite|ReopenIdx)$/;
+/** Opcodes that start a loop. Their `p2` is the address after it. */
+const LOOPS = /^(Rewind|Last|Seek(GE|GT|LE|LT)|VFilter|Yield)$/;
+
+const functionsIn = (instructions: readonly Instruction[]): ReadonlySet<string> =>
+  new Set(instructions.flatMap(([, opcode, , , , p4]) => (CALLS.test(opcode) ? [String(p4).replace(/\(.*/, '').toLowerCase()] : [])));
+
+/**
+ * What SQLite compiles a statement to, including the views, triggers, defaults and foreign key actions that it uses. `EXPLAIN` is the only
+ * such report that both drivers offer. Never pass a pragma, which may take effect when it is compiled.
+ */
+export class Bytecode {
+  readonly #all: readonly Instruction[];
+
+  constructor(
+    private readonly db: Connection,
+    sql: string,
+    values: readonly unknown[] = [],
+  ) {
+    const explain = db.prepare(`EXPLAIN ${stripComments(sql).replace(/^[\s;]+/, '')}`);
+    this.#all = explain.raw().all(...values) as Instruction[];
+  }
+
+  /** The statement's own instructions. Those of each trigger follow them, and start at address 0 again. */
+  get #own(): readonly Instruction[] {
+    return this.#all.filter(([address], i) => address === i);
+  }
+
+  get writes(): boolean {
+    return this.#all.some(([, opcode, , isWrite]) => opcode === 'Transaction' && isWrite !== 0);
+  }
+
+  get functions(): ReadonlySet<string> {
+    return functionsIn(this.#all);
+  }
+
+  /** The functions that the statement calls outside triggers. */
+  get ownFunctions(): ReadonlySet<string> {
+    return functionsIn(this.#own);
+  }
+
+  /** The codes of the errors on which the statement stops, but keeps its earlier changes. */
+  get failCodes(): ReadonlySet<string> {
+    const codes = new Set<string>();
+    for (const [, opcode, code, onError, , , p5] of this.#all) {
+      if (opcode.startsWith('Halt') && onError === ON_ERROR_FAIL) codes.add(codeOf(code));
+      if (opcode === 'VUpdate' && p5 === ON_ERROR_FAIL) codes.add('SQLITE_CONSTRAINT');
+    }
+    return codes;
+  }
+
+  /** True if the statement reads or writes a temporary table. */
+  get opensTemporary(): boolean {
+    return this.#roots.some(({ database }) => database === TEMP_DATABASE);
+  }
+
+  /** True if the statement changes the temporary schema and no other. Dropping or altering an ordinary table changes both. */
+  get changesOnlyTemporary(): boolean {
+    const databases = this.#all.flatMap(([, opcode, database]) => (opcode === 'SetCookie' ? [database] : []));
+    return databases.length > 0 && databases.every((database) => database === TEMP_DATABASE);
+  }
+
+  get #roots(): readonly { readonly database: number; readonly page: number }[] {
+    return this.#all.flatMap(([, opcode, p1, p2, p3, , p5]) => {
+      if (opcode === 'Clear') return [{ database: p2, page: p1 }];
+      return OPENS.test(opcode) && (p5 & ROOT_IN_REGISTER) === 0 ? [{ database: p3, page: p2 }] : [];
+    });
+  }
+
+  /** Returns a table that the statement reads or writes, among the rows of `sqlite_schema` that meet `condition`. */
+  findTable(condition: string): string | undefined {
+    const pages = new Set(this.#roots.flatMap(({ database, page }) => (database === 0 ? [page] : [])));
+    const tables = this.db.prepare(`SELECT rootpage, tbl_name FROM main.sqlite_schema WHERE ${condition}`).raw().all();
+    return (tables as [number, string][]).find(([page]) => pages.has(page))?.[1];
+  }
+
+  /** Returns a built-in virtual table that the statement reads, and whose name matches `pattern`. */
+  findBuiltInTable(pattern: RegExp): string | undefined {
+    const opened = this.#virtualTables;
+    if (opened.length === 0) return undefined;
+    // The bytecode has only the address of a virtual table, so compare it with that of each candidate. The list of modules includes every
+    // `pragma_…` table that this connection has used.
+    const modules = this.db.prepare('SELECT name FROM pragma_module_list EXCEPT SELECT lower(name) FROM main.sqlite_schema').pluck().all();
+    return (modules as string[])
+      .filter((name) => pattern.test(name))
+      .find((name) => new Bytecode(this.db, `SELECT * FROM ${quoteIdentifier(name)}`).#virtualTables.some((at) => opened.includes(at)));
+  }
+
+  get #virtualTables(): readonly (string | null)[] {
+    return this.#all.flatMap(([, opcode, , , , address]) => (opcode === 'VOpen' ? [address] : []));
+  }
+
+  /** True if the statement scans a table or a range of it once for each row of a loop, as a join without an index does. */
+  get hasNestedScan(): boolean {
+    const own = this.#own;
+    let [loopEnd, onceEnd] = [0, 0];
+    for (const [address, opcode, , end] of own) {
+      // `Once` skips to its `p2` after the first time, for example over the code that builds an automatic index.
+      if (opcode === 'Once') onceEnd = Math.max(onceEnd, end);
+      if (!LOOPS.test(opcode)) continue;
+      const isLookup = /^(VFilter|Yield)$/.test(opcode) || (/^Seek.E$/.test(opcode) && /^Idx[GL]T$/.test(own[address + 1]?.[1] ?? ''));
+      if (!isLookup && address < loopEnd && (address >= onceEnd || loopEnd <= onceEnd)) return true;
+      loopEnd = Math.max(loopEnd, end);
+    }
+    return false;
+  }
+}

@@ -1,0 +1,78 @@
+import type { Connection, DriverStatement } from '../driver-types.js';
+import { withRecursionLimit } from '../recursion-limit.js';
+import { isSchemaChange, Placeholders } from '../sql-text.js';
+import { preparedBytes } from '../statement-cache.js';
+import { collectRows, resultTooLargeError } from './result-limit.js';
+import { checkStatement, type StatementTraits } from './statement-checks.js';
+import { decodeArguments, type RawResult } from './values.js';
+
+/** Size in bytes from which the garbage collector is made aware of a prepared statement. */
+const LARGE_STATEMENT_BYTES = 128 * 1024;
+
+/** A statement with its encoded arguments. */
+export interface Request {
+  readonly sql: string;
+  readonly values: Uint8Array;
+  readonly bigints: boolean;
+}
+
+/** A user's statement, prepared on one connection. It is valid until the schema changes. */
+export class CompiledStatement {
+  readonly isSchemaChange: boolean;
+  /**
+   * Neither driver can free a statement or reports its size, so evicted ones would pile up until the next garbage collection. This buffer
+   * counts towards that collection, and takes no memory because it is never touched.
+   */
+  readonly ballast: Buffer | undefined;
+  readonly #statement: DriverStatement;
+  readonly #placeholders: Placeholders;
+  readonly #columns: readonly string[];
+  #hasBigInts = false;
+  #traits: StatementTraits | undefined;
+
+  constructor(
+    private readonly db: Connection,
+    private readonly sql: string,
+  ) {
+    this.isSchemaChange = isSchemaChange(sql);
+    const statement = db.prepare(this.isSchemaChange ? sql : withRecursionLimit(sql));
+    if (statement.reader) statement.raw();
+    this.#statement = statement;
+    this.#placeholders = new Placeholders(sql);
+    this.#columns = Object.freeze(statement.reader ? statement.columns().map(({ name }) => name) : []);
+    this.ballast = preparedBytes(sql) < LARGE_STATEMENT_BYTES ? undefined : Buffer.allocUnsafeSlow(preparedBytes(sql));
+  }
+
+  get returnsRows(): boolean {
+    return this.#statement.reader;
+  }
+
+  bind({ values }: Request): readonly unknown[] {
+    return this.#placeholders.fill(decodeArguments(values));
+  }
+
+  /** Throws if a caller may not run this statement. */
+  check(kind: 'read' | 'write', bound: readonly unknown[]): StatementTraits {
+    this.#traits ??= checkStatement(this.db, this.sql, bound, kind);
+    return this.#traits;
+  }
+
+  /** Runs the statement. A replay counts the rows instead of keeping them, so that it cannot exceed the limit on results. */
+  run(bound: readonly unknown[], bigints: boolean, kind: 'read' | 'write' | 'replay'): RawResult {
+    const [statement, columns] = [this.#statement, this.#columns];
+    if (bigints !== this.#hasBigInts) statement.safeIntegers((this.#hasBigInts = bigints));
+    if (!statement.reader) {
+      const { changes, lastInsertRowid } = statement.run(...bound);
+      return { columns, values: [], rowsAffected: this.isSchemaChange || kind === 'read' ? 0 : changes, lastInsertRowid };
+    }
+    const iterator = statement.iterate(...bound) as Iterable<unknown[]>;
+    if (kind === 'replay') {
+      let rowsAffected = 0;
+      for (const _ of iterator) rowsAffected++;
+      return { columns, values: [], rowsAffected, lastInsertRowid: undefined };
+    }
+    const values = collectRows(iterator);
+    if (values === undefined) throw resultTooLargeError();
+    return { columns, values, rowsAffected: kind === 'write' ? values.length : 0, lastInsertRowid: undefined };
+  }
+}

@@ -1,0 +1,17 @@
+import { join } from 'node:path';
+import { fileStorage } from '@synod/storage-file';
+import { beforeAll, expect, test } from 'vitest';
+import { directory } from '../support/machine.js';
+import { runInSqlite, runInSynod, SCRIPTS } from './differential-scripts.js';
+import { buildDriver } from './driver.js';
+
+beforeAll(buildDriver);
+
+test.each(Object.entries(SCRIPTS))('a database in memory behaves like plain SQLite: %s', async (_, script) => {
+  expect(await runInSynod(script)).toEqual(await runInSqlite(script));
+});
+
+test.each(Object.entries(SCRIPTS))('a database on disk behaves like plain SQLite: %s', async (_, script) => {
+  const folder = await directory();
+  expect(await runInSynod(script, (node) => fileStorage({ directory: join(folder, node) }))).toEqual(await runInSqlite(script));
+});

@@ -1,0 +1,92 @@
+import { sqliteDatabase } from '@synod/sqlite';
+import { beforeAll, expect, test } from 'vitest';
+import { connect } from '../../../packages/sqlite/dist/load-driver.js';
+import { Bytecode } from '../../../packages/sqlite/dist/statements/bytecode.js';
+import { startVirtual } from '../cluster.js';
+import { buildDriver } from '../driver.js';
+
+beforeAll(buildDriver);
+
+const shop = sqliteDatabase();
+
+const REFUSED: Readonly<Record<string, readonly string[]>> = {
+  'are reserved': [
+    'DELETE FROM "_synod"',
+    "INSERT INTO items SELECT next, 1 FROM '_synod'",
+    'INSERT INTO items SELECT * FROM internal',
+    'CREATE TABLE _SYNOD_notes (a)',
+    'ALTER TABLE items RENAME TO _synod_items',
+    'ALTER TABLE _synod ADD more',
+    'DROP TABLE _synod_results',
+    'CREATE TRIGGER spy AFTER UPDATE ON _synod BEGIN SELECT 1; END',
+    'CREATE TABLE child (a REFERENCES _synod_results (results))',
+  ],
+  'a temporary': [
+    'CREATE TEMP TABLE t (id)',
+    "CREATE VIEW 'temp'.v AS SELECT 1",
+    'CREATE TEMP TRIGGER t AFTER INSERT ON items BEGIN SELECT 1; END',
+    'DROP TABLE _synod_zero',
+    'DELETE FROM _synod_zero',
+    'INSERT INTO items SELECT 1, name FROM sqlite_temp_master',
+  ],
+  'every supported SQLite': [
+    'INSERT INTO items VALUES (1, sqlite_version())',
+    'INSERT INTO items SELECT 1, page_count FROM pragma_page_count AS innocent',
+    'CREATE TABLE pages AS SELECT name FROM dbstat',
+    'CREATE VIRTUAL TABLE pages USING dbstat',
+    'CREATE TABLE t (a DEFAULT (sqlite_version()))',
+    'CREATE VIEW v AS SELECT sqlite_source_id()',
+    'CREATE TRIGGER t AFTER UPDATE OF name ON items BEGIN SELECT sqlite_version(); END',
+    'DELETE FROM items LIMIT 1',
+    'ALTER TABLE items ALTER name SET NOT NULL',
+  ],
+  'one node only': ['SELECT * FROM pragma_optimize'],
+  'CHECK depends on the current time': [
+    "CREATE TABLE people (born CHECK (born IS NULL OR born <= date('now')))",
+    'ALTER TABLE items ADD at CHECK (at < unixepoch())',
+  ],
+  'earlier writes of the same transaction': [
+    'SELECT last_insert_rowid()',
+    'SELECT changes()',
+    'UPDATE items SET name = last_insert_rowid()',
+  ],
+  'differs between nodes': ['SELECT total_changes()'],
+  'FAIL would keep': ["INSERT OR FAIL INTO items VALUES (1, 'a'), (2, 'a')", 'INSERT INTO guarded VALUES (1)'],
+};
+
+test.each([true, false])(
+  'statements that cannot be replicated are refused with a reason, and have no effect (on disk: %s)',
+  async (onDisk) => {
+    const db = (await startVirtual([shop], { onDisk })).node('a').of(shop);
+    await db.batch([
+      'CREATE TABLE items (id INTEGER PRIMARY KEY, name UNIQUE)',
+      'CREATE VIEW internal AS SELECT next, come FROM _synod',
+      'CREATE TABLE guarded (a)',
+      "CREATE TRIGGER guard BEFORE INSERT ON guarded BEGIN INSERT INTO items VALUES (9, 9); SELECT RAISE(FAIL, 'no'); END",
+    ]);
+    const contents = async () => (await db.batch(['SELECT * FROM sqlite_schema', 'SELECT * FROM items'])).map(({ values }) => values);
+    const before = await contents();
+    for (const [reason, statements] of Object.entries(REFUSED))
+      for (const sql of statements) {
+        const refusal = { code: 'SQLITE_MISUSE', message: expect.stringContaining(reason) };
+        await expect.soft(db.execute(sql), sql).rejects.toMatchObject(refusal);
+        await db.transaction((tx) => expect.soft(tx.execute(sql), sql).rejects.toMatchObject(refusal));
+      }
+    expect(await contents()).toEqual(before);
+  },
+);
+
+test.each([
+  ['SELECT count(*) FROM t a, t b', true],
+  ['SELECT count(*) FROM t a JOIN t b ON a.indexed < b.indexed', true],
+  ['SELECT (SELECT count(*) FROM t b WHERE b.other > a.other) FROM t a', true],
+  ['SELECT * FROM t ORDER BY other LIMIT 5', false],
+  ['SELECT * FROM t a JOIN t b ON a.other = b.indexed JOIN t c ON c.id = b.other', false],
+  ['SELECT * FROM t WHERE other IN (SELECT other + 1 FROM t) AND indexed IN (1, 2)', false],
+  ['SELECT other FROM t UNION ALL SELECT value FROM t, json_each(other)', false],
+])('%s has a nested scan: %s', (sql, expected) => {
+  const db = connect(':memory:');
+  db.exec('CREATE TABLE t (id INTEGER PRIMARY KEY, indexed, other); CREATE INDEX by_indexed ON t (indexed)');
+  expect(new Bytecode(db, sql).hasNestedScan).toBe(expected);
+  db.close();
+});
