@@ -191,3 +191,9 @@ test('npm run bench -- --sqlite compares a replicated database with a local one,
   expect(await size.code, size.output).toBe(0);
   expect(size.output).toMatch(/2 MB in 256 rows.*a node without data has everything after \d/s);
 });
+
+test('npm run bench -- --sqlite-large imports, backs up and restores a database, and lets empty nodes catch up', async () => {
+  const large = processes.program('bench/main.js', '--sqlite-large', '2');
+  expect(await large.code, large.output).toBe(0);
+  expect(large.output).toMatch(/2 MB in 40 rows.*import: .*backup: .*restore: .*catch-up: /s);
+});

@@ -20,6 +20,7 @@ import { measureScale } from './scale/measure.js';
 import { measureSize } from './sizes.js';
 import { measureSqlite } from './sqlite/measure.js';
 import { measureSqliteData } from './sqlite/measure-data.js';
+import { measureLargeSqlite } from './sqlite/measure-large.js';
 import { measureThreads } from './threads/measure.js';
 
 /** A contender, which is measured in turn with the others. */
@@ -95,6 +96,7 @@ const run = async (options: BenchOptions): Promise<void> => {
   if (distance !== undefined) return console.log(await measureDistance(distance, options));
   if (scale !== undefined) return measureScale(scale, { ...options, connections: options.connections?.[0] ?? 400 }, console.log);
   if (options.queue) return console.log(await measureQueue(options));
+  if (options.sqliteLarge !== undefined) return measureLargeSqlite(options.sqliteLarge, options.directory);
   if (options.sqliteData !== undefined) return console.log(await measureSqliteData(options.sqliteData, options));
   if (options.sqlite) return console.log(await measureSqlite(options));
   if (options.threads !== undefined) return console.log(await measureThreads(options.threads, options));

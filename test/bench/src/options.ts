@@ -46,6 +46,8 @@ NATS server.
                               beside one database alone that syncs each write, and beside dqlite if it is installed
   --sqlite-data 1000          instead of --clients: with so many MB in that database, how long a start takes, the memory and the pauses of the
                               nodes, and how long a node without data takes to have everything
+  --sqlite-large 3000         instead of --clients: the time, memory and bytes written for the import, backup, restore and catch-up of an
+                              SQLite database of so many MB. Needs five times that on disk, and fails above 600 MB of memory per node
   --threads 2                 instead of --clients: what a node with 64 groups does in so many threads, beside itself without
   --recorder                  instead of --clients: what part of the processor time of three nodes, in one process, their recorders take
   --seconds 4                 of each measurement
@@ -82,6 +84,7 @@ export const OPTIONS = {
   queue: { type: 'boolean', default: false },
   sqlite: { type: 'boolean', default: false },
   'sqlite-data': { type: 'string' },
+  'sqlite-large': { type: 'string' },
   threads: { type: 'string' },
   recorder: { type: 'boolean', default: false },
   seconds: { type: 'string', default: '4' },
@@ -130,6 +133,8 @@ export interface BenchOptions {
   readonly sqlite: boolean;
   /** If set, measures only a SQLite database of this many MB. */
   readonly sqliteData: number | undefined;
+  /** If set, measures only the import, backup, restore and catch-up of a SQLite database of this many MB. */
+  readonly sqliteLarge: number | undefined;
   /** If set, measures only a node with this many threads. */
   readonly threads: number | undefined;
   /** Measures only the cost of the recorder. */
@@ -167,6 +172,7 @@ type Texts = Readonly<
       | 'queue'
       | 'sqlite'
       | 'sqlite-data'
+      | 'sqlite-large'
       | 'warmup'
       | 'transport'
       | 'json'
@@ -184,6 +190,7 @@ type Texts = Readonly<
   readonly keys?: string;
   readonly distance?: string;
   readonly 'sqlite-data'?: string;
+  readonly 'sqlite-large'?: string;
   readonly scale?: string;
   readonly threads?: string;
   readonly warmup?: string;
@@ -246,6 +253,7 @@ export const parseBenchOptions = (
     recorder: given.recorder,
     queue: given.queue,
     sqlite: given.sqlite,
+    sqliteLarge: given['sqlite-large'] === undefined ? undefined : wholeNumberFrom('sqlite-large', given['sqlite-large'], 1, 100_000),
     sqliteData: given['sqlite-data'] === undefined ? undefined : wholeNumberFrom('sqlite-data', given['sqlite-data'], 1, 100_000),
     json: given.json,
   };
