@@ -42,6 +42,19 @@ export const SCRIPTS: Readonly<Record<string, readonly (readonly string[])[]>> =
       'RELEASE größe',
     ],
     ["INSERT INTO t (name) VALUES ('last') RETURNING last_insert_rowid()"],
+    [
+      'UPDATE t SET n = 2',
+      "INSERT INTO log VALUES ('first use', changes())",
+      'UPDATE t SET n = 3',
+      'CREATE TABLE more (a)',
+      'SELECT changes()',
+    ],
+    [
+      'UPDATE t SET n = 4',
+      'UPDATE log SET nothing = 1',
+      'INSERT INTO log VALUES (total_count(), 1)',
+      'INSERT INTO more VALUES (changes())',
+    ],
   ],
   pragmas: [
     ['CREATE TABLE old (a)', 'CREATE VIEW over AS SELECT * FROM old', 'CREATE INDEX by_a ON old (a)', 'INSERT INTO old VALUES (1), (2)'],

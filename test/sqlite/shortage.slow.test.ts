@@ -42,6 +42,7 @@ test("a statement that lacks space on its caller's node only fails", async () =>
     if (sql.startsWith('VACUUM')) throw fullError();
     return exec(sql);
   };
+  expect(await count('a')).toBe(2);
   const { base } = db;
   await expect(clients[0].execute('VACUUM')).rejects.toMatchObject({ code: 'SQLITE_FULL' });
   expect([await count('a'), await count('b'), db.base, cluster.running]).toEqual([2, 2, base, ['a', 'b', 'c']]);

@@ -48,7 +48,8 @@ class Connection {
     const started = this.db.begin(options).then((tx) => {
       this.tx = tx;
     });
-    return this.#scope?.enterAfter(started) ?? started;
+    // Newer versions of Kysely await this in a wrapper of the driver.
+    return this.#scope?.enterAfter(started, true) ?? started;
   }
 
   async end(how: 'commit' | 'rollback'): Promise<void> {

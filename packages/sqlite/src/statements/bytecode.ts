@@ -21,7 +21,8 @@ const functionsIn = (instructions: readonly Instruction[]): ReadonlySet<string> 
 
 /**
  * What SQLite compiles a statement to, including the views, triggers, defaults and foreign key actions that it uses. `EXPLAIN` is the only
- * such report that both drivers offer. Never pass a pragma, which may take effect when it is compiled.
+ * such report that both drivers offer. Never pass a pragma, which may take effect when it is compiled. Explaining a write sets
+ * `changes()` to 0.
  */
 export class Bytecode {
   readonly #all: readonly Instruction[];
@@ -111,7 +112,7 @@ export class Bytecode {
     for (const [address, opcode, , end] of own) {
       // `Once` skips to its `p2` after the first time, for example over the code that builds an automatic index.
       if (opcode === 'Once') onceEnd = Math.max(onceEnd, end);
-      if (!LOOPS.test(opcode)) continue;
+      if (!LOOPS.test(opcode) || end <= address) continue;
       const isLookup = /^(VFilter|Yield)$/.test(opcode) || (/^Seek.E$/.test(opcode) && /^Idx[GL]T$/.test(own[address + 1]?.[1] ?? ''));
       if (!isLookup && address < loopEnd && (address >= onceEnd || loopEnd <= onceEnd)) return true;
       loopEnd = Math.max(loopEnd, end);

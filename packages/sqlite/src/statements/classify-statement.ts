@@ -58,7 +58,8 @@ const plan = (sql: string): Plan => {
   const verb = verbOf(text);
   if (verb === 'pragma') return bare.includes(';') ? refuse('pass one statement at a time', sql) : planPragma(text);
   if (/^vacuum(\s+main)?$/i.test(text)) return { kind: 'vacuum' };
-  const [, action, to, bareName, name = bareName] = SAVEPOINT.exec(text) ?? [];
+  const [, action, to, bareName, quotedName] = SAVEPOINT.exec(text) ?? [];
+  const name = bareName ?? quotedName?.replace(/(["'`])\1/g, '$1');
   if (name !== undefined && (verb === 'rollback') === (to !== undefined)) {
     const kind = verb === 'rollback' ? 'rollback to' : (action?.toLowerCase() as 'savepoint' | 'release');
     return { kind, name: name.toLowerCase() };

@@ -1,6 +1,6 @@
 import type { Connection, DriverStatement } from '../driver-types.js';
 import { withRecursionLimit } from '../recursion-limit.js';
-import { isSchemaChange, Placeholders } from '../sql-text.js';
+import { isSchemaChange, Placeholders, verbOf } from '../sql-text.js';
 import { preparedBytes } from '../statement-cache.js';
 import { collectRows, resultTooLargeError } from './result-limit.js';
 import { checkStatement, type StatementTraits } from './statement-checks.js';
@@ -19,6 +19,7 @@ export interface Request {
 /** A user's statement, prepared on one connection. It is valid until the schema changes. */
 export class CompiledStatement {
   readonly isSchemaChange: boolean;
+  readonly verb: string;
   /**
    * Neither driver can free a statement or reports its size, so evicted ones would pile up until the next garbage collection. This buffer
    * counts towards that collection, and takes no memory because it is never touched.
@@ -35,6 +36,7 @@ export class CompiledStatement {
     private readonly sql: string,
   ) {
     this.isSchemaChange = isSchemaChange(sql);
+    this.verb = verbOf(sql);
     const statement = db.prepare(this.isSchemaChange ? sql : withRecursionLimit(sql));
     if (statement.reader) statement.raw();
     this.#statement = statement;
@@ -45,6 +47,10 @@ export class CompiledStatement {
 
   get returnsRows(): boolean {
     return this.#statement.reader;
+  }
+
+  get isChecked(): boolean {
+    return this.#traits !== undefined;
   }
 
   bind({ values }: Request): readonly unknown[] {

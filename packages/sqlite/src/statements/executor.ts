@@ -34,9 +34,13 @@ export class Executor {
 
   constructor(private readonly runner: StatementRunner) {}
 
-  /** Prepares a caller's statement. Throws if it is invalid or cannot be replicated. */
-  check(request: Request, kind: 'read' | 'write'): CheckedStatement {
+  /**
+   * Prepares a caller's statement. Throws if it is invalid or cannot be replicated. Calls `beforeExplain` if checking or running it
+   * involves an `EXPLAIN`, which may reset `changes()`.
+   */
+  check(request: Request, kind: 'read' | 'write', beforeExplain?: () => void): CheckedStatement {
     const compiled = this.#compile(request.sql);
+    if (!compiled.isChecked || compiled.isSchemaChange || compiled.verb === 'explain') beforeExplain?.();
     const bound = compiled.bind(request);
     return { request, compiled, bound, traits: compiled.check(kind, bound) };
   }

@@ -1,7 +1,7 @@
 import type { Database } from '../database.js';
 import type { SqlEnvironment } from '../deterministic-functions.js';
 import { errorCodeOf, sqliteError, TransactionError } from '../result-codes.js';
-import { hasDeferredKey, verbOf } from '../sql-text.js';
+import { hasDeferredKey } from '../sql-text.js';
 import { type Plan, planOf } from './classify-statement.js';
 import type { Request } from './compiled-statement.js';
 import type { LoggedStatement, LoggedTransaction } from './entry.js';
@@ -70,6 +70,8 @@ interface OpenTransaction {
   hasWritten: boolean;
   /** True if a replay of `statements` may leave another `last_insert_rowid()` or `changes()`, because it omits failures and savepoints. */
   mayCountersDiffer: boolean;
+  /** The right value of `changes()`, while an `EXPLAIN` may have reset that of the connection. */
+  changes: bigint | undefined;
 }
 
 export interface DraftOptions {
@@ -153,6 +155,7 @@ export class Draft {
       usesLegacyAlter: false,
       hasWritten: false,
       mayCountersDiffer: false,
+      changes: undefined,
     };
     if (hasSavepoint) runner.drafts.mark();
     runner.resetLastInsert();
@@ -166,11 +169,13 @@ export class Draft {
       this.#control(db, open, plan, request.sql);
       return emptyResult();
     }
-    const statement = db.executor.check(request, plan.kind);
+    const statement = db.executor.check(request, plan.kind, () => {
+      open.changes ??= db.executor.counters[1];
+    });
     if (statement.traits.needsEarlierWrite && !open.hasWritten) throw sqliteError('MISUSE', `${COUNTERS_ADVICE}: ${request.sql}`);
+    if (statement.traits.usesCounters && (open.mayCountersDiffer || open.changes !== undefined)) this.#logCounters(db, open);
     if (plan.kind === 'read') return db.executor.read(statement, open.time);
-    if (statement.traits.usesCounters && open.mayCountersDiffer) this.#logCounters(db, open);
-    if (!open.usesLegacyAlter || verbOf(request.sql) !== 'alter') return this.#write(db, open, statement);
+    if (!open.usesLegacyAlter || statement.compiled.verb !== 'alter') return this.#write(db, open, statement);
     return this.#withSetting(db, open, 'legacy_alter_table', 1, () => this.#write(db, open, statement));
   }
 
@@ -270,6 +275,7 @@ export class Draft {
       const mayLeaveTrace = traits.failCodes.size > 0 || compiled.returnsRows || compiled.isSchemaChange;
       const depth = mayLeaveTrace && !open.endsOnError ? runner.drafts.mark() : undefined;
       open.mayCountersDiffer ||= depth !== undefined;
+      if (!compiled.isSchemaChange && compiled.verb !== 'pragma') open.changes = undefined;
       try {
         const result = executor.write(statement, environment);
         if (depth !== undefined) runner.drafts.release(depth);
@@ -299,11 +305,13 @@ export class Draft {
 
   /** Logs statements that give `last_insert_rowid()` and `changes()` their present values on every replica. */
   #logCounters(db: Database, open: OpenTransaction): void {
-    const [rowid, changes] = db.executor.counters;
+    const [rowid, present] = db.executor.counters;
+    const changes = (open.changes ??= present);
     this.#logOwn(db, open, 'DELETE FROM temp._synod_zero');
     this.#logOwn(db, open, SET_COUNTERS_SQL, [changes, rowid]);
     if (changes === 0n) this.#logOwn(db, open, 'DELETE FROM temp._synod_zero WHERE 0');
     open.mayCountersDiffer = false;
+    open.changes = undefined;
   }
 
   /** Changes a setting of every replica's connection for the statements of `run`. If any step fails, all are undone. */

@@ -2,7 +2,9 @@ import v8 from 'node:v8';
 
 /** The scope in which each promise was created, and the scope that the code which awaits a promise enters. */
 const createdIn = new WeakMap<object, TransactionScope>();
-const entrances = new WeakMap<object, TransactionScope>();
+const entrances = new WeakMap<object, { readonly scope: TransactionScope; readonly isWrapped: boolean }>();
+/** The scope of the next `await`, which is that of a wrapper's caller. */
+let next: TransactionScope | undefined;
 let current: TransactionScope | undefined;
 let openScopes = 0;
 let stopHooks: (() => void) | undefined;
@@ -11,14 +13,17 @@ const startHooks = (): (() => void) | undefined => {
   try {
     return v8.promiseHooks.createHook({
       init: (promise, parent) => {
-        const scope = entrances.get(parent) ?? current;
+        const entrance = entrances.get(parent);
+        const scope = entrance?.scope ?? (parent && next) ?? current;
+        if (parent !== undefined) next = entrance?.isWrapped ? entrance.scope : undefined;
         if (scope !== undefined) createdIn.set(promise, scope);
       },
       before: (promise) => {
         current = createdIn.get(promise);
+        next = undefined;
       },
       after: () => {
-        current = undefined;
+        current = next = undefined;
       },
     }) as () => void;
   } catch {
@@ -55,10 +60,13 @@ export class TransactionScope {
     return this.#isOpen;
   }
 
-  /** Makes the code that awaits `started` directly part of the transaction. The scope closes if `started` rejects. */
-  enterAfter<T>(started: Promise<T>): Promise<T> {
+  /**
+   * Makes the code that awaits `started` part of the transaction. `isWrapped` extends that to the caller of an async function which awaits
+   * it. The scope closes if `started` rejects.
+   */
+  enterAfter<T>(started: Promise<T>, isWrapped = false): Promise<T> {
     started.catch(this.close);
-    entrances.set(started, this);
+    entrances.set(started, { scope: this, isWrapped });
     return started;
   }
 
@@ -67,6 +75,6 @@ export class TransactionScope {
     this.#isOpen = false;
     if (--openScopes > 0) return;
     stopHooks?.();
-    current = undefined;
+    current = next = undefined;
   };
 }
