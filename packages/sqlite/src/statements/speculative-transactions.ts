@@ -173,7 +173,7 @@ export class Draft {
       open.changes ??= db.executor.counters[1];
     });
     if (statement.traits.needsEarlierWrite && !open.hasWritten) throw sqliteError('MISUSE', `${COUNTERS_ADVICE}: ${request.sql}`);
-    if (statement.traits.usesCounters && (open.mayCountersDiffer || open.changes !== undefined)) this.#logCounters(db, open);
+    if (statement.traits.usesCounters) this.#fixCounters(db, open, plan.kind);
     if (plan.kind === 'read') return db.executor.read(statement, open.time);
     if (!open.usesLegacyAlter || statement.compiled.verb !== 'alter') return this.#write(db, open, statement);
     return this.#withSetting(db, open, 'legacy_alter_table', 1, () => this.#write(db, open, statement));
@@ -274,7 +274,7 @@ export class Draft {
       // out too large. After a schema change, the connection must also forget the statistics.
       const mayLeaveTrace = traits.failCodes.size > 0 || compiled.returnsRows || compiled.isSchemaChange;
       const depth = mayLeaveTrace && !open.endsOnError ? runner.drafts.mark() : undefined;
-      open.mayCountersDiffer ||= depth !== undefined;
+      open.mayCountersDiffer ||= depth !== undefined || compiled.isSchemaChange;
       if (!compiled.isSchemaChange && compiled.verb !== 'pragma') open.changes = undefined;
       try {
         const result = executor.write(statement, environment);
@@ -303,10 +303,13 @@ export class Draft {
     }
   }
 
-  /** Logs statements that give `last_insert_rowid()` and `changes()` their present values on every replica. */
-  #logCounters(db: Database, open: OpenTransaction): void {
+  /** Where necessary, logs statements that give `last_insert_rowid()` and `changes()` their right values on every replica. */
+  #fixCounters(db: Database, open: OpenTransaction, kind: 'read' | 'write'): void {
+    const mustReplicate = kind === 'write' && open.mayCountersDiffer;
+    if (!mustReplicate && open.changes === undefined) return;
     const [rowid, present] = db.executor.counters;
     const changes = (open.changes ??= present);
+    if (!mustReplicate && changes === present) return;
     this.#logOwn(db, open, 'DELETE FROM temp._synod_zero');
     this.#logOwn(db, open, SET_COUNTERS_SQL, [changes, rowid]);
     if (changes === 0n) this.#logOwn(db, open, 'DELETE FROM temp._synod_zero WHERE 0');
