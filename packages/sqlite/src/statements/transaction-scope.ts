@@ -14,7 +14,7 @@ const startHooks = (): (() => void) | undefined => {
     return v8.promiseHooks.createHook({
       init: (promise, parent) => {
         const entrance = entrances.get(parent);
-        const scope = entrance?.scope ?? (parent && next) ?? current;
+        const scope = entrance?.scope ?? (parent === undefined ? undefined : next) ?? current;
         if (parent !== undefined) next = entrance?.isWrapped ? entrance.scope : undefined;
         if (scope !== undefined) createdIn.set(promise, scope);
       },
