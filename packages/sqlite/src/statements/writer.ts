@@ -397,6 +397,7 @@ export class Writer {
     this.#draft?.invalidate();
     try {
       this.#runningJob?.abort(error);
+      this.#draft?.suspend();
     } catch {
       // Ignore a failed rollback, which means that the database is closed or has failed. The transaction's caller already has its error.
     }
