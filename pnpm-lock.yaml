@@ -276,6 +276,27 @@ importers:
         specifier: workspace:^
         version: link:../../packages/transport-zmq
 
+  examples/orders:
+    dependencies:
+      '@synod/core':
+        specifier: workspace:^
+        version: link:../../packages/core
+      '@synod/durable-actors':
+        specifier: workspace:^
+        version: link:../../packages/durable-actors
+      '@synod/example-processes':
+        specifier: workspace:^
+        version: link:../processes
+      '@synod/storage-file':
+        specifier: workspace:^
+        version: link:../../packages/storage-file
+      '@synod/transport-tcp':
+        specifier: workspace:^
+        version: link:../../packages/transport-tcp
+      inversify:
+        specifier: ^8.2.3
+        version: 8.2.3(reflect-metadata@0.2.2)
+
   examples/outbox:
     dependencies:
       '@synod/core':
@@ -399,6 +420,21 @@ importers:
       msgpackr-extract:
         specifier: 3.0.7
         version: 3.0.7
+
+  packages/durable-actors:
+    dependencies:
+      '@synod/core':
+        specifier: workspace:^
+        version: link:../core
+      inversify:
+        specifier: ^8.2.3
+        version: 8.2.3(reflect-metadata@0.2.2)
+      rxjs:
+        specifier: ^7.8.2
+        version: 7.8.2
+      tinyqueue:
+        specifier: ^3.0.0
+        version: 3.0.0
 
   packages/encryption:
     dependencies:
@@ -695,6 +731,9 @@ importers:
       '@synod/core':
         specifier: workspace:^
         version: link:../packages/core
+      '@synod/durable-actors':
+        specifier: workspace:^
+        version: link:../packages/durable-actors
       '@synod/encryption':
         specifier: workspace:^
         version: link:../packages/encryption
@@ -836,6 +875,9 @@ importers:
       '@synod/core':
         specifier: workspace:^
         version: link:../../packages/core
+      '@synod/durable-actors':
+        specifier: workspace:^
+        version: link:../../packages/durable-actors
       '@synod/epaxos':
         specifier: workspace:^
         version: link:../../packages/epaxos

@@ -25,6 +25,7 @@ export { backupCopy } from './node/backup/backup-as-restore-source.js';
 export { type QueryOf, type ReadData, readData } from './node/backup/query-offline-data.js';
 export { type Restored, type RestoreOptions, restoreNode } from './node/backup/restore-node.js';
 export { type BackupPiece, backupPieces } from './node/backup/stream-backup-chunks.js';
+export type { CompositePart } from './node/composite-part.js';
 export { createNode, type JoinOptions, type NodeOptions } from './node/create-node.js';
 export { memoryStorage, memoryTransport } from './node/in-memory-modules.js';
 export { MemoryBudget, memoryBudget } from './node/memory/memory-budget.js';

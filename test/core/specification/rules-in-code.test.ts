@@ -10,6 +10,7 @@ import {
   rulesOf,
   snapshotSpecification,
 } from '@synod/core/specification';
+import { commitSpecification } from '@synod/durable-actors/specification';
 import { expect, test } from 'vitest';
 import { healthSpecification } from '../../../packages/core/src/specification/multi-paxos/health-specification.js';
 import { skipSpecification } from '../../../packages/core/src/specification/multi-paxos/skip-specification.js';
@@ -69,6 +70,7 @@ const IMPLEMENTATIONS: Readonly<Record<string, Implementation>> = {
     rules: rulesOf(lateWorkSpecification(0)),
     in: [`${CALLS}/remote-deadline.ts`, 'epaxos/src/leader/forwarded-command-handler.ts'],
   },
+  'durable actors': { rules: rulesOf(commitSpecification(0, 0)), in: ['durable-actors/src'] },
   'call outcomes': {
     rules: rulesOf(outcomeSpecification),
     in: [...['batched-calls', 'call-client', 'unknown-outcome'].map((name) => `${CALLS}/${name}.ts`), 'core/src/replication'],

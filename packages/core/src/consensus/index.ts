@@ -83,6 +83,7 @@ export {
   writeEntry,
 } from '../replication/log/entry.js';
 export { plainData } from '../replication/values/plain-data-codec.js';
+export { losslessData } from '../replication/values/value-codecs.js';
 export { checkKnown } from '../replication/versioned-machine.js';
 export { BackOff } from './back-off.js';
 export {
@@ -110,6 +111,7 @@ export {
   writeBallot,
   writeStep,
 } from './ballot.js';
+export { callDeadline } from './call-options.js';
 export { BatchedCalls, type CallBatch, type CallLimits, type CallTaker, type CallTooLate, type FlushCalls } from './calls/batched-calls.js';
 export {
   CallClient,

@@ -1,6 +1,7 @@
 import type { ContainerModule } from 'inversify';
 import type { Quorums } from '../consensus/quorum.js';
 import type { Coverage, Invariant, Operation } from '../consensus/simulation-observer-types.js';
+import type { CompositePart } from '../node/composite-part.js';
 import type { ActorWithClient } from '../node/user-actors/define-actor.js';
 import type { Phrasebook } from '../tracing/message-templates.js';
 import type { Group } from '../wiring/group.js';
@@ -107,9 +108,9 @@ export interface History {
 /** Options of `simulate`: the system under test, and the history to run. */
 export type SimulationOptions<Client> = Subject<Client> & History;
 
-/** Like `SimulationOptions`, but `group` may also return `replicated({ … })` or a user-defined actor instead of a group. */
+/** Like `SimulationOptions`, but `group` may also return `replicated({ … })`, `durableActors({ … })` or a user actor instead of a group. */
 export type PartSimulationOptions<Client> = Omit<SimulationOptions<Client>, 'group'> & {
-  readonly group: (life: NodeParts) => GroupLike<Client> | ActorWithClient<Client>;
+  readonly group: (life: NodeParts) => GroupLike<Client> | ActorWithClient<Client> | CompositePart<Client>;
 };
 
 /**

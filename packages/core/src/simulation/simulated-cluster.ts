@@ -1,11 +1,12 @@
 import type { TracedEvent } from '../actor/tracer.js';
 import type { Invariant, Operation } from '../consensus/simulation-observer-types.js';
 import { ConfigurationError } from '../errors.js';
+import { type CompositePart, isComposite } from '../node/composite-part.js';
 import { createNode } from '../node/create-node.js';
 import type { Node } from '../node/node.js';
 import type { ActorWithClient } from '../node/user-actors/define-actor.js';
 import type { Group } from '../wiring/group.js';
-import { groupOf } from '../wiring/group-like.js';
+import { type GroupLike, groupOf } from '../wiring/group-like.js';
 import { Clients } from './clients.js';
 import { between } from './delay-distributions.js';
 import { quickDisk } from './disk.js';
@@ -40,7 +41,7 @@ export class SimulatedCluster<Client> {
   readonly world: World;
   readonly clients: Clients<Client>;
   readonly #coverage: Record<string, number> = {};
-  readonly #groups = new WeakMap<Node, Group<Client> | ActorWithClient<Client>>();
+  readonly #groups = new WeakMap<Node, Group<Client> | ActorWithClient<Client> | CompositePart<Client>>();
   readonly #layout: RoleLayout;
   /** The machines that faults hit and clients use. The world and the clients share this list. */
   readonly #nodes: string[];
@@ -165,7 +166,9 @@ export class SimulatedCluster<Client> {
     const { topology, group: partOf, storage, newcomers = [], faults = [], besides, threads = 0 } = this.options;
     const part = partOf(nodeParts);
     const group =
-      'actorDefinition' in part ? part : withSimulatedOverload(nodeParts, withStateChecker(nodeParts, this.#layout.inspect(groupOf(part))));
+      'actorDefinition' in part
+        ? part
+        : withSimulatedOverload(nodeParts, withStateChecker(nodeParts, this.#layout.inspect(groupOf(part as GroupLike<Client>))));
     const instrumentation = [...observeMessages(nodeParts, observing), ...faults.flatMap(({ parts }) => parts?.(nodeParts) ?? [])];
     const { wiped } = this.world;
     const node = createNode(
@@ -179,10 +182,11 @@ export class SimulatedCluster<Client> {
       storage(nodeParts),
       ...instrumentation,
       group,
+      ...(isComposite(part) ? [part.companions] : []),
       ...(besides?.(nodeParts) ?? []),
       ...(threads === 0 ? [] : [simulatedThreads(threads, group, ...instrumentation)]),
     );
-    this.#groups.set(node, group);
+    this.#groups.set(node, isComposite(part) ? part : group);
     return node;
   }
 }

@@ -6,6 +6,7 @@ import { formationMutants } from './bootstrap.js';
 import { callOutcomeMutants } from './call-outcomes.js';
 import { clientMutants } from './client.js';
 import { gateMutants } from './durability-gate.js';
+import { durableActorMutants } from './durable-actors.js';
 import { epaxosMutants } from './epaxos.js';
 import { fastPaxosMutants } from './fast-paxos.js';
 import { fastSynodMutants } from './fast-synod.js';
@@ -50,6 +51,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...registerMutants,
   ...epaxosMutants,
   ...speculativePaxosMutants,
+  ...durableActorMutants,
 ];
 
 /** Throws a `UsageError` about `option` if there is no such mutant. */

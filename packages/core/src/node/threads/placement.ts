@@ -17,6 +17,7 @@ import {
 import { parentAmong } from '../../wiring/parent-container.js';
 import { PARTITIONED } from '../../wiring/partitioned.js';
 import { SERVICE } from '../background-services.js';
+import { isComposite } from '../composite-part.js';
 import type { ResolvedGroup } from '../startup/resolved-group.js';
 import { USER_ACTOR } from '../user-actors/define-actor.js';
 import type { PlainToken } from './messages.js';
@@ -66,7 +67,7 @@ const selectExports = (exported: ModuleExports, scope: Scope, groups: readonly R
   const names = new Set<string>();
   const select = (name: string, part: ContainerModule): void => {
     const tokens = scope.modules.get(part);
-    if (selected.has(part)) return;
+    if (selected.has(part) || isComposite(part)) return;
     const contained = tokens === undefined || tokens.includes(GROUP) ? groupsIn(part) : [];
     if (contained.length === 0 && tokens?.some((token) => MAIN_THREAD_ONLY.includes(token))) return;
     if (!contained.every((group) => unmatched.has(group))) return;

@@ -69,6 +69,15 @@ export const argumentCodec = (subject: string, apiStyle: ApiStyle): Codec<unknow
 };
 
 /**
+ * Returns a codec that preserves plain data exactly, including `Map`, `Set` and lone surrogates. It refuses other values as `plainData`
+ * does. `subject` names the value in error messages.
+ */
+export const losslessData = (subject: string): Codec<unknown> => {
+  const { encode } = argumentCodec(subject, 'now');
+  return { encode, decode };
+};
+
+/**
  * The result codec for programs that use the current API, in which queries are declared under `reads`. Their callers get lossless results
  * even in log format 7, whose own encoding is lossy. (`lossless-results.ts`)
  */

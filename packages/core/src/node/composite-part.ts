@@ -1,0 +1,15 @@
+import type { ContainerModule } from 'inversify';
+import type { Group } from '../wiring/group.js';
+import type { OffersClient } from './node.js';
+
+/**
+ * A part that consists of a group, and of user actors or services that work with the group's local replica. The group therefore stays in
+ * the main thread, and the simulator runs both together.
+ */
+export interface CompositePart<Client> extends OffersClient<Client> {
+  readonly group: Group<unknown>;
+  /** The rest of the part. */
+  readonly companions: ContainerModule;
+}
+
+export const isComposite = (part: object): part is CompositePart<unknown> => 'companions' in part && 'group' in part;

@@ -1,0 +1,189 @@
+import {
+  actor,
+  type CompositePart,
+  ConfigurationError,
+  type Group,
+  group,
+  type Meter,
+  multiPaxos,
+  NODE_IDENTITY,
+  type Node,
+  type NodeActorContext,
+  SERVICE,
+  type Service,
+  StateMachinePart,
+  StoppedError,
+  stateMachine,
+} from '@synod/core';
+import { type ClientPort, type Gauges, PROTOCOL, STATE_MACHINE } from '@synod/core/consensus';
+import { LIMITS } from '@synod/core/transport';
+import { ContainerModule, type ContainerModuleLoadOptions, type ResolutionContext, type ServiceIdentifier } from 'inversify';
+import { EMPTY, Observable } from 'rxjs';
+import { clientOf } from './client.js';
+import type { DurableActorsClient } from './client-types.js';
+import { createActor, prepareActors } from './injection.js';
+import { type ActorClasses, type DurableActorsOptions, type Settings, settingsOf } from './options.js';
+import { ActorRuntime } from './runtime/actor-runtime.js';
+import type { Cluster, Environment } from './runtime/environment.js';
+import { ActorStore } from './store/actor-store.js';
+import { MAX_VALUE_BYTES } from './values.js';
+
+/** The components of one node. They are created at different stages of its start, in the order of these fields. */
+interface Wiring {
+  container?: ResolutionContext;
+  replica?: ActorStore | undefined;
+  log?: Environment['log'];
+  meter?: Meter | undefined;
+  node?: Node;
+  runtime?: ActorRuntime;
+}
+
+interface PacketMessage {
+  readonly kind: 'packet';
+  readonly bytes: Uint8Array;
+}
+
+/** The roles that a node needs to run actors. */
+const HOST_ROLES = ['learner', 'proposer'];
+/** A commit holds a state, a result, and messages of four times that size. It must fit into one frame, with other commands. */
+const VALUES_PER_FRAME = 8;
+const MAX_ACTOR_NAME_CHARACTERS = 64;
+
+/** Durable actors as a part of a node. `node.of(part)` returns their client. */
+export class DurableActors<Actors extends ActorClasses> extends ContainerModule implements CompositePart<DurableActorsClient<Actors>> {
+  readonly group: Group<unknown>;
+  readonly companions: ContainerModule;
+  readonly #settings: Settings;
+  readonly #wirings = new WeakMap<Node, Wiring>();
+  readonly #clients = new WeakMap<Node, DurableActorsClient<Actors>>();
+
+  constructor(readonly options: DurableActorsOptions<Actors>) {
+    const settings = settingsOf(options);
+    const token: ServiceIdentifier<Wiring> = Symbol(`durable actors ${settings.name}`);
+    const store = group(settings.name, multiPaxos(options.log), storePart(token));
+    const companions = new ContainerModule((container) => {
+      const wiring: Wiring = {};
+      container.bind(token).toConstantValue(wiring);
+      loadRuntime(container, settings, wiring, (node) => this.#wirings.set(node, wiring));
+    });
+    super((container) => {
+      store.load(container);
+      companions.load(container);
+    });
+    this.group = store;
+    this.companions = companions;
+    this.#settings = settings;
+  }
+
+  /** Same as `node.of(this)`. Throws `ConfigurationError` (`UNKNOWN_GROUP`) if the node does not have this part. */
+  on(node: Node): DurableActorsClient<Actors> {
+    let client = this.#clients.get(node);
+    if (client !== undefined) return client;
+    // Throws if the node does not have the group.
+    if (!this.#wirings.has(node)) node.of(this.group);
+    client = clientOf<Actors>(this.#settings, () => {
+      const runtime = this.#wirings.get(node)?.runtime;
+      if (runtime === undefined) throw new StoppedError('NOT_RUNNING', `node ${node.id} is not running; nothing was sent`);
+      return runtime;
+    });
+    this.#clients.set(node, client);
+    return client;
+  }
+}
+
+/**
+ * Creates the part that runs durable actors. Give it to every node, including client nodes. Throws `ConfigurationError` (`BAD_OPTION`,
+ * `BAD_ACTOR`).
+ */
+export const durableActors = <Actors extends ActorClasses>(options: DurableActorsOptions<Actors>): DurableActors<Actors> =>
+  new DurableActors(options);
+
+/** Creates the group's state machine, and passes its replica and its client to the runtime of the same node, if there is one. */
+const storePart = (token: ServiceIdentifier<Wiring>): ContainerModule =>
+  new StateMachinePart((container) => {
+    let newest: ActorStore | undefined;
+    container.onActivation(STATE_MACHINE, (context, machine) => {
+      const wiring = context.get(token, { optional: true });
+      if (wiring !== undefined) wiring.replica = newest;
+      return machine;
+    });
+    container.onActivation(PROTOCOL, (context, protocol) => {
+      const wiring = context.get(token, { optional: true });
+      if (wiring === undefined) return protocol;
+      const client = (port: ClientPort): unknown => {
+        wiring.meter = port.meter;
+        return (wiring.log = protocol.client(port) as Environment['log']);
+      };
+      const status = (gauges: Gauges): object => {
+        const durableActors = wiring.runtime?.status;
+        return { ...protocol.status(gauges), ...(durableActors && { durableActors }) };
+      };
+      return Object.create(protocol, { client: { value: client, enumerable: true }, status: { value: status, enumerable: true } });
+    });
+    return stateMachine(() => (newest = new ActorStore())).load(container);
+  });
+
+/** Adds the runtime to a node, as a user actor that exchanges its packets, and a service that prepares and drains it. */
+const loadRuntime = (container: ContainerModuleLoadOptions, settings: Settings, wiring: Wiring, onNode: (node: Node) => void): void => {
+  const { name, kinds } = settings;
+
+  container.bind(SERVICE).toDynamicValue((context) => (node): Service => {
+    Object.assign(wiring, { container: context, node });
+    onNode(node);
+    const start = () => {
+      const { self, topology, joins } = context.get(NODE_IDENTITY);
+      const hosts = topology.nodes.filter((member) => HOST_ROLES.every((role) => topology.plays(member, role)));
+      if (topology.nodes.length > 0 && hosts.length === 0)
+        throw new ConfigurationError(
+          'BAD_TOPOLOGY',
+          `no node can run the durable actors ${name}. Give a node the roles learner and proposer`,
+        );
+      return joins || hosts.includes(self) ? prepareActors(kinds.values(), context) : EMPTY;
+    };
+    return { start, leave: () => wiring.runtime?.leave$() ?? EMPTY, stop: () => EMPTY };
+  });
+
+  const link = `durable-${name}`.slice(0, MAX_ACTOR_NAME_CHARACTERS);
+  const environmentOf = (context: NodeActorContext, send: Cluster['send']): Environment => {
+    const { container: services, node, log } = wiring as Required<Wiring>;
+    const self = context.self.node;
+    const isHost = (): boolean => {
+      const { roles = [], members = services.get(NODE_IDENTITY).topology.nodes } = node.status().groups[name] ?? {};
+      const assigned = node.members.list().find((member) => member.node === self)?.roles ?? [];
+      return members.includes(self) && HOST_ROLES.every((role) => roles.includes(role) && assigned.includes(role));
+    };
+    return {
+      self,
+      scheduler: context.scheduler,
+      random: context.random,
+      logger: context.logger,
+      meter: wiring.meter,
+      log,
+      replica: wiring.replica,
+      maxValueBytes: Math.min(MAX_VALUE_BYTES, Math.floor(services.get(LIMITS).maxFrameBytes / VALUES_PER_FRAME)),
+      wallClock: () => context.wallClock(),
+      create: (kind) => createActor(kind, services),
+      cluster: {
+        members: () => node.members.list().map((member) => member.node),
+        isHost,
+        send,
+        lastHeartbeatAt: (peer) => context.lastHeartbeat?.(peer)?.at,
+        lostAt: (peer) => context.lostAt?.(peer),
+        watchNodes: () => context.watchNodes?.(),
+      },
+    };
+  };
+
+  actor<PacketMessage>({
+    name: link,
+    behavior: (mailbox$, context) =>
+      new Observable((effects) => {
+        const send: Cluster['send'] = (peer, bytes) =>
+          effects.next({ effect: 'send', to: context.address(link, peer), message: { kind: 'packet', bytes } });
+        const runtime = new ActorRuntime(environmentOf(context, send), settings);
+        wiring.runtime = runtime;
+        effects.add(mailbox$.subscribe(({ from, message }) => runtime.receive(from.node, message.bytes)));
+        return () => runtime.stop();
+      }),
+  }).load(container);
+};

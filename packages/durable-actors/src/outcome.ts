@@ -1,0 +1,45 @@
+import { Buffer } from 'node:buffer';
+import { RefusedError } from '@synod/core';
+import { brandClass } from '@synod/core/consensus';
+import { type Binary, bytesOf, stringOf } from './binary.js';
+
+/** An actor's method threw, so its turn had no effect. `code` is the code of the thrown error, or `METHOD_THREW` if it had none. */
+export class MethodError extends RefusedError {
+  static {
+    brandClass(MethodError, 'MethodError');
+  }
+}
+
+/** How a turn ended: a tag, followed by the encoded result, or by the code and message of an error. */
+export type Outcome = Binary;
+
+const [RESULT, THROWN, REFUSED] = ['r', 't', 'e'];
+const MAX_CODE_CHARACTERS = 100;
+const MAX_MESSAGE_CHARACTERS = 2000;
+
+export const success = (result: Binary): Outcome => RESULT + result;
+
+export const failure = (error: RefusedError): Outcome => {
+  const json = JSON.stringify([error.code.slice(0, MAX_CODE_CHARACTERS), error.message.slice(0, MAX_MESSAGE_CHARACTERS)]);
+  return (error instanceof MethodError ? THROWN : REFUSED) + stringOf(Buffer.from(json));
+};
+
+export const isSuccess = (outcome: Outcome): boolean => outcome[0] === RESULT;
+
+export const resultOf = (outcome: Outcome): Binary => outcome.slice(1);
+
+export const errorOf = (outcome: Outcome): RefusedError => {
+  const [code, message] = JSON.parse(stringOf(bytesOf(outcome.slice(1)), 'utf8')) as [string, string];
+  return outcome[0] === THROWN ? new MethodError(code, message) : new RefusedError(code, message);
+};
+
+/** Converts any value that application code has thrown. */
+export const methodError = (thrown: unknown): MethodError => {
+  try {
+    const { code, message = thrown } = Object(thrown) as { code?: unknown; message?: unknown };
+    const hasCode = typeof code === 'string' || typeof code === 'number';
+    return new MethodError(hasCode ? String(code) : 'METHOD_THREW', String(message), { cause: thrown });
+  } catch {
+    return new MethodError('METHOD_THREW', 'the method threw a value that cannot be printed');
+  }
+};

@@ -1,0 +1,127 @@
+import { digestText, extendDigest } from '@synod/core/consensus';
+import type { ActorId } from '../actor-id.js';
+import type { Environment } from './environment.js';
+import type { Header } from './packets.js';
+
+interface Peer {
+  /** The status from the peer's last packet. */
+  header: Header | undefined;
+  lastPacketAt: number;
+  /** The time of the last packet or heartbeat that a check has seen. */
+  lastSeenAt: number;
+  /** The number of ticks since then. Unlike elapsed time, this does not grow while this node is itself stalled. */
+  silentTicks: number;
+  isDown: boolean;
+}
+
+const PING_AFTER_TICKS = 2;
+const DOWN_AFTER_TICKS = 6;
+/** The interval at which a peer is pinged while it is down or not serving. */
+const RARE_PING_TICKS = 5;
+
+/**
+ * Tracks which nodes run actors, and assigns each actor to one of them by rendezvous hashing. Members rely on the node's failure detector.
+ * Client nodes receive no heartbeats, so they ping. Nodes may disagree, which costs reruns but not safety.
+ */
+export class HostDirectory {
+  /** The live hosts, sorted. A node that has not answered yet is included, so that its actors do not start elsewhere. */
+  hosts: readonly string[] = [];
+  #digests: readonly number[] = [];
+  readonly #peers = new Map<string, Peer>();
+  #members: readonly string[] = [];
+  /** The hosts according to the last serving peer. A client node learns of new members this way. */
+  #reported: readonly string[] = [];
+  #isServing = false;
+  #ticks = 0;
+
+  /** `onChange` is called when the hosts have changed, or the incarnation of one. */
+  constructor(
+    private readonly environment: Environment,
+    private readonly ping: (node: string) => void,
+    private readonly onChange: () => void,
+  ) {}
+
+  get peers(): Iterable<string> {
+    return this.#peers.keys();
+  }
+
+  /** Returns the live host that ranks highest for an actor, apart from the `skipped` ones. */
+  ownerOf(actor: ActorId, skipped?: readonly string[]): string | undefined {
+    const digest = digestText(actor);
+    let owner: string | undefined;
+    let highest = -1;
+    for (let i = 0; i < this.hosts.length; i++) {
+      const rank = extendDigest(extendDigest(this.#digests[i] as number, digest), digest);
+      if (rank > highest && !skipped?.includes(this.hosts[i] as string)) [owner, highest] = [this.hosts[i], rank];
+    }
+    return owner;
+  }
+
+  incarnationOf(node: string): string | undefined {
+    return this.#peers.get(node)?.header?.incarnation;
+  }
+
+  isDown(node: string): boolean {
+    return node !== this.environment.self && (this.#peers.get(node)?.isDown ?? true);
+  }
+
+  setServing(isServing: boolean): void {
+    this.#isServing = isServing;
+    this.#update();
+  }
+
+  refreshMembers(): void {
+    this.#members = this.environment.cluster.members();
+    this.#updatePeers();
+    this.#update();
+  }
+
+  received(node: string, header: Header): void {
+    if (header.isServing && String(header.hosts) !== String(this.#reported)) {
+      this.#reported = header.hosts;
+      this.#updatePeers();
+    }
+    const peer = this.#peers.get(node);
+    if (peer === undefined) return;
+    const isNew = peer.header?.incarnation !== header.incarnation;
+    peer.header = header;
+    peer.lastPacketAt = this.environment.scheduler.now();
+    peer.silentTicks = 0;
+    this.#update(isNew);
+  }
+
+  tick(): void {
+    const isRare = ++this.#ticks % RARE_PING_TICKS === 0;
+    for (const peer of this.#peers.values()) peer.silentTicks++;
+    this.#update();
+    for (const [node, { header, silentTicks, isDown }] of this.#peers)
+      if (isDown || header?.isServing === false ? isRare : header === undefined || silentTicks >= PING_AFTER_TICKS) this.ping(node);
+  }
+
+  #updatePeers(): void {
+    const nodes = new Set([...this.#members, ...this.#reported]);
+    nodes.delete(this.environment.self);
+    for (const node of this.#peers.keys()) if (!nodes.delete(node)) this.#peers.delete(node);
+    for (const node of nodes) {
+      const never = Number.NEGATIVE_INFINITY;
+      this.#peers.set(node, { header: undefined, lastPacketAt: never, lastSeenAt: never, silentTicks: 0, isDown: false });
+      this.ping(node);
+    }
+  }
+
+  #update(hasChanged = false): void {
+    const { cluster, self } = this.environment;
+    const hosts = this.#isServing ? [self] : [];
+    for (const [node, peer] of this.#peers) {
+      // Heartbeats count only once the peer has answered, because its program may not have these actors at all.
+      const seenAt = Math.max(peer.lastPacketAt, (peer.header && cluster.lastHeartbeatAt(node)) ?? Number.NEGATIVE_INFINITY);
+      if (seenAt > peer.lastSeenAt) [peer.lastSeenAt, peer.silentTicks] = [seenAt, 0];
+      peer.isDown = peer.silentTicks >= DOWN_AFTER_TICKS || (cluster.lostAt(node) ?? seenAt) > seenAt;
+      if (!peer.isDown && peer.header?.isServing !== false) hosts.push(node);
+    }
+    if (!hasChanged && hosts.length === this.hosts.length && hosts.every((host) => this.hosts.includes(host))) return;
+    this.hosts = hosts.sort();
+    this.#digests = hosts.map(digestText);
+    this.onChange();
+  }
+}

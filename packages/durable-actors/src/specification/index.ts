@@ -1,0 +1,4 @@
+/** `@synod/durable-actors/specification`: the commit rule of durable actors as an executable specification, with a model of two owners. */
+
+export { type CommitBounds, commitModel } from './commit-model.js';
+export { commitSpecification, type State as CommitState, type Steps as CommitSteps } from './commit-specification.js';

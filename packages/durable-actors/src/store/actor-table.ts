@@ -1,0 +1,109 @@
+import { digestText } from '@synod/core/consensus';
+import { type ActorId, kindOf } from '../actor-id.js';
+import type { Binary } from '../binary.js';
+import type { Token } from './commands.js';
+
+/** An actor as stored. It is immutable, so that snapshots can share it. */
+export interface ActorRecord extends Token {
+  readonly actor: ActorId;
+  /** Undefined for a tombstone. */
+  readonly state: Binary | undefined;
+}
+
+/** The scheduled removal of a tombstone. */
+export interface Purge extends Token {
+  readonly actor: ActorId;
+  readonly dueAt: number;
+}
+
+const SHARDS = 1024;
+const TOMBSTONE_TTL_MS = 600_000;
+const MAX_PURGES_PER_COMMAND = 100;
+/** The approximate memory that an actor needs besides its id and state. */
+const ACTOR_OVERHEAD_BYTES = 160;
+
+export const sizeOfActor = (actor: ActorId, state: Binary | undefined): number =>
+  state === undefined ? 0 : ACTOR_OVERHEAD_BYTES + actor.length + state.length;
+
+export const isSameToken = (a: Token, b: Token): boolean => a.writer === b.writer && a.revision === b.revision;
+
+const shardOf = (actor: ActorId): number => digestText(actor) % SHARDS;
+
+/** The state and token of every actor. The table is sharded by hash, so that listing a page of keys sorts only a few of them. */
+export class ActorTable {
+  /** The number of actors, without tombstones. */
+  size = 0;
+  bytes = 0;
+  /** The number of tombstones ever purged. Tombstones are numbered, and are purged in that order. */
+  purged = 0;
+  readonly #shards = new Array<Map<ActorId, ActorRecord> | undefined>(SHARDS).fill(undefined);
+  readonly #purges = new Map<number, Purge>();
+
+  /** Returns an actor's record. The revision of an absent actor is the number of the next tombstone. */
+  get(actor: ActorId): ActorRecord {
+    return this.#find(actor) ?? { actor, writer: 0, revision: this.purged + this.#purges.size, state: undefined };
+  }
+
+  /** Returns true if the actor has not changed since it had `token`. */
+  isCurrent(actor: ActorId, token: Token): boolean {
+    const record = this.#find(actor);
+    if (record !== undefined) return isSameToken(record, token);
+    // If a later tombstone is gone, the actor may have been created and deleted since it was seen to be absent.
+    // Spec rule "commit: no tombstone since the load was purged"
+    return token.writer === 0 && token.revision >= this.purged;
+  }
+
+  write(record: ActorRecord, time: number): void {
+    this.put(record);
+    const { actor, writer, revision, state } = record;
+    if (state === undefined) this.schedulePurge({ actor, writer, revision, dueAt: time + TOMBSTONE_TTL_MS });
+  }
+
+  put(record: ActorRecord): void {
+    const { actor, state } = record;
+    const shard = (this.#shards[shardOf(actor)] ??= new Map());
+    const before = shard.get(actor);
+    this.size += Number(state !== undefined) - Number(before?.state !== undefined);
+    this.bytes += sizeOfActor(actor, state) - sizeOfActor(actor, before?.state);
+    // Keep the id that the map already holds, instead of a second copy.
+    shard.set(actor, { actor: before?.actor ?? actor, writer: record.writer, revision: record.revision, state });
+  }
+
+  schedulePurge(purge: Purge): void {
+    this.#purges.set(this.purged + this.#purges.size, purge);
+  }
+
+  purge(time: number): void {
+    for (let i = 0; i < MAX_PURGES_PER_COMMAND; i++) {
+      const purge = this.#purges.get(this.purged);
+      if (purge === undefined || purge.dueAt > time) return;
+      if (this.isCurrent(purge.actor, purge)) this.#shards[shardOf(purge.actor)]?.delete(purge.actor);
+      this.#purges.delete(this.purged++);
+    }
+  }
+
+  /** Lists the actors of a kind that follow `after`, in an order that does not depend on when they were created. */
+  *list(kind: string, after: ActorId | undefined): Iterable<ActorId> {
+    const first = after === undefined ? 0 : shardOf(after);
+    for (let index = first; index < SHARDS; index++) {
+      const actors: ActorId[] = [];
+      for (const { actor, state } of this.#shards[index]?.values() ?? [])
+        if (state !== undefined && actor.startsWith(kind) && kindOf(actor) === kind) actors.push(actor);
+      for (const actor of actors.sort()) if (after === undefined || index > first || actor > after) yield actor;
+    }
+  }
+
+  records(): ActorRecord[] {
+    const records: ActorRecord[] = [];
+    for (const shard of this.#shards) for (const record of shard?.values() ?? []) records.push(record);
+    return records;
+  }
+
+  purges(): Purge[] {
+    return [...this.#purges.values()];
+  }
+
+  #find(actor: ActorId): ActorRecord | undefined {
+    return this.#shards[shardOf(actor)]?.get(actor);
+  }
+}

@@ -1,0 +1,71 @@
+import type { ActorId } from '../actor-id.js';
+import type { Binary } from '../binary.js';
+import type { Outcome } from '../outcome.js';
+import type { MessageId } from './commands.js';
+
+/** A message, timer or dead letter as stored. It is immutable, so that snapshots can share it. */
+export interface Message extends MessageId {
+  readonly actor: ActorId;
+  /** Undefined for a timer. */
+  readonly sender: ActorId | undefined;
+  readonly method: string;
+  readonly args: Binary;
+  /** The log time from which it can be delivered, or at which it was last rerun. For a dead letter, the time of its last failure. */
+  readonly dueAt: number;
+  /** False for a timer that has not fired, and for a message that waits for its next attempt. */
+  readonly isDue: boolean;
+  readonly failures: number;
+  readonly lastFailure: Outcome | undefined;
+  /** The processes that have started a rerun of the current attempt. */
+  readonly reruns: readonly string[];
+}
+
+/** The approximate memory that a message needs besides its strings. */
+const MESSAGE_OVERHEAD_BYTES = 500;
+
+export const sizeOfMessage = ({ actor, key, method, args }: Pick<Message, 'actor' | 'key' | 'method' | 'args'>): number =>
+  MESSAGE_OVERHEAD_BYTES + actor.length + key.length + method.length + args.length;
+
+const NO_MESSAGES: ReadonlyMap<string, Message> = new Map();
+
+/** Messages by recipient and key, in order of arrival. */
+export class MessageTable {
+  size = 0;
+  bytes = 0;
+  readonly #byActor = new Map<ActorId, Map<string, Message>>();
+
+  of(actor: ActorId): ReadonlyMap<string, Message> {
+    return this.#byActor.get(actor) ?? NO_MESSAGES;
+  }
+
+  actors(): Iterable<ActorId> {
+    return this.#byActor.keys();
+  }
+
+  /** Adds a message, or replaces the one with the same key in its position. */
+  set(message: Message): void {
+    const { actor, key } = message;
+    const messages = this.#byActor.get(actor) ?? new Map<string, Message>();
+    this.#count(messages.get(key), -1);
+    this.#count(message, 1);
+    this.#byActor.set(actor, messages.set(key, message));
+  }
+
+  delete(actor: ActorId, key: string): void {
+    const messages = this.#byActor.get(actor);
+    this.#count(messages?.get(key), -1);
+    if (messages?.delete(key) && messages.size === 0) this.#byActor.delete(actor);
+  }
+
+  all(): Message[] {
+    const all: Message[] = [];
+    for (const messages of this.#byActor.values()) for (const message of messages.values()) all.push(message);
+    return all;
+  }
+
+  #count(message: Message | undefined, sign: 1 | -1): void {
+    if (message === undefined) return;
+    this.size += sign;
+    this.bytes += sign * sizeOfMessage(message);
+  }
+}

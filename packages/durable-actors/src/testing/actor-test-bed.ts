@@ -1,0 +1,130 @@
+import { setImmediate as nextEventLoopTurn, setTimeout as sleep } from 'node:timers/promises';
+import { ConfigurationError, type Logger, silentLogger, systemRandom } from '@synod/core';
+import { VirtualScheduler } from '@synod/core/simulation';
+import { Container, ContainerModule } from 'inversify';
+import { asapScheduler, defer, from, lastValueFrom, type SchedulerAction, type SchedulerLike, type Subscription } from 'rxjs';
+import { clientOf } from '../client.js';
+import type { DurableActorsClient } from '../client-types.js';
+import type { DurableActors } from '../durable-actors.js';
+import { createActor, prepareActors } from '../injection.js';
+import { type ActorClasses, settingsOf } from '../options.js';
+import { ActorRuntime } from '../runtime/actor-runtime.js';
+import type { Cluster, Environment } from '../runtime/environment.js';
+import { ActorStore } from '../store/actor-store.js';
+import { MAX_VALUE_BYTES } from '../values.js';
+
+/** Options of `testActors`. */
+export interface TestActorsOptions {
+  /** The services to inject: a container, or a module that binds them. */
+  readonly services?: Container | ContainerModule;
+  /** Receives the failures of messages and timers. Default: none. */
+  readonly logger?: Logger;
+}
+
+/** Options of `ActorTestBed.advance`. */
+export interface AdvanceOptions {
+  /** With false, time also passes while methods are running, so that they can time out. Default: true. */
+  readonly waitForTurns?: boolean;
+}
+
+const SINGLE_NODE: Cluster = {
+  members: () => [],
+  isHost: () => true,
+  send: () => {},
+  lastHeartbeatAt: () => undefined,
+  lostAt: () => undefined,
+  watchNodes: () => {},
+};
+
+/** The real runtime and store of durable actors, without a log or a network. Time passes only in `advance`. It holds no open handle. */
+export interface ActorTestBed<Actors extends ActorClasses> {
+  /** The client, as `node.of(part)` would return it. */
+  readonly actors: DurableActorsClient<Actors>;
+  /** The virtual time, in ms since 1970. */
+  now(): number;
+  /** Delivers all pending messages, and then lets `ms` pass. Resolves once the timers and retries that became due have run. */
+  advance(ms?: number, options?: AdvanceOptions): Promise<void>;
+  /** Stops these actors, and starts other code on their state, messages and timers. Use it to test a migration. */
+  deploy<Next extends ActorClasses>(part: DurableActors<Next>): Promise<ActorTestBed<Next>>;
+}
+
+/** Runs durable actors in this process, in virtual time. Rejects with `ConfigurationError` (`BAD_ACTOR`) if a class cannot be created. */
+export const testActors = <Actors extends ActorClasses>(
+  part: DurableActors<Actors>,
+  options: TestActorsOptions = {},
+): Promise<ActorTestBed<Actors>> => start(part, options, new ActorStore(), Date.now());
+
+const start = async <Actors extends ActorClasses>(
+  part: DurableActors<Actors>,
+  options: TestActorsOptions,
+  store: ActorStore,
+  startedAt: number,
+): Promise<ActorTestBed<Actors>> => {
+  const { services, logger = silentLogger } = options;
+  const settings = settingsOf(part.options);
+  const container = new Container(services instanceof Container ? { parent: services } : {});
+  if (services instanceof ContainerModule) await container.loadAsync(services);
+  await lastValueFrom(from(prepareActors(settings.kinds.values(), container)), { defaultValue: undefined });
+
+  const clock = new VirtualClock();
+  const now = (): number => startedAt + Math.floor(clock.now());
+  const soon$ = <Result>(work: () => Result) => defer(() => Promise.resolve().then(work));
+  const environment: Environment = {
+    self: 'test',
+    scheduler: clock,
+    random: systemRandom(),
+    logger,
+    meter: undefined,
+    log: {
+      submit$: (command) => soon$(() => store.apply(command, { index: 0, time: now() })),
+      query$: (query) => soon$(() => store.query(query)),
+    },
+    replica: store,
+    cluster: SINGLE_NODE,
+    maxValueBytes: MAX_VALUE_BYTES,
+    wallClock: now,
+    create: (kind) => createActor(kind, container),
+  };
+  const runtime = new ActorRuntime(environment, settings);
+
+  const advance = async (ms = 0, { waitForTurns = true }: AdvanceOptions = {}): Promise<void> => {
+    if (!Number.isFinite(ms) || ms < 0) throw new ConfigurationError('BAD_OPTION', `advance was given ${String(ms)}. Pass a number of ms`);
+    const end = clock.now() + ms;
+    for (;;) {
+      await nextEventLoopTurn();
+      // A method may be waiting for real I/O.
+      while (waitForTurns && runtime.isBusy) await sleep(1);
+      const dueAt = (store.deadline() ?? Number.POSITIVE_INFINITY) - startedAt;
+      if (dueAt <= clock.now()) store.advance(now());
+      else if (!clock.runNext(Math.min(dueAt, end)) && dueAt > end) return;
+    }
+  };
+  await advance();
+  return {
+    actors: clientOf(settings, () => runtime),
+    now,
+    advance,
+    deploy: (next) => {
+      runtime.stop();
+      return start(next, options, store, now());
+    },
+  };
+};
+
+/** A scheduler that runs delayed work in virtual time, and other work in a microtask, so that calls complete while time stands still. */
+class VirtualClock implements SchedulerLike {
+  readonly #delayed = new VirtualScheduler();
+
+  now(): number {
+    return this.#delayed.now();
+  }
+
+  schedule<T>(work: (this: SchedulerAction<T>, state?: T) => void, delay = 0, state?: T): Subscription {
+    return (delay > 0 ? this.#delayed : asapScheduler).schedule(work, delay, state);
+  }
+
+  /** Runs the next work that is due by `time`. If there is none, advances to `time` and returns false. */
+  runNext(time: number): boolean {
+    return this.#delayed.runUntil(time, 1) > 0;
+  }
+}

@@ -1,0 +1,140 @@
+/** Benchmarks durable actors on processes of this machine, over TCP and with files. */
+import { type ChildProcess, fork } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { type AddressInfo, createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { parseArgs } from 'node:util';
+import type { NodeSettings, Requests } from './node.js';
+
+const HELP = `Benchmarks durable actors: node test/bench/dist/actors/main.js MODE
+
+  speed         calls per second, on three nodes
+  failover      the longest call while each of three nodes is killed in turn
+  size          memory per idle actor and per timer, and restart time, on one node
+
+  --seconds N   the duration of each load. Default: 6
+  --actors N    the number of actors for "size". Default: 1,000,000`;
+
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: { seconds: { type: 'string', default: '6' }, actors: { type: 'string', default: '1000000' }, help: { type: 'boolean' } },
+});
+const [seconds, actors] = [Number(values.seconds), Number(values.actors)];
+
+class NodeProcess {
+  readonly #child: ChildProcess;
+  readonly #started: Promise<unknown>;
+  readonly #waiting = new Map<number, (result: never) => void>();
+  #serial = 0;
+
+  constructor(readonly settings: NodeSettings) {
+    this.#child = fork(new URL('node.js', import.meta.url), [JSON.stringify(settings)], { execArgv: ['--expose-gc'] });
+    this.#started = once(this.#child, 'message');
+    this.#child.on('message', ([id, reply]: [number, { result: never }]) => this.#waiting.get(id)?.(reply.result));
+    this.#child.on('exit', (code) => code && process.exit(code));
+  }
+
+  async ask<Name extends keyof Requests>(name: Name, ...args: Parameters<Requests[Name]>): Promise<Awaited<ReturnType<Requests[Name]>>> {
+    await this.#started;
+    return new Promise<never>((resolve) => {
+      this.#waiting.set(++this.#serial, resolve);
+      this.#child.send([this.#serial, name, ...args]);
+    });
+  }
+
+  async kill(): Promise<void> {
+    this.#child.kill('SIGKILL');
+    await once(this.#child, 'exit');
+  }
+}
+
+const freeAddress = async (): Promise<string> => {
+  const server = createServer().listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const { port } = server.address() as AddressInfo;
+  await once(server.close(), 'close');
+  return `127.0.0.1:${port}`;
+};
+
+const sum = (numbers: readonly number[]): number => numbers.reduce((total, each) => total + each, 0);
+const cpuSecondsOf = async (nodes: readonly NodeProcess[]): Promise<number> =>
+  sum((await Promise.all(nodes.map((node) => node.ask('usage')))).map(({ cpuSeconds }) => cpuSeconds));
+
+const restart = async (nodes: NodeProcess[], index: number, whileDown?: Promise<unknown>): Promise<number> => {
+  const { settings } = nodes[index] as NodeProcess;
+  await nodes[index]?.kill();
+  await whileDown;
+  const startedAt = performance.now();
+  await (nodes[index] = new NodeProcess(settings)).ask('ready');
+  return performance.now() - startedAt;
+};
+
+const LOADS = [
+  ['warm-up', 'hit', 100, 1000],
+  ['writes, 1,000 actors', 'hit', 100, 1000],
+  ['writes, one actor', 'hit', 100, 1],
+  ['reads', 'read', 100, 1000],
+  ['writes, one caller', 'hit', 1, 1000],
+] as const;
+
+/** Longer than a call's outcome is kept, and than an idle actor is cached. */
+const EXPIRY_MS = 17_000;
+
+const MODES: Readonly<Record<string, (nodes: NodeProcess[]) => Promise<void>>> = {
+  async speed(nodes) {
+    for (const [label, method, callers, keys] of LOADS) {
+      const before = await cpuSecondsOf(nodes);
+      const loads = await Promise.all(nodes.slice(0, callers).map((node) => node.ask('load', method, callers, keys, seconds)));
+      const calls = sum(loads.map((load) => load.calls));
+      const cpuSeconds = (await cpuSecondsOf(nodes)) - before;
+      console.log(`${label}: ${Math.round(calls / seconds)} per second, ${Math.round((1e6 * cpuSeconds) / calls)} µs of CPU per call`);
+    }
+  },
+
+  async failover(nodes) {
+    for (const [index, { settings }] of nodes.entries()) {
+      const loads = Promise.all(nodes.filter((_, other) => other !== index).map((node) => node.ask('load', 'hit', 5, 1000, seconds)));
+      await sleep((seconds * 1000) / 3);
+      await restart(nodes, index, loads);
+      console.log(`${settings.self} killed: the longest call took ${Math.max(...(await loads).map(({ longestMs }) => longestMs))} ms`);
+    }
+  },
+
+  async size(nodes) {
+    const node = (): NodeProcess => nodes[0] as NodeProcess;
+    for (const [subject, method] of [
+      ['idle actor', 'hit'],
+      ['timer', 'hitTomorrow'],
+    ] as const) {
+      const before = await node().ask('liveBytes');
+      await node().ask('fill', method, actors);
+      await sleep(EXPIRY_MS);
+      await node().ask('fill', 'hit', 1);
+      const bytes = Math.round(((await node().ask('liveBytes')) - before) / actors);
+      const cpuBefore = await cpuSecondsOf(nodes);
+      await sleep(seconds * 1000);
+      const idleShare = (100 * ((await cpuSecondsOf(nodes)) - cpuBefore)) / seconds;
+      console.log(`${bytes} bytes per ${subject}; ${idleShare.toFixed(1)}% of a core while idle`);
+      const ms = await restart(nodes, 0);
+      console.log(`first call ${(ms / 1000).toFixed(1)} s after a restart, with ${(await cpuSecondsOf(nodes)).toFixed(1)} s of CPU`);
+    }
+  },
+};
+
+const [mode = ''] = positionals;
+const run = MODES[mode];
+if (run === undefined || values.help || !(seconds > 0 && actors > 0)) {
+  console.log(HELP);
+  process.exit(values.help ? 0 : 2);
+}
+const folder = await mkdtemp(join(tmpdir(), 'synod-bench-actors-'));
+const peers: Record<string, string> = {};
+for (const id of mode === 'size' ? ['a'] : ['a', 'b', 'c']) peers[id] = await freeAddress();
+const nodes = Object.keys(peers).map((self) => new NodeProcess({ self, peers, directory: join(folder, self) }));
+await Promise.all(nodes.map((node) => node.ask('ready')));
+await run(nodes);
+await Promise.all(nodes.map((node) => node.kill()));
+await rm(folder, { recursive: true });

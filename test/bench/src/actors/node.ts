@@ -1,0 +1,84 @@
+/** One node of the durable actors benchmark. It runs the functions that its parent process requests. */
+import { colocated, logger, silentLogger, startNode } from '@synod/core';
+import { DurableActor, durableActors } from '@synod/durable-actors';
+import { fileStorage } from '@synod/storage-file';
+import { tcpTransport } from '@synod/transport-tcp';
+
+export interface NodeSettings {
+  readonly self: string;
+  readonly peers: Readonly<Record<string, string>>;
+  readonly directory: string;
+}
+
+class Account extends DurableActor {
+  state = { balance: 1000, sent: {}, received: {}, faults: 0, payments: [], bonuses: 0, hits: 0 };
+
+  hit() {
+    return ++this.state.hits;
+  }
+  read() {
+    return this.state;
+  }
+  hitTomorrow() {
+    this.after(86_400_000).hit();
+  }
+}
+
+type Method = 'hit' | 'read' | 'hitTomorrow';
+
+const { self, peers, directory } = JSON.parse(process.argv[2] as string) as NodeSettings;
+const bank = durableActors({ actors: { Account }, idleTimeout: 10_000 });
+const node = await startNode(
+  { self, cluster: colocated(Object.keys(peers)) },
+  tcpTransport({ listen: peers[self] as string, peers }),
+  fileStorage({ directory }),
+  logger({ ...silentLogger, error: (message) => console.error(self, message) }),
+  bank,
+);
+const call = (key: number, method: Method, deadline = 5000): Promise<unknown> => node.of(bank).Account(`k${key}`, { deadline })[method]();
+const concurrently = (callers: number, caller: () => Promise<void>) => Promise.all(Array.from({ length: callers }, caller));
+
+const requests = {
+  ready: async () => void (await call(0, 'read', 300_000)),
+
+  /** Calls random actors in a closed loop. */
+  async load(method: Method, callers: number, keys: number, seconds: number) {
+    const end = Date.now() + seconds * 1000;
+    let [calls, longestMs] = [0, 0];
+    await concurrently(callers, async () => {
+      for (let startedAt = Date.now(); startedAt < end; startedAt = Date.now()) {
+        await call(Math.floor(Math.random() * keys), method);
+        longestMs = Math.max(longestMs, Date.now() - startedAt);
+        calls++;
+      }
+    });
+    return { calls, longestMs };
+  },
+
+  /** Calls each of the first `keys` actors once. */
+  async fill(method: Method, keys: number) {
+    let next = 0;
+    await concurrently(1000, async () => {
+      while (next < keys) await call(next++, method);
+    });
+  },
+
+  async usage() {
+    const { user, system } = process.cpuUsage();
+    return { cpuSeconds: (user + system) / 1e6 };
+  },
+
+  async liveBytes() {
+    globalThis.gc?.();
+    const { heapUsed, external } = process.memoryUsage();
+    return heapUsed + external;
+  },
+};
+
+export type Requests = typeof requests;
+
+process.on('disconnect', () => process.exit());
+process.on('message', async ([id, name, ...args]: [number, keyof Requests, ...never[]]) =>
+  process.send?.([id, { result: await (requests[name] as (...args: never[]) => unknown)(...args) }]),
+);
+process.send?.([0]);

@@ -1,0 +1,119 @@
+import { RefusedError } from '@synod/core';
+import { expect, test } from 'vitest';
+import { failure, success } from '../../packages/durable-actors/src/outcome.js';
+import { ActorStore } from '../../packages/durable-actors/src/store/actor-store.js';
+import { type Commit, commandCodec, type Posting } from '../../packages/durable-actors/src/store/commands.js';
+import { MAX_DEAD_LETTERS } from '../../packages/durable-actors/src/store/mailboxes.js';
+import type { Answer } from '../../packages/durable-actors/src/store/queries.js';
+
+const ACTOR = 'A/x';
+const FAILED = failure(new RefusedError('NOT_NOW', 'not now'));
+
+const load = (store: ActorStore, limit = 10) => store.query(['load', ACTOR, limit]) as Answer<'load'>;
+
+/** Applies a commit, through its codec. By default it is based on the current token, and has no effects. */
+const commit = (store: ActorStore, changes: Partial<Commit>, time = 0) => {
+  const command: Commit = {
+    ...{ kind: 'commit', actor: ACTOR, base: load(store, 0).record, writer: 1, outcome: success('') },
+    ...{ deletes: false, state: undefined, cancels: [], postings: [], call: undefined, message: undefined, retryInMs: undefined },
+    ...{ maxInboxMessages: 100_000, maxStoredBytes: 2 ** 40 },
+    ...changes,
+  } as Commit;
+  return store.apply(commandCodec.decode(commandCodec.encode(command)), { index: 0, time })[0];
+};
+
+const posting = (id: string, delayMs?: number, key = id): Posting => ({ id, key, actor: ACTOR, method: 'm', args: '', delayMs });
+const bytesOf = (chunks: Iterable<Uint8Array>): string => Buffer.concat([...chunks]).toString('hex');
+
+test('a pipelined commit fails if its predecessor lost to another owner with the same revision', () => {
+  const store = new ActorStore();
+  const base = load(store).record;
+  expect(commit(store, { base, writer: 2, state: 'b' })).toBe('done');
+  expect(commit(store, { base, writer: 1, state: 'a' })).toBe('conflict');
+  expect(commit(store, { base: { writer: 1, revision: base.revision + 1 }, writer: 1, state: 'aa' })).toBe('conflict');
+});
+
+test('a commit that saw the actor absent fails after it was created and deleted, even once its tombstone is gone', () => {
+  const store = new ActorStore();
+  const base = load(store).record;
+  commit(store, { writer: 2, state: 'b' });
+  commit(store, { writer: 2, deletes: true });
+  expect(commit(store, { base, state: 'a' })).toBe('conflict');
+  expect(commit(store, { base, state: 'a' }, 3_600_000)).toBe('conflict');
+  expect(load(store).record.writer).toBe(0);
+  expect(commit(store, { state: 'a' }, 3_600_000)).toBe('done');
+});
+
+test('a commit fails if its timer was replaced after it fired, or if its message is out of order', () => {
+  const store = new ActorStore();
+  commit(store, { state: '', postings: [posting('old', 0, 'name'), posting('1'), posting('2')] });
+  store.advance(0);
+  commit(store, { postings: [posting('new', 0, 'name')] });
+  store.advance(0);
+  const verdicts = [posting('old', 0, 'name'), posting('new', 0, 'name'), ...['2', '1', '1', '2'].map((id) => posting(id))].map((message) =>
+    commit(store, { message }),
+  );
+  expect(verdicts).toEqual(['conflict', 'done', 'conflict', 'done', 'conflict', 'done']);
+});
+
+test('a message stays in its inbox while the list of dead letters is full', () => {
+  const store = new ActorStore();
+  for (let i = 0; i <= MAX_DEAD_LETTERS; i++) {
+    commit(store, { state: '', postings: [posting(`${i}`)] });
+    commit(store, { message: posting(`${i}`), outcome: FAILED });
+  }
+  expect(store.stats).toMatchObject({ deadLetters: MAX_DEAD_LETTERS, messages: 1 });
+  expect(store.deadline()).toBe(60_000);
+});
+
+test('timers that are due together fire in steps, and replaced ones do not fire', () => {
+  const store = new ActorStore();
+  for (let i = 0; i < 9000; i++) commit(store, { state: '', postings: [posting(`${i}`, 10 - Math.floor(i / 3000), `${i % 3000}`)] });
+  store.advance(10);
+  expect(store.stats).toMatchObject({ messages: 2000, timers: 1000 });
+  store.advance(10);
+  expect([store.stats.messages, store.deadline()]).toEqual([3000, undefined]);
+});
+
+const filled = (): ActorStore => {
+  const store = new ActorStore();
+  commit(store, { state: 's', call: { id: 'c', expiresAt: 5000 }, postings: [posting('1'), posting('2'), posting('3'), posting('t', 70)] });
+  commit(store, { message: posting('1'), outcome: FAILED });
+  commit(store, { message: posting('2'), outcome: FAILED, retryInMs: 50 });
+  commit(store, { actor: 'A/gone', base: { writer: 0, revision: 0 }, deletes: true });
+  store.apply({ kind: 'rerunCall', call: { id: 'd', expiresAt: 5000 }, host: 'h' }, { index: 0, time: 1 });
+  return store;
+};
+
+test('a snapshot holds the state of its moment, and a restored store continues alike', () => {
+  const [store, copy] = [filled(), new ActorStore()];
+  const snapshot = store.snapshot();
+  const proceed = (each: ActorStore) => {
+    each.advance(100);
+    const verdicts = [commit(each, { call: { id: 'c', expiresAt: 5000 } }, 100), commit(each, { message: posting('2') }, 700_000)];
+    return [verdicts, each.stats, load(each), bytesOf(each.snapshot())];
+  };
+  const expected = proceed(store);
+  copy.restore(snapshot);
+  expect(proceed(copy)).toEqual(expected);
+  expect(expected[0]).toEqual(['settled', 'done']);
+});
+
+test('format 1 does not change, and a newer format is refused', async () => {
+  const command = commandCodec.encode({
+    ...{
+      kind: 'commit',
+      actor: ACTOR,
+      base: { writer: 1, revision: 2 },
+      writer: 3,
+      outcome: 'r',
+      deletes: true,
+      state: 's',
+      cancels: ['c'],
+    },
+    ...{ postings: [posting('p', 4)], call: { id: 'c', expiresAt: 5 }, message: posting('m'), retryInMs: 6 },
+    ...{ maxInboxMessages: 7, maxStoredBytes: 8 },
+  } as Commit);
+  await expect([command, ...filled().snapshot()].map((bytes) => `${bytesOf([bytes])}\n`).join('')).toMatchFileSnapshot('format-1.txt');
+  expect(() => new ActorStore().restore([Uint8Array.of(2, 0)])).toThrow(expect.objectContaining({ code: 'NEWER_FORMAT' }));
+});
