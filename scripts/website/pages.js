@@ -25,12 +25,12 @@ const NAVIGATION = {
   Tutorials: [
     'README.md',
     ...docs('install', 'getting-started', 'tutorial-deployment', 'write-a-fast-paxos-plugin'),
-    ...docs('tutorial-sqlite', 'tutorial-bullmq', 'tutorial-production'),
+    ...docs('tutorial-durable-actors', 'tutorial-sqlite', 'tutorial-bullmq', 'tutorial-production'),
   ],
   Develop: [
     ...docs('compose', 'replicated-values', 'calls', 'changes', 'sharding', 'dependency-injection', 'frameworks'),
     ...docs('upgrade-your-application'),
-    ...packages('sqlite', 'redis-store', 'coordination', 'threads'),
+    ...packages('durable-actors', 'sqlite', 'redis-store', 'coordination', 'threads'),
   ],
   Operate: [
     ...docs('operate', 'production-checklist', 'troubleshooting', 'monitoring', 'backup', 'membership', 'change-a-deployment'),

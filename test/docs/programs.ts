@@ -1,6 +1,7 @@
 import type { Program } from './program.js';
 import { CONCEPTS_PROGRAMS } from './programs/concepts.js';
 import { DEVELOP_PROGRAMS } from './programs/develop.js';
+import { DURABLE_ACTORS_PROGRAMS } from './programs/durable-actors.js';
 import { EXTEND_PROGRAMS } from './programs/extend.js';
 import { OPERATE_PROGRAMS } from './programs/operate.js';
 import { PACKAGES_PROGRAMS } from './programs/packages.js';
@@ -12,6 +13,7 @@ import { TUTORIALS_PROGRAMS } from './programs/tutorials.js';
 export const PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
   ...CONCEPTS_PROGRAMS,
   ...DEVELOP_PROGRAMS,
+  ...DURABLE_ACTORS_PROGRAMS,
   ...EXTEND_PROGRAMS,
   ...OPERATE_PROGRAMS,
   ...PACKAGES_PROGRAMS,

@@ -131,7 +131,11 @@ describe('a failed owner', () => {
     cluster.start('client');
     const { owner, other } = await placeOf('x');
     await on(owner)('x').deposit(10);
-    hooks.outside = ({ node }) => node === owner && (cluster.isolate(owner), never);
+    hooks.outside = ({ node }) => {
+      if (node !== owner) return undefined;
+      cluster.isolate(owner);
+      return never;
+    };
     const startedAt = cluster.scheduler.now();
     expect(await on(caller === 'client' ? caller : other)('x').charge()).toBe(11);
     expect(cluster.scheduler.now() - startedAt).toBeLessThan(1500);
@@ -325,6 +329,17 @@ test('actors move to added members, and away from removed ones', async () => {
     expect(new Set(await Promise.all(KEYS.map((key) => on(id)(key).owner())))).toEqual(new Set(['c', 'd', 'e']));
   }
   expect(await Promise.all(KEYS.map((key) => on('client')(key).balance()))).toEqual(KEYS.map(() => 1));
+});
+
+test('timers fire on new members after all old ones have left, without any call', async () => {
+  const { cluster, runs, on } = start();
+  await on('a')('x').chargeIn(30_000);
+  for (const id of ['d', 'e']) cluster.start(id, { joins: true });
+  await cluster.sleep(5000);
+  await cluster.node('d').members.change({ add: ['d', 'e'], remove: ['a', 'b', 'c'], force: true });
+  cluster.crash('a', 'b', 'c');
+  await cluster.sleep(30_000);
+  expect(runs).toHaveLength(1);
 });
 
 test('only nodes with a replica run actors, and a topology without one that accepts commands is refused', async () => {

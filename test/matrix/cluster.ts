@@ -26,6 +26,7 @@ import {
   startNode,
   tracing,
 } from '@synod/core';
+import type { ActorClass, DurableActor, DurableActors } from '@synod/durable-actors';
 import { encrypted } from '@synod/encryption';
 import { operator, recorder } from '@synod/operator';
 import type { Sqlite } from '@synod/sqlite';
@@ -47,6 +48,7 @@ interface Groups extends Readonly<Record<`${Row['protocol']} ${Row['state']} ${1
   readonly orders: Partitioned<PartitionedClient<Payment, number, 'total', number>>;
   readonly cells: Group<RegisterClient<string>>;
   readonly locks: Coordination;
+  readonly actors: DurableActors<{ Tally: ActorClass<DurableActor & { state: { count: number }; add(): number; read(): number }> }>;
   readonly shop: Sqlite<{
     book(seat: string, options: SubmitOptions): Promise<number>;
     count(argument: undefined, options: QueryOptions): Promise<number>;
@@ -100,7 +102,7 @@ export class Cluster {
 
   /** The groups that have a log, besides the ledger. */
   get otherLogs() {
-    return this.row.groups === 'one' ? [] : [GROUPS.orders, GROUPS.locks, GROUPS.shop];
+    return this.row.groups === 'one' ? [] : [GROUPS.orders, GROUPS.locks, GROUPS.shop, GROUPS.actors];
   }
 
   node(name: string): RunningNode {

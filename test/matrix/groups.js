@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { isMainThread } from 'node:worker_threads';
 import { coordination } from '@synod/coordination';
 import { decorate, group, multiPaxos, parentContainer, partitioned, register, state, stateMachine } from '@synod/core';
+import { DurableActor, durableActors } from '@synod/durable-actors';
 import { epaxos } from '@synod/epaxos';
 import { fastPaxos } from '@synod/fast-paxos';
 import { speculativePaxos } from '@synod/speculative-paxos';
@@ -96,6 +97,18 @@ const ledgers = Object.entries(PROTOCOLS).flatMap(([protocol, partsOf]) =>
   ),
 );
 
+class Tally extends DurableActor {
+  state = { count: 0 };
+
+  add() {
+    return ++this.state.count;
+  }
+
+  read() {
+    return this.state.count;
+  }
+}
+
 // biome-ignore lint/style/noDefaultExport: threads(…) finds parts in the default export, whose names can be computed.
 export default {
   ...Object.fromEntries(ledgers),
@@ -103,6 +116,7 @@ export default {
   orders: partitioned('orders', 2, multiPaxos(), inMemory()[0]),
   cells: group('cells', register({ membersOf: 'orders-2-0' })),
   locks: coordination(),
+  actors: durableActors({ actors: { Tally } }),
   shop: sqlite({
     schema: 'CREATE TABLE seats (seat TEXT PRIMARY KEY)',
     write: { book: (db, seat) => db.prepare('INSERT OR IGNORE INTO seats VALUES (?)').run(seat).changes },

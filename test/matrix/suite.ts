@@ -25,6 +25,7 @@ const expectOtherLogs = async (cluster: Cluster, name: string): Promise<void> =>
   expect(await node.of(GROUPS.orders).query('ada', 'total', LONG_DEADLINE)).toBe(5);
   expect(await node.of(GROUPS.shop).count(undefined, LONG_DEADLINE)).toBe(1);
   expect(await node.of(GROUPS.locks).lock('door', async () => 'opened')).toBe('opened');
+  expect(await node.of(GROUPS.actors).Tally('t', LONG_DEADLINE).read()).toBe(1);
 };
 
 const calls: Step = async (cluster) => {
@@ -34,6 +35,7 @@ const calls: Step = async (cluster) => {
   const node = cluster.node('a');
   expect(await node.of(GROUPS.orders).submit('ada', { id: 0, amount: 5 }, LONG_DEADLINE)).toBe(5);
   expect(await node.of(GROUPS.shop).book('12A', LONG_DEADLINE)).toBe(1);
+  expect(await node.of(GROUPS.actors).Tally('t', LONG_DEADLINE).add()).toBe(1);
   expect(await node.of(GROUPS.cells).setOnce('key', 'value', LONG_DEADLINE)).toMatchObject({ value: 'value' });
   await expectOtherLogs(cluster, 'b');
 };

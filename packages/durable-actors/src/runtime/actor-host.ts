@@ -55,7 +55,7 @@ export class ActorHost implements ActivationHost {
   readonly #lastAttempts = new Map<string, number>();
   /** The actors whose inboxes have changed since the last flush. */
   readonly #hinted = new Set<ActorId>();
-  /** The current pass over all inboxes. It finds the messages whose hint came too early, or whose owner has failed. */
+  /** The current scan of all inboxes. It finds the messages whose hint came too early, or whose owner has failed. */
   #sweep: Iterator<ActorId | undefined> | undefined;
   #needsSweep = false;
   #callBytes = 0;
@@ -157,11 +157,10 @@ export class ActorHost implements ActivationHost {
 
   // ── messages ───────────────────────────────────────────────────────────────────────────────────────────────────────
 
+  /** Notes that an inbox has changed. The next flush delivers it. */
   deliverable(actor: ActorId): void {
     this.#needsSweep = true;
-    if (!this.port.isServing || this.#hinted.size >= MAX_BUSY_ACTORS) return;
-    this.#hinted.add(actor);
-    this.port.flushSoon();
+    if (this.port.isServing && this.#hinted.size < MAX_BUSY_ACTORS) this.#hinted.add(actor);
   }
 
   handedOff({ actor, skipped }: Handoff): void {

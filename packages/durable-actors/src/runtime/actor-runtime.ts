@@ -23,8 +23,8 @@ export interface DurableActorsStatus extends StoreStats {
 
 /** The interval of retries and failure detection. An idle node has no ticks. */
 const TICK_MS = 100;
-/** The number of ticks that continue after the last work. */
-const LINGER_TICKS = 10;
+/** The number of ticks that continue after the last work. They include at least one refresh of the members. */
+const LINGER_TICKS = 15;
 const MEMBERS_REFRESH_MS = 1000;
 const HEALTH_CHECK_TIMEOUT_MS = 2000;
 /** Max time for which a stopping node waits for its running turns. */
@@ -48,6 +48,7 @@ export class ActorRuntime implements HostPort, RouterPort, StoreObserver {
   #isFlushScheduled = false;
   #ticker: Subscription | undefined;
   #idleTicks = 0;
+  #mustWake = false;
 
   constructor(
     readonly environment: Environment,
@@ -108,11 +109,18 @@ export class ActorRuntime implements HostPort, RouterPort, StoreObserver {
 
   deliverable(actor: ActorId): void {
     this.#host.deliverable(actor);
+    this.#wakeSoon();
   }
 
   restored(): void {
     this.#host.restored();
     this.watchers.changed();
+    this.#wakeSoon();
+  }
+
+  /** Wakes the node after the replica has finished executing. A node that does not serve yet may have become a member meanwhile. */
+  #wakeSoon(): void {
+    this.#mustWake = true;
     this.flushSoon();
   }
 
@@ -156,7 +164,7 @@ export class ActorRuntime implements HostPort, RouterPort, StoreObserver {
     this.#outbox = new Map();
     this.#isFlushScheduled = false;
     if (this.#phase === 'stopped') return;
-    if (this.#host.hasBacklog) this.wake();
+    if (this.#mustWake) this.wake();
     for (const [node, items] of outbox)
       if (node !== self) for (const packet of packetsOf(this.#header, items, maxValueBytes)) cluster.send(node, packet);
     for (const item of outbox.get(self) ?? []) this.#handle(self, item);
@@ -177,6 +185,7 @@ export class ActorRuntime implements HostPort, RouterPort, StoreObserver {
   // ── ticks and health ───────────────────────────────────────────────────────────────────────────────────────────────
 
   wake(): void {
+    this.#mustWake = false;
     this.#idleTicks = 0;
     if (this.#ticker !== undefined || this.#phase === 'stopped') return;
     this.#scheduleTick();

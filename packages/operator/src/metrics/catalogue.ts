@@ -79,6 +79,10 @@ const distributionsOf =
       .filter(({ name }) => name === wanted)
       .map(({ group, ...durations }) => ({ labels: group === undefined ? {} : { group }, durations }));
 
+/** Returns a function that reads one figure of each group of durable actors. */
+const ofActors = (field: string): ScalarMetric['read'] =>
+  perGroup(({ durableActors }) => number((durableActors as Readonly<Record<string, unknown>> | undefined)?.[field]));
+
 const GROUP = ['group'];
 
 const gauge = (name: string, help: string, labels: readonly string[], read: ScalarMetric['read']): ScalarMetric => ({
@@ -260,6 +264,12 @@ export const METRICS: readonly Metric[] = [
     ['reason'],
     countsByPrefix('frames.refused', 'reason'),
   ),
+  gauge('synod_actors_stored', 'Durable actors that have state', GROUP, ofActors('actors')),
+  gauge('synod_actors_stored_bytes', 'Estimated memory of the state, messages and timers of durable actors', GROUP, ofActors('bytes')),
+  gauge('synod_actors_inbox_messages', 'Messages in the inboxes of durable actors', GROUP, ofActors('messages')),
+  gauge('synod_actors_timers', 'Pending timers of durable actors', GROUP, ofActors('timers')),
+  gauge('synod_actors_dead_letters', 'Messages and timers of durable actors that have failed too often', GROUP, ofActors('deadLetters')),
+  counter('synod_actors_turns_total', 'Turns of durable actors on this node', ['group', 'event'], countsByPrefix('actors', 'event')),
   seconds('synod_command_duration_seconds', 'Latency of commands, as seen by callers', GROUP, 'command'),
   seconds('synod_read_duration_seconds', 'Latency of reads, as seen by callers', GROUP, 'read'),
   seconds('synod_sync_duration_seconds', 'Time until records were durable', [], 'sync'),

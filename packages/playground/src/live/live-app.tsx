@@ -5,6 +5,7 @@ import type { Roles } from '../history/circle-layout.js';
 import { useAddress } from '../page/use-url-fragment.js';
 import { Replay } from '../viewer/playback-controller.js';
 import { Viewer } from '../viewer/viewer.js';
+import { ActorsPanel } from './actors-panel.js';
 import { Curves } from './charts.js';
 import { linesIn } from './event-lines.js';
 import { follow } from './feed-client.js';
@@ -97,6 +98,7 @@ export const LiveApp = () => {
               {isLost && isNow ? <Unknown since={lastMessageAt.current} node={newest.self} why={lost} /> : <Verdict seen={seen} />}
             </div>
             {group !== undefined && <Numbers seen={seen} group={group} />}
+            {group !== undefined && <ActorsPanel seen={seen} group={group} />}
           </>
         }
         detailsOf={(node) => <NodeRows of={node} seen={seen} />}

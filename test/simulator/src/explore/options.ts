@@ -57,10 +57,13 @@ export const readExploreOptions = (args?: readonly string[]): ExploreOptions => 
     help,
   } = onlyOptions(OPTIONS, args);
   const all = Object.keys(PROTOCOLS);
+  // A walk expects each operation to be one command of the log, which a turn of an actor is not.
+  const walkable = all.filter((name) => !name.startsWith('durable-actors'));
   if (protocol !== undefined && !all.includes(protocol))
     throw new UsageError(`--protocol: found ${JSON.stringify(protocol)}; allowed are ${all.join(', ')}`);
   return {
-    protocols: protocol !== undefined ? [protocol] : planted !== undefined ? [mutantOf(planted, 'planted').protocol ?? 'multi-paxos'] : all,
+    protocols:
+      protocol !== undefined ? [protocol] : planted !== undefined ? [mutantOf(planted, 'planted').protocol ?? 'multi-paxos'] : walkable,
     minutes: numberFrom('minutes', minutes, 0, 100_000),
     planted,
     seed: wholeNumberFrom('seed', seed, 0, 2 ** 52),

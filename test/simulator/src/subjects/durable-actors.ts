@@ -35,6 +35,7 @@ const MAX_SLOW_TURN_MS = 200;
 const MAX_TIMER_MS = 500;
 /** The number of times that an audit reads all accounts while it waits for messages and timers. */
 const MAX_AUDIT_ROUNDS = 20;
+const AUDIT_ROUND_MS = 100;
 
 interface AccountState {
   balance: number;
@@ -53,7 +54,7 @@ interface BankAccount extends DurableActor {
   paySlowly(id: string, to: string): Observable<number>;
   remind(id: string): void;
   count(): number;
-  read(): AccountState;
+  read(): Observable<AccountState>;
 }
 
 /** Every method is non-deterministic, so that two runs of one turn differ. */
@@ -90,8 +91,8 @@ const accountOn = ({ random, scheduler }: NodeParts): ActorClass<BankAccount> =>
       return this.state.payments.length;
     }
 
-    read(): AccountState {
-      return this.state;
+    read(): Observable<AccountState> {
+      return timer(AUDIT_ROUND_MS, scheduler).pipe(map(() => this.state));
     }
   };
 
@@ -127,7 +128,8 @@ const audit$ = ({ Account }: Client, id: string, deadline: number): Observable<A
   );
 };
 
-function* violationsIn(accounts: Accounts, operations: readonly Operation[]): Iterable<string> {
+/** `before` is the number of `operations` that had been answered when the audit began. It need not show the later ones. */
+function* violationsIn(accounts: Accounts, operations: readonly Operation[], before: number): Iterable<string> {
   const money = Object.values(accounts).reduce((sum, { balance }) => sum + balance, 0);
   if (money !== OPENING_BALANCE * KEYS.length) yield `the accounts hold ${money} instead of ${OPENING_BALANCE * KEYS.length}`;
   for (const [key, { payments, reminded, sent }] of Object.entries(accounts)) {
@@ -139,9 +141,9 @@ function* violationsIn(accounts: Accounts, operations: readonly Operation[]): It
         yield `${key} sent ${count} messages to ${to}, which received ${received}`;
     }
   }
-  for (const { id, op, key = '', outcome } of operations) {
+  for (const [index, { id, op, key = '', outcome }] of operations.entries()) {
     const times = accounts[key]?.payments.filter((payment) => payment === id).length ?? 0;
-    const isRight = outcome === 'unknown' ? times <= 1 : times === Number(outcome === 'done');
+    const isRight = outcome === 'refused' ? times === 0 : times === 1 || (times === 0 && (outcome === 'unknown' || index >= before));
     if (op.startsWith('pay') && !isRight) yield `payment ${id} is ${outcome}, and took effect ${times} times`;
   }
 }
@@ -158,19 +160,17 @@ const ignoringMembers =
 
 /** Accounts that pay each other by messages, and set a timer for each payment. With `wrong` owners, every member runs every actor. */
 export const accountsOn = (placed: Topology, owners: 'right' | 'wrong' = 'right'): Subject<Client> => {
-  let onAudit = (_: Accounts): void => {};
+  let operations: Operation[] = [];
+  let audit: { readonly accounts: Accounts; readonly before: number } | undefined;
   const exactlyOnce: Invariant = {
     name: 'ActorsExactlyOnce',
     watch: (report) => {
-      const operations: Operation[] = [];
-      let audited: Accounts | undefined;
-      onAudit = (accounts) => {
-        audited = accounts;
-      };
+      [operations, audit] = [[], undefined];
       return {
         answered: (operation) => void operations.push(operation),
         converged: () => {
-          for (const violation of audited === undefined ? ['no audit has completed'] : violationsIn(audited, operations)) report(violation);
+          for (const violation of audit ? violationsIn(audit.accounts, operations, audit.before) : ['no audit has completed'])
+            report(violation);
         },
       };
     },
@@ -196,10 +196,13 @@ export const accountsOn = (placed: Topology, owners: 'right' | 'wrong' = 'right'
       ask: (client, { op, key = '', arg }, deadline) => {
         if (op === 'count') return client.Account.call$(key, op, [], { deadline });
         if (op !== 'audit') return client.Account.call$(key, op as 'pay', arg as [string, string], { deadline });
+        const before = operations.length;
         return audit$(client, arg as string, deadline).pipe(
           // The simulated client would retry only the failed step of an audit.
           catchError((error: Error) => throwError(() => new Error(`the audit failed: ${error.message}`))),
-          tap((accounts) => onAudit(accounts)),
+          tap((accounts) => {
+            audit = { accounts, before };
+          }),
           map(() => 'audited'),
         );
       },

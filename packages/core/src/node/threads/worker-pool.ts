@@ -23,6 +23,7 @@ import type { ForwardToThread } from '../../transport/frame.js';
 import type { Scope } from '../../wiring/container-scope.js';
 import { LOGGER, type NodeIdentity } from '../../wiring/injection-tokens.js';
 import { formatGroupNames } from '../admin/admin-context.js';
+import { isComposite } from '../composite-part.js';
 import { HEARTBEAT_GROUP } from '../failure-detector/messages.js';
 import { NO_USAGE, type ThreadUsage } from '../memory/memory-budget.js';
 import { closeAll$ } from '../startup/close-all.js';
@@ -123,8 +124,9 @@ export class GroupThreads implements WorkerActors {
       this.#entries.set(addresses.of(self, group.name, protocol.entry), thread);
       for (const { name } of offloadableRoles(identity, protocol)) this.#threadByAddress.set(addresses.of(self, group.name, name), thread);
     }
+    const composite = [...scope.modules.keys()].filter(isComposite).map(({ group }) => group);
     const inMainThread = groups
-      .filter((each) => this.#exportedGroups.has(each.group.name) && !movable.has(each))
+      .filter((each) => this.#exportedGroups.has(each.group.name) && !movable.has(each) && !composite.includes(each.group))
       .map(({ group }) => group.name);
     if (inMainThread.length > 0)
       get(scope.container, LOGGER).warn(

@@ -1,0 +1,18 @@
+import type { GroupStatus } from '@synod/core';
+
+/** The figures of a group of durable actors. */
+export interface ActorTotals {
+  readonly actors: number;
+  readonly turns: number;
+  readonly messages: number;
+  readonly timers: number;
+  readonly deadLetters: number;
+}
+
+/** Combines the nodes' reports of one group. Each node counts its own turns, and the most advanced replica provides the rest. */
+export const actorTotalsOf = (reports: readonly GroupStatus[]): ActorTotals | undefined => {
+  const totals = reports
+    .toSorted((a, b) => (b.applied ?? 0) - (a.applied ?? 0))
+    .flatMap(({ durableActors }) => (durableActors as ActorTotals | undefined) ?? []);
+  return totals[0] && { ...totals[0], turns: totals.reduce((sum, { turns }) => sum + turns, 0) };
+};

@@ -1,0 +1,27 @@
+import { countText } from '../../../operator/src/command/format.js';
+import { type ActorTotals, actorTotalsOf } from './actor-totals.js';
+import type { LiveView } from './live-view.js';
+
+const LABELS: readonly (readonly [keyof ActorTotals, string])[] = [
+  ['actors', 'actors'],
+  ['turns', 'turns since the nodes started'],
+  ['messages', 'messages in inboxes'],
+  ['timers', 'pending timers'],
+  ['deadLetters', 'dead letters'],
+];
+
+/** The figures of a group of durable actors. Shows nothing for any other group. */
+export const ActorsPanel = ({ seen, group }: { readonly seen: LiveView; readonly group: string }) => {
+  const totals = actorTotalsOf([...(seen.view.groups.find(({ name }) => name === group)?.told.values() ?? [])]);
+  if (totals === undefined) return null;
+  return (
+    <dl class="numbers" aria-label="durable actors">
+      {LABELS.map(([field, label]) => (
+        <div key={field}>
+          <dt>{label}</dt>
+          <dd>{countText(totals[field])}</dd>
+        </div>
+      ))}
+    </dl>
+  );
+};

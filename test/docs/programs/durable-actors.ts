@@ -1,0 +1,64 @@
+import type { Program } from '../program.js';
+import { TEST_PLACES } from '../snippets.js';
+
+const OBSERVED = 'export const observed: unknown[] = [];';
+const PRINTS = { 'console.log(': 'observed.push(' };
+
+export const DURABLE_ACTORS_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
+  'packages/durable-actors/README.md': [
+    { before: OBSERVED, replace: PRINTS, expected: [100, 'OVERDRAWN'] },
+    {
+      before: [
+        "import { DurableActor, durableActors } from '@synod/durable-actors';",
+        "import { testActors } from '@synod/durable-actors/testing';",
+        "class OldUser extends DurableActor { state = { name: '' }; rename(name: string) { this.state.name = name; } }",
+      ].join('\n'),
+      after: `const old = await testActors(durableActors({ actors: { User: OldUser } }));
+await old.actors.User('u').rename('a b');
+export const observed = await (await old.deploy(durableActors({ actors: { User } }))).actors.User.state('u');`,
+      expected: { names: ['a', 'b'], visits: 0 },
+    },
+    { before: OBSERVED, replace: PRINTS, expected: [{ isActive: false }] },
+  ],
+  'docs/tutorial-durable-actors.md': [
+    {
+      before: "import { durableActors } from '@synod/durable-actors';\nimport { testActors } from '@synod/durable-actors/testing';",
+      replace: { 'sleep(20_000': 'sleep(1', 'console.log(': 'void (' },
+      after: `const { actors, advance } = await testActors(durableActors({ actors: { Order } }));
+await Promise.all([actors.Order('o-1').place(25), actors.Order('o-2').place(40), actors.Order('o-1').pay()]);
+await advance(60_000);
+export const observed = [await actors.Order.state('o-1'), await actors.Order.state('o-2')];`,
+      expected: [
+        { status: 'paid', total: 25 },
+        { status: 'expired', total: 40 },
+      ],
+    },
+    {
+      before: [
+        "import { once } from 'node:events';",
+        "import type { AddressInfo } from 'node:net';",
+        "import { DurableActor } from '@synod/durable-actors';",
+        TEST_PLACES.replace('peers =', 'endpoints ='),
+      ].join('\n'),
+      replace: {
+        "import { Order } from './order.js';":
+          'class Order extends DurableActor { state = { total: 0 }; place(total: number) { return (this.state = { total }); } pay() { return this.state; } }',
+        "{ a: '127.0.0.1:7121', b: '127.0.0.1:7122', c: '127.0.0.1:7123' }": '{ a: new URL(endpoints.a).host }',
+        'process.env.NODE_ID': "'a'",
+        "colocated(['a', 'b', 'c'])": "colocated(['a'])",
+        'directory: `./data/': 'directory: place.directory + `/',
+        'Number(process.env.PORT)': '0',
+        'console.log(': 'void (',
+      },
+      after: `await once(server, 'listening');
+await orders('first call', { deadline: 120_000 }).pay();
+const url = 'http://127.0.0.1:' + (server.address() as AddressInfo).port;
+await (await fetch(url + '/o-1/place/25', { method: 'POST' })).text();
+export const observed = await (await fetch(url + '/o-1')).json();
+server.close();
+await node.stop();
+await place.remove();`,
+      expected: { total: 25 },
+    },
+  ],
+};
