@@ -1,4 +1,4 @@
-import type { ExecutionRules } from './legacy/legacy-executor.js';
+import type { ExecutionRules } from './legacy/execution-rules.js';
 import type { At } from './state-machine.js';
 
 /** One call to the state machine at a position in the log. */
