@@ -1,6 +1,7 @@
+import type { Availability } from './availability.js';
+import type { PubSub } from './pub-sub.js';
 import { PushReply } from './resp-encoder.js';
-import { MASTER_NAME, otherNodes, ownAddress } from './sentinel-addresses.js';
-import type { ServerState } from './server-state.js';
+import { type AddressSources, MASTER_NAME, otherNodes, ownAddress } from './sentinel-addresses.js';
 import type { Session } from './session.js';
 import type { ClientAddress } from './settings.js';
 
@@ -22,7 +23,7 @@ export class FailoverAnnouncer {
   readonly #masterNames = new WeakMap<Session, string>();
   #isConfirming = false;
 
-  constructor(private readonly serverState: ServerState) {}
+  constructor(private readonly serverState: AddressSources & { readonly availability: Availability; readonly pubsub: PubSub }) {}
 
   /** Records the name under which a client has asked for the master. Clients ignore events for other names. */
   setMasterName(session: Session, name: string): void {

@@ -1,7 +1,16 @@
 import { withoutDigest } from '../store/deferred-hashing.js';
-import type { ServerState } from './server-state.js';
+import type { Backend } from './backend-interface.js';
+import type { ClusterView } from './peers/cluster-view.js';
 import type { Session } from './session.js';
-import type { ClientAddress } from './settings.js';
+import type { ClientAddress, ServerSettings } from './settings.js';
+
+/** The parts of the server's state from which the Redis addresses of all nodes are derived. */
+export interface AddressSources {
+  readonly backend: Backend;
+  readonly settings: ServerSettings;
+  readonly cluster: ClusterView | undefined;
+  readonly port: number;
+}
 
 /**
  * The master name that this node reports in SENTINEL MASTERS, where redis-py looks it up. All other SENTINEL subcommands accept any name.
@@ -9,13 +18,13 @@ import type { ClientAddress } from './settings.js';
 export const MASTER_NAME = 'synod';
 
 /** Returns this node's announced address, or else the local address of the connection. */
-export const ownAddress = ({ localAddress }: Session, { settings, port }: ServerState): Omit<ClientAddress, 'id'> => ({
+export const ownAddress = ({ localAddress }: Session, { settings, port }: AddressSources): Omit<ClientAddress, 'id'> => ({
   host: settings.announce?.host ?? localAddress.slice(0, localAddress.lastIndexOf(':')).replace(/^::ffff:/, ''),
   port: settings.announce?.port ?? port,
 });
 
 /** Returns the other nodes that serve Redis clients. An address that a node has announced overrides the configured one. */
-export const otherNodes = ({ settings, backend, cluster }: ServerState): readonly (ClientAddress & { readonly isUp: boolean })[] => {
+export const otherNodes = ({ settings, backend, cluster }: AddressSources): readonly (ClientAddress & { readonly isUp: boolean })[] => {
   const { node, peers } = backend.status();
   const members = withoutDigest(() => backend.members.list());
   const configured = new Map(settings.others?.map((address) => [address.id, address]));
