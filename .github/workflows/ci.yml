@@ -29,5 +29,6 @@ jobs:
         with:
           # The upgrade tests build the released commits.
           fetch-depth: 0
+      - uses: azure/setup-helm@v4
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: bash .ci/run

@@ -28,4 +28,4 @@ COPY --from=build /kv ./
 USER 1000:1000
 # Kubernetes ignores this health check, and uses its own probes.
 HEALTHCHECK --interval=10s --timeout=10s --start-period=60s --retries=3 CMD ["node", "--eval", "fetch('http://127.0.0.1:7300/livez').then(({ ok }) => process.exit(ok ? 0 : 1))"]
-CMD ["node", "--min-semi-space-size=16", "--heap-growing-percent=300", "dist/main.js"]
+CMD ["node", "--min-semi-space-size=16", "--heap-growing-percent=300", "dist/command.js", "node"]

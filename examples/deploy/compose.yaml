@@ -6,8 +6,8 @@ x-node: &node
   image: synod-kv
   init: true
   restart: unless-stopped
-  # It stops within 5 s, or kills itself.
-  stop_grace_period: 15s
+  # A stopping node saves its state: allow 40 s plus the state's size divided by the disk's rate.
+  stop_grace_period: 120s
   read_only: true
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]

@@ -2,32 +2,11 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, test } from 'vitest';
 import { environmentConfig } from '../../packages/redis-store/src/environment-config.js';
-import { variablesIn } from './support/deployments.js';
-import {
-  type Budget,
-  backupJob,
-  compose,
-  FOLDER,
-  grafana,
-  image,
-  type KubernetesObject,
-  kubernetes,
-  type Policy,
-  prometheus,
-  type Service,
-  type StatefulSet,
-  unit,
-  unitVariables,
-} from './support/files.js';
+import { compose, FOLDER, grafana, image, prometheus, unit, unitVariables } from './support/files.js';
 
 const ROOT = resolve(FOLDER, '../..');
 const { services, volumes } = compose();
 const nodes = Object.entries(services).filter(([, { environment }]) => environment?.SYNOD_NODE !== undefined);
-const objects = kubernetes();
-const ofKind = <K extends KubernetesObject['kind']>(kind: K) =>
-  objects.filter((each): each is Extract<KubernetesObject, { kind: K }> => each.kind === kind);
-const [{ metadata, spec }] = ofKind('StatefulSet') as [StatefulSet];
-const pod = spec.template.spec.containers[0];
 
 test('the image runs the store as a non-root user, and declares the ports and the volume that its variables name', () => {
   const { variables, ports, user, volume, command } = image();
@@ -83,41 +62,6 @@ test('with Compose, Prometheus scrapes every node, Grafana queries Prometheus, a
   expect(places).toContain(services.grafana!.environment!.GF_DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH);
 });
 
-test("with Kubernetes every service, budget and policy selects the store's pods, and names ports that they have", () => {
-  const labels = spec.template.metadata.labels;
-  const ports = pod.ports.map(({ name }) => name);
-  expect(pod.ports.map(({ containerPort }) => containerPort)).toEqual(image().ports);
-  expect(spec.selector.matchLabels).toEqual(labels);
-  for (const service of ofKind('Service')) {
-    expect(service.spec.selector).toEqual(labels);
-    expect(ports).toEqual(expect.arrayContaining(service.spec.ports.map(({ targetPort }) => targetPort)));
-  }
-  const [budget] = ofKind('PodDisruptionBudget') as [Budget];
-  const [policy] = ofKind('NetworkPolicy') as [Policy];
-  expect([budget.spec.selector.matchLabels, policy.spec.podSelector.matchLabels]).toEqual([labels, labels]);
-  expect(ports).toEqual(expect.arrayContaining(policy.spec.ingress.flatMap((rule) => rule.ports ?? []).map(({ port }) => port)));
-  for (const { httpGet } of [pod.livenessProbe, pod.readinessProbe]) expect(httpGet.port).toBe('operator');
-});
-
-test('with Kubernetes pods have DNS names before they are ready, and mount their data where the image expects it', () => {
-  const headless = ofKind('Service').find((service: Service) => service.metadata.name === spec.serviceName)!;
-  expect(headless.spec).toMatchObject({ clusterIP: 'None', publishNotReadyAddresses: true });
-  expect(pod.volumeMounts).toEqual([{ name: spec.volumeClaimTemplates[0]!.metadata.name, mountPath: image().volume }]);
-  expect(`${spec.template.spec.securityContext.runAsUser}`).toBe(image().user.split(':')[0]);
-  const peers = headless.spec.ports.find(({ name }) => name === 'peers')!.port;
-  const idOf = (i: number): string => `${metadata.name}-${i}`;
-  const configOf = (i: number) => environmentConfig(variablesIn(pod, idOf(i)), idOf(i));
-  const first = Array.from({ length: spec.replicas }, (_, i) => ({
-    id: idOf(i),
-    address: `tcp://${idOf(i)}.${spec.serviceName}:${peers}`,
-  }));
-  expect(configOf(0).nodes.map(({ id, address }) => ({ id, address }))).toEqual(first);
-  // Pods that are added later join these.
-  const later = configOf(spec.replicas);
-  expect(later.join).toEqual(first.map(({ address }) => address));
-  expect(later.nodes[0]!.address).toBe(`tcp://${idOf(spec.replicas)}.${spec.serviceName}:${peers}`);
-});
-
 test('with systemd a node may write to its data directory, and reads the shared environment file', () => {
   const service = unit();
   const own = Object.fromEntries(service.get('Environment')!.flatMap((line) => line.split(' ').map((each) => each.split('='))));
@@ -127,11 +71,7 @@ test('with systemd a node may write to its data directory, and reads the shared 
   expect(config.nodes[1]).toMatchObject({ redis: { host: '127.0.0.1' }, operator: { host: '127.0.0.1' } });
 });
 
-test('nightly backups use the image and the user of the nodes, have a writable folder, and receive no traffic', () => {
-  const { metadata: own, spec: job } = backupJob().spec.jobTemplate.spec.template;
-  const [backup] = job.containers;
-  expect([backup.image, backup.volumeMounts[0]?.mountPath]).toEqual([pod.image, backup.command[2]]);
-  expect(own.labels).not.toEqual(spec.selector.matchLabels);
+test('with systemd nightly backups use the user of the nodes, and have a writable folder', () => {
   const service = unit('synod-backup.service');
   expect(service.get('ExecStart')?.[0]).toContain(` /var/lib/${service.get('StateDirectory')} `);
   expect(service.get('User')).toEqual(unit().get('User'));

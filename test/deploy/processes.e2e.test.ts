@@ -25,7 +25,7 @@ test.each(deployments())('three nodes deployed with $name serve, and keep servin
     const data = join(cluster.directory, host);
     const placed = Object.entries(variables).map(([name, value]) => [name, value === deployment.data ? data : value]);
     const PATH = variables.PATH?.replace(deployment.program, program).replace('$PATH', `${dirname(process.execPath)}:${process.env.PATH}`);
-    const found = command.map((word) => (/^(\/usr\/bin\/)?node$/.test(word) ? process.execPath : word));
+    const found = command.map((word, i) => (i === 0 && /^(\/usr\/bin\/)?node$/.test(word) ? process.execPath : word));
     return cluster.spawn(found, { ...Object.fromEntries(placed), ...(PATH && { PATH }), ...hosts.environmentOf(host) }, program);
   };
   const ask = ({ host, ready }: Started, path: string): Promise<Response | undefined> =>
@@ -41,6 +41,7 @@ test.each(deployments())('three nodes deployed with $name serve, and keep servin
   for (const { node } of nodes)
     await expect.poll(async () => (await ask(node, node.ready.path))?.status, { timeout: 120_000, interval: 200 }).toBe(200);
   const [first] = nodes as [(typeof nodes)[0]];
+  for (const path of first.node.probes ?? []) expect((await ask(first.node, path))?.status).toBe(200);
   for (const healthcheck of first.node.healthchecks ?? []) expect(await run(first.node, healthcheck).ending()).toEqual([0, '']);
 
   // The status names no leader during an election.

@@ -7,4 +7,5 @@ export { type OperatorOptions, operator } from './operator.js';
 export { whyNotReady } from './readiness.js';
 export { type RecorderOptions, recorder } from './recorder/recorder.js';
 export { type Environment, secretIn } from './secrets.js';
+export { systemdWatchdog } from './systemd-watchdog.js';
 export { votersOf } from './voters-after-change.js';

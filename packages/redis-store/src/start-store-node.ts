@@ -14,7 +14,7 @@ import {
   stateMachine,
   topology,
 } from '@synod/core';
-import { recorder } from '@synod/operator';
+import { recorder, systemdWatchdog } from '@synod/operator';
 import { ContainerModule } from 'inversify';
 import { type ConsensusSettings, dataDirectoryOf, type KvConfig, type NodeConfig } from './config.js';
 import { LimitRecorder, RECORD_INTERVAL_MS } from './memory/limit-recorder.js';
@@ -103,6 +103,7 @@ export const startStoreNode = async (
       storage,
       logTo({ ...silentLogger, warn }),
       recorderOf(config, self),
+      systemdWatchdog(),
       new ContainerModule(({ bind }) => void bind(MEMORY).toConstantValue(memory)),
       ...extraParts,
     );

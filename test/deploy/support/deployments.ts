@@ -1,15 +1,5 @@
-import {
-  backupJob,
-  type Container,
-  compose,
-  type Image,
-  image,
-  kubernetes,
-  type StatefulSet,
-  unit,
-  unitVariables,
-  type Variables,
-} from './files.js';
+import { type Container, renderChart } from './chart.js';
+import { compose, type Image, image, unit, unitVariables, type Variables } from './files.js';
 
 /** A process, as the deployment files start it. */
 export interface Started {
@@ -19,6 +9,8 @@ export interface Started {
   readonly command: readonly string[];
   readonly redis: number;
   readonly ready: { readonly port: number; readonly path: string };
+  /** The paths of further probes, on the same port. */
+  readonly probes?: readonly string[];
   /** The health-check commands, which run on its machine. */
   readonly healthchecks?: readonly (readonly string[])[];
   /** The command that runs on its machine before SIGTERM. */
@@ -81,9 +73,10 @@ const backupBy = (command: readonly string[], host: string, variables: Variables
 const SECRETS = { 'operator-token': 'known-to-the-nodes' };
 
 const withKubernetes = ({ variables, directory, command, volume }: Image): Deployment => {
-  const { metadata, spec } = kubernetes().find((each): each is StatefulSet => each.kind === 'StatefulSet')!;
+  const ofKind = renderChart();
+  const { metadata, spec } = ofKind('StatefulSet')[0]!;
   const [container] = spec.template.spec.containers;
-  const [job] = backupJob().spec.jobTemplate.spec.template.spec.containers;
+  const [job] = ofKind('CronJob')[0]!.spec.jobTemplate.spec.template.spec.containers;
   const port = (name: string): number => container.ports.find((each) => each.name === name)!.containerPort;
   const { httpGet } = container.readinessProbe;
   return {
@@ -97,6 +90,7 @@ const withKubernetes = ({ variables, directory, command, volume }: Image): Deplo
       command,
       redis: port('redis'),
       ready: { port: port(httpGet.port), path: httpGet.path },
+      probes: [container.startupProbe, container.livenessProbe].map((probe) => probe.httpGet.path),
       beforeStop: container.lifecycle.preStop.exec.command,
     })),
   };

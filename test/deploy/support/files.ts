@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { parse, parseAllDocuments } from 'yaml';
+import { parse } from 'yaml';
 
 export const FOLDER = fileURLToPath(new URL('../../../examples/deploy/', import.meta.url));
 const textOf = (name: string): string => readFileSync(`${FOLDER}${name}`, 'utf8');
@@ -57,97 +57,6 @@ export interface Compose {
 }
 
 export const compose = (): Compose => parse(textOf('compose.yaml'), { merge: true }) as Compose;
-
-type Labels = Readonly<Record<string, string>>;
-
-export interface ContainerVariable {
-  readonly name: string;
-  readonly value?: string;
-  readonly valueFrom?: {
-    readonly fieldRef?: { readonly fieldPath: string };
-    readonly secretKeyRef?: { readonly name: string; readonly key: string; readonly optional: boolean };
-  };
-}
-
-interface Probe {
-  readonly httpGet: { readonly path: string; readonly port: string };
-}
-
-export interface Container {
-  readonly image: string;
-  readonly env: readonly ContainerVariable[];
-  readonly ports: readonly { readonly name: string; readonly containerPort: number }[];
-  readonly livenessProbe: Probe;
-  readonly readinessProbe: Probe;
-  readonly lifecycle: { readonly preStop: { readonly exec: { readonly command: readonly string[] } } };
-  readonly volumeMounts: readonly { readonly name: string; readonly mountPath: string }[];
-}
-
-export interface StatefulSet {
-  readonly kind: 'StatefulSet';
-  readonly metadata: { readonly name: string };
-  readonly spec: {
-    readonly serviceName: string;
-    readonly replicas: number;
-    readonly selector: { readonly matchLabels: Labels };
-    readonly template: {
-      readonly metadata: { readonly labels: Labels };
-      readonly spec: { readonly containers: readonly [Container]; readonly securityContext: { readonly runAsUser: number } };
-    };
-    readonly volumeClaimTemplates: readonly { readonly metadata: { readonly name: string } }[];
-  };
-}
-
-export interface Service {
-  readonly kind: 'Service';
-  readonly metadata: { readonly name: string };
-  readonly spec: {
-    readonly clusterIP?: string;
-    readonly publishNotReadyAddresses?: boolean;
-    readonly selector: Labels;
-    readonly ports: readonly { readonly name: string; readonly port: number; readonly targetPort: string }[];
-  };
-}
-
-export interface Budget {
-  readonly kind: 'PodDisruptionBudget';
-  readonly spec: { readonly selector: { readonly matchLabels: Labels } };
-}
-
-export interface Policy {
-  readonly kind: 'NetworkPolicy';
-  readonly spec: {
-    readonly podSelector: { readonly matchLabels: Labels };
-    readonly ingress: readonly { readonly ports?: readonly { readonly port: string }[] }[];
-  };
-}
-
-export type KubernetesObject = StatefulSet | Service | Budget | Policy;
-
-export const kubernetes = (): readonly KubernetesObject[] =>
-  parseAllDocuments(textOf('kubernetes.yaml')).map((document) => document.toJS() as KubernetesObject);
-
-/** The nightly Kubernetes job. */
-export interface CronJob {
-  readonly kind: 'CronJob';
-  readonly spec: {
-    readonly jobTemplate: {
-      readonly spec: {
-        readonly template: {
-          readonly metadata: { readonly labels: Labels };
-          readonly spec: {
-            readonly containers: readonly [Pick<Container, 'image' | 'env' | 'volumeMounts'> & { readonly command: readonly string[] }];
-          };
-        };
-      };
-    };
-  };
-}
-
-export const backupJob = (): CronJob =>
-  parseAllDocuments(textOf('kubernetes-backup.yaml'))
-    .map((document) => document.toJS() as CronJob)
-    .find(({ kind }) => kind === 'CronJob')!;
 
 /** Parses `NAME=VALUE` lines into the values of each name. */
 const settings = (text: string): ReadonlyMap<string, readonly string[]> => {

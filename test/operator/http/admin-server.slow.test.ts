@@ -4,7 +4,7 @@ import { connect, type Socket } from 'node:net';
 import { colocated, group, MemoryNetwork, MemoryStorage, memoryStorage, memoryTransport, multiPaxos, startNode } from '@synod/core';
 import type { Recovered, StorageIdentity } from '@synod/core/storage';
 import { operator } from '@synod/operator';
-import { concatMap, firstValueFrom, from, type Observable, Subject } from 'rxjs';
+import { concat, concatMap, firstValueFrom, from, type Observable, ReplaySubject, Subject } from 'rxjs';
 import { expect, onTestFinished, test } from 'vitest';
 import { counter, threeNodes } from '../nodes.js';
 
@@ -27,6 +27,29 @@ test('a node reports liveness and readiness, and why it is not ready', async () 
   await expect.poll(async () => (await fetch(`${url('a')}/readyz`)).status).toBe(503);
   expect(await (await fetch(`${url('a')}/readyz`)).text()).toMatch(/^group counters: no node leads/);
   expect((await fetch(`${url('a')}/livez`)).status).toBe(200);
+});
+
+test('a node is alive while it loads its data, but has started only afterwards', async () => {
+  const disk = new MemoryStorage();
+  const loaded$ = new ReplaySubject<never>();
+  const open = disk.open.bind(disk);
+  disk.open = (identity) => concat(loaded$, open(identity));
+  let url: string | undefined;
+  const adminServer = operator({ listen: '127.0.0.1:0', listening: (at) => (url = at) });
+  const starting = startNode(
+    { self: 'a', cluster: colocated(['a']) },
+    memoryTransport(new MemoryNetwork()),
+    memoryStorage(disk),
+    group('counters', multiPaxos(), counter),
+    adminServer,
+  );
+  const probes = () => Promise.all(['livez', 'startupz'].map(async (path) => (await fetch(`${url}/${path}`)).status));
+  await expect.poll(() => url).toBeDefined();
+  expect(await probes()).toEqual([200, 503]);
+  loaded$.complete();
+  const node = await starting;
+  onTestFinished(() => node.stop());
+  expect(await probes()).toEqual([200, 200]);
 });
 
 test('health checks succeed while many other connections are open', async () => {
@@ -154,7 +177,7 @@ test('without a token only programs on this machine may act, and no web page', a
 });
 
 const TOKEN = 'the-right-one';
-const PUBLIC_PATHS = ['/livez', '/readyz', '/metrics', '/status', '/hour', '/events', '/', '/live'];
+const PUBLIC_PATHS = ['/livez', '/readyz', '/startupz', '/metrics', '/status', '/hour', '/events', '/', '/live'];
 const SQL_ROUTES = { '/sqlite': 'GET', '/sqlite/execute': 'POST', '/sqlite/import': 'POST' };
 const ACTION_ROUTES = { '/backup': 'GET', '/traces': 'GET', '/transfer': 'POST', '/clocks': 'POST', '/skip': 'POST', '/members': 'POST' };
 

@@ -66,6 +66,7 @@ export class AdminServer {
     this.#routes = {
       '/livez': { method: 'GET', answer: (_, response) => text(response, 200, 'ok') },
       '/readyz': { method: 'GET', answer: (_, response) => this.#handleReadiness(response) },
+      '/startupz': { method: 'GET', answer: (_, response) => this.#handleStartup(response) },
       '/metrics': {
         method: 'GET',
         answer: async (_, response) => {
@@ -139,6 +140,12 @@ export class AdminServer {
       else if (error instanceof BadRequest) json(response, error.status, { error: { code: 'BAD_REQUEST', message: error.message } });
       else json(response, 409, { error: errorBodyOf(error) });
     }
+  }
+
+  /** `/livez` cannot serve as a startup probe: it already responds before the node loads its state, which blocks the event loop. */
+  #handleStartup(response: ServerResponse): void {
+    const { state } = this.node.status();
+    text(response, state === 'starting' ? 503 : 200, state === 'starting' ? 'the node is starting' : 'ok');
   }
 
   #handleReadiness(response: ServerResponse): void {

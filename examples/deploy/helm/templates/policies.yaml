@@ -1,0 +1,28 @@
+# Maintenance takes one node at a time.
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: {{ .Release.Name }}
+  labels: {{ include "synod.labels" . }}
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {{ include "synod.labels" . }}
+---
+# Without TLS, peer traffic is neither encrypted nor authenticated, so only the nodes may reach that port.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: {{ .Release.Name }}
+  labels: {{ include "synod.labels" . }}
+spec:
+  podSelector:
+    matchLabels: {{ include "synod.labels" . }}
+  policyTypes: [Ingress]
+  ingress:
+    - from:
+        - podSelector:
+            matchLabels: {{ include "synod.labels" . }}
+    - ports:
+        - { port: redis }
+        - { port: operator }

@@ -1,0 +1,105 @@
+import { parseAllDocuments } from 'yaml';
+import { runChecker } from '../../support/checkers.js';
+import { FOLDER } from './files.js';
+
+export const CHART = `${FOLDER}helm`;
+
+type Labels = Readonly<Record<string, string>>;
+
+export interface ContainerVariable {
+  readonly name: string;
+  readonly value?: string;
+  readonly valueFrom?: {
+    readonly fieldRef?: { readonly fieldPath: string };
+    readonly secretKeyRef?: { readonly name: string; readonly key: string; readonly optional: boolean };
+  };
+}
+
+interface Probe {
+  readonly httpGet: { readonly path: string; readonly port: string };
+  readonly periodSeconds: number;
+  readonly failureThreshold: number;
+}
+
+export interface Container {
+  readonly image: string;
+  readonly env: readonly ContainerVariable[];
+  readonly ports: readonly { readonly name: string; readonly containerPort: number }[];
+  readonly resources: Readonly<Record<'requests' | 'limits', { readonly memory: string }>>;
+  readonly startupProbe: Probe;
+  readonly livenessProbe: Probe;
+  readonly readinessProbe: Probe;
+  readonly lifecycle: { readonly preStop: { readonly exec: { readonly command: readonly string[] } } };
+  readonly volumeMounts: readonly { readonly name: string; readonly mountPath: string }[];
+}
+
+export interface StatefulSet {
+  readonly kind: 'StatefulSet';
+  readonly metadata: { readonly name: string };
+  readonly spec: {
+    readonly serviceName: string;
+    readonly replicas: number;
+    readonly selector: { readonly matchLabels: Labels };
+    readonly template: {
+      readonly metadata: { readonly labels: Labels };
+      readonly spec: {
+        readonly containers: readonly [Container];
+        readonly terminationGracePeriodSeconds: number;
+        readonly securityContext: { readonly runAsUser: number };
+      };
+    };
+    readonly volumeClaimTemplates: readonly { readonly metadata: { readonly name: string } }[];
+  };
+}
+
+export interface Service {
+  readonly kind: 'Service';
+  readonly metadata: { readonly name: string };
+  readonly spec: {
+    readonly clusterIP?: string;
+    readonly publishNotReadyAddresses?: boolean;
+    readonly selector: Labels;
+    readonly ports: readonly { readonly name: string; readonly port: number; readonly targetPort: string }[];
+  };
+}
+
+export interface Budget {
+  readonly kind: 'PodDisruptionBudget';
+  readonly spec: { readonly selector: { readonly matchLabels: Labels } };
+}
+
+export interface Policy {
+  readonly kind: 'NetworkPolicy';
+  readonly spec: {
+    readonly podSelector: { readonly matchLabels: Labels };
+    readonly ingress: readonly { readonly ports?: readonly { readonly port: string }[] }[];
+  };
+}
+
+/** The nightly Kubernetes job. */
+export interface CronJob {
+  readonly kind: 'CronJob';
+  readonly spec: {
+    readonly jobTemplate: {
+      readonly spec: {
+        readonly template: {
+          readonly metadata: { readonly labels: Labels };
+          readonly spec: {
+            readonly containers: readonly [Pick<Container, 'image' | 'env' | 'volumeMounts'> & { readonly command: readonly string[] }];
+          };
+        };
+      };
+    };
+  };
+}
+
+type KubernetesObject = StatefulSet | Service | Budget | Policy | CronJob;
+
+/** Renders the chart with its backup job, and returns a function that selects the objects of one kind. `settings` are Helm's `--set` values. */
+export const renderChart = (release = 'synod', ...settings: readonly string[]) => {
+  const [code, output] = runChecker('helm', 'template', release, CHART, '--set', ['backup.enabled=true', ...settings].join());
+  if (code !== 0) throw new Error(output);
+  const objects = parseAllDocuments(output).map((document) => document.toJS() as KubernetesObject);
+  return <K extends KubernetesObject['kind']>(kind: K) =>
+    objects.filter((each): each is Extract<KubernetesObject, { kind: K }> => each.kind === kind);
+};
