@@ -183,6 +183,16 @@ groups:
             Free some space, but do not delete files in the data directory. Once too many disks are nearly full, new commands are refused;
             reads still work.
 
+      - alert: SynodMemoryNearlyFull
+        expr: synod_memory_used_bytes / synod_memory_limit_bytes > 0.9
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its memory budget"
+          description: >-
+            At 100% it refuses commands that add data. Delete data, or raise the budget: memoryBudget(), or maxmemory in the store.
+
       - alert: SynodCertificateRunsOut
         expr: synod_certificate_warning == 1
         for: 2m

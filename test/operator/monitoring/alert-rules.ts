@@ -17,20 +17,18 @@ export interface AlertCase {
   readonly series: readonly Series[];
   /** The time between two samples, and between two evaluations of the rules, such as `30s`. */
   readonly interval: string;
-  /** When the alerts are compared, such as `1h`. */
-  readonly at: string;
   /** Restricts the comparison to alerts of one severity. */
   readonly severity?: 'critical';
 }
 
-/** Runs the shipped rules on the series with promtool, and expects exactly `alerts` to fire. */
-export const expectAlerts = (alerts: readonly string[], { series, interval, at, severity }: AlertCase): void => {
-  const firing = {
+/** Runs the shipped rules on the series with promtool, and expects exactly the given alerts to fire at each time, such as `1h`. */
+export const expectAlerts = (expected: Readonly<Record<string, readonly string[]>>, { series, interval, severity }: AlertCase): void => {
+  const firing = Object.entries(expected).map(([at, alerts]) => ({
     expr: `group by (alertname) (ALERTS{alertstate="firing", severity=~"${severity ?? '.*'}"})`,
     eval_time: at,
     exp_samples: alerts.map((alert) => ({ labels: `{alertname="${alert}"}`, value: 1 })),
-  };
-  const tests = [{ interval, input_series: series, promql_expr_test: [firing] }];
+  }));
+  const tests = [{ interval, input_series: series, promql_expr_test: firing }];
   const directory = mkdtempSync(join(tmpdir(), 'synod-alerts-'));
   try {
     const file = join(directory, 'test.yaml');

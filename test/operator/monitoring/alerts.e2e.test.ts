@@ -1,5 +1,8 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { runChecker } from '../../support/checkers.js';
+import { directory } from '../../support/machine.js';
 import { ALERTS, expectAlerts, type Series } from './alert-rules.js';
 
 /** Returns two hours of a metric for three nodes, in promtool's notation. Node a may have other values. */
@@ -37,6 +40,10 @@ const CASES: readonly (readonly [alert: string, series: readonly Series[]])[] = 
   ['SynodLogGrows', series('synod_group_unforgettable_log_bytes', '0x240', '2000000000x240')],
   ['SynodSlowDisk', slow('synod_sync_duration_seconds')],
   ['SynodDiskNearlyFull', series('synod_disk_free_bytes', '50000000000x240', '500000000x240', '')],
+  [
+    'SynodMemoryNearlyFull',
+    [...series('synod_memory_used_bytes', '800x240', '950x240', ''), ...series('synod_memory_limit_bytes', '1000x240', '1000x240', '')],
+  ],
   ['SynodCertificateRunsOut', series('synod_certificate_warning', '0x240', '1x240', ',certificate="node"')],
   ['SynodClockOff', series('synod_clock_timestamp_seconds', '0+30x240', '86400+30x240', '')],
   ['SynodRestlessElections', series('synod_leader_changes_total', '0+1x240')],
@@ -67,7 +74,7 @@ const HEALTHY = [
 /** Expects these alerts after 35 minutes, in a healthy cluster whose series are replaced or extended by `changes`. */
 const expectAfter = (changes: readonly Series[], alerts: readonly string[], base = HEALTHY): void => {
   const merged = new Map([...base, ...changes].map((each) => [each.series, each]));
-  expectAlerts(alerts, { series: [...merged.values()], interval: '30s', at: '35m' });
+  expectAlerts({ '35m': alerts }, { series: [...merged.values()], interval: '30s' });
 };
 
 test('Prometheus reads the alert rules, and each has a case', () => {
@@ -94,17 +101,23 @@ test('a crash loop raises a critical alert, although no state lasts', () => {
 });
 
 test('the alerts about nodes that are down last for days, and end when the nodes are back', () => {
-  const hours = (others: string, ofA: string, at: string) => ({
+  const hours = (others: string, ofA: string) => ({
     series: [
       ...series('up', others, ofA, ''),
       ...series('synod_node_running', others.replace(' 0x', ' _x'), ofA.replace(' 0x', ' _x'), ''),
       { series: 'up{job="synod",instance="another program"}', values: '0x100' },
     ],
     interval: '1h',
-    at,
   });
   const DOWN = '1x2 0x80 1x10';
-  expectAlerts(['SynodNodeDown'], hours('1x100', DOWN, '75h'));
-  expectAlerts(['SynodNodeDown', 'SynodClusterDown'], hours(DOWN, DOWN, '75h'));
-  expectAlerts([], hours(DOWN, DOWN, '90h'));
+  expectAlerts({ '75h': ['SynodNodeDown'] }, hours('1x100', DOWN));
+  expectAlerts({ '75h': ['SynodNodeDown', 'SynodClusterDown'], '90h': [] }, hours(DOWN, DOWN));
+});
+
+test("Prometheus can parse the dashboard's queries", async () => {
+  const { panels } = JSON.parse(readFileSync(join(ALERTS, '../dashboard.json'), 'utf8')) as { panels: { targets?: { expr: string }[] }[] };
+  const queries = panels.flatMap(({ targets = [] }) => targets.map(({ expr }) => expr.replace(/\$__\w+/g, '5m')));
+  const file = join(await directory(), 'queries.yaml');
+  writeFileSync(file, JSON.stringify({ groups: [{ name: 'panels', rules: queries.map((expr, i) => ({ record: `query${i}`, expr })) }] }));
+  expect(runChecker('promtool', 'check', 'rules', file)).toEqual([0, expect.stringContaining(`SUCCESS: ${queries.length} rules found`)]);
 });

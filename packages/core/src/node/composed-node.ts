@@ -319,7 +319,7 @@ export class ComposedNode implements Node {
       system === undefined
         ? undefined
         : missingGroupsOf(system, this.#components.addresses.of(this.configuredIdentity.self, NODES, MISSING_GROUPS));
-    const { addresses, traffic, scheduler } = this.#components;
+    const { addresses, traffic, scheduler, memory } = this.#components;
     return {
       identity: this.#identity,
       addresses,
@@ -328,7 +328,7 @@ export class ComposedNode implements Node {
       lackedBy,
       directory: this.#directoryBinding?.heard,
       state: this.#state === 'new' ? 'starting' : this.#state,
-      isMemoryFull: () => this.#clients?.memory.isShort(scheduler.now()) ?? false,
+      isMemoryFull: () => memory.isShort(scheduler.now()),
       stalledSlot: (group) => this.#healthMonitor.stalledSlot(group),
     };
   }

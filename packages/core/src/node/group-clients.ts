@@ -57,7 +57,7 @@ export class Clients {
     private readonly addresses: AddressBook,
     private readonly scheduler: SchedulerLike,
     private readonly node: ClientHost,
-    readonly memory: Memory,
+    private readonly memory: Memory,
   ) {
     for (const resolved of groups) this.#clients.set(resolved.group, this.#createClient(resolved));
     this.#catalog = new CatalogChannel(addresses, identity.self, () => node.running());

@@ -129,6 +129,12 @@ export const METRICS: readonly Metric[] = [
   gauge('synod_disk_free_bytes', 'Approximate free disk space of this node, if its storage reports it', [], ({ status: { freeBytes } }) =>
     freeBytes === undefined ? [] : [{ labels: {}, value: freeBytes }],
   ),
+  gauge('synod_memory_used_bytes', 'Live memory of this node, as of its last full garbage collection', [], ({ status: { memory } }) =>
+    memory?.usedBytes === undefined ? [] : [{ labels: {}, value: memory.usedBytes }],
+  ),
+  gauge('synod_memory_limit_bytes', 'The live memory at which this node refuses commands that add data', [], ({ status: { memory } }) =>
+    memory?.limitBytes === undefined ? [] : [{ labels: {}, value: memory.limitBytes }],
+  ),
   gauge(
     'synod_certificate_expiry_timestamp_seconds',
     'Expiry time of a certificate that this node uses, by option',
