@@ -41,6 +41,22 @@ const oneFarBehind = () => {
 };
 
 describe('a node that lags far behind', () => {
+  test('is reported as stalled if it executes nothing for seconds, until it executes again', () => {
+    const { cluster, late, letThrough } = oneFarBehind();
+    const cause = () => cluster.node(late).status().groups.counters?.verdict?.cause;
+    expect(cause()).toBeUndefined();
+    cluster.run(10_000);
+    expect(cause()).toBe('REPLICA_STALLED');
+    expect(whyNotReady(cluster.node(late).status())).toMatch(/this node is catching up/);
+    letThrough();
+    cluster.run(10_000);
+    expect(cause()).toBeUndefined();
+    expect(cluster.log.filter((line) => line.startsWith('group counters'))).toEqual([
+      expect.stringMatching(/has been unavailable for 3 s: the replica has not executed slot \d+/),
+      expect.stringContaining('is available again'),
+    ]);
+  });
+
   test('is not ready until it has caught up, however few entries that are', () => {
     const { cluster, late, current, add, letThrough } = oneFarBehind();
     expect(whyNotReady(cluster.node(late).status())).toMatch(/^group counters: this node is catching up: it lacks \d+ slots of the log$/);
