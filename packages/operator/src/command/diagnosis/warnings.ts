@@ -144,7 +144,7 @@ const certificateFindings = (nodes: readonly NodeView[], matches: (until: number
                 weight: 'may soon',
                 text: sentence(warning),
                 advice:
-                  'Replace the old file with a new certificate. Connections between nodes use it within a minute; for a client port, restart the node.',
+                  'Replace the old file with a new certificate. The node loads it within a minute; an older release needs a restart for its Redis port.',
                 short: until > (status?.time ?? 0) ? 'certificate expires soon' : 'certificate expired',
                 nodes: [name],
               },
