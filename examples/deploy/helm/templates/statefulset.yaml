@@ -64,7 +64,7 @@ spec:
             periodSeconds: 5
             timeoutSeconds: 3
             failureThreshold: {{ div .Values.startupSeconds 5 }}
-          # Restarts a hung node. After two hangs at one command, the node quarantines it.
+          # Restarts a hung node. A command that keeps hanging it is then quarantined.
           livenessProbe:
             httpGet: { path: /livez, port: operator }
             periodSeconds: 10
