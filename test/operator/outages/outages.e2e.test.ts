@@ -130,7 +130,7 @@ const OUTAGES: readonly Outage[] = [
       nodes.mayCrash = true;
       await nodes.perform('a', 'crash').catch(() => 'the node died before it responded');
       await eventually(nodes, async () => {
-        for (const id of nodes.ids) expect((await statusOf(nodes, id)).quarantined).toBeDefined();
+        for (const id of nodes.ids) expect((await statusOf(nodes, id)).health?.state).toBe('quarantined');
       });
     },
     // After a minute the nodes retry the command, and crash once more.

@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { createServer, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { GroupStatus } from '@synod/core';
+import { nodeVerdict } from '@synod/core/text';
 import type { OperatorStatus } from '@synod/operator';
 import { expect, onTestFinished, test } from 'vitest';
 import { CliError, EXIT } from '../../../../packages/operator/src/command/cli-error.js';
@@ -313,6 +314,25 @@ test('nodes that are down for the same reason share one sentence, and there is n
     expect.anything(),
     expect.stringMatching(/^Check the certificates/),
   ]);
+});
+
+test('a replica that is being repaired is reported with its own reason, and as an outage only if no other replica may be serving', () => {
+  const health = { state: 'repairing', cause: 'outvoted', reason: 'b and c have another state' } as const;
+  const verdict = nodeVerdict({ state: 'running', watchesQuorum: true, hasReplica: true, health });
+  const repairing = answer('a', { groups: { counters: { ...counters, health, verdict } } });
+  expect(foundIn(repairing, answer('b'), answer('c'))).toMatchObject([
+    {
+      code: 'REPLICA_REPAIRING',
+      weight: 'may soon',
+      text: expect.stringMatching(
+        /^Node a cannot serve requests in group counters, although other nodes can\..*b and c have another state/,
+      ),
+    },
+  ]);
+  // The nodes that were not queried may be serving.
+  expect(foundIn(repairing)).toMatchObject([{ weight: 'may soon' }]);
+  expect(statusText(viewOf([repairing]), []).join('\n')).toContain('unavailable at a (replica repairing)');
+  expect(foundIn(repairing, silence('b', NOTHING_LISTENS), silence('c', NOTHING_LISTENS))[0]).toMatchObject({ weight: 'nothing commits' });
 });
 
 test('findings that block commands come first', () => {

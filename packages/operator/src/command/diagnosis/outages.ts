@@ -159,7 +159,7 @@ const unhealthyReplicas =
   (advice: string): Explainer =>
   (outages) =>
     outages.map((outage) => {
-      const { reason } = (outage.groups[0]?.told.get(outage.nodes[0] as string)?.health ?? {}) as { readonly reason?: string };
+      const reason = outage.groups[0]?.told.get(outage.nodes[0] as string)?.health?.reason;
       return findingOf(reason === undefined ? outage : { ...outage, reason: `${outage.reason}: ${reason}` }, advice);
     });
 
