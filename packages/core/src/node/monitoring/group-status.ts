@@ -1,29 +1,9 @@
-import type { AddressBook } from '../../actor/address.js';
-import type { ActorSystem } from '../../actor/system.js';
 import type { Verdict } from '../../text/verdict.js';
-import type { NodeIdentity } from '../../wiring/injection-tokens.js';
 import type { BriefStatus, Gauges, GroupStatus } from '../../wiring/protocol.js';
-import type { DirectoryView } from '../directory/messages.js';
-import type { MissingGroups } from '../directory/missing-groups-probe.js';
-import type { FrameRouter } from '../network/frame-router.js';
 import { type ResolvedGroup, rolesOn } from '../startup/resolved-group.js';
+import type { GroupStatusInputs } from './group-status-inputs.js';
 import { verdictOf } from './group-verdict.js';
 import { unavailableReason } from './unavailable-reason.js';
-
-/** The node state from which a group's status is built. */
-export interface GroupStatusInputs {
-  readonly identity: NodeIdentity;
-  readonly addresses: AddressBook;
-  readonly system: ActorSystem | undefined;
-  readonly traffic: FrameRouter;
-  readonly lackedBy: MissingGroups | undefined;
-  readonly directory: DirectoryView | undefined;
-  /** The state of the node. */
-  readonly state: string;
-  isMemoryFull(): boolean;
-  /** Returns the slot at which the health monitor last found the group's replica stalled, if it did. */
-  stalledSlot(group: string): number | undefined;
-}
 
 /** Returns a group's status, built from the gauges of its roles on this node. */
 export const statusOf = (resolved: ResolvedGroup, groupStatusInputs: GroupStatusInputs): GroupStatus => {

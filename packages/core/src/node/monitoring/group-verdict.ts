@@ -2,7 +2,7 @@ import { nodeVerdict, type Verdict } from '../../text/verdict.js';
 import type { BriefStatus } from '../../wiring/protocol.js';
 import { ALL_ROLES } from '../../wiring/topology.js';
 import type { ResolvedGroup } from '../startup/resolved-group.js';
-import type { GroupStatusInputs } from './group-status.js';
+import type { GroupStatusInputs } from './group-status-inputs.js';
 
 /** Collects this node's evidence about a group, and returns the verdict. `roles` are the group's roles on this node. */
 export const verdictOf = (resolved: ResolvedGroup, roles: readonly string[], brief: BriefStatus, inputs: GroupStatusInputs): Verdict => {

@@ -2,7 +2,8 @@ import { VERSION } from '../../version.js';
 import type { NodeStatus } from '../node-status-type.js';
 import type { NodeComponents } from '../startup/node-components.js';
 import type { ResolvedGroup } from '../startup/resolved-group.js';
-import { type GroupStatusInputs, statusOf } from './group-status.js';
+import { statusOf } from './group-status.js';
+import type { GroupStatusInputs } from './group-status-inputs.js';
 
 interface NodeStatusInputs extends Pick<NodeStatus, 'node' | 'state' | 'lag'> {
   /** The cluster id; undefined until all voting nodes have met. */

@@ -1,0 +1,21 @@
+import type { AddressBook } from '../../actor/address.js';
+import type { ActorSystem } from '../../actor/system.js';
+import type { NodeIdentity } from '../../wiring/injection-tokens.js';
+import type { DirectoryView } from '../directory/messages.js';
+import type { MissingGroups } from '../directory/missing-groups-probe.js';
+import type { FrameRouter } from '../network/frame-router.js';
+
+/** The node state from which a group's status is built. */
+export interface GroupStatusInputs {
+  readonly identity: NodeIdentity;
+  readonly addresses: AddressBook;
+  readonly system: ActorSystem | undefined;
+  readonly traffic: FrameRouter;
+  readonly lackedBy: MissingGroups | undefined;
+  readonly directory: DirectoryView | undefined;
+  /** The state of the node. */
+  readonly state: string;
+  isMemoryFull(): boolean;
+  /** Returns the slot at which the health monitor last found the group's replica stalled, if it did. */
+  stalledSlot(group: string): number | undefined;
+}
