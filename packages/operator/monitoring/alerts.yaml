@@ -38,14 +38,14 @@ groups:
             The replicas have quarantined a command, are blocked or stalled, or are down. Run "synod why" for the cause and the remedy.
 
       - alert: SynodGroupReadOnly
-        expr: max by (namespace, job, group, check) (synod_group_check{check=~"disk|memory"}) == 0
+        expr: max by (namespace, job, group, check) (synod_group_check{check=~"disk|log|memory"}) == 0
         for: 1m
         labels:
           severity: critical
         annotations:
           summary: Group {{ $labels.group }} refuses writes, because the {{ $labels.check }} is full
           description: >-
-            Reads still work. Run "synod why" to see which nodes lack space. Writes resume as soon as there is space, without a restart.
+            Reads still work. Run "synod why" for the remedy. Writes resume as soon as there is space, without a restart.
 
       # Fires if no node both runs and has a quorum, so it also covers crash loops. A cluster is known if it has reported within a day, or has
       # a target that is down. The last line covers a Prometheus that knows no node at all.

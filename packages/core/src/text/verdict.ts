@@ -4,9 +4,9 @@
  */
 
 /** The conditions for serving, in the order in which a node checks them. It stops at the first one that fails. */
-const CHECKS = ['running', 'quorum', 'replica', 'disk', 'memory'] as const;
+const CHECKS = ['running', 'quorum', 'replica', 'disk', 'log', 'memory'] as const;
 /** The checks that only writes depend on. */
-const WRITE_CHECKS: readonly VerdictCheck[] = ['disk', 'memory'];
+const WRITE_CHECKS: readonly VerdictCheck[] = ['disk', 'log', 'memory'];
 
 /** A condition that must hold for a group to serve. */
 export type VerdictCheck = (typeof CHECKS)[number];
@@ -23,6 +23,7 @@ export type OutageCause =
   | 'REPLICA_FAILED'
   | 'REPLICA_STALLED'
   | 'DISKS_FULL'
+  | 'LOG_FULL'
   | 'MEMORY_FULL';
 
 /** Whether a group can serve writes and reads now, and if not, why. */
@@ -59,6 +60,8 @@ export interface VerdictEvidence {
   readonly stalledAt?: number | undefined;
   /** The nodes whose full disks block new commands. Only the leader knows them. */
   readonly fullDisks?: readonly string[] | undefined;
+  /** True if the log that cannot be truncated has reached its limit. Only the leader knows that. */
+  readonly isLogFull?: boolean | undefined;
   /** Absent if the node admits no commands to the group, or admits them regardless of its memory. */
   readonly isMemoryFull?: boolean | undefined;
 }
@@ -100,6 +103,10 @@ const PERFORM: Readonly<Record<VerdictCheck, (evidence: VerdictEvidence) => Chec
   disk: ({ fullDisks }) => {
     if (fullDisks === undefined) return false;
     return fullDisks.length === 0 || ['DISKS_FULL', `the disks of ${fullDisks.join(', ')} are nearly full, so new commands are refused`];
+  },
+  log: ({ isLogFull }) => {
+    if (isLogFull === undefined) return false;
+    return !isLogFull || ['LOG_FULL', 'the log is full, because too few replicas have saved a snapshot, so new commands are refused'];
   },
   memory: ({ isMemoryFull }) => {
     if (isMemoryFull === undefined) return false;

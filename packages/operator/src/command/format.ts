@@ -22,6 +22,7 @@ export const CAUSE_LABELS: Readonly<Record<OutageCause, string>> = {
   REPLICA_FAILED: 'replica failed',
   REPLICA_STALLED: 'replica stalled',
   DISKS_FULL: 'disk full',
+  LOG_FULL: 'log full',
   MEMORY_FULL: 'memory full',
 };
 

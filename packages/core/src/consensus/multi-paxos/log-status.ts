@@ -30,13 +30,14 @@ const executedBy = (progress: Progress): Readonly<Record<string, number>> =>
   Object.fromEntries([...progress].map(([node, { applied }]) => [node, applied]));
 
 /** Builds the subset of the status that is polled frequently. */
-export const briefLogStatus = (gauges: Gauges, leaderlessReason: string): BriefStatus => {
+export const briefLogStatus = (gauges: Gauges, leaderlessReason: string, maxLogBytes: number): BriefStatus => {
   const { leader = {}, learner = {} } = gauges;
   const { chosen, applied, quarantined, health, stallReason }: Gauges[string] = learner.isDormant ? {} : learner;
   return {
     ...leadershipStatus(gauges, leaderlessReason),
     mayLead: canDetectLeader(leader),
     fullDisks: leader.phase === 'active' ? leader.fullDisks : undefined,
+    isLogFull: leader.phase === 'active' ? Number(leader.unforgettableBytes) > maxLogBytes : undefined,
     unexecutedSlot: Number(chosen) > Number(applied) ? applied : undefined,
     quarantined,
     health,

@@ -231,7 +231,7 @@ const buildProtocol = (
   client: (port) => client(port, options, machine, machines, scheduler),
   ...(changesMembers && { changesMembers: 'by call' }),
   status: (gauges) => logStatus(gauges, leaderlessReason(election)),
-  brief: (gauges) => briefLogStatus(gauges, leaderlessReason(election)),
+  brief: (gauges) => briefLogStatus(gauges, leaderlessReason(election), options.logBytes),
   givesState: true,
   salvage: (purpose) =>
     new LogSalvage(

@@ -37,6 +37,7 @@ export const verdictOf = (resolved: ResolvedGroup, roles: readonly string[], bri
     stallReason,
     stalledAt: hasReplica && unexecutedSlot === inputs.stalledSlot(group.name) ? unexecutedSlot : undefined,
     fullDisks,
+    isLogFull: brief.isLogFull,
     isMemoryFull: replicaRole !== undefined && roles.includes(protocol.entry) ? inputs.isMemoryFull() : undefined,
   });
 };

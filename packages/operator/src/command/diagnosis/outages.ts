@@ -186,5 +186,6 @@ const EXPLAIN: Readonly<Record<OutageCause, Explainer>> = {
   REPLICA_FAILED: unhealthyReplicas('The node stops. Its log shows the error and the remedy.'),
   REPLICA_STALLED: stalledReplicas,
   DISKS_FULL: fullDisks,
+  LOG_FULL: advise('Start the replicas that are down, or remove them from the members. If all are up, check why their snapshots fail.'),
   MEMORY_FULL: advise('Reads and deletions still work. Delete data, or raise the budget: memoryBudget(), or maxmemory in the store.'),
 };
