@@ -35,7 +35,7 @@ const node = await startNode(
   logger({ ...silentLogger, error: (message) => console.error(self, message) }),
   bank,
 );
-const call = (key: number, method: Method, deadline = 5000): Promise<unknown> => node.of(bank).Account(`k${key}`, { deadline })[method]();
+const call = (key: number, method: Method, deadline = 60_000): Promise<unknown> => node.of(bank).Account(`k${key}`, { deadline })[method]();
 const concurrently = (callers: number, caller: () => Promise<void>) => Promise.all(Array.from({ length: callers }, caller));
 
 const requests = {
