@@ -51,7 +51,7 @@ const MAX_ACTOR_NAME_CHARACTERS = 64;
 
 /** Durable actors as a part of a node. `node.of(part)` returns their client. */
 export class DurableActors<Actors extends ActorClasses> extends ContainerModule implements CompositePart<DurableActorsClient<Actors>> {
-  readonly group: Group<unknown>;
+  readonly innerGroup: Group<unknown>;
   readonly companions: ContainerModule;
   readonly #settings: Settings;
   readonly #wirings = new WeakMap<Node, Wiring>();
@@ -70,7 +70,7 @@ export class DurableActors<Actors extends ActorClasses> extends ContainerModule 
       store.load(container);
       companions.load(container);
     });
-    this.group = store;
+    this.innerGroup = store;
     this.companions = companions;
     this.#settings = settings;
   }
@@ -80,7 +80,7 @@ export class DurableActors<Actors extends ActorClasses> extends ContainerModule 
     let client = this.#clients.get(node);
     if (client !== undefined) return client;
     // Throws if the node does not have the group.
-    if (!this.#wirings.has(node)) node.of(this.group);
+    if (!this.#wirings.has(node)) node.of(this.innerGroup);
     client = clientOf<Actors>(this.#settings, () => {
       const runtime = this.#wirings.get(node)?.runtime;
       if (runtime === undefined) throw new StoppedError('NOT_RUNNING', `node ${node.id} is not running; nothing was sent`);

@@ -7,9 +7,10 @@ import type { OffersClient } from './node.js';
  * the main thread, and the simulator runs both together.
  */
 export interface CompositePart<Client> extends OffersClient<Client> {
-  readonly group: Group<unknown>;
+  /** It is not named `group`, which would give the part the client type of its group (`GroupLike`). */
+  readonly innerGroup: Group<unknown>;
   /** The rest of the part. */
   readonly companions: ContainerModule;
 }
 
-export const isComposite = (part: object): part is CompositePart<unknown> => 'companions' in part && 'group' in part;
+export const isComposite = (part: object): part is CompositePart<unknown> => 'companions' in part && 'innerGroup' in part;

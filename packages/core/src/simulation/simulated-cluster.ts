@@ -166,9 +166,7 @@ export class SimulatedCluster<Client> {
     const { topology, group: partOf, storage, newcomers = [], faults = [], besides, threads = 0 } = this.options;
     const part = partOf(nodeParts);
     const group =
-      'actorDefinition' in part
-        ? part
-        : withSimulatedOverload(nodeParts, withStateChecker(nodeParts, this.#layout.inspect(groupOf(part as GroupLike<Client>))));
+      'actorDefinition' in part ? part : withSimulatedOverload(nodeParts, withStateChecker(nodeParts, this.#layout.inspect(groupIn(part))));
     const instrumentation = [...observeMessages(nodeParts, observing), ...faults.flatMap(({ parts }) => parts?.(nodeParts) ?? [])];
     const { wiped } = this.world;
     const node = createNode(
@@ -190,6 +188,9 @@ export class SimulatedCluster<Client> {
     return node;
   }
 }
+
+const groupIn = <Client>(part: GroupLike<Client> | CompositePart<Client>): Group<Client> =>
+  'innerGroup' in part ? (part.innerGroup as Group<Client>) : groupOf(part);
 
 const verdictOf = (run: () => Verdict | undefined, world: World): Verdict => {
   try {

@@ -124,7 +124,7 @@ export class GroupThreads implements WorkerActors {
       this.#entries.set(addresses.of(self, group.name, protocol.entry), thread);
       for (const { name } of offloadableRoles(identity, protocol)) this.#threadByAddress.set(addresses.of(self, group.name, name), thread);
     }
-    const composite = [...scope.modules.keys()].filter(isComposite).map(({ group }) => group);
+    const composite = [...scope.modules.keys()].filter(isComposite).map(({ innerGroup }) => innerGroup);
     const inMainThread = groups
       .filter((each) => this.#exportedGroups.has(each.group.name) && !movable.has(each) && !composite.includes(each.group))
       .map(({ group }) => group.name);
