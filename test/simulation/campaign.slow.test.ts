@@ -22,6 +22,7 @@ describe('under every fault, in all cluster sizes', () => {
     ['multi-paxos-versions', 24],
     ['multi-paxos-members', 24],
     ['multi-paxos-members-flexible', 12],
+    ['multi-paxos-requests', 24],
     ['multi-paxos-leases', 24],
     ['multi-paxos-leases-members', 12],
     ['multi-paxos-quorum-reads', 24],

@@ -71,6 +71,7 @@ export type {
   /** @deprecated Use `MachineContext`. */
   MachineContext as MachinePlace,
 } from './wiring/instantiate-state-machine.js';
+export { localReplica } from './wiring/local-replica.js';
 export type { Part } from './wiring/node-module.js';
 export { parentContainer } from './wiring/parent-container.js';
 export { clock, logger, meter, random, tracing } from './wiring/platform-parts.js';

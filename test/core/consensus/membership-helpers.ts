@@ -1,6 +1,8 @@
 import { colocated } from '@synod/core';
 import { expect } from 'vitest';
 import { type Ballot, eraOf } from '../../../packages/core/src/consensus/ballot.js';
+import { genesis } from '../../../packages/core/src/consensus/membership/configuration-helpers.js';
+import type { Members } from '../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { ScriptedCluster } from './scripted-cluster.js';
 
 /** Returns a cluster whose members are the letters of `first`, led by the first one. The letters of `later` are nodes that may join. */
@@ -11,6 +13,17 @@ export const clusterOf = (first: string, later: string): ScriptedCluster => {
   t.runFor(300);
   t.submit(first[0] as string, 'begun');
   return t.runFor(1500);
+};
+
+/** Lets the non-members in `nodes` catch up and report their progress, as if A had been asked to add them. */
+export const invite = (t: ScriptedCluster, nodes: string): ScriptedCluster => {
+  const invitation: Members = { kind: 'members', membership: genesis(colocated(['A'])) };
+  // The second invitation prompts a report of the progress since the first.
+  for (let i = 0; i < 2; i++) {
+    for (const node of nodes) t.send(`A→${node}`, 'leader', 'learner', invitation);
+    t.deliverAll();
+  }
+  return t;
 };
 
 /** Returns the era of the ballot of each such event on a node. */

@@ -171,7 +171,11 @@ await node.stop();`,
       expected: [1, 2, 0],
     },
   ],
-  'docs/sharding.md': [printing('', [2, 2]), printing(imports(`${IN_MEMORY}, multiPaxos, partitioned, state`), [true])],
+  'docs/sharding.md': [
+    printing('', [2, 2]),
+    printing(imports(`${IN_MEMORY}, multiPaxos, partitioned, state`), [true]),
+    printing(imports(`${IN_MEMORY}, initialMembers, replicated`), [1, undefined]),
+  ],
   'docs/frameworks.md': [
     { after: 'export const observed = [counters.commands, cluster.nodes, network !== undefined];', expected: [['add'], ['a'], true] },
     {

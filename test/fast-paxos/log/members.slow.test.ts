@@ -5,6 +5,7 @@ import { type FastQuorums, fastCounts, fastMajority } from '@synod/fast-paxos';
 import { fastPaxosInvariants } from '@synod/fast-paxos/simulation';
 import { describe, expect, test } from 'vitest';
 import { fastPaxosLog } from '../../../packages/fast-paxos/src/log/protocol.js';
+import { invite } from '../../core/consensus/membership-helpers.js';
 import { ScriptedCluster } from '../../core/consensus/scripted-cluster.js';
 
 /** A cluster whose first node leads with an open ballot. The nodes in `later` can join. All invariants are checked. */
@@ -99,7 +100,7 @@ describe('in a membership change of Fast Paxos', () => {
   });
 
   test('the entry that ends the previous era is proposed again if it loses its slot to a command', () => {
-    const t = opened('ABCD', 'E').mute('*→*', 'progress');
+    const t = invite(opened('ABCD', 'E'), 'E').mute('*→*', 'progress');
     const change = t.changeMembers('A', { add: ['E'], remove: ['D'] });
     openSessions(t.runFor(3000), 'B');
     expect([t.outcome(change), eraLed(t, 'A'), isOpen(t, 'A')]).toEqual([undefined, 1, true]);

@@ -80,10 +80,16 @@ const canSpare = (members: Played, id: string, rule: Quorums): boolean => {
 
 /**
  * A simulated operator that keeps adding, removing and replacing members, changing their roles and quorums, and losing disks. It makes one
- * change at a time. `quorumsOf` draws new quorums, for protocols that can change them.
+ * change at a time. `quorumsOf` draws new quorums, for protocols that can change them. `request` carries out a change and then calls
+ * `then`; by default, random members are asked until one reports it as done.
  */
 export const changeMembers =
-  (beginWith: readonly string[], first: Quorums, quorumsOf?: typeof drawQuorums) =>
+  (
+    beginWith: readonly string[],
+    first: Quorums,
+    quorumsOf?: typeof drawQuorums,
+    request?: (change: MemberChanges, then: () => void) => void,
+  ) =>
   (world: World, of: (host: Host) => Changeable): (() => void) => {
     const random = world.random.split('operator');
     let members: Played = new Map(beginWith.map((id) => [id, ROLES]));
@@ -172,7 +178,7 @@ export const changeMembers =
       }
       // The node may be down already, which is why it is removed.
       for (const id of remove) if (random.chance(300) && canSpare(members, id, rule)) world.crash(id);
-      carryOut(change, () => {
+      (request ?? carryOut)(change, () => {
         members = after(members, change);
         rule = nextRule;
         // A removed machine may be wiped. Otherwise it may rejoin with its data.

@@ -12,6 +12,8 @@ export const ABOUT: Readonly<Record<string, string>> = {
   'multi-paxos-versions': 'the same, while nodes get a program with the next version of the state machine, and some roll back',
   'multi-paxos-members': 'the list, while members are added, removed and replaced, get other roles and quorums, and lose their disks',
   'multi-paxos-members-flexible': 'the same, but the first quorums are not majorities',
+  'multi-paxos-requests':
+    'the list, while client-only nodes request an upgrade and membership changes, which must complete after the faults',
   'multi-paxos-leases':
     'the list. Most operations are reads, which use leases. Clocks are as wrong as they may be, and leaders are cut off',
   'multi-paxos-leases-members': 'the same, while members are added, removed and replaced',

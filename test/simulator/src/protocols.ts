@@ -9,7 +9,16 @@ import { accountsOn } from './subjects/durable-actors.js';
 import { anyWithEverybodys, egalitarianListOn, egalitarianListsOn } from './subjects/epaxos.js';
 import { changingFastListOn, fastListOn } from './subjects/fast-lists.js';
 import { changingLeasedListOn, changingQuorumReadListOn, leasedListOn, quorumReadListOn } from './subjects/leased-lists.js';
-import { changingListOn, cutOffListOn, listInThreads, listOn, listOnDisk, smallLog, upgradedListOn } from './subjects/lists.js';
+import {
+  changingListOn,
+  cutOffListOn,
+  listInThreads,
+  listOn,
+  listOnDisk,
+  operatedListOn,
+  smallLog,
+  upgradedListOn,
+} from './subjects/lists.js';
 import { locksOn } from './subjects/locks.js';
 import { changingRegistersOn, registersOn } from './subjects/registers.js';
 import { replacedFastListOn } from './subjects/replaced-fast-parts.js';
@@ -36,6 +45,7 @@ export const PROTOCOLS: Readonly<Record<string, (nodes: readonly string[]) => Su
   'multi-paxos-versions': (nodes) => versionedListOn(colocated(nodes)),
   'multi-paxos-members': (nodes) => changingListOn(colocated(nodes)),
   'multi-paxos-members-flexible': (nodes) => changingListOn(colocated(nodes), flexible),
+  'multi-paxos-requests': (nodes) => operatedListOn(colocated(nodes)),
   'multi-paxos-leases': (nodes) => leasedListOn(colocated(nodes)),
   'multi-paxos-leases-members': (nodes) => changingLeasedListOn(colocated(nodes)),
   'multi-paxos-quorum-reads': (nodes) => quorumReadListOn(colocated(nodes)),

@@ -104,8 +104,11 @@ export interface Observer {
   answered?(operation: Operation): void;
   /** Called periodically with the status of a running node. */
   sampled?(node: string, sample: Sample): void;
-  /** Called once fault injection has ended, and all nodes are running and hold the same state. */
-  converged?(): void;
+  /**
+   * Called once fault injection has ended, and all nodes are running and hold the same state. `withoutReplica` lists the nodes that keep
+   * none, such as removed members.
+   */
+  converged?(withoutReplica?: readonly string[]): void;
   /**
    * Returns the names of the risky conditions that currently hold in the simulation. Such states are close to a failure, so a search for
    * bugs continues from them.

@@ -85,8 +85,8 @@ export class Observers implements Required<Omit<Observer, 'traces' | 'hears'>> {
     for (const observer of this.#sampled) observer.sampled(node, sample);
   }
 
-  converged(): void {
-    for (const observer of this.observers) observer.converged?.();
+  converged(withoutReplica?: readonly string[]): void {
+    for (const observer of this.observers) observer.converged?.(withoutReplica);
   }
 
   dangers(): readonly string[] {

@@ -247,7 +247,8 @@ export class World {
 
   /** Notifies the invariants that the history has ended and all nodes agree. Throws `InvariantViolation`. */
   conclude(): void {
-    this.observers.converged();
+    const withoutReplica = [...this.hosts.values()].filter(({ running, applied }) => running && applied === undefined);
+    this.observers.converged(withoutReplica.map(({ id }) => id));
     this.#check();
   }
 

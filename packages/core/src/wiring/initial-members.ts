@@ -6,9 +6,9 @@ import { ALL_ROLES, colocated, type Topology, topologyOf } from './topology.js';
 export const INITIAL_MEMBERS = Symbol.for('@synod/core/begins-with') as ServiceIdentifier<readonly string[]>;
 
 /**
- * Sets the initial members of a group that is added after the cluster's membership has changed: `replicated({ … }, initialMembers(['a',
- * 'b', 'd']))`. As with `cluster`, pass the same list on every node, and keep it unchanged. Throws `ConfigurationError`: `EMPTY_TOPOLOGY`,
- * `BAD_NODE_ID`, `DUPLICATE_NODE`.
+ * Sets the initial members of a group that runs on only some nodes, or that is added after the cluster's membership has changed:
+ * `replicated({ … }, initialMembers(['a', 'b', 'd']))`. Other nodes can call the group, but keep no replica. As with `cluster`, pass the
+ * same list on every node, and keep it unchanged. Throws `ConfigurationError`: `EMPTY_TOPOLOGY`, `BAD_NODE_ID`, `DUPLICATE_NODE`.
  */
 export const initialMembers = (nodes: readonly string[]): ContainerModule => {
   const names = colocated(nodes).nodes;

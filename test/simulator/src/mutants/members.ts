@@ -230,6 +230,14 @@ export const memberMutants: readonly Mutant[] = [
     breaks: 'a node redirects callers only to a known leader, so that they do not bounce between nodes',
   },
   {
+    name: 'operator-asks-a-dead-leader',
+    protocol: 'multi-paxos-requests',
+    file: 'packages/core/src/consensus/multi-paxos/proposer/request-retrier.ts',
+    find: 'if (this.kinds.some((requests) => requests.isOverdue(due)))',
+    replace: 'if (this.kinds.slice(0, 2).some((requests) => requests.isOverdue(due)))',
+    breaks: 'an unanswered operator request makes the proposer try another node',
+  },
+  {
     name: 'restore-first-members',
     protocol,
     file: salvage,

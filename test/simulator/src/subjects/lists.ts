@@ -19,6 +19,7 @@ import { multiPaxosPhrases } from '@synod/core/tracing';
 import { logStorage } from '@synod/storage-file/log';
 import { type Changeable, changeMembers, drawQuorums, newEra, newQuorums } from '../changing-members.js';
 import { MachineDisks, MachineOnDisk } from '../machine-on-disk.js';
+import { type Operated, observeUpgrades, sendOperatorRequests } from '../operator-requests.js';
 import { cutOffLeaders } from '../partitioned-leaders.js';
 import { outlives } from '../placements.js';
 import { commandsOfBothFormats, replaceAndUpgrade, type Upgradable } from '../upgrade.js';
@@ -125,6 +126,18 @@ export const changingListOn = (
     operate: changeMembers(placed.nodes, rule, drawQuorums),
     // The operator loses disks, one at a time.
     mayLose: () => false,
+  };
+};
+
+/** The list, in a log that older nodes created, while client-only nodes request an upgrade and membership changes. */
+export const operatedListOn = (placed: Topology): Subject<ListClient & Operated> => {
+  const settings = { ...small(placed), sessions: { sessions: 10, outstanding: 8 } };
+  const isOld = ({ id, life }: NodeParts): boolean => life === 1 && placed.nodes.includes(id);
+  return {
+    ...changingListOn(placed),
+    group: (life) => replicated({ ...settings, ...(isOld(life) && { format: 1 }) }, majority)(life),
+    besides: (life) => [observeUpgrades(life)],
+    operate: sendOperatorRequests,
   };
 };
 

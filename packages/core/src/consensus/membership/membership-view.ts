@@ -10,6 +10,8 @@ import type { KnownEras } from './voting-eligibility.js';
 
 /** One role's view of the membership. A log decides the membership, and messages distribute it to each role. */
 export class Members implements KnownEras {
+  /** The membership before the first change. */
+  readonly initial: Membership;
   #membership: Membership;
   readonly #initialQuorum: QuorumSystem;
   readonly #quorums: GroupQuorums | undefined;
@@ -24,7 +26,8 @@ export class Members implements KnownEras {
     quorums?: GroupQuorums,
     readonly joins = false,
   ) {
-    this.#membership = genesis(initialTopology);
+    this.initial = genesis(initialTopology);
+    this.#membership = this.initial;
     this.#initialQuorum = first;
     this.#quorums = quorums;
   }

@@ -7,7 +7,9 @@ import type { LeaderStrategies } from './leader/strategies.js';
  * message to report if there is no leader.
  */
 export const logStatus = (gauges: Gauges, leaderlessReason: string): Readonly<Record<string, unknown>> => {
-  const { learner: { saving: __, saveProgress: ____, ...learner } = {}, acceptor = {}, proposer = {} } = gauges;
+  const { learner: { saving: __, saveProgress: ____, isDormant, ...replica } = {}, acceptor = {}, proposer = {} } = gauges;
+  // A node that keeps no replica reports none, like a client.
+  const learner = isDormant ? {} : replica;
   const { whyStays: ___, ...leader } = gauges.leader ?? {};
   const { underWay: _, ...proposerGauges } = proposer;
   const digests = (learner.digests as (() => unknown) | undefined)?.();

@@ -113,7 +113,7 @@ export class ChangePlanner {
 
   /**
    * Adapts the cluster-wide membership change to one group. A group that runs on only some of the nodes does not add a node whose program
-   * does not define that group.
+   * does not define that group. Nor does it gain a member of other groups that is replaced there.
    */
   #changesFor(group: ClusterGroup): PlainChanges {
     const { changes } = this;
@@ -121,7 +121,7 @@ export class ChangePlanner {
     const isSubset = this.#isSubset(group);
     const isExcluded = (node: string): boolean => isSubset && !members.includes(node) && this.#nodesWithout(group, [node]).length > 0;
     const add = changes.add.filter((node) => !isExcluded(node));
-    const replace = changes.replace.filter((node) => !isExcluded(node));
+    const replace = changes.replace.filter((node) => members.includes(node) || !(isExcluded(node) || this.#members.includes(node)));
     const roles = changes.roles.filter(
       ({ node }) => [members, add, replace].some((nodes) => nodes.includes(node)) || !(isExcluded(node) || this.#members.includes(node)),
     );

@@ -41,9 +41,9 @@ export const nameOf = ({ self, called = self }: NodeIdentity): string => called;
 export const isMemberOrJoining = ({ self, topology, joins = false }: NodeIdentity): boolean => joins || topology.nodes.includes(self);
 
 /** Returns the roles of a protocol that this node has. */
-export const rolesOn = ({ self, topology, joins = false }: NodeIdentity, { roles }: Protocol): readonly RoleDefinition[] => {
-  if (topology.nodes.includes(self)) return roles.filter(({ name }) => topology.plays(self, name));
-  return joins ? roles : roles.filter(({ onClients }) => onClients);
+export const rolesOn = ({ self, topology, joins = false }: NodeIdentity, { roles, isClientOnly }: Protocol): readonly RoleDefinition[] => {
+  if (!isClientOnly && topology.nodes.includes(self)) return roles.filter(({ name }) => topology.plays(self, name));
+  return joins && !isClientOnly ? roles : roles.filter(({ onClients }) => onClients);
 };
 
 /**

@@ -37,7 +37,8 @@ class ExactlyOnce implements Observer {
     if (operation.outcome === 'done') this.#check(operation);
   }
 
-  converged(): void {
+  converged(withoutReplica: readonly string[] = []): void {
+    for (const node of withoutReplica) this.#states.delete(node);
     for (const operation of this.#answered) {
       const op = operation.arg as string;
       if (operation.outcome === 'refused' && this.#positions.has(op))

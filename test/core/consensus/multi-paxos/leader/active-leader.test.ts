@@ -224,7 +224,7 @@ describe('an idle leader', () => {
   ])('resumes its heartbeats on $kind, and does not count the pause as silence', (message) => {
     const t = idle().quiesce();
     t.now += 10_000;
-    t.receive(message, 'acceptor@d');
+    t.receive(message, 'acceptor@c');
     expect([t.isQuiescent, t.receiversOf('leading')]).toEqual([false, ['leader@b', 'leader@c']]);
     expect(t.beat(3, '').gauges.phase).toBe('active');
   });

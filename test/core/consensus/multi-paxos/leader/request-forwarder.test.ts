@@ -96,5 +96,5 @@ test('a removed leader does not bounce requests between nodes during the next el
   for (let i = 0; i < 20; i++) t.release(t.hold('*→*'));
   expect(t.onWire()).toEqual([]);
   t.heal().runFor(1000);
-  expect(t.applied('A')).toEqual(['begun', 'x']);
+  expect(t.applied('B')).toEqual(['begun', 'x']);
 });

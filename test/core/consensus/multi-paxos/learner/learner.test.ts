@@ -246,7 +246,7 @@ describe('a lagging learner', () => {
     expect(sent.filter(({ kind }) => kind === 'catchUp')).toEqual([{ kind: 'catchUp', next: 2 }]);
   });
 
-  test('polls its peers, unless a local acceptor is certain to feed it', () => {
+  test('polls its peers as a member, unless a local acceptor is certain to feed it', () => {
     const nodes = ['a', 'b', 'c'];
     const roles = ['acceptor', 'learner'];
     const first = placementOf({ playing: (role) => (roles.includes(role) ? ['b', 'c'] : []) });
@@ -260,7 +260,7 @@ describe('a lagging learner', () => {
       const membership = { newest: { version: 1, era: 1, members }, settled: { era: settled, floor: 0 } };
       learner.members({ kind: 'members', membership }, addressOf('b', 'learner'));
     };
-    expect(asks()).toBe(true);
+    expect(asks()).toBe(false);
     learn(0);
     expect(asks()).toBe(true);
     learn(1);

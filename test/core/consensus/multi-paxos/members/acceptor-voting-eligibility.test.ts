@@ -110,10 +110,13 @@ describe('the voting eligibility of an acceptor in a cluster founded by a, b and
     expect(sent()).toEqual([]);
   });
 
-  test('is requested periodically by a non-member', () => {
+  test('is requested by a non-member only when it is asked, and then once', () => {
     const { rights, sent } = rightsOf('d');
     rights.start();
-    expect(sent()).toEqual([...announced, 'timer']);
+    rights.learn(rights.membership);
+    expect(sent()).toEqual([]);
+    rights.announce();
+    expect(sent()).toEqual(announced);
   });
 
   test('ends with a single warning if the log names an unknown quorum rule', () => {

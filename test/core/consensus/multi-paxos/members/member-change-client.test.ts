@@ -31,6 +31,18 @@ test('a second change at one node is refused as busy until the first completes',
   const calls = new MemberCalls({ now: () => 0, send: () => {} });
   expect(outcomeOf(calls, { add: ['d'] })).toBeUndefined();
   expect(outcomeOf(calls, { add: ['e'] })).toMatchObject({ code: 'BUSY' });
-  calls.onResponse({ kind: 'changeTold', status: 'done', reason: '' });
+  calls.onResponse({ kind: 'changeTold', call: 1, status: 'done', reason: '' });
   expect(outcomeOf(calls, { add: ['e'] })).toBeUndefined();
+});
+
+test('the result of an abandoned change does not complete the next one', () => {
+  const calls = new MemberCalls({ now: () => 0, send: () => {} });
+  const completed: string[] = [];
+  const add = (node: string) => calls.change$({ add: [node] }).subscribe({ complete: () => completed.push(node) });
+  add('d').unsubscribe();
+  add('e');
+  calls.onResponse({ kind: 'changeTold', call: 1, status: 'done', reason: '' });
+  expect(completed).toEqual([]);
+  calls.onResponse({ kind: 'changeTold', call: 2, status: 'done', reason: '' });
+  expect(completed).toEqual(['e']);
 });

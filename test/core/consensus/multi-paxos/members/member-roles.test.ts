@@ -47,7 +47,8 @@ describe('a change of roles', () => {
     expect(t.outcome(change)).toBe('done');
     expect(expectServes(t, 'A', 'x')).toEqual(['begun', 'x']);
     t.start('D').runFor(3000);
-    expect(t.applied('D')).toEqual(['begun', 'x']);
+    expect(t.gauges('D', 'proposer').members).toEqual(['A', 'B', 'C']);
+    expect(t.applied('D')).not.toContain('x');
   });
 
   test('promotes a learner and demotes a voter in a new era', () => {

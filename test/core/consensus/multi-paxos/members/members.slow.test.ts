@@ -9,13 +9,13 @@ import type { MultiPaxosOptions } from '../../../../../packages/core/src/consens
 import { type Entry, EntryType } from '../../../../../packages/core/src/replication/log/entry.js';
 import { membersEntry, membershipAfter, settledEntry } from '../../../../../packages/core/src/replication/log/member-entries.js';
 import type { Membership } from '../../../../../packages/core/src/replication/log/membership-types-and-codecs.js';
-import { clusterOf, eras, expectServes, lastEra, leaders } from '../../membership-helpers.js';
+import { clusterOf, eras, expectServes, invite, lastEra, leaders } from '../../membership-helpers.js';
 import { ScriptedCluster } from '../../scripted-cluster.js';
 
 // Schedules in which a membership change fails if a rule of `consensus/RULES.md` §4.5 is broken. All invariants are checked.
 
-/** Drops all snapshot progress reports, so that no era is settled. */
-const unsettled = (t: ScriptedCluster): ScriptedCluster => t.mute('*→*', 'progress');
+/** Lets D and E catch up, and then drops all snapshot progress reports, so that no era is settled. */
+const unsettled = (t: ScriptedCluster): ScriptedCluster => invite(t, 'DE').mute('*→*', 'progress');
 
 describe('a change of members', () => {
   test('is done once the log records that the previous members may be shut down', () => {
@@ -203,7 +203,8 @@ describe('a change of members', () => {
     expect(t.outcome(change)).toBe('done');
     t.heal().runFor(5000);
     expect(eras(t, 'A', 'stand').filter((era) => era > 0)).toEqual([]);
-    expect(expectServes(t, 'A', 'x')).toEqual(['begun', 'x']);
+    expectServes(t, 'A', 'x');
+    expect(t.applied('D')).toEqual(['begun', 'x']);
   });
 
   test('newcomers that die before the transition block only the next change', () => {

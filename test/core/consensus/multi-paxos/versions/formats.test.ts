@@ -123,21 +123,21 @@ test('an upgrade call ends when its last caller gives up, and a later call ignor
   const sent: MultiPaxosMessage[] = [];
   const context = { self: { node: 'B' }, now: () => 0, address: () => undefined };
   const effects = { send: (_: unknown, message: MultiPaxosMessage) => sent.push(message) };
-  const given = [context, effects, { leader: 'A' }, { format: NEWEST_FORMAT, retry: 300 }];
+  const given = [context, effects, { leader: 'A', answered: () => {} }, { format: NEWEST_FORMAT, retry: 300 }];
   const upgrade = new PendingUpgrade(...(given as unknown as ConstructorParameters<typeof PendingUpgrade>));
   const replies = () => sent.splice(0).filter(({ kind }) => kind === 'upgraded');
   for (const deadline of [1000, 500]) upgrade.start({ kind: 'upgrade', deadline });
-  upgrade.tick(999);
+  upgrade.request.giveUp(999);
   expect(replies()).toEqual([]);
-  upgrade.tick(1000);
+  upgrade.request.giveUp(1000);
   expect(replies()).toEqual([{ kind: 'upgraded', isDone: false, known: undefined }]);
-  upgrade.formatIs({ kind: 'formatIs', format: NEWEST_FORMAT, missing: [] });
-  upgrade.formatIs({ kind: 'formatIs', format: 1, missing: ['C'] });
+  upgrade.formatIs({ kind: 'formatIs', format: NEWEST_FORMAT, missing: [] }, 'A');
+  upgrade.formatIs({ kind: 'formatIs', format: 1, missing: ['C'] }, 'A');
   upgrade.start({ kind: 'upgrade', deadline: 2000 });
-  upgrade.tick(2000);
+  upgrade.request.giveUp(2000);
   expect(replies()).toEqual([{ kind: 'upgraded', isDone: false, known: undefined }]);
   // No caller wants the upgrade any more, and an upgrade cannot be undone.
-  upgrade.tick(3000);
+  upgrade.request.resendOverdue(3000);
   expect(sent).toEqual([]);
 });
 

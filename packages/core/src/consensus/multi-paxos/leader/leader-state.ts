@@ -72,6 +72,8 @@ export class LeaderState {
   readonly #proposalDeadlines: ProposalDeadlines;
   /** The last leader that was announced to the proposers, used to count leader changes. */
   #announced: string | undefined;
+  /** True while the election timer is stopped, because this node is not a member. */
+  #isDormant = false;
 
   constructor(
     private readonly context: ActorContext,
@@ -95,8 +97,14 @@ export class LeaderState {
   }
 
   start(): void {
+    this.#isDormant = !this.#isNeeded;
+    if (this.#isDormant) return;
     this.ballots.rounds.start();
     this.#timer.begin();
+  }
+
+  get #isNeeded(): boolean {
+    return this.known.roster.needs(this.context.self.node);
   }
 
   get now(): State {
@@ -224,6 +232,8 @@ export class LeaderState {
     if (following === undefined) return;
     this.#timer.ended(this.commit);
     if (!following.expired() || this.#timer.shouldPostpone()) return;
+    this.#isDormant = !this.#isNeeded;
+    if (this.#isDormant) return this.#timer.stop();
     const { learners, nodeInfo } = this.known;
     if (this.#mayCampaign && !learners.isCatchingUp(this.#timer.timeoutMs)) {
       // If this node still holds a ballot, its phase 1 did not finish within the election timeout, so allow the next attempt more time.
@@ -361,6 +371,10 @@ export class LeaderState {
    * acceptor votes any more.
    */
   onMembershipUpdate(): void {
+    if (this.#isDormant && this.#isNeeded) {
+      this.#isDormant = false;
+      this.#timer.begin();
+    }
     const ballot = this.#ballot;
     // Never lead or campaign in a configuration that a completed reconfiguration has replaced.
     // Spec rule "lead: in no era that it knows to be over"

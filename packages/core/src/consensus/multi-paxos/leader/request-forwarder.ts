@@ -59,10 +59,10 @@ export class RequestForwarder implements RequestHandler {
     for (const read of this.#reads.takeAll()) requestHandler.read(read);
   }
 
-  /** If this node may no longer lead, returns a random node that may, and sends the membership to the requesting proposer. */
+  /** If this node may not lead, returns a random node that may, and sends the membership to the requesting proposer. */
   #fallbackLeader(origin: string): string | undefined {
     const { mayLead: leaders, membership } = this.roster;
-    if (leaders.includes(this.context.self.node) || membership.newest.version === 0) return undefined;
+    if (leaders.includes(this.context.self.node)) return undefined;
     this.effects.send(this.context.address('proposer', origin), { kind: 'members', membership });
     return leaders[randomBelow(this.context.random, leaders.length)];
   }

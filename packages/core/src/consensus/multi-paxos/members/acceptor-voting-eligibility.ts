@@ -9,10 +9,13 @@ import type { Roster } from './membership-view.js';
 
 export type { EraEligibility } from '../../membership/voting-eligibility.js';
 
-/** Interval in ms between announcements of an acceptor that is not a member. */
+/** Interval in ms between announcements of an acceptor that has a member's name, but other data. */
 const ANNOUNCE_INTERVAL_MS = 1000;
 
-/** Voting eligibility of a log's acceptor during reconfiguration. An acceptor that is not a member announces itself to the leaders. */
+/**
+ * Voting eligibility of a log's acceptor during reconfiguration. An acceptor that cannot vote announces itself to the leaders, but only
+ * when its learner asks it to if the membership does not name its node.
+ */
 export class LogVotingEligibility extends VotingEligibility {
   #isRefused = false;
 
@@ -30,7 +33,7 @@ export class LogVotingEligibility extends VotingEligibility {
     // Share a changed membership with this node's other roles. The learner's snapshot may predate the change, in which case it would not
     // know which nodes to catch up from.
     if (this.changes > 0) this.roster.shareMembership(this.context, this.effects);
-    this.announce();
+    if (this.#isNamed) this.announce();
   }
 
   override refused(): void {
@@ -49,8 +52,9 @@ export class LogVotingEligibility extends VotingEligibility {
     const { context, effects } = this;
     for (const node of this.roster.mayLead)
       effects.send(context.address('leader', node), { kind: 'newcomer', generation: context.generation });
-    // Only a non-member repeats its offer to become a voter. A member with other roles is prompted by the leader when it is to become one.
-    if (!this.isAmong(this.membership.newest.members)) effects.startTimer('newcomer', ANNOUNCE_INTERVAL_MS, { kind: 'newcomerTimer' });
+    // Only a member that has lost its data repeats the announcement. Other nodes are prompted by the leader when they are to become voters.
+    if (this.#isNamed && !this.isAmong(this.membership.newest.members))
+      effects.startTimer('newcomer', ANNOUNCE_INTERVAL_MS, { kind: 'newcomerTimer' });
   }
 
   override learn(membership: Membership): boolean {
@@ -58,13 +62,17 @@ export class LogVotingEligibility extends VotingEligibility {
     const { obstacle } = this.roster;
     if (isNew && obstacle !== undefined)
       this.context.logger.warn(`node ${this.context.self.node} no longer votes or leads: ${obstacle}. Run a version that does`);
-    this.announce();
+    if (this.#isNamed || !this.roster.runs(this.context.self.node, 'learner')) this.announce();
     return isNew;
   }
 
   /** Sends the known membership to `to`, if the membership has ever changed. */
   sendMembership(to: Address): void {
     if (this.changes > 0) this.effects.send(to, { kind: 'members', membership: this.membership });
+  }
+
+  get #isNamed(): boolean {
+    return this.roster.members.includes(this.context.self.node);
   }
 
   get #isMember(): boolean {

@@ -20,6 +20,7 @@ interface MemberCallsPort {
 /** Client-side membership change calls. Allows one call at a time, since the cluster makes one change at a time. */
 export class MemberCalls {
   #caller: Subscriber<string> | undefined;
+  #call = 0;
 
   constructor(private readonly memberCallsPort: MemberCallsPort) {}
 
@@ -29,7 +30,12 @@ export class MemberCalls {
       const checked = checkChanges(changes);
       if (this.#caller !== undefined)
         throw new RefusedError('BUSY', 'another membership change is in progress on this node. Wait until it completes');
-      this.memberCallsPort.send({ kind: 'membersWish', ...checked, deadline: callDeadline(this.memberCallsPort.now(), deadline) });
+      this.memberCallsPort.send({
+        kind: 'membersWish',
+        call: ++this.#call,
+        ...checked,
+        deadline: callDeadline(this.memberCallsPort.now(), deadline),
+      });
       this.#caller = subscriber;
       return () => {
         if (this.#caller === subscriber) this.#caller = undefined;
@@ -40,8 +46,8 @@ export class MemberCalls {
   /**
    * Passes the status of the pending membership change, as reported by the proposer, to the caller: as progress, completion or an error.
    */
-  onResponse({ status, reason }: ChangeTold): void {
-    const caller = this.#caller;
+  onResponse({ call, status, reason }: ChangeTold): void {
+    const caller = call === this.#call ? this.#caller : undefined;
     if (status === 'waiting') caller?.next(reason);
     else if (status === 'done') caller?.complete();
     else if (status === 'refused') caller?.error(new RefusedError('CHANGE_REFUSED', `the membership is unchanged: ${reason}`));

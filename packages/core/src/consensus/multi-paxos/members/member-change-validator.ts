@@ -9,7 +9,7 @@ import type { NodeInfoPoller } from '../leader/node-info-poller.js';
 import type { ChangeMembers, MembersAre } from '../messages.js';
 import type { MultiPaxosOptions } from '../options.js';
 import { snapshotsOf } from '../role-placement.js';
-import type { JoiningNodes, ReplacementProbe } from './joining-nodes.js';
+import type { JoiningNodes } from './joining-nodes.js';
 import type { Roster } from './membership-view.js';
 
 /** The leader's response to a membership change request: done, waiting or refused, with a reason. */
@@ -29,8 +29,16 @@ export class MemberChangeValidator {
     private readonly options: Pick<MultiPaxosOptions, 'tail'>,
   ) {}
 
-  /** Returns the requested configuration, `newest` itself if nothing changes, or a string with the reason why it cannot be computed yet. */
-  nextConfiguration(newest: Configuration, request: ChangeMembers, { since, present }: ReplacementProbe): Configuration | string {
+  /**
+   * Returns the requested configuration, `newest` itself if nothing changes, or a string with the reason why it cannot be computed yet.
+   * `since` is when the request first arrived, and `canVote` returns true if a member has shown since then that it can vote.
+   */
+  nextConfiguration(
+    newest: Configuration,
+    request: ChangeMembers,
+    since: number,
+    canVote: (node: string) => boolean,
+  ): Configuration | string {
     const { add, remove, replace, roles, quorums = newest.quorums } = request;
     const staying = newest.members.filter(({ node }) => !remove.includes(node));
     for (const node of [...add, ...replace]) {
@@ -39,10 +47,12 @@ export class MemberChangeValidator {
       // Use only a data directory id (generation) that the node announced after the request arrived. An earlier directory may since have
       // been lost.
       const generation = this.joiningNodes.generationOf(node, since);
-      // The node is already a member with its current data directory, so either it is being added again or it was already replaced.
+      // The node is already a member, and has announced no other data directory. It must still show that it has the listed one.
       if (existing !== undefined && (generation ?? existing.data) === existing.data) {
         const votes = membersWithRole({ ...newest, members: [existing] }, 'acceptor').length > 0;
-        if (add.includes(node) || present.has(node) || (generation !== undefined && !votes)) continue;
+        const isAdded = add.includes(node);
+        if (votes ? canVote(node) : generation !== undefined || (isAdded && !this.roster.runs(node, 'acceptor'))) continue;
+        if (isAdded && votes) return notVotingReason(node);
         if (generation === undefined)
           return `${node} does not answer yet. If its data is lost, start it with an empty data directory; otherwise there is nothing to replace. To replace it with a node of another name, add that node, and remove ${node}`;
         return `${node} still reports the data directory that the cluster has on record. If that data is lost, start it with an empty data directory, or wait a few seconds if it already runs with one. Otherwise there is nothing to replace`;
@@ -147,6 +157,9 @@ const nodesOf = (members: readonly Member[]): string => namesOf(members).join(',
 
 const notAnnouncedReason = (node: string): string =>
   `${node} has not contacted the cluster yet. Start it with an empty data directory, or wait a few seconds if it is running`;
+
+export const notVotingReason = (node: string): string =>
+  `${node} is a member, but has not confirmed that it can vote. If its data is lost, start it with an empty data directory, and replace it`;
 
 const ROLES = ['proposer', 'leader', 'acceptor', 'learner'] as const;
 

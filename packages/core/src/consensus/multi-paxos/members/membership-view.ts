@@ -36,6 +36,8 @@ export class Roster extends Members implements Placement {
     private readonly dependents: readonly DependentGroup[] = [],
     /** True if the deployment has many groups, whose leaders should be spread across the nodes. */
     private readonly isOneOfMany = false,
+    /** True if nodes that are not members keep a replica too. */
+    readonly hasLocalReplica = false,
   ) {
     super(initialTopology, first.quorum, quorums, joins);
     this.#newest = first;
@@ -156,6 +158,11 @@ export class Roster extends Members implements Placement {
     const { acceptors, leaders, learners, proposers } = this.first;
     const isFounder = [acceptors, leaders, learners, proposers].some((nodes) => nodes.includes(node));
     return !isFounder || this.first[`${role}s`].includes(node);
+  }
+
+  /** True if the group needs `node` under `membership`: it is a member, or was one before a change that is still in progress. */
+  needs(node: string, { newest, before, settled }: Membership = this.membership): boolean {
+    return hasMember(newest, node) || (settled.era < newest.era && before !== undefined && hasMember(before, node));
   }
 
   /** True if the member joined after bootstrap, so that another machine may have had its name before. */
@@ -282,3 +289,5 @@ export class Roster extends Members implements Placement {
     return cached;
   }
 }
+
+const hasMember = ({ members }: Configuration, node: string): boolean => members.some((member) => member.node === node);

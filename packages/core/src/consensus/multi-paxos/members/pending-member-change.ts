@@ -1,92 +1,51 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
-import type { Changes, ChangeTold, MembersAre, MembersWish, MultiPaxosMessage } from '../messages.js';
+import type { ChangeMembers, ChangeTold, MembersAre, MembersWish, MultiPaxosMessage } from '../messages.js';
 import type { LeaderHint } from '../proposer/leader-hint.js';
+import { OperatorRequest } from '../proposer/operator-request.js';
 
-/** Min time in ms without a response after which the request goes to another node. A leader responds to every resend. */
-const MIN_RESPONSE_TIMEOUT_MS = 3000;
+const NO_RESPONSE = 'no leader has answered';
 
-/**
- * A pending membership change at the proposer that received the operator's request. Resends the request to the current leader until the
- * change is done or refused.
- */
+/** A pending membership change at the proposer that received the operator's request. Passes the leader's responses on to the client. */
 export class PendingMemberChange {
-  #request: { readonly id: number; readonly changes: Changes; readonly deadline: number } | undefined;
-  #resendAt = 0;
-  #suspectAt = 0;
-  #reason = 'no leader has answered';
+  readonly request: OperatorRequest<ChangeMembers>;
+  #call = 0;
+  #reason = NO_RESPONSE;
 
-  /** `options.retry` is the interval in ms at which the membership change request is resent to the leader. */
+  /** `options.retry` is the interval in ms at which the leader is asked for the progress. */
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
-    private readonly leaderHint: LeaderHint,
-    private readonly options: { readonly retry: number },
-  ) {}
-
-  get isBusy(): boolean {
-    return this.#request !== undefined;
+    leaderHint: LeaderHint,
+    options: { readonly retry: number },
+  ) {
+    this.request = new OperatorRequest(context, effects, leaderHint, options.retry, () => this.#notifyClient('late', this.#reason));
   }
 
   /** Human-readable reason why the change is still pending; undefined if none was requested at this node. */
   get waitsFor(): string | undefined {
-    return this.#request && this.#reason;
+    return this.request.isBusy ? this.#reason : undefined;
   }
 
-  /** Starts sending an operator's membership change request to the leader. The client ensures that only one is pending at a time. */
-  begin({ kind: _, deadline, ...changes }: MembersWish): void {
-    this.#request = { id: this.context.random.uint32(), changes, deadline };
-    this.#resendAt = 0;
-    this.#suspectAt = this.context.now() + this.#timeoutMs;
-    this.tick(this.context.now());
+  /** Starts a membership change. It replaces a pending one, whose caller has stopped waiting. */
+  begin({ kind: _, call, deadline, ...changes }: MembersWish): void {
+    const { self, random } = this.context;
+    this.#call = call;
+    this.#reason = NO_RESPONSE;
+    this.request.start({ kind: 'changeMembers', origin: self.node, id: random.uint32(), hops: 0, ...changes }, deadline);
   }
 
-  /**
-   * Handles the leader's response to the membership change request: ends the request, or passes a new reason for waiting on to the client.
-   */
-  answered({ id, status, reason }: MembersAre): void {
-    if (id !== this.#request?.id) return;
-    this.#suspectAt = this.context.now() + this.#timeoutMs;
-    if (status !== 'waiting') return this.#end(status, reason);
-    if (reason === this.#reason) return;
+  /** Handles a response from the leader on `node`: ends the request, or passes a new reason for waiting on to the client. */
+  answered({ id, status, reason }: MembersAre, node: string): void {
+    if (!this.request.isBusy) return;
+    this.request.answered(node);
+    if (id !== this.request.pending?.message.id || (status === 'waiting' && reason === this.#reason)) return;
+    if (status !== 'waiting') this.request.end();
     this.#reason = reason;
     this.#notifyClient(status, reason);
   }
 
-  /** Called periodically. Resends the request when due, or ends it at its deadline. */
-  tick(now: number): void {
-    if (this.#request === undefined) return;
-    const { id, changes, deadline } = this.#request;
-    if (now >= deadline) return this.#end('late', this.#reason);
-    if (now < this.#resendAt) return;
-    this.#resendAt = now + this.options.retry;
-    // A node that is not a member has no other way to learn that the leader has crashed or was removed.
-    if (now >= this.#suspectAt) {
-      this.leaderHint.suspectLeader();
-      this.#suspectAt = now + this.#timeoutMs;
-    }
-    const { node } = this.context.self;
-    this.effects.send(this.context.address('leader', this.leaderHint.leader), {
-      kind: 'changeMembers',
-      origin: node,
-      id,
-      hops: 0,
-      ...changes,
-    });
-  }
-
-  /** Spans at least two resends, because a healthy leader is silent between them. */
-  get #timeoutMs(): number {
-    return Math.max(MIN_RESPONSE_TIMEOUT_MS, 2 * this.options.retry);
-  }
-
-  #end(status: ChangeTold['status'], reason: string): void {
-    this.#request = undefined;
-    this.#reason = 'no leader has answered';
-    this.#notifyClient(status, reason);
-  }
-
   #notifyClient(status: ChangeTold['status'], reason: string): void {
-    this.effects.send(this.context.address('client'), { kind: 'changeTold', status, reason });
+    this.effects.send(this.context.address('client'), { kind: 'changeTold', call: this.#call, status, reason });
   }
 }

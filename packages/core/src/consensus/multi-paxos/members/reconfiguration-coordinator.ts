@@ -4,7 +4,7 @@ import type { Effects } from '../../../actor/effect.js';
 import { formatOfMembers } from '../../../replication/log/entry.js';
 import { membersEntry, settledEntry } from '../../../replication/log/member-entries.js';
 import { type Configuration, FOUNDER_GENERATION, type Membership } from '../../../replication/log/membership-types-and-codecs.js';
-import { ballotName } from '../../ballot.js';
+import { ballotName, compareBallots } from '../../ballot.js';
 import { hasRole, membersWithRole } from '../../membership/configuration-helpers.js';
 import { voterKey } from '../../membership/joint-quorum.js';
 import type { LearnerTracker } from '../leader/learner-tracker.js';
@@ -13,11 +13,19 @@ import type { Peers } from '../leader/peer-table.js';
 import type { ChangeMembers, MultiPaxosMessage, Newcomer, PreVoteAnswer, Progress } from '../messages.js';
 import type { MultiPaxosOptions } from '../options.js';
 import type { Placement } from '../role-placement.js';
-import { ANNOUNCEMENT_TTL_MS, JoiningNodes, type ReplacementProbe, ReplacementProbes } from './joining-nodes.js';
-import { invalidRolesReason, type MemberChangeResponse, MemberChangeValidator, refused, waiting } from './member-change-validator.js';
+import { ANNOUNCEMENT_TTL_MS, JoiningNodes } from './joining-nodes.js';
+import {
+  invalidRolesReason,
+  type MemberChangeResponse,
+  MemberChangeValidator,
+  notVotingReason,
+  refused,
+  waiting,
+} from './member-change-validator.js';
 import type { Roster } from './membership-view.js';
 import { ReconfigurationReadiness } from './reconfiguration-readiness.js';
 import type { ReconfiguringLeader } from './reconfiguring-leader-interface.js';
+import { type VoterProbe, VoterProbes } from './voter-probes.js';
 
 /**
  * Leader-side reconfiguration (membership changes; `ConfChange` in etcd). Writes a change to the log if it is feasible, starts a ballot
@@ -43,7 +51,7 @@ export class MemberChanges {
    * operator has since undone it. Otherwise two opposite changes could undo each other forever.
    */
   readonly #lastAppliedIds = new Map<string, number>();
-  readonly #replacementProbes: ReplacementProbes;
+  readonly #voterProbes: VoterProbes;
   readonly #validator: MemberChangeValidator;
   /**
    * When the last membership change request was answered, and what it is waiting for, for the node's status. Cleared when the membership
@@ -61,7 +69,7 @@ export class MemberChanges {
     peers: Peers,
   ) {
     this.#joiningNodes = new JoiningNodes(context, peers);
-    this.#replacementProbes = new ReplacementProbes(context, effects, roster);
+    this.#voterProbes = new VoterProbes(context, effects, roster);
     this.#validator = new MemberChangeValidator(context, roster, learners, nodeInfo, this.#joiningNodes, options);
   }
 
@@ -198,9 +206,11 @@ export class MemberChanges {
     return true;
   }
 
-  /** Records an acceptor's reply to the probe that checks whether a member named in `replace` already runs on the listed data directory. */
-  answered(answer: PreVoteAnswer, node: string): void {
-    this.#replacementProbes.answered(answer, node);
+  /** Handles an acceptor's reply to the probe of a change request, and reports the change as done if it waited only for that reply. */
+  answered(answer: PreVoteAnswer, node: string, activeLeader: ReconfiguringLeader | undefined): void {
+    if (activeLeader === undefined || compareBallots(answer.promised, activeLeader.ballot) > 0) return;
+    const probe = this.#voterProbes.answered(answer, node);
+    if (probe !== undefined && this.#evaluate(probe, activeLeader) === DONE) this.#respond(probe.request, DONE);
   }
 
   /** True if `nonce` belongs to the probe that checks whether the acceptors are ready for the new configuration. */
@@ -213,31 +223,41 @@ export class MemberChanges {
    * done.
    */
   onChangeRequest(changeRequest: ChangeMembers, activeLeader: ReconfiguringLeader): void {
-    const { newest } = this.roster.membership;
-    // Send the membership to the nodes named in the request, which prompts a non-member to announce itself and report its progress.
+    // Send the membership to the nodes named in the request, which prompts a non-member to announce itself and to catch up.
     const { membership } = this.roster;
     for (const node of nodesNamedIn(changeRequest))
       for (const role of ['acceptor', 'learner'] as const)
         if (this.roster.runs(node, role)) this.effects.send(this.context.address(role, node), { kind: 'members', membership });
-    const answer = this.#answer(changeRequest, activeLeader, this.#replacementProbes.sendProbes(changeRequest));
-    this.#lastResponse = { at: this.context.now(), reason: answer.status === 'waiting' ? answer.reason : undefined };
-    this.effects.send(this.context.address('proposer', changeRequest.origin), {
-      kind: 'membersAre',
-      id: changeRequest.id,
-      version: newest.version,
-      ...answer,
-    });
+    const probe = this.#voterProbes.of(changeRequest);
+    this.#voterProbes.send(probe, nodesNamedIn(changeRequest));
+    const next = this.#evaluate(probe, activeLeader);
+    if (next !== undefined) this.#respond(changeRequest, 'status' in next ? next : this.#propose(next, changeRequest, activeLeader));
   }
 
-  #answer(changeRequest: ChangeMembers, activeLeader: ReconfiguringLeader, memberProbe: ReplacementProbe): MemberChangeResponse {
+  #respond({ origin, id }: ChangeMembers, response: MemberChangeResponse): void {
+    const { membership } = this.roster;
+    const { version } = membership.newest;
+    const proposer = this.context.address('proposer', origin);
+    // The operator may now shut down the removed nodes, which may be the only ones that a client without peer discovery knows.
+    if (response === DONE) this.effects.send(proposer, { kind: 'members', membership });
+    this.#lastResponse = { at: this.context.now(), reason: response.status === 'waiting' ? response.reason : undefined };
+    this.effects.send(proposer, { kind: 'membersAre', id, version, ...response });
+  }
+
+  /**
+   * Returns the configuration that a request still needs, or else the response to it. Returns undefined while a quorum must confirm that
+   * this node leads; if it does not, the missing response makes the proposer try another node.
+   */
+  #evaluate(probe: VoterProbe, activeLeader: ReconfiguringLeader): Configuration | MemberChangeResponse | undefined {
+    const { request: changeRequest, since, present } = probe;
     if (!this.roster.canChange) return refused('the members of this group cannot change: its protocol does not support membership changes');
     const format = formatOfMembers(changeRequest);
     if (this.options.format < format)
       return refused(
         `multiPaxos({ format: ${this.options.format} }) keeps the log below format ${format}, in which ${changeRequest.quorums ? 'quorums' : 'members'} can change`,
       );
-    const { membership } = this.roster;
-    const { newest, settled } = membership;
+    const { acceptors, quorum } = this.roster;
+    const { newest } = this.roster.membership;
     if (this.#settledEra < newest.era || newest.version > activeLeader.version) return waiting(this.#waitsFor(activeLeader));
     // A leader that was removed reports the change as done only after handing over. If it were shut down earlier, the group would be
     // unavailable until another node campaigned.
@@ -245,19 +265,27 @@ export class MemberChanges {
     const wasApplied = this.#lastAppliedIds.get(changeRequest.origin) === changeRequest.id;
     const obstacleOfRoles = invalidRolesReason(newest, changeRequest, this.roster);
     if (obstacleOfRoles !== undefined) return wasApplied ? DONE : refused(obstacleOfRoles);
-    const next = this.#validator.nextConfiguration(newest, changeRequest, memberProbe);
+    // If the request was applied, this leader's ballot is younger than the request, so any reply to that ballot is recent enough.
+    const canVote = (node: string): boolean => present.has(node) || (wasApplied && activeLeader.hasReplied(node, activeLeader.since + 1));
+    const next = this.#validator.nextConfiguration(newest, changeRequest, since, canVote);
     if (typeof next === 'string') return waiting(next);
-    if (next === newest) {
-      const silent = nodesNamedIn(changeRequest).filter(
-        (node) => this.roster.acceptors.includes(node) && !activeLeader.hasReplied(node, activeLeader.since + 1),
-      );
-      return silent.length > 0 ? waiting(`${silent.join(', ')} must answer`) : DONE;
-    }
     // Report a repeated request as done if its membership change took effect, even though a later change has overridden it.
-    if (wasApplied) return DONE;
+    if (next !== newest) return wasApplied ? DONE : next;
+    const silent = nodesNamedIn(changeRequest).find((node) => acceptors.includes(node) && !canVote(node));
+    if (silent !== undefined) return waiting(notVotingReason(silent));
+    // A request that changes nothing is a read of the membership, which a deposed leader would answer from an outdated one.
+    if (wasApplied || quorum.isPhase2(new Set(acceptors.filter((node) => present.has(node))))) return DONE;
+    this.#voterProbes.send(probe, acceptors);
+    return undefined;
+  }
+
+  /** Writes configuration `next` to the log, unless it must wait or is refused. */
+  #propose(next: Configuration, changeRequest: ChangeMembers, activeLeader: ReconfiguringLeader): MemberChangeResponse {
+    const { membership } = this.roster;
+    const { newest, settled } = membership;
     const obstacle = this.#validator.obstacle(newest, next, changeRequest);
     if (obstacle !== undefined) return obstacle;
-    const missing = activeLeader.missingFor(format, [...changeRequest.remove, ...changeRequest.replace]);
+    const missing = activeLeader.missingFor(formatOfMembers(changeRequest), [...changeRequest.remove, ...changeRequest.replace]);
     if (missing.length > 0)
       return waiting(
         `${missing.join(', ')} did not report support for changing the ${changeRequest.quorums ? 'quorums' : 'members'}: they run an older version`,

@@ -52,6 +52,8 @@ export interface Upgraded {
  */
 export interface ChangeTold {
   readonly kind: 'changeTold';
+  /** The `call` of the `MembersWish` that this status belongs to. */
+  readonly call: number;
   readonly status: MembersAre['status'] | 'late';
   readonly reason: string;
 }

@@ -22,6 +22,8 @@ const MAX_REDIRECTS_PER_WINDOW = 3;
  * node.
  */
 export class LeaderHint {
+  /** True if this node keeps a replica even while it is not one of the group's learners. */
+  hasLocalReplica = false;
   #leader: string | undefined;
   #rotation: number;
   #avoided: { readonly node: string; readonly since: number; readonly until: number } | undefined;
@@ -136,7 +138,7 @@ export class LeaderHint {
   /** The learner to read from: preferably the local one, otherwise the leader's, which is the most up to date. */
   get learner(): string {
     const { learners } = this.placement;
-    if (learners.includes(this.own)) return this.own;
+    if (this.hasLocalReplica || learners.includes(this.own)) return this.own;
     if (this.#leader !== undefined && learners.includes(this.#leader)) return this.#leader;
     return learners[this.#rotation % learners.length] as string;
   }

@@ -6,6 +6,7 @@ import type { QueryCall } from '../client/pending-call-set.js';
 import type { Answers, EndIs, MultiPaxosMessage, Tell, ToldByQuorum } from '../messages.js';
 import type { MultiPaxosOptions } from '../options.js';
 import type { LeaderHint } from '../proposer/leader-hint.js';
+import type { PendingRequests } from '../proposer/request-retrier.js';
 import { type KnownMembers, QuorumRead } from './quorum-read.js';
 
 /** Max number of read rounds (batches of queries that are sent together) in flight. */
@@ -33,7 +34,7 @@ interface Round {
  * A proposer's in-flight reads. Queries that are submitted together form one batch, called a round. Linearizable queries first get a read
  * index from the leader or a quorum, and then go to a learner; all others go to the learner directly. (Read index: `RULES.md` §4.3)
  */
-export class PendingReads {
+export class PendingReads implements PendingRequests {
   readonly #rounds = new Map<number, Round>();
   /**
    * The id for the next batch of queries. Starts at a random number, so that responses sent before this node restarted match no current
@@ -59,7 +60,6 @@ export class PendingReads {
     this.#nextId = context.random.uint32() * 2 ** 20 + 1;
   }
 
-  /** True if any read may still have to be resent or timed out. */
   get isBusy(): boolean {
     return this.#rounds.size > 0;
   }
@@ -202,7 +202,8 @@ export class PendingReads {
       round.asked = QuorumRead.begin(id, Math.floor(this.options.election.most), this.members, this.context, this.effects);
     round.bypassesLeader = round.sent === 1 && round.asked !== undefined && this.#bypassLeader;
     if (round.bypassesLeader) return;
-    const queries = this.members.learners.includes(this.context.self.node) ? [] : round.calls.map(({ bytes }) => bytes);
+    const hasReplica = this.leaderHint.hasLocalReplica || this.members.learners.includes(this.context.self.node);
+    const queries = hasReplica ? [] : round.calls.map(({ bytes }) => bytes);
     const read = { kind: 'read', origin: this.context.self.node, id, hops: 0, queries } as const;
     this.effects.send(this.context.address('leader', this.leaderHint.leader), read);
     const { relay } = this.leaderHint;

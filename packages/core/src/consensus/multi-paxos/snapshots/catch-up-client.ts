@@ -46,15 +46,16 @@ export class CatchUpClient {
     snapshotBytes = 0,
     /** The learner's other auxiliary storage records, which must be kept when the fetched snapshot fragments are deleted. */
     retained?: Iterable<Uint8Array>,
+    private readonly demand: { readonly isDormant: boolean } = { isDormant: false },
   ) {
     this.#snapshotFetcher = new SnapshotFetcher(context, effects, replica, retryMs, snapshotBytes, (ms) => this.#armTimer(ms), retained);
     this.#commit = replica.next;
     this.#nextAtLastCheck = replica.next;
   }
 
-  /** The highest known commit index, which is the target of the catch-up. */
+  /** The target of the catch-up: the highest known commit index, unless the learner is dormant. */
   get commit(): number {
-    return this.#commit;
+    return this.#commit > this.replica.next && this.demand.isDormant ? this.replica.next : this.#commit;
   }
 
   /** Records that all slots below `commit` are chosen. */
@@ -82,7 +83,7 @@ export class CatchUpClient {
   }
 
   get behind(): number {
-    return Math.max(0, this.#commit - this.replica.next);
+    return Math.max(0, this.commit - this.replica.next);
   }
 
   get hasFragmentsOnDisk(): boolean {
@@ -142,6 +143,7 @@ export class CatchUpClient {
   }
 
   ask(peer: Address): void {
+    if (this.demand.isDormant) return;
     this.#nextAtLastCheck = this.replica.next;
     this.effects.send(peer, { kind: 'catchUp', next: this.missing() });
   }

@@ -1,52 +1,41 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
-import type { FormatIs, MultiPaxosMessage, Upgrade, Upgraded } from '../messages.js';
+import type { FormatIs, MultiPaxosMessage, SwitchFormat, Upgrade, Upgraded } from '../messages.js';
 import type { LeaderHint } from '../proposer/leader-hint.js';
+import { OperatorRequest } from '../proposer/operator-request.js';
 
-/** An operator's pending log format upgrade at a proposer. Resends the request to the leader until the log has the newest format. */
+/** An operator's pending log format upgrade at a proposer. It ends once the leader reports the newest format. */
 export class PendingUpgrade {
-  #deadline: number | undefined;
-  #resendAt = 0;
+  readonly request: OperatorRequest<SwitchFormat>;
   #lastResponse: Upgraded['known'];
 
-  /** `options.format` is the newest format that this node may use. `options.retry` is the resend interval in ms. */
+  /** `options.format` is the newest format that this node may use. `options.retry` is the interval in ms at which the leader is asked. */
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
-    private readonly leaderHint: LeaderHint,
+    leaderHint: LeaderHint,
     private readonly options: { readonly format: number; readonly retry: number },
-  ) {}
-
-  get isBusy(): boolean {
-    return this.#deadline !== undefined;
+  ) {
+    this.request = new OperatorRequest(context, effects, leaderHint, options.retry, () => this.#finish(false));
   }
 
   /** Starts an upgrade. A second request joins the pending one. */
   start({ deadline }: Upgrade): void {
-    this.#deadline = Math.max(deadline, this.#deadline ?? 0);
-    this.tick(this.context.now());
+    const message = { kind: 'switchFormat', origin: this.context.self.node, hops: 0 } as const;
+    this.request.start(message, Math.max(deadline, this.request.pending?.deadline ?? 0));
   }
 
-  /** Handles the leader's report of the log's current format, and ends the upgrade request if that is the newest format. */
-  formatIs({ format, missing }: FormatIs): void {
+  /** Handles a report of the log's current format from the leader on `node`, and ends the request if that is the newest format. */
+  formatIs({ format, missing }: FormatIs, node: string): void {
     // Ignore a response that arrives when no upgrade is pending. The log's format may have changed by the time of the next request.
-    if (this.#deadline === undefined) return;
+    if (!this.request.isBusy) return;
+    this.request.answered(node);
     this.#lastResponse = { format, missing };
     if (format >= this.options.format) this.#finish(true);
   }
 
-  /** Resends the format upgrade request to the leader when due, or ends it at its deadline. Called periodically. */
-  tick(now: number): void {
-    if (this.#deadline === undefined) return;
-    if (now >= this.#deadline) return this.#finish(false);
-    if (now < this.#resendAt) return;
-    this.#resendAt = now + this.options.retry;
-    const { node } = this.context.self;
-    this.effects.send(this.context.address('leader', this.leaderHint.leader), { kind: 'switchFormat', origin: node, hops: 0 });
-  }
-
   #finish(isDone: boolean): void {
-    this.#deadline = undefined;
+    this.request.end();
     this.effects.send(this.context.address('client'), { kind: 'upgraded', isDone, known: this.#lastResponse });
     this.#lastResponse = undefined;
   }
