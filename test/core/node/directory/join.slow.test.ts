@@ -178,7 +178,8 @@ describe('a cluster of three', () => {
     follow(again.start$());
     cluster.run(3000);
     cluster.submit('a', 1);
-    expect(seen).toMatchObject([{ members: ['a', 'b'], left: [], settled: true }]);
+    expect(seen).toEqual([]);
+    expect(again.status().groups.counters).toMatchObject({ members: ['a', 'b'], noVoteDiagnosis: { code: 'NOT_YET_MEMBER' } });
   });
 
   test('keeps serving while all of its machines move, one at a time', () => {
@@ -278,7 +279,9 @@ describe('a node that joins', () => {
     cluster.stop('a', 'c');
     follow(cluster.configure('d', { join: ['b'] }).start$());
     cluster.run(5000);
-    expect(cluster.node('d').status().groups.counters?.obstacle).toMatch(/^waiting for a and c to answer/);
+    const { isNew, obstacleDiagnosis, noVoteDiagnosis } = cluster.node('d').status().groups.counters ?? { roles: [] };
+    expect([isNew, noVoteDiagnosis]).toEqual([undefined, { code: 'NOT_YET_MEMBER' }]);
+    expect(obstacleDiagnosis?.code).not.toBe('AWAITING_BOOTSTRAP');
   });
 
   test('times out after half a minute, and reports its attempts', () => {

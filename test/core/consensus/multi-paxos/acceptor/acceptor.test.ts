@@ -416,11 +416,12 @@ describe('an acceptor that a change removes', () => {
     expect(kindsOf(acceptor.prepare('1.A'))).toEqual(['members', 'nack']);
   });
 
-  test('announces itself to the leaders after a restart, and again on its timer', () => {
+  test('announces itself to the leaders only when its learner asks it to', () => {
     const acceptor = new AcceptorBench('a1', ['a1', 'a2'], 'with a learner');
-    expect(kindsOf(acceptor.receive({ kind: 'members', membership: settledAt(0, CHANGE) }))).toEqual(['newcomer', 'members']);
+    expect(kindsOf(acceptor.receive({ kind: 'members', membership: settledAt(0, CHANGE) }))).toEqual(['members']);
     expect(acceptor.gauges.noVote).toEqual(expect.any(String));
-    expect(kindsOf(acceptor.start())).toEqual(expect.arrayContaining(['newcomer', 'members']));
+    const started = kindsOf(acceptor.start());
+    expect([started.includes('members'), started.includes('newcomer')]).toEqual([true, false]);
     expect(kindsOf(acceptor.receive({ kind: 'newcomerTimer' }))).toEqual(['newcomer']);
   });
 });

@@ -125,6 +125,8 @@ export class Proposer implements Role<ProposerMessage> {
   }
 
   request(request: Request, from: Address): void {
+    // A caller without peer discovery has no other way to learn that this node was removed.
+    if (this.#isNonMember) this.effects.send(from, { kind: 'members', membership: this.#members.membership });
     this.#remoteCallers.request(request, from);
   }
 
