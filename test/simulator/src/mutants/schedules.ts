@@ -45,6 +45,15 @@ const until = (moment: string, within: number, node?: string): Step => ({ do: 'u
 const restore = (nodes: string): Step => ({ do: 'restore', nodes: [...nodes] });
 const deaf = (to: string): NarrowLink => ({ from: '*', to, frames: 0, beyond: 'lost', role: 'learner' });
 
+/** The candidate b learns that the era is settled, and then gets its held promises. It stays a candidate even if c leads. */
+const SETTLED_WITHOUT_B: readonly Step[] = [
+  connect('acx'),
+  until('choose settled', 1500),
+  connect('bc', ...['leading', 'heartbeat', 'accept', 'reignIs'].map((kind) => lost('c', 'b', kind))),
+  until('take members', 2000, 'b'),
+  release('*', 'b'),
+];
+
 /** Votes reach a majority of five 8 s late, so that its log time falls behind. Only one of its acceptors is in the next majority. */
 const TWO_MAJORITIES: readonly Step[] = [
   ...[
@@ -163,7 +172,7 @@ const ROWS: readonly Row[] = [
     [
       ...[ask('a', 2), add('x', 0), until('choose members', 5000), until('lead', 5000), until('choose barrier', 5000), latePromises('b')],
       { do: 'slow', node: 'b', ms: 2000 },
-      ...[connect('acx'), until('choose settled', 1500), connect('bc'), until('take members', 2000, 'b'), release('*', 'b')],
+      ...SETTLED_WITHOUT_B,
     ],
   ],
   [
@@ -430,7 +439,7 @@ const ROWS: readonly Row[] = [
       ...[change({ add: 'x' }, 0), until('choose members', 5000)],
       latePromises('b'),
       { do: 'slow', node: 'b', ms: 2000 },
-      ...[connect('acx'), until('choose settled', 1500), connect('bc'), until('take members', 2000, 'b'), release('*', 'b')],
+      ...SETTLED_WITHOUT_B,
     ],
   ],
   // The operator repeats the request for the replacement just when the new machine has started.
