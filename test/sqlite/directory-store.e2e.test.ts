@@ -12,7 +12,8 @@ import { execute, openerOf } from './execute.js';
 
 beforeAll(buildDriver);
 
-const opener = openerOf('CREATE TABLE items (slot INTEGER)');
+const SCHEMA = 'CREATE TABLE items (slot INTEGER)';
+const opener = openerOf(SCHEMA);
 
 /** A program that opens and closes the database. SQLite deletes the WAL if it sees no other connection. */
 const TOOL = `const loaded = require(process.argv[1]); const db = new (loaded.DatabaseSync ?? loaded)(process.argv[2]); db.exec('SELECT * FROM items'); db.close()`;
@@ -177,11 +178,7 @@ test('a database that is too new for the program is left closed', async () => {
   const db = open(new DirectoryStore(path), [checkpoint]);
   db.migrate('ALTER TABLE items ADD COLUMN price', 2, db.progress.next);
   db.close();
-  const machine = new NamedWriteMachine(
-    [{ version: 1, migrate: OPEN_ARGUMENTS[0], write: {}, read: {} }],
-    new DirectoryStore(path),
-    () => {},
-  );
+  const machine = new NamedWriteMachine([{ version: 1, migrate: SCHEMA, write: {}, read: {} }], new DirectoryStore(path), () => {});
   expect(() => machine.restore([checkpoint])).toThrow(expect.objectContaining({ code: 'OLDER_PROGRAM' }));
   expect(readdirSync(path)).toEqual(['1.sqlite']);
 });

@@ -4,7 +4,7 @@ import type { DatabaseFileHandles } from './database-file-handles.js';
 import { driverModule } from './load-driver.js';
 
 /** Number of pending WAL frames that triggers a checkpoint. A restart after a crash reads the whole WAL. */
-export const CHECKPOINT_THRESHOLD_FRAMES = 4096;
+const CHECKPOINT_THRESHOLD_FRAMES = 4096;
 /**
  * Thresholds for starting the final WAL checkpoint pass, which blocks calls: at most `frames` WAL frames remain, or writes arrive so fast
  * that a pass fails to cut the backlog to the fraction `shrinks`.

@@ -1,8 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { CHECKPOINT_THRESHOLD_FRAMES, type WalCheckpointer } from './wal-checkpointer.js';
 
-/** Length of the WAL from which new snapshots wait for its reset. */
-const LONG_WAL_FRAMES = 2 * CHECKPOINT_THRESHOLD_FRAMES;
+/** Length of the WAL from which new snapshots wait for its reset. A checkpoint starts at half of it. */
+const LONG_WAL_FRAMES = 8192;
 /** Max time in ms that they wait at this length. The time grows in proportion to the length. */
 const WAIT_MS = 1000;
 const POLL_INTERVAL_MS = 10;
@@ -15,7 +14,7 @@ export class WalResetGate {
   #limit = LONG_WAL_FRAMES;
   #attempt: Promise<void> | undefined;
 
-  constructor(private readonly wal: Pick<WalCheckpointer, 'walFrames' | 'checkpointNow'>) {}
+  constructor(private readonly wal: { readonly walFrames: number; checkpointNow(): void }) {}
 
   /** Resolves when a snapshot may be opened, and at the latest after `maxMs`. */
   async pass(maxMs: number): Promise<void> {

@@ -1,9 +1,9 @@
-import type { Database } from '../database.js';
 import type { Connection } from '../driver-types.js';
 import { connect } from '../load-driver.js';
 import { MAX_RECURSION_STEPS, RecursionLimit } from '../recursion-limit.js';
 import { isLocalCorruption, sqliteError } from '../result-codes.js';
 import { StatementCache } from '../statement-cache.js';
+import type { StatementRunner } from '../statement-runner.js';
 import { CompiledStatement, type Request } from './compiled-statement.js';
 import type { CheckedStatement, Executor } from './executor.js';
 import { COUNTERS_ADVICE } from './statement-checks.js';
@@ -11,6 +11,20 @@ import type { RawResult } from './values.js';
 
 /** A copy of an in-memory database takes about as long as one statement per this many bytes, and at least as long as `minStatements`. */
 const COPY_COST = { bytesPerStatement: 16 * 1024, minStatements: 64 };
+
+/** The members of `Database` that its reader needs. They are documented there. */
+interface Host {
+  readonly path: string | undefined;
+  readonly runner: StatementRunner;
+  readonly executor: Executor;
+  readonly base: number;
+  readonly bytes: number;
+  readonly committedEpoch: number;
+  readonly failure: unknown;
+  commitWrites(): void;
+  serialize(): Uint8Array;
+  fail(error: unknown): void;
+}
 
 type Reads = Pick<Executor, 'read'> & { check(request: Request, kind: 'read'): CheckedStatement };
 
@@ -50,7 +64,7 @@ export class CommittedReader {
   /** The number of statements that reads of an in-memory database have rolled back since the last write. */
   #rolledBack = { base: 0, statements: 0 };
 
-  constructor(private readonly db: Database) {}
+  constructor(private readonly db: Host) {}
 
   /**
    * Runs the reads on one state. If the database is a file and one of them may block for long, runs none and returns undefined: such reads
