@@ -2,6 +2,7 @@ import {
   type Group,
   group,
   type LogClient,
+  localReplica,
   type MultiPaxosSettings,
   multiPaxos,
   type Node,
@@ -147,5 +148,6 @@ export const sqlite = <W, R>(
       : undefined;
     return new NamedWriteMachine(rules, store, warn, services, samples);
   });
-  return new Sqlite(group(name, multiPaxos(settings), machine), rules, settings, write, read);
+  // `sqliteDatabase({ from })` shares this group, and runs its statements on the local replica.
+  return new Sqlite(group(name, multiPaxos(settings), machine, localReplica()), rules, settings, write, read);
 };
