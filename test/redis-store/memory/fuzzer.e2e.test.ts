@@ -85,7 +85,10 @@ test('three nodes stay up, agree, and keep near maxmemory under growing commands
   await expectAgreement();
   await measure();
   const [budget, resident, dataset] = [MAXMEMORY, peak.resident, peak.dataset].map((bytes) => Math.round(bytes / MIB));
-  console.log(`maxmemory ${budget} MiB, peak resident size ${resident} MiB, peak data ${dataset} MiB; replies:`, replies);
+  // Vitest hides the console output of tests that pass.
+  process.stdout.write(
+    `maxmemory ${budget} MiB, peak resident size ${resident} MiB, peak data ${dataset} MiB; ${JSON.stringify(replies)}\n`,
+  );
   expect(peak.resident).toBeLessThan(MAX_RESIDENT_BYTES);
   expect(peak.dataset).toBeLessThan(1.25 * MAXMEMORY);
   await vi.waitFor(() => clients[0]![0]!.flushall(), EVENTUALLY);
