@@ -6,11 +6,17 @@ import { runningNatsServer } from '../support/nats-server.js';
 import { ProcessCluster } from '../support/process-cluster.js';
 import { ReleasedBuild } from './released-build.js';
 
-const RELEASES = ['524464f', '8803312', '3ac3ade5', 'd4863737'] as const;
+const RELEASES = ['524464f', '8803312', '3ac3ade5', 'd4863737', '10b70c20'] as const;
 type Release = (typeof RELEASES)[number];
 const [FIRST] = RELEASES;
 /** The result of `math.random()` in a script. The first release has no scripts, and the second always returns 0. */
-const RANDOM_RESULT = { '524464f': /SYNOD UPGRADE/, '8803312': /^0$/, '3ac3ade5': /^0\.\d+$/, d4863737: /^0\.\d+$/ };
+const RANDOM_RESULT = {
+  '524464f': /SYNOD UPGRADE/,
+  '8803312': /^0$/,
+  '3ac3ade5': /^0\.\d+$/,
+  d4863737: /^0\.\d+$/,
+  '10b70c20': /^0\.\d+$/,
+};
 const RANDOM_SCRIPT = "redis.call('SET', 'drawn', tostring(math.random())) return redis.call('GET', 'drawn')";
 const WRITERS = 3;
 /** How many writes must succeed before and after each step. */
