@@ -89,6 +89,8 @@ export default defineConfig(({ mode }) => ({
         test: {
           ...LONG_RUN,
           name: 'e2e',
+          // Last, because a failed simulation explains a bug sooner and better than a failed process.
+          sequence: { groupOrder: 1 },
           include: [E2E],
           globalSetup: [
             'test/support/nats-setup.ts',
