@@ -92,7 +92,11 @@ export class WriteVerifier {
 
   /** True while this replica differs from the others, and this class has yet to decide which state is right. */
   get isDeciding(): boolean {
-    return this.#isOutnumbered && !this.#others.some((node) => this.#peer(node).isLegacy);
+    const peers = this.#others.map((node) => this.#peer(node));
+    // A peer under repair no longer counts as differing, but the divergence detector still has its digests.
+    const isPeerOverruled =
+      peers.some(({ report }) => report?.standing === 'repairing') && peers.some(({ differsAt }) => differsAt !== undefined);
+    return (this.#isOutnumbered || isPeerOverruled) && !peers.some(({ isLegacy }) => isLegacy);
   }
 
   /**
