@@ -102,7 +102,8 @@ describe('with more data than the limit', () => {
 
   test('data can be removed and renamed, however far it exceeds the limit', () => {
     const replica = filled(LIMIT_BYTES / 4);
-    const script = "redis.call('RENAME', 'set', 'old') for i = 1, 10 do redis.call('LPOP', 'list', 100) end return redis.call('SET', 'k', 1)";
+    const script =
+      "redis.call('RENAME', 'set', 'old') for i = 1, 10 do redis.call('LPOP', 'list', 100) end return redis.call('SET', 'k', 1)";
     expect(replica.run('EVAL', script, 0)).toBe('OK');
     expect(replica.run('ZREMRANGEBYRANK', 'zset', 0, -1)).toBe(1000);
   });
