@@ -21,14 +21,14 @@ const entryOf = async (program: Layout['program']): Promise<string> => {
 export interface Layout {
   /** The roles of each node. Default: a, b and c with all roles. */
   readonly roles?: Readonly<Record<string, readonly string[]>>;
-  readonly program?: 'log' | 'memory' | 'threads' | 'epaxos' | 'register';
+  readonly program?: 'log' | 'short log' | 'memory' | 'threads' | 'epaxos' | 'register';
 }
 
 /** A reused connection may be closed by the server just as the next request is sent. */
 const ONE_REQUEST = { connection: 'close' };
 
-type Fault = 'none' | 'hung disk' | 'full disk' | 'full memory' | 'lost frames';
-type Action = ['write' | 'read', deadlineMs: number] | ['crash'] | ['block', file: string] | ['fault', Fault];
+type Fault = 'none' | 'hung disk' | 'hung snapshot' | 'full disk' | 'full memory' | 'lost frames';
+type Action = ['write' | 'read', deadlineMs: number] | ['fill' | 'crash'] | ['block', file: string] | ['fault', Fault];
 
 /** Processes that run one group, `counter`, over TCP and files, each with an operator port. */
 export class Deployment {

@@ -114,6 +114,20 @@ const OUTAGES: readonly Outage[] = [
     alert: 'SynodGroupReadOnly',
   },
   {
+    name: 'no snapshot completes, and the log fills up',
+    program: 'short log',
+    begin: async (nodes) => {
+      await nodes.inject('hung snapshot');
+      await nodes.perform('a', 'fill');
+    },
+    end: clearFaults,
+    cause: 'LOG_FULL',
+    reads: true,
+    state: 'reads only (log full)',
+    finding: /The log is full.* check why their snapshots fail/,
+    alert: 'SynodGroupReadOnly',
+  },
+  {
     name: 'the memory is full',
     program: 'memory',
     begin: (nodes) => nodes.inject('full memory'),
