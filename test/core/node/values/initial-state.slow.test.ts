@@ -114,6 +114,24 @@ test('if the first leader fails before its whole initial value is chosen, the ne
   for (const id of cluster.running) expect(await cluster.settle(client(id).id())).toBe(results[0]);
 });
 
+test.each(['upgrade', 'changeMembers'] as const)('%s() during the first election does not displace the initial value', async (call) => {
+  // The leader of a new log waits for the last node to announce its newest version.
+  const programs = { a: programWith('a').next({}), b: programWith('b').next({}), c: programWith('c').next({}) };
+  const cluster = new VirtualCluster({ parts: (id) => [programs[id as 'a'] as never], network: calm });
+  const client = (id: 'a' | 'b' | 'c') => cluster.node(id).of(programs[id]);
+  const options = { deadline: 60_000 };
+  const calls = (['a', 'b', 'c'] as const).map((id) => {
+    if (id === 'c') cluster.run(637);
+    cluster.start(id);
+    return call === 'upgrade' ? client(id).upgrade(options) : id === 'c' || client(id).changeMembers({ remove: ['c'] }, options);
+  });
+  await cluster.settle(Promise.all(calls));
+  cluster.run(1000);
+  const ids = (['a', 'b'] as const).map((id) => client(id).id(undefined, { consistency: 'local' }));
+  expect(new Set(await cluster.settle(Promise.all(ids))).size).toBe(1);
+  expect(cluster.node('a').status().groups.replicated).toMatchObject({ format: 10 });
+});
+
 test('a node that joins later starts from the recorded value', async () => {
   const { cluster, client, ids } = clusterOf();
   await cluster.startAll().settle(client('a').visit());

@@ -229,7 +229,7 @@ export class ActiveLeader implements LeaderContext {
 
   /**
    * Returns the nodes that have not confirmed support for `format`, ignoring the nodes in `excluded`. If there are none, switches the log to
-   * that format.
+   * that format, unless it is still new and waits for its first entries.
    */
   missingFor(format: number, excluded: readonly string[]): readonly string[] {
     if (this.barrier.format >= format) return [];
@@ -237,7 +237,7 @@ export class ActiveLeader implements LeaderContext {
       this.peerTracker.nodeInfo.nodes.filter((node) => !excluded.includes(node)),
       format,
     );
-    if (missing.length === 0) this.barrier.switchTo(format);
+    if (missing.length === 0 && !this.barrier.isWaiting) this.barrier.switchTo(format);
     return missing;
   }
 
