@@ -1,4 +1,5 @@
-import { StorageError } from '../errors.js';
+import { ConfigurationError, StorageError } from '../errors.js';
+import { rulesOfFormat } from './legacy/format-rules.js';
 import { type Entry, EntryType, NEWEST_FORMAT } from './log/entry.js';
 import { type InitialSnapshot, initialPartOf } from './log/initial-state.js';
 import type { StateMachine } from './state-machine.js';
@@ -24,6 +25,16 @@ export class DeletedVersionError extends StorageError {
     );
   }
 }
+
+/** Throws `ConfigurationError` (`BAD_VERSION`) if the value has no version 1, in which every log of at most this `format` starts. */
+export const checkFormatLimit = (machine: StateMachine, format: number): void => {
+  const [oldest = 1] = machine.versions?.known ?? [];
+  if (oldest === 1 || rulesOfFormat(format).recordsInitialState || unwrapManagedState(machine) === undefined) return;
+  throw new ConfigurationError(
+    'BAD_VERSION',
+    `this program starts at version ${oldest} of your state machine, which needs log format 10, but the option "format" is ${format}. Remove that option, or put the earlier versions back into the chain of "before"`,
+  );
+};
 
 /** Throws `DeletedVersionError` unless the machine can execute a log that starts with `entry`. */
 export const checkLogStart = (machine: StateMachine, entry: Entry): void => {

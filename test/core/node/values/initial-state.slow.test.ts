@@ -208,3 +208,8 @@ test.each([6, 7, 9, 10])('in format %i, a snapshot of a later version restores e
     expect(await cluster.settle(cluster.stopGracefully('a').start('a').of(value).set())).toBe(true);
   }
 });
+
+test('a value without its first version is refused in a format that cannot record its initial state', () => {
+  const value = replicated({ version: 3, protocol: multiPaxos({ format: 9 }), initial: {}, commands: {}, reads: {} });
+  expect(() => new VirtualCluster({ parts: [value] }).start('a')).toThrow(expect.objectContaining({ code: 'BAD_VERSION' }));
+});

@@ -6,7 +6,7 @@ import type { Message } from '../../actor/envelope.js';
 import { extended, type Role, react } from '../../actor/role-to-actor.js';
 import { ConfigurationError } from '../../errors.js';
 import { batchOf } from '../../replication/codec.js';
-import { initialSnapshotOf } from '../../replication/initial-snapshot.js';
+import { checkFormatLimit, initialSnapshotOf } from '../../replication/initial-snapshot.js';
 import { ChangeLog } from '../../replication/log/change-feed-buffer.js';
 import { Replica } from '../../replication/replica.js';
 import type { StateMachine } from '../../replication/state-machine.js';
@@ -123,6 +123,7 @@ export const replicatedLog = (given: LogVariant, settings: MultiPaxosSettings = 
     );
     bind(LEARNER).toResolvedValue(
       (placement: Placement, options: MultiPaxosOptions, machine: StateMachine, machines: StateMachines | undefined) => {
+        checkFormatLimit(machine, options.format);
         const replica = replicaOf(machine, options, machines);
         return actor(
           options,
