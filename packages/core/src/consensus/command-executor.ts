@@ -52,6 +52,12 @@ export class ExecutionError extends SynodError {
  */
 export const isReplicatedValue = (machine: StateMachine): boolean => unwrapManagedState(machine) !== undefined;
 
+/**
+ * Returns true for the engine's own error about the stack or memory. Such an error stops the node, at each replay too, so the test must not
+ * match an application's error that only quotes or wraps one. Earlier releases have refused those commands and continued.
+ */
+const isEngineFailure = (error: unknown): boolean => error instanceof RangeError && /call stack|allocation failed/i.test(error.message);
+
 /** The first payload of an upgrade command that records an initial state. The chunks of that state follow it. */
 const INITIAL_STATE_MARK = Uint8Array.of(0xc1, ...new TextEncoder().encode('initial state'));
 
@@ -157,6 +163,7 @@ export class CommandExecutor {
       },
       decode: () => codecs.command.decode(payload),
       positionOf: () => `${this.unit} ${at.index}`,
+      isEngineFailure,
     }).run(0, at);
     if (failure === undefined) return outcome as CallOutcome;
     if (failure.kind === 'threw' || (failure.kind === 'unkept' && failure.isUndone)) return { outcome: failure.kind, value: failure.bytes };

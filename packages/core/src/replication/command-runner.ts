@@ -23,6 +23,8 @@ export interface CommandSource {
   decode(index: number): unknown;
   /** Names a command's position for its caller. */
   positionOf(index: number, at: At): string;
+  /** Replaces the default test for a stack overflow or failed allocation. */
+  readonly isEngineFailure?: (error: unknown) => boolean;
 }
 
 /** Max number of nested causes that are searched for a failure of the JavaScript engine, which a command may have wrapped. */
@@ -59,6 +61,7 @@ export class CommandRunner {
     const hasUndoLog = this.slot !== undefined || managed?.hasRolledBack(cause) === true;
     const isUndone = hasUndoLog && !(this.#hasOwnState ??= hasOwnState(this.machine));
     if (hasUndoLog && isNotPlain(cause)) return { kind: 'unkept', cause, bytes: utf8.encode(cause.message), isUndone };
+    const { isEngineFailure = mayBeEngineFailure } = this.source;
     // An error that other replicas may not share is never a result.
     if (!isUndone || isEngineFailure(cause) || !this.#isValid(index)) return { kind: 'undecided', cause, isUndone };
     return { kind: 'threw', cause, bytes: encodeThrown(this.source.positionOf(index, at), cause) };
@@ -78,14 +81,14 @@ export class CommandRunner {
   }
 }
 
-/** Returns true if this process ran out of stack or memory, which need not happen on other replicas. */
-const isEngineFailure = (error: unknown, depth = 0): boolean => {
+/** Returns true if this process may have run out of stack or memory, which need not happen on other replicas. */
+const mayBeEngineFailure = (error: unknown, depth = 0): boolean => {
   if (typeof error !== 'object' || error === null || depth > MAX_CAUSE_DEPTH) return false;
   try {
     const { name, message, code, cause } = error as Partial<Error> & { readonly code?: unknown };
     if (code === 'ERR_MEMORY_ALLOCATION_FAILED' || /Maximum call stack size|too much recursion/.test(String(message))) return true;
     if (name === 'RangeError' && /allocation failed|out of memory|could not allocate/i.test(String(message))) return true;
-    return isEngineFailure(cause, depth + 1);
+    return mayBeEngineFailure(cause, depth + 1);
   } catch {
     return false;
   }

@@ -31,6 +31,8 @@ const machine = ({ fee = 0, known = (_name: string): boolean => true } = {}) =>
       if (name === 'return an error') return new Error('no data');
       value.total = -1;
       if (name === 'keep a function') return void (value.kept = () => 1);
+      if (name === 'quote') throw new Error(`unknown job: ${argument}`);
+      if (name === 'overflow') throw new RangeError('Maximum call stack size exceeded');
       throw new Error('refused by the program');
     },
     read(value, [name, argument]: Command): unknown {
@@ -143,6 +145,16 @@ describe.each(WITHOUT_FORMATS)('under %s', (_, programOf) => {
     await Promise.all(nodes.map(crash));
     for (const node of await deployment.startAll(earlier))
       expect([await node.of(earlier).query(['total']), formatOf(node)]).toEqual([19, 8]);
+  });
+
+  test('an error that quotes a stack overflow refuses its command, and only a real overflow stops a node', async () => {
+    const program = programOf(machine());
+    const node = await deployed(['a']).start('a', program);
+    const failure = firstValueFrom(node.failure$);
+    expect(await codeOf(node.of(program).submit(['quote', 'Maximum call stack size exceeded']))).toBe('COMMAND_THREW');
+    expect(await node.of(program).submit(['add', 1])).toBe(1);
+    await codeOf(node.of(program).submit(['overflow']));
+    expect(await failure).toMatchObject({ code: 'APPLY_FAILED' });
   });
 
   test('a node whose program lacks a command stops, instead of differing from the others', async () => {
