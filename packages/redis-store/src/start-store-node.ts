@@ -4,6 +4,7 @@ import {
   group,
   type JoinOptions,
   type Logger,
+  localReplica,
   logger as logTo,
   MEMORY,
   type NodeEvent,
@@ -39,13 +40,15 @@ const STORE = 'kv';
 
 /**
  * Defines the store's consensus group for a protocol with a log. `listeners` holds the blocked clients and subscribers at this node, which
- * are notified as commands are executed.
+ * are notified as commands are executed. A node that is not a member keeps a replica too, because only a replica knows the log format,
+ * which determines the available commands.
  */
 export const storeGroup = (settings: LogConsensusSettings, listeners?: LocalListeners, peers = new PeerChannel()) =>
   group(
     STORE,
     protocolOf(settings),
     stateMachine(() => new ObservedMachine(listeners, peers)),
+    localReplica(),
   );
 
 /**

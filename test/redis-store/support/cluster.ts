@@ -57,6 +57,11 @@ export class Cluster {
     return redis.on('error', () => {});
   }
 
+  /** Starts another node, which joins without becoming a member. */
+  join(id: string): Promise<void> {
+    return this.#start(id, 'multi-paxos');
+  }
+
   async #start(self: string, protocol: 'multi-paxos' | 'fast-paxos'): Promise<void> {
     const shared = this.#network;
     const network = Object.assign(new MemoryNetwork(), {
@@ -64,7 +69,8 @@ export class Cluster {
       leave: shared.leave.bind(shared),
       find: (at: string) => (this.isolated.has(self) || this.isolated.has(at) ? undefined : shared.find(at)),
     });
-    const backend = await startStoreOn({ protocol }, { self, cluster: colocated(this.ids) }, memoryTransport(network), memoryStorage());
+    const options = this.ids.includes(self) ? { self, cluster: colocated(this.ids) } : { self, join: this.ids };
+    const backend = await startStoreOn({ protocol }, options, memoryTransport(network), memoryStorage());
     const server = new RedisServer(backend, { ...DEFAULT_SETTINGS, ...this.settingsOf(self) });
     this.#nodes.set(self, { backend, server, port: await server.listen({ host: '127.0.0.1', port: 0 }) });
   }
