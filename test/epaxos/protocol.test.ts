@@ -1,10 +1,11 @@
-import { colocated, RefusedError, type Topology, topology } from '@synod/core';
+import { colocated, group, RefusedError, stateMachine, type Topology, topology } from '@synod/core';
 import { type EPaxosSettings, EVERY_KEY, epaxos, type Keys } from '@synod/epaxos';
 import { describe, expect, test } from 'vitest';
 import { testCallOutcomes } from '../support/call-outcome-suite.js';
 import { follow } from '../support/follow.js';
 import { type Add, totals } from '../support/totals.js';
 import { ONE_WAY_MS, TotalsCluster } from '../support/totals-group-cluster.js';
+import { VirtualCluster } from '../support/virtual-cluster.js';
 
 const keys = { command: ({ to }: Add) => to, query: (of: string) => of };
 
@@ -128,6 +129,26 @@ test('a node that missed truncated commands receives a snapshot', () => {
 test('a node that has only some of the roles is rejected', () => {
   const cluster = new Cluster(topology({ a: ['*'], b: ['acceptor', 'learner'] }));
   expect(() => cluster.startAll()).toThrow(/node b must have all of the roles leader, acceptor, learner/);
+});
+
+test('a stop closes a state machine that has its own files, once', async () => {
+  const closed: number[] = [];
+  const machine = stateMachine(() => {
+    let executed = 0;
+    const snapshot = () => [Uint8Array.of(executed)];
+    return {
+      apply: (_: 'add') => ++executed,
+      query: (_: 'count') => executed,
+      snapshot,
+      restore: ([chunk]: Iterable<Uint8Array>) => void (executed = chunk![0]!),
+      onDisk: { checkpoint: snapshot, saved() {}, bytes: () => 1, close: () => void closed.push(executed) },
+    };
+  });
+  const files = group('files', epaxos(machine));
+  const cluster = new VirtualCluster({ parts: [files] }).startAll();
+  await cluster.settle(cluster.node('a').of(files).submit('add'));
+  cluster.run(1000).stopGracefully('b');
+  expect(closed.filter((executed) => executed > 0)).toEqual([1]);
 });
 
 testCallOutcomes((machine, limits) => epaxos(machine, undefined, limits));

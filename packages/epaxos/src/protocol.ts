@@ -81,7 +81,13 @@ export function epaxos(...given: readonly unknown[]): ProtocolPart<unknown> {
             details: (type, value) => touchedBy(type, keyFunctions, value),
             mayLook: true,
           });
-          port.replies$.subscribe({ next: (message) => client.settled(message as Settled), complete: () => client.stop() });
+          port.replies$.subscribe({
+            next: (message) => client.settled(message as Settled),
+            complete: () => {
+              client.stop();
+              replicated.onDisk?.close();
+            },
+          });
           return client;
         },
         salvage(purpose) {
