@@ -2,7 +2,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { LevelStorage } from '@synod/storage-level';
 import { ClassicLevel } from 'classic-level';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { ACCEPTOR, append, checkpointOf, contents, copyOf, directory, done, IDENTITY, pieces, withStorage } from './support.js';
 
 const keysOf = async (at: string): Promise<string[]> => {
@@ -140,4 +140,25 @@ test('recovery restores the size of the state', async () => {
   const at = directory();
   await withStorage(at, (storage) => done(storage.checkpoint(ACCEPTOR, 0, pieces('four', 'three'))));
   await withStorage(at, (storage) => expect(storage.stateBytes()).toBe(9));
+});
+
+test('close waits for only one slice of the compaction of a large checkpoint', async () => {
+  const at = directory();
+  const compacted: string[] = [];
+  let closed: Promise<void> | undefined;
+  await withStorage(at, async (storage) => {
+    await done(storage.checkpoint(ACCEPTOR, 0, pieces('one', 'two', 'three')));
+    onTestFinished(() => void vi.restoreAllMocks());
+    vi.spyOn(ClassicLevel.prototype, 'approximateSize').mockResolvedValue(2 ** 30);
+    vi.spyOn(ClassicLevel.prototype, 'compactRange').mockImplementation(async (start, end) => {
+      if (!String(start).startsWith('piece/')) return;
+      compacted.push(String(end));
+      closed = Promise.resolve().then(() => storage.close());
+      await new Promise(setImmediate);
+    });
+    await done(storage.checkpoint(ACCEPTOR, 0, pieces('new')));
+    await vi.waitUntil(() => closed !== undefined, { timeout: 60_000 });
+  });
+  expect(compacted).toEqual(['piece/0000000000000000/0000000000000001']);
+  expect((await keysOf(at)).filter((key) => key.startsWith('piece/'))).toHaveLength(1);
 });

@@ -1,4 +1,15 @@
-import type { Range } from './key-layout.js';
+import { allChunks, type CheckpointHead, chunkKey, type Database, type Range } from './key-layout.js';
+
+/** Approximate max bytes of a checkpoint that are compacted at a time. A compaction cannot be interrupted, so `close` must wait for it. */
+const SLICE_BYTES = 32 << 20;
+
+/** Splits the keys of a checkpoint into ranges that each compact quickly. */
+export const slicesOf = async (db: Database, { number, pieces }: CheckpointHead): Promise<Range[]> => {
+  const { gte, lt } = allChunks(number);
+  const count = Math.max(1, Math.min(pieces, Math.ceil((await db.approximateSize(gte, lt)) / SLICE_BYTES)));
+  const starts = Array.from({ length: count }, (_, i) => (i === 0 ? gte : chunkKey(number, Math.floor((i * pieces) / count))));
+  return starts.map((start, i) => ({ gte: start, lt: starts[i + 1] ?? lt }));
+};
 
 /** Compacts deleted key ranges to reclaim their disk space, which LevelDB by itself may do late or never. */
 export class Compaction {

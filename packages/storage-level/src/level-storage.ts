@@ -3,7 +3,7 @@ import type { LogRecord, Recovered, Storage, StorageCapabilities, StorageIdentit
 import { type Attempt, DiskSpaceBudget, SMALL, sequence, wait } from '@synod/storage-file/log';
 import { asyncScheduler, firstValueFrom, from, lastValueFrom, throwError, timeout } from 'rxjs';
 import { AckWatermark, progressOf } from './ack-watermark.js';
-import { Compaction } from './compaction.js';
+import { Compaction, slicesOf } from './compaction.js';
 import { CLOSE_TIMEOUT_MS, closeTimeoutError, corruptLogError, storageFailed } from './errors.js';
 import { identify, upgrade } from './identity.js';
 import {
@@ -125,7 +125,7 @@ export class LevelStorage implements Storage {
       heads.set(role, { number, pieces, covers, records });
       await this.#ackWatermark?.save(progressOf(this.#state));
       // Delete the records and the older checkpoint that the new checkpoint replaces. After a crash, the next `open` finishes this cleanup.
-      const freed = [recordsBelow(role, covers), ...(older ? [allChunks(older.number)] : [])];
+      const freed = [recordsBelow(role, covers), ...(older ? await slicesOf(db, older) : [])];
       for (const range of freed) await db.clear(range);
       void this.#compaction.free(freed);
     });
