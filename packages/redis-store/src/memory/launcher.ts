@@ -1,4 +1,5 @@
 import { fork } from 'node:child_process';
+import { constants } from 'node:os';
 import { parseArgs } from 'node:util';
 import { NODE_FLAGS } from '../cluster/node-flags.js';
 import { heapFlags } from './heap-size.js';
@@ -19,6 +20,8 @@ export const launchNode = async (): Promise<void> => {
   child.on('exit', (code, signal) => {
     process.off('SIGINT', stop).off('SIGTERM', stop);
     if (signal === null) process.exit(code);
-    else process.kill(process.pid, signal);
+    // As PID 1 of a container, this process cannot signal itself. It then exits with the status that a shell would report.
+    process.exitCode = 128 + constants.signals[signal];
+    process.kill(process.pid, signal);
   });
 };
