@@ -76,6 +76,8 @@ export const SCRIPTS: Readonly<Record<string, readonly (readonly string[])[]>> =
     ["INSERT INTO t VALUES ('2001-02-03 04:05')", "INSERT INTO t VALUES ('never')"],
     ['CREATE TRIGGER early AFTER INSERT ON t BEGIN INSERT INTO later VALUES (new.day); END', 'CREATE TABLE later (day)'],
     ["INSERT INTO t VALUES ('2002-02-03')"],
+    ['CREATE TABLE counted (id INTEGER PRIMARY KEY AUTOINCREMENT, begins CHECK (date(begins) IS NOT NULL))'],
+    ['CREATE TRIGGER later AFTER DELETE ON t BEGIN SELECT 1; END', 'CREATE TABLE last (ends CHECK (date(ends) IS NOT NULL))'],
   ],
 };
 

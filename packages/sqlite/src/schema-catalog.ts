@@ -21,9 +21,10 @@ const SCHEMA_SQL = "SELECT type, name, tbl_name, coalesce(sql, '') FROM main.sql
  * schema change would otherwise take time in proportion to the whole schema.
  */
 export const readSchema = (db: Connection, previous: Schema = []): Schema => {
-  const known = new Map(previous.map((object) => [object.name, object]));
+  // A trigger may have the name of a table.
+  const known = new Map(previous.map((object) => [`${object.type} ${object.name}`, object]));
   return (db.prepare(SCHEMA_SQL).raw().all() as [SchemaObject['type'], string, string, string][]).map(([type, name, table, sql]) => {
-    const object = known.get(name);
+    const object = known.get(`${type} ${name}`);
     return object?.sql === sql && object.table === table ? object : { type, name, table, sql, db };
   });
 };

@@ -124,7 +124,8 @@ const checkDefinition = (object: SchemaObject, sql: string): void => {
     if (parents.some((parent) => RESERVED_NAME.test(parent))) refuse(RESERVED, sql);
     if (object.sql.startsWith('CREATE VIRTUAL '))
       return refuseNonPortable(/\busing\s+["'`[]?(dbstat|sqlite_dbpage)\b/i.exec(stripComments(sql))?.[1], sql);
-    checkConstraints(object, sql);
+    // The first table with AUTOINCREMENT also creates this one, which lacks the columns of the statement's constraints.
+    if (name !== 'sqlite_sequence') checkConstraints(object, sql);
   }
   // Do not blame this statement for what the table's other triggers or columns use.
   const isMentioned = (part: string): boolean => sql.toLowerCase().includes(part);
