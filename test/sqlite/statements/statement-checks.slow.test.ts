@@ -31,6 +31,7 @@ const REFUSED: Readonly<Record<string, readonly string[]>> = {
   ],
   'every supported SQLite': [
     'INSERT INTO items VALUES (1, sqlite_version())',
+    'INSERT INTO items SELECT id, 1 FROM (SELECT id, sqlite_version() AS unused FROM items)',
     'INSERT INTO items SELECT 1, page_count FROM pragma_page_count AS innocent',
     'CREATE TABLE pages AS SELECT name FROM dbstat',
     'CREATE VIRTUAL TABLE pages USING dbstat',

@@ -1,6 +1,7 @@
+import type { Connection } from '../driver-types.js';
 import { connect } from '../load-driver.js';
 import { sqliteError } from '../result-codes.js';
-import { stripCommentsAndQuoted } from '../sql-text.js';
+import { blankCommentsAndQuoted, stripCommentsAndQuoted } from '../sql-text.js';
 import type { Bytecode } from './bytecode.js';
 
 /** The functions of SQLite 3.50, the oldest supported version, that both drivers have and whose results depend only on the data. */
@@ -67,6 +68,20 @@ export const nonPortablePartIn = (code: Bytecode, includes: (name: string) => bo
   if (called !== undefined) return `${called}()`;
   const table = code.findBuiltInTable(LOCAL_TABLES);
   return table !== undefined && includes(table) ? table : undefined;
+};
+
+/**
+ * Returns a function that another node's SQLite may lack, even if the optimizer removes its call from the bytecode, as it does for an unused
+ * column. That node could not prepare the statement. Renaming each candidate makes SQLite report whether it is a function or a table.
+ */
+export const nonPortableCallIn = (db: Connection, sql: string): string | undefined => {
+  for (const { 1: name = '', index } of blankCommentsAndQuoted(sql).matchAll(/\b(\w+)\s*\(/g))
+    try {
+      if (nonPortableFunctions().has(name.toLowerCase())) db.prepare(`${sql.slice(0, index)}_synod_${sql.slice(index)}`);
+    } catch (error) {
+      if ((error as Error).message.includes('no such function: _synod_')) return `${name}()`;
+    }
+  return undefined;
 };
 
 /** Throws `TransactionError` (`SQLITE_MISUSE`) if there is a `part`. */

@@ -5,7 +5,7 @@ import { errorCodeOf, isLocalFailure, sqliteError } from '../result-codes.js';
 import { changedObjects, type Schema, type SchemaObject } from '../schema-catalog.js';
 import { blankCommentsAndQuoted, quoteIdentifier, stripComments, verbOf } from '../sql-text.js';
 import { Bytecode } from './bytecode.js';
-import { nonPortablePartIn, refuseNonPortable } from './portable-sql.js';
+import { nonPortableCallIn, nonPortablePartIn, refuseNonPortable } from './portable-sql.js';
 
 /*
  * The checks that a statement passes on the caller's node before it first runs. They ask SQLite which tables and functions it uses. A replay
@@ -46,7 +46,7 @@ export const checkStatement = (db: Connection, sql: string, values: readonly unk
   const code = new Bytecode(db, sql, values);
   const { functions } = code;
   if (functions.has('total_changes')) refuse('total_changes() differs between nodes, so add up rowsAffected instead', sql);
-  if (kind === 'write') checkWrite(code, verb, sql);
+  if (kind === 'write') checkWrite(db, code, verb, sql);
   else if (code.writes || functions.has('optimize') || code.findBuiltInTable(/^pragma_optimize$/) !== undefined)
     refuse('this read would write on one node only', sql);
   // In RETURNING, the counters describe the statement itself.
@@ -59,13 +59,13 @@ export const checkStatement = (db: Connection, sql: string, values: readonly unk
   };
 };
 
-const checkWrite = (code: Bytecode, verb: string, sql: string): void => {
+const checkWrite = (db: Connection, code: Bytecode, verb: string, sql: string): void => {
   if (code.changesOnlyTemporary) refuse('a temporary object would be gone after a restart, so create an ordinary one', sql);
   // These statements maintain internal tables by themselves, and read none for the caller.
   if (/^(drop|alter|analyze|reindex)$/.test(verb)) return;
   if (code.findTable("tbl_name GLOB '_synod*'") !== undefined) refuse(RESERVED, sql);
   const statistics = code.findTable("tbl_name GLOB 'sqlite_stat*'");
-  refuseNonPortable(code.opensTemporary ? 'a temporary table' : (statistics ?? nonPortablePartIn(code)), sql);
+  refuseNonPortable(code.opensTemporary ? 'a temporary table' : (statistics ?? nonPortablePartIn(code) ?? nonPortableCallIn(db, sql)), sql);
 };
 
 /** Returns statements that use a table, view or trigger. SQLite resolves the names in its definition only when it compiles those. */
