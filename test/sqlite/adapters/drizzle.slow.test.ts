@@ -99,3 +99,14 @@ test('migrations are recognized whatever the text of their record, and refused w
     await expect(client.migrate(unknown)).rejects.toThrow('records its migrations in an unknown way');
   expect((await db.execute('SELECT * FROM runs')).values).toEqual([[1]]);
 });
+
+test('two migrations with the same time are each applied once', async () => {
+  const { clients } = await virtualClients(shop);
+  await clients[0].batch(['CREATE TABLE done (hash, created_at)', 'CREATE TABLE runs (n)']);
+  const statements = [1, 2].flatMap((n) => [
+    { sql: `INSERT INTO runs VALUES (${n})`, args: [] },
+    { sql: 'INSERT INTO done VALUES (?, ?)', args: [`hash ${n}`, 7] },
+  ]);
+  for (const db of clients) await drizzleClient<{ migrate(all: readonly object[]): Promise<unknown> }>(db).migrate(statements);
+  expect((await clients[0].execute('SELECT * FROM runs')).values).toEqual([[1], [2]]);
+});

@@ -74,9 +74,11 @@ const unitsOf = async (tx: SqlTransaction, statements: readonly SqlStatement[]) 
 /** Runs the migrations that are not applied yet. Throws `TransactionError` (`SQLITE_MISUSE`) if it cannot determine which those are. */
 export const migrateOnce = async (tx: SqlTransaction, statements: readonly SqlStatement[]): Promise<SqlResult[]> => {
   const results: SqlResult[] = [];
-  for (const unit of await unitsOf(tx, statements)) {
-    const isApplied = await unit.isApplied();
-    for (const { sql, args } of unit.statements) results.push(isApplied ? withRows(emptyResult()) : await tx.execute(sql, args));
-  }
+  const units = await unitsOf(tx, statements);
+  // Check all before running any, because two migrations may have the same time. The record of the first would then hide the second.
+  const applied: boolean[] = [];
+  for (const unit of units) applied.push(await unit.isApplied());
+  for (const [i, unit] of units.entries())
+    for (const { sql, args } of unit.statements) results.push(applied[i] ? withRows(emptyResult()) : await tx.execute(sql, args));
   return results;
 };
