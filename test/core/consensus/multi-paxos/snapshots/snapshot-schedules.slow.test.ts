@@ -33,7 +33,7 @@ const sent = (t: ScriptedCluster, pieces: readonly Envelope[], piece: number): E
     if (found !== undefined) return found;
     t.runFor(5);
   }
-  throw new Error(`nobody sends piece ${piece}`);
+  throw new Error(`no node sends fragment ${piece}`);
 };
 
 /** Returns the donor of each snapshot that a node has installed. */
@@ -93,12 +93,12 @@ describe('a snapshot from a peer', () => {
   });
 
   test('does not change the snapshot that the receiver is sending to a third node', () => {
-    const t = grow(began('D').runFor(1000).crash('D'), 15, 'A', 'B', 'C');
+    const t = grow(began('', colocated([...'ABCDE'])).crash('D'), 15, 'A', 'B', 'C', 'E');
     const old = t.applied('C').length;
     const index = t.gauges('C', 'learner').applied as number;
-    grow(t, 15, 'A', 'B').start('D').cut('A,B→D', 'D→A,B');
+    grow(t, 15, 'A', 'B', 'E').start('D').cut('A,B,E→D', 'D→A,B,E');
     const toD = t.holdAll('C→D', 'snapshotFragment');
-    const toC = t.holdAll('A,B→C', 'snapshotFragment');
+    const toC = t.holdAll('A,B,E→C', 'snapshotFragment');
     // A read reveals the length of the log to D.
     t.send('C→D', 'proposer', 'learner', { kind: 'query', origin: 'C', id: 1, index, queries: [] } as Message);
     t.release([sent(t, toD, 0)]).release([sent(t, toC, 0)]);
