@@ -164,6 +164,23 @@ describe('a failed owner', () => {
     expect([await charging, await on(other)('x').deposit(1), runs]).toMatchObject([1, 2, [{ node: owner }]]);
   });
 
+  test('and its peers, which restart together, run its message only once more', async () => {
+    const { cluster, runs, hooks, on } = start({}, { network: calm });
+    hooks.outside = () => never;
+    await on('a')('x').order('y');
+    await cluster.until(() => runs.length === 1);
+    hooks.outside = () => cluster.sleep(3000);
+    cluster.crash('a', 'b', 'c');
+    // The nodes learn with a delay that their peers have begun to serve.
+    cluster.intercept = ({ deliver }) => {
+      void cluster.sleep(200).then(deliver);
+      return false;
+    };
+    for (const id of ['a', 'b', 'c']) cluster.start(id);
+    await cluster.sleep(20_000);
+    expect([runs.length, await on('a').state('y')]).toMatchObject([2, { balance: 1 }]);
+  });
+
   test('is not followed by endless reruns of a message that kills its process', async () => {
     const { cluster, runs, hooks, on } = start({}, { disk: quickDisk });
     hooks.outside = ({ node }) => {

@@ -194,7 +194,9 @@ export class ActorHost implements ActivationHost {
   }
 
   #drainIfOwned(actor: ActorId): void {
-    if (this.#busy.size < MAX_BUSY_ACTORS && this.port.directory.ownerOf(actor) === this.environment.self) this.#activate(actor).drain([]);
+    const { directory } = this.port;
+    if (this.#busy.size >= MAX_BUSY_ACTORS || directory.isSettling) return;
+    if (directory.ownerOf(actor) === this.environment.self) this.#activate(actor).drain([]);
   }
 
   // ── activations ────────────────────────────────────────────────────────────────────────────────────────────────────

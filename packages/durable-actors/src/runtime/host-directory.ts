@@ -18,6 +18,8 @@ const PING_AFTER_TICKS = 2;
 const DOWN_AFTER_TICKS = 6;
 /** The interval at which a peer is pinged while it is down or not serving. */
 const RARE_PING_TICKS = 5;
+/** Max time for which a node that begins to serve with pending messages or timers waits for its peers to do the same. */
+const SETTLING_MS = 1000;
 
 /**
  * Tracks which nodes run actors, and assigns each actor to one of them by rendezvous hashing. Members rely on the node's failure detector.
@@ -32,6 +34,7 @@ export class HostDirectory {
   /** The hosts according to the last serving peer. A client node learns of new members this way. */
   #reported: readonly string[] = [];
   #isServing = false;
+  #settledAt = Number.NEGATIVE_INFINITY;
   #ticks = 0;
 
   /** `onChange` is called when the hosts have changed, or the incarnation of one. */
@@ -43,6 +46,12 @@ export class HostDirectory {
 
   get peers(): Iterable<string> {
     return this.#peers.keys();
+  }
+
+  /** True while peers may be about to serve. Nodes that start together would otherwise each own every actor for a moment. */
+  get isSettling(): boolean {
+    if (this.environment.scheduler.now() >= this.#settledAt) return false;
+    return [...this.#peers.values()].some(({ header, isDown }) => !isDown && header?.isServing === false);
   }
 
   /** Returns the live host that ranks highest for an actor, apart from the `skipped` ones. */
@@ -67,6 +76,9 @@ export class HostDirectory {
 
   setServing(isServing: boolean): void {
     this.#isServing = isServing;
+    const { scheduler, replica } = this.environment;
+    const { messages = 0, timers = 0 } = replica?.stats ?? {};
+    if (isServing && messages + timers > 0) this.#settledAt = scheduler.now() + SETTLING_MS;
     this.#update();
   }
 
