@@ -194,6 +194,26 @@ describe('a failed owner', () => {
     expect(await cluster.actors('a').deadLetters.list()).toMatchObject([{ method: 'charge', error: { code: 'TOO_MANY_RERUNS' } }]);
   });
 
+  test('that returns lets the last rerun of a message finish on another node', async () => {
+    const { cluster, runs, hooks, on, placeOf } = start();
+    const { owner, other } = await placeOf('y');
+    hooks.outside = () => (runs.length < 4 ? never : cluster.sleep(20_000));
+    await on(other)('x').order('y');
+    await cluster.until(() => runs.length === 1);
+    cluster.crash(owner);
+    await cluster.until(() => runs.length === 2);
+    cluster.start(owner);
+    await cluster.until(() => runs.length === 3);
+    cluster.restart(runs[1]?.node as string);
+    await cluster.sleep(3000);
+    cluster.crash(owner);
+    await cluster.until(() => runs.length === 4);
+    cluster.start(owner);
+    await cluster.sleep(25_000);
+    expect(runs.map(({ node }) => node === owner)).toEqual([true, false, true, false]);
+    expect([await on(owner).state('y'), await cluster.actors(owner).deadLetters.list()]).toMatchObject([{ balance: 1 }, []]);
+  });
+
   test('is not followed by endless reruns of a call that kills its process', async () => {
     const { cluster, runs, hooks, on } = start({}, { disk: quickDisk });
     cluster.start('client');

@@ -2,6 +2,7 @@ import { RefusedError } from '@synod/core';
 import { type ActorId, kindOf } from '../actor-id.js';
 import type { ActorKind, ActorMethod } from '../actor-kind.js';
 import { failure, type Outcome } from '../outcome.js';
+import { MAX_RERUNS } from '../store/actor-store.js';
 import { isSameToken } from '../store/actor-table.js';
 import type { Commit, Token, TurnEffects, Verdict } from '../store/commands.js';
 import type { Message } from '../store/message-table.js';
@@ -205,6 +206,12 @@ export class Activation {
       else this.#dropMessages(() => true);
       this.#resume();
     };
+    const { reruns, dueAt } = work.invocation;
+    // One more rerun makes the message a dead letter, so wait until the last one has finished or timed out.
+    if (reruns.length >= MAX_RERUNS && host.store.time < dueAt + host.settings.turnTimeout) {
+      this.#dropMessages(() => true);
+      return true;
+    }
     this.#isWaiting = true;
     host.count('reruns');
     host.store.submit(

@@ -28,8 +28,8 @@ export interface StoreObserver {
 /** Max time for which a call's outcome is kept. A caller that asks for more has a wrong clock. */
 export const MAX_CALL_LIFETIME_MS = 7_200_000;
 /** Max number of processes that may rerun one turn. If none of them finishes it, the turn probably hangs or crashes its process. */
-const MAX_RERUNS = 3;
-/** Time that the last rerun of a message gets to finish. Nodes that disagree about the owner may all start one at the same moment. */
+export const MAX_RERUNS = 3;
+/** Min time that the last rerun of a message gets to finish. Nodes that disagree about the owner may all start one at the same moment. */
 const RERUN_GRACE_MS = 5000;
 
 const tooManyReruns = (): Outcome =>
