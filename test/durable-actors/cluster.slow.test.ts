@@ -300,6 +300,16 @@ describe('the deadline', () => {
     expect([await error.retry(), await on(owner).state('x')]).toEqual([5, undefined]);
   });
 
+  test('does not keep an async method from using its whole turn timeout', async () => {
+    const { cluster, runs, hooks, on, placeOf } = start();
+    hooks.outside = () => cluster.sleep(29_000);
+    const error = await on((await placeOf('x')).other)('x')
+      .charge()
+      .catch((thrown) => thrown);
+    expect(error).toBeInstanceOf(UnknownOutcomeError);
+    expect([await error.retry({ deadline: 30_000 }), runs.length]).toEqual([1, 1]);
+  });
+
   test('is fixed once: after the record has expired, a retry is neither run nor refused', async () => {
     const { cluster, on, owner, error } = await loseReplies();
     await cluster.sleep(20_000);

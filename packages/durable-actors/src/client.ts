@@ -21,8 +21,9 @@ const limitOf = ({ limit = 1000 }: PageOptions): number => {
 
 const collectionOf = (kind: ActorKind, running: Running): object => {
   const start = (key: string, method: string, args: unknown[], options: SubmitOptions | undefined, settle: Settle): void => {
-    const { router, environment } = running();
-    router.call(kind.id(key), method, encode('arguments', args, environment.maxValueBytes), options, settle);
+    const { router, environment, settings } = running();
+    const runMs = kind.methods.get(method)?.isAsync ? settings.turnTimeout : 0;
+    router.call(kind.id(key), method, encode('arguments', args, environment.maxValueBytes), runMs, options, settle);
   };
   const call = (key: string, method: string, args: unknown[], options: SubmitOptions | undefined): Promise<unknown> => {
     // Throw instead of rejecting, so that the turn fails even if its method does not await the call.

@@ -33,6 +33,8 @@ interface Call {
   readonly actor: ActorId;
   readonly method: string;
   readonly args: Binary;
+  /** The time for which the method may still run, if its turn starts just before the deadline. */
+  readonly runMs: number;
   /** The callers. There are several if `retry` is called again while it is pending. */
   settles: readonly Settle[];
   /** The time at which the caller stops waiting, on the scheduler's clock. */
@@ -55,6 +57,7 @@ const CALL_OVERHEAD_BYTES = 1024;
 /** Time after the caller's deadline during which `UnknownOutcomeError.retry` can still find the outcome. */
 const RETRY_WINDOW_MS = 10_000;
 const MAX_TIMEOUT_MS = MAX_CALL_LIFETIME_MS / 2;
+const MAX_RUN_MS = MAX_CALL_LIFETIME_MS / 4;
 /** The interval at which an unanswered attempt is sent again, in case it or its reply was lost. */
 const RESEND_TICKS = 5;
 
@@ -80,13 +83,14 @@ export class CallRouter {
     return this.#pending.size === 0;
   }
 
-  /** Starts a call. Throws if it cannot be started. */
-  call(actor: ActorId, method: string, args: Binary, options: SubmitOptions | undefined, settle: Settle): void {
+  /** Starts a call of a method that may run for `runMs`. Throws if it cannot be started. */
+  call(actor: ActorId, method: string, args: Binary, runMs: number, options: SubmitOptions | undefined, settle: Settle): void {
     const call: Call = {
       id: this.#callerId + (this.#calls++).toString(36),
       actor,
       method,
       args,
+      runMs: Math.min(runMs, MAX_RUN_MS),
       settles: [],
       deadline: 0,
       expiresAt: 0,
@@ -164,7 +168,7 @@ export class CallRouter {
     if (host === undefined || incarnation === undefined) return;
     const timeoutMs = Math.max(0, Math.ceil(call.deadline - now));
     // The deadline in log time must not move while an attempt may commit, or the store could forget the outcome before a retry arrives.
-    if (!isInDoubt) call.expiresAt = this.port.store.time + timeoutMs + RETRY_WINDOW_MS;
+    if (!isInDoubt) call.expiresAt = this.port.store.time + timeoutMs + call.runMs + RETRY_WINDOW_MS;
     const request: Request = {
       kind: 'request',
       id,
