@@ -40,6 +40,14 @@ const start = async (options: Omit<DurableActorsOptions, 'actors'> = {}) => {
       this.state.notes.push('tick');
       this.after(ms, 'tick').every(ms);
     }
+    order() {
+      this.send(Notes, this.key).fetch();
+      this.after(1).fetch();
+    }
+    async fetch() {
+      this.state.notes.push('fetched');
+      return new URL('https://example.com');
+    }
     async wait() {
       await gate.promise;
     }
@@ -113,6 +121,14 @@ describe('messages', () => {
       ['posted', 'posted'],
       ['1', '4'],
     ]);
+  });
+
+  test('and timers may have a result that cannot be stored, because no caller receives it', async () => {
+    const { Notes, advance, notesOf } = await start();
+    await Notes('a').order();
+    await advance(1);
+    await expect(Notes('a').fetch()).rejects.toMatchObject({ code: 'NOT_PLAIN_DATA' });
+    expect(await notesOf('a')).toEqual(['fetched', 'fetched']);
   });
 
   test('of one turn are limited in size', async () => {

@@ -243,7 +243,7 @@ export class Activation {
       if (method.isAsync) this.host.schedule(this);
     });
     this.#turn = turn;
-    turn.run(method);
+    turn.run(method, work.type === 'call');
   }
 
   #finish(view: View, work: TurnWork, result: TurnResult): void {

@@ -84,7 +84,8 @@ export class Turn implements TurnContext {
     this.#before = before;
   }
 
-  run(method: ActorMethod): void {
+  /** Without a caller, the method's result is ignored. */
+  run(method: ActorMethod, hasCaller: boolean): void {
     const { kind, invocation } = this;
     let instance: DurableActor;
     let declared: Record<string, unknown>;
@@ -106,7 +107,7 @@ export class Turn implements TurnContext {
     let isAsync = false;
     const onReturn = (value: unknown): void => {
       scope.close(isAsync);
-      this.#succeed(value, instance, declared);
+      this.#succeed(hasCaller ? value : undefined, instance, declared);
     };
     const onThrow = (thrown: unknown): void => {
       scope.close(isAsync);
