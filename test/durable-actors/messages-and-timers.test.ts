@@ -40,6 +40,9 @@ const start = async (options: Omit<DurableActorsOptions, 'actors'> = {}) => {
       this.state.notes.push('tick');
       this.after(ms, 'tick').every(ms);
     }
+    relay(to: string, text: string) {
+      this.send(Notes, to).post(to, text);
+    }
     order() {
       this.send(Notes, this.key).fetch();
       this.after(1).fetch();
@@ -121,6 +124,13 @@ describe('messages', () => {
       ['posted', 'posted'],
       ['1', '4'],
     ]);
+  });
+
+  test('leave room in a full inbox for one that their handler sends to its own actor', async () => {
+    const { Notes, advance, notesOf } = await start({ maxInboxMessages: 1 });
+    await Notes('a').relay('x', '1');
+    await advance();
+    expect(await notesOf('x')).toEqual(['posted', '1']);
   });
 
   test('and timers may have a result that cannot be stored, because no caller receives it', async () => {

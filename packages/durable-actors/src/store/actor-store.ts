@@ -160,7 +160,7 @@ export class ActorStore implements StateMachine<Command, Verdict, Query, Answer>
   }
 
   /** `growth` is the number of bytes that the commit adds, apart from its messages and timers. */
-  #checkLimits({ postings, maxInboxMessages, maxStoredBytes }: Commit, growth: number): RefusedError | undefined {
+  #checkLimits({ actor: sender, message, postings, maxInboxMessages, maxStoredBytes }: Commit, growth: number): RefusedError | undefined {
     const { actors, mailboxes } = this.#tables;
     let added = growth;
     let inboxSizes: Map<ActorId, number> | undefined;
@@ -170,7 +170,8 @@ export class ActorStore implements StateMachine<Command, Verdict, Query, Answer>
       added += sizeOfMessage(posting) - (replaced ? sizeOfMessage(replaced) : 0);
       if (delayMs !== undefined) continue;
       inboxSizes ??= new Map();
-      const size = (inboxSizes.get(actor) ?? mailboxes.inboxes.of(actor).size) + 1;
+      const consumed = message !== undefined && actor === sender ? 1 : 0;
+      const size = (inboxSizes.get(actor) ?? mailboxes.inboxes.of(actor).size - consumed) + 1;
       inboxSizes.set(actor, size);
       if (size > maxInboxMessages)
         return new RefusedError('INBOX_FULL', `the inbox of ${actor} is limited to ${maxInboxMessages} messages. Try again later`);
