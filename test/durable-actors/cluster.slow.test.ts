@@ -325,6 +325,14 @@ describe('the deadline', () => {
     expect(await Promise.all(KEYS.map((key) => on('b')(key).balance()))).toEqual(KEYS.map(() => 2));
   });
 
+  test('follows log time on a member with a wrong clock that has committed nothing itself', async () => {
+    const { cluster, on, placeOf } = start();
+    const { owner } = await placeOf('x');
+    const caller = cluster.running.find((id) => id !== owner && id !== cluster.leader()) as string;
+    cluster.clockOffsetsMs.set(caller, -60_000);
+    expect(await on(caller)('x').deposit(1)).toBe(1);
+  });
+
   test('refuses a call that no node has received', async () => {
     const { cluster, on } = start();
     cluster.crash('a', 'b', 'c').start('client');

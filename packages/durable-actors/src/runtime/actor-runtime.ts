@@ -145,8 +145,9 @@ export class ActorRuntime implements HostPort, RouterPort, StoreObserver {
     } catch (error) {
       return this.environment.logger.warn(`dropped a packet from ${from} for the durable actors: ${errorFrom(error).message}`);
     }
-    // A host learns the log time from its own commits.
-    if (packet.header.isServing && !this.isServing) this.store.time = packet.header.time;
+    // A host learns the log time from its own commits, or when a call is declined, which may mean that the call expired.
+    const needsTime = !this.isServing || packet.items.some((item) => item.kind === 'reply' && item.status === 'declined');
+    if (packet.header.isServing && needsTime) this.store.time = packet.header.time;
     this.#refresh();
     this.directory.received(from, packet.header);
     for (const item of packet.items) this.#handle(from, item);
