@@ -200,6 +200,12 @@ describe('keys', () => {
     expect(listed.sort()).toEqual(keys.filter((key) => key !== 'k0').sort());
   });
 
+  test('all follow the empty key', async () => {
+    const { actors } = await testActors(counters);
+    await Promise.all(Array.from({ length: 50 }, (_, i) => actors.Counter(`k${i}`).add(1)));
+    expect(await actors.Counter.keys({ after: '' })).toHaveLength(50);
+  });
+
   test('of other types are refused', async () => {
     const { actors } = await testActors(counters);
     await expect(actors.Counter(7 as never).add(1)).rejects.toMatchObject({ code: 'BAD_KEY' });

@@ -1,5 +1,5 @@
 import { digestText } from '@synod/core/consensus';
-import { type ActorId, kindOf } from '../actor-id.js';
+import { type ActorId, actorId, kindOf } from '../actor-id.js';
 import type { Binary } from '../binary.js';
 import type { Token } from './commands.js';
 
@@ -84,12 +84,16 @@ export class ActorTable {
 
   /** Lists the actors of a kind that follow `after`, in an order that does not depend on when they were created. */
   *list(kind: string, after: ActorId | undefined): Iterable<ActorId> {
-    const first = after === undefined ? 0 : shardOf(after);
+    // The empty key comes first, because callers may start paging with it.
+    const empty = actorId(kind, '');
+    if (after === undefined && this.#find(empty)?.state !== undefined) yield empty;
+    const isStart = after === undefined || after === empty;
+    const first = isStart ? 0 : shardOf(after);
     for (let index = first; index < SHARDS; index++) {
       const actors: ActorId[] = [];
       for (const { actor, state } of this.#shards[index]?.values() ?? [])
-        if (state !== undefined && actor.startsWith(kind) && kindOf(actor) === kind) actors.push(actor);
-      for (const actor of actors.sort()) if (after === undefined || index > first || actor > after) yield actor;
+        if (state !== undefined && actor.startsWith(kind) && kindOf(actor) === kind && actor !== empty) actors.push(actor);
+      for (const actor of actors.sort()) if (isStart || index > first || actor > after) yield actor;
     }
   }
 
