@@ -1,3 +1,4 @@
+import { OverloadedError } from '@synod/core';
 import { DurableActor, type DurableActorsOptions, durableActors } from '@synod/durable-actors';
 import { testActors } from '@synod/durable-actors/testing';
 import { describe, expect, test } from 'vitest';
@@ -228,6 +229,7 @@ test('the calls that wait for one actor are bounded, and leave room for other ac
   const calls = Array.from({ length: 200 }, () => Notes('slow').cancel('x'.repeat(100_000)));
   const outcomes = Promise.allSettled(calls);
   await expect(calls.at(-1)).rejects.toMatchObject({ code: 'OVERLOADED' });
+  await expect(calls.at(-1)).rejects.toBeInstanceOf(OverloadedError);
   await Notes('other').note('fine');
   gate.resolve();
   await Promise.all([waiting, outcomes]);

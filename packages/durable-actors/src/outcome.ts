@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import { RefusedError } from '@synod/core';
+import { OverloadedError, RefusedError } from '@synod/core';
 import { brandClass } from '@synod/core/consensus';
 import { type Binary, bytesOf, stringOf } from './binary.js';
 
@@ -30,7 +30,9 @@ export const resultOf = (outcome: Outcome): Binary => outcome.slice(1);
 
 export const errorOf = (outcome: Outcome): RefusedError => {
   const [code, message] = JSON.parse(stringOf(bytesOf(outcome.slice(1)), 'utf8')) as [string, string];
-  return outcome[0] === THROWN ? new MethodError(code, message) : new RefusedError(code, message);
+  if (outcome[0] === THROWN) return new MethodError(code, message);
+  // The constructor of `OverloadedError` would append its advice to the message a second time.
+  return Reflect.construct(RefusedError, [code, message], code === 'OVERLOADED' ? OverloadedError : RefusedError);
 };
 
 /** Converts any value that application code has thrown. */
