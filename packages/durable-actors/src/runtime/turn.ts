@@ -180,7 +180,12 @@ export class Turn implements TurnContext {
 
   #kindOf(type: ActorClass): ActorKind {
     for (const kind of this.services.settings.kinds.values()) if (kind.type === type) return kind;
-    throw new ConfigurationError('BAD_ACTOR', `${type?.name} is not one of these durable actors. Add the class to the option actors`);
+    if (typeof type !== 'function')
+      throw new ConfigurationError(
+        'BAD_ACTOR',
+        `the actor class is of type ${typeof type}. Pass the class itself, as in this.send(Order, key)`,
+      );
+    throw new ConfigurationError('BAD_ACTOR', `${type.name} is not one of these durable actors. Add the class to the option actors`);
   }
 
   #post(actor: ActorId, method: string, values: unknown[], delayMs?: number, key?: string): void {
