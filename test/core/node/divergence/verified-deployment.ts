@@ -8,10 +8,12 @@ import { ORIGINAL, type Program, VerifiedList } from './verified-list.js';
 export const IDS = ['a', 'b', 'c'];
 const LONG_DEADLINE = { deadline: 60_000 };
 
-const listWith = (program: Program) =>
+type Settings = Parameters<typeof multiPaxos>[0];
+
+const listWith = (program: Program, settings: Settings) =>
   group(
     'list',
-    multiPaxos(),
+    multiPaxos(settings),
     stateMachine(() => new VerifiedList(program)),
   );
 
@@ -29,9 +31,10 @@ export class Deployment {
     readonly cluster: Topology = colocated(IDS),
     programOf: (id: string) => Program = () => ORIGINAL,
     newcomers: readonly string[] = [],
+    private readonly settings: Settings = {},
   ) {
     const nodes = [...cluster.nodes, ...newcomers];
-    for (const id of nodes) this.#groups.set(id, listWith(programOf(id)));
+    for (const id of nodes) this.#groups.set(id, listWith(programOf(id), settings));
     const logged = (_node: string, level: string, message: string): void => {
       if (level !== 'info') this.logged.push(message);
     };
@@ -100,7 +103,7 @@ export class Deployment {
   deploy(program: Program, ids = this.cluster.nodes): void {
     for (const id of ids) if (this.world.up.includes(id)) this.world.crash(id);
     for (const id of ids) {
-      this.#groups.set(id, listWith(program));
+      this.#groups.set(id, listWith(program, this.settings));
       this.world.restart(id);
     }
     expect(this.world.runUntil(() => this.world.up.every((id) => this.world.host(id).running), 20_000, 0.1)).toBe(true);

@@ -17,7 +17,14 @@ export class VerifiedList implements StateMachine<string, string | null, null, s
   #end = 0;
 
   readonly verification = { end: () => this.#end, checksum: () => this.#checksum, slotDigest: () => this.#checksum };
-  readonly repair = { damage: () => undefined, setAside: () => {}, scan: () => undefined };
+  readonly repair = {
+    damage: () => undefined,
+    setAside: () => {},
+    scan: () => {
+      const contents = this.digest();
+      return { step: () => contents, close: () => {} };
+    },
+  };
 
   constructor(private readonly program: Program) {}
 

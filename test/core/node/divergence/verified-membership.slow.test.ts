@@ -1,5 +1,8 @@
 import { colocated, type Node } from '@synod/core';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { DivergenceDetector } from '../../../../packages/core/src/consensus/multi-paxos/features/divergence/divergence-detector.js';
+import { ContentAudit } from '../../../../packages/core/src/consensus/multi-paxos/features/divergence/periodic-hash-comparison.js';
+import { Donor } from '../../../../packages/core/src/consensus/multi-paxos/snapshots/catch-up-server.js';
 import { follow } from '../../../support/follow.js';
 import { seeds } from '../../../support/tier.js';
 import { Deployment, IDS } from './verified-deployment.js';
@@ -43,6 +46,36 @@ describe.each(seeds(8))('a new majority with a changed program undoes no acknowl
     writeWithout(deployment, ['c']);
     deployment.world.wipe('b');
     changeAndDeploy(deployment, { replace: ['b'] }, delayMs);
+    expect(deployment.missing()).toEqual([[], [], []]);
+  });
+});
+
+describe('two overruled nodes do not outvote the only one with the acknowledged writes', () => {
+  test.each(['digests', 'content hashes'])('with their %s', (evidence) => {
+    onTestFinished(() => void vi.restoreAllMocks());
+    const settings = evidence === 'digests' ? {} : { compareInterval: 1000 };
+    if (evidence !== 'digests') vi.spyOn(DivergenceDetector.prototype, 'onDigests').mockImplementation(() => {});
+    const received = vi.spyOn(ContentAudit.prototype, 'received');
+    const deployment = new Deployment(1, colocated([...IDS, 'd', 'e']), () => ORIGINAL, [], settings);
+    const { world } = deployment;
+    for (let i = 0; i < 2; i++) {
+      writeWithout(deployment, ['b', 'c']);
+      world.runFor(1000);
+    }
+    for (const id of ['d', 'e']) world.crash(id);
+    // Stall snapshot transfers, so that both repairs overlap.
+    const stalled = vi.spyOn(Donor.prototype, 'send').mockImplementation(() => {});
+    follow(deployment.node('a').members.change$({ remove: ['d', 'e'] }));
+    deployment.deploy(SKIPPING, ['b', 'c']);
+    world.runFor(8000);
+    if (evidence !== 'digests') {
+      // The hashes that both nodes sent before their repairs arrive late.
+      const [latest] = received.mock.calls.findLast(([, node]) => node === 'a') ?? expect.unreachable();
+      for (const audit of new Set(received.mock.contexts as ContentAudit[]))
+        for (const node of ['b', 'c']) audit.received({ ...latest, digest: 'wrong' }, node);
+    }
+    expect(IDS.map((id) => deployment.node(id).status().groups.list?.health?.state)).toEqual(['serving', 'repairing', 'repairing']);
+    stalled.mockRestore();
     expect(deployment.missing()).toEqual([[], [], []]);
   });
 });

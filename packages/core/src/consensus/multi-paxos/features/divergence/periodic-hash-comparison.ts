@@ -39,6 +39,8 @@ export class ContentAudit {
     private readonly intervalMs: number,
     private readonly replica: Replica,
     private readonly repair: Pick<Repair, 'checkDamage'>,
+    /** Calls `count` if these voters may outvote this replica. */
+    private readonly admitVote: (voters: readonly string[], count: () => void) => void,
   ) {
     this.#period = this.#currentPeriod;
     this.#idleCheckSlot = replica.next;
@@ -116,7 +118,8 @@ export class ContentAudit {
       if (reporters.length === learners.length) this.#warn(reporters, at);
     } else if (digestOf(majority[0] as string) !== own) {
       const reason = `the contents of this node diverged from those of ${majority.join(' and ')} at slot ${at}`;
-      this.replica.health.report({ kind: 'confirmed', cause: 'outvoted', slot: at, reason, donors: majority });
+      const evidence = { kind: 'confirmed', cause: 'outvoted', slot: at, reason, donors: majority } as const;
+      this.admitVote(majority, () => this.replica.health.report(evidence));
     }
   }
 

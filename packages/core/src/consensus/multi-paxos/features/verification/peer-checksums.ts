@@ -31,6 +31,11 @@ export class PeerChecksums {
     return this.report !== undefined && (this.report.recorded?.next ?? 0) < end;
   }
 
+  /** The position up to which the peer is known to hold the acknowledged writes, if this replica has verified that position. */
+  get heldEnd(): number {
+    return Math.max(this.agreedEnd, this.report?.verifiedEnd ?? 0);
+  }
+
   markLegacy(): void {
     this.reset();
     this.report = undefined;

@@ -31,6 +31,14 @@ interface WithheldReply {
   readonly needs: number;
 }
 
+/** Another detector's finding that a majority contradicts this replica. */
+interface Vote {
+  readonly voters: readonly string[];
+  /** The position up to which the voters must hold the verified writes. */
+  readonly needs: number;
+  readonly count: () => void;
+}
+
 /** The callbacks of the learner that owns the verifier. */
 export interface VerifierHost {
   /** Returns true while the state was installed from another node and is not in a durable snapshot yet. */
@@ -51,6 +59,8 @@ export class WriteVerifier {
   readonly #formerPeers = new Map<string, PeerChecksums>();
   readonly #startedAt: number;
   #withheld: WithheldReply[] = [];
+  /** The latest vote against this replica, while it waits for the reports of its voters. */
+  #vote: Vote | undefined;
   /** The position of the state that was recovered or installed. Which commands produced it is unknown, so it needs verification. */
   #loadedEnd: number;
   /** The latest durable position of this replica, as reported to the peers. */
@@ -90,13 +100,26 @@ export class WriteVerifier {
     return this.#log.records;
   }
 
-  /** True while this replica differs from the others, and this class has yet to decide which state is right. */
-  get isDeciding(): boolean {
-    const peers = this.#others.map((node) => this.#peer(node));
-    // A peer under repair no longer counts as differing, but the divergence detector still has its digests.
-    const isPeerOverruled =
-      peers.some(({ report }) => report?.standing === 'repairing') && peers.some(({ differsAt }) => differsAt !== undefined);
-    return (this.#isOutnumbered || isPeerOverruled) && !peers.some(({ isLegacy }) => isLegacy);
+  /**
+   * Calls `count` for another detector's vote against this replica, once all `voters` are known to hold the writes that it has verified.
+   * Any other vote may be stale, and would replace acknowledged writes. It is dropped, and the checksums decide. (`RULES.md` §4.10, rule 9)
+   */
+  admitVote(voters: readonly string[], count: () => void): void {
+    if (this.#standing === 'waived' || this.#others.some((node) => this.#peer(node).isLegacy)) return count();
+    const vote = { voters, needs: Math.min(this.#verifiedEnd, this.#requiredEnd), count };
+    this.#vote = vote;
+    this.#decideVote();
+    if (this.#vote === vote) this.#sendToPeers(REPORT_REQUEST);
+  }
+
+  #decideVote(): void {
+    if (this.#vote === undefined) return;
+    const { voters, needs, count } = this.#vote;
+    const peers = voters.map((node) => this.#peers.get(node));
+    const isStale = this.#isOutnumbered || peers.some((peer) => peer?.report?.standing === 'repairing');
+    if (!isStale && !peers.every((peer) => (peer?.heldEnd ?? 0) >= needs)) return;
+    this.#vote = undefined;
+    if (!isStale) count();
   }
 
   /**
@@ -146,6 +169,7 @@ export class WriteVerifier {
   /** Drops the checksums and the withheld replies, because they belong to an obsolete state. Proposers retry. */
   #discard(standing: Standing): void {
     this.#withheld = [];
+    this.#vote = undefined;
     this.#formerPeers.clear();
     this.#log.clear();
     this.#forgetComparisons(standing);
@@ -239,6 +263,7 @@ export class WriteVerifier {
     }
     if (this.isVerified(this.replica.next)) this.#waitingSince = undefined;
     else this.#waitingSince ??= this.context.now();
+    this.#decideVote();
     if (this.#isTimerRunning || !this.#needsReports) return;
     this.#isTimerRunning = true;
     this.effects.startTimer('verification', this.retryMs, { kind: 'verificationTimer' });
