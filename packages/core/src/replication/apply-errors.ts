@@ -74,6 +74,14 @@ export const replayFailedError = (where: string, cause: unknown): ApplyError =>
     { cause },
   );
 
+/** Builds the error for a command that the log lets stand, but that throws on every replica. */
+export const threwEverywhereError = (where: string, cause: unknown): ApplyError =>
+  new ApplyError(
+    'APPLY_FAILED',
+    `the state machine threw at ${where}: ${formatThrown(cause)} The log records that this command takes effect, but it now throws on every replica. Start one node with a larger stack, more memory or a fixed program: the others then copy its state. The data is unchanged`,
+    { cause },
+  );
+
 /** Builds the error that stops a replica whose state machine threw on a command that other replicas executed successfully. */
 export const threwAloneError = (where: string, cause: unknown): ApplyError =>
   new ApplyError(

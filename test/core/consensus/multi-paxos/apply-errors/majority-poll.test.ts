@@ -129,6 +129,28 @@ describe('a batch that one replica has executed', () => {
     expect(listed(t.runFor(1000), ...ALL)).toEqual(['bad y', 'bad y', 'bad y']);
   });
 
+  /** Lets the log uphold a batch that only A has executed, while B and C get no snapshot. */
+  const upheld = (): ScriptedCluster => {
+    const t = throwingOn('B', 'C').mute('*→*', 'snapshotFragment');
+    t.submit('A', 'bad');
+    expect(healthOf(t.runFor(2000), 'B')).toMatchObject({ state: 'repairing', cause: 'threw' });
+    return t;
+  };
+
+  test('stops a node if it later throws everywhere, and stands once one node executes it again', () => {
+    const t = upheld();
+    restartAll(t, ...ALL);
+    const message = expect.stringContaining('throws on every replica');
+    expect(() => t.runFor(15_000)).toThrow(expect.objectContaining({ code: 'APPLY_FAILED', message }));
+    restartAll(t, 'A', 'B');
+    expect(listed(t.runFor(5000), ...ALL)).toEqual(['bad', 'bad', 'bad']);
+  });
+
+  test('stops no node while the replica that executed it is down', () => {
+    const t = upheld().crash('A').heal().runFor(15_000, 'B', 'C');
+    expect(listed(t.start('A').runFor(5000), ...ALL)).toEqual(['bad', 'bad', 'bad']);
+  });
+
   test('stops a replica that needs a copy for the third time', () => {
     const t = throwingOn('C');
     const submit = (): unknown => [t.submit('A', 'bad'), t.runFor(2000)];

@@ -17,6 +17,7 @@ import { recordOf, unknownRecord } from '../../storage-records.js';
 import { ThrowAgreement, type ThrowRecords, UPGRADE_ADVICE } from '../legacy/throw-agreement.js';
 import type { Roster } from '../members/membership-view.js';
 import type { Found, HasExecuted, MultiPaxosMessage, ThrowsAt } from '../messages.js';
+import { DonorWait } from './donor-wait.js';
 import { MajorityPoll } from './majority-poll.js';
 import type { PollContext, ThrowingBatch, ThrowPoll } from './throw-poll.js';
 
@@ -67,6 +68,8 @@ export class ApplyErrorHandler {
   /** Maps the slot of each batch that may have a verdict to the last slot that may hold it. */
   readonly #markSlots = new Map<number, number>();
   #paused: PausedBatch | undefined;
+  /** Present while this replica needs another's state, because it cannot execute the next batch as the log has decided. */
+  #donorWait: DonorWait | undefined;
   /** The last batch for which a verdict was found. A replica that has executed all slots below `agreedFrom` is known to agree with it. */
   #verdict: { readonly slot: number; readonly skipped: ReadonlySet<number> | undefined; readonly agreedFrom: number } | undefined;
   /** The first slot that this learner has executed itself since it started. The effects of lower slots came from a snapshot. */
@@ -107,6 +110,7 @@ export class ApplyErrorHandler {
   /** Ends any pause, because a snapshot from another learner has replaced the state. */
   installed(): void {
     this.#firstExecutedSlot = this.replica.next;
+    this.#donorWait = undefined;
     for (const slot of this.#markSlots.keys()) if (slot < this.replica.next) this.#markSlots.delete(slot);
     this.#unpause();
   }
@@ -160,10 +164,17 @@ export class ApplyErrorHandler {
   }
 
   /** Reports that this replica cannot execute the next batch as the log has decided, so that it needs the state of one that can. */
-  #repair({ cause, slot, reason, where, threw }: ThrowingBatch): void {
+  #repair(batch: ThrowingBatch): void {
+    const { cause, slot, reason, where, threw } = batch;
+    this.#donorWait = new DonorWait(this.#shared, batch);
     const donors = this.replica.rules.throwsAreResults ? this.roster.learners.filter((node) => node !== this.context.self.node) : [];
     const next = this.#verdict?.slot === slot ? this.#verdict.agreedFrom : slot + 1;
     this.replica.health.report({ kind: 'confirmed', cause, slot, reason, donors, next, error: threwAloneError(where, threw[0].cause) });
+  }
+
+  /** Timer handler during a repair: stops the node if no replica can execute the next batch. */
+  checkDonors(): void {
+    this.#donorWait?.check();
   }
 
   /** Timer handler: repeats the request for a verdict. */
@@ -180,6 +191,7 @@ export class ApplyErrorHandler {
   throwsAt(report: ThrowsAt, node: string): void {
     const { slot } = report;
     const { next, passed, health, rules } = this.replica;
+    if (report.commands.length === 0) return this.#donorWait?.peerWaits(slot, node);
     if (slot === next) return this.#paused?.poll?.throwsAt(report, node);
     // In older formats this report stops the sender, so it must not rest on a snapshot.
     const isKnown = rules.throwsAreResults || slot >= this.#firstExecutedSlot;
