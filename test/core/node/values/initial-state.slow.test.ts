@@ -114,6 +114,45 @@ test('if the first leader fails before its whole initial value is chosen, the ne
   for (const id of cluster.running) expect(await cluster.settle(client(id).id())).toBe(results[0]);
 });
 
+test.each([
+  ['barrier', 0, 1],
+  ['entry for a gap', 1, 0],
+])("a third leader that finds only the second one's %s starts the log with an initial value", async (_, foundSlot, survivingSlot) => {
+  const ids = ['a', 'b', 'c', 'd', 'e'];
+  let leaders = 0;
+  // The first leader's proposal reaches only `witness`, and the second one's for `survivingSlot` is the only one that reaches a majority.
+  let witness: string | undefined;
+  const lossy = phase2((leader) => {
+    const slot = [foundSlot, survivingSlot][leaders++];
+    return new (class extends Proposals {
+      override deliver(nodes: readonly string[], accept: Accept): void {
+        if (slot === undefined) return super.deliver(nodes, accept);
+        witness ??= ids.find((id) => id !== leader.context.self.node);
+        const entry = accept.entries[slot - accept.first];
+        const receivers = slot === foundSlot ? [witness as string] : nodes;
+        if (entry !== undefined) super.deliver(receivers, { ...accept, first: slot, entries: [entry] });
+      }
+    })(leader);
+  });
+  const programs = Object.fromEntries(ids.map((id) => [id, programWith(id, multiPaxos(), 'x'.repeat(300_000), lossy)]));
+  const cluster = new VirtualCluster({ topology: colocated(ids), parts: (id) => [programs[id] as never] }).startAll();
+  const first = cluster.leader();
+  // With two nodes down, the second leader needs the promise of the witness.
+  const absent = ids.findLast((id) => id !== first && id !== witness) as string;
+  cluster.crash(first, absent).runUntil(() => leaders === 2);
+  cluster.run(200).crash(...cluster.running);
+  const rest = ids.filter((id) => id !== witness);
+  cluster.startAll(rest);
+  const reads = rest.map((id) =>
+    cluster
+      .node(id)
+      .of(programs[id] as ReturnType<typeof programWith>)
+      .id(undefined, { deadline: 60_000 }),
+  );
+  expect(new Set(await cluster.settle(Promise.all(reads))).size).toBe(1);
+  expect(cluster.node(first).status().groups.replicated).toMatchObject({ format: 10 });
+});
+
 test.each(['upgrade', 'changeMembers'] as const)('%s() during the first election does not displace the initial value', async (call) => {
   // The leader of a new log waits for the last node to announce its newest version.
   const programs = { a: programWith('a').next({}), b: programWith('b').next({}), c: programWith('c').next({}) };

@@ -8,7 +8,7 @@ import {
   GIVEN_UP_FORMAT,
   VERSIONS_FORMAT,
 } from '../../../../replication/log/entry.js';
-import { type InitialSnapshot, initialStateEntries } from '../../../../replication/log/initial-state.js';
+import { type InitialSnapshot, initialPartOf, initialStateEntries } from '../../../../replication/log/initial-state.js';
 import { ballotName } from '../../../ballot.js';
 import { MESSAGE_CHUNK_BYTES } from '../../message-size-limits.js';
 import type { LearnerState } from '../../messages.js';
@@ -37,6 +37,10 @@ export class Barrier {
   #firstFormat: FirstFormat | undefined;
   /** The slot after this leader's last part of the initial state; 0 if it has proposed none. */
   #initialStateEnd = 0;
+  /** True if phase 1 found nothing but parts of an initial state. */
+  readonly #foundOnlyInitialState: boolean;
+  /** True while this leader's first entry waits until the recovered parts of the initial state are chosen. */
+  #isDeferred = false;
 
   /**
    * `learner` is the local learner's state, and `found` holds the entries that phase 1 recovered. They determine the log format to start
@@ -53,15 +57,23 @@ export class Barrier {
   ) {
     // Avoid spreading into `Math.max`: after a long outage there may be more entries than a call takes arguments.
     this.#format = found.reduce((newest, entry) => Math.max(newest, formatFound(entry)), learner.format);
+    this.#foundOnlyInitialState = found.length > 0 && found.every((entry) => initialPartOf(entry) !== undefined);
   }
 
   /**
    * Proposes the entries that phase 1 recovered, which end before slot `end`, and then this leader's first own entry (the barrier) in that
-   * slot. In an empty log, the barrier may first wait for a format to be negotiated.
+   * slot. In an empty log, the barrier may first wait for a format to be negotiated, and in a new log for its initial state.
    */
   proposeAfter(recovered: readonly Entry[], end: number): void {
     const { context, options } = this.leader;
     this.#slot = end;
+    if (this.#foundOnlyInitialState && recovered.length === end) {
+      // Propose only parts until they are chosen, even in the gaps. A later leader that found a no-op or a plain barrier alone would continue
+      // a log without an initial state. A repeated part has no effect.
+      const part = recovered.find(({ type }) => type === EntryType.Barrier) as Entry;
+      this.#isDeferred = true;
+      return this.phase2.propose(recovered.map((entry) => (entry.type === EntryType.Barrier ? entry : part)));
+    }
     // Negotiate the format only for an empty log. Any existing entry, even in a log without commands, was written by a release that nodes
     // may be downgraded to.
     if (end === 0 && this.#format < options.format) this.#firstFormat = new FirstFormat(context, this.nodeInfo, options);
@@ -77,7 +89,7 @@ export class Barrier {
    * then, or a later leader could find that entry without the initial state.
    */
   get isWaiting(): boolean {
-    return this.#firstFormat !== undefined || this.phase2.commit < this.#initialStateEnd;
+    return this.#firstFormat !== undefined || this.#isDeferred || this.phase2.commit < this.#initialStateEnd;
   }
 
   /** True once this leader's first own entry (the barrier) is chosen, so that everything an earlier leader may have chosen is known. */
@@ -117,9 +129,10 @@ export class Barrier {
 
   /**
    * Starts a new log with the newest format that all acceptors and learners support, and the newest state machine version that all learners
-   * support.
+   * support. If an earlier leader has started it, proposes this leader's first entry once the recovered parts are chosen.
    */
   chooseFormat({ common, allAgree }: Pick<VersionTracker, 'common' | 'allAgree'>): void {
+    if (this.#isDeferred && this.phase2.commit >= this.#slot) return this.#propose();
     const { placement } = this.leader;
     const format = this.#firstFormat?.choose(placement.acceptors, placement.learners, allAgree);
     if (format === undefined) return;
@@ -149,6 +162,7 @@ export class Barrier {
 
   #propose(entries: readonly Entry[] = [this.#entry()]): void {
     this.#firstFormat = undefined;
+    this.#isDeferred = false;
     this.phase2.propose(entries);
     this.backlog.resume();
   }
