@@ -1,4 +1,4 @@
-import { colocated, entries, group, multiPaxos, replicated, state } from '@synod/core';
+import { colocated, entries, group, multiPaxos, replicated, type StateMachinePart, state } from '@synod/core';
 import { type Accept, Proposals, phase2 } from '@synod/core/multi-paxos';
 import { calm } from '@synod/core/simulation';
 import { epaxos } from '@synod/epaxos';
@@ -8,6 +8,7 @@ import { describe, expect, test } from 'vitest';
 import { VirtualCluster } from '../../../support/virtual-cluster.js';
 
 type Protocol = ReturnType<typeof multiPaxos>;
+type Machine = StateMachinePart<unknown, string, unknown, number>;
 
 /** A program whose `initial` is different for each `id`. */
 const programWith = (id: string, protocol: Protocol = multiPaxos(), padding = '', ...parts: ReturnType<typeof phase2>[]) =>
@@ -151,6 +152,45 @@ test.each([
   );
   expect(new Set(await cluster.settle(Promise.all(reads))).size).toBe(1);
   expect(cluster.node(first).status().groups.replicated).toMatchObject({ format: 10 });
+});
+
+describe.each([
+  ['EPaxos', (machine: Machine) => epaxos(machine, undefined, { commandBytes: 4096 })],
+  ['Speculative Paxos', (machine: Machine) => speculativePaxos(machine, { commandBytes: 4096 })],
+])('with %s, an initial value that exceeds commandBytes', (_, protocolOf) => {
+  const groupOf = (id: string) => {
+    const shared = { at: new Date(0), bytes: Uint8Array.of(1), nothing: undefined };
+    const initial = { id, visits: 0, tags: new Map([[1n, new Set([shared])]]), shared, padding: 'x'.repeat(5000) };
+    return group('visits', protocolOf(state({ initial, apply: (value) => `${value.id} ${++value.visits}`, read: () => 0 })));
+  };
+
+  test('works if all nodes have the same, and stops a node that replays its log with another', async () => {
+    const visits = groupOf('same');
+    const cluster = new VirtualCluster({ parts: [visits], network: calm, mayFail: true }).startAll();
+    const visit = (id: string) => cluster.settle(cluster.node(id).of(visits).submit(null, { deadline: 60_000 }));
+    expect(await visit('a')).toBe('same 1');
+    cluster.run(1000).crash('a', 'b', 'c').startAll();
+    expect([await visit('b'), cluster.failures, cluster.log]).toEqual(['same 2', [], []]);
+    const restart = (): never => {
+      cluster.restart('c', { parts: [groupOf('edited')] });
+      throw cluster.run(2000).failures[0];
+    };
+    expect(restart).toThrow(/"initial" of this node differs/);
+  });
+
+  test('gives no results from different values', async () => {
+    const groups = { a: groupOf('a'), b: groupOf('b'), c: groupOf('c') };
+    const cluster = new VirtualCluster({ parts: (id) => [groups[id as 'a']], network: calm, mayFail: true }).startAll();
+    const calls = cluster.running.map((id) =>
+      cluster
+        .node(id)
+        .of(groups[id as 'a'])
+        .submit(null, { deadline: 10_000 }),
+    );
+    const results = (await cluster.settle(Promise.allSettled(calls))).flatMap((call) => (call.status === 'fulfilled' ? [call.value] : []));
+    expect(new Set(results.map((result) => String(result)[0])).size).toBeLessThan(2);
+    expect(cluster.failures).toContainEqual(expect.objectContaining({ code: 'APPLY_FAILED' }));
+  });
 });
 
 test.each(['upgrade', 'changeMembers'] as const)('%s() during the first election does not displace the initial value', async (call) => {
