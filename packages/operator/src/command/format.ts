@@ -8,7 +8,7 @@ export const HANGS = 'the process accepts connections, but does not respond: it 
 
 /** Advice for a hung process. */
 export const HUNG_PROCESS_ADVICE =
-  'If it stays busy, a command may never finish: kill and restart the node. After hanging twice at the same command, the node quarantines it';
+  'If it stays busy, a command may never finish: kill and restart the node. After hanging three times at the same command, the node quarantines it';
 
 /** A few words for each cause of an outage, for tables. */
 export const CAUSE_LABELS: Readonly<Record<OutageCause, string>> = {

@@ -31,7 +31,7 @@ export interface Steps {
    */
   readonly finish: At;
   /**
-   * A replica stops executing the log at the failing batch (quarantine). It does so when it restarts after crashing in the batch twice, or
+   * A replica stops executing the log at the failing batch (quarantine). It does so after two replays have crashed in the batch, or
    * when the batch throws after a crash and too few replicas qualify to cancel it with a log entry.
    */
   readonly quarantine: At;

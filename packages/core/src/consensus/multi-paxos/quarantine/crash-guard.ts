@@ -25,8 +25,9 @@ const RETRY_AFTER_MS = 60_000;
 
 /**
  * Crash-loop protection: finds a poison batch that kills or hangs the node, and quarantines it. When replaying a batch that has no stored
- * digest to show that it once finished, the learner first records its slot on disk. If the node dies there twice, the next start does not
- * execute that slot. Batches chosen after startup are not recorded, so normal operation has no overhead. (`RULES.md` §4.9)
+ * digest to show that it once finished, the learner first records its slot on disk. If two such replays die there, the next start does not
+ * execute that slot. Batches chosen after startup are not recorded, so normal operation has no overhead. Counting the first execution, a node
+ * therefore dies three times before the quarantine. (`RULES.md` §4.9)
  */
 export class CrashGuard {
   readonly #lock: AttemptLock;
@@ -64,8 +65,8 @@ export class CrashGuard {
   #quietUntil: number | undefined;
 
   /**
-   * Loads the previous run's record of which batch it was executing, and quarantines that batch if it has failed twice. Throws
-   * `MalformedError`.
+   * Loads the previous run's record of which batch it was executing, and quarantines that batch if two replays of it failed.
+   * Throws `MalformedError`.
    */
   constructor(
     private readonly context: Pick<ActorContext, 'self' | 'recovered' | 'now' | 'random' | 'shared'>,
