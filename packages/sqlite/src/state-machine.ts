@@ -79,6 +79,7 @@ export class SqliteMachine<Db extends Database = Database, Command extends objec
       isBusy: () => this.#db?.isLentToCheckpointer === true || this.#pauseMs > 0,
       stalled: () => this.#stallReason,
       discard: () => this.#db?.discard(),
+      isRelocatable: () => true,
       bytes: () => this.database.bytes,
       close: () => {
         onDisk.close();

@@ -1,4 +1,4 @@
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   group,
@@ -162,6 +162,29 @@ test('a machine that chooses a new path can be read and restored, as in earlier 
   const next = await startNode({ ...ALONE, name: 'restored' }, memoryTransport(new MemoryNetwork()), storage, restored);
   onTestFinished(() => next.stop());
   expect(await next.of(restored).submit(1, LONG_DEADLINE)).toBe(6);
+});
+
+test('a machine whose checkpoint holds an absolute path can be restored', async () => {
+  class WithPath extends FileCounter {
+    override readonly onDisk = { checkpoint: () => [Buffer.from(`at ${this.directory}`)], saved() {}, bytes: () => 1, close() {} };
+
+    override restore([chunk = new Uint8Array()]: Iterable<Uint8Array>): void {
+      const [, path] = /^at (.*)/.exec(Buffer.from(chunk).toString()) ?? [];
+      super.restore(path === undefined ? [chunk] : [readFileSync(join(path, 'counter.json'))]);
+    }
+  }
+  const counter = group(
+    'counter',
+    quickPaxos(),
+    stateMachine(({ directory }) => new WithPath(directory)),
+  );
+  const node = await startAlone(memoryStorage(), counter);
+  await node.of(counter).submit(5, LONG_DEADLINE);
+  const [options, directory] = [{ ...ALONE, name: 'restored' }, await newDirectory()];
+  await restoreNode(options, [await backupOf(node)], fileStorage({ directory }), counter);
+  const next = await startNode(options, memoryTransport(new MemoryNetwork()), fileStorage({ directory }), counter);
+  onTestFinished(() => next.stop());
+  expect(await next.of(counter).submit(1, LONG_DEADLINE)).toBe(6);
 });
 
 test('combinations that would lose the files are refused at startup', async () => {

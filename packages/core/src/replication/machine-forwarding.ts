@@ -80,6 +80,7 @@ export const wrapOnDisk = (target: () => StateMachine, overrides: Partial<StateO
     isBusy: () => disk().isBusy?.() ?? false,
     stalled: () => disk().stalled?.(),
     discard: () => disk().discard?.(),
+    isRelocatable: () => disk().isRelocatable?.() ?? false,
     bytes: () => disk().bytes(),
     close: () => disk().close(),
     ...overrides,

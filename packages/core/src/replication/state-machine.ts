@@ -62,6 +62,11 @@ export interface StateOnDisk {
    * `close` follows.
    */
   discard?(): void;
+  /**
+   * Returns true if the files and their checkpoint stay valid when the directory is renamed, because they contain no absolute path.
+   * `restoreNode` then moves the files into place. Otherwise it stores a snapshot, which the new node loads into memory at its first start.
+   */
+  isRelocatable?(): boolean;
   /** Returns the size of the whole state in bytes. */
   bytes(): number;
   /**

@@ -93,7 +93,9 @@ const restore = async (
     onReading: (reading) => onProgress({ reading }),
   });
   const { groups: _, machines, ...origin } = recovered;
-  const staged = new Map([...machines].flatMap(([group, { onDisk }]) => (onDisk && staging.has(group) ? [[group, onDisk] as const] : [])));
+  const staged = new Map(
+    [...machines].flatMap(([group, { onDisk }]) => (staging.has(group) && onDisk?.isRelocatable?.() ? [[group, onDisk] as const] : [])),
+  );
   const checkpoints = checkpointsOf(recovered.groups, staged, (role) => cluster.plays(self, role), self);
   const summary: Restored = {
     ...origin,
