@@ -2,6 +2,8 @@
 const QUOTED = /'(?:[^']|'')*'|"(?:[^"]|"")*"|`(?:[^`]|``)*`|\[[^\]]*\]|--.*|\/\*[\s\S]*?(?:\*\/|$)/g;
 const PARAMETER = /\?(\d*)|(?:[@:]|(?<![\w$\P{ASCII}])\$)([\w$\P{ASCII}]+)/gu;
 
+const TOKEN = new RegExp(`(${QUOTED.source}|[\\w$\\u0080-\\uffff]+)(\\s*\\()?`, 'g');
+
 const isComment = (found: string): boolean => /^[-/]/.test(found);
 
 export const stripComments = (sql: string): string => sql.replace(QUOTED, (found) => (isComment(found) ? ' ' : found));
@@ -29,6 +31,11 @@ export const withoutQuotes = (text: string): string => text.replace(/["'`[\]]/g,
 
 /** Removes the quotation marks around identifiers that are a single word. String literals are unchanged. */
 export const unquoteIdentifiers = (sql: string): string => sql.replace(QUOTED, (found) => /^["`[](\w+).$/.exec(found)?.[1] ?? found);
+
+/** Yields each word or quoted text that a parenthesis follows, as in a function call. The SQL must have no comments. */
+export function* namesBeforeParenthesis(sql: string): Generator<{ readonly name: string; readonly index: number }> {
+  for (const { 1: token = '', 2: parenthesis, index } of sql.matchAll(TOKEN)) if (parenthesis) yield { name: withoutQuotes(token), index };
+}
 
 /** Quotes a name as an SQL identifier. */
 export const quoteIdentifier = (name: string): string => `"${name.replaceAll('"', '""')}"`;

@@ -38,6 +38,9 @@ const REFUSED: Readonly<Record<string, readonly string[]>> = {
     'CREATE TABLE t (a DEFAULT (sqlite_version()))',
     'CREATE VIEW v AS SELECT sqlite_source_id()',
     'CREATE TRIGGER t AFTER UPDATE OF name ON items BEGIN SELECT sqlite_version(); END',
+    'CREATE TRIGGER t AFTER INSERT ON items BEGIN SELECT id FROM (SELECT id, sqlite_version() AS unused FROM items); END',
+    'CREATE TRIGGER t AFTER INSERT ON items BEGIN INSERT INTO created_later VALUES (sqlite_version()); END',
+    'CREATE VIEW v AS SELECT id FROM (SELECT id, "sqlite_version"/**/() AS unused FROM items)',
     'DELETE FROM items LIMIT 1',
     'ALTER TABLE items ALTER name SET NOT NULL',
   ],
@@ -76,6 +79,17 @@ test.each([true, false])(
     expect(await contents()).toEqual(before);
   },
 );
+
+test('a table or a string with the name of a non-portable function is accepted', async () => {
+  const db = (await startVirtual([shop])).node('a').of(shop);
+  await db.batch([
+    'CREATE TABLE source (id)',
+    'CREATE TABLE optimize (id PRIMARY KEY, parent REFERENCES optimize (id))',
+    `CREATE TRIGGER t AFTER INSERT ON source BEGIN INSERT INTO "optimize"(id) VALUES ('sqlite_version()'); END`,
+    'WITH sqlite_version(id) AS (SELECT 1) INSERT INTO source SELECT id FROM sqlite_version',
+  ]);
+  expect((await db.execute('SELECT id FROM optimize')).values).toEqual([['sqlite_version()']]);
+});
 
 test.each([
   ['SELECT count(*) FROM t a, t b', true],

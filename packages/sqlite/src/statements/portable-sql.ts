@@ -1,7 +1,7 @@
 import type { Connection } from '../driver-types.js';
 import { connect } from '../load-driver.js';
-import { sqliteError } from '../result-codes.js';
-import { blankCommentsAndQuoted, stripCommentsAndQuoted } from '../sql-text.js';
+import { isLocalFailure, sqliteError } from '../result-codes.js';
+import { namesBeforeParenthesis, stripComments, stripCommentsAndQuoted } from '../sql-text.js';
 import type { Bytecode } from './bytecode.js';
 
 /** The functions of SQLite 3.50, the oldest supported version, that both drivers have and whose results depend only on the data. */
@@ -71,16 +71,22 @@ export const nonPortablePartIn = (code: Bytecode, includes: (name: string) => bo
 };
 
 /**
- * Returns a function that another node's SQLite may lack, even if the optimizer removes its call from the bytecode, as it does for an unused
- * column. That node could not prepare the statement. Renaming each candidate makes SQLite report whether it is a function or a table.
+ * Returns a function that another node's SQLite may lack, even if its call is not in the bytecode, as in an unused column or the body of a
+ * trigger or view. That node could not prepare the statement or its uses. SQLite's parser tells a function from a table or a type of the
+ * same name, because it accepts a unary plus only before an expression.
  */
 export const nonPortableCallIn = (db: Connection, sql: string): string | undefined => {
-  for (const { 1: name = '', index } of blankCommentsAndQuoted(sql).matchAll(/\b(\w+)\s*\(/g))
+  const text = stripComments(sql);
+  for (const { name, index } of namesBeforeParenthesis(text)) {
+    if (!nonPortableFunctions().has(name)) continue;
     try {
-      if (nonPortableFunctions().has(name.toLowerCase())) db.prepare(`${sql.slice(0, index)}_synod_${sql.slice(index)}`);
+      db.prepare(`${text.slice(0, index)}+${text.slice(index)}`);
     } catch (error) {
-      if ((error as Error).message.includes('no such function: _synod_')) return `${name}()`;
+      if (isLocalFailure(error)) throw error;
+      if ((error as Error).message.includes('syntax error')) continue;
     }
+    return `${name}()`;
+  }
   return undefined;
 };
 
