@@ -43,13 +43,14 @@ test('a read that times out is ended, and disturbs no other', async () => {
   await bystander.rollback();
 });
 
-test('more snapshots than processes can be open, each with its own state', async () => {
+test('many snapshots can be open, each with its own state, and the timeout of another does not end them', async () => {
   const { db } = await start();
   const snapshots = [];
   for (let x = 1; x <= 6; x++) {
     await db.execute('DELETE FROM t WHERE x = ?', [x], LONG_DEADLINE);
     snapshots.push(await db.begin(READ_ONLY));
   }
+  await expect(db.transaction((tx) => tx.execute(ENDLESS), { ...READ_ONLY, timeout: 100 })).rejects.toMatchObject({ code: 'SQLITE_ABORT' });
   const minima = await Promise.all(snapshots.map(async (tx) => (await tx.execute('SELECT min(x) FROM t')).values[0]?.[0]));
   expect(minima).toEqual([2, 3, 4, 5, 6, 7]);
   await Promise.all(snapshots.map((tx) => tx.commit()));

@@ -8,8 +8,10 @@ import { ReaderProcess } from './reader-process.js';
 import { RESULT_LIMIT, type ResultLimit, resultTooLargeError } from './result-limit.js';
 import { asTransactionError, decodeArguments, type RawResult } from './values.js';
 
-/** Max number of reader processes of one replica. Each serves one snapshot, except that the newest takes all that find no free one. */
-const MAX_PROCESSES = 4;
+/** Numbers of reader processes of one replica. Up to `eager` start on demand, and further ones only for snapshots that keep waiting. */
+const PROCESSES = { eager: 4, max: 16 };
+/** Interval in ms at which waiting snapshots are checked. At most one further process starts in each. */
+const TICK_MS = 100;
 /** Time in ms after which an unused process ends, unless it is the only one. */
 const IDLE_MS = 30_000;
 
@@ -29,17 +31,31 @@ interface Reader {
   idleTimer?: NodeJS.Timeout;
 }
 
+/** A snapshot that waits for a process. */
+interface Waiter {
+  /** The time from which it accepts a process that holds other snapshots. */
+  readonly sharesAt: number;
+  readonly expiresAt: number;
+  /** Receives the process, or undefined if the wait has ended without one. */
+  resolve(reader: Reader | undefined): void;
+}
+
 const lostSnapshotError = (): Error =>
-  sqliteError('BUSY', `this read shared its process with one that timed out, because more than ${MAX_PROCESSES} were open. Run it again`);
+  sqliteError('BUSY', `this read shared its process with one that timed out, because more than ${PROCESSES.max} were open. Run it again`);
 
 const stoppedError = (): Error => new StoppedError('STOPPED', 'the node has stopped, and its database is closed');
 
 const asBuffer = (value: unknown): unknown =>
   value instanceof Uint8Array ? Buffer.from(value.buffer, value.byteOffset, value.length) : value;
 
-/** The reader processes of one replica, which run its read-only transactions and its long reads. */
+/**
+ * The reader processes of one replica, which run its read-only transactions and its long reads. A timeout kills a process with all its
+ * snapshots, so each snapshot waits for a process of its own. It shares one only as an alternative to failing at its deadline.
+ */
 export class ReaderPool {
   readonly #readers = new Set<Reader>();
+  readonly #waiters = new Set<Waiter>();
+  #ticker: NodeJS.Timeout | undefined;
   #lastId = 0;
   #isClosed = false;
 
@@ -48,16 +64,16 @@ export class ReaderPool {
     const end = performance.now() + deadlineMs;
     db.commitWrites();
     await db.walResetGate?.pass(deadlineMs / 2);
+    const busyError = (): Error => sqliteError('BUSY', `no reader process was free within ${deadlineMs} ms. Read again later`);
     for (;;) {
-      if (this.#isClosed) throw stoppedError();
-      const reader = this.#acquire();
+      const reader = this.#isClosed ? undefined : await this.#acquire(end - deadlineMs / 2, end);
+      if (reader === undefined) throw this.#isClosed ? stoppedError() : busyError();
       const id = ++this.#lastId;
       const snapshot = this.#snapshotIn(reader, id);
       let timer: NodeJS.Timeout | undefined;
       try {
         await new Promise((resolve, reject) => {
-          const expire = (): void => reject(sqliteError('BUSY', `no reader process was free within ${deadlineMs} ms. Read again later`));
-          timer = setTimeout(expire, Math.max(0, end - performance.now()));
+          timer = setTimeout(() => reject(busyError()), Math.max(0, end - performance.now()));
           reader.process.request('open', id, db.path).then(resolve, reject);
         });
         return snapshot;
@@ -74,19 +90,56 @@ export class ReaderPool {
 
   close(): void {
     this.#isClosed = true;
+    for (const waiter of this.#waiters) this.#answer(waiter, undefined);
     for (const { process } of this.#readers) process.kill(stoppedError());
   }
 
-  #acquire(): Reader {
-    const all = [...this.#readers];
-    const reader = all.find(({ snapshots }) => snapshots === 0) ?? all[MAX_PROCESSES - 1] ?? this.#start();
-    clearTimeout(reader.idleTimer);
-    reader.snapshots++;
-    return reader;
+  #acquire(sharesAt: number, expiresAt: number): Promise<Reader | undefined> {
+    return new Promise((resolve) => {
+      this.#waiters.add({ sharesAt, expiresAt, resolve });
+      this.#dispatch();
+      if (this.#waiters.size > 0) this.#ticker ??= setInterval(() => this.#tick(), TICK_MS);
+    });
+  }
+
+  /** Gives free processes to the waiting snapshots, in order of arrival. */
+  #dispatch(): void {
+    for (const waiter of this.#waiters) {
+      const free = [...this.#readers].find(({ snapshots }) => snapshots === 0);
+      if (free === undefined && this.#readers.size >= PROCESSES.eager) return;
+      this.#answer(waiter, free ?? this.#start());
+    }
+  }
+
+  #tick(): void {
+    const now = performance.now();
+    if (this.#readers.size < PROCESSES.max && [...this.#readers].every(({ process }) => process.hasReplied)) this.#start();
+    this.#dispatch();
+    const betweenStatements = [...this.#readers].filter(({ process }) => !process.isBusy);
+    const canShare = this.#readers.size >= PROCESSES.max && betweenStatements.length > 0;
+    for (const waiter of this.#waiters)
+      if (now >= waiter.expiresAt) this.#answer(waiter, undefined);
+      else if (canShare && now >= waiter.sharesAt) this.#answer(waiter, betweenStatements.sort((a, b) => a.snapshots - b.snapshots)[0]);
+  }
+
+  #answer(waiter: Waiter, reader: Reader | undefined): void {
+    if (reader !== undefined) {
+      clearTimeout(reader.idleTimer);
+      reader.snapshots++;
+    }
+    this.#waiters.delete(waiter);
+    waiter.resolve(reader);
+    if (this.#waiters.size > 0) return;
+    clearInterval(this.#ticker);
+    this.#ticker = undefined;
   }
 
   #start(): Reader {
-    const reader: Reader = { process: new ReaderProcess(() => this.#readers.delete(reader)), snapshots: 0 };
+    const onEnd = (): void => {
+      this.#readers.delete(reader);
+      this.#dispatch();
+    };
+    const reader: Reader = { process: new ReaderProcess(onEnd), snapshots: 0 };
     this.#readers.add(reader);
     return reader;
   }
@@ -94,6 +147,7 @@ export class ReaderPool {
   #release(reader: Reader): void {
     if (--reader.snapshots > 0) return;
     reader.idleTimer = setTimeout(() => this.#readers.size > 1 && reader.process.kill(stoppedError()), IDLE_MS).unref();
+    this.#dispatch();
   }
 
   #snapshotIn(reader: Reader, id: number): Snapshot {

@@ -128,6 +128,8 @@ export class ReaderProcess {
   readonly #runtime = canStartProcess() ? startProcess() : startThread();
   readonly #pending: { resolve(value: unknown): void; reject(error: unknown): void }[] = [];
   #endedBy: Error | undefined;
+  /** False while the process is still starting. */
+  hasReplied = false;
 
   constructor(private readonly onEnd: () => void) {
     const fail = (reason: unknown): void =>
@@ -136,6 +138,10 @@ export class ReaderProcess {
       .on('message', (reply: ReaderReply) => this.#onReply(reply))
       .on('error', ({ message }: Error) => fail(message))
       .on('exit', (code: number | null, signal?: string) => fail(signal ?? `exit code ${code}`));
+  }
+
+  get isBusy(): boolean {
+    return this.#pending.length > 0;
   }
 
   request(...task: readonly unknown[]): Promise<unknown> {
@@ -158,6 +164,7 @@ export class ReaderProcess {
   }
 
   #onReply(reply: ReaderReply): void {
+    this.hasReplied = true;
     const request = this.#pending.shift();
     if (this.#pending.length === 0) this.#runtime.hold(false);
     if ('value' in reply) return request?.resolve(reply.value);
