@@ -86,6 +86,15 @@ test('a write through the database from inside a transaction fails at once, and 
   ]);
   expect([mistaken, outside]).toMatchObject([{ reason: { cause: { code: 'SQLITE_MISUSE' } } }, { status: 'fulfilled' }]);
   expect(await db.select({ name: users.name }).from(users)).toEqual([{ name: 'outside' }]);
+
+  await expect(db.transaction(() => db.transaction(async () => {}))).rejects.toMatchObject({ code: 'SQLITE_MISUSE' });
+  const notAwaited = await db.transaction(async () => {
+    const calls = [db.delete(users).execute(), db.transaction((tx) => tx.insert(users).values({ name: 'later' }))];
+    await cluster.sleep(100);
+    return calls;
+  });
+  await Promise.all(notAwaited);
+  expect(await db.select({ name: users.name }).from(users)).toEqual([{ name: 'later' }]);
 });
 
 test('migrations are recognized whatever the text of their record, and refused without a record', async () => {

@@ -135,6 +135,28 @@ describe.each(['on disk', 'in memory'])('a database %s', (where) => {
     expect(await names(db)).toEqual(['first', 'not awaited']);
   });
 
+  test('a write that a transaction starts but does not await runs after it, however long it stays open', async () => {
+    const cluster = await startVirtual([shop], { onDisk: where === 'on disk' });
+    const db = cluster.node('a').of(shop);
+    await db.execute(ITEMS);
+    const audit = async (name: string) => void (await db.execute(ADD, [name]));
+    const later = await db.transaction(async (tx) => {
+      const calls = [db.execute(ADD, ['plain']), audit('wrapped').catch(String), db.transaction((next) => next.execute(ADD, ['nested']))];
+      await cluster.sleep(1000);
+      await tx.execute(ADD, ['first']);
+      return calls;
+    });
+    await Promise.all(later);
+    const awaitedLate = db.transaction(async () => {
+      const stray = audit('late');
+      await cluster.sleep(100);
+      await Promise.all([stray]);
+    });
+    await expect(awaitedLate).rejects.toMatchObject(coded('SQLITE_MISUSE'));
+    await audit('last');
+    expect(await names(db)).toEqual(['first', 'plain', 'wrapped', 'nested', 'last']);
+  });
+
   test('a transaction that reaches its timeout is rolled back, and the next writer proceeds', async () => {
     const db = await started();
     const stuck = db.transaction((tx) => tx.execute(ADD, ['stuck']).then(() => new Promise(() => {})), { timeout: 50 });

@@ -48,8 +48,8 @@ class Connection {
     const started = this.db.begin(options).then((tx) => {
       this.tx = tx;
     });
-    // Newer versions of Kysely await this in a wrapper of the driver.
-    return this.#scope?.enterAfter(started, true) ?? started;
+    // Kysely calls this through `beginTransaction` and a wrapper of the driver, which awaits it in newer versions.
+    return this.#scope?.enterAfter(started, 4, true) ?? started;
   }
 
   async end(how: 'commit' | 'rollback'): Promise<void> {

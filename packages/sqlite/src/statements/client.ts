@@ -1,5 +1,5 @@
 import { ConfigurationError, type LogClient, type QueryOptions } from '@synod/core';
-import { firstValueFrom, timer } from 'rxjs';
+import { firstValueFrom, race, timer } from 'rxjs';
 import { sqliteError } from '../result-codes.js';
 import type {
   ManualSqlTransaction,
@@ -30,6 +30,8 @@ import { Writer, type WriterOptions } from './writer.js';
 const DEFAULT_DEADLINE_MS = 15_000;
 const DEFAULT_TIMEOUT_MS = 5000;
 const LONG_TIMEOUT_MS = 60_000;
+/** Time in ms between the first two checks whether a transaction awaits a write through the database. */
+const STRAY_RECHECK_MS = 50;
 /** Max delay in ms that `setTimeout` supports. */
 const MAX_DELAY_MS = 2 ** 31 - 1;
 
@@ -114,7 +116,11 @@ export class StatementClient implements SqlClient {
   async #transaction<T>(run: (tx: SqlTransaction) => T | Promise<T>, options: SqlTransactionOptions, skipsKeyCheck: boolean): Promise<T> {
     const { execute, commit, rollback, outcome } = await this.#begin(options, skipsKeyCheck);
     const scope = options.readOnly === true ? undefined : new TransactionScope(this);
-    const result = scope?.enterAfter(Promise.resolve()).then(() => run({ execute })) ?? (async () => run({ execute }))();
+    const result = (async () => {
+      if (scope !== undefined) await scope.enterAfter(Promise.resolve(), 1);
+      // This `await` keeps the function in async stack traces, where the scope looks for it.
+      return await run({ execute });
+    })();
     if (scope !== undefined) Promise.race([result, outcome]).then(scope.close, scope.close);
     result.then(commit, rollback);
     return outcome as Promise<T>;
@@ -198,20 +204,23 @@ export class StatementClient implements SqlClient {
   }
 
   /**
-   * Refuses a write from inside one of this client's transactions, which would wait for that transaction. A write that the transaction does
-   * not await may go ahead, if the transaction ends in this turn of the event loop.
+   * Queues a job, and returns `answer`. If the job comes from inside one of this client's transactions and that transaction awaits it, each
+   * would wait for the other, so the job is refused. A job that the transaction does not await runs after it.
    */
-  async #refuseStray(scope: TransactionScope): Promise<void> {
-    await firstValueFrom(timer(0, (this.#writer as Writer).replica.services.scheduler));
-    if (scope.isOpen) throw strayWriteError();
+  #enqueue<T>(writer: Writer, job: Job, answer: Promise<T>): Promise<T> {
+    const scope = TransactionScope.enclosing(this);
+    writer.enqueue(job);
+    return scope === undefined ? answer : refuseIfAwaited(scope, writer, job, answer);
   }
 
   #write(requests: readonly Request[], limits: Limits): Promise<RawResult[]> {
     const writer = this.#writer;
     if (writer === undefined) return this.#attach(limits.deadlineMs).then(() => this.#write(requests, limits));
-    const scope = TransactionScope.enclosing(this);
-    if (scope !== undefined) return this.#refuseStray(scope).then(() => this.#write(requests, limits));
-    return new Promise((resolve, reject) => writer.enqueue(jobOf(limits, true, runAll(requests), resolve as Job['resolve'], reject)));
+    let job!: Job;
+    const results = new Promise<RawResult[]>((resolve, reject) => {
+      job = jobOf(limits, true, runAll(requests), resolve as Job['resolve'], reject);
+    });
+    return this.#enqueue(writer, job, results);
   }
 
   async #begin(options: SqlTransactionOptions, skipsKeyCheck = false): Promise<TransactionHandle> {
@@ -222,10 +231,9 @@ export class StatementClient implements SqlClient {
       // Read from a WAL snapshot if the database is a file. An in-memory one has no WAL, so its read-only transactions take the write lock.
       if (replica.database().path !== undefined) return handleOf(await openSnapshot(replica, limits.deadlineMs, limits.timeoutMs));
     }
-    const scope = TransactionScope.enclosing(this);
-    if (scope !== undefined) await this.#refuseStray(scope);
     const writer = this.#writer ?? (await this.#attach(limits.deadlineMs));
-    return new Promise((onStarted, onFailed) => {
+    let job!: Job;
+    const started = new Promise<TransactionHandle>((onStarted, onFailed) => {
       const outcome: Promise<unknown> = new Promise((resolve, reject) => {
         const start: Job['start'] = (session) => {
           const execute: TransactionHandle['execute'] = async (sql, args, statementOptions) => {
@@ -234,12 +242,23 @@ export class StatementClient implements SqlClient {
           };
           onStarted({ execute, commit: session.commit, rollback: session.rollback, outcome });
         };
-        writer.enqueue(jobOf(limits, false, start, resolve, reject));
+        job = jobOf(limits, false, start, resolve, reject);
       });
       outcome.catch(onFailed);
     });
+    return this.#enqueue(writer, job, started);
   }
 }
+
+/** Checks whether the transaction awaits this call: at once, and then at growing intervals, because it may await the call later. */
+const refuseIfAwaited = async <T>(scope: TransactionScope, writer: Writer, job: Job, answer: Promise<T>): Promise<T> => {
+  const answered = Promise.allSettled([answer]);
+  for (let delayMs = 0; ; delayMs = 4 * delayMs || STRAY_RECHECK_MS) {
+    const isAnswered = (await firstValueFrom(race(answered, timer(delayMs, writer.replica.services.scheduler)))) !== 0;
+    if (isAnswered || !scope.isOpen) return answer;
+    if (scope.awaitsCaller()) writer.withdraw(job, strayWriteError());
+  }
+};
 
 /**
  * Creates a `Job`, a transaction for the writer's queue. It copies the fields one by one, because an object spread costs as much as a small

@@ -1,4 +1,8 @@
 import v8 from 'node:v8';
+import { callSites, isAwaitAfter } from './call-sites.js';
+
+/** Max number of async functions between a write and the transaction that awaits it. */
+const MAX_AWAIT_DEPTH = 200;
 
 /** The scope in which each promise was created, and the scope that the code which awaits a promise enters. */
 const createdIn = new WeakMap<object, TransactionScope>();
@@ -40,20 +44,31 @@ export class TransactionScope {
   #isOpen = true;
   /** The innermost transaction that was open around this one's start. */
   readonly #outer: TransactionScope | undefined;
+  /** The call that began the transaction, in the function that goes on to await the application's callback. */
+  #beginning: NodeJS.CallSite | undefined;
 
   /** `client` is the database client that the transaction belongs to. */
   constructor(private readonly client: object) {
-    let outer = current;
-    while (outer !== undefined && !outer.#isOpen) outer = outer.#outer;
-    this.#outer = outer;
+    this.#outer = TransactionScope.#innermost();
     if (openScopes++ === 0) stopHooks = startHooks();
   }
 
-  /** Returns the open transaction of this client that the running code is part of, if there is one. */
-  static enclosing(client: object): TransactionScope | undefined {
+  static #innermost(): TransactionScope | undefined {
     let scope = current;
-    while (scope !== undefined && !(scope.#isOpen && scope.client === client)) scope = scope.#outer;
+    while (scope !== undefined && !scope.#isOpen) scope = scope.#outer;
     return scope;
+  }
+
+  /** Returns the innermost open transaction that the running code was started from, if it belongs to this client. */
+  static enclosing(client: object): TransactionScope | undefined {
+    const scope = TransactionScope.#innermost();
+    return scope?.client === client ? scope : undefined;
+  }
+
+  /** True if the transaction is known to await the running async function, as opposed to having only started it. */
+  awaitsCaller(): boolean {
+    const beginning = this.#beginning;
+    return beginning !== undefined && callSites(MAX_AWAIT_DEPTH).some((site) => isAwaitAfter(site, beginning));
   }
 
   get isOpen(): boolean {
@@ -62,12 +77,18 @@ export class TransactionScope {
 
   /**
    * Makes the code that awaits `started` part of the transaction. `isWrapped` extends that to the caller of an async function which awaits
-   * it. The scope closes if `started` rejects.
+   * it. The scope closes if `started` rejects. `depth` is the number of stack frames up to the function that will await the application's
+   * callback, where 1 is the caller.
    */
-  enterAfter<T>(started: Promise<T>, isWrapped = false): Promise<T> {
-    started.catch(this.close);
-    entrances.set(started, { scope: this, isWrapped });
-    return started;
+  enterAfter<T>(started: Promise<T>, depth: number, isWrapped = false): Promise<T> {
+    this.#beginning = callSites(depth + 1)[depth];
+    // Chain the handler, because a second reaction to `started` would hide its caller from an outer transaction's `awaitsCaller`.
+    const entrance = started.catch((error: unknown) => {
+      this.close();
+      throw error;
+    });
+    entrances.set(entrance, { scope: this, isWrapped });
+    return entrance;
   }
 
   readonly close = (): void => {

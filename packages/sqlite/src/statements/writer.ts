@@ -101,6 +101,14 @@ export class Writer {
     this.#scheduleStep(NEXT_ROUND_MS, now);
   }
 
+  /** Rejects a job with `error`, unless it has left the queue. */
+  withdraw(job: Job, error: unknown): void {
+    const index = this.#waiting.findIndex((waiting) => waiting.job === job);
+    if (index < 0) return;
+    this.#waiting.splice(index, 1);
+    job.reject(error);
+  }
+
   get #now(): number {
     return this.replica.services.scheduler.now();
   }
