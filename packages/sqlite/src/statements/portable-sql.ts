@@ -72,7 +72,7 @@ export const nonPortablePartIn = (code: Bytecode, includes: (name: string) => bo
 
 /**
  * Returns a function that another node's SQLite may lack, even if its call is not in the bytecode, as in an unused column or the body of a
- * trigger or view. That node could not prepare the statement or its uses. SQLite's parser tells a function from a table or a type of the
+ * trigger or view. That node could not prepare the statement or its uses. SQLite's parser distinguishes a function from a table or type of the
  * same name, because it accepts a unary plus only before an expression.
  */
 export const nonPortableCallIn = (db: Connection, sql: string): string | undefined => {
