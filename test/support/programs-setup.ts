@@ -2,7 +2,7 @@ import { bundlePrograms } from './bundle.js';
 import { BUNDLED, built, builtBench } from './program.js';
 
 const PROGRAMS = ['cli', 'command', 'demo', 'main', 'members', 'start'];
-const BENCH = { main: 'main.js', worker: 'worker.js', 'job-worker': 'queue/job-worker.js' };
+const BENCH = { main: 'main.js', worker: 'worker.js', 'job-worker': 'queue/job-worker.js', 'large-node': 'sqlite/large-node.js' };
 
 /**
  * Global setup: bundles the built programs. The store loads a thousand modules, which takes most of the time of a short-lived process, and
