@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, readdirSync, rmSync, statSync, truncateSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Storage } from '@synod/core/storage';
@@ -26,6 +26,8 @@ class Directory implements StoragePlace {
   readonly path = join(mkdtempSync(join(tmpdir(), 'synod-conformance-')), 'a');
   /** The length of each log at its last acknowledged write. */
   readonly #acknowledged = new Map<string, number>();
+  /** The watermark at the last acknowledged write. It advances only after the log is synced, so a torn log never meets a later one. */
+  #watermark: Buffer | undefined;
 
   storage(): Storage {
     const storage = new LevelStorage({ directory: this.path, writeBufferBytes: 64 << 10 });
@@ -48,13 +50,14 @@ class Directory implements StoragePlace {
     if (log === undefined) return [whole];
     const [from, to] = [this.#acknowledged.get(log) ?? 0, statSync(join(whole.path, log)).size];
     const lengths = new Set([from, from + 1, Math.floor((from + to) / 2), to - 1].filter((length) => length >= from && length < to));
-    return [whole, ...[...lengths].map((length) => whole.#cut(log, length))];
+    return [whole, ...[...lengths].map((length) => whole.#cut(log, length, this.#watermark))];
   }
 
-  #cut(log: string, length: number): Directory {
+  #cut(log: string, length: number, watermark: Buffer | undefined): Directory {
     const torn = new Directory();
     copyDirectory(this.path, torn.path);
     truncateSync(join(torn.path, log), length);
+    if (watermark !== undefined) writeFileSync(join(torn.path, 'CONTENTS'), watermark);
     return torn;
   }
 
@@ -76,6 +79,8 @@ class Directory implements StoragePlace {
   }
 
   #note(): void {
+    const watermark = join(this.path, 'CONTENTS');
+    if (existsSync(watermark)) this.#watermark = readFileSync(watermark);
     for (;;) {
       const log = newestLog(this.path);
       if (log === undefined) return;
