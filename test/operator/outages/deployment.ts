@@ -17,7 +17,7 @@ const entryOf = async (program: Layout['program']): Promise<string> => {
   return join(await bundled, 'node.js');
 };
 
-/** What the nodes of a deployment run. `node.mjs` defines the programs. */
+/** The program that the nodes run. `node.mjs` defines the programs. */
 export interface Layout {
   /** The roles of each node. Default: a, b and c with all roles. */
   readonly roles?: Readonly<Record<string, readonly string[]>>;

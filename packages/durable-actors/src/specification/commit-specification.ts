@@ -5,7 +5,7 @@ interface Token {
   readonly revision: number;
 }
 
-/** What a turn does to the actor. A turn that throws has no effect either. */
+/** The effect of a turn on the actor. A turn that throws has no effect either. */
 export type Effect = 'none' | 'write' | 'delete';
 
 /** An owner's belief about the actor. `producer` is the turn that produced this state, or -1. */

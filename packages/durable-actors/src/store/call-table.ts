@@ -1,7 +1,7 @@
 import type { Outcome } from '../outcome.js';
 import type { CallId } from './commands.js';
 
-/** What the store knows of a call: its outcome, or else the processes that have started a rerun of it. */
+/** The store's record of a call: its outcome, or else the processes that have started a rerun of it. */
 export type CallRecord = Outcome | readonly string[];
 
 /** A call and its record, as a snapshot holds them. */

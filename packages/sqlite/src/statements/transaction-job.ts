@@ -81,7 +81,7 @@ const unconfirmedError = (cause?: unknown): Error =>
   new RefusedError('UNAVAILABLE', 'the cluster did not confirm this transaction in time; it has written nothing', { cause });
 
 /**
- * Answers the caller of a transaction whose deadline has passed, while its log entry goes on for callers with later deadlines. The
+ * Answers the caller of a transaction whose deadline has passed, while its log entry remains for callers with later deadlines. The
  * transaction will not run again, and its outcome goes to the `retry()` of the caller's error.
  */
 export const expire = (ended: EndedJob, scheduler: SchedulerLike): void => {

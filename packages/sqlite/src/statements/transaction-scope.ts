@@ -44,7 +44,7 @@ export class TransactionScope {
   #isOpen = true;
   /** The innermost transaction that was open around this one's start. */
   readonly #outer: TransactionScope | undefined;
-  /** The call that began the transaction, in the function that goes on to await the application's callback. */
+  /** The call that began the transaction, in the function that later awaits the application's callback. */
   #beginning: NodeJS.CallSite | undefined;
 
   /** `client` is the database client that the transaction belongs to. */

@@ -39,7 +39,7 @@ export interface RecoveredGroups extends SourceCluster {
   readonly machines: ReadonlyMap<string, StateMachine>;
 }
 
-/** What the caller of `recoverFromCopies` provides. */
+/** The inputs of `recoverFromCopies`. */
 export interface Recovery {
   readonly purpose: Purpose;
   /** Returns the identity to resolve the groups for. It is called with the first copy's data, preferring a node's data to a backup. */

@@ -16,7 +16,7 @@ export type Verdict = 'skipped' | 'executed';
 interface ReplicaState {
   state: HealthState;
   cause: HealthCause | undefined;
-  /** What the replica has done with the batch. */
+  /** The replica's progress with the batch. */
   effect: Verdict | 'none';
   /** True if it has executed the log entry that holds the verdict. */
   isPast: boolean;
