@@ -50,7 +50,9 @@ const machine = async (root: string, name: string, makeKey: string) => {
   return { cwd, publicKey: stdout.trim() };
 };
 
-const SLOW_PEER_WARNINGS = /^(.* (has been unavailable for|is available again after|does not answer this node although) .*\n)*$/;
+/** The client needs only a majority, so it can exit, and the test can kill the nodes, while a slower node is still connecting. */
+const SLOW_PEER_WARNINGS =
+  /^(.* (has been unavailable for|is available again after|does not answer this node although|closed the connection during) .*\n)*$/;
 
 /** Runs a node until the test ends. Its stderr may contain only warnings about peers that are slow to start. */
 const running = (cwd: string, program: string, self: string): void => {
