@@ -11,15 +11,7 @@ export type { Meter } from './actor/meter.js';
 export { type Random, randomBelow, randomHex, systemRandom } from './actor/random.js';
 export type { Tracing } from './actor/tracer.js';
 export { type ChangeProgress, GroupRefusedError, type Member, type Members } from './node/admin/members.js';
-export type {
-  ResyncLogTimeOptions,
-  /** @deprecated Use `ResyncLogTimeOptions`. */
-  ResyncLogTimeOptions as BelieveClocksOptions,
-  SkipOptions,
-  TransferLeadershipOptions,
-  /** @deprecated Use `TransferLeadershipOptions`. */
-  TransferLeadershipOptions as HandOverOptions,
-} from './node/admin/options.js';
+export type { ResyncLogTimeOptions, SkipOptions, TransferLeadershipOptions } from './node/admin/options.js';
 export { SERVICE, type Service, service } from './node/background-services.js';
 export { backupCopy } from './node/backup/backup-as-restore-source.js';
 export { type QueryOf, type ReadData, readData } from './node/backup/query-offline-data.js';
@@ -44,11 +36,7 @@ export { MemoryNetwork } from './transport/memory-transport.js';
 export { VERSION } from './version.js';
 export { decorate } from './wiring/decorate-actors.js';
 export type { GroupLike } from './wiring/group-like.js';
-export {
-  initialMembers,
-  /** @deprecated Use `initialMembers`. */
-  initialMembers as beginsWith,
-} from './wiring/initial-members.js';
+export { initialMembers } from './wiring/initial-members.js';
 export {
   CERTIFICATES,
   LOGGER,
@@ -66,11 +54,7 @@ export {
   WALL_CLOCK,
   type WallClock,
 } from './wiring/injection-tokens.js';
-export type {
-  MachineContext,
-  /** @deprecated Use `MachineContext`. */
-  MachineContext as MachinePlace,
-} from './wiring/instantiate-state-machine.js';
+export type { MachineContext } from './wiring/instantiate-state-machine.js';
 export { localReplica } from './wiring/local-replica.js';
 export type { Part } from './wiring/node-module.js';
 export { parentContainer } from './wiring/parent-container.js';
@@ -189,4 +173,4 @@ export { QueryError, ResultWithheldError, UnknownOutcomeError } from './replicat
 
 // ── Deprecated.
 
-export * from './moved.js';
+export * from './deprecated.js';

@@ -10,8 +10,6 @@ export {
   coordinator,
   type FastMode,
   type FastStrategies,
-  /** @deprecated Use `FastStrategies`. */
-  type FastStrategies as FastWays,
   fastMode,
   mostVotes,
   type RecoveryRule,
@@ -35,3 +33,7 @@ export type { VotesFor } from './safe-value-selection.js';
 export type { FastSynodOptions, FastSynodSettings, Recovery } from './synod/options.js';
 export { fastSynod } from './synod/protocol.js';
 export { fastSynodPhrases } from './synod/transcript-templates.js';
+
+// ── Deprecated.
+
+export * from './deprecated.js';

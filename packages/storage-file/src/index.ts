@@ -3,18 +3,12 @@ export {
   adviceOn,
   copyOn,
   DiskSpaceBudget,
-  /** @deprecated Use `DiskSpaceBudget`. */
-  DiskSpaceBudget as Room,
   FileStorage,
   type FileStorageOptions,
   hasTooManyFiles,
   logStorage,
   Manifest,
-  /** @deprecated Use `Manifest`. */
-  Manifest as Contents,
   type ManifestLocation,
-  /** @deprecated Use `ManifestLocation`. */
-  type ManifestLocation as Place,
   SMALL,
   STAYS_OUT,
   type Steps,
@@ -26,3 +20,7 @@ export { NodeDisk } from './node-disk.js';
 export type { NodeFile } from './node-file.js';
 export { fileCopy } from './open-stopped-node-files.js';
 export { blockBytes } from './statfs-block-size.js';
+
+// ── Deprecated.
+
+export * from './deprecated.js';

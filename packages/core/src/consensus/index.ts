@@ -5,45 +5,21 @@
 
 // ── The elements of a protocol: roles, which are actors, and their messages.
 
-export type {
-  Actor,
-  ActorContext,
-  ActorDecorator,
-  MemoryShare,
-  NodeHeartbeat,
-  /** @deprecated Use `NodeHeartbeat`. */
-  NodeHeartbeat as Pulse,
-  RecoveredRole,
-  RoleGauges,
-} from '../actor/actor.js';
+export type { Actor, ActorContext, ActorDecorator, MemoryShare, NodeHeartbeat, RecoveredRole, RoleGauges } from '../actor/actor.js';
 export { type Address, AddressBook, formatAddress } from '../actor/address.js';
 export { type Effect, Effects, type Notice, type TraceEvent } from '../actor/effect.js';
 export type { Envelope, Message } from '../actor/envelope.js';
 export { extended, type Role, react } from '../actor/role-to-actor.js';
 export { type AgentOptions, agent } from '../actor/standalone-role.js';
 export { assertionFailed } from '../assertion.js';
-export {
-  brandClass,
-  /** @deprecated Use `brandClass`. */
-  brandClass as knowCopies,
-} from '../duplicate-package-support.js';
+export { brandClass } from '../duplicate-package-support.js';
 export { ByteReader, ByteWriter, MalformedError } from '../encoding/byte-reader-writer.js';
 /** Codecs for message fields. */
 export * as fields from '../encoding/field-codecs.js';
 export type { MessageCodec, WireMessages } from '../encoding/message-codec.js';
 export { ONE_OF_MANY, QUORUMS_AT_FIRST, STATE_MACHINE, STATE_MACHINES, type StateMachines } from '../wiring/injection-tokens.js';
 export { type ClientPort, type Gauges, PROTOCOL, type Protocol, type RoleDefinition } from '../wiring/protocol.js';
-export type {
-  Purpose,
-  RecoveredGroupData,
-  /** @deprecated Use `RecoveredGroupData`. */
-  RecoveredGroupData as Remains,
-  Salvage,
-  Salvaged,
-  SalvageReport,
-  /** @deprecated Use `SalvageReport`. */
-  SalvageReport as Extract,
-} from '../wiring/salvage-interfaces.js';
+export type { Purpose, RecoveredGroupData, Salvage, Salvaged, SalvageReport } from '../wiring/salvage-interfaces.js';
 export type { GivesState, StateFragment } from '../wiring/snapshot-stream-interface.js';
 
 // ── Components shared by protocols.
@@ -66,8 +42,6 @@ export {
   isSuperseded,
   MEMBERS_FORMAT,
   MIN_ENTRY,
-  /** @deprecated Use `MIN_ENTRY`. */
-  MIN_ENTRY as LEAST_ENTRY,
   memberEntry,
   NEWEST_FORMAT,
   QUORUMS_FORMAT,
@@ -113,13 +87,7 @@ export {
 } from './ballot.js';
 export { callDeadline } from './call-options.js';
 export { BatchedCalls, type CallBatch, type CallLimits, type CallTaker, type CallTooLate, type FlushCalls } from './calls/batched-calls.js';
-export {
-  CallClient,
-  type CallRules,
-  type NodePort,
-  /** @deprecated Use `NodePort`. */
-  type NodePort as CallDoor,
-} from './calls/call-client.js';
+export { CallClient, type CallRules, type NodePort } from './calls/call-client.js';
 export {
   type AskAgain,
   type Call,
@@ -127,54 +95,25 @@ export {
   type CallOutcome,
   type CallSettled,
   failedOutcome,
-  /** @deprecated Use `failedOutcome`. */
-  failedOutcome as because,
   type LocalRead,
-  /** @deprecated Use `LocalRead`. */
-  type LocalRead as Look,
   outcomesField,
   type SubmitCall,
   withinBytes,
 } from './calls/call-messages.js';
 export { CallSessions, type LoggedCalls } from './calls/call-sessions.js';
-export {
-  clockNow,
-  isFresh,
-  type RemoteClock,
-  /** @deprecated Use `RemoteClock`. */
-  type RemoteClock as ToldClock,
-  remoteDeadline,
-  /** @deprecated Use `remoteDeadline`. */
-  remoteDeadline as lastMoment,
-} from './calls/remote-deadline.js';
+export { clockNow, isFresh, type RemoteClock, remoteDeadline } from './calls/remote-deadline.js';
 export {
   type BatchDigest,
   CommandExecutor,
-  /** @deprecated Use `CommandExecutor`. */
-  CommandExecutor as CalledMachine,
   checkOf,
   codecsOf,
   ExecutionError,
   initialChunksOf,
   isReplicatedValue,
 } from './command-executor.js';
-export {
-  type Checkpointed,
-  EagerCheckpointer,
-  /** @deprecated Use `EagerCheckpointer`. */
-  EagerCheckpointer as SmallState,
-} from './eager-checkpointer.js';
-export {
-  LastSeen,
-  /** @deprecated Use `LastSeen`. */
-  LastSeen as Contact,
-} from './election/check-quorum-tracker.js';
-export {
-  ElectionTimeout,
-  type TimeoutPolicy,
-  /** @deprecated Use `TimeoutPolicy`. */
-  type TimeoutPolicy as Patience,
-} from './election/election-timeout.js';
+export { type Checkpointed, EagerCheckpointer } from './eager-checkpointer.js';
+export { LastSeen } from './election/check-quorum-tracker.js';
+export { ElectionTimeout, type TimeoutPolicy } from './election/election-timeout.js';
 export {
   type AdmissionState,
   noAdmission,
@@ -202,8 +141,6 @@ export {
   type KnownMembers,
   NOT_ADMITTED,
   type TruncatedLog,
-  /** @deprecated Use `TruncatedLog`. */
-  type TruncatedLog as SettledLog,
 } from './enrolment/voter-admission.js';
 export { type DigestMessage, type DigestRules, ExecutionDigests } from './execution-digests.js';
 export { LogClock, lowerMedian, SLOWEST } from './log-clock.js';
@@ -218,14 +155,7 @@ export { RoundLog } from './round-log.js';
 export { SettingsCheck, shown } from './settings-check.js';
 export { type NextStatePart, type StatePart, stateTransferWire } from './state-transfer/messages.js';
 export { StateReceiver, StateSender, StateTransfers } from './state-transfer/snapshot-sender-receiver.js';
-export {
-  StopErrors,
-  /** @deprecated Use `StopErrors`. */
-  StopErrors as LastWords,
-  withUnavailableReason,
-  /** @deprecated Use `withUnavailableReason`. */
-  withUnavailableReason as withObstacle,
-} from './stop-errors.js';
+export { StopErrors, withUnavailableReason } from './stop-errors.js';
 export { unknownRecord } from './storage-records.js';
 export {
   type ApplyEvent,
@@ -256,3 +186,7 @@ export {
   tracesEntries,
   type VoteEvent,
 } from './trace-events.js';
+
+// ── Deprecated.
+
+export * from './deprecated.js';

@@ -62,13 +62,7 @@ export {
 } from './faults/index.js';
 export type { HeldFrame } from './held-frame.js';
 export { Host, type NodeFactory, type NodeParts, type ReplicaState } from './host.js';
-export type {
-  AcceptorEvidence,
-  /** @deprecated Use `AcceptorEvidence`. */
-  AcceptorEvidence as Testimony,
-  Memory,
-  Told,
-} from './invariants/ballots/acceptor-evidence.js';
+export type { AcceptorEvidence, Memory, Told } from './invariants/ballots/acceptor-evidence.js';
 export { BY_NAME, type Owners } from './invariants/ballots/acceptor-identity.js';
 export { AcceptorSets } from './invariants/ballots/acceptor-sets.js';
 export { agreement } from './invariants/ballots/agreement.js';
@@ -91,29 +85,13 @@ export { exactlyOnce } from './invariants/exactly-once.js';
 export { linearizableList } from './invariants/linearizable-list.js';
 export { logTime } from './invariants/log-time-monotone.js';
 export { asSpecified, type Specified } from './invariants/multi-paxos/as-specified.js';
-export {
-  logInvariants,
-  multiPaxosCoverage,
-  multiPaxosEvidence,
-  /** @deprecated Use `multiPaxosEvidence`. */
-  multiPaxosEvidence as multiPaxosTestimony,
-  multiPaxosInvariants,
-} from './invariants/multi-paxos/index.js';
+export { logInvariants, multiPaxosCoverage, multiPaxosEvidence, multiPaxosInvariants } from './invariants/multi-paxos/index.js';
 export { noLateEffect } from './invariants/no-late-effect.js';
 export { prefixExec } from './invariants/prefix-exec.js';
-export {
-  describeProgress,
-  type ObservedHost,
-  /** @deprecated Use `ObservedHost`. */
-  type ObservedHost as Onlooked,
-} from './invariants/progress-diagnosis.js';
+export { describeProgress, type ObservedHost } from './invariants/progress-diagnosis.js';
 export { type RegisterInvariantsOptions, registerCoverage, registerInvariants } from './invariants/register/index.js';
 export { slotAgreement } from './invariants/slot-agreement.js';
-export {
-  evidence as synodEvidence,
-  /** @deprecated Use `synodEvidence`. */
-  evidence as synodTestimony,
-} from './invariants/synod/acceptor-evidence.js';
+export { evidence as synodEvidence } from './invariants/synod/acceptor-evidence.js';
 export { type SynodInvariantsOptions, synodCoverage, synodInvariants } from './invariants/synod/index.js';
 export { oneDecision } from './invariants/synod/one-decision.js';
 export { validity } from './invariants/synod/validity.js';
@@ -138,15 +116,7 @@ export type { Blocked, LinearizabilityVerdict, Linearization } from './lineariza
 export { type ListClient, listWorkload } from './list-workload.js';
 export { Nemesis, type PlannedFault, type PlanOptions, planFaults } from './nemesis.js';
 export { calm, type Direction, type NetworkCounts, rough, SimulatedNetwork } from './network.js';
-export type {
-  HoldPolicy,
-  /** @deprecated Use `HoldPolicy`. */
-  HoldPolicy as Beyond,
-  MessageFilter,
-  /** @deprecated Use `MessageFilter`. */
-  MessageFilter as Which,
-  NetworkConditions,
-} from './network-link-types.js';
+export type { HoldPolicy, MessageFilter, NetworkConditions } from './network-link-types.js';
 export { historyOf } from './operations-to-history.js';
 export {
   HISTORY_DEFAULTS,
@@ -157,24 +127,10 @@ export {
   type Subject,
   type Verdict,
 } from './options-and-results.js';
-export {
-  slotsIn,
-  summarizeCommand,
-  /** @deprecated Use `summarizeCommand`. */
-  summarizeCommand as tellCommand,
-} from './playground-adapters/entry-summaries.js';
+export { slotsIn, summarizeCommand } from './playground-adapters/entry-summaries.js';
 export { logStage, stagedLog, textLog } from './playground-adapters/log-protocol-adapter.js';
 export { multiPaxosStage } from './playground-adapters/multi-paxos.js';
-export type {
-  Cell,
-  FixedQuorums,
-  OwnStep,
-  ProtocolAdapter,
-  /** @deprecated Use `ProtocolAdapter`. */
-  ProtocolAdapter as Stage,
-  Reading,
-  Staged,
-} from './playground-adapters/protocol-adapter.js';
+export type { Cell, FixedQuorums, OwnStep, ProtocolAdapter, Reading, Staged } from './playground-adapters/protocol-adapter.js';
 export { registerStage } from './playground-adapters/register.js';
 export { synodStage } from './playground-adapters/synod.js';
 export { PlatformTimerError } from './real-timer-detector.js';
@@ -183,35 +139,15 @@ export { ChangingPrograms } from './rolling-upgrade-operator.js';
 export { SeededRandom } from './seeded-random.js';
 export { type Shrunk, shrink } from './shrink.js';
 export { simulate } from './simulate.js';
-export {
-  type Definition,
-  simulateUpgrade,
-  /** @deprecated Use `simulateUpgrade`. */
-  simulateUpgrade as rehearse,
-  type UpgradeSimulationOptions,
-  /** @deprecated Use `UpgradeSimulationOptions`. */
-  type UpgradeSimulationOptions as Rehearsal,
-  type UpgradeSimulationResult,
-  /** @deprecated Use `UpgradeSimulationResult`. */
-  type UpgradeSimulationResult as Rehearsed,
-} from './simulate-upgrade.js';
-export {
-  SimulatedCluster,
-  /** @deprecated Use `SimulatedCluster`. */
-  SimulatedCluster as Scene,
-} from './simulated-cluster.js';
-export {
-  interruptible,
-  observeMessages,
-  /** @deprecated Use `observeMessages`. */
-  observeMessages as overhear,
-  simulated,
-  withStateChecker,
-  /** @deprecated Use `withStateChecker`. */
-  withStateChecker as watched,
-} from './simulated-node-modules.js';
+export { type Definition, simulateUpgrade, type UpgradeSimulationOptions, type UpgradeSimulationResult } from './simulate-upgrade.js';
+export { SimulatedCluster } from './simulated-cluster.js';
+export { interruptible, observeMessages, simulated, withStateChecker } from './simulated-node-modules.js';
 export { simulatedThreads } from './simulated-threads.js';
 export { type Flight, Trace } from './trace-hash-recorder.js';
 export { type ChildScheduler, VirtualScheduler } from './virtual-scheduler.js';
 export type { Workload } from './workload-interface.js';
 export { HistoryTooLong, InvariantViolation, World, type WorldOptions } from './world.js';
+
+// ── Deprecated.
+
+export * from './deprecated.js';

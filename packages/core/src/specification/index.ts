@@ -18,18 +18,7 @@ export {
   type State as FormationState,
   type Steps as FormationSteps,
 } from './enrolment/specification.js';
-export {
-  type BoundedModel,
-  /** @deprecated Use `BoundedModel`. */
-  type BoundedModel as World,
-  type Bounds,
-  type Explored,
-  explore,
-  type Found,
-  randomWalk,
-  /** @deprecated Use `randomWalk`. */
-  randomWalk as wander,
-} from './model-checker.js';
+export { type BoundedModel, type Bounds, type Explored, explore, type Found, randomWalk } from './model-checker.js';
 export { type LateCommandsWorld, lateCommandsWorld } from './multi-paxos/late-commands-model.js';
 export {
   lateCommandsSpecification,
@@ -77,9 +66,8 @@ export { subsetsOf } from './subsets.js';
 export { changingSynodSpecification } from './synod/changing-specification.js';
 export { changingSynodWorld, type SynodWorld, synodWorld } from './synod/models.js';
 export { type Majority, type State as SynodState, type Steps as SynodSteps, synodSpecification } from './synod/specification.js';
-export {
-  describeStep,
-  TraceValidator,
-  /** @deprecated Use `TraceValidator`. */
-  TraceValidator as Follower,
-} from './trace-validator.js';
+export { describeStep, TraceValidator } from './trace-validator.js';
+
+// ── Deprecated.
+
+export * from './deprecated.js';

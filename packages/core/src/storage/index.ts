@@ -8,10 +8,9 @@ export { piecesOf } from '../actor/byte-chunks.js';
 export { crc32 } from '../encoding/crc32.js';
 export { STORAGE } from '../wiring/injection-tokens.js';
 export type { Disk, DiskFile } from './disk.js';
-export type {
-  DataCopy,
-  PersistedData,
-  /** @deprecated Use `PersistedData`. */
-  PersistedData as LeftData,
-} from './offline-reader-interface.js';
+export type { DataCopy, PersistedData } from './offline-reader-interface.js';
 export type { LogRecord, Recovered, Storage, StorageCapabilities, StorageIdentity } from './storage.js';
+
+// ── Deprecated.
+
+export * from './deprecated.js';

@@ -6,48 +6,18 @@
 export { LIMITS, TRANSPORT } from '../wiring/injection-tokens.js';
 export { isPlainName } from '../wiring/name-validation.js';
 export { onNetwork } from '../wiring/unique-client-name.js';
-export {
-  alreadyRunningError,
-  /** @deprecated Use `alreadyRunningError`. */
-  alreadyRunningError as runsAlready,
-  badAddress,
-  noResponseError,
-  /** @deprecated Use `noResponseError`. */
-  noResponseError as nobodyAnswers,
-} from './address-errors.js';
+export { alreadyRunningError, badAddress, noResponseError } from './address-errors.js';
 export { certificatesOf } from './certificate-validity.js';
-export {
-  ControlFrames,
-  /** @deprecated Use `ControlFrames`. */
-  ControlFrames as Signals,
-  type Signal,
-} from './control-frames.js';
-export {
-  describeDnsError,
-  /** @deprecated Use `describeDnsError`. */
-  describeDnsError as whyNoAddress,
-  HostNames,
-} from './dns-resolver.js';
-export {
-  DropCounter,
-  /** @deprecated Use `DropCounter`. */
-  DropCounter as Tally,
-} from './drop-counter.js';
+export { ControlFrames, type Signal } from './control-frames.js';
+export { describeDnsError, HostNames } from './dns-resolver.js';
+export { DropCounter } from './drop-counter.js';
 export { senderOf } from './frame.js';
-export {
-  Lifecycle,
-  /** @deprecated Use `Lifecycle`. */
-  Lifecycle as Lifetime,
-} from './lifecycle.js';
+export { Lifecycle } from './lifecycle.js';
 export { checkLimits, type LimitBounds } from './limits.js';
-export {
-  resolveOptionAlias,
-  /** @deprecated Use `resolveOptionAlias`. */
-  resolveOptionAlias as underOwnName,
-} from './option-aliases.js';
+export { resolveOptionAlias } from './option-aliases.js';
 export type { Certificate, Certificates, Transport, TransportCapabilities, TransportStatus } from './transport.js';
-export {
-  TransportStreams,
-  /** @deprecated Use `TransportStreams`. */
-  TransportStreams as Outlets,
-} from './transport-streams.js';
+export { TransportStreams } from './transport-streams.js';
+
+// ── Deprecated.
+
+export * from './deprecated.js';

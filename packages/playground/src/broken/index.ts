@@ -3,15 +3,4 @@
  * the former names, so that existing programs keep working.
  */
 
-export type {
-  /** @deprecated Use `RemovableRule` from `@synod/playground/rule-challenges`. */
-  RemovableRule as MissingRule,
-  /** @deprecated Use `SearchResult` from `@synod/playground/rule-challenges`. */
-  SearchResult as Way,
-} from '../rule-challenges/index.js';
-export {
-  /** @deprecated Use `findCounterexample` from `@synod/playground/rule-challenges`. */
-  findCounterexample as findWay,
-  /** @deprecated Use `REMOVABLE_RULES` from `@synod/playground/rule-challenges`. */
-  REMOVABLE_RULES as MISSING_RULES,
-} from '../rule-challenges/index.js';
+export * from './deprecated.js';

@@ -1,9 +1,9 @@
 export type { SavedRecording } from './format.js';
 export { readRecording, recordingOf } from './parse-recording.js';
-export {
-  faultsAt,
-  /** @deprecated Use `faultsAt`. */
-  faultsAt as troublesAt,
-} from './recorded-faults.js';
+export { faultsAt } from './recorded-faults.js';
 export { Recorder } from './recorder.js';
 export { isAbout, type Named, namedIn } from './relevant-lines.js';
+
+// ── Deprecated.
+
+export * from './deprecated.js';

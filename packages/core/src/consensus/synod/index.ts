@@ -8,21 +8,10 @@ export {
   voteRecord,
 } from './acceptor/acceptor-log.js';
 export { Voter } from './acceptor/durable-voter.js';
-export {
-  type AcceptorHooks,
-  /** @deprecated Use `AcceptorHooks`. */
-  type AcceptorHooks as Licence,
-  AcceptorRules,
-  type Triple,
-} from './acceptor/rules.js';
+export { type AcceptorHooks, AcceptorRules, type Triple } from './acceptor/rules.js';
 export { Call } from './client/call-type.js';
 export { decreeClient } from './client/client.js';
-export {
-  Callers,
-  type DecisionSource,
-  /** @deprecated Use `DecisionSource`. */
-  type DecisionSource as Recourse,
-} from './client/pending-calls.js';
+export { Callers, type DecisionSource } from './client/pending-calls.js';
 export { finishing, ProposerBelief } from './client/proposer-selector.js';
 export { Inquiry } from './learner/decision-poller.js';
 export type {
@@ -53,10 +42,9 @@ export { Requests } from './proposer/pending-requests.js';
 export { FirstBallot } from './proposer/startup-ballot-delay.js';
 export { type Agent, acceptor, decisions, learner, proposer, shownValue } from './standalone-roles.js';
 export { entryOf, proposalEvents, SLOT } from './trace-helpers.js';
-export {
-  describeTraceValue,
-  /** @deprecated Use `describeTraceValue`. */
-  describeTraceValue as tellValue,
-  synodPhrasesWith,
-} from './transcript-templates.js';
+export { describeTraceValue, synodPhrasesWith } from './transcript-templates.js';
 export { acceptorWire, learnerWire, proposerWire } from './wire.js';
+
+// ── Deprecated.
+
+export * from './deprecated.js';

@@ -1,7 +1,4 @@
-/**
- * Deprecated re-exports of names that have moved from `@synod/core` to their own entry points. They keep existing programs working; the
- * next major version deletes this file.
- */
+/** The former names and import paths of exports. They keep existing programs working. Only `index.ts` imports this file. */
 
 export type {
   /** @deprecated Import it from `@synod/core/consensus` instead. */
@@ -75,6 +72,12 @@ export type {
   /** @deprecated Import it from `@synod/core/consensus` instead. */
   WireMessages,
 } from './encoding/message-codec.js';
+export type {
+  /** @deprecated Use `ResyncLogTimeOptions`. */
+  ResyncLogTimeOptions as BelieveClocksOptions,
+  /** @deprecated Use `TransferLeadershipOptions`. */
+  TransferLeadershipOptions as HandOverOptions,
+} from './node/admin/options.js';
 export type {
   /** @deprecated Import it from `@synod/core/storage` instead. */
   Disk,
@@ -194,6 +197,10 @@ export {
   TransportStreams as Outlets,
 } from './transport/transport-streams.js';
 export {
+  /** @deprecated Use `initialMembers`. */
+  initialMembers as beginsWith,
+} from './wiring/initial-members.js';
+export {
   /** @deprecated Import it from `@synod/core/transport` instead. */
   LIMITS,
   /** @deprecated Import it from `@synod/core/consensus` instead. */
@@ -211,6 +218,10 @@ export {
   /** @deprecated Import it from `@synod/core/transport` instead. */
   TRANSPORT,
 } from './wiring/injection-tokens.js';
+export type {
+  /** @deprecated Use `MachineContext`. */
+  MachineContext as MachinePlace,
+} from './wiring/instantiate-state-machine.js';
 export {
   /** @deprecated Import it from `@synod/core/transport` instead. */
   isPlainName,
