@@ -1,0 +1,282 @@
+import {
+  catchError,
+  concat,
+  concatMap,
+  defer,
+  EMPTY,
+  firstValueFrom,
+  from,
+  ignoreElements,
+  lastValueFrom,
+  merge,
+  Observable,
+  ReplaySubject,
+  race,
+  Subject,
+  Subscription,
+  takeUntil,
+  tap,
+  throwError,
+  timer,
+} from 'rxjs';
+import type { Envelope } from '../actor/envelope.js';
+import { randomHex } from '../actor/random.js';
+import { errorFrom, StoppedError } from '../errors.js';
+import type { Recovered } from '../storage/storage.js';
+import { RANDOM } from '../wiring/injection-tokens.js';
+import { prepareStop$ } from './admin/transfer-leadership.js';
+import { refuseHalfRestored } from './backup/restore-mark.js';
+import { fetchTopology$ } from './directory/fetch-initial-topology.js';
+import { type InitialTopology, resolveInitialTopology } from './directory/initial-topology.js';
+import type { Node } from './node.js';
+import type { NodeRuntime } from './node-runtime.js';
+import { type Assembly, assemble } from './startup/assemble-actors.js';
+import { closeAll$ } from './startup/close-all.js';
+import { type Deployment, get } from './startup/load-deployment.js';
+import type { NodeComponents } from './startup/node-components.js';
+import { refuseEncrypted } from './startup/refuse-encrypted-data.js';
+import { finalGroups$ } from './startup/resolve-groups.js';
+import { isMemberOrJoining, type WiredGroup } from './startup/resolved-group.js';
+import { withoutThreads } from './threads/admin-fan-out.js';
+import { GroupThreads } from './threads/worker-pool.js';
+
+/**
+ * Max time in ms that callers wait for first contact with another member. If all others are down, this node still serves its local data.
+ */
+const FIRST_CONTACT_TIMEOUT_MS = 500;
+
+/** Starts and stops a node. Opens the node's parts in order, runs the actors on them, and always closes them. */
+export class NodeLifecycle {
+  readonly #components: NodeComponents;
+  readonly #deadLetters$ = new Subject<Envelope>();
+  readonly #failure$ = new ReplaySubject<Error>(1);
+  readonly #ended$ = new ReplaySubject<void>(1);
+  readonly #subscriptions = new Subscription();
+  /**
+   * The groups as the program configured them, with the dependency-injection containers that create their actors. Released once the actors
+   * exist.
+   */
+  #wired: readonly WiredGroup[] | undefined;
+  #stopped$: ReplaySubject<never> | undefined;
+
+  readonly deadLetters$: Observable<Envelope> = this.#deadLetters$;
+  readonly failure$: Observable<Error> = this.#failure$;
+  /** Emits once, when the node stops or fails. */
+  readonly ended$: Observable<void> = this.#ended$;
+
+  constructor(
+    private readonly runtime: NodeRuntime,
+    private readonly deployment: Deployment,
+    groups: readonly WiredGroup[] | undefined,
+  ) {
+    this.#components = runtime.components;
+    this.#wired = groups;
+  }
+
+  /** Starts the node. Its background services receive `node`. */
+  start$(node: Node): Observable<never> {
+    return defer(() => {
+      if (this.runtime.state !== 'new')
+        throw new StoppedError('STARTED_BEFORE', `node ${this.runtime.id} was already started once. Create a new one`);
+      this.runtime.state = 'starting';
+      // Check the certificates first: with an expired one, the node may reach no peer and never finish starting.
+      this.#components.certificates.check(this.#components.scheduler.now());
+      const { threads, scheduler } = this.#components;
+      if (threads !== undefined && isMemberOrJoining(this.runtime.configuredIdentity))
+        this.runtime.threads = new GroupThreads(threads, scheduler, (error) => void this.#shutDown('failed', error));
+      this.#components.memory.threads = this.runtime.threads;
+      return concat(
+        this.#components.services.start$(node),
+        defer(() => this.runtime.threads?.loaded$ ?? EMPTY).pipe(takeUntil(this.#ended$)),
+        this.#open().pipe(
+          concatMap((recovered) =>
+            this.#resolveTopology(recovered).pipe(concatMap((initialTopology) => this.#wire(initialTopology, recovered))),
+          ),
+        ),
+        defer(() => this.runtime.threads?.ready$ ?? EMPTY).pipe(takeUntil(this.#ended$)),
+        // If the node stopped or failed during startup, open nothing more and do not run.
+        defer(() => (this.runtime.state === 'starting' ? this.#components.transport.start() : EMPTY)),
+        defer(() => {
+          if (this.runtime.failure !== undefined) throw this.runtime.failure;
+          if (this.runtime.state === 'starting') this.#run();
+          return EMPTY;
+        }),
+      ).pipe(
+        ignoreElements(),
+        // Close everything before the caller gets the error.
+        catchError((error) =>
+          concat(
+            this.#shutDown('failed', errorFrom(error)).pipe(catchError(() => EMPTY)),
+            throwError(() => error),
+          ),
+        ),
+      );
+    });
+  }
+
+  stop$(): Observable<never> {
+    return defer(() => this.#shutDown('stopped'));
+  }
+
+  /**
+   * Resolves once another member has confirmed or denied that this node's data belongs to its cluster, or after a timeout. Rejects if the
+   * node fails meanwhile.
+   */
+  async waitForFirstContact(): Promise<void> {
+    const identity = this.runtime.clusterIdentity;
+    if (identity !== undefined) {
+      const contact$ = new Observable<void>((subscriber) => identity.onFirstContact(() => subscriber.next()));
+      await firstValueFrom(race(this.#ended$, contact$, timer(FIRST_CONTACT_TIMEOUT_MS, this.#components.scheduler)), {
+        defaultValue: undefined,
+      });
+    }
+    if (this.runtime.failure === undefined) return;
+    // Close everything before the caller gets the error.
+    await lastValueFrom(this.stop$(), { defaultValue: undefined }).catch(() => {});
+    throw this.runtime.failure;
+  }
+
+  /** Shuts down gracefully; implements `RunningNode.stop`. */
+  stopGracefully$(): Observable<never> {
+    const preparation$ = defer(() =>
+      this.runtime.state === 'running'
+        ? concat(
+            this.#components.services.leave$(),
+            defer(() =>
+              merge(
+                prepareStop$(withoutThreads(this.runtime.adminContext(), this.runtime.threads)),
+                ...(this.runtime.threads?.adminCalls('leave', {}) ?? []),
+              ),
+            ).pipe(ignoreElements()),
+          )
+        : EMPTY,
+    );
+    return concat(preparation$.pipe(takeUntil(this.#ended$)), this.stop$());
+  }
+
+  // ── starting ───────────────────────────────────────────────────────────────────────────────────────────────────────
+
+  #open(): Observable<Recovered> {
+    const { cluster } = this.runtime.configuredIdentity;
+    const newGeneration = randomHex(get(this.deployment.container, RANDOM), 16);
+    return from(
+      this.#components.storage.open({
+        node: this.runtime.id,
+        cluster,
+        newGeneration,
+        isPastReturn: () => this.runtime.clusterIdentity?.isPastReturn ?? false,
+      }),
+    );
+  }
+
+  #resolveTopology(recovered: Recovered): Observable<InitialTopology> {
+    if (this.runtime.state !== 'starting') return EMPTY;
+    refuseEncrypted(this.runtime.id, recovered);
+    refuseHalfRestored(this.runtime.id, recovered);
+    this.#subscriptions.add(this.#components.traffic.watch());
+    const logger = this.#components.logger;
+    const parts = {
+      identity: this.runtime.configuredIdentity,
+      transport: this.#components.transport,
+      scheduler: this.#components.scheduler,
+      logger,
+    };
+    return resolveInitialTopology(this.runtime.configuredIdentity, recovered, () => fetchTopology$(parts), logger).pipe(
+      takeUntil(this.#ended$),
+    );
+  }
+
+  #wire(initialTopology: InitialTopology, recovered: Recovered): Observable<unknown> {
+    return finalGroups$(this.deployment, initialTopology.identity, this.#wired).pipe(
+      takeUntil(this.#ended$),
+      tap((groups) => this.#assemble(initialTopology, recovered, groups)),
+    );
+  }
+
+  #assemble(initialTopology: InitialTopology, recovered: Recovered, groups: readonly WiredGroup[]): void {
+    const { scope, doubt } = this.deployment;
+    const lastAddress = initialTopology.before?.places.find(({ node }) => node === this.runtime.id);
+    if (lastAddress !== undefined) this.#components.transport.wasAt?.(lastAddress.at);
+    if (doubt !== undefined && !isMemberOrJoining(initialTopology.identity)) this.#components.logger.warn(doubt);
+    const { addresses, traffic, tracer, counters } = this.#components;
+    const startupContext = {
+      scope,
+      identity: this.runtime.configuredIdentity,
+      groups,
+      threads: this.runtime.threads,
+      addresses,
+      traffic,
+      tracer,
+      counters,
+      memory: this.#components.memory,
+    };
+    const failed = (error: Error): void => void this.#shutDown('failed', error);
+    assemble(startupContext, initialTopology, recovered, failed, (assembly) => this.#connect(assembly));
+    this.#wired = undefined;
+    if (this.runtime.system === undefined) return;
+    this.runtime.clients?.join(this.runtime.system);
+    this.runtime.userActors.addTo(this.runtime.system, recovered);
+  }
+
+  #connect(assembly: Assembly): void {
+    const { system, codec, directoryBinding } = assembly;
+    this.runtime.adopt(assembly);
+    this.#subscriptions.add(this.#components.traffic.deliverTo(system, codec));
+    if (directoryBinding !== undefined)
+      this.#subscriptions.add(this.#components.transport.status$.subscribe((status) => directoryBinding.onTransportStatus(status)));
+    this.#subscriptions.add(
+      system.notices$.subscribe(({ from: { group, role }, notice }) => {
+        this.#components.eventReporter.notice({ group, role, ...notice }, this.#components.scheduler.now());
+        directoryBinding?.onNotice(group, notice);
+      }),
+    );
+    this.#subscriptions.add(system.deadLetters$.subscribe((envelope) => this.#onDeadLetter(envelope)));
+  }
+
+  #run(): void {
+    this.runtime.state = 'running';
+    this.#subscriptions.add(this.runtime.healthMonitor.start(this.runtime.groups ?? []));
+    this.runtime.directoryBinding?.listening();
+    this.runtime.system?.start();
+    this.runtime.threads?.run();
+    this.#components.eventReporter.emit({ event: 'started' });
+  }
+
+  // ── running ────────────────────────────────────────────────────────────────────────────────────────────────────────
+
+  /** Reports a dead letter: a message for an address that has no actor on this node. */
+  #onDeadLetter(envelope: Envelope): void {
+    this.#components.counters.count('messages.dead');
+    if (this.#components.tracer.messages) this.#components.tracer.drop(envelope, 'nobody is at this address');
+    this.#deadLetters$.next(envelope);
+  }
+
+  // ── stopping ───────────────────────────────────────────────────────────────────────────────────────────────────────
+
+  #shutDown(state: 'stopped' | 'failed', failure?: Error): Observable<never> {
+    if (this.#stopped$ !== undefined) return this.#stopped$;
+    this.#stopped$ = new ReplaySubject<never>();
+    this.runtime.state = state;
+    this.runtime.failure = failure;
+    this.runtime.system?.halt();
+    this.#subscriptions.unsubscribe();
+    this.runtime.clients?.stop();
+    this.runtime.userActors.close(failure);
+    if (failure !== undefined) {
+      this.#components.logger.error(`node ${this.runtime.id} failed: ${failure.message}`);
+      this.#failure$.next(failure);
+    }
+    this.#components.eventReporter.emit(failure === undefined ? { event: 'stopped' } : { event: 'failed', reason: failure.message });
+    const closed$ = closeAll$(
+      () => this.#components.transport.stop(),
+      () => this.runtime.threads?.end$(() => this.#components.storage.close()) ?? this.#components.storage.close(),
+      () => this.#components.services.stop$(),
+    );
+    this.deployment.scope.closeAfter$(closed$).subscribe(this.#stopped$);
+    this.#ended$.next();
+    this.#components.tracer.end();
+    this.#components.eventReporter.end();
+    for (const subject of [this.#deadLetters$, this.#failure$]) subject.complete();
+    return this.#stopped$;
+  }
+}

@@ -1,0 +1,163 @@
+import type { ActorSystem } from '../actor/system.js';
+import { StoppedError } from '../errors.js';
+import type { NodeIdentity } from '../wiring/injection-tokens.js';
+import type { AdminContext } from './admin/admin-context.js';
+import type { DirectoryBinding } from './directory/directory-transport-bridge.js';
+import { NODES } from './directory/messages.js';
+import { MISSING_GROUPS } from './directory/missing-groups-messages.js';
+import { missingGroupsOf, reportUnavailableGroups } from './directory/missing-groups-probe.js';
+import { Clients } from './group-clients.js';
+import type { ClusterIdentity } from './identity/cluster-id-handshake.js';
+import { formatClusterIds } from './identity/founding-nodes.js';
+import { briefStatusOf } from './monitoring/group-status.js';
+import type { GroupStatusInputs } from './monitoring/group-status-inputs.js';
+import { HealthMonitor } from './monitoring/health-monitor.js';
+import { nodeStatus } from './monitoring/node-status.js';
+import type { NodeStatus } from './node-status-type.js';
+import type { Assembly } from './startup/assemble-actors.js';
+import type { Deployment } from './startup/load-deployment.js';
+import { NodeComponents } from './startup/node-components.js';
+import { nameOf, type ResolvedGroup, type WiredGroup, withoutContainers } from './startup/resolved-group.js';
+import type { GroupThreads } from './threads/worker-pool.js';
+import { UserActors } from './user-actors/user-actors.js';
+
+/**
+ * The state of a node: its components, and the identity, groups and actors that it acquires while it starts. `NodeLifecycle` changes this
+ * state. The node's status and the context of admin calls are derived from it.
+ */
+export class NodeRuntime {
+  readonly id: string;
+  readonly components: NodeComponents;
+  readonly healthMonitor: HealthMonitor;
+  readonly userActors: UserActors;
+  state: NodeStatus['state'] | 'new' = 'new';
+  failure: Error | undefined;
+  threads: GroupThreads | undefined;
+  /** The node's identity. Until the storage is open, it is the one that the program configured. */
+  identity: NodeIdentity;
+  groups: readonly ResolvedGroup[] | undefined;
+  /** The group clients; undefined until the cluster's initial topology is known. */
+  clients: Clients | undefined;
+  system: ActorSystem | undefined;
+  directoryBinding: DirectoryBinding | undefined;
+  clusterIdentity: ClusterIdentity | undefined;
+
+  /** `groups` is undefined if the program does not specify the cluster's initial topology. */
+  constructor(
+    readonly configuredIdentity: NodeIdentity,
+    deployment: Deployment,
+    groups: readonly WiredGroup[] | undefined,
+  ) {
+    const components = new NodeComponents(configuredIdentity, deployment);
+    const { addresses, scheduler, eventReporter, counters, certificates } = components;
+    this.id = nameOf(configuredIdentity);
+    this.identity = configuredIdentity;
+    this.groups = groups && withoutContainers(groups);
+    this.components = components;
+    this.userActors = new UserActors(deployment.container, configuredIdentity.self, addresses, () => this.running());
+    this.healthMonitor = new HealthMonitor(
+      scheduler,
+      eventReporter,
+      counters,
+      certificates,
+      (group) => briefStatusOf(group, this.#statusInputs),
+      (unavailable) =>
+        reportUnavailableGroups(
+          this.running(),
+          addresses.of(configuredIdentity.self, NODES, MISSING_GROUPS),
+          unavailable,
+          this.upToDateMembers,
+        ),
+    );
+    if (this.groups !== undefined) this.clients = this.#clientsOf(this.groups);
+  }
+
+  /** Adopts the node's assembled actors, and the identity and groups that follow from its stored data. */
+  adopt({ identity, groups, system, directoryBinding, clusterIdentity }: Assembly): void {
+    this.identity = identity;
+    this.groups = groups;
+    this.clients ??= this.#clientsOf(groups);
+    this.system = system;
+    this.directoryBinding = directoryBinding;
+    this.clusterIdentity = clusterIdentity;
+  }
+
+  /** Returns the actor system. Throws `NOT_RUNNING` unless the node is running. */
+  running(): ActorSystem {
+    if (this.state === 'running' && this.system !== undefined) return this.system;
+    const cause = this.failure;
+    if (cause !== undefined)
+      throw new StoppedError('NOT_RUNNING', `node ${this.id} has failed; nothing was sent. It failed because ${cause.message}`, { cause });
+    throw new StoppedError('NOT_RUNNING', `node ${this.id} is not running; nothing was sent`);
+  }
+
+  get requiredClients(): Clients {
+    if (this.clients !== undefined) return this.clients;
+    throw new StoppedError('NOT_RUNNING', `node ${this.id} does not know its cluster yet. Wait until it has started`);
+  }
+
+  status(): NodeStatus {
+    return nodeStatus(this.components, this.#statusInputs, {
+      node: this.id,
+      state: this.state === 'new' ? 'starting' : this.state,
+      lag: this.healthMonitor.lag,
+      identity: this.clusterIdentity?.text,
+      groups: this.groups ?? [],
+    });
+  }
+
+  /**
+   * The members known to run a release with cluster ids. Only they are sent the newer node-level requests, since older releases would log a
+   * warning on receiving them.
+   */
+  get upToDateMembers(): readonly string[] {
+    return this.requiredClients.members.list().flatMap(({ node }) => (this.clusterIdentity?.supportsClusterId(node) ? [node] : []));
+  }
+
+  adminContext(): AdminContext {
+    return {
+      identity: this.identity,
+      groups: this.groups ?? [],
+      addresses: this.components.addresses,
+      system: this.running(),
+      scheduler: this.components.scheduler,
+      leaderOf: (group) => briefStatusOf(group, this.#statusInputs).leader,
+    };
+  }
+
+  get #statusInputs(): GroupStatusInputs {
+    const system = this.system;
+    const lackedBy =
+      system === undefined
+        ? undefined
+        : missingGroupsOf(system, this.components.addresses.of(this.configuredIdentity.self, NODES, MISSING_GROUPS));
+    const { addresses, traffic, scheduler, memory } = this.components;
+    return {
+      identity: this.identity,
+      addresses,
+      system,
+      traffic,
+      lackedBy,
+      directory: this.directoryBinding?.heard,
+      state: this.state === 'new' ? 'starting' : this.state,
+      isMemoryFull: () => memory.isShort(scheduler.now()),
+      stalledSlot: (group) => this.healthMonitor.stalledSlot(group),
+    };
+  }
+
+  #clientsOf(groups: readonly ResolvedGroup[]): Clients {
+    const node = {
+      running: () => this.running(),
+      failure: () => this.failure,
+      doubt: () => this.clusterIdentity?.mismatch,
+      clusterIdentities: () => formatClusterIds(this.clusterIdentity?.bootstrapSet ?? new Map()),
+      meterOf: (group: string) => this.components.counters.of(group),
+      obstacle: (group: ResolvedGroup) => briefStatusOf(group, this.#statusInputs).obstacle,
+      status: () => this.status(),
+      identity: () => this.identity,
+      directoryView: () => this.directoryBinding?.heard,
+    };
+    const { memory } = this.components;
+    return new Clients(this.identity, groups, this.components.addresses, this.components.scheduler, node, memory);
+  }
+}
