@@ -34,11 +34,7 @@ const BUILT = [
   { find: /^@synod\/core\/(multi-paxos|synod)$/, replacement: source('packages/core/dist/consensus/$1/index.js') },
   { find: /^@synod\/([^/]+)\/([^/]+)$/, replacement: source('packages/$1/dist/$2/index.js') },
   { find: /^@synod\/([^/]+)$/, replacement: source('packages/$1/dist/index.js') },
-  // These parts of the playground import sources of the operator: Node cannot load them.
-  {
-    find: /^(?:\.\.\/)+packages\/(?!playground\/src\/(?:live|traces))([\w-]+)\/(?:dist|src)\/(.+)\.js$/,
-    replacement: source('packages/$1/dist/$2.js'),
-  },
+  { find: /^(?:\.\.\/)+packages\/([\w-]+)\/(?:dist|src)\/(.+)\.js$/, replacement: source('packages/$1/dist/$2.js') },
 ];
 
 export default defineConfig(({ mode }) => ({

@@ -35,8 +35,13 @@ export const makeLivePage = async (file) => {
     root: join(root, 'packages/playground'),
     logLevel: 'warn',
     plugins: [forBrowsers],
-    // All that the page takes of the core. While npm prepares the package, no other package is linked.
-    resolve: { alias: { '@synod/core/text': join(root, 'packages/core/src/text/index.ts') } },
+    // The page's only imports from other packages. While npm prepares the package, the workspace is neither linked nor built.
+    resolve: {
+      alias: {
+        '@synod/core/text': join(root, 'packages/core/src/text/index.ts'),
+        '@synod/operator/browser': join(root, 'packages/operator/src/browser/index.ts'),
+      },
+    },
     oxc: { jsx: { runtime: 'automatic', importSource: 'preact' } },
     build: {
       write: false,

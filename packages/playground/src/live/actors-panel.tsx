@@ -1,4 +1,4 @@
-import { countText } from '../../../operator/src/command/format.js';
+import { countText } from '@synod/operator/browser';
 import { type ActorTotals, actorTotalsOf } from './actor-totals.js';
 import type { LiveView } from './live-view.js';
 

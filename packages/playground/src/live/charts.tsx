@@ -1,5 +1,4 @@
-import { bytesText, countText, msText } from '../../../operator/src/command/format.js';
-import type { HistorySample } from '../../../operator/src/http/metrics-history.js';
+import { bytesText, countText, type HistorySample, msText } from '@synod/operator/browser';
 import { type Dot, newestOf, segmentsOf } from './chart-points.js';
 import type { LiveView } from './live-view.js';
 

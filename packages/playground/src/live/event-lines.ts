@@ -1,4 +1,4 @@
-import { eventText } from '../../../operator/src/event-text.js';
+import { eventText } from '@synod/operator/browser';
 import type { Lines } from '../viewer/prepared-recording.js';
 import { electionsOf } from './elections.js';
 import type { LiveView } from './live-view.js';

@@ -1,5 +1,4 @@
-import type { HistoryResponse } from '../../../operator/src/http/metrics-history.js';
-import type { OperatorStatus } from '../../../operator/src/http/status.js';
+import type { HistoryResponse, OperatorStatus } from '@synod/operator/browser';
 
 /** The first message of the feed: the node that serves it, and the admin addresses of the others. */
 export interface NodesMessage {

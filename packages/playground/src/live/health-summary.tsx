@@ -1,5 +1,4 @@
-import { hasProblems } from '../../../operator/src/command/diagnosis/diagnosis.js';
-import { countText } from '../../../operator/src/command/format.js';
+import { countText, hasProblems } from '@synod/operator/browser';
 import { leadersText } from './leaders-text.js';
 import type { LiveView } from './live-view.js';
 import { withSameAdvice } from './merge-findings.js';

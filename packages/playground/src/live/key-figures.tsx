@@ -1,4 +1,4 @@
-import { countText, spanText } from '../../../operator/src/command/format.js';
+import { countText, spanText } from '@synod/operator/browser';
 import { electionsOf } from './elections.js';
 import type { LiveView } from './live-view.js';
 

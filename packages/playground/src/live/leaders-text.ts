@@ -1,5 +1,4 @@
-import type { GroupView } from '../../../operator/src/command/cluster/cluster-view.js';
-import { countText, formatList } from '../../../operator/src/command/format.js';
+import { countText, formatList, type GroupView } from '@synod/operator/browser';
 
 /**
  * Describes which nodes lead, with the number of groups per leader if there are several. Returns an empty string if there is no leader, as

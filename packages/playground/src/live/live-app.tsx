@@ -1,6 +1,5 @@
+import { hasProblems, spanText } from '@synod/operator/browser';
 import { useEffect, useMemo, useReducer, useRef, useState } from 'preact/hooks';
-import { hasProblems } from '../../../operator/src/command/diagnosis/diagnosis.js';
-import { spanText } from '../../../operator/src/command/format.js';
 import type { Roles } from '../history/circle-layout.js';
 import { useAddress } from '../page/use-url-fragment.js';
 import { Replay } from '../viewer/playback-controller.js';

@@ -1,10 +1,14 @@
-import { CliError, EXIT } from '../../../operator/src/command/cli-error.js';
-import { type ClusterView, viewOf } from '../../../operator/src/command/cluster/cluster-view.js';
-import type { StatusResult } from '../../../operator/src/command/cluster/status-result.js';
-import { findingsOf } from '../../../operator/src/command/diagnosis/diagnosis.js';
-import type { Finding } from '../../../operator/src/command/diagnosis/finding.js';
-import type { PastEvent } from '../../../operator/src/http/recent-events.js';
-import type { OperatorStatus } from '../../../operator/src/http/status.js';
+import {
+  CliError,
+  type ClusterView,
+  EXIT,
+  type Finding,
+  findingsOf,
+  type OperatorStatus,
+  type PastEvent,
+  type StatusResult,
+  viewOf,
+} from '@synod/operator/browser';
 import type { ReceivedHistory } from './chart-points.js';
 import type { HistoryMessage, NodeMessage, NodeProblem, NodesMessage, StatusMessage } from './feed-messages.js';
 import { withNewestLeaders } from './newest-leader.js';

@@ -1,4 +1,4 @@
-import type { Finding } from '../../../operator/src/command/diagnosis/finding.js';
+import type { Finding } from '@synod/operator/browser';
 
 /** Diagnosed cluster problems that share one remedy, merged so that the dashboard shows the remedy only once. */
 export interface Advised extends Pick<Finding, 'weight' | 'advice'> {

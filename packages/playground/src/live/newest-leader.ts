@@ -1,5 +1,5 @@
 import type { GroupStatus } from '@synod/core';
-import type { ClusterView } from '../../../operator/src/command/cluster/cluster-view.js';
+import type { ClusterView } from '@synod/operator/browser';
 
 /**
  * Returns the view with each group's leader taken from the highest ballot. Nodes report at different times, and one that was suspended may

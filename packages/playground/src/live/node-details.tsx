@@ -1,5 +1,4 @@
-import type { NodeView } from '../../../operator/src/command/cluster/cluster-view.js';
-import { bytesText, formatList, msText } from '../../../operator/src/command/format.js';
+import { bytesText, formatList, msText, type NodeView } from '@synod/operator/browser';
 import type { LiveView } from './live-view.js';
 
 interface Props {

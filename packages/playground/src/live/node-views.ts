@@ -1,6 +1,5 @@
 import type { GroupStatus } from '@synod/core';
-import { isUp, type NodeView as SeenNode } from '../../../operator/src/command/cluster/cluster-view.js';
-import { countText, msText } from '../../../operator/src/command/format.js';
+import { countText, isUp, msText, type NodeView as SeenNode } from '@synod/operator/browser';
 import { UNSEEN } from '../history/initial-node-view.js';
 import type { Fact, NodeView } from '../history/node-view.js';
 import { truncate } from '../page/truncate.js';

@@ -1,5 +1,4 @@
-import { isSyncInflatedByLag } from '../../../operator/src/http/inflated-sync-time.js';
-import type { OperatorStatus } from '../../../operator/src/http/status.js';
+import { isSyncInflatedByLag, type OperatorStatus } from '@synod/operator/browser';
 
 /** Window in ms over which rates are computed. A shorter one makes the numbers jump, and a longer one makes them lag. */
 const RATE_WINDOW_MS = 3_000;

@@ -1,4 +1,4 @@
-import type { ClusterView, GroupView } from '../../../operator/src/command/cluster/cluster-view.js';
+import type { ClusterView, GroupView } from '@synod/operator/browser';
 import type { StatusMessage } from './feed-messages.js';
 
 /**

@@ -1,4 +1,4 @@
-import { isUp } from '../../../operator/src/command/cluster/cluster-view.js';
+import { isUp } from '@synod/operator/browser';
 import { type LinkState, linkKey } from '../page/link-state.js';
 import type { LiveView } from './live-view.js';
 

@@ -1,5 +1,5 @@
 import type { TracedEvent } from '@synod/core/tracing';
-import type { NodeTextEvent } from '../../../operator/src/recorder/format.js';
+import type { NodeTextEvent } from '@synod/operator/browser';
 import { clockOffsetsOf } from './clock-skew-correction.js';
 import type { Trace } from './parse-traces.js';
 

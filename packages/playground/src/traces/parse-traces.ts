@@ -1,5 +1,5 @@
 import type { TracedEvent } from '@synod/core/tracing';
-import { KIND, type TraceHeader, VERSION } from '../../../operator/src/recorder/format.js';
+import { TRACE_KIND, TRACE_VERSION, type TraceHeader } from '@synod/operator/browser';
 
 /** A node's trace, parsed from a file. */
 export interface Trace extends TraceHeader {
@@ -7,7 +7,7 @@ export interface Trace extends TraceHeader {
   readonly events: readonly TracedEvent[];
 }
 
-const HEADER_PREFIX = `{"kind":"${KIND}"`;
+const HEADER_PREFIX = `{"kind":"${TRACE_KIND}"`;
 
 /** True if the contents of a file are node traces, not a saved recording. */
 export const holdsTraces = (text: string): boolean => text.startsWith(HEADER_PREFIX);
@@ -41,9 +41,9 @@ const parseLine = (line: string, mayBeTruncated: boolean): object | undefined =>
 };
 
 const validateHeader = (head: TraceHeader): TraceHeader => {
-  if (head.version > VERSION)
+  if (head.version > TRACE_VERSION)
     throw new Error(
-      `This trace was written by a newer Synod: it has format ${head.version}, and this page reads formats up to ${VERSION}. Open the playground of that version.`,
+      `This trace was written by a newer Synod: it has format ${head.version}, and this page reads formats up to ${TRACE_VERSION}. Open the playground of that version.`,
     );
   const { node, life, clock, groups } = head;
   if (
