@@ -1,5 +1,5 @@
 /**
- * Identifies builds whose packages have the same version: `0.1.0+20261222T1430.ab12cd3` has the commit time (UTC) and a digest of the sources.
+ * Identifies builds whose packages have the same version: `0.6.0+20261222T1430.ab12cd3` has the commit time (UTC) and a digest of the sources.
  * The same sources give the same digest, with or without git.
  */
 import { execFileSync } from 'node:child_process';

@@ -244,6 +244,7 @@ test('different builds of one version are reported, and the older ones are named
     foundIn(...versions.map((version, i) => answer('abc'.charAt(i), { version }))).map(({ advice }) => advice);
   const [old, newer] = ['0.1.0+20261222T1430.ab12cd3', '0.1.0+20270105T0900.9f9f9f9'];
   expect(adviceOn(newer, old, newer)).toEqual([expect.stringContaining('Upgrade b, which is older, to the newest')]);
+  expect(adviceOn(newer, '0.6.0+20261229T0900.1a1a1a1')).toEqual([expect.stringContaining('Upgrade a, which is older, to the newest')]);
   expect(adviceOn('0.1.0', newer, '0.1.0')).toEqual([expect.stringContaining('Upgrade a and c, which are older, to the newest')]);
   // A build without a commit time.
   expect(adviceOn(newer, '0.1.0+ab12cd3')).toEqual([expect.stringContaining('"synod --version" prints the version of an installation')]);

@@ -2,7 +2,7 @@ import { formatList } from '../format.js';
 import type { Check } from './finding.js';
 
 /**
- * Matches a build string such as `0.1.0+20261222T1430.ab12cd3`: the version, the commit time if git provided it, and the digest of the
+ * Matches a build string such as `0.6.0+20261222T1430.ab12cd3`: the version, the commit time if git provided it, and the digest of the
  * sources.
  */
 const BUILD = /^(\d+)\.(\d+)\.(\d+)[^+]*(?:\+(?:(\d{8}T\d{4})\.)?([0-9a-f]{7}))?$/;
