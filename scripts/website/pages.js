@@ -28,7 +28,7 @@ const NAVIGATION = {
     ...docs('tutorial-durable-actors', 'tutorial-sqlite', 'tutorial-bullmq', 'tutorial-production'),
   ],
   Develop: [
-    ...docs('compose', 'replicated-values', 'calls', 'changes', 'sharding', 'dependency-injection', 'frameworks'),
+    ...docs('which-api', 'compose', 'replicated-values', 'calls', 'changes', 'sharding', 'dependency-injection', 'frameworks'),
     ...docs('upgrade-your-application'),
     ...packages('durable-actors', 'sqlite', 'redis-store', 'coordination', 'threads'),
   ],

@@ -9,6 +9,6 @@ const { navigation } = (await import(new URL('../../scripts/website/pages.js', i
 
 test("every page is in the website's navigation (scripts/website/pages.js) exactly once", () => {
   const listed = navigation().flatMap(({ pages }) => pages);
-  // A release writes the changelog, which is not a page of the manual.
-  expect(listed.sort()).toEqual(PAGES.filter((page) => page !== 'CHANGELOG.md').sort());
+  // These files belong to the repository, and are not pages of the manual.
+  expect(listed.sort()).toEqual(PAGES.filter((page) => !['CHANGELOG.md', 'SECURITY.md'].includes(page)).sort());
 });
