@@ -1,7 +1,10 @@
 export {
   type Broker,
+  type StateMachinePlace,
+  type StateMachineUnderTest,
   type StoragePlace,
   type StorageUnderTest,
+  stateMachineSuite,
   storageSuite,
   type TestRunner,
   type TransportNetwork,

@@ -1,5 +1,6 @@
 export {
   changeDone,
+  type Environment,
   eventText,
   METRICS,
   type MemberChange,
@@ -10,5 +11,9 @@ export {
   type OperatorStatus,
   openTelemetry,
   operator,
+  type RecorderOptions,
+  recorder,
+  secretIn,
   votersOf,
+  whyNotReady,
 } from '@synod/operator';

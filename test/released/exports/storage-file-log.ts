@@ -1,1 +1,20 @@
-export { adviceOn, copyOn, FileStorage, type FileStorageOptions, logStorage, Room } from '@synod/storage-file/log';
+export {
+  type Attempt,
+  adviceOn,
+  Contents,
+  copyOn,
+  DiskSpaceBudget,
+  FileStorage,
+  type FileStorageOptions,
+  hasTooManyFiles,
+  logStorage,
+  Manifest,
+  type ManifestLocation,
+  type Place,
+  Room,
+  SMALL,
+  STAYS_OUT,
+  type Steps,
+  sequence,
+  wait,
+} from '@synod/storage-file/log';

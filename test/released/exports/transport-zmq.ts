@@ -3,6 +3,7 @@ export {
   type ZmqClientOptions,
   type ZmqCurve,
   type ZmqLimits,
+  type ZmqListenOptions,
   type ZmqOptions,
   type ZmqServerCurve,
   type ZmqServerOptions,

@@ -55,6 +55,10 @@ export type {
   TruncatedLog as SettledLog,
 } from './enrolment/voter-admission.js';
 export {
+  /** @deprecated Use `LogClock`. */
+  LeastLogTime,
+} from './least-log-time.js';
+export {
   /** @deprecated Use `StopErrors`. */
   StopErrors as LastWords,
   /** @deprecated Use `withUnavailableReason`. */

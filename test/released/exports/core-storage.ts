@@ -1,0 +1,16 @@
+export {
+  crc32,
+  type DataCopy,
+  type Disk,
+  type DiskFile,
+  type LeftData,
+  type LogRecord,
+  type PersistedData,
+  piecesOf,
+  type Recovered,
+  type RecoveredRole,
+  STORAGE,
+  type Storage,
+  type StorageCapabilities,
+  type StorageIdentity,
+} from '@synod/core/storage';

@@ -1,0 +1,15 @@
+export {
+  type Fields,
+  multiPaxosPhrases,
+  type Phrase,
+  type Phrasebook,
+  phrase,
+  registerPhrases,
+  story,
+  synodPhrases,
+  type TracedEvent,
+  Transcript,
+  type TranscriptOptions,
+  traceLine,
+  transcriptOf,
+} from '@synod/core/tracing';

@@ -1,0 +1,1 @@
+export { type Call, Failure, KeyValueMachine, type Reply, type Request, type Requests, STORE_COMMANDS, Status } from '@synod/redis-store';
