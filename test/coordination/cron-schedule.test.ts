@@ -1,7 +1,7 @@
 import { Coordinator, LockClient } from '@synod/coordination';
 import { silentLogger } from '@synod/core';
 import { describe, expect, test, vi } from 'vitest';
-import { Schedule } from '../../packages/coordination/src/cron-schedule.js';
+import { CronSchedule } from '../../packages/coordination/src/cron-schedule.js';
 import { LockTableV2 } from '../../packages/coordination/src/lock-table-v2.js';
 import { FakeGroup } from './fake-group.js';
 import { fakeClocks } from './fake-timers.js';
@@ -27,7 +27,7 @@ test('two schedules under one name at two instances both run', async () => {
 
 describe('with daylight saving time', () => {
   const due = (schedule: string, after: string, count: number): readonly string[] => {
-    const times = new Schedule(schedule, 'Europe/Berlin');
+    const times = new CronSchedule(schedule, 'Europe/Berlin');
     const all: number[] = [];
     for (let time = Date.parse(after); all.length < count; all.push(time)) time = times.next(time)!;
     return all.map((time) => new Date(time).toISOString().slice(5, 16));

@@ -89,7 +89,7 @@ export const runRandomWalk = (
   const [first = [], ...others] = s.executed.values();
   for (const other of others)
     for (const key of new Set(first.map(keyOf)))
-      if (String(of(key, other)) !== String(of(key, first))) throw new Error(`ExecSame: one executed ${first}, another ${other}`);
+      if (String(of(key, other)) !== String(of(key, first))) throw new Error(`SameExecutionOrder: one executed ${first}, another ${other}`);
   if (new Set(first).size < first.length) throw new Error(`ExactlyOnce: ${first}`);
   for (const [command, { before }] of submitted)
     for (const one of before)

@@ -1,7 +1,7 @@
 import { afterAll, expect, test } from 'vitest';
 import type { Mutant } from '../simulator/src/mutants/index.js';
-import { TrialRunner } from '../simulator/src/mutation/runner.js';
 import type { Outcome } from '../simulator/src/mutation/trial.js';
+import { TrialRunner } from '../simulator/src/mutation/trial-runner.js';
 import { seeds } from '../support/tier.js';
 
 const ACCEPTOR = 'packages/core/src/consensus/multi-paxos/acceptor';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { findMutants } from '../simulator/src/guards/find.js';
-import { instrument, MutantSwitches } from '../simulator/src/guards/switches.js';
+import { instrument, MutantSwitches } from '../simulator/src/guards/mutant-switches.js';
 
 test('finds conditions, boundaries, statements, clamps and offsets, and ignores comments, strings and tracing', () => {
   const source = `/** if (a comment) return; */

@@ -1,8 +1,8 @@
 import { afterAll, describe, expect, test } from 'vitest';
 import { MUTANTS, mutantOf } from '../simulator/src/mutants/index.js';
 import { REFRESH_COMMAND, readRecords } from '../simulator/src/mutation/records.js';
-import { TrialRunner } from '../simulator/src/mutation/runner.js';
 import { searchFor } from '../simulator/src/mutation/search.js';
+import { TrialRunner } from '../simulator/src/mutation/trial-runner.js';
 import { FIRST_SEED } from '../support/tier.js';
 
 /** The number of further scenarios to try if a change to the product has invalidated a record. */

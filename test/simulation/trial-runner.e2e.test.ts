@@ -1,7 +1,7 @@
 import { afterAll, expect, test } from 'vitest';
 import type { Mutant } from '../simulator/src/mutants/index.js';
-import { TrialRunner } from '../simulator/src/mutation/runner.js';
 import { searchFor } from '../simulator/src/mutation/search.js';
+import { TrialRunner } from '../simulator/src/mutation/trial-runner.js';
 
 /** Returns a bug in the simulator itself, which runs `code` when the clients stop. */
 const broken = (name: string, code: string): Mutant => ({

@@ -2,7 +2,7 @@ import { silentLogger } from '@synod/core';
 import { admitted, type Effect, Effects, type Message, type TraceEvent } from '@synod/core/consensus';
 import { Acceptor } from '../../packages/speculative-paxos/src/acceptor/acceptor.js';
 import { EMPTY_LOG_HASH, hashesFrom } from '../../packages/speculative-paxos/src/acceptor/hash-chained-log.js';
-import { Log } from '../../packages/speculative-paxos/src/acceptor/speculative-log.js';
+import { SpeculativeLog } from '../../packages/speculative-paxos/src/acceptor/speculative-log.js';
 import type { Command } from '../../packages/speculative-paxos/src/command.js';
 import type { AcceptorMessage } from '../../packages/speculative-paxos/src/messages.js';
 import { type SpeculativePaxosSettings, withDefaults } from '../../packages/speculative-paxos/src/options.js';
@@ -29,8 +29,12 @@ export const commandsOf = (names: string): readonly Command[] =>
 export const hashOf = (log: string): number => hashesFrom(EMPTY_LOG_HASH, commandsOf(log)).at(-1) as number;
 
 /** Returns the log of an acceptor that has executed these commands. */
-export const logOf = (names: string, settings: SpeculativePaxosSettings = {}, perform: (effect: Effect) => void = () => {}): Log => {
-  const log = new Log(
+export const logOf = (
+  names: string,
+  settings: SpeculativePaxosSettings = {},
+  perform: (effect: Effect) => void = () => {},
+): SpeculativeLog => {
+  const log = new SpeculativeLog(
     { recovered: { records: [] }, tracing: false, gauges: {}, logger: silentLogger },
     new Effects(perform),
     withDefaults(settings),

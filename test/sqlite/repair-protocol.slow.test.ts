@@ -215,7 +215,7 @@ test('a leader transfers leadership while it waits for a snapshot', () => {
   const { world, nodeOf, machineOf, submit } = start();
   const leader = nodeOf('a').status().groups.totals?.leader as string;
   const other = leader === 'a' ? 'b' : 'a';
-  const transfer = vi.spyOn(SnapshotFetcher.prototype, 'received').mockReturnValue(undefined);
+  const transfer = vi.spyOn(SnapshotFetcher.prototype, 'onFragment').mockReturnValue(undefined);
   onTestFinished(() => transfer.mockRestore());
   machineOf(leader).untouched = 7;
   world.runFor(4 * COMPARE_INTERVAL_MS);

@@ -4,7 +4,7 @@ import { performance } from 'node:perf_hooks';
 import fc from 'fast-check';
 import { type RunnerTestCase, TestRunner } from 'vitest';
 import { append, Journal, readPlan } from '../simulator/src/guards/journal.js';
-import { MutantSwitches } from '../simulator/src/guards/switches.js';
+import { MutantSwitches } from '../simulator/src/guards/mutant-switches.js';
 
 const MAX_RUNS = 100_000;
 const RUN_AGAIN = [{ name: 'RunAgain', message: 'with the next mutant' }];

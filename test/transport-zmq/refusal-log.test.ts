@@ -1,14 +1,14 @@
 import { type Logger, silentLogger } from '@synod/core';
 import { DropCounter } from '@synod/core/transport';
 import { expect, test } from 'vitest';
-import { Refusals } from '../../packages/transport-zmq/src/refusal-log.js';
+import { RefusalLog } from '../../packages/transport-zmq/src/refusal-log.js';
 
 const made = () => {
   const reported: unknown[] = [];
   const lines: string[] = [];
   const warn: Logger['warn'] = (message) => lines.push(message);
   const tally = new DropCounter((status) => reported.push(status));
-  return { refusals: new Refusals(tally, { ...silentLogger, warn }), tally, reported, lines };
+  return { refusals: new RefusalLog(tally, { ...silentLogger, warn }), tally, reported, lines };
 };
 
 test('a refusal is counted each time, and logged once for each reason and key', () => {

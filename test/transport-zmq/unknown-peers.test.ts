@@ -22,11 +22,11 @@ test('the connection to an unknown peer opens with the first reply, and closes w
   peers.register('d', 'here');
   expect(open).toEqual([]);
   expect(peers.send('d', FRAME)).toBe(true);
-  for (let i = 0; i < 10; i++) peers.beat();
+  for (let i = 0; i < 10; i++) peers.heartbeat();
   peers.send('d', FRAME);
-  for (let i = 0; i < 12; i++) peers.beat();
+  for (let i = 0; i < 12; i++) peers.heartbeat();
   expect(open).toEqual(['d at here']);
-  peers.beat();
+  peers.heartbeat();
   expect(open).toEqual([]);
   expect(peers.send('d', FRAME)).toBe(true);
   expect(open).toEqual(['d at here']);

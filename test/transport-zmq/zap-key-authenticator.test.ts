@@ -1,27 +1,27 @@
 import { silentLogger } from '@synod/core';
 import { expect, test } from 'vitest';
-import type { Refusals } from '../../packages/transport-zmq/src/refusal-log.js';
+import type { RefusalLog } from '../../packages/transport-zmq/src/refusal-log.js';
 import { toZ85 } from '../../packages/transport-zmq/src/z85.js';
-import { Zap } from '../../packages/transport-zmq/src/zap-key-authenticator.js';
+import { ZapKeyAuthenticator } from '../../packages/transport-zmq/src/zap-key-authenticator.js';
 
 const keyOf = (byte: number): Buffer => Buffer.alloc(32, byte);
 const KEYS = { own: keyOf(1), oldNode: keyOf(2), newNode: keyOf(3), client: keyOf(4), otherClient: keyOf(5), unlisted: keyOf(6) };
 
-const authenticator = (clients: readonly Buffer[] = [KEYS.client, KEYS.otherClient]): Zap => {
+const authenticator = (clients: readonly Buffer[] = [KEYS.client, KEYS.otherClient]): ZapKeyAuthenticator => {
   const nodes = new Map([
     ['a', [toZ85(KEYS.own)]],
     ['b', [toZ85(KEYS.oldNode), toZ85(KEYS.newNode)]],
   ]);
   const keys = { secretKey: '', publicKey: toZ85(KEYS.own), nodes, clients: new Set(clients.map((key) => toZ85(key))) };
-  return new Zap(keys, { record: () => {} } as unknown as Refusals, silentLogger);
+  return new ZapKeyAuthenticator(keys, { record: () => {} } as unknown as RefusalLog, silentLogger);
 };
 
 const requestOf = (domain: string, key: Buffer): (string | Buffer)[] => ['1.0', 'id', domain, '127.0.0.1', 'identity', 'CURVE', key];
 
-const statusOf = (zap: Zap, request: readonly (string | Buffer)[]): string =>
+const statusOf = (zap: ZapKeyAuthenticator, request: readonly (string | Buffer)[]): string =>
   String(zap.answer(['route', '', ...request].map((part) => Buffer.from(part)))[4]);
 
-const accepted = (zap: Zap, domain: string): string[] =>
+const accepted = (zap: ZapKeyAuthenticator, domain: string): string[] =>
   Object.entries(KEYS).flatMap(([name, key]) => (statusOf(zap, requestOf(domain, key)) === '400' ? [] : [name]));
 
 test('the node endpoint accepts only node keys, and the client endpoint only client keys, whatever was asked before', () => {

@@ -1,13 +1,13 @@
 import {
   type ActorContext,
   type Address,
-  Admission,
   type AdmittedAmong,
   type Admitting,
   compareBallots,
   EagerCheckpointer,
   type Effects,
   formatBallot,
+  VoterAdmission,
 } from '@synod/core/consensus';
 import { checkpointOf, type Memory, recovered, storedRecord } from './acceptor-log.js';
 import type { AcceptorMessage, Query, RegisterMessage, Store } from './messages.js';
@@ -17,7 +17,7 @@ import type { AtomicRegisterOptions } from './options.js';
 export class Acceptor implements Admitting<AcceptorMessage> {
   readonly #memory: Memory;
   readonly #kept: EagerCheckpointer;
-  readonly admission: Admission;
+  readonly admission: VoterAdmission;
 
   constructor(
     private readonly context: ActorContext,
@@ -27,7 +27,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   ) {
     this.#memory = recovered(context.recovered);
     this.#kept = new EagerCheckpointer(effects, () => checkpointOf(this.#memory));
-    this.admission = new Admission(context, effects, among, retry, this.#memory.admission, this.#kept);
+    this.admission = new VoterAdmission(context, effects, among, retry, this.#memory.admission, this.#kept);
   }
 
   start(): void {

@@ -3,7 +3,7 @@ import { brandClass } from '@synod/core/consensus';
 import { oneLine } from '@synod/core/text';
 import { anySignal, pause, whenAborted } from './abort-signals.js';
 import { checkArguments, checkSignal } from './check-arguments.js';
-import { Schedule } from './cron-schedule.js';
+import { CronSchedule } from './cron-schedule.js';
 import { JobTimer } from './job-timer.js';
 import { type JobContext, LeaseKeeper, LeaseLostError, type LockContext } from './lease-keeper.js';
 import type { Grant, LockClient } from './lock-client.js';
@@ -104,7 +104,7 @@ export class Coordinator {
     checkArguments('lock', name, work, lease, timeout);
     checkSignal('lock', signal);
     const wait = anySignal(this.#shutdown.signal, signal);
-    return this.#track(async () => {
+    return this.#trackRun(async () => {
       let by: string | undefined;
       const heldBy = (holder: string): void => {
         by ??= nodeOf(holder);
@@ -156,14 +156,14 @@ export class Coordinator {
     work: (turn: JobContext) => unknown,
     { lease = DEFAULT_LEASE_MS, timezone = 'UTC' }: ScheduleOptions = {},
   ): Standby {
-    const cronSchedule = new Schedule(schedule, timezone);
+    const cronSchedule = new CronSchedule(schedule, timezone);
     checkArguments('every', name, work, lease);
     return this.#startStandby('every', name, async (signal) => {
       const timer = new JobTimer(cronSchedule, (message) => this.logger.warn(`coordination: job ${JSON.stringify(name)} ${message}`));
       for (let run = await timer.next(signal); run !== undefined; run = await timer.next(signal)) {
         const { due, patience: waitMs } = run;
         try {
-          const superseded = (latest: number): void => timer.superseded(due, latest);
+          const superseded = (latest: number): void => timer.onSuperseded(due, latest);
           const grant = await this.locks.acquireRun(`${LOCK_PREFIXES.every}/${name}`, due, {
             lease,
             timeout: waitMs,
@@ -171,10 +171,10 @@ export class Coordinator {
             superseded,
           });
           if (grant !== undefined && 'left' in grant) {
-            timer.early(due, grant.left);
+            timer.onRefusedAsEarly(due, grant.left);
             continue;
           }
-          timer.accepted(due);
+          timer.onAccepted(due);
           if (grant !== undefined)
             await this.#runWithLock(name, grant, lease, signal, ({ token, signal }) => work({ token, signal, due: new Date(due) }), due);
         } catch (error) {
@@ -184,7 +184,7 @@ export class Coordinator {
             `coordination: job ${JSON.stringify(name)}, due at ${at}, failed on this instance: ${messageOf(errorFrom(error))}`,
           );
         }
-        timer.finished(due);
+        timer.onFinished(due);
       }
     });
   }
@@ -242,7 +242,7 @@ export class Coordinator {
       // Unregister the name, unless another singleton or job has registered it in the meantime.
       if (this.#standbys.get(id) === identity) this.#standbys.delete(id);
     };
-    const done = this.#track(() => loop(signal))
+    const done = this.#trackRun(() => loop(signal))
       .catch((error) => {
         if (!signal.aborted) this.logger.error(`coordination: stopped on this instance: ${messageOf(errorFrom(error))}`);
       })
@@ -269,7 +269,7 @@ export class Coordinator {
     run?: number,
   ): Promise<Result> {
     const leaseKeeper = new LeaseKeeper(this.locks, name, lease, grant);
-    const free = whenAborted(stopSignal, () => leaseKeeper.end(stopSignal.reason));
+    const free = whenAborted(stopSignal, () => leaseKeeper.abortWork(stopSignal.reason));
     const [done] = await Promise.allSettled([(async () => work(leaseKeeper))()]);
     free();
     const isCompleted = !leaseKeeper.isLost && !leaseKeeper.signal.aborted;
@@ -279,7 +279,7 @@ export class Coordinator {
     return done.value;
   }
 
-  #track<Result>(begin: () => Promise<Result>): Promise<Result> {
+  #trackRun<Result>(begin: () => Promise<Result>): Promise<Result> {
     const done = begin().finally(() => this.#inFlight.delete(done));
     this.#inFlight.add(done);
     return done;

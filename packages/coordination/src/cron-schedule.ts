@@ -2,7 +2,7 @@ import { ConfigurationError, errorFrom } from '@synod/core';
 import { Cron } from 'croner';
 
 /** A cron schedule: computes when a job is due, in ms since the epoch. */
-export class Schedule {
+export class CronSchedule {
   readonly #cron: Cron;
 
   /** Throws `ConfigurationError` (`BAD_SCHEDULE`) if the pattern or the time zone is invalid. */
@@ -27,7 +27,7 @@ export class Schedule {
   }
 
   /** Returns the due time of the run that follows the one at `due`. If several runs have become due by `now`, skips to the last of them. */
-  following(due: number, now: number): number | undefined {
+  nextAfterRun(due: number, now: number): number | undefined {
     // Add 1 ms, because the library excludes a run that is due exactly at the given time.
     const last = this.#cron.previousRuns(1, new Date(now + 1))[0]?.getTime();
     return last !== undefined && last > due ? last : this.next(due);

@@ -1,4 +1,4 @@
-export { Coordination, type CoordinationOptions, coordination } from './coordination-module.js';
+export { Coordination, type CoordinationOptions, coordination } from './coordination.js';
 export {
   Coordinator,
   type Holder,
@@ -12,7 +12,7 @@ export { type JobContext, LeaseLostError, type LockContext } from './lease-keepe
 export { type AcquireOptions, type Early, type Grant, LockClient, type LockClientOptions } from './lock-client.js';
 export type { Held, LockCommand, LockResult, Next, QueueCommand, QueueResult } from './lock-commands.js';
 export { lockTable } from './lock-table-module.js';
-export { FirstLockTable as LockTable } from './lock-table-v1.js';
+export { LockTableV1 as LockTable } from './lock-table-v1.js';
 export { forNodeCron, type RunCoordinator } from './node-cron-adapter.js';
 
 // ── Deprecated.

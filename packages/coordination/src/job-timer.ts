@@ -1,6 +1,6 @@
 import { pause } from './abort-signals.js';
 import { CLOCK_TOLERANCE_MS, RETENTION_MS } from './completed-runs.js';
-import type { Schedule } from './cron-schedule.js';
+import type { CronSchedule } from './cron-schedule.js';
 
 /** Max time to sleep before reading the wall clock again, since it may be adjusted. */
 const MAX_SLEEP_MS = 60_000;
@@ -32,7 +32,7 @@ export class JobTimer {
   #reported: { latest?: number; isLate?: boolean } = {};
 
   constructor(
-    private readonly schedule: Schedule,
+    private readonly schedule: CronSchedule,
     private readonly warn: (message: string) => void,
   ) {
     this.#due = schedule.next(Date.now());
@@ -46,7 +46,7 @@ export class JobTimer {
       const now = this.#lastWallClock - this.#clockLeadMs;
       if (now - due > RETENTION_MS) {
         this.warn(`skips its run of ${iso(due)}, which was due more than a week ago`);
-        this.#due = this.schedule.following(due, now);
+        this.#due = this.schedule.nextAfterRun(due, now);
       } else if (now >= due) return { due, patience: (this.schedule.next(due) ?? Number.POSITIVE_INFINITY) - now };
       else if (this.#lastWallClock < before - CLOCK_TOLERANCE_MS) this.#clockWentBack(due);
       else await pause(Math.min(due - now, MAX_SLEEP_MS), signal);
@@ -58,10 +58,10 @@ export class JobTimer {
    * Reschedules the job after the cluster refused the run at `due` as too early: the cluster's clock (log time) reaches `due` only in
    * `left` ms.
    */
-  early(due: number, left: number): void {
+  onRefusedAsEarly(due: number, left: number): void {
     const now = due - left;
     this.#clockLeadMs = Date.now() - now;
-    this.#due = this.#lastRun === undefined ? this.schedule.next(now) : this.schedule.following(this.#lastRun, now);
+    this.#due = this.#lastRun === undefined ? this.schedule.next(now) : this.schedule.nextAfterRun(this.#lastRun, now);
     if (this.#clockLeadMs <= CLOCK_TOLERANCE_MS || this.#reported.isLate) return;
     this.#reported.isLate = true;
     this.warn(
@@ -70,7 +70,7 @@ export class JobTimer {
   }
 
   /** Warns that this instance skips the job's run due at `due`, because a later run, due at `latest`, is already recorded as done. */
-  superseded(due: number, latest: number): void {
+  onSuperseded(due: number, latest: number): void {
     if (this.#reported.latest === latest) return;
     this.#reported.latest = latest;
     this.warn(
@@ -79,15 +79,15 @@ export class JobTimer {
   }
 
   /** Records that this instance or another one has taken the job's run that was due at time `due`. */
-  accepted(due: number): void {
+  onAccepted(due: number): void {
     this.#lastRun = due;
   }
 
   /** Schedules the job's next run, once this instance is finished with the run that was due at time `due`. */
-  finished(due: number): void {
+  onFinished(due: number): void {
     // Stop delaying runs to compensate for this machine's fast clock, because the timestamps of the replicated log may have caught up.
     this.#clockLeadMs = 0;
-    this.#due = this.schedule.following(due, Date.now());
+    this.#due = this.schedule.nextAfterRun(due, Date.now());
   }
 
   #clockWentBack(due: number): void {

@@ -32,7 +32,7 @@ interface LeaseObservation {
  * `expire` command. A stale replica, a restart or a delay can only lengthen a lease. Every member runs a monitor, so a leader change
  * extends no lease.
  */
-export class LeaseMonitor {
+export class LeaseExpirer {
   /**
    * For each lease duration in ms, when this node first saw each group of new leases, oldest first. Leases are timed from those moments.
    */

@@ -67,12 +67,12 @@ export class LeaseKeeper implements LockContext {
 
   get isLost(): boolean {
     // Compare the lease's expiry with the clock instead of relying on the expiry timer, which fires late after the process has stalled.
-    if (!this.#isStopped && performance.now() >= this.#grant.until) this.#lose();
+    if (!this.#isStopped && performance.now() >= this.#grant.until) this.#onLeaseLost();
     return this.#isLost;
   }
 
   /** Asks the work that holds the lock to stop, by aborting its `AbortSignal`. The lock stays held until `release` is called. */
-  end(reason: Error): void {
+  abortWork(reason: Error): void {
     this.#abortController.abort(reason);
   }
 
@@ -90,7 +90,7 @@ export class LeaseKeeper implements LockContext {
     if (wasLost) return void released.catch(() => {});
     // If the `release` command fails, the lease expires on its own. The lock then counts as lost only if, by the wall clock, the lease had
     // expired before the work ended.
-    if (!(await released.catch(() => !isLate))) this.#lose();
+    if (!(await released.catch(() => !isLate))) this.#onLeaseLost();
   }
 
   #hold(grant: Grant): void {
@@ -99,18 +99,18 @@ export class LeaseKeeper implements LockContext {
     // Waiting for the reply may have used up part of the lease.
     const left = grant.until - performance.now();
     this.#wallClockExpiry = Date.now() + left;
-    this.#expiryTimer = setTimeout(() => this.#lose(), left);
+    this.#expiryTimer = setTimeout(() => this.#onLeaseLost(), left);
     this.#renewalTimer = setTimeout(() => void this.#renew(), left - this.lease * (SAFE_LEASE_FRACTION - 1 / RENEWALS_PER_LEASE));
   }
 
   async #renew(): Promise<void> {
     const renewed = await this.locks.renew(this.#grant, this.lease).catch(() => undefined);
     if (this.#isStopped) return;
-    if (renewed === undefined) this.#lose();
+    if (renewed === undefined) this.#onLeaseLost();
     else this.#hold(renewed);
   }
 
-  #lose(): void {
+  #onLeaseLost(): void {
     this.#stop();
     this.#isLost = true;
     this.#abortController.abort(new LeaseLostError(this.name));

@@ -15,7 +15,7 @@ export interface Lease {
 export const LEASE_SUMMARY_QUERY = { leases: true } as const;
 
 /**
- * For each lease duration in use, the sequence numbers (revisions) of its oldest and newest lease. `LeaseMonitor` polls this to time the
+ * For each lease duration in use, the sequence numbers (revisions) of its oldest and newest lease. `LeaseExpirer` polls this to time the
  * leases.
  */
 export type LeaseSummary = readonly (readonly [length: number, oldest: number, newest: number])[];
@@ -65,7 +65,7 @@ export class LeaseQueue<Item extends Lease> {
   }
 
   /** Returns the items whose lease lasts `length` ms and has a sequence number (`revision`) up to `last`, oldest first. */
-  upTo(length: number, last: number): readonly Item[] {
+  itemsUpToLength(length: number, last: number): readonly Item[] {
     const found: Item[] = [];
     for (const item of this.#byLength.get(length)?.items.values() ?? []) {
       if (item.revision > last) break;

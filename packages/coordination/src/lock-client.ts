@@ -3,7 +3,7 @@ import { pause, unlessAborted } from './abort-signals.js';
 import { CommandSubmitter, type RetryLimit, type SubmitResult } from './command-submitter.js';
 import type { DualClockTimestamp } from './dual-clock-timestamp.js';
 import type { Acquire, Held, LockCommand, LockResult, QueueCommand, QueueResult } from './lock-commands.js';
-import { type LockGroupClient, nextPollDelayMs, type Ticket, TicketManager, type TicketOutcome } from './wait-queue-tickets.js';
+import { type LockGroupClient, nextPollDelayMs, type Ticket, TicketManager, type TicketOutcome } from './ticket-manager.js';
 
 /** A granted lock. Every operation done under the lock should carry its fencing token. */
 export interface Grant {
@@ -184,7 +184,7 @@ export class LockClient {
         // The caller has aborted, so retry its `acquire` for at most one more lease duration. Any lock that it got is free again by then.
         Object.assign(retryLimit, { end: Math.min(retryLimit.end, performance.now() + lease), isAbandoned: true } satisfies RetryLimit);
         const releaseResult = async ({ result }: SubmitResult): Promise<unknown> => {
-          if (result.is === 'waiting') return this.#leave({ lock, number: result.place }, lease);
+          if (result.is === 'waiting') return this.#leaveQueue({ lock, number: result.place }, lease);
           return result.is === 'granted' && this.release({ lock, token: result.token, until: 0 }, lease);
         };
         this.#trackRelease(answer.then(releaseResult));
@@ -218,7 +218,7 @@ export class LockClient {
       const turn = await unlessAborted(Promise.race([this.#ticketManager.waitForOutcome(ticket), late]), signal);
       if (turn !== 'late') return turn.is === 'granted' ? grant(turn.token) : turn.is;
     } catch (error) {
-      if (signal?.aborted) this.#trackRelease(this.#leave(ticket, lease));
+      if (signal?.aborted) this.#trackRelease(this.#leaveQueue(ticket, lease));
       throw error;
     } finally {
       clearTimeout(timer);
@@ -233,7 +233,7 @@ export class LockClient {
   }
 
   /** Leaves the queue, and releases the lock if it was granted in the meantime. */
-  async #leave({ lock, number }: Pick<Ticket, 'lock' | 'number'>, timeoutMs: number): Promise<void> {
+  async #leaveQueue({ lock, number }: Pick<Ticket, 'lock' | 'number'>, timeoutMs: number): Promise<void> {
     const { result } = await this.#commandSubmitter.submit({ do: 'leave', lock, place: number }, { end: performance.now() + timeoutMs });
     this.#ticketManager.drop(number);
     if (result.is === 'holding') await this.release({ lock, token: result.token, until: 0 }, timeoutMs);

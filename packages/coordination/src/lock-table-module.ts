@@ -1,21 +1,21 @@
 import { NODE_IDENTITY, SCHEDULER, StateMachinePart, stateMachine } from '@synod/core';
 import { type ClientPort, PROTOCOL } from '@synod/core/consensus';
-import { LeaseMonitor, type MonitorClient } from './lease-expirer.js';
+import { LeaseExpirer, type MonitorClient } from './lease-expirer.js';
 import type { Held, QueueCommand, QueueResult } from './lock-commands.js';
 import { LockTable } from './lock-table.js';
-import { FirstLockTable } from './lock-table-v1.js';
+import { LockTableV1 } from './lock-table-v1.js';
 import { LockTableV2 } from './lock-table-v2.js';
 
 /**
  * Creates the lock state machine for a group: `group('locks', multiPaxos(), lockTable())`. The newest version activates once all nodes
  * support it, so this part can replace `stateMachine(() => new LockTable())` in a rolling upgrade. Each member that can submit commands
- * also runs a `LeaseMonitor`.
+ * also runs a `LeaseExpirer`.
  */
 export const lockTable = (): StateMachinePart<QueueCommand, QueueResult, string, Held | null> => {
   const v2 = stateMachine(() => new LockTableV2(), {
     version: 2,
-    before: stateMachine(() => new FirstLockTable()),
-    migrate: (before, now) => now.migrate(before as FirstLockTable),
+    before: stateMachine(() => new LockTableV1()),
+    migrate: (before, now) => now.migrate(before as LockTableV1),
   });
   const v3 = stateMachine(() => new LockTable(), {
     version: 3,
@@ -26,7 +26,7 @@ export const lockTable = (): StateMachinePart<QueueCommand, QueueResult, string,
     options.onActivation(PROTOCOL, (context, protocol) => {
       const { self, topology, joins } = context.get(NODE_IDENTITY);
       const submits = (node: string): boolean => topology.plays(node, protocol.entry);
-      // Members that accept commands expire leases (`LeaseMonitor`). If the group could serve while all such members are down, client nodes
+      // Members that accept commands expire leases (`LeaseExpirer`). If the group could serve while all such members are down, client nodes
       // outside the topology must expire leases too.
       const membersSuffice = topology.nodes.some(submits) && topology.playing('leader').every(submits);
       const runsMonitor = topology.nodes.includes(self) ? submits(self) : joins === true || !membersSuffice;
@@ -36,7 +36,7 @@ export const lockTable = (): StateMachinePart<QueueCommand, QueueResult, string,
       if (!runsMonitor || scheduler === undefined) return protocol;
       const client = (port: ClientPort): unknown => {
         const created = protocol.client(port);
-        const monitor = new LeaseMonitor(created as MonitorClient, scheduler);
+        const monitor = new LeaseExpirer(created as MonitorClient, scheduler);
         port.replies$.subscribe({ complete: () => monitor.stop() });
         port.onStart?.(() => monitor.start());
         return created;

@@ -7,7 +7,7 @@ import { checkLease, checkLock, type Held, type LockCommand, type LockResult } f
  * Version 1 of the lock state machine, exported as `LockTable`. Leases expire by log time, and job names are never evicted. Existing logs
  * replay under these rules, so they must not change. New programs use `lockTable()`.
  */
-export class FirstLockTable implements StateMachine<LockCommand, LockResult, string, Held | null> {
+export class LockTableV1 implements StateMachine<LockCommand, LockResult, string, Held | null> {
   #held = new Map<string, Held>();
   /** The due time of the newest completed run of each job. */
   #completedRuns = new Map<string, number>();

@@ -2,7 +2,7 @@ import { type At, msgpack, type StateMachine } from '@synod/core';
 import { ExpiryQueue } from './expiry-queue.js';
 import { tokenFloorAfterRestore } from './fencing-tokens.js';
 import { type Acquire, checkCommand, type Held, type Next, type QueueCommand, type QueueResult } from './lock-commands.js';
-import { type FirstLockTable, snapshotCodecV1 as firstContents } from './lock-table-v1.js';
+import { snapshotCodecV1 as firstContents, type LockTableV1 } from './lock-table-v1.js';
 
 /** A waiter's ticket in the queue of a lock. */
 interface TicketV2 {
@@ -127,7 +127,7 @@ export class LockTableV2 implements StateMachine<QueueCommand, QueueResult, stri
   }
 
   /** Migrates from the state of version 1. */
-  migrate(table: FirstLockTable): void {
+  migrate(table: LockTableV1): void {
     for (const chunk of table.snapshot()) {
       const [tokens, held, done] = firstContents.decode(chunk);
       this.#counter = tokens;

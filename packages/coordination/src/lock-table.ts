@@ -41,7 +41,7 @@ const snapshotCodecV3 =
  * 1 under this name, for programs that replicate it directly.)
  *
  * Log time expires no lease here. A lease ends only by an `expire` command, with which a node states that it has measured the full length
- * (`LeaseMonitor`).
+ * (`LeaseExpirer`).
  *
  * A waiter's ticket has a lease too. When its turn comes, the ticket becomes the grant and keeps that lease, so dead waiters delay the
  * others by one lease at most. A free lock has no queue. One counter numbers both grants and tickets.
@@ -196,7 +196,7 @@ export class LockTable
 
   /** Expires tickets before grants, so that no lock goes to a waiter whose lease expires in the same command. */
   #expire({ elapsed }: ExpireCommand): ExpireResult {
-    const expired = new Set(elapsed.flatMap(([length, revision]) => this.#leases.upTo(length, revision)));
+    const expired = new Set(elapsed.flatMap(([length, revision]) => this.#leases.itemsUpToLength(length, revision)));
     for (const claim of expired) if (!isGrant(claim)) this.#dropTicket(claim as QueuedTicket);
     return { is: 'expired', next: [...expired].filter(isGrant).flatMap((grant) => this.#free(grant) ?? []) };
   }

@@ -153,10 +153,10 @@ export {
   type Signal,
 } from './transport/control-frames.js';
 export {
+  /** @deprecated Import `DnsResolver` from `@synod/core/transport` instead. */
+  DnsResolver as HostNames,
   /** @deprecated Import `describeDnsError` from `@synod/core/transport` instead. */
   describeDnsError as whyNoAddress,
-  /** @deprecated Import it from `@synod/core/transport` instead. */
-  HostNames,
 } from './transport/dns-resolver.js';
 export {
   /** @deprecated Import `DropCounter` from `@synod/core/transport` instead. */
@@ -165,7 +165,7 @@ export {
 export {
   /** @deprecated Import it from `@synod/core/transport` instead. */
   senderOf,
-} from './transport/frame.js';
+} from './transport/frame-codec.js';
 export {
   /** @deprecated Import `Lifecycle` from `@synod/core/transport` instead. */
   Lifecycle as Lifetime,

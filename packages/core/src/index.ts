@@ -10,7 +10,7 @@ export { consoleLogger, type Logger, silentLogger } from './actor/logger.js';
 export type { Meter } from './actor/meter.js';
 export { type Random, randomBelow, randomHex, systemRandom } from './actor/random.js';
 export type { Tracing } from './actor/tracer.js';
-export { type ChangeProgress, GroupRefusedError, type Member, type Members } from './node/admin/members.js';
+export { type ChangeProgress, GroupRefusedError, type Member, type Members } from './node/admin/members-admin.js';
 export type { ResyncLogTimeOptions, SkipOptions, TransferLeadershipOptions } from './node/admin/options.js';
 export { SERVICE, type Service, service } from './node/background-services.js';
 export { backupCopy } from './node/backup/backup-as-restore-source.js';
@@ -126,8 +126,8 @@ export type { Address } from './actor/address.js';
 export type { Effect } from './actor/effect.js';
 export type { Envelope, Message } from './actor/envelope.js';
 export { react } from './actor/role-to-actor.js';
-export { type ActorClient, AskError, type AskOptions, type SendOptions } from './node/user-actors/actor-client.js';
-export { type ActorEffect, type ActorOptions, ActorPart, actor } from './node/user-actors/define-actor.js';
+export { type ActorEffect, type ActorOptions, ActorPart, actor } from './node/user-actors/actor-part.js';
+export { type ActorClient, AskError, type AskOptions, type SendOptions } from './node/user-actors/ask-client.js';
 
 // ── Choose a group's quorums.
 
@@ -142,9 +142,9 @@ export { type Weights, weighted } from './consensus/quorums/weighted.js';
 
 // ── Call a group through its client.
 
-export type { Versioned } from './consensus/register/client/call-types.js';
-export type { CallOptions, ChangeOptions, RegisterClient } from './consensus/register/client/client.js';
-export type { LearnOptions, ProposeOptions, SynodClient } from './consensus/synod/client/client.js';
+export type { Versioned } from './consensus/register/client/register-call.js';
+export type { CallOptions, ChangeOptions, RegisterClient } from './consensus/register/client/register-call-client.js';
+export type { LearnOptions, ProposeOptions, SynodClient } from './consensus/synod/client/decree-client.js';
 export type { Change, ChangedState, Changes, ChangesOptions } from './replication/change-feed-types.js';
 export type {
   ChangesMembers,

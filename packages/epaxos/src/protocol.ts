@@ -16,9 +16,9 @@ import { checkKeys, KEYS, type Keys, touchedBy } from './conflict-keys.js';
 import { Leader } from './leader/leader.js';
 import { Learner } from './learner/learner.js';
 import type { AcceptorMessage, Settled } from './messages.js';
-import { StateSalvage } from './offline-state-recovery.js';
 import { type EPaxosSettings, fitToFrameSize, withDefaults } from './options.js';
 import { checkRoles, placementOf } from './placement.js';
+import { StateSalvage } from './state-salvage.js';
 import { acceptorWire, laterLeaderWire, leaderWire, learnerWire } from './wire.js';
 
 /** The default key functions: every operation touches the same key. */

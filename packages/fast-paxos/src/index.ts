@@ -1,7 +1,7 @@
-export { CollisionRate } from './log/collision-rate-policy.js';
+export { CollisionRate } from './log/collision-rate.js';
+export { FastPhase2 } from './log/fast-phase-2.js';
 export type { FastAccepted } from './log/messages.js';
 export type { FastOptions, FastSettings } from './log/options.js';
-export { FastPhase2 } from './log/phase-2.js';
 export { type FastPaxosSettings, fastPaxos } from './log/protocol.js';
 export {
   type Collision,

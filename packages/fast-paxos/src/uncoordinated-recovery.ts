@@ -1,5 +1,5 @@
 import { compareSteps, NO_BALLOT, type Step } from '@synod/core/consensus';
-import { FastTally } from './fast-vote-tally.js';
+import { FastTally } from './fast-tally.js';
 import type { FastQuorumSystem } from './quorums.js';
 import type { ValueEquality, VotesFor } from './safe-value-selection.js';
 

@@ -1,6 +1,6 @@
 import { ConfigurationError, LOGGER, type Logger, type Node, SERVICE, type Service } from '@synod/core';
 import { ContainerModule } from 'inversify';
-import { Warnings } from './http/active-warnings.js';
+import { ActiveWarnings } from './http/active-warnings.js';
 import { AdminServer } from './http/admin-server.js';
 import { MetricsHistory } from './http/metrics-history.js';
 import { RecentEvents } from './http/recent-events.js';
@@ -42,7 +42,7 @@ export const operator = ({ listen = '127.0.0.1:7300', token, listening, notReady
   const peers = Object.entries(nodes).map(([name, address]) => ({ name, text: address, ...parseHostPort(`nodes.${name}`, address) }));
   const serviceOf = (node: Node, logger: Logger, databases: readonly DatabaseAdminFactory[]): Service => {
     const registry = prometheus(() => ({ status: node.status(), measures: node.measures() }));
-    const history = { recent: new StatsWindow(node), warnings: new Warnings(), newest: new RecentEvents() };
+    const history = { recent: new StatsWindow(node), warnings: new ActiveWarnings(), newest: new RecentEvents() };
     const status = (): OperatorStatus => statusOf(node, history, notReady?.());
     const metricsHistory = new MetricsHistory(node);
     const feed = new Feed({ self: node.id, status, hour: () => metricsHistory.all, others: peers.filter(({ name }) => name !== node.id) });

@@ -9,11 +9,11 @@ import {
   UsageError,
   wholeNumberFrom,
 } from './cli-helpers.js';
-import { TrialStore, type TrialStoreOptions } from './cluster/throwaway-store.js';
+import { ThrowawayStore, type ThrowawayStoreOptions } from './cluster/throwaway-store.js';
 import { hasLeader, STORAGES, type StorageName, TRANSPORTS, type TransportName } from './config.js';
 import { type CheckResult, checkConvergence, checkNoDuplicateWrites, checkNoLostWrites } from './demo/checks.js';
-import { Journal } from './demo/write-history.js';
-import { DemoWriter } from './demo/writer.js';
+import { DemoWriter } from './demo/demo-writer.js';
+import { WriteHistory } from './demo/write-history.js';
 import { PROTOCOLS } from './protocol-name.js';
 
 const HELP = `Shows that the store loses nothing: writes through a real Redis client while the leader is killed, a disk is lost, and every node killed.
@@ -36,7 +36,7 @@ The nodes listen on free ports, and keep their data in the system's temporary di
 /** Max time in ms between two printed events of the demo before it counts as stuck. Two pauses of `--seconds` are added to it. */
 const STEP_TIMEOUT_MS = 120_000;
 
-interface Options extends TrialStoreOptions {
+interface Options extends ThrowawayStoreOptions {
   /** How long the demo pauses between two of its events, such as injected faults, in seconds. */
   readonly seconds: number;
   readonly writers: number;
@@ -60,7 +60,7 @@ const printTable = (rows: readonly (readonly [string, string])[]): void => {
 };
 
 /** Destroys a node's disk, restarts the node with an empty one, and readmits it as a member. */
-const loseDisk = async (store: TrialStore, id: string): Promise<void> => {
+const loseDisk = async (store: ThrowawayStore, id: string): Promise<void> => {
   await store.wipe(id);
   await store.start(id);
   logStep(`${id} killed, and its disk lost; it runs again with an empty one`);
@@ -73,7 +73,7 @@ const loseDisk = async (store: TrialStore, id: string): Promise<void> => {
  * Injects the faults for a leaderless protocol: suspends one node and destroys another's disk. Its membership is fixed, so the node that
  * lost its disk serves clients but never votes again.
  */
-const injectLeaderlessFaults = async (store: TrialStore, [cutOff, lost]: readonly [string, string], seconds: number): Promise<void> => {
+const injectLeaderlessFaults = async (store: ThrowawayStore, [cutOff, lost]: readonly [string, string], seconds: number): Promise<void> => {
   logStep(`${cutOff} suspended with SIGSTOP: the others cannot reach it`);
   await store.suspend(cutOff, seconds * 1000);
   logStep(`${cutOff} resumed`);
@@ -84,7 +84,7 @@ const injectLeaderlessFaults = async (store: TrialStore, [cutOff, lost]: readonl
   await sleep(seconds * 1000);
 };
 
-const runDemo = async (store: TrialStore, { seconds, writers: count, protocol }: Options): Promise<boolean> => {
+const runDemo = async (store: ThrowawayStore, { seconds, writers: count, protocol }: Options): Promise<boolean> => {
   const ids = [...store.redisAddresses.keys()];
   const addresses = [...store.redisAddresses.values()];
   await store.start(...ids);
@@ -92,7 +92,7 @@ const runDemo = async (store: TrialStore, { seconds, writers: count, protocol }:
   /** Returns the leader, or any node if the protocol has none. */
   const leaderOrAny = async (): Promise<string> => (isLeaderBased ? store.leader() : ids[0]!);
   logStep(`nodes ${ids.join(', ')} run, ${isLeaderBased ? `${await leaderOrAny()} leads` : 'and are equal'}; ${count} writers begin`);
-  const journal = new Journal();
+  const journal = new WriteHistory();
   const writers = Array.from({ length: count }, (_, i) => new DemoWriter(`w${i}`, addresses, journal, i));
   await sleep(seconds * 1000);
 
@@ -144,7 +144,7 @@ const runDemo = async (store: TrialStore, { seconds, writers: count, protocol }:
 };
 
 const main = async (options: Options): Promise<number> => {
-  const store = await TrialStore.create(options, (line) => {
+  const store = await ThrowawayStore.create(options, (line) => {
     if (options.verbose) print(line);
   });
   const timeoutMs = STEP_TIMEOUT_MS + 2 * options.seconds * 1000;

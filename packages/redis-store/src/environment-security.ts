@@ -15,7 +15,7 @@ const MAXCLIENTS = 'SYNOD_REDIS_MAXCLIENTS';
 export const SECURITY_VARIABLES = [PASSWORD, `${PASSWORD}_FILE`, ...Object.values(TLS), ...Object.values(REDIS_TLS), MAXCLIENTS];
 
 /**
- * Environment overrides that unset the password and TLS variables. A `TrialStore` (a temporary local cluster) must not inherit them from
+ * Environment overrides that unset the password and TLS variables. A `ThrowawayStore` (a temporary local cluster) must not inherit them from
  * another store, since its clients have no password.
  */
 export const NO_SECURITY_ENV: Environment = Object.fromEntries(SECURITY_VARIABLES.map((name) => [name, undefined]));

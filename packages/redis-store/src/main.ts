@@ -206,7 +206,7 @@ const run = async (config: KvConfig, self: NodeConfig, json: boolean): Promise<v
     process.exit(0);
   };
   stop = () => {
-    port.stopping();
+    port.markStopping();
     stop = () => {};
     close().catch((error) => (error instanceof StorageError ? killWithError(storageFailure(error, config, self)) : exitWithError(error)));
   };
@@ -222,7 +222,7 @@ const run = async (config: KvConfig, self: NodeConfig, json: boolean): Promise<v
   if (refusesClients) refuseClients();
   else {
     await listen(server, config, self);
-    port.opened(() => (self.redis === undefined ? undefined : server.whyNotReady));
+    port.markReady(() => (self.redis === undefined ? undefined : server.whyNotReady));
     void peersRequirePassword.then((isRequired) =>
       isRequired && self.redis !== undefined ? server.close().then(refuseClients) : undefined,
     );

@@ -28,8 +28,8 @@ import { ObservedMachine, PeerChannel } from './server/peers/peer-channel.js';
 import { withoutDigest } from './store/deferred-hashing.js';
 import { LocalListeners } from './store/local-listeners.js';
 import { TimestampedMachine } from './store/timestamped-machine.js';
-import { UnorderedClient } from './unordered/client.js';
 import { removeExpired } from './unordered/expired-keys.js';
+import { UnorderedClient } from './unordered/unordered-client.js';
 
 /** A started Synod node, together with the interface through which a Redis server uses the replicated store on it. */
 export interface StoreNode extends Backend {

@@ -1,5 +1,5 @@
 import { exitOnBrokenPipe, exitWithError, ignoreOutputErrors, onlyOptions } from './cli-helpers.js';
-import { LocalStore } from './cluster/local-cluster-supervisor.js';
+import { LocalClusterSupervisor } from './cluster/local-cluster-supervisor.js';
 import { readConfig } from './config.js';
 import { defaultConfig } from './default-config.js';
 import { DEPLOYMENT_VARIABLES } from './environment-config.js';
@@ -49,7 +49,7 @@ try {
     const config = withSecuritySettings(described, described.nodes[0]!, process.env);
     console.log(`starting ${config.nodes.map(({ id }) => `node ${id}`).join(', ')}`);
     ignoreOutputErrors();
-    const store = new LocalStore(config, file, verbose);
+    const store = new LocalClusterSupervisor(config, file, verbose);
     for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => void store.stop(0));
     await store.run((listening) => gettingStartedText(config, listening));
   }

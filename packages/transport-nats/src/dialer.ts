@@ -2,7 +2,7 @@ import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { randomBelow, SynodError, systemRandom } from '@synod/core';
-import { describeDnsError, HostNames } from '@synod/core/transport';
+import { DnsResolver, describeDnsError } from '@synod/core/transport';
 import { connect } from 'nats';
 import { isTlsFailure, isUnauthorized, type NatsConnection } from './nats-client-api.js';
 import type { ServerAccess } from './options.js';
@@ -16,7 +16,7 @@ export const CONNECT_TIMEOUT_MS = 3_000;
 const MIN_BACKOFF_MS = 20;
 const MAX_BACKOFF_MS = 1_000;
 
-const hostNames = new HostNames(async (host) => (await lookup(host, { all: true })).map(({ address }) => address));
+const hostNames = new DnsResolver(async (host) => (await lookup(host, { all: true })).map(({ address }) => address));
 
 /** A failed connection attempt: the server and the error. */
 export interface Failure {

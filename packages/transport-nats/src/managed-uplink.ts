@@ -1,6 +1,6 @@
 import { SynodError, silentLogger } from '@synod/core';
 import { CONNECT_TIMEOUT_MS, Dialer, type Failure, permanentErrorOf } from './dialer.js';
-import { Link } from './node-connection.js';
+import { NodeConnection } from './node-connection.js';
 import type { ServerAccess } from './options.js';
 import { type FirstSender, probe } from './server-probe.js';
 import {
@@ -28,7 +28,7 @@ type Time = 'first' | 'again';
  * Prepares a new connection to receive this node's frames. On the first connection, throws if another node has this id; after a reconnect,
  * only logs that.
  */
-const openForNode = async (context: UplinkContext, link: Link, phase: Time): Promise<void> => {
+const openForNode = async (context: UplinkContext, link: NodeConnection, phase: Time): Promise<void> => {
   if (phase === 'first') checkPayload(context, link);
   else warnOfPayload(context, link);
   // Answer duplicate-id checks before sending this node's own, so that two nodes that start at once see each other. This is safe because
@@ -42,7 +42,7 @@ const openForNode = async (context: UplinkContext, link: Link, phase: Time): Pro
 
 /** Connects the transport to NATS over a connection of its own, and reconnects whenever that is lost. */
 export class ManagedUplink implements Uplink {
-  link: Link | undefined;
+  link: NodeConnection | undefined;
   /** A second connection for receiving broadcasts, including this node's own, which the main connection does not echo. */
   #broadcastUplink: ManagedUplink | undefined;
   readonly #context: UplinkContext;
@@ -57,7 +57,7 @@ export class ManagedUplink implements Uplink {
     context: UplinkContext,
     private readonly serverAccess: ServerAccess,
     private readonly name: string,
-    private readonly open: (link: Link, phase: Time) => Promise<void> = (link, phase) => openForNode(context, link, phase),
+    private readonly open: (link: NodeConnection, phase: Time) => Promise<void> = (link, phase) => openForNode(context, link, phase),
   ) {
     this.#context = context;
     this.#dialer = new Dialer(serverAccess, name);
@@ -99,8 +99,8 @@ export class ManagedUplink implements Uplink {
     if (link !== undefined) await this.#stayConnected(link);
   }
 
-  async #stayConnected(first: Link): Promise<void> {
-    for (let link: Link | undefined = first; link !== undefined; link = await this.#connect('again')) {
+  async #stayConnected(first: NodeConnection): Promise<void> {
+    for (let link: NodeConnection | undefined = first; link !== undefined; link = await this.#connect('again')) {
       const since = performance.now();
       await link.connection.closed();
       this.link = undefined;
@@ -111,12 +111,12 @@ export class ManagedUplink implements Uplink {
   }
 
   /** Connects to a NATS server and sets up the connection's subscriptions, retrying as needed. Returns undefined if the transport stops. */
-  async #connect(phase: Time): Promise<Link | undefined> {
+  async #connect(phase: Time): Promise<NodeConnection | undefined> {
     const { signal, reportStatus } = this.#context;
     for (;;) {
       const connection = await this.#dialer.dial(signal, (failures) => this.#onRoundFailed(phase, failures));
       if (connection === undefined) return undefined;
-      const link = new Link(connection, this.#context);
+      const link = new NodeConnection(connection, this.#context);
       link.watchStatus((change) => void (change === 'updated' && this.#dialer.setAdvertisedServers(connection.info?.connect_urls)));
       this.#monitorHeartbeats(link);
       try {
@@ -141,7 +141,7 @@ export class ManagedUplink implements Uplink {
    * connections gets more time, because it is only slow: NATS blocks publishers while a subscriber is not reading, until it disconnects
    * that subscriber.
    */
-  #monitorHeartbeats(link: Link): void {
+  #monitorHeartbeats(link: NodeConnection): void {
     const { connection } = link;
     let isProbing = false;
     let slow = false;

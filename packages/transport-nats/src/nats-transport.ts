@@ -9,7 +9,7 @@ import {
   TransportStreams,
 } from '@synod/core/transport';
 import type { Observable } from 'rxjs';
-import { ExternalUplink } from './app-supplied-uplink.js';
+import { ExternalUplink } from './external-uplink.js';
 import { ManagedUplink } from './managed-uplink.js';
 import type { NatsConnection } from './nats-client-api.js';
 import { checkOptions, type NatsOptions } from './options.js';

@@ -3,7 +3,7 @@ import { type DropCounter, noResponseError } from '@synod/core/transport';
 import { DuplicateNodeDetector, permissionError } from './duplicate-node-detector.js';
 import type { NatsConnection, NatsMessage, NatsSubscription } from './nats-client-api.js';
 import type { NatsLimits } from './options.js';
-import { Backlog } from './send-backpressure.js';
+import { SendBackpressure } from './send-backpressure.js';
 import type { Subjects } from './subjects.js';
 
 /** Max time in ms for a drain. The server responds immediately unless it has stalled. */
@@ -33,12 +33,12 @@ interface ClientEvent {
 export type LinkStateChange = 'online' | 'offline' | 'updated';
 
 /** A node's subscriptions and publishing on one NATS connection. */
-export class Link {
+export class NodeConnection {
   readonly connection: NatsConnection;
   readonly #context: LinkContext;
   readonly #duplicateNodeDetector: DuplicateNodeDetector;
   readonly #subscriptions: NatsSubscription[] = [];
-  #backlog: Backlog;
+  #backlog: SendBackpressure;
   #online = true;
   #denied: SynodError | undefined;
   #events: (AsyncIterable<ClientEvent> & { stop?(): void }) | undefined;
@@ -203,8 +203,8 @@ export class Link {
     return this.#backlog.hasCapacity(frame) ? undefined : 'queue full';
   }
 
-  #emptyBacklog(): Backlog {
-    return new Backlog(() => this.connection.flush(), this.#context.limits.queueBytes);
+  #emptyBacklog(): SendBackpressure {
+    return new SendBackpressure(() => this.connection.flush(), this.#context.limits.queueBytes);
   }
 
   /** Handles an incoming message. It must never throw, because the client would silently stop reading. */

@@ -8,7 +8,7 @@ const FRAME_OVERHEAD_BYTES = 32;
  * without limit when the server is slow. A server answers a PING only after reading everything before it, so each reply confirms the bytes
  * sent before its PING.
  */
-export class Backlog {
+export class SendBackpressure {
   readonly #flush: () => Promise<void>;
   readonly #maxBytes: number;
   readonly #pingIntervalBytes: number;

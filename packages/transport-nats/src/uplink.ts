@@ -1,6 +1,6 @@
 import { type Logger, SynodError } from '@synod/core';
 import type { TransportStatus } from '@synod/core/transport';
-import type { Link, LinkContext } from './node-connection.js';
+import type { LinkContext, NodeConnection } from './node-connection.js';
 
 /**
  * Obtains the transport's NATS connection and keeps it connected. One implementation opens its own connection, and the other uses the
@@ -8,7 +8,7 @@ import type { Link, LinkContext } from './node-connection.js';
  */
 export interface Uplink {
   /** The node's subscriptions and publishing on the current connection; undefined while there is no connection. */
-  readonly link: Link | undefined;
+  readonly link: NodeConnection | undefined;
   /** Resolves when frames can be received, or the transport stops. */
   start(): Promise<void>;
   /** Subscribes to broadcasts, also across reconnects. Call it at most once, after `start`. Resolves after the first attempt. */
@@ -25,14 +25,14 @@ export interface UplinkContext extends LinkContext {
 }
 
 /** Creates the startup error for a node id that is already in use. */
-export const duplicateNodeError = (self: string, link: Link): SynodError =>
+export const duplicateNodeError = (self: string, link: NodeConnection): SynodError =>
   new SynodError(
     'DUPLICATE_NODE',
     `a node ${JSON.stringify(self)} is already connected to the NATS server ${link.connection.getServer()}. Stop it first, or choose another id`,
   );
 
 /** Throws `SynodError` `MAX_PAYLOAD` if the server's payload limit is below the max frame size. */
-export const checkPayload = ({ limits }: LinkContext, link: Link): void => {
+export const checkPayload = ({ limits }: LinkContext, link: NodeConnection): void => {
   const { connection, maxPayload } = link;
   if (maxPayload < limits.maxFrameBytes)
     throw new SynodError(
@@ -42,7 +42,7 @@ export const checkPayload = ({ limits }: LinkContext, link: Link): void => {
 };
 
 /** Logs a warning if a server connected after startup has too small a payload limit. Frames above that limit are dropped. */
-export const warnOfPayload = (context: UplinkContext, link: Link): void => {
+export const warnOfPayload = (context: UplinkContext, link: NodeConnection): void => {
   try {
     checkPayload(context, link);
   } catch (error) {
@@ -51,7 +51,7 @@ export const warnOfPayload = (context: UplinkContext, link: Link): void => {
 };
 
 /** Logs an error if another node with this id started while this one was disconnected, since it is too late to stop it from starting. */
-export const warnOfDuplicate = ({ self, logger, tally }: UplinkContext, link: Link): void => {
+export const warnOfDuplicate = ({ self, logger, tally }: UplinkContext, link: NodeConnection): void => {
   link.isIdTaken().then(
     (taken) => {
       if (!taken) return;
@@ -63,4 +63,7 @@ export const warnOfDuplicate = ({ self, logger, tally }: UplinkContext, link: Li
   );
 };
 
-export const listeningStatus = (link: Link): TransportStatus => ({ status: 'listening', at: `nats://${link.connection.getServer()}` });
+export const listeningStatus = (link: NodeConnection): TransportStatus => ({
+  status: 'listening',
+  at: `nats://${link.connection.getServer()}`,
+});

@@ -3,8 +3,8 @@ import { TLSSocket } from 'node:tls';
 import type { ConnectionDiagnosis } from '@synod/core/text';
 import { FrameReader } from './frame-reader.js';
 import { isCopied, SendQueue } from './send-queue.js';
+import type { TcpTransportContext } from './tcp-transport-context.js';
 import { checkName, checkSender } from './tls.js';
-import type { TcpTransportContext } from './transport-context.js';
 import { checkRefusal, type Frame, HEARTBEAT_MARKER, type Hello, prefix, prefixed, readHello, WireError, writeRefusal } from './wire.js';
 
 /** Bytes buffered in the socket at which writing pauses. It is enough to keep the network busy. */
@@ -78,7 +78,7 @@ export class Connection {
   }
 
   /** Sends a heartbeat, or closes the connection if it has been silent too long. Call it once per heartbeat interval. */
-  beat(): void {
+  heartbeat(): void {
     if (this.#silentHeartbeats++ >= MAX_SILENT_HEARTBEATS) {
       this.hasTimedOut = true;
       this.socket.destroy();
@@ -97,7 +97,7 @@ export class Connection {
 
   /** Sends the reason for a refusal, and closes the connection. */
   refuse(reason: string, diagnosis: ConnectionDiagnosis): void {
-    this.tcpTransportContext.refused(`${this.name}: ${reason}`, diagnosis);
+    this.tcpTransportContext.recordRefusal(`${this.name}: ${reason}`, diagnosis);
     this.socket.end(writeRefusal(reason));
   }
 
@@ -145,7 +145,7 @@ export class Connection {
     } catch (error) {
       if (!(error instanceof WireError)) throw error;
       this.#closeError = error;
-      this.tcpTransportContext.refused(`${this.name}: ${error.message}`, error.diagnosis);
+      this.tcpTransportContext.recordRefusal(`${this.name}: ${error.message}`, error.diagnosis);
       this.socket.destroy();
     }
   }
@@ -160,7 +160,7 @@ export class Connection {
     this.#silentHeartbeats = 0;
     const { maxFrameBytes: maxBytes } = limits;
     this.#reader.setLimit(maxBytes, () =>
-      this.tcpTransportContext.refused(
+      this.tcpTransportContext.recordRefusal(
         `${this.name}: a frame of more than ${maxBytes} bytes; configure all nodes with the same maxFrameBytes`,
       ),
     );

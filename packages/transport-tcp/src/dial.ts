@@ -1,11 +1,11 @@
 import { lookup as lookUp } from 'node:dns/promises';
 import { connect, isIP, type LookupFunction, type Socket } from 'node:net';
 import { connect as connectSecurely } from 'node:tls';
-import { HostNames } from '@synod/core/transport';
+import { DnsResolver } from '@synod/core/transport';
 import type { Endpoint } from './endpoint.js';
-import type { Certificates } from './tls.js';
+import type { CertificateReloader } from './tls.js';
 
-const hostNames = new HostNames(async (host) => (await lookUp(host, { all: true })).map(({ address }) => address));
+const hostNames = new DnsResolver(async (host) => (await lookUp(host, { all: true })).map(({ address }) => address));
 
 /**
  * Connect timeout in ms for each of a host's addresses except the last. It allows for a distant host, and for retransmitting a lost first
@@ -36,7 +36,7 @@ const lookup: LookupFunction = (host, { all }, done) => {
  * Starts connecting to an endpoint. A host name is resolved again for every connection, and all its addresses are tried, because the node
  * may have moved. TLS host name verification is off, because the remote certificate must name the node id instead.
  */
-export const dial = (endpoint: Endpoint, certificates: Certificates | undefined): Socket => {
+export const dial = (endpoint: Endpoint, certificates: CertificateReloader | undefined): Socket => {
   const { host } = endpoint;
   const socket = openSocket(endpoint, certificates).setNoDelay();
   const countFailure = (): void => void failedAttempts.set(host, (failedAttempts.get(host) ?? 0) + 1);
@@ -47,7 +47,7 @@ export const dial = (endpoint: Endpoint, certificates: Certificates | undefined)
   return socket;
 };
 
-const openSocket = ({ host, port }: Endpoint, certificates: Certificates | undefined): Socket => {
+const openSocket = ({ host, port }: Endpoint, certificates: CertificateReloader | undefined): Socket => {
   const options = { host, port, lookup, autoSelectFamily: true, autoSelectFamilyAttemptTimeout: ADDRESS_CONNECT_TIMEOUT_MS };
   if (certificates === undefined) return connect(options);
   return connectSecurely({

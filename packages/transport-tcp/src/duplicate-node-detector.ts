@@ -57,7 +57,7 @@ export class DuplicateNodeDetector {
   }
 
   /** If the connection is being checked for a duplicate node, buffers the frame instead of delivering it, and returns true. */
-  holdBack(frame: Uint8Array, connection: Connection): boolean {
+  deferIfChecking(frame: Uint8Array, connection: Connection): boolean {
     const check = this.#checks.get(connection);
     if (check === undefined) return false;
     if (check.held.length < MAX_HELD_FRAMES && check.bytes + frame.length <= MAX_HELD_BYTES) {
@@ -76,7 +76,7 @@ export class DuplicateNodeDetector {
    * Advances the checks: accepts a new connection if the older one with its name has gone silent, and refuses it if both stay live. Call it
    * once per heartbeat interval.
    */
-  beat(): void {
+  heartbeat(): void {
     for (const [connection, check] of this.#checks) {
       if (check.isLost) continue;
       if (check.first.silentHeartbeats >= STALE_AFTER_HEARTBEATS) this.#accept(connection);

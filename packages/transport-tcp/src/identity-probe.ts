@@ -5,8 +5,8 @@ import { explainConnectFailure } from './connect-failure.js';
 import { dial } from './dial.js';
 import { type Endpoint, formatEndpoint } from './endpoint.js';
 import { FrameReader } from './frame-reader.js';
+import type { TcpTransportContext } from './tcp-transport-context.js';
 import { checkName } from './tls.js';
-import type { TcpTransportContext } from './transport-context.js';
 import { readHello, WireError } from './wire.js';
 
 /** Timeout in ms for a probed node's answer. */

@@ -3,7 +3,7 @@ import { createServer as createSecureServer, type TLSSocket } from 'node:tls';
 import { SynodError } from '@synod/core';
 import type { ConnectionDiagnosis, Diagnosed } from '@synod/core/text';
 import { type Endpoint, formatEndpoint } from './endpoint.js';
-import type { Certificates } from './tls.js';
+import type { CertificateReloader } from './tls.js';
 import { describeTlsError, isPlaintextPeerError, TLS_MISMATCH_ADVICE } from './tls-errors.js';
 
 const REMEDIES: Readonly<Record<string, string>> = {
@@ -14,7 +14,7 @@ const REMEDIES: Readonly<Record<string, string>> = {
 
 export interface ListenerOptions {
   readonly maxConnections: number;
-  readonly certificates: Certificates | undefined;
+  readonly certificates: CertificateReloader | undefined;
   /** TLS handshake timeout in ms. */
   readonly patience: number;
   readonly accept: (socket: Socket) => void;
@@ -72,7 +72,7 @@ const handshakeFailure = (error: Error): Diagnosed<ConnectionDiagnosis> =>
     ? { text: `it does not use TLS, but this node does: ${TLS_MISMATCH_ADVICE}`, diagnosis: { code: 'TLS_MISMATCH' } }
     : { text: `the TLS handshake failed: ${describeTlsError(error)}`, diagnosis: { code: 'TLS_UNTRUSTED' } };
 
-const secureServer = (certificates: Certificates, { patience, accept, refused }: ListenerOptions): Server => {
+const secureServer = (certificates: CertificateReloader, { patience, accept, refused }: ListenerOptions): Server => {
   /** Remote addresses with a TLS handshake in progress. They are tracked here because a closed TLS socket does not report its address. */
   const handshaking = new Set<string>();
   const remoteKeyOf = ({ remoteAddress, remotePort }: Socket): string => `${remoteAddress} ${remotePort}`;

@@ -3,7 +3,7 @@ import { type ConnectFailure, explainConnectFailure } from './connect-failure.js
 import { Connection } from './connection.js';
 import { dial } from './dial.js';
 import { type Endpoint, formatEndpoint } from './endpoint.js';
-import type { TcpTransportContext } from './transport-context.js';
+import type { TcpTransportContext } from './tcp-transport-context.js';
 import { type Frame, WireError } from './wire.js';
 
 /** Initial reconnect delay in ms. It doubles with each attempt, up to `MAX_RECONNECT_DELAY_MS`. */

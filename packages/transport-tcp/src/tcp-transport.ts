@@ -19,8 +19,8 @@ import { InboundConnections } from './inbound-connections.js';
 import { Listener } from './listener.js';
 import { type Settings, settingsOf, type TcpOptions } from './options.js';
 import { Peer } from './peer.js';
-import { Certificates } from './tls.js';
-import { TcpTransportContext } from './transport-context.js';
+import { TcpTransportContext } from './tcp-transport-context.js';
+import { CertificateReloader } from './tls.js';
 import { type Frame, SegmentedFrame, WireError, writeHello } from './wire.js';
 
 /** The sockets that `unwrap()` returns. Reading from or writing to them breaks the transport. */
@@ -79,7 +79,7 @@ export class TcpTransport implements Transport {
     const certificates =
       options.tls === undefined
         ? undefined
-        : new Certificates(options.tls, (why) =>
+        : new CertificateReloader(options.tls, (why) =>
             logger.warn(`transport-tcp: keeps using its current certificates: ${why}`, { code: 'CERTIFICATES_NOT_REPLACED' }),
           );
     if (certificates !== undefined)
@@ -202,7 +202,7 @@ export class TcpTransport implements Transport {
         certificates: this.#tcpTransportContext.options.certificates,
         patience: MAX_SILENT_HEARTBEATS * limits.heartbeat,
         accept: (socket) => this.#accept(socket),
-        refused: (reason, diagnosis) => this.#tcpTransportContext.refused(reason, diagnosis),
+        refused: (reason, diagnosis) => this.#tcpTransportContext.recordRefusal(reason, diagnosis),
       });
       if (duplicate !== undefined) throw alreadyRunningError(this.self, formatEndpoint(duplicate));
       this.#port = this.#listener.port;
@@ -211,8 +211,8 @@ export class TcpTransport implements Transport {
     if (this.#lifecycle.stopped) return;
     for (const peer of this.#peers.values()) peer.dial();
     this.#heartbeat = setInterval(() => {
-      for (const connection of this.#tcpTransportContext.connections) connection.beat();
-      this.#duplicateNodeDetector.beat();
+      for (const connection of this.#tcpTransportContext.connections) connection.heartbeat();
+      this.#duplicateNodeDetector.heartbeat();
     }, limits.heartbeat);
   }
 
@@ -262,7 +262,7 @@ export class TcpTransport implements Transport {
   }
 
   readonly #onFrame = (frame: Uint8Array, connection: Connection): void => {
-    if (!this.#duplicateNodeDetector.holdBack(frame, connection)) this.#deliver(frame, connection);
+    if (!this.#duplicateNodeDetector.deferIfChecking(frame, connection)) this.#deliver(frame, connection);
   };
 
   #deliver(frame: Uint8Array, connection: Connection): void {

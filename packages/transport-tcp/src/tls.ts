@@ -58,7 +58,7 @@ const isSame = (one: TcpTls | undefined, other: TcpTls): boolean =>
   TLS_FIELDS.every((part) => Buffer.from(one?.[part] ?? '').equals(Buffer.from(other[part])));
 
 /** Provides the current TLS certificates, and reloads them when they change. */
-export class Certificates {
+export class CertificateReloader {
   readonly #read: () => TcpTls;
   readonly #onReloadFailed: (why: string) => void;
   #last: TcpTls;

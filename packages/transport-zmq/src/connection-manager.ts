@@ -98,9 +98,9 @@ export class ConnectionManager {
   }
 
   /** Runs the connections' liveness checks. Call it every `PING_INTERVAL_HEARTBEATS` heartbeat intervals. */
-  beat(): void {
-    this.peers.beat();
-    this.#connectionServices?.callers.beat();
+  heartbeat(): void {
+    this.peers.heartbeat();
+    this.#connectionServices?.callers.heartbeat();
   }
 
   close(): void {

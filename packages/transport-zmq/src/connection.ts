@@ -2,11 +2,11 @@ import type { Logger } from '@synod/core';
 import type { ConnectionDiagnosis } from '@synod/core/text';
 import type { TransportStatus } from '@synod/core/transport';
 import type { Event } from 'zeromq';
+import type { ConnectionMonitor } from './connection-monitor.js';
 import type { CurveKeys } from './curve.js';
 import { EndpointResolver } from './endpoint-resolver.js';
 import { Dealer, type Push } from './load-zeromq.js';
 import type { Outbox } from './outbox.js';
-import type { ConnectionMonitor } from './ping-liveness-check.js';
 import { HANDSHAKE_TIMEOUT_MS } from './socket-factory.js';
 
 /** Delay in ms before reconnecting after a failure that ZeroMQ does not retry itself, such as a rejected key. */
@@ -107,9 +107,9 @@ export class Connection {
   }
 
   /** Pings the node, or reconnects if it has stopped answering. Call it every `PING_INTERVAL_HEARTBEATS` heartbeat intervals. */
-  beat(): void {
+  heartbeat(): void {
     if (this.#phase !== 'connected') return;
-    if (this.#deps.pulse.beat(this.outbox.bytesSent)) this.#greet();
+    if (this.#deps.pulse.heartbeat(this.outbox.bytesSent)) this.#greet();
     else this.#reconnect('it is connected, but has stopped responding');
   }
 

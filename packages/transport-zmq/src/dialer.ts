@@ -2,12 +2,12 @@ import { type Logger, silentLogger } from '@synod/core';
 import { ControlFrames, type DropCounter, type TransportStatus } from '@synod/core/transport';
 import type { Dealer } from 'zeromq';
 import { Connection } from './connection.js';
+import { ConnectionMonitor } from './connection-monitor.js';
 import { ANNOUNCE_ENDPOINT, IDENTITY_REQUEST, PING } from './control-frames.js';
 import type { ProbeEvents, SendProbe } from './identity-probe.js';
 import type { OpenSockets } from './open-sockets.js';
 import { Outbox } from './outbox.js';
-import { ConnectionMonitor } from './ping-liveness-check.js';
-import type { Refusals } from './refusal-log.js';
+import type { RefusalLog } from './refusal-log.js';
 import { dealerSocket, pushSocket, type SocketSettings } from './socket-factory.js';
 
 export interface DialerDependencies {
@@ -19,7 +19,7 @@ export interface DialerDependencies {
   readonly isClient: boolean;
   readonly sockets: OpenSockets;
   readonly tally: DropCounter;
-  readonly refusals: Refusals;
+  readonly refusals: RefusalLog;
   readonly logger: Logger;
   readonly report: (status: TransportStatus) => void;
   /** Starts receiving the frames that a node sends to this client over the `dealer` socket. `signals` decodes the control frames. */

@@ -1,13 +1,13 @@
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
-import { describeDnsError, HostNames } from '@synod/core/transport';
+import { DnsResolver, describeDnsError } from '@synod/core/transport';
 import { hostAndPort } from './endpoint.js';
 
 /**
  * Host names are resolved here, because ZeroMQ would resolve them on the I/O thread, where an unresponsive name server would stall all
  * connections.
  */
-const hostNames = new HostNames(async (host) => (await lookup(host, { family: 4, all: true })).map(({ address }) => address));
+const hostNames = new DnsResolver(async (host) => (await lookup(host, { family: 4, all: true })).map(({ address }) => address));
 
 /** Delay in ms between lookups of a host name. */
 const LOOKUP_INTERVAL_MS = 1_000;

@@ -7,16 +7,16 @@ import { EVENTS_REPORTED_ELSEWHERE, handshakeFailureReason } from './handshake-e
 import type { OpenSockets } from './open-sockets.js';
 import type { ZmqServerOptions } from './options.js';
 import { frameOf, receive } from './receive.js';
-import type { Refusals } from './refusal-log.js';
+import type { RefusalLog } from './refusal-log.js';
 import { bindSocket, pullSocket, routerSocket, type SocketSettings } from './socket-factory.js';
-import { Zap, type ZapDomain } from './zap-key-authenticator.js';
+import { type ZapDomain, ZapKeyAuthenticator } from './zap-key-authenticator.js';
 
 export interface ListenerDependencies {
   readonly options: ZmqServerOptions;
   readonly shared: SocketSettings;
   readonly sockets: OpenSockets;
   readonly tally: DropCounter;
-  readonly refusals: Refusals;
+  readonly refusals: RefusalLog;
   readonly logger: Logger;
   /** True if the name belongs to a cluster node. Clients may not use such a name, because nodes must connect to the `bind` endpoint. */
   readonly isNode: (name: string) => boolean;
@@ -43,7 +43,7 @@ export class Listeners {
   async open(): Promise<void> {
     const { options, shared, sockets, tally, refusals, logger, isNode } = this.#deps;
     if (shared.curve !== undefined) {
-      this.zap = await new Zap(shared.curve, refusals, logger).open(shared.context);
+      this.zap = await new ZapKeyAuthenticator(shared.curve, refusals, logger).open(shared.context);
       sockets.watch(this.zap, () => {});
     }
     this.pull = pullSocket(shared, options.bind);

@@ -72,9 +72,9 @@ export class Peers {
    * Retries the connections that could not be opened for lack of sockets, and checks that the others are alive. Call it every
    * `PING_INTERVAL_HEARTBEATS` heartbeat intervals.
    */
-  beat(): void {
+  heartbeat(): void {
     for (const node of [...this.#delayed]) this.#open(node, this.#endpoints.get(node));
-    for (const connection of this.#connections.values()) connection.beat();
+    for (const connection of this.#connections.values()) connection.heartbeat();
   }
 
   close(): void {

@@ -8,7 +8,7 @@ const MAX_LOGGED_REFUSALS = 1_000;
  * Records the connections and frames that this transport refuses, and its own connections that others refuse. Each refusal is counted, but
  * logged only once, because a refused peer retries forever.
  */
-export class Refusals {
+export class RefusalLog {
   readonly #logged = new Set<string>();
   readonly #dropCounter: DropCounter;
   readonly #logger: Logger;

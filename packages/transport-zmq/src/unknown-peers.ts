@@ -3,7 +3,7 @@ import type { Connect } from './peers.js';
 
 /** Max number of unknown nodes to track, each with at most one connection. The least recently seen is evicted first. */
 const MAX_UNKNOWN_PEERS = 64;
-/** Number of ping intervals (`beat` calls) without a send after which the connection to an unknown node is closed. */
+/** Number of ping intervals (`heartbeat` calls) without a send after which the connection to an unknown node is closed. */
 const IDLE_TIMEOUT_BEATS = 12;
 
 interface UnknownPeer {
@@ -58,9 +58,9 @@ export class UnknownPeers {
   }
 
   /** Checks liveness and closes idle connections. Call it every `PING_INTERVAL_HEARTBEATS` heartbeat intervals. */
-  beat(): void {
+  heartbeat(): void {
     for (const peer of this.#peers.values()) {
-      if (peer.idle++ < IDLE_TIMEOUT_BEATS) peer.connection?.beat();
+      if (peer.idle++ < IDLE_TIMEOUT_BEATS) peer.connection?.heartbeat();
       else {
         peer.connection?.close();
         peer.connection = undefined;

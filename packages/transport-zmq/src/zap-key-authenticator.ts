@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Logger } from '@synod/core';
 import type { CurveKeys } from './curve.js';
 import { type Context, Router } from './load-zeromq.js';
-import type { Refusals } from './refusal-log.js';
+import type { RefusalLog } from './refusal-log.js';
 import { toZ85 } from './z85.js';
 
 /** The endpoint at which ZeroMQ requests authorization of a key, once per handshake with any CURVE server in the context. */
@@ -27,14 +27,14 @@ interface Verdict {
  * `bind`, and clients at `clientBind`. Every request must be answered, or the peer would hang. Without this handler, ZeroMQ would reject all
  * connections (`zapEnforceDomain`).
  */
-export class Zap {
+export class ZapKeyAuthenticator {
   readonly #keys: CurveKeys;
   /** Maps each public key to its node. */
   readonly #nodes: ReadonlyMap<string, string>;
-  readonly #refusals: Refusals;
+  readonly #refusals: RefusalLog;
   readonly #logger: Logger;
 
-  constructor(keys: CurveKeys, refusals: Refusals, logger: Logger) {
+  constructor(keys: CurveKeys, refusals: RefusalLog, logger: Logger) {
     this.#keys = keys;
     this.#nodes = new Map([...keys.nodes].flatMap(([node, keys]) => keys.map((key): [string, string] => [key, node])));
     this.#refusals = refusals;

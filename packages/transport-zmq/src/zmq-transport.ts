@@ -12,14 +12,14 @@ import type { Observable } from 'rxjs';
 import type { Context, Dealer, Pull, Push, Router } from 'zeromq';
 import { announcedEndpoint, ownAddress } from './address.js';
 import { ConnectionManager } from './connection-manager.js';
+import { PING_INTERVAL_HEARTBEATS } from './connection-monitor.js';
 import { type CurveKeys, checkCurve } from './curve.js';
 import { Dialer } from './dialer.js';
 import { Listeners } from './listeners.js';
 import { CLOSE_TIMEOUT_MS, OpenSockets } from './open-sockets.js';
 import { checkOptions, normalizeOptions, type ZmqLimits, type ZmqListenOptions, type ZmqOptions } from './options.js';
-import { PING_INTERVAL_HEARTBEATS } from './ping-liveness-check.js';
 import { frameOf, receive } from './receive.js';
-import { Refusals } from './refusal-log.js';
+import { RefusalLog } from './refusal-log.js';
 import { returnContext, type SocketSettings, takeContext } from './socket-factory.js';
 import { UnknownPeers } from './unknown-peers.js';
 
@@ -53,7 +53,7 @@ export class ZmqTransport implements Transport {
   readonly #limits: Required<ZmqLimits>;
   readonly #curve: CurveKeys | undefined;
   readonly #logger: Logger;
-  readonly #refusals: Refusals;
+  readonly #refusals: RefusalLog;
   readonly #sockets: OpenSockets;
   readonly #connectionManager: ConnectionManager;
   #pingTimer: ReturnType<typeof setInterval> | undefined;
@@ -76,7 +76,7 @@ export class ZmqTransport implements Transport {
     this.#logger = logger;
     this.#transportStreams = new TransportStreams('transport-zmq', logger);
     this.#dropCounter = this.#transportStreams.tally;
-    this.#refusals = new Refusals(this.#dropCounter, logger);
+    this.#refusals = new RefusalLog(this.#dropCounter, logger);
     this.#sockets = new OpenSockets(logger);
     this.#connectionManager = new ConnectionManager(identity, options, this.#dropCounter, this.#report);
     const clients = options.door !== undefined || options.bind === undefined;
@@ -168,7 +168,7 @@ export class ZmqTransport implements Transport {
       advertised: here,
     });
     this.#listeners?.read((frame) => this.#onFrame(frame));
-    this.#pingTimer = setInterval(() => this.#connectionManager.beat(), this.#limits.heartbeat * PING_INTERVAL_HEARTBEATS);
+    this.#pingTimer = setInterval(() => this.#connectionManager.heartbeat(), this.#limits.heartbeat * PING_INTERVAL_HEARTBEATS);
   }
 
   #onFrame(frame: Uint8Array, controlFrames?: ControlFrames): void {

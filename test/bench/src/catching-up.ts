@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fetchInfo } from '../../../packages/redis-store/dist/cluster/redis-info-client.js';
-import type { TrialStore } from '../../../packages/redis-store/dist/cluster/throwaway-store.js';
+import type { ThrowawayStore } from '../../../packages/redis-store/dist/cluster/throwaway-store.js';
 import { fill } from './filling.js';
 import { CLIENTS, rateOf, type WritingOptions, withWrittenStore } from './written-store.js';
 
@@ -30,7 +30,7 @@ export const measureCatchingUp = (megabytes: number, options: WritingOptions): P
   });
 
 /** Starts the node, and completes when it has executed what the leader had a moment earlier. */
-const catchUp = async (store: TrialStore, id: string, leader: string): Promise<void> => {
+const catchUp = async (store: ThrowawayStore, id: string, leader: string): Promise<void> => {
   const began = performance.now();
   await store.start(id);
   const appliedOf = async (node: string): Promise<number | undefined> => (await fetchInfo(store.redisAddresses.get(node)!))?.applied;

@@ -1,5 +1,5 @@
 import { oneShotClient } from '../../../packages/redis-store/dist/cluster/redis-info-client.js';
-import { TrialStore } from '../../../packages/redis-store/dist/cluster/throwaway-store.js';
+import { ThrowawayStore } from '../../../packages/redis-store/dist/cluster/throwaway-store.js';
 import type { TransportName } from '../../../packages/redis-store/dist/config.js';
 import { agreementOf } from './agreements.js';
 import type { BenchOptions } from './options.js';
@@ -7,9 +7,9 @@ import type { BenchOptions } from './options.js';
 export type StoreOptions = Pick<BenchOptions, 'protocols' | 'transports' | 'storages' | 'directory' | 'bytes'>;
 
 /** The options of a store, which uses the first entry of each list. */
-export const createStore = ({ protocols, transports, storages, directory }: StoreOptions): Promise<TrialStore> => {
+export const createStore = ({ protocols, transports, storages, directory }: StoreOptions): Promise<ThrowawayStore> => {
   const transport = transports[0] as TransportName;
-  return TrialStore.create({ ...agreementOf(protocols[0]!), transport, storage: storages[0]!, within: directory }, () => {});
+  return ThrowawayStore.create({ ...agreementOf(protocols[0]!), transport, storage: storages[0]!, within: directory }, () => {});
 };
 
 /** The commands in flight while a store is filled, and the max keys and bytes of one command. */

@@ -1,4 +1,4 @@
-import type { TrialStore } from '../../../packages/redis-store/dist/cluster/throwaway-store.js';
+import type { ThrowawayStore } from '../../../packages/redis-store/dist/cluster/throwaway-store.js';
 import type { Measured } from './closed-loop.js';
 import { createStore, type StoreOptions } from './filling.js';
 import type { BenchOptions } from './options.js';
@@ -18,7 +18,7 @@ export interface Noticed {
 
 /** A store whose leader has 64 writing clients, to measure how they are affected by an operation on another node. */
 export interface WrittenStore {
-  readonly store: TrialStore;
+  readonly store: ThrowawayStore;
   readonly leader: string;
   /** A node that does not lead. */
   readonly other: string;

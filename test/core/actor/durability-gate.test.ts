@@ -149,11 +149,11 @@ describe('group commit', () => {
       bench.run();
     }
     expect(bench.journal.appends).toEqual([['one:p1']]);
-    expect(bench.system.unsynced).toBe(4);
+    expect(bench.system.unsyncedCount).toBe(4);
     bench.journal.durable();
     bench.run();
     expect(bench.journal.appends).toEqual([['one:p1'], ['one:p2', 'one:p3', 'one:p4']]);
-    expect(bench.system.unsynced).toBe(3);
+    expect(bench.system.unsyncedCount).toBe(3);
   });
 
   test('releases sends within the turn if the append completes synchronously', () => {

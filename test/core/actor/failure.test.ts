@@ -2,7 +2,7 @@ import { StorageError } from '@synod/core';
 import { type Actor, type Message, type Role, react } from '@synod/core/consensus';
 import { filter, map, retry, switchMap, tap } from 'rxjs';
 import { describe, expect, test } from 'vitest';
-import { ActorSystem } from '../../../packages/core/src/actor/system.js';
+import { ActorSystem } from '../../../packages/core/src/actor/actor-system.js';
 import { Tracer } from '../../../packages/core/src/actor/tracer.js';
 import { Bench, bytes, handling, type TextMessage, textMessage } from './harness.js';
 

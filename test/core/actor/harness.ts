@@ -11,8 +11,8 @@ import {
 } from '@synod/core/consensus';
 import { SeededRandom, VirtualScheduler } from '@synod/core/simulation';
 import { EMPTY, type Observable, Subject } from 'rxjs';
+import { ActorSystem } from '../../../packages/core/src/actor/actor-system.js';
 import type { Journal, JournalRecord } from '../../../packages/core/src/actor/durability-gate.js';
-import { ActorSystem } from '../../../packages/core/src/actor/system.js';
 import { Tracer, type Tracing } from '../../../packages/core/src/actor/tracer.js';
 
 export interface TextMessage extends Message {

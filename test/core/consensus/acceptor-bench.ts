@@ -14,8 +14,8 @@ import { lastEpochOf } from '../../../packages/core/src/consensus/enrolment/data
 import type { Enrol } from '../../../packages/core/src/consensus/enrolment/messages.js';
 import { admitted } from '../../../packages/core/src/consensus/enrolment/voter-admission.js';
 import { Acceptor } from '../../../packages/core/src/consensus/multi-paxos/acceptor/acceptor.js';
-import { Voting } from '../../../packages/core/src/consensus/multi-paxos/acceptor/voting-state.js';
-import { Roster } from '../../../packages/core/src/consensus/multi-paxos/members/membership-view.js';
+import { VotingState } from '../../../packages/core/src/consensus/multi-paxos/acceptor/voting-state.js';
+import { MembershipView } from '../../../packages/core/src/consensus/multi-paxos/members/membership-view.js';
 import type { AcceptorMessage, MultiPaxosMessage, Promise1b, Vote } from '../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { DEFAULTS, type MultiPaxosOptions } from '../../../packages/core/src/consensus/multi-paxos/options.js';
 import { placementOf } from '../../../packages/core/src/consensus/multi-paxos/role-placement.js';
@@ -125,9 +125,9 @@ export class AcceptorBench {
     const effects = new Effects((effect) => this.#perform(effect));
     const roles = this.learns === 'with a learner' ? ['acceptor', 'learner'] : ['acceptor'];
     const first = placementOf({ playing: (role) => (roles.includes(role) ? this.acceptors : []) });
-    const placement = new Roster(first, { nodes: this.acceptors, roles: () => roles }, majority);
+    const placement = new MembershipView(first, { nodes: this.acceptors, roles: () => roles }, majority);
     const acceptor = admitted<AcceptorMessage>(
-      new Acceptor(context, effects, placement, new Voting(context, effects, placement, this.options)),
+      new Acceptor(context, effects, placement, new VotingState(context, effects, placement, this.options)),
     );
     acceptor.start?.();
     return acceptor;

@@ -1,7 +1,7 @@
 import type { RecoveredRole } from '@synod/core/consensus';
 import { EMPTY, NEVER, type Observable, Subject } from 'rxjs';
+import { recoveredOf } from '../../../packages/core/src/actor/actor-system.js';
 import type { Journal, JournalRecord } from '../../../packages/core/src/actor/durability-gate.js';
-import { recoveredOf } from '../../../packages/core/src/actor/system.js';
 
 /** The in-memory disk of a scripted node. While `stuck` is set, no append becomes durable until `sync`. */
 export class Disk implements Journal {

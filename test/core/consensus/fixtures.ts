@@ -1,7 +1,7 @@
 import { colocated, type Topology } from '@synod/core';
 import { type Address, AddressBook } from '@synod/core/consensus';
 import type { Ballot } from '../../../packages/core/src/consensus/ballot.js';
-import { Roster } from '../../../packages/core/src/consensus/multi-paxos/members/membership-view.js';
+import { MembershipView } from '../../../packages/core/src/consensus/multi-paxos/members/membership-view.js';
 import { placementOf } from '../../../packages/core/src/consensus/multi-paxos/role-placement.js';
 import { majority } from '../../../packages/core/src/consensus/quorums/majority.js';
 import { type Entry, EntryType, emptyEntry } from '../../../packages/core/src/replication/log/entry.js';
@@ -35,7 +35,8 @@ const book = new AddressBook();
 export const addressOf = (node: string, role: string): Address => book.of(node, 'log', role);
 
 /** Returns a roster whose membership can change. Default: a, b and c, each with every role. */
-export const rosterOf = (initial: Topology = colocated(['a', 'b', 'c'])): Roster => new Roster(placementOf(initial), initial, majority);
+export const rosterOf = (initial: Topology = colocated(['a', 'b', 'c'])): MembershipView =>
+  new MembershipView(placementOf(initial), initial, majority);
 
 /** Returns a configuration of nodes with every role. A node is a founding member, unless it is written as `name/generation`. */
 export const configurationOf = (era: number, ...nodes: string[]): Configuration => ({

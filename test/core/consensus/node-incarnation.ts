@@ -1,13 +1,13 @@
 import { msgpack, type Random, type StateMachine, silentLogger, type Topology } from '@synod/core';
 import type { Actor, Address, AddressBook, Envelope, Message, Role, TraceEvent } from '@synod/core/consensus';
 import { type SchedulerLike, tap } from 'rxjs';
+import { ActorSystem } from '../../../packages/core/src/actor/actor-system.js';
 import type { Notice } from '../../../packages/core/src/actor/effect.js';
-import { ActorSystem } from '../../../packages/core/src/actor/system.js';
 import { Tracer } from '../../../packages/core/src/actor/tracer.js';
-import { MultiPaxosClient } from '../../../packages/core/src/consensus/multi-paxos/client.js';
 import type { LogProtocol } from '../../../packages/core/src/consensus/multi-paxos/log-protocol-interface.js';
-import { Roster } from '../../../packages/core/src/consensus/multi-paxos/members/membership-view.js';
-import type { ChangeTold, Settled, Upgraded } from '../../../packages/core/src/consensus/multi-paxos/messages.js';
+import { MembershipView } from '../../../packages/core/src/consensus/multi-paxos/members/membership-view.js';
+import type { CallsSettled, MemberChangeUpdate, Upgraded } from '../../../packages/core/src/consensus/multi-paxos/messages.js';
+import { MultiPaxosClient } from '../../../packages/core/src/consensus/multi-paxos/multi-paxos-client.js';
 import type { MultiPaxosOptions } from '../../../packages/core/src/consensus/multi-paxos/options.js';
 import { multiPaxosLog } from '../../../packages/core/src/consensus/multi-paxos/protocol.js';
 import { actor } from '../../../packages/core/src/consensus/multi-paxos/replicated-log-assembly.js';
@@ -15,7 +15,7 @@ import { placed } from '../../../packages/core/src/consensus/multi-paxos/role-pl
 import { groupQuorums } from '../../../packages/core/src/consensus/quorums/rule-serialization.js';
 import { encodeCommands } from '../../../packages/core/src/replication/log/batch-encoding.js';
 import { Replica } from '../../../packages/core/src/replication/replica.js';
-import type { Observers } from '../../../packages/core/src/simulation/observer-dispatcher.js';
+import type { ObserverDispatcher } from '../../../packages/core/src/simulation/observer-dispatcher.js';
 import type { Disk } from './disk.js';
 import { ListMachine, versionedListMachine } from './list-machine.js';
 
@@ -40,7 +40,7 @@ export interface NodeEnvironment {
   /** Whether the state machine throws on a command. */
   isBad(command: string): boolean;
   /** Receive the recovered state and the messages of each role. */
-  readonly observers: Pick<Observers, 'received' | 'recovered'>;
+  readonly observers: Pick<ObserverDispatcher, 'received' | 'recovered'>;
   transmit(envelope: Envelope): void;
   notice(notice: Notice): void;
   /** Throws if the event violates an invariant. */
@@ -87,9 +87,9 @@ export class Incarnation {
     const soon = (work: () => void): unknown => scheduler.schedule(work, 0);
     this.client = new MultiPaxosClient({ send, now, soon }, CODECS, () => {}, 1 << 20);
     this.system.addCaller(client, (message) => {
-      this.client.onResponse(message as Settled | Upgraded | ChangeTold);
+      this.client.onResponse(message as CallsSettled | Upgraded | MemberChangeUpdate);
     });
-    this.system.notices$.subscribe((noticed) => notice(noticed.notice));
+    this.system.notices$.subscribe((noticed) => notice(noticed.publishNotice));
     tracer.events$.subscribe((event) => {
       try {
         watch(event);
@@ -115,7 +115,7 @@ export class Incarnation {
     const first = placed(topology, protocol.quorumsOf);
     // Each role tracks the membership separately.
     const placement = () =>
-      joins === undefined ? first : new Roster(first, topology, groupQuorums(protocol.quorumsOf, protocol.rules ?? {}), joins);
+      joins === undefined ? first : new MembershipView(first, topology, groupQuorums(protocol.quorumsOf, protocol.rules ?? {}), joins);
     const replica = new Replica(this.machine, CODECS, options.sessions);
     const given = { proposer: [encodeCommands], leader: [], acceptor: [], learner: [replica] } as const;
     const make = (role: RoleName): Actor =>

@@ -1,7 +1,7 @@
 import { majority } from '@synod/core';
 import type { Message } from '@synod/core/consensus';
 import { SeededRandom } from '@synod/core/simulation';
-import { QueryCall } from '../../../packages/core/src/consensus/multi-paxos/client/pending-call-set.js';
+import { QueryCall } from '../../../packages/core/src/consensus/multi-paxos/client/pending-calls.js';
 import { type MultiPaxosOptions, withDefaults } from '../../../packages/core/src/consensus/multi-paxos/options.js';
 import { PendingReads } from '../../../packages/core/src/consensus/multi-paxos/reads/pending-reads.js';
 

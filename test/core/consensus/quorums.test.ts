@@ -3,9 +3,9 @@ import { type ActorContext, Effects } from '@synod/core/consensus';
 import { SeededRandom } from '@synod/core/simulation';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { Ballots } from '../../../packages/core/src/consensus/multi-paxos/leader/election/ballot-allocator.js';
-import { PreVoteRound } from '../../../packages/core/src/consensus/multi-paxos/leader/election/pre-vote.js';
-import { Roster } from '../../../packages/core/src/consensus/multi-paxos/members/membership-view.js';
+import { BallotAllocator } from '../../../packages/core/src/consensus/multi-paxos/leader/election/ballot-allocator.js';
+import { PreVoteRound } from '../../../packages/core/src/consensus/multi-paxos/leader/election/pre-vote-round.js';
+import { MembershipView } from '../../../packages/core/src/consensus/multi-paxos/members/membership-view.js';
 import type { MultiPaxosMessage } from '../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { DEFAULTS } from '../../../packages/core/src/consensus/multi-paxos/options.js';
 import { placementOf } from '../../../packages/core/src/consensus/multi-paxos/role-placement.js';
@@ -251,22 +251,22 @@ test('a candidate on a grid needs a reply from every column before its first bal
     ['c', 'd'],
   ]);
   const effects = new Effects<MultiPaxosMessage>(() => {});
-  const roster = Roster.of(placementOf(colocated(nodes(4)), rule));
-  const ballots = new Ballots(context, effects, roster, DEFAULTS);
+  const roster = MembershipView.of(placementOf(colocated(nodes(4)), rule));
+  const ballots = new BallotAllocator(context, effects, roster, DEFAULTS);
   const preVote = (): PreVoteRound => {
     const asked = new PreVoteRound(context, effects, roster, ballots);
     asked.ask(1000, 0);
     return asked;
   };
   const first = preVote();
-  expect(first.answered('a', true)).toBe(false);
+  expect(first.onReply('a', true)).toBe(false);
   // One column could elect it, but the promises of the other column are unknown.
-  expect(first.answered('c', true)).toBe(false);
-  expect(first.answered('b', false)).toBe(true);
-  expect(ballots.take()).toEqual({ round: 1, node: 'a' });
+  expect(first.onReply('c', true)).toBe(false);
+  expect(first.onReply('b', false)).toBe(true);
+  expect(ballots.allocate()).toEqual({ round: 1, node: 'a' });
   const second = preVote();
-  expect(second.answered('a', true)).toBe(false);
-  expect(second.answered('c', true)).toBe(true);
+  expect(second.onReply('a', true)).toBe(false);
+  expect(second.onReply('c', true)).toBe(true);
 });
 
 describe('majorities', () => {

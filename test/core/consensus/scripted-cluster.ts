@@ -5,7 +5,7 @@ import type { Observable } from 'rxjs';
 import type { LogProtocol } from '../../../packages/core/src/consensus/multi-paxos/log-protocol-interface.js';
 import { type MultiPaxosOptions, withDefaults } from '../../../packages/core/src/consensus/multi-paxos/options.js';
 import type { MemberChanges } from '../../../packages/core/src/replication/client-types-and-errors.js';
-import type { Observers } from '../../../packages/core/src/simulation/observer-dispatcher.js';
+import type { ObserverDispatcher } from '../../../packages/core/src/simulation/observer-dispatcher.js';
 import { Checker } from './checker.js';
 import { Disk } from './disk.js';
 import { textOf } from './list-machine.js';
@@ -49,7 +49,7 @@ export class ScriptedCluster extends ScriptedWire {
   #options: MultiPaxosOptions;
   readonly #protocol: LogProtocol | undefined;
   readonly #newcomers: readonly string[] | undefined;
-  readonly #observers: Observers;
+  readonly #observers: ObserverDispatcher;
   readonly #disks = new Map<string, Disk>();
   readonly #incarnations = new Map<string, Incarnation>();
   /** Nodes that knew of a membership change when they crashed. They restart as joining nodes. */

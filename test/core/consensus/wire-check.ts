@@ -1,5 +1,5 @@
 import { AddressBook, type Envelope } from '@synod/core/consensus';
-import { FrameCodec } from '../../../packages/core/src/transport/frame.js';
+import { FrameCodec } from '../../../packages/core/src/transport/frame-codec.js';
 import { groupWire } from '../transport/arbitraries.js';
 
 const codecs = new Map<string, FrameCodec>();

@@ -5,7 +5,7 @@ import { leaderWire } from '../../../packages/core/src/consensus/multi-paxos/mes
 import { recordOf } from '../../../packages/core/src/consensus/storage-records.js';
 import { ByteReader } from '../../../packages/core/src/encoding/byte-reader-writer.js';
 import { type Field, index, message, u32 } from '../../../packages/core/src/encoding/field-codecs.js';
-import { Histogram } from '../../../packages/core/src/node/monitoring/duration-histogram.js';
+import { DurationHistogram } from '../../../packages/core/src/node/monitoring/duration-histogram.js';
 import { batchOf } from '../../../packages/core/src/replication/codec.js';
 import { entriesField } from '../../../packages/core/src/replication/log/entry.js';
 import { SessionTable } from '../../../packages/core/src/replication/log/sessions.js';
@@ -74,7 +74,7 @@ test('a session that is used before and after another opens is evicted last', ()
 });
 
 test('the bucket of a duration does not depend on the previous duration', () => {
-  const histogram = new Histogram();
+  const histogram = new DurationHistogram();
   for (const ms of [9000, 0.2, 0.21, 0.2, 0, 5000, 0.1]) histogram.add(ms);
   expect(histogram.ranges).toEqual([2, 2, 1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 1]);
 });

@@ -48,7 +48,7 @@ const IMPLEMENTATIONS: Readonly<Record<string, Implementation>> = {
     ],
     // Disaster recovery enforces the rule of `restore`.
     in: [
-      ...['acceptor', 'leader', 'learner', 'proposer', 'members', 'reads', 'snapshots', 'time', 'disaster-recovery.ts'].map(
+      ...['acceptor', 'leader', 'learner', 'proposer', 'members', 'reads', 'snapshots', 'time', 'log-salvage.ts'].map(
         (name) => `${MULTI_PAXOS}/${name}`,
       ),
       'core/src/consensus/log-clock.ts',

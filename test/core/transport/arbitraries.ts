@@ -8,7 +8,7 @@ import {
   learnerWire,
   proposerWire,
 } from '../../../packages/core/src/consensus/multi-paxos/messages.js';
-import type { GroupWire } from '../../../packages/core/src/transport/frame.js';
+import type { GroupWire } from '../../../packages/core/src/transport/frame-codec.js';
 
 const ROLES = ['proposer', 'leader', 'acceptor', 'learner'] as const;
 export type RoleName = (typeof ROLES)[number];

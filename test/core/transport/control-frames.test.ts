@@ -1,7 +1,7 @@
 import { ControlFrames } from '@synod/core/transport';
 import { expect, test } from 'vitest';
 import { AddressBook } from '../../../packages/core/src/actor/address.js';
-import { FrameCodec } from '../../../packages/core/src/transport/frame.js';
+import { FrameCodec } from '../../../packages/core/src/transport/frame-codec.js';
 
 const signals = (self: string, cluster = 'c') => new ControlFrames(self, cluster);
 

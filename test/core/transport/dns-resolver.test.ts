@@ -1,4 +1,4 @@
-import { HostNames } from '@synod/core/transport';
+import { DnsResolver } from '@synod/core/transport';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 
 beforeEach(() => void vi.useFakeTimers());
@@ -8,7 +8,7 @@ afterEach(() => void vi.useRealTimers());
 const setting = () => {
   const asked: string[] = [];
   const waiting: (() => void)[] = [];
-  const names = new HostNames((host) => {
+  const names = new DnsResolver((host) => {
     asked.push(host);
     return host.startsWith('silent')
       ? new Promise((_, reject) => waiting.push(() => reject(Object.assign(new Error(host), { code: 'EAI_AGAIN' }))))

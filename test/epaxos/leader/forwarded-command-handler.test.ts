@@ -1,9 +1,9 @@
 import { type ActorContext, AddressBook, type Effect, Effects } from '@synod/core/consensus';
 import { describe, expect, test } from 'vitest';
 import type { Command } from '../../../packages/epaxos/src/command.js';
-import type { Calls } from '../../../packages/epaxos/src/leader/call-batcher.js';
+import type { CallBatcher } from '../../../packages/epaxos/src/leader/call-batcher.js';
 import { CommandForwarder } from '../../../packages/epaxos/src/leader/command-forwarder.js';
-import { ForwardedCommands } from '../../../packages/epaxos/src/leader/forwarded-command-handler.js';
+import { ForwardedCommandHandler } from '../../../packages/epaxos/src/leader/forwarded-command-handler.js';
 import type { Forward, ForwardHelloReply } from '../../../packages/epaxos/src/messages.js';
 import { Schedule } from '../schedule.js';
 
@@ -28,7 +28,7 @@ const hosting = (resultBytes = 1024) => {
     if (effect.effect === 'send') sent.push(effect.message);
   };
   const clock = { time: 0, now: () => clock.time };
-  const guests = new ForwardedCommands(clock, new Effects(record), 7, resultBytes, ({ life, call }) => led.push(`${life}.${call}`));
+  const guests = new ForwardedCommandHandler(clock, new Effects(record), 7, resultBytes, ({ life, call }) => led.push(`${life}.${call}`));
   const greet = (): void => guests.onHello(address);
   const carry = (call: number, { life = 9, guest = 1, floor = 1, until = undefined as number | undefined } = {}): unknown => {
     guests.onForward({ kind: 'carry', life: 7, guest, floor, command: commandOf(life, call), until }, address);
@@ -41,7 +41,7 @@ const hosting = (resultBytes = 1024) => {
 test('a late duplicate of an acknowledged command is not led again, although it carries an old floor', () => {
   const { guests, led, carry } = hosting();
   carry(1);
-  guests.ended(commandOf(9, 1), DONE);
+  guests.onCommandEnded(commandOf(9, 1), DONE);
   carry(2, { floor: 2 });
   carry(1);
   expect(led).toEqual(['9.1', '9.2']);
@@ -52,8 +52,8 @@ test('a duplicate command is led once, whether it is in flight or was refused', 
   carry(1);
   carry(1);
   carry(2);
-  guests.notLed(commandOf(9, 1), true);
-  guests.notLed(commandOf(9, 2), false);
+  guests.onAssignRefused(commandOf(9, 1), true);
+  guests.onAssignRefused(commandOf(9, 2), false);
   expect(led).toEqual(['9.1', '9.2']);
   const refusals = sent.slice(-2);
   expect(refusals).toMatchObject([
@@ -106,7 +106,7 @@ test('the memory for the outcomes of inactive guests is bounded', () => {
   for (let guest = 1; guest <= 100; guest++) {
     greet();
     carry(1, { guest, life: guest });
-    guests.ended(commandOf(guest, 1), [{ outcome: 'done', value }]);
+    guests.onCommandEnded(commandOf(guest, 1), [{ outcome: 'done', value }]);
   }
   expect(carry(1, { guest: 1, life: 1 })).toMatchObject({ kind: 'notCarried', guest: 1, isLost: true });
   expect(carry(1, { guest: 100, life: 100 })).toMatchObject({ kind: 'carried', guest: 100 });
@@ -115,7 +115,7 @@ test('the memory for the outcomes of inactive guests is bounded', () => {
 test('a new incarnation of a guest does not receive the outcomes of the previous one, even with the same guest number', () => {
   const { guests, led, carry } = hosting();
   carry(1);
-  guests.ended(commandOf(9, 1), DONE);
+  guests.onCommandEnded(commandOf(9, 1), DONE);
   expect(carry(1, { life: 10 })).toMatchObject({ kind: 'notCarried', guest: 1, call: 1, isLost: true });
   expect(led).toEqual(['9.1']);
 });
@@ -135,7 +135,7 @@ test('a guest ignores outcomes that were meant for its previous incarnation', ()
       now: () => 0,
       address: () => host,
     } as unknown as ActorContext;
-    const calls = { isAbandoned: () => false, ended: () => ended.push(life) } as unknown as Calls;
+    const calls = { isAbandoned: () => false, ended: () => ended.push(life) } as unknown as CallBatcher;
     const hosts = new CommandForwarder(context, new Effects(record), ['guest', 'host'], calls);
     hosts.lead({ type: 'query', classes: [1], life, call: 1, time: 0, payloads: [new Uint8Array(1)] });
     // Both incarnations receive the same hello reply, because it is duplicated.
@@ -182,7 +182,7 @@ test("a guest reads a host's clock again after possible drift, unless the host r
   const clock = { time: 0, now: () => clock.time };
   const self = book.of('guest', 'g', 'leader');
   const context = { self, random: { uint32: () => 0 }, now: clock.now, address: () => host } as unknown as ActorContext;
-  const calls = { isAbandoned: () => false, awaitedUntil: () => clock.time + 1000 } as unknown as Calls;
+  const calls = { isAbandoned: () => false, awaitedUntil: () => clock.time + 1000 } as unknown as CallBatcher;
   const effects = new Effects((effect) => effect.effect === 'send' && record(effect));
   const lead = (hosts: CommandForwarder, call: number): string | undefined => {
     hosts.lead(commandOf(8, call));
@@ -227,7 +227,7 @@ describe('a guest whose host does not reply', () => {
       context as unknown as ActorContext,
       new Effects(record),
       ['silent', 'other'],
-      calls as unknown as Calls,
+      calls as unknown as CallBatcher,
     );
     const lead = (call: number): Forward => {
       hosts.lead(commandOf(8, call));

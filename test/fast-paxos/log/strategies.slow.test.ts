@@ -5,7 +5,7 @@ import { coordinator, type FastAccepted, FastPhase2, type FastStrategies, recove
 import { describe, expect, test } from 'vitest';
 import type { ScriptedCluster } from '../../core/consensus/scripted-cluster.js';
 import { fastListOn } from '../../simulator/src/subjects/fast-lists.js';
-import { CountsRivals, favouring, UntilTheFirst } from '../../simulator/src/subjects/replaced-fast-parts.js';
+import { CloseOnFirstCollision, CollisionCounter, favouring } from '../../simulator/src/subjects/replaced-fast-parts.js';
 import { counterAt } from '../../support/counters.js';
 import { collisions, everywhere, executed, happened, opened } from './opened.js';
 
@@ -57,7 +57,7 @@ describe('a custom collision recovery', () => {
 });
 
 test('a custom fast-mode policy decides when the ballot is open', () => {
-  const t = replaced({ fastMode: () => new UntilTheFirst(1000) });
+  const t = replaced({ fastMode: () => new CloseOnFirstCollision(1000) });
   const isFast = (): unknown => t.gauges('A', 'leader').fast;
   collide(t).deliverAll().runFor(300);
   expect(t.traced.find(({ event }) => event === 'fallBack')?.reason).toBe('two commands have collided');
@@ -68,8 +68,8 @@ test('a custom fast-mode policy decides when the ballot is open', () => {
 
 test('a custom coordinator is notified of fast proposals', () => {
   const proposed: string[] = [];
-  class Recording extends CountsRivals {
-    override proposed(first: number, entries: Parameters<CountsRivals['proposed']>[1]): void {
+  class Recording extends CollisionCounter {
+    override proposed(first: number, entries: Parameters<CollisionCounter['proposed']>[1]): void {
       proposed.push(...entries.map(({ origin }) => origin));
       super.proposed(first, entries);
     }

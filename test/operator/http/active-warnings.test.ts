@@ -1,11 +1,11 @@
 import type { NodeEvent } from '@synod/core';
 import { Subject } from 'rxjs';
 import { expect, test } from 'vitest';
-import { Warnings } from '../../../packages/operator/src/http/active-warnings.js';
+import { ActiveWarnings } from '../../../packages/operator/src/http/active-warnings.js';
 
 const warningsAfter = (...events: readonly NodeEvent[]) => {
   const events$ = new Subject<NodeEvent>();
-  const warnings = new Warnings();
+  const warnings = new ActiveWarnings();
   warnings.watch({ events$ });
   for (const event of events) events$.next(event);
   return warnings.all;

@@ -24,9 +24,9 @@ test('a node keeps one hour of history, summed over its groups', () => {
     status: () => ({ stateBytes: 7 }) as NodeStatus,
   };
   const hour = new MetricsHistory(node);
-  hour.look();
+  hour.sample();
   expect(hour.all.curves).toMatchObject({ commands: [0], median: [null], slow: [null], state: [7] });
-  for (count = 1; count <= 200; count++) hour.look();
+  for (count = 1; count <= 200; count++) hour.sample();
   const { every, curves } = hour.all;
   expect(curves.commands.length * every).toBe(3_600_000);
   expect(curves.median.at(-1)).toBeGreaterThan(0.5);

@@ -2,13 +2,13 @@
 import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
 import type { ReadableStream } from 'node:stream/web';
-import { Cluster, type LiveView } from '../../../packages/playground/src/live/live-view.js';
+import { type LiveView, LiveViewBuilder } from '../../../packages/playground/src/live/live-view-builder.js';
 import type { Series } from '../monitoring/alert-rules.js';
 import type { Deployment } from './deployment.js';
 
 /** Returns the state that the live page derives from a node's feed, once the feed has reported on every node. */
 export const livePageOf = async (deployment: Deployment, self: string): Promise<LiveView> => {
-  const page = new Cluster();
+  const page = new LiveViewBuilder();
   page.onNodes({ self, others: Object.fromEntries(deployment.ids.map((id) => [id, deployment.operatorOf(id)])) });
   const missing = new Set(deployment.ids);
   const feed = Readable.fromWeb((await deployment.get(self, '/live')).body as ReadableStream);

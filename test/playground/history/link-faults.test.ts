@@ -1,4 +1,4 @@
-import { type Act, nodesOf, Play, Recording, STAGES, scenarioOf, stageOf } from '@synod/playground/history';
+import { type Act, nodesOf, Recording, ScenarioRunner, STAGES, scenarioOf, stageOf } from '@synod/playground/history';
 import { expect, test } from 'vitest';
 
 const scene = (acts: readonly Act[]) => ({ protocol: 'synod', nodes: 3, seed: 1, acts });
@@ -6,7 +6,7 @@ const scene = (acts: readonly Act[]) => ({ protocol: 'synod', nodes: 3, seed: 1,
 /** Runs the actions, and returns a lookup of the messages that were sent between 500 ms and 700 ms. */
 const flights = (acts: readonly Act[]) => {
   const recording = new Recording(nodesOf(3));
-  recording.add(new Play(scenarioOf(scene(acts), STAGES), stageOf('synod')).run(700));
+  recording.add(new ScenarioRunner(scenarioOf(scene(acts), STAGES), stageOf('synod')).run(700));
   const seen = new Map(
     Array.from({ length: 200 }, (_, ms) => recording.at(500 + ms).flights.map((flight) => [flight.id, flight] as const)).flat(),
   );

@@ -1,4 +1,4 @@
-import { type Act, type Moment, nodesOf, Play, Recording, STAGES, scenarioOf, stageOf } from '@synod/playground/history';
+import { type Act, type Moment, nodesOf, Recording, ScenarioRunner, STAGES, scenarioOf, stageOf } from '@synod/playground/history';
 import { expect, test } from 'vitest';
 
 /** The time by which every change has completed. */
@@ -7,7 +7,7 @@ const DONE_MS = 4000;
 const play = (acts: readonly Act[], protocol = 'multi-paxos', nodes = 3): Recording => {
   const recording = new Recording(nodesOf(nodes));
   const scene = scenarioOf({ protocol, nodes, seed: 1, acts }, STAGES);
-  recording.add(new Play(scene, stageOf(protocol)).run(DONE_MS));
+  recording.add(new ScenarioRunner(scene, stageOf(protocol)).run(DONE_MS));
   expect(recording.violation).toBeUndefined();
   return recording;
 };
@@ -20,7 +20,7 @@ type UntimedAct<Each = Act> = Each extends Act ? Omit<Each, 'at'> : never;
 /** A three-node history whose actions depend on the observed state. */
 class InteractiveRun {
   readonly recording = new Recording(nodesOf(3));
-  readonly #play = new Play(scenarioOf({ protocol: 'multi-paxos', nodes: 3, seed: 1, acts: [] }, STAGES), stageOf('multi-paxos'));
+  readonly #play = new ScenarioRunner(scenarioOf({ protocol: 'multi-paxos', nodes: 3, seed: 1, acts: [] }, STAGES), stageOf('multi-paxos'));
 
   /** Returns the leader once every node has executed a slot. Before that, a deposed leader may still appear to lead. */
   leader(): string {
@@ -123,7 +123,7 @@ test('a change waits while too few nodes are up to elect a leader', () => {
 test('a change that is refused is abandoned, and the page shows why', () => {
   const scene = { protocol: 'multi-paxos', nodes: 4, seed: 1, quorums: { kind: 'grid', rows: 2 }, acts: [{ at: 800, do: 'add' }] };
   const recording = new Recording(nodesOf(4));
-  recording.add(new Play(scenarioOf(scene, STAGES), stageOf('multi-paxos')).run(DONE_MS));
+  recording.add(new ScenarioRunner(scenarioOf(scene, STAGES), stageOf('multi-paxos')).run(DONE_MS));
   const { change } = recording.at(DONE_MS).members ?? {};
   expect(change?.waitsFor).toMatch(/the membership is unchanged: .*5 nodes do not fill 2 rows/);
 });

@@ -1,4 +1,4 @@
-import { type NodeView, nodesOf, Play, Recording, STAGES, scenarioOf, stageOf } from '@synod/playground/history';
+import { type NodeView, nodesOf, Recording, ScenarioRunner, STAGES, scenarioOf, stageOf } from '@synod/playground/history';
 import { expect, test } from 'vitest';
 
 /** The time by which every protocol has decided both proposals. */
@@ -31,7 +31,7 @@ test.each(STAGES.map(({ name }) => name))('every node shows the value that %s ha
     STAGES,
   );
   const recording = new Recording(nodesOf(3));
-  recording.add(new Play(scene, stageOf(protocol)).run(DONE_MS));
+  recording.add(new ScenarioRunner(scene, stageOf(protocol)).run(DONE_MS));
   expect(recording.violation).toBeUndefined();
   const { nodes } = recording.at(DONE_MS);
   for (const node of nodes) expect(textsOf(node)).toContain('tea');

@@ -1,4 +1,4 @@
-import { nodesOf, Play, Recording, STAGES, scenarioOf, stageOf } from '@synod/playground/history';
+import { nodesOf, Recording, ScenarioRunner, STAGES, scenarioOf, stageOf } from '@synod/playground/history';
 import { expect, test } from 'vitest';
 
 const NODES = 3;
@@ -16,7 +16,7 @@ const scene = scenarioOf(
   },
   STAGES,
 );
-const update = new Play(scene, stageOf(scene.protocol)).run(1500);
+const update = new ScenarioRunner(scene, stageOf(scene.protocol)).run(1500);
 const recording = new Recording(nodesOf(NODES));
 recording.add(update);
 
@@ -39,8 +39,8 @@ test('the views of the nodes are the same object until a node changes', () => {
   expect(recording.at(1400).nodes).toBe(recording.at(1400.001).nodes);
 });
 
-test('`after` returns the time of the next node change or non-routine message', () => {
+test('`nextChangeAfter` returns the time of the next node change or non-routine message', () => {
   const important = update.flights.filter(({ isRoutine }) => !isRoutine).flatMap(({ leaves, arrives }) => [leaves, arrives]);
   const changes = [...important, ...update.nodes.map(({ at }) => at)].sort((a, b) => a - b);
-  for (const time of MOMENTS) expect(recording.after(time)).toBe(changes.find((at) => at > time) ?? Number.POSITIVE_INFINITY);
+  for (const time of MOMENTS) expect(recording.nextChangeAfter(time)).toBe(changes.find((at) => at > time) ?? Number.POSITIVE_INFINITY);
 });

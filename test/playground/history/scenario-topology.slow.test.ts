@@ -1,4 +1,4 @@
-import { clusterOf, inCircle, nodesOf, Play, Recording, STAGES, scenarioOf, stageOf } from '@synod/playground/history';
+import { clusterOf, inCircle, nodesOf, Recording, ScenarioRunner, STAGES, scenarioOf, stageOf } from '@synod/playground/history';
 import { expect, test } from 'vitest';
 
 const apart = (protocol: string, nodes: number) => ({ protocol, nodes, seed: 1, roles: 'apart', acts: [] }) as const;
@@ -10,7 +10,7 @@ const CLUSTERS = STAGES.filter(({ fixedQuorums }) => fixedQuorums === undefined)
 test.each(CLUSTERS)('%s decides with separate roles on %i nodes', (protocol, nodes) => {
   const scene = scenarioOf({ ...apart(protocol, nodes), acts: [{ at: 1000, do: 'propose', node: 'a', text: 'tea' }] }, STAGES);
   const recording = new Recording(nodesOf(nodes));
-  recording.add(new Play(scene, stageOf(protocol)).run(1400));
+  recording.add(new ScenarioRunner(scene, stageOf(protocol)).run(1400));
   expect(recording.violation).toBeUndefined();
   expect(recording.lines.some(({ text }) => /client at a: tea is/.test(text))).toBe(true);
 });

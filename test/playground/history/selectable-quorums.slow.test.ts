@@ -4,15 +4,15 @@ import {
   describeQuorums,
   describeRefusal,
   nodesOf,
-  Play,
   quorumKindsOf,
   quorumsOf,
   Recording,
+  ScenarioRunner,
   STAGES,
   scenarioOf,
   stageOf,
 } from '@synod/playground/history';
-import { Chosen } from '@synod/playground/page/chosen-value-tracker';
+import { ChosenValueTracker } from '@synod/playground/page/chosen-value-tracker';
 import { expect, test } from 'vitest';
 
 const NODES = 4;
@@ -27,10 +27,10 @@ test.each(choices)('$protocol decides with the quorums "$kind", and the value is
     STAGES,
   );
   const recording = new Recording(nodesOf(NODES));
-  recording.add(new Play(scene, stageOf(protocol)).run(1400));
+  recording.add(new ScenarioRunner(scene, stageOf(protocol)).run(1400));
   expect(recording.violation).toBeUndefined();
   expect(recording.lines.some(({ text }) => /client at b: tea is/.test(text))).toBe(true);
-  const chosen = new Chosen(recording, () => quorumsOf(scene, nodesOf(NODES)));
+  const chosen = new ChosenValueTracker(recording, () => quorumsOf(scene, nodesOf(NODES)));
   const isHighlighted = (time: number): boolean =>
     recording.at(time).nodes.some(({ cells }) => cells.some((cell) => isTea(cell) && chosen.at(time)(cell)));
   expect([1000, 1400].map(isHighlighted)).toEqual([false, true]);
@@ -47,7 +47,7 @@ test('a chosen value stays highlighted when its votes are replaced, and a value 
     voting('b', '1.c', 'coffee'),
     voting('b', '2.a', 'coffee'),
   ].map((view, at) => ({ at, view }));
-  const chosen = new Chosen({ views }, () => quorumsOf({ protocol: 'synod' }, ['a', 'b', 'c']));
+  const chosen = new ChosenValueTracker({ views }, () => quorumsOf({ protocol: 'synod' }, ['a', 'b', 'c']));
   const [tea, , coffee] = views.map(({ view }) => view.cells[0]) as [CellView, CellView, CellView];
   expect([2, 3, 4].map((time) => [tea, coffee].map(chosen.at(time)))).toEqual([
     [false, false],

@@ -4,7 +4,7 @@ import { EntryType } from '@synod/core/consensus';
 import { type Fields, phrase, type TracedEvent, transcriptOf } from '@synod/core/tracing';
 import { stageOf } from '@synod/playground/history';
 import { expect, test } from 'vitest';
-import { Batches } from '../../../packages/playground/src/history/batch-descriptions.js';
+import { BatchDescriptions } from '../../../packages/playground/src/history/batch-descriptions.js';
 import { withContents } from '../../../packages/playground/src/history/describe-slot-contents.js';
 import {
   DETAIL_LINES,
@@ -114,7 +114,7 @@ test('slots, batches and housekeeping entries are recognized by their current na
   const eventOf = (entries: readonly unknown[]) => ({ at: 1, node: 'a', event: 'vote', first: 3, entries }) as TracedEvent;
   expect(slotsNamed(describeMessage('multi-paxos', 'accepted', { ballot, first: 3, count: 2 }))).toEqual(['3', '4']);
   expect(slotsNamed(phrase(stageOf('epaxos').phrasebook.events, 'execute', { instance: 17 }))).toEqual(['17']);
-  const batches = new Batches();
+  const batches = new BatchDescriptions();
   batches.onEvent(eventOf([batch]), () => [{ at: '3', text: 'tea' }]);
   expect(batches.readable(describeMessage('multi-paxos', 'decided', { first: 3, entries: [batch] }))).toBe('decided slot 3 = tea');
   const housekeeping = [EntryType.Open, EntryType.Barrier, EntryType.Tick].map(entryOf);

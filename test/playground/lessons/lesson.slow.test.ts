@@ -1,4 +1,4 @@
-import { clusterOf, inCircle, nodesOf, Play, Recording, stageOf } from '@synod/playground/history';
+import { clusterOf, inCircle, nodesOf, Recording, ScenarioRunner, stageOf } from '@synod/playground/history';
 import { LESSONS, type Lesson, momentsOf } from '@synod/playground/lessons';
 import { type Point, placesOf, sizeFor } from '@synod/playground/page/geometry';
 import { labelsFor } from '@synod/playground/page/label-layout';
@@ -18,7 +18,7 @@ const unlabelledMessages = ({ scene }: Lesson, recording: Recording, from: numbe
     const nodes = inCircle(nodesOf(scene.nodes), clusterOf(scene));
     const places = placesOf(nodes, size);
     const pairs = nodes.flatMap((one, i) => nodes.slice(i + 1).map((other) => [one, other] as const));
-    for (let time = from; time <= to; time = recording.after(time)) {
+    for (let time = from; time <= to; time = recording.nextChangeAfter(time)) {
       const flights = recording.at(time).flights.filter(({ isRoutine }) => !isRoutine);
       const marks = marksAt({ flights, waiting: [], time, isStill: false, place: (node) => places.get(node) as Point });
       const words = pairs.flatMap((ends) => wordsOn(ends, { places, links: linksAt(scene, time) }));
@@ -38,7 +38,7 @@ test.each(LESSONS)('the lesson "$title" violates no invariant, and shows each ca
   expect((captions.at(-1)?.text.length ?? 0) + safe.length).toBeLessThanOrEqual(340);
   // Every caption except the last asks a question.
   expect(captions.map(({ asks }) => asks !== undefined)).toEqual(captions.map((_, i) => i < captions.length - 1));
-  const play = new Play(scene, stageOf(scene.protocol));
+  const play = new ScenarioRunner(scene, stageOf(scene.protocol));
   const recording = new Recording(nodesOf(scene.nodes));
   recording.add(play.run(from + MAX_LESSON_MS));
   expect(recording.violation).toBeUndefined();

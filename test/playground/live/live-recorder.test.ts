@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { viewOf } from '../../../packages/operator/src/command/cluster/cluster-view.js';
 import type { OperatorStatus } from '../../../packages/operator/src/http/status.js';
 import { LiveRecorder } from '../../../packages/playground/src/live/live-recorder.js';
-import type { LiveView } from '../../../packages/playground/src/live/live-view.js';
+import type { LiveView } from '../../../packages/playground/src/live/live-view-builder.js';
 
 const START_MS = 1.7e12;
 

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { Values } from '../../../packages/playground/src/page/value-colors.js';
+import { ValueColors } from '../../../packages/playground/src/page/value-colors.js';
 
 test('each value has its own colour, also inside messages, whichever characters it contains', () => {
-  const values = new Values(['tea', 'client-0:56', 'a+b (c)', 'tea']);
+  const values = new ValueColors(['tea', 'client-0:56', 'a+b (c)', 'tea']);
   const [tea, call, sum] = ['tea', 'client-0:56', 'a+b (c)'].map((text) => values.colourOf(text));
   expect(new Set([tea, call, sum]).size).toBe(3);
   expect(values.colourIn('accept 1.b slot 55 = client-0:56')).toBe(call);

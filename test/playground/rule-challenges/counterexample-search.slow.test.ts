@@ -1,4 +1,4 @@
-import { nodesOf, Play, Recording, type Scenario, STAGES, scenarioOf, stageOf } from '@synod/playground/history';
+import { nodesOf, Recording, type Scenario, ScenarioRunner, STAGES, scenarioOf, stageOf } from '@synod/playground/history';
 import { quorumIn } from '@synod/playground/page/scenario-quorums';
 import { findCounterexample, REMOVABLE_RULES } from '@synod/playground/rule-challenges';
 import { expect, test } from 'vitest';
@@ -11,7 +11,7 @@ const SETTLE_MS = 50;
 const played = ({ acts, without }: Pick<Scenario, 'acts' | 'without'>): Recording => {
   const recording = new Recording(nodesOf(3));
   const whole = scenarioOf({ protocol: 'synod', nodes: 3, seed: 1, byHand: true, without, acts }, STAGES);
-  recording.add(new Play(whole, stageOf('synod')).run((acts.at(-1)?.at ?? 0) + SETTLE_MS));
+  recording.add(new ScenarioRunner(whole, stageOf('synod')).run((acts.at(-1)?.at ?? 0) + SETTLE_MS));
   return recording;
 };
 

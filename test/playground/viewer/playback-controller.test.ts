@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Replay } from '../../../packages/playground/src/viewer/playback-controller.js';
+import { PlaybackController } from '../../../packages/playground/src/viewer/playback-controller.js';
 import { withWords } from '../../../packages/playground/src/viewer/transcript-lines.js';
 
 const linesAt = (...times: readonly number[]) => times.map((at) => ({ at, text: String(at) }));
@@ -8,7 +8,7 @@ const linesAt = (...times: readonly number[]) => times.map((at) => ({ at, text: 
 const shown = (end: number) => ({ recording: { end } as never, from: 0 });
 
 test('playback takes the same time from each line to the next, however far apart they are', () => {
-  const replay = new Replay(shown(1000));
+  const replay = new PlaybackController(shown(1000));
   replay.follow(shown(1000), linesAt(10, 900));
   replay.toggle();
   replay.advance(1000);
@@ -20,7 +20,7 @@ test('playback takes the same time from each line to the next, however far apart
 });
 
 test('steps move to the next or previous line, and jump there with reduced motion', () => {
-  const replay = new Replay(shown(1000));
+  const replay = new PlaybackController(shown(1000));
   replay.follow(shown(1000), linesAt(10, 900));
   replay.step();
   replay.advance(100);
@@ -36,7 +36,7 @@ test('steps move to the next or previous line, and jump there with reduced motio
 });
 
 test('a viewer at the end of a growing recording follows it, and a viewer at an earlier time stays there', () => {
-  const replay = new Replay(shown(100), Number.POSITIVE_INFINITY);
+  const replay = new PlaybackController(shown(100), Number.POSITIVE_INFINITY);
   replay.follow(shown(100), []);
   expect(replay.time).toBe(100);
   replay.follow(shown(200), linesAt(150));

@@ -70,7 +70,7 @@ const workOf = async (line: string): Promise<readonly [small: Work, large: Work]
   for (const databases of stores) {
     takeChargedSteps();
     await executedBlocks();
-    const [reply] = databases.tentatively((undo) => {
+    const [reply] = databases.runWithUndo((undo) => {
       const replies = runRequests([call(name!, ...args)], databases);
       undo();
       return replies;

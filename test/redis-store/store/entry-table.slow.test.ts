@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Entry } from '../../../packages/redis-store/src/store/entry.js';
-import { Entries, type FrozenEntries } from '../../../packages/redis-store/src/store/entry-table.js';
+import { EntryTable, type FrozenEntries } from '../../../packages/redis-store/src/store/entry-table.js';
 import { StringArena } from '../../../packages/redis-store/src/store/string-arena.js';
 import { byTier, FIRST_SEED } from '../../support/tier.js';
 
@@ -29,7 +29,7 @@ const texts = ({ packed, others }: FrozenEntries): string[] => [
 const bytesOf = (packed: StringArena): number =>
   [...new Set(Array.from(packed.freeze(), ({ bytes }) => bytes))].reduce((sum, { length }) => sum + length, 0);
 
-const allKeys = (entries: Entries, count: number): string[] => {
+const allKeys = (entries: EntryTable, count: number): string[] => {
   const keys: string[] = [];
   let from = 0;
   do {
@@ -63,7 +63,7 @@ describe('the entries of a database', () => {
     });
     const order = (x: Entry, y: Entry): number => x.deadline! - y.deadline! || (x.key < y.key ? -1 : 1);
     const check = (hashOf: (key: string) => number, steps: readonly Step[], count: number): void => {
-      const entries = new Entries();
+      const entries = new EntryTable();
       const model = new Map<string, Entry>();
       const views: { readonly view: FrozenEntries; readonly held: string[] }[] = [];
       for (const { first, times, length, deadline, freezes } of steps) {
@@ -116,7 +116,7 @@ describe('the entries of a database', () => {
   });
 
   test('pages are in the order of hashes, and not much longer than requested', () => {
-    const entries = new Entries();
+    const entries = new EntryTable();
     for (let i = 0; i < 5000; i++) entries.set(entry(`key${i}`, Math.imul(i, 0x9e3779b1), 'x'));
     const page = entries.page(1 << 30, 10, 1 << 20);
     expect(page.entries).toHaveLength(10);

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { Fingerprint } from '../../../packages/redis-store/src/store/fingerprint.js';
-import { GlobMatcher } from '../../../packages/redis-store/src/store/glob.js';
+import { GlobMatcher } from '../../../packages/redis-store/src/store/glob-matcher.js';
 import { type Item, Trie } from '../../../packages/redis-store/src/store/trie.js';
 import { FIRST_SEED } from '../../support/tier.js';
 import { call, Replica, scanAll } from '../support/store.js';

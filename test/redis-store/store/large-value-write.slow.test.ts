@@ -3,7 +3,7 @@ import { STORE_COMMANDS } from '../../../packages/redis-store/src/store/commands
 import { Databases } from '../../../packages/redis-store/src/store/databases.js';
 import { MAX_UNHASHED_BYTES, withoutDigest } from '../../../packages/redis-store/src/store/deferred-hashing.js';
 import { KeyValueMachine } from '../../../packages/redis-store/src/store/key-value-machine.js';
-import { LargeSet, MAX_UNDECODED_BYTES, MIN_LARGE_VALUE_BYTES } from '../../../packages/redis-store/src/store/large-value-write.js';
+import { LargeValueWrite, MAX_UNDECODED_BYTES, MIN_LARGE_VALUE_BYTES } from '../../../packages/redis-store/src/store/large-value-write.js';
 import { MAX_VALUE_BYTES } from '../../../packages/redis-store/src/store/limits.js';
 import type { Call, Request } from '../../../packages/redis-store/src/store/request-types.js';
 import { requestsCodec } from '../../../packages/redis-store/src/store/requests-codec.js';
@@ -19,18 +19,17 @@ const snapshotOf = (machine: KeyValueMachine): string => Buffer.concat([...machi
 
 describe('a large value that a replica keeps as bytes', () => {
   test('comes from a plain SET, whose request can still be encoded', () => {
-    expect([SET, { ...SET, database: 3 }].map((each) => decoded(each) instanceof LargeSet)).toEqual([true, true]);
-    expect([call('SET', 'k', LARGE.slice(1)), call('SET', 'k', LARGE, 'NX')].map((each) => decoded(each) instanceof LargeSet)).toEqual([
-      false,
-      false,
-    ]);
+    expect([SET, { ...SET, database: 3 }].map((each) => decoded(each) instanceof LargeValueWrite)).toEqual([true, true]);
+    expect(
+      [call('SET', 'k', LARGE.slice(1)), call('SET', 'k', LARGE, 'NX')].map((each) => decoded(each) instanceof LargeValueWrite),
+    ).toEqual([false, false]);
     expect(Buffer.compare(requestsCodec.encode([decoded(SET)]), requestsCodec.encode([SET]))).toBe(0);
   });
 
   test('is stored as a string once the bytes of all databases reach their limit, so that the memory check counts it', () => {
     const databases = new Databases();
     const value = Buffer.alloc(MAX_VALUE_BYTES, 'v');
-    const set = (key: string, database: number) => runRequests([new LargeSet(SET.command, database, key, value)], databases);
+    const set = (key: string, database: number) => runRequests([new LargeValueWrite(SET.command, database, key, value)], databases);
     const undecodedValues = (): number => (databases.at(0).undecodedBytes + databases.at(1).undecodedBytes) / value.length;
     const fitting = Math.floor(MAX_UNDECODED_BYTES / value.length);
     for (let i = 0; i < fitting; i++) set(`k${i}`, i % 2);
@@ -71,7 +70,10 @@ describe('a large value that a replica keeps as bytes', () => {
 test('a snapshot shares the bytes of large values, and restores the state at which it was taken', () => {
   const [machine, restored] = [new KeyValueMachine(), new KeyValueMachine()];
   const value = Buffer.from(LARGE, 'latin1');
-  machine.apply([call('SET', 'small', 'v'), ...['k', ''].map((key) => new LargeSet(SET.command, 0, key, value))], { index: 0, time: 1 });
+  machine.apply([call('SET', 'small', 'v'), ...['k', ''].map((key) => new LargeValueWrite(SET.command, 0, key, value))], {
+    index: 0,
+    time: 1,
+  });
   const [snapshot, digest] = [machine.snapshot(), machine.digest()];
   machine.apply([call('DEL', 'k')], { index: 1, time: 1 });
   expect([...snapshot].filter((chunk) => chunk === value)).toHaveLength(2);
@@ -123,9 +125,9 @@ describe('the hashing of a large value', () => {
   test('is deferred neither beyond a limit for all databases, nor for a key that is rarely overwritten', () => {
     const value = Buffer.alloc(MAX_VALUE_BYTES, 'v');
     const numbers = [...Array(MAX_UNHASHED_BYTES / value.length + 1).keys()];
-    const toDatabases = numbers.map((database) => new LargeSet(SET.command, database, 'k', value));
+    const toDatabases = numbers.map((database) => new LargeValueWrite(SET.command, database, 'k', value));
     expect(afterRunning([...toDatabases, ...toDatabases]).unhashedBytes).toBe(MAX_UNHASHED_BYTES);
-    const toKeys = numbers.map((key) => new LargeSet(SET.command, 0, `k${key}`, value));
+    const toKeys = numbers.map((key) => new LargeValueWrite(SET.command, 0, `k${key}`, value));
     expect(afterRunning([...toKeys, ...toKeys]).unhashedBytes).toBe(0);
   });
 });

@@ -6,7 +6,7 @@ import type { Reply } from '../../../packages/redis-store/src/store/reply.js';
 import type { Request, Requests } from '../../../packages/redis-store/src/store/request-types.js';
 import { TimestampedMachine } from '../../../packages/redis-store/src/store/timestamped-machine.js';
 import { CHECK_KEYS, WATCH_KEYS } from '../../../packages/redis-store/src/store/watch-commands.js';
-import { UnorderedClient } from '../../../packages/redis-store/src/unordered/client.js';
+import { UnorderedClient } from '../../../packages/redis-store/src/unordered/unordered-client.js';
 import { call, plain } from '../support/store.js';
 
 /** One replica. Commands carry the time of the node that accepted them; queries use the time of this node. */

@@ -1,7 +1,7 @@
 import { expect, onTestFinished } from 'vitest';
 import { checkConvergence, checkNoDuplicateWrites, checkNoLostWrites } from '../../../packages/redis-store/src/demo/checks.js';
-import { Journal } from '../../../packages/redis-store/src/demo/write-history.js';
-import { DemoWriter } from '../../../packages/redis-store/src/demo/writer.js';
+import { DemoWriter } from '../../../packages/redis-store/src/demo/demo-writer.js';
+import { WriteHistory } from '../../../packages/redis-store/src/demo/write-history.js';
 import type { ListenAddress } from '../../../packages/redis-store/src/server/listen-address.js';
 import type { ProcessCluster } from '../../support/process-cluster.js';
 
@@ -11,7 +11,7 @@ const THINK_TIME_MS = 100;
 
 /** Clients that write to the store of a `ProcessCluster` continuously, and record which writes were acknowledged. */
 export class WriteLoad {
-  readonly #journal = new Journal();
+  readonly #journal = new WriteHistory();
   /** Shared with the writers, which see each change. */
   readonly #addresses: ListenAddress[] = [];
   #writers: readonly DemoWriter[] = [];

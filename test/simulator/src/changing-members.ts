@@ -15,15 +15,15 @@ const WIPED_DOWNTIME_MS = between(20, 600);
 export type Changeable = Pick<LogClient, 'changeMembers$'>;
 
 /** The roles of each member, in the order in which the log lists the members. */
-type Played = ReadonlyMap<string, readonly MemberRole[]>;
+type RolesByMember = ReadonlyMap<string, readonly MemberRole[]>;
 
 const ROLES: readonly MemberRole[] = ['acceptor', 'leader', 'learner', 'proposer'];
 
-const playing = (members: Played, role: MemberRole): readonly string[] =>
+const playing = (members: RolesByMember, role: MemberRole): readonly string[] =>
   [...members.keys()].filter((id) => members.get(id)?.includes(role));
 
 /** The members after the change. */
-const after = (members: Played, { add = [], remove = [], roles = {} }: MemberChanges): Played => {
+const after = (members: RolesByMember, { add = [], remove = [], roles = {} }: MemberChanges): RolesByMember => {
   const next = new Map(members);
   for (const id of remove) next.delete(id);
   for (const id of add) next.set(id, ROLES);
@@ -63,7 +63,7 @@ export const canDecideWithout = (nodes: readonly string[], acceptors: readonly s
   [rule, majority].every((one) => outlives(one(acceptors))(new Set(nodes)));
 
 /** Returns true if the other nodes can still decide and recover all chosen entries after this node loses its disk. */
-const canSpare = (members: Played, id: string, rule: Quorums): boolean => {
+const canSpare = (members: RolesByMember, id: string, rule: Quorums): boolean => {
   const [acceptors, learners, leaders] = (['acceptor', 'learner', 'leader'] as const).map((role) => playing(members, role)) as [
     readonly string[],
     readonly string[],
@@ -92,7 +92,7 @@ export const changeMembers =
   ) =>
   (world: World, of: (host: Host) => Changeable): (() => void) => {
     const random = world.random.split('operator');
-    let members: Played = new Map(beginWith.map((id) => [id, ROLES]));
+    let members: RolesByMember = new Map(beginWith.map((id) => [id, ROLES]));
     let rule = first;
     // An old copy of a single member's data could not be detected, so that fault needs at least two initial members.
     const least = Math.min(2, beginWith.length);

@@ -4,7 +4,7 @@ import { type Phrasebook, registerPhrases } from '@synod/core/tracing';
 import type { Changeable } from './changing-members.js';
 
 /** The logs that decide the membership of the registers, one per incarnation of a node. */
-export class LogsBeside {
+export class MembershipLogs {
   readonly #groups = new Map<string, Group<Changeable>>();
 
   constructor(private readonly create: () => Group<Changeable>) {}

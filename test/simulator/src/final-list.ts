@@ -7,9 +7,9 @@ import { FinalLists } from './final-lists.js';
  * operation must not rank below one that was answered before it was invoked. Each command is in the list at most once, and a refused
  * command never.
  */
-export const linearizableAtLast: Invariant = { name: 'Linearizable', watch: (report) => new LinearizableAtLast(report) };
+export const linearizableAtLast: Invariant = { name: 'Linearizable', watch: (report) => new FinalListLinearizable(report) };
 
-class LinearizableAtLast implements Observer {
+class FinalListLinearizable implements Observer {
   #reached = -1;
   #by = '';
   /** For each operation, the highest rank that had been answered when it was invoked. */

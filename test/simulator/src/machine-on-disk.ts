@@ -3,14 +3,14 @@ import type { Crash, Invariant } from '@synod/core/simulation';
 import { concat, defer, EMPTY, type ObservableInput } from 'rxjs';
 
 /** The results returned since the second-to-last checkpoint, by slot. */
-type Told = ReadonlyMap<number, readonly unknown[]>;
+type ResultsBySlot = ReadonlyMap<number, readonly unknown[]>;
 
 interface Contents {
   readonly next: number;
   /** The results below this slot have been discarded. */
   readonly knows: number;
   readonly state: readonly Uint8Array[];
-  readonly told: Told;
+  readonly told: ResultsBySlot;
 }
 
 /** The state machine files of one node. */

@@ -4,7 +4,7 @@ import { exitWithError } from '../../../packages/redis-store/dist/cli-helpers.js
 import { type Compared, groupOf } from './protocol-costs.js';
 
 /** The measurements of this node's caller in one period. */
-export interface Heard {
+export interface PeriodMeasurements {
   /** The latency of each command, in ms. */
   readonly took: readonly number[];
   readonly leader: string | undefined;
@@ -32,7 +32,7 @@ try {
       took.push(performance.now() - begun);
     }
     const status = node.status().groups.counters;
-    process.send?.({ took, leader: status?.leader, takenBack: Number(status?.takenBack ?? 0) } satisfies Heard);
+    process.send?.({ took, leader: status?.leader, takenBack: Number(status?.takenBack ?? 0) } satisfies PeriodMeasurements);
   });
   process.send?.('started');
 } catch (error) {

@@ -14,7 +14,7 @@ const RESTART_WINDOW_MS = 1000;
 const REPEAT_DELAY_MS = 100;
 const INVARIANT = 'RequestsComplete';
 
-export type Operated = Pick<LogClient, 'changeMembers$' | 'upgrade'>;
+export type AdminClient = Pick<LogClient, 'changeMembers$' | 'upgrade'>;
 
 /** Emits the node of each upgrade that succeeds. `upgrade` returns a promise, and promises do not settle while virtual time advances. */
 const upgraded$ = new Subject<string>();
@@ -45,7 +45,7 @@ class RequestingOperator {
 
   constructor(
     private readonly world: World,
-    private readonly of: (host: Host) => Operated,
+    private readonly of: (host: Host) => AdminClient,
   ) {
     this.#random = world.random.split('requests');
   }
@@ -175,4 +175,5 @@ class RequestingOperator {
   }
 }
 
-export const sendOperatorRequests = (world: World, of: (host: Host) => Operated): (() => void) => new RequestingOperator(world, of).start();
+export const sendOperatorRequests = (world: World, of: (host: Host) => AdminClient): (() => void) =>
+  new RequestingOperator(world, of).start();

@@ -2,7 +2,7 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { NatsServer } from '../../../packages/redis-store/dist/cluster/nats-server.js';
-import type { Heard } from './nats-node.js';
+import type { PeriodMeasurements } from './nats-node.js';
 import type { Compared } from './protocol-costs.js';
 
 const NODES = ['a', 'b', 'c'];
@@ -13,7 +13,7 @@ const ROUNDS = 10;
 const WARM_UP_MS = 2000;
 
 /** The latencies over a real broker. */
-export interface OverNats {
+export interface NatsLatencies {
   readonly protocol: Compared;
   /** The median command latency in ms, at the leader and at the other nodes. */
   readonly leader: number;
@@ -40,10 +40,10 @@ const next = async <T>(node: ChildProcess): Promise<T> => {
 };
 
 /** Runs the callers of all nodes for the given time. */
-const call = (nodes: readonly ChildProcess[], ms: number): Promise<readonly Heard[]> =>
+const call = (nodes: readonly ChildProcess[], ms: number): Promise<readonly PeriodMeasurements[]> =>
   Promise.all(
     nodes.map((node) => {
-      const heard = next<Heard>(node);
+      const heard = next<PeriodMeasurements>(node);
       node.send(ms);
       return heard;
     }),
@@ -53,7 +53,7 @@ const call = (nodes: readonly ChildProcess[], ms: number): Promise<readonly Hear
  * Compares Speculative Paxos, which publishes commands to all nodes on one subject, with Multi-Paxos. Both use a local NATS server, and
  * three diskless nodes in separate processes, with one caller per node.
  */
-export const measureOverNats = async (seconds: number): Promise<readonly OverNats[]> => {
+export const measureOverNats = async (seconds: number): Promise<readonly NatsLatencies[]> => {
   const server = await NatsServer.start();
   const clusters = new Map<Compared, readonly ChildProcess[]>();
   try {
@@ -64,7 +64,7 @@ export const measureOverNats = async (seconds: number): Promise<readonly OverNat
       await Promise.all(nodes.map((node) => next(node)));
       await call(nodes, WARM_UP_MS);
     }
-    const heard = new Map<Compared, (readonly Heard[])[]>(PROTOCOLS.map((protocol) => [protocol, []]));
+    const heard = new Map<Compared, (readonly PeriodMeasurements[])[]>(PROTOCOLS.map((protocol) => [protocol, []]));
     for (let round = 0; round < ROUNDS; round++)
       for (const [protocol, nodes] of clusters) heard.get(protocol)?.push(await call(nodes, (1000 * seconds) / ROUNDS));
     return PROTOCOLS.map((protocol) => told(protocol, heard.get(protocol) ?? []));
@@ -74,7 +74,7 @@ export const measureOverNats = async (seconds: number): Promise<readonly OverNat
   }
 };
 
-const told = (protocol: Compared, rounds: readonly (readonly Heard[])[]): OverNats => {
+const told = (protocol: Compared, rounds: readonly (readonly PeriodMeasurements[])[]): NatsLatencies => {
   const all = rounds.flatMap((round) => round.map((heard, i) => ({ ...heard, leads: heard.leader === NODES[i] })));
   const tookWhere = (leads: boolean): readonly number[] => all.filter((each) => each.leads === leads).flatMap(({ took }) => took);
   return {

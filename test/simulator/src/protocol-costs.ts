@@ -1,4 +1,4 @@
-import { type Choice, Cluster, type Counters, evenly, groupOf as groupFor, ONE_WAY, quantile } from '@synod/playground/regions';
+import { type Choice, type Counters, evenly, groupOf as groupFor, ONE_WAY, quantile, RegionCluster } from '@synod/playground/regions';
 
 const CHOICES = {
   multiPaxos: { protocol: 'multiPaxos' },
@@ -29,7 +29,7 @@ const delays = (waits: readonly number[]): number => quantile(waits, 0.5) / ONE_
 
 export const costsOf = (protocol: Compared, size: number): Costs => {
   const nodes = ['a', 'b', 'c', 'd', 'e', 'f', 'g'].slice(0, size);
-  const start = (): Cluster => new Cluster(evenly(nodes, protocol === 'speculativePaxos (broker)'), CHOICES[protocol]);
+  const start = (): RegionCluster => new RegionCluster(evenly(nodes, protocol === 'speculativePaxos (broker)'), CHOICES[protocol]);
   const cluster = start();
   const own = (node: string): string => node;
   const alone = nodes.map((node) => ({ node, delays: delays(cluster.ask([node], own).get(node) ?? []) }));

@@ -39,7 +39,7 @@ export class RuledList extends RecordingMachine {
   }
 
   /** Migrates the state of the previous version, which leaves the list unchanged. */
-  goOnFrom(before: Pick<StateMachine, 'snapshot'>): void {
+  continueFrom(before: Pick<StateMachine, 'snapshot'>): void {
     this.telling.isOn = false;
     this.restore(before.snapshot());
     this.telling.isOn = true;

@@ -2,7 +2,7 @@ import { silentLogger } from '@synod/core';
 import { codecsOf, type Effect, Effects } from '@synod/core/consensus';
 import { expect, test } from 'vitest';
 import { valueMachine } from '../../../packages/core/src/replication/values/value-machine.js';
-import { Log } from '../../../packages/speculative-paxos/src/acceptor/speculative-log.js';
+import { SpeculativeLog } from '../../../packages/speculative-paxos/src/acceptor/speculative-log.js';
 import { UPGRADE } from '../../../packages/speculative-paxos/src/command.js';
 import { withDefaults } from '../../../packages/speculative-paxos/src/options.js';
 import { commandsOf } from '../acceptors.js';
@@ -21,7 +21,7 @@ const counter = (checkpoint?: Iterable<Uint8Array>, perform: (effect: Effect) =>
     () => {},
   );
   const context = { recovered: { records: [], ...(checkpoint && { checkpoint }) }, tracing: false, gauges: {}, logger: silentLogger };
-  const log = new Log(context, new Effects(perform), { ...withDefaults({}), logBytes: 1 }, machine, codecsOf(machine), true);
+  const log = new SpeculativeLog(context, new Effects(perform), { ...withDefaults({}), logBytes: 1 }, machine, codecsOf(machine), true);
   return { machine, log };
 };
 

@@ -2,11 +2,11 @@ import type { Effect } from '@synod/core/consensus';
 import { describe, expect, test } from 'vitest';
 import { recoverState } from '../../../packages/speculative-paxos/src/acceptor/acceptor-log.js';
 import { SnapshotRollback } from '../../../packages/speculative-paxos/src/acceptor/snapshot-rollback.js';
-import type { Log } from '../../../packages/speculative-paxos/src/acceptor/speculative-log.js';
+import type { SpeculativeLog } from '../../../packages/speculative-paxos/src/acceptor/speculative-log.js';
 import { UndoRollback } from '../../../packages/speculative-paxos/src/acceptor/undo-rollback.js';
 import { logOf, stateAfter } from '../acceptors.js';
 
-const positionOf = ({ history, chosen, isInstalling }: Log): unknown => [history.length, chosen, isInstalling];
+const positionOf = ({ history, chosen, isInstalling }: SpeculativeLog): unknown => [history.length, chosen, isInstalling];
 
 describe('a snapshot from another acceptor', () => {
   test('that matches a prefix of the log only marks that prefix as chosen, and keeps later votes', () => {

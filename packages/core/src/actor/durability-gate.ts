@@ -125,7 +125,7 @@ export class DurabilityGate {
   }
 
   /** Returns true if an actor has records that are not durable yet, so that any message it sends now would be held back. */
-  holds({ batch }: PendingWrites): boolean {
+  hasPendingRecords({ batch }: PendingWrites): boolean {
     return batch !== undefined && !batch.durable;
   }
 
@@ -153,7 +153,7 @@ export class DurabilityGate {
   }
 
   send(owner: PendingWrites, envelope: Envelope): void {
-    if (this.holds(owner)) owner.batch?.sends.push(envelope);
+    if (this.hasPendingRecords(owner)) owner.batch?.sends.push(envelope);
     else this.#sendNow(owner, envelope);
   }
 
@@ -173,7 +173,7 @@ export class DurabilityGate {
     owner.checkpointing = true;
     const covers = owner.batch === undefined ? this.#startPosition : owner.end;
     const checkpoint = { owner, self, covers, state, ...(then && { then }), ...(after && { after }) };
-    if (this.holds(owner)) owner.batch?.checkpoints.push(checkpoint);
+    if (this.hasPendingRecords(owner)) owner.batch?.checkpoints.push(checkpoint);
     else this.#writeCheckpoint(checkpoint);
   }
 

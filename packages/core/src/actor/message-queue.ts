@@ -8,7 +8,7 @@ const MAX_QUEUED_MESSAGES = 262_144;
 const PRIORITY_THRESHOLD_MESSAGES = 256;
 
 /** A node's message queue, with a priority lane for one address. Also measures the queueing delay. */
-export class NodeQueue {
+export class MessageQueue {
   readonly #urgent = new EnvelopeQueue();
   readonly #normal = new EnvelopeQueue();
   /** The one recipient, such as the failure detector, whose messages overtake all others when the queue is long. */

@@ -3,7 +3,7 @@ import type { Random } from './random.js';
 /**
  * Seeded PRNG that gives the same sequence on every machine for the same seed of two 32-bit integers (sfc32: C. Doty-Humphrey, PractRand).
  */
-export class Sfc32 implements Random {
+export class Sfc32Random implements Random {
   #a: number;
   #b: number;
   #c = 0x9e3779b9 | 0;

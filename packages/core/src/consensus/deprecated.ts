@@ -42,17 +42,21 @@ export {
   /** @deprecated Use `EagerCheckpointer`. */
   EagerCheckpointer as SmallState,
 } from './eager-checkpointer.js';
-export {
-  /** @deprecated Use `LastSeen`. */
-  LastSeen as Contact,
-} from './election/check-quorum-tracker.js';
 export type {
   /** @deprecated Use `TimeoutPolicy`. */
   TimeoutPolicy as Patience,
 } from './election/election-timeout.js';
+export {
+  /** @deprecated Use `LastSeen`. */
+  LastSeen as Contact,
+} from './election/last-seen.js';
 export type {
   /** @deprecated Use `TruncatedLog`. */
   TruncatedLog as SettledLog,
+} from './enrolment/voter-admission.js';
+export {
+  /** @deprecated Use `VoterAdmission`. */
+  VoterAdmission as Admission,
 } from './enrolment/voter-admission.js';
 export {
   /** @deprecated Use `LogClock`. */

@@ -112,8 +112,8 @@ export {
   isReplicatedValue,
 } from './command-executor.js';
 export { type Checkpointed, EagerCheckpointer } from './eager-checkpointer.js';
-export { LastSeen } from './election/check-quorum-tracker.js';
 export { ElectionTimeout, type TimeoutPolicy } from './election/election-timeout.js';
+export { LastSeen } from './election/last-seen.js';
 export {
   type AdmissionState,
   noAdmission,
@@ -122,8 +122,7 @@ export {
   sizeOfAdmission,
   writeAdmission,
 } from './enrolment/admission-log.js';
-export { Enrolment } from './enrolment/data-directory-registration.js';
-export { type SupportedFormat, supportedFormatWire, type Upgrader, UpgradingAdmission } from './enrolment/format-support-tracker.js';
+export { Enrolment } from './enrolment/enrolment.js';
 export {
   type AdmissionMessage,
   type Enrol,
@@ -133,14 +132,15 @@ export {
   enrolWire,
   settledWire,
 } from './enrolment/messages.js';
+export { type SupportedFormat, supportedFormatWire, type Upgrader, UpgradingAdmission } from './enrolment/upgrading-admission.js';
 export {
-  Admission,
   type AdmittedAmong,
   type Admitting,
   admitted,
   type KnownMembers,
   NOT_ADMITTED,
   type TruncatedLog,
+  VoterAdmission,
 } from './enrolment/voter-admission.js';
 export { type DigestMessage, type DigestRules, ExecutionDigests } from './execution-digests.js';
 export { LogClock, lowerMedian, SLOWEST } from './log-clock.js';
@@ -154,7 +154,7 @@ export { describeGap, onlyMembers, refuse, wholeNumber } from './quorums/validat
 export { RoundLog } from './round-log.js';
 export { SettingsCheck, shown } from './settings-check.js';
 export { type NextStatePart, type StatePart, stateTransferWire } from './state-transfer/messages.js';
-export { StateReceiver, StateSender, StateTransfers } from './state-transfer/snapshot-sender-receiver.js';
+export { StateReceiver, StateSender, StateTransfers } from './state-transfer/state-transfers.js';
 export { StopErrors, withUnavailableReason } from './stop-errors.js';
 export { unknownRecord } from './storage-records.js';
 export {

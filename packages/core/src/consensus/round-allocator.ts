@@ -2,7 +2,7 @@ import type { ActorContext } from '../actor/actor.js';
 import type { Address } from '../actor/address.js';
 import type { Effects } from '../actor/effect.js';
 import type { Checkpointed } from './eager-checkpointer.js';
-import { Enrolment } from './enrolment/data-directory-registration.js';
+import { Enrolment } from './enrolment/enrolment.js';
 import type { Enrol, Enrolled, EnrolTimer } from './enrolment/messages.js';
 import { RoundLog } from './round-log.js';
 
@@ -49,7 +49,7 @@ export class RoundAllocator {
   }
 
   /** Allocates a never-used ballot round above `seen`, which is durable before any later message is sent. Requires `canAllocate`. */
-  take(seen: number): number {
+  allocate(seen: number): number {
     return this.#log.take(seen);
   }
 

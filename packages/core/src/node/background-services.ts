@@ -35,7 +35,7 @@ export const service = (create: (node: Node, logger: Logger) => Service): Contai
   });
 
 /** Starts and stops all services of a node. */
-export class Services {
+export class BackgroundServices {
   #running: readonly Service[] = [];
 
   constructor(private readonly create: readonly CreateService[]) {}

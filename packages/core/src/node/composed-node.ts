@@ -5,7 +5,7 @@ import { ConfigurationError } from '../errors.js';
 import type { Group } from '../wiring/group.js';
 import { type NodeIdentity, WALL_CLOCK } from '../wiring/injection-tokens.js';
 import type { Partitioned } from '../wiring/partitioned.js';
-import type { Members } from './admin/members.js';
+import type { Members } from './admin/members-admin.js';
 import type { ResyncLogTimeOptions, SkipOptions, TransferLeadershipOptions } from './admin/options.js';
 import { resyncLogTime$ } from './admin/resync-log-time.js';
 import { skip$ } from './admin/skip-batch.js';
@@ -22,7 +22,7 @@ import type { NodeStatus } from './node-status-type.js';
 import { type Deployment, get } from './startup/load-deployment.js';
 import type { WiredGroup } from './startup/resolved-group.js';
 import { askEverywhere$ } from './threads/admin-fan-out.js';
-import { isActorPart } from './user-actors/define-actor.js';
+import { isActorPart } from './user-actors/actor-part.js';
 
 /** Interval in ms between updates on `status$`. */
 const STATUS_INTERVAL_MS = 250;

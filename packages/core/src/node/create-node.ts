@@ -1,6 +1,6 @@
 import type { ContainerModule } from 'inversify';
 import { ConfigurationError } from '../errors.js';
-import type { Scope } from '../wiring/container-scope.js';
+import type { ContainerScope } from '../wiring/container-scope.js';
 import { isPlainName, PLAIN_NAME } from '../wiring/name-validation.js';
 import { type Mode, runSync, type Steps } from '../wiring/setup-steps.js';
 import { type Topology, UNKNOWN_TOPOLOGY } from '../wiring/topology.js';
@@ -60,7 +60,7 @@ const MAX_REMARK_CHARACTERS = 1_000;
 
 /** Validates the options and composes a node; implements `createNode` for both sync and async resolution. */
 export function* compose(
-  scope: Scope,
+  scope: ContainerScope,
   mode: Mode,
   options: NodeOptions | JoinOptions,
   parts: readonly ContainerModule[],

@@ -1,17 +1,17 @@
 import type { SchedulerLike, Subject } from 'rxjs';
+import type { ActorSystem } from '../actor/actor-system.js';
 import type { Address, AddressBook } from '../actor/address.js';
 import { DirectSubject } from '../actor/direct-subject.js';
 import type { Message } from '../actor/envelope.js';
 import type { Meter } from '../actor/meter.js';
-import type { ActorSystem } from '../actor/system.js';
 import { ConfigurationError, OverloadedError, RefusedError } from '../errors.js';
 import type { Group } from '../wiring/group.js';
 import { groupsIn } from '../wiring/group-like.js';
 import type { Memory, NodeIdentity } from '../wiring/injection-tokens.js';
 import { Partitioned, type PartitionedClient, partitionedClient } from '../wiring/partitioned.js';
-import { DeploymentMembers, type MembersContext } from './admin/members.js';
+import { MembersAdmin, type MembersContext } from './admin/members-admin.js';
 import { takeBackup } from './backup/take-backup.js';
-import { CatalogChannel } from './catalog/channel.js';
+import { CatalogChannel } from './catalog/catalog-channel.js';
 import type { BootstrapSet } from './identity/founding-nodes.js';
 import type { NamedGroups } from './node.js';
 import { nameOf, type ResolvedGroup } from './startup/resolved-group.js';
@@ -31,7 +31,7 @@ export interface ClientHost extends MembersContext {
   running(): ActorSystem;
   failure(): Error | undefined;
   /** Returns a human-readable reason if peers report that this node's stored data belongs to a different cluster; otherwise undefined. */
-  doubt(): string | undefined;
+  identityMismatch(): string | undefined;
   /**
    * Returns the id that distinguishes this cluster from others of the same name, and any ids that it may have had earlier. Empty until the
    * id is known.
@@ -42,8 +42,8 @@ export interface ClientHost extends MembersContext {
 }
 
 /** Holds the client of each group, which `node.of(group)` returns, and routes messages between the clients and this node's actors. */
-export class Clients {
-  readonly members: DeploymentMembers;
+export class GroupClients {
+  readonly members: MembersAdmin;
   readonly #catalog: CatalogChannel;
   readonly #clients = new Map<Group<unknown>, unknown>();
   readonly #partitionedClients = new Map<Partitioned<unknown>, PartitionedClient>();
@@ -61,7 +61,7 @@ export class Clients {
   ) {
     for (const resolved of groups) this.#clients.set(resolved.group, this.#createClient(resolved));
     this.#catalog = new CatalogChannel(addresses, identity.self, () => node.running());
-    this.members = new DeploymentMembers(groups, (group) => this.#clients.get(group), scheduler, node, this.#catalog);
+    this.members = new MembersAdmin(groups, (group) => this.#clients.get(group), scheduler, node, this.#catalog);
   }
 
   /** Returns the client of a group. Throws `ConfigurationError` (`UNKNOWN_GROUP`) if this node does not have the group. */
@@ -155,7 +155,7 @@ export class Clients {
       isShortOfMemory: (now) => this.memory.isShort(now),
       send: (message) => {
         const system = this.node.running();
-        const doubt = this.node.doubt();
+        const doubt = this.node.identityMismatch();
         if (doubt !== undefined)
           throw new RefusedError(
             'OTHER_CLUSTER',

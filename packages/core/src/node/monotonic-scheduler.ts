@@ -1,6 +1,6 @@
 import { type SchedulerAction, type SchedulerLike, Subscription, type Unsubscribable } from 'rxjs';
 import type { NodeScheduler } from '../actor/actor-scheduler.js';
-import { coalescedTimer, PlatformTimer } from './coalesced-timers.js';
+import { CoalescedTimer, coalescedTimer } from './coalesced-timer.js';
 import { HAS_NEXT_ITERATION, inMicrotask, inNextIteration, runTimer } from './event-loop-deferral.js';
 
 type Work<T> = (this: SchedulerAction<T>, state?: T) => void;
@@ -59,11 +59,11 @@ class Task<T> extends Subscription implements SchedulerAction<T> {
 /** Min delay in ms that may be coalesced: such timers may fire slightly late, so that many share one wake-up. */
 const MIN_COALESCED_DELAY_MS = 10_000;
 
-const startExactTimer: StartTimer = (run, delay) => (delay > 0 ? new PlatformTimer(delay, run) : void inMicrotask(run));
+const startExactTimer: StartTimer = (run, delay) => (delay > 0 ? new CoalescedTimer(delay, run) : void inMicrotask(run));
 
 const startSharingTimer: StartTimer = (run, delay) => {
   const fire = (): void => runTimer(run);
-  return delay >= MIN_COALESCED_DELAY_MS ? coalescedTimer(delay, fire) : new PlatformTimer(delay, fire);
+  return delay >= MIN_COALESCED_DELAY_MS ? coalescedTimer(delay, fire) : new CoalescedTimer(delay, fire);
 };
 
 const startCoalescedTimer: StartTimer = (run, delay) => {

@@ -38,7 +38,7 @@ import { refuseEncrypted } from './startup/refuse-encrypted-data.js';
 import { finalGroups$ } from './startup/resolve-groups.js';
 import { isMemberOrJoining, type WiredGroup } from './startup/resolved-group.js';
 import { withoutThreads } from './threads/admin-fan-out.js';
-import { GroupThreads } from './threads/worker-pool.js';
+import { WorkerPool } from './threads/worker-pool.js';
 
 /**
  * Max time in ms that callers wait for first contact with another member. If all others are down, this node still serves its local data.
@@ -83,7 +83,7 @@ export class NodeLifecycle {
       this.#components.certificates.check(this.#components.scheduler.now());
       const { threads, scheduler } = this.#components;
       if (threads !== undefined && isMemberOrJoining(this.runtime.configuredIdentity))
-        this.runtime.threads = new GroupThreads(threads, scheduler, (error) => void this.#shutDown('failed', error));
+        this.runtime.threads = new WorkerPool(threads, scheduler, (error) => void this.#shutDown('failed', error));
       this.#components.memory.threads = this.runtime.threads;
       return concat(
         this.#components.services.start$(node),
@@ -225,7 +225,7 @@ export class NodeLifecycle {
     if (directoryBinding !== undefined)
       this.#subscriptions.add(this.#components.transport.status$.subscribe((status) => directoryBinding.onTransportStatus(status)));
     this.#subscriptions.add(
-      system.notices$.subscribe(({ from: { group, role }, notice }) => {
+      system.notices$.subscribe(({ from: { group, role }, publishNotice: notice }) => {
         this.#components.eventReporter.notice({ group, role, ...notice }, this.#components.scheduler.now());
         directoryBinding?.onNotice(group, notice);
       }),

@@ -1,13 +1,13 @@
-import type { ActorSystem } from '../actor/system.js';
+import type { ActorSystem } from '../actor/actor-system.js';
 import { StoppedError } from '../errors.js';
 import type { NodeIdentity } from '../wiring/injection-tokens.js';
 import type { AdminContext } from './admin/admin-context.js';
-import type { DirectoryBinding } from './directory/directory-transport-bridge.js';
+import type { DirectoryTransportBridge } from './directory/directory-transport-bridge.js';
 import { NODES } from './directory/messages.js';
 import { MISSING_GROUPS } from './directory/missing-groups-messages.js';
 import { missingGroupsOf, reportUnavailableGroups } from './directory/missing-groups-probe.js';
-import { Clients } from './group-clients.js';
-import type { ClusterIdentity } from './identity/cluster-id-handshake.js';
+import { GroupClients } from './group-clients.js';
+import type { ClusterIdentity } from './identity/cluster-identity.js';
 import { formatClusterIds } from './identity/founding-nodes.js';
 import { briefStatusOf } from './monitoring/group-status.js';
 import type { GroupStatusInputs } from './monitoring/group-status-inputs.js';
@@ -18,7 +18,7 @@ import type { Assembly } from './startup/assemble-actors.js';
 import type { Deployment } from './startup/load-deployment.js';
 import { NodeComponents } from './startup/node-components.js';
 import { nameOf, type ResolvedGroup, type WiredGroup, withoutContainers } from './startup/resolved-group.js';
-import type { GroupThreads } from './threads/worker-pool.js';
+import type { WorkerPool } from './threads/worker-pool.js';
 import { UserActors } from './user-actors/user-actors.js';
 
 /**
@@ -32,14 +32,14 @@ export class NodeRuntime {
   readonly userActors: UserActors;
   state: NodeStatus['state'] | 'new' = 'new';
   failure: Error | undefined;
-  threads: GroupThreads | undefined;
+  threads: WorkerPool | undefined;
   /** The node's identity. Until the storage is open, it is the one that the program configured. */
   identity: NodeIdentity;
   groups: readonly ResolvedGroup[] | undefined;
   /** The group clients; undefined until the cluster's initial topology is known. */
-  clients: Clients | undefined;
+  clients: GroupClients | undefined;
   system: ActorSystem | undefined;
-  directoryBinding: DirectoryBinding | undefined;
+  directoryBinding: DirectoryTransportBridge | undefined;
   clusterIdentity: ClusterIdentity | undefined;
 
   /** `groups` is undefined if the program does not specify the cluster's initial topology. */
@@ -91,7 +91,7 @@ export class NodeRuntime {
     throw new StoppedError('NOT_RUNNING', `node ${this.id} is not running; nothing was sent`);
   }
 
-  get requiredClients(): Clients {
+  get requiredClients(): GroupClients {
     if (this.clients !== undefined) return this.clients;
     throw new StoppedError('NOT_RUNNING', `node ${this.id} does not know its cluster yet. Wait until it has started`);
   }
@@ -138,26 +138,26 @@ export class NodeRuntime {
       system,
       traffic,
       lackedBy,
-      directory: this.directoryBinding?.heard,
+      directory: this.directoryBinding?.directoryView,
       state: this.state === 'new' ? 'starting' : this.state,
       isMemoryFull: () => memory.isShort(scheduler.now()),
       stalledSlot: (group) => this.healthMonitor.stalledSlot(group),
     };
   }
 
-  #clientsOf(groups: readonly ResolvedGroup[]): Clients {
+  #clientsOf(groups: readonly ResolvedGroup[]): GroupClients {
     const node = {
       running: () => this.running(),
       failure: () => this.failure,
-      doubt: () => this.clusterIdentity?.mismatch,
+      identityMismatch: () => this.clusterIdentity?.mismatch,
       clusterIdentities: () => formatClusterIds(this.clusterIdentity?.bootstrapSet ?? new Map()),
       meterOf: (group: string) => this.components.counters.of(group),
       obstacle: (group: ResolvedGroup) => briefStatusOf(group, this.#statusInputs).obstacle,
       status: () => this.status(),
       identity: () => this.identity,
-      directoryView: () => this.directoryBinding?.heard,
+      directoryView: () => this.directoryBinding?.directoryView,
     };
     const { memory } = this.components;
-    return new Clients(this.identity, groups, this.components.addresses, this.components.scheduler, node, memory);
+    return new GroupClients(this.identity, groups, this.components.addresses, this.components.scheduler, node, memory);
   }
 }

@@ -4,7 +4,7 @@ import type { Envelope } from '../actor/envelope.js';
 import type { TracedEvent } from '../actor/tracer.js';
 import type { Group } from '../wiring/group.js';
 import type { Partitioned } from '../wiring/partitioned.js';
-import type { Members } from './admin/members.js';
+import type { Members } from './admin/members-admin.js';
 import type { ResyncLogTimeOptions, SkipOptions, TransferLeadershipOptions } from './admin/options.js';
 import type { Measures } from './monitoring/metrics-registry.js';
 import type { NodeEvent } from './node-event.js';

@@ -47,7 +47,9 @@ interface TypedChanges<Calls, Commands extends keyof Calls, Reads extends keyof 
 }
 
 /** The name of a read that needs no argument. */
-type BareRead<Calls> = { [Name in ReadsOf<Calls> & string]: [Name] extends CallTuple<Calls, Name> ? Name : never }[ReadsOf<Calls> & string];
+type ReadWithoutArgument<Calls> = {
+  [Name in ReadsOf<Calls> & string]: [Name] extends CallTuple<Calls, Name> ? Name : never;
+}[ReadsOf<Calls> & string];
 
 type CommandsOf<Calls> = Exclude<keyof Calls, ReadsOf<Calls>> & string;
 type ArgumentOf<Call> = Call extends (...given: infer Given) => unknown ? Given[0] : never;
@@ -60,7 +62,7 @@ type CommandOf<Calls, Name extends keyof Calls & string> =
 /** A read as `['count', 'pens']`, or as `'total'` if it needs no argument. */
 type ReadOf<Calls, Name extends keyof Calls & string> =
   | (readonly [Name, unknown?] & CallTuple<Calls, Name>)
-  | ([Name] extends [BareRead<Calls>] ? Name : never);
+  | ([Name] extends [ReadWithoutArgument<Calls>] ? Name : never);
 
 /** Queries a replicated value by the name of a read and its argument. */
 export type NamedQueryOf<Calls> = <Name extends ReadsOf<Calls> & string>(
@@ -69,7 +71,7 @@ export type NamedQueryOf<Calls> = <Name extends ReadsOf<Calls> & string>(
 ) => AnswerOf<Calls, Name>;
 
 type ValueChange<Calls> = Change<CallTuple<Calls, CommandsOf<Calls>>, AnswerOf<Calls, CommandsOf<Calls>>>;
-type ValueState<Calls> = ChangedState<CallTuple<Calls, ReadsOf<Calls>> | BareRead<Calls>, AnswerOf<Calls, ReadsOf<Calls>>>;
+type ValueState<Calls> = ChangedState<CallTuple<Calls, ReadsOf<Calls>> | ReadWithoutArgument<Calls>, AnswerOf<Calls, ReadsOf<Calls>>>;
 
 /** The members of `LogClient`, with the types of the calls of a replicated value. */
 export interface ValueLog<Calls> extends Pick<LogClient, 'position' | 'upgrade' | 'changeMembers' | 'changeMembers$'> {
@@ -82,7 +84,7 @@ export interface ValueLog<Calls> extends Pick<LogClient, 'position' | 'upgrade' 
   ): Changes<
     CallTuple<Calls, CommandsOf<Calls>>,
     AnswerOf<Calls, CommandsOf<Calls>>,
-    CallTuple<Calls, ReadsOf<Calls>> | BareRead<Calls>,
+    CallTuple<Calls, ReadsOf<Calls>> | ReadWithoutArgument<Calls>,
     AnswerOf<Calls, ReadsOf<Calls>>
   >;
   changes$(options?: ChangesOptions): Observable<ValueChange<Calls> | ValueState<Calls>>;

@@ -1,4 +1,4 @@
-import { Sfc32 } from '../actor/seeded-random.js';
+import { Sfc32Random } from '../actor/seeded-random.js';
 import type { At } from './state-machine.js';
 
 /** The context that a command receives in addition to its argument. */
@@ -30,12 +30,12 @@ export const resetContexts = (value: unknown): void => void LAST_COMMAND.delete(
 
 /** Returns the context for the `nth` command (zero-based) of a slot. Each command has its own random sequence. */
 export const contextOf = ({ index, time }: At, nth: number): CommandContext => {
-  let rng: Sfc32 | undefined;
+  let rng: Sfc32Random | undefined;
   return {
     index,
     time,
     random: () => {
-      rng ??= new Sfc32(index ^ Math.imul(nth + 1, 0x9e3779b1), Math.floor(time) ^ Math.floor(index / 0x1_0000_0000));
+      rng ??= new Sfc32Random(index ^ Math.imul(nth + 1, 0x9e3779b1), Math.floor(time) ^ Math.floor(index / 0x1_0000_0000));
       return (rng.uint32() * 0x20_0000 + (rng.uint32() >>> 11)) / 0x20_0000_0000_0000;
     },
   };

@@ -5,11 +5,11 @@ import { errorFrom, RefusedError, StoppedError, type SynodError } from '../error
 import { UnknownOutcomeError } from '../replication/client-types-and-errors.js';
 import { between, type Delay } from './delay-distributions.js';
 import type { Host } from './host.js';
-import { Layers } from './layered-value.js';
+import { LayeredValue } from './layered-value.js';
 import type { Invocation } from './linearizability/history-format.js';
-import type { Observers } from './observer-dispatcher.js';
+import type { ObserverDispatcher } from './observer-dispatcher.js';
 import type { SeededRandom } from './seeded-random.js';
-import type { Trace } from './trace-hash-recorder.js';
+import type { Trace } from './trace.js';
 import type { VirtualScheduler } from './virtual-scheduler.js';
 import type { Workload } from './workload-interface.js';
 
@@ -19,7 +19,7 @@ interface ClientEnvironment {
   readonly random: SeededRandom;
   readonly scheduler: VirtualScheduler;
   readonly trace: Trace;
-  readonly observers: Observers;
+  readonly observers: ObserverDispatcher;
   now(): number;
   host(id: string): Host;
 }
@@ -73,7 +73,7 @@ const BACKOFF_MS = between(5, 50);
 export class Clients<Client = unknown> {
   readonly operations: Operation[] = [];
   readonly #random: SeededRandom;
-  readonly #timingLayers: Layers<ClientTiming>;
+  readonly #timingLayers: LayeredValue<ClientTiming>;
   #timing: ClientTiming;
   #running = true;
   #pending = 0;
@@ -88,7 +88,7 @@ export class Clients<Client = unknown> {
     private readonly options: ClientsOptions<Client>,
   ) {
     this.#timing = { deadline: options.deadline ?? 2000, pace: undefined };
-    this.#timingLayers = new Layers(this.#timing, (timing) => {
+    this.#timingLayers = new LayeredValue(this.#timing, (timing) => {
       this.#timing = timing;
     });
     world.clients.push(this as Clients);

@@ -5,6 +5,10 @@ export type {
   AcceptorEvidence as Testimony,
 } from './invariants/ballots/acceptor-evidence.js';
 export {
+  /** @deprecated Use `MembershipTracker`. */
+  MembershipTracker as MembersInLog,
+} from './invariants/ballots/membership-tracker.js';
+export {
   /** @deprecated Use `multiPaxosEvidence`. */
   multiPaxosEvidence as multiPaxosTestimony,
 } from './invariants/multi-paxos/index.js';
@@ -30,6 +34,10 @@ export type {
   /** @deprecated Use `ProtocolAdapter`. */
   ProtocolAdapter as Stage,
 } from './playground-adapters/protocol-adapter.js';
+export {
+  /** @deprecated Use `RollingUpgradeOperator`. */
+  RollingUpgradeOperator as ChangingPrograms,
+} from './rolling-upgrade-operator.js';
 export {
   /** @deprecated Use `simulateUpgrade`. */
   simulateUpgrade as rehearse,

@@ -1,13 +1,13 @@
 import { sameBytes } from '../encoding/byte-reader-writer.js';
 import type { SeededRandom } from './seeded-random.js';
-import { SlabCopies } from './slab-allocator.js';
+import { SlabAllocator } from './slab-allocator.js';
 
 /** Sector size in bytes. A disk writes each sector atomically. */
 export const SECTOR_BYTES = 512;
 
 const ZEROS = new Uint8Array(SECTOR_BYTES);
 
-const copies = new SlabCopies();
+const copies = new SlabAllocator();
 
 /** Whole sectors by number, with partial writes already merged into the previous contents. Sectors are never mutated, only replaced. */
 type Sectors = Map<number, Uint8Array>;
@@ -213,7 +213,7 @@ export class DiskContents {
   }
 
   /** Flips one bit on the medium, in both the durable and the cached contents. */
-  rot(position: number, bit: number): void {
+  flipBit(position: number, bit: number): void {
     const number = Math.floor(position / SECTOR_BYTES);
     for (const layer of [this.#durable, this.#stale, this.#unsynced]) {
       const sector = layer.get(number)?.slice() ?? (layer === this.#durable ? ZEROS.slice() : undefined);

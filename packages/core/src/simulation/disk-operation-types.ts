@@ -1,7 +1,7 @@
 import type { Delay } from './delay-distributions.js';
 import type { DiskContents } from './disk-contents.js';
 import type { SeededRandom } from './seeded-random.js';
-import type { Trace } from './trace-hash-recorder.js';
+import type { Trace } from './trace.js';
 
 /** The latencies of disk operations. With `always(0)`, an operation completes synchronously. */
 export interface DiskLatency {
@@ -58,7 +58,7 @@ export interface Process {
 }
 
 /** The persistent part of a simulated disk, as used by the process that has mounted it. */
-export interface Medium {
+export interface DiskMedium {
   readonly node: string;
   readonly random: SeededRandom;
   readonly trace: Trace | undefined;

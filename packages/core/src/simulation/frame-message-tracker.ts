@@ -4,7 +4,7 @@ import type { TracedEvent } from '../actor/tracer.js';
  * Tracks which messages each frame carries, so that a lost frame can be reported as lost messages. The network sees only bytes, but a node
  * traces its messages just before it sends their frame. If they fill several frames, all are attributed to the first.
  */
-export class FrameContents {
+export class FrameMessageTracker {
   readonly #unframed = new Map<string, TracedEvent[]>();
 
   /** Records an event that a node traced, if it is a send to another node. */

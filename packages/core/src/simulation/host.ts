@@ -13,13 +13,13 @@ import type { Disk } from '../storage/disk.js';
 import type { Transport } from '../transport/transport.js';
 import type { WallClock } from '../wiring/injection-tokens.js';
 import { contentsOf } from './canonical-string.js';
-import type { SimulatedDisk } from './disk.js';
 import { MachineClock, TRUE_RATE_PER_MILLE } from './machine-clock.js';
-import type { SimulatedNetwork } from './network.js';
-import type { Observers } from './observer-dispatcher.js';
-import type { ReplicaRecorder } from './recording-list-state-machine.js';
+import type { ObserverDispatcher } from './observer-dispatcher.js';
+import type { ReplicaRecorder } from './recording-machine.js';
 import type { SeededRandom } from './seeded-random.js';
-import type { Trace } from './trace-hash-recorder.js';
+import type { SimulatedDisk } from './simulated-disk.js';
+import type { SimulatedNetwork } from './simulated-network.js';
+import type { Trace } from './trace.js';
 import type { ChildScheduler, VirtualScheduler } from './virtual-scheduler.js';
 
 /**
@@ -101,7 +101,7 @@ export class Host {
     private readonly scheduler: VirtualScheduler,
     private readonly network: SimulatedNetwork,
     private readonly random: SeededRandom,
-    private readonly observers: Observers,
+    private readonly observers: ObserverDispatcher,
     private readonly trace: Trace,
     private readonly onFailure: (error: Error) => void,
   ) {

@@ -13,7 +13,6 @@ export { contentsOf } from './canonical-string.js';
 export { type Asking, Clients, type ClientsOptions } from './clients.js';
 export { always, between, type Delay, mostly } from './delay-distributions.js';
 export { appliedTwice } from './determinism-check.js';
-export { type DiskCopy, quickDisk, SimulatedDisk } from './disk.js';
 export { type Damage, SECTOR_BYTES } from './disk-contents.js';
 export type { DiskFault, DiskLatency, DiskOperation, Impairment } from './disk-operation-types.js';
 export {
@@ -72,7 +71,7 @@ export { durableReply } from './invariants/ballots/durable-reply.js';
 export { describeEntry, digestOf, digestOnce, digestsOf } from './invariants/ballots/entry-digests.js';
 export { eventCoverage } from './invariants/ballots/event-coverage.js';
 export { learnSound } from './invariants/ballots/learn-sound.js';
-export { type ChangingMembers, following, MembersInLog } from './invariants/ballots/membership-tracker.js';
+export { type ChangingMembers, following, MembershipTracker } from './invariants/ballots/membership-tracker.js';
 export { oneValuePerBallot } from './invariants/ballots/one-value-per-ballot.js';
 export { oneVote } from './invariants/ballots/one-vote.js';
 export { promiseMonotone } from './invariants/ballots/promise-monotone.js';
@@ -115,7 +114,6 @@ export { type RegisterInvocation, type RegisterResult, register } from './linear
 export type { Blocked, LinearizabilityVerdict, Linearization } from './linearizability/verdict.js';
 export { type ListClient, listWorkload } from './list-workload.js';
 export { Nemesis, type PlannedFault, type PlanOptions, planFaults } from './nemesis.js';
-export { calm, type Direction, type NetworkCounts, rough, SimulatedNetwork } from './network.js';
 export type { HoldPolicy, MessageFilter, NetworkConditions } from './network-link-types.js';
 export { historyOf } from './operations-to-history.js';
 export {
@@ -134,16 +132,18 @@ export type { Cell, FixedQuorums, OwnStep, ProtocolAdapter, Reading, Staged } fr
 export { registerStage } from './playground-adapters/register.js';
 export { synodStage } from './playground-adapters/synod.js';
 export { PlatformTimerError } from './real-timer-detector.js';
-export { type Append, RecordingMachine, type ReplicaRecorder } from './recording-list-state-machine.js';
-export { ChangingPrograms } from './rolling-upgrade-operator.js';
+export { type Append, RecordingMachine, type ReplicaRecorder } from './recording-machine.js';
+export { RollingUpgradeOperator } from './rolling-upgrade-operator.js';
 export { SeededRandom } from './seeded-random.js';
 export { type Shrunk, shrink } from './shrink.js';
 export { simulate } from './simulate.js';
 export { type Definition, simulateUpgrade, type UpgradeSimulationOptions, type UpgradeSimulationResult } from './simulate-upgrade.js';
 export { SimulatedCluster } from './simulated-cluster.js';
+export { type DiskCopy, quickDisk, SimulatedDisk } from './simulated-disk.js';
+export { calm, type Direction, type NetworkCounts, rough, SimulatedNetwork } from './simulated-network.js';
 export { interruptible, observeMessages, simulated, withStateChecker } from './simulated-node-modules.js';
 export { simulatedThreads } from './simulated-threads.js';
-export { type Flight, Trace } from './trace-hash-recorder.js';
+export { type Flight, Trace } from './trace.js';
 export { type ChildScheduler, VirtualScheduler } from './virtual-scheduler.js';
 export type { Workload } from './workload-interface.js';
 export { HistoryTooLong, InvariantViolation, World, type WorldOptions } from './world.js';

@@ -2,7 +2,7 @@
  * A base value with a stack of modifications, applied in the order in which they were added. Any modification can be removed individually,
  * even if others were added after it.
  */
-export class Layers<T> {
+export class LayeredValue<T> {
   #layers: readonly ((below: T) => T)[] = [];
 
   constructor(

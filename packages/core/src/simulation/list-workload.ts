@@ -1,5 +1,5 @@
 import type { ReplicatedClient } from '../replication/client-types-and-errors.js';
-import type { Append } from './recording-list-state-machine.js';
+import type { Append } from './recording-machine.js';
 import type { Workload } from './workload-interface.js';
 
 /** The client of a replicated list. */

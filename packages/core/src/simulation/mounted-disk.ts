@@ -3,7 +3,7 @@ import { digestText } from '../encoding/digest.js';
 import type { Disk, DiskFile } from '../storage/disk.js';
 import type { Delay } from './delay-distributions.js';
 import { DiskContents, type SyncPoint } from './disk-contents.js';
-import type { DiskOperation, InFlight, Medium } from './disk-operation-types.js';
+import type { DiskMedium, DiskOperation, InFlight } from './disk-operation-types.js';
 import type { SeededRandom } from './seeded-random.js';
 import type { ChildScheduler } from './virtual-scheduler.js';
 
@@ -27,7 +27,7 @@ export class MountedDisk implements Disk {
   #alive = true;
 
   constructor(
-    readonly disk: Medium,
+    readonly disk: DiskMedium,
     private readonly scheduler: ChildScheduler,
   ) {}
 

@@ -1,5 +1,5 @@
 import type { Delay } from './delay-distributions.js';
-import type { Layers } from './layered-value.js';
+import type { LayeredValue } from './layered-value.js';
 
 /** The delay and fault rates of the network. Probabilities are per mille. */
 export interface NetworkConditions {
@@ -14,7 +14,7 @@ export interface NetworkConditions {
 
 /** The state of one directed link. */
 export interface Link {
-  readonly conditions: Layers<NetworkConditions>;
+  readonly conditions: LayeredValue<NetworkConditions>;
   /** The link's effective conditions: the base conditions with all active degradations applied. */
   now: NetworkConditions;
   /** The number of active cuts on the link. */

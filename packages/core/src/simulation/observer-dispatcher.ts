@@ -7,7 +7,7 @@ import type { Applied, Crash, LogLevel, Observer, Operation, Restored, Sample } 
 type ObserversWith<Method extends keyof Observer> = readonly Required<Pick<Observer, Method>>[];
 
 /** Dispatches simulation events to all observers. Each is called only for the events and messages that it subscribes to. */
-export class Observers implements Required<Omit<Observer, 'traces' | 'hears'>> {
+export class ObserverDispatcher implements Required<Omit<Observer, 'traces' | 'hears'>> {
   readonly #applied: ObserversWith<'applied'>;
   readonly #sampled: ObserversWith<'sampled'>;
   /** The subscribed observers, by trace event name. */

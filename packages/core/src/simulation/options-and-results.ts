@@ -2,7 +2,7 @@ import type { ContainerModule } from 'inversify';
 import type { Quorums } from '../consensus/quorum.js';
 import type { Coverage, Invariant, Operation } from '../consensus/simulation-observer-types.js';
 import type { CompositePart } from '../node/composite-part.js';
-import type { ActorWithClient } from '../node/user-actors/define-actor.js';
+import type { ActorWithClient } from '../node/user-actors/actor-part.js';
 import type { Phrasebook } from '../tracing/message-templates.js';
 import type { Group } from '../wiring/group.js';
 import type { GroupLike } from '../wiring/group-like.js';
@@ -15,7 +15,7 @@ import type { CheckOptions } from './linearizability/check.js';
 import type { Model } from './linearizability/model.js';
 import type { PlannedFault } from './nemesis.js';
 import type { NetworkConditions } from './network-link-types.js';
-import type { ChangingPrograms } from './rolling-upgrade-operator.js';
+import type { RollingUpgradeOperator } from './rolling-upgrade-operator.js';
 import type { Workload } from './workload-interface.js';
 import type { World } from './world.js';
 
@@ -64,7 +64,7 @@ export interface Subject<Client> {
   /** True if the nodes in `newcomers` have no simulated machine until `World.add` creates one. */
   readonly newcomersCome?: boolean;
   /** Selects each node's program during a rolling upgrade, in which the old and the new program run side by side. */
-  readonly programs?: ChangingPrograms;
+  readonly programs?: RollingUpgradeOperator;
   /** Nodes outside the topology that clients also use. Two are added if no node accepts requests. */
   readonly clientNodes?: readonly string[];
   /** The model against which the history of all operations is checked for linearizability at the end. */

@@ -14,7 +14,7 @@ export interface RecordedFrame {
 const MAX_FRAMES = 128;
 
 /** A uniform random sample of all frames sent since the archive was created, kept by reservoir sampling. (Vitter 1985, algorithm R) */
-export class FrameArchive {
+export class ReplayFrameSample {
   readonly #frames: RecordedFrame[] = [];
   #offered = 0;
 

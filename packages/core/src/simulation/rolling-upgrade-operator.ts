@@ -12,7 +12,7 @@ const ROLLBACK_PHASE_MS = between(0, 2500);
  * Simulates a rolling upgrade from one program to the next, node by node. At first nodes may also be rolled back, as long as at least one
  * member runs the old program. Then every node is upgraded for good. After any fault, a node restarts with the program that it had.
  */
-export class ChangingPrograms {
+export class RollingUpgradeOperator {
   readonly #upgraded = new Set<string>();
 
   /** Returns true if this incarnation of a node runs the new program. All nodes start with the old one. */

@@ -1,11 +1,11 @@
 import { randomBelow } from '../actor/random.js';
-import { Sfc32 } from '../actor/seeded-random.js';
+import { Sfc32Random } from '../actor/seeded-random.js';
 
 /**
  * Deterministic RNG that yields the same integers for the same seed on every machine. `split` gives each concern its own stream, derived
  * only from the seed and a label, so that adding a concern or changing its draws never affects another.
  */
-export class SeededRandom extends Sfc32 {
+export class SeededRandom extends Sfc32Random {
   readonly #high: number;
   readonly #low: number;
 

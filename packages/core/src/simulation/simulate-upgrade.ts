@@ -8,12 +8,12 @@ import { STATE_MACHINE } from '../wiring/injection-tokens.js';
 import { colocated } from '../wiring/topology.js';
 import { allFaults } from './faults/index.js';
 import type { NodeParts } from './host.js';
-import { SameAnswers } from './invariants/same-results.js';
-import { rough } from './network.js';
+import { SameAnswers } from './invariants/same-answers.js';
 import type { Subject, Verdict } from './options-and-results.js';
-import { ChangingPrograms } from './rolling-upgrade-operator.js';
+import { RollingUpgradeOperator } from './rolling-upgrade-operator.js';
 import { SeededRandom } from './seeded-random.js';
 import { simulate } from './simulate.js';
+import { rough } from './simulated-network.js';
 
 /** A state machine definition, as returned by `state`, `stateMachine` or `replicated`. */
 export type Definition = ContainerModule | { readonly machine: object };
@@ -78,7 +78,7 @@ const subjectOf = (
   { command, storage }: UpgradeSimulationOptions,
   seed: number,
 ): Subject<Client> => {
-  const programs = new ChangingPrograms();
+  const programs = new RollingUpgradeOperator();
   const answers = new SameAnswers();
   return {
     topology: TOPOLOGY,

@@ -5,7 +5,7 @@ import { Nemesis, type PlannedFault, planFaults } from './nemesis.js';
 import { HISTORY_DEFAULTS, type PartSimulationOptions, type Run } from './options-and-results.js';
 import { SeededRandom } from './seeded-random.js';
 import { SimulatedCluster } from './simulated-cluster.js';
-import type { Flight } from './trace-hash-recorder.js';
+import type { Flight } from './trace.js';
 
 /** Time in ms for which the load continues after the faults end, so that recovery must happen under load. */
 const LOAD_AFTER_FAULTS_MS = 2500;

@@ -4,7 +4,7 @@ const SLAB_BYTES = 65_536;
  * Makes independent copies of byte arrays. Small copies are allocated from a shared slab, because allocating a separate array buffer costs
  * ten times as much as the copy.
  */
-export class SlabCopies {
+export class SlabAllocator {
   #slab = new Uint8Array(SLAB_BYTES);
   #used = 0;
 

@@ -3,15 +3,15 @@ import { StorageError, SynodError } from '../errors.js';
 import { colocated, type Topology } from '../wiring/topology.js';
 import type { Clients } from './clients.js';
 import { between, type Delay } from './delay-distributions.js';
-import { quickDisk, SimulatedDisk } from './disk.js';
 import type { DiskLatency } from './disk-operation-types.js';
 import { Host, type NodeFactory } from './host.js';
-import { calm, SimulatedNetwork } from './network.js';
 import type { NetworkConditions } from './network-link-types.js';
-import { Observers } from './observer-dispatcher.js';
+import { ObserverDispatcher } from './observer-dispatcher.js';
 import { detectPlatformTimers, type PlatformTimerError } from './real-timer-detector.js';
 import { SeededRandom } from './seeded-random.js';
-import { Trace } from './trace-hash-recorder.js';
+import { quickDisk, SimulatedDisk } from './simulated-disk.js';
+import { calm, SimulatedNetwork } from './simulated-network.js';
+import { Trace } from './trace.js';
 import { VirtualScheduler } from './virtual-scheduler.js';
 
 /** Interval in ms between samples of the nodes' status. */
@@ -73,7 +73,7 @@ export class World {
   readonly random: SeededRandom;
   readonly trace: Trace;
   readonly network: SimulatedNetwork;
-  readonly observers: Observers;
+  readonly observers: ObserverDispatcher;
   readonly #hosts = new Map<string, Host>();
   /** The clients that send operations to the nodes. */
   readonly clients: Clients[] = [];
@@ -94,7 +94,7 @@ export class World {
     this.trace = new Trace(this.scheduler);
     this.network = new SimulatedNetwork(this.scheduler, this.random.split('network'), this.trace, options.network ?? calm);
     this.network.hasBroker = options.broker ?? false;
-    this.observers = new Observers(
+    this.observers = new ObserverDispatcher(
       (options.invariants ?? []).map((one) =>
         one.watch(
           (violation) => this.report(one.name, violation),

@@ -1,6 +1,6 @@
 import { from, lastValueFrom } from 'rxjs';
 import { randomBelow } from '../actor/random.js';
-import { Sfc32 } from '../actor/seeded-random.js';
+import { Sfc32Random } from '../actor/seeded-random.js';
 import type { Crash } from '../consensus/simulation-observer-types.js';
 import type { At, StateMachine } from '../replication/state-machine.js';
 import { check } from './assertions.js';
@@ -23,7 +23,7 @@ const atSlot = (index: number): At => ({ index, time: START_TIME_MS + index * SL
 const copyChunks = (chunks: Iterable<Uint8Array>): readonly Uint8Array[] => Array.from(chunks, (chunk) => chunk.slice());
 
 /** A simulated node: a state machine and its last durable checkpoint. */
-class Node<Command, Result, Query, Answer> {
+class MachineHarness<Command, Result, Query, Answer> {
   #machine: StateMachine<Command, Result, Query, Answer>;
   unwrapped: StateMachine<Command, Result, Query, Answer> | undefined;
   next = 0;
@@ -135,10 +135,10 @@ export const stateMachineSuite = <Command, Result, Query, Answer>(
   runner: TestRunner,
   subject: StateMachineUnderTest<Command, Result, Query, Answer>,
 ): void => {
-  type Tested = Node<Command, Result, Query, Answer>;
+  type Tested = MachineHarness<Command, Result, Query, Answer>;
   const rule = (name: string, body: (one: Tested, other: Tested) => unknown): void =>
     runner.it(name, async () => {
-      const nodes = [new Node(subject), new Node(subject)] as const;
+      const nodes = [new MachineHarness(subject), new MachineHarness(subject)] as const;
       try {
         await body(...nodes);
       } finally {
@@ -238,7 +238,7 @@ export const stateMachineSuite = <Command, Result, Query, Answer>(
     });
 
     rule('is unchanged by crashes, checkpoints and snapshots from another node in any order', async (one, other) => {
-      const random = new Sfc32(1, 0);
+      const random = new Sfc32Random(1, 0);
       const step = async (depth: number): Promise<void> => {
         const [node, another] = randomBelow(random, 2) === 0 ? [one, other] : [other, one];
         const what = STEP_KINDS[randomBelow(random, STEP_KINDS.length)] as (typeof STEP_KINDS)[number];

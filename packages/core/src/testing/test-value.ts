@@ -2,8 +2,8 @@ import { Container, type ContainerModule } from 'inversify';
 import type { Logger } from '../actor/logger.js';
 import type { Settle } from '../consensus/calls/call-completion.js';
 import { codecsOf } from '../consensus/command-executor.js';
-import { LogCalls } from '../consensus/multi-paxos/client/call-dispatcher.js';
-import type { Ask, Retry, Submit } from '../consensus/multi-paxos/messages.js';
+import { CallDispatcher } from '../consensus/multi-paxos/client/call-dispatcher.js';
+import type { Retry, Submit, SubmitQueries } from '../consensus/multi-paxos/messages.js';
 import { DEFAULTS } from '../consensus/multi-paxos/options.js';
 import { replicaOf } from '../consensus/multi-paxos/replicated-log-assembly.js';
 import { ConfigurationError, RefusedError } from '../errors.js';
@@ -41,7 +41,7 @@ const BALLOT = '1.test';
 /** A log without consensus: each call is encoded as by a client, and executed at once by a real replica. */
 class LocalLog {
   readonly #replica: Replica;
-  readonly #calls: LogCalls;
+  readonly #calls: CallDispatcher;
   readonly #session: number;
   #seq = 0;
   #pendingSend: (() => void) | undefined;
@@ -67,9 +67,9 @@ class LocalLog {
     const port = {
       now: () => 0,
       soon: (send: () => void) => void (this.#pendingSend = send),
-      send: (message: Submit | Retry | Ask) => this.#execute(message as Submit | Ask),
+      send: (message: Submit | Retry | SubmitQueries) => this.#execute(message as Submit | SubmitQueries),
     };
-    this.#calls = new LogCalls(port, codecs, (command) => machine.validate?.(command), DEFAULTS.commandBytes, batchOf(codecs.result));
+    this.#calls = new CallDispatcher(port, codecs, (command) => machine.validate?.(command), DEFAULTS.commandBytes, batchOf(codecs.result));
   }
 
   submit(command: unknown): unknown {
@@ -89,7 +89,7 @@ class LocalLog {
     return result;
   }
 
-  #execute({ kind, calls }: Submit | Ask): void {
+  #execute({ kind, calls }: Submit | SubmitQueries): void {
     const encoded = calls.map(({ bytes }) => bytes);
     const settlement = kind === 'ask' ? { outcomes: encoded.map((query) => this.#replica.query(query)) } : this.#executeBatch(encoded);
     this.#calls.settled({ kind: 'settled', calls, settlement, seen: this.#replica.next });

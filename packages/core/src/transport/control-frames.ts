@@ -1,6 +1,6 @@
 import { ByteWriter, sameBytes, sizeOfAscii } from '../encoding/byte-reader-writer.js';
 import { hash32 } from '../encoding/hash32.js';
-import { FIXED_HEADER_BYTES, headerSize, writeHeader } from './frame.js';
+import { FIXED_HEADER_BYTES, headerSize, writeHeader } from './frame-codec.js';
 
 /** A decoded control frame, sent by one transport to another. */
 export interface Signal {

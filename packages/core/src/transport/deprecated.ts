@@ -11,6 +11,8 @@ export {
   ControlFrames as Signals,
 } from './control-frames.js';
 export {
+  /** @deprecated Use `DnsResolver`. */
+  DnsResolver as HostNames,
   /** @deprecated Use `describeDnsError`. */
   describeDnsError as whyNoAddress,
 } from './dns-resolver.js';

@@ -5,7 +5,7 @@ const SLOW_LOOKUP_MS = 1_000;
  * For transports: a DNS resolver that keeps an unresponsive name from delaying the others. Concurrent requests for one name share a lookup.
  * Node runs only a few lookups at a time and queues the rest, so names whose last lookup was slow are resolved one at a time.
  */
-export class HostNames {
+export class DnsResolver {
   readonly #inFlight = new Map<string, Promise<readonly string[]>>();
   readonly #slowHosts = new Set<string>();
   readonly #lookup: (host: string) => Promise<readonly string[]>;

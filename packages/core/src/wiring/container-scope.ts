@@ -12,7 +12,7 @@ import { catchError, concat, defer, EMPTY, from, ignoreElements, type Observable
 export type Cleanup = () => unknown;
 
 /** Token for a group's scope, in that group's container. */
-export const SCOPE = Symbol.for('@synod/core/scope') as ServiceIdentifier<Scope>;
+export const SCOPE = Symbol.for('@synod/core/scope') as ServiceIdentifier<ContainerScope>;
 
 /**
  * The names of Inversify's binding methods whose use means that a service may need cleanup, through a deactivation handler or
@@ -28,11 +28,11 @@ type BindingSyntax = Partial<BoundServiceSyntax> & { inSingletonScope?(): unknow
  *
  * A parent references only children that need cleanup, because a group's container takes more memory than its actors.
  */
-export class Scope {
+export class ContainerScope {
   readonly container: Container;
   /** The loaded modules in order, each with the tokens that it has bound. */
   readonly modules = new Map<ContainerModule, ServiceIdentifier[]>();
-  readonly #parent: Scope | undefined;
+  readonly #parent: ContainerScope | undefined;
   /** The application's own Inversify container, if it is the direct parent of this scope's container. */
   readonly #application: Container | undefined;
   readonly #singletons: readonly ServiceIdentifier[];
@@ -48,15 +48,15 @@ export class Scope {
    * Creates a dependency-injection container below `parent`. Each token in `singletons` gets only one instance in it, even if its binding
    * is transient.
    */
-  constructor(parent?: Scope | Container, singletons: readonly ServiceIdentifier[] = []) {
-    const outer = parent instanceof Scope ? parent.container : parent;
+  constructor(parent?: ContainerScope | Container, singletons: readonly ServiceIdentifier[] = []) {
+    const outer = parent instanceof ContainerScope ? parent.container : parent;
     this.container = new Container(outer && { parent: outer });
-    this.#parent = parent instanceof Scope ? parent : undefined;
-    this.#application = parent instanceof Scope ? undefined : parent;
+    this.#parent = parent instanceof ContainerScope ? parent : undefined;
+    this.#application = parent instanceof ContainerScope ? undefined : parent;
     this.#singletons = singletons;
     // Track this container's services for cleanup if the parent may have deactivation handlers, because Inversify also runs those for a
     // child container's services.
-    if (parent instanceof Scope ? parent.#hasLifecycle : parent !== undefined) this.#trackLifecycle();
+    if (parent instanceof ContainerScope ? parent.#hasLifecycle : parent !== undefined) this.#trackLifecycle();
   }
 
   /** True if `close` has anything to clean up. */

@@ -1,7 +1,7 @@
 import { ContainerModule, type Newable } from 'inversify';
 import { ConfigurationError, errorFrom } from '../errors.js';
 import type { StateMachine } from '../replication/state-machine.js';
-import { type Cleanup, Scope } from './container-scope.js';
+import { type Cleanup, ContainerScope } from './container-scope.js';
 import { STATE_DIRECTORY } from './injection-tokens.js';
 
 /** The argument passed to a state machine factory. */
@@ -73,7 +73,7 @@ const callFactory = (factory: (context: MachineContext) => object, directory: ()
  * Creates and validates one state machine from its factory or class. `group` is the container scope from which a class gets its
  * dependencies. Throws `ConfigurationError`, or any error that the factory or class throws.
  */
-export const instantiate = (source: MachineSource, group: Scope | undefined, directory: () => string): Instance => {
+export const instantiate = (source: MachineSource, group: ContainerScope | undefined, directory: () => string): Instance => {
   if (!isClass(source)) return { machine: validateMachine(callFactory(source, directory)) };
   const scope = scopeOf(source, group, directory);
   try {
@@ -90,7 +90,11 @@ export const instantiate = (source: MachineSource, group: Scope | undefined, dir
 };
 
 /** Creates and destroys one instance of a class asynchronously, which makes its async singleton dependencies available to `instantiate`. */
-export const resolveDependencies = async (source: Newable<object>, group: Scope | undefined, directory: () => string): Promise<void> => {
+export const resolveDependencies = async (
+  source: Newable<object>,
+  group: ContainerScope | undefined,
+  directory: () => string,
+): Promise<void> => {
   const scope = scopeOf(source, group, directory);
   const machine = await scope.container.getAsync(source).catch(async (error) => {
     await scope.abort();
@@ -101,8 +105,8 @@ export const resolveDependencies = async (source: Newable<object>, group: Scope 
 };
 
 /** Creates a container for one instance, in which the class is a singleton, because Inversify runs `@preDestroy` only for singletons. */
-const scopeOf = (source: Newable<object>, group: Scope | undefined, directory: () => string): Scope => {
-  const scope = new Scope(group);
+const scopeOf = (source: Newable<object>, group: ContainerScope | undefined, directory: () => string): ContainerScope => {
+  const scope = new ContainerScope(group);
   const module = new ContainerModule(({ bind }) => {
     bind(STATE_DIRECTORY).toDynamicValue(directory);
     if (!scope.hasBinding(source)) bind(source).toSelf().inSingletonScope();

@@ -1,14 +1,14 @@
 import type { ContainerModule } from 'inversify';
 import { ConfigurationError, errorFrom, SynodError } from '../errors.js';
 import { formatThrown } from '../replication/apply-errors.js';
-import type { Scope } from './container-scope.js';
+import type { ContainerScope } from './container-scope.js';
 import { type Steps, step } from './setup-steps.js';
 
 /**
  * Loads the parts of a node or a group. Throws `ConfigurationError` (`BAD_PART`), which describes any value that is not a part, such as
  * `multiPaxos` instead of `multiPaxos()`.
  */
-export function* loadParts(scope: Scope, owner: string, parts: readonly unknown[]): Steps<void> {
+export function* loadParts(scope: ContainerScope, owner: string, parts: readonly unknown[]): Steps<void> {
   const partLabel = (i: number): string => `part ${i + 1} of ${owner}`;
   // Report values that are not parts before anything is created.
   for (const [i, part] of parts.entries()) if (!isPart(part)) refuse(`${partLabel(i)} is not a part: found ${describeNonPart(part)}`);

@@ -1,6 +1,6 @@
 import { ConfigurationError } from '../errors.js';
 import type { StateMachine } from '../replication/state-machine.js';
-import type { Cleanup, Scope } from './container-scope.js';
+import type { Cleanup, ContainerScope } from './container-scope.js';
 import { instantiate, type MachineSource } from './instantiate-state-machine.js';
 import { createDurableDirectory, createTemporaryDirectory, removeDirectory } from './state-directories.js';
 import { claimMachine, sharedMachineError } from './state-machine-reuse-check.js';
@@ -8,7 +8,7 @@ import { claimMachine, sharedMachineError } from './state-machine-reuse-check.js
 /** The group for which state machine instances are created: its name, its dependency-injection scope, and where its warnings go. */
 export interface MachineOwner {
   readonly name: string;
-  readonly scope: Scope | undefined;
+  readonly scope: ContainerScope | undefined;
   warn(message: string): void;
 }
 

@@ -6,12 +6,12 @@ import type { Promised } from '../messages.js';
 type Vote = TraceEvent & Extract<EPaxosEvent, { readonly event: 'vote' }>;
 
 /**
- * VbalHonest (Sutra, On the correctness of Egalitarian Paxos): the vote that an acceptor reports in a promise is one that it really cast,
+ * ReportedVoteHonesty (Sutra, On the correctness of Egalitarian Paxos): the vote that an acceptor reports in a promise is one that it really cast,
  * at the reported ballot.
  */
-export const vbalHonest: Invariant = { name: 'VbalHonest', overhears: ['leader'], watch: (report) => new VbalHonest(report) };
+export const vbalHonest: Invariant = { name: 'VbalHonest', overhears: ['leader'], watch: (report) => new ReportedVoteHonesty(report) };
 
-class VbalHonest implements Observer {
+class ReportedVoteHonesty implements Observer {
   readonly traces = ['vote'];
   readonly hears = ['promised'];
   readonly #votes = new Set<string>();

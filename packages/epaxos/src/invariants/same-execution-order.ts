@@ -5,12 +5,12 @@ import type { EPaxosEvent } from '../events.js';
 type Execute = Extract<EPaxosEvent, { readonly event: 'execute' }>;
 
 /**
- * ExecSame: interfering commands are executed in the same order on every node. The first node to execute them defines that order. A node
+ * SameExecutionOrder: interfering commands are executed in the same order on every node. The first node to execute them defines that order. A node
  * that restarts or installs a snapshot may resume anywhere in it, but skips nothing from there on.
  */
-export const execSame: Invariant = { name: 'ExecSame', watch: (report) => new ExecSame(report) };
+export const execSame: Invariant = { name: 'ExecSame', watch: (report) => new SameExecutionOrder(report) };
 
-class ExecSame implements Observer {
+class SameExecutionOrder implements Observer {
   readonly traces = ['execute', 'install'];
   /**
    * The reference order of execution: for each key class (a hash bucket of keys), the position at which each instance was first executed on

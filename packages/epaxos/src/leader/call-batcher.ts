@@ -5,7 +5,7 @@ import type { EPaxosMessage, KeyedCall } from '../messages.js';
 import type { EPaxosOptions } from '../options.js';
 import { BatchLinger } from './batch-linger.js';
 
-/** The interface through which `Calls` hands a batch over for consensus, to be proposed by this node or forwarded to another. */
+/** The interface through which `CallBatcher` hands a batch over for consensus, to be proposed by this node or forwarded to another. */
 export interface CommandRoute {
   lead(command: Command): void;
   /** Returns true if too much is in flight to start another instance (backpressure). */
@@ -14,7 +14,7 @@ export interface CommandRoute {
    * Tries to cancel the timed-out batch that starts at this call number. Returns true if it was never proposed, so that it will never
    * execute.
    */
-  giveUp(call: number): boolean;
+  tryCancel(call: number): boolean;
 }
 
 const REFUSED_AS_UNSEEN = failedOutcome(
@@ -28,7 +28,7 @@ const REFUSED_AS_NOT_LED = failedOutcome('refused', 'no answer in time, and the 
  * separate batches. A command has one instance at a time, and gets another only if the previous one was decided as a no-op. It is therefore
  * executed at most once, without sessions in the replicated state.
  */
-export class Calls {
+export class CallBatcher {
   readonly waiting: BatchedCalls<readonly number[], BatchType>;
   readonly #lingers = { command: new BatchLinger(), query: new BatchLinger(), read: new BatchLinger() };
 
@@ -43,7 +43,7 @@ export class Calls {
     this.waiting = new BatchedCalls(context, effects, options, {
       typeOf,
       begin: (type, { first }, calls) => this.#startBatch(type, first, calls),
-      giveUp: ({ first }) => commandRoute.giveUp(first),
+      giveUp: ({ first }) => commandRoute.tryCancel(first),
     });
   }
 
@@ -64,7 +64,7 @@ export class Calls {
   }
 
   /** Returns the latest deadline among the callers that wait for this batch, or minus infinity if there are none. */
-  awaitedUntil(command: Command): number {
+  latestDeadline(command: Command): number {
     return this.waiting.awaitedUntil(batchOf(command));
   }
 
@@ -91,7 +91,7 @@ export class Calls {
     this.waiting.lost(batchOf(command));
   }
 
-  ended({ call }: Pick<Command, 'call'>, outcomes: readonly CallOutcome[]): void {
+  onBatchEnded({ call }: Pick<Command, 'call'>, outcomes: readonly CallOutcome[]): void {
     for (const linger of Object.values(this.#lingers)) linger.end(call);
     this.waiting.ended(call, outcomes);
     this.flush();

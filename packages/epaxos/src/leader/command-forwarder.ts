@@ -1,7 +1,7 @@
 import { type ActorContext, type Address, type Effects, isFresh, type RemoteClock, remoteDeadline } from '@synod/core/consensus';
 import type { Command } from '../command.js';
 import type { ClockReading, EPaxosMessage, ForwardHelloReply, ForwardRefused, ForwardResult } from '../messages.js';
-import type { Calls } from './call-batcher.js';
+import type { CallBatcher } from './call-batcher.js';
 
 /**
  * The member to which this node forwards its commands (the host), in one particular run of that member. `guest` is the number that it
@@ -53,7 +53,7 @@ export class CommandForwarder {
     private readonly context: ActorContext,
     private readonly effects: Effects<EPaxosMessage>,
     members: readonly string[],
-    private readonly calls: Calls,
+    private readonly calls: CallBatcher,
   ) {
     this.#members = members.filter((node) => node !== context.self.node).map((node) => context.address('leader', node));
     this.#nextMember = context.random.uint32() % Math.max(1, this.#members.length);
@@ -91,7 +91,7 @@ export class CommandForwarder {
     this.#forwarded.delete(call);
     const { command } = pending;
     // Copy the result bytes before passing them on, because they are views into the received network frame.
-    this.calls.ended(
+    this.calls.onBatchEnded(
       command,
       outcomes.map(({ outcome, value }) => ({ outcome, value: value.slice() })),
     );
@@ -105,7 +105,7 @@ export class CommandForwarder {
     const { command, host } = pending;
     if (this.#forwardTarget === host) this.#forwardTarget = undefined;
     if (isLost) this.calls.outcomeUnknown(command);
-    else if (this.calls.awaitedUntil(command) > this.context.now()) this.#unsent.set(command.call, command);
+    else if (this.calls.latestDeadline(command) > this.context.now()) this.#unsent.set(command.call, command);
     else this.calls.refuse(command);
   }
 
@@ -151,13 +151,13 @@ export class CommandForwarder {
   #sendForward(call: number, { command, host }: PendingForward): void {
     const { address, life, guest, clock } = host;
     // Queries need no deadline, because they change nothing however late they run.
-    const until = clock && command.type === 'command' ? remoteDeadline(clock, this.calls.awaitedUntil(command)) : undefined;
+    const until = clock && command.type === 'command' ? remoteDeadline(clock, this.calls.latestDeadline(command)) : undefined;
     this.effects.send(address, { kind: 'carry', life, guest, floor: this.#floorOf(host), command: { ...command, call }, until });
   }
 
   /** Returns true if the target member's last clock reading is recent enough to express this command's deadline on that clock. */
   #isClockKnown({ clock }: ForwardTarget, command: Command): boolean {
-    return clock === undefined || command.type !== 'command' || isFresh(clock, this.calls.awaitedUntil(command), this.context.now());
+    return clock === undefined || command.type !== 'command' || isFresh(clock, this.calls.latestDeadline(command), this.context.now());
   }
 
   /**

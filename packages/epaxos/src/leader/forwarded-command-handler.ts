@@ -42,14 +42,14 @@ const MAX_OUTCOME_BYTES = 64 * 1024 * 1024;
 const sizeOf = ({ outcomes = [] }: ForwardedBatch): number => outcomes.reduce((sum, { value }) => sum + value.length, 0);
 
 /** Host side of command forwarding: leads commands on behalf of guests, which are nodes that cannot lead their own. */
-export class ForwardedCommands {
-  readonly #guests = new Map<number, ForwardingNode>();
+export class ForwardedCommandHandler {
+  readonly #forwarders = new Map<number, ForwardingNode>();
   /**
    * Maps each unfinished forwarded command to the number of the node (guest) that waits for it. The key is that node's incarnation and the
    * call number.
    */
   readonly #open = new Map<string, number>();
-  #lastGuestNumber = 0;
+  #lastForwarderNumber = 0;
   /** Total size in bytes of the retained outcomes. */
   #outcomeBytes = 0;
 
@@ -63,9 +63,9 @@ export class ForwardedCommands {
   ) {}
 
   onHello(address: Address): void {
-    const guest = ++this.#lastGuestNumber;
-    this.#guests.set(guest, { address, floor: 0, commands: new Map() });
-    this.#evictIdleGuests();
+    const guest = ++this.#lastForwarderNumber;
+    this.#forwarders.set(guest, { address, floor: 0, commands: new Map() });
+    this.#evictIdleForwarders();
     this.#sendClock(address);
     this.effects.send(address, { kind: 'greeted', life: this.life, guest });
   }
@@ -73,12 +73,12 @@ export class ForwardedCommands {
   onForward({ life, guest: number, floor, command, until }: Forward, address: Address): void {
     // Accept the command only if it is addressed to this run of the leader, which cannot know what an earlier run has proposed.
     // Spec rule "begin: in the life that the request names"
-    const guest = life === this.life ? this.#guests.get(number) : undefined;
+    const guest = life === this.life ? this.#forwarders.get(number) : undefined;
     if (guest === undefined || (guest.life ??= command.life) !== command.life)
       return this.effects.send(address, { kind: 'notCarried', life, guest: number, call: command.call, isLost: true });
     // Reinsert the guest at the end, so that less recently active guests are evicted first.
-    this.#guests.delete(number);
-    this.#guests.set(number, guest);
+    this.#forwarders.delete(number);
+    this.#forwarders.set(number, guest);
     // Never lower the call number below which outcomes may be discarded: a delayed duplicate carries an older one.
     guest.floor = Math.max(guest.floor, floor);
     guest.sendsDeadlines ||= until !== undefined;
@@ -103,33 +103,33 @@ export class ForwardedCommands {
    * instance was decided as a no-op.
    */
   leadAgain(command: Command): void {
-    const until = this.#guests.get(this.#open.get(commandKey(command)) ?? 0)?.commands.get(command.call)?.until;
+    const until = this.#forwarders.get(this.#open.get(commandKey(command)) ?? 0)?.commands.get(command.call)?.until;
     // Never propose a command after its deadline, which is given on this node's clock.
     // Spec rule "begin: until the moment that it names, by its own clock"
-    if (until !== undefined && until <= this.context.now()) this.notLed(command, false);
+    if (until !== undefined && until <= this.context.now()) this.onAssignRefused(command, false);
     else this.lead(command);
   }
 
-  ended(command: Command, outcomes: readonly CallOutcome[]): void {
+  onCommandEnded(command: Command, outcomes: readonly CallOutcome[]): void {
     const number = this.#removeOpen(command);
-    const guest = this.#guests.get(number);
+    const guest = this.#forwarders.get(number);
     if (guest === undefined) return;
     const limited = withinBytes(outcomes, this.resultBytes);
     const batch = { calls: limited.length, outcomes: limited };
     guest.commands.set(command.call, batch);
     this.#sendResult(guest, number, command.call, limited);
     this.#outcomeBytes += sizeOf(batch);
-    this.#evictIdleGuests();
+    this.#evictIdleForwarders();
   }
 
   /**
    * Forgets the least recently active forwarding nodes (guests), until their number and the size of their outcomes are within the limits.
    */
-  #evictIdleGuests(): void {
-    for (const [number, guest] of this.#guests) {
-      if (this.#guests.size <= MAX_FORWARDING_NODES && this.#outcomeBytes <= MAX_OUTCOME_BYTES) return;
+  #evictIdleForwarders(): void {
+    for (const [number, guest] of this.#forwarders) {
+      if (this.#forwarders.size <= MAX_FORWARDING_NODES && this.#outcomeBytes <= MAX_OUTCOME_BYTES) return;
       for (const [call, batch] of guest.commands) this.#drop(guest, call, batch);
-      this.#guests.delete(number);
+      this.#forwarders.delete(number);
     }
   }
 
@@ -142,9 +142,9 @@ export class ForwardedCommands {
    * Notifies the node that forwarded a command that this node will not propose it. With `isLost`, the command may have been executed.
    * Otherwise it was not, and never will be through this node.
    */
-  notLed(command: Command, isLost: boolean): void {
+  onAssignRefused(command: Command, isLost: boolean): void {
     const number = this.#removeOpen(command);
-    const guest = this.#guests.get(number);
+    const guest = this.#forwarders.get(number);
     if (guest === undefined) return;
     const { call, payloads } = command;
     const refused = isLost ? 'lost' : 'declined';

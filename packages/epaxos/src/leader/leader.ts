@@ -28,12 +28,12 @@ import type {
 } from '../messages.js';
 import type { EPaxosOptions } from '../options.js';
 import type { Placement } from '../placement.js';
-import { Calls } from './call-batcher.js';
+import { CallBatcher } from './call-batcher.js';
 import { CommandForwarder } from './command-forwarder.js';
-import { ForwardedCommands } from './forwarded-command-handler.js';
-import { Attempts } from './phase-runner.js';
-import { Reads } from './quorum-reads.js';
-import { CallersAheadTracker } from './stale-read-guard.js';
+import { ForwardedCommandHandler } from './forwarded-command-handler.js';
+import { PhaseRunner } from './phase-runner.js';
+import { QuorumReads } from './quorum-reads.js';
+import { StaleReadGuard } from './stale-read-guard.js';
 
 /**
  * The EPaxos command leader. It proposes its own node's commands and commands that other nodes forward to it, and recovers stalled
@@ -44,12 +44,12 @@ import { CallersAheadTracker } from './stale-read-guard.js';
 export class Leader implements Role<LeaderMessage> {
   readonly #isMember: boolean;
   readonly #incarnation: number;
-  readonly #attempts: Attempts;
-  readonly #calls: Calls;
+  readonly #attempts: PhaseRunner;
+  readonly #calls: CallBatcher;
   readonly #commandForwarder: CommandForwarder;
-  readonly #forwardedCommands: ForwardedCommands;
-  readonly #reads: Reads;
-  readonly #callersAheadTracker: CallersAheadTracker;
+  readonly #forwardedCommands: ForwardedCommandHandler;
+  readonly #reads: QuorumReads;
+  readonly #callersAheadTracker: StaleReadGuard;
   /** The commands that this node leads, by instance, until they are executed. */
   readonly #led = new Map<number, Command>();
 
@@ -62,17 +62,17 @@ export class Leader implements Role<LeaderMessage> {
     const { members } = placement;
     this.#isMember = members.includes(context.self.node);
     this.#incarnation = (context.random.uint32() % 2 ** 20) * 2 ** 32 + context.random.uint32();
-    this.#attempts = new Attempts(context, effects, placement, options);
-    this.#reads = new Reads(context, effects, placement, options.callers);
-    this.#callersAheadTracker = new CallersAheadTracker(this.#incarnation);
+    this.#attempts = new PhaseRunner(context, effects, placement, options);
+    this.#reads = new QuorumReads(context, effects, placement, options.callers);
+    this.#callersAheadTracker = new StaleReadGuard(this.#incarnation);
     const route = {
       lead: (command: Command) => this.#lead(command),
       isFull: () => this.#isFull,
-      giveUp: (call: number) => this.#commandForwarder.giveUp(call),
+      tryCancel: (call: number) => this.#commandForwarder.giveUp(call),
     };
-    this.#calls = new Calls(context, effects, options, this.#incarnation, route);
+    this.#calls = new CallBatcher(context, effects, options, this.#incarnation, route);
     this.#commandForwarder = new CommandForwarder(context, effects, members, this.#calls);
-    this.#forwardedCommands = new ForwardedCommands(context, effects, this.#incarnation, options.commandBytes, (command) => {
+    this.#forwardedCommands = new ForwardedCommandHandler(context, effects, this.#incarnation, options.commandBytes, (command) => {
       if (context.tracing) effects.trace({ event: 'carry', command });
       this.#lead(command);
     });
@@ -139,12 +139,12 @@ export class Leader implements Role<LeaderMessage> {
   led(message: InstanceAssigned): void {
     // Do not track a data format upgrade: no caller waits for it, and the acceptor retries it if necessary.
     if (message.command.type !== 'upgrade') this.#led.set(message.instance, message.command);
-    this.#attempts.led(message);
+    this.#attempts.onInstanceAssigned(message);
   }
 
   notLed({ command }: AssignRefused): void {
     if (this.#isOwn(command)) this.#commandForwarder.lead(command);
-    else this.#forwardedCommands.notLed(command, false);
+    else this.#forwardedCommands.onAssignRefused(command, false);
   }
 
   recover(message: Recover): void {
@@ -187,17 +187,17 @@ export class Leader implements Role<LeaderMessage> {
   }
 
   answered({ command, outcomes }: ReadResults): void {
-    this.#callersAheadTracker.answered(command);
+    this.#callersAheadTracker.onReadAnswered(command);
     this.#deliverOutcomes(command, outcomes);
   }
 
   skipped({ executed, beyond }: SnapshotInstalled): void {
-    this.#attempts.skipped(executed);
+    this.#attempts.onSnapshotInstalled(executed);
     for (const [instance, command] of this.#led) {
       if (!isWithin(instance, executed) && !beyond.includes(instance)) continue;
       this.#led.delete(instance);
       if (this.#isOwn(command)) this.#calls.outcomeUnknown(command);
-      else this.#forwardedCommands.notLed(command, true);
+      else this.#forwardedCommands.onAssignRefused(command, true);
     }
   }
 
@@ -236,7 +236,7 @@ export class Leader implements Role<LeaderMessage> {
   }
 
   #deliverOutcomes(command: Command, outcomes: readonly CallOutcome[]): void {
-    if (this.#isOwn(command)) this.#calls.ended(command, outcomes);
-    else this.#forwardedCommands.ended(command, outcomes);
+    if (this.#isOwn(command)) this.#calls.onBatchEnded(command, outcomes);
+    else this.#forwardedCommands.onCommandEnded(command, outcomes);
   }
 }

@@ -28,7 +28,7 @@ interface Attempt {
 }
 
 /** Runs the prepare, pre-accept and accept phases for this node's instances and for instances that it recovers. Keeps no durable state. */
-export class Attempts {
+export class PhaseRunner {
   readonly #attempts = new Map<number, Attempt>();
   readonly #acceptors: readonly Address[];
   readonly #self: number;
@@ -65,7 +65,7 @@ export class Attempts {
     return this.#isIsolated;
   }
 
-  led({ instance, command, dependencies }: InstanceAssigned): void {
+  onInstanceAssigned({ instance, command, dependencies }: InstanceAssigned): void {
     const attempt = this.#start(instance, OWNERS_BALLOT, 'pre-accept', command, dependencies);
     attempt.preAcceptReplies.set(this.#self, { dependencies, unchanged: true });
     this.#send(attempt);
@@ -127,7 +127,7 @@ export class Attempts {
    * Abandons the attempts that an installed snapshot covers. These instances are decided, and peers that have discarded them would never
    * reply.
    */
-  skipped(executed: Prefixes): void {
+  onSnapshotInstalled(executed: Prefixes): void {
     this.#skipped = union(this.#skipped, executed);
     for (const instance of this.#attempts.keys()) if (isWithin(instance, executed)) this.#attempts.delete(instance);
   }

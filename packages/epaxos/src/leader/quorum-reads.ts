@@ -21,7 +21,7 @@ interface Read {
  * A query of several keys needs an instance, or two such queries could observe two non-interfering commands in different orders.
  * (`RULES.md`)
  */
-export class Reads {
+export class QuorumReads {
   readonly #reads = new Map<string, Read>();
   readonly #acceptors: readonly Address[];
 

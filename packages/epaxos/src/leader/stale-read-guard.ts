@@ -5,7 +5,7 @@ import { WILDCARD_CLASS } from '../conflict-keys.js';
  * Tracks whether this node's callers may have seen state that the node has not executed yet. That happens while the node may not vote, and
  * other nodes answer on its behalf. The node then runs a read of all keys, and is up to date once it has executed that read's dependencies.
  */
-export class CallersAheadTracker {
+export class StaleReadGuard {
   #isAhead = false;
   /**
    * An internal read of all keys that is in flight. Once it completes, this node has executed everything that its callers had seen when it
@@ -47,7 +47,7 @@ export class CallersAheadTracker {
    * Records that all dependencies of `read` have been executed on this node. If it is the current catch-up read, the node no longer lags
    * behind its callers.
    */
-  answered(read: Command): void {
+  onReadAnswered(read: Command): void {
     if (this.isCatchUpRead(read)) this.#isAhead = false;
   }
 }

@@ -1,4 +1,4 @@
-import { type ChangingMembers, following, type Invariant, MembersInLog } from '@synod/core/simulation';
+import { type ChangingMembers, following, type Invariant, MembershipTracker } from '@synod/core/simulation';
 import { describeTriple, findUnsafeTriple } from '../quorum-intersection.js';
 import type { FastQuorumSystem } from '../quorums.js';
 
@@ -13,7 +13,7 @@ export const fastQuorumValid = (quorum: FastQuorumSystem, changes?: ChangingMemb
       const triple = findUnsafeTriple(one);
       if (triple !== undefined) report(describeTriple(triple));
     };
-    if (changes !== undefined) return following(new MembersInLog(changes, (one) => check(one as FastQuorumSystem)), { traces: [] });
+    if (changes !== undefined) return following(new MembershipTracker(changes, (one) => check(one as FastQuorumSystem)), { traces: [] });
     check(quorum);
     return {};
   },

@@ -1,5 +1,5 @@
 import { type Ballot, eraOf } from '@synod/core/consensus';
-import type { Roster } from '@synod/core/multi-paxos';
+import type { MembershipView } from '@synod/core/multi-paxos';
 import type { FastQuorumSystem } from '../quorums.js';
 
 /** The acceptors that vote at a ballot, and their quorum system. */
@@ -12,6 +12,6 @@ export interface BallotVoters {
  * Returns the acceptors and quorums by which votes at this ballot must be counted: those of the membership configuration that the ballot
  * belongs to. Undefined if that configuration is unknown to this node, or obsolete. (`RULES.md` of core, §4.5)
  */
-export const votersAt = (roster: Pick<Roster, 'voting'>, ballot: Ballot): BallotVoters | undefined =>
+export const votersAt = (roster: Pick<MembershipView, 'voting'>, ballot: Ballot): BallotVoters | undefined =>
   // The cast is safe, because the protocol's `quorumsOf` created every era's quorum system.
   roster.voting(eraOf(ballot)) as BallotVoters | undefined;

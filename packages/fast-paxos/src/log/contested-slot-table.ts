@@ -13,7 +13,7 @@ const MAX_DECIDED_BATCHES = 4096;
  * The coordinator's table of the undecided slots in which proposers compete on the fast path, and of the batches proposed in them. The
  * table has no size limit of its own, so the coordinator must bound the number of slots.
  */
-export class ContestedSlots {
+export class ContestedSlotTable {
   readonly #slots = new Map<number, ContestedSlot>();
   /** Keys of the batches that are proposed but not decided. */
   readonly #open = new Set<string>();

@@ -1,5 +1,5 @@
 import { type Entry, sizeOfEntry } from '@synod/core/consensus';
-import { FastTallies } from '../fast-vote-tally.js';
+import { FastTallies } from '../fast-tally.js';
 import type { FastQuorumSystem } from '../quorums.js';
 import { sameValue } from './entry-helpers.js';
 

@@ -1,5 +1,5 @@
 import type { ActorContext, Effects } from '@synod/core/consensus';
-import type { Roster } from '@synod/core/multi-paxos';
+import type { MembershipView } from '@synod/core/multi-paxos';
 import type { BallotOpened, FastPaxosMessage } from './messages.js';
 
 /**
@@ -22,7 +22,7 @@ interface ExternalProposer {
  * Announces that a coordinator's ballot is open, so that proposers may send entries directly to the acceptors. Notifies all proposers in
  * the topology, and recently active proposers outside it.
  */
-export class BallotAnnouncer {
+export class FastPathAnnouncer {
   /** Proposers outside the topology, least recently active first. */
   readonly #externalProposers = new Map<string, ExternalProposer>();
 
@@ -33,7 +33,7 @@ export class BallotAnnouncer {
     private readonly context: ActorContext,
     private readonly effects: Effects<FastPaxosMessage>,
     private readonly proposers: readonly string[],
-    private readonly roster: Pick<Roster, 'membership'>,
+    private readonly roster: Pick<MembershipView, 'membership'>,
     private readonly opened: () => BallotOpened | undefined,
   ) {}
 

@@ -1,7 +1,7 @@
 import type { Phase2 } from '@synod/core/multi-paxos';
 import type { FastQuorumSystem } from '../quorums.js';
 import type { FastEvent } from './events.js';
-import { BallotAnnouncer } from './fast-path-announcer.js';
+import { FastPathAnnouncer } from './fast-path-announcer.js';
 import type { BallotOpened } from './messages.js';
 import type { CoordinatorContext } from './strategies.js';
 
@@ -10,8 +10,8 @@ import type { CoordinatorContext } from './strategies.js';
  * everything that earlier ballots may have chosen is decided, and a fast quorum responds, all slots from the next one on are opened. They
  * close only when the ballot ends: the leader campaigns again, and its next ballot starts closed.
  */
-export class OpenBallot {
-  readonly announcer: BallotAnnouncer;
+export class FastPathController {
+  readonly announcer: FastPathAnnouncer;
   #from: number | undefined;
   /** True once the fallback to classic Paxos has started: the leader has been asked to campaign for a new ballot. */
   #closing = false;
@@ -22,12 +22,12 @@ export class OpenBallot {
     private readonly quorum: FastQuorumSystem,
   ) {
     const { context, effects, placement, roster } = leader;
-    this.announcer = new BallotAnnouncer(context, effects, placement.proposers, roster, () => this.#announcement);
+    this.announcer = new FastPathAnnouncer(context, effects, placement.proposers, roster, () => this.#announcement);
     context.gauges.fast = false;
   }
 
   /** The first slot that is open to proposers, or undefined while the ballot is closed. */
-  get from(): number | undefined {
+  get firstOpenSlot(): number | undefined {
     return this.#from;
   }
 
@@ -43,7 +43,7 @@ export class OpenBallot {
    * is open and stays so. `alive` lists the acceptors that replied recently, and `knowsAll` is true if everything that earlier ballots may
    * have chosen is known.
    */
-  beat(now: number, alive: ReadonlySet<string>, knowsAll: boolean): boolean {
+  onHeartbeat(now: number, alive: ReadonlySet<string>, knowsAll: boolean): boolean {
     const { context, effects, placement, ballot } = this.leader;
     const reason = this.#reasonToClose(now, alive);
     if (reason !== undefined) {

@@ -5,18 +5,18 @@ import {
   type AcceptorMessage,
   Learner,
   type LogProtocol,
+  MembershipView,
   type MultiPaxosSettings,
-  Roster,
   replicatedLog,
-  Voting,
+  VotingState,
 } from '@synod/core/multi-paxos';
 import { fastQuorumsOf, withProtocolName } from '../quorums.js';
-import { FastAcceptor } from './acceptor.js';
+import { FastAcceptor } from './fast-acceptor.js';
+import { FastLeader } from './fast-leader.js';
+import { FastLearner } from './fast-learner.js';
+import { FastProposer } from './fast-proposer.js';
 import { FastValuePicker } from './fast-value-picker.js';
-import { FastLeader } from './leader.js';
-import { FastLearner } from './learner.js';
 import { type FastSettings, withFastDefaults } from './options.js';
-import { FastProposer } from './proposer.js';
 import { type FastStrategies, mostVotes } from './strategies.js';
 import { wire } from './wire.js';
 
@@ -43,22 +43,22 @@ export const fastPaxosLog = (given: FastSettings = {}): LogProtocol => {
   return {
     name: NAME,
     proposer: (context, effects, placement, options, join) => {
-      const extension = new FastProposer(context, effects, Roster.of(placement), options, join);
+      const extension = new FastProposer(context, effects, MembershipView.of(placement), options, join);
       return extended(extension.proposer, extension);
     },
     leader: (context, effects, placement, options, strategies?: FastStrategies) => {
-      const extension = new FastLeader(context, effects, Roster.of(placement), options, fast, strategies);
+      const extension = new FastLeader(context, effects, MembershipView.of(placement), options, fast, strategies);
       return extended(extension.leader, extension);
     },
     acceptor: (context, effects, placement, options, { recovery = mostVotes }: FastStrategies = {}) => {
-      const roster = Roster.of(placement);
-      const voting = new Voting(context, effects, roster, options);
+      const roster = MembershipView.of(placement);
+      const voting = new VotingState(context, effects, roster, options);
       const acceptor = new Acceptor(context, effects, roster, voting);
       const extension = new FastAcceptor(context, effects, roster, options, fast, recovery, voting, acceptor);
       return extended(admitted<AcceptorMessage>(acceptor), extension);
     },
     learner: (context, effects, placement, options, replica) => {
-      const roster = Roster.of(placement);
+      const roster = MembershipView.of(placement);
       const learner = new Learner(context, effects, roster, options, replica);
       return extended(learner, new FastLearner(context, effects, roster, replica, learner));
     },

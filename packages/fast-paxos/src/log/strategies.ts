@@ -1,5 +1,5 @@
 import type { ActorContext, Effects, Entry, Step } from '@synod/core/consensus';
-import { defineStrategy, type LeaderStrategies, type Phase2, type Phase2Context, type Roster } from '@synod/core/multi-paxos';
+import { defineStrategy, type LeaderStrategies, type MembershipView, type Phase2, type Phase2Context } from '@synod/core/multi-paxos';
 import type { VotesFor } from '../safe-value-selection.js';
 import type { FastAccepted, FastPaxosMessage } from './messages.js';
 import type { FastOptions } from './options.js';
@@ -66,7 +66,7 @@ export interface Coordinator extends Phase2 {
 /** The dependencies of a `Coordinator`. */
 export interface CoordinatorContext extends Phase2Context {
   readonly effects: Effects<FastPaxosMessage>;
-  readonly roster: Pick<Roster, 'membership'>;
+  readonly roster: Pick<MembershipView, 'membership'>;
   readonly fast: FastOptions;
   readonly fastMode: FastMode;
   readonly recovery: RecoveryRule;

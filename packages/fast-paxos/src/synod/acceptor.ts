@@ -1,7 +1,6 @@
 import {
   type ActorContext,
   type Address,
-  type Admission,
   type Admitting,
   compareBallots,
   compareSteps,
@@ -11,8 +10,9 @@ import {
   type Step,
   sameBallot,
   sameBytes,
+  type VoterAdmission,
 } from '@synod/core/consensus';
-import { type Accept, type Ask, type Prepare, type Probe, Voter } from '@synod/core/synod';
+import { type Accept, type Ask, DurableVoter, type Prepare, type Probe } from '@synod/core/synod';
 import { UncoordinatedRecovery } from '../uncoordinated-recovery.js';
 import type { Accepted, AcceptorMessage, Any, FastSynodMessage, Proposal } from './messages.js';
 import type { FastSynodOptions } from './options.js';
@@ -34,8 +34,8 @@ interface PendingProposal {
  * so it never votes twice.
  */
 export class Acceptor implements Admitting<AcceptorMessage> {
-  readonly admission: Admission;
-  readonly #voter: Voter;
+  readonly admission: VoterAdmission;
+  readonly #voter: DurableVoter;
   readonly #collisions = new UncoordinatedRecovery<Uint8Array>(sameBytes);
   readonly #firstStep: number;
   /**
@@ -53,7 +53,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     private readonly options: Pick<FastSynodOptions, 'retry' | 'uncoordinated'>,
   ) {
     const { retry, uncoordinated } = options;
-    this.#voter = new Voter(context, effects, placement, retry);
+    this.#voter = new DurableVoter(context, effects, placement, retry);
     this.admission = this.#voter.admission;
     this.#firstStep = -1 - uncoordinated;
   }

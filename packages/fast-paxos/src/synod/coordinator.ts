@@ -8,9 +8,9 @@ import {
   type Step,
   sameBallot,
 } from '@synod/core/consensus';
-import { entryOf, type Nack, OwnBallots, type OwningBallots, type Request, Requests, SLOT } from '@synod/core/synod';
+import { BallotAllocator, entryOf, type Nack, type OwningBallots, PendingRequests, type Request, SLOT } from '@synod/core/synod';
 import type { FastEvent } from '../log/events.js';
-import { Attempt } from './ballot-attempt.js';
+import { FastBallotAttempt } from './fast-ballot-attempt.js';
 import type { Accepted, CoordinatorMessage, FastSynodMessage, Promise1b } from './messages.js';
 import type { FastSynodOptions } from './options.js';
 import type { Placement } from './placement.js';
@@ -24,8 +24,8 @@ const MAX_ANY_RESEND_INTERVAL_MS = 10_000;
  * coordinator drives a decision like a Synod proposer. (Lamport, Fast Paxos §2.2, §3.2 and §3.3; `RULES.md`)
  */
 export class Coordinator implements OwningBallots<CoordinatorMessage> {
-  readonly ballots: OwnBallots;
-  readonly #requests: Requests;
+  readonly ballots: BallotAllocator;
+  readonly #requests: PendingRequests;
   readonly #backOff: BackOff;
   readonly #anyResendBackOff: BackOff;
   /**
@@ -35,7 +35,7 @@ export class Coordinator implements OwningBallots<CoordinatorMessage> {
   #shouldOpen: boolean;
   /** True once a proposer's request or an acceptor's vote has arrived, so that this coordinator must see to it that a value is decided. */
   #needsDecision = false;
-  #attempt: Attempt | undefined;
+  #attempt: FastBallotAttempt | undefined;
 
   constructor(
     private readonly context: ActorContext,
@@ -44,8 +44,8 @@ export class Coordinator implements OwningBallots<CoordinatorMessage> {
     private readonly options: Pick<FastSynodOptions, 'retry' | 'backOff'>,
   ) {
     const { retry, backOff } = options;
-    this.ballots = new OwnBallots(context, effects, placement, retry, () => this.#startBallotIfDue());
-    this.#requests = new Requests(context, effects, 'proposer');
+    this.ballots = new BallotAllocator(context, effects, placement, retry, () => this.#startBallotIfDue());
+    this.#requests = new PendingRequests(context, effects, 'proposer');
     this.#backOff = new BackOff(backOff.least, backOff.most, context.random);
     this.#anyResendBackOff = new BackOff(retry, MAX_ANY_RESEND_INTERVAL_MS, context.random);
     this.#shouldOpen = placement.coordinators[0] === context.self.node;
@@ -130,12 +130,12 @@ export class Coordinator implements OwningBallots<CoordinatorMessage> {
   #startBallot(): void {
     if (!this.ballots.mayTake || this.#requests.decided !== undefined) return;
     this.#shouldOpen = false;
-    this.#attempt = new Attempt(this.ballots.take(), this.context.random.uint32(), this.placement.quorum);
+    this.#attempt = new FastBallotAttempt(this.ballots.take(), this.context.random.uint32(), this.placement.quorum);
     this.#send(this.#attempt);
   }
 
   /** Lets acceptors vote for proposers' values. Called when phase 1 found no vote and there is no value to propose. */
-  #open(attempt: Attempt): void {
+  #open(attempt: FastBallotAttempt): void {
     attempt.open();
     this.#needsDecision = false;
     this.#anyResendBackOff.reset();
@@ -144,14 +144,14 @@ export class Coordinator implements OwningBallots<CoordinatorMessage> {
   }
 
   /** Performs coordinated recovery if there are enough votes. Otherwise starts a new ballot with a phase 1. */
-  #recover(attempt: Attempt): void {
+  #recover(attempt: FastBallotAttempt): void {
     this.effects.stopTimer('recover');
     const value = attempt.recoveryPick?.value;
     if (value === undefined) this.#startBallot();
     else this.#propose(attempt, value);
   }
 
-  #propose(attempt: Attempt, value: Uint8Array): void {
+  #propose(attempt: FastBallotAttempt, value: Uint8Array): void {
     attempt.propose(value);
     if (this.context.tracing) {
       const { ballot } = attempt;
@@ -163,7 +163,7 @@ export class Coordinator implements OwningBallots<CoordinatorMessage> {
   /**
    * Sends the current phase's message to every acceptor that has not replied, not only to a first quorum, and schedules a retransmission.
    */
-  #send(attempt: Attempt): void {
+  #send(attempt: FastBallotAttempt): void {
     const { ballot, nonce, value, phase } = attempt;
     const message =
       phase === 'preparing'
@@ -203,7 +203,7 @@ export class Coordinator implements OwningBallots<CoordinatorMessage> {
   }
 }
 
-const leadEvent = ({ ballot, promisers }: Attempt, adopted: 0 | 1): ConsensusEvent => ({
+const leadEvent = ({ ballot, promisers }: FastBallotAttempt, adopted: 0 | 1): ConsensusEvent => ({
   event: 'lead',
   ballot,
   from: SLOT,

@@ -1,18 +1,18 @@
 import type { ActorContext, Address, Effects, Role } from '@synod/core/consensus';
-import { type AskTimer, type Chosen, finishing, Inquiry, ProposerBelief } from '@synod/core/synod';
+import { type AskTimer, type Chosen, DecisionPoller, finishing, ProposerSelector } from '@synod/core/synod';
 import type { Accepted, FastSynodMessage, LearnerMessage, SeekDecision } from './messages.js';
 import type { FastSynodOptions } from './options.js';
 import type { Placement } from './placement.js';
 
 /**
  * The single-decree learner. It determines the decided value from the votes of a quorum in one round, querying the acceptors if necessary
- * (`Inquiry`), and notifies its node's proposer. (Lamport, Fast Paxos §2.2; `RULES.md`, rule 4)
+ * (`DecisionPoller`), and notifies its node's proposer. (Lamport, Fast Paxos §2.2; `RULES.md`, rule 4)
  */
 export class Learner implements Role<LearnerMessage> {
-  readonly #inquiry: Inquiry;
+  readonly #inquiry: DecisionPoller;
   /** The proposer on the same node, or undefined if there is none. */
   readonly #proposer: Address | undefined;
-  readonly #belief: ProposerBelief;
+  readonly #belief: ProposerSelector;
   /** True if a caller is waiting for the decision without a timeout. */
   #isWatched = false;
 
@@ -22,11 +22,11 @@ export class Learner implements Role<LearnerMessage> {
     private readonly placement: Placement,
     { retry }: Pick<FastSynodOptions, 'retry'>,
   ) {
-    this.#inquiry = new Inquiry(context, effects, placement, retry, (value) => this.#notifyProposer(value));
+    this.#inquiry = new DecisionPoller(context, effects, placement, retry, (value) => this.#notifyProposer(value));
     const proposes = placement.proposers.includes(context.self.node) || !this.#isListed;
     this.#proposer = proposes ? context.address('proposer') : undefined;
     const { coordinators } = placement;
-    this.#belief = new ProposerBelief(coordinators[0] as string, coordinators, context.random);
+    this.#belief = new ProposerSelector(coordinators[0] as string, coordinators, context.random);
   }
 
   start(): void {

@@ -39,7 +39,7 @@ export interface Proposal {
 }
 
 /** Local timer for uncoordinated recovery: after a collision, the acceptor stops waiting for more votes and picks a value. */
-export interface GatherTimer {
+export interface CollisionTimer {
   readonly kind: 'gatherTimer';
 }
 
@@ -85,7 +85,7 @@ export interface SeekDecision {
   readonly watches: boolean;
 }
 
-export type AcceptorMessage = Prepare | Accept | Any | Proposal | Accepted | Ask | Probe | GatherTimer | Checkpointed | AdmissionMessage;
+export type AcceptorMessage = Prepare | Accept | Any | Proposal | Accepted | Ask | Probe | CollisionTimer | Checkpointed | AdmissionMessage;
 export type CoordinatorMessage = Promise1b | Accepted | Nack | Request | RetryTimer | RecoverTimer | BackOffTimer | BallotMessage;
 export type LearnerMessage = Accepted | Chosen | SeekDecision | AskTimer;
 /**

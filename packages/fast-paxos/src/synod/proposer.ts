@@ -1,12 +1,12 @@
 import { type ActorContext, type Address, BackOff, type Effects, type Role } from '@synod/core/consensus';
 import {
-  Callers,
   type Decided,
   type LeaderIs,
   type Learn,
   type LookTimer,
+  PendingCalls,
   type Propose,
-  ProposerBelief,
+  ProposerSelector,
   type Watch,
 } from '@synod/core/synod';
 import type { FastSynodMessage, ProposerMessage, SeekDecision } from './messages.js';
@@ -23,7 +23,7 @@ const MAX_BACKOFF_FACTOR = 16;
  * It owns no ballots and persists nothing.
  */
 export class Proposer implements Role<ProposerMessage> {
-  readonly #callers: Callers;
+  readonly #callers: PendingCalls;
   readonly #learner: Address;
   #decided: Uint8Array | undefined;
 
@@ -34,9 +34,9 @@ export class Proposer implements Role<ProposerMessage> {
     { retry }: Pick<FastSynodOptions, 'retry'>,
   ) {
     const { coordinators } = placement;
-    this.#callers = new Callers(context, effects, {
+    this.#callers = new PendingCalls(context, effects, {
       role: 'coordinator',
-      belief: new ProposerBelief(coordinators[0] as string, coordinators, context.random),
+      belief: new ProposerSelector(coordinators[0] as string, coordinators, context.random),
       pauses: new BackOff(retry, MAX_BACKOFF_FACTOR * retry, context.random),
       // Resend the value to the acceptors with each request: those that missed it, or could not cast a fast vote yet, may still vote for
       // it. A coordinator does not depend on their votes.

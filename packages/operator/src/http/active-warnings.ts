@@ -27,7 +27,7 @@ const WARNINGS_CLEARED_BY: Readonly<Record<string, readonly string[]>> = {
  * Tracks a node's active warnings (events that have a `reason`), for operators who connect later. The same warning from many groups counts
  * as one.
  */
-export class Warnings {
+export class ActiveWarnings {
   readonly #active = new Map<string, Warning>();
 
   watch(node: Pick<Node, 'events$'>): Subscription {

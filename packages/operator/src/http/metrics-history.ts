@@ -54,14 +54,14 @@ export class MetricsHistory {
   }
 
   start(): void {
-    this.#timer = setInterval(() => this.look(), SAMPLE_INTERVAL_MS).unref();
+    this.#timer = setInterval(() => this.sample(), SAMPLE_INTERVAL_MS).unref();
   }
 
   stop(): void {
     clearInterval(this.#timer);
   }
 
-  look(): void {
+  sample(): void {
     const [before, now] = [this.#lastTotals, this.#readTotals()];
     this.#lastTotals = now;
     const at = (name: 'command' | 'sync', fraction: number): number | null => {

@@ -1,6 +1,6 @@
 import type { Member, Node, NodeStatus } from '@synod/core';
 import { whyNotReady } from '../readiness.js';
-import type { Warning, Warnings } from './active-warnings.js';
+import type { ActiveWarnings, Warning } from './active-warnings.js';
 import type { PastEvent, RecentEvents } from './recent-events.js';
 import type { RecentStats, StatsWindow } from './stats-window.js';
 
@@ -21,7 +21,7 @@ export interface OperatorStatus extends NodeStatus {
 /** What the admin server tracks about its node over time, for `GET /status`: recent statistics, active warnings and the latest events. */
 export interface NodeHistory {
   readonly recent: StatsWindow;
-  readonly warnings: Warnings;
+  readonly warnings: ActiveWarnings;
   readonly newest: RecentEvents;
 }
 

@@ -21,9 +21,9 @@ export const traces = async (node: Node, response: ServerResponse): Promise<void
 };
 
 async function* gzippedTraces(recorder: Recorder): AsyncGenerator<Uint8Array> {
-  for (const saved of recorder.saved) yield* saved();
+  for (const saved of recorder.savedTraces) yield* saved();
   const gzip = createGzip(GZIP_OPTIONS);
-  const compressing = pipeline(recorder.now(), gzip);
+  const compressing = pipeline(recorder.currentTrace(), gzip);
   // Avoid an unhandled rejection if the client has disconnected.
   compressing.catch(() => {});
   try {

@@ -4,7 +4,7 @@ import type { NodeEvent } from '@synod/core';
 const MAX_DISCONNECTED_MS = 15_000;
 
 /** Detects incidents that are worth saving a trace for, and calls `raise` once for each, with a description. */
-export class Alarms {
+export class IncidentDetector {
   /** The consensus groups that the node currently reports as unavailable (unable to decide anything). */
   readonly #unavailableGroups = new Set<unknown>();
   readonly #disconnectTimers = new Map<unknown, NodeJS.Timeout>();

@@ -5,7 +5,7 @@ import type { Subscription } from 'rxjs';
 import { eventText } from '../event-text.js';
 import { isRepeatingStatus } from '../http/recent-events.js';
 import type { NodeTextEvent } from './format.js';
-import { Alarms } from './incident-detector.js';
+import { IncidentDetector } from './incident-detector.js';
 import { RotatingTraceFile } from './rotating-trace-file.js';
 import { serializeTrace, serializeTraceAsync, traceHeaderOf } from './serialize-trace.js';
 import { TraceBuffer } from './trace-buffer.js';
@@ -67,7 +67,7 @@ const toTextEvent = (self: string, nodeEvent: NodeEvent): TracedEvent & NodeText
 /** A node's flight recorder: buffers its trace in memory, and writes it to a file at an incident. */
 export class Recorder {
   readonly #startedAt = Date.now();
-  readonly #alarms = new Alarms((why) => void this.#write(why));
+  readonly #incidentDetector = new IncidentDetector((why) => void this.#write(why));
   readonly #stopped = new AbortController();
   #subscriptions: readonly Subscription[] = [];
   readonly #runningFile: RotatingTraceFile | undefined;
@@ -95,7 +95,7 @@ export class Recorder {
       node.events$.subscribe((event) => {
         if (isRepeatingStatus(event)) return;
         buffer.add(toTextEvent(node.id, event));
-        this.#alarms.onEvent(event);
+        this.#incidentDetector.onEvent(event);
       }),
       // Write synchronously, because programs exit immediately when their node has failed.
       node.failure$.subscribe(({ message }) => this.#writeSync(`node ${node.id} failed: ${message}`)),
@@ -104,7 +104,7 @@ export class Recorder {
 
   async stop(): Promise<void> {
     for (const subscription of this.#subscriptions) subscription.unsubscribe();
-    this.#alarms.stop();
+    this.#incidentDetector.stop();
     this.#stopped.abort();
     this.buffer.onLine = undefined;
     this.#runningFile?.end();
@@ -126,13 +126,13 @@ export class Recorder {
   }
 
   /** Readers of the saved, gzipped trace files, oldest first. */
-  get saved(): readonly (() => AsyncIterable<Uint8Array>)[] {
+  get savedTraces(): readonly (() => AsyncIterable<Uint8Array>)[] {
     const { files } = this;
     return files?.names.map((name) => () => files.read(name)) ?? [];
   }
 
   /** Streams the trace that is currently in memory. */
-  now(): AsyncIterable<string> {
+  currentTrace(): AsyncIterable<string> {
     return serializeTraceAsync(traceHeaderOf(this.node, this.#startedAt, undefined), this.buffer);
   }
 

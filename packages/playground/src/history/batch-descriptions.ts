@@ -10,7 +10,7 @@ const MAX_BATCHES = 20_000;
  * Replaces batch numbers in event descriptions with the commands that the batches contain. Log protocols describe a batch only by its
  * number, which means nothing to the user.
  */
-export class Batches {
+export class BatchDescriptions {
   readonly #texts = new Map<string, string>();
 
   /**

@@ -21,4 +21,4 @@ export {
 export type {
   /** @deprecated Use `DisplayUpdates`. */
   DisplayUpdates as News,
-} from './trace-to-display.js';
+} from './trace-reader.js';

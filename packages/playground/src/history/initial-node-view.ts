@@ -1,4 +1,4 @@
-import type { NodeView } from './node-view.js';
+import type { NodeView } from './node-view-builder.js';
 
 /** The initial view of a node about which nothing is known yet. */
 export const UNSEEN: Omit<NodeView, 'node'> = {

@@ -8,7 +8,7 @@ export class LinkFaults {
 
   constructor(private readonly network: SimulatedNetwork) {}
 
-  do(act: LinkAct): void {
+  apply(act: LinkAct): void {
     const { from, to } = act;
     switch (act.do) {
       case 'cut':

@@ -1,14 +1,14 @@
 import type { World } from '@synod/core/simulation';
-import { Operator } from './membership-change-queue.js';
+import { MembershipChangeQueue } from './membership-change-queue.js';
 import { type Act, MAX_NODES, nodesOf } from './scenario.js';
-import type { TraceReader } from './trace-to-display.js';
+import type { TraceReader } from './trace-reader.js';
 
 /** A user action that changes the membership. */
 export type MemberAct = Extract<Act, { readonly do: 'add' | 'remove' | 'replace' }>;
 
 /** Simulates membership changes: adds machines to a running cluster, removes them and replaces them, as an operator would. */
 export class MembershipActions {
-  readonly #operator: Operator;
+  readonly #operator: MembershipChangeQueue;
   readonly #removed = new Set<string>();
 
   constructor(
@@ -16,7 +16,7 @@ export class MembershipActions {
     private readonly reader: TraceReader,
     private readonly initialNodes: readonly string[],
   ) {
-    this.#operator = new Operator(
+    this.#operator = new MembershipChangeQueue(
       world,
       () => reader.members,
       (change) => reader.setPendingChange(world.now(), change),
@@ -28,7 +28,7 @@ export class MembershipActions {
     return !this.initialNodes.includes(node) || (this.world.wiped.has(node) && this.reader.haveMembersChanged);
   }
 
-  do(act: MemberAct): void {
+  apply(act: MemberAct): void {
     if (act.do === 'add') return this.#add();
     const { node } = act;
     if (this.#removed.has(node)) return;

@@ -1,7 +1,7 @@
 import { type MemberChanges, RefusedError } from '@synod/core';
 import type { Host, World } from '@synod/core/simulation';
 import { Subscription } from 'rxjs';
-import type { ChangeView } from './membership-view.js';
+import type { ChangeView } from './membership-view-builder.js';
 
 /** A requested membership change. */
 export interface ChangeRequest {
@@ -25,7 +25,7 @@ const FIRST_REPORT_DELAY_MS = 400;
 const FINAL_ERROR_CODES = ['BAD_CHANGE', 'CHANGE_REFUSED', 'FIXED_MEMBERS'];
 
 /** A simulated operator: performs membership changes one at a time, and retries if the node that it asked dies. */
-export class Operator {
+export class MembershipChangeQueue {
   #queue: readonly ChangeRequest[] = [];
   #attempt = Subscription.EMPTY;
   #announced: ChangeRequest | undefined;

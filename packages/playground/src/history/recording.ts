@@ -1,11 +1,11 @@
 import type { WaitingView } from './held-messages.js';
-import type { MembersView } from './membership-view.js';
-import type { NodeView } from './node-view.js';
-import type { Offence, Update } from './scenario-runner.js';
-import type { FlightView } from './trace-to-display.js';
+import type { MembersView } from './membership-view-builder.js';
+import type { NodeView } from './node-view-builder.js';
+import type { RuleViolation, Update } from './scenario-runner.js';
+import type { FlightView } from './trace-reader.js';
 
 /** A recorded network frame (messages sent together from one node to another). `lost` gives when and why it was lost, if it was. */
-export interface Recorded extends FlightView {
+export interface RecordedFlight extends FlightView {
   readonly lost?: { readonly at: number; readonly why: string };
 }
 
@@ -13,7 +13,7 @@ export interface Recorded extends FlightView {
 export interface Moment {
   readonly nodes: readonly NodeView[];
   /** The network frames to draw: those in flight, and those lost so recently that they are still shown. */
-  readonly flights: readonly Recorded[];
+  readonly flights: readonly RecordedFlight[];
   /** The cluster's membership at this moment; undefined if it has never changed. */
   readonly members: MembersView | undefined;
   /** Held messages that the user may deliver, if messages are delivered by hand. */
@@ -51,11 +51,11 @@ export class Recording {
   readonly #nodes = new Map<string, TimedView<NodeView>[]>();
   /** The state changes of all nodes, in the order in which they were recorded. */
   readonly views: TimedView<NodeView>[] = [];
-  readonly #flights: Recorded[] = [];
+  readonly #flights: RecordedFlight[] = [];
   readonly #members: TimedView<MembersView>[] = [];
   readonly #waiting: TimedView<readonly WaitingView[]>[] = [];
   /** The steps in which nodes violated the protocol because the user removed a rule of Paxos, in chronological order. */
-  readonly offences: Offence[] = [];
+  readonly offences: RuleViolation[] = [];
   readonly lines: { readonly at: number; readonly text: string }[] = [];
   #end = 0;
   /** The longest time in ms for which any recorded network frame is drawn. It bounds how far back to search for the frames of a moment. */
@@ -116,19 +116,19 @@ export class Recording {
   }
 
   /** Returns the first time after `time` at which the node `from` sends a frame that starts with a message of this kind. */
-  departure(time: number, { from, kind }: Pick<FlightView, 'from' | 'kind'>): number | undefined {
+  nextDeparture(time: number, { from, kind }: Pick<FlightView, 'from' | 'kind'>): number | undefined {
     return this.#flights.find((flight) => flight.leaves > time && flight.from === from && flight.kind === kind)?.leaves;
   }
 
   /** Returns the next time after `time` at which a node changes, or a non-routine message leaves or arrives. */
-  after(time: number): number {
+  nextChangeAfter(time: number): number {
     let next = Number.POSITIVE_INFINITY;
     const consider = (at: number): void => {
       if (at > time && at < next) next = at;
     };
     for (const views of this.#nodes.values()) consider(views[countUntil(views, time, timeOf)]?.at ?? next);
     for (let i = this.#firstVisibleIndex(time); i < this.#flights.length; i++) {
-      const { isRoutine, leaves, arrives } = this.#flights[i] as Recorded;
+      const { isRoutine, leaves, arrives } = this.#flights[i] as RecordedFlight;
       if (leaves >= next) break;
       if (isRoutine) continue;
       consider(leaves);
@@ -141,10 +141,10 @@ export class Recording {
    * Returns the first time in (`time`, `until`] at which a burst of messages has fully arrived, or undefined. Periodic messages, such as
    * heartbeats, do not count. Playback pauses there to show the burst's effects.
    */
-  arrival(time: number, until: number): number | undefined {
+  nextArrival(time: number, until: number): number | undefined {
     const arrivals: number[] = [];
     for (let i = this.#firstVisibleIndex(time - PROCESSING_TIME_MS); i < this.#flights.length; i++) {
-      const { isRoutine, leaves, arrives, lost } = this.#flights[i] as Recorded;
+      const { isRoutine, leaves, arrives, lost } = this.#flights[i] as RecordedFlight;
       if (leaves > until + ARRIVAL_GROUP_MS) break;
       if (!isRoutine && lost === undefined) arrivals.push(arrives + PROCESSING_TIME_MS);
     }
@@ -154,14 +154,14 @@ export class Recording {
   }
 
   /** Returns the last time before `time` at which a node changed, or a non-routine message left or arrived; 0 if there is none. */
-  before(time: number): number {
+  lastChangeBefore(time: number): number {
     let last = 0;
     const consider = (at: number | undefined): void => {
       if (at !== undefined && at < time && at > last) last = at;
     };
     for (const views of this.#nodes.values()) consider(views.findLast(({ at }) => at < time)?.at);
     for (let i = countUntil(this.#flights, time, leavesAt) - 1; i >= 0; i--) {
-      const { isRoutine, leaves, arrives } = this.#flights[i] as Recorded;
+      const { isRoutine, leaves, arrives } = this.#flights[i] as RecordedFlight;
       if (leaves + this.#maxVisibleMs < last) break;
       if (isRoutine) continue;
       consider(leaves);
@@ -190,7 +190,7 @@ export class Recording {
     return countUntil(this.#flights, time - this.#maxVisibleMs - 1, leavesAt);
   }
 
-  #flightsAt(time: number): readonly Recorded[] {
+  #flightsAt(time: number): readonly RecordedFlight[] {
     return this.#flights.slice(this.#firstVisibleIndex(time), countUntil(this.#flights, time, leavesAt)).filter(({ arrives, lost }) => {
       return time < (lost === undefined ? arrives : lost.at + this.lostVisibleMs);
     });

@@ -18,7 +18,7 @@ import { MembershipActions } from './membership-actions.js';
 import { type Act, nodesOf, type Scenario } from './scenario.js';
 import { clusterOf } from './scenario-topology.js';
 import { ruleOf } from './selectable-quorums.js';
-import { type DisplayUpdates, TraceReader } from './trace-to-display.js';
+import { type DisplayUpdates, TraceReader } from './trace-reader.js';
 
 /** What has happened in a simulation since its previous update to the page: node states, messages, transcript lines and violations. */
 export interface Update extends DisplayUpdates {
@@ -29,7 +29,7 @@ export interface Update extends DisplayUpdates {
   /** Each version of the list of messages that wait for the user to deliver them, with its time. Set only if the user delivers messages. */
   readonly waiting?: readonly { readonly at: number; readonly view: readonly WaitingView[] }[];
   /** The steps in which nodes violated the Paxos specification. They occur only if the user has removed a rule of Paxos. */
-  readonly offences?: readonly Offence[];
+  readonly offences?: readonly RuleViolation[];
 }
 
 /** Network latency in ms. It is long compared to the nodes' work, as between distant sites, so that messages are visible in flight. */
@@ -39,7 +39,7 @@ const NETWORK_DELAY = between(18, 26);
 const SEGMENT_BYTES = 65_536;
 
 /** A step that a node took although Paxos forbids it, which is possible when the user has removed a rule. */
-export interface Offence {
+export interface RuleViolation {
   readonly at: number;
   /** The name of the Paxos invariant that the node's step violated. */
   readonly invariant: string;
@@ -52,14 +52,14 @@ export interface Offence {
 const FATAL_INVARIANT = 'Agreement';
 
 /** Runs one simulation: executes the real nodes in virtual time, and applies the user's actions. */
-export class Play {
+export class ScenarioRunner {
   readonly #world: World;
   readonly #links: LinkFaults;
   readonly #staged: Staged;
   readonly #reader: TraceReader;
   readonly #membershipActions: MembershipActions;
   readonly #held: HeldMessages | undefined;
-  #ruleViolations: Offence[] = [];
+  #ruleViolations: RuleViolation[] = [];
   #violation: string | undefined;
 
   constructor(
@@ -98,7 +98,7 @@ export class Play {
     this.#world.boot();
     for (const act of scene.acts) {
       this.#runTo(act.at);
-      this.#do(act);
+      this.#applyAction(act);
     }
   }
 
@@ -127,7 +127,7 @@ export class Play {
    * ended the run.
    */
   act(act: Act): void {
-    if (this.#violation === undefined) this.#do(act);
+    if (this.#violation === undefined) this.#applyAction(act);
   }
 
   /**
@@ -163,7 +163,7 @@ export class Play {
     }
   }
 
-  #do(act: Act): void {
+  #applyAction(act: Act): void {
     const world = this.#world;
     switch (act.do) {
       case 'propose':
@@ -180,11 +180,11 @@ export class Play {
       case 'add':
       case 'remove':
       case 'replace':
-        return this.#membershipActions.do(act);
+        return this.#membershipActions.apply(act);
       case 'deliver':
         return this.#held?.deliver(this.now, act);
       default:
-        return this.#links.do(act);
+        return this.#links.apply(act);
     }
   }
 

@@ -1,5 +1,5 @@
 import type { CellView } from '../history/cell-view.js';
-import type { NodeView } from '../history/node-view.js';
+import type { NodeView } from '../history/node-view-builder.js';
 import type { Recording } from '../history/recording.js';
 import type { Scenario } from '../history/scenario.js';
 import { repliesAt } from '../page/client-requests.js';
@@ -47,7 +47,7 @@ export const momentsOf = ({ from, captions }: Pick<Lesson, 'from' | 'captions'>,
   const moments: number[] = [];
   for (const { when, sent, replied } of captions) {
     const before = moments.at(-1) ?? from;
-    const sentAt = sent === undefined ? before : recording.departure(before, sent);
+    const sentAt = sent === undefined ? before : recording.nextDeparture(before, sent);
     const repliedAt = replied === undefined ? before : repliesAt(replied, recording).find((at) => at > before);
     if (sentAt === undefined || repliedAt === undefined) break;
     const at = recording.first(Math.max(sentAt, repliedAt), (nodes) =>

@@ -1,6 +1,6 @@
 import { countText } from '@synod/operator/browser';
 import { type ActorTotals, actorTotalsOf } from './actor-totals.js';
-import type { LiveView } from './live-view.js';
+import type { LiveView } from './live-view-builder.js';
 
 const LABELS: readonly (readonly [keyof ActorTotals, string])[] = [
   ['actors', 'actors'],

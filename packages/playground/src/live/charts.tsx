@@ -1,6 +1,6 @@
 import { bytesText, countText, type HistorySample, msText } from '@synod/operator/browser';
 import { type Dot, newestOf, segmentsOf } from './chart-points.js';
-import type { LiveView } from './live-view.js';
+import type { LiveView } from './live-view-builder.js';
 
 interface Measure {
   readonly title: string;

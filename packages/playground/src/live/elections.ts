@@ -1,4 +1,4 @@
-import type { LiveView } from './live-view.js';
+import type { LiveView } from './live-view-builder.js';
 
 /** An election that a node won. */
 export interface Election {

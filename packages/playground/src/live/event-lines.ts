@@ -1,7 +1,7 @@
 import { eventText } from '@synod/operator/browser';
 import type { Lines } from '../viewer/prepared-recording.js';
 import { electionsOf } from './elections.js';
-import type { LiveView } from './live-view.js';
+import type { LiveView } from './live-view-builder.js';
 
 /**
  * The node events that announce a new leader. The transcript shows one line per election instead of them, since the leader and all its

@@ -1,6 +1,6 @@
 import { countText, hasProblems } from '@synod/operator/browser';
 import { leadersText } from './leaders-text.js';
-import type { LiveView } from './live-view.js';
+import type { LiveView } from './live-view-builder.js';
 import { withSameAdvice } from './merge-findings.js';
 
 /** The health summary at the top of the page: whether the cluster is healthy and, if not, what to do. */

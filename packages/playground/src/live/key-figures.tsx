@@ -1,6 +1,6 @@
 import { countText, spanText } from '@synod/operator/browser';
 import { electionsOf } from './elections.js';
-import type { LiveView } from './live-view.js';
+import type { LiveView } from './live-view-builder.js';
 
 interface Props {
   readonly seen: LiveView;

@@ -2,7 +2,7 @@ import { hasProblems, spanText } from '@synod/operator/browser';
 import { useEffect, useMemo, useReducer, useRef, useState } from 'preact/hooks';
 import type { Roles } from '../history/circle-layout.js';
 import { useAddress } from '../page/use-url-fragment.js';
-import { Replay } from '../viewer/playback-controller.js';
+import { PlaybackController } from '../viewer/playback-controller.js';
 import { Viewer } from '../viewer/viewer.js';
 import { ActorsPanel } from './actors-panel.js';
 import { Curves } from './charts.js';
@@ -12,7 +12,7 @@ import { GroupChoice } from './group-selector.js';
 import { Unknown, Verdict } from './health-summary.js';
 import { Numbers } from './key-figures.js';
 import { LiveRecorder } from './live-recorder.js';
-import { Cluster } from './live-view.js';
+import { LiveViewBuilder } from './live-view-builder.js';
 import { NodeRows } from './node-details.js';
 import { linksIn } from './unreachable-links.js';
 
@@ -25,7 +25,11 @@ export const LiveApp = () => {
   const changed = (): void => count(undefined);
   const { cluster, watched, replay } = useMemo(() => {
     const liveRecorder = new LiveRecorder();
-    return { cluster: new Cluster(), watched: liveRecorder, replay: new Replay(liveRecorder, Number.POSITIVE_INFINITY) };
+    return {
+      cluster: new LiveViewBuilder(),
+      watched: liveRecorder,
+      replay: new PlaybackController(liveRecorder, Number.POSITIVE_INFINITY),
+    };
   }, []);
   // The selected group is kept in the URL fragment, so that it survives a failover to another node's page.
   const [address, go] = useAddress();

@@ -1,6 +1,6 @@
-import type { NodeView } from '../history/node-view.js';
+import type { NodeView } from '../history/node-view-builder.js';
 import { Recording } from '../history/recording.js';
-import type { LiveView } from './live-view.js';
+import type { LiveView } from './live-view-builder.js';
 import { viewsOf } from './node-views.js';
 
 /**

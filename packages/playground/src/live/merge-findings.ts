@@ -1,13 +1,13 @@
 import type { Finding } from '@synod/operator/browser';
 
 /** Diagnosed cluster problems that share one remedy, merged so that the dashboard shows the remedy only once. */
-export interface Advised extends Pick<Finding, 'weight' | 'advice'> {
+export interface MergedFinding extends Pick<Finding, 'weight' | 'advice'> {
   readonly texts: readonly string[];
 }
 
 /** Merges findings whose advice differs only in the node's name, because a phone screen is too small to repeat it for each node. */
-export const withSameAdvice = (findings: readonly Finding[]): readonly Advised[] => {
-  const merged = new Map<string, Advised>();
+export const withSameAdvice = (findings: readonly Finding[]): readonly MergedFinding[] => {
+  const merged = new Map<string, MergedFinding>();
   for (const { weight, text, advice, nodes } of findings) {
     const genericAdvice = advice.replace(`replace ${nodes.join(' ')}"`, 'replace NODE"');
     // Group findings by severity and advice. A finding without advice is keyed by its own text, so that it stays separate.

@@ -1,5 +1,5 @@
 import { bytesText, formatList, msText, type NodeView } from '@synod/operator/browser';
-import type { LiveView } from './live-view.js';
+import type { LiveView } from './live-view-builder.js';
 
 interface Props {
   readonly of: string;

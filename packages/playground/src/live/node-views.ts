@@ -1,10 +1,10 @@
 import type { GroupStatus } from '@synod/core';
 import { countText, isUp, msText, type NodeView as SeenNode } from '@synod/operator/browser';
 import { UNSEEN } from '../history/initial-node-view.js';
-import type { Fact, NodeView } from '../history/node-view.js';
+import type { NodeView, StatusLine } from '../history/node-view-builder.js';
 import { truncate } from '../page/truncate.js';
-import type { LiveView } from './live-view.js';
-import type { NodeRates } from './rates.js';
+import type { LiveView } from './live-view-builder.js';
+import type { NodeRates } from './rate-tracker.js';
 
 /** Returns the views of a live cluster's nodes for the diagram, with each node's role in the given group. */
 export const viewsOf = (seen: LiveView, group: string | undefined): readonly NodeView[] =>
@@ -43,7 +43,11 @@ const MAX_LINE_CHARACTERS = 22;
 const diskText = ({ sync, late: lagMs }: NodeRates): string =>
   lagMs !== undefined ? `busy, ${msText(lagMs)} lag` : sync === undefined ? 'disk idle' : `disk ${msText(sync)}`;
 
-const factsOf = (node: SeenNode, group: string | undefined, { view, findings, paces: rates, problems }: LiveView): readonly Fact[] => {
+const factsOf = (
+  node: SeenNode,
+  group: string | undefined,
+  { view, findings, paces: rates, problems }: LiveView,
+): readonly StatusLine[] => {
   const { name } = node;
   const groupView = view.groups.find((each) => each.name === group);
   const { chosen, applied } = groupView?.told.get(name) ?? {};
@@ -52,7 +56,7 @@ const factsOf = (node: SeenNode, group: string | undefined, { view, findings, pa
   const problem = problems.get(name);
   const isSilent = problem !== undefined || !isUp(node) || node.hangs === true;
   const ownFindings = findings.filter(({ nodes, short, code }) => nodes.includes(name) && short !== '' && code !== 'AWAY');
-  const lines: (Fact | false | undefined)[] = [
+  const lines: (StatusLine | false | undefined)[] = [
     problem !== undefined && { text: truncate(problem.replace(/^.*: /, ''), MAX_LINE_CHARACTERS) },
     chosen !== undefined && { text: `chosen ${countText(chosen)}` },
     applied !== undefined && { text: `executed ${countText(applied)}` },

@@ -5,7 +5,7 @@ import type { StatusMessage } from './feed-messages.js';
  * Computes each node's replication lag. Nodes report at different times, and many entries are chosen in between, so each node is compared
  * only with reports that arrived before it was asked.
  */
-export class Progress {
+export class ReplicationLag {
   /** The last two reports of each node. */
   readonly #reports = new Map<string, readonly StatusMessage[]>();
 

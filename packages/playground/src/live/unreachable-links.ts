@@ -1,6 +1,6 @@
 import { isUp } from '@synod/operator/browser';
 import { type LinkState, linkKey } from '../page/link-state.js';
-import type { LiveView } from './live-view.js';
+import type { LiveView } from './live-view-builder.js';
 
 const SILENT: LinkState = { isCut: true, isSilent: true, slower: 0, losses: 0 };
 

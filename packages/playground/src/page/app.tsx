@@ -9,7 +9,7 @@ import { ControlRun } from './all-rules-comparison.js';
 import { linkTo } from './bookmark.js';
 import { ChallengeCaption } from './challenge-caption.js';
 import { Picture } from './diagram.js';
-import { FreeCaption, type Left } from './free-play-caption.js';
+import { type AbandonedLesson, FreeCaption } from './free-play-caption.js';
 import { Header } from './header.js';
 import { Waiting } from './held-message-list.js';
 import { initialStateOf, linkToLesson } from './initial-state.js';
@@ -53,7 +53,7 @@ interface Props {
 export const App = ({ opener }: Props) => {
   const initial = useMemo(() => initialStateOf(location.hash.slice(1)), []);
   const [lesson, setLesson] = useState(initial.lesson);
-  const [left, setLeft] = useState<Left>();
+  const [left, setLeft] = useState<AbandonedLesson>();
   const [guess, setGuess] = useState<Guess>();
   const [selected, select] = useState<string>();
   const [showsAll, showAll] = useState(false);

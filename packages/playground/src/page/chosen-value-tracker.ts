@@ -1,5 +1,5 @@
 import type { CellView } from '../history/cell-view.js';
-import type { NodeView } from '../history/node-view.js';
+import type { NodeView } from '../history/node-view-builder.js';
 import type { Recording } from '../history/recording.js';
 import type { QuorumAt } from './scenario-quorums.js';
 
@@ -20,7 +20,7 @@ const textIn = ({ chosen, vote }: CellView): string | undefined => chosen ?? vot
 /**
  * Tracks which values were chosen and when. A value is chosen once a quorum has durable votes for it, even if these votes are lost later.
  */
-export class Chosen {
+export class ChosenValueTracker {
   readonly #choices = new Map<string, readonly Choice[]>();
   readonly #nodes = new Map<string, NodeView>();
   #processed = 0;

@@ -1,7 +1,7 @@
 import type { Client } from './client-requests.js';
 import { CARD } from './geometry.js';
 import { truncate } from './truncate.js';
-import { painted, type Values } from './value-colors.js';
+import { painted, type ValueColors } from './value-colors.js';
 
 const HEIGHT = 24;
 const MAX_BUBBLE_CHARACTERS = 20;
@@ -12,7 +12,7 @@ export const ClientFigure = ({
   values,
 }: {
   readonly client: Client;
-  readonly values: Values | undefined;
+  readonly values: ValueColors | undefined;
 }) => {
   const words = wants === undefined ? hears : `“${wants}, please”`;
   return (

@@ -15,7 +15,7 @@ import { Messages } from './messages.js';
 import { NodeCard } from './node-card.js';
 import { Popover } from './popover.js';
 import { useMedia } from './use-media.js';
-import type { Values } from './value-colors.js';
+import type { ValueColors } from './value-colors.js';
 
 interface Props {
   readonly moment: Moment;
@@ -30,7 +30,7 @@ interface Props {
   readonly links: ReadonlyMap<string, LinkState>;
   readonly isChosen?: IsChosen;
   /** The colors of values. Without them everything has one color. */
-  readonly values?: Values;
+  readonly values?: ValueColors;
   /** The latest request or reply of each node's client. */
   readonly clients?: ReadonlyMap<string, Client> | undefined;
   readonly majorities?: readonly Majority[] | undefined;

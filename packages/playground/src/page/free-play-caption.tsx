@@ -3,7 +3,7 @@ import type { Lesson } from '../lessons/index.js';
 import { describeLastAct } from './describe-acts.js';
 
 /** The lesson that the user left in order to experiment, and the time at which that happened. */
-export interface Left {
+export interface AbandonedLesson {
   readonly lesson: Lesson;
   readonly time: number;
 }
@@ -12,7 +12,7 @@ interface Props {
   /** The user's actions up to the current time. */
   readonly done: readonly Act[];
   readonly notice: string | undefined;
-  readonly left: Left | undefined;
+  readonly left: AbandonedLesson | undefined;
   readonly goBack: () => void;
 }
 

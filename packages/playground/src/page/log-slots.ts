@@ -1,4 +1,4 @@
-import type { NodeView } from '../history/node-view.js';
+import type { NodeView } from '../history/node-view-builder.js';
 
 /** Number of columns in the log table. More would not fit a phone. */
 const VISIBLE_SLOTS = 5;

@@ -1,14 +1,14 @@
 import type { CellView } from '../history/cell-view.js';
-import type { NodeView } from '../history/node-view.js';
+import type { NodeView } from '../history/node-view-builder.js';
 import { ballotLabel, signOf } from './cell-row.js';
 import type { IsChosen } from './chosen-value-tracker.js';
 import { visibleSlots } from './log-slots.js';
-import { painted, type Values } from './value-colors.js';
+import { painted, type ValueColors } from './value-colors.js';
 
 interface Props {
   readonly nodes: readonly NodeView[];
   readonly isChosen: IsChosen;
-  readonly values: Values;
+  readonly values: ValueColors;
 }
 
 /** The end of the replicated log, with a row per node and a column per slot. Renders nothing if the protocol has no log. */

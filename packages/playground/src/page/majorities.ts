@@ -1,5 +1,5 @@
 import { isHigher } from '../history/formatted-ballots.js';
-import type { NodeView } from '../history/node-view.js';
+import type { NodeView } from '../history/node-view-builder.js';
 import type { Choice } from './chosen-value-tracker.js';
 
 /** A set of nodes whose votes chose a value, or that promised a ballot. It is drawn as one outline. */

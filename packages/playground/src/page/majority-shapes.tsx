@@ -1,12 +1,12 @@
 import type { Point } from './geometry.js';
 import { hullAround } from './hull.js';
 import type { Majority } from './majorities.js';
-import { painted, type Values } from './value-colors.js';
+import { painted, type ValueColors } from './value-colors.js';
 
 interface Props {
   readonly majorities: readonly Majority[];
   readonly place: (node: string) => Point;
-  readonly values: Values | undefined;
+  readonly values: ValueColors | undefined;
 }
 
 /** Margin between the cards and the innermost outline. Each further outline adds twice as much. */

@@ -1,5 +1,5 @@
 import type { WaitingView } from '../history/held-messages.js';
-import type { Recorded } from '../history/recording.js';
+import type { RecordedFlight } from '../history/recording.js';
 import { labelOf, paxosKindOf } from '../history/text-patterns.js';
 import { type Point, pointOnPath } from './geometry.js';
 import type { LabeledItem } from './label-layout.js';
@@ -16,7 +16,7 @@ const MAX_LABEL_CHARACTERS = 32;
 const nameOf = (description: string): string => truncate(labelOf(description), MAX_LABEL_CHARACTERS);
 
 /** Returns the fraction of its path that a message has traveled, or had traveled when it was lost. */
-const progressOf = ({ leaves, arrives, lost }: Recorded, time: number): number => {
+const progressOf = ({ leaves, arrives, lost }: RecordedFlight, time: number): number => {
   const fraction = (Math.min(time, lost?.at ?? time) - leaves) / Math.max(arrives - leaves, 0.001);
   return Math.min(1, Math.max(lost !== undefined && time >= lost.at ? MIN_LOST_FRACTION : 0, fraction));
 };
@@ -24,7 +24,7 @@ const progressOf = ({ leaves, arrives, lost }: Recorded, time: number): number =
 /**
  * Returns a message's fixed position in reduced-motion mode: the middle of its path, or evenly spaced among other messages on that path.
  */
-const stillPosition = (flight: Recorded, flights: readonly Recorded[]): number => {
+const stillPosition = (flight: RecordedFlight, flights: readonly RecordedFlight[]): number => {
   const onPath = flights.filter(({ from, to }) => from === flight.from && to === flight.to);
   return (onPath.indexOf(flight) + 1) / (onPath.length + 1);
 };
@@ -64,7 +64,7 @@ export interface Mark extends LabeledItem {
 }
 
 interface Marking {
-  readonly flights: readonly Recorded[];
+  readonly flights: readonly RecordedFlight[];
   readonly waiting: readonly WaitingView[];
   readonly time: number;
   /** True to draw messages at fixed positions instead of animating them (reduced-motion mode). */
@@ -74,13 +74,13 @@ interface Marking {
 
 /** Returns the marker of each message, positioned for the given time. */
 export const marksAt = ({ flights, waiting, time, isStill: isReducedMotion, place }: Marking): readonly Mark[] => {
-  const flightsByPath = new Map<string, Recorded[]>();
+  const flightsByPath = new Map<string, RecordedFlight[]>();
   for (const flight of flights) {
     const pathKey = `${flight.from} ${flight.to}`;
     flightsByPath.set(pathKey, [...(flightsByPath.get(pathKey) ?? []), flight]);
   }
   const flying = [...flightsByPath.values()].flatMap((onPath) => {
-    const { from, to } = onPath[0] as Recorded;
+    const { from, to } = onPath[0] as RecordedFlight;
     const on = (fraction: number): Point => pointOnPath(place(from), place(to), fraction);
     const [begin, end] = [on(0), on(1)];
     const fractions = onPath.map(
@@ -102,9 +102,9 @@ const angleOf = (from: Point, to: Point): number => Math.round((Math.atan2(to.y 
 const ROUTINE = { text: '', form: 'tells' } as const;
 
 /** Caches the marker label and shape of each network frame in flight, so that they are not recomputed at every repaint. */
-const kinds = new WeakMap<Recorded, Pick<Mark, 'text' | 'form'>>();
+const kinds = new WeakMap<RecordedFlight, Pick<Mark, 'text' | 'form'>>();
 
-const kindOf = (flight: Recorded): Pick<Mark, 'text' | 'form'> => {
+const kindOf = (flight: RecordedFlight): Pick<Mark, 'text' | 'form'> => {
   const description = flight.messages[0] as string;
   const kind =
     kinds.get(flight) ??
@@ -113,7 +113,7 @@ const kindOf = (flight: Recorded): Pick<Mark, 'text' | 'form'> => {
   return kind;
 };
 
-const markOf = (flight: Recorded, at: Point, angle: number, time: number): Mark => {
+const markOf = (flight: RecordedFlight, at: Point, angle: number, time: number): Mark => {
   const { id, lost, isRoutine, messages } = flight;
   const isLost = lost !== undefined && time >= lost.at;
   return {

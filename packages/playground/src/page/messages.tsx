@@ -3,7 +3,7 @@ import type { Point, Size } from './geometry.js';
 import { type Label, type LabeledItem, labelsFor } from './label-layout.js';
 import type { Form, Mark } from './message-markers.js';
 import { onEnter } from './on-enter.js';
-import { painted, type Values } from './value-colors.js';
+import { painted, type ValueColors } from './value-colors.js';
 
 interface Props {
   readonly marks: readonly Mark[];
@@ -11,7 +11,7 @@ interface Props {
   readonly size: Size;
   /** The labels on links, which message labels must not overlap. */
   readonly words: readonly LabeledItem[];
-  readonly values: Values | undefined;
+  readonly values: ValueColors | undefined;
   /** Called when the user clicks a message that the simulation is holding back, to deliver it to its receiver. */
   readonly deliver: ((message: WaitingView) => void) | undefined;
 }

@@ -1,4 +1,4 @@
-import type { NodeView } from '../history/node-view.js';
+import type { NodeView } from '../history/node-view-builder.js';
 import { type LinkState, linkKey } from './link-state.js';
 import type { ShownQuorum } from './scenario-quorums.js';
 

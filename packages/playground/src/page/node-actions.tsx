@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import type { NodeView } from '../history/node-view.js';
+import type { NodeView } from '../history/node-view-builder.js';
 import { MemberActions } from './member-actions.js';
 import type { UntimedAct } from './untimed-action.js';
 

@@ -1,4 +1,4 @@
-import type { NodeView } from '../history/node-view.js';
+import type { NodeView } from '../history/node-view-builder.js';
 import { HOUSEKEEPING_ENTRIES } from '../history/text-patterns.js';
 import { Card } from './card.js';
 import { ballotLabel, CellRow, ROW } from './cell-row.js';
@@ -7,7 +7,7 @@ import { ClientFigure } from './client-figure.js';
 import type { Client } from './client-requests.js';
 import type { Point } from './geometry.js';
 import { Facts } from './node-status.js';
-import type { Values } from './value-colors.js';
+import type { ValueColors } from './value-colors.js';
 
 /** Number of rows (slots or keys) that fit on a node's card; the newest are shown. One fewer fits if a client is shown below them. */
 const ROWS = 4;
@@ -19,7 +19,7 @@ interface Props {
   readonly place: Point;
   /** Returns true for the slots or keys in which the node holds the chosen value. Their rows are drawn with a frame. */
   readonly isChosen: IsChosen;
-  readonly values: Values | undefined;
+  readonly values: ValueColors | undefined;
   /** The latest request that a client sent to this node, or the latest reply. It is drawn as a speech bubble on the card. */
   readonly client: Client | undefined;
   /** The slots or keys for which two different values are chosen, in violation of agreement. */

@@ -163,7 +163,7 @@ export class Player {
    */
   #skipIdle(next: number): number {
     if (this.#playStartedAt === undefined) return next;
-    const event = Math.min(this.recording.after(this.time), this.recording.end);
+    const event = Math.min(this.recording.nextChangeAfter(this.time), this.recording.end);
     if (event - this.time < (IDLE_SKIP.longest * this.speed) / 1000) return next;
     const soon = event - (IDLE_SKIP.rest * this.speed) / 1000;
     this.#skippedSoFarMs += soon - this.time;
@@ -176,7 +176,7 @@ export class Player {
    */
   #pauseAtArrival(next: number): number {
     if (this.#playStartedAt === undefined || this.speed > ARRIVAL_PAUSE.upTo) return next;
-    const arrival = this.recording.arrival(this.time, Math.min(next, this.recording.end));
+    const arrival = this.recording.nextArrival(this.time, Math.min(next, this.recording.end));
     if (arrival !== undefined) this.#pauseRemainingMs = ARRIVAL_PAUSE.for;
     return arrival ?? next;
   }
@@ -190,8 +190,8 @@ export class Player {
     if (this.#stillImageAgeMs < STILL_IMAGE_MS) return undefined;
     this.#stillImageAgeMs = 0;
     const near = Math.min(this.time + (MERGE_WINDOW_MS * this.speed) / 1000, this.recording.end);
-    let next = this.recording.after(this.time);
-    for (let later = next; later <= near; later = this.recording.after(later)) next = later;
+    let next = this.recording.nextChangeAfter(this.time);
+    for (let later = next; later <= near; later = this.recording.nextChangeAfter(later)) next = later;
     return next;
   }
 
@@ -200,7 +200,7 @@ export class Player {
     this.isPlaying = false;
     if (this.time >= this.stopsAt) return;
     const from = this.#stepStartedAt ?? this.time;
-    const next = this.recording.after(this.time);
+    const next = this.recording.nextChangeAfter(this.time);
     const isKnown = next <= this.recording.end;
     // If the next event is not simulated yet, move only to the end of what has been simulated, but never backward.
     this.#moveTo(isKnown ? next : Math.max(this.time, this.recording.end));
@@ -212,7 +212,7 @@ export class Player {
   /** Moves playback back to the previous event, ignoring periodic messages such as heartbeats. */
   back(): void {
     this.isPlaying = false;
-    if (this.time > this.startsAt) this.#moveTo(Math.max(this.startsAt, this.recording.before(this.time)));
+    if (this.time > this.startsAt) this.#moveTo(Math.max(this.startsAt, this.recording.lastChangeBefore(this.time)));
   }
 
   seek(time: number): void {
@@ -228,7 +228,8 @@ export class Player {
   }
 
   #requestLookahead(): void {
-    const isIdle = (this.#isStepPending || this.#playStartedAt !== undefined) && this.recording.after(this.time) > this.recording.end;
+    const isIdle =
+      (this.#isStepPending || this.#playStartedAt !== undefined) && this.recording.nextChangeAfter(this.time) > this.recording.end;
     const wanted = this.time + Math.max(isIdle ? IDLE_LOOKAHEAD_MS : LOOKAHEAD_MS, this.speed / 4);
     if (
       this.recording.violation !== undefined ||

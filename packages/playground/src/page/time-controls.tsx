@@ -2,7 +2,7 @@ import type { ComponentChildren } from 'preact';
 import { useRef } from 'preact/hooks';
 
 /** A playback source: a running simulation or a recording. */
-interface Plays {
+interface PlaybackSource {
   readonly time: number;
   isPlaying: boolean;
   back(): void;
@@ -11,7 +11,7 @@ interface Plays {
 }
 
 interface Props {
-  readonly of: Plays;
+  readonly of: PlaybackSource;
   /** The earliest playback position in ms. The user cannot step back before it. */
   readonly startsAt: number;
   readonly isOver: boolean;

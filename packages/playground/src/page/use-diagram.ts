@@ -3,13 +3,13 @@ import { eraIn } from '../history/formatted-ballots.js';
 import type { Recording } from '../history/recording.js';
 import type { Scenario } from '../history/scenario.js';
 import { clusterOf } from '../history/scenario-topology.js';
-import { Chosen } from './chosen-value-tracker.js';
+import { ChosenValueTracker } from './chosen-value-tracker.js';
 import { clientEventsUntil, clientsAt, clientsIn } from './client-requests.js';
 import { linksAt } from './link-state.js';
 import { majoritiesIn } from './majorities.js';
 import { PROTOCOLS } from './protocols.js';
 import { quorumIn } from './scenario-quorums.js';
-import { Values } from './value-colors.js';
+import { ValueColors } from './value-colors.js';
 
 /** The single-decree protocol, for which the quorum that chose the value is always outlined. */
 const SINGLE_DECREE_PROTOCOL = 'synod';
@@ -35,7 +35,7 @@ export const useDiagram = (scenario: Scenario, recording: Recording, time: numbe
   const nodes = useMemo(() => (moment.nodes.length > 0 ? moment.nodes.map(({ node }) => node) : cluster.nodes), [moment.nodes, cluster]);
   const pastActCount = scenario.acts.filter(({ at }) => at <= time).length;
   const links = useMemo(() => linksAt(scenario, time), [scenario, pastActCount]);
-  const values = useMemo(() => new Values(scenario.acts), [scenario]);
+  const values = useMemo(() => new ValueColors(scenario.acts), [scenario]);
 
   const protocol = PROTOCOLS.find(({ name }) => name === scenario.protocol);
   const members = moment.members?.eras ?? [cluster.playing('acceptor')];
@@ -44,7 +44,7 @@ export const useDiagram = (scenario: Scenario, recording: Recording, time: numbe
     [scenario, members.length, protocol],
   );
   const quorumAt = useCallback((ballot: string) => quorums[eraIn(ballot)], [quorums]);
-  const chosen = useMemo(() => new Chosen(recording, quorumAt), [recording, quorumAt]);
+  const chosen = useMemo(() => new ChosenValueTracker(recording, quorumAt), [recording, quorumAt]);
   const isChosen = chosen.at(time);
   const newest = chosen.newest(time);
   const majorities = useMemo(

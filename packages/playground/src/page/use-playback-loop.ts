@@ -1,7 +1,7 @@
 import { useEffect, useRef } from 'preact/hooks';
 
 /** A playback source: a running simulation or a recording. */
-export interface Plays {
+export interface PlaybackSource {
   isPlaying: boolean;
   /** True in reduced-motion mode: playback jumps from event to event. */
   isReducedMotion: boolean;
@@ -18,7 +18,7 @@ const MAX_FRAME_MS = 100;
  * A hook that advances playback in each animation frame and handles the keyboard: space calls `toggle`, and the arrow keys step. It
  * respects `prefers-reduced-motion`. `changed` re-renders the component.
  */
-export const usePlaying = (playback: Plays, toggle: () => void, changed: () => void): void => {
+export const usePlaying = (playback: PlaybackSource, toggle: () => void, changed: () => void): void => {
   useEffect(() => {
     let last = performance.now();
     let frame = 0;

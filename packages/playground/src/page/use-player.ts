@@ -6,13 +6,13 @@ import { startWorker } from './start-worker.js';
 import type { Request } from './worker.js';
 
 /** A player, and a function that terminates its worker. */
-interface Played {
+interface PlayerHandle {
   readonly player: Player;
   readonly end: () => void;
 }
 
 /** Creates a player. The nodes of each protocol run in a separate worker. */
-const playerOf = ({ scene, time }: Bookmark, changed: () => void): Played => {
+const playerOf = ({ scene, time }: Bookmark, changed: () => void): PlayerHandle => {
   let [protocol, worker]: [string | undefined, Promise<Worker> | undefined] = [undefined, undefined];
   const spawnWorker = async (name: string): Promise<Worker> => {
     const nodes = await startWorker(scriptOf(name));
@@ -41,7 +41,7 @@ const playerOf = ({ scene, time }: Bookmark, changed: () => void): Played => {
 export const usePlayer = (bookmark: Bookmark): { readonly player: Player; readonly changed: () => void } => {
   const [, rerender] = useReducer((before: number, _: undefined) => before + 1, 0);
   const changed = (): void => rerender(undefined);
-  const handle = useRef<Played>();
+  const handle = useRef<PlayerHandle>();
   handle.current ??= playerOf(bookmark, changed);
   const { player, end } = handle.current;
   useEffect(() => end, [end]);

@@ -8,7 +8,7 @@ const MAX_CACHED_COLOURS = 1000;
 /**
  * Assigns a color to each proposed value, in order of proposal. The diagram draws slots, votes and messages in the color of their value.
  */
-export class Values {
+export class ValueColors {
   readonly #texts: readonly string[];
   /** Cache of colors by message description, since they are looked up in every animation frame. */
   readonly #colours = new Map<string, string | undefined>();

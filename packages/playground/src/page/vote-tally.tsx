@@ -1,12 +1,12 @@
 import type { CellView } from '../history/cell-view.js';
-import type { NodeView } from '../history/node-view.js';
-import { painted, type Values } from './value-colors.js';
+import type { NodeView } from '../history/node-view-builder.js';
+import { painted, type ValueColors } from './value-colors.js';
 
 interface Props {
   readonly nodes: readonly NodeView[];
   /** The size of a fast quorum. */
   readonly needed: number;
-  readonly values: Values;
+  readonly values: ValueColors;
 }
 
 /**

@@ -1,6 +1,6 @@
 import { STAGES, stageOf } from '../history/protocol-adapters.js';
 import { type Act, type Scenario, scenarioOf } from '../history/scenario.js';
-import { Play, type Update } from '../history/scenario-runner.js';
+import { ScenarioRunner, type Update } from '../history/scenario-runner.js';
 import { CHALLENGE_START_MS } from '../rule-challenges/challenge-scenario.js';
 import { findCounterexample, type SearchResult } from '../rule-challenges/counterexample-search.js';
 
@@ -33,7 +33,7 @@ const worker = globalThis as unknown as {
   postMessage(answer: Answer): void;
 };
 
-let play: Play | undefined;
+let play: ScenarioRunner | undefined;
 
 // The nodes run in this worker, so that they never block the page.
 worker.onmessage = ({ data }) => {
@@ -43,7 +43,7 @@ worker.onmessage = ({ data }) => {
       const { without } = data;
       return worker.postMessage({ history, found: { without, way: findCounterexample(without, CHALLENGE_START_MS + 1) } });
     }
-    if (data.ask === 'begin') play = new Play(scenarioOf(data.scene, STAGES), stageOf(data.scene.protocol));
+    if (data.ask === 'begin') play = new ScenarioRunner(scenarioOf(data.scene, STAGES), stageOf(data.scene.protocol));
     if (play === undefined) return;
     if (data.ask === 'act') play.act(data.act);
     worker.postMessage({ history, update: play.run(data.ask === 'act' ? play.now : data.until) });

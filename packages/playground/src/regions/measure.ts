@@ -1,7 +1,7 @@
 import { between, type Delay, SeededRandom } from '@synod/core/simulation';
 import { nodesOf, roundTrip, type Situation } from './comparison-input.js';
 import { type Contender, contendersIn, longestRoundTrip } from './protocol-configurations.js';
-import { Cluster, type Cost, type Deployment, evenly, quantile } from './simulated-cluster.js';
+import { type Cost, type Deployment, evenly, quantile, RegionCluster } from './region-cluster.js';
 import { keysOf, writesIn } from './workload.js';
 
 /** The write latency in one region, in ms. */
@@ -54,7 +54,7 @@ const deploymentOf = (situation: Situation, { choice }: Contender): Deployment =
 const costOf = (nodes: readonly string[], { choice }: Contender): Cost => {
   const [first] = ('leaders' in choice && choice.leaders) || nodes;
   const caller = nodes.find((node) => node !== first) as string;
-  return new Cluster(evenly(nodes, choice.protocol === 'speculativePaxos'), choice).costAt(caller);
+  return new RegionCluster(evenly(nodes, choice.protocol === 'speculativePaxos'), choice).costAt(caller);
 };
 
 /**
@@ -65,7 +65,7 @@ export function* findingsIn(situation: Situation, contenders = contendersIn(situ
   const nodes = nodesOf(situation);
   const writes = writesIn(situation);
   for (const [contender, each] of contenders.entries()) {
-    const cluster = new Cluster(deploymentOf(situation, each), each.choice);
+    const cluster = new RegionCluster(deploymentOf(situation, each), each.choice);
     const latencies = cluster.runWrites(writes);
     const took = nodes.map((node) => {
       const all = latencies.get(node) ?? [];
@@ -75,7 +75,7 @@ export function* findingsIn(situation: Situation, contenders = contendersIn(situ
   }
   for (const [contender, each] of contenders.entries())
     for (const [lost, node] of nodes.entries()) {
-      const cluster = new Cluster(deploymentOf(situation, each), each.choice);
+      const cluster = new RegionCluster(deploymentOf(situation, each), each.choice);
       const longest = cluster.measureOutage(node, keysOf(situation, new SeededRandom(1)));
       yield { contender, lost, longest: nodes.map((other) => longest.get(other)) };
     }

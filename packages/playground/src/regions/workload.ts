@@ -1,6 +1,6 @@
 import { SeededRandom } from '@synod/core/simulation';
 import { nodesOf, type Situation } from './comparison-input.js';
-import type { Write } from './simulated-cluster.js';
+import type { Write } from './region-cluster.js';
 
 /** The mean number of writes per region in a workload, and the max duration of a workload in ms. */
 const [WRITES_PER_REGION, MAX_WORKLOAD_MS] = [100, 40_000];

@@ -1,4 +1,4 @@
-import type { NodeView } from '../history/node-view.js';
+import type { NodeView } from '../history/node-view-builder.js';
 import type { Choice } from '../page/chosen-value-tracker.js';
 
 /**

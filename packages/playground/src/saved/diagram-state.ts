@@ -1,22 +1,22 @@
 import type { CellView, Vote } from '../history/cell-view.js';
-import type { NodeView } from '../history/node-view.js';
+import type { NodeView } from '../history/node-view-builder.js';
 import type { LinkState } from '../page/link-state.js';
 import type { ViewChange } from './format.js';
 import type { ActiveFaults } from './recorded-faults.js';
-import type { Named } from './relevant-lines.js';
+import type { MentionedEntities } from './relevant-lines.js';
 
 /** Number of rows (slots or keys) that fit on a node's card in the diagram. */
 const ROWS = 4;
 
 /** A node's vote for a slot or key that the recording's invariant violation mentions. */
-export interface Cast {
+export interface CastVote {
   readonly at: number;
   readonly node: string;
   readonly cell: string;
   readonly vote: Vote;
 }
 
-export const votesIn = (views: readonly ViewChange[], { cells: named }: Named): readonly Cast[] =>
+export const votesIn = (views: readonly ViewChange[], { cells: named }: MentionedEntities): readonly CastVote[] =>
   views.flatMap(({ at, node, cells = [] }) =>
     cells.flatMap(({ at: cell, vote }) => (vote !== undefined && named.has(cell) ? [{ at, node, cell, vote }] : [])),
   );
@@ -25,7 +25,12 @@ export const votesIn = (views: readonly ViewChange[], { cells: named }: Named): 
  * Selects the rows of each node's card: first the slots or keys that the recording's invariant violation mentions, then the newest others.
  * If the node has lost its vote for a mentioned slot or key, that vote is still shown, marked as lost.
  */
-export const withNamed = (views: readonly NodeView[], time: number, { cells }: Named, votes: readonly Cast[]): readonly NodeView[] =>
+export const withNamed = (
+  views: readonly NodeView[],
+  time: number,
+  { cells }: MentionedEntities,
+  votes: readonly CastVote[],
+): readonly NodeView[] =>
   views.map((view) => {
     const mentioned = view.cells.filter(({ at }) => cells.has(at));
     const forgotten = [...cells].flatMap((at) => {

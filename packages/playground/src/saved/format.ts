@@ -1,6 +1,6 @@
 import type { CellView } from '../history/cell-view.js';
-import type { NodeView } from '../history/node-view.js';
-import type { DisplayUpdates, FlightView } from '../history/trace-to-display.js';
+import type { NodeView } from '../history/node-view-builder.js';
+import type { DisplayUpdates, FlightView } from '../history/trace-reader.js';
 
 /** The marker that identifies a recording file, in its `kind` field. */
 export const KIND = 'synod recording';

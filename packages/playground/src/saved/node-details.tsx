@@ -1,5 +1,5 @@
 import type { CellView } from '../history/cell-view.js';
-import type { NodeView } from '../history/node-view.js';
+import type { NodeView } from '../history/node-view-builder.js';
 
 /** Max number of slots or keys listed for a node. The newest are shown. */
 const MAX_LISTED_CELLS = 8;

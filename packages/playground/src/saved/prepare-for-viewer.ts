@@ -1,29 +1,29 @@
 import { topology } from '@synod/core';
 import { majoritiesIn, sharedBy } from '../page/majorities.js';
-import { COLOURS, Values } from '../page/value-colors.js';
-import type { Shown } from '../viewer/prepared-recording.js';
+import { COLOURS, ValueColors } from '../page/value-colors.js';
+import type { PreparedRecording } from '../viewer/prepared-recording.js';
 import { choicesIn } from './chosen-values.js';
 import { linksOf, votesIn, withNamed } from './diagram-state.js';
 import type { SavedRecording } from './format.js';
 import { recordingOf } from './parse-recording.js';
 import { faultsAt } from './recorded-faults.js';
-import { type Named, namedIn } from './relevant-lines.js';
+import { type MentionedEntities, namedIn } from './relevant-lines.js';
 import { allLinesOf, storyOf } from './violation-lines.js';
 
 /**
  * Assigns colors to the values of the slots or keys that the invariant violation mentions, or of all if it mentions none. Returns undefined
  * if there are more values than colors, as in a long log.
  */
-const valuesIn = ({ views }: SavedRecording, { cells: named }: Named): Values | undefined => {
+const valuesIn = ({ views }: SavedRecording, { cells: named }: MentionedEntities): ValueColors | undefined => {
   const texts = new Set<string>();
   for (const { cells = [] } of views)
     for (const { at, vote, chosen } of cells)
       if (named.size === 0 || named.has(at)) for (const text of [vote?.text, chosen]) if (text !== undefined) texts.add(text);
-  return texts.size > COLOURS ? undefined : new Values([...texts]);
+  return texts.size > COLOURS ? undefined : new ValueColors([...texts]);
 };
 
 const proofOf =
-  ({ cells }: Named): NonNullable<Shown['proofIn']> =>
+  ({ cells }: MentionedEntities): NonNullable<PreparedRecording['proofIn']> =>
   (nodes) => {
     const [cell, ...others] = cells;
     const members = nodes.filter(({ standing }) => standing !== 'asks');
@@ -35,7 +35,7 @@ const proofOf =
  * Prepares a saved recording for the viewer. The nodes and slots that its invariant violation mentions are highlighted, and the transcript
  * initially shows the lines about them.
  */
-export const shownOf = (saved: SavedRecording): Shown => {
+export const shownOf = (saved: SavedRecording): PreparedRecording => {
   const about = namedIn(saved.violation ?? '', saved.nodes);
   const votes = votesIn(saved.views, about);
   return {

@@ -1,7 +1,7 @@
 import type { Flight, ProtocolAdapter, Reading } from '@synod/core/simulation';
 import type { TracedEvent } from '@synod/core/tracing';
-import type { NodeView, Standing } from '../history/node-view.js';
-import { type DisplayUpdates, TraceReader } from '../history/trace-to-display.js';
+import type { MembershipStatus, NodeView } from '../history/node-view-builder.js';
+import { type DisplayUpdates, TraceReader } from '../history/trace-reader.js';
 import { type FaultEvent, KIND, type SavedFlight, type SavedRecording, VERSION } from './format.js';
 import { faultEventIn, unfinishedFaults } from './recorded-faults.js';
 import { namedIn } from './relevant-lines.js';
@@ -44,7 +44,7 @@ export class Recorder {
   constructor(
     private readonly metadata: Pick<SavedRecording, 'protocol' | 'nodes' | 'roles' | 'seed'>,
     /** The membership status of each node that is not an initial member: one that joins later, or only sends requests. */
-    standings: ReadonlyMap<string, Standing>,
+    standings: ReadonlyMap<string, MembershipStatus>,
     reading: Reading & Partial<Pick<ProtocolAdapter, 'idle'>>,
     private readonly maxItems = MAX_RETAINED_ITEMS,
   ) {

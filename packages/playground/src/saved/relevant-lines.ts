@@ -1,7 +1,7 @@
 import { LEADERSHIP_LINES, NODE_FAULT_LINE, SLOT_RANGES, VIOLATION_VERBS } from '../history/text-patterns.js';
 
 /** The entities that a violation message mentions. */
-export interface Named {
+export interface MentionedEntities {
   readonly nodes: ReadonlySet<string>;
   /** The log slots or keys that the invariant violation's message mentions. */
   readonly cells: ReadonlySet<string>;
@@ -33,7 +33,7 @@ export const slotsNamed = (text: string): readonly string[] =>
   });
 
 /** Extracts the nodes, slots or keys, client operations and ballots that the message of an invariant violation mentions. */
-export const namedIn = (text: string, nodes: readonly string[]): Named => ({
+export const namedIn = (text: string, nodes: readonly string[]): MentionedEntities => ({
   nodes: new Set(nodes.filter((node) => isNamed(node, text))),
   cells: new Set([...slotsNamed(text), ...[...text.matchAll(/"([^"\n]+)"/g)].map(([, key]) => key as string)]),
   operations: new Set(text.match(/\b[a-z]+-\d+:\d+\b/g)),
@@ -47,7 +47,7 @@ const isAboutLeadership = (line: string): boolean => LEADERSHIP_LINES.some((patt
 export const isClusterLevelLine = (line: string): boolean => isAboutLeadership(line) || slotsNamed(line).length === 0;
 
 /** True if a transcript line describes an action by a node that the invariant violation mentions, at a ballot that it also mentions. */
-const isAtBallot = ({ nodes, ballots }: Named, line: string): boolean => {
+const isAtBallot = ({ nodes, ballots }: MentionedEntities, line: string): boolean => {
   const [, subject = '', action = ''] = /^[\d.]+ +(\S+(?: \S (?:\S+, )*\S+)?) +(.*)/.exec(line) ?? [];
   return subject.split(/\W+/).some((node) => nodes.has(node)) && (action.match(BALLOTS) ?? []).some((ballot) => ballots.has(ballot));
 };
@@ -56,7 +56,7 @@ const isAtBallot = ({ nodes, ballots }: Named, line: string): boolean => {
  * True if a transcript line is relevant to the nodes, slots, operations or ballots that an invariant violation mentions. If the violation
  * mentions too few of these to filter by, every line is relevant.
  */
-export const isAbout = (named: Named, line: string): boolean => {
+export const isAbout = (named: MentionedEntities, line: string): boolean => {
   const { nodes, cells, operations, ballots } = named;
   if (cells.size + operations.size === 0 && (nodes.size === 0 || ballots.size === 0)) return true;
   if (cells.size === 0 && isAtBallot(named, line)) return true;

@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact';
 import { useMemo, useReducer } from 'preact/hooks';
-import { Replay } from '../viewer/playback-controller.js';
+import { PlaybackController } from '../viewer/playback-controller.js';
 import { Viewer } from '../viewer/viewer.js';
 import type { SavedRecording } from './format.js';
 import { ruleIn } from './invariant-explanations.js';
@@ -55,7 +55,7 @@ const Saved = ({ saved, children }: Props & { readonly saved: SavedRecording }) 
   const [, rerender] = useReducer((before: number, _: undefined) => before + 1, 0);
   const { shown, replay } = useMemo(() => {
     const prepared = shownOf(saved);
-    const player = new Replay(prepared);
+    const player = new PlaybackController(prepared);
     player.follow(prepared, prepared.story ?? prepared.lines);
     if (saved.violation !== undefined) player.nearEnd(LINES_BEFORE_VIOLATION);
     // Open a recording of real nodes (one with a wall-clock start time) at its end, since the nodes' state is unknown at its start.

@@ -1,7 +1,7 @@
 import { withCells } from '../history/cell-ordering.js';
 import type { CellView } from '../history/cell-view.js';
 import { UNSEEN } from '../history/initial-node-view.js';
-import type { NodeView } from '../history/node-view.js';
+import type { NodeView } from '../history/node-view-builder.js';
 import type { ViewChange } from './format.js';
 
 type TimedView = { readonly at: number; readonly view: NodeView };

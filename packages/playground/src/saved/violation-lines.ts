@@ -1,6 +1,6 @@
-import type { NodeView } from '../history/node-view.js';
+import type { NodeView } from '../history/node-view-builder.js';
 import type { SavedRecording } from './format.js';
-import { isAbout, isClusterLevelLine, type Named } from './relevant-lines.js';
+import { isAbout, isClusterLevelLine, type MentionedEntities } from './relevant-lines.js';
 import { viewsOf } from './view-deltas.js';
 
 type Lines = SavedRecording['lines'];
@@ -15,7 +15,7 @@ const VIOLATION_WINDOW_MS = 0.002;
  * Returns a transcript line for each vote that a node lost in a crash because it was not durable yet. Covers only the slots or keys that
  * the invariant violation mentions.
  */
-const lossesIn = ({ views }: SavedRecording, { cells: named }: Named): Lines => {
+const lossesIn = ({ views }: SavedRecording, { cells: named }: MentionedEntities): Lines => {
   const last = new Map<string, NodeView>();
   return viewsOf(views).flatMap(({ at, view }) => {
     const { node, state, cells } = view;
@@ -33,7 +33,7 @@ const lossesIn = ({ views }: SavedRecording, { cells: named }: Named): Lines => 
 };
 
 /** Returns all transcript lines of a recording. If there is a violation, adds the lost votes and a final line that names it. */
-export const allLinesOf = (saved: SavedRecording, named: Named): Lines => {
+export const allLinesOf = (saved: SavedRecording, named: MentionedEntities): Lines => {
   const { to, violation } = saved;
   if (violation === undefined) return saved.lines;
   const [invariant] = violation.split(':');
@@ -45,7 +45,7 @@ export const allLinesOf = (saved: SavedRecording, named: Named): Lines => {
  * Returns the transcript lines to show by default: those that explain the recording's invariant violation. For a recording of real nodes
  * without a violation, returns the lines about leadership and nodes.
  */
-export const storyOf = (saved: SavedRecording, named: Named): Lines =>
+export const storyOf = (saved: SavedRecording, named: MentionedEntities): Lines =>
   saved.begun !== undefined && saved.violation === undefined
     ? saved.lines.filter(({ text }) => isClusterLevelLine(text))
     : allLinesOf(saved, named).filter(({ at, text }) => at >= saved.to - VIOLATION_WINDOW_MS || isAbout(named, text));

@@ -5,7 +5,7 @@ import { isTextEvent } from './merge-traces.js';
 /** Min length in ms of a leaderless period that is reported. An election after a graceful step-down is shorter. */
 const MIN_LEADERLESS_MS = 100;
 
-interface Leaderless {
+interface LeaderlessPeriod {
   readonly from: number;
   readonly why: string;
   /** Descriptions of the election attempts made while the group had no leader, and of their outcomes. */
@@ -21,7 +21,7 @@ export const leaderlessIn = (events: readonly TracedEvent[], end: number, timeOf
   const reports: string[] = [];
   let leader: string | undefined;
   let newest: Ballot = { round: 0, node: '' };
-  let period: Leaderless | undefined;
+  let period: LeaderlessPeriod | undefined;
   const onLeaderLost = (at: number, why: string): void => {
     period ??= { from: at, why, tries: [] };
     leader = undefined;
@@ -37,7 +37,7 @@ export const leaderlessIn = (events: readonly TracedEvent[], end: number, timeOf
     if (period !== undefined) report(period, at, `${leader} became the leader with ballot ${formatBallot(ballot)}`);
     period = undefined;
   };
-  const report = ({ from, why, tries: campaigns, obstacle }: Leaderless, to: number, outcome: string): void => {
+  const report = ({ from, why, tries: campaigns, obstacle }: LeaderlessPeriod, to: number, outcome: string): void => {
     if (to - from < MIN_LEADERLESS_MS) return;
     const reasons = [why, ...(obstacle === undefined ? [] : [obstacle]), ...campaigns.slice(-MAX_LISTED_CAMPAIGNS), outcome];
     reports.push(`At ${timeOf(from)}, there was no leader for ${secondsOf(to - from)}. ${reasons.map(sentence).join(' ')}`);

@@ -1,5 +1,5 @@
-import type { Plays } from '../page/use-playback-loop.js';
-import type { Lines, Shown } from './prepared-recording.js';
+import type { PlaybackSource } from '../page/use-playback-loop.js';
+import type { Lines, PreparedRecording } from './prepared-recording.js';
 
 /** Playback speeds, in transcript lines per second. */
 export const REPLAY_SPEEDS = [0.5, 1, 2, 4, 10] as const;
@@ -12,11 +12,11 @@ const MIN_STEP_SPEED = 2;
  * periods, so a constant time scale would be unwatchable; instead each line takes equally long. The recording may still grow, and a
  * position at its end follows it.
  */
-export class Replay implements Plays {
+export class PlaybackController implements PlaybackSource {
   isPlaying = false;
   isReducedMotion = false;
   speed: number = REPLAY_SPEEDS[1];
-  #source: Pick<Shown, 'recording' | 'from'>;
+  #source: Pick<PreparedRecording, 'recording' | 'from'>;
   /** The playback position. `Infinity` follows the end of the recording. */
   #time: number;
   /** The time of the transcript line toward which playback is animating after the user stepped forward; undefined if no step is running. */
@@ -24,7 +24,7 @@ export class Replay implements Plays {
   /** The times at which stepping stops: the distinct times of the transcript lines, in order. */
   #stops: readonly number[] = [];
 
-  constructor(of: Pick<Shown, 'recording' | 'from'>, time = of.from) {
+  constructor(of: Pick<PreparedRecording, 'recording' | 'from'>, time = of.from) {
     this.#source = of;
     this.#time = time;
   }
@@ -55,7 +55,7 @@ export class Replay implements Plays {
    * Sets the recording to play, and the transcript lines at which playback steps. Call it again when the recording has grown or dropped its
    * oldest part.
    */
-  follow(of: Pick<Shown, 'recording' | 'from'>, lines: Lines): void {
+  follow(of: Pick<PreparedRecording, 'recording' | 'from'>, lines: Lines): void {
     this.#source = of;
     const { from, end } = this;
     this.#stops = [...new Set([from, ...lines.map(({ at }) => at), end])].filter((at) => at >= from && at <= end);

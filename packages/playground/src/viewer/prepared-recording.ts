@@ -1,14 +1,14 @@
 import type { Roles } from '../history/circle-layout.js';
-import type { NodeView } from '../history/node-view.js';
+import type { NodeView } from '../history/node-view-builder.js';
 import type { Recording } from '../history/recording.js';
 import type { LinkState } from '../page/link-state.js';
 import type { Majority } from '../page/majorities.js';
-import type { Values } from '../page/value-colors.js';
+import type { ValueColors } from '../page/value-colors.js';
 
 export type Lines = readonly { readonly at: number; readonly text: string }[];
 
 /** A recording prepared for the viewer, from any source: a simulation, the flight recorders of real nodes, or the live page. */
-export interface Shown {
+export interface PreparedRecording {
   readonly recording: Recording;
   /** The earliest time that the viewer can show, in ms on the recording's timeline. */
   readonly from: number;
@@ -30,7 +30,7 @@ export interface Shown {
    * and their intersection.
    */
   readonly proofIn?: (nodes: readonly NodeView[]) => { readonly majorities: readonly Majority[]; readonly shared: readonly string[] };
-  readonly values?: Values | undefined;
+  readonly values?: ValueColors | undefined;
   /** The nodes, and the slots or keys (`cells`), to highlight in the diagram, such as those that an invariant violation mentions. */
   readonly about?: { readonly nodes: ReadonlySet<string>; readonly cells: ReadonlySet<string> };
 }

@@ -1,8 +1,8 @@
 import { TimeControls } from '../page/time-controls.js';
-import { REPLAY_SPEEDS, type Replay } from './playback-controller.js';
+import { type PlaybackController, REPLAY_SPEEDS } from './playback-controller.js';
 
 interface Props {
-  readonly replay: Replay;
+  readonly replay: PlaybackController;
   /** The text to show for the playback position, such as a wall-clock time. If it is undefined, the position is shown in ms. */
   readonly clock: string | undefined;
   readonly changed: () => void;

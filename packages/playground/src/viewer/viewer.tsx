@@ -8,15 +8,15 @@ import { usePlaying } from '../page/use-playback-loop.js';
 import { knownIn } from './chosen-values.js';
 import { clockText } from './clock-text.js';
 import { Details } from './details.js';
-import type { Replay } from './playback-controller.js';
-import type { Shown } from './prepared-recording.js';
+import type { PlaybackController } from './playback-controller.js';
+import type { PreparedRecording } from './prepared-recording.js';
 import { ReplayControls } from './replay-controls.js';
 import { withTimes, withWords } from './transcript-lines.js';
 import './viewer.css';
 
 interface Props {
-  readonly shown: Shown;
-  readonly replay: Replay;
+  readonly shown: PreparedRecording;
+  readonly replay: PlaybackController;
   readonly changed: () => void;
   /** The summary of the recording or live cluster, shown at the top of the viewer. */
   readonly says: ComponentChildren;
@@ -26,7 +26,7 @@ interface Props {
   readonly children?: ComponentChildren;
 }
 
-const NO_PROOF: NonNullable<Shown['proofIn']> = () => ({ majorities: [], shared: [] });
+const NO_PROOF: NonNullable<PreparedRecording['proofIn']> = () => ({ majorities: [], shared: [] });
 
 /** The viewer for any recording: a diagram of the nodes and messages at one time, and the transcript. */
 export const Viewer = ({ shown, replay, changed, says: summary, detailsOf, children }: Props) => {

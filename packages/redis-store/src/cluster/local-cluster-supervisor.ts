@@ -15,7 +15,7 @@ const PROGRESS_INTERVAL_MS = 4_000;
 const log = (line: string): void => logLine(line);
 
 /** Runs all nodes of a deployment as child processes, and prints the events that the user needs to know about. */
-export class LocalStore {
+export class LocalClusterSupervisor {
   readonly #processes: readonly NodeProcess[];
   readonly #leaderTracker = new LeaderTracker((leader) => this.#onLeader(leader));
   readonly #mayNotVote = new Set<string>();

@@ -14,7 +14,7 @@ import { threeNodes } from './three-node-config.js';
 
 const IDS = ['a', 'b', 'c'];
 
-export interface TrialStoreOptions extends ConsensusSettings {
+export interface ThrowawayStoreOptions extends ConsensusSettings {
   readonly transport: TransportName;
   readonly storage: StorageName;
   /** The parent of the store's directory. Default: the system's temporary directory. */
@@ -22,7 +22,7 @@ export interface TrialStoreOptions extends ConsensusSettings {
 }
 
 /** A throwaway store for fault injection: three node processes on free ports, with their own directory. */
-export class TrialStore {
+export class ThrowawayStore {
   readonly #processes = new Map<string, NodeProcess>();
 
   private constructor(
@@ -34,9 +34,9 @@ export class TrialStore {
   ) {}
 
   static async create(
-    { protocol, reads, transport, storage, within = tmpdir() }: TrialStoreOptions,
+    { protocol, reads, transport, storage, within = tmpdir() }: ThrowawayStoreOptions,
     onLine: (line: string) => void,
-  ): Promise<TrialStore> {
+  ): Promise<ThrowawayStore> {
     const nats = transport === 'nats' ? await NatsServer.start() : undefined;
     const directory = mkdtempSync(join(within, 'synod-'));
     const ports = await freePorts(6);
@@ -45,7 +45,7 @@ export class TrialStore {
     const configFile = join(directory, 'config.json');
     const config = { cluster: 'trial', protocol, reads, transport, ...(nats && { servers: [nats.url] }), storage, data: 'data', nodes };
     writeFileSync(configFile, JSON.stringify(config, null, 2));
-    return new TrialStore(directory, redisAddresses, configFile, nats, onLine);
+    return new ThrowawayStore(directory, redisAddresses, configFile, nats, onLine);
   }
 
   async start(...ids: readonly string[]): Promise<void> {

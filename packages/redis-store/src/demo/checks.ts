@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { oneShotClient, parseInfo } from '../cluster/redis-info-client.js';
 import type { ListenAddress } from '../server/listen-address.js';
-import type { Journal } from './write-history.js';
+import type { WriteHistory } from './write-history.js';
 
 /** The result of checking one property of the store. */
 export interface CheckResult {
@@ -13,7 +13,7 @@ export interface CheckResult {
 const KEYS_PER_READ = 500;
 
 /** Checks that every acknowledged write is present, by reading through a node other than the one that received most of them. */
-export const checkNoLostWrites = async (journal: Journal, address: ListenAddress): Promise<CheckResult> => {
+export const checkNoLostWrites = async (journal: WriteHistory, address: ListenAddress): Promise<CheckResult> => {
   const redis = oneShotClient(address);
   await redis.connect();
   const missing: string[] = [];
@@ -32,7 +32,7 @@ export const checkNoLostWrites = async (journal: Journal, address: ListenAddress
  * Checks that no write was applied twice: the counter must include every acknowledged write, and may include the ones with an unknown
  * outcome.
  */
-export const checkNoDuplicateWrites = async (journal: Journal, address: ListenAddress): Promise<CheckResult> => {
+export const checkNoDuplicateWrites = async (journal: WriteHistory, address: ListenAddress): Promise<CheckResult> => {
   const redis = oneShotClient(address);
   await redis.connect();
   const count = Number(await redis.get('count'));

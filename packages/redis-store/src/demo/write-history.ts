@@ -1,5 +1,5 @@
 /** Records the outcome and timing of every write of the demo. */
-export class Journal {
+export class WriteHistory {
   readonly keys: string[] = [];
   readonly unknownKeys: string[] = [];
   refusals = 0;

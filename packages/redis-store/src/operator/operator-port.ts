@@ -45,7 +45,7 @@ export class OperatorPort {
   }
 
   /** Records that Redis clients are accepted. From then on, the node is not ready whenever `whyNotReady` returns a reason. */
-  opened(whyNotReady: () => string | undefined): void {
+  markReady(whyNotReady: () => string | undefined): void {
     this.#whyNotReady = whyNotReady;
   }
 
@@ -55,7 +55,7 @@ export class OperatorPort {
   }
 
   /** Reports the node as not ready, because it is about to stop. */
-  stopping(): void {
+  markStopping(): void {
     this.setNotReady('the node is about to stop');
   }
 }

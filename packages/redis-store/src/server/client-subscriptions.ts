@@ -1,7 +1,7 @@
 import type { Kind } from '../store/subscription-counts.js';
 
 /** The channels and patterns of one client. Only `PubSub` changes them. */
-export class Subscriptions {
+export class ClientSubscriptions {
   /** The channels whose subscription has been confirmed to the client. */
   readonly channels = new Set<string>();
   readonly patterns = new Set<string>();

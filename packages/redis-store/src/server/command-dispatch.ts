@@ -19,7 +19,7 @@ import type { Session } from './session.js';
 import type { StoreTask } from './store-task.js';
 import { ALLOWED_WHILE_SUBSCRIBED } from './subscription-commands.js';
 import { FollowUp, type LocalTask, type Task } from './task-queue.js';
-import type { QueuedCall } from './transaction.js';
+import type { QueuedCall } from './transaction-state.js';
 
 const NO_PASSWORD = new Failure('NOAUTH Authentication required.');
 const UPGRADE_REQUIRED = new Failure(

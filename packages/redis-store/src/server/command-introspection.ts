@@ -1,5 +1,5 @@
 import { acceptsArgumentCount, type CommandMetadata, keysAt, NO_KEYS } from '../store/command-definition.js';
-import { filterByGlob } from '../store/glob.js';
+import { filterByGlob } from '../store/glob-matcher.js';
 import { Failure, type Reply, Status, SYNTAX_ERROR } from '../store/reply.js';
 import { parseReadOptions } from '../store/streams/reading.js';
 import { parseArgumentSyntax } from './argument-docs.js';

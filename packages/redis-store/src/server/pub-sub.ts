@@ -1,4 +1,4 @@
-import { GlobMatcher } from '../store/glob.js';
+import { GlobMatcher } from '../store/glob-matcher.js';
 import type { Reply } from '../store/reply.js';
 import { KINDS, type Kind } from '../store/subscription-counts.js';
 import type { ClusterView } from './peers/cluster-view.js';

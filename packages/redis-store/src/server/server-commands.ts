@@ -1,5 +1,5 @@
 import { legacyText } from '@synod/core/text';
-import { GlobMatcher } from '../store/glob.js';
+import { GlobMatcher } from '../store/glob-matcher.js';
 import { Failure, OK, type Reply, Status } from '../store/reply.js';
 import { failureOfChange } from './error-replies.js';
 import { containerOf, type LocalCommand, type LocalHandler, localCommandsOf } from './local-command.js';

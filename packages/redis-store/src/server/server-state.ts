@@ -10,11 +10,11 @@ import type { Backend } from './backend-interface.js';
 import { listLocalClients } from './client-list.js';
 import { ClientMemoryLimit, clientBytesWithin } from './client-memory-limit.js';
 import { ClientStats, type LookupCounts } from './client-stats.js';
-import { LogTime } from './clock-skew.js';
+import { ClockSkew } from './clock-skew.js';
 import { FailoverAnnouncer } from './failover-announcer.js';
-import { LogFormat } from './format-version-tracker.js';
 import { infoText } from './info.js';
 import { LIMITS } from './limits.js';
+import { LogFormatTracker } from './log-format-tracker.js';
 import { ClusterView } from './peers/cluster-view.js';
 import { PubSub } from './pub-sub.js';
 import { type ConnectionHandle, DEFAULT_USER, Session } from './session.js';
@@ -30,7 +30,7 @@ const UNKNOWN_USER_DIGEST = digestOf('');
 export class ServerState {
   readonly sessions = new Set<Session>();
   readonly memoryLimit: ClientMemoryLimit;
-  readonly logTime: LogTime;
+  readonly logTime: ClockSkew;
   readonly availability: Availability;
   /** Exchanges subscriber counts, addresses and client lists with the other nodes' Redis servers; undefined if the store has no log. */
   readonly cluster: ClusterView | undefined;
@@ -47,14 +47,14 @@ export class ServerState {
   #hadReplica = false;
   #lastId = 0;
   readonly #passwords: ReadonlyMap<string, Buffer>;
-  readonly logFormat: LogFormat;
+  readonly logFormat: LogFormatTracker;
 
   constructor(
     readonly backend: Backend,
     readonly settings: ServerSettings,
   ) {
-    this.logFormat = new LogFormat(backend);
-    this.logTime = new LogTime(backend, () => this.supportsNewCommands);
+    this.logFormat = new LogFormatTracker(backend);
+    this.logTime = new ClockSkew(backend, () => this.supportsNewCommands);
     this.availability = new Availability(backend);
     this.cluster =
       backend.peers &&

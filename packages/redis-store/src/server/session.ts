@@ -1,7 +1,7 @@
 import type { EvictableClient } from './client-memory-limit.js';
-import { Subscriptions } from './client-subscriptions.js';
+import { ClientSubscriptions } from './client-subscriptions.js';
 import type { Protocol, ServerReply } from './resp-encoder.js';
-import { TransactionState } from './transaction.js';
+import { TransactionState } from './transaction-state.js';
 
 /** The user name of a client that has not given one. */
 export const DEFAULT_USER = 'default';
@@ -20,7 +20,7 @@ export interface ConnectionHandle extends EvictableClient {
 export class Session {
   readonly connectedAt = Date.now();
   readonly transaction = new TransactionState();
-  readonly subscriptions = new Subscriptions();
+  readonly subscriptions = new ClientSubscriptions();
   name = '';
   /** The client library, as set by CLIENT SETINFO. */
   library = { name: '', version: '' };

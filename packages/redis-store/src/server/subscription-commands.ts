@@ -1,4 +1,4 @@
-import { filterByGlob } from '../store/glob.js';
+import { filterByGlob } from '../store/glob-matcher.js';
 import { Failure, type Reply } from '../store/reply.js';
 import type { Kind } from '../store/subscription-counts.js';
 import { containerOf, type LocalCommand, type LocalHandler, localCommandsOf } from './local-command.js';

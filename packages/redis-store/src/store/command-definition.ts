@@ -3,7 +3,7 @@ import type { Databases } from './databases.js';
 import { WrongType } from './entry.js';
 import type { Keyspace } from './keyspace.js';
 import { type Reply, WRONG_TYPE } from './reply.js';
-import { TOO_MUCH_WORK, TooMuchWork } from './work-limit.js';
+import { TOO_MUCH_WORK, WorkLimitExceeded } from './work-limit.js';
 
 /**
  * How a command is executed:
@@ -76,7 +76,7 @@ export const perform = ({ run }: StoreCommand, args: readonly string[], keys: Ke
     return run(keys, args, databases);
   } catch (error) {
     if (error instanceof WrongType) return WRONG_TYPE;
-    if (error instanceof TooMuchWork) return TOO_MUCH_WORK;
+    if (error instanceof WorkLimitExceeded) return TOO_MUCH_WORK;
     throw error;
   }
 };

@@ -6,7 +6,7 @@ import { LocalListeners } from './local-listeners.js';
 import { allocationLimit, setAllocationLimit } from './memory/allocation-limit.js';
 import { type DataSize, MemoryLimits } from './memory/memory-limits.js';
 import type { OverdueKeyPolicy } from './overdue-key-error.js';
-import { Subscribers } from './replicated-subscriber-counts.js';
+import { ReplicatedSubscriberCounts } from './replicated-subscriber-counts.js';
 import { ScriptCache } from './script-cache.js';
 import { VersionGenerator, type WatchedKey } from './watches.js';
 
@@ -25,7 +25,7 @@ export class Databases {
   /** Messages that the current command has published, which are not delivered yet. */
   #published: (readonly [channel: string, message: string])[] = [];
 
-  readonly subscribers = new Subscribers();
+  readonly subscribers = new ReplicatedSubscriberCounts();
   readonly memoryLimits = new MemoryLimits();
   /** True if the current request runs as Redis runs it when memory is full. */
   isMemoryFull = false;
@@ -41,7 +41,7 @@ export class Databases {
    * with legacy behaviour (`behaviour-version.ts`) are not counted.
    */
   commandSteps = 0;
-  /** The undo log: functions that roll back the writes of the running script or transaction. Undefined outside `tentatively`. */
+  /** The undo log: functions that roll back the writes of the running script or transaction. Undefined outside `runWithUndo`. */
   #undo: (() => void)[] | undefined;
 
   /** The replicated clock (log time) in ms, as last set by a command or by `advance`. */
@@ -88,7 +88,7 @@ export class Databases {
    */
   get digest(): string {
     let [a, b] = [0, 0];
-    for (const [number, { lanes }] of this.used()) {
+    for (const [number, { digestHalves: lanes }] of this.used()) {
       // Mix the database number into each database's content hash, so that moving keys between databases changes the digest. Database 0 is
       // exempt: a store that uses no other has that database's hash as its digest.
       a = (a + (number === 0 ? lanes[0] : avalanche(lanes[0] ^ number))) | 0;
@@ -159,7 +159,7 @@ export class Databases {
    * Runs `work` so that it can be undone. `work` receives a function that rolls back all writes made since it started, including those in
    * nested calls of this method.
    */
-  tentatively<T>(work: (undo: () => void) => T): T {
+  runWithUndo<T>(work: (undo: () => void) => T): T {
     const outerUndo = this.#undo;
     const undo = outerUndo ?? [];
     const { length } = undo;

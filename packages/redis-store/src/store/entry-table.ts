@@ -39,7 +39,7 @@ class TrieEntry implements Entry {
  * The key-value table of one database, with the keys' expiry times. Most strings are packed into buffers outside V8's heap; long strings
  * and collections are in a hash trie.
  */
-export class Entries {
+export class EntryTable {
   readonly #stringArena = new StringArena();
   readonly #others = new Trie<TrieEntry>();
   readonly #deadlineHeap = new DeadlineHeap<TrieEntry>({

@@ -29,7 +29,7 @@ const fieldOf = (key: string, value: string): Field => {
 const indexOfField = (name: string, list: readonly Field[]): number => list.findIndex(({ key }) => key === name);
 
 /** The value of a Redis hash: a map from field names to strings. */
-export class Fields implements Collection {
+export class HashFields implements Collection {
   readonly type = 'hash';
   readonly staysEmpty = false;
   #list: Field[] | undefined = [];
@@ -118,8 +118,8 @@ export class Fields implements Collection {
       : ordered((...page) => trie.page(...page), from, count, options);
   }
 
-  successor(owner: object): Fields {
-    const fields = new Fields(owner);
+  successor(owner: object): HashFields {
+    const fields = new HashFields(owner);
     fields.#list = this.#list?.slice();
     fields.#trie = this.#trie && new Trie(this.#trie);
     fields.a = this.a;

@@ -1,7 +1,7 @@
 import { hasLegacyRules } from './behaviour-version.js';
 import type { Databases } from './databases.js';
 import type { Entry } from './entry.js';
-import { filterByGlob } from './glob.js';
+import { filterByGlob } from './glob-matcher.js';
 import { parseInteger } from './integers.js';
 import type { Keyspace } from './keyspace.js';
 import { DATABASE_COUNT, MAX_REPLY_BYTES } from './limits.js';

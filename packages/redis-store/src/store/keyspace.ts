@@ -1,7 +1,7 @@
 import type { Collection, CollectionClass } from './collections/collection.js';
 import { MAX_UNHASHED_BYTES } from './deferred-hashing.js';
 import { type Entry, holdsPlainString, type StringEntry, UndecodedEntry, WrongType } from './entry.js';
-import { Entries, type FrozenEntries } from './entry-table.js';
+import { EntryTable, type FrozenEntries } from './entry-table.js';
 import { avalanche, Fingerprint } from './fingerprint.js';
 import type { KeyspaceStats } from './keyspace-stats.js';
 import { MAX_EXPIRED_KEYS_PER_ADVANCE, MAX_PAGE_BYTES } from './limits.js';
@@ -37,7 +37,7 @@ const MAX_EXPIRY_COPY_BYTES = 16 << 10;
  * comparing replicas.
  */
 export class Keyspace {
-  #entries = new Entries();
+  #entries = new EntryTable();
   /**
    * Copy-on-write token: collections with this owner may be modified in place. It is replaced whenever collections may have become shared.
    */
@@ -94,7 +94,7 @@ export class Keyspace {
     return this.#entries.undecodedBytes;
   }
 
-  /** Total bytes of the values that the next read of `lanes` has to hash. */
+  /** Total bytes of the values that the next read of `digestHalves` has to hash. */
   get unhashedBytes(): number {
     let bytes = 0;
     for (const { length } of this.#unhashed) bytes += length;
@@ -114,7 +114,7 @@ export class Keyspace {
    * The two 32-bit halves of the hash of this database's contents, by which replicas are compared. Equal entries give an equal hash,
    * regardless of insertion order.
    */
-  get lanes(): readonly [number, number] {
+  get digestHalves(): readonly [number, number] {
     for (const entry of this.#unhashed) this.#count(entry, 1);
     this.#unhashed.clear();
     return [this.#digestA, this.#digestB];
@@ -250,7 +250,7 @@ export class Keyspace {
       [this.#entries, this.#unhashed, this.#digestA, this.#digestB] = [entries, unhashed, a, b];
     });
     this.watches.markAllDeleted();
-    this.#entries = new Entries();
+    this.#entries = new EntryTable();
     this.#unhashed = new Set();
     [this.#digestA, this.#digestB] = [0, 0];
   }
@@ -294,7 +294,7 @@ export class Keyspace {
     this.#time = time;
   }
 
-  /** Returns one page of a SCAN: about `count` keys, starting at the key hash `from` and omitting expired ones. See `Entries.page`. */
+  /** Returns one page of a SCAN: about `count` keys, starting at the key hash `from` and omitting expired ones. See `EntryTable.page`. */
   page(from: number, count: number): Page<Entry> {
     const { entries, next } = this.#entries.page(from, count, MAX_PAGE_BYTES);
     return { entries: entries.filter((entry) => this.#isVisible(entry)), next };

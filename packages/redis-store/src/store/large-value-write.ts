@@ -32,7 +32,7 @@ const undecodedBytesIn = (databases: Databases): number => {
 };
 
 /** A decoded `SET key value` whose large value is still a view of the log entry. It can be executed without creating the string. */
-export class LargeSet implements Call {
+export class LargeValueWrite implements Call {
   constructor(
     readonly command: StoreCommand,
     readonly database: number,

@@ -1,5 +1,5 @@
 import type { Collection } from './collections/collection.js';
-import { Sequence } from './collections/counted-b-tree.js';
+import { CountedBTree } from './collections/counted-b-tree.js';
 import { avalanche, Fingerprint } from './fingerprint.js';
 import { chargeAllocation } from './memory/allocation-limit.js';
 import { OVERHEAD_BYTES } from './memory/logical-size.js';
@@ -24,16 +24,16 @@ export class PagedString implements Collection, StringView {
   readonly staysEmpty = false;
   readonly encoding = 'raw';
   /** The string's contents, split into pages of `PAGE_BYTES` bytes. Only the last page may be shorter. */
-  readonly #pages: Sequence<string>;
+  readonly #pages: CountedBTree<string>;
   a = 0;
   b = 0;
   bytes = 0;
 
   constructor(
     readonly owner: object,
-    pages?: Sequence<string>,
+    pages?: CountedBTree<string>,
   ) {
-    this.#pages = new Sequence(pages);
+    this.#pages = new CountedBTree(pages);
   }
 
   static of(text: string): PagedString {

@@ -1,6 +1,6 @@
 import { hasLegacyRules } from './behaviour-version.js';
 import { NO_KEYS, type StoreCommand, storeCommandsOf } from './command-definition.js';
-import { GlobMatcher } from './glob.js';
+import { GlobMatcher } from './glob-matcher.js';
 
 /**
  * The PUBLISH command. It changes no state: each replica delivers the message to the subscribers at its node. Outside scripts, the node's

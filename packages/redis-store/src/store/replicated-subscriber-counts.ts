@@ -1,4 +1,4 @@
-import type { GlobMatcher } from './glob.js';
+import type { GlobMatcher } from './glob-matcher.js';
 import { SubscriptionCounts } from './subscription-counts.js';
 
 /**
@@ -23,7 +23,7 @@ export interface Announcement extends Origin {
  * The subscriber counts that the nodes have announced in the log. They are replicated state, so that PUBLISH in a script returns the same number on
  * every replica.
  */
-export class Subscribers {
+export class ReplicatedSubscriberCounts {
   readonly #nodes = new Map<string, Origin & { readonly counts: SubscriptionCounts }>();
 
   update({ node, run, sequence, payload }: Announcement): void {

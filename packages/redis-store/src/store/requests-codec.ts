@@ -2,7 +2,7 @@ import type { Codec } from '@synod/core';
 import { type ByteReader, ByteWriter, concatWithCount, decodeAll, readList, textSize, varintSize } from './bytes.js';
 import { acceptsArgumentCount } from './command-definition.js';
 import { COMMAND_OF_OP } from './commands.js';
-import { LargeSet, MIN_LARGE_VALUE_BYTES } from './large-value-write.js';
+import { LargeValueWrite, MIN_LARGE_VALUE_BYTES } from './large-value-write.js';
 import { DATABASE_COUNT } from './limits.js';
 import { type Format, formatOf, NEW_FORMAT, OLD_FORMAT, oldOp } from './log-format-versions.js';
 import type { Call, Request, Requests } from './request-types.js';
@@ -133,7 +133,7 @@ const readCall = (reader: ByteReader, op: number, format: Format): Call => {
   const isPlainSet = args.length === 2 && command.name === 'SET';
   for (let i = 0; i < args.length; i++) {
     const value = isPlainSet && i === 1 ? reader.largeText(MIN_LARGE_VALUE_BYTES) : undefined;
-    if (value !== undefined) return new LargeSet(command, database, args[0]!, value);
+    if (value !== undefined) return new LargeValueWrite(command, database, args[0]!, value);
     args[i] = reader.text();
   }
   if (!acceptsArgumentCount(command, args.length)) throw new Error(`${command.name} with ${args.length} arguments`);

@@ -2,7 +2,7 @@ import { withRules } from './behaviour-version.js';
 import { perform } from './command-definition.js';
 import { needsNewFormat, returnsValues } from './commands.js';
 import type { Databases } from './databases.js';
-import { LargeSet } from './large-value-write.js';
+import { LargeValueWrite } from './large-value-write.js';
 import { MAX_REPLY_BYTES, MAX_TRANSACTION_STEPS, SHORT_SCRIPT_STEPS } from './limits.js';
 import { AllocationLimitExceeded, setAllocationLimit } from './memory/allocation-limit.js';
 import { grows, refusalOf } from './memory/noeviction.js';
@@ -83,12 +83,12 @@ const runWithinMemory = (request: Request, databases: Databases): Reply => {
   if (isFull && grows(request)) return refusalOf(request);
   if (!isFull && !mayAmplify) return run(request, databases);
   databases.isMemoryFull ||= isFull;
-  return databases.tentatively((undo) => {
-    setAllocationLimit(Math.max(memoryLimits.roomFor(before), memoryLimits.workingBytes));
+  return databases.runWithUndo((undo) => {
+    setAllocationLimit(Math.max(memoryLimits.headroomFor(before), memoryLimits.workingBytes));
     try {
       const reply = run(request, databases);
       const after = databases.dataSize;
-      if (after.totalBytes <= before.totalBytes || memoryLimits.roomFor(after) >= 0) return reply;
+      if (after.totalBytes <= before.totalBytes || memoryLimits.headroomFor(after) >= 0) return reply;
     } catch (error) {
       if (!(error instanceof AllocationLimitExceeded)) throw error;
     } finally {
@@ -115,7 +115,7 @@ const run = (request: Request, databases: Databases): Reply => {
   // sandbox do not: there the other commands keep their effects.
   const hasAtomicScript = calls.some(({ command }) => command.group === 'scripting' && needsNewFormat(command));
   const mayTakeTooLong = hasManyCostlyCalls(calls);
-  return hasAtomicScript || mayTakeTooLong ? databases.tentatively((undo) => runCalls(calls, databases, undo)) : runCalls(calls, databases);
+  return hasAtomicScript || mayTakeTooLong ? databases.runWithUndo((undo) => runCalls(calls, databases, undo)) : runCalls(calls, databases);
 };
 
 /**
@@ -149,7 +149,7 @@ const runCalls = (calls: readonly Call[], databases: Databases, undo?: () => voi
 };
 
 const execute = (call: Call, databases: Databases): Reply => {
-  const { command, args, database = 0 } = call instanceof LargeSet ? call.undecoded() : call;
+  const { command, args, database = 0 } = call instanceof LargeValueWrite ? call.undecoded() : call;
   takeChargedSteps();
   const reply = withRules(command.rules, () => perform(command, args, databases.at(database), databases));
   if (command.rules === 2) databases.commandSteps += chargedSteps();

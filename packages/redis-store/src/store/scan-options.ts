@@ -1,5 +1,5 @@
 import { hasLegacyRules } from './behaviour-version.js';
-import { filterByGlob } from './glob.js';
+import { filterByGlob } from './glob-matcher.js';
 import { parseInteger } from './integers.js';
 import type { Keyspace } from './keyspace.js';
 import { MAX_SCAN_COUNT } from './limits.js';

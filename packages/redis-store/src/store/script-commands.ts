@@ -4,7 +4,7 @@ import type { Databases } from './databases.js';
 import { parseInteger } from './integers.js';
 import type { Keyspace } from './keyspace.js';
 import type { Edition } from './lua/environment-versions.js';
-import { ScriptRunner } from './lua/runner.js';
+import { ScriptRunner } from './lua/script-runner.js';
 import { Failure, NOT_AN_INTEGER, OK, type Reply, Status, SYNTAX_ERROR, wrongArity } from './reply.js';
 
 const NO_SCRIPT = new Failure('NOSCRIPT No matching script. Please use EVAL.');

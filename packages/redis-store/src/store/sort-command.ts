@@ -1,6 +1,6 @@
 import { hasLegacyRules } from './behaviour-version.js';
 import { WrongType } from './entry.js';
-import { Fields } from './hash-fields.js';
+import { HashFields } from './hash-fields.js';
 import { parseInteger } from './integers.js';
 import type { Keyspace } from './keyspace.js';
 import { MAX_REPLY_BYTES } from './limits.js';
@@ -9,7 +9,7 @@ import { checkAllocation } from './memory/allocation-limit.js';
 import { OVERHEAD_BYTES } from './memory/logical-size.js';
 import { type StringView, viewOf } from './paged-string.js';
 import { Failure, NOT_AN_INTEGER, REPLY_TOO_LARGE, type Reply, replyWeight, SYNTAX_ERROR } from './reply.js';
-import { SetMembers } from './sets/set-value.js';
+import { SetMembers } from './sets/set-members.js';
 import { parseScore } from './sorted-sets/scores.js';
 import { SortedSet } from './sorted-sets/sorted-set.js';
 import { chargeBytes, chargeReads } from './work-counter.js';
@@ -64,7 +64,7 @@ const lookUp = (keys: Keyspace, pattern: string, item: string): StringView | nul
   const isField = arrow > 0 && arrow + 2 < pattern.length;
   const key = pattern.slice(0, star) + item + pattern.slice(star + 1, isField ? arrow : undefined);
   const value = keys.get(key)?.value;
-  if (isField) return value instanceof Fields ? (value.get(pattern.slice(arrow + 2)) ?? null) : null;
+  if (isField) return value instanceof HashFields ? (value.get(pattern.slice(arrow + 2)) ?? null) : null;
   return viewOf(value) ?? null;
 };
 

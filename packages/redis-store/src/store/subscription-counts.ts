@@ -1,4 +1,4 @@
-import type { GlobMatcher } from './glob.js';
+import type { GlobMatcher } from './glob-matcher.js';
 
 export const KINDS = ['channels', 'patterns'] as const;
 export type Kind = (typeof KINDS)[number];

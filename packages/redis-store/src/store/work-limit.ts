@@ -15,15 +15,15 @@ export const TOO_MUCH_WORK = new Failure(
 );
 
 /** Thrown when a command would visit too many elements or bytes (`limitWork`). The client gets the error reply `TOO_MUCH_WORK`. */
-export class TooMuchWork extends Error {}
+export class WorkLimitExceeded extends Error {}
 
 /**
- * Throws `TooMuchWork` if a command would visit too many elements or bytes: one that costs its number of arguments times the size of a key
+ * Throws `WorkLimitExceeded` if a command would visit too many elements or bytes: one that costs its number of arguments times the size of a key
  * could otherwise run for hours on every replica, and again after a restart. Call it before the command writes, with numbers that are equal
  * at every replica. Log entries with legacy behaviour (`behaviour-version.ts`) have no limit.
  */
 export const limitWork = ({ size, bytes }: Extent): void => {
-  if ((size > MAX_COMMAND_ELEMENTS || bytes > MAX_COMMAND_BYTES) && !hasLegacyRules()) throw new TooMuchWork();
+  if ((size > MAX_COMMAND_ELEMENTS || bytes > MAX_COMMAND_BYTES) && !hasLegacyRules()) throw new WorkLimitExceeded();
 };
 
 export const totalOf = (extents: readonly (Extent | undefined)[]): Extent =>

@@ -14,9 +14,9 @@ import {
   writeAdmission,
 } from '@synod/core/consensus';
 import { type Command, commandField, commandsField, withCopiedPayloads } from '../command.js';
-import { History } from './hash-chained-log.js';
+import { HashChainedLog } from './hash-chained-log.js';
 import { ORDERS, type Order } from './log-merge.js';
-import type { Execution } from './speculative-execution.js';
+import type { SpeculativeExecution } from './speculative-execution.js';
 
 /** An acceptor's view state: its promise, and its current view. */
 export interface ViewState {
@@ -37,7 +37,7 @@ const INITIAL_VIEW: ViewState = { promised: 0, view: 0, order: 'network', began:
 /** The durable state of an acceptor. */
 export interface DurableState {
   place: ViewState;
-  readonly history: History;
+  readonly history: HashChainedLog;
   readonly admission: AdmissionState;
 }
 
@@ -94,8 +94,11 @@ export const checkpointOf = ({ place, history, admission }: DurableState, { leng
  * Rebuilds the durable state from the checkpoint and records, and restores the state machine from the checkpoint. Throws `MalformedError`
  * for data that no acceptor wrote, and `StorageError` (`UNKNOWN_FORMAT`) for data from a newer version; both stop the node.
  */
-export const recoverState = ({ checkpoint = [], records }: RecoveredRole, execution: Pick<Execution, 'restore'>): DurableState => {
-  const durableState: DurableState = { place: INITIAL_VIEW, history: new History(), admission: noAdmission() };
+export const recoverState = (
+  { checkpoint = [], records }: RecoveredRole,
+  execution: Pick<SpeculativeExecution, 'restore'>,
+): DurableState => {
+  const durableState: DurableState = { place: INITIAL_VIEW, history: new HashChainedLog(), admission: noAdmission() };
   const pieces = checkpoint[Symbol.iterator]();
   const head = pieces.next();
   if (!head.done) {

@@ -37,7 +37,7 @@ import { updateGauges, updateSilenceGauge } from './gauges.js';
 import { type Hash, hashesFrom } from './hash-chained-log.js';
 import { ProgressTracker } from './progress-tracker.js';
 import { ReplySender } from './reply-sender.js';
-import { Log } from './speculative-log.js';
+import { SpeculativeLog } from './speculative-log.js';
 import { ViewChange, type ViewStart } from './view-change.js';
 
 /**
@@ -48,7 +48,7 @@ import { ViewChange, type ViewStart } from './view-change.js';
 export class Acceptor implements Admitting<AcceptorMessage> {
   readonly admission: UpgradingAdmission;
   readonly #isValue: boolean;
-  readonly #log: Log;
+  readonly #log: SpeculativeLog;
   readonly #replySender: ReplySender;
   readonly #catchUp: CatchUp;
   readonly #viewChange: ViewChange;
@@ -67,7 +67,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     codecs: StateMachineCodecs,
   ) {
     const { members: acceptors, quorum } = placement;
-    this.#log = new Log(context, effects, options, machine, codecs, acceptors.length > 1);
+    this.#log = new SpeculativeLog(context, effects, options, machine, codecs, acceptors.length > 1);
     this.#replySender = new ReplySender(context, effects, this.#log);
     this.#catchUp = new CatchUp(context, effects, options, this.#log);
     this.#others = othersOf(placement, context);

@@ -3,7 +3,7 @@ import { type Command, sizeOf } from '../command.js';
 import type { CatchUpRequest, CatchUpResponse, SpeculativeMessage } from '../messages.js';
 import type { SpeculativePaxosOptions } from '../options.js';
 import { hashesFrom } from './hash-chained-log.js';
-import type { Log } from './speculative-log.js';
+import type { SpeculativeLog } from './speculative-log.js';
 
 /** Catch-up for lagging acceptors: sends the chosen commands that they lack, or a snapshot if these commands have been truncated. */
 export class CatchUp {
@@ -13,7 +13,7 @@ export class CatchUp {
     context: ActorContext,
     private readonly effects: Effects<SpeculativeMessage>,
     private readonly options: SpeculativePaxosOptions,
-    private readonly log: Log,
+    private readonly log: SpeculativeLog,
   ) {
     this.#transfers = new StateTransfers(context, effects, options.retry);
   }

@@ -1,12 +1,16 @@
 import { leaderOf, type Placement } from '../quorums-and-leader-rotation.js';
-import type { Log } from './speculative-log.js';
+import type { SpeculativeLog } from './speculative-log.js';
 
 type Gauges = Record<string, unknown>;
 
 /**
  * Updates the acceptor's status values (gauges): its view and leader, and how many commands are chosen, executed, retained and rolled back.
  */
-export const updateGauges = (gauges: Gauges, placement: Placement, { history, viewState, chosen, takenBack }: Log): void => {
+export const updateGauges = (
+  gauges: Gauges,
+  placement: Placement,
+  { history, viewState, chosen, rolledBackCount: takenBack }: SpeculativeLog,
+): void => {
   gauges.leader = leaderOf(placement, viewState.view);
   gauges.view = viewState.view;
   gauges.order = viewState.order;

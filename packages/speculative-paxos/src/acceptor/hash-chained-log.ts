@@ -34,7 +34,7 @@ export const hashesFrom = (before: Hash, commands: readonly Command[]): readonly
 };
 
 /** The in-memory log of a replica from slot `first` on. Earlier commands are truncated, and only reflected in the state. */
-export class History {
+export class HashChainedLog {
   #first = 0;
   #commands: Command[] = [];
   /** The hash of the truncated prefix, followed by the log's hash after each command. */

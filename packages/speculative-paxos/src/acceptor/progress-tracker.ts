@@ -1,6 +1,6 @@
 import type { AcceptorMatch } from '../events.js';
 import type { Placement } from '../quorums-and-leader-rotation.js';
-import type { Log } from './speculative-log.js';
+import type { SpeculativeLog } from './speculative-log.js';
 
 /** The leader's progress tracker: how far each acceptor's log matches its own in the current view. */
 export class ProgressTracker {
@@ -20,7 +20,7 @@ export class ProgressTracker {
 
   constructor(
     private readonly placement: Placement,
-    private readonly log: Log,
+    private readonly log: SpeculativeLog,
     private readonly self: string,
     readonly startedAt: number,
   ) {

@@ -2,7 +2,7 @@ import type { ActorContext, Effects } from '@synod/core/consensus';
 import type { Command } from '../command.js';
 import type { SpeculativeMessage } from '../messages.js';
 import type { Hash } from './hash-chained-log.js';
-import type { Log } from './speculative-log.js';
+import type { SpeculativeLog } from './speculative-log.js';
 
 /**
  * Sends proposers the outcomes of their commands. Each reply says how many matching replies the proposer needs before it may use the
@@ -12,7 +12,7 @@ export class ReplySender {
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<SpeculativeMessage>,
-    private readonly log: Log,
+    private readonly log: SpeculativeLog,
   ) {}
 
   /**

@@ -1,21 +1,21 @@
 import { ExecutionError, type FrozenLog } from '@synod/core/consensus';
-import type { History } from './hash-chained-log.js';
+import type { HashChainedLog } from './hash-chained-log.js';
 
 /** A rollback strategy: how a replica executes its log so that it can roll back if the log changes. */
 export interface RollbackStrategy {
   /** The min log length to which the state can be rolled back. */
   readonly first: number;
   /** Executes the first command in `history` that is not executed yet, so that it can be rolled back later. Throws `ExecutionError`. */
-  step(history: History): void;
+  step(history: HashChainedLog): void;
   /** Rolls back all commands from slot `length` on. `length` must be less than the number executed, and the log before it unchanged. */
-  rollBack(length: number, history: History): void;
+  rollBack(length: number, history: HashChainedLog): void;
   /** Records that the first `length` commands are chosen, and will never be rolled back. */
   markChosen(length: number): void;
   /**
    * Returns a snapshot of an earlier state that includes at most the first `chosen` commands. Call it only when further commands have been
    * executed speculatively; they remain in effect in the current state.
    */
-  freeze(chosen: number, history: History): FrozenLog;
+  freeze(chosen: number, history: HashChainedLog): FrozenLog;
   /** Discards all rollback data, because the state was replaced. */
   clear(): void;
 }

@@ -1,5 +1,5 @@
 import type { FrozenLog, LogExecutor } from '@synod/core/consensus';
-import type { Hash, History } from './hash-chained-log.js';
+import type { Hash, HashChainedLog } from './hash-chained-log.js';
 import { type RollbackStrategy, rollbackError } from './rollback-strategy.js';
 
 /** Number of commands between two snapshots of the state. */
@@ -16,7 +16,7 @@ export class SnapshotRollback implements RollbackStrategy {
     return this.#snapshots[0]?.length ?? this.executor.length;
   }
 
-  step(history: History): void {
+  step(history: HashChainedLog): void {
     const { executor } = this;
     const last = this.#snapshots.at(-1);
     if (last === undefined || executor.length - last.length >= SNAPSHOT_INTERVAL_COMMANDS)
@@ -24,7 +24,7 @@ export class SnapshotRollback implements RollbackStrategy {
     executor.run(history.at(executor.length));
   }
 
-  rollBack(length: number, history: History): void {
+  rollBack(length: number, history: HashChainedLog): void {
     const { executor } = this;
     while ((this.#snapshots.at(-1)?.length ?? 0) > length) executor.release(this.#snapshots.pop() as FrozenLog);
     const snapshot = this.#snapshots.pop();
@@ -38,7 +38,7 @@ export class SnapshotRollback implements RollbackStrategy {
     while ((this.#snapshots[1]?.length ?? Number.POSITIVE_INFINITY) <= length) this.executor.release(this.#snapshots.shift() as FrozenLog);
   }
 
-  freeze(_chosen: number, history: History): FrozenLog {
+  freeze(_chosen: number, history: HashChainedLog): FrozenLog {
     const { executor } = this;
     const snapshot = this.#snapshots.shift() as FrozenLog;
     const { length } = executor;

@@ -1,13 +1,13 @@
 import type { StateMachine, StateMachineCodecs } from '@synod/core';
 import { type CallOutcome, type DigestListener, type FrozenLog, LogExecutor } from '@synod/core/consensus';
 import type { Command } from '../command.js';
-import type { Hash, History } from './hash-chained-log.js';
+import type { Hash, HashChainedLog } from './hash-chained-log.js';
 import type { RollbackStrategy } from './rollback-strategy.js';
 import { SnapshotRollback } from './snapshot-rollback.js';
 import { UndoRollback } from './undo-rollback.js';
 
 /** Speculative execution: executes a log before it is chosen, and rolls back the commands that turn out to differ. */
-export class Execution {
+export class SpeculativeExecution {
   readonly #executor: LogExecutor;
   readonly #rollback: RollbackStrategy;
 
@@ -40,12 +40,12 @@ export class Execution {
   }
 
   /** Executes all remaining commands of the log. Throws `ExecutionError`. */
-  executeRemaining(history: History): void {
+  executeRemaining(history: HashChainedLog): void {
     while (this.#executor.length < history.length) this.#rollback.step(history);
   }
 
   /** Rolls back all commands from slot `length` on, which have been removed from the log. */
-  rollBack(length: number, history: History): void {
+  rollBack(length: number, history: HashChainedLog): void {
     if (length < this.#executor.length) this.#rollback.rollBack(length, history);
   }
 
@@ -55,7 +55,7 @@ export class Execution {
   }
 
   /** Returns a snapshot of a chosen prefix of the log, for other acceptors. `chosen` is the number of chosen commands. */
-  freezeChosen(chosen: number, history: History): FrozenLog {
+  freezeChosen(chosen: number, history: HashChainedLog): FrozenLog {
     const { length } = this.#executor;
     return length <= chosen ? this.freeze(history.hashAt(length) as Hash) : this.#rollback.freeze(chosen, history);
   }

@@ -21,18 +21,18 @@ import {
   replaceRecord,
   type ViewState,
 } from './acceptor-log.js';
-import { type Hash, type History, hashesFrom } from './hash-chained-log.js';
+import { type Hash, type HashChainedLog, hashesFrom } from './hash-chained-log.js';
 import type { Report } from './log-merge.js';
-import { Execution } from './speculative-execution.js';
+import { SpeculativeExecution } from './speculative-execution.js';
 
 /**
  * An acceptor's durable log, and the state that results from it. Every change is persisted, and outgoing replies are held back until it is
  * on disk. Commands are executed at once, and rolled back if different ones are chosen.
  */
-export class Log {
+export class SpeculativeLog {
   readonly digests: ExecutionDigests;
   readonly #durableState: DurableState;
-  readonly #execution: Execution;
+  readonly #execution: SpeculativeExecution;
   /** Number of commands at the start of the log that this acceptor knows to be chosen, and so will never roll back. */
   #chosen: number;
   #rolledBack = 0;
@@ -57,7 +57,7 @@ export class Log {
     private readonly hasPeers: boolean,
   ) {
     this.digests = new ExecutionDigests(context, effects, { changedReplay: options.changedReplay, comparesWrites: true });
-    this.#execution = new Execution(machine, codecs, options.resultBytes, (slot, digest, describe) =>
+    this.#execution = new SpeculativeExecution(machine, codecs, options.resultBytes, (slot, digest, describe) =>
       this.digests.executed(slot, this.history.hashAt(slot + 1) as Hash, digest, describe),
     );
     this.#durableState = recoverState(context.recovered, this.#execution);
@@ -65,7 +65,7 @@ export class Log {
     this.#savedLength = this.#chosen;
   }
 
-  get history(): History {
+  get history(): HashChainedLog {
     return this.#durableState.history;
   }
   get viewState(): ViewState {
@@ -78,7 +78,7 @@ export class Log {
     return this.#chosen;
   }
   /** Number of commands that this acceptor has executed speculatively and then rolled back since it last started. */
-  get takenBack(): number {
+  get rolledBackCount(): number {
     return this.#rolledBack;
   }
   /** True while a snapshot from another acceptor is being installed. The acceptor may do nothing else meanwhile. */

@@ -1,5 +1,5 @@
 import type { FrozenLog, LogExecutor } from '@synod/core/consensus';
-import type { Hash, History } from './hash-chained-log.js';
+import type { Hash, HashChainedLog } from './hash-chained-log.js';
 import { type RollbackStrategy, rollbackError } from './rollback-strategy.js';
 
 /** Rollback by undo log, for state machines with `undo`: reverts commands one by one, the last one first. */
@@ -13,7 +13,7 @@ export class UndoRollback implements RollbackStrategy {
     return this.executor.length - this.#undos.length;
   }
 
-  step(history: History): void {
+  step(history: HashChainedLog): void {
     this.#undos.push(this.executor.runSpeculatively(history.at(this.executor.length)));
   }
 
@@ -32,7 +32,7 @@ export class UndoRollback implements RollbackStrategy {
     this.#undos.splice(0, length - this.first);
   }
 
-  freeze(chosen: number, history: History): FrozenLog {
+  freeze(chosen: number, history: HashChainedLog): FrozenLog {
     const { length } = this.executor;
     this.rollBack(chosen);
     const frozen = this.executor.freeze(history.hashAt(chosen) as Hash);

@@ -1,4 +1,4 @@
-import { type ActorContext, type Address, type Admission, type Effects, ElectionTimeout } from '@synod/core/consensus';
+import { type ActorContext, type Address, type Effects, ElectionTimeout, type VoterAdmission } from '@synod/core/consensus';
 import type { Command } from '../command.js';
 import type { SpeculativeMessage, StartViewChange, ViewChangeReply } from '../messages.js';
 import type { SpeculativePaxosOptions } from '../options.js';
@@ -7,7 +7,7 @@ import type { ViewState } from './acceptor-log.js';
 import { Candidacy } from './candidacy.js';
 import type { Hash } from './hash-chained-log.js';
 import { type Order, pick } from './log-merge.js';
-import type { Log } from './speculative-log.js';
+import type { SpeculativeLog } from './speculative-log.js';
 
 /**
  * Cap on the backoff after the network's ordering has failed: the leader orders commands for at most this multiple of `options.calm` (the
@@ -43,8 +43,8 @@ export class ViewChange {
     private readonly effects: Effects<SpeculativeMessage>,
     private readonly placement: Placement,
     private readonly options: SpeculativePaxosOptions,
-    private readonly log: Log,
-    private readonly admission: Admission,
+    private readonly log: SpeculativeLog,
+    private readonly admission: VoterAdmission,
   ) {
     this.#timeout = new ElectionTimeout(options.patience, 10 * options.patience, context.random);
     this.#others = othersOf(placement, context);

@@ -58,7 +58,7 @@ export const isSingleUseIterable = (state: Iterable<Uint8Array>): boolean => 'ne
  * segments) free. While the log is waiting for space, half the reserve is enough, because a checkpoint frees more than it uses. A
  * checkpoint is abandoned when less than half the reserve is left.
  */
-export class PendingCheckpoints {
+export class CheckpointSpaceAdmission {
   /** Size in bytes of each role's last checkpoint. */
   readonly #sizes = new Map<string, number>();
   readonly #started = new Set<PendingCheckpoint>();

@@ -1,7 +1,7 @@
 import type { Logger } from '@synod/core';
 import type { Disk } from '@synod/core/storage';
 import { type Observable, type ObservableInput, type SchedulerLike, timer } from 'rxjs';
-import { type Attempt, PendingCheckpoints } from './checkpoint-space-admission.js';
+import { type Attempt, CheckpointSpaceAdmission } from './checkpoint-space-admission.js';
 import type { Lifecycle } from './lifecycle.js';
 import { type Steps, sequence, wait } from './observable-coroutines.js';
 import { DISK_FULL_RETRY_MS, hasTooManyFiles, isDiskFull } from './resource-errors.js';
@@ -42,7 +42,7 @@ interface DiskSpaceBudgetOptions {
  * causes neither data loss nor failure.
  *
  * It keeps a reserve of free space, the size of two log segments: the log allocates its next segment only while that much is free.
- * Checkpoints are written alongside the log, as described at `PendingCheckpoints`. Once the last segment is full, appends wait as they
+ * Checkpoints are written alongside the log, as described at `CheckpointSpaceAdmission`. Once the last segment is full, appends wait as they
  * would on a slow disk, so the node's acceptors do not respond until there is space again. The other nodes keep serving if they form a
  * majority.
  */
@@ -57,7 +57,7 @@ export class DiskSpaceBudget<L extends Pick<Lifecycle, 'check'> = Lifecycle> {
   owed = (): number => 0;
   /** Free bytes at the last check. */
   free = Number.POSITIVE_INFINITY;
-  readonly #pendingCheckpoints: PendingCheckpoints = new PendingCheckpoints(this);
+  readonly #pendingCheckpoints: CheckpointSpaceAdmission = new CheckpointSpaceAdmission(this);
   #isLowOnSpace = false;
   #waiting = false;
   /**

@@ -16,7 +16,7 @@ import { CLOSE_TIMEOUT_MS, closeTimeoutError, corruptLogError, missingFileError,
 import { checkpointFiles, IDENTITY_FILE, MANIFEST_FILE, readWholeFile, removeTemporary, segmentFiles } from './file-names-and-helpers.js';
 import { lockDirectory, missingIdentityError, readIdentity, writeIdentity } from './identity.js';
 import { Lifecycle } from './lifecycle.js';
-import { Log } from './log-writer.js';
+import { LogWriter } from './log-writer.js';
 import { Manifest, type ManifestData, type ManifestLocation } from './manifest.js';
 import { type Steps, sequence, start, wait } from './observable-coroutines.js';
 import { type FileStorageOptions, withDefaults } from './options.js';
@@ -39,7 +39,7 @@ export class FileStorage implements Storage {
   readonly #lifecycle: Lifecycle;
   readonly #diskSpaceBudget: DiskSpaceBudget;
   #checkpoints: CheckpointStore | undefined;
-  #log: Log | undefined;
+  #log: LogWriter | undefined;
   #locked = false;
   /**
    * The open `IDENTITY` file. It stays open as long as the storage does, because `Disk` locks every open file, which keeps other processes
@@ -157,7 +157,7 @@ export class FileStorage implements Storage {
     );
     const manifest = yield* this.#finishRecovery(log, checkpoints, obsoleteFiles, identity, location);
     this.#checkpoints = checkpoints;
-    this.#log = new Log(this.#diskSpaceBudget, manifest, generation, options, log);
+    this.#log = new LogWriter(this.#diskSpaceBudget, manifest, generation, options, log);
     for (const { role, covers } of recovered) this.#log.release(role, covers);
     return { generation, position: log.end.position, roles: byRole(recovered, log.records) };
   }

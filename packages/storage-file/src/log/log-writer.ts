@@ -29,7 +29,7 @@ interface RolledSegment {
 }
 
 /** Appends frames to the write-ahead log. `recovery.ts` describes and validates the states that a crash can leave on disk. */
-export class Log {
+export class LogWriter {
   readonly lifecycle: Lifecycle;
   #active: ActiveSegment;
   #end: LogEnd;

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { LastSeen } from '../../../../packages/core/src/consensus/election/check-quorum-tracker.js';
 import { ElectionTimeout } from '../../../../packages/core/src/consensus/election/election-timeout.js';
+import { LastSeen } from '../../../../packages/core/src/consensus/election/last-seen.js';
 
 describe('the election timeout', () => {
   test('grows on preemption, shrinks slowly with progress, and stays within its bounds', () => {

@@ -2,8 +2,8 @@ import { group, register, topology, UnknownOutcomeError } from '@synod/core';
 import { type ActorContext, AddressBook, Effects, type Message } from '@synod/core/consensus';
 import { calm, quickDisk } from '@synod/core/simulation';
 import { describe, expect, test } from 'vitest';
-import { Call } from '../../../../packages/core/src/consensus/register/client/call-types.js';
-import { Caller } from '../../../../packages/core/src/consensus/register/client/request-router.js';
+import { RegisterCall } from '../../../../packages/core/src/consensus/register/client/register-call.js';
+import { RequestRouter } from '../../../../packages/core/src/consensus/register/client/request-router.js';
 import type { Reply, Request } from '../../../../packages/core/src/consensus/register/messages.js';
 import { DELETE } from '../../../../packages/core/src/consensus/register/named-changes.js';
 import { placementOf } from '../../../../packages/core/src/consensus/register/placement.js';
@@ -84,7 +84,7 @@ describe('a caller without a proposer', () => {
       if (effect.effect === 'send' && effect.message.kind === 'request') sent.push(effect.message as Request);
     });
     const placement = placementOf(topology({ p: ['proposer', 'acceptor'] }));
-    const caller = new Caller(context as unknown as ActorContext, effects, placement, { retry: 200, queue: 10 });
+    const caller = new RequestRouter(context as unknown as ActorContext, effects, placement, { retry: 200, queue: 10 });
     const from = addressOf('p', 'proposer');
     const last = (): Request => sent.at(-1) as Request;
     return {
@@ -92,7 +92,7 @@ describe('a caller without a proposer', () => {
       sent,
       call: (deadline: number): Request => {
         const work = { change: 'add', query: '', argument: new Uint8Array() };
-        caller.submit({ kind: 'submit', calls: [new Call('k', work, at.now + deadline, { resolve: () => {}, reject: () => {} })] });
+        caller.submit({ kind: 'submit', calls: [new RegisterCall('k', work, at.now + deadline, { resolve: () => {}, reject: () => {} })] });
         return last();
       },
       look: (): Request => {

@@ -6,7 +6,7 @@ import { admitted } from '../../../../packages/core/src/consensus/enrolment/vote
 import { genesis } from '../../../../packages/core/src/consensus/membership/configuration-helpers.js';
 import type { MigrateStateResponse } from '../../../../packages/core/src/consensus/membership/dependent-groups.js';
 import { Acceptor } from '../../../../packages/core/src/consensus/register/acceptor/acceptor.js';
-import { Call, type Closures, type NamedFunctions } from '../../../../packages/core/src/consensus/register/client/call-types.js';
+import { type Closures, type NamedFunctions, RegisterCall } from '../../../../packages/core/src/consensus/register/client/register-call.js';
 import type { AcceptorMessage, Settled, Settlement } from '../../../../packages/core/src/consensus/register/messages.js';
 import { DELETE, versionedValue } from '../../../../packages/core/src/consensus/register/named-changes.js';
 import type { Operation } from '../../../../packages/core/src/consensus/register/operation.js';
@@ -46,7 +46,7 @@ export class ScriptedRegisters {
   /** Nodes that receive membership updates only when they are named explicitly. */
   readonly uninformed = new Set<string>();
   readonly #actors = new Map<string, Actor>();
-  readonly #result = new Map<Call, CallResult>();
+  readonly #result = new Map<RegisterCall, CallResult>();
   #drawn = 1;
   #membership: Membership | undefined;
 
@@ -147,7 +147,7 @@ export class ScriptedRegisters {
   requestMigration(proposer: string): string | undefined {
     this.send(proposer, { kind: 'takeStates', membership: this.#membership }, proposer);
     const [answer] = this.wire.take(`${proposer}→${proposer}`, ['statesTaken']);
-    return (answer as { readonly message: Message } as { readonly message: MigrateStateResponse }).message.waitsFor;
+    return (answer as { readonly message: Message } as { readonly message: MigrateStateResponse }).message.waitReason;
   }
 
   /** Submits a change to a proposer. */
@@ -221,7 +221,7 @@ export class ScriptedRegisters {
   }
 
   #operate(node: string, work: Closures | NamedFunctions, operation?: Operation, deadline = 5000): CallResult {
-    const call = new Call('k', work, this.now + deadline, { resolve: () => {}, reject: () => {} }, operation);
+    const call = new RegisterCall('k', work, this.now + deadline, { resolve: () => {}, reject: () => {} }, operation);
     const result: CallResult = {};
     this.#result.set(call, result);
     this.#actor(node).send({ kind: 'operate', calls: [call] } as Message, addressOf(node, 'caller'));

@@ -4,7 +4,7 @@ import { beforeEach, describe, expect, test } from 'vitest';
 import { admitted } from '../../../../packages/core/src/consensus/enrolment/voter-admission.js';
 import { genesis } from '../../../../packages/core/src/consensus/membership/configuration-helpers.js';
 import { Acceptor } from '../../../../packages/core/src/consensus/synod/acceptor/acceptor.js';
-import { Call } from '../../../../packages/core/src/consensus/synod/client/call-type.js';
+import { Call } from '../../../../packages/core/src/consensus/synod/client/call.js';
 import { Learner } from '../../../../packages/core/src/consensus/synod/learner/learner.js';
 import type { AcceptorMessage, Propose } from '../../../../packages/core/src/consensus/synod/messages.js';
 import { DEFAULTS } from '../../../../packages/core/src/consensus/synod/options.js';

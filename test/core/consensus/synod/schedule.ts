@@ -3,7 +3,7 @@ import type { ActorContext, Effects, Role } from '@synod/core/consensus';
 import { admitted } from '../../../../packages/core/src/consensus/enrolment/voter-admission.js';
 import type { Quorums } from '../../../../packages/core/src/consensus/quorum.js';
 import { Acceptor } from '../../../../packages/core/src/consensus/synod/acceptor/acceptor.js';
-import { Call } from '../../../../packages/core/src/consensus/synod/client/call-type.js';
+import { Call } from '../../../../packages/core/src/consensus/synod/client/call.js';
 import { Learner } from '../../../../packages/core/src/consensus/synod/learner/learner.js';
 import type { AcceptorMessage, Propose } from '../../../../packages/core/src/consensus/synod/messages.js';
 import { DEFAULTS, type Learning } from '../../../../packages/core/src/consensus/synod/options.js';

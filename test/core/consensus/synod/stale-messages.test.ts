@@ -1,6 +1,6 @@
 import { type ActorContext, AddressBook, type Ballot, type Effect, Effects } from '@synod/core/consensus';
 import { expect, test } from 'vitest';
-import { AcceptorRules, type Triple } from '../../../../packages/core/src/consensus/synod/acceptor/rules.js';
+import { AcceptorRules, type Triple } from '../../../../packages/core/src/consensus/synod/acceptor/acceptor-rules.js';
 import type { Nack } from '../../../../packages/core/src/consensus/synod/messages.js';
 import { Schedule } from './schedule.js';
 import { utf8 } from './scripted-roles.js';

@@ -2,7 +2,7 @@ import { colocated, type Node } from '@synod/core';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { DivergenceDetector } from '../../../../packages/core/src/consensus/multi-paxos/features/divergence/divergence-detector.js';
 import { ContentAudit } from '../../../../packages/core/src/consensus/multi-paxos/features/divergence/periodic-hash-comparison.js';
-import { Donor } from '../../../../packages/core/src/consensus/multi-paxos/snapshots/catch-up-server.js';
+import { CatchUpServer } from '../../../../packages/core/src/consensus/multi-paxos/snapshots/catch-up-server.js';
 import { follow } from '../../../support/follow.js';
 import { seeds } from '../../../support/tier.js';
 import { Deployment, IDS } from './verified-deployment.js';
@@ -64,7 +64,7 @@ describe('two overruled nodes do not outvote the only one with the acknowledged 
     }
     for (const id of ['d', 'e']) world.crash(id);
     // Stall snapshot transfers, so that both repairs overlap.
-    const stalled = vi.spyOn(Donor.prototype, 'send').mockImplementation(() => {});
+    const stalled = vi.spyOn(CatchUpServer.prototype, 'send').mockImplementation(() => {});
     follow(deployment.node('a').members.change$({ remove: ['d', 'e'] }));
     deployment.deploy(SKIPPING, ['b', 'c']);
     world.runFor(8000);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { ClusterIdentity } from '../../../../packages/core/src/node/identity/cluster-id-handshake.js';
+import { ClusterIdentity } from '../../../../packages/core/src/node/identity/cluster-identity.js';
 
 test('a node with an empty disk learns the cluster id, although one of three nodes was downgraded to a release without cluster ids', () => {
   const members = { voters: () => ['a', 'b', 'c'], isNew: () => false, areNew: false };

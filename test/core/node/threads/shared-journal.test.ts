@@ -17,10 +17,10 @@ test('a checkpoint replaces the earlier records of its writer, however they inte
   await written(other.append([record('h/one', 3), record('h/one', 4), record('h/one', 5)]));
   await written(one.append([record('g/one', 6), record('g/one', 7)]));
   // In the numbering of its writer, g/one has records 0, 2 and 3. The checkpoint covers all but the last.
-  await written(journal.checkpoint('g/one', one.placeOf(3), [Uint8Array.of(16)]));
+  await written(journal.checkpoint('g/one', one.sharedPositionOf(3), [Uint8Array.of(16)]));
   // These checkpoints cover the first two records of h/one, and the only record of g/two.
-  await written(journal.checkpoint('h/one', other.placeOf(2), [Uint8Array.of(34)]));
-  await written(journal.checkpoint('g/two', one.placeOf(2), [Uint8Array.of(2)]));
+  await written(journal.checkpoint('h/one', other.sharedPositionOf(2), [Uint8Array.of(34)]));
+  await written(journal.checkpoint('g/two', one.sharedPositionOf(2), [Uint8Array.of(2)]));
   await written(storage.close());
   const { roles } = await firstValueFrom(storage.open(identity));
   expect(Object.fromEntries([...roles].map(([role, { records }]) => [role, [...records].map(([byte]) => byte)]))).toEqual({

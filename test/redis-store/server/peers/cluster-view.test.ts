@@ -12,7 +12,7 @@ import { PeerTable } from '../../../../packages/redis-store/src/server/peers/pee
 import { PubSub } from '../../../../packages/redis-store/src/server/pub-sub.js';
 import { Session } from '../../../../packages/redis-store/src/server/session.js';
 import { addressesOf } from '../../../../packages/redis-store/src/settings-from-config.js';
-import { GlobMatcher } from '../../../../packages/redis-store/src/store/glob.js';
+import { GlobMatcher } from '../../../../packages/redis-store/src/store/glob-matcher.js';
 import { RULES_2_FORMAT, TYPES_FORMAT } from '../../../../packages/redis-store/src/store/log-format-versions.js';
 import { backendOf, LocalClient, STATUS } from '../../support/local-client.js';
 import { RawClient } from '../../support/raw-client.js';

@@ -4,7 +4,7 @@ import { STORE_COMMANDS } from '../../../../packages/redis-store/src/store/comma
 import { Databases } from '../../../../packages/redis-store/src/store/databases.js';
 import { type Edition, FOURTH_EDITION, THIRD_EDITION } from '../../../../packages/redis-store/src/store/lua/environment-versions.js';
 import { Interpreter } from '../../../../packages/redis-store/src/store/lua/interpreter.js';
-import { ScriptRunner } from '../../../../packages/redis-store/src/store/lua/runner.js';
+import { ScriptRunner } from '../../../../packages/redis-store/src/store/lua/script-runner.js';
 import { plain } from '../../support/store.js';
 
 const STEPS = 300_000;

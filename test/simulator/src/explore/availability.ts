@@ -23,7 +23,7 @@ export const serves = (
   for (const id of others) if (!world.host(id).up) world.restart(id);
   const narrow = (from: string, to: string): NarrowLink => ({ from, to, frames: 0, beyond: 'lost' });
   const but = how === 'away' ? [] : without.map((id) => (how === 'deaf' ? narrow(ALL, id) : narrow(id, ALL)));
-  connectivity.hear({ do: 'hear', among: [how === 'away' ? others : [...connectivity.nodes]], but });
+  connectivity.replace({ do: 'hear', among: [how === 'away' ? others : [...connectivity.nodes]], but });
   const asked: string[] = [];
   const answers = () => clients.operations.filter(({ id }) => asked.includes(id));
   const isServed = (): boolean => {

@@ -1,11 +1,11 @@
 import type { World } from '@synod/core/simulation';
 import { ALL, type NarrowLink, type Step } from './step.js';
 
-type Hear = Extract<Step, { do: 'hear' }>;
+type ConnectivityStep = Extract<Step, { do: 'hear' }>;
 
 /** The connectivity and the link delays in a walk. */
 export class Connectivity {
-  #now: Hear;
+  #now: ConnectivityStep;
   /** Resets the extra delays of all links. */
   #near = (): void => {};
 
@@ -18,19 +18,19 @@ export class Connectivity {
   }
 
   /** Replaces the connectivity. */
-  hear(now: Hear): void {
+  replace(now: ConnectivityStep): void {
     this.#now = now;
     this.link();
   }
 
   /** Connects all nodes. */
-  all(): void {
+  connectAll(): void {
     this.#now = { do: 'hear', among: [[...this.nodes]], but: [] };
   }
 
   /** Gives new nodes the same connectivity as `asked`. */
-  comes(newcomer: string, asked: string): void {
-    this.hear({ ...this.#now, among: this.#now.among.map((group) => (group.includes(asked) ? [...group, newcomer] : group)) });
+  addNodes(newcomer: string, asked: string): void {
+    this.replace({ ...this.#now, among: this.#now.among.map((group) => (group.includes(asked) ? [...group, newcomer] : group)) });
   }
 
   /** Applies the connectivity. If `silent` is true, all links are down until the next call. */
@@ -53,7 +53,7 @@ export class Connectivity {
         if (sender !== receiver) this.world.network.narrow([sender, receiver], frames, beyond, { kind, role });
   }
 
-  far({ nodes, ms }: Extract<Step, { do: 'far' }>): void {
+  setDistance({ nodes, ms }: Extract<Step, { do: 'far' }>): void {
     const { network } = this.world;
     this.#near();
     const ends = nodes.map((to, i) => {

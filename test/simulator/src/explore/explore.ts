@@ -31,7 +31,7 @@ export const explore = async (
   for (let walks = 0; performance.now() < end; walks++) {
     const { nodes, subject, search } = searches[Math.floor(walks / AT_A_TIME) % searches.length] as (typeof searches)[number];
     const walked = search.next({
-      begins: (from, steps) => send({ begins: { protocol, nodes, seed: from, steps } }),
+      onWalkStart: (from, steps) => send({ begins: { protocol, nodes, seed: from, steps } }),
       onStep: (step) => send({ step }),
     });
     await turn();

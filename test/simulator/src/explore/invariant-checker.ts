@@ -4,7 +4,7 @@ import { endsWithItsNode } from './ends-with-its-node.js';
 import { formatAsAsked } from './format-as-asked.js';
 import { LateHosts } from './late-hosts.js';
 import { LogTimeSteady } from './log-time-steady.js';
-import { Restless } from './message-storm.js';
+import { MessageStormChecker } from './message-storm-checker.js';
 import { NoEarlyTimeout } from './no-early-timeout.js';
 import { isOneList, sequentialRead } from './read-invariants.js';
 import type { Step } from './step.js';
@@ -21,7 +21,7 @@ export class InvariantChecker {
   isUpgraded = false;
   readonly #lateHosts: LateHosts;
   readonly #logTime: LogTimeSteady;
-  readonly #restless: Restless;
+  readonly #restless: MessageStormChecker;
   readonly #writeAhead = new WriteAhead();
 
   /** `scene` is called only after the cluster has been created. */
@@ -32,7 +32,7 @@ export class InvariantChecker {
     const now = (): number => scene().world.now();
     const isHeld = (node: string): boolean => scene().world.network.holding.some(([from]) => from === node);
     this.#logTime = new LogTimeSteady(now, () => subject.topology.nodes.map((id) => scene().world.host(id).clocks.day));
-    this.#restless = new Restless(() => ({ made: scene().clients.operations.length, open: scene().clients.pending }));
+    this.#restless = new MessageStormChecker(() => ({ made: scene().clients.operations.length, open: scene().clients.pending }));
     this.#lateHosts = new LateHosts(now, (node) => subject.topology.plays(node, 'proposer'));
     this.invariants = [
       this.#lateHosts.invariant,
@@ -56,9 +56,9 @@ export class InvariantChecker {
   }
 
   /** Called before each step. Some steps invalidate the nodes' knowledge of the time. */
-  comes(step: Step): void {
-    if (step.do === 'clock') this.#logTime.misled(step.nodes);
-    else if (step.do === 'lose disk' || step.do === 'put back') this.#logTime.misled([step.node]);
-    else if (step.do === 'slow') this.#lateHosts.slowed(step.node, step.ms);
+  beforeStep(step: Step): void {
+    if (step.do === 'clock') this.#logTime.recordClockFault(step.nodes);
+    else if (step.do === 'lose disk' || step.do === 'put back') this.#logTime.recordClockFault([step.node]);
+    else if (step.do === 'slow') this.#lateHosts.recordSlowdown(step.node, step.ms);
   }
 }

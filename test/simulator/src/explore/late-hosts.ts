@@ -17,7 +17,7 @@ export class LateHosts {
   ) {}
 
   /** A stall of the caller's own clock does not count, nor does a stall after the work has ended. */
-  slowed(node: string, ms: number): void {
+  recordSlowdown(node: string, ms: number): void {
     this.#stood.set(node, (this.#stood.get(node) ?? 0) + ms);
     for (const operation of this.#unknown) {
       const { answeredAt = 0, settledIn = 0 } = operation;

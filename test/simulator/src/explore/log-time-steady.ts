@@ -13,7 +13,7 @@ const DURABLE_MS = 10;
 const { invariants } = logTimeSpecification({ clocks: {}, quorum: 0, tick: 1, most: MAX_SLEW });
 
 type Entries = { readonly entries?: readonly Entry[] };
-type Heard = TracedEvent & Entries & { readonly ballot?: Ballot; readonly message?: Entries };
+type ObservedEvent = TracedEvent & Entries & { readonly ballot?: Ballot; readonly message?: Entries };
 
 /** The offset of log time, and the time at which it was observed. */
 interface Offset {
@@ -57,14 +57,14 @@ export class LogTimeSteady {
   ) {}
 
   /** Their clocks were set, or they lost the record of how wrong these are. */
-  misled(nodes: Iterable<string>): void {
+  recordClockFault(nodes: Iterable<string>): void {
     for (const node of nodes) this.#wrongClocks.add(node);
     this.#readClocks();
     this.#lowest = undefined;
   }
 
   /** Returns the violation, in words. */
-  observe({ event, node, role, at, ballot, entries, message }: Heard): string | undefined {
+  observe({ event, node, role, at, ballot, entries, message }: ObservedEvent): string | undefined {
     if (event === 'send' && role === 'leader') for (const { time } of message?.entries ?? []) this.#ofLeaders.add(time);
     if (event === 'crash' && at - (this.#votedAt.get(node) ?? Number.NEGATIVE_INFINITY) < DURABLE_MS) this.#wrongClocks.add(node);
     if (ballot === undefined || entries === undefined) return undefined;

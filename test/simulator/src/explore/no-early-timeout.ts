@@ -8,7 +8,7 @@ export class NoEarlyTimeout {
   /** The timeout of each operation, in ms. */
   readonly #deadlines = new Map<string, number>();
 
-  asked(id: string, deadline: number): void {
+  recordCall(id: string, deadline: number): void {
     this.#deadlines.set(id, deadline);
   }
 

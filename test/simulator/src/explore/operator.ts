@@ -37,12 +37,12 @@ export class Operator {
   ) {}
 
   /** True if a node may crash. Until a lost member is replaced, all other members are needed. */
-  get mayDie(): boolean {
+  get mayCrash(): boolean {
     return this.#lost.size === 0;
   }
 
   /** Gives every node its newest data back. */
-  mend(): void {
+  restoreNewestDisks(): void {
     for (const [node, newest] of this.#disks) {
       this.world.crash(node, 'kill');
       this.world.host(node).disk.putRight(newest);
@@ -76,7 +76,7 @@ export class Operator {
     // Newcomers have no record of earlier incarnations, so a majority might accept an old copy. (`consensus/RULES.md` §10)
     const come = wished.add.length + wished.replace.length > 0;
     if (come && this.#disks.size > 0) return false;
-    for (const newcomer of wished.add) this.#come(newcomer, node);
+    for (const newcomer of wished.add) this.#addMachine(newcomer, node);
     for (const [name, roles] of Object.entries(wished.roles))
       if (!roles.includes('acceptor') && !roles.includes(ALL)) this.#voteless.add(name);
     const wish = describeStep({ ...changes, node, deadline, waits: 0 });
@@ -97,12 +97,12 @@ export class Operator {
   }
 
   /** Adds a machine, unless it exists. */
-  #come(newcomer: string, asked: string): void {
+  #addMachine(newcomer: string, asked: string): void {
     const { world } = this;
     if (world.hosts.has(newcomer)) return;
     world.add(newcomer);
     world.restart(newcomer);
-    this.connectivity.comes(newcomer, asked);
+    this.connectivity.addNodes(newcomer, asked);
   }
 
   /**
@@ -127,7 +127,7 @@ export class Operator {
     return vote;
   }
 
-  putBack({ node, copy }: Of<'put back'>): boolean {
+  restoreDiskCopy({ node, copy }: Of<'put back'>): boolean {
     const { world } = this;
     const { disk } = world.host(node);
     const old = this.#copies.get(node)?.[copy];
@@ -174,7 +174,7 @@ export class Operator {
   }
 
   /** ChangesEnd: after the faults, every membership change that was not abandoned completes. */
-  changesEnd(): void {
+  checkChangesEnd(): void {
     const { world } = this;
     if (this.#lost.size > 0 || world.runUntil(() => this.#changes.size === 0, CHANGE_TIMEOUT_MS, 50)) return;
     const waits = [...world.hosts.values()].flatMap(({ id, node }) =>
@@ -188,7 +188,7 @@ export class Operator {
   }
 
   /** AllVote: after the faults, every member that has its data votes. */
-  allVote(): void {
+  checkAllVote(): void {
     const { world } = this;
     if (this.#changes.size > 0 || this.#copies.size > 0) return;
     const { members } = membersOf(world);

@@ -93,7 +93,7 @@ export class Player {
     const world = this.#world;
     switch (step.do) {
       case 'hear':
-        this.#connectivity.hear(step);
+        this.#connectivity.replace(step);
         return true;
       case 'release': {
         const held = world.network.holding.filter(([from, to]) => [from, ALL].includes(step.from) && [to, ALL].includes(step.to));
@@ -106,14 +106,14 @@ export class Player {
         world.runFor(this.nodes.some((node) => world.host(node).up) ? Math.min(step.ms, MAX_STEP_MS) : step.ms);
         return true;
       case 'far':
-        this.#connectivity.far(step);
+        this.#connectivity.setDistance(step);
         return true;
       case 'until':
         return this.#until(step);
       case 'take':
         return this.#take(step);
       case 'stand':
-        return this.#stand(step);
+        return this.#campaign(step);
       case 'pause':
         if (!world.host(step.node).up) return false;
         world.pause(step.node, step.ms);
@@ -131,12 +131,13 @@ export class Player {
       }
       case 'stop': {
         const { node } = world.host(step.node);
-        if (node === undefined || !this.#operator.mayDie) return false;
+        if (node === undefined || !this.#operator.mayCrash) return false;
         node.stop$().subscribe({ complete: () => world.host(step.node).node === node && world.crash(step.node, 'kill') });
         return true;
       }
       case 'replace program':
-        if (this.subject.programs === undefined || !this.#operator.mayDie || !this.subject.programs.change(world, step.node)) return false;
+        if (this.subject.programs === undefined || !this.#operator.mayCrash || !this.subject.programs.change(world, step.node))
+          return false;
         world.crash(step.node, 'kill');
         world.restart(step.node);
         return true;
@@ -151,7 +152,7 @@ export class Player {
       case 'serve':
         return serves(this.scene, this.#connectivity, this.#operator, step);
       case 'crash':
-        if (!world.host(step.node).up || !this.#operator.mayDie) return false;
+        if (!world.host(step.node).up || !this.#operator.mayCrash) return false;
         world.crash(step.node, step.how);
         return true;
       case 'start':
@@ -168,17 +169,17 @@ export class Player {
       case 'copy disk':
         return this.#operator.copyDisk(step);
       case 'put back':
-        return this.#operator.putBack(step);
+        return this.#operator.restoreDiskCopy(step);
       case 'restore':
         return this.#operator.restore(step.nodes, this.executedCommands.ops.length);
       case 'mend':
-        this.#operator.mend();
-        this.#connectivity.all();
+        this.#operator.restoreNewestDisks();
+        this.#connectivity.connectAll();
         world.heal(CONDITIONS.network);
         // This is checked before any further command, because a change must complete without client traffic.
-        this.#operator.changesEnd();
+        this.#operator.checkChangesEnd();
         this.scene.checkRecovery();
-        this.#operator.allVote();
+        this.#operator.checkAllVote();
         return true;
     }
   }
@@ -219,7 +220,7 @@ export class Player {
           for (let left = DRAWS; left > 0 && !isWanted(invocation, left); left--) invocation = workload.next(random, name);
         const waits = i % 2 === 0 ? deadline : others;
         const asked = clients.ask(id, invocation, { deadline: waits, retries: again, ...(pause !== undefined && { pause }) });
-        if (again === 0) this.checker.noEarlyTimeout.asked(asked, waits);
+        if (again === 0) this.checker.noEarlyTimeout.recordCall(asked, waits);
       }
       if (apart > 0) this.#world.runFor(apart);
     }
@@ -234,7 +235,7 @@ export class Player {
     return true;
   }
 
-  #stand({ node, silence, unheard, late }: Of<'stand'>): boolean {
+  #campaign({ node, silence, unheard, late }: Of<'stand'>): boolean {
     const world = this.#world;
     if (!world.host(node).up) return false;
     const others = this.nodes.filter((other) => other !== node);
@@ -244,22 +245,28 @@ export class Player {
     let stands = false;
     if (silence > 0) {
       this.#connectivity.link(true);
-      const hasStood = this.#happens(node, STANDS_NOW, () => world.runFor(silence));
+      const hasStood = this.#runAndDetectEvent(node, STANDS_NOW, () => world.runFor(silence));
       ends = slow();
       // Without a pre-vote, other nodes have campaigned too. The last candidate has the highest ballot, and keeps retrying.
-      stands = hasStood && this.#happens(node, STANDS_NOW, (isThere) => world.runUntil(isThere, MAX_CAMPAIGN_MS, 5));
+      stands = hasStood && this.#runAndDetectEvent(node, STANDS_NOW, (isThere) => world.runUntil(isThere, MAX_CAMPAIGN_MS, 5));
       this.#connectivity.link();
     } else ends = slow();
     const stood = (): void => this.#stood(node, unheard, late);
     if (late === 'promises' && stands) stood();
-    else this.#happens(node, late === 'promises' ? STANDS_NOW : LEADS, (isThere) => world.runUntil(isThere, MAX_CAMPAIGN_MS, 5), stood);
+    else
+      this.#runAndDetectEvent(
+        node,
+        late === 'promises' ? STANDS_NOW : LEADS,
+        (isThere) => world.runUntil(isThere, MAX_CAMPAIGN_MS, 5),
+        stood,
+      );
     for (const end of ends) end();
     if (late === 'promises') world.runUntil(() => world.network.holding.some(([, to]) => to === node), PREPARE_RETRY_MS, 1);
     return true;
   }
 
   /** Runs `happen`, and returns true if the node traced one of these events meanwhile. `then` is called at the instant of the event. */
-  #happens(node: string, events: readonly string[], happen: (isThere: () => boolean) => void, then?: () => void): boolean {
+  #runAndDetectEvent(node: string, events: readonly string[], happen: (isThere: () => boolean) => void, then?: () => void): boolean {
     let isThere = false;
     const look = ({ event, node: at }: TracedEvent): void => {
       if (at !== node || !events.includes(event)) return;

@@ -3,12 +3,12 @@ import { subjectOf } from '../campaign.js';
 import { turn } from '../yield-event-loop.js';
 import { wrongWith } from './restored.js';
 import type { Schedule, Violation } from './task.js';
-import { type Walked, walk } from './walk.js';
+import { type WalkResult, walk } from './walk.js';
 
 /** Returns the violation in a walk, if any. */
 export const violationIn = async (
   subject: Subject<unknown>,
-  { result: { verdict }, copies, ops }: Walked,
+  { result: { verdict }, copies, ops }: WalkResult,
 ): Promise<Violation | undefined> => {
   if (verdict.verdict === 'violated') return { rule: verdict.invariant, what: verdict.what };
   // A history that does not end is a violation. A linearizability search that exceeds its budget is only counted.

@@ -106,12 +106,12 @@ const settledBelow = async (copies: readonly DataCopy[]): Promise<number> => {
   return Math.max(...(await Promise.all(floors)));
 };
 
-interface Made extends Pick<SalvageReport, 'isQuorum' | 'next' | 'unproven'> {
+interface RestoreResult extends Pick<SalvageReport, 'isQuorum' | 'next' | 'unproven'> {
   readonly commands: readonly string[];
 }
 
 /** Restores these copies, and returns the state and whether it was reported as complete. */
-const restore = async (subject: Subject<unknown>, copies: readonly DataCopy[]): Promise<Made> => {
+const restore = async (subject: Subject<unknown>, copies: readonly DataCopy[]): Promise<RestoreResult> => {
   let commands: string[] = [];
   const recorder: NodeParts['recorder'] = {
     applied: (_at, op) => void commands.push(op),

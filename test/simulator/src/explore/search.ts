@@ -2,7 +2,7 @@ import { SeededRandom, type Subject } from '@synod/core/simulation';
 import { Frequencies } from './event-waiter.js';
 import type { Step } from './step.js';
 import { VisitedStates } from './visited-states.js';
-import { type Walked, walk } from './walk.js';
+import { type WalkResult, walk } from './walk.js';
 
 /** The share of walks, per mille, that start from scratch. The rest first replay the path to a rarely visited state, which costs time. */
 const AFRESH = 700;
@@ -14,7 +14,7 @@ const FEW_STEPS = { least: 10, most: 20 };
 
 /** Is notified during a walk, which may never end. */
 export interface SearchListener {
-  begins(seed: number, steps: readonly Step[]): void;
+  onWalkStart(seed: number, steps: readonly Step[]): void;
   /** Called before a drawn step is performed. */
   onStep(step: Step): void;
 }
@@ -39,12 +39,12 @@ export class Search {
     return this.#visited.size;
   }
 
-  next(listener?: SearchListener): Walked & { readonly seed: number } {
+  next(listener?: SearchListener): WalkResult & { readonly seed: number } {
     const random = this.#random.split(`walk ${this.walks++}`);
     const place = random.chance(AFRESH) ? undefined : this.#visited.draw(random);
     const seed = place?.seed ?? this.seed + random.below(1_000_000);
     const steps = place?.steps ?? [];
-    listener?.begins(seed, steps);
+    listener?.onWalkStart(seed, steps);
     const { least, most } = this.subject.model === undefined ? STEPS : FEW_STEPS;
     const drawn = (step: Step): void => listener?.onStep(step);
     const walked = walk(this.subject, seed, steps, {
@@ -52,7 +52,7 @@ export class Search {
       steps: random.between(least, most),
       moments: this.#moments,
       kinds: this.#kinds,
-      drawn,
+      beforeDrawnStep: drawn,
     });
     this.#moments.add(walked.moments.seen);
     this.#kinds.add(walked.moments.kinds);

@@ -2,14 +2,14 @@ import type { Step as Ballot, TraceEvent } from '@synod/core/consensus';
 import type { Invariant } from '@synod/core/simulation';
 
 /** The observed state of a node. */
-interface Standing {
+interface ObservedNodeState {
   up: boolean;
   promised: string;
   leads: string;
 }
 
 /** The fields that the ballot events of all protocols have in common. */
-interface Told extends TraceEvent {
+interface BallotEvent extends TraceEvent {
   /** Set if ballots belong to an instance. */
   readonly ballot?: Ballot | number;
   readonly view?: number;
@@ -46,7 +46,7 @@ const BATCH = 3;
  * leaders of the nodes relate to each other. It omits node names and the number of votes.
  */
 export class StateAbstraction {
-  readonly #nodes = new Map<string, Standing>();
+  readonly #nodes = new Map<string, ObservedNodeState>();
   /** The state of each node, for each position at which the nodes differ. */
   readonly #places = new Map<number | string, Map<string, string>>();
   readonly #happened = new Set<string>();
@@ -75,13 +75,13 @@ export class StateAbstraction {
     return names;
   }
 
-  #of(node: string): Standing {
+  #of(node: string): ObservedNodeState {
     let standing = this.#nodes.get(node);
     if (standing === undefined) this.#nodes.set(node, (standing = { up: true, promised: '', leads: '' }));
     return standing;
   }
 
-  #traced(node: string, event: Told): void {
+  #traced(node: string, event: BallotEvent): void {
     const { event: name, reason, first, from, entries, hash, hashes } = event;
     this.#happened.add(reason === undefined ? name : `${name}: ${reason.replace(/[\d.:]+/g, '#').slice(0, 40)}`);
     const standing = this.#of(node);

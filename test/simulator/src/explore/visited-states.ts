@@ -1,9 +1,9 @@
 import type { SeededRandom } from '@synod/core/simulation';
 import type { Step } from './step.js';
-import type { Walked } from './walk.js';
+import type { WalkResult } from './walk.js';
 
 /** The path to a state. */
-interface Place {
+interface StatePath {
   readonly seed: number;
   readonly steps: readonly Step[];
   /** The number of walks that reached this state or started from it. */
@@ -17,14 +17,14 @@ const LOOKED_AT = 12;
 
 /** Replaying a path costs time, so this many steps weigh as much as one visit. */
 const STEPS = 8;
-const dearness = ({ visits, steps, dangers }: Place): number => (visits + steps.length / STEPS) / (1 + dangers);
+const dearness = ({ visits, steps, dangers }: StatePath): number => (visits + steps.length / STEPS) / (1 + dangers);
 
 /**
  * All states that walks have reached, each with its shortest path. A walk that continues from a rarely visited state gets further than one
  * that starts from scratch (Ecoffet et al., First return, then explore, 2021).
  */
 export class VisitedStates {
-  readonly #places = new Map<string, Place>();
+  readonly #places = new Map<string, StatePath>();
   readonly #names: string[] = [];
 
   get size(): number {
@@ -32,7 +32,7 @@ export class VisitedStates {
   }
 
   /** Returns the number of new states. */
-  enter(seed: number, { steps, states, dangers }: Walked): number {
+  enter(seed: number, { steps, states, dangers }: WalkResult): number {
     const before = this.size;
     for (const [i, names] of states.entries())
       for (const name of names) {
@@ -46,10 +46,10 @@ export class VisitedStates {
   }
 
   /** Draws a rarely visited state. Each danger makes a state worth more visits. */
-  draw(random: SeededRandom): Place | undefined {
-    let best: Place | undefined;
+  draw(random: SeededRandom): StatePath | undefined {
+    let best: StatePath | undefined;
     for (let i = 0; i < LOOKED_AT && this.size > 0; i++) {
-      const place = this.#places.get(random.pick(this.#names)) as Place;
+      const place = this.#places.get(random.pick(this.#names)) as StatePath;
       if (best === undefined || dearness(place) < dearness(best)) best = place;
     }
     if (best !== undefined) best.visits++;

@@ -21,7 +21,7 @@ import { StateAbstraction } from './state-abstraction.js';
 import { describeStep, type Step } from './step.js';
 
 /** The result of a walk. */
-export interface Walked {
+export interface WalkResult {
   readonly steps: readonly Step[];
   /** The names of the world's states after each step. */
   readonly states: readonly (readonly string[])[];
@@ -62,7 +62,7 @@ const SEEDS_OUTSIDE = 3;
 const SEEDS_SLOW = 5;
 
 /** The options for extending a walk with random steps. */
-export interface Further {
+export interface WalkExtension {
   readonly random: SeededRandom;
   /** The minimum number of steps to draw. */
   readonly steps: number;
@@ -70,7 +70,7 @@ export interface Further {
   readonly moments: Frequencies;
   readonly kinds: Frequencies;
   /** Called before each drawn step. */
-  drawn(step: Step): void;
+  beforeDrawnStep(step: Step): void;
 }
 
 /** Receives every event, and every frame that is sent. */
@@ -87,9 +87,9 @@ export const walk = (
   subject: Subject<unknown>,
   seed: number,
   steps: readonly Step[],
-  further?: Further,
+  further?: WalkExtension,
   { listen, follow }: Partial<WalkListener> = {},
-): Walked => {
+): WalkResult => {
   const abstraction = new StateAbstraction();
   const executedCommands = new ExecutedCommands();
   const moments = new EventWaiter();
@@ -136,7 +136,7 @@ export const walk = (
     settle(step);
     taken.push(step);
     announce(step, taken.length);
-    checker.comes(step);
+    checker.beforeStep(step);
     // A step that failed but took time must stay in the schedule, so that a replay takes the same time.
     if (!player.perform(step) && world.now() === before) taken.pop();
   };
@@ -150,7 +150,7 @@ export const walk = (
       const focus = random.pick([...player.nodes, ...(subject.newcomers ?? [])]);
       const go = (drawn: readonly Step[]): void => {
         for (const step of drawn) {
-          further.drawn(step);
+          further.beforeDrawnStep(step);
           take(step);
         }
       };

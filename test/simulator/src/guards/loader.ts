@@ -4,7 +4,7 @@ import type { LoadHook } from 'node:module';
 import { pathToFileURL } from 'node:url';
 import { transformSync } from 'rolldown/utils';
 import { readPlan } from './journal.js';
-import { instrument } from './switches.js';
+import { instrument } from './mutant-switches.js';
 
 const { mutants } = readPlan();
 const sourceByUrl = new Map(mutants.map(({ file }) => [pathToFileURL(file.replace('/src/', '/dist/').replace(/\.ts$/, '.js')).href, file]));

@@ -8,7 +8,7 @@ import type { Mutant } from './mutant.js';
  */
 
 const admission = 'packages/core/src/consensus/enrolment/voter-admission.ts';
-const enrolment = 'packages/core/src/consensus/enrolment/data-directory-registration.ts';
+const enrolment = 'packages/core/src/consensus/enrolment/enrolment.ts';
 
 export const formationMutants: readonly Mutant[] = [
   {

@@ -7,7 +7,7 @@ export const callOutcomeMutants: readonly Mutant[] = [
   {
     name: 'refused-question-told-as-refusal',
     file: outcome,
-    find: "return this.resolverPort.soon(() => this.#settleWaiters((settle) => settle.reject(this.unknown('no node could be queried for the outcome', error))));",
+    find: "return this.resolverPort.soon(() => this.#settleWaiters((settle) => settle.reject(this.onUnknownOutcome('no node could be queried for the outcome', error))));",
     replace: 'return this.resolverPort.soon(() => this.#settleWaiters((settle) => settle.reject(error)));',
     breaks: 'a refused retry does not show that the original call had no effect',
     protocol: 'register',
@@ -68,7 +68,7 @@ export const callOutcomeMutants: readonly Mutant[] = [
   },
   {
     name: 'format-switches-by-itself',
-    file: 'packages/core/src/consensus/multi-paxos/leader/phase-2/leader-first-entry.ts',
+    file: 'packages/core/src/consensus/multi-paxos/leader/phase-2/barrier.ts',
     find: 'if (end === 0 && this.#format < options.format)',
     replace: 'if (this.#format < options.format)',
     breaks: 'a log keeps its format until an upgrade is requested',
@@ -83,7 +83,7 @@ export const callOutcomeMutants: readonly Mutant[] = [
   },
   {
     name: 'fast-vote-after-the-last-moment',
-    file: 'packages/fast-paxos/src/log/acceptor.ts',
+    file: 'packages/fast-paxos/src/log/fast-acceptor.ts',
     find: "if (role === 'proposer' && entries.some(({ until }) => until !== undefined && until < this.voting.logTime))",
     replace: 'if (false)',
     breaks: 'an acceptor does not vote for an expired command, even without a leader',

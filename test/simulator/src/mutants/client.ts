@@ -87,7 +87,7 @@ export const clientMutants: readonly Mutant[] = [
   },
   {
     name: 'two-flushes-for-one',
-    file: 'packages/core/src/consensus/multi-paxos/leader/leader.ts',
+    file: 'packages/core/src/consensus/multi-paxos/leader/log-leader.ts',
     find: 'flush() {',
     replace: `flush() {
         this.effects.send(this.context.self, { kind: 'flush' });

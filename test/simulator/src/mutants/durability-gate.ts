@@ -16,7 +16,7 @@ export const gateMutants: readonly Mutant[] = [
   {
     name: 'sent-before-durable',
     file,
-    find: 'if (this.holds(owner))\n            owner.batch?.sends.push(envelope);',
+    find: 'if (this.hasPendingRecords(owner))\n            owner.batch?.sends.push(envelope);',
     replace: 'if (false)\n            owner.batch?.sends.push(envelope);',
     breaks: 'a message waits for the writes that precede it',
   },
@@ -44,7 +44,7 @@ export const gateMutants: readonly Mutant[] = [
   {
     name: 'checkpoint-before-its-records',
     file,
-    find: 'if (this.holds(owner))\n            owner.batch?.checkpoints.push(checkpoint);',
+    find: 'if (this.hasPendingRecords(owner))\n            owner.batch?.checkpoints.push(checkpoint);',
     replace: 'if (false)\n            owner.batch?.checkpoints.push(checkpoint);',
     breaks: 'a checkpoint covers only what is durable',
   },

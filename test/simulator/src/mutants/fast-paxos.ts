@@ -19,8 +19,8 @@ const apart = 'fast-paxos-apart';
 const members = 'fast-paxos-members';
 const log = 'packages/fast-paxos/src/log';
 const pick = 'packages/fast-paxos/src/safe-value-selection.ts';
-const tally = 'packages/fast-paxos/src/fast-vote-tally.ts';
-const phase2 = `${log}/phase-2.ts`;
+const tally = 'packages/fast-paxos/src/fast-tally.ts';
+const phase2 = `${log}/fast-phase-2.ts`;
 
 /** A free pick takes the most frequent value, which would hide a wrong forced pick. The least frequent value is equally safe. */
 const leastPopular = { file: pick, find: '{ forced: false, value: top.value }', replace: '{ forced: false, value: values.at(-1).value }' };
@@ -62,7 +62,7 @@ export const fastPaxosMutants: readonly Mutant[] = [
   {
     name: 'fast-highest-vote-picked',
     protocol,
-    file: `${log}/leader.ts`,
+    file: `${log}/fast-leader.ts`,
     find: 'picks: (electorate) => FastValuePicker.after(electorate),',
     replace: '',
     nodes: 4,
@@ -81,7 +81,7 @@ export const fastPaxosMutants: readonly Mutant[] = [
   {
     name: 'fast-second-vote-at-a-step',
     protocol,
-    file: `${log}/acceptor.ts`,
+    file: `${log}/fast-acceptor.ts`,
     find: 'existing === undefined || compareBallots(existing.ballot, ballot) < 0',
     replace: 'true',
     breaks: 'an acceptor votes once at a step',
@@ -89,7 +89,7 @@ export const fastPaxosMutants: readonly Mutant[] = [
   {
     name: 'fast-open-below-promise',
     protocol,
-    file: `${log}/acceptor.ts`,
+    file: `${log}/fast-acceptor.ts`,
     find: "|| this.voting.refuses('any', ballot, coordinator)",
     replace: '',
     breaks: 'an acceptor opens no ballot below the one that it has promised',
@@ -97,7 +97,7 @@ export const fastPaxosMutants: readonly Mutant[] = [
   {
     name: 'fast-vote-below-promise',
     protocol,
-    file: `${log}/acceptor.ts`,
+    file: `${log}/fast-acceptor.ts`,
     find: 'sameBallot(ballot, this.voting.promised) &&',
     replace: '',
     breaks: 'an acceptor votes for no proposal at a ballot below the one that it has promised',
@@ -105,7 +105,7 @@ export const fastPaxosMutants: readonly Mutant[] = [
   {
     name: 'fast-unrecorded-promise',
     protocol,
-    file: `${log}/acceptor.ts`,
+    file: `${log}/fast-acceptor.ts`,
     find: "!this.voting.has('may vote', 'any', ballot, coordinator) ||",
     replace: '',
     breaks: 'an acceptor that may have forgotten promises opens no ballot',
@@ -149,7 +149,7 @@ export const fastPaxosMutants: readonly Mutant[] = [
     name: 'fast-slots-proposed-in-unasked',
     protocol,
     file: phase2,
-    find: 'if (this.#openBallot.from === undefined)\n            return this.#classic.propose(entries);',
+    find: 'if (this.#openBallot.firstOpenSlot === undefined)\n            return this.#classic.propose(entries);',
     replace: 'return this.#classic.propose(entries);',
     breaks: 'a coordinator proposes in an open slot like any other proposer',
   },
@@ -182,7 +182,7 @@ export const fastPaxosMutants: readonly Mutant[] = [
   {
     name: 'fast-votes-counted-across-steps',
     protocol: apart,
-    file: `${log}/learner.ts`,
+    file: `${log}/fast-learner.ts`,
     find: 'this.#talliesOf(slot, voters.quorum).at(at)',
     replace: 'this.#talliesOf(slot, voters.quorum).at({ step: 0 })',
     nodes: 4,
@@ -191,7 +191,7 @@ export const fastPaxosMutants: readonly Mutant[] = [
   {
     name: 'fast-recovers-twice',
     protocol: apart,
-    file: `${log}/acceptor.ts`,
+    file: `${log}/fast-acceptor.ts`,
     find: 'existing !== undefined && compareSteps(existing.ballot, next.at) >= 0',
     replace: 'false',
     nodes: 5,

@@ -12,7 +12,7 @@ const protocol = 'fast-synod';
 const uncoordinated = 'fast-synod-uncoordinated';
 const pick = 'packages/fast-paxos/src/safe-value-selection.ts';
 const acceptor = 'packages/fast-paxos/src/synod/acceptor.ts';
-const tally = 'packages/fast-paxos/src/fast-vote-tally.ts';
+const tally = 'packages/fast-paxos/src/fast-tally.ts';
 const votes = 'packages/core/src/consensus/synod/learner/vote-tally.ts';
 
 /** A free pick takes the most frequent value, which would hide a wrong forced pick. Any other value is equally safe. */
@@ -101,7 +101,7 @@ export const fastSynodMutants: readonly Mutant[] = [
   {
     name: 'fast-synod-vote-not-persisted',
     protocol,
-    file: 'packages/core/src/consensus/synod/acceptor/rules.ts',
+    file: 'packages/core/src/consensus/synod/acceptor/acceptor-rules.ts',
     find: 'this.#persist(voteRecord(at, value));',
     replace: '',
     breaks: 'a vote is durable before it is sent',

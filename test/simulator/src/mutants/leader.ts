@@ -16,17 +16,17 @@ import type { Mutant } from './mutant.js';
  * - Queue limits and the truncation steps save memory, and the log tail saves snapshot transfers.
  */
 
-const picks = 'packages/core/src/consensus/multi-paxos/leader/phase-1/value-selection.ts';
+const picks = 'packages/core/src/consensus/multi-paxos/leader/phase-1/highest-votes.ts';
 const scout = 'packages/core/src/consensus/multi-paxos/leader/phase-1/phase-1.ts';
 const leading = 'packages/core/src/consensus/multi-paxos/leader/active-leader.ts';
-const barrier = 'packages/core/src/consensus/multi-paxos/leader/phase-2/leader-first-entry.ts';
+const barrier = 'packages/core/src/consensus/multi-paxos/leader/phase-2/barrier.ts';
 const backlog = 'packages/core/src/consensus/multi-paxos/leader/phase-2/backlog.ts';
 const commander = 'packages/core/src/consensus/multi-paxos/leader/phase-2/commander.ts';
 
 /** A leader without a quorum steps down at about the time when another node may campaign, so there are rarely two leaders. */
 const NO_CHECK_QUORUM = {
   file: 'packages/core/src/consensus/multi-paxos/leader/election/check-quorum.ts',
-  find: 'if (!quorum.isPhase2(this.since(now - timeoutMs)))',
+  find: 'if (!quorum.isPhase2(this.repliedSince(now - timeoutMs)))',
   replace: 'if (false)',
 };
 
@@ -35,7 +35,7 @@ export const leaderMutants: readonly Mutant[] = [
     name: 'phase-1-from-the-commit-index',
     file: 'packages/core/src/consensus/multi-paxos/leader/leader-state.ts',
     find: 'const from = learners.executed;',
-    replace: 'const from = learners.own.next + learners.own.behind;',
+    replace: 'const from = learners.localState.next + learners.localState.behind;',
     breaks: 'phase 1 begins where the learner of the leader stands',
   },
   {
@@ -98,7 +98,7 @@ export const leaderMutants: readonly Mutant[] = [
   },
   {
     name: 'read-at-index-zero',
-    file: 'packages/core/src/consensus/multi-paxos/reads/leader-read-confirmation.ts',
+    file: 'packages/core/src/consensus/multi-paxos/reads/linearizable-reads.ts',
     find: 'this.#rounds.begin(reads, commit)',
     replace: 'this.#rounds.begin(reads, 0)',
     breaks: 'a read is served at or above the commit index at its arrival',
@@ -162,7 +162,7 @@ export const leaderMutants: readonly Mutant[] = [
   },
   {
     name: 'read-confirmed-by-an-older-answer',
-    file: 'packages/core/src/consensus/multi-paxos/reads/read-index.ts',
+    file: 'packages/core/src/consensus/multi-paxos/reads/read-index-rounds.ts',
     find: 'if (answer.round >= oldest.round)',
     replace: 'if (true)',
     also: NO_CHECK_QUORUM,
@@ -170,7 +170,7 @@ export const leaderMutants: readonly Mutant[] = [
   },
   {
     name: 'read-confirmed-by-one',
-    file: 'packages/core/src/consensus/multi-paxos/reads/read-index.ts',
+    file: 'packages/core/src/consensus/multi-paxos/reads/read-index-rounds.ts',
     find: 'if (!this.isReadQuorum(nodes))',
     replace: 'if (false)',
     also: NO_CHECK_QUORUM,
@@ -201,9 +201,9 @@ export const leaderMutants: readonly Mutant[] = [
   },
   {
     name: 'vote-at-an-earlier-ballot',
-    file: 'packages/core/src/consensus/multi-paxos/leader/leader.ts',
-    find: 'this.#state.leadingAt(ballot)?.accepted(node, first, count);',
-    replace: 'this.#leading?.accepted(node, first, count);',
+    file: 'packages/core/src/consensus/multi-paxos/leader/log-leader.ts',
+    find: 'this.#state.activeLeaderAt(ballot)?.accepted(node, first, count);',
+    replace: 'this.#activeLeader?.accepted(node, first, count);',
     breaks: 'a vote counts only at its own ballot',
   },
   {

@@ -20,7 +20,7 @@ const execution = 'packages/core/src/consensus/multi-paxos/learner/apply-loop.ts
 const catchingUp = 'packages/core/src/consensus/multi-paxos/snapshots/catch-up-client.ts';
 const fetching = 'packages/core/src/consensus/multi-paxos/snapshots/snapshot-fetcher.ts';
 const logState = 'packages/core/src/replication/log/log-state.ts';
-const transfer = 'packages/core/src/consensus/multi-paxos/snapshots/fragment-sender-receiver.ts';
+const transfer = 'packages/core/src/consensus/multi-paxos/snapshots/snapshot-transfer.ts';
 const writer = 'packages/core/src/consensus/multi-paxos/snapshots/snapshot-writer.ts';
 
 export const learnerMutants: readonly Mutant[] = [

@@ -22,7 +22,7 @@ const standing = 'packages/core/src/consensus/membership/voting-eligibility.ts';
 const settling = 'packages/core/src/consensus/multi-paxos/members/reconfiguration-finalizer.ts';
 const memberChanges = 'packages/core/src/consensus/multi-paxos/members/reconfiguration-coordinator.ts';
 const state = 'packages/core/src/consensus/multi-paxos/leader/leader-state.ts';
-const salvage = 'packages/core/src/consensus/multi-paxos/disaster-recovery.ts';
+const salvage = 'packages/core/src/consensus/multi-paxos/log-salvage.ts';
 const phase1 = 'packages/core/src/consensus/multi-paxos/leader/phase-1/phase-1.ts';
 
 /** A second guard against the same bug. */
@@ -52,7 +52,7 @@ export const memberMutants: readonly Mutant[] = [
   {
     name: 'quorums-of-the-program',
     protocol,
-    file: 'packages/core/src/consensus/membership/membership-view.ts',
+    file: 'packages/core/src/consensus/membership/members.ts',
     find: 'return quorums(acceptors, configuration.quorums);',
     replace: 'return quorums(acceptors);',
     breaks: 'quorums in the log take precedence over the configured ones',
@@ -172,8 +172,8 @@ export const memberMutants: readonly Mutant[] = [
     protocol: flexible,
     nodes: 4,
     file: state,
-    find: 'if (this.seen(promised) && ',
-    replace: 'if ((this.seen(promised), true) && ',
+    find: 'if (this.observeBallot(promised) && ',
+    replace: 'if ((this.observeBallot(promised), true) && ',
     breaks: 'a promise in an unknown era does not show which rounds were used',
   },
   {

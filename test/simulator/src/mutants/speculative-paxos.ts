@@ -109,7 +109,7 @@ export const speculativePaxosMutants: readonly Mutant[] = [
   {
     name: 'speculative-undo-wrong',
     protocol: 'speculative-paxos-undo',
-    file: 'packages/core/src/simulation/recording-list-state-machine.ts',
+    file: 'packages/core/src/simulation/recording-machine.ts',
     find: 'this.#ops = this.#ops.slice(0, length);',
     replace: 'this.#ops = this.#ops.slice(0, length + 1);',
     breaks: '`undo` brings the state back to exactly what it was',

@@ -11,7 +11,7 @@ import type { Mutant } from './mutant.js';
  */
 
 const protocol = 'synod';
-const rules = 'packages/core/src/consensus/synod/acceptor/rules.ts';
+const rules = 'packages/core/src/consensus/synod/acceptor/acceptor-rules.ts';
 const log = 'packages/core/src/consensus/synod/acceptor/acceptor-log.ts';
 const proposer = 'packages/core/src/consensus/synod/proposer/proposer.ts';
 const votes = 'packages/core/src/consensus/synod/learner/vote-tally.ts';

@@ -5,8 +5,8 @@ import { log } from '../log.js';
 import { MUTANTS } from '../mutants/index.js';
 import type { SimulateOptions } from '../options.js';
 import { type Catch, readRecords, writeRecord } from './records.js';
-import { TrialRunner } from './runner.js';
 import { searchFor } from './search.js';
+import { TrialRunner } from './trial-runner.js';
 
 /** The invariants that the simulator checks for every protocol. */
 export const BUILT_IN = ['NoFailure', 'EventualProgress'];

@@ -14,7 +14,7 @@ import { faultsOf, subjectOf } from '../campaign.js';
 import { violationIn } from '../explore/replay-schedule.js';
 import { Search } from '../explore/search.js';
 import type { Schedule } from '../explore/task.js';
-import { type Walked, walk } from '../explore/walk.js';
+import { type WalkResult, walk } from '../explore/walk.js';
 import { FAULT_KINDS } from '../options.js';
 import { PROFILES, type Profile } from './profiles.js';
 import type { Outcome, RandomHistory, Trial } from './trial.js';
@@ -67,7 +67,7 @@ const runProfile = (options: Subject<unknown> & History, profile: keyof typeof P
   });
 };
 
-const outcomeOf = async (scenario: Schedule, walked: Walked): Promise<Outcome> => {
+const outcomeOf = async (scenario: Schedule, walked: WalkResult): Promise<Outcome> => {
   const violation = await violationIn(subjectOf(scenario.protocol, scenario.nodes), walked);
   if (violation === undefined) return { verdict: 'passed', hash: walked.result.hash };
   const { rule, what: message } = violation;

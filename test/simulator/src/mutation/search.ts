@@ -1,8 +1,8 @@
 import type { Mutant } from '../mutants/index.js';
 import { PROFILES, type ProfileName } from './profiles.js';
 import type { Catch } from './records.js';
-import type { TrialRunner } from './runner.js';
 import type { Scenario, Trial } from './trial.js';
+import type { TrialRunner } from './trial-runner.js';
 
 export interface SearchOptions {
   /** The scenario that caught the mutant before. It is tried first, and then similar ones. */

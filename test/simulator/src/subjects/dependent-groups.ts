@@ -1,7 +1,7 @@
 import { group, multiPaxos, type Quorums, state, type Topology } from '@synod/core';
 import type { NodeParts, World } from '@synod/core/simulation';
 import { changeMembers } from '../changing-members.js';
-import { LogsBeside } from '../changing-registers.js';
+import { MembershipLogs } from '../changing-registers.js';
 
 import { small } from './common.js';
 
@@ -11,7 +11,7 @@ export const LOG = 'log';
 /** Returns the options for a group that follows the membership of a log, which varies between three and seven nodes. */
 export const besideChangingLog = (placed: Topology, rule: Quorums) => {
   const settings = { ...small(placed), sessions: { sessions: 10, outstanding: 8 } };
-  const logs = new LogsBeside(() => group(LOG, multiPaxos(settings), state({ initial: { count: 0 }, apply: () => 0, query: () => 0 })));
+  const logs = new MembershipLogs(() => group(LOG, multiPaxos(settings), state({ initial: { count: 0 }, apply: () => 0, query: () => 0 })));
   return {
     besides: (life: NodeParts) => [logs.of(life)],
     quorums: rule,

@@ -19,7 +19,7 @@ import { multiPaxosPhrases } from '@synod/core/tracing';
 import { logStorage } from '@synod/storage-file/log';
 import { type Changeable, changeMembers, drawQuorums, newEra, newQuorums } from '../changing-members.js';
 import { MachineDisks, MachineOnDisk } from '../machine-on-disk.js';
-import { type Operated, observeUpgrades, sendOperatorRequests } from '../operator-requests.js';
+import { type AdminClient, observeUpgrades, sendOperatorRequests } from '../operator-requests.js';
 import { cutOffLeaders } from '../partitioned-leaders.js';
 import { outlives } from '../placements.js';
 import { commandsOfBothFormats, replaceAndUpgrade, type Upgradable } from '../upgrade.js';
@@ -130,7 +130,7 @@ export const changingListOn = (
 };
 
 /** The list, in a log that older nodes created, while client-only nodes request an upgrade and membership changes. */
-export const operatedListOn = (placed: Topology): Subject<ListClient & Operated> => {
+export const operatedListOn = (placed: Topology): Subject<ListClient & AdminClient> => {
   const settings = { ...small(placed), sessions: { sessions: 10, outstanding: 8 } };
   const isOld = ({ id, life }: NodeParts): boolean => life === 1 && placed.nodes.includes(id);
   return {

@@ -14,7 +14,7 @@ export const favouring =
     votes.find(({ value }) => value.origin === node) ?? votes[0];
 
 /** A fast mode that is disabled at the first collision, and enabled again after a pause. */
-export class UntilTheFirst implements FastMode {
+export class CloseOnFirstCollision implements FastMode {
   #hasCollided = false;
   #closedAt = Number.NEGATIVE_INFINITY;
 
@@ -37,7 +37,7 @@ export class UntilTheFirst implements FastMode {
 }
 
 /** Counts the slots in which two nodes propose, as a metric. If that happens constantly, clients should use a single node. */
-export class CountsRivals extends FastPhase2 {
+export class CollisionCounter extends FastPhase2 {
   /** The first proposer of each slot. */
   readonly #first = new Map<number, string>();
 
@@ -59,6 +59,10 @@ export class CountsRivals extends FastPhase2 {
 /** The list over Fast Paxos, with all these replacements. */
 export const replacedFastListOn = (nodes: readonly string[]): Subject<ListClient> => {
   const placed = colocated(nodes);
-  const parts = () => [recovery(favouring('b')), fastMode(() => new UntilTheFirst(200)), coordinator((term) => new CountsRivals(term))];
+  const parts = () => [
+    recovery(favouring('b')),
+    fastMode(() => new CloseOnFirstCollision(200)),
+    coordinator((term) => new CollisionCounter(term)),
+  ];
   return fastListOn(placed, { ...small(placed), fast: { steps: 2, patience: 60 } }, undefined, parts);
 };

@@ -24,7 +24,7 @@ import { leasedListOn } from './leased-lists.js';
 export const furthestFirst: Election = ({ nodes, executed }) => [...nodes].sort((one, other) => executed(other) - executed(one));
 
 /** Exponential backoff: doubles the delay after each lost election, and resets it once an entry is chosen. */
-export class Doubling implements TimeoutPolicy {
+export class DoublingTimeout implements TimeoutPolicy {
   time: number;
   #least: number;
 
@@ -55,7 +55,7 @@ export class Doubling implements TimeoutPolicy {
 }
 
 /** Reports the number of slots that the previous leader left open. */
-export class Told extends HighestVotes {
+export class OpenSlotReporter extends HighestVotes {
   constructor(private readonly tell: (open: number) => void) {
     super();
   }
@@ -68,7 +68,7 @@ export class Told extends HighestVotes {
 }
 
 /** Sends each proposal to all acceptors at once, and measures how long it takes until a quorum has voted for it. */
-export class Measured extends Proposals {
+export class TimedProposals extends Proposals {
   readonly #begun = new Map<number, number>();
 
   constructor(private readonly term: Phase2Context) {
@@ -124,9 +124,9 @@ export const replacedListOn = (nodes: readonly string[]): Subject<ListClient> =>
     let asked = 0;
     return [
       election(furthestFirst),
-      backOff((bounds, random) => new Doubling(bounds, random)),
-      picks(() => new Told(() => {})),
-      phase2((term) => new Measured(term)),
+      backOff((bounds, random) => new DoublingTimeout(bounds, random)),
+      picks(() => new OpenSlotReporter(() => {})),
+      phase2((term) => new TimedProposals(term)),
       confirmation(whileSynchronized(() => ++asked % 3 > 0)),
       guard(({ context }) => new RateLimit(50, context)),
     ];

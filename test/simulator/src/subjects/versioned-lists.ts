@@ -10,12 +10,12 @@ import {
 } from '@synod/core';
 import { type ApplyEvent, versionOf } from '@synod/core/consensus';
 import {
-  ChangingPrograms,
   type Coverage,
   eventCoverage,
   type ListClient,
   listWorkload,
   type NodeParts,
+  RollingUpgradeOperator,
   type Subject,
   type Workload,
   type World,
@@ -131,7 +131,7 @@ export const throwingListOn = (placed: Topology): Subject<ListClient> => throwin
 /** The list with throwing rules, while nodes are upgraded to the next version and some roll back. */
 export const versionedListOn = (placed: Topology): Subject<ListClient> => {
   const programs = new Programs();
-  const changing = new ChangingPrograms();
+  const changing = new RollingUpgradeOperator();
   const subject = throwing(placed, programs);
   return {
     ...subject,
@@ -141,7 +141,7 @@ export const versionedListOn = (placed: Topology): Subject<ListClient> => {
         stateMachine(() => programs.list(life, 2), {
           version: 2,
           before: first,
-          migrate: (before, now: RuledList) => now.goOnFrom(before),
+          migrate: (before, now: RuledList) => now.continueFrom(before),
         });
       return group('list', multiPaxos(small(placed)), changing.runsNext(life) ? next() : first);
     },

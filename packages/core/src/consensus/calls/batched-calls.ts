@@ -154,7 +154,7 @@ export class BatchedCalls<Details = unknown, Type extends string = Call['type']>
     };
     this.#queued = this.#queued.filter((call) => isWaiting(call) || this.#settle(call, TOO_LATE));
     for (const [number, inFlight] of this.#inFlight)
-      if (inFlight.call !== undefined && !isWaiting(inFlight.call)) this.#timeOut(number, inFlight, inFlight.call);
+      if (inFlight.call !== undefined && !isWaiting(inFlight.call)) this.#expireCalls(number, inFlight, inFlight.call);
   }
 
   /**
@@ -219,7 +219,7 @@ export class BatchedCalls<Details = unknown, Type extends string = Call['type']>
     this.taker.begin(type, batch, calls);
   }
 
-  #timeOut(number: number, inFlight: InFlightCall<Details>, call: Call<Details>): void {
+  #expireCalls(number: number, inFlight: InFlightCall<Details>, call: Call<Details>): void {
     // A timed-out query changes no state, so it is safe to report that it had no effect even if it is still executed later.
     if (call.type === 'query') return this.ended(number, [TOO_LATE]);
     const { batch } = inFlight;

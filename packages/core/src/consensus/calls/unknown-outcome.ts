@@ -31,7 +31,7 @@ export const unknownOutcome = <Result>(
   reason: string,
   operation: InDoubtOperation<Result>,
   resolverPort: ResolverPort,
-): UnknownOutcomeError<Result> => new OutcomeResolver(operation, resolverPort).unknown(reason);
+): UnknownOutcomeError<Result> => new OutcomeResolver(operation, resolverPort).onUnknownOutcome(reason);
 
 /**
  * Resolves the outcome of an in-doubt operation across all retries. Only an answer settles it, and then permanently. A refused retry, for
@@ -48,7 +48,7 @@ class OutcomeResolver<Result> {
     private readonly resolverPort: ResolverPort,
   ) {}
 
-  unknown(reason: string, cause?: Error): UnknownOutcomeError<Result> {
+  onUnknownOutcome(reason: string, cause?: Error): UnknownOutcomeError<Result> {
     const { mayBe, settledIn } = this.operation;
     const error = this.#errorOf({ message: `${withUnavailableReason(reason, this.resolverPort)}; ${mayBe}`, settledIn, cause });
     operationsByError.set(error, this.operation);
@@ -81,7 +81,7 @@ class OutcomeResolver<Result> {
         // The retry was refused, for example by a full queue. Report that asynchronously, or a caller that retries in a loop would keep the
         // node from ever draining its queue.
         return this.resolverPort.soon(() =>
-          this.#settleWaiters((settle) => settle.reject(this.unknown('no node could be queried for the outcome', error))),
+          this.#settleWaiters((settle) => settle.reject(this.onUnknownOutcome('no node could be queried for the outcome', error))),
         );
       const failure = error instanceof StoppedError ? new StopErrors(this.resolverPort).unresolvable() : errorFrom(error);
       this.#settleWaiters((settle) => settle.reject(failure));

@@ -10,8 +10,8 @@ import type { EagerCheckpointer } from '../eager-checkpointer.js';
 import type { QuorumSystem } from '../quorum.js';
 import type { RecordEvent } from '../trace-events.js';
 import { type AdmissionState, enrolledRecord, epochRecord, formedRecord, trimEpochsRecord } from './admission-log.js';
-import { Enrolment } from './data-directory-registration.js';
 import { appendEpoch, includesEpoch, isFull, lastEpochOf, trimEpochs } from './data-epochs.js';
+import { Enrolment } from './enrolment.js';
 import type { AdmissionMessage, Enrol, Enrolled } from './messages.js';
 
 /**
@@ -26,7 +26,7 @@ export interface AdmittedAmong {
   readonly quorum: Pick<QuorumSystem, 'fingerprint'>;
 }
 
-/** Gives `Admission` access to the truncation point of an acceptor's log, which new acceptors must learn before they vote. */
+/** Gives `VoterAdmission` access to the truncation point of an acceptor's log, which new acceptors must learn before they vote. */
 export interface TruncatedLog {
   /** Returns the slot below which everything is chosen, held in durable snapshots, and truncated here. */
   truncatedBelow(): number;
@@ -97,7 +97,7 @@ export const NOT_ADMITTED = 'not formed, or this life is not on record with a ma
  * It exposes the gauges `formed`, `admitted`, `onRecord` and `epoch`, as well as `noVote` (why it cannot vote, if its data was lost) and
  * `refuses` (the nodes whose data it rejects, and why).
  */
-export class Admission implements Role<AdmissionMessage> {
+export class VoterAdmission implements Role<AdmissionMessage> {
   readonly #quorums: string;
   /**
    * The registrations (`Enrolment`) by which this acceptor obtains its right to vote: one for each membership configuration that lists it,
@@ -348,10 +348,10 @@ export class Admission implements Role<AdmissionMessage> {
 }
 
 /** An acceptor role that delegates the messages about which nodes may vote to its `admission` member. `In` covers the messages of both. */
-export type Admitting<In extends Message> = Role<Exclude<In, AdmissionMessage>> & { readonly admission: Admission };
+export type Admitting<In extends Message> = Role<Exclude<In, AdmissionMessage>> & { readonly admission: VoterAdmission };
 
 /**
- * Combines an acceptor and its `Admission`, which decides whether it may vote, into one role. The admission starts first, and handles its
+ * Combines an acceptor and its `VoterAdmission`, which decides whether it may vote, into one role. The admission starts first, and handles its
  * own messages.
  */
 export const admitted = <In extends Message>(acceptor: Admitting<In>): Role<In> =>

@@ -4,7 +4,7 @@ import type { Ballot } from '../ballot.js';
 import type { QuorumSystem } from '../quorum.js';
 import { configurationOf, membersWithRole } from './configuration-helpers.js';
 import { JointQuorum, type Voters } from './joint-quorum.js';
-import { Members } from './membership-view.js';
+import { Members } from './members.js';
 import { configPhaseOf, eraOfPhase, firstCountedPhase, isJointPhase, stablePhaseOf } from './reconfiguration-phase-numbering.js';
 
 /** The starting members and quorums of a group without a log, such as a register group, which cannot decide membership changes itself. */
@@ -42,7 +42,7 @@ export interface ConfigPhase {
 /**
  * The membership of a group without a log, and the voters in each term (reconfiguration phase). Another group's log decides the membership.
  */
-export class PhaseMembers extends Members {
+export class InheritedMembership extends Members {
   /** Cache of the members of each term (reconfiguration phase), by term number. They never change once they are known. */
   readonly #terms = new Map<number, ConfigPhase>();
 

@@ -1,6 +1,6 @@
 import type { ActorContext } from '../../actor/actor.js';
 import { type Configuration, FOUNDER_GENERATION, type Member, type Membership } from '../../replication/log/membership-types-and-codecs.js';
-import type { Admission, KnownMembers } from '../enrolment/voter-admission.js';
+import type { KnownMembers, VoterAdmission } from '../enrolment/voter-admission.js';
 import { configurationOf, membersWithRole } from './configuration-helpers.js';
 
 /**
@@ -40,7 +40,7 @@ export class VotingEligibility implements KnownMembers {
   constructor(
     protected readonly context: ActorContext,
     private readonly knownEras: KnownEras,
-    private readonly admission: () => Admission,
+    private readonly admission: () => VoterAdmission,
     private readonly isFormed: () => boolean,
   ) {}
 

@@ -6,7 +6,7 @@ import type { Replica } from '../../replication/replica.js';
 import type { JointQuorum } from '../membership/joint-quorum.js';
 import type { QuorumSystem, Quorums } from '../quorum.js';
 import type { Rules } from '../quorums/rule-serialization.js';
-import type { Picks } from './leader/phase-1/value-selection.js';
+import type { Picks } from './leader/phase-1/highest-votes.js';
 import type { LeaderStrategies } from './leader/strategies.js';
 import type { MultiPaxosOptions } from './options.js';
 import type { Placement } from './role-placement.js';
@@ -28,8 +28,8 @@ export interface LogProtocol {
   /** The protocol's name and version. */
   readonly name: string;
   readonly proposer: RoleOf<[join: (commands: readonly Uint8Array[]) => Uint8Array]>;
-  readonly leader: RoleOf<[ways?: LeaderStrategies]>;
-  readonly acceptor: RoleOf<[ways?: LeaderStrategies]>;
+  readonly leader: RoleOf<[strategies?: LeaderStrategies]>;
+  readonly acceptor: RoleOf<[strategies?: LeaderStrategies]>;
   readonly learner: RoleOf<[replica: Replica]>;
   readonly wire: Readonly<Record<'proposer' | 'leader' | 'acceptor' | 'learner', Readonly<Record<string, MessageCodec>>>>;
   /**

@@ -6,7 +6,7 @@ import { admitted } from '../enrolment/voter-admission.js';
 import { RULES } from '../quorums/built-in-rules.js';
 import { quorumsOf } from '../quorums/quorum-module.js';
 import { Acceptor } from './acceptor/acceptor.js';
-import { Voting } from './acceptor/voting-state.js';
+import { VotingState } from './acceptor/voting-state.js';
 import type { LeaderStrategies } from './leader/strategies.js';
 import type { LogProtocol } from './log-protocol-interface.js';
 import { type AcceptorMessage, acceptorWire, leaderWire, learnerWire, proposerWire } from './messages.js';
@@ -51,7 +51,7 @@ export const completeVariant = ({ wire = {}, phase2, besides = {}, ...overrides 
       effects,
     ),
   acceptor: (context, effects, placement, options) => {
-    const acceptor = new Acceptor(context, effects, placement, new Voting(context, effects, placement, options));
+    const acceptor = new Acceptor(context, effects, placement, new VotingState(context, effects, placement, options));
     const role = admitted<AcceptorMessage>(acceptor);
     return besides.acceptor === undefined ? role : extended(role, besides.acceptor(acceptor, context, effects));
   },

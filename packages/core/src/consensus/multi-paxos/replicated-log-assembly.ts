@@ -28,20 +28,20 @@ import { checkOf, codecsOf } from '../command-executor.js';
 import { needRoles } from '../protocol-part-builder.js';
 import { QUORUMS } from '../quorums/quorum-module.js';
 import { groupQuorums } from '../quorums/rule-serialization.js';
-import { MultiPaxosClient, type ProposerResponse } from './client.js';
-import { LogSalvage } from './disaster-recovery.js';
 import { ChangeFeedServer } from './features/change-feed/change-feed-server.js';
 import { ChangePageFetcher } from './features/change-feed/change-page-fetcher.js';
 import { StateStreamFetcher } from './features/change-feed/state-stream-fetcher.js';
 import { StateStreamServer } from './features/change-feed/state-stream-server.js';
 import { NodeInfoResponder } from './leader/node-info-poller.js';
-import { HighestVotes } from './leader/phase-1/value-selection.js';
+import { HighestVotes } from './leader/phase-1/highest-votes.js';
 import { type LeaderStrategies, strategiesOf } from './leader/strategies.js';
 import type { LogProtocol } from './log-protocol-interface.js';
+import { LogSalvage } from './log-salvage.js';
 import { briefLogStatus, leaderlessReason, logStatus } from './log-status.js';
 import { initialMembershipOf } from './members/initial-membership.js';
-import { Roster } from './members/membership-view.js';
-import { type AskNode, laterWire, type MultiPaxosMessage } from './messages.js';
+import { MembershipView } from './members/membership-view.js';
+import { laterWire, type MultiPaxosMessage, type NodeInfoRequest } from './messages.js';
+import { MultiPaxosClient, type ProposerResponse } from './multi-paxos-client.js';
 import { fitToFrameSize, type MultiPaxosOptions, type MultiPaxosSettings, withDefaults } from './options.js';
 import { completeVariant, type LogVariant } from './protocol-variant.js';
 import type { Placement } from './role-placement.js';
@@ -70,7 +70,7 @@ export const replicatedLog = (given: LogVariant, settings: MultiPaxosSettings = 
   // share the bound objects.
   const OPTIONS = Symbol('options') as ServiceIdentifier<MultiPaxosOptions>;
   const PLACEMENT = Symbol('placement') as ServiceIdentifier<Placement>;
-  const STRATEGIES = Symbol('ways') as ServiceIdentifier<LeaderStrategies>;
+  const STRATEGIES = Symbol('strategies') as ServiceIdentifier<LeaderStrategies>;
   return new ProtocolPart(({ bind }) => {
     bind(PLACEMENT)
       .toDynamicValue((context) => {
@@ -78,13 +78,13 @@ export const replicatedLog = (given: LogVariant, settings: MultiPaxosSettings = 
         const { topology, joins } = context.get(NODE_IDENTITY);
         const named = groupQuorums(protocol.quorumsOf, protocol.rules ?? {}, rule);
         const { first, quorums } = initialMembershipOf(topology, named, context.get(QUORUMS_AT_FIRST, { optional: true }));
-        // Every role gets its own membership view (`Roster`) from this transient binding, because each learns of membership changes
+        // Every role gets its own membership view (`MembershipView`) from this transient binding, because each learns of membership changes
         // separately.
         const hasLocalReplica = context.get(LOCAL_REPLICA, { optional: true });
-        if (!protocol.changesMembers) return new Roster(first, topology, undefined, false, [], false, hasLocalReplica);
+        if (!protocol.changesMembers) return new MembershipView(first, topology, undefined, false, [], false, hasLocalReplica);
         const followers = context.get(DEPENDENT_GROUPS, { optional: true });
         const isOneOfMany = context.get(ONE_OF_MANY, { optional: true });
-        return new Roster(first, topology, quorums, joins, followers, isOneOfMany, hasLocalReplica);
+        return new MembershipView(first, topology, quorums, joins, followers, isOneOfMany, hasLocalReplica);
       })
       .inTransientScope();
     bind(OPTIONS)
@@ -100,7 +100,7 @@ export const replicatedLog = (given: LogVariant, settings: MultiPaxosSettings = 
           (context, effects) => protocol.proposer(context, effects, placement, options, batchOf(codecsOf(machine).command).join),
           placement,
           (context, effects) => {
-            const roster = Roster.of(placement);
+            const roster = MembershipView.of(placement);
             return extended(
               new StateStreamFetcher(context, effects, roster, options.retry),
               new ChangePageFetcher(context, effects, roster, options.retry),
@@ -158,7 +158,7 @@ export const replicatedLog = (given: LogVariant, settings: MultiPaxosSettings = 
 };
 
 /**
- * Wraps a role so that it also answers `AskNode`, the poll for its node's log format and clock. If `placement` is given, the role forwards
+ * Wraps a role so that it also answers `NodeInfoRequest`, the poll for its node's log format and clock. If `placement` is given, the role forwards
  * membership changes to the groups that inherit this group's membership. `more` adds handlers that this role has in every protocol.
  */
 export const withCommonHandlers =
@@ -169,9 +169,9 @@ export const withCommonHandlers =
     more?: (context: ActorContext, effects: Effects<MultiPaxosMessage>) => Role<never>,
   ) =>
   (context: ActorContext, effects: Effects): Role<Message> => {
-    if (placement instanceof Roster) placement.linkDependentGroups(context, effects);
+    if (placement instanceof MembershipView) placement.linkDependentGroups(context, effects);
     const typedEffects = effects as Effects<MultiPaxosMessage>;
-    const responder: Role<AskNode> = new NodeInfoResponder(context, typedEffects, format);
+    const responder: Role<NodeInfoRequest> = new NodeInfoResponder(context, typedEffects, format);
     return extended(
       create(context, effects),
       more === undefined ? responder : extended(responder, more(context, typedEffects)),
@@ -240,7 +240,7 @@ const buildProtocol = (
   salvage: (purpose) =>
     new LogSalvage(
       purpose,
-      Roster.of(placement),
+      MembershipView.of(placement),
       (electorate) => picks?.(electorate) ?? picksOf(placement.quorum, electorate),
       replicaOf(machine, options),
       (query) => machine.query(query),

@@ -8,7 +8,7 @@ import type { StateMachine } from '../../replication/state-machine.js';
 import { plainData } from '../../replication/values/plain-data-codec.js';
 import type { Topology } from '../../wiring/topology.js';
 import type { Quorums } from '../quorum.js';
-import { CommandCall, PendingCalls } from './client/pending-call-set.js';
+import { CommandCall, PendingCalls } from './client/pending-calls.js';
 import type { ProposerMessage } from './messages.js';
 import { type MultiPaxosOptions, type MultiPaxosSettings, withDefaults } from './options.js';
 import { Proposer } from './proposer/proposer.js';

@@ -1,7 +1,7 @@
 import type { QuorumSystem } from '../quorum.js';
 
 /** A placeholder for a quorum system that this node cannot construct. No set is a quorum, so the node decides nothing with it. */
-export class UnknownQuorums implements QuorumSystem {
+export class UnknownQuorumSystem implements QuorumSystem {
   constructor(
     readonly members: readonly string[],
     readonly why: string,

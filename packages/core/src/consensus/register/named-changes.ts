@@ -1,4 +1,4 @@
-import type { Closures } from './client/call-types.js';
+import type { Closures } from './client/register-call.js';
 import { type Rejected, reject, UNCHANGED } from './operation.js';
 
 /** The prefix of built-in change names. User-defined names must not start with it. */

@@ -7,8 +7,8 @@ import { admitted } from '../enrolment/voter-admission.js';
 import { acceptorChangeRefusal } from '../membership/dependent-groups.js';
 import { needRoles, protocolPart } from '../protocol-part-builder.js';
 import { Acceptor } from './acceptor/acceptor.js';
-import { RegisterCalls, type RegisterClient } from './client/client.js';
-import { Caller } from './client/request-router.js';
+import { RegisterCallClient, type RegisterClient } from './client/register-call-client.js';
+import { RequestRouter } from './client/request-router.js';
 import type { AcceptorMessage, Settled } from './messages.js';
 import { BUILT_IN, BUILT_IN_CHANGES, type NamedChange, type NamedQuery, versionedValue } from './named-changes.js';
 import { fitToFrameSize, type RegisterOptions, type RegisterSettings, withDefaults } from './options.js';
@@ -50,7 +50,7 @@ export const register = <State>(parts: RegisterParts<State> = {}): ProtocolPart<
     following: (placement) => ({ ...placement, follows: true }),
     options: (maxFrameBytes: number) => fitToFrameSize(options, settings, maxFrameBytes),
     roles: {
-      caller: (...args) => new Caller(...args),
+      caller: (...args) => new RequestRouter(...args),
       proposer: (context, effects, placement, options) =>
         new Proposer(context, effects, placement, options, withSizeLimit(codec as Codec<unknown>, options), lookUp),
       acceptor: (...args) => admitted<AcceptorMessage>(new Acceptor(...args)),
@@ -111,7 +111,7 @@ const createLookup = ({ changes, queries }: { readonly changes: FunctionRegistry
 };
 
 const client = <State>(port: ClientPort, { valueBytes }: RegisterOptions): RegisterClient<State> => {
-  const calls = new RegisterCalls(port, valueBytes);
+  const calls = new RegisterCallClient(port, valueBytes);
   port.replies$.subscribe({
     next: (message) => calls.settled(message as Settled),
     complete: () => calls.stop(),

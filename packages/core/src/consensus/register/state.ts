@@ -1,6 +1,6 @@
 import { ByteReader, ByteWriter, sizeOfBlob } from '../../encoding/byte-reader-writer.js';
 import type { Ballot } from '../ballot.js';
-import type { ConfigPhase, PhaseMembers } from '../membership/inherited-membership.js';
+import type { ConfigPhase, InheritedMembership } from '../membership/inherited-membership.js';
 import { baseRoundOfPhase } from '../membership/reconfiguration-phase-numbering.js';
 
 /**
@@ -31,7 +31,7 @@ export const NO_STATE: RegisterState = Object.freeze({ version: 0, value: undefi
 export const RECENT_CHANGES_PER_PROPOSER = 4;
 
 /** What is needed to turn a ballot into a register version: the reconfiguration phase (term) of the ballot, and that phase's proposers. */
-export type PhaseInfo = Pick<PhaseMembers, 'termOf'> & { in(term: number): Pick<ConfigPhase, 'proposers'> | undefined };
+export type PhaseInfo = Pick<InheritedMembership, 'termOf'> & { in(term: number): Pick<ConfigPhase, 'proposers'> | undefined };
 
 /**
  * Number of earlier terms (reconfiguration phases) whose changes a register's state still lists, to detect retries. This covers all terms

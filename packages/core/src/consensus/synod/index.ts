@@ -7,13 +7,13 @@ export {
   recoverAcceptor,
   voteRecord,
 } from './acceptor/acceptor-log.js';
-export { Voter } from './acceptor/durable-voter.js';
-export { type AcceptorHooks, AcceptorRules, type Triple } from './acceptor/rules.js';
-export { Call } from './client/call-type.js';
-export { decreeClient } from './client/client.js';
-export { Callers, type DecisionSource } from './client/pending-calls.js';
-export { finishing, ProposerBelief } from './client/proposer-selector.js';
-export { Inquiry } from './learner/decision-poller.js';
+export { type AcceptorHooks, AcceptorRules, type Triple } from './acceptor/acceptor-rules.js';
+export { DurableVoter } from './acceptor/durable-voter.js';
+export { Call } from './client/call.js';
+export { decreeClient } from './client/decree-client.js';
+export { type DecisionSource, PendingCalls } from './client/pending-calls.js';
+export { finishing, ProposerSelector } from './client/proposer-selector.js';
+export { DecisionPoller } from './learner/decision-poller.js';
 export type {
   Accept,
   Ask,
@@ -37,9 +37,9 @@ export type {
   Watch,
 } from './messages.js';
 export { checkedCodec, fitted, TIMES, withDefaults } from './options.js';
-export { type BallotMessage, OwnBallots, type OwningBallots, owningBallots } from './proposer/ballot-allocator.js';
-export { Requests } from './proposer/pending-requests.js';
-export { FirstBallot } from './proposer/startup-ballot-delay.js';
+export { BallotAllocator, type BallotMessage, type OwningBallots, owningBallots } from './proposer/ballot-allocator.js';
+export { PendingRequests } from './proposer/pending-requests.js';
+export { StartupBallotDelay } from './proposer/startup-ballot-delay.js';
 export { type Agent, acceptor, decisions, learner, proposer, shownValue } from './standalone-roles.js';
 export { entryOf, proposalEvents, SLOT } from './trace-helpers.js';
 export { describeTraceValue, synodPhrasesWith } from './transcript-templates.js';

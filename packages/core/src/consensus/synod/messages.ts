@@ -2,7 +2,7 @@ import type { Ballot } from '../ballot.js';
 import type { Checkpointed } from '../eager-checkpointer.js';
 import type { AdmissionMessage, Enrolled, EnrolTimer } from '../enrolment/messages.js';
 import type { MembershipUpdate, MigrateStateRequest, MigrateStateResponse } from '../membership/dependent-groups.js';
-import type { Call } from './client/call-type.js';
+import type { Call } from './client/call.js';
 
 /**
  * Messages between the roles of the single-decree Synod; see `RULES.md` §2. Messages marked local never leave a node. Values are opaque

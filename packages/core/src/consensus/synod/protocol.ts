@@ -6,7 +6,7 @@ import { acceptorChangeRefusal } from '../membership/dependent-groups.js';
 import { protocolPart } from '../protocol-part-builder.js';
 import type { Quorums } from '../quorum.js';
 import { Acceptor } from './acceptor/acceptor.js';
-import { decreeClient, type SynodClient } from './client/client.js';
+import { decreeClient, type SynodClient } from './client/decree-client.js';
 import { Learner } from './learner/learner.js';
 import type { AcceptorMessage } from './messages.js';
 import { checkedCodec, checkedLearning, fitted, type SynodSettings, withDefaults } from './options.js';

@@ -8,8 +8,8 @@ import { colocated } from '../../wiring/topology.js';
 import { type Ballot, higherBallot, NO_BALLOT } from '../ballot.js';
 import type { Quorums } from '../quorum.js';
 import { sendVote } from './acceptor/acceptor.js';
-import { AcceptorRules, type Triple } from './acceptor/rules.js';
-import { Inquiry } from './learner/decision-poller.js';
+import { AcceptorRules, type Triple } from './acceptor/acceptor-rules.js';
+import { DecisionPoller } from './learner/decision-poller.js';
 import type {
   Accept,
   Accepted,
@@ -96,7 +96,7 @@ export const learner = (config: Agent, network$: Observable<Envelope>): Observab
     config,
     (context, effects: Effects<Ask | AskTimer | Decided>) => {
       const onLearned = (value: Uint8Array): void => effects.send(context.address('client'), { kind: 'decided', value });
-      const inquiry = new Inquiry(context, effects, agentPlacement(config), config.retry ?? DEFAULTS.retry, onLearned);
+      const inquiry = new DecisionPoller(context, effects, agentPlacement(config), config.retry ?? DEFAULTS.retry, onLearned);
       return {
         start: () => inquiry.start(),
         accepted: (vote, from) => inquiry.accepted(vote, from),

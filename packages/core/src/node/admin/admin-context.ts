@@ -1,6 +1,6 @@
 import type { SchedulerLike } from 'rxjs';
+import type { ActorSystem } from '../../actor/actor-system.js';
 import type { Address, AddressBook } from '../../actor/address.js';
-import type { ActorSystem } from '../../actor/system.js';
 import { ConfigurationError } from '../../errors.js';
 import { oneLine } from '../../text/sanitize-line.js';
 import type { NodeIdentity } from '../../wiring/injection-tokens.js';

@@ -5,7 +5,7 @@ import { callDeadline } from '../../consensus/call-options.js';
 import { ConfigurationError, RefusedError, SynodError } from '../../errors.js';
 import type { SkipBatch, SkipOutcome } from '../../wiring/quarantined-batch.js';
 import { askEverywhere$ } from '../threads/admin-fan-out.js';
-import type { GroupThreads } from '../threads/worker-pool.js';
+import type { WorkerPool } from '../threads/worker-pool.js';
 import { type AdminContext, checkOptions, groupsNamed, matchingRoles } from './admin-context.js';
 import type { SkipOptions } from './options.js';
 
@@ -23,7 +23,7 @@ const isIndex = (value: number): boolean => Number.isSafeInteger(value) && value
  * Implements `node.skip`: cancels a logged batch of commands at which execution has stopped (a quarantined batch), in whichever thread its
  * group runs.
  */
-export const skip$ = (node: AdminContext, threads: GroupThreads | undefined, options: SkipOptions): Observable<void> =>
+export const skip$ = (node: AdminContext, threads: WorkerPool | undefined, options: SkipOptions): Observable<void> =>
   defer(() => {
     checkOptions(options ?? {}, OPTION_NAMES);
     const { group, ...rest } = options ?? {};
@@ -68,7 +68,7 @@ export const skipInThread$ = (node: AdminContext, request: object): Observable<R
 const outcomeOf$ = ({ system }: AdminContext, role: Address, message: SkipBatch): Observable<SkipOutcome> =>
   new Observable((subscriber) => {
     subscriber.add(
-      system.notices$.subscribe(({ from, notice }) => {
+      system.notices$.subscribe(({ from, publishNotice: notice }) => {
         if (from === role && isOutcome(notice) && notice.slot === message.slot) subscriber.next(notice);
       }),
     );

@@ -14,7 +14,7 @@ import {
   metadataField,
   PART_HEADER_BYTES,
   VERSION,
-} from './format.js';
+} from './backup-writer.js';
 
 /** The decoded contents of a backup. */
 export interface Backup extends BackupMetadata {

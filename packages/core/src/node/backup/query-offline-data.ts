@@ -1,6 +1,6 @@
 import { ConfigurationError } from '../../errors.js';
 import type { DataCopy, PersistedData } from '../../storage/offline-reader-interface.js';
-import { Scope } from '../../wiring/container-scope.js';
+import { ContainerScope } from '../../wiring/container-scope.js';
 import type { Group } from '../../wiring/group.js';
 import { type GroupLike, groupOf } from '../../wiring/group-like.js';
 import type { Part } from '../../wiring/node-module.js';
@@ -42,7 +42,7 @@ export interface ReadData extends SourceCluster {
 export const readData = async (copy: DataCopy, ...parts: readonly Part[]): Promise<ReadData> => {
   // Use a one-node topology: only one node's votes are read, so the cluster's real nodes and quorums do not matter.
   const identityOf = ({ cluster, node }: PersistedData) => ({ self: node, cluster, topology: colocated([node]) });
-  const scope = new Scope(parentAmong(parts));
+  const scope = new ContainerScope(parentAmong(parts));
   const recovered = await recoverFromCopies(scope, [copy], parts, { purpose: 'read', identityOf }).catch(async (error) => {
     await scope.abort();
     throw error;

@@ -6,7 +6,7 @@ import type { StateMachine } from '../../replication/state-machine.js';
 import { MemoryStorage } from '../../storage/memory-storage.js';
 import type { DataCopy, PersistedData } from '../../storage/offline-reader-interface.js';
 import type { Storage } from '../../storage/storage.js';
-import type { Scope } from '../../wiring/container-scope.js';
+import type { ContainerScope } from '../../wiring/container-scope.js';
 import { LIMITS, NODE_IDENTITY, type NodeIdentity, STATE_MACHINES, STORAGE } from '../../wiring/injection-tokens.js';
 import { loadParts } from '../../wiring/load-parts.js';
 import type { Purpose, Salvage, Salvaged } from '../../wiring/salvage-interfaces.js';
@@ -54,7 +54,7 @@ export interface Recovery {
  * `ConfigurationError`.
  */
 export const recoverFromCopies = async (
-  scope: Scope,
+  scope: ContainerScope,
   copies: readonly DataCopy[],
   groups: readonly ContainerModule[],
   recovery: Recovery,
@@ -140,7 +140,7 @@ const addTo = (salvages: ReadonlyMap<string, Salvage>, { label, data }: Labelled
 };
 
 const salvagesOf = async (
-  scope: Scope,
+  scope: ContainerScope,
   identity: NodeIdentity,
   parts: readonly ContainerModule[],
   { purpose, storage }: Recovery,

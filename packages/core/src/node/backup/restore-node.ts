@@ -4,7 +4,7 @@ import { randomHex, systemRandom } from '../../actor/random.js';
 import { ConfigurationError, StorageError } from '../../errors.js';
 import type { DataCopy, PersistedData } from '../../storage/offline-reader-interface.js';
 import type { Recovered, Storage } from '../../storage/storage.js';
-import { Scope } from '../../wiring/container-scope.js';
+import { ContainerScope } from '../../wiring/container-scope.js';
 import { STORAGE } from '../../wiring/injection-tokens.js';
 import { loadParts } from '../../wiring/load-parts.js';
 import type { Part } from '../../wiring/node-module.js';
@@ -57,7 +57,7 @@ export const restoreNode = async (
   storagePart: ContainerModule,
   ...parts: readonly Part[]
 ): Promise<Restored> => {
-  const scope = new Scope(parentAmong(parts));
+  const scope = new ContainerScope(parentAmong(parts));
   const staging = new StagingDirectory();
   try {
     const summary = await restore(scope, staging, options, copies, storagePart, parts);
@@ -72,7 +72,7 @@ export const restoreNode = async (
 };
 
 const restore = async (
-  scope: Scope,
+  scope: ContainerScope,
   staging: StagingDirectory,
   { self, name, cluster, tell = () => {}, onProgress = tell, confirm = () => true }: RestoreOptions,
   copies: readonly DataCopy[],
@@ -85,7 +85,7 @@ const restore = async (
     return withStoredTopology(identity, first);
   };
   let target: Promise<Storage> | undefined;
-  const resolveTarget = (): Promise<Storage> => (target ??= storageOf(new Scope(scope), storagePart));
+  const resolveTarget = (): Promise<Storage> => (target ??= storageOf(new ContainerScope(scope), storagePart));
   const recovered = await recoverFromCopies(scope, copies, groups, {
     purpose: 'restore',
     identityOf,
@@ -113,7 +113,7 @@ const restore = async (
   return summary;
 };
 
-const storageOf = async (scope: Scope, storagePart: ContainerModule): Promise<Storage> => {
+const storageOf = async (scope: ContainerScope, storagePart: ContainerModule): Promise<Storage> => {
   await runAsync(loadParts(scope, 'the storage', [storagePart]));
   return runAsync(resolve(scope.container, STORAGE));
 };

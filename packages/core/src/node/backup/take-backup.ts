@@ -1,9 +1,9 @@
 import { ConfigurationError, RefusedError } from '../../errors.js';
 import type { Protocol } from '../../wiring/protocol.js';
 import type { GivesState } from '../../wiring/snapshot-stream-interface.js';
-import { GroupRefusedError } from '../admin/members.js';
+import { GroupRefusedError } from '../admin/members-admin.js';
 import { type BootstrapSet, bootstrapSetField, encodeField } from '../identity/founding-nodes.js';
-import { type BackupMetadata, BackupWriter } from './format.js';
+import { type BackupMetadata, BackupWriter } from './backup-writer.js';
 
 /** Max time in ms to wait for the cluster to report a group's current log position. */
 const LOG_POSITION_TIMEOUT_MS = 10_000;

@@ -17,11 +17,11 @@ import {
 } from 'rxjs';
 import { CHANGE_TIMEOUT_MS } from '../../consensus/multi-paxos/members/member-change-client.js';
 import { RefusedError } from '../../errors.js';
+import type { CatalogChannel } from './catalog-channel.js';
 import { type ChangeProgress, fixedMembers, GroupRefusedError } from './change-progress-and-errors.js';
-import type { CatalogChannel } from './channel.js';
 import { type LocalView, type Survey, survey$ } from './collect-group-lists.js';
-import { type ChangeLocally, DelegateFailedError, type RemoteChanges } from './delegated-membership-changes.js';
-import { ChangePlanner, type Step } from './membership-change-planner.js';
+import { type ChangeLocally, type DelegatedMembershipChanges, DelegateFailedError } from './delegated-membership-changes.js';
+import { MembershipChangePlanner, type Step } from './membership-change-planner.js';
 import type { PlainChanges } from './messages.js';
 
 /**
@@ -33,7 +33,7 @@ const REPLAN_DELAY_MS = 200;
 
 export interface ChangeContext {
   readonly channel: CatalogChannel;
-  readonly remote: RemoteChanges;
+  readonly remote: DelegatedMembershipChanges;
   readonly scheduler: SchedulerLike;
   readonly view: LocalView;
   readonly changeLocally: ChangeLocally;
@@ -44,7 +44,7 @@ export interface ChangeContext {
  * group with a log that does not have it yet. The change is complete when a round finds no such group, so it includes groups that were
  * deployed meanwhile.
  */
-export class ClusterChange {
+export class ClusterMembershipChange {
   readonly #doneGroups = new Set<string>();
   /** Nodes that were asked to run a group's membership change for this node, and failed. They are tried last. */
   readonly #failedDelegates: string[] = [];
@@ -82,7 +82,7 @@ export class ClusterChange {
     if (!hasQuorum) return this.#wait$(firstGroup(), `${silent.join(', ')} must answer first: too few of the voting nodes do`);
     if (catalogs.size === 0) throw new GroupRefusedError(firstGroup(), oldNodesError());
     const deciders = view.members().filter(({ roles }) => roles.includes('acceptor') || roles.includes('leader'));
-    const plan = new ChangePlanner(
+    const plan = new MembershipChangePlanner(
       view.identity().self,
       catalogs,
       deciders.map(({ node }) => node),

@@ -1,7 +1,7 @@
 import { defer, filter, map, merge, type Observable, of, type SchedulerLike, take, tap, timer } from 'rxjs';
 import type { NodeIdentity } from '../../wiring/injection-tokens.js';
 import { isMemberOrJoining } from '../startup/resolved-group.js';
-import type { CatalogChannel } from './channel.js';
+import type { CatalogChannel } from './catalog-channel.js';
 import type { Catalog, PlainChanges } from './messages.js';
 import { namedIn } from './serializable-changes.js';
 

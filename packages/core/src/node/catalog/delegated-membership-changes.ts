@@ -15,7 +15,7 @@ import {
   timer,
 } from 'rxjs';
 import { RefusedError } from '../../errors.js';
-import type { CatalogChannel } from './channel.js';
+import type { CatalogChannel } from './catalog-channel.js';
 import type { ChangeGroup, ChangeState, PlainChanges } from './messages.js';
 
 const POLL_INTERVAL_MS = 100;
@@ -48,7 +48,7 @@ interface Run {
  * Runs membership changes across nodes: asks another node to change a group that this node does not run, and serves the same requests from
  * other nodes.
  */
-export class RemoteChanges {
+export class DelegatedMembershipChanges {
   readonly #runs = new Map<string, Run>();
 
   constructor(

@@ -36,7 +36,7 @@ interface ClusterGroup {
 }
 
 /** Decides how a membership change applies to each group of the cluster. */
-export class ChangePlanner {
+export class MembershipChangePlanner {
   readonly #groups: readonly ClusterGroup[];
   readonly #logs: readonly ClusterGroup[];
   /** The nodes that are members of at least one group with a replicated log. */

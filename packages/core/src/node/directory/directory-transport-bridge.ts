@@ -1,10 +1,10 @@
 import { defer, EMPTY, finalize, take } from 'rxjs';
+import type { ActorSystem } from '../../actor/actor-system.js';
 import type { Address, AddressBook } from '../../actor/address.js';
 import type { Notice } from '../../actor/effect.js';
 import type { Message } from '../../actor/envelope.js';
 import type { Logger } from '../../actor/logger.js';
 import { react } from '../../actor/role-to-actor.js';
-import type { ActorSystem } from '../../actor/system.js';
 import { errorFrom } from '../../errors.js';
 import type { Membership } from '../../replication/log/membership-types-and-codecs.js';
 import type { Recovered } from '../../storage/storage.js';
@@ -20,7 +20,7 @@ export const MEMBERS_CHANGED = 'members changed';
  * Connects peer discovery (the `Directory` role) to the rest of its node: passes discovered addresses to the transport, and relays
  * membership changes between peer discovery and the groups.
  */
-export class DirectoryBinding {
+export class DirectoryTransportBridge {
   readonly #directory: Address;
   /** The network addresses at which the transport is currently checking which node answers. Prevents duplicate probes. */
   readonly #probing = new Set<string>();
@@ -49,7 +49,7 @@ export class DirectoryBinding {
    * What peer discovery (`Directory`) knows about the other nodes, such as their addresses and which are unresponsive. Undefined until it
    * has started.
    */
-  get heard(): DirectoryView | undefined {
+  get directoryView(): DirectoryView | undefined {
     return this.system.gauges(this.#directory).heard as DirectoryView | undefined;
   }
 

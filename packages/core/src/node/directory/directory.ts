@@ -6,7 +6,7 @@ import { EagerCheckpointer } from '../../consensus/eager-checkpointer.js';
 import type { Topology } from '../../wiring/topology.js';
 import { type DirectoryRecord, encodeDirectoryRecord } from './directory-record.js';
 import { advertisement, ForeignGroups } from './foreign-groups.js';
-import { GroupNames } from './group-members.js';
+import { GroupMemberIndex } from './group-member-index.js';
 import {
   DIRECTORY,
   type DirectoryMessage,
@@ -63,7 +63,7 @@ interface PollState {
  * node needs the address of only one member. After a membership change, the directory also persists the cluster's initial topology.
  */
 export class Directory implements Role<DirectoryMessage> {
-  readonly #groups: GroupNames;
+  readonly #groups: GroupMemberIndex;
   readonly #foreignGroups: ForeignGroups;
   readonly #peerAddresses: PeerAddresses;
   readonly #seeds: Seeds;
@@ -92,7 +92,7 @@ export class Directory implements Role<DirectoryMessage> {
     this.#self = context.self.node;
     this.#hasLeft = before.hasLeft ?? false;
     this.#hasStoredTopology = before.founders !== undefined;
-    this.#groups = new GroupNames(directoryContext.topology.nodes, directoryContext.groups);
+    this.#groups = new GroupMemberIndex(directoryContext.topology.nodes, directoryContext.groups);
     for (const each of before.groups) this.#groups.learn(each);
     this.#foreignGroups = new ForeignGroups(before.advertised?.filter(({ node }) => this.#groups.has(node)));
     this.#peerAddresses = new PeerAddresses(context, effects, this.#groups, directoryContext.given, before.places);
@@ -101,7 +101,7 @@ export class Directory implements Role<DirectoryMessage> {
   }
 
   start(): void {
-    for (const each of this.#groups.changed) this.#notifyMembership(each);
+    for (const each of this.#groups.changedMemberships) this.#notifyMembership(each);
     this.#peerAddresses.start();
     if (this.directoryContext.joined && !this.#hasStoredTopology) this.#persist();
     this.#updateGauges();
@@ -151,7 +151,7 @@ export class Directory implements Role<DirectoryMessage> {
 
   probed(result: ProbeResult): void {
     const isIsolated = !this.#otherMembers.some((node) => this.#isResponsive(node));
-    this.#seeds.probed(result, isIsolated);
+    this.#seeds.onProbeResult(result, isIsolated);
     if (!('node' in result) || !this.#peerAddresses.onProbeSuccess(result.node, result.at, this.#isResponsive(result.node))) return;
     this.#polls.set(result.node, { unanswered: 0, due: this.context.now() });
     this.#pollDue();
@@ -194,7 +194,7 @@ export class Directory implements Role<DirectoryMessage> {
    */
   #send(node: string, ask: Gossip['ask']): void {
     const { places, groups } = this.#gossipState;
-    const own = this.#groups.has(this.#self) && this.#groups.has(node) ? this.#groups.without(node) : [];
+    const own = this.#groups.has(this.#self) && this.#groups.has(node) ? this.#groups.groupsWithout(node) : [];
     this.effects.send(this.context.address(DIRECTORY, node), { kind: 'tell', ask, places: [...places, advertisement(own)], groups });
   }
 
@@ -277,12 +277,12 @@ export class Directory implements Role<DirectoryMessage> {
   // ── persistence ────────────────────────────────────────────────────────────────────────────────────────────────────
 
   get #gossipState(): GossipState {
-    return { places: this.#peerAddresses.gossiped, groups: this.#groups.changed };
+    return { places: this.#peerAddresses.addressesToGossip, groups: this.#groups.changedMemberships };
   }
 
   get #record(): DirectoryRecord {
     const { joined, takesPart, topology } = this.directoryContext;
-    const isNeeded = takesPart && (joined || this.#groups.changed.length > 0);
+    const isNeeded = takesPart && (joined || this.#groups.changedMemberships.length > 0);
     return {
       ...this.#gossipState,
       founders: isNeeded ? foundersOf(topology) : undefined,

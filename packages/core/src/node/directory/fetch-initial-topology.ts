@@ -19,7 +19,7 @@ import {
 import { AddressBook } from '../../actor/address.js';
 import type { Logger } from '../../actor/logger.js';
 import { ConfigurationError, errorFrom, SynodError } from '../../errors.js';
-import { FrameCodec } from '../../transport/frame.js';
+import { FrameCodec } from '../../transport/frame-codec.js';
 import type { Transport } from '../../transport/transport.js';
 import type { NodeIdentity } from '../../wiring/injection-tokens.js';
 import { DIRECTORY, type DirectoryMessage, NODES, NODES_WIRE, type TopologyRequest, type TopologyResponse } from './messages.js';

@@ -3,7 +3,7 @@ import { ascii, index, list, message, oneOf, structure, text } from '../../encod
 import { hash32 } from '../../encoding/hash32.js';
 import type { WireMessages } from '../../encoding/message-codec.js';
 import { type Membership, membershipField } from '../../replication/log/membership-types-and-codecs.js';
-import type { GroupWire } from '../../transport/frame.js';
+import type { GroupWire } from '../../transport/frame-codec.js';
 import { isPlainName } from '../../wiring/name-validation.js';
 import type { Topology } from '../../wiring/topology.js';
 import { CATALOG, catalogWire, type GroupPlacement } from '../catalog/messages.js';

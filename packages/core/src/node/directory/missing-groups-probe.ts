@@ -1,8 +1,8 @@
 import type { ActorContext } from '../../actor/actor.js';
+import type { ActorSystem } from '../../actor/actor-system.js';
 import type { Address } from '../../actor/address.js';
 import type { Effects } from '../../actor/effect.js';
 import { type Role, react } from '../../actor/role-to-actor.js';
-import type { ActorSystem } from '../../actor/system.js';
 import {
   type GroupsUnavailable,
   MISSING_GROUPS,

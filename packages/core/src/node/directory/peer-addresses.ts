@@ -1,6 +1,6 @@
 import type { ActorContext } from '../../actor/actor.js';
 import type { Effects } from '../../actor/effect.js';
-import type { GroupNames } from './group-members.js';
+import type { GroupMemberIndex } from './group-member-index.js';
 import { type DirectoryOutput, isPeerAddress, type PeerAddress } from './messages.js';
 
 /**
@@ -35,7 +35,7 @@ export class PeerAddresses {
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<DirectoryOutput>,
-    private readonly groups: GroupNames,
+    private readonly groups: GroupMemberIndex,
     configured: readonly string[],
     before: readonly PeerAddress[],
   ) {
@@ -59,7 +59,7 @@ export class PeerAddresses {
   }
 
   /** The addresses to gossip: this node's and the members'. */
-  get gossiped(): readonly PeerAddress[] {
+  get addressesToGossip(): readonly PeerAddress[] {
     return [...this.#advertised.values()].filter(({ node }) => node === this.#self || this.groups.has(node));
   }
 

@@ -37,7 +37,7 @@ export class Seeds {
   }
 
   /** Records the result of a probe. `isIsolated` is true if no other member answers, in which case a failure is logged as a warning. */
-  probed(result: ProbeResult, isIsolated: boolean): void {
+  onProbeResult(result: ProbeResult, isIsolated: boolean): void {
     const { at } = result;
     if (!this.addresses.includes(at)) return;
     if ('node' in result) this.#nodes.set(at, result.node);

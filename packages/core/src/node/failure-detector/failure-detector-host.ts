@@ -1,7 +1,7 @@
 import type { NodeHeartbeat } from '../../actor/actor.js';
+import type { ActorSystem } from '../../actor/actor-system.js';
 import type { Address, AddressBook } from '../../actor/address.js';
 import { react } from '../../actor/role-to-actor.js';
-import type { ActorSystem } from '../../actor/system.js';
 import type { NodeIdentity } from '../../wiring/injection-tokens.js';
 import type { NodeLost } from '../../wiring/protocol.js';
 import { isMemberOrJoining, type ResolvedGroup, rolesOn } from '../startup/resolved-group.js';
@@ -12,7 +12,7 @@ import { FAILURE_DETECTOR, HEARTBEAT_GROUP, type HeartbeatMessage, type Heartbea
  * Connects the heartbeat failure detector (`FailureDetector`) to the rest of its node. The detector runs only if some role of the node's
  * groups monitors other nodes.
  */
-export class NodeLiveness {
+export class FailureDetectorHost {
   #failureDetector: FailureDetector | undefined;
   #system: ActorSystem | undefined;
   readonly #listeners: readonly Address[];
@@ -48,9 +48,9 @@ export class NodeLiveness {
   }
 
   /** Handles a lost connection to `node`: speeds up failure detection, and sends `NodeLost` to the local roles that monitor other nodes. */
-  lost(node: string): void {
-    this.#failureDetector?.lost(node);
-    this.watch();
+  onConnectionLost(node: string): void {
+    this.#failureDetector?.onConnectionLost(node);
+    this.requestFastDetection();
     const message: NodeLost = { kind: 'nodeLost', node };
     for (const listener of this.#listeners) this.#system?.deliver({ from: listener, to: listener, message });
   }
@@ -58,7 +58,7 @@ export class NodeLiveness {
   /**
    * Switches to fast heartbeats because this node has work, so that failures are detected quickly; implements `ActorContext.watchNodes`.
    */
-  watch(): void {
+  requestFastDetection(): void {
     if (this.#failureDetector?.watch() !== 'at once') return;
     const detector = this.addresses.of(this.identity.self, HEARTBEAT_GROUP, FAILURE_DETECTOR);
     this.#system?.deliver({ from: detector, to: detector, message: { kind: 'beatTimer' } });

@@ -120,7 +120,7 @@ export class FailureDetector implements Role<HeartbeatMessage | HeartbeatTimer> 
   /**
    * Handles a lost connection to `node`. The peer may have died, so it loses the extra time that an idle peer gets for its next heartbeat.
    */
-  lost(node: string): void {
+  onConnectionLost(node: string): void {
     const peer = this.#peers.get(node);
     if (peer !== undefined) peer.extensionMs = 0;
     this.onChange();

@@ -1,5 +1,5 @@
 import { message, oneOf, u32 } from '../../encoding/field-codecs.js';
-import type { GroupWire } from '../../transport/frame.js';
+import type { GroupWire } from '../../transport/frame-codec.js';
 
 /** Name of the built-in group of the nodes' failure detectors. No program's group can have this name. */
 export const HEARTBEAT_GROUP = '@pulses';

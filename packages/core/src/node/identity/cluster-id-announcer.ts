@@ -1,10 +1,10 @@
 import type { ActorContext } from '../../actor/actor.js';
+import type { ActorSystem } from '../../actor/actor-system.js';
 import type { Address } from '../../actor/address.js';
 import type { Effects } from '../../actor/effect.js';
 import { type Role, react } from '../../actor/role-to-actor.js';
-import type { ActorSystem } from '../../actor/system.js';
 import { EagerCheckpointer } from '../../consensus/eager-checkpointer.js';
-import type { ClusterIdentity } from './cluster-id-handshake.js';
+import type { ClusterIdentity } from './cluster-identity.js';
 import { type BootstrapSet, bootstrapSetField, encodeField } from './founding-nodes.js';
 import { ANNOUNCER, type AnnouncerMessage } from './messages.js';
 

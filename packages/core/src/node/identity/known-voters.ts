@@ -1,13 +1,13 @@
 import { impliesCapability } from '../../replication/legacy/peer-capabilities.js';
 import { ALL_ROLES, type Topology } from '../../wiring/topology.js';
 import type { DirectoryView } from '../directory/messages.js';
-import type { MembershipView } from './cluster-id-handshake.js';
+import type { VoterSource } from './cluster-identity.js';
 
 /** Name of the voting role in all protocols. */
 const VOTER = 'acceptor';
 
 /** The cluster's voting nodes as far as this node knows: the initial ones, or the ones that its logs have named since. */
-export class KnownVoters implements MembershipView {
+export class KnownVoters implements VoterSource {
   /** True once some group's log uses a format too recent for releases without cluster ids. Cached, because formats are never downgraded. */
   #areNew = false;
 

@@ -1,6 +1,6 @@
 import type { Envelope } from '../../actor/envelope.js';
 import type { Outbox } from '../../actor/system-dependencies.js';
-import type { ClusterIdentity } from './cluster-id-handshake.js';
+import type { ClusterIdentity } from './cluster-identity.js';
 
 /**
  * Max number of messages kept for resending once the cluster id is known. If a node sends more without learning the id, its peers evidently

@@ -18,7 +18,7 @@ export interface Durations {
 }
 
 /** A fixed-bucket histogram of durations. */
-export class Histogram implements Durations {
+export class DurationHistogram implements Durations {
   count = 0;
   sum = 0;
   longest = 0;

@@ -1,5 +1,5 @@
+import type { ActorSystem } from '../../actor/actor-system.js';
 import type { AddressBook } from '../../actor/address.js';
-import type { ActorSystem } from '../../actor/system.js';
 import type { NodeIdentity } from '../../wiring/injection-tokens.js';
 import type { DirectoryView } from '../directory/messages.js';
 import type { MissingGroups } from '../directory/missing-groups-probe.js';

@@ -1,7 +1,7 @@
 import type { Meter } from '../../actor/meter.js';
 import type { Metrics } from '../../wiring/injection-tokens.js';
 import type { BriefStatus } from '../../wiring/protocol.js';
-import { type Durations, Histogram } from './duration-histogram.js';
+import { DurationHistogram, type Durations } from './duration-histogram.js';
 
 /** The latency histograms of a node. */
 export interface NodeDurations {
@@ -36,10 +36,10 @@ export interface Measures {
 /** The counters and histograms of one group, or of the node. They are allocated on first use, so idle groups have none. */
 class MetricSet implements Meter {
   readonly counts = new Map<string, number>();
-  readonly durations = new Map<string, Histogram>();
-  readonly sizes = new Map<string, Histogram>();
+  readonly durations = new Map<string, DurationHistogram>();
+  readonly sizes = new Map<string, DurationHistogram>();
   /** Caches the last histogram lookup, because every command of a batch records its duration under the same name. */
-  #lastDuration: { readonly name: string; readonly histogram: Histogram } | undefined;
+  #lastDuration: { readonly name: string; readonly histogram: DurationHistogram } | undefined;
 
   constructor(
     readonly group: string | undefined,
@@ -63,9 +63,9 @@ class MetricSet implements Meter {
   }
 }
 
-const histogramOf = (histograms: Map<string, Histogram>, name: string): Histogram => {
+const histogramOf = (histograms: Map<string, DurationHistogram>, name: string): DurationHistogram => {
   let histogram = histograms.get(name);
-  if (histogram === undefined) histograms.set(name, (histogram = new Histogram()));
+  if (histogram === undefined) histograms.set(name, (histogram = new DurationHistogram()));
   return histogram;
 };
 
@@ -122,7 +122,7 @@ export class MetricsRegistry {
   }
 
   get durations(): NodeDurations {
-    const of = (name: keyof NodeDurations): Durations => (this.#node.durations.get(name) ?? new Histogram()).copy();
+    const of = (name: keyof NodeDurations): Durations => (this.#node.durations.get(name) ?? new DurationHistogram()).copy();
     return { turn: of('turn'), sync: of('sync'), lag: of('lag') };
   }
 

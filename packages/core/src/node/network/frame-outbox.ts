@@ -1,7 +1,7 @@
 import { EVERY_NODE } from '../../actor/address.js';
 import type { Envelope } from '../../actor/envelope.js';
 import type { Outbox } from '../../actor/system-dependencies.js';
-import type { FrameCodec } from '../../transport/frame.js';
+import type { FrameCodec } from '../../transport/frame-codec.js';
 import type { Transport } from '../../transport/transport.js';
 
 type FrameParts = readonly { readonly envelope: Envelope }[];

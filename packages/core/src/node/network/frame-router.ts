@@ -1,12 +1,12 @@
 import type { SchedulerLike, Subscription } from 'rxjs';
+import type { ActorSystem } from '../../actor/actor-system.js';
 import type { AddressBook } from '../../actor/address.js';
 import type { Envelope } from '../../actor/envelope.js';
-import type { ActorSystem } from '../../actor/system.js';
 import type { Outbox } from '../../actor/system-dependencies.js';
 import type { Tracer } from '../../actor/tracer.js';
 import type { ConnectionDiagnosis } from '../../text/diagnosis-codes.js';
 import type { ClusterIdHandshake } from '../../transport/cluster-handshake-interface.js';
-import { type ForwardToThread, FrameCodec, type FrameRefusal, type GroupWire } from '../../transport/frame.js';
+import { type ForwardToThread, FrameCodec, type FrameRefusal, type GroupWire } from '../../transport/frame-codec.js';
 import type { Transport, TransportStatus } from '../../transport/transport.js';
 import type { NodeIdentity } from '../../wiring/injection-tokens.js';
 import type { RoleDefinition } from '../../wiring/protocol.js';

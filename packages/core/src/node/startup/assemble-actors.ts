@@ -1,24 +1,24 @@
 import type { Actor } from '../../actor/actor.js';
+import { ActorSystem, recoveredOf } from '../../actor/actor-system.js';
 import type { AddressBook } from '../../actor/address.js';
-import { ActorSystem, recoveredOf } from '../../actor/system.js';
 import type { Tracer } from '../../actor/tracer.js';
 import type { Recovered } from '../../storage/storage.js';
 import { NO_HANDSHAKE } from '../../transport/cluster-handshake-interface.js';
-import type { FrameCodec } from '../../transport/frame.js';
-import type { Scope } from '../../wiring/container-scope.js';
+import type { FrameCodec } from '../../transport/frame-codec.js';
+import type { ContainerScope } from '../../wiring/container-scope.js';
 import { LOGGER, type NodeIdentity, RANDOM, SCHEDULER, STORAGE, TRANSPORT, WALL_CLOCK } from '../../wiring/injection-tokens.js';
 import { PARTITIONED } from '../../wiring/partitioned.js';
-import { DirectoryBinding } from '../directory/directory-transport-bridge.js';
+import { DirectoryTransportBridge } from '../directory/directory-transport-bridge.js';
 import type { InitialTopology } from '../directory/initial-topology.js';
 import { NODES, NODES_WIRE } from '../directory/messages.js';
 import { MISSING_GROUPS } from '../directory/missing-groups-messages.js';
 import { addMissingGroupsProbe } from '../directory/missing-groups-probe.js';
 import { addNodeMetadata } from '../directory/node-metadata.js';
 import { NODE_METADATA } from '../directory/node-metadata-messages.js';
-import { NodeLiveness } from '../failure-detector/failure-detector-host.js';
+import { FailureDetectorHost } from '../failure-detector/failure-detector-host.js';
 import { HEARTBEAT_WIRE } from '../failure-detector/messages.js';
 import { addClusterIdAnnouncer } from '../identity/cluster-id-announcer.js';
-import { ClusterIdentity } from '../identity/cluster-id-handshake.js';
+import { ClusterIdentity } from '../identity/cluster-identity.js';
 import { KnownVoters } from '../identity/known-voters.js';
 import { ANNOUNCER } from '../identity/messages.js';
 import { ResendBuffer, ResendingOutbox } from '../identity/resending-outbox.js';
@@ -29,7 +29,7 @@ import type { MetricsRegistry } from '../monitoring/metrics-registry.js';
 import { codecOf, type FrameRouter } from '../network/frame-router.js';
 import { SharedJournal } from '../threads/shared-journal.js';
 import type { OutboundFrame } from '../threads/worker-handle.js';
-import type { GroupThreads } from '../threads/worker-pool.js';
+import type { WorkerPool } from '../threads/worker-pool.js';
 import { ACTORS_WIRE } from '../user-actors/messages.js';
 import { explainRecoveryError, type Reader } from './explain-recovery-error.js';
 import { decorated, get } from './load-deployment.js';
@@ -39,7 +39,7 @@ import { isMemberOrJoining, type ResolvedGroup, rolesOn, type WiredGroup, withou
 
 /** The startup context: the components that a node has before its storage is open. */
 export interface StartupContext {
-  readonly scope: Scope;
+  readonly scope: ContainerScope;
   /**
    * The node's name and cluster as the program configured them. For a node that joins by address, the cluster's initial topology is still
    * missing.
@@ -51,7 +51,7 @@ export interface StartupContext {
   readonly tracer: Tracer;
   readonly counters: MetricsRegistry;
   readonly memory: NodeMemory;
-  readonly threads: GroupThreads | undefined;
+  readonly threads: WorkerPool | undefined;
 }
 
 /** A node's actors, and the components that can be built only once the cluster's initial topology is known. */
@@ -64,7 +64,7 @@ export interface Assembly {
    * Passes the addresses found by peer discovery (`Directory`) to the transport. Undefined if the transport can reach only the nodes that
    * it was created with.
    */
-  readonly directoryBinding: DirectoryBinding | undefined;
+  readonly directoryBinding: DirectoryTransportBridge | undefined;
   readonly clusterIdentity: ClusterIdentity;
 }
 
@@ -84,12 +84,12 @@ export const assemble = (
   const storedGroups = new Set([...recovered.roles.keys()].map((role) => role.slice(0, role.indexOf('/'))));
   for (const each of container.isBound(PARTITIONED) ? container.getAll(PARTITIONED) : []) each.check(storedGroups);
   for (const warning of newGroupWarnings(groups, storedGroups, initialTopology.before?.groups ?? [])) logger.warn(warning);
-  const liveness = new NodeLiveness(addresses, identity, groups);
+  const liveness = new FailureDetectorHost(addresses, identity, groups);
   const clusterIdentity = new ClusterIdentity(
     { node: self, generation: recovered.generation, cluster: identity.cluster, named: given.identity.topology.nodes },
     new KnownVoters(
       identity.topology,
-      () => directoryBinding?.heard,
+      () => directoryBinding?.directoryView,
       () => groups.map(({ group }) => system.gauges(addresses.of(self, group.name, 'learner')).format),
     ),
     storedBootstrapSet(recovered),
@@ -129,7 +129,7 @@ export const assemble = (
       wallClock: () => wallClock.now(),
       tracer,
       pulseOf: (node) => liveness.of(node),
-      watchNodes: () => liveness.watch(),
+      watchNodes: () => liveness.requestFastDetection(),
       lostAt: (node) => traffic.lostAt(node),
       lag: () => liveness.lag,
       memory: memory.shareAmong(groups.length),
@@ -144,7 +144,7 @@ export const assemble = (
   const directoryBinding =
     transport.reach === undefined
       ? undefined
-      : new DirectoryBinding(system, transport, addresses, self, entries, logger, (node) => traffic.forget(node));
+      : new DirectoryTransportBridge(system, transport, addresses, self, entries, logger, (node) => traffic.forget(node));
   connect({ identity, groups, system, codec, directoryBinding, clusterIdentity });
   const directoryContext = {
     topology: identity.topology,
@@ -159,7 +159,7 @@ export const assemble = (
   addNodeMetadata(system, addresses.of(self, NODES, NODE_METADATA), identity.remark ?? '');
   addMissingGroupsProbe(system, addresses.of(self, NODES, MISSING_GROUPS), [...directoryContext.groups.keys()]);
   liveness.begin(system);
-  traffic.onConnectionLost((node) => liveness.lost(node));
+  traffic.onConnectionLost((node) => liveness.onConnectionLost(node));
   if (threads !== undefined) {
     const inner = codecOf(identity, addresses, groups, [NODES_WIRE, HEARTBEAT_WIRE], NO_HANDSHAKE);
     const resendBuffer = new ResendBuffer<OutboundFrame>(clusterIdentity);

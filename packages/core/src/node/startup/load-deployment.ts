@@ -5,7 +5,7 @@ import { type Random, systemRandom } from '../../actor/random.js';
 import { TRACING_LEVELS, type Tracing } from '../../actor/tracer.js';
 import { ConfigurationError, errorFrom } from '../../errors.js';
 import type { Transport } from '../../transport/transport.js';
-import { SCOPE, Scope } from '../../wiring/container-scope.js';
+import { ContainerScope, SCOPE } from '../../wiring/container-scope.js';
 import { ACTOR_DECORATOR, type DecoratedRole } from '../../wiring/decorate-actors.js';
 import { GROUP, type Group } from '../../wiring/group.js';
 import { INITIAL_MEMBERS, identityIn } from '../../wiring/initial-members.js';
@@ -40,7 +40,7 @@ import { memoryStorage } from '../in-memory-modules.js';
 import { MemoryBudget } from '../memory/memory-budget.js';
 import { monotonicScheduler } from '../monotonic-scheduler.js';
 import { THREADS } from '../threads/port.js';
-import { actorsIn } from '../user-actors/define-actor.js';
+import { actorsIn } from '../user-actors/actor-part.js';
 import { inheritMembership } from './inherit-membership.js';
 import { get, missing, one, preload, withConfigurationErrors } from './resolve-dependencies.js';
 import { isMemberOrJoining, type ResolvedGroup, type WiredGroup } from './resolved-group.js';
@@ -80,7 +80,7 @@ function* bindDefaults(container: Container, parent: Container | undefined, { se
  * A node's configuration after its parts (transport, storage, groups and others) have been loaded into a dependency-injection container.
  */
 export interface Deployment {
-  readonly scope: Scope;
+  readonly scope: ContainerScope;
   /** Whether the node's dependencies are resolved synchronously (`createNode`) or may be async (`startNode`). */
   readonly mode: Mode;
   readonly container: Container;
@@ -93,16 +93,21 @@ export interface Deployment {
 }
 
 /**
- * Creates the dependency-injection container (`Scope`) for a node with these modules. It creates the transport and the storage only once
+ * Creates the dependency-injection container (`ContainerScope`) for a node with these modules. It creates the transport and the storage only once
  * each, even if their classes are bound as transient.
  */
-export const nodeScopeOf = (parts: readonly unknown[]): Scope => new Scope(parentAmong(parts), [TRANSPORT, STORAGE]);
+export const nodeScopeOf = (parts: readonly unknown[]): ContainerScope => new ContainerScope(parentAmong(parts), [TRANSPORT, STORAGE]);
 
 /**
  * Loads a node's parts into its container, adds defaults, and resolves the transport and the storage. Throws a `ConfigurationError` that
  * names the missing part, or the two that conflict.
  */
-export function* deploymentOf(scope: Scope, mode: Mode, given: NodeIdentity, parts: readonly ContainerModule[]): Steps<Deployment> {
+export function* deploymentOf(
+  scope: ContainerScope,
+  mode: Mode,
+  given: NodeIdentity,
+  parts: readonly ContainerModule[],
+): Steps<Deployment> {
   const { container } = scope;
   yield* loadParts(scope, 'the node', parts);
   const isGivenStorage = container.isBound(STORAGE);
@@ -157,7 +162,7 @@ const clientWithStorageWarning = ({ self, topology }: NodeIdentity): string =>
  * Resolves the groups of a deployment. Throws `ConfigurationError`: `MISSING_PART`, `OVERLAPPING_PARTS`, `UNKNOWN_ROLE`, or the error of a
  * protocol that cannot run on this topology.
  */
-export function* groupsOf(scope: Scope, identity: NodeIdentity): Steps<readonly WiredGroup[]> {
+export function* groupsOf(scope: ContainerScope, identity: NodeIdentity): Steps<readonly WiredGroup[]> {
   const { container } = scope;
   const { topology } = identity;
   const groups = container.isBound(GROUP) ? container.getAll(GROUP) : [];
@@ -176,8 +181,8 @@ export function* groupsOf(scope: Scope, identity: NodeIdentity): Steps<readonly 
   return inheritMembership(resolved, identity);
 }
 
-function* resolvedGroup(node: Scope, group: Group<unknown>, identity: NodeIdentity, isOneOfMany: boolean): Steps<WiredGroup> {
-  const scope = new Scope(node, [STATE_MACHINE]);
+function* resolvedGroup(node: ContainerScope, group: Group<unknown>, identity: NodeIdentity, isOneOfMany: boolean): Steps<WiredGroup> {
+  const scope = new ContainerScope(node, [STATE_MACHINE]);
   const inner = scope.container;
   inner.bind(SCOPE).toConstantValue(scope);
   const initialQuorums = identity.quorumsAtFirst?.get(group.name);

@@ -17,7 +17,7 @@ import {
   TRANSPORT,
   WALL_CLOCK,
 } from '../../wiring/injection-tokens.js';
-import { SERVICE, Services } from '../background-services.js';
+import { BackgroundServices, SERVICE } from '../background-services.js';
 import { NodeMemory } from '../memory/node-memory.js';
 import { CertificateMonitor } from '../monitoring/certificate-monitor.js';
 import { EventReporter } from '../monitoring/event-reporter.js';
@@ -40,7 +40,7 @@ export class NodeComponents {
   readonly eventReporter: EventReporter;
   readonly tracer: Tracer;
   readonly traffic: FrameRouter;
-  readonly services: Services;
+  readonly services: BackgroundServices;
   readonly memory: NodeMemory;
   readonly certificates: CertificateMonitor;
   /** The worker threads for groups; undefined if all groups run in this thread. */
@@ -57,7 +57,7 @@ export class NodeComponents {
     this.counters = new MetricsRegistry(optional(container, METRICS));
     this.addresses = new AddressBook([...topology.nodes, self]);
     this.traffic = new FrameRouter(this.transport, scheduler, this.counters, this.eventReporter, this.tracer);
-    this.services = new Services(container.isBound(SERVICE) ? container.getAll(SERVICE) : []);
+    this.services = new BackgroundServices(container.isBound(SERVICE) ? container.getAll(SERVICE) : []);
     this.memory = new NodeMemory(get(container, MEMORY), scheduler);
     const certificates = [
       ...(this.transport.certificates === undefined ? [] : [this.transport.certificates]),

@@ -1,6 +1,6 @@
 import { defer, type Observable, of } from 'rxjs';
 import type { Actor } from '../../actor/actor.js';
-import type { Scope } from '../../wiring/container-scope.js';
+import type { ContainerScope } from '../../wiring/container-scope.js';
 import type { NodeIdentity } from '../../wiring/injection-tokens.js';
 import { runEagerly, runSync, type Steps } from '../../wiring/setup-steps.js';
 import { claimMachine, unclaimMachine } from '../../wiring/state-machine-reuse-check.js';
@@ -29,7 +29,11 @@ export const finalGroups$ = (
     return wiring.finally(unregister);
   });
 
-function* withActors(scope: Scope, identity: NodeIdentity, prewired: readonly WiredGroup[] | undefined): Steps<readonly WiredGroup[]> {
+function* withActors(
+  scope: ContainerScope,
+  identity: NodeIdentity,
+  prewired: readonly WiredGroup[] | undefined,
+): Steps<readonly WiredGroup[]> {
   const groups: WiredGroup[] = [];
   for (const group of prewired ?? (yield* groupsOf(scope, identity))) {
     const offloaded = scope.container.isBound(THREADS) ? offloadableRoles(identity, group.protocol) : [];
@@ -45,13 +49,13 @@ function* withActors(scope: Scope, identity: NodeIdentity, prewired: readonly Wi
  * The state machine instances that each node has reserved for its replicas, keyed by the node's dependency-injection scope. Kept so that a
  * failed start can release them.
  */
-const CLAIMED = new WeakMap<Scope, object[]>();
+const CLAIMED = new WeakMap<ContainerScope, object[]>();
 
 /**
  * Reserves the state machine instance of each group in which this node is more than a client, so that no two replicas share one. Throws
  * `ConfigurationError` (`BAD_STATE_MACHINE`) if one already belongs to another node or group.
  */
-export const claimReplicas = (scope: Scope, identity: NodeIdentity, groups: readonly WiredGroup[]): void => {
+export const claimReplicas = (scope: ContainerScope, identity: NodeIdentity, groups: readonly WiredGroup[]): void => {
   const claimed: object[] = [];
   CLAIMED.set(scope, claimed);
   for (const { group, protocol, machine } of groups) {
@@ -65,4 +69,4 @@ export const claimReplicas = (scope: Scope, identity: NodeIdentity, groups: read
  * Releases the state machine instances that `claimReplicas` reserved, after a start that failed before any command was executed. The
  * program can then retry with the same instances.
  */
-export const unclaimReplicas = (scope: Scope): void => CLAIMED.get(scope)?.splice(0).forEach(unclaimMachine);
+export const unclaimReplicas = (scope: ContainerScope): void => CLAIMED.get(scope)?.splice(0).forEach(unclaimMachine);

@@ -2,7 +2,7 @@ import { catchError, defer, EMPTY, map, merge, type Observable, throwError, toAr
 import { RefusedError } from '../../errors.js';
 import type { AdminContext } from '../admin/admin-context.js';
 import type { AdminRequest } from './messages.js';
-import type { GroupThreads } from './worker-pool.js';
+import type { WorkerPool } from './worker-pool.js';
 
 /** The options that all admin calls on a node's groups share. */
 interface Options {
@@ -10,7 +10,7 @@ interface Options {
 }
 
 /** Returns the node's admin context without the groups that run in worker threads. */
-export const withoutThreads = (node: AdminContext, threads: GroupThreads | undefined): AdminContext =>
+export const withoutThreads = (node: AdminContext, threads: WorkerPool | undefined): AdminContext =>
   threads === undefined ? node : { ...node, groups: node.groups.filter((group) => !threads.runs(group)) };
 
 /**
@@ -19,7 +19,7 @@ export const withoutThreads = (node: AdminContext, threads: GroupThreads | undef
  */
 export const askEverywhere$ = <Asked extends Options, Value>(
   node: AdminContext,
-  threads: GroupThreads | undefined,
+  threads: WorkerPool | undefined,
   what: AdminRequest['what'],
   ask$: (node: AdminContext, options: Asked) => Observable<ReadonlyMap<string, Value>>,
   options: Asked,

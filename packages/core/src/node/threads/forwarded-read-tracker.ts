@@ -17,7 +17,7 @@ const TIMED_OUT = failedOutcome('refused', 'no answer in time');
  * without its callbacks, and the original is put back into the answer. Deadlines are enforced here, so they hold even if the worker is
  * blocked.
  */
-export class LocalReads {
+export class ForwardedReadTracker {
   readonly #pending = new Map<number, { readonly call: Call; readonly timer: Subscription | undefined }>();
   #nextId = 0;
 

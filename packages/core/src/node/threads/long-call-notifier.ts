@@ -6,7 +6,7 @@ import type { ThreadPort } from './port.js';
  * Notifies the main thread while a worker runs a call whose duration grows with the state, such as a snapshot or restore. The watchdog then
  * does not mistake the call for a hang.
  */
-export class BulkWork {
+export class LongCallNotifier {
   #depth = 0;
 
   constructor(private readonly port: ThreadPort) {}

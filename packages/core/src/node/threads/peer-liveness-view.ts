@@ -18,7 +18,7 @@ const EMPTY_LIVENESS_VIEW: LivenessView = {
  * A worker thread's copy of what is known about other nodes' liveness. The failure detector runs in the main thread, which keeps this copy
  * up to date.
  */
-export class WorkerLiveness {
+export class PeerLivenessView {
   #view = EMPTY_LIVENESS_VIEW;
   readonly #watched = new Set<string>();
   #reportedAt = Number.NEGATIVE_INFINITY;

@@ -14,7 +14,7 @@ const SKIP_DEADLINE_MS = 10_000;
 const MAX_TIMER_MS = 2 ** 31 - 1;
 
 /** Operator calls that a worker has not answered yet. Their deadlines are enforced here, so they hold even if the worker is blocked. */
-export class WorkerRequests {
+export class PendingAdminCalls {
   readonly #pending = new Map<number, { readonly what: AdminRequest['what']; readonly subscriber: Subscriber<unknown> }>();
   #nextId = 0;
 

@@ -1,5 +1,5 @@
 import { Container, type ContainerModule, type ServiceIdentifier } from 'inversify';
-import type { Scope } from '../../wiring/container-scope.js';
+import type { ContainerScope } from '../../wiring/container-scope.js';
 import { GROUP, type Group } from '../../wiring/group.js';
 import { groupsIn } from '../../wiring/group-like.js';
 import {
@@ -19,7 +19,7 @@ import { PARTITIONED } from '../../wiring/partitioned.js';
 import { SERVICE } from '../background-services.js';
 import { isComposite } from '../composite-part.js';
 import type { ResolvedGroup } from '../startup/resolved-group.js';
-import { USER_ACTOR } from '../user-actors/define-actor.js';
+import { USER_ACTOR } from '../user-actors/actor-part.js';
 import type { PlainToken } from './messages.js';
 import { type ModuleExports, THREADS } from './port.js';
 
@@ -60,7 +60,7 @@ export interface Selection {
  * Selects the exports of the workers' module that this node was given as parts. They are matched by object identity, since a name does not
  * identify a group: the module may export several versions of it, and the program may have built its own with other arguments.
  */
-const selectExports = (exported: ModuleExports, scope: Scope, groups: readonly ResolvedGroup[]): Selection => {
+const selectExports = (exported: ModuleExports, scope: ContainerScope, groups: readonly ResolvedGroup[]): Selection => {
   const unmatched = new Set<Group<unknown>>(groups.map(({ group }) => group));
   const parent = parentAmong([...scope.modules.keys()]);
   const selected = new Map<unknown, string>();
@@ -129,7 +129,7 @@ const movableGroups = (groups: readonly ResolvedGroup[], loaded: ReadonlySet<str
 export const planPlacement = (
   exported: ModuleExports | undefined,
   exportedNames: ReadonlySet<string>,
-  scope: Scope,
+  scope: ContainerScope,
   groups: readonly ResolvedGroup[],
 ): { readonly movable: readonly ResolvedGroup[]; readonly selection?: Selection } => {
   if (exported === undefined) return { movable: movableGroups(groups, exportedNames) };

@@ -8,7 +8,7 @@ export interface JournalWriter {
    * Translates a log position in this thread's own numbering to the position in the log that all threads share; see
    * `Journal.sharedPositionOf`.
    */
-  placeOf(covers: number): number;
+  sharedPositionOf(covers: number): number;
 }
 
 /**
@@ -70,7 +70,7 @@ export class SharedJournal {
       const last = ranges.findLast((range) => range.own < covers);
       return last === undefined ? (ranges[0] as PositionRange).shared : last.shared + covers - last.own;
     };
-    return { append, placeOf };
+    return { append, sharedPositionOf: placeOf };
   }
 
   /** Writes a role's checkpoint, which replaces its records below `sharedPosition` in the log that all threads share. */
@@ -85,7 +85,7 @@ export class SharedJournal {
 
   /** Creates the journal for the actors of the main thread. */
   mainThreadJournal(): Journal {
-    const { append, placeOf } = this.writer();
+    const { append, sharedPositionOf: placeOf } = this.writer();
     const { journal } = this;
     return {
       append,

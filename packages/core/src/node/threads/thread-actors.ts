@@ -1,11 +1,11 @@
 import type { Actor } from '../../actor/actor.js';
+import { ActorSystem, recoveredOf } from '../../actor/actor-system.js';
 import { type Address, AddressBook, EVERY_NODE } from '../../actor/address.js';
 import type { Envelope } from '../../actor/envelope.js';
-import { ActorSystem, recoveredOf } from '../../actor/system.js';
 import type { SystemParts } from '../../actor/system-dependencies.js';
 import type { WorkerActors } from '../../actor/worker-actors-interface.js';
 import { NO_HANDSHAKE } from '../../transport/cluster-handshake-interface.js';
-import type { FrameCodec } from '../../transport/frame.js';
+import type { FrameCodec } from '../../transport/frame-codec.js';
 import type { NodeIdentity } from '../../wiring/injection-tokens.js';
 import type { AdminContext } from '../admin/admin-context.js';
 import { NODES_WIRE } from '../directory/messages.js';
@@ -24,7 +24,7 @@ export interface WorkerOutputs {
   /** Sends a frame to node `to`, which is this node itself if the recipient role runs in another thread. */
   frame(to: string, frame: Uint8Array): void;
   /** Schedules a call of `ThreadActors.flush`, which sends the queued messages for roles in the main thread. */
-  soon(): void;
+  scheduleFlush(): void;
   /**
    * Posts a message to another thread of this node as a plain object. Used for messages that have no wire codec, and so cannot be put in a
    * frame.
@@ -124,7 +124,7 @@ export class ThreadActors {
       send: (envelope) => {
         if (!this.#codec.carries(envelope)) return this.out.local(envelope);
         this.#mainThreadOutbox.push(envelope);
-        this.out.soon();
+        this.out.scheduleFlush();
       },
     };
   }

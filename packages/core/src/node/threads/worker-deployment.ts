@@ -4,7 +4,7 @@ import type { Logger } from '../../actor/logger.js';
 import { ConfigurationError } from '../../errors.js';
 import type { Storage } from '../../storage/storage.js';
 import type { Transport } from '../../transport/transport.js';
-import type { Scope } from '../../wiring/container-scope.js';
+import type { ContainerScope } from '../../wiring/container-scope.js';
 import {
   LOGGER,
   type NodeIdentity,
@@ -45,7 +45,7 @@ export const signatureOf = ({ protocol, topology, machine }: WiredGroup): string
  * if a group that it must run is configured differently than in the main thread.
  */
 export function* wireWorker(
-  scope: Scope,
+  scope: ContainerScope,
   mode: Mode,
   identity: NodeIdentity,
   parts: readonly ContainerModule[],

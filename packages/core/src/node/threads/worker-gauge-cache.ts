@@ -6,7 +6,7 @@ import type { ActorGauges, ComputedGauges } from './messages.js';
  * The main thread's copy of the gauges of a worker's actors. A gauge that is a function may be expensive, such as a digest of the state. The worker
  * evaluates it only on request: a call here returns the previous result, and requests a new one.
  */
-export class WorkerGauges {
+export class WorkerGaugeCache {
   readonly #gauges = new Map<Address, RoleGauges>();
   readonly #results = new Map<Address, ComputedGauges['results']>();
   /**

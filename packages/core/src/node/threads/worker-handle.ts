@@ -11,33 +11,33 @@ import {
   timer,
 } from 'rxjs';
 import type { RoleGauges } from '../../actor/actor.js';
+import type { ActorSystem } from '../../actor/actor-system.js';
 import { type Address, type AddressBook, EVERY_NODE } from '../../actor/address.js';
 import type { Envelope } from '../../actor/envelope.js';
 import type { Logger } from '../../actor/logger.js';
-import type { ActorSystem } from '../../actor/system.js';
 import type { TracedEvent, Tracer } from '../../actor/tracer.js';
 import { errorFrom, SynodError } from '../../errors.js';
-import type { FrameCodec } from '../../transport/frame.js';
+import type { FrameCodec } from '../../transport/frame-codec.js';
 import type { Transport } from '../../transport/transport.js';
 import type { WallClock } from '../../wiring/injection-tokens.js';
 import { formatGroupNames } from '../admin/admin-context.js';
-import type { NodeLiveness } from '../failure-detector/failure-detector-host.js';
+import type { FailureDetectorHost } from '../failure-detector/failure-detector-host.js';
 import type { ResendBuffer } from '../identity/resending-outbox.js';
 import { NO_USAGE, type ThreadUsage } from '../memory/memory-budget.js';
 import type { MetricsRegistry } from '../monitoring/metrics-registry.js';
 import type { FrameRouter } from '../network/frame-router.js';
-import { LocalReads } from './forwarded-read-tracker.js';
+import { ForwardedReadTracker } from './forwarded-read-tracker.js';
 import type { AdminRequest, FromThread, LivenessView, MetricSamples, RelayedEvent, ThreadLoad, ToThread, WorkerInit } from './messages.js';
 import { pack, unpack } from './packed-buffers.js';
-import { WorkerRequests } from './pending-admin-calls.js';
+import { PendingAdminCalls } from './pending-admin-calls.js';
 import { reportingErrors, type ThreadPort } from './port.js';
 import { PortBatcher } from './port-batcher.js';
 import { envelopeOf, errorOf, plainAddress, plainMessage } from './serialize.js';
 import type { SharedJournal } from './shared-journal.js';
 import { Watchdog } from './watchdog.js';
-import { WorkerGauges } from './worker-gauge-cache.js';
+import { WorkerGaugeCache } from './worker-gauge-cache.js';
 import { WorkerInbox } from './worker-inbox.js';
-import { WorkerWriter } from './worker-journal-writer.js';
+import { WorkerJournalWriter } from './worker-journal-writer.js';
 
 /** The node's components that its worker threads interact with. */
 export interface ThreadHost {
@@ -51,7 +51,7 @@ export interface ThreadHost {
   readonly transport: Transport;
   readonly journal: SharedJournal;
   readonly counters: MetricsRegistry;
-  readonly pulses: NodeLiveness;
+  readonly pulses: FailureDetectorHost;
   readonly traffic: Pick<FrameRouter, 'lostAt'>;
   /**
    * The workers' frames that were sent before this node knew its cluster id. Peers may have rejected them, so they are resent once it is
@@ -84,18 +84,18 @@ const NEXT_ITERATION_DELAY_MS = 0.001;
 const CLOSE_TIMEOUT_MS = 10_000;
 
 /** The main thread's handle to a worker thread that runs some of this node's groups. */
-export class GroupThread {
+export class WorkerHandle {
   readonly #portBatcher: PortBatcher<ToThread>;
   readonly #subscription: Subscription;
   readonly #inbox = new WorkerInbox();
-  readonly #gauges = new WorkerGauges((actor) => this.#portBatcher.add('compute', plainAddress(actor)));
-  readonly #requests: WorkerRequests;
-  readonly #reads: LocalReads;
+  readonly #gauges = new WorkerGaugeCache((actor) => this.#portBatcher.add('compute', plainAddress(actor)));
+  readonly #requests: PendingAdminCalls;
+  readonly #reads: ForwardedReadTracker;
   readonly #watchdog: Watchdog | undefined;
   readonly #watched = new Set<string>();
   readonly #closed$ = new ReplaySubject<never>();
   #node: ThreadHost | undefined;
-  #writer: WorkerWriter | undefined;
+  #writer: WorkerJournalWriter | undefined;
   #groups: readonly string[] = [];
   #needsClose = false;
   #hasEnded = false;
@@ -120,10 +120,10 @@ export class GroupThread {
       (next, transferList) => this.#completeBatch(next, transferList),
       true,
     );
-    this.#reads = new LocalReads(scheduler, ({ from }, message) =>
+    this.#reads = new ForwardedReadTracker(scheduler, ({ from }, message) =>
       this.#node?.system.deliverLocal({ from, to: this.#node.addresses.of(from.node, from.group, 'client'), message }),
     );
-    this.#requests = new WorkerRequests(scheduler, (request) => this.#portBatcher.add('questions', request));
+    this.#requests = new PendingAdminCalls(scheduler, (request) => this.#portBatcher.add('questions', request));
     if (timeoutMs !== undefined)
       this.#watchdog = new Watchdog(scheduler, timeoutMs, {
         ping: () => void this.#portBatcher.next,
@@ -142,7 +142,7 @@ export class GroupThread {
   initialize(node: ThreadHost, workerInit: WorkerInit): void {
     this.#node = node;
     this.#groups = [...workerInit.groups.keys()];
-    this.#writer = new WorkerWriter(node.journal, this.#portBatcher, this.onFailure);
+    this.#writer = new WorkerJournalWriter(node.journal, this.#portBatcher, this.onFailure);
     this.#portBatcher.next.begin = workerInit;
     this.sendLiveness();
   }
@@ -304,7 +304,7 @@ export class GroupThread {
     for (const update of gauges) this.#gauges.update(node.addresses.of(...update.actor), update);
     for (const { actor, results } of computed) this.#gauges.setResults(node.addresses.of(...actor), results);
     for (const each of measured) recordSamples(each, node.counters);
-    if (isBusy) node.pulses.watch();
+    if (isBusy) node.pulses.requestFastDetection();
     if (load !== undefined && load.handled !== this.load.handled) this.#gauges.invalidate();
     if (load !== undefined) this.load = load;
     if (watched.length === 0) return;
@@ -313,7 +313,7 @@ export class GroupThread {
   }
 
   #relayEvent(event: RelayedEvent, { system, addresses, tracer, logger }: ThreadHost): void {
-    if (event.kind === 'notice') system.notice(addresses.of(...event.from), event.notice);
+    if (event.kind === 'notice') system.publishNotice(addresses.of(...event.from), event.notice);
     else if (event.kind === 'trace') tracer.relay(event.event as TracedEvent);
     else logger[event.level](event.message, event.details);
   }

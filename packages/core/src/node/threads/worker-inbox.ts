@@ -1,5 +1,5 @@
 import type { Envelope } from '../../actor/envelope.js';
-import type { FrameCodec } from '../../transport/frame.js';
+import type { FrameCodec } from '../../transport/frame-codec.js';
 
 /**
  * Max number of messages queued for one worker thread. The limit applies separately to messages from other nodes and to those from this

@@ -10,7 +10,7 @@ const MAX_READ_SLICE_BYTES = 1024 * 1024;
 const MAX_READ_SLICE_MS = 5;
 
 /** A worker's proxy for the node's log: forwards appends and checkpoints to the main thread. */
-export class ThreadJournal implements Journal {
+export class WorkerJournalProxy implements Journal {
   readonly #appends: (() => void)[] = [];
   readonly #checkpoints = new Map<string, () => void>();
   #nextPositionId = 0;

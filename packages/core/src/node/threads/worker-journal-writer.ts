@@ -6,7 +6,7 @@ import type { PortBatcher } from './port-batcher.js';
 import type { JournalWriter, SharedJournal } from './shared-journal.js';
 
 /** Writes the records and checkpoints of one worker to the node's log, and acknowledges them. */
-export class WorkerWriter {
+export class WorkerJournalWriter {
   readonly #writer: JournalWriter;
   /** The chunks received so far of each incomplete checkpoint, keyed by the id that the worker gave to the checkpoint's log position. */
   readonly #chunks = new Map<number, Uint8Array[]>();
@@ -24,7 +24,7 @@ export class WorkerWriter {
   write({ places = [], records = [], pieces = [] }: FromThread): void {
     // Translate the checkpoints' log positions before appending, because the records in the same message were written after these
     // positions.
-    for (const [place, covers] of places) this.#positions.set(place, this.#writer.placeOf(covers));
+    for (const [place, covers] of places) this.#positions.set(place, this.#writer.sharedPositionOf(covers));
     for (const each of records)
       this.#writer.append(recordsOf(each)).subscribe({
         error: (error) => this.onFailure(storageFailure('append to', error)),

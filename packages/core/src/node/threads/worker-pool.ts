@@ -19,8 +19,8 @@ import type { Envelope } from '../../actor/envelope.js';
 import type { Outbox } from '../../actor/system-dependencies.js';
 import type { WorkerActors } from '../../actor/worker-actors-interface.js';
 import type { Recovered } from '../../storage/storage.js';
-import type { ForwardToThread } from '../../transport/frame.js';
-import type { Scope } from '../../wiring/container-scope.js';
+import type { ForwardToThread } from '../../transport/frame-codec.js';
+import type { ContainerScope } from '../../wiring/container-scope.js';
 import { LOGGER, type NodeIdentity } from '../../wiring/injection-tokens.js';
 import { formatGroupNames } from '../admin/admin-context.js';
 import { isComposite } from '../composite-part.js';
@@ -35,7 +35,7 @@ import { planPlacement, type Selection } from './placement.js';
 import type { ModuleExports, Threads } from './port.js';
 import { plainIdentity } from './serialize.js';
 import { signatureOf } from './worker-deployment.js';
-import { GroupThread, sendFrame, type ThreadHost } from './worker-handle.js';
+import { sendFrame, type ThreadHost, WorkerHandle } from './worker-handle.js';
 
 /**
  * Max time in ms to wait for the main thread to import the `threads(…)` module after the workers have. The import would deadlock if that
@@ -47,15 +47,15 @@ const IMPORT_GRACE_MS = 1000;
  * The pool of worker threads that run a node's groups. Callers, sockets and the disk stay in the main thread, and so do the roles that take
  * callers' requests.
  */
-export class GroupThreads implements WorkerActors {
-  readonly #threads: readonly GroupThread[];
-  readonly #threadByAddress = new Map<Address, GroupThread>();
+export class WorkerPool implements WorkerActors {
+  readonly #threads: readonly WorkerHandle[];
+  readonly #threadByAddress = new Map<Address, WorkerHandle>();
   /**
    * The worker that runs each group, keyed by the address of the group's role that takes client requests, which stays in the main thread.
    */
-  readonly #entries = new Map<Address, GroupThread>();
+  readonly #entries = new Map<Address, WorkerHandle>();
   /** The names of each worker's groups, each with a summary of its configuration (`signatureOf`) that the worker checks against its own. */
-  readonly #groups = new Map<GroupThread, Map<string, string>>();
+  readonly #groups = new Map<WorkerHandle, Map<string, string>>();
   readonly #loaded$ = new ReplaySubject<never>();
   readonly #ready$ = new ReplaySubject<never>();
   readonly #isMonitored: boolean;
@@ -93,7 +93,7 @@ export class GroupThreads implements WorkerActors {
     this.#isMonitored = threads.timeout !== undefined;
     this.#threads = Array.from(
       { length: threads.count },
-      (_, index) => new GroupThread(threads.open(index), scheduler, threads.timeout, onLoaded, onReady, onFailure),
+      (_, index) => new WorkerHandle(threads.open(index), scheduler, threads.timeout, onLoaded, onReady, onFailure),
     );
   }
 
@@ -108,7 +108,7 @@ export class GroupThreads implements WorkerActors {
   }
 
   /** Assigns groups to worker threads. */
-  assign(identity: NodeIdentity, groups: readonly WiredGroup[], addresses: AddressBook, scope: Scope): void {
+  assign(identity: NodeIdentity, groups: readonly WiredGroup[], addresses: AddressBook, scope: ContainerScope): void {
     const { self } = identity;
     this.#self = self;
     this.#addresses = addresses;
@@ -119,7 +119,7 @@ export class GroupThreads implements WorkerActors {
     const movable = new Set(plan.movable);
     for (const [i, wired] of groups.filter((each) => movable.has(each)).entries()) {
       const { group, protocol } = wired;
-      const thread = this.#threads[i % this.#threads.length] as GroupThread;
+      const thread = this.#threads[i % this.#threads.length] as WorkerHandle;
       this.#groups.set(thread, (this.#groups.get(thread) ?? new Map()).set(group.name, signatureOf(wired)));
       this.#entries.set(addresses.of(self, group.name, protocol.entry), thread);
       for (const { name } of offloadableRoles(identity, protocol)) this.#threadByAddress.set(addresses.of(self, group.name, name), thread);
@@ -260,7 +260,7 @@ export class GroupThreads implements WorkerActors {
     );
   }
 
-  #dataFor(thread: GroupThread, { roles }: Recovered): ReadonlyMap<string, RecoveredRole> {
+  #dataFor(thread: WorkerHandle, { roles }: Recovered): ReadonlyMap<string, RecoveredRole> {
     const names = new Set(this.#groups.get(thread)?.keys());
     const found = [...roles].filter(([role]) => names.has(role.slice(0, role.indexOf('/'))));
     return new Map(

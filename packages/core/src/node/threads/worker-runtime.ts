@@ -4,7 +4,7 @@ import type { Logger } from '../../actor/logger.js';
 import { Tracer } from '../../actor/tracer.js';
 import { errorFrom } from '../../errors.js';
 import type { StateMachine } from '../../replication/state-machine.js';
-import type { Scope } from '../../wiring/container-scope.js';
+import type { ContainerScope } from '../../wiring/container-scope.js';
 import { groupsIn } from '../../wiring/group-like.js';
 import { LOGGER, MEMORY, RANDOM, WALL_CLOCK } from '../../wiring/injection-tokens.js';
 import { parentAmong } from '../../wiring/parent-container.js';
@@ -15,17 +15,17 @@ import { prepareStop$, transferLeadership$ } from '../admin/transfer-leadership.
 import { MemoryBudget, NO_USAGE, type ThreadUsage } from '../memory/memory-budget.js';
 import { NodeMemory } from '../memory/node-memory.js';
 import { get, nodeScopeOf } from '../startup/load-deployment.js';
-import { BulkWork } from './long-call-notifier.js';
+import { LongCallNotifier } from './long-call-notifier.js';
 import type { AdminRequest, FromThread, ToThread, WorkerInit } from './messages.js';
 import { pack, unpack } from './packed-buffers.js';
-import { WorkerLiveness } from './peer-liveness-view.js';
+import { PeerLivenessView } from './peer-liveness-view.js';
 import { isPart } from './placement.js';
 import type { ModuleExports, ThreadPort } from './port.js';
 import { PortBatcher } from './port-batcher.js';
 import { envelopeOf, identityOf, plainAddress, plainDetails, plainError, plainMessage } from './serialize.js';
 import { ThreadActors } from './thread-actors.js';
 import { wireWorker } from './worker-deployment.js';
-import { ThreadJournal } from './worker-journal-proxy.js';
+import { WorkerJournalProxy } from './worker-journal-proxy.js';
 import { computeGauges, GaugeDiffer, MetricsBuffer } from './worker-metrics.js';
 
 /**
@@ -65,14 +65,14 @@ class WorkerRuntime {
   readonly #metricsBuffer = new MetricsBuffer();
   readonly #gaugeDiffer = new GaugeDiffer();
   readonly #frames: { readonly to: string; readonly frame: Uint8Array }[] = [];
-  readonly #liveness: WorkerLiveness;
-  readonly #journal: ThreadJournal;
+  readonly #liveness: PeerLivenessView;
+  readonly #journal: WorkerJournalProxy;
   #memory: NodeMemory | undefined;
   #actors: ThreadActors | undefined;
   #machines: readonly StateMachine[] = [];
-  #scope: Scope | undefined;
+  #scope: ContainerScope | undefined;
   #wiring: Promise<void> | undefined;
-  #bulkWork: BulkWork | undefined;
+  #bulkWork: LongCallNotifier | undefined;
   #clockOffsetMs = 0;
   #reportDelayMs = REPORT_DELAY_MS;
   #unacknowledged = 0;
@@ -85,8 +85,8 @@ class WorkerRuntime {
     private readonly mode: Mode,
   ) {
     this.#portBatcher = new PortBatcher(port, scheduler, 0, (next, transferList) => this.#completeBatch(next, transferList));
-    this.#liveness = new WorkerLiveness(this.#portBatcher, () => scheduler.now());
-    this.#journal = new ThreadJournal(
+    this.#liveness = new PeerLivenessView(this.#portBatcher, () => scheduler.now());
+    this.#journal = new WorkerJournalProxy(
       this.#portBatcher,
       scheduler,
       () => this.#liveness.freeBytes,
@@ -153,7 +153,7 @@ class WorkerRuntime {
     const relayed = { scheduler, logger: this.#logger, wallClock: { now: () => Date.now() + this.#clockOffsetMs } };
     const groups = yield* wireWorker(scope, this.mode, identity, parts, workerInit, relayed);
     this.#machines = groups.flatMap(({ machine }) => machine ?? []);
-    if (workerInit.isMonitored) this.#bulkWork = new BulkWork(this.port);
+    if (workerInit.isMonitored) this.#bulkWork = new LongCallNotifier(this.port);
     for (const { group, machine } of groups) if (machine && workerInit.groups.has(group.name)) this.#bulkWork?.instrument(machine);
     const tracer = new Tracer(identity.self, workerInit.tracing, () => scheduler.now());
     if (tracer.rules) tracer.events$.subscribe((event) => this.#portBatcher.add('told', { kind: 'trace', event: { ...event } }));
@@ -181,11 +181,11 @@ class WorkerRuntime {
         this.#frames.push({ to, frame });
         void this.#portBatcher.next;
       },
-      soon: () => void this.#portBatcher.next,
+      scheduleFlush: () => void this.#portBatcher.next,
       local: (envelope: Parameters<typeof plainMessage>[0]) => this.#portBatcher.add('local', plainMessage(envelope)),
     };
     const actors = new ThreadActors(identity, groups, workerInit, systemParts, out, (error) => this.#fail(error));
-    actors.system.notices$.subscribe(({ from, notice }) =>
+    actors.system.notices$.subscribe(({ from, publishNotice: notice }) =>
       this.#portBatcher.add('told', { kind: 'notice', from: plainAddress(from), notice }),
     );
     this.#actors = actors;
@@ -225,7 +225,7 @@ class WorkerRuntime {
   }
 
   #reportLoad(): void {
-    const { handled = 0, queued = 0 } = this.#actors?.system ?? {};
+    const { handledCount: handled = 0, queuedCount: queued = 0 } = this.#actors?.system ?? {};
     const isShort = this.#memory?.isShort(this.scheduler.now()) ?? false;
     this.#portBatcher.next.load = { handled, queued, isShort, memory: this.#memory?.budget?.thisThread ?? NO_USAGE };
   }

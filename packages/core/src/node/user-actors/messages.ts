@@ -3,7 +3,7 @@ import type { Message } from '../../actor/envelope.js';
 import { blob, message, oneOf, text } from '../../encoding/field-codecs.js';
 import { RefusedError } from '../../errors.js';
 import { argumentCodec } from '../../replication/values/value-codecs.js';
-import type { GroupWire } from '../../transport/frame.js';
+import type { GroupWire } from '../../transport/frame-codec.js';
 
 /** The group in the address of every user actor. No group of a program can have this name. */
 export const ACTORS = '@actors';

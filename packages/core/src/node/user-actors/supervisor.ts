@@ -10,7 +10,7 @@ import { BackOff } from '../../consensus/back-off.js';
 import { ConfigurationError } from '../../errors.js';
 import { isPlainName } from '../../wiring/name-validation.js';
 import { ActorJournal, type Compact, type Compacted } from './actor-journal.js';
-import type { ActorDefinition } from './define-actor.js';
+import type { ActorDefinition } from './actor-part.js';
 import { ACTORS, contentOf, type Delivery, deliveryOf, REPLY_PREFIX, type Rejection, ROUTER, rejectionOf } from './messages.js';
 
 /** Timer message: the restart backoff has elapsed. */

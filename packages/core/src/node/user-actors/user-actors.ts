@@ -1,16 +1,16 @@
 import type { Container } from 'inversify';
 import type { NodeScheduler } from '../../actor/actor-scheduler.js';
+import { type ActorSystem, recoveredOf } from '../../actor/actor-system.js';
 import type { AddressBook } from '../../actor/address.js';
 import type { Message } from '../../actor/envelope.js';
 import { randomHex } from '../../actor/random.js';
-import { type ActorSystem, recoveredOf } from '../../actor/system.js';
 import { ConfigurationError, OverloadedError } from '../../errors.js';
 import type { Recovered } from '../../storage/storage.js';
 import { LIMITS, RANDOM, SCHEDULER } from '../../wiring/injection-tokens.js';
 import { decorated } from '../startup/load-deployment.js';
 import { get } from '../startup/resolve-dependencies.js';
-import { type ActorClient, Asker } from './actor-client.js';
-import { type ActorDefinition, actorsIn } from './define-actor.js';
+import { type ActorDefinition, actorsIn } from './actor-part.js';
+import { type ActorClient, AskClient } from './ask-client.js';
 import { ACTORS, ASKER, type Delivery, type Forward, ROUTER, type RouterMessage } from './messages.js';
 import { router } from './router.js';
 import { supervised } from './supervisor.js';
@@ -20,7 +20,7 @@ export class UserActors {
   readonly #clients = new Map<ActorDefinition, ActorClient<Message, Message>>();
   readonly #maxFrameBytes: number;
   /** Matches replies to requests; undefined if the node has no user actors. */
-  readonly #asker: Asker | undefined;
+  readonly #asker: AskClient | undefined;
 
   /**
    * `running` returns the node's actor system, through which messages reach user actors. It throws `StoppedError` if the node is not
@@ -36,7 +36,7 @@ export class UserActors {
     const definitions = actorsIn(container);
     if (definitions.length === 0) return;
     const scheduler: NodeScheduler = get(container, SCHEDULER);
-    this.#asker = new Asker({
+    this.#asker = new AskClient({
       self,
       incarnation: randomHex(get(container, RANDOM), 8),
       scheduler: scheduler.exact ?? scheduler,

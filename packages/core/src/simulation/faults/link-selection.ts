@@ -1,4 +1,4 @@
-import type { Direction } from '../network.js';
+import type { Direction } from '../simulated-network.js';
 
 /** Returns all directed links between `nodes`. */
 export const linksOf = (nodes: readonly string[]): readonly Direction[] =>

@@ -4,9 +4,9 @@ import type { Applied, Invariant, Observer, Report } from '../../consensus/simul
  * LogTime: the log time that the state machine receives with its commands never decreases, despite leader changes, clock skew and snapshot
  * restores.
  */
-export const logTime: Invariant = { name: 'LogTime', watch: (report) => new LogTime(report) };
+export const logTime: Invariant = { name: 'LogTime', watch: (report) => new LogTimeMonotone(report) };
 
-class LogTime implements Observer {
+class LogTimeMonotone implements Observer {
   /** The log time of the command at each position, as first reported by any replica. */
   readonly #times: number[] = [];
 

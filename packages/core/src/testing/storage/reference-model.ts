@@ -19,7 +19,7 @@ export interface AcknowledgedWrites {
 }
 
 /** Reference model of a storage. Records every write and acknowledgement, so that it can check whether recovered data is valid. */
-export class Model {
+export class ReferenceModel {
   #appended: LogRecord[] = [];
   #acknowledged = 0;
   readonly #checkpoints = new Map<string, RequestedCheckpoint[]>();
@@ -59,8 +59,8 @@ export class Model {
    * Throws unless the recovered data is valid for a storage that had acknowledged `required`. Returns a model with exactly the recovered
    * data.
    */
-  check({ generation, position, roles }: Recovered, required = this.acknowledged): Model {
-    const found = new Model();
+  check({ generation, position, roles }: Recovered, required = this.acknowledged): ReferenceModel {
+    const found = new ReferenceModel();
     check(
       required.generation === undefined || generation === required.generation,
       `a storage must keep its first generation: it was ${required.generation}, and is ${generation}`,

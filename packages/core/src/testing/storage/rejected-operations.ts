@@ -1,6 +1,6 @@
 import { StorageError } from '../../errors.js';
 import { check, checkErrorType } from '../assertions.js';
-import { Model } from './reference-model.js';
+import { ReferenceModel } from './reference-model.js';
 import { IDENTITY, type StorageCases } from './storage-fixture.js';
 import { record, StorageIncarnation } from './storage-incarnation.js';
 
@@ -10,7 +10,7 @@ export const refusalCases = (storageCases: StorageCases): void => {
     const unopened = new StorageIncarnation(
       fixture.place.storage(),
       { generation: '', position: 0, roles: new Map() },
-      new Model(),
+      new ReferenceModel(),
       fixture.waiter,
     );
     await unopened.expectAllRefused('before open');

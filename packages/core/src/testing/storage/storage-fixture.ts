@@ -2,7 +2,7 @@ import type { Storage, StorageIdentity } from '../../storage/storage.js';
 import type { StoragePlace, StorageUnderTest } from '../storage-under-test.js';
 import type { TestRunner } from '../test-runner-interface.js';
 import { DEFAULT_TIMEOUT_MS, Waiter, yieldToEventLoop } from '../waiter.js';
-import { type AcknowledgedWrites, Model } from './reference-model.js';
+import { type AcknowledgedWrites, ReferenceModel } from './reference-model.js';
 import { record, StorageIncarnation } from './storage-incarnation.js';
 
 /** Max number of crash points tested during one operation. */
@@ -20,7 +20,7 @@ export class StorageFixture {
   constructor(
     readonly place: StoragePlace,
     timeoutMs: number,
-    private model = new Model(),
+    private model = new ReferenceModel(),
   ) {
     this.waiter = new Waiter(timeoutMs);
   }
@@ -58,7 +58,7 @@ export class StorageFixture {
    */
   async crashDuring(work: () => Promise<unknown>): Promise<void> {
     const { place } = this;
-    const crashed: { readonly image: StoragePlace; readonly model: Model; readonly least: AcknowledgedWrites }[] = [];
+    const crashed: { readonly image: StoragePlace; readonly model: ReferenceModel; readonly least: AcknowledgedWrites }[] = [];
     const crash = async (): Promise<void> => {
       if (place.crashes === undefined) throw new Error('the subject is durable, but its `place` has no `crashes`');
       const { model } = this;

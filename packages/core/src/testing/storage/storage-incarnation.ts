@@ -1,7 +1,7 @@
 import type { LogRecord, Recovered, Storage } from '../../storage/storage.js';
 import { bytesOf } from '../test-bytes.js';
 import type { Waiter } from '../waiter.js';
-import type { Model } from './reference-model.js';
+import type { ReferenceModel } from './reference-model.js';
 
 export const record = (role: string, content: string | Uint8Array): LogRecord => ({
   role,
@@ -18,7 +18,7 @@ export class StorageIncarnation {
   constructor(
     readonly storage: Storage,
     readonly recovered: Recovered,
-    readonly model: Model,
+    readonly model: ReferenceModel,
     readonly waiter: Waiter,
   ) {}
 

@@ -1,7 +1,7 @@
 import { check } from '../assertions.js';
 import { bytesOf, textOf } from '../test-bytes.js';
 import { brokerOf } from './broker.js';
-import type { Probe } from './transport-event-recorder.js';
+import type { TransportEventRecorder } from './transport-event-recorder.js';
 import type { TransportCases, TransportFixture } from './transport-fixture.js';
 
 /** Number of test rounds in which all nodes broadcast at the same moment. */
@@ -9,14 +9,19 @@ const BROADCAST_ROUNDS = 20;
 /** Min number of test rounds in which all nodes must receive the broadcasts in the same order. */
 const MIN_SAME_ORDER_ROUNDS = 10;
 
-const broadcast = ({ node, transport }: Probe, text: string): boolean => {
+const broadcast = ({ node, transport }: TransportEventRecorder, text: string): boolean => {
   const accepted = transport.broadcast?.(bytesOf(text));
   check(accepted !== undefined, `the subject declares \`broadcasts\`, but the transport of ${node} has no \`broadcast\``);
   return accepted;
 };
 
 /** Checks that a broadcast by the transport `from` eventually reaches every transport in `to`. */
-const checkBroadcast = async (fixture: TransportFixture, from: Probe, to: readonly Probe[], rule: string): Promise<void> => {
+const checkBroadcast = async (
+  fixture: TransportFixture,
+  from: TransportEventRecorder,
+  to: readonly TransportEventRecorder[],
+  rule: string,
+): Promise<void> => {
   const text = fixture.text(from, 'all');
   await fixture.waiter.until(
     `${rule}: ${to.map(({ node }) => node).join(' and ')} receive the broadcasts of ${from.node}`,
@@ -25,7 +30,7 @@ const checkBroadcast = async (fixture: TransportFixture, from: Probe, to: readon
   );
 };
 
-const startSubscribers = async (fixture: TransportFixture, ...nodes: readonly string[]): Promise<Probe[]> => {
+const startSubscribers = async (fixture: TransportFixture, ...nodes: readonly string[]): Promise<TransportEventRecorder[]> => {
   const probes = await fixture.startNodes(...nodes);
   for (const { transport } of probes) transport.hearBroadcasts?.();
   for (const probe of probes) await checkBroadcast(fixture, probe, probes, 'a subscribed node receives all broadcasts, including its own');
@@ -41,7 +46,7 @@ export const broadcastCases = (transportCases: TransportCases): void => {
     check(!broadcast(a, 'too early'), 'broadcast before start returned true');
     a.transport.hearBroadcasts?.();
     await fixture.start(a);
-    const [b, c] = (await fixture.startNodes('b', 'c')) as [Probe, Probe];
+    const [b, c] = (await fixture.startNodes('b', 'c')) as [TransportEventRecorder, TransportEventRecorder];
     b.transport.hearBroadcasts?.();
     for (const from of [a, b, c]) await checkBroadcast(fixture, from, [a, b], 'every node may broadcast, and subscribed nodes receive');
     await fixture.checkBothWays(a, c, 'other frames arrive as before');
@@ -58,7 +63,7 @@ export const broadcastCases = (transportCases: TransportCases): void => {
     const orders: string[][] = [];
     for (let round = 0; round < BROADCAST_ROUNDS; round++) {
       const texts = probes.map((probe) => fixture.text(probe, 'all'));
-      const receivedBy = ({ received }: Probe): string[] =>
+      const receivedBy = ({ received }: TransportEventRecorder): string[] =>
         [...new Set(received.slice(-100).map(textOf))].filter((text) => texts.includes(text));
       const allArrived = (): boolean => probes.every((probe) => receivedBy(probe).length === texts.length);
       const resend = (): void => {

@@ -1,6 +1,6 @@
 import { bytesOf } from '../test-bytes.js';
 import type { Broker } from '../transport-under-test.js';
-import type { Probe } from './transport-event-recorder.js';
+import type { TransportEventRecorder } from './transport-event-recorder.js';
 import type { TransportCases, TransportFixture } from './transport-fixture.js';
 
 export const brokerOf = ({ network }: TransportFixture): Broker => {
@@ -11,7 +11,7 @@ export const brokerOf = ({ network }: TransportFixture): Broker => {
 /**
  * Waits until the transport of `node` reports that the broker is `unreachable`. Keeps sending frames in the meantime, as a real node would.
  */
-const awaitUnreachable = (fixture: TransportFixture, node: Probe, to: string, what: string): Promise<void> =>
+const awaitUnreachable = (fixture: TransportFixture, node: TransportEventRecorder, to: string, what: string): Promise<void> =>
   fixture.waiter.until(
     `${what} is reported as \`unreachable\` on status$`,
     () => node.statuses.some(({ status }) => status === 'unreachable'),
@@ -24,7 +24,7 @@ export const brokerCases = (transportCases: TransportCases): void => {
   const nodes = ['a', 'b'];
 
   transportCases.rule('reports that its broker has exited, and resumes once it is back', { nodes }, async (fixture) => {
-    const [a, b] = (await fixture.startNodes('a', 'b')) as [Probe, Probe];
+    const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
     await fixture.checkBothWays(a, b, 'frames arrive');
     const restart = await brokerOf(fixture).kill();
     await awaitUnreachable(fixture, a, 'b', 'a broker that ended');
@@ -33,7 +33,7 @@ export const brokerCases = (transportCases: TransportCases): void => {
   });
 
   transportCases.rule('reports that its broker hangs, and resumes once the broker does', { nodes }, async (fixture) => {
-    const [a, b] = (await fixture.startNodes('a', 'b')) as [Probe, Probe];
+    const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
     await fixture.checkBothWays(a, b, 'frames arrive');
     const resume = await brokerOf(fixture).stall();
     await awaitUnreachable(fixture, a, 'b', 'a broker that hangs');
@@ -54,7 +54,7 @@ export const brokerCases = (transportCases: TransportCases): void => {
   });
 
   transportCases.rule('stops while its broker hangs', { nodes }, async (fixture) => {
-    const [a, b] = (await fixture.startNodes('a', 'b')) as [Probe, Probe];
+    const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
     await fixture.checkBothWays(a, b, 'frames arrive');
     const resume = await brokerOf(fixture).stall();
     for (let i = 0; i < 100; i++) a.transport.send('b', new Uint8Array(10_000));

@@ -1,10 +1,15 @@
 import { check } from '../assertions.js';
 import { bytesOf } from '../test-bytes.js';
-import type { Probe } from './transport-event-recorder.js';
+import type { TransportEventRecorder } from './transport-event-recorder.js';
 import type { TransportCases, TransportFixture } from './transport-fixture.js';
 
 /** Checks that a client's request reaches the node, and that the reply returns over the connection that the client opened. */
-const checkRequestReply = async (fixture: TransportFixture, client: Probe, node: Probe, rule: string): Promise<void> => {
+const checkRequestReply = async (
+  fixture: TransportFixture,
+  client: TransportEventRecorder,
+  node: TransportEventRecorder,
+  rule: string,
+): Promise<void> => {
   const question = fixture.text(client, node.node);
   const answer = fixture.text(node, client.node);
   const sendRequest = () => void client.transport.send(node.node, bytesOf(question));
@@ -32,7 +37,12 @@ export const clientCases = (transportCases: TransportCases): void => {
     'accepts a client without a port, and delivers replies to it',
     { nodes, clients: ['shop', 'till'] },
     async (fixture) => {
-      const [a, b, shop, till] = (await fixture.startNodes('a', 'b', 'shop', 'till')) as [Probe, Probe, Probe, Probe];
+      const [a, b, shop, till] = (await fixture.startNodes('a', 'b', 'shop', 'till')) as [
+        TransportEventRecorder,
+        TransportEventRecorder,
+        TransportEventRecorder,
+        TransportEventRecorder,
+      ];
       for (const client of [shop, till]) for (const node of [a, b]) await checkRequestReply(fixture, client, node, 'a client is answered');
       await fixture.checkBothWays(a, b, 'beside clients, nodes reach each other');
       const foreign = [shop, till].find(({ node, received }) =>
@@ -46,7 +56,11 @@ export const clientCases = (transportCases: TransportCases): void => {
     'delivers replies to a client from a node that it has not contacted',
     { nodes, clients: ['shop'] },
     async (fixture) => {
-      const [a, b, shop] = (await fixture.startNodes('a', 'b', 'shop')) as [Probe, Probe, Probe];
+      const [a, b, shop] = (await fixture.startNodes('a', 'b', 'shop')) as [
+        TransportEventRecorder,
+        TransportEventRecorder,
+        TransportEventRecorder,
+      ];
       await checkRequestReply(fixture, shop, a, 'a client is answered by the node that it asked');
       await fixture.checkReaches(b, shop, 'a client is answered by another');
       await fixture.stop(b);
@@ -65,7 +79,7 @@ export const clientCases = (transportCases: TransportCases): void => {
     'lets a client reconnect under its name, and keeps working without it',
     { nodes, clients: ['shop'] },
     async (fixture) => {
-      const [a, b] = (await fixture.startNodes('a', 'b')) as [Probe, Probe];
+      const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
       for (let incarnation = 1; incarnation <= 3; incarnation++) {
         const shop = await fixture.startNode('shop');
         await checkRequestReply(fixture, shop, a, `incarnation ${incarnation} of a client is answered`);

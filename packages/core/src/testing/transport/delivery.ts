@@ -2,14 +2,14 @@ import { config } from 'rxjs';
 import { check } from '../assertions.js';
 import { bytesOf, formatBytes, pseudoRandomBytes, same, textOf } from '../test-bytes.js';
 import { yieldToEventLoop } from '../waiter.js';
-import type { Probe } from './transport-event-recorder.js';
+import type { TransportEventRecorder } from './transport-event-recorder.js';
 import type { TransportCases, TransportFixture } from './transport-fixture.js';
 
 /** Resends copies of the frames until all have arrived. Fails if any other frame arrives. */
 const checkDelivery = async (
   fixture: TransportFixture,
-  from: Probe,
-  to: Probe,
+  from: TransportEventRecorder,
+  to: TransportEventRecorder,
   frames: readonly Uint8Array[],
   rule: string,
 ): Promise<void> => {
@@ -64,12 +64,12 @@ export const deliveryCases = (transportCases: TransportCases): void => {
   });
 
   transportCases.rule('carries frames between two nodes, both ways', { nodes }, async (fixture) => {
-    const [a, b] = (await fixture.startNodes('a', 'b')) as [Probe, Probe];
+    const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
     for (let i = 0; i < 20; i++) await fixture.checkBothWays(a, b, 'frames arrive');
   });
 
   transportCases.rule('never delivers frames that a node sends to itself', { nodes }, async (fixture) => {
-    const [a, b] = (await fixture.startNodes('a', 'b')) as [Probe, Probe];
+    const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
     for (let i = 0; i < 5; i++) {
       a.transport.send('a', bytesOf(fixture.text(a, 'a')));
       await fixture.checkBothWays(a, b, 'a node that sends to itself and to others still reaches the others');
@@ -79,7 +79,7 @@ export const deliveryCases = (transportCases: TransportCases): void => {
   });
 
   transportCases.rule('carries frames of one byte up to its limit, whole and unchanged', { nodes }, async (fixture) => {
-    const [a, b] = (await fixture.startNodes('a', 'b')) as [Probe, Probe];
+    const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
     const maxBytes = a.transport.capabilities.maxFrameBytes;
     const sizes = [1, 2, 64, 127, 128, 129, 255, 256, 257, 4_096, 65_535, 65_536, 65_537, 1_000_000, maxBytes].filter(
       (size) => size <= maxBytes,
@@ -94,7 +94,7 @@ export const deliveryCases = (transportCases: TransportCases): void => {
   });
 
   transportCases.rule('carries any bytes, and only the frame if it is a view of a larger buffer', { nodes }, async (fixture) => {
-    const [a, b] = (await fixture.startNodes('a', 'b')) as [Probe, Probe];
+    const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
     const every = Uint8Array.from({ length: 1_024 }, (_, i) => (i < 512 ? i : i >> 1));
     const texts = ['\r\n', '\n\n', '\0', '{"json":true}\n', 'GET / HTTP/1.1\r\n\r\n', 'PUB a 5\r\nhello\r\n', 'ünïcödé \u{1F600}'];
     const frames = [
@@ -117,7 +117,7 @@ export const deliveryCases = (transportCases: TransportCases): void => {
   });
 
   transportCases.rule('drops a frame over its limit at once, reports that, and carries the next', { nodes }, async (fixture) => {
-    const [a, b] = (await fixture.startNodes('a', 'b')) as [Probe, Probe];
+    const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
     await fixture.checkBothWays(a, b, 'frames arrive');
     const maxBytes = a.transport.capabilities.maxFrameBytes;
     check(!a.transport.send('b', new Uint8Array(maxBytes + 1)), `send of ${maxBytes + 1} bytes, one over the limit, returned true`);
@@ -128,7 +128,7 @@ export const deliveryCases = (transportCases: TransportCases): void => {
   });
 
   transportCases.rule('never changes or reuses a frame that it delivered', { nodes }, async (fixture) => {
-    const [a, b] = (await fixture.startNodes('a', 'b')) as [Probe, Probe];
+    const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
     const delivered: { frame: Uint8Array; copy: Uint8Array }[] = [];
     b.transport.inbound$.subscribe((frame) => delivered.push({ frame, copy: Uint8Array.from(frame) }));
     const sizes = [10, 100, 1_000, 10_000];
@@ -145,7 +145,7 @@ export const deliveryCases = (transportCases: TransportCases): void => {
   });
 
   transportCases.rule('keeps working when a subscriber of inbound$ throws', { nodes }, async (fixture) => {
-    const [a, b] = (await fixture.startNodes('a', 'b')) as [Probe, Probe];
+    const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
     const restoreHandler = suppressUnhandledErrors();
     const broken = b.transport.inbound$.subscribe(() => {
       throw new Error('a bug of the subscriber');
@@ -160,7 +160,7 @@ export const deliveryCases = (transportCases: TransportCases): void => {
   });
 
   transportCases.rule('tolerates a frame for an unknown node, and delivers it to no other', { nodes }, async (fixture) => {
-    const [a, b] = (await fixture.startNodes('a', 'b')) as [Probe, Probe];
+    const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
     for (const name of ['nobody', 'a-b_C9', 'x'.repeat(64), '__proto__', 'constructor']) {
       try {
         a.transport.send(name, bytesOf('lost'));

@@ -1,17 +1,17 @@
 import { ByteWriter } from '../../encoding/byte-reader-writer.js';
 import { hash32 } from '../../encoding/hash32.js';
 import { SynodError } from '../../errors.js';
-import { headerSize, writeHeader } from '../../transport/frame.js';
+import { headerSize, writeHeader } from '../../transport/frame-codec.js';
 import type { Transport } from '../../transport/transport.js';
 import { check } from '../assertions.js';
 import { bytesOf, same } from '../test-bytes.js';
-import type { Probe } from './transport-event-recorder.js';
+import type { TransportEventRecorder } from './transport-event-recorder.js';
 import type { TransportCases, TransportFixture } from './transport-fixture.js';
 
 const CLUSTER = 'conformance';
 
 /** Builds a frame with a real header, which identifies the sender. */
-const frameOf = (from: Probe, to: Probe, text: string): Uint8Array => {
+const frameOf = (from: TransportEventRecorder, to: TransportEventRecorder, text: string): Uint8Array => {
   const payload = bytesOf(text);
   const writer = new ByteWriter(headerSize(from.node, to.node) + payload.length, true);
   writeHeader(writer, hash32(CLUSTER), from.node, to.node);
@@ -20,7 +20,7 @@ const frameOf = (from: Probe, to: Probe, text: string): Uint8Array => {
 };
 
 const requiredMember = <Name extends 'reachedAt' | 'reach' | 'forget' | 'whoIs'>(
-  { transport, node }: Probe,
+  { transport, node }: TransportEventRecorder,
   name: Name,
 ): NonNullable<Transport[Name]> => {
   const found = transport[name];
@@ -28,22 +28,27 @@ const requiredMember = <Name extends 'reachedAt' | 'reach' | 'forget' | 'whoIs'>
   return (typeof found === 'function' ? found.bind(transport) : found) as NonNullable<Transport[Name]>;
 };
 
-const addressOf = (probe: Probe): string => requiredMember(probe, 'reachedAt');
+const addressOf = (probe: TransportEventRecorder): string => requiredMember(probe, 'reachedAt');
 
 /** Registers the addresses of `others` with the transport of `probe`, so that it can send to them. */
-const giveAddresses = (probe: Probe, ...others: readonly Probe[]): void => {
+const giveAddresses = (probe: TransportEventRecorder, ...others: readonly TransportEventRecorder[]): void => {
   for (const other of others) requiredMember(probe, 'reach')(other.node, addressOf(other));
 };
 
-const introduce = (...probes: readonly Probe[]): void => {
+const introduce = (...probes: readonly TransportEventRecorder[]): void => {
   for (const probe of probes) giveAddresses(probe, ...probes.filter((other) => other !== probe));
 };
 
 /** Checks that `node` can reply to `newcomer` without having been given its address. */
-const checkRequestReply = async (fixture: TransportFixture, newcomer: Probe, node: Probe, rule: string): Promise<void> => {
+const checkRequestReply = async (
+  fixture: TransportFixture,
+  newcomer: TransportEventRecorder,
+  node: TransportEventRecorder,
+  rule: string,
+): Promise<void> => {
   const question = frameOf(newcomer, node, fixture.text(newcomer, node.node));
   const answer = frameOf(node, newcomer, fixture.text(node, newcomer.node));
-  const hasReceived = (probe: Probe, frame: Uint8Array) => probe.received.some((one) => same(one, frame));
+  const hasReceived = (probe: TransportEventRecorder, frame: Uint8Array) => probe.received.some((one) => same(one, frame));
   const sendRequest = () => void newcomer.transport.send(node.node, question.slice());
   await fixture.waiter.until(
     `${rule}: ${node.node} receives a frame from ${newcomer.node}`,
@@ -70,7 +75,7 @@ export const memberCases = (transportCases: TransportCases): void => {
   const setting = { cluster: CLUSTER, nodes };
 
   transportCases.rule('reports its address, and refuses invalid addresses', setting, async (fixture) => {
-    const [a, b] = (await fixture.startNodes('a', 'b')) as [Probe, Probe];
+    const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
     const { length } = bytesOf(addressOf(a));
     check(length > 0 && length <= 1_024, `reachedAt has 1 to 1,024 bytes: it has ${length}`);
     for (const wrong of ['', 'no address', `${addressOf(b)}\n`, 'x'.repeat(2_000)]) {
@@ -96,7 +101,7 @@ export const memberCases = (transportCases: TransportCases): void => {
   });
 
   transportCases.rule('answers an unknown node', setting, async (fixture) => {
-    const [a, b] = (await fixture.startNodes('a', 'b')) as [Probe, Probe];
+    const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
     const d = fixture.newcomer('d');
     await fixture.start(d);
     giveAddresses(d, a, b);
@@ -115,9 +120,9 @@ export const memberCases = (transportCases: TransportCases): void => {
   });
 
   transportCases.rule('identifies the node at an address, or reports why there is no response', setting, async (fixture) => {
-    const [a, b] = (await fixture.startNodes('a', 'b')) as [Probe, Probe];
+    const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
     const d = fixture.newcomer('d');
-    const whoIs = (probe: Probe, address: string) => () => requiredMember(probe, 'whoIs')(address);
+    const whoIs = (probe: TransportEventRecorder, address: string) => () => requiredMember(probe, 'whoIs')(address);
     check(
       (await fixture.waiter.failure('whoIs before start fails', whoIs(d, addressOf(a)))) instanceof SynodError,
       'whoIs before start: a SynodError',
@@ -142,7 +147,7 @@ export const memberCases = (transportCases: TransportCases): void => {
       for (const probe of moved) await fixture.start(probe);
       for (const { node } of moved) for (let i = 0; i < 200; i++) a.transport.send(node, new Uint8Array(1_000));
       introduce(a, ...moved);
-      const [b, c] = moved as [Probe, Probe];
+      const [b, c] = moved as [TransportEventRecorder, TransportEventRecorder];
       await fixture.checkBothWays(a, b, `address ${incarnation} of a node is used`);
       await fixture.checkBothWays(a, c, `address ${incarnation} of a node is used`);
       await fixture.checkBothWays(b, c, 'nodes that moved reach each other');
@@ -170,7 +175,7 @@ export const memberCases = (transportCases: TransportCases): void => {
     'sends nothing to a node that it forgot, and reports no status for it',
     { ...setting, nodes: ['a', 'c'] },
     async (fixture) => {
-      const [a, c] = (await fixture.startNodes('a', 'c')) as [Probe, Probe];
+      const [a, c] = (await fixture.startNodes('a', 'c')) as [TransportEventRecorder, TransportEventRecorder];
       // Start b without the address of any other node, so that it sends no frames from which a could learn its address again.
       const b = fixture.newcomer('b');
       await fixture.start(b);

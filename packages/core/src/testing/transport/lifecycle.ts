@@ -2,10 +2,10 @@ import { SynodError } from '../../errors.js';
 import { check, checkErrorType, formatError } from '../assertions.js';
 import { bytesOf } from '../test-bytes.js';
 import { yieldToEventLoop } from '../waiter.js';
-import type { Probe } from './transport-event-recorder.js';
+import type { TransportEventRecorder } from './transport-event-recorder.js';
 import type { TransportCases, TransportFixture } from './transport-fixture.js';
 
-const checkSendRefused = (probe: Probe, to: string, when: string): void => {
+const checkSendRefused = (probe: TransportEventRecorder, to: string, when: string): void => {
   let accepted: boolean;
   try {
     accepted = probe.transport.send(to, bytesOf(`${when} `));
@@ -16,7 +16,7 @@ const checkSendRefused = (probe: Probe, to: string, when: string): void => {
 };
 
 /** Keeps sending frames between each given pair of transports, as background load. Returns a function that stops the traffic. */
-const load = (...pairs: [from: Probe, to: Probe][]): (() => Promise<void>) => {
+const load = (...pairs: [from: TransportEventRecorder, to: TransportEventRecorder][]): (() => Promise<void>) => {
   let running = true;
   const done = (async () => {
     while (running) {
@@ -32,7 +32,7 @@ const load = (...pairs: [from: Probe, to: Probe][]): (() => Promise<void>) => {
   };
 };
 
-const errorOf = (fixture: TransportFixture, what: string, call: () => ReturnType<Probe['transport']['start']>) =>
+const errorOf = (fixture: TransportFixture, what: string, call: () => ReturnType<TransportEventRecorder['transport']['start']>) =>
   fixture.waiter.result(what, call).then(
     () => undefined,
     (error: unknown) => error,
@@ -59,7 +59,7 @@ export const lifecycleCases = (transportCases: TransportCases): void => {
   });
 
   transportCases.rule('may be started twice: the second start changes nothing', { nodes }, async (fixture) => {
-    const [a, b] = (await fixture.startNodes('a', 'b')) as [Probe, Probe];
+    const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
     const error = await errorOf(fixture, 'a second start of a transport ends', () => a.transport.start());
     if (error !== undefined) checkErrorType(SynodError, error, 'a second start that is refused');
     await fixture.checkBothWays(a, b, 'after a second start frames arrive');
@@ -83,7 +83,7 @@ export const lifecycleCases = (transportCases: TransportCases): void => {
       const what = `start of a transport that was stopped ${when}`;
       checkErrorType(SynodError, await fixture.waiter.failure(`${what} fails`, () => probe.transport.start()), what);
     }
-    const [a, b] = (await fixture.startNodes('a', 'b')) as [Probe, Probe];
+    const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
     await fixture.checkBothWays(a, b, 'the next incarnation is reached');
   });
 
@@ -93,7 +93,7 @@ export const lifecycleCases = (transportCases: TransportCases): void => {
     await fixture.stop(first);
     await starting;
     checkSendRefused(first, 'b', 'after stop');
-    const [a, b] = (await fixture.startNodes('a', 'b')) as [Probe, Probe];
+    const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
     await fixture.checkBothWays(a, b, 'the next incarnation is reached');
   });
 
@@ -101,7 +101,7 @@ export const lifecycleCases = (transportCases: TransportCases): void => {
     'refuses a second node of the same name while the first is up, and the first keeps working',
     { nodes },
     async (fixture) => {
-      const [a, b] = (await fixture.startNodes('a', 'b')) as [Probe, Probe];
+      const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
       await fixture.checkBothWays(a, b, 'frames arrive');
       const second = fixture.createProbe('a');
       const what = 'start of a node whose name is up already';
@@ -113,7 +113,7 @@ export const lifecycleCases = (transportCases: TransportCases): void => {
   );
 
   transportCases.rule('stops under load, and nothing arrives afterwards', { nodes }, async (fixture) => {
-    const [a, b] = (await fixture.startNodes('a', 'b')) as [Probe, Probe];
+    const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
     await fixture.checkBothWays(a, b, 'frames arrive');
     const stopLoad = load([a, b], [b, a]);
     try {

@@ -1,5 +1,5 @@
 import { check } from '../assertions.js';
-import type { Probe } from './transport-event-recorder.js';
+import type { TransportEventRecorder } from './transport-event-recorder.js';
 import type { TransportCases } from './transport-fixture.js';
 
 /** Registers the transport conformance tests for peers that are absent, restart, stall or send invalid input. */
@@ -22,7 +22,7 @@ export const peerCases = (transportCases: TransportCases): void => {
 
   transportCases.rule('reaches every new incarnation of a peer', { nodes }, async (fixture) => {
     const a = await fixture.startNode('a');
-    const incarnations: Probe[] = [];
+    const incarnations: TransportEventRecorder[] = [];
     for (let incarnation = 1; incarnation <= 4; incarnation++) {
       const b = await fixture.startNode('b');
       await fixture.checkBothWays(a, b, `incarnation ${incarnation} of a peer is reached`);
@@ -44,7 +44,7 @@ export const peerCases = (transportCases: TransportCases): void => {
     { nodes: ['a', 'b', 'c'] },
     async (fixture) => {
       const resume = await fixture.network.stall('c');
-      const [a, b] = (await fixture.startNodes('a', 'b')) as [Probe, Probe];
+      const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
       await fixture.checkBothWays(a, b, 'frames arrive');
       const size = Math.min(65_536, a.transport.capabilities.maxFrameBytes);
       const bound = 256 * 1024 * 1024;
@@ -96,7 +96,7 @@ export const peerCases = (transportCases: TransportCases): void => {
 
   if (transportCases.subject.strangers)
     transportCases.rule('keeps working after an unknown sender sent garbage', { nodes }, async (fixture) => {
-      const [a, b] = (await fixture.startNodes('a', 'b')) as [Probe, Probe];
+      const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
       await fixture.checkBothWays(a, b, 'frames arrive');
       const { network } = fixture;
       if (network.intrude === undefined) throw new Error('the subject declares `strangers`, but its network has no `intrude`');

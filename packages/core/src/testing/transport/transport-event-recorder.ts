@@ -2,7 +2,7 @@ import type { Transport, TransportStatus } from '../../transport/transport.js';
 import { bytesOf, same } from '../test-bytes.js';
 
 /** Records the frames and status events of one incarnation of a node's transport, from the start. Frames are copied on arrival. */
-export class Probe {
+export class TransportEventRecorder {
   readonly received: Uint8Array[] = [];
   readonly statuses: TransportStatus[] = [];
   /** True once the test suite has called `stop` on this transport. */

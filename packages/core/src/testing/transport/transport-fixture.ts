@@ -4,13 +4,13 @@ import { bytesOf, textOf } from '../test-bytes.js';
 import type { TestRunner } from '../test-runner-interface.js';
 import type { TransportNetwork, TransportSetting, TransportUnderTest } from '../transport-under-test.js';
 import { DEFAULT_TIMEOUT_MS, Waiter } from '../waiter.js';
-import { Probe } from './transport-event-recorder.js';
+import { TransportEventRecorder } from './transport-event-recorder.js';
 
 /** Fixture for one transport test: an isolated network and its transports, which are all stopped when the test ends. */
 export class TransportFixture {
   readonly waiter: Waiter;
   readonly #changes$: Subject<void>;
-  readonly #probes: Probe[] = [];
+  readonly #probes: TransportEventRecorder[] = [];
   #sent = 0;
 
   constructor(
@@ -21,48 +21,48 @@ export class TransportFixture {
     this.waiter = new Waiter(timeoutMs, this.#changes$);
   }
 
-  /** Creates a transport for the node, as a newly started process would, with a `Probe` that records its events. Does not start it. */
-  createProbe(node: string): Probe {
+  /** Creates a transport for the node, as a newly started process would, with a `TransportEventRecorder` that records its events. Does not start it. */
+  createProbe(node: string): TransportEventRecorder {
     return this.#probe(node, this.network.transport(node));
   }
 
   /** Creates a transport for the node as if it ran on a new machine, which knows no other node's address. Does not start it. */
-  newcomer(node: string): Probe {
+  newcomer(node: string): TransportEventRecorder {
     if (this.network.newcomer === undefined) throw new Error('the subject declares `reaches`, but its network has no `newcomer`');
     return this.#probe(node, this.network.newcomer(node));
   }
 
-  start(probe: Probe): Promise<unknown> {
+  start(probe: TransportEventRecorder): Promise<unknown> {
     return this.waiter.result(`start of ${probe.node} completes once frames can be received, also while peers are absent`, () =>
       probe.transport.start(),
     );
   }
 
-  /** Creates and starts a transport for the node, as a newly started process would. Returns the `Probe` that records its events. */
-  async startNode(node: string): Promise<Probe> {
+  /** Creates and starts a transport for the node, as a newly started process would. Returns the `TransportEventRecorder` that records its events. */
+  async startNode(node: string): Promise<TransportEventRecorder> {
     const probe = this.createProbe(node);
     await this.start(probe);
     return probe;
   }
 
-  async startNodes(...nodes: string[]): Promise<Probe[]> {
-    const probes: Probe[] = [];
+  async startNodes(...nodes: string[]): Promise<TransportEventRecorder[]> {
+    const probes: TransportEventRecorder[] = [];
     for (const node of nodes) probes.push(await this.startNode(node));
     return probes;
   }
 
-  stop(probe: Probe): Promise<unknown> {
+  stop(probe: TransportEventRecorder): Promise<unknown> {
     probe.stopping = true;
     return this.waiter.result(`stop of ${probe.node} completes, and never waits for a peer`, () => probe.transport.stop());
   }
 
   /** Returns a payload string that is unique within this test. */
-  text(from: Probe, to: string): string {
+  text(from: TransportEventRecorder, to: string): string {
     return `${from.node} to ${to}, no. ${this.#sent++}`;
   }
 
   /** Checks that a frame sent by `from` eventually arrives at `to`. */
-  async checkReaches(from: Probe, to: Probe, rule: string): Promise<void> {
+  async checkReaches(from: TransportEventRecorder, to: TransportEventRecorder, rule: string): Promise<void> {
     const text = this.text(from, to.node);
     await this.waiter.until(
       `${rule}: ${to.node} receives a frame from ${from.node}`,
@@ -73,13 +73,13 @@ export class TransportFixture {
   }
 
   /** Checks that frames arrive in both directions between `a` and `b`. */
-  async checkBothWays(a: Probe, b: Probe, rule: string): Promise<void> {
+  async checkBothWays(a: TransportEventRecorder, b: TransportEventRecorder, rule: string): Promise<void> {
     await this.checkReaches(a, b, rule);
     await this.checkReaches(b, a, rule);
   }
 
-  #probe(node: string, transport: Transport): Probe {
-    const probe = new Probe(node, transport, () => this.#changes$.next());
+  #probe(node: string, transport: Transport): TransportEventRecorder {
+    const probe = new TransportEventRecorder(node, transport, () => this.#changes$.next());
     this.#probes.push(probe);
     return probe;
   }

@@ -6,7 +6,7 @@ import { MAX_VALUE_BYTES } from '../../store/limits.js';
 import type { Backend } from '../backend-interface.js';
 import { encodePeerMessage, type PeerChannel, type PeerMessage, type PeerMessageOf } from './peer-channel.js';
 import { PeerTable } from './peer-table.js';
-import { Announcer, type AnnouncerOptions } from './subscriber-count-announcer.js';
+import { type AnnouncerOptions, SubscriberCountAnnouncer } from './subscriber-count-announcer.js';
 
 /** Time in ms that CLIENT LIST waits for the other nodes to send their clients. A node that answers later is omitted. */
 const LIST_TIMEOUT_MS = 2_000;
@@ -26,7 +26,7 @@ export interface LocalServer extends Pick<AnnouncerOptions, 'isEnabled' | 'forma
 export class ClusterView {
   readonly node: string;
   readonly peers = new PeerTable();
-  readonly announcer: Announcer;
+  readonly announcer: SubscriberCountAnnouncer;
   readonly #subscription = new Subscription();
   readonly #listRequests = new Map<string, (reply: PeerMessageOf<'clients'>) => void>();
   /**
@@ -46,7 +46,7 @@ export class ClusterView {
     private readonly server: LocalServer,
   ) {
     this.node = backend.status().node;
-    this.announcer = new Announcer({
+    this.announcer = new SubscriberCountAnnouncer({
       node: this.node,
       client: backend.client,
       isEnabled: server.isEnabled,

@@ -33,7 +33,7 @@ export interface AnnouncerOptions {
  * Shares this node's pub/sub subscriber counts with the other nodes by writing them to the log. One write is in flight at a time, and later
  * changes are batched into the next. Counts are totals, not increments, so a retry is harmless.
  */
-export class Announcer {
+export class SubscriberCountAnnouncer {
   readonly run = randomBytes(8).toString('hex');
   readonly #counts = new SubscriptionCounts();
   readonly #changed = { channels: new Set<string>(), patterns: new Set<string>() };

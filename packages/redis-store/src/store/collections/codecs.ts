@@ -1,7 +1,7 @@
-import { Fields } from '../hash-fields.js';
+import { HashFields } from '../hash-fields.js';
 import { List } from '../lists/list.js';
 import { PagedString } from '../paged-string.js';
-import { SetMembers } from '../sets/set-value.js';
+import { SetMembers } from '../sets/set-members.js';
 import type { ChunkDecoder, ChunkReader, ChunkWriter } from '../snapshot-chunks.js';
 import { SortedSet } from '../sorted-sets/sorted-set.js';
 import { STREAM_CODEC } from '../streams/codec.js';
@@ -16,7 +16,7 @@ const asCodec = <C extends Collection>(codec: CollectionCodec<C>): CollectionCod
  * their length (u32).
  */
 const COLLECTION_CODECS: Readonly<Record<CollectionType, CollectionCodec<Collection>>> = {
-  hash: asCodec<Fields>({
+  hash: asCodec<HashFields>({
     tag: 0xffff_ffff,
     *write(writer, fields) {
       writer.f64(fields.size);
@@ -30,7 +30,7 @@ const COLLECTION_CODECS: Readonly<Record<CollectionType, CollectionCodec<Collect
       }
     },
     *read(reader) {
-      const fields = new Fields({});
+      const fields = new HashFields({});
       for (let left = yield* readNumber(reader); left > 0; left--) {
         yield* reader.need(8);
         const [nameLength, valueLength] = [reader.u32(), reader.u32()];

@@ -26,12 +26,12 @@ interface ChildPosition {
  * An indexed sequence, stored as a copy-on-write counted B-tree with up to 32 entries per node. Access, insertion and removal by index take
  * logarithmic time. A copy is created in constant time, and duplicates shared nodes only along the paths that it modifies.
  */
-export class Sequence<T> {
+export class CountedBTree<T> {
   readonly #edition: number;
   #root: Node<T>;
 
   /** Starts with the contents of `base`, in constant time. `base` must not be modified afterwards. */
-  constructor(base?: Sequence<T>) {
+  constructor(base?: CountedBTree<T>) {
     this.#edition = base === undefined ? 0 : base.#edition + 1;
     this.#root = base === undefined ? new Node<T>(0, 0, [], 0) : base.#root;
   }

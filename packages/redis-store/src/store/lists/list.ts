@@ -1,5 +1,5 @@
 import type { Collection } from '../collections/collection.js';
-import { Sequence } from '../collections/counted-b-tree.js';
+import { CountedBTree } from '../collections/counted-b-tree.js';
 import { avalanche, Fingerprint } from '../fingerprint.js';
 import { OVERHEAD_BYTES } from '../memory/logical-size.js';
 import { chargeWrite } from '../work-counter.js';
@@ -19,7 +19,7 @@ const fingerprint = new Fingerprint();
 export class List implements Collection {
   readonly type = 'list';
   readonly staysEmpty = false;
-  readonly #items: Sequence<string>;
+  readonly #items: CountedBTree<string>;
   /**
    * `a` and `b` are the two 32-bit halves of the list's content hash. They sum the hashes of the elements and of adjacent pairs, so they
    * also reflect the order.
@@ -30,9 +30,9 @@ export class List implements Collection {
 
   constructor(
     readonly owner: object,
-    items?: Sequence<string>,
+    items?: CountedBTree<string>,
   ) {
-    this.#items = new Sequence(items);
+    this.#items = new CountedBTree(items);
   }
 
   get size(): number {

@@ -1,7 +1,7 @@
 import { BOOLEAN, NUMBER, STRING, TABLE } from './c-api.js';
 import { type HostFunction, type Interpreter, LuaError } from './interpreter.js';
 import { encodeMsgpack } from './msgpack-encoding.js';
-import { Unpacker } from './transpiler/msgpack-decoder.js';
+import { MsgpackDecoder } from './transpiler/msgpack-decoder.js';
 import { Table, type Value } from './transpiler/table.js';
 
 /** Max nesting depth, as in Redis's cmsgpack. Deeper tables are packed as nil. */
@@ -118,7 +118,7 @@ const unpackFrom = (lua: Interpreter, state: number, limit: number, offset: numb
   if (offset < 0 || limit < 0) throw new LuaError(`Invalid request to unpack with offset of ${offset} and limit of ${text.length}.`);
   if (offset > text.length) throw new LuaError(`Start offset ${offset} greater than input length ${text.length}.`);
   const isWhole = limit === 0 && offset === 0;
-  const unpacker = new Unpacker(text, fail, () => lua.charge(VALUE_STEPS));
+  const unpacker = new MsgpackDecoder(text, fail, () => lua.charge(VALUE_STEPS));
   lua.spend(text.length >> 4);
   unpacker.at = offset;
   api.lua_settop(state, 0);

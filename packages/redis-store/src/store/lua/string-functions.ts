@@ -2,7 +2,7 @@ import { hasLegacyRules } from '../behaviour-version.js';
 import { FUNCTION, NIL, NUMBER, STRING, TABLE } from './c-api.js';
 import { toInt, toPosition } from './c-integers.js';
 import { type HostFunction, type Interpreter, LuaError } from './interpreter.js';
-import { findPlain, Matcher, PatternError } from './patterns.js';
+import { findPlain, PatternError, PatternMatcher } from './pattern-matcher.js';
 
 /** Matches the characters that are special in a Lua pattern. */
 const MAGIC = /[\^$*+?.([%-]/;
@@ -44,7 +44,7 @@ const pushAll = (lua: Interpreter, state: number, values: readonly (string | num
 };
 
 /** Returns the start and end of the first match at or after `start`. */
-export const search = (matcher: Matcher, text: string, pattern: string, start: number): readonly [number, number] | undefined => {
+export const search = (matcher: PatternMatcher, text: string, pattern: string, start: number): readonly [number, number] | undefined => {
   const anchored = pattern.startsWith('^');
   for (let at = start; at <= text.length; at++) {
     const end = matcher.matchAt(at, anchored ? 1 : 0);
@@ -67,7 +67,7 @@ const finder = (name: 'find' | 'match'): HostFunction =>
       const at = findPlain(text, pattern, start, (steps) => lua.spend(steps));
       return at < 0 ? pushNil() : pushAll(lua, state, [at + 1, at + pattern.length]);
     }
-    const matcher = new Matcher(text, pattern, (steps) => lua.spend(steps));
+    const matcher = new PatternMatcher(text, pattern, (steps) => lua.spend(steps));
     const found = search(matcher, text, pattern, start);
     if (found === undefined) return pushNil();
     const [from, to] = found;
@@ -80,7 +80,7 @@ const finder = (name: 'find' | 'match'): HostFunction =>
  */
 const seek: HostFunction = withPatternErrors((lua, state) => {
   const [text, pattern] = [textAt(lua, state, 1, 'gmatch'), textAt(lua, state, 2, 'gmatch')];
-  const matcher = new Matcher(text, pattern, (steps) => lua.spend(steps));
+  const matcher = new PatternMatcher(text, pattern, (steps) => lua.spend(steps));
   for (let at = lua.api.lua_tonumber(state, 3) - 1; at <= text.length; at++) {
     const end = matcher.matchAt(at, 0);
     if (end >= 0) return pushAll(lua, state, [(end === at ? end + 1 : end) + 1, ...matcher.captures(at, end, true)]);
@@ -95,7 +95,7 @@ const gsub: HostFunction = withPatternErrors((lua, state) => {
     throw new LuaError("bad argument #3 to 'gsub' (string/function/table expected)");
   const maxReplacements = integerAt(lua, state, 4, toInt, Number.POSITIVE_INFINITY);
   const anchored = pattern.startsWith('^');
-  const matcher = new Matcher(text, pattern, (steps) => lua.spend(steps));
+  const matcher = new PatternMatcher(text, pattern, (steps) => lua.spend(steps));
   let [result, count, at] = ['', 0, 0];
   while (count < maxReplacements) {
     const end = matcher.matchAt(at, anchored ? 1 : 0);

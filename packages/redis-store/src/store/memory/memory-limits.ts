@@ -37,7 +37,7 @@ export class MemoryLimits {
   }
 
   /** Returns the bytes by which data of this size may still grow. Negative if it is too large already. Requires `isLimited`. */
-  roomFor({ totalBytes, heapBytes }: DataSize): number {
+  headroomFor({ totalBytes, heapBytes }: DataSize): number {
     const limit = this.#smallest!;
     const factor = 1 + OVERSHOOT_FRACTION;
     return Math.floor(Math.min(factor * limit.totalBytes - totalBytes, factor * limit.heapBytes - heapBytes));

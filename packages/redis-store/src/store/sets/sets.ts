@@ -5,7 +5,7 @@ import { MAX_REPLY_BYTES, MAX_VALUE_BYTES } from '../limits.js';
 import { checkPickCount, randomSample } from '../random-sample.js';
 import { Failure, NOT_AN_INTEGER, REPLY_TOO_LARGE, type Reply, replyWeight, SYNTAX_ERROR, VALUE_TOO_LARGE } from '../reply.js';
 import { parseMemberScan, scanReply } from '../scan-options.js';
-import { SetMembers } from './set-value.js';
+import { SetMembers } from './set-members.js';
 
 type Words = readonly string[];
 

@@ -1,5 +1,5 @@
 import type { Collection } from '../collections/collection.js';
-import { Sequence } from '../collections/counted-b-tree.js';
+import { CountedBTree } from '../collections/counted-b-tree.js';
 import { avalanche, Fingerprint } from '../fingerprint.js';
 import { OVERHEAD_BYTES } from '../memory/logical-size.js';
 import { type Item, ordered, type Page, smallCollectionPage, Trie } from '../trie.js';
@@ -28,7 +28,7 @@ const comesBefore = (one: ScoredMember, other: ScoredMember): boolean =>
 export class SortedSet implements Collection {
   readonly type = 'zset';
   readonly staysEmpty = false;
-  readonly #order: Sequence<ScoredMember>;
+  readonly #order: CountedBTree<ScoredMember>;
   /** Finds a member and its score by name. Undefined while the set is small enough for a linear search. */
   #byMember: Trie<ScoredMember> | undefined;
   a = 0;
@@ -37,9 +37,9 @@ export class SortedSet implements Collection {
 
   constructor(
     readonly owner: object,
-    order?: Sequence<ScoredMember>,
+    order?: CountedBTree<ScoredMember>,
   ) {
-    this.#order = new Sequence(order);
+    this.#order = new CountedBTree(order);
   }
 
   get size(): number {
@@ -102,7 +102,7 @@ export class SortedSet implements Collection {
     return item;
   }
 
-  /** Yields the members from rank `from` up to, but excluding, rank `to`, from the lowest score up; see `Sequence.items`. */
+  /** Yields the members from rank `from` up to, but excluding, rank `to`, from the lowest score up; see `CountedBTree.items`. */
   items(from?: number, to?: number): Iterable<ScoredMember> {
     return this.#order.items(from, to);
   }

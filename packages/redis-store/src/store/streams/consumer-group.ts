@@ -1,4 +1,4 @@
-import { Sequence } from '../collections/counted-b-tree.js';
+import { CountedBTree } from '../collections/counted-b-tree.js';
 import { NameMap } from '../collections/name-map.js';
 import { avalanche, Fingerprint } from '../fingerprint.js';
 import type { Integer } from '../integers.js';
@@ -29,9 +29,9 @@ const fingerprint = new Fingerprint();
 
 /** A consumer group of a stream, with its consumers and its pending entries list. Each entry is delivered to one of the consumers. */
 export class ConsumerGroup {
-  #pending = new Sequence<PendingEntry>();
+  #pending = new CountedBTree<PendingEntry>();
   /** The pending entries, ordered by consumer and then by id. */
-  #byConsumer = new Sequence<PendingEntry>();
+  #byConsumer = new CountedBTree<PendingEntry>();
   #consumers = new NameMap<Consumer>();
   #a = 0;
   #b = 0;
@@ -135,8 +135,8 @@ export class ConsumerGroup {
   /** Returns a copy-on-write copy. This group must not be modified afterwards. */
   successor(): ConsumerGroup {
     const consumerGroup = new ConsumerGroup(this.last, this.read);
-    consumerGroup.#pending = new Sequence(this.#pending);
-    consumerGroup.#byConsumer = new Sequence(this.#byConsumer);
+    consumerGroup.#pending = new CountedBTree(this.#pending);
+    consumerGroup.#byConsumer = new CountedBTree(this.#byConsumer);
     consumerGroup.#consumers = new NameMap(this.#consumers);
     consumerGroup.#a = this.#a;
     consumerGroup.#b = this.#b;

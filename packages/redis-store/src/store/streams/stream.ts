@@ -1,5 +1,5 @@
 import type { Collection } from '../collections/collection.js';
-import { Sequence } from '../collections/counted-b-tree.js';
+import { CountedBTree } from '../collections/counted-b-tree.js';
 import { NameMap } from '../collections/name-map.js';
 import { avalanche, Fingerprint } from '../fingerprint.js';
 import type { Integer } from '../integers.js';
@@ -44,7 +44,7 @@ export class Stream implements Collection {
   readonly type = 'stream';
   readonly staysEmpty = true;
   readonly encoding = 'stream';
-  readonly #entries: Sequence<StoredEntry>;
+  readonly #entries: CountedBTree<StoredEntry>;
   /** The id of the last entry ever added. */
   last: StreamId = FIRST_ID;
   bytes = 0;
@@ -64,9 +64,9 @@ export class Stream implements Collection {
 
   constructor(
     readonly owner: object,
-    entries?: Sequence<StoredEntry>,
+    entries?: CountedBTree<StoredEntry>,
   ) {
-    this.#entries = new Sequence(entries);
+    this.#entries = new CountedBTree(entries);
   }
 
   get size(): number {
@@ -114,7 +114,7 @@ export class Stream implements Collection {
     return this.#entries.countWhile((entry) => isBefore(entry.id, id));
   }
 
-  /** Yields the stream's entries in id order, from index `from` up to, but excluding, index `to`; see `Sequence.items`. */
+  /** Yields the stream's entries in id order, from index `from` up to, but excluding, index `to`; see `CountedBTree.items`. */
   entries(from?: number, to?: number): Iterable<StreamEntry> {
     return this.#entries.items(from, to);
   }

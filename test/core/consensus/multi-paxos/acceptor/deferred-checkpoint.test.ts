@@ -85,7 +85,7 @@ describe('a checkpoint of an acceptor that retains many bytes of votes', () => {
     state.promised = ballotOf('2.L');
     state.log.learnCommit(state.promised, 1);
     state.log.truncate(1);
-    deferred.truncated();
+    deferred.onTruncated();
     expect(deferred.followsTruncation).toBe(false);
     expect(recovered(deferred)).toEqual({ round: 1, below: 0, slots: [0] });
   });
@@ -98,7 +98,7 @@ test('an earlier head record does not lower the promise of a deferred checkpoint
   state.promised = { round: 2, node: 'b' };
   state.log.learnCommit(state.promised, 9);
   state.log.truncate(9);
-  checkpoint.truncated();
+  checkpoint.onTruncated();
   expect(recoverAcceptor({ checkpoint: [...checkpoint], records: [head] }).promised).toEqual({ round: 2, node: 'b' });
 });
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { beginOf } from '../../../../../packages/core/src/consensus/ballot.js';
 import { recoverAcceptor } from '../../../../../packages/core/src/consensus/multi-paxos/acceptor/acceptor-log.js';
-import { Voting } from '../../../../../packages/core/src/consensus/multi-paxos/acceptor/voting-state.js';
+import { VotingState } from '../../../../../packages/core/src/consensus/multi-paxos/acceptor/voting-state.js';
 import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
 import { barrierEntry, EXACT_FORMAT } from '../../../../../packages/core/src/replication/log/entry.js';
 import { settledEntry } from '../../../../../packages/core/src/replication/log/member-entries.js';
@@ -90,7 +90,7 @@ test.each<[string, (acceptor: AcceptorBench) => unknown]>([
 
 test('a promise cannot be lowered, even by a protocol that asks for it', () => {
   const t = new RoleBench('acceptor');
-  const voting = new Voting(t.context, t.effects, rosterOf(), DEFAULTS);
+  const voting = new VotingState(t.context, t.effects, rosterOf(), DEFAULTS);
   voting.promise(ballotOf('2.B'));
   expect(() => voting.promise(ballotOf('1.A'))).toThrow('a promise never decreases');
 });
@@ -138,7 +138,7 @@ test('the log is retained for a local learner that has no snapshot yet', () => {
 
 test('a small vote is copied out of the received frame, and a large one is not', () => {
   const t = new RoleBench('acceptor');
-  const voting = new Voting(t.context, t.effects, rosterOf(), DEFAULTS);
+  const voting = new VotingState(t.context, t.effects, rosterOf(), DEFAULTS);
   const isCopied = [10, 100_000].map((bytes, slot) => {
     const payload = new Uint8Array(bytes);
     voting.vote(ballotOf('1.A'), slot, [{ ...entryOf('x'), payload }], 0);

@@ -61,9 +61,9 @@ describe('a batch that throws on a majority', () => {
     const batch = { cause: 'threw', slot: 2, reason: '', where: '', threw: [{ command: 0, cause: 'overflow' }] } as const;
     const poll = new MajorityPoll(shared, batch, false, () => 3);
     poll.start();
-    poll.throwsAt({ kind: 'throwsAt', slot: 2, commands: atB, found: false }, 'b');
+    poll.onThrowReport({ kind: 'throwsAt', slot: 2, commands: atB, found: false }, 'b');
     expect(t.take('passOver')).toEqual([]);
-    poll.throwsAt({ kind: 'throwsAt', slot: 2, commands: atC, found: false }, 'c');
+    poll.onThrowReport({ kind: 'throwsAt', slot: 2, commands: atC, found: false }, 'c');
     expect(t.take('passOver')[0]).toMatchObject({ slot: 2, commands: skipped });
   });
 

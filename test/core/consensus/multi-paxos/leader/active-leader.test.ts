@@ -1,6 +1,6 @@
 import { topology } from '@synod/core';
 import { describe, expect, test } from 'vitest';
-import { Proposals } from '../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/phase-2.js';
+import { Proposals } from '../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/proposals.js';
 import { type MultiPaxosMessage, NO_ANSWER } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { EntryType, formatOf, NEWEST_FORMAT, sizeOfEntry } from '../../../../../packages/core/src/replication/log/entry.js';
 import { ballotOf, changingTo, entryOf, settledAt } from '../../fixtures.js';

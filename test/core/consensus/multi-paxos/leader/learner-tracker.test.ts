@@ -1,7 +1,7 @@
 import { type Topology, topology } from '@synod/core';
 import { describe, expect, test } from 'vitest';
 import { LearnerTracker } from '../../../../../packages/core/src/consensus/multi-paxos/leader/learner-tracker.js';
-import { Peers } from '../../../../../packages/core/src/consensus/multi-paxos/leader/peer-table.js';
+import { PeerTable } from '../../../../../packages/core/src/consensus/multi-paxos/leader/peer-table.js';
 import type { LearnerState, Progress } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { FOUNDER_GENERATION } from '../../../../../packages/core/src/replication/log/membership-types-and-codecs.js';
 import { rosterOf } from '../../fixtures.js';
@@ -12,16 +12,16 @@ const WITHOUT_LEARNER = topology({ a: ['leader', 'acceptor'], b: ['*'], c: ['*']
 
 const trackerOf = (placed?: Topology) => {
   const t = new RoleBench('leader');
-  const tracker = new LearnerTracker(t.context, t.effects, rosterOf(placed), new Peers());
+  const tracker = new LearnerTracker(t.context, t.effects, rosterOf(placed), new PeerTable());
   const report = (node: string, applied: number, fields: Partial<Progress> = {}): void =>
-    tracker.reported(node, { kind: 'progress', applied, snapshot: 0, ...fields }, 20, false);
+    tracker.onProgress(node, { kind: 'progress', applied, snapshot: 0, ...fields }, 20, false);
   return { t, tracker, report };
 };
 
 test('phase 1 starts at the local learner, or else at the slowest learner, or during a repair at the furthest other one', () => {
   const executed = (placed: Topology | undefined, own: Partial<LearnerState>): number => {
     const { tracker, report } = trackerOf(placed);
-    tracker.located(learnerStateOf(own));
+    tracker.onLocalState(learnerStateOf(own));
     for (const [node, applied] of [
       ['a', 30],
       ['b', 4],
@@ -37,9 +37,9 @@ test('phase 1 starts at the local learner, or else at the slowest learner, or du
 test('a commit index is sent only to a local learner that lacks it', () => {
   const sent = [undefined, WITHOUT_LEARNER].map((placed) => {
     const { t, tracker } = trackerOf(placed);
-    tracker.located(learnerStateOf({ next: 10 }));
+    tracker.onLocalState(learnerStateOf({ next: 10 }));
     for (const commit of [10, 11]) tracker.sendCommit(commit);
-    return [tracker.locate(), t.take().map(({ kind }) => kind)];
+    return [tracker.requestLocalState(), t.take().map(({ kind }) => kind)];
   });
   expect(sent).toEqual([
     [true, ['leaderChose', 'locate']],
@@ -51,15 +51,15 @@ test('the format never decreases', () => {
   const { tracker, report } = trackerOf();
   report('b', 1, { format: 6 });
   report('c', 1, { format: 5 });
-  tracker.located(learnerStateOf({ format: 4 }));
-  expect([tracker.format, tracker.own.format]).toEqual([6, 6]);
+  tracker.onLocalState(learnerStateOf({ format: 4 }));
+  expect([tracker.format, tracker.localState.format]).toEqual([6, 6]);
 });
 
 test('a report counts only for the generation that sent it', () => {
   const { tracker, report } = trackerOf();
   report('b', 15, { by: 'new' });
   report('c', 12);
-  const behind = (node: string, data: string): number => tracker.behind({ node, data });
+  const behind = (node: string, data: string): number => tracker.lagOf({ node, data });
   expect([behind('b', 'new'), behind('b', FOUNDER_GENERATION), behind('c', 'any')]).toEqual([5, 5, 8]);
   expect([behind('b', 'old'), behind('a', FOUNDER_GENERATION)]).toEqual([Number.POSITIVE_INFINITY, Number.POSITIVE_INFINITY]);
   for (const node of 'bc') tracker.onGenerationChange(node);
@@ -70,7 +70,7 @@ test('a learner is catching up while it is behind and executes slots, or has rec
   const { t, tracker } = trackerOf();
   const isCatchingUp = (now: number, next: number, fetched: number, behind = 1): boolean => {
     t.now = now;
-    tracker.located(learnerStateOf({ next, fetched, behind }));
+    tracker.onLocalState(learnerStateOf({ next, fetched, behind }));
     return tracker.isCatchingUp(100);
   };
   expect([isCatchingUp(0, 1, 0), isCatchingUp(0, 1, 0), isCatchingUp(0, 2, 0, 0)]).toEqual([true, false, false]);
@@ -81,7 +81,7 @@ describe('a leader that started at slot 10 and has chosen 20', () => {
   /** Returns a function that reports the progress of b and c at a time, and returns whether the learners are stalled. */
   const stalledAt = (placed: Topology | undefined, own: Partial<LearnerState> = {}) => {
     const { t, tracker, report } = trackerOf(placed);
-    tracker.located(learnerStateOf(own));
+    tracker.onLocalState(learnerStateOf(own));
     return (now: number, ...applied: number[]): boolean => {
       t.now = now;
       for (const [i, slots] of applied.entries()) report('bc'.charAt(i), slots);

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { NodeInfoPoller, NodeInfoResponder } from '../../../../../packages/core/src/consensus/multi-paxos/leader/node-info-poller.js';
-import { Peers } from '../../../../../packages/core/src/consensus/multi-paxos/leader/peer-table.js';
+import { PeerTable } from '../../../../../packages/core/src/consensus/multi-paxos/leader/peer-table.js';
 import { RoleBench } from '../../role-bench.js';
 
 const pollerOf = () => {
   const t = new RoleBench('leader');
-  const peers = new Peers();
+  const peers = new PeerTable();
   const poller = new NodeInfoPoller(t.context, t.effects, { acceptors: ['b'], learners: ['c'], leaders: [], proposers: [] }, peers);
   const at = (now: number): NodeInfoPoller => Object.assign(t, { now }) && poller;
   return { t, peers, at };
@@ -25,7 +25,11 @@ test('a node is polled every 2.5 s, and every 500 ms while it does not reply', (
 test('a reported format is valid for 5 s, and nodes without a valid report are polled', () => {
   const { t, at } = pollerOf();
   at(0).onNodeInfo('b', { format: 7, clock: 0 });
-  expect([at(5000).missing(['b', 'c'], 7), t.receiversOf('askNode'), at(5000).commonFormat(['b'])]).toEqual([['c'], ['learner@c'], 7]);
+  expect([at(5000).nodesWithoutFormat(['b', 'c'], 7), t.receiversOf('askNode'), at(5000).commonFormat(['b'])]).toEqual([
+    ['c'],
+    ['learner@c'],
+    7,
+  ]);
   expect([at(5001).isResponsive('b'), at(5001).commonFormat(['b'])]).toEqual([false, 1]);
 });
 

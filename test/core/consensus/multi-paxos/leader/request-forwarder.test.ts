@@ -2,7 +2,7 @@ import { colocated } from '@synod/core';
 import { type ActorContext, Effects } from '@synod/core/consensus';
 import { describe, expect, test } from 'vitest';
 import { RequestForwarder } from '../../../../../packages/core/src/consensus/multi-paxos/leader/request-forwarder.js';
-import { Roster } from '../../../../../packages/core/src/consensus/multi-paxos/members/membership-view.js';
+import { MembershipView } from '../../../../../packages/core/src/consensus/multi-paxos/members/membership-view.js';
 import type { Read, Request } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { placementOf } from '../../../../../packages/core/src/consensus/multi-paxos/role-placement.js';
 import { addressOf } from '../../fixtures.js';
@@ -31,7 +31,7 @@ const forwarding = () => {
   return {
     sent,
     watch,
-    waits: new RequestForwarder(context, effects, watch, Roster.of(placementOf(colocated(['a', 'b', 'c'])))),
+    waits: new RequestForwarder(context, effects, watch, MembershipView.of(placementOf(colocated(['a', 'b', 'c'])))),
   };
 };
 

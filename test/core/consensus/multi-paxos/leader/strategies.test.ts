@@ -7,11 +7,11 @@ import { multiPaxosLog } from '../../../../../packages/core/src/consensus/multi-
 import { Leader } from '../../../../../packages/core/src/consensus/multi-paxos/roles.js';
 import { listOn } from '../../../../simulator/src/subjects/lists.js';
 import {
-  Doubling,
+  DoublingTimeout,
   furthestFirst,
-  Measured,
+  OpenSlotReporter,
   RateLimit,
-  Told,
+  TimedProposals,
   whileSynchronized,
 } from '../../../../simulator/src/subjects/replaced-parts.js';
 import { counter, counters } from '../../../../support/counters.js';
@@ -66,7 +66,7 @@ test('the example rule furthestFirst prefers the node that has executed the most
 });
 
 test('a custom backoff sets how long a leader may be silent', () => {
-  const slow = replaced({ backOff: (bounds, random) => new Doubling({ least: 10 * bounds.least, most: 10 * bounds.most }, random) });
+  const slow = replaced({ backOff: (bounds, random) => new DoublingTimeout({ least: 10 * bounds.least, most: 10 * bounds.most }, random) });
   const t = ScriptedCluster.withLeader('A', ['A'], slow).crash('A').runFor(3500);
   expect(leaders(t, ['B', 'C'])).toEqual([]);
   t.runFor(5000);
@@ -74,7 +74,7 @@ test('a custom backoff sets how long a leader may be silent', () => {
 });
 
 test('the example backoff doubles the timeout on preemption up to its maximum, and resets it on progress', () => {
-  const backoff = new Doubling({ least: 100, most: 350 }, { uint32: () => 0 });
+  const backoff = new DoublingTimeout({ least: 100, most: 350 }, { uint32: () => 0 });
   const times = [1, 2, 3].map(() => {
     backoff.preempted();
     return backoff.time;
@@ -85,7 +85,7 @@ test('the example backoff doubles the timeout on preemption up to its maximum, a
 
 test('a custom value selection is called after each phase 1', () => {
   const open: number[] = [];
-  const t = ScriptedCluster.withLeader('A', ['A'], replaced({ picks: () => new Told((slots) => open.push(slots)) }));
+  const t = ScriptedCluster.withLeader('A', ['A'], replaced({ picks: () => new OpenSlotReporter((slots) => open.push(slots)) }));
   expect(open).toEqual([0]);
   t.crash('A').runFor(3000);
   expect(leaders(t, ['B', 'C'])).toHaveLength(1);
@@ -93,7 +93,7 @@ test('a custom value selection is called after each phase 1', () => {
 });
 
 test('a custom phase 2 proposes the commands of clients', () => {
-  const t = ScriptedCluster.withLeader('A', ['A'], replaced({ phase2: (term) => new Measured(term) }));
+  const t = ScriptedCluster.withLeader('A', ['A'], replaced({ phase2: (term) => new TimedProposals(term) }));
   const ticket = t.submit('A', 'x');
   t.runFor(1000);
   expect(t.outcome(ticket)).toBe(2);
@@ -156,7 +156,7 @@ describe('a strategy given as a part of a group', () => {
       'counters',
       fastPaxos(),
       counter,
-      phase2((term) => new Measured(term)),
+      phase2((term) => new TimedProposals(term)),
     );
     const make = () => createNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), memoryStorage(), fast);
     expect(make).toThrow(expect.objectContaining({ code: 'OVERLAPPING_PARTS', message: expect.stringContaining('phase2') }));

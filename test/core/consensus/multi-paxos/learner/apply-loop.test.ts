@@ -138,7 +138,7 @@ describe('an error', () => {
   test('of a command clears the crash guard, and is handled only once the guard no longer blocks', () => {
     const handled = [false, true].map((isBlocking) => {
       const { execution, guard } = executionOf();
-      const threw = vi.spyOn(execution.throws, 'threw').mockImplementation(() => {});
+      const threw = vi.spyOn(execution.throws, 'onBatchThrew').mockImplementation(() => {});
       guard.survived.mockImplementation(() => Object.assign(guard, { isBlocking }));
       execution.take(2, [batchOf('bad')]);
       return threw.mock.calls.length;
@@ -185,7 +185,7 @@ describe('a reply', () => {
 
 test('a skip entry is registered before the batch that it cancels is executed', () => {
   const { execution } = executionOf();
-  const mark = vi.spyOn(execution.throws, 'mark');
+  const mark = vi.spyOn(execution.throws, 'onSkipMark');
   execution.take(2, [batchOf('x'), skippedCommandsEntry(0, '1.a', { slot: 2, commands: [0] })]);
   expect(mark.mock.calls).toEqual([[2, 3]]);
 });

@@ -4,19 +4,19 @@ import { describe, expect, test, vi } from 'vitest';
 import { NO_BALLOT } from '../../../../../packages/core/src/consensus/ballot.js';
 import { divergedCommandsIn } from '../../../../../packages/core/src/consensus/multi-paxos/apply-errors/apply-error-handler.js';
 import { PROGRESS_REPORT_INTERVAL_MS } from '../../../../../packages/core/src/consensus/multi-paxos/leader/learner-tracker.js';
-import { Roster } from '../../../../../packages/core/src/consensus/multi-paxos/members/membership-view.js';
+import { MembershipView } from '../../../../../packages/core/src/consensus/multi-paxos/members/membership-view.js';
 import type {
+  ComparisonStateRequest,
   MultiPaxosMessage,
   Progress,
   Reply,
   SnapshotFragment,
   SnapshotRequest,
-  StateToCompare,
 } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { DEFAULTS, type MultiPaxosOptions } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
 import { type Placement, placementOf } from '../../../../../packages/core/src/consensus/multi-paxos/role-placement.js';
 import { Learner } from '../../../../../packages/core/src/consensus/multi-paxos/roles.js';
-import { SnapshotSender } from '../../../../../packages/core/src/consensus/multi-paxos/snapshots/fragment-sender-receiver.js';
+import { SnapshotSender } from '../../../../../packages/core/src/consensus/multi-paxos/snapshots/snapshot-transfer.js';
 import { majority } from '../../../../../packages/core/src/consensus/quorums/majority.js';
 import { encodeCommands } from '../../../../../packages/core/src/replication/log/batch-encoding.js';
 import {
@@ -250,7 +250,7 @@ describe('a lagging learner', () => {
     const nodes = ['a', 'b', 'c'];
     const roles = ['acceptor', 'learner'];
     const first = placementOf({ playing: (role) => (roles.includes(role) ? ['b', 'c'] : []) });
-    const { learner, sent } = learning({ placed: new Roster(first, { nodes: ['b', 'c'], roles: () => roles }, majority, true) });
+    const { learner, sent } = learning({ placed: new MembershipView(first, { nodes: ['b', 'c'], roles: () => roles }, majority, true) });
     const asks = (): boolean => {
       learner.reportTimer();
       return sent.splice(0).some(({ kind }) => kind === 'catchUp');
@@ -405,7 +405,7 @@ describe('a learner that others contradict', () => {
     const replica = new Replica(new ListMachine() as StateMachine, CODECS, DEFAULTS.sessions);
     for (const entry of entries) replica.execute(entry);
     const donor = new SnapshotSender({ uint32: () => 0 });
-    return ({ transfer, fragment }: Pick<StateToCompare, 'transfer' | 'fragment'>): SnapshotFragment =>
+    return ({ transfer, fragment }: Pick<ComparisonStateRequest, 'transfer' | 'fragment'>): SnapshotFragment =>
       donor.fragment('a', transfer, fragment, 0, () => ({ next: replica.next, pieces: replica.snapshot() })) as SnapshotFragment;
   };
 
@@ -427,7 +427,7 @@ describe('a learner that others contradict', () => {
     const { learner, sent, machine } = learning({ comparable: true });
     learner.chosen({ kind: 'chosen', first: 0, entries: log.slice(0, 3), commit: 3 });
     learner.contradicted({ ...contradicted, from: 2, to: 2 });
-    const [request] = sent.filter(({ kind }) => kind === 'stateToCompare') as StateToCompare[];
+    const [request] = sent.filter(({ kind }) => kind === 'stateToCompare') as ComparisonStateRequest[];
     sent.length = 0;
     learner.decided({ kind: 'decided', first: 3, entries: log.slice(3), answer: true });
     learner.query({ kind: 'query', origin: 'b', id: 1, index: 0, queries: [msgpack().encode('all')] });
@@ -437,8 +437,11 @@ describe('a learner that others contradict', () => {
     expect(sent.filter(({ kind }) => ['reply', 'answers', 'snapshotOffer'].includes(kind))).toEqual([]);
     // The donor is ahead of this learner.
     const answer = stateOf(log);
-    learner.snapshotFragment(answer(request as StateToCompare), addressOf('b', 'learner'));
-    learner.snapshotFragment(answer(sent.findLast(({ kind }) => kind === 'stateToCompare') as StateToCompare), addressOf('b', 'learner'));
+    learner.snapshotFragment(answer(request as ComparisonStateRequest), addressOf('b', 'learner'));
+    learner.snapshotFragment(
+      answer(sent.findLast(({ kind }) => kind === 'stateToCompare') as ComparisonStateRequest),
+      addressOf('b', 'learner'),
+    );
     learner.doubtTimer();
     expect(sent.map(({ kind }) => kind)).toContain('goesOn');
     learner.proceed();

@@ -1,8 +1,8 @@
 import { type MemberChanges, RefusedError } from '@synod/core';
 import { expect, test } from 'vitest';
-import { MemberCalls } from '../../../../../packages/core/src/consensus/multi-paxos/members/member-change-client.js';
+import { MemberChangeClient } from '../../../../../packages/core/src/consensus/multi-paxos/members/member-change-client.js';
 
-const outcomeOf = (calls: MemberCalls, changes: unknown): unknown => {
+const outcomeOf = (calls: MemberChangeClient, changes: unknown): unknown => {
   let error: unknown;
   calls.change$(changes as MemberChanges).subscribe({ error: (thrown) => (error = thrown) });
   return error;
@@ -21,14 +21,14 @@ test.each([
   [{ remove: ['d'], roles: { d: ['learner'] } }, 'd is listed in both "remove" and "roles"'],
 ])('a change such as %j is refused, and nothing is sent', (changes, message) => {
   const sent: unknown[] = [];
-  const error = outcomeOf(new MemberCalls({ now: () => 0, send: (message) => sent.push(message) }), changes);
+  const error = outcomeOf(new MemberChangeClient({ now: () => 0, send: (message) => sent.push(message) }), changes);
   expect(error).toBeInstanceOf(RefusedError);
   expect(error).toMatchObject({ code: 'BAD_CHANGE', message: expect.stringContaining(message) });
   expect(sent).toEqual([]);
 });
 
 test('a second change at one node is refused as busy until the first completes', () => {
-  const calls = new MemberCalls({ now: () => 0, send: () => {} });
+  const calls = new MemberChangeClient({ now: () => 0, send: () => {} });
   expect(outcomeOf(calls, { add: ['d'] })).toBeUndefined();
   expect(outcomeOf(calls, { add: ['e'] })).toMatchObject({ code: 'BUSY' });
   calls.onResponse({ kind: 'changeTold', call: 1, status: 'done', reason: '' });
@@ -36,7 +36,7 @@ test('a second change at one node is refused as busy until the first completes',
 });
 
 test('the result of an abandoned change does not complete the next one', () => {
-  const calls = new MemberCalls({ now: () => 0, send: () => {} });
+  const calls = new MemberChangeClient({ now: () => 0, send: () => {} });
   const completed: string[] = [];
   const add = (node: string) => calls.change$({ add: [node] }).subscribe({ complete: () => completed.push(node) });
   add('d').unsubscribe();

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import type { Ballot } from '../../../../../packages/core/src/consensus/ballot.js';
 import { genesis } from '../../../../../packages/core/src/consensus/membership/configuration-helpers.js';
 import { recoverAcceptor } from '../../../../../packages/core/src/consensus/multi-paxos/acceptor/acceptor-log.js';
-import type { Heartbeat, MembersAre } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
+import type { Heartbeat, MemberChangeStatus } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import type { MultiPaxosOptions } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
 import { type Entry, EntryType } from '../../../../../packages/core/src/replication/log/entry.js';
 import { membersEntry, membershipAfter, settledEntry } from '../../../../../packages/core/src/replication/log/member-entries.js';
@@ -33,7 +33,7 @@ describe('a change of members', () => {
   test('is not completed by a late reply to an earlier change', () => {
     const t = clusterOf('ABC', 'D');
     const change = t.changeMembers('B', { add: ['D'] });
-    const late: MembersAre = { kind: 'membersAre', id: 1, status: 'done', reason: '', version: 1 };
+    const late: MemberChangeStatus = { kind: 'membersAre', id: 1, status: 'done', reason: '', version: 1 };
     t.send('A→B', 'leader', 'proposer', late);
     expect(t.outcome(change)).toBeUndefined();
     t.runFor(5000);

@@ -1,6 +1,6 @@
 import { SeededRandom } from '@synod/core/simulation';
 import { describe, expect, test } from 'vitest';
-import { CommandCall } from '../../../../../packages/core/src/consensus/multi-paxos/client/pending-call-set.js';
+import { CommandCall } from '../../../../../packages/core/src/consensus/multi-paxos/client/pending-calls.js';
 import type { LeaderClock, Reply } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { DEFAULTS, type MultiPaxosOptions } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
 import { Proposer } from '../../../../../packages/core/src/consensus/multi-paxos/proposer/proposer.js';

@@ -88,7 +88,7 @@ describe('a leader that answered late once', () => {
     belief.onHint('C');
     belief.suspectLeader();
     now = ms;
-    belief.answered('C');
+    belief.recordResponse('C');
     return belief;
   };
 
@@ -96,11 +96,11 @@ describe('a leader that answered late once', () => {
     expect([100, 4000].map((ms) => late(ms).timeoutMs)).toEqual([2 * (DEFAULTS.retry + 100), 3000]);
     // A reply to a resent request gives no latency sample.
     const same = late(4000);
-    same.answered('C');
+    same.recordResponse('C');
     expect(same.timeoutMs).toBe(3000);
     const timeoutAfter = (took: number): number => {
       const belief = late(4000);
-      for (let i = 0; i < 200; i++) belief.answered('C', took);
+      for (let i = 0; i < 200; i++) belief.recordResponse('C', took);
       return belief.timeoutMs;
     };
     expect([10, 600, 5000].map(timeoutAfter)).toEqual([DEFAULTS.retry, 1200, 3000]);
@@ -109,7 +109,7 @@ describe('a leader that answered late once', () => {
   test('gets the default timeout again if it times out once more, because its replies may be relayed over a broken link', () => {
     const belief = late(4000);
     belief.suspectLeader();
-    belief.answered('C');
+    belief.recordResponse('C');
     expect([belief.unresponsiveLeader, belief.timeoutMs]).toEqual(['C', DEFAULTS.retry]);
   });
 });

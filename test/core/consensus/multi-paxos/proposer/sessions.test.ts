@@ -1,9 +1,9 @@
 import { msgpack, OverloadedError, topology, UnknownOutcomeError } from '@synod/core';
 import type { Envelope } from '@synod/core/consensus';
 import { describe, expect, test } from 'vitest';
-import { CommandCall } from '../../../../../packages/core/src/consensus/multi-paxos/client/pending-call-set.js';
-import { MultiPaxosClient } from '../../../../../packages/core/src/consensus/multi-paxos/client.js';
-import type { Ask, Reply, Request, Retry, Submit } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
+import { CommandCall } from '../../../../../packages/core/src/consensus/multi-paxos/client/pending-calls.js';
+import type { Reply, Request, Retry, Submit, SubmitQueries } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
+import { MultiPaxosClient } from '../../../../../packages/core/src/consensus/multi-paxos/multi-paxos-client.js';
 import { InFlightBatches } from '../../../../../packages/core/src/consensus/multi-paxos/proposer/in-flight-batches.js';
 import { encodeCommands } from '../../../../../packages/core/src/replication/log/batch-encoding.js';
 import { NEWEST_FORMAT } from '../../../../../packages/core/src/replication/log/entry.js';
@@ -114,8 +114,8 @@ describe('a command', () => {
 
   test('stays unknown, and is not reported as refused, if the queue is too full to retry it', async () => {
     let room = true;
-    let last: Submit | Retry | Ask | undefined;
-    const send = (message: Submit | Retry | Ask): void => {
+    let last: Submit | Retry | SubmitQueries | undefined;
+    const send = (message: Submit | Retry | SubmitQueries): void => {
       if (!room) throw new OverloadedError('the queue is full');
       last = message;
     };

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Phase2Context } from '../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/phase-2-context.js';
 import { leaseTime, withDefaults } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
-import { Lease } from '../../../../../packages/core/src/consensus/multi-paxos/reads/leader-lease.js';
+import { LeaderLease } from '../../../../../packages/core/src/consensus/multi-paxos/reads/leader-lease.js';
 import { addressOf, ballotOf } from '../../fixtures.js';
 
 const two = (nodes: ReadonlySet<string>): boolean => nodes.size >= 2;
@@ -18,7 +18,7 @@ describe('a lease', () => {
       context: { now: () => leader.now, address: (role: string, node: string) => addressOf(node, role) },
       effects: { send: ({ node }: { node: string }, { kind }: { kind: string }) => sent.push(`${kind} ${node}`) },
     };
-    return { leader, sent, lease: new Lease(leader as unknown as Phase2Context, two), lasts: leaseTime(options), options };
+    return { leader, sent, lease: new LeaderLease(leader as unknown as Phase2Context, two), lasts: leaseTime(options), options };
   };
 
   test('starts at the request time of the grant that completes a quorum, regardless of late or duplicate grants', () => {
@@ -27,14 +27,14 @@ describe('a lease', () => {
       leader.now = now;
       return lease.isHeld;
     };
-    lease.granted('a', 100);
+    lease.onGranted('a', 100);
     expect(isHeldAt(100)).toBe(false);
-    lease.granted('b', 50);
+    lease.onGranted('b', 50);
     expect([isHeldAt(50 + lasts - 1), isHeldAt(50 + lasts)]).toEqual([true, false]);
-    lease.granted('a', 20);
-    lease.granted('b', 20);
+    lease.onGranted('a', 20);
+    lease.onGranted('b', 20);
     expect(isHeldAt(50 + lasts - 1)).toBe(true);
-    lease.granted('c', 80);
+    lease.onGranted('c', 80);
     expect([isHeldAt(80 + lasts - 1), isHeldAt(80 + lasts)]).toEqual([true, false]);
     lease.end();
     expect(isHeldAt(80)).toBe(false);
@@ -48,7 +48,7 @@ describe('a lease', () => {
       return sent.splice(0);
     };
     expect(asks(1000)).toEqual(['askLease a', 'askLease b', 'askLease c']);
-    lease.granted('a', 1000);
+    lease.onGranted('a', 1000);
     expect(asks(1001)).toEqual(['askLease a']);
     expect(asks(1000 + options.retry)).toEqual(['askLease a', 'askLease b', 'askLease c']);
     const none = leased('index');

@@ -1,7 +1,7 @@
 import { colocated } from '@synod/core';
 import { describe, expect, test } from 'vitest';
 import { NO_BALLOT } from '../../../../../packages/core/src/consensus/ballot.js';
-import type { AskEnd, Query } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
+import type { LogEndRequest, Query } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
 import { clusterOf } from '../../membership-helpers.js';
 import { readsOfB } from '../../proposer-reads.js';
@@ -90,8 +90,8 @@ describe('a read by quorum', () => {
   test('is answered by the local learner even if it has lost its role, because the queried acceptors are not sent to other nodes', () => {
     const { reads, sent, call } = readsOfB({ reads: 'quorum' }, { belief: { learner: 'A' } });
     reads.start([call()]);
-    const [[, { id }]] = sent as unknown as [[string, AskEnd]];
-    for (const node of ['A', 'C']) reads.endIs({ kind: 'endIs', id, end: 3, promised: NO_BALLOT }, node);
+    const [[, { id }]] = sent as unknown as [[string, LogEndRequest]];
+    for (const node of ['A', 'C']) reads.onLogEnd({ kind: 'endIs', id, end: 3, promised: NO_BALLOT }, node);
     expect(sent.at(-1)).toMatchObject(['B', { kind: 'query', index: 3, told: { by: new Set(['A', 'C']) } }]);
   });
 
@@ -102,9 +102,9 @@ describe('a read by quorum', () => {
     ] as const) {
       const { reads, sent, call } = readsOfB({ reads: 'quorum' });
       reads.start([call()]);
-      const [[, { id }]] = sent as unknown as [[string, AskEnd]];
-      reads.endIs({ kind: 'endIs', id, end: ends[0], promised: NO_BALLOT }, 'A');
-      reads.endIs({ kind: 'endIs', id, end: ends[1], promised: NO_BALLOT }, 'C');
+      const [[, { id }]] = sent as unknown as [[string, LogEndRequest]];
+      reads.onLogEnd({ kind: 'endIs', id, end: ends[0], promised: NO_BALLOT }, 'A');
+      reads.onLogEnd({ kind: 'endIs', id, end: ends[1], promised: NO_BALLOT }, 'C');
       expect(sent.at(-1)).toMatchObject(['B', { kind: 'query', index: 5 }]);
     }
   });

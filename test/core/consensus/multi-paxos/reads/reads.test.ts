@@ -1,6 +1,6 @@
 import { colocated, topology } from '@synod/core';
 import { describe, expect, test } from 'vitest';
-import { ReadIndexRounds } from '../../../../../packages/core/src/consensus/multi-paxos/reads/read-index.js';
+import { ReadIndexRounds } from '../../../../../packages/core/src/consensus/multi-paxos/reads/read-index-rounds.js';
 import { majority } from '../../../../../packages/core/src/consensus/quorums/majority.js';
 import { ScriptedCluster } from '../../scripted-cluster.js';
 

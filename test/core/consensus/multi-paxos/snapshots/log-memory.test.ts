@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
 import { LogMemory, logShareBytes } from '../../../../../packages/core/src/consensus/multi-paxos/snapshots/log-memory.js';
 import { logTailFor } from '../../../../../packages/core/src/consensus/multi-paxos/snapshots/log-tail.js';
-import { Truncation } from '../../../../../packages/core/src/consensus/multi-paxos/snapshots/log-truncation-policy.js';
+import { LogTruncationPolicy } from '../../../../../packages/core/src/consensus/multi-paxos/snapshots/log-truncation-policy.js';
 import { ChangeLog } from '../../../../../packages/core/src/replication/log/change-feed-buffer.js';
 import { EntryType, emptyEntry } from '../../../../../packages/core/src/replication/log/entry.js';
 
@@ -50,13 +50,13 @@ test("the entries for lagging learners and change feeds fit into a group's share
   const shareBytes = logShareBytes(context, SNAPSHOT_BYTES);
   const changes = new ChangeLog();
   const tail = logTailFor(context, DEFAULTS, { next: 0, changes }, { size: 0 });
-  const truncation = new Truncation(['a'], 1, DEFAULTS.tail, DEFAULTS.logBytes, shareBytes / 2);
+  const truncation = new LogTruncationPolicy(['a'], 1, DEFAULTS.tail, DEFAULTS.logBytes, shareBytes / 2);
   const payload = new Uint8Array(100_000);
   for (let slot = 0; slot < 100; slot++) {
     tail.push({ ...emptyEntry(EntryType.Noop, 0), payload });
     changes.add({ slot, commands: payload, results: new Uint8Array(0) } as Parameters<ChangeLog['add']>[0]);
-    truncation.proposed(slot, payload.length);
+    truncation.recordProposed(slot, payload.length);
   }
-  truncation.snapshotted('a', 100);
+  truncation.recordSnapshot('a', 100);
   expect([100 - tail.first, 100 - changes.first, 100 - truncation.below]).toEqual([10, 20, 10]);
 });

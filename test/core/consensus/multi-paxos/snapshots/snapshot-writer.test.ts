@@ -39,7 +39,7 @@ describe('a snapshot is due', () => {
     };
     // The first snapshot reveals the size of the state.
     next();
-    writer.written();
+    writer.onDurable();
     return next() / MEBIBYTE;
   };
 
@@ -60,7 +60,7 @@ describe('a snapshot is due', () => {
     writer.request(1);
     node.replica.next = 1;
     writer.writeIfDue(false);
-    writer.written();
+    writer.onDurable();
     node.free = MEBIBYTE;
     writer.executed(least - 1);
     writer.writeIfDue(false);
@@ -77,10 +77,10 @@ describe('a snapshot is due', () => {
       writer.executed(8 * MEBIBYTE);
       writer.writeIfDue(false);
     }
-    writer.written();
+    writer.onDurable();
     expect([node.written, writer.next]).toEqual([1, 10]);
     writer.writeIfDue(false);
-    writer.written();
+    writer.onDurable();
     expect([node.written, writer.next]).toEqual([2, 20]);
   });
 
@@ -95,10 +95,10 @@ describe('a snapshot is due', () => {
       return node.written > before;
     };
     expect([closes(0, true), closes(0)]).toEqual([false, true]);
-    writer.written();
+    writer.onDurable();
     expect([closes(59_999), closes(60_000)]).toEqual([false, true]);
     node.now += 10_000;
-    writer.written();
+    writer.onDurable();
     expect([closes(269_999), closes(270_000)]).toEqual([false, true]);
   });
 

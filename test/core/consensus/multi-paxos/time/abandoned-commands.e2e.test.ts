@@ -3,11 +3,11 @@ import { runInNewContext } from 'node:vm';
 import type { Message } from '@synod/core/consensus';
 import { SeededRandom } from '@synod/core/simulation';
 import { expect, test } from 'vitest';
-import { CommandCall } from '../../../../../packages/core/src/consensus/multi-paxos/client/pending-call-set.js';
+import { CommandCall } from '../../../../../packages/core/src/consensus/multi-paxos/client/pending-calls.js';
 import { ChangePageFetcher } from '../../../../../packages/core/src/consensus/multi-paxos/features/change-feed/change-page-fetcher.js';
 import { ChangeFeedCursor, StateCursor } from '../../../../../packages/core/src/consensus/multi-paxos/features/change-feed/cursor-types.js';
 import { StateStreamFetcher } from '../../../../../packages/core/src/consensus/multi-paxos/features/change-feed/state-stream-fetcher.js';
-import type { ExecutedRequest, StateRequest } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
+import type { ChangePageRequest, StateRequest } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { InFlightBatches } from '../../../../../packages/core/src/consensus/multi-paxos/proposer/in-flight-batches.js';
 import { encodeCommands } from '../../../../../packages/core/src/replication/log/batch-encoding.js';
 import { addressOf } from '../../fixtures.js';
@@ -48,7 +48,7 @@ test('a proposer retains nothing for readers that leave without notice after the
   const readChanges = (): WeakRef<object> => {
     const reading = new ChangeFeedCursor();
     changes.readChanges({ kind: 'readChanges', reading, slot: 3 });
-    const { reader } = sent as ExecutedRequest;
+    const { reader } = sent as ChangePageRequest;
     changes.executed({ kind: 'executed', reader, slot: 3, at: 0, size: 1, first: 0, next: 4, end: 4, bytes }, learner);
     return new WeakRef(reading);
   };

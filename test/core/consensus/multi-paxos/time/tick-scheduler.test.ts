@@ -6,8 +6,8 @@ test('a tick is due once, when log time reaches its deadline', () => {
   const timers: number[] = [];
   const ticks = new TickScheduler({ startTimer: (_name, ms) => void timers.push(ms), stopTimer: () => {} }, () => time);
   ticks.setDeadline(5_000);
-  expect(ticks.due()).toBeUndefined();
+  expect(ticks.onTimer()).toBeUndefined();
   expect(timers).toEqual([1_000, 1_000]);
   time = 5_001;
-  expect([ticks.due(), ticks.due()]).toEqual([5_001, undefined]);
+  expect([ticks.onTimer(), ticks.onTimer()]).toEqual([5_001, undefined]);
 });

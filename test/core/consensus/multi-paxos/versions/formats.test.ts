@@ -153,7 +153,7 @@ test('the formats that a node reported are discarded when it restarts: it may ha
   const given = [context, { send: () => {} }, roles];
   const facts = new NodeInfoPoller(...(given as unknown as ConstructorParameters<typeof NodeInfoPoller>));
   for (const node of ['B', 'C']) facts.onNodeInfo(node, { format: 7, clock: 0 });
-  expect([facts.missing(['B', 'C'], 7), facts.commonFormat(['B', 'C'])]).toEqual([[], 7]);
+  expect([facts.nodesWithoutFormat(['B', 'C'], 7), facts.commonFormat(['B', 'C'])]).toEqual([[], 7]);
   lives.C = 2;
-  expect([facts.missing(['B', 'C'], 7), facts.commonFormat(['B', 'C'])]).toEqual([['C'], 1]);
+  expect([facts.nodesWithoutFormat(['B', 'C'], 7), facts.commonFormat(['B', 'C'])]).toEqual([['C'], 1]);
 });

@@ -34,7 +34,7 @@ class Deletions {
   }
 
   get left(): readonly string[] {
-    return [...this.#log.deleting];
+    return [...this.#log.keysToDelete];
   }
 
   /** Returns the messages sent since the last call. */
@@ -57,12 +57,12 @@ class Deletions {
   }
 
   forgotten(key: string, round: number, ...nodes: readonly string[]): this {
-    for (const node of nodes) this.deletion.forgotten(node, { key, ballot: at(round), age: 1 } as never);
+    for (const node of nodes) this.deletion.onForgetReply(node, { key, ballot: at(round), age: 1 } as never);
     return this;
   }
 
   erased(key: string, round: number, gone: boolean, ...nodes: readonly string[]): this {
-    for (const node of nodes) this.deletion.erased(node, { key, ballot: at(round), gone } as never);
+    for (const node of nodes) this.deletion.onEraseReply(node, { key, ballot: at(round), gone } as never);
     return this;
   }
 

@@ -1,7 +1,7 @@
 import { colocated } from '@synod/core';
 import { type ActorContext, AddressBook, Effects } from '@synod/core/consensus';
 import { SeededRandom } from '@synod/core/simulation';
-import { Inquiry } from '@synod/core/synod';
+import { DecisionPoller } from '@synod/core/synod';
 import { expect, test } from 'vitest';
 import { placementOf } from '../../../../../packages/core/src/consensus/synod/placement.js';
 
@@ -15,7 +15,7 @@ test('a learner backs off while replies contain no new vote, and polls quickly a
     if (effect.effect === 'startTimer') pauses.push(effect.delay);
   });
   const context = { address, random: new SeededRandom(1), tracing: false } as unknown as ActorContext;
-  const inquiry = new Inquiry(context, effects, placementOf(colocated(NODES), 'all'), 300, () => {});
+  const inquiry = new DecisionPoller(context, effects, placementOf(colocated(NODES), 'all'), 300, () => {});
   const answers = (node: string, round: number): void =>
     inquiry.accepted({ kind: 'accepted', ballot: { round, node: 'a' }, value: Uint8Array.of(round) }, address('acceptor', node));
   inquiry.start();

@@ -21,7 +21,7 @@ export interface View {
   readonly kinds: Frequencies;
 }
 
-export interface Sight extends View {
+export interface ClusterView extends View {
   readonly leaders: readonly string[];
   /** The nodes that can lead. Any other node has left, or has not joined yet. */
   readonly members: readonly string[];
@@ -30,7 +30,7 @@ export interface Sight extends View {
 }
 
 /** A short sequence of related steps. */
-export type Act = (sight: Sight) => readonly Step[];
+export type Act = (sight: ClusterView) => readonly Step[];
 
 /** The minimum probability, per mille, that a drawn node is the focus of the walk. */
 const FOCUS = 500;
@@ -55,19 +55,19 @@ export const one = ({ random, focus }: View, from: readonly string[]): string =>
   from.includes(focus) && random.chance(FOCUS) ? focus : random.pick(from);
 
 /** Draws a node, usually a leader. */
-export const someNode = (view: Sight): string => {
+export const someNode = (view: ClusterView): string => {
   const { random, nodes, leaders } = view;
   return leaders.length > 0 && random.chance(500) ? random.pick(leaders) : one(view, nodes);
 };
 
 /** Draws enough nodes to elect a leader, plus some of the others. */
-export const enough = ({ random, members, nodes }: Sight): string[] => {
+export const enough = ({ random, members, nodes }: ClusterView): string[] => {
   const voting = random.shuffle(members).slice(0, random.between(Math.floor(members.length / 2) + 1, members.length));
   return [...voting, ...nodes.filter((node) => !members.includes(node) && random.chance(500))];
 };
 
 /** Draws one of these nodes, preferring members. */
-export const oneWhoMayLead = (view: Sight, among: readonly string[]): string => {
+export const oneWhoMayLead = (view: ClusterView, among: readonly string[]): string => {
   const may = among.filter((node) => view.members.includes(node));
   return one(view, may.length > 0 ? may : among);
 };

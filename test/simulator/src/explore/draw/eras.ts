@@ -2,7 +2,7 @@ import { ALL, type NarrowLink, type Step } from '../step.js';
 import { type Act, enough, oneWhoMayLead, some, someNode } from './cluster-view.js';
 import { unanswered } from './late.js';
 import { allWell, linked } from './links.js';
-import { ask, atOnce, LESS, members, notNeeded, type Played, thereAfter } from './member-changes.js';
+import { ask, atOnce, LESS, type MemberRoles, members, notNeeded, thereAfter } from './member-changes.js';
 
 /** The events of a transition from one era to the next. */
 export const BETWEEN_ERAS = [
@@ -71,10 +71,10 @@ export const twoWishes: Act = (view) => {
   const [node] = random.shuffle(now.filter((id) => !world.members.slice(0, 2).includes(id)));
   const [one, other] = random.shuffle(now.filter((id) => id !== node));
   if (node === undefined || one === undefined || other === undefined) return [];
-  const wish = (asked: string, played: Played): Step => ({
+  const wish = (asked: string, played: MemberRoles): Step => ({
     ...{ do: 'members', node: asked, add: [], remove: [], replace: [], roles: { [node]: [...played] } },
     ...{ deadline: 600_000, waits: 0 },
   });
-  const [first, second] = random.shuffle(LESS) as [Played, Played];
+  const [first, second] = random.shuffle(LESS) as [MemberRoles, MemberRoles];
   return [...allWell(view), wish(one, first), { do: 'pass', ms: random.between(1, 300) }, wish(other, second), { do: 'pass', ms: 1500 }];
 };

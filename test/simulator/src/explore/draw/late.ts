@@ -1,5 +1,5 @@
 import { ALL, type NarrowLink, type Step } from '../step.js';
-import { type Act, one, oneWhoMayLead, type Sight, some, someNode, type View, weighted } from './cluster-view.js';
+import { type Act, type ClusterView, one, oneWhoMayLead, some, someNode, type View, weighted } from './cluster-view.js';
 import { linked } from './links.js';
 import { ask, carriedOut, command, members, thereAfter } from './member-changes.js';
 
@@ -10,7 +10,7 @@ const MISSED = 400;
  * A node campaigns or starts a command, and the replies are held. `stands` is the probability of a campaign, per mille. Protocols whose
  * whole history is checked mostly need no leader.
  */
-export const unanswered = (view: Sight, node: string, stands = view.few ? 200 : 500): readonly Step[] => {
+export const unanswered = (view: ClusterView, node: string, stands = view.few ? 200 : 500): readonly Step[] => {
   const { random, nodes } = view;
   const all: Step = { do: 'hear', among: [[...nodes]], but: [] };
   if (view.elects && random.chance(stands)) {

@@ -1,5 +1,5 @@
 import type { Step } from '../step.js';
-import { one, type Sight, some, type View, weighted } from './cluster-view.js';
+import { type ClusterView, one, some, type View, weighted } from './cluster-view.js';
 
 export const ask = ({ random, nodes, few }: View, node: string, what?: 'command' | 'other'): Extract<Step, { do: 'ask' }> => {
   const deadline = random.pick([300, 2000, 5000, 30_000]);
@@ -46,15 +46,15 @@ export const pass = ({ random, world }: View): Step => {
 };
 
 /** Draws requests for a node: commands, and often membership changes if the protocol has them. */
-export const wish = (view: Sight, node: string): readonly Step[] =>
+export const wish = (view: ClusterView, node: string): readonly Step[] =>
   view.newcomers !== undefined && view.random.chance(350) ? members(view, node) : [ask(view, node)];
 
-export type Played = ('acceptor' | 'leader' | 'learner' | 'proposer' | '*')[];
+export type MemberRoles = ('acceptor' | 'leader' | 'learner' | 'proposer' | '*')[];
 /** The sets of roles that a node may be given. */
-export const LESS: readonly Played[] = [['leader', 'learner', 'proposer'], ['learner', 'proposer'], ['*']];
+export const LESS: readonly MemberRoles[] = [['leader', 'learner', 'proposer'], ['learner', 'proposer'], ['*']];
 
 /** Draws a membership change. At least two of the initial members remain voters. */
-export const members = (view: Sight, node: string, deadline?: number): readonly Step[] => {
+export const members = (view: ClusterView, node: string, deadline?: number): readonly Step[] => {
   const { random, world, members: now } = view;
   const outside = [...new Set([...world.members, ...(view.newcomers ?? [])])].filter((id) => !now.includes(id));
   const may = now.filter((id) => !world.members.slice(0, 2).includes(id));
@@ -88,7 +88,7 @@ export const thereAfter = (nodes: readonly string[], steps: readonly Step[]): st
 /**
  * Returns the members without which the other members can continue and complete this change. If only two would remain, neither qualifies.
  */
-export const notNeeded = ({ members: now, nodes }: Sight, steps: readonly Step[]): readonly string[] => {
+export const notNeeded = ({ members: now, nodes }: ClusterView, steps: readonly Step[]): readonly string[] => {
   const leaving = new Set(steps.flatMap((step) => (step.do === 'members' ? [...step.remove, ...voteless(step.roles)] : [])));
   const left = thereAfter(now, steps).filter((node) => !leaving.has(node));
   return left.length > 2 || leaving.size === 0 ? nodes : [...leaving];

@@ -1,10 +1,10 @@
 import { ALL, type Step } from '../step.js';
-import { type Act, one, oneWhoMayLead, type Sight, some } from './cluster-view.js';
+import { type Act, type ClusterView, one, oneWhoMayLead, some } from './cluster-view.js';
 import { restart } from './links.js';
 import { ask, command } from './member-changes.js';
 
 /** Draws a minority of the nodes. */
-const few = (view: Sight, node: string): string[] => {
+const few = (view: ClusterView, node: string): string[] => {
   const others = view.members.filter((other) => other !== node);
   return some(view, others, 1).slice(0, Math.floor((view.members.length - 1) / 2));
 };

@@ -1,5 +1,5 @@
 import { ALL, type Step } from '../step.js';
-import { type Act, oneWhoMayLead, type Sight, someNode } from './cluster-view.js';
+import { type Act, type ClusterView, oneWhoMayLead, someNode } from './cluster-view.js';
 import { allWell, restart } from './links.js';
 import { ask, command } from './member-changes.js';
 
@@ -32,7 +32,7 @@ export const rightClocks: Act = (view) => [
 ];
 
 /** Puts log time far ahead of the clocks, unless it already is. The node receives a command meanwhile. */
-const timeAhead = (view: Sight, node: string): readonly Step[] => {
+const timeAhead = (view: ClusterView, node: string): readonly Step[] => {
   const { random, nodes } = view;
   const isNew = random.chance(700);
   const ahead: readonly Step[] = [{ do: 'clock', nodes: [...nodes], ms: 600_000 }, ...restart(nodes), { do: 'pass', ms: 1500 }];

@@ -40,7 +40,7 @@ export class DeferredCheckpoint implements Iterable<Uint8Array> {
   }
 
   /** Adopts the acceptor's truncation point, together with the promise under which it truncated. Call it after each truncation. */
-  truncated(): void {
+  onTruncated(): void {
     if (!this.followsTruncation) return;
     const { promised, log } = this.state;
     this.#copy.promised = promised;

@@ -1,7 +1,7 @@
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
 import { skippedCommandsIn } from '../../../replication/log/skipped-commands.js';
-import type { Found, MultiPaxosMessage } from '../messages.js';
+import type { LogRecovered, MultiPaxosMessage } from '../messages.js';
 import type { VotedLog } from './voted-log.js';
 
 /**
@@ -12,7 +12,7 @@ export class LearnerFeed {
   /** The next slot to send to the local learner. Undefined until the learner has reported its position. */
   #next: number | undefined;
   #isPaused = false;
-  readonly #recoveryReport: Found;
+  readonly #recoveryReport: LogRecovered;
 
   constructor(
     private readonly effects: Effects<MultiPaxosMessage>,
@@ -52,7 +52,7 @@ export class LearnerFeed {
   }
 }
 
-const recoveryReportOf = ({ commit, votes }: VotedLog): Found => {
+const recoveryReportOf = ({ commit, votes }: VotedLog): LogRecovered => {
   let end = commit;
   const marked = new Map<number, number>();
   for (const { slot, entry } of votes) {

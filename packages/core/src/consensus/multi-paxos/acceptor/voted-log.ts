@@ -47,7 +47,7 @@ export class VotedLog {
     return this.#commitBallot;
   }
 
-  get earlier(): readonly ReportedCommit[] {
+  get earlierCommits(): readonly ReportedCommit[] {
     return this.#earlierCommits;
   }
 

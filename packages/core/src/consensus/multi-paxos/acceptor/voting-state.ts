@@ -20,11 +20,11 @@ import {
   type Step,
   sameBallot,
 } from '../../ballot.js';
-import { Admission, NOT_ADMITTED } from '../../enrolment/voter-admission.js';
+import { NOT_ADMITTED, VoterAdmission } from '../../enrolment/voter-admission.js';
 import { noVoteReason } from '../../membership/no-vote-reason.js';
 import { type ConsensusEvent, tracesEntries } from '../../trace-events.js';
-import { LogVotingEligibility } from '../members/acceptor-voting-eligibility.js';
-import { Roster } from '../members/membership-view.js';
+import { LogVotingEligibility } from '../members/log-voting-eligibility.js';
+import { MembershipView } from '../members/membership-view.js';
 import type { TimeSource } from '../messages/leader.js';
 import type { MultiPaxosMessage } from '../messages.js';
 import type { MultiPaxosOptions } from '../options.js';
@@ -67,13 +67,13 @@ const MAX_DEFERRED_LOG_FACTOR = 2;
  * An acceptor's promise, its votes and its voting eligibility. The node's `DurabilityGate` ensures that every change is durable before the
  * acceptor's next message is sent. This class handles no messages, so acceptors of other protocols can use it too.
  */
-export class Voting {
+export class VotingState {
   readonly #state: AcceptorState;
   readonly log: VotedLog;
-  readonly admission: Admission;
+  readonly admission: VoterAdmission;
   readonly rights: LogVotingEligibility;
   readonly lease: GrantedLease;
-  private readonly roster: Roster;
+  private readonly roster: MembershipView;
   readonly room: DiskHeadroom;
   /** Bytes that votes have added to the node's log since the last checkpoint. */
   #loggedBytes: number;
@@ -110,7 +110,7 @@ export class Voting {
     this.#recordedCommit = this.log.commit;
     this.room = new DiskHeadroom(context, options.snapshot);
     this.lease = new GrantedLease(context, () => this.promised, this.#state.longestLease);
-    this.roster = Roster.of(placement);
+    this.roster = MembershipView.of(placement);
     const { roster } = this;
     this.rights = new LogVotingEligibility(
       context,
@@ -120,7 +120,7 @@ export class Voting {
       () => this.#state.admission.formed,
     );
     const log = { truncatedBelow: () => this.log.truncatedBelow, beginAt: (first: number) => this.#beginAt(first) };
-    this.admission = new Admission(context, effects, roster, options.retry, this.#state.admission, undefined, log, this.rights);
+    this.admission = new VoterAdmission(context, effects, roster, options.retry, this.#state.admission, undefined, log, this.rights);
     if (this.#state.membership !== undefined) this.rights.learn(this.#state.membership);
     this.registerGauges(context.gauges);
   }
@@ -303,7 +303,7 @@ export class Voting {
 
   #truncate(below: number, ballot?: Ballot): void {
     if (!this.log.truncate(below)) return;
-    this.#deferred?.truncated();
+    this.#deferred?.onTruncated();
     if (this.context.tracing) this.effects.trace({ event: 'truncate', below, ballot } satisfies ConsensusEvent);
   }
 

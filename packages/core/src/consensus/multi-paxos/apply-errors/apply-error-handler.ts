@@ -15,8 +15,8 @@ import { type LookAhead, type SkippedCommands, skippedCommandsField } from '../.
 import type { Replica } from '../../../replication/replica.js';
 import { recordOf, unknownRecord } from '../../storage-records.js';
 import { ThrowAgreement, type ThrowRecords, UPGRADE_ADVICE } from '../legacy/throw-agreement.js';
-import type { Roster } from '../members/membership-view.js';
-import type { Found, HasExecuted, MultiPaxosMessage, ThrowsAt } from '../messages.js';
+import type { MembershipView } from '../members/membership-view.js';
+import type { BatchExecuted, LogRecovered, MultiPaxosMessage, ThrowReport } from '../messages.js';
 import { DonorWait } from './donor-wait.js';
 import { MajorityPoll } from './majority-poll.js';
 import type { PollContext, ThrowingBatch, ThrowPoll } from './throw-poll.js';
@@ -81,7 +81,7 @@ export class ApplyErrorHandler {
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
-    private readonly roster: Roster,
+    private readonly roster: MembershipView,
     retryMs: number,
     private readonly replica: Replica,
     private readonly throwRecords: ThrowRecords,
@@ -97,18 +97,18 @@ export class ApplyErrorHandler {
   }
 
   /** Records where the log that the local acceptor recovered at startup ends, and which of its entries are verdicts. */
-  found({ end, marked }: Found): void {
+  onLogRecovered({ end, marked }: LogRecovered): void {
     this.#recoveredEnd = end;
-    for (const [slot, by] of marked) this.mark(slot, by);
+    for (const [slot, by] of marked) this.onSkipMark(slot, by);
   }
 
   /** Records that slot `by` holds a verdict on the batch in `slot`. It may still turn out to be abandoned by a leader change. */
-  mark(slot: number, by: number): void {
+  onSkipMark(slot: number, by: number): void {
     if (slot >= this.replica.next) this.#markSlots.set(slot, Math.max(by, this.#markSlots.get(slot) ?? 0));
   }
 
   /** Ends any pause, because a snapshot from another learner has replaced the state. */
-  installed(): void {
+  onSnapshotInstalled(): void {
     this.#firstExecutedSlot = this.replica.next;
     this.#donorWait = undefined;
     for (const slot of this.#markSlots.keys()) if (slot < this.replica.next) this.#markSlots.delete(slot);
@@ -116,7 +116,7 @@ export class ApplyErrorHandler {
   }
 
   /** Returns the positions of the commands to skip in the next batch, or 'wait' if it cannot be executed yet. */
-  next(): ReadonlySet<number> | undefined | 'wait' {
+  commandsToSkip(): ReadonlySet<number> | undefined | 'wait' {
     const { next: slot, health } = this.replica;
     // The batch may be tried again after its verdict was found, as when the state machine lacked a resource.
     if (this.#verdict?.slot === slot) return this.#verdict.skipped;
@@ -147,7 +147,7 @@ export class ApplyErrorHandler {
   }
 
   /** Handles the rollback of the next batch, which was executed without the commands in `skipped`. */
-  threw(failures: readonly CommandFailure[], skipped: ReadonlySet<number> | undefined): void {
+  onBatchThrew(failures: readonly CommandFailure[], skipped: ReadonlySet<number> | undefined): void {
     const { next: slot, health, rules } = this.replica;
     const threw = failures as ThrowingBatch['threw'];
     const where = describeCommandPosition(slot, threw[0].command, threw[0].what);
@@ -188,18 +188,18 @@ export class ApplyErrorHandler {
   }
 
   /** Handles another learner's report that a batch throws there. */
-  throwsAt(report: ThrowsAt, node: string): void {
+  onThrowReport(report: ThrowReport, node: string): void {
     const { slot } = report;
     const { next, passed, health, rules } = this.replica;
-    if (report.commands.length === 0) return this.#donorWait?.peerWaits(slot, node);
-    if (slot === next) return this.#paused?.poll?.throwsAt(report, node);
+    if (report.commands.length === 0) return this.#donorWait?.onPeerWaiting(slot, node);
+    if (slot === next) return this.#paused?.poll?.onThrowReport(report, node);
     // In older formats this report stops the sender, so it must not rest on a snapshot.
     const isKnown = rules.throwsAreResults || slot >= this.#firstExecutedSlot;
     if (slot < next && isKnown && !passed.has(slot) && health.isTrusted)
       this.effects.send(this.context.address('learner', node), { kind: 'hasExecuted', slot, answered: this.log.repliesFor(slot) });
   }
 
-  hasExecuted({ slot, answered }: HasExecuted, node: string): void {
+  hasExecuted({ slot, answered }: BatchExecuted, node: string): void {
     if (slot === this.replica.next) this.#paused?.poll?.hasExecuted(node, answered);
   }
 
@@ -209,7 +209,7 @@ export class ApplyErrorHandler {
   }
 
   /** The commands of the next batch that throw, with their errors. */
-  get thrown(): readonly CommandFailure[] {
+  get thrownErrors(): readonly CommandFailure[] {
     return this.#paused?.poll?.batch.threw ?? [];
   }
 
@@ -226,7 +226,7 @@ export class ApplyErrorHandler {
   }
 
   /** Stops the node, because it has executed commands that the other replicas skipped. Called once the record of that is durable. */
-  wentAstray(skipped: SkippedCommands): void {
+  onDivergenceRecorded(skipped: SkippedCommands): void {
     const entry = this.log.entryAt(skipped.slot);
     const error = executedAloneError(skipped, 'memory', entry && this.replica.describe(entry.payload, skipped.commands[0]));
     this.replica.health.report({ kind: 'fatal', ...executedAlone(skipped.slot), error });

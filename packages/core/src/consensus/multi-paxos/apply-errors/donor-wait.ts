@@ -22,7 +22,7 @@ export class DonorWait {
     this.#since = shared.context.now();
   }
 
-  peerWaits(slot: number, node: string): void {
+  onPeerWaiting(slot: number, node: string): void {
     if (slot === this.batch.slot) this.#reportedAt.set(node, this.shared.context.now());
   }
 

@@ -1,6 +1,6 @@
 import { replayFailedError } from '../../../replication/apply-errors.js';
 import { availableMajority } from '../health/majority.js';
-import type { ThrowsAt } from '../messages.js';
+import type { ThrowReport } from '../messages.js';
 import { type PollContext, type ThrowingBatch, ThrowPoll } from './throw-poll.js';
 
 /**
@@ -30,7 +30,7 @@ export class MajorityPoll extends ThrowPoll {
     this.#count(this.self, this.commands, this.mayHaveExecuted);
   }
 
-  throwsAt({ commands, found }: ThrowsAt, node: string): void {
+  onThrowReport({ commands, found }: ThrowReport, node: string): void {
     // The sender may have reached the batch after this learner's report, and so have ignored it.
     if (!this.answered.has(node)) this.report([node]);
     this.#count(node, commands, found);
@@ -69,7 +69,7 @@ export class MajorityPoll extends ThrowPoll {
     if (this.#isExecuted) return [];
     const { roster, health } = this.shared;
     const reports = roster.learners.flatMap((node) => (this.#throwing.has(node) ? [this.#throwing.get(node) as readonly number[]] : []));
-    const absent = this.absentees();
+    const absent = this.unresponsiveLearners();
     if (this.mayHaveExecuted && this.others.every((node) => this.#throwing.has(node)))
       health.report({ kind: 'fatal', ...this.batch, error: replayFailedError(this.batch.where, this.batch.threw[0].cause) });
     // Callers may have the results of a batch that a replica has executed at any time.

@@ -1,7 +1,7 @@
 import type { Address } from '../../../actor/address.js';
 import { EntryType, emptyEntry } from '../../../replication/log/entry.js';
 import { skippedCommandsEntry } from '../../../replication/log/skipped-commands.js';
-import type { CancelBatch, ExtendLog, PassOver } from '../messages.js';
+import type { CancelBatch, ExtendLog, SkipCommandsRequest } from '../messages.js';
 import type { LeaderContext } from '../parts.js';
 
 /** The leader's side of `ApplyErrorHandler`: writes the log entry (mark) that cancels the commands at which the state machine throws. */
@@ -23,7 +23,7 @@ export class SkipMarkWriter {
    * Handles a learner's request to cancel the commands at which the state machine throws, by writing a skip mark to the log. The log may
    * get a duplicate mark, but not before the first is chosen.
    */
-  passOver({ slot, commands }: PassOver, { node }: Address): void {
+  onSkipRequest({ slot, commands }: SkipCommandsRequest, { node }: Address): void {
     const { context, roster } = this.leader;
     // If the leader's node has a learner, accept the request only from it. That learner replies to callers, so only its failure proves that
     // no caller was given a result.

@@ -3,8 +3,8 @@ import type { Effects } from '../../../actor/effect.js';
 import type { CommandFailure } from '../../../replication/apply-errors.js';
 import type { Finding } from '../../../replication/health/health-transition.js';
 import type { ReplicaHealth } from '../../../replication/health/replica-health.js';
-import type { Roster } from '../members/membership-view.js';
-import type { MultiPaxosMessage, ThrowsAt } from '../messages.js';
+import type { MembershipView } from '../members/membership-view.js';
+import type { MultiPaxosMessage, ThrowReport } from '../messages.js';
 
 /** Time in ms for which a learner that did not answer one poll is not waited for in the next ones, unless it is down for longer. */
 const ABSENT_FOR_MS = 5000;
@@ -13,7 +13,7 @@ const ABSENT_FOR_MS = 5000;
 export interface PollContext {
   readonly context: ActorContext;
   readonly effects: Effects<MultiPaxosMessage>;
-  readonly roster: Roster;
+  readonly roster: MembershipView;
   /** The interval in ms at which reports are resent, and the time for which a poll waits for all learners. */
   readonly retryMs: number;
   readonly health: ReplicaHealth;
@@ -50,7 +50,7 @@ export abstract class ThrowPoll {
 
   abstract start(): void;
   /** Handles another learner's report that the batch throws there too. */
-  abstract throwsAt(report: ThrowsAt, node: string): void;
+  abstract onThrowReport(report: ThrowReport, node: string): void;
   /** Handles another learner's report that it has executed the batch. `hasReplied` is true if it sent the results to the callers. */
   abstract hasExecuted(node: string, hasReplied: boolean): void;
   /**
@@ -80,7 +80,7 @@ export abstract class ThrowPoll {
    * Returns the learners that have not responded, once there is no reason to wait for them. Returns undefined while one of them may still
    * report that it executed the batch. A learner that is down thus delays one batch, and not each.
    */
-  protected absentees(): readonly string[] | undefined {
+  protected unresponsiveLearners(): readonly string[] | undefined {
     const { context, retryMs, timedOutAt } = this.shared;
     const silent = this.others.filter((node) => !this.answered.has(node));
     const now = context.now();

@@ -11,13 +11,13 @@ import { callDeadline, consistencyOf, positionOf } from '../../call-options.js';
 import { encodeWithinLimit, resolveAs, resolveWith, type Settle } from '../../calls/call-completion.js';
 import { type InDoubtOperation, unknownOutcome } from '../../calls/unknown-outcome.js';
 import type { StopErrors } from '../../stop-errors.js';
-import type { Ask, Retry, Settled, Submit } from '../messages.js';
+import type { CallsSettled, Retry, Submit, SubmitQueries } from '../messages.js';
 import { type FailedSettlement, failureError, refusalError } from './call-errors.js';
-import { CommandCall, PendingCalls, QueryCall } from './pending-call-set.js';
+import { CommandCall, PendingCalls, QueryCall } from './pending-calls.js';
 
-/** The node interface that `LogCalls` needs. */
-interface LogCallsPort extends Pick<ClientPort, 'now' | 'soon' | 'obstacle' | 'failure' | 'meter'> {
-  send(message: Submit | Retry | Ask): void;
+/** The node interface that `CallDispatcher` needs. */
+interface CallDispatcherPort extends Pick<ClientPort, 'now' | 'soon' | 'obstacle' | 'failure' | 'meter'> {
+  send(message: Submit | Retry | SubmitQueries): void;
 }
 
 type Call = CommandCall | QueryCall;
@@ -26,7 +26,7 @@ type Call = CommandCall | QueryCall;
  * Turns callers' commands and queries into messages to this node's proposer, and its replies into results and typed errors. Calls made in
  * the same synchronous run of code are batched into one message.
  */
-export class LogCalls {
+export class CallDispatcher {
   /** How far this node's callers have seen the log: every result returned to them comes from a slot below this one. */
   position = 0;
   readonly #waiting = new PendingCalls();
@@ -35,7 +35,7 @@ export class LogCalls {
 
   /** `validate` throws if a command must not be sent. `commandBytes` is the max size of an encoded command. */
   constructor(
-    private readonly logCallsPort: LogCallsPort,
+    private readonly logCallsPort: CallDispatcherPort,
     private readonly codecs: StateMachineCodecs,
     private readonly validate: (command: unknown, now: number) => void,
     private readonly commandBytes: number,
@@ -43,7 +43,7 @@ export class LogCalls {
   ) {}
 
   /** Settles calls with the outcome that the proposer reports. */
-  settled({ calls, settlement, seen }: Settled): void {
+  settled({ calls, settlement, seen }: CallsSettled): void {
     this.position = Math.max(this.position, seen);
     this.#recordMetrics(calls, 'status' in settlement ? (settlement.status === 'unknown' ? 'unknown' : 'refused') : 'done');
     if ('status' in settlement) this.#settleEach(calls, (call) => call.settle.reject(this.#errorOf(settlement, call)));
@@ -104,7 +104,7 @@ export class LogCalls {
   }
 
   /** Stops waiting for `call`, so that its outcome is discarded. A command that was already sent may still be executed. */
-  leave(call: Call): void {
+  stopWaitingFor(call: Call): void {
     this.#waiting.remove(call);
   }
 
@@ -130,7 +130,7 @@ export class LogCalls {
     if (queries.length > 0) this.#sendToProposer({ kind: 'ask', calls: queries });
   }
 
-  #sendToProposer(message: Submit | Ask): void {
+  #sendToProposer(message: Submit | SubmitQueries): void {
     try {
       this.logCallsPort.send(message);
     } catch (error) {
@@ -141,7 +141,7 @@ export class LogCalls {
   // ── replies ────────────────────────────────────────────────────────────────────────────────────────────────────────
 
   /** Records the metrics of settled calls. The calls of one message are either all commands or all reads. */
-  #recordMetrics(calls: Settled['calls'], end: CallEnd): void {
+  #recordMetrics(calls: CallsSettled['calls'], end: CallEnd): void {
     const { meter } = this.logCallsPort;
     if (meter === undefined) return;
     const now = this.logCallsPort.now();
@@ -156,7 +156,7 @@ export class LogCalls {
     if (pendingCount > 0) countCalls(meter, callKind, end, pendingCount);
   }
 
-  #settleResults(calls: Settled['calls'], bytes: Uint8Array): void {
+  #settleResults(calls: CallsSettled['calls'], bytes: Uint8Array): void {
     try {
       const results = readResults(bytes);
       if ('outcomes' in results) return this.#settleOutcomes(calls, results.outcomes);
@@ -171,7 +171,7 @@ export class LogCalls {
     }
   }
 
-  #settleOutcomes(calls: Settled['calls'], outcomes: readonly Outcome[]): void {
+  #settleOutcomes(calls: CallsSettled['calls'], outcomes: readonly Outcome[]): void {
     // A batch that could not be decoded has a single outcome and had no effect, so resend its commands one by one.
     if (calls.length > outcomes.length) return this.#sendAlone(calls);
     this.#settleEach(calls, (call, i) => {
@@ -205,7 +205,7 @@ export class LogCalls {
     return call;
   }
 
-  #sendAlone(calls: Settled['calls']): void {
+  #sendAlone(calls: CallsSettled['calls']): void {
     for (const call of calls) {
       if (!(call instanceof CommandCall) || !this.#waiting.has(call)) continue;
       call.isAlone = true;
@@ -215,7 +215,7 @@ export class LogCalls {
   }
 
   /** Resolves each call that is still pending with the value at its index. */
-  #resolveEach(calls: Settled['calls'], values: readonly unknown[]): void {
+  #resolveEach(calls: CallsSettled['calls'], values: readonly unknown[]): void {
     for (let i = 0; i < calls.length; i++) {
       const call = calls[i];
       if (call !== undefined && this.#waiting.remove(call)) call.settle.resolve(values[i]);
@@ -223,7 +223,7 @@ export class LogCalls {
   }
 
   /** Calls `settle` for each call that is still pending. */
-  #settleEach(calls: Settled['calls'], settle: (call: Call, index: number) => void): void {
+  #settleEach(calls: CallsSettled['calls'], settle: (call: Call, index: number) => void): void {
     for (let i = 0; i < calls.length; i++) {
       const call = calls[i];
       if (call !== undefined && this.#waiting.remove(call)) settle(call, i);

@@ -4,7 +4,7 @@ import { commandThrewError } from '../../../replication/thrown-errors.js';
 import type { ClientPort } from '../../../wiring/protocol.js';
 import { errorOf } from '../../calls/call-completion.js';
 import type { Settlement } from '../messages.js';
-import type { CommandCall, QueryCall } from './pending-call-set.js';
+import type { CommandCall, QueryCall } from './pending-calls.js';
 
 /** The proposer's report that calls ended without a result, because they were refused or their outcome is unknown, with the reason. */
 export type FailedSettlement = Extract<Settlement, { readonly status: string }>;

@@ -1,4 +1,4 @@
-import type { Roster } from '../members/membership-view.js';
+import type { MembershipView } from '../members/membership-view.js';
 
 type Learners = { readonly learners: { readonly length: number } };
 
@@ -14,7 +14,7 @@ export const isMajority = (count: number, roster: Learners): boolean => count >=
  * learners that do not vote, members that are being added, and as many voters as the acceptors can lose.
  */
 export const availableMajority = (
-  { learners, acceptors, membership, quorum }: Pick<Roster, 'learners' | 'acceptors' | 'membership' | 'quorum'>,
+  { learners, acceptors, membership, quorum }: Pick<MembershipView, 'learners' | 'acceptors' | 'membership' | 'quorum'>,
   down: readonly string[],
   behind: readonly string[],
 ): number => {

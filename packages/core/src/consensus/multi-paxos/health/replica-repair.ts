@@ -3,7 +3,7 @@ import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
 import { ApplyError } from '../../../replication/apply-errors.js';
 import type { Replica } from '../../../replication/replica.js';
-import type { Roster } from '../members/membership-view.js';
+import type { MembershipView } from '../members/membership-view.js';
 import type { MultiPaxosMessage } from '../messages.js';
 import type { CatchUpClient } from '../snapshots/catch-up-client.js';
 import { isMajority } from './majority.js';
@@ -36,7 +36,7 @@ export class Repair {
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
-    private readonly roster: Pick<Roster, 'learners'>,
+    private readonly roster: Pick<MembershipView, 'learners'>,
     private readonly retryMs: number,
     private readonly replica: Pick<Replica, 'next' | 'health' | 'repair'>,
     private readonly catchUp: Pick<CatchUpClient, 'isFetching' | 'fetchFrom'>,

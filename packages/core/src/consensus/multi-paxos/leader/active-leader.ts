@@ -3,17 +3,17 @@ import type { Effects } from '../../../actor/effect.js';
 import { type Entry, EntryType, emptyEntry, VERSIONS_FORMAT } from '../../../replication/log/entry.js';
 import { type Ballot, eraOf } from '../../ballot.js';
 import type { ConsensusEvent } from '../../trace-events.js';
-import type { Roster } from '../members/membership-view.js';
+import type { MembershipView } from '../members/membership-view.js';
 import { ReconfigurationFinalizer } from '../members/reconfiguration-finalizer.js';
 import { ReconfigurationReporter } from '../members/reconfiguration-reporter.js';
 import type { MultiPaxosMessage, Read, Request } from '../messages.js';
 import type { MultiPaxosOptions } from '../options.js';
 import type { LeaderContext, LeaderPart, LeaderPartClass } from '../parts.js';
-import { LinearizableReads } from '../reads/leader-read-confirmation.js';
+import { LinearizableReads } from '../reads/linearizable-reads.js';
 import type { Placement } from '../role-placement.js';
-import type { Truncation } from '../snapshots/log-truncation-policy.js';
-import { LeaderAge } from '../time/leader-deadline-enforcer.js';
-import { LeaderTime } from '../time/leader-log-time.js';
+import type { LogTruncationPolicy } from '../snapshots/log-truncation-policy.js';
+import { LeaderDeadlineEnforcer } from '../time/leader-deadline-enforcer.js';
+import { LeaderLogTime } from '../time/leader-log-time.js';
 import { timeAfter } from '../time/log-time-after-recovery.js';
 import { LogTimeResync } from '../time/log-time-resync.js';
 import { TickScheduler } from '../time/tick-scheduler.js';
@@ -22,11 +22,11 @@ import { Quiescence } from './election/quiescence.js';
 import type { PeerTracker } from './peer-tracker.js';
 import { entriesToRepropose, type Phase1Result } from './phase-1/phase-1.js';
 import { Backlog } from './phase-2/backlog.js';
-import { Decisions } from './phase-2/decision-announcer.js';
-import { Barrier } from './phase-2/leader-first-entry.js';
-import type { Phase2 } from './phase-2/phase-2.js';
+import { Barrier } from './phase-2/barrier.js';
+import { DecisionAnnouncer } from './phase-2/decision-announcer.js';
 import type { Phase2Context } from './phase-2/phase-2-context.js';
-import type { LeaderStrategies } from './strategies.js';
+import type { Phase2 } from './phase-2/proposals.js';
+import { guardAsPart, type LeaderStrategies } from './strategies.js';
 
 const EMPTY_BYTES = new Uint8Array(0);
 
@@ -54,10 +54,10 @@ export class ActiveLeader implements LeaderContext {
   readonly since: number;
   readonly backlog: Backlog;
   readonly phase2: Phase2;
-  readonly decisions: Decisions;
+  readonly decisions: DecisionAnnouncer;
   readonly barrier: Barrier;
   readonly reads: LinearizableReads;
-  readonly logTime: LeaderTime;
+  readonly logTime: LeaderLogTime;
   readonly ticks: TickScheduler;
   readonly #logTimeResync: LogTimeResync;
   /**
@@ -68,7 +68,7 @@ export class ActiveLeader implements LeaderContext {
   readonly reconfigurationFinalizer: ReconfigurationFinalizer;
   readonly placement: Placement;
   readonly #checkQuorum: CheckQuorum;
-  readonly #age: LeaderAge;
+  readonly #age: LeaderDeadlineEnforcer;
   readonly #quiescence: Quiescence;
   readonly #reconfigurationReporter: ReconfigurationReporter;
   /** The truncation point last sent to the acceptors. */
@@ -85,7 +85,7 @@ export class ActiveLeader implements LeaderContext {
     parts: readonly LeaderPartClass[] = [],
   ) {
     const { truncation, nodeInfo, clocks } = peerTracker;
-    const learner = peerTracker.learners.own;
+    const learner = peerTracker.learners.localState;
     const now = context.now();
     this.ballot = ballot;
     this.version = version;
@@ -102,17 +102,17 @@ export class ActiveLeader implements LeaderContext {
     };
     this.backlog = new Backlog(context.self, effects, options.window);
     this.phase2 = phase2(leader);
-    this.decisions = new Decisions(leader, this.phase2, this.backlog);
+    this.decisions = new DecisionAnnouncer(leader, this.phase2, this.backlog);
     this.reconfigurationFinalizer = new ReconfigurationFinalizer(leader);
     this.barrier = new Barrier(leader, this.phase2, nodeInfo, this.backlog, learner, found, initialState);
-    this.#age = new LeaderAge(leader, this.barrier);
+    this.#age = new LeaderDeadlineEnforcer(leader, this.barrier);
     this.reads = new LinearizableReads(leader, this.phase2, this.decisions, confirmation);
     this.#checkQuorum = new CheckQuorum(context.self.node, placement, now);
-    this.#parts = [...parts.map((Part) => new Part(this)), guard(leader)];
+    this.#parts = [...parts.map((Part) => new Part(this)), guardAsPart(guard(leader))];
     this.#quiescence = new Quiescence(context, placement, options);
     this.#reconfigurationReporter = new ReconfigurationReporter(context, effects);
     const last = timeAfter(learner, phase1);
-    this.logTime = new LeaderTime(context, effects, clocks, last, phase1.time ?? clocks.time);
+    this.logTime = new LeaderLogTime(context, effects, clocks, last, phase1.time ?? clocks.time);
     this.ticks = new TickScheduler(effects, () => this.logTime.stamp());
     this.#logTimeResync = new LogTimeResync(context, effects, peerTracker, this.logTime, this.phase2, () => this.#writeTime());
     // Allow truncation only below the commit index, and only once this leader's first entry (barrier) is chosen, which shows that it knows
@@ -156,7 +156,7 @@ export class ActiveLeader implements LeaderContext {
     const { session, seq, origin } = request;
     if (seq > 0 && this.phase2.isOpen(session, seq)) return;
     const isFull = this.backlog.isFull || this.peerTracker.truncation.bytes > this.options.logBytes;
-    if (isFull || !this.#parts.every((part) => part.takes?.(request) ?? true) || !this.backlog.request(request))
+    if (isFull || !this.#parts.every((part) => part.acceptsRequest?.(request) ?? true) || !this.backlog.request(request))
       this.effects.send(this.context.address('proposer', origin), { kind: 'busy', session, seq });
   }
 
@@ -167,7 +167,7 @@ export class ActiveLeader implements LeaderContext {
 
   /** Proposes the queued requests together in one Accept, and starts the queued reads as one batch. */
   flush(): void {
-    this.backlog.flushed();
+    this.backlog.onFlushStarted();
     if (!this.barrier.isWaiting) {
       const entries: Entry[] = [];
       for (const request of this.backlog.takeFitting(this.phase2, this.context.now()))
@@ -199,11 +199,11 @@ export class ActiveLeader implements LeaderContext {
 
   // ── features ───────────────────────────────────────────────────────────────────────────────────────────────────────
 
-  get roster(): Roster {
+  get roster(): MembershipView {
     return this.peerTracker.roster;
   }
 
-  get truncation(): Truncation {
+  get truncation(): LogTruncationPolicy {
     return this.peerTracker.truncation;
   }
 
@@ -222,22 +222,22 @@ export class ActiveLeader implements LeaderContext {
 
   // ── members ────────────────────────────────────────────────────────────────────────────────────────────────────────
 
-  /** Returns true if the node's acceptor has replied at or after `since`. */
+  /** Returns true if the node's acceptor has replied at or after `repliedSince`. */
   hasReplied(node: string, since: number): boolean {
-    return this.#checkQuorum.since(since).has(node);
+    return this.#checkQuorum.repliedSince(since).has(node);
   }
 
   /**
    * Returns the nodes that have not confirmed support for `format`, ignoring the nodes in `excluded`. If there are none, switches the log to
    * that format, unless it is still new and waits for its first entries.
    */
-  missingFor(format: number, excluded: readonly string[]): readonly string[] {
+  nodesWithoutFormat(format: number, excluded: readonly string[]): readonly string[] {
     if (this.barrier.format >= format) return [];
-    const missing = this.peerTracker.nodeInfo.missing(
+    const missing = this.peerTracker.nodeInfo.nodesWithoutFormat(
       this.peerTracker.nodeInfo.nodes.filter((node) => !excluded.includes(node)),
       format,
     );
-    if (missing.length === 0 && !this.barrier.isWaiting) this.barrier.switchTo(format);
+    if (missing.length === 0 && !this.barrier.isWaiting) this.barrier.switchFormatTo(format);
     return missing;
   }
 
@@ -248,7 +248,7 @@ export class ActiveLeader implements LeaderContext {
     this.backlog.read(read);
   }
 
-  heard(node: string, round: number, end: number): void {
+  onHeartbeatAck(node: string, round: number, end: number): void {
     if (!this.reads.onHeartbeatAck(node, round, end)) return;
     this.#quiescence.onHeartbeatAck(node, round);
     this.barrier.heartbeatAnswered(node);
@@ -263,7 +263,7 @@ export class ActiveLeader implements LeaderContext {
    */
   activateVersion(): void {
     const { common } = this.peerTracker.versions;
-    if (common === 1 || this.barrier.isWaiting || this.missingFor(VERSIONS_FORMAT, []).length > 0) return;
+    if (common === 1 || this.barrier.isWaiting || this.nodesWithoutFormat(VERSIONS_FORMAT, []).length > 0) return;
     this.wake();
     this.barrier.activateVersion(common);
   }
@@ -272,9 +272,9 @@ export class ActiveLeader implements LeaderContext {
    * Raises the log format (the version of the entries' encoding) in which this leader proposes. The log must already have that format, or
    * all nodes must support it.
    */
-  switchTo(format: number): void {
+  switchFormatTo(format: number): void {
     if (format > this.barrier.format) this.wake();
-    this.barrier.switchTo(format);
+    this.barrier.switchFormatTo(format);
   }
 
   // ── time ───────────────────────────────────────────────────────────────────────────────────────────────────────────
@@ -285,14 +285,14 @@ export class ActiveLeader implements LeaderContext {
    */
   heartbeatTimer(timeoutMs: number, mayQuiesce: boolean): UnresponsiveDependency | undefined {
     const { changes, nodeInfo } = this.peerTracker;
-    const waitsFor = changes.waitsFor(this);
-    this.#reconfigurationReporter.look(waitsFor);
+    const waitsFor = changes.waitReason(this);
+    this.#reconfigurationReporter.reportIfStalled(waitsFor);
     const now = this.context.now();
     if (this.#quiescence.isQuiesced) this.#resume();
-    const silent = this.#checkQuorum.unresponsive(now, timeoutMs);
+    const silent = this.#checkQuorum.stepDownReason(now, timeoutMs);
     if (silent !== undefined) return silent;
-    const alive = this.#checkQuorum.since(now - timeoutMs);
-    for (const part of this.#parts) part.beat?.(alive);
+    const alive = this.#checkQuorum.repliedSince(now - timeoutMs);
+    for (const part of this.#parts) part.onHeartbeat?.(alive);
     this.barrier.chooseFormat(this.peerTracker.versions);
     nodeInfo.refresh();
     if (this.barrier.isChosen) this.#logTimeResync.tick();
@@ -320,7 +320,7 @@ export class ActiveLeader implements LeaderContext {
   wake(): void {
     const { isQuiesced } = this.#quiescence;
     if (isQuiesced) this.#resume();
-    this.#quiescence.busy();
+    this.#quiescence.recordActivity();
     if (!isQuiesced) return;
     if (this.context.tracing) this.effects.trace({ event: 'wake', ballot: this.ballot } satisfies ConsensusEvent);
     this.#heartbeat();
@@ -352,21 +352,21 @@ export class ActiveLeader implements LeaderContext {
   }
 
   tickTimer(): void {
-    const time = this.ticks.due();
+    const time = this.ticks.onTimer();
     if (time === undefined) return;
     this.wake();
     this.phase2.propose([this.#tick(time)]);
   }
 
   /** Makes log time, the timestamp on new entries, jump forward to the nodes' wall clocks, which an operator has confirmed as correct. */
-  believeClocks(): void {
+  resyncLogTime(): void {
     this.wake();
     this.#logTimeResync.start();
   }
 
   /** Proposes a tick, an entry with only a timestamp, so that replicas see the new log time after it jumped forward. */
   #writeTime(): void {
-    const time = this.ticks.due() ?? this.logTime.stamp();
+    const time = this.ticks.onTimer() ?? this.logTime.stamp();
     this.phase2.propose([this.#tick(time)]);
   }
 
@@ -391,17 +391,17 @@ export class ActiveLeader implements LeaderContext {
 
   #heartbeatAcceptors(): void {
     this.#sentTruncation = this.peerTracker.truncation.below;
-    this.reads.heartbeat((node, round) => this.#quiescence.invites(node, round));
+    this.reads.heartbeat((node, round) => this.#quiescence.announcesIdleTo(node, round));
   }
 
   #heartbeatLeaders(): void {
     const { commit } = this.phase2;
-    const leaderClock = this.#age.forLeaders();
+    const leaderClock = this.#age.clockReportForLeaders();
     for (const node of this.placement.leaders) {
       if (node === this.context.self.node) continue;
       const leader = this.context.address('leader', node);
       if (leaderClock !== undefined) this.effects.send(leader, leaderClock);
-      this.effects.send(leader, { kind: 'leading', ballot: this.ballot, commit, rests: this.#quiescence.invites(node) });
+      this.effects.send(leader, { kind: 'leading', ballot: this.ballot, commit, rests: this.#quiescence.announcesIdleTo(node) });
     }
   }
 

@@ -4,16 +4,16 @@ import type { TransferBlockedReason, TransferLeadership } from '../../../wiring/
 import { type Ballot, compareBallots, eraOf, formatBallot, NO_BALLOT, sameBallot } from '../../ballot.js';
 import { voterKey } from '../../membership/joint-quorum.js';
 import type { ConsensusEvent } from '../../trace-events.js';
-import type { LeaderClock, MultiPaxosMessage, Nack, PreVoteAnswer, Promise1b } from '../messages.js';
+import type { LeaderClock, MultiPaxosMessage, Nack, PreVoteResponse, Promise1b } from '../messages.js';
 import type { MultiPaxosOptions } from '../options.js';
 import type { LeaderPartClass } from '../parts.js';
 import { ProposalDeadlines } from '../time/proposal-deadlines.js';
 import { ActiveLeader } from './active-leader.js';
-import { Ballots } from './election/ballot-allocator.js';
+import { BallotAllocator } from './election/ballot-allocator.js';
 import { ElectionTimer } from './election/election-timer.js';
 import { Follower } from './election/follower.js';
 import { LeadershipTransfer } from './election/leadership-transfer.js';
-import { PreVoteRound } from './election/pre-vote.js';
+import { PreVoteRound } from './election/pre-vote-round.js';
 import type { PeerTracker } from './peer-tracker.js';
 import { Phase1, type Phase1Result } from './phase-1/phase-1.js';
 import { RequestForwarder } from './request-forwarder.js';
@@ -56,7 +56,7 @@ export type State = Follower | Candidate | ActiveLeader;
  * ```
  */
 export class LeaderState {
-  readonly ballots: Ballots;
+  readonly ballots: BallotAllocator;
   readonly forwarding: RequestForwarder;
   #current: State;
 
@@ -91,7 +91,7 @@ export class LeaderState {
     this.#timer = new ElectionTimer(context, effects, options, this.#preferred, this.#strategies.backOff(options.election, context.random));
     this.#leadershipTransfer = new LeadershipTransfer(context, effects, known, this.#preferred, (reason) => this.stepDown(reason));
     this.#current = this.#newFollower();
-    this.ballots = new Ballots(context, effects, roster, options);
+    this.ballots = new BallotAllocator(context, effects, roster, options);
     this.#proposalDeadlines = new ProposalDeadlines(options);
     this.forwarding = new RequestForwarder(context, effects, this, roster);
   }
@@ -112,18 +112,18 @@ export class LeaderState {
   }
 
   /** The active leader. Undefined while this node does not lead. */
-  get leading(): ActiveLeader | undefined {
+  get activeLeader(): ActiveLeader | undefined {
     return this.#current instanceof ActiveLeader ? this.#current : undefined;
   }
 
   /** Returns the active leader if this node leads under the given ballot. */
-  leadingAt(ballot: Ballot): ActiveLeader | undefined {
-    const { leading } = this;
+  activeLeaderAt(ballot: Ballot): ActiveLeader | undefined {
+    const { activeLeader: leading } = this;
     return leading !== undefined && sameBallot(leading.ballot, ballot) ? leading : undefined;
   }
 
   /** The follower state, which a candidate also has. Undefined while this node leads. */
-  get following(): Follower | undefined {
+  get follower(): Follower | undefined {
     return this.#current instanceof Candidate ? this.#current.following : this.#current instanceof Follower ? this.#current : undefined;
   }
 
@@ -135,12 +135,12 @@ export class LeaderState {
     return this.#proposalDeadlines.tenureAt(this.context.now());
   }
 
-  reignIs(reign: LeaderClock): void {
+  onLeaderClock(reign: LeaderClock): void {
     this.#proposalDeadlines.record(reign, this.context.now());
   }
 
   get freshLeader(): string | undefined {
-    return this.following?.freshLeader;
+    return this.follower?.freshLeader;
   }
 
   /** This node's own ballot, while it leads or campaigns. */
@@ -150,7 +150,7 @@ export class LeaderState {
 
   /** The highest commit index that this node knows. */
   get commit(): number {
-    return this.leading?.commit ?? this.#commit;
+    return this.activeLeader?.commit ?? this.#commit;
   }
 
   /** Records that all slots below `commit` are chosen. */
@@ -161,9 +161,9 @@ export class LeaderState {
   // ── Follower ───────────────────────────────────────────────────────────────────────────────────────────────────────
 
   /** Records a ballot seen in a message, and steps down if it is above this leader's. Returns false if no correct node can have sent it. */
-  seen(ballot: Ballot): boolean {
-    if (!this.ballots.seen(ballot)) return false;
-    const { leading } = this;
+  observeBallot(ballot: Ballot): boolean {
+    if (!this.ballots.observe(ballot)) return false;
+    const { activeLeader: leading } = this;
     if (leading !== undefined && compareBallots(this.ballots.highest, leading.ballot) > 0)
       this.stepDown(`preempted by ${formatBallot(ballot)}`, ballot.node);
     return true;
@@ -171,8 +171,8 @@ export class LeaderState {
 
   /** Handles a heartbeat from the leader of `ballot`, with its commit index. */
   onLeaderHeartbeat(ballot: Ballot, commit: number, quiesces: boolean): void {
-    if (!this.seen(ballot)) return;
-    const { following } = this;
+    if (!this.observeBallot(ballot)) return;
+    const { follower: following } = this;
     // Ignore the heartbeat only if its ballot is below this node's own, or below that of the node it follows. Any other ballot that this
     // node has seen or tried may never have won an election.
     if (following === undefined || compareBallots(ballot, this.#ballot ?? following.ballot ?? NO_BALLOT) < 0) return;
@@ -185,18 +185,18 @@ export class LeaderState {
       this.#announce(ballot.node);
     }
     this.forwarding.release();
-    if (quiesces) following.rest();
+    if (quiesces) following.onLeaderQuiesced();
   }
 
   /** Handles an acceptor's refusal because of a higher ballot, whose owner then gets time to take office. */
   nack({ ballot, promised }: Nack): void {
     const ownBallot = this.#ballot;
-    this.seen(promised);
+    this.observeBallot(promised);
     if (ownBallot === undefined || !sameBallot(ballot, ownBallot) || compareBallots(promised, ownBallot) <= 0) return;
     this.#timer.increaseTimeout();
     this.#tracePreempted(promised);
     this.stepDown(`preempted by ${formatBallot(promised)}`, promised.node);
-    this.following?.yieldTo(promised);
+    this.follower?.yieldTo(promised);
   }
 
   #newFollower(): Follower {
@@ -228,10 +228,10 @@ export class LeaderState {
 
   /** Campaigns if the followed leader has been silent for too long. Called by the election timer. */
   electionTimer(): void {
-    const { following } = this;
+    const { follower: following } = this;
     if (following === undefined) return;
-    this.#timer.ended(this.commit);
-    if (!following.expired() || this.#timer.shouldPostpone()) return;
+    this.#timer.onExpired(this.commit);
+    if (!following.onElectionTimeout() || this.#timer.shouldPostpone()) return;
     this.#isDormant = !this.#isNeeded;
     if (this.#isDormant) return this.#timer.stop();
     const { learners, nodeInfo } = this.known;
@@ -242,15 +242,15 @@ export class LeaderState {
       nodeInfo.refresh();
     }
     // Request the local learner's position now. It arrives before the acceptors' pre-vote replies, in time for phase 1.
-    learners.locate();
+    learners.requestLocalState();
   }
 
   /** Accepts a leadership transfer from the leader of `ballot`: campaigns without waiting for an election timeout. */
   takeOver(ballot: Ballot): void {
-    const { following } = this;
+    const { follower: following } = this;
     if (following === undefined || this.#ballot !== undefined || compareBallots(ballot, this.ballots.highest) < 0 || !this.#mayCampaign)
       return;
-    this.known.learners.locate();
+    this.known.learners.requestLocalState();
     // Run a pre-vote even for a transfer: if this node's data is a stale copy, the replies reveal which ballots it has already used.
     this.#preVote(following, 0);
   }
@@ -262,12 +262,12 @@ export class LeaderState {
   }
 
   #preVote(following: Follower, silence: number): void {
-    const step = this.#preVoting ?? new PreVoteRound(this.context, this.effects, this.known.roster, this.ballots);
+    const step = this.#activePreVote ?? new PreVoteRound(this.context, this.effects, this.known.roster, this.ballots);
     this.#current = new Candidate(following, step);
     step.ask(this.#timer.timeoutMs, silence);
   }
 
-  get #preVoting(): PreVoteRound | undefined {
+  get #activePreVote(): PreVoteRound | undefined {
     return this.#current instanceof Candidate && this.#current.step instanceof PreVoteRound ? this.#current.step : undefined;
   }
 
@@ -277,18 +277,18 @@ export class LeaderState {
   }
 
   /** Handles an acceptor's reply to a pre-vote. Returns false if it does not belong to the current election. */
-  preVoted({ nonce, silent, promised, by }: PreVoteAnswer, node: string): boolean {
-    const preVoting = this.#preVoting;
+  onPreVoteReply({ nonce, silent, promised, by }: PreVoteResponse, node: string): boolean {
+    const preVoting = this.#activePreVote;
     if (!preVoting?.hasNonce(nonce)) return false;
-    if (this.seen(promised) && preVoting.answered(voterKey(node, by), silent)) this.#startPhase1();
+    if (this.observeBallot(promised) && preVoting.onReply(voterKey(node, by), silent)) this.#startPhase1();
     return true;
   }
 
   /** Starts phase 1 with a new ballot. `era` is the number of the earliest configuration that the ballot may belong to. */
   #startPhase1(era?: number): void {
-    const { context, effects, options, following } = this;
+    const { context, effects, options, follower: following } = this;
     const { roster, learners } = this.known;
-    const ballot = following && this.ballots.take(era);
+    const ballot = following && this.ballots.allocate(era);
     if (!ballot) return;
     const from = learners.executed;
     if (context.tracing) effects.trace({ event: 'stand', ballot, from } satisfies ConsensusEvent);
@@ -306,14 +306,14 @@ export class LeaderState {
     this.#timer.restart();
     const result = phase1.promise(voterKey(node, message.by), message);
     if (result === undefined) return;
-    this.#timer.phase1Took(phase1.elapsedMs);
-    this.#lead(message.ballot, result);
+    this.#timer.recordPhase1Duration(phase1.elapsedMs);
+    this.#becomeLeader(message.ballot, result);
   }
 
   // ── ActiveLeader ───────────────────────────────────────────────────────────────────────────────────────────────────
 
   /** Takes office after a successful phase 1. */
-  #lead(ballot: Ballot, phase1: Phase1Result): void {
+  #becomeLeader(ballot: Ballot, phase1: Phase1Result): void {
     const { context, effects, options } = this;
     const { roster, truncation, changes } = this.known;
     effects.stopTimer('scout');
@@ -351,7 +351,7 @@ export class LeaderState {
    * the next leader.
    */
   stepDown(reason: string, preemptedBy?: string): Follower {
-    const { leading } = this;
+    const { activeLeader: leading } = this;
     this.effects.stopTimer('scout');
     if (leading !== undefined) {
       this.chosen(leading.commit);
@@ -360,7 +360,7 @@ export class LeaderState {
       this.context.logger.info('stepped down', { group: this.context.self.group, reason });
       leading.end();
     }
-    const following = this.following ?? this.#newFollower();
+    const following = this.follower ?? this.#newFollower();
     this.#current = following;
     this.#timer.restart();
     return following;
@@ -383,7 +383,7 @@ export class LeaderState {
 
   /** Sends heartbeats, and checks whether this node should keep leading. Called by the heartbeat timer. */
   heartbeatTimer(): void {
-    const { leading } = this;
+    const { activeLeader: leading } = this;
     if (leading === undefined) return;
     const { learners, changes } = this.known;
     const silent = leading.heartbeatTimer(this.#timer.timeoutMs, this.overrides.phase2 === undefined);
@@ -406,7 +406,7 @@ export class LeaderState {
    * and sends no heartbeats.
    */
   onLearnerProgress(): void {
-    const { leading } = this;
+    const { activeLeader: leading } = this;
     leading?.onLearnerProgress();
     if (leading !== undefined) this.#leadershipTransfer.check(leading);
     // Postpone transfers while this node lags: elections for a thousand groups can wait until it has caught up.
@@ -414,25 +414,25 @@ export class LeaderState {
   }
 
   /** Transfers leadership once a successor is ready, by default to the node that has executed the most. */
-  handOver(request: TransferLeadership): void {
-    this.#leadershipTransfer.handOver(this.leading, request);
+  transferLeadership(request: TransferLeadership): void {
+    this.#leadershipTransfer.request(this.activeLeader, request);
   }
 
-  get whyStays(): TransferBlockedReason {
+  get transferBlockedReason(): TransferBlockedReason {
     return this.#leadershipTransfer.whyStays;
   }
 
   // ── re-election: to another ballot of this node ────────────────────────────────────────────────────────────────────
 
   /** If this node leads, steps down and immediately campaigns with a higher ballot, by default in the same configuration (`era`). */
-  campaignAgain(reason: string, era = this.leading?.era): void {
-    const { leading } = this;
+  campaignAgain(reason: string, era = this.activeLeader?.era): void {
+    const { activeLeader: leading } = this;
     if (leading === undefined || era === undefined) return;
     const waiting = leading.takeRequests();
     this.#current = new Candidate(this.stepDown(reason), era);
     // Ask the local learner for its position before campaigning. It has been sent all chosen entries, and phase 1 must start at its next
     // slot.
-    if (!this.known.learners.locate()) this.resumeCampaign();
+    if (!this.known.learners.requestLocalState()) this.resumeCampaign();
     // Keep the waiting requests, because their proposers stay with this leader and would not resend them soon.
     for (const request of waiting) this.forwarding.request(request);
   }

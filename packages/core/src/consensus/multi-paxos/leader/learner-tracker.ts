@@ -1,9 +1,9 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
 import { FOUNDER_GENERATION, type Member } from '../../../replication/log/membership-types-and-codecs.js';
-import type { Roster } from '../members/membership-view.js';
+import type { MembershipView } from '../members/membership-view.js';
 import type { LearnerState, MultiPaxosMessage, Progress } from '../messages.js';
-import type { Peer, Peers } from './peer-table.js';
+import type { Peer, PeerTable } from './peer-table.js';
 
 /** Interval in ms between a learner's progress reports. */
 export const PROGRESS_REPORT_INTERVAL_MS = 2000;
@@ -44,8 +44,8 @@ export class LearnerTracker {
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
-    private readonly roster: Roster,
-    private readonly peers: Peers,
+    private readonly roster: MembershipView,
+    private readonly peers: PeerTable,
   ) {}
 
   /** True if this node runs a learner, even while the node is not a member. */
@@ -54,7 +54,7 @@ export class LearnerTracker {
   }
 
   /** Asks the local learner for its state. Returns false if there is none. */
-  locate(): boolean {
+  requestLocalState(): boolean {
     if (this.#hasOwn) this.effects.send(this.context.address('learner'), { kind: 'locate' });
     return this.#hasOwn;
   }
@@ -69,13 +69,13 @@ export class LearnerTracker {
   }
 
   /** Records the state reported by the local learner. */
-  located(state: LearnerState): void {
+  onLocalState(state: LearnerState): void {
     this.#own = state;
     this.#format = Math.max(this.#format, state.format);
   }
 
   /** Records a learner's progress report. `commit` is the current commit index. */
-  reported(node: string, progress: Progress, commit: number, isBelowTail: boolean): void {
+  onProgress(node: string, progress: Progress, commit: number, isBelowTail: boolean): void {
     const { applied, snapshot, by, format = 1 } = progress;
     this.#format = Math.max(this.#format, format);
     this.peers.of(node).learner = {
@@ -104,7 +104,7 @@ export class LearnerTracker {
   }
 
   /** Returns the member's lag in slots at its last report, or Infinity if it has never reported. */
-  behind({ node, data }: Pick<Member, 'node' | 'data'>): number {
+  lagOf({ node, data }: Pick<Member, 'node' | 'data'>): number {
     const report = this.reportOf(node);
     return report !== undefined && (data === FOUNDER_GENERATION || data === (report.by ?? data)) ? report.behind : Number.POSITIVE_INFINITY;
   }
@@ -128,7 +128,7 @@ export class LearnerTracker {
   }
 
   /** The local learner's last reported state, with `format` replaced by the highest log format that any learner has reported. */
-  get own(): LearnerState {
+  get localState(): LearnerState {
     return { ...this.#own, format: this.#format };
   }
 

@@ -2,10 +2,10 @@ import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
 import { NEWEST_FORMAT } from '../../../replication/log/entry.js';
-import type { AskNode, MultiPaxosMessage, NodeInfoResponse } from '../messages.js';
+import type { MultiPaxosMessage, NodeInfoRequest, NodeInfoResponse } from '../messages.js';
 import type { Placement } from '../role-placement.js';
 import { SKEW_WARNING_MS } from '../time/cluster-clock.js';
-import { type Peer, Peers } from './peer-table.js';
+import { type Peer, PeerTable } from './peer-table.js';
 
 /** Time in ms for which a node's reply about its supported formats is trusted. After that, the node may be running another release. */
 const NODE_INFO_TTL_MS = 5000;
@@ -26,7 +26,7 @@ export class NodeInfoPoller {
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
     private readonly placement: Pick<Placement, 'acceptors' | 'learners' | 'leaders' | 'proposers'>,
-    private readonly peers = new Peers(),
+    private readonly peers = new PeerTable(),
   ) {}
 
   /** All nodes with a role in the group. */
@@ -54,7 +54,7 @@ export class NodeInfoPoller {
   }
 
   /** Returns the nodes among `nodes` that have not recently confirmed support for `format`, and polls them. */
-  missing(nodes: readonly string[], format: number): readonly string[] {
+  nodesWithoutFormat(nodes: readonly string[], format: number): readonly string[] {
     const missing = nodes.filter((node) => this.#confirmedFormat(node) < format);
     this.#poll(missing, MIN_POLL_INTERVAL_MS);
     return missing;
@@ -119,7 +119,7 @@ export class NodeInfoResponder {
     private readonly format: number = NEWEST_FORMAT,
   ) {}
 
-  askNode(_request: AskNode, sender: Address): void {
+  askNode(_request: NodeInfoRequest, sender: Address): void {
     this.effects.send(sender, { kind: 'tellNode', format: this.format, clock: Math.max(0, Math.floor(this.context.wallClock())) });
   }
 }

@@ -1,4 +1,4 @@
-import type { CanExecute, Newcomer, NodeInfoResponse, Progress } from '../messages.js';
+import type { JoinAnnouncement, NodeInfoResponse, Progress, VersionSupported } from '../messages.js';
 
 /** The fields of a message that a node sent to the leader role, plus its arrival time `at` in ms and any further fields in `More`. */
 type TimestampedReport<Message, More = unknown> = Omit<Message, 'kind'> & { readonly at: number } & More;
@@ -23,12 +23,12 @@ export interface Peer {
     | TimestampedReport<Pick<Progress, 'applied' | 'snapshot' | 'by'>, { readonly behind: number; readonly isBelowTail: boolean }>
     | undefined;
   /** The state machine version that the node's program supports, if that version is not active yet. */
-  program?: TimestampedReport<CanExecute, FromIncarnation>;
+  program?: TimestampedReport<VersionSupported, FromIncarnation>;
   /**
    * The node's announcement that it could join as a voter, with the id of its data directory (generation). Present while it is not a member
    * with that data.
    */
-  newcomer?: TimestampedReport<Newcomer> | undefined;
+  newcomer?: TimestampedReport<JoinAnnouncement> | undefined;
   /**
    * The formats that the node supports, and its clock's offset from this node's. `isPrompt` is true if the reply was fast enough to assess
    * that clock.
@@ -43,7 +43,7 @@ export interface Peer {
 }
 
 /** The table of `Peer` records, one per node. Each message handler updates its own fields. */
-export class Peers {
+export class PeerTable {
   readonly #peers = new Map<string, Peer>();
 
   of(node: string): Peer {

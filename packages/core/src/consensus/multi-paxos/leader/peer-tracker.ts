@@ -1,16 +1,16 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
-import type { Roster } from '../members/membership-view.js';
-import { MemberChanges } from '../members/reconfiguration-coordinator.js';
+import type { MembershipView } from '../members/membership-view.js';
+import { ReconfigurationCoordinator } from '../members/reconfiguration-coordinator.js';
 import type { MultiPaxosMessage } from '../messages.js';
 import type { MultiPaxosOptions } from '../options.js';
 import { logShareBytes } from '../snapshots/log-memory.js';
-import { Truncation } from '../snapshots/log-truncation-policy.js';
+import { LogTruncationPolicy } from '../snapshots/log-truncation-policy.js';
 import { ClusterClock } from '../time/cluster-clock.js';
 import { VersionTracker } from '../versions/version-tracker.js';
 import { LearnerTracker } from './learner-tracker.js';
 import { NodeInfoPoller } from './node-info-poller.js';
-import { Peers } from './peer-table.js';
+import { PeerTable } from './peer-table.js';
 
 /**
  * The leader role's trackers of other nodes: learner progress, snapshots, log formats, clocks, state machine versions and membership
@@ -18,25 +18,31 @@ import { Peers } from './peer-table.js';
  */
 export class PeerTracker {
   readonly learners: LearnerTracker;
-  readonly truncation: Truncation;
+  readonly truncation: LogTruncationPolicy;
   readonly nodeInfo: NodeInfoPoller;
   readonly clocks: ClusterClock;
   readonly versions: VersionTracker;
-  readonly changes: MemberChanges;
+  readonly changes: ReconfigurationCoordinator;
 
   constructor(
     context: ActorContext,
     effects: Effects<MultiPaxosMessage>,
-    readonly roster: Roster,
+    readonly roster: MembershipView,
     options: MultiPaxosOptions,
   ) {
     const { learners, needed } = roster.snapshots;
-    const peers = new Peers();
+    const peers = new PeerTable();
     this.learners = new LearnerTracker(context, effects, roster, peers);
-    this.truncation = new Truncation(learners, needed, options.tail, options.logBytes, logShareBytes(context, options.snapshot.bytes) / 2);
+    this.truncation = new LogTruncationPolicy(
+      learners,
+      needed,
+      options.tail,
+      options.logBytes,
+      logShareBytes(context, options.snapshot.bytes) / 2,
+    );
     this.nodeInfo = new NodeInfoPoller(context, effects, roster, peers);
     this.clocks = new ClusterClock(context, effects, roster, peers);
     this.versions = new VersionTracker(context, roster, peers);
-    this.changes = new MemberChanges(context, effects, roster, this.learners, this.nodeInfo, options, peers);
+    this.changes = new ReconfigurationCoordinator(context, effects, roster, this.learners, this.nodeInfo, options, peers);
   }
 }

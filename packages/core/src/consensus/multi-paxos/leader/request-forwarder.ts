@@ -1,7 +1,7 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
 import { randomBelow } from '../../../actor/random.js';
-import type { Roster } from '../members/membership-view.js';
+import type { MembershipView } from '../members/membership-view.js';
 import type { ChangeMembers, LeaderClock, MultiPaxosMessage, Read, Request, SwitchFormat } from '../messages.js';
 import { ReadQueue, RequestQueue } from './phase-2/backlog.js';
 
@@ -29,7 +29,7 @@ export class RequestForwarder implements RequestHandler {
     private readonly effects: Effects<MultiPaxosMessage>,
     /** Provides the leader's node, if it has made contact recently (`freshLeader`), and its ballot and time in office (`reign`). */
     private readonly state: { readonly freshLeader: string | undefined; readonly reign: Omit<LeaderClock, 'kind'> | undefined },
-    private readonly roster: Roster,
+    private readonly roster: MembershipView,
   ) {}
 
   /** Number of requests waiting for a leader. */

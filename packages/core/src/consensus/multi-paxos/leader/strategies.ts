@@ -4,12 +4,13 @@ import { ConfigurationError } from '../../../errors.js';
 import type { InitialSnapshot } from '../../../replication/log/initial-state.js';
 import { ElectionTimeout, type TimeoutPolicy } from '../../election/election-timeout.js';
 import type { JointQuorum } from '../../membership/joint-quorum.js';
-import type { Roster } from '../members/membership-view.js';
+import type { MembershipView } from '../members/membership-view.js';
 import type { Request } from '../messages.js';
 import type { MultiPaxosOptions } from '../options.js';
-import { HighestVotes, type Picks } from './phase-1/value-selection.js';
-import { type Phase2, Proposals } from './phase-2/phase-2.js';
+import type { LeaderPart } from '../parts.js';
+import { HighestVotes, type Picks } from './phase-1/highest-votes.js';
 import type { Phase2Context } from './phase-2/phase-2-context.js';
+import { type Phase2, Proposals } from './phase-2/proposals.js';
 
 /** What the strategy that ranks a group's preferred leaders (`Election`) is given: the group's name, its nodes and their progress. */
 export interface Candidates {
@@ -49,6 +50,12 @@ export interface Guard {
   beat?(alive: ReadonlySet<string>): void;
 }
 
+/** Adapts a guard to the hooks that the leader calls on its components. */
+export const guardAsPart = (guard: Guard): LeaderPart => ({
+  acceptsRequest: (request) => guard.takes(request),
+  onHeartbeat: (alive) => guard.beat?.(alive),
+});
+
 /** The leader's strategies, which another protocol or a group can replace. */
 export interface LeaderStrategies {
   /** Selects the preferred leaders. By default the choice is random, or leaders are spread over the nodes if there are many groups. */
@@ -74,7 +81,7 @@ export interface LeaderStrategies {
 }
 
 /** Returns the default strategies, used where neither the group nor its protocol provides one. */
-export const defaultStrategies = (roster: Roster): Required<LeaderStrategies> => ({
+export const defaultStrategies = (roster: MembershipView): Required<LeaderStrategies> => ({
   election: ({ group }) => roster.preferredLeaders(group),
   backOff: ({ least, most }, random) => new ElectionTimeout(least, most, random),
   picks: () => new HighestVotes(),
@@ -92,7 +99,7 @@ const STRATEGY_NAMES = new Set<string>();
  * Defines a strategy that groups can replace. Call the returned function with the replacement, and give the resulting part to the group. A
  * protocol that lists `name` in `takes` receives the replacement in its `strategies`, under that name.
  */
-export const defineStrategy = <Way>(name: string): ((value: Way) => ContainerModule) => {
+export const defineStrategy = <Strategy>(name: string): ((value: Strategy) => ContainerModule) => {
   STRATEGY_NAMES.add(name);
   return (value) => new ContainerModule(({ bind }) => void bind(tokenOf(name)).toConstantValue(value));
 };

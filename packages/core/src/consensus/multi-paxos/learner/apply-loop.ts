@@ -10,7 +10,7 @@ import { type ConsensusEvent, tracesEntries } from '../../trace-events.js';
 import { ApplyErrorHandler } from '../apply-errors/apply-error-handler.js';
 import { assertSameChosen } from '../assert-same-chosen.js';
 import type { ThrowRecords } from '../legacy/throw-agreement.js';
-import type { Roster } from '../members/membership-view.js';
+import type { MembershipView } from '../members/membership-view.js';
 import type { MultiPaxosMessage, Reply } from '../messages.js';
 import type { MultiPaxosOptions } from '../options.js';
 import type { CrashGuard } from '../quarantine/crash-guard.js';
@@ -65,12 +65,12 @@ export class Execution {
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
-    roster: Roster,
+    roster: MembershipView,
     options: Pick<MultiPaxosOptions, 'retry' | 'snapshot' | 'tail' | 'logBytes'>,
     private readonly replica: Replica,
     private readonly snapshots: Pick<SnapshotWriter, 'executed' | 'size'>,
     private readonly replay: Pick<ReplayCheck, 'executed' | 'hasDigest'>,
-    private readonly guard: Pick<CrashGuard, 'awaitsMark' | 'isBlocking' | 'admits' | 'survived'> & ThrowRecords,
+    private readonly guard: Pick<CrashGuard, 'awaitsMark' | 'isBlocking' | 'admits' | 'onBatchReturned'> & ThrowRecords,
     private readonly host: ExecutionHost,
   ) {
     this.throws = new ApplyErrorHandler(context, effects, roster, options.retry, replica, guard, {
@@ -101,7 +101,7 @@ export class Execution {
     // executed.
     for (let at = i; at < entries.length; at++) {
       const mark = skippedCommandsIn(entries[at] as Entry);
-      if (mark !== undefined) this.throws.mark(mark.slot, first + at);
+      if (mark !== undefined) this.throws.onSkipMark(mark.slot, first + at);
     }
     // The time limit applies from the second entry on, so a single entry needs no clock.
     const start = i;
@@ -161,7 +161,7 @@ export class Execution {
    * installed.
    */
   installed(): void {
-    this.throws.installed();
+    this.throws.onSnapshotInstalled();
     this.tail.reset(this.replica.next);
   }
 
@@ -176,7 +176,7 @@ export class Execution {
     const slot = this.replica.next;
     if (slot !== this.tail.next) assertionFailed('slots execute in order', { expected: this.tail.next, slot });
     const isBatch = entry.type === EntryType.Batch;
-    const skipped = isBatch ? this.throws.next() : undefined;
+    const skipped = isBatch ? this.throws.commandsToSkip() : undefined;
     // A verdict that was just found may have ended a suspicion or quarantine.
     // Spec rule "apply: the replica is serving"
     if (skipped === 'wait' || !health.isServing) return false;
@@ -188,19 +188,19 @@ export class Execution {
       outcome = this.replica.execute(entry, skipped);
     } catch (error) {
       const isStalled = this.replica.next === slot && this.replica.stallReason !== undefined;
-      if (isStalled || this.host.repairs(error)) this.guard.survived(slot);
+      if (isStalled || this.host.repairs(error)) this.guard.onBatchReturned(slot);
       else health.report({ kind: 'fatal', cause: 'threw', slot, reason: formatThrown(error), error });
       return isStalled && this.#retrySoon();
     }
     if (outcome?.outcome === 'threw') {
-      this.guard.survived(slot);
+      this.guard.onBatchReturned(slot);
       // Do not report the throw while the crash guard's on-disk record still blames this batch. The batch runs again once that is cleared.
-      if (skipped !== undefined || !this.guard.isBlocking) this.throws.threw(outcome.threw, skipped);
+      if (skipped !== undefined || !this.guard.isBlocking) this.throws.onBatchThrew(outcome.threw, skipped);
       return false;
     }
     this.replay.executed(entry, this.replica.lastDigest);
     if (!health.isServing) return false;
-    if (isBatch) this.guard.survived(slot);
+    if (isBatch) this.guard.onBatchReturned(slot);
     if (outcome?.outcome === 'executed' && outcome.threw !== undefined) this.#reportThrows(slot, entry, outcome.threw);
     this.tail.push(entry);
     this.snapshots.executed(sizeOfEntry(entry));

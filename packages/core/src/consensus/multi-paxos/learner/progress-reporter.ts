@@ -6,7 +6,7 @@ import type { Membership } from '../../../replication/log/membership-types-and-c
 import type { Replica } from '../../../replication/replica.js';
 import { PROGRESS_REPORT_INTERVAL_MS } from '../leader/learner-tracker.js';
 import { changeOf } from '../members/change-description.js';
-import type { Roster } from '../members/membership-view.js';
+import type { MembershipView } from '../members/membership-view.js';
 import type { MultiPaxosMessage } from '../messages.js';
 import type { CatchUpClient } from '../snapshots/catch-up-client.js';
 
@@ -40,9 +40,9 @@ export class LearnerReports {
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
-    private readonly roster: Roster,
+    private readonly roster: MembershipView,
     private readonly replica: Replica,
-    private readonly catchUpClient: Pick<CatchUpClient, 'behind' | 'fetched'>,
+    private readonly catchUpClient: Pick<CatchUpClient, 'behind' | 'fetchedFragments'>,
   ) {}
 
   /** Sends the initial reports to the other roles of this node. */
@@ -76,7 +76,7 @@ export class LearnerReports {
   /** Sends this learner's state to the local leader role. */
   reportState(): void {
     const { next, time, deadline, format, barrier: ballot } = this.replica;
-    const { behind, fetched } = this.catchUpClient;
+    const { behind, fetchedFragments: fetched } = this.catchUpClient;
     this.#deadline = deadline;
     this.#behind = behind;
     this.#format = format;

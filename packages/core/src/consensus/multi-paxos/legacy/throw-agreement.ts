@@ -1,6 +1,6 @@
 import { replayFailedError, threwAloneError } from '../../../replication/apply-errors.js';
 import { type PollContext, type ThrowingBatch, ThrowPoll } from '../apply-errors/throw-poll.js';
-import type { ThrowsAt } from '../messages.js';
+import type { ThrowReport } from '../messages.js';
 import type { CrashGuard } from '../quarantine/crash-guard.js';
 
 /** The methods of `CrashGuard` that remember across a restart that the state machine threw on a batch. */
@@ -44,7 +44,7 @@ export class ThrowAgreement extends ThrowPoll {
     this.#broadcast();
   }
 
-  throwsAt({ commands, found }: ThrowsAt, node: string): void {
+  onThrowReport({ commands, found }: ThrowReport, node: string): void {
     const before = this.#mayRequestMark;
     this.#count(node, commands, found);
     if (!before && this.#mayRequestMark) this.#broadcast();
@@ -94,6 +94,6 @@ export class ThrowAgreement extends ThrowPoll {
   /** True if enough nodes throw, and any reachable node that executed the batch has had time to report it. */
   get #mayRequestMark(): boolean {
     const { acceptors, quorum } = this.shared.roster;
-    return this.absentees() !== undefined && quorum.isPhase1(new Set(acceptors.filter((node) => this.#agrees.get(node))));
+    return this.unresponsiveLearners() !== undefined && quorum.isPhase1(new Set(acceptors.filter((node) => this.#agrees.get(node))));
   }
 }

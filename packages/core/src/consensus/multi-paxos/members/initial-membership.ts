@@ -1,7 +1,7 @@
 import { errorFrom } from '../../../errors.js';
 import type { Topology } from '../../../wiring/topology.js';
 import type { GroupQuorums } from '../../quorums/rule-serialization.js';
-import { UnknownQuorums } from '../../quorums/unknown-quorum-system.js';
+import { UnknownQuorumSystem } from '../../quorums/unknown-quorum-system.js';
 import { refuse } from '../../quorums/validation-helpers.js';
 import { type Placement, placed } from '../role-placement.js';
 
@@ -32,7 +32,7 @@ export const initialMembershipOf = (
     reason = errorFrom(error).message;
   }
   return {
-    first: placed(topology, (acceptors) => new UnknownQuorums(acceptors, reason, initialFingerprint)),
+    first: placed(topology, (acceptors) => new UnknownQuorumSystem(acceptors, reason, initialFingerprint)),
     quorums: (acceptors, rule) => (rule === undefined ? refuse(reason) : quorums(acceptors, rule)),
   };
 };

@@ -1,6 +1,6 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Member } from '../../../replication/log/membership-types-and-codecs.js';
-import type { Peers } from '../leader/peer-table.js';
+import type { PeerTable } from '../leader/peer-table.js';
 
 /** Time in ms after which a joining node's announcement expires, because the node may be gone. */
 export const ANNOUNCEMENT_TTL_MS = 5000;
@@ -14,7 +14,7 @@ export class JoiningNodes {
 
   constructor(
     private readonly context: Pick<ActorContext, 'now'>,
-    private readonly peers: Peers,
+    private readonly peers: PeerTable,
   ) {}
 
   /**
@@ -44,7 +44,7 @@ export class JoiningNodes {
    * Returns `learners` plus the joining nodes, which need the chosen entries too. Omits those that are already members with the data
    * directory that they announced.
    */
-  with(learners: readonly string[], members: readonly Member[]): readonly string[] {
+  addToLearners(learners: readonly string[], members: readonly Member[]): readonly string[] {
     if (this.#nodes.size === 0) return learners;
     const all = new Set(learners);
     for (const node of this.#nodes) {

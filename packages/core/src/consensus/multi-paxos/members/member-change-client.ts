@@ -6,23 +6,23 @@ import { isPlainName, PLAIN_NAME } from '../../../wiring/name-validation.js';
 import { callDeadline } from '../../call-options.js';
 import type { Quorums } from '../../quorum.js';
 import { nameOf } from '../../quorums/rule-serialization.js';
-import type { ChangeTold, MembersWish } from '../messages.js';
+import type { MemberChangeRequest, MemberChangeUpdate } from '../messages.js';
 
 /** Default timeout in ms for a membership change. It is long enough to copy a large state. */
 export const CHANGE_TIMEOUT_MS = 600_000;
 
-/** The part of the node's interface that `MemberCalls` needs: a clock, and a way to send a change request to the local proposer. */
-interface MemberCallsPort {
+/** The part of the node's interface that `MemberChangeClient` needs: a clock, and a way to send a change request to the local proposer. */
+interface MemberChangeClientPort {
   now(): number;
-  send(message: MembersWish): void;
+  send(message: MemberChangeRequest): void;
 }
 
 /** Client-side membership change calls. Allows one call at a time, since the cluster makes one change at a time. */
-export class MemberCalls {
+export class MemberChangeClient {
   #caller: Subscriber<string> | undefined;
   #call = 0;
 
-  constructor(private readonly memberCallsPort: MemberCallsPort) {}
+  constructor(private readonly memberCallsPort: MemberChangeClientPort) {}
 
   /** Requests a membership change. Errors with `RefusedError` (`BAD_CHANGE`) if the request is empty or invalid. */
   change$(changes: MemberChanges, { deadline = CHANGE_TIMEOUT_MS }: SubmitOptions = {}): Observable<string> {
@@ -46,7 +46,7 @@ export class MemberCalls {
   /**
    * Passes the status of the pending membership change, as reported by the proposer, to the caller: as progress, completion or an error.
    */
-  onResponse({ call, status, reason }: ChangeTold): void {
+  onResponse({ call, status, reason }: MemberChangeUpdate): void {
     const caller = call === this.#call ? this.#caller : undefined;
     if (status === 'waiting') caller?.next(reason);
     else if (status === 'done') caller?.complete();

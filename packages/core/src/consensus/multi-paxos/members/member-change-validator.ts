@@ -6,14 +6,14 @@ import { hasRole, membersWithRole } from '../../membership/configuration-helpers
 import { type Voters, voterKey } from '../../membership/joint-quorum.js';
 import type { LearnerTracker } from '../leader/learner-tracker.js';
 import type { NodeInfoPoller } from '../leader/node-info-poller.js';
-import type { ChangeMembers, MembersAre } from '../messages.js';
+import type { ChangeMembers, MemberChangeStatus } from '../messages.js';
 import type { MultiPaxosOptions } from '../options.js';
 import { snapshotsOf } from '../role-placement.js';
 import type { JoiningNodes } from './joining-nodes.js';
-import type { Roster } from './membership-view.js';
+import type { MembershipView } from './membership-view.js';
 
 /** The leader's response to a membership change request: done, waiting or refused, with a reason. */
-export type MemberChangeResponse = Pick<MembersAre, 'status' | 'reason'>;
+export type MemberChangeResponse = Pick<MemberChangeStatus, 'status' | 'reason'>;
 
 export const waiting = (reason: string): MemberChangeResponse => ({ status: 'waiting', reason });
 export const refused = (reason: string): MemberChangeResponse => ({ status: 'refused', reason });
@@ -22,7 +22,7 @@ export const refused = (reason: string): MemberChangeResponse => ({ status: 'ref
 export class MemberChangeValidator {
   constructor(
     private readonly context: ActorContext,
-    private readonly roster: Roster,
+    private readonly roster: MembershipView,
     private readonly learners: LearnerTracker,
     private readonly nodeInfo: NodeInfoPoller,
     private readonly joiningNodes: JoiningNodes,
@@ -79,7 +79,7 @@ export class MemberChangeValidator {
    * Returns a "waiting" or "refused" response if the cluster cannot move from configuration `newest` to `next` yet or at all; otherwise
    * undefined.
    */
-  obstacle(newest: Configuration, next: Configuration, { force, quorums }: ChangeMembers): MemberChangeResponse | undefined {
+  blockingResponse(newest: Configuration, next: Configuration, { force, quorums }: ChangeMembers): MemberChangeResponse | undefined {
     for (const role of ['acceptor', 'leader', 'learner'])
       if (membersWithRole(next, role).length === 0) return refused(`no remaining node would have the role ${role}`);
     const leaders = membersWithRole(next, 'leader').map(({ node }) => node);
@@ -105,7 +105,7 @@ export class MemberChangeValidator {
     for (const member of newcomers) {
       const { node } = member;
       if (!this.roster.runs(node, 'learner')) continue;
-      const behind = this.learners.behind(member);
+      const behind = this.learners.lagOf(member);
       // The new member must be within the log tail that acceptors retain. That tail is bounded in bytes as well as in slots, since a few
       // slots may hold a gigabyte.
       if (behind > this.options.tail || this.learners.reportOf(node)?.isBelowTail)
@@ -167,7 +167,7 @@ const ROLES = ['proposer', 'leader', 'acceptor', 'learner'] as const;
 export const invalidRolesReason = (
   { members }: Configuration,
   { add, replace, remove, roles: requestedRoles = [] }: ChangeMembers,
-  roster: Pick<Roster, 'runs'>,
+  roster: Pick<MembershipView, 'runs'>,
 ): string | undefined => {
   for (const { node, roles } of requestedRoles) {
     const isMember = members.some((member) => member.node === node) && !remove.includes(node);

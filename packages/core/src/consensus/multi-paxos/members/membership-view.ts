@@ -6,10 +6,10 @@ import type { Topology } from '../../../wiring/topology.js';
 import { configurationOf, membersWithRole } from '../../membership/configuration-helpers.js';
 import { DependentGroups, type MembershipUpdate } from '../../membership/dependent-groups.js';
 import { JointQuorum, Voters } from '../../membership/joint-quorum.js';
-import { Members } from '../../membership/membership-view.js';
+import { Members } from '../../membership/members.js';
 import type { QuorumSystem } from '../../quorum.js';
 import type { GroupQuorums } from '../../quorums/rule-serialization.js';
-import { UnknownQuorums } from '../../quorums/unknown-quorum-system.js';
+import { UnknownQuorumSystem } from '../../quorums/unknown-quorum-system.js';
 import { preferredLeaders } from '../leader/election/preferred-leaders.js';
 import type { Prepare, PreVote } from '../messages.js';
 import { type Placement, placed } from '../role-placement.js';
@@ -19,7 +19,7 @@ import { type Placement, placed } from '../role-placement.js';
  * of every earlier configuration (era) that is still relevant. Each role has its own roster, and updates it from messages that carry the
  * log's decisions.
  */
-export class Roster extends Members implements Placement {
+export class MembershipView extends Members implements Placement {
   #newest: Placement;
   readonly #placements = new WeakMap<Configuration, Placement>();
   #dependentGroups: DependentGroups | undefined;
@@ -44,11 +44,11 @@ export class Roster extends Members implements Placement {
   }
 
   /**
-   * Returns a membership view (`Roster`) for an assignment of roles: `placement` itself if it is one, otherwise one whose membership is
+   * Returns a membership view (`MembershipView`) for an assignment of roles: `placement` itself if it is one, otherwise one whose membership is
    * fixed.
    */
-  static of(placement: Pick<Placement, 'acceptors' | 'quorum'> & Partial<Placement>): Roster {
-    if (placement instanceof Roster) return placement;
+  static of(placement: Pick<Placement, 'acceptors' | 'quorum'> & Partial<Placement>): MembershipView {
+    if (placement instanceof MembershipView) return placement;
     const { proposers = [], leaders = [], acceptors, learners = [] } = placement;
     const membersWithRole: Record<string, readonly string[]> = {
       proposer: proposers,
@@ -59,7 +59,7 @@ export class Roster extends Members implements Placement {
     const nodes = [...new Set(Object.values(membersWithRole).flat())];
     const roles = (node: string): readonly string[] => Object.keys(membersWithRole).filter((role) => membersWithRole[role]?.includes(node));
     const first = placed({ playing: (role) => membersWithRole[role] ?? [] }, () => placement.quorum);
-    return new Roster({ ...first, ...placement }, { nodes, roles });
+    return new MembershipView({ ...first, ...placement }, { nodes, roles });
   }
 
   /** The fingerprint of the group's initial quorum system. */
@@ -216,7 +216,7 @@ export class Roster extends Members implements Placement {
   /** True if this roster knows the acceptors and quorums of configuration number `era`. */
   override knows(era: number): boolean {
     const configuration = configurationOf(this.membership, era);
-    return configuration !== undefined && !(this.#placementOf(configuration).quorum instanceof UnknownQuorums);
+    return configuration !== undefined && !(this.#placementOf(configuration).quorum instanceof UnknownQuorumSystem);
   }
 
   /**
@@ -225,7 +225,7 @@ export class Roster extends Members implements Placement {
    */
   get obstacle(): string | undefined {
     const { quorum } = this.#newest;
-    return quorum instanceof UnknownQuorums ? quorum.why : undefined;
+    return quorum instanceof UnknownQuorumSystem ? quorum.why : undefined;
   }
 
   /**

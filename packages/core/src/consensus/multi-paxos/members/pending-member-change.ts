@@ -1,6 +1,6 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
-import type { ChangeMembers, ChangeTold, MembersAre, MembersWish, MultiPaxosMessage } from '../messages.js';
+import type { ChangeMembers, MemberChangeRequest, MemberChangeStatus, MemberChangeUpdate, MultiPaxosMessage } from '../messages.js';
 import type { LeaderHint } from '../proposer/leader-hint.js';
 import { OperatorRequest } from '../proposer/operator-request.js';
 
@@ -23,12 +23,12 @@ export class PendingMemberChange {
   }
 
   /** Human-readable reason why the change is still pending; undefined if none was requested at this node. */
-  get waitsFor(): string | undefined {
+  get waitReason(): string | undefined {
     return this.request.isBusy ? this.#reason : undefined;
   }
 
   /** Starts a membership change. It replaces a pending one, whose caller has stopped waiting. */
-  begin({ kind: _, call, deadline, ...changes }: MembersWish): void {
+  begin({ kind: _, call, deadline, ...changes }: MemberChangeRequest): void {
     const { self, random } = this.context;
     this.#call = call;
     this.#reason = NO_RESPONSE;
@@ -36,16 +36,16 @@ export class PendingMemberChange {
   }
 
   /** Handles a response from the leader on `node`: ends the request, or passes a new reason for waiting on to the client. */
-  answered({ id, status, reason }: MembersAre, node: string): void {
+  onLeaderResponse({ id, status, reason }: MemberChangeStatus, node: string): void {
     if (!this.request.isBusy) return;
-    this.request.answered(node);
+    this.request.onLeaderResponse(node);
     if (id !== this.request.pending?.message.id || (status === 'waiting' && reason === this.#reason)) return;
     if (status !== 'waiting') this.request.end();
     this.#reason = reason;
     this.#notifyClient(status, reason);
   }
 
-  #notifyClient(status: ChangeTold['status'], reason: string): void {
+  #notifyClient(status: MemberChangeUpdate['status'], reason: string): void {
     this.effects.send(this.context.address('client'), { kind: 'changeTold', call: this.#call, status, reason });
   }
 }

@@ -9,8 +9,8 @@ import { hasRole, membersWithRole } from '../../membership/configuration-helpers
 import { voterKey } from '../../membership/joint-quorum.js';
 import type { LearnerTracker } from '../leader/learner-tracker.js';
 import type { NodeInfoPoller } from '../leader/node-info-poller.js';
-import type { Peers } from '../leader/peer-table.js';
-import type { ChangeMembers, MultiPaxosMessage, Newcomer, PreVoteAnswer, Progress } from '../messages.js';
+import type { PeerTable } from '../leader/peer-table.js';
+import type { ChangeMembers, JoinAnnouncement, MultiPaxosMessage, PreVoteResponse, Progress } from '../messages.js';
 import type { MultiPaxosOptions } from '../options.js';
 import type { Placement } from '../role-placement.js';
 import { ANNOUNCEMENT_TTL_MS, JoiningNodes } from './joining-nodes.js';
@@ -22,7 +22,7 @@ import {
   refused,
   waiting,
 } from './member-change-validator.js';
-import type { Roster } from './membership-view.js';
+import type { MembershipView } from './membership-view.js';
 import { ReconfigurationReadiness } from './reconfiguration-readiness.js';
 import type { ReconfiguringLeader } from './reconfiguring-leader-interface.js';
 import { type VoterProbe, VoterProbes } from './voter-probes.js';
@@ -32,7 +32,7 @@ import { type VoterProbe, VoterProbes } from './voter-probes.js';
  * under the new configuration once its acceptors are ready, and records in the log when the old acceptors may be shut down.
  * (`RULES.md` §4.5)
  */
-export class MemberChanges {
+export class ReconfigurationCoordinator {
   readonly #joiningNodes: JoiningNodes;
   #readiness: ReconfigurationReadiness | undefined;
   /**
@@ -62,11 +62,11 @@ export class MemberChanges {
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
-    private readonly roster: Roster,
+    private readonly roster: MembershipView,
     private readonly learners: LearnerTracker,
     private readonly nodeInfo: NodeInfoPoller,
     private readonly options: Pick<MultiPaxosOptions, 'tail' | 'format'>,
-    peers: Peers,
+    peers: PeerTable,
   ) {
     this.#joiningNodes = new JoiningNodes(context, peers);
     this.#voterProbes = new VoterProbes(context, effects, roster);
@@ -74,7 +74,7 @@ export class MemberChanges {
   }
 
   /** Handles an acceptor's announcement that it could join, because it is not a member with its current data directory. */
-  newcomer({ generation }: Newcomer, { node }: Address): void {
+  onJoinAnnouncement({ generation }: JoinAnnouncement, { node }: Address): void {
     if (this.#joiningNodes.onAnnouncement(node, generation)) this.learners.onGenerationChange(node);
   }
 
@@ -83,7 +83,7 @@ export class MemberChanges {
    * member's name, but another data directory than the log lists. Reports of non-voting learners are unchanged: all their snapshots may be
    * needed to complete a membership change, so a new machine may substitute for a lost one.
    */
-  countable(node: string, progress: Progress): Progress {
+  countableProgress(node: string, progress: Progress): Progress {
     const { by } = progress;
     const member = this.roster.membership.newest.members.find((one) => one.node === node);
     if (by === undefined || member === undefined || !hasRole(member, 'acceptor')) return progress;
@@ -105,7 +105,8 @@ export class MemberChanges {
    * decisions so that they keep up. Nodes that have been removed since receive nothing.
    */
   withAllLearners(placement: Placement): Placement {
-    const remote = (): readonly string[] => this.#joiningNodes.with(placement.remoteLearners, this.roster.membership.newest.members);
+    const remote = (): readonly string[] =>
+      this.#joiningNodes.addToLearners(placement.remoteLearners, this.roster.membership.newest.members);
     const { node } = this.context.self;
     const { learners } = placement;
     const { roster } = this;
@@ -165,7 +166,7 @@ export class MemberChanges {
       // Groups without a log of their own, such as registers, inherit this membership. Wait until they have moved their state to the new
       // acceptors, because they need the old ones until then.
       if (this.roster.followers?.haveMigrated(this.roster.membership) === false) return false;
-      this.#settle(activeLeader);
+      this.#finalize(activeLeader);
       return false;
     }
     if (newest.version === activeLeader.version) return false;
@@ -186,7 +187,7 @@ export class MemberChanges {
    * Writes the entry that completes a reconfiguration, once enough learners have snapshots of all slots chosen under the previous
    * configuration.
    */
-  #settle(activeLeader: ReconfiguringLeader): void {
+  #finalize(activeLeader: ReconfiguringLeader): void {
     // Complete the reconfiguration only once this leader's first entry (barrier) is chosen, and snapshots cover all slots below it.
     // Spec rule "propose: the end of an era once all that was chosen before it is known, and below its floor"
     const settled = activeLeader.reconfigurationFinalizer.trySettle(activeLeader.era, activeLeader.barrier.slot, (node) =>
@@ -199,17 +200,17 @@ export class MemberChanges {
    * Handles an acceptor's reply to the readiness probe of a reconfiguration. Returns true once enough acceptors are ready for a ballot in
    * the new configuration.
    */
-  probed({ nonce, by }: PreVoteAnswer, node: string): boolean {
-    if (this.#readiness?.hasNonce(nonce) !== true || !this.#readiness.answered(voterKey(node, by))) return false;
+  onReadinessReply({ nonce, by }: PreVoteResponse, node: string): boolean {
+    if (this.#readiness?.hasNonce(nonce) !== true || !this.#readiness.onReply(voterKey(node, by))) return false;
     // Enough acceptors are ready, so end the readiness probe. Otherwise each later reply would trigger another ballot.
     this.#readiness = undefined;
     return true;
   }
 
   /** Handles an acceptor's reply to the probe of a change request, and reports the change as done if it waited only for that reply. */
-  answered(answer: PreVoteAnswer, node: string, activeLeader: ReconfiguringLeader | undefined): void {
+  onProbeReply(answer: PreVoteResponse, node: string, activeLeader: ReconfiguringLeader | undefined): void {
     if (activeLeader === undefined || compareBallots(answer.promised, activeLeader.ballot) > 0) return;
-    const probe = this.#voterProbes.answered(answer, node);
+    const probe = this.#voterProbes.onReply(answer, node);
     if (probe !== undefined && this.#evaluate(probe, activeLeader) === DONE) this.#respond(probe.request, DONE);
   }
 
@@ -258,7 +259,7 @@ export class MemberChanges {
       );
     const { acceptors, quorum } = this.roster;
     const { newest } = this.roster.membership;
-    if (this.#settledEra < newest.era || newest.version > activeLeader.version) return waiting(this.#waitsFor(activeLeader));
+    if (this.#settledEra < newest.era || newest.version > activeLeader.version) return waiting(this.#waitReasonOf(activeLeader));
     // A leader that was removed reports the change as done only after handing over. If it were shut down earlier, the group would be
     // unavailable until another node campaigned.
     if (!this.mayLead) return waiting('leadership is moving to another node');
@@ -283,9 +284,9 @@ export class MemberChanges {
   #propose(next: Configuration, changeRequest: ChangeMembers, activeLeader: ReconfiguringLeader): MemberChangeResponse {
     const { membership } = this.roster;
     const { newest, settled } = membership;
-    const obstacle = this.#validator.obstacle(newest, next, changeRequest);
+    const obstacle = this.#validator.blockingResponse(newest, next, changeRequest);
     if (obstacle !== undefined) return obstacle;
-    const missing = activeLeader.missingFor(formatOfMembers(changeRequest), [...changeRequest.remove, ...changeRequest.replace]);
+    const missing = activeLeader.nodesWithoutFormat(formatOfMembers(changeRequest), [...changeRequest.remove, ...changeRequest.replace]);
     if (missing.length > 0)
       return waiting(
         `${missing.join(', ')} did not report support for changing the ${changeRequest.quorums ? 'quorums' : 'members'}: they run an older version`,
@@ -299,21 +300,21 @@ export class MemberChanges {
   }
 
   /** Returns a human-readable reason why a running or requested change is pending; undefined if there is no such change. */
-  waitsFor(activeLeader: ReconfiguringLeader): string | undefined {
+  waitReason(activeLeader: ReconfiguringLeader): string | undefined {
     const { newest } = this.roster.membership;
-    if (this.#settledEra < newest.era || newest.version > activeLeader.version) return this.#waitsFor(activeLeader);
+    if (this.#settledEra < newest.era || newest.version > activeLeader.version) return this.#waitReasonOf(activeLeader);
     const { at, reason } = this.#lastResponse ?? { at: 0 };
     return this.context.now() - at < ANNOUNCEMENT_TTL_MS ? reason : undefined;
   }
 
   /** Returns a human-readable reason why the running change has not completed. */
-  #waitsFor(activeLeader: ReconfiguringLeader): string {
+  #waitReasonOf(activeLeader: ReconfiguringLeader): string {
     const { newest } = this.roster.membership;
     if (newest.era > activeLeader.era)
       return `voting nodes must answer: waiting for ${this.#readiness?.unresponsive((node) => this.nodeInfo.isResponsive(node)).join(', ') || 'them'}`;
-    const follower = this.roster.followers?.waitsFor(this.roster.membership);
+    const follower = this.roster.followers?.waitReason(this.roster.membership);
     if (follower !== undefined) return follower;
-    const learners = activeLeader.reconfigurationFinalizer.missing;
+    const learners = activeLeader.reconfigurationFinalizer.awaitedLearners;
     return learners.length > 0 ? `waiting until ${learners.join(', ')} hold the state on disk` : 'a change is in progress';
   }
 }

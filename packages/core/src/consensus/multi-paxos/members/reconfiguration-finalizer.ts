@@ -18,7 +18,7 @@ export class ReconfigurationFinalizer {
   constructor(private readonly leader: Phase2Context) {}
 
   /** The learners whose snapshots the reconfiguration is still waiting for. */
-  get missing(): readonly string[] {
+  get awaitedLearners(): readonly string[] {
     return this.#missing;
   }
 

@@ -24,7 +24,7 @@ export class ReconfigurationReadiness {
   }
 
   /** The acceptors that have not responded, from each configuration that still lacks a quorum. */
-  get missing(): readonly string[] {
+  get awaitedAcceptors(): readonly string[] {
     const waitedFor = [...(this.#isNextReady ? [] : [this.voters]), ...(this.#isPreviousReady ? [] : [this.before])];
     return [...new Set(waitedFor.flatMap((voters) => voters.nodes.filter((node) => !voters.hasAnswered(node, this.#ready))))];
   }
@@ -35,14 +35,14 @@ export class ReconfigurationReadiness {
    * check for data loss (enrolment).
    */
   unresponsive(isResponsive: (node: string) => boolean): readonly string[] {
-    const { missing } = this;
+    const { awaitedAcceptors: missing } = this;
     const silent = missing.filter((node) => node !== this.context.self.node && !isResponsive(node));
     return silent.length > 0 ? silent : missing;
   }
 
   sendProbes(): void {
     const { membership } = this;
-    for (const node of this.missing) {
+    for (const node of this.awaitedAcceptors) {
       const acceptor = this.context.address('acceptor', node);
       this.effects.send(acceptor, { kind: 'members', membership });
       this.effects.send(acceptor, { kind: 'probe', nonce: this.#nonce, silence: 0, era: membership.newest.era });
@@ -57,7 +57,7 @@ export class ReconfigurationReadiness {
    * Records that the acceptor `voter` knows the new configuration. Returns true once enough old and new acceptors do for the leader to
    * switch.
    */
-  answered(voter: string): boolean {
+  onReply(voter: string): boolean {
     this.#ready.add(voter);
     return this.#isNextReady && this.#isPreviousReady;
   }

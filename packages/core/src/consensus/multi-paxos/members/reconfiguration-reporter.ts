@@ -17,7 +17,7 @@ export class ReconfigurationReporter {
    * Emits an event if a membership change has been waiting for the same condition, `waitsFor`, for too long. Called with each heartbeat;
    * `waitsFor` is undefined if no change is in progress.
    */
-  look(waitsFor: string | undefined): void {
+  reportIfStalled(waitsFor: string | undefined): void {
     // Strip the numbers from the reason for waiting, so that a changing count of missing slots does not look like a new reason.
     const what = waitsFor?.replace(/\d+/g, '');
     const now = this.context.now();

@@ -1,6 +1,6 @@
 import type { Entry } from '../../../replication/log/entry.js';
 import type { Ballot } from '../../ballot.js';
-import type { Barrier } from '../leader/phase-2/leader-first-entry.js';
+import type { Barrier } from '../leader/phase-2/barrier.js';
 import type { ReconfigurationFinalizer } from './reconfiguration-finalizer.js';
 
 /** The members of `ActiveLeader` that a reconfiguration uses. They are documented there. */
@@ -14,5 +14,5 @@ export interface ReconfiguringLeader {
   readonly reconfigurationFinalizer: ReconfigurationFinalizer;
   write(entry: (time: number) => Entry): number | undefined;
   hasReplied(node: string, since: number): boolean;
-  missingFor(format: number, leave: readonly string[]): readonly string[];
+  nodesWithoutFormat(format: number, leave: readonly string[]): readonly string[];
 }

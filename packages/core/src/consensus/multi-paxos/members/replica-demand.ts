@@ -4,7 +4,7 @@ import type { Membership } from '../../../replication/log/membership-types-and-c
 import type { Replica } from '../../../replication/replica.js';
 import type { MultiPaxosMessage } from '../messages.js';
 import { ANNOUNCEMENT_TTL_MS } from './joining-nodes.js';
-import type { Roster } from './membership-view.js';
+import type { MembershipView } from './membership-view.js';
 
 /** Min time in ms for which a non-member keeps catching up after a leader's last invitation. It spans an election. */
 const MIN_INVITATION_MS = 10_000;
@@ -27,7 +27,7 @@ export class ReplicaDemand {
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
-    private readonly roster: Roster,
+    private readonly roster: MembershipView,
     private readonly retryMs: number,
     private readonly replica: Pick<Replica, 'next' | 'membership'>,
     private readonly onStart: () => void,
@@ -72,7 +72,7 @@ export class ReplicaDemand {
   }
 
   /** Returns true if the learner should take the entries that have just arrived. */
-  takesEntries(): boolean {
+  acceptsEntries(): boolean {
     if (this.isDormant) {
       // A leader sends entries to a non-member only while its last announcement is valid.
       const now = this.context.now();

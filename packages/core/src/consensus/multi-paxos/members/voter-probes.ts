@@ -2,8 +2,8 @@ import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
 import { membersWithRole } from '../../membership/configuration-helpers.js';
 import { voterKey } from '../../membership/joint-quorum.js';
-import type { ChangeMembers, MultiPaxosMessage, PreVoteAnswer } from '../messages.js';
-import type { Roster } from './membership-view.js';
+import type { ChangeMembers, MultiPaxosMessage, PreVoteResponse } from '../messages.js';
+import type { MembershipView } from './membership-view.js';
 
 /** Max number of change requests to track. Few proposers request changes concurrently. */
 const MAX_TRACKED_REQUESTS = 16;
@@ -28,7 +28,7 @@ export class VoterProbes {
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
-    private readonly roster: Roster,
+    private readonly roster: MembershipView,
   ) {}
 
   /** Returns the probe of a request, which is the same for all its copies. */
@@ -51,7 +51,7 @@ export class VoterProbes {
   }
 
   /** Records a response. Returns its probe if this is the first valid response of that voter. */
-  answered({ nonce, by }: PreVoteAnswer, node: string): VoterProbe | undefined {
+  onReply({ nonce, by }: PreVoteResponse, node: string): VoterProbe | undefined {
     const probe = [...this.#probes.values()].find((each) => each.nonce === nonce);
     const member = membersWithRole(this.roster.membership.newest, 'acceptor').find((each) => each.node === node);
     if (probe === undefined || probe.present.has(node)) return undefined;

@@ -1,7 +1,7 @@
 import type { Outcome } from '../../../replication/log/batch-encoding.js';
-import type { CommandCall, QueryCall } from '../client/pending-call-set.js';
+import type { CommandCall, QueryCall } from '../client/pending-calls.js';
 import type { ChangeFeedCursor, ChangePageResult, StateCursor, StateFragmentResult } from '../features/change-feed/cursor-types.js';
-import type { FormatIs, MembersAre } from './proposer.js';
+import type { FormatStatus, MemberChangeStatus } from './proposer.js';
 
 // Messages from the local proposer to the client. None of them leaves the node.
 
@@ -24,7 +24,7 @@ export type Settlement =
   | { readonly status: 'no room'; readonly nodes: readonly string[] };
 
 /** Delivers the outcome of `calls`. Calls whose callers have stopped waiting are undefined. */
-export interface Settled {
+export interface CallsSettled {
   readonly kind: 'settled';
   readonly calls: readonly (CommandCall | QueryCall | undefined)[];
   readonly settlement: Settlement;
@@ -32,8 +32,8 @@ export interface Settled {
   readonly seen: number;
 }
 
-/** A function by which the proposer reports the outcome of `calls` to the client of its node, in a `Settled` message. */
-export type Tell = (calls: Settled['calls'], settlement: Settlement) => void;
+/** A function by which the proposer reports the outcome of `calls` to the client of its node, in a `CallsSettled` message. */
+export type SettleCalls = (calls: CallsSettled['calls'], settlement: Settlement) => void;
 
 /** The proposer's response to a request to upgrade the log's format (`Upgrade`). */
 export interface Upgraded {
@@ -44,33 +44,33 @@ export interface Upgraded {
    * The leader's last report of the log's format and of the nodes that block its upgrade; undefined if no leader that supports log formats
    * has responded.
    */
-  readonly known: Omit<FormatIs, 'kind'> | undefined;
+  readonly known: Omit<FormatStatus, 'kind'> | undefined;
 }
 
 /**
  * The status of the membership change that the client requested. `late` means that the deadline has passed; the change may still complete.
  */
-export interface ChangeTold {
+export interface MemberChangeUpdate {
   readonly kind: 'changeTold';
-  /** The `call` of the `MembersWish` that this status belongs to. */
+  /** The `call` of the `MemberChangeRequest` that this status belongs to. */
   readonly call: number;
-  readonly status: MembersAre['status'] | 'late';
+  readonly status: MemberChangeStatus['status'] | 'late';
   readonly reason: string;
 }
 
 /** The state fragment that the client requested, or the reason why `node` did not provide it. */
-export interface ReadSoFar {
+export interface StateFragmentRead {
   readonly kind: 'readSoFar';
   readonly reading: StateCursor;
   readonly found: StateFragmentResult;
 }
 
 /** The page of changes that the client requested, or the reason why it is unavailable. */
-export interface ChangesRead {
+export interface ChangePageRead {
   readonly kind: 'changesRead';
   readonly reading: ChangeFeedCursor;
   readonly found: ChangePageResult;
 }
 
 /** All messages that a client receives from the roles of its node. */
-export type ClientMessage = Settled | Upgraded | ChangeTold | ReadSoFar | ChangesRead;
+export type ClientMessage = CallsSettled | Upgraded | MemberChangeUpdate | StateFragmentRead | ChangePageRead;

@@ -3,7 +3,7 @@ import { type Entry, EntryType } from '../../../replication/log/entry.js';
 import type { Membership } from '../../../replication/log/membership-types-and-codecs.js';
 import { type Fields, formatSlots, formatValue, type Phrasebook } from '../../../tracing/message-templates.js';
 import { type DataEpoch, type DataEpochs, lastEpochOf } from '../../enrolment/data-epochs.js';
-import type { Changes, MembersAre, Promise1b, Vote } from '../messages.js';
+import type { Changes, MemberChangeStatus, Promise1b, Vote } from '../messages.js';
 
 /** Max number of entries or votes to list individually. */
 const MAX_LISTED_ENTRIES = 3;
@@ -114,7 +114,7 @@ export const multiPaxosPhrases: Phrasebook = {
     newcomer: 'I am there, and no member',
     changeMembers: (fields) => formatChanges(fields as unknown as Changes),
     membersAre: (fields) => {
-      const { status, reason } = fields as unknown as MembersAre;
+      const { status, reason } = fields as unknown as MemberChangeStatus;
       return status === 'done' ? 'the change is done' : `the change is ${status === 'waiting' ? 'not done' : 'refused'}: ${reason}`;
     },
     takeOver: 'take over from {ballot}',

@@ -54,11 +54,11 @@ export class BatchLinger {
   }
 
   /** Records that the linger timer fired. It may have fired slightly early, so `shouldLinger` must be able to start it again. */
-  timer(): void {
+  onTimer(): void {
     this.#timerDeadline = Number.POSITIVE_INFINITY;
   }
 
-  sent(): void {
+  onBatchSent(): void {
     this.#evenSince = undefined;
     this.#sentAt = this.context.now();
   }

@@ -1,4 +1,4 @@
-import type { CommandCall } from '../client/pending-call-set.js';
+import type { CommandCall } from '../client/pending-calls.js';
 import type { ProposalDeadline } from '../time/proposal-deadlines.js';
 
 /** A numbered batch of commands. It is retried as a unit and executed once as a unit. */

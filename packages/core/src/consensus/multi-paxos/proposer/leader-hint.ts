@@ -91,7 +91,7 @@ export class LeaderHint {
   }
 
   /** Records a response from `node`. `roundTripMs` is the round-trip time in ms, if the request was sent only once. */
-  answered(node: string, roundTripMs?: number): void {
+  recordResponse(node: string, roundTripMs?: number): void {
     if (node === this.unresponsiveLeader && this.#avoided !== undefined) {
       // Do not extend the timeout twice in a row. The reply may be to a request that another node forwarded across a one-way partition, in
       // which case a longer timeout does not help.

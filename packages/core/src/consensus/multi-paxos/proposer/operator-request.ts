@@ -43,8 +43,8 @@ export class OperatorRequest<Message extends OperatorMessage> implements Pending
   }
 
   /** Records a response from the leader on `node`. */
-  answered(node: string): void {
-    this.leaderHint.answered(node, this.#unanswered === 1 ? this.context.now() - this.#sentAt : undefined);
+  onLeaderResponse(node: string): void {
+    this.leaderHint.recordResponse(node, this.#unanswered === 1 ? this.context.now() - this.#sentAt : undefined);
     this.#unanswered = 0;
   }
 

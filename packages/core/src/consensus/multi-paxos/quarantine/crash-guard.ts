@@ -90,12 +90,12 @@ export class CrashGuard {
   }
 
   /** The slot at which execution is halted because its batch crashed the node or threw; undefined if execution is not halted. */
-  get quarantined(): number | undefined {
+  get quarantinedSlot(): number | undefined {
     return this.#suspect === this.replica.next ? this.#suspect : undefined;
   }
 
   /** The positions of the commands that throw in the quarantined batch; undefined if the node died or hung in it. */
-  get throwing(): readonly number[] | undefined {
+  get throwingCommands(): readonly number[] | undefined {
     return this.#throwing;
   }
 
@@ -107,7 +107,7 @@ export class CrashGuard {
 
   /** True if execution is blocked until a skip mark, the entry that cancels commands of the next batch, is found later in the log. */
   get awaitsMark(): boolean {
-    return this.quarantined !== undefined || this.replay.wasCancelled(this.replica.next);
+    return this.quarantinedSlot !== undefined || this.replay.wasCancelled(this.replica.next);
   }
 
   /** True if this learner's promise not to retry the quarantined batch is durable. */
@@ -136,7 +136,7 @@ export class CrashGuard {
    * Records that the votes which the local acceptor recovered at startup end before slot `end`. Batches up to there are guarded against
    * crashes during replay.
    */
-  found(end: number): void {
+  onLogRecovered(end: number): void {
     this.#votedEnd = end;
     this.#replayEnd = Math.max(this.#replayEnd, end);
   }
@@ -172,7 +172,7 @@ export class CrashGuard {
   }
 
   /** Records that the state machine returned or threw from the batch in `slot`. */
-  survived(slot: number): void {
+  onBatchReturned(slot: number): void {
     if (slot < (this.#suspect ?? this.#retried ?? 0) || slot + 1 < this.replay.end) return;
     this.#suspect = this.#throwing = undefined;
     const { stage } = this.#progress;
@@ -209,7 +209,7 @@ export class CrashGuard {
    */
   quarantineThrowing(commands: readonly number[]): boolean {
     if (this.replica.next < this.replay.end) return false;
-    if (this.quarantined === undefined) this.effects.send(this.context.self, { kind: 'proceed' });
+    if (this.quarantinedSlot === undefined) this.effects.send(this.context.self, { kind: 'proceed' });
     this.#suspect = this.replica.next;
     this.#throwing = commands;
     return true;
@@ -232,7 +232,7 @@ export class CrashGuard {
    * Called when the crash guard's record is durable. Returns true if the learner should continue executing now. Otherwise it is woken
    * later, after the thread's other groups that were waiting to execute.
    */
-  written(): boolean {
+  onRecordDurable(): boolean {
     this.#pendingWrites--;
     if (this.isWriting || this.#attempt !== 'ending') return true;
     this.#attempt = 'none';
@@ -243,7 +243,7 @@ export class CrashGuard {
   }
 
   promise(): void {
-    const slot = this.quarantined;
+    const slot = this.quarantinedSlot;
     // Promise not to retry a batch only if it is quarantined here.
     // Spec rule "pledge: it has quarantined the batch"
     if (slot !== undefined && this.#progress.stage !== 'promised') this.#write({ ...this.#progress, stage: 'promised', slot });
@@ -268,11 +268,12 @@ export class CrashGuard {
    */
   executedElsewhere(): void {
     if (this.#mayRetry) this.#retry();
-    else if (this.quarantined !== undefined && this.#progress.stage === 'promised') this.#write({ ...this.#progress, stage: 'attempting' });
+    else if (this.quarantinedSlot !== undefined && this.#progress.stage === 'promised')
+      this.#write({ ...this.#progress, stage: 'attempting' });
   }
 
   /** Called on an orderly stop, so that the next start retries a quarantined batch, possibly with a fixed program. */
-  stopping(): void {
+  onOrderlyStop(): void {
     // Let the next start retry the quarantined batch, unless this node has promised not to retry it so that an operator can skip it.
     // Spec rule "retry: it has not promised, or another replica has executed the batch"
     if (this.#progress.stage === 'attempting' && this.#attempt === 'none') this.#write(REPLAYING);
@@ -283,7 +284,7 @@ export class CrashGuard {
   }
 
   get #mayRetry(): boolean {
-    return this.quarantined !== undefined && this.#throwing === undefined && this.#recovered.attempts < MAX_ATTEMPTS_PER_BATCH;
+    return this.quarantinedSlot !== undefined && this.#throwing === undefined && this.#recovered.attempts < MAX_ATTEMPTS_PER_BATCH;
   }
 
   /**

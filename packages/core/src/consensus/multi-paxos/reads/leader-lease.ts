@@ -6,7 +6,7 @@ import { leaseTime } from '../options.js';
  * 1, so no later leader can have chosen anything. The lease is measured from the time of the request, which precedes every grant.
  * (`RULES.md` §4.3 c; Gray and Cheriton, Leases, 1989)
  */
-export class Lease {
+export class LeaderLease {
   readonly #isEnabled: boolean;
   /** Time in ms, counted from its request, for which the leader may rely on a lease that acceptors have granted. */
   readonly #durationMs: number;
@@ -53,7 +53,7 @@ export class Lease {
     }
   }
 
-  granted(node: string, requestedAt: number): void {
+  onGranted(node: string, requestedAt: number): void {
     if (requestedAt <= (this.#granted.get(node) ?? Number.NEGATIVE_INFINITY)) return;
     this.#granted.set(node, requestedAt);
     const nodes = new Set<string>();

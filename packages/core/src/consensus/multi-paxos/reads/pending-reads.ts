@@ -2,8 +2,8 @@ import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
 import { MalformedError } from '../../../encoding/byte-reader-writer.js';
 import { decodeOutcomes, type Outcome } from '../../../replication/log/batch-encoding.js';
-import type { QueryCall } from '../client/pending-call-set.js';
-import type { Answers, EndIs, MultiPaxosMessage, Tell, ToldByQuorum } from '../messages.js';
+import type { QueryCall } from '../client/pending-calls.js';
+import type { LogEndResponse, MultiPaxosMessage, QueryResults, SettleCalls, ToldByQuorum } from '../messages.js';
 import type { MultiPaxosOptions } from '../options.js';
 import type { LeaderHint } from '../proposer/leader-hint.js';
 import type { PendingRequests } from '../proposer/request-retrier.js';
@@ -55,7 +55,7 @@ export class PendingReads implements PendingRequests {
     private readonly leaderHint: LeaderHint,
     private readonly members: KnownMembers,
     private readonly options: MultiPaxosOptions,
-    private readonly settle: Tell,
+    private readonly settle: SettleCalls,
   ) {
     this.#nextId = context.random.uint32() * 2 ** 20 + 1;
   }
@@ -89,7 +89,7 @@ export class PendingReads implements PendingRequests {
   }
 
   /** How far this node's callers have seen the log: their results reflect all slots below this one, and later reads must too. */
-  get seen(): number {
+  get observedPosition(): number {
     return this.#observedBelow;
   }
 
@@ -104,12 +104,12 @@ export class PendingReads implements PendingRequests {
   readIndex(id: number, index: number, from?: string): void {
     const round = this.#rounds.get(id);
     if (round === undefined) return;
-    if (from !== undefined) this.leaderHint.answered(from, round.sent === 1 ? this.context.now() - round.sentAt : undefined);
+    if (from !== undefined) this.leaderHint.recordResponse(from, round.sent === 1 ? this.context.now() - round.sentAt : undefined);
     this.#query(id, round, index);
   }
 
   /** Handles an acceptor's response to a quorum read. */
-  endIs(answer: EndIs, node: string): void {
+  onLogEnd(answer: LogEndResponse, node: string): void {
     const round = this.#rounds.get(answer.id);
     const quorumRead = round?.asked;
     if (round === undefined || quorumRead?.onResponse(answer, node) !== true) return;
@@ -118,7 +118,7 @@ export class PendingReads implements PendingRequests {
     this.#query(answer.id, round, quorumRead.end, quorumRead);
   }
 
-  answers({ id, index, first, outcomes }: Answers): void {
+  onQueryResults({ id, index, first, outcomes }: QueryResults): void {
     const round = this.#rounds.get(id);
     if (round === undefined) return;
     this.observe(index);

@@ -20,7 +20,7 @@ const ANSWER_TOO_LARGE: Outcome = { ok: false, bytes: new TextEncoder().encode('
  * Answers queries from the local replica. Each query waits until the replica has executed all slots below its read index. (`RULES.md` §4.3
  * b)
  */
-export class Queries {
+export class QueryExecutor {
   #waiting: Query[] = [];
   #bytes = 0;
 
@@ -37,7 +37,7 @@ export class Queries {
   ) {}
 
   /** Answers the query, or queues it until the replica has caught up. Returns false if it was queued. */
-  take(query: Query): boolean {
+  answerOrQueue(query: Query): boolean {
     const { index, told: quorumRead } = query;
     // Hold the query until the replica has executed all slots below the read index. For a quorum read, those include every slot in which
     // the quorum has voted.
@@ -90,7 +90,7 @@ export class Queries {
     const waiting = this.#waiting;
     this.#waiting = [];
     this.#bytes = 0;
-    for (const query of waiting) this.take(query);
+    for (const query of waiting) this.answerOrQueue(query);
   }
 
   /**

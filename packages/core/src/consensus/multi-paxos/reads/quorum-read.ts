@@ -3,11 +3,11 @@ import type { Effects } from '../../../actor/effect.js';
 import { type Ballot, higherBallot, NO_BALLOT } from '../../ballot.js';
 import type { QuorumSystem } from '../../quorum.js';
 import type { ConsensusEvent } from '../../trace-events.js';
-import type { Roster } from '../members/membership-view.js';
-import type { EndIs, MultiPaxosMessage, ToldByQuorum } from '../messages.js';
+import type { MembershipView } from '../members/membership-view.js';
+import type { LogEndResponse, MultiPaxosMessage, ToldByQuorum } from '../messages.js';
 
-/** The part of the membership view (`Roster`) that a proposer needs for reads. */
-export type KnownMembers = Pick<Roster, 'acceptors' | 'learners' | 'membership' | 'quorum'>;
+/** The part of the membership view (`MembershipView`) that a proposer needs for reads. */
+export type KnownMembers = Pick<MembershipView, 'acceptors' | 'learners' | 'membership' | 'quorum'>;
 
 /**
  * A linearizable quorum read, which bypasses the leader. Each acceptor of a quorum reports the slot after its last vote. Every entry chosen
@@ -45,7 +45,7 @@ export class QuorumRead implements ToldByQuorum {
   }
 
   /** Records an acceptor's response. Returns true once a quorum has responded. */
-  onResponse({ end, promised }: EndIs, node: string): boolean {
+  onResponse({ end, promised }: LogEndResponse, node: string): boolean {
     this.by.add(node);
     this.end = Math.max(this.end, end);
     this.promised = higherBallot(this.promised, promised);

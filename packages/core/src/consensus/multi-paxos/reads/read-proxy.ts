@@ -1,8 +1,8 @@
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
 import { encodeOutcomes } from '../../../replication/log/batch-encoding.js';
-import { QueryCall } from '../client/pending-call-set.js';
-import type { MultiPaxosMessage, ReadFor, Settlement, Tell } from '../messages.js';
+import { QueryCall } from '../client/pending-calls.js';
+import type { MultiPaxosMessage, ProxyReadRequest, SettleCalls, Settlement } from '../messages.js';
 
 /** Timeout in ms for a read on behalf of another node. It is short because that node retries soon. */
 const PROXIED_READ_TIMEOUT_MS = 1000;
@@ -30,25 +30,25 @@ export class ReadProxy {
   constructor(
     private readonly effects: Effects<MultiPaxosMessage>,
     private readonly now: () => number,
-    private readonly settleLocal: Tell,
+    private readonly settleLocal: SettleCalls,
     /** Returns the log index that query results reflect: callers on this node have observed all slots below it. */
     private readonly observedBelow: () => number,
   ) {}
 
-  callsOf({ id, queries }: ReadFor, requester: Address): readonly QueryCall[] {
+  callsOf({ id, queries }: ProxyReadRequest, requester: Address): readonly QueryCall[] {
     const deadline = this.now() + PROXIED_READ_TIMEOUT_MS;
     return queries.map((query, index) => new ProxiedCall(query, deadline, requester, id, index));
   }
 
   /** Delivers each call's outcome to this node's client or, for a read made on behalf of another node, to that node's proposer. */
-  readonly settle: Tell = (calls, settlement) => {
+  readonly settle: SettleCalls = (calls, settlement) => {
     if (!calls.some((call) => call instanceof ProxiedCall)) return this.settleLocal(calls, settlement);
     this.settleLocal(
       calls.map((call) => (call instanceof ProxiedCall ? undefined : call)),
       settlement,
     );
     // Send the results of proxied queries last to first, as learners do, because older releases would otherwise misread them (see
-    // `Queries.answer`).
+    // `QueryExecutor.answer`).
     for (let i = calls.length - 1; i >= 0; i--) {
       const call = calls[i];
       if (call instanceof ProxiedCall) this.#answer(call, settlement, i);

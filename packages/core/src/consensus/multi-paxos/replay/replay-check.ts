@@ -117,7 +117,7 @@ export class ReplayCheck {
   }
 
   /** Called when a disk write that invalidates stored per-slot digests (see `discardFrom`) has become durable. */
-  discarded(): void {
+  onDigestsDiscarded(): void {
     this.#pendingDiscards--;
   }
 

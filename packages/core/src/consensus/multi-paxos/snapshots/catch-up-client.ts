@@ -3,8 +3,8 @@ import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
 import type { Replica } from '../../../replication/replica.js';
 import type { Restoring } from '../../../replication/state-machine.js';
-import type { Roster } from '../members/membership-view.js';
-import type { FragmentKept, MultiPaxosMessage, SnapshotFragment, SnapshotSize } from '../messages.js';
+import type { MembershipView } from '../members/membership-view.js';
+import type { FragmentDurable, MultiPaxosMessage, SnapshotFragment, SnapshotSize } from '../messages.js';
 import { EtaEstimator } from './eta-estimator.js';
 import { LagDetector } from './lag-detector.js';
 import { type FetchedState, SnapshotFetcher } from './snapshot-fetcher.js';
@@ -35,7 +35,7 @@ export class CatchUpClient {
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
-    private readonly roster: Pick<Roster, 'catchUpSources'>,
+    private readonly roster: Pick<MembershipView, 'catchUpSources'>,
     private readonly retryMs: number,
     private readonly replica: Pick<Replica, 'next' | 'restoring'>,
     /**
@@ -91,7 +91,7 @@ export class CatchUpClient {
   }
 
   /** Total number of snapshot fragments received, across all transfers. */
-  get fetched(): number {
+  get fetchedFragments(): number {
     return this.#snapshotFetcher.fetched;
   }
 
@@ -159,7 +159,7 @@ export class CatchUpClient {
     // The learner is advancing without a peer's help, as when the local acceptor replays its log after a restart. Keep waiting, since peers
     // may have truncated those entries and would offer a full snapshot.
     if (source === undefined && this.replica.next > this.#nextAtLastCheck) return this.requestSoon();
-    this.#lagDetector.fallBehind(this.#commit, this.context.now());
+    this.#lagDetector.markLagging(this.#commit, this.context.now());
     if (source === undefined) {
       this.requestFromNextPeer();
       return this.requestSoon();
@@ -170,7 +170,7 @@ export class CatchUpClient {
   }
 
   /** Handles a learner's offer of a snapshot of all slots below `next`. */
-  offered(next: number, { node }: Address): void {
+  onSnapshotOffer(next: number, { node }: Address): void {
     if (next <= this.replica.next || this.#snapshotFetcher.isActive) return;
     if (this.#source !== undefined && this.#source.node !== node) return;
     if (this.#source === undefined && this.replica.next > this.#nextAtLastCheck) return this.requestSoon();
@@ -198,15 +198,15 @@ export class CatchUpClient {
   }
 
   /** Handles a snapshot fragment. Returns the restored state if the fragment was the last one. */
-  received(fragment: SnapshotFragment, { node }: Address): Restoring | undefined {
-    const state = this.#snapshotFetcher.received(fragment, node);
+  onFragment(fragment: SnapshotFragment, { node }: Address): Restoring | undefined {
+    const state = this.#snapshotFetcher.onFragment(fragment, node);
     if (state === undefined) return undefined;
     this.#isTimerRunning = false;
     this.effects.stopTimer('catchUp');
     return state;
   }
 
-  fragmentKept(message: FragmentKept): void {
+  onFragmentDurable(message: FragmentDurable): void {
     this.#snapshotFetcher.onFragmentDurable(message);
   }
 
@@ -217,7 +217,7 @@ export class CatchUpClient {
   }
 
   /** Releases the fetched fragments, once this learner's state is in a durable snapshot or is ahead of the fetched one. */
-  saved(): void {
+  onStateSaved(): void {
     if (!this.#snapshotFetcher.isActive) this.#snapshotFetcher.drop();
   }
 

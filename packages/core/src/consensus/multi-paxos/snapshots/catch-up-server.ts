@@ -4,11 +4,11 @@ import type { Effects } from '../../../actor/effect.js';
 import type { Entry } from '../../../replication/log/entry.js';
 import { initialPartOf } from '../../../replication/log/initial-state.js';
 import type { Replica } from '../../../replication/replica.js';
-import type { Roster } from '../members/membership-view.js';
+import type { MembershipView } from '../members/membership-view.js';
 import { MESSAGE_CHUNK_BYTES } from '../message-size-limits.js';
-import type { CatchUp, MultiPaxosMessage, SnapshotAhead, SnapshotRequest } from '../messages.js';
-import { SnapshotSender } from './fragment-sender-receiver.js';
+import type { CatchUpRequest, MultiPaxosMessage, SnapshotRequest, SnapshotWindow } from '../messages.js';
 import type { LogTail } from './log-tail.js';
+import { SnapshotSender } from './snapshot-transfer.js';
 import type { SnapshotWriter } from './snapshot-writer.js';
 
 /** Min interval in ms between the requests to throttle proposals that a learner sends to the leaders while it serves a snapshot. */
@@ -18,7 +18,7 @@ const RATE_LIMIT_INTERVAL_MS = 250;
  * The serving side of catch-up. Sends a lagging learner the entries that this learner still retains, or else a snapshot followed by the
  * entries executed since. (`RULES.md` §4.2)
  */
-export class Donor {
+export class CatchUpServer {
   #sender: SnapshotSender;
   #throttledAt = Number.NEGATIVE_INFINITY;
   /** True if a `sendAhead` message to this learner itself is pending. */
@@ -35,7 +35,7 @@ export class Donor {
   }
 
   /** Answers a learner that has all slots below `next`, with entries or a snapshot offer. */
-  catchUp({ next }: CatchUp, requester: Address): void {
+  catchUp({ next }: CatchUpRequest, requester: Address): void {
     const retained = next < this.tail.first ? [] : this.tail.from(next, MESSAGE_CHUNK_BYTES);
     const entries = next === 0 && this.#dependsOnInitial(retained[0]) ? [] : retained;
     this.tail.onCatchUpRequest(requester.node, next, entries.length, this.context.now());
@@ -65,9 +65,9 @@ export class Donor {
     this.effects.send(requester, found);
   }
 
-  allow(ahead: SnapshotAhead, requester: Address): void {
+  updateSendWindow(ahead: SnapshotWindow, requester: Address): void {
     const now = this.context.now();
-    if (!this.#sender.allow(requester.node, ahead, now))
+    if (!this.#sender.updateSendWindow(requester.node, ahead, now))
       return this.effects.send(requester, { kind: 'snapshotSize', transfer: ahead.transfer, bytes: 0 });
     const next = this.#sender.nextOf(requester.node);
     if (next !== undefined) this.tail.retainFor(requester.node, next, now);
@@ -108,7 +108,7 @@ export class Donor {
    * Asks the leaders to throttle proposals if the entries retained for snapshot receivers are approaching their limit. Call after executing
    * entries.
    */
-  throttleLeaders({ mayLead }: Pick<Roster, 'mayLead'>): void {
+  throttleLeaders({ mayLead }: Pick<MembershipView, 'mayLead'>): void {
     const now = this.context.now();
     const bytes = this.tail.maxBytesPerSecond(now);
     if (bytes === undefined || now < this.#throttledAt + RATE_LIMIT_INTERVAL_MS) return;

@@ -56,7 +56,7 @@ export class FinalSnapshot {
     this.#armTimer();
   }
 
-  votedEnd(end: number): void {
+  onVotedEnd(end: number): void {
     this.#votedEnd = end;
   }
 

@@ -32,19 +32,19 @@ export class LagDetector {
     const goal = this.#goal;
     const isReached = goal === undefined || next >= goal.slot;
     if (isReached) this.#goal = next >= commit ? undefined : { slot: commit, at: now };
-    if (next >= commit) this.#keepUp(now);
+    if (next >= commit) this.#markCaughtUp(now);
     else if (goal === undefined) return;
-    else if (now - goal.at > MAX_LAG_MS) this.fallBehind(0, goal.at);
-    else if (isReached && next >= this.#overdueEnd) this.#keepUp(now);
+    else if (now - goal.at > MAX_LAG_MS) this.markLagging(0, goal.at);
+    else if (isReached && next >= this.#overdueEnd) this.#markCaughtUp(now);
   }
 
   /** Marks the learner as lagging if its `next` slot is more than a few slots behind `commit`, the commit index of a newly seen leader. */
   checkLeaderCommit(commit: number, next: number, now: number): void {
-    if (commit - next > MAX_RECENT_SLOTS) this.fallBehind(commit, now);
+    if (commit - next > MAX_RECENT_SLOTS) this.markLagging(commit, now);
   }
 
   /** Marks the learner as lagging from time `since` on. It must execute all slots below `commit` before it can count as caught up. */
-  fallBehind(commit: number, since: number): void {
+  markLagging(commit: number, since: number): void {
     this.#isLagging = true;
     this.#laggingSince ??= since;
     this.#overdueEnd = Math.max(this.#overdueEnd, commit);
@@ -60,7 +60,7 @@ export class LagDetector {
     return this.#isLagging || now < this.#probationEnd;
   }
 
-  #keepUp(now: number): void {
+  #markCaughtUp(now: number): void {
     if (this.#laggingSince !== undefined)
       this.#probationEnd = Math.max(this.#probationEnd, now + Math.min(now - this.#laggingSince, MAX_PROBATION_MS));
     this.#isLagging = false;

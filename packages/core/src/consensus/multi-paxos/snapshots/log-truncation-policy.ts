@@ -15,7 +15,7 @@ const MARKS_PER_TAIL = 4;
  * a tail, bounded in slots and bytes, that serves slightly lagging learners. Also measures the log that cannot be truncated yet, so that
  * the leader can refuse commands when it is too large.
  */
-export class Truncation {
+export class LogTruncationPolicy {
   readonly #snapshots = new Map<string, number>();
   /** Samples of the log's size, oldest first: a slot and the total bytes proposed up to it. */
   #marks: { readonly slot: number; readonly bytes: number }[] = [];
@@ -89,7 +89,7 @@ export class Truncation {
     return this.#proposedBytes - (this.#marks.findLast((mark) => mark.slot < slot)?.bytes ?? this.#truncatedBytes);
   }
 
-  proposed(slot: number, bytes: number): void {
+  recordProposed(slot: number, bytes: number): void {
     if (slot < this.#next) this.#rewindTo(slot);
     this.#next = slot + 1;
     if (slot < this.#below) return;
@@ -110,7 +110,7 @@ export class Truncation {
   /**
    * Records that the learner on `node` has a durable snapshot of all slots below `next`, which may allow more of the log to be truncated.
    */
-  snapshotted(node: string, next: number): void {
+  recordSnapshot(node: string, next: number): void {
     if (next <= (this.#snapshots.get(node) ?? 0)) return;
     this.#snapshots.set(node, next);
     this.#recompute();

@@ -2,10 +2,10 @@ import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
 import type { Replica } from '../../../replication/replica.js';
 import type { Restoring } from '../../../replication/state-machine.js';
-import type { FragmentKept, MultiPaxosMessage, SnapshotFragment, SnapshotSize } from '../messages.js';
+import type { FragmentDurable, MultiPaxosMessage, SnapshotFragment, SnapshotSize } from '../messages.js';
 import { EtaEstimator } from './eta-estimator.js';
-import { SnapshotReceiver } from './fragment-sender-receiver.js';
 import { FragmentStore } from './fragment-store.js';
+import { SnapshotReceiver } from './snapshot-transfer.js';
 
 /**
  * Flow-control windows in bytes: the max in flight on the link, and the max waiting for this node's disk. On a busy machine messages and
@@ -120,7 +120,7 @@ export class SnapshotFetcher {
   }
 
   /** Handles a fragment. Returns the restored state if the fragment was the last one. */
-  received(fragment: SnapshotFragment, donor: string): Restoring | undefined {
+  onFragment(fragment: SnapshotFragment, donor: string): Restoring | undefined {
     const transfer = this.#transfer;
     if (transfer?.receiver.donor !== donor || !transfer.receiver.take(fragment)) return undefined;
     this.fetched++;
@@ -137,7 +137,7 @@ export class SnapshotFetcher {
   }
 
   /** Advances the window once a fragment and all earlier ones are durable on this node. */
-  onFragmentDurable({ transfer: number, fragment }: FragmentKept): void {
+  onFragmentDurable({ transfer: number, fragment }: FragmentDurable): void {
     const transfer = this.#transfer;
     if (transfer?.receiver.transfer !== number || fragment < transfer.ackedBelow) return;
     transfer.ackedBelow = fragment + 1;

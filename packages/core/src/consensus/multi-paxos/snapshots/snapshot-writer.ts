@@ -5,7 +5,7 @@ import type { ConsensusEvent } from '../../trace-events.js';
 import type { MultiPaxosMessage } from '../messages.js';
 import { DiskHeadroom } from './disk-headroom.js';
 import { LogMemory } from './log-memory.js';
-import { StateSize } from './state-size-estimator.js';
+import { StateSizeEstimator } from './state-size-estimator.js';
 
 /**
  * Min pause after a snapshot before another is written only because the local log lacks entries that were fetched from peers. `least` is in
@@ -48,7 +48,7 @@ export class SnapshotWriter {
   #bytes = 0;
   readonly #headroom: DiskHeadroom;
   readonly #logMemory: LogMemory;
-  readonly #stateSize: StateSize;
+  readonly #stateSize: StateSizeEstimator;
   #next: number;
   /** The first slot not covered by the snapshot being written; undefined if none is. */
   #writingBelow: number | undefined;
@@ -77,7 +77,7 @@ export class SnapshotWriter {
     private readonly logBytes = 0,
     lastSize = 0,
   ) {
-    this.#stateSize = new StateSize(lastSize);
+    this.#stateSize = new StateSizeEstimator(lastSize);
     this.#next = replica.next;
     this.#headroom = new DiskHeadroom(context, interval);
     this.#logMemory = new LogMemory(context, interval.bytes, () => (replica.bytesOnDisk === undefined ? this.size : 0));
@@ -111,7 +111,7 @@ export class SnapshotWriter {
 
   /**
    * True if the last state received from another node, or a later state, is in a durable local snapshot. Valid only immediately after
-   * `written`.
+   * `onDurable`.
    */
   get hasSavedInstalled(): boolean {
     return this.#bytes < Number.POSITIVE_INFINITY;
@@ -140,7 +140,7 @@ export class SnapshotWriter {
   }
 
   /** Makes a snapshot due, because the state came from another node and cannot be recovered from local data. */
-  installed(): void {
+  onStateInstalled(): void {
     this.#bytes = Number.POSITIVE_INFINITY;
   }
 
@@ -208,7 +208,7 @@ export class SnapshotWriter {
   }
 
   /** Records that the snapshot being written is durable. */
-  written(): void {
+  onDurable(): void {
     this.replica.onCheckpointDurable();
     this.#next = this.#writingBelow ?? this.#next;
     this.#writingBelow = undefined;

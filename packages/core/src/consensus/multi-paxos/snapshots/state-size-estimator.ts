@@ -1,5 +1,5 @@
 /** Estimates the size of a state from its last snapshots and the log executed since. */
-export class StateSize {
+export class StateSizeEstimator {
   /** Bytes of log since the last snapshot. */
   #logBytesSinceSnapshot = 0;
   /** State growth per byte of log, from 0 to 1. The rest of the log overwrites existing data. */

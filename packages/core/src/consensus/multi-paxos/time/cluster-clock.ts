@@ -1,7 +1,7 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
 import { lowerMedian } from '../../log-clock.js';
-import type { Peer, Peers } from '../leader/peer-table.js';
+import type { Peer, PeerTable } from '../leader/peer-table.js';
 import type { Placement } from '../role-placement.js';
 
 /** Time in ms for which a clock reading is valid. After that, the clock may have been adjusted. */
@@ -22,7 +22,7 @@ export class ClusterClock {
     private readonly context: ActorContext,
     private readonly effects: Effects,
     private readonly placement: Pick<Placement, 'acceptors'>,
-    private readonly peers: Peers,
+    private readonly peers: PeerTable,
   ) {}
 
   /**

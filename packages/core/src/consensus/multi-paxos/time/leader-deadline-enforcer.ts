@@ -1,5 +1,5 @@
 import { ballotName } from '../../ballot.js';
-import type { Barrier } from '../leader/phase-2/leader-first-entry.js';
+import type { Barrier } from '../leader/phase-2/barrier.js';
 import type { Phase2Context } from '../leader/phase-2/phase-2-context.js';
 import type { LeaderClock, Request } from '../messages.js';
 
@@ -15,7 +15,7 @@ const MAX_TRACKED_PROPOSERS = 1024;
  * An active leader's time in office, on its own clock. Reports it to proposers, which express request deadlines in that time, and enforces
  * these deadlines. (`RULES.md` §4.6) The proposer's side is `ProposalDeadlines`.
  */
-export class LeaderAge {
+export class LeaderDeadlineEnforcer {
   readonly #electedAt: number;
   readonly #sentAt = new Map<string, number>();
   #sentToLeadersAt = Number.NEGATIVE_INFINITY;
@@ -83,7 +83,7 @@ export class LeaderAge {
    * Returns this leader's clock report (its ballot and the time since its election) for the other nodes that may lead; undefined if one was
    * sent recently.
    */
-  forLeaders(): LeaderClock | undefined {
+  clockReportForLeaders(): LeaderClock | undefined {
     const now = this.leader.context.now();
     if (now < this.#sentToLeadersAt + AGE_RESEND_INTERVAL_MS) return undefined;
     this.#sentToLeadersAt = now;

@@ -9,7 +9,7 @@ import type { ClusterClock } from './cluster-clock.js';
 const MAX_LOG_TIME_SKEW_MS = 2000;
 
 /** The clock with which an active leader timestamps its proposals. These timestamps (log time) are the time that the state machine sees. */
-export class LeaderTime {
+export class LeaderLogTime {
   readonly #clock: LogClock;
   #skewDirection: 'ahead' | 'behind' | undefined;
 
@@ -33,7 +33,7 @@ export class LeaderTime {
   }
 
   /** The offset in ms of log time from this node's wall clock; positive if log time is ahead. */
-  get ahead(): number {
+  get wallClockOffsetMs(): number {
     return this.stamp() - Math.floor(this.context.wallClock());
   }
 

@@ -2,9 +2,9 @@ import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
 import type { LogTimeResynced } from '../../../wiring/protocol.js';
 import type { NodeInfoPoller } from '../leader/node-info-poller.js';
-import type { Phase2 } from '../leader/phase-2/phase-2.js';
+import type { Phase2 } from '../leader/phase-2/proposals.js';
 import type { ClusterClock } from './cluster-clock.js';
-import type { LeaderTime } from './leader-log-time.js';
+import type { LeaderLogTime } from './leader-log-time.js';
 
 /**
  * Resyncs log time to the wall clocks at an active leader, when an operator confirms that the clocks are correct. Polls the clocks again,
@@ -21,7 +21,7 @@ export class LogTimeResync {
     private readonly context: ActorContext,
     private readonly effects: Effects,
     private readonly peerTracker: { readonly nodeInfo: NodeInfoPoller; readonly clocks: ClusterClock },
-    private readonly logTime: LeaderTime,
+    private readonly logTime: LeaderLogTime,
     private readonly phase2: Phase2,
     private readonly propose: () => void,
   ) {}

@@ -32,7 +32,7 @@ export class TickScheduler {
    * Timer handler: if the state machine's deadline has been reached, returns the timestamp for a tick (an entry that only advances log
    * time) to propose now.
    */
-  due(): number | undefined {
+  onTimer(): number | undefined {
     if (this.#deadline === undefined || this.#proposed) return undefined;
     const time = this.time();
     this.#proposed = time >= this.#deadline;

@@ -22,7 +22,7 @@ export class FirstFormat {
 
   constructor(
     private readonly context: Pick<ActorContext, 'now' | 'logger' | 'self'>,
-    private readonly nodeInfo: Pick<NodeInfoPoller, 'missing' | 'commonFormat' | 'isResponsive' | 'hasReportedProgress'>,
+    private readonly nodeInfo: Pick<NodeInfoPoller, 'nodesWithoutFormat' | 'commonFormat' | 'isResponsive' | 'hasReportedProgress'>,
     private readonly options: Pick<MultiPaxosOptions, 'format' | 'retry'>,
   ) {
     this.#startedAt = context.now();
@@ -41,7 +41,7 @@ export class FirstFormat {
    */
   choose(acceptors: readonly string[], learners: readonly string[], programsAgree: boolean): number | undefined {
     const { context, nodeInfo, options } = this;
-    const missing = nodeInfo.missing([...new Set([...acceptors, ...learners])], options.format);
+    const missing = nodeInfo.nodesWithoutFormat([...new Set([...acceptors, ...learners])], options.format);
     const retries = (context.now() - this.#startedAt) / options.retry;
     if (retries < RESPONSIVE_RETRIES && (missing.length > 0 || !programsAgree)) return undefined;
     const isKnown = (node: string): boolean => nodeInfo.isResponsive(node) || this.#responsive.has(node);

@@ -2,7 +2,7 @@ import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
 import { DeletedVersionError } from '../../../replication/initial-snapshot.js';
 import type { Replica } from '../../../replication/replica.js';
-import type { Roster } from '../members/membership-view.js';
+import type { MembershipView } from '../members/membership-view.js';
 import type { MultiPaxosMessage } from '../messages.js';
 import type { CatchUpClient } from '../snapshots/catch-up-client.js';
 
@@ -21,7 +21,7 @@ export class InitialStateClient {
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
-    private readonly roster: Roster,
+    private readonly roster: MembershipView,
     private readonly replica: Replica,
     private readonly catchUpClient: Pick<CatchUpClient, 'commit' | 'isFetching' | 'fetchFrom' | 'lostState'>,
   ) {}

@@ -1,6 +1,6 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
-import type { FormatIs, MultiPaxosMessage, SwitchFormat, Upgrade, Upgraded } from '../messages.js';
+import type { FormatStatus, MultiPaxosMessage, SwitchFormat, Upgrade, Upgraded } from '../messages.js';
 import type { LeaderHint } from '../proposer/leader-hint.js';
 import { OperatorRequest } from '../proposer/operator-request.js';
 
@@ -26,10 +26,10 @@ export class PendingUpgrade {
   }
 
   /** Handles a report of the log's current format from the leader on `node`, and ends the request if that is the newest format. */
-  formatIs({ format, missing }: FormatIs, node: string): void {
+  formatIs({ format, missing }: FormatStatus, node: string): void {
     // Ignore a response that arrives when no upgrade is pending. The log's format may have changed by the time of the next request.
     if (!this.request.isBusy) return;
-    this.request.answered(node);
+    this.request.onLeaderResponse(node);
     this.#lastResponse = { format, missing };
     if (format >= this.options.format) this.#finish(true);
   }

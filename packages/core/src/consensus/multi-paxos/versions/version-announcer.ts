@@ -2,7 +2,7 @@ import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
 import { formatThrown } from '../../../replication/apply-errors.js';
 import type { Replica } from '../../../replication/replica.js';
-import type { Roster } from '../members/membership-view.js';
+import type { MembershipView } from '../members/membership-view.js';
 import type { MultiPaxosMessage } from '../messages.js';
 
 /**
@@ -34,7 +34,7 @@ export class VersionAnnouncer {
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
-    private readonly roster: Roster,
+    private readonly roster: MembershipView,
     private readonly replica: Replica,
     private readonly catchingUp: { readonly behind: number },
   ) {

@@ -1,6 +1,6 @@
 import type { ActorContext } from '../../../actor/actor.js';
-import type { Peers } from '../leader/peer-table.js';
-import type { CanExecute } from '../messages.js';
+import type { PeerTable } from '../leader/peer-table.js';
+import type { VersionSupported } from '../messages.js';
 import type { Placement } from '../role-placement.js';
 
 /**
@@ -14,10 +14,10 @@ export class VersionTracker {
   constructor(
     private readonly context: Pick<ActorContext, 'now' | 'pulseOf'>,
     private readonly roster: Pick<Placement, 'learners'>,
-    private readonly peers: Peers,
+    private readonly peers: PeerTable,
   ) {}
 
-  record(node: string, { version, waits }: CanExecute): void {
+  record(node: string, { version, waits }: VersionSupported): void {
     this.peers.of(node).program = { version, waits, at: this.context.now(), life: this.#incarnationOf(node) };
   }
 

@@ -4,9 +4,9 @@ import type { Effects } from '../../../actor/effect.js';
 import { assertionFailed } from '../../../assertion.js';
 import { sameBytes } from '../../../encoding/byte-reader-writer.js';
 import { type Ballot, compareBallots, formatBallot, NO_BALLOT, sameBallot } from '../../ballot.js';
-import { Admission, type Admitting } from '../../enrolment/voter-admission.js';
+import { type Admitting, VoterAdmission } from '../../enrolment/voter-admission.js';
 import type { MembershipUpdate } from '../../membership/dependent-groups.js';
-import { PhaseMembers } from '../../membership/inherited-membership.js';
+import { InheritedMembership } from '../../membership/inherited-membership.js';
 import { baseRoundOfPhase, isPlausible } from '../../membership/reconfiguration-phase-numbering.js';
 import type { RegisterEvent } from '../events.js';
 import type { Accept, AcceptorMessage, Erase, List, Prepare, RegisterMessage, Survey } from '../messages.js';
@@ -33,8 +33,8 @@ import { KeyList } from './key-list.js';
  */
 export class Acceptor implements Admitting<AcceptorMessage> {
   readonly #state: AcceptorState;
-  readonly admission: Admission;
-  readonly #members: PhaseMembers;
+  readonly admission: VoterAdmission;
+  readonly #members: InheritedMembership;
   readonly #ballotEligibility: BallotEligibility;
   readonly #keyList: KeyList;
   /** Approximate total size in bytes of all keys and their registers. */
@@ -50,7 +50,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     private readonly options: Pick<RegisterOptions, 'retry' | 'checkpointBytes'>,
   ) {
     this.#state = recoverAcceptor(context.recovered);
-    this.#members = new PhaseMembers(placement);
+    this.#members = new InheritedMembership(placement);
     this.#ballotEligibility = new BallotEligibility(
       context,
       effects,
@@ -60,7 +60,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
       (old) => this.#onKeysRemoved(old),
     );
     const { admission } = this.#state;
-    this.admission = new Admission(
+    this.admission = new VoterAdmission(
       context,
       effects,
       placement,

@@ -2,8 +2,8 @@ import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
 import type { Membership } from '../../../replication/log/membership-types-and-codecs.js';
-import { type Admission, NOT_ADMITTED } from '../../enrolment/voter-admission.js';
-import type { PhaseMembers } from '../../membership/inherited-membership.js';
+import { NOT_ADMITTED, type VoterAdmission } from '../../enrolment/voter-admission.js';
+import type { InheritedMembership } from '../../membership/inherited-membership.js';
 import { eraOfPhase } from '../../membership/reconfiguration-phase-numbering.js';
 import { type EraEligibility, VotingEligibility } from '../../membership/voting-eligibility.js';
 import type { RegisterEvent } from '../events.js';
@@ -23,16 +23,16 @@ export class BallotEligibility {
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<RegisterMessage>,
-    readonly members: PhaseMembers,
+    readonly members: InheritedMembership,
     private readonly state: AcceptorState,
-    private readonly admission: () => Admission,
+    private readonly admission: () => VoterAdmission,
     private readonly onKeysRemoved: (old: readonly [string, Register][]) => void,
   ) {
     this.#eligibility = new VotingEligibility(context, members, admission, () => state.admission.formed);
   }
 
   /**
-   * The object that decides in which membership configurations this acceptor may vote. The check for lost disks (`Admission`) uses it too.
+   * The object that decides in which membership configurations this acceptor may vote. The check for lost disks (`VoterAdmission`) uses it too.
    */
   get eligibility(): VotingEligibility {
     return this.#eligibility;

@@ -8,13 +8,13 @@ import { msgpack } from '../../../replication/codec.js';
 import { legacyText } from '../../../text/legacy-message-parsing.js';
 import { isFresh, type RemoteClock, remoteDeadline } from '../../calls/remote-deadline.js';
 import type { MembershipUpdate } from '../../membership/dependent-groups.js';
-import { type ConfigPhase, PhaseMembers } from '../../membership/inherited-membership.js';
+import { type ConfigPhase, InheritedMembership } from '../../membership/inherited-membership.js';
 import { decodeText } from '../key-validation.js';
 import type { CallerMessage, ProposerClock, RegisterMessage, Reply, Settlement, Submit } from '../messages.js';
 import { READ } from '../named-changes.js';
 import type { RegisterOptions } from '../options.js';
 import type { Placement } from '../placement.js';
-import { type Call, isNamed, type NamedFunctions } from './call-types.js';
+import { isNamed, type NamedFunctions, type RegisterCall } from './register-call.js';
 
 /** Interval in ms between checks for expired deadlines and unanswered requests. */
 const POLL_INTERVAL_MS = 50;
@@ -23,7 +23,7 @@ const UNKNOWN_INCARNATION = 0;
 const REISSUE_TIME_LEFT_RATIO = 1 / 8;
 
 interface PendingRequest {
-  readonly call: Call;
+  readonly call: RegisterCall;
   readonly work: NamedFunctions;
   readonly id: number;
   readonly askedAt: number;
@@ -43,8 +43,8 @@ interface PendingRequest {
  * registered functions to a remote proposer. A change never goes to two proposers, since it would be unknown which of them ran it. The role
  * owns no ballots, so its node may join and leave freely.
  */
-export class Caller implements Role<CallerMessage> {
-  readonly #members: PhaseMembers;
+export class RequestRouter implements Role<CallerMessage> {
+  readonly #members: InheritedMembership;
   readonly #callerId: number;
   readonly #pending = new Map<number, PendingRequest>();
   /** The incarnation (process run) that each proposer last reported, by node. */
@@ -62,7 +62,7 @@ export class Caller implements Role<CallerMessage> {
     placement: Placement,
     private readonly options: Pick<RegisterOptions, 'retry' | 'queue'>,
   ) {
-    this.#members = new PhaseMembers(placement);
+    this.#members = new InheritedMembership(placement);
     this.#callerId = context.random.uint32();
     this.#target = randomBelow(context.random, placement.proposers.length);
   }
@@ -151,7 +151,7 @@ export class Caller implements Role<CallerMessage> {
     return clock >= until && deadline - this.context.now() > REISSUE_TIME_LEFT_RATIO * (deadline - askedAt);
   }
 
-  #startRequest(call: Call, askedAt = this.context.now()): void {
+  #startRequest(call: RegisterCall, askedAt = this.context.now()): void {
     const { work } = call;
     const refuse = (reason: string): void => this.#notifyClient(call, { status: 'refused', reason });
     const { operation } = call;
@@ -251,7 +251,7 @@ export class Caller implements Role<CallerMessage> {
     this.#notifyClient(pending.call, settlement);
   }
 
-  #notifyClient(call: Call, settlement: Settlement): void {
+  #notifyClient(call: RegisterCall, settlement: Settlement): void {
     this.effects.send(this.context.address('client'), { kind: 'settled', call, settlement });
   }
 

@@ -3,10 +3,10 @@ import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
 import type { Codec } from '../../../replication/codec.js';
 import type { MigrateStateRequest } from '../../membership/dependent-groups.js';
-import type { ConfigPhase, PhaseMembers } from '../../membership/inherited-membership.js';
+import type { ConfigPhase, InheritedMembership } from '../../membership/inherited-membership.js';
 import { voterKey } from '../../membership/joint-quorum.js';
 import { baseRoundOfPhase, jointPhaseOf } from '../../membership/reconfiguration-phase-numbering.js';
-import type { Closures } from '../client/call-types.js';
+import type { Closures } from '../client/register-call.js';
 import type { ListResponse, RegisterMessage, SurveyResponse } from '../messages.js';
 import { Operation, reject } from '../operation.js';
 import type { Task } from './task.js';
@@ -93,7 +93,7 @@ export class KeyMigration {
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<RegisterMessage>,
-    private readonly members: PhaseMembers,
+    private readonly members: InheritedMembership,
     private readonly retryMs: number,
     private readonly codec: Codec<unknown>,
     private readonly proposer: MigrationContext,
@@ -103,12 +103,12 @@ export class KeyMigration {
    * Handles a request to copy all keys to the new acceptors: continues the copying, and reports what remains to the requesting leader,
    * whose log decides the membership.
    */
-  takeStates({ membership }: MigrateStateRequest, leader: Address): void {
+  onMigrateRequest({ membership }: MigrateStateRequest, leader: Address): void {
     const { group } = this.context.self;
-    this.effects.send(leader, { kind: 'statesTaken', group, era: membership.newest.era, waitsFor: this.#advance() });
+    this.effects.send(leader, { kind: 'statesTaken', group, era: membership.newest.era, waitReason: this.#advance() });
   }
 
-  surveyed(node: string, { nonce, by }: SurveyResponse): void {
+  onSurveyReply(node: string, { nonce, by }: SurveyResponse): void {
     const migration = this.#migrationState;
     if (migration === undefined || migration.nonce !== nonce || migration.hasStarted) return;
     const { term, ready } = migration;
@@ -119,7 +119,7 @@ export class KeyMigration {
     this.#sendRequests(migration);
   }
 
-  listed(node: string, { nonce, list, from, keys, all, by }: ListResponse): void {
+  onKeysListed(node: string, { nonce, list, from, keys, all, by }: ListResponse): void {
     const migration = this.#migrationState;
     if (migration === undefined || migration.nonce !== nonce) return;
     const progress = migration.sources.get(node);

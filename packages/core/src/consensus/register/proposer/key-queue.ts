@@ -182,7 +182,7 @@ export class KeyQueue {
    * Fails all of this key's tasks because this proposer may no longer use ballots. Changes that it already proposed end with an unknown
    * outcome, which no other proposer can resolve.
    */
-  leave(reason: string): void {
+  failAllTasks(reason: string): void {
     this.#chosen = undefined;
     const tasks = this.#task === undefined ? this.#waiting : [this.#task, ...this.#waiting];
     this.#waiting = [];
@@ -279,7 +279,7 @@ export class KeyQueue {
   }
 
   #newBallot(): Ballot {
-    return { round: this.shared.log.take(), node: this.shared.context.self.node };
+    return { round: this.shared.log.allocateRound(), node: this.shared.context.self.node };
   }
 
   /** Sends the round's message to the acceptors that have not responded. */

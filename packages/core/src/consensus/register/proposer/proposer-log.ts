@@ -39,12 +39,12 @@ export class ProposerLog {
   }
 
   /** The keys whose tombstones the proposer still has to remove. */
-  get deleting(): ReadonlySet<string> {
+  get keysToDelete(): ReadonlySet<string> {
     return this.#deleting;
   }
 
   /** Allocates an unused round. Its reservation is durable before any later message is sent. */
-  take(): number {
+  allocateRound(): number {
     this.#highestRound++;
     if (this.#highestRound > this.#reservedUpTo) this.#persist(() => (this.#reservedUpTo = this.#highestRound + ROUNDS_PER_RESERVATION));
     return this.#highestRound;

@@ -4,10 +4,10 @@ import type { Effects } from '../../../actor/effect.js';
 import type { Role } from '../../../actor/role-to-actor.js';
 import { errorFrom } from '../../../errors.js';
 import type { Codec } from '../../../replication/codec.js';
+import { ConfigPhaseTracker } from '../../membership/config-phase-tracker.js';
 import type { MembershipUpdate, MigrateStateRequest } from '../../membership/dependent-groups.js';
-import { type ConfigPhase, PhaseMembers } from '../../membership/inherited-membership.js';
-import { ProposerPhase } from '../../membership/proposer-reconfiguration-tracker.js';
-import { type Closures, isNamed, type NamedFunctions } from '../client/call-types.js';
+import { type ConfigPhase, InheritedMembership } from '../../membership/inherited-membership.js';
+import { type Closures, isNamed, type NamedFunctions } from '../client/register-call.js';
 import type { RegisterEvent } from '../events.js';
 import type {
   Accepted,
@@ -36,7 +36,7 @@ import { KeyMigration } from './key-migration.js';
 import { abandonTask, KeyQueue, type ProposerContext } from './key-queue.js';
 import { PreparedBallotCache } from './prepared-ballot-cache.js';
 import { ProposerLog } from './proposer-log.js';
-import { RemoteCallers, type RequestedCall } from './remote-request-handler.js';
+import { RemoteRequestHandler, type RequestedCall } from './remote-request-handler.js';
 import type { Task } from './task.js';
 import { SWEEP, TombstoneCollector } from './tombstone-collector.js';
 
@@ -55,10 +55,10 @@ export class Proposer implements Role<ProposerMessage> {
   readonly #preparedBallotCache: PreparedBallotCache;
   readonly #shared: ProposerContext;
   readonly #tombstoneCollector: TombstoneCollector;
-  readonly #members: PhaseMembers;
-  readonly #phase: ProposerPhase;
+  readonly #members: InheritedMembership;
+  readonly #phase: ConfigPhaseTracker;
   readonly #keyMigration: KeyMigration;
-  readonly #remoteCallers: RemoteCallers;
+  readonly #remoteCallers: RemoteRequestHandler;
   readonly #keyQueues = new Map<string, KeyQueue>();
   readonly #forgetResponses = new ForgetResponseCache();
   /** Number of callers' operations that have not settled yet. */
@@ -80,13 +80,13 @@ export class Proposer implements Role<ProposerMessage> {
     private readonly codec: Codec<unknown>,
     private readonly lookUp: Lookup,
   ) {
-    this.#members = new PhaseMembers(placement);
+    this.#members = new InheritedMembership(placement);
     this.#log = new ProposerLog(effects, context.recovered);
     this.#preparedBallotCache = new PreparedBallotCache(options.cachedKeys);
-    this.#remoteCallers = new RemoteCallers(context, effects, (call, settle) => this.#operate(call, settle));
+    this.#remoteCallers = new RemoteRequestHandler(context, effects, (call, settle) => this.#operate(call, settle));
     const sendSurvey = (node: string, nonce: number, term: number | undefined): void =>
       effects.send(context.address('acceptor', node), { kind: 'survey', nonce, term });
-    this.#phase = new ProposerPhase(context, this.#members, this.#log, options.retry, sendSurvey, (age) => this.#onTermEntered(age));
+    this.#phase = new ConfigPhaseTracker(context, this.#members, this.#log, options.retry, sendSurvey, (age) => this.#onTermEntered(age));
     const term = (): ConfigPhase | undefined => this.#phase.current;
     this.#shared = {
       context,
@@ -184,8 +184,8 @@ export class Proposer implements Role<ProposerMessage> {
   // ── responses from acceptors ───────────────────────────────────────────────────────────────────────────────────────
 
   surveyed(response: SurveyResponse, { node }: Address): void {
-    this.#phase.surveyed(node, response);
-    this.#keyMigration.surveyed(node, response);
+    this.#phase.onSurveyReply(node, response);
+    this.#keyMigration.onSurveyReply(node, response);
   }
 
   /** Called when the proposer may start to use ballots: for the first time since startup, or in a new term (reconfiguration phase). */
@@ -252,11 +252,11 @@ export class Proposer implements Role<ProposerMessage> {
   }
 
   forgotten(message: ForgetResponse, { node }: Address): void {
-    this.#tombstoneCollector.forgotten(node, message);
+    this.#tombstoneCollector.onForgetReply(node, message);
   }
 
   erased(message: EraseResponse, { node }: Address): void {
-    this.#tombstoneCollector.erased(node, message);
+    this.#tombstoneCollector.onEraseReply(node, message);
     this.#updateGauges();
   }
 
@@ -276,7 +276,7 @@ export class Proposer implements Role<ProposerMessage> {
     this.#isNonMember = this.#members.isOutside(self.node, generation);
     if (this.#isNonMember) {
       for (const { task } of this.#deferredTasks.splice(0)) abandonTask(task, this.#nonMemberReason);
-      for (const queue of this.#keyQueues.values()) queue.leave(this.#nonMemberReason);
+      for (const queue of this.#keyQueues.values()) queue.failAllTasks(this.#nonMemberReason);
     }
     this.#schedulePoll();
   }
@@ -287,11 +287,11 @@ export class Proposer implements Role<ProposerMessage> {
 
   takeStates(message: MigrateStateRequest, leader: Address): void {
     this.members({ kind: 'members', membership: message.membership }, leader);
-    this.#keyMigration.takeStates(message, leader);
+    this.#keyMigration.onMigrateRequest(message, leader);
   }
 
   listed(response: ListResponse, { node }: Address): void {
-    this.#keyMigration.listed(node, response);
+    this.#keyMigration.onKeysListed(node, response);
   }
 
   // ── time ───────────────────────────────────────────────────────────────────────────────────────────────────────────
@@ -332,7 +332,7 @@ export class Proposer implements Role<ProposerMessage> {
     gauges.ready = this.#ready;
     gauges.waiting = this.#pendingCount;
     gauges.cachedKeys = this.#preparedBallotCache.size;
-    gauges.deleting = this.#log.deleting.size;
+    gauges.deleting = this.#log.keysToDelete.size;
     gauges.age = this.#log.age;
   }
 }

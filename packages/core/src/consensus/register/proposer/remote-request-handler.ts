@@ -4,20 +4,20 @@ import type { Effects } from '../../../actor/effect.js';
 import { errorFrom } from '../../../errors.js';
 import { msgpack } from '../../../replication/codec.js';
 import { clockNow } from '../../calls/remote-deadline.js';
-import type { Call } from '../client/call-types.js';
+import type { RegisterCall } from '../client/register-call.js';
 import { encodeText } from '../key-validation.js';
 import type { RegisterMessage, Reply, Request, Settlement } from '../messages.js';
 import { READ } from '../named-changes.js';
 import { type CachedResponse, RequestDeduplicator } from './request-deduplicator.js';
 
 /** The fields of a call that a proposer needs to run it. */
-export type RequestedCall = Pick<Call, 'key' | 'work' | 'deadline' | 'operation'>;
+export type RequestedCall = Pick<RegisterCall, 'key' | 'work' | 'deadline' | 'operation'>;
 
 /**
  * Serves callers on nodes without a proposer. Each request runs at most once per incarnation of this proposer. A caller must name that
  * incarnation, so that it can detect a new one, which does not know which requests were run.
  */
-export class RemoteCallers {
+export class RemoteRequestHandler {
   readonly #requestDeduplicator = new RequestDeduplicator();
   readonly #results = msgpack<unknown>();
   /**

@@ -1,20 +1,20 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
-import type { Admission, Admitting } from '../../enrolment/voter-admission.js';
+import type { Admitting, VoterAdmission } from '../../enrolment/voter-admission.js';
 import { membersWithRole } from '../../membership/configuration-helpers.js';
 import type { MembershipUpdate } from '../../membership/dependent-groups.js';
-import { PhaseMembers } from '../../membership/inherited-membership.js';
+import { InheritedMembership } from '../../membership/inherited-membership.js';
 import type { Accept, Accepted, AcceptorMessage, Ask, Prepare, Probe, SynodMessage } from '../messages.js';
 import type { SynodOptions } from '../options.js';
 import type { Placement } from '../placement.js';
-import { Voter } from './durable-voter.js';
+import { DurableVoter } from './durable-voter.js';
 
-/** The acceptor role of single-decree Paxos. It votes by the rules of `Voter`, and sends its votes to the proposer and the learners. */
+/** The acceptor role of single-decree Paxos. It votes by the rules of `DurableVoter`, and sends its votes to the proposer and the learners. */
 export class Acceptor implements Admitting<AcceptorMessage> {
-  readonly admission: Admission;
-  readonly #voter: Voter;
-  readonly #members: PhaseMembers;
+  readonly admission: VoterAdmission;
+  readonly #voter: DurableVoter;
+  readonly #members: InheritedMembership;
   #learners: readonly Address[];
 
   constructor(
@@ -23,8 +23,8 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     private readonly placement: Placement,
     { retry }: Pick<SynodOptions, 'retry'>,
   ) {
-    this.#members = new PhaseMembers(placement);
-    this.#voter = new Voter(context, effects, placement, retry, this.#members);
+    this.#members = new InheritedMembership(placement);
+    this.#voter = new DurableVoter(context, effects, placement, retry, this.#members);
     this.admission = this.#voter.admission;
     this.#learners = placement.told.map((node) => context.address('learner', node));
   }

@@ -5,36 +5,36 @@ import type { Membership } from '../../../replication/log/membership-types-and-c
 import type { Ballot, Step } from '../../ballot.js';
 import { type Checkpointed, EagerCheckpointer } from '../../eager-checkpointer.js';
 import type { AdmissionMessage } from '../../enrolment/messages.js';
-import { Admission, type AdmittedAmong, NOT_ADMITTED } from '../../enrolment/voter-admission.js';
+import { type AdmittedAmong, NOT_ADMITTED, VoterAdmission } from '../../enrolment/voter-admission.js';
 import type { MembershipUpdate } from '../../membership/dependent-groups.js';
-import type { PhaseMembers } from '../../membership/inherited-membership.js';
+import type { InheritedMembership } from '../../membership/inherited-membership.js';
 import { eraOfPhase, isPlausible } from '../../membership/reconfiguration-phase-numbering.js';
 import { VotingEligibility } from '../../membership/voting-eligibility.js';
 import type { Accept, Accepted, Ask, Nack, Prepare, Probe, Probed, Promise1b } from '../messages.js';
 import { type AcceptorState, acceptorCheckpoint, membersRecord, recoverAcceptor } from './acceptor-log.js';
-import { type AcceptorHooks, AcceptorRules } from './rules.js';
+import { type AcceptorHooks, AcceptorRules } from './acceptor-rules.js';
 
 /**
  * The acceptor rules combined with persistence and voting eligibility. The acceptor recovers its state from earlier incarnations, votes
  * only if its data is intact and it is a member, and reports when it is not eligible.
  */
-export class Voter implements AcceptorHooks {
-  readonly admission: Admission;
+export class DurableVoter implements AcceptorHooks {
+  readonly admission: VoterAdmission;
   readonly #rules: AcceptorRules;
   readonly #state: AcceptorState;
   readonly #checkpointer: EagerCheckpointer;
   readonly #eligibility: VotingEligibility | undefined;
 
   /**
-   * `retry` is the resend interval in ms of `Admission`, which decides whether this acceptor may vote. `members` is given if the membership
-   * can change. Throws the errors of `Admission` and `recoverAcceptor`.
+   * `retry` is the resend interval in ms of `VoterAdmission`, which decides whether this acceptor may vote. `members` is given if the membership
+   * can change. Throws the errors of `VoterAdmission` and `recoverAcceptor`.
    */
   constructor(
     context: ActorContext,
     private readonly effects: Effects<Promise1b | Accepted | Nack | Probed | Checkpointed | AdmissionMessage>,
     among: AdmittedAmong,
     retry: number,
-    private readonly members?: PhaseMembers,
+    private readonly members?: InheritedMembership,
   ) {
     this.#state = recoverAcceptor(context.recovered);
     this.#rules = new AcceptorRules(context, effects, this.#state, this);
@@ -48,7 +48,7 @@ export class Voter implements AcceptorHooks {
         () => this.admission,
         () => admission.formed,
       );
-    this.admission = new Admission(context, effects, among, retry, admission, this.#checkpointer, undefined, this.#eligibility);
+    this.admission = new VoterAdmission(context, effects, among, retry, admission, this.#checkpointer, undefined, this.#eligibility);
     if (this.#state.members !== undefined) this.#eligibility?.learn(this.#state.members);
   }
 

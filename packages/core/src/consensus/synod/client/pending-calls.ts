@@ -4,8 +4,8 @@ import type { Effects } from '../../../actor/effect.js';
 import type { BackOff } from '../../back-off.js';
 import type { ConsensusEvent } from '../../trace-events.js';
 import type { Decided, Expired, LeaderIs, LookTimer, Request } from '../messages.js';
-import type { Call } from './call-type.js';
-import type { ProposerBelief } from './proposer-selector.js';
+import type { Call } from './call.js';
+import type { ProposerSelector } from './proposer-selector.js';
 
 const NO_BYTES = new Uint8Array(0);
 
@@ -13,7 +13,7 @@ const NO_BYTES = new Uint8Array(0);
 export interface DecisionSource {
   /** Name of the role that owns ballots and receives the requests. */
   readonly role: string;
-  readonly belief: Pick<ProposerBelief, 'setHint' | 'next'>;
+  readonly belief: Pick<ProposerSelector, 'setHint' | 'next'>;
   /** Backoff between requests, which gives the active proposer time to finish. */
   readonly pauses: BackOff;
   /**
@@ -24,7 +24,7 @@ export interface DecisionSource {
 }
 
 /** Tracks a node's pending calls. Requests a decision on their behalf, and notifies the client of the decision or of expired deadlines. */
-export class Callers {
+export class PendingCalls {
   /** Pending calls, in arrival order. */
   readonly #calls = new Set<Call>();
   readonly #client: Address;

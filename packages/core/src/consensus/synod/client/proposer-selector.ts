@@ -11,7 +11,7 @@ export const finishing = (origin: string): Request => ({ kind: 'request', origin
  * Picks the proposer to ask: the one that another proposer named, the local one, or the others in round-robin order. This is only a hint.
  * Any proposer would do, but two at once preempt each other. (`RULES.md` §2, S2.1)
  */
-export class ProposerBelief {
+export class ProposerSelector {
   #hint: string | undefined;
   #nextIndex: number;
   readonly #candidates: readonly string[];

@@ -3,7 +3,7 @@ import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
 import { BackOff } from '../../back-off.js';
 import type { Step } from '../../ballot.js';
-import type { PhaseMembers } from '../../membership/inherited-membership.js';
+import type { InheritedMembership } from '../../membership/inherited-membership.js';
 import type { ConsensusEvent } from '../../trace-events.js';
 import type { Accepted, Ask, AskTimer, Chosen } from '../messages.js';
 import type { Placement } from '../placement.js';
@@ -17,7 +17,7 @@ const MAX_QUERY_INTERVAL_MS = 10_000;
  * Learns the decided value: by counting votes, from a node that knows it, or by querying the acceptors. (Paxos Made Simple §2.3; `RULES.md`
  * §2, rules 7 and 8) Nothing is persisted; after a restart the learner queries again.
  */
-export class Inquiry {
+export class DecisionPoller {
   readonly #voteTally: VoteTally;
   readonly #backoff: BackOff;
   #value: Uint8Array | undefined;
@@ -33,7 +33,7 @@ export class Inquiry {
     retry: number,
     private readonly onLearned: (value: Uint8Array) => void,
     /** The group's membership, if it can change. */
-    private readonly members?: PhaseMembers,
+    private readonly members?: InheritedMembership,
   ) {
     this.#voteTally = new VoteTally((at) => (members === undefined ? placement.quorum : members.in(members.termOf(at))?.quorum));
     this.#backoff = new BackOff(retry, MAX_QUERY_INTERVAL_MS, context.random);

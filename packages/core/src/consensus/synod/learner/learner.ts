@@ -5,26 +5,26 @@ import type { Role } from '../../../actor/role-to-actor.js';
 import { BackOff } from '../../back-off.js';
 import { membersWithRole } from '../../membership/configuration-helpers.js';
 import type { MembershipUpdate } from '../../membership/dependent-groups.js';
-import { type ConfigPhase, PhaseMembers } from '../../membership/inherited-membership.js';
-import { Callers } from '../client/pending-calls.js';
-import { finishing, ProposerBelief } from '../client/proposer-selector.js';
+import { type ConfigPhase, InheritedMembership } from '../../membership/inherited-membership.js';
+import { PendingCalls } from '../client/pending-calls.js';
+import { finishing, ProposerSelector } from '../client/proposer-selector.js';
 import type { Accepted, AskTimer, Chosen, LeaderIs, Learn, LearnerMessage, LookTimer, Propose, SynodMessage, Watch } from '../messages.js';
 import type { SynodOptions } from '../options.js';
 import type { Placement } from '../placement.js';
-import { Inquiry } from './decision-poller.js';
+import { DecisionPoller } from './decision-poller.js';
 
 /** Max backoff between requests to proposers, as a multiple of the `retry` option. */
 const MAX_BACKOFF_FACTOR = 16;
 
 /**
- * The learner role of single-decree Paxos. It learns the decision (`Inquiry`), and is the entry point for clients. A caller that proposes a
- * value also wants the decision, so the learner forwards values to a proposer (`Callers`). It owns no ballots.
+ * The learner role of single-decree Paxos. It learns the decision (`DecisionPoller`), and is the entry point for clients. A caller that proposes a
+ * value also wants the decision, so the learner forwards values to a proposer (`PendingCalls`). It owns no ballots.
  */
 export class Learner implements Role<LearnerMessage> {
-  readonly #inquiry: Inquiry;
-  readonly #callers: Callers;
-  readonly #members: PhaseMembers;
-  #proposerHint: ProposerBelief;
+  readonly #inquiry: DecisionPoller;
+  readonly #callers: PendingCalls;
+  readonly #members: InheritedMembership;
+  #proposerHint: ProposerSelector;
   /**
    * The learners to which acceptors send no votes. This learner is a distinguished learner, which does get the votes, so it forwards the
    * decision to them.
@@ -41,10 +41,10 @@ export class Learner implements Role<LearnerMessage> {
   ) {
     const { told, learners, proposers } = placement;
     const { self, random } = context;
-    this.#members = new PhaseMembers(placement);
-    this.#proposerHint = new ProposerBelief(self.node, proposers, random);
-    this.#inquiry = new Inquiry(context, effects, placement, retry, (value) => this.#onLearned(value), this.#members);
-    this.#callers = new Callers(context, effects, {
+    this.#members = new InheritedMembership(placement);
+    this.#proposerHint = new ProposerSelector(self.node, proposers, random);
+    this.#inquiry = new DecisionPoller(context, effects, placement, retry, (value) => this.#onLearned(value), this.#members);
+    this.#callers = new PendingCalls(context, effects, {
       role: 'proposer',
       belief: { setHint: (node) => this.#proposerHint.setHint(node), next: () => this.#proposerHint.next() },
       pauses: new BackOff(2 * retry, MAX_BACKOFF_FACTOR * retry, random),
@@ -64,7 +64,7 @@ export class Learner implements Role<LearnerMessage> {
     if (!this.#members.learn(membership)) return;
     const { self, random } = this.context;
     const { proposers } = this.#members.in(this.#members.settled) as ConfigPhase;
-    this.#proposerHint = new ProposerBelief(self.node, proposers, random);
+    this.#proposerHint = new ProposerSelector(self.node, proposers, random);
     if (membersWithRole(membership.newest, 'learner').some(({ node }) => node === self.node)) this.#inquiry.queryNow();
     this.#updateGauges();
   }

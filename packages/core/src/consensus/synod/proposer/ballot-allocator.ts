@@ -7,17 +7,17 @@ import type { Membership } from '../../../replication/log/membership-types-and-c
 import { type Ballot, higherBallot, NO_BALLOT } from '../../ballot.js';
 import type { Checkpointed } from '../../eager-checkpointer.js';
 import type { Enrol, Enrolled, EnrolTimer } from '../../enrolment/messages.js';
-import type { ConfigPhase, PhaseMembers } from '../../membership/inherited-membership.js';
-import { ProposerPhase } from '../../membership/proposer-reconfiguration-tracker.js';
+import { ConfigPhaseTracker } from '../../membership/config-phase-tracker.js';
+import type { ConfigPhase, InheritedMembership } from '../../membership/inherited-membership.js';
 import { isPlausible } from '../../membership/reconfiguration-phase-numbering.js';
 import { RoundAllocator } from '../../round-allocator.js';
 import type { ConsensusEvent } from '../../trace-events.js';
 import type { Probe, Probed, ProbeTimer } from '../messages.js';
 import type { Placement } from '../placement.js';
 import { SLOT } from '../trace-helpers.js';
-import { FirstBallot } from './startup-ballot-delay.js';
+import { StartupBallotDelay } from './startup-ballot-delay.js';
 
-/** The messages of `OwnBallots`, which determine when a proposer may take a ballot. */
+/** The messages of `BallotAllocator`, which determine when a proposer may take a ballot. */
 export type BallotMessage = Enrolled | EnrolTimer | Probed | ProbeTimer | Checkpointed;
 
 /**
@@ -25,14 +25,14 @@ export type BallotMessage = Enrolled | EnrolTimer | Probed | ProbeTimer | Checkp
  * first waits until enough acceptors have registered this node's data directory and reported their promises. (`RULES.md` §1, and §2, rule
  * 3)
  */
-export class OwnBallots implements Role<BallotMessage> {
+export class BallotAllocator implements Role<BallotMessage> {
   readonly #rounds: RoundAllocator;
-  readonly #firstBallot: FirstBallot;
+  readonly #firstBallot: StartupBallotDelay;
   #highest: Ballot = NO_BALLOT;
   /**
    * Tracks membership changes, to determine in which reconfiguration phase this proposer may use ballots. Undefined with fixed membership.
    */
-  readonly #phase: ProposerPhase | undefined;
+  readonly #phase: ConfigPhaseTracker | undefined;
 
   /**
    * `retry` is the interval in ms for resending requests to the acceptors. `onReady` is called when their replies allow the proposer to use
@@ -44,15 +44,15 @@ export class OwnBallots implements Role<BallotMessage> {
     { acceptors, quorum }: Pick<Placement, 'acceptors' | 'quorum'>,
     private readonly retry: number,
     private readonly onReady: () => void,
-    private readonly members?: PhaseMembers,
+    private readonly members?: InheritedMembership,
   ) {
     this.#rounds = new RoundAllocator(context, effects, acceptors, retry);
-    this.#firstBallot = new FirstBallot(context, effects, quorum, retry);
+    this.#firstBallot = new StartupBallotDelay(context, effects, quorum, retry);
     if (members?.canChange !== true) return;
     const log = { used: () => this.#highest.round, seen: (round: number) => this.#raiseHighest({ round, node: context.self.node }) };
     const sendProbe = (node: string, nonce: number, term: number | undefined): void =>
       effects.send(context.address('acceptor', node), { kind: 'probe', nonce, term });
-    this.#phase = new ProposerPhase(context, members, log, retry, sendProbe, () => onReady());
+    this.#phase = new ConfigPhaseTracker(context, members, log, retry, sendProbe, () => onReady());
   }
 
   start(): void {
@@ -96,7 +96,7 @@ export class OwnBallots implements Role<BallotMessage> {
 
   /** Takes a ballot higher than all ballots seen. Requires `mayTake`. */
   take(): Ballot {
-    const ballot = { round: this.#rounds.take(this.#highest.round), node: this.context.self.node };
+    const ballot = { round: this.#rounds.allocate(this.#highest.round), node: this.context.self.node };
     if (this.context.tracing) this.effects.trace({ event: 'stand', ballot, from: SLOT } satisfies ConsensusEvent);
     return ballot;
   }
@@ -119,7 +119,7 @@ export class OwnBallots implements Role<BallotMessage> {
   }
 
   probed({ nonce, promised, by }: Probed, { node }: Address): void {
-    if (this.#phase !== undefined) return this.#phase.surveyed(node, { nonce, round: promised.round, by });
+    if (this.#phase !== undefined) return this.#phase.onSurveyReply(node, { nonce, round: promised.round, by });
     if (!this.#firstBallot.answered(node, nonce)) return;
     this.seen(promised);
     if (this.mayTake) this.onReady();
@@ -145,9 +145,9 @@ export class OwnBallots implements Role<BallotMessage> {
   }
 }
 
-/** A role that owns ballots, without the handlers that `OwnBallots` provides. `In` is the union of the messages that both handle. */
-export type OwningBallots<In extends Message> = Role<Exclude<In, BallotMessage>> & { readonly ballots: OwnBallots };
+/** A role that owns ballots, without the handlers that `BallotAllocator` provides. `In` is the union of the messages that both handle. */
+export type OwningBallots<In extends Message> = Role<Exclude<In, BallotMessage>> & { readonly ballots: BallotAllocator };
 
-/** Combines a role with its `OwnBallots`, which starts first and handles its own messages. */
+/** Combines a role with its `BallotAllocator`, which starts first and handles its own messages. */
 export const owningBallots = <In extends Message>(owner: OwningBallots<In>): Role<In> =>
   extended<BallotMessage, Exclude<In, BallotMessage>>(owner.ballots, owner) as Role<In>;

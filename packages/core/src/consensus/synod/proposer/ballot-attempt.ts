@@ -8,7 +8,7 @@ import type { Promise1b } from '../messages.js';
  * A proposer's state for one ballot, through both phases. (Paxos Made Simple §2.2; `RULES.md` §2, rules 3 to 5) Replies are tracked per
  * acceptor, so duplicates count once.
  */
-export class Attempt {
+export class BallotAttempt {
   readonly #promised = new Set<string>();
   readonly #voted = new Set<string>();
   #highest = NO_BALLOT;

@@ -4,7 +4,7 @@ import type { Role } from '../../../actor/role-to-actor.js';
 import type { ProposerMessage, SynodMessage } from '../messages.js';
 import type { SynodOptions } from '../options.js';
 import type { Placement } from '../placement.js';
-import { OwnBallots, owningBallots } from './ballot-allocator.js';
+import { BallotAllocator, owningBallots } from './ballot-allocator.js';
 import { Proposer } from './proposer.js';
 
 /**
@@ -20,6 +20,6 @@ export const enrolledProposer = (
   owningBallots<ProposerMessage>(
     new Proposer(
       ...([context, effects, placement, options] as const),
-      (ready, members) => new OwnBallots(context, effects, placement, options.retry, ready, members),
+      (ready, members) => new BallotAllocator(context, effects, placement, options.retry, ready, members),
     ),
   );

@@ -9,7 +9,7 @@ import { entryOf, SLOT } from '../trace-helpers.js';
 const MAX_REQUESTERS = 4096;
 
 /** A proposer's pending requests: tracks the nodes that want a decision and the value to propose, and sends the replies. */
-export class Requests {
+export class PendingRequests {
   readonly #requesters = new Set<string>();
   #proposedValue: Uint8Array | undefined;
   #decided: Uint8Array | undefined;

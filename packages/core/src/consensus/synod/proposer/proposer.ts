@@ -5,31 +5,31 @@ import type { Role } from '../../../actor/role-to-actor.js';
 import { BackOff } from '../../back-off.js';
 import { compareBallots, formatBallot, sameBallot } from '../../ballot.js';
 import type { MembershipUpdate, MigrateStateRequest } from '../../membership/dependent-groups.js';
-import { PhaseMembers } from '../../membership/inherited-membership.js';
+import { InheritedMembership } from '../../membership/inherited-membership.js';
 import { baseRoundOfPhase, jointPhaseOf } from '../../membership/reconfiguration-phase-numbering.js';
 import type { ConsensusEvent } from '../../trace-events.js';
 import type { Accepted, Nack, Promise1b, ProposerMessage, Request, SynodMessage } from '../messages.js';
 import type { SynodOptions } from '../options.js';
 import type { Placement } from '../placement.js';
 import { proposalEvents } from '../trace-helpers.js';
-import type { BallotMessage, OwnBallots } from './ballot-allocator.js';
-import { Attempt } from './ballot-attempt.js';
-import { Requests } from './pending-requests.js';
+import type { BallotAllocator, BallotMessage } from './ballot-allocator.js';
+import { BallotAttempt } from './ballot-attempt.js';
+import { PendingRequests } from './pending-requests.js';
 
 /** A proposer's source of ballots: whether it may take one, and which. */
-export type BallotSource = Pick<OwnBallots, 'learn' | 'observeRound' | 'term' | 'mayTake' | 'take' | 'seen' | 'highest'>;
+export type BallotSource = Pick<BallotAllocator, 'learn' | 'observeRound' | 'term' | 'mayTake' | 'take' | 'seen' | 'highest'>;
 
 /**
  * The proposer role of single-decree Paxos: tries successive ballots until a value is decided. (Paxos Made Simple §2.2 and §2.4; `RULES.md`
  * §2, rules 3 to 6) When preempted, it redirects its requesters to the other proposer and backs off for longer each time, so that one of
  * two dueling proposers can finish undisturbed (S2.1).
  */
-export class Proposer<Own extends BallotSource = OwnBallots> implements Role<Exclude<ProposerMessage, BallotMessage>> {
+export class Proposer<Own extends BallotSource = BallotAllocator> implements Role<Exclude<ProposerMessage, BallotMessage>> {
   readonly ballots: Own;
-  readonly #requests: Requests;
+  readonly #requests: PendingRequests;
   readonly #backOff: BackOff;
-  #attempt: Attempt | undefined;
-  readonly #members: PhaseMembers;
+  #attempt: BallotAttempt | undefined;
+  readonly #members: InheritedMembership;
   /** The number of the latest reconfiguration phase for which this proposer has finished copying any decided value to the new acceptors. */
   #migratedTerm = 0;
   /** The number of the latest reconfiguration phase for which this proposer was asked to copy any decided value to the new acceptors. */
@@ -41,12 +41,12 @@ export class Proposer<Own extends BallotSource = OwnBallots> implements Role<Exc
     private readonly effects: Effects<SynodMessage>,
     private readonly placement: Placement,
     private readonly options: Pick<SynodOptions, 'retry' | 'backOff'>,
-    ballotsOf: (ready: () => void, members: PhaseMembers) => Own,
+    ballotsOf: (ready: () => void, members: InheritedMembership) => Own,
   ) {
     const { backOff } = options;
-    this.#members = new PhaseMembers(placement);
+    this.#members = new InheritedMembership(placement);
     this.ballots = ballotsOf(() => this.#onBallotsAvailable(), this.#members);
-    this.#requests = new Requests(context, effects, 'learner');
+    this.#requests = new PendingRequests(context, effects, 'learner');
     this.#backOff = new BackOff(backOff.least, backOff.most, context.random);
   }
 
@@ -83,7 +83,7 @@ export class Proposer<Own extends BallotSource = OwnBallots> implements Role<Exc
     }
     if (!isDone) this.#startIfRequested();
     const waitsFor = isDone ? undefined : 'the decision is being migrated to the new acceptors';
-    this.effects.send(leader, { kind: 'statesTaken', group: this.context.self.group, era: newest.era, waitsFor });
+    this.effects.send(leader, { kind: 'statesTaken', group: this.context.self.group, era: newest.era, waitReason: waitsFor });
   }
 
   /** Called when the proposer may start to take ballots: for the first time since startup, or in a new term (reconfiguration phase). */
@@ -155,12 +155,12 @@ export class Proposer<Own extends BallotSource = OwnBallots> implements Role<Exc
   #startAttempt(): void {
     if (!this.ballots.mayTake || (this.#requests.decided !== undefined && !this.#isMigrating)) return;
     const { term } = this.ballots;
-    this.#attempt = new Attempt(this.ballots.take(), this.context.random.uint32(), term?.quorum ?? this.placement.quorum, term);
+    this.#attempt = new BallotAttempt(this.ballots.take(), this.context.random.uint32(), term?.quorum ?? this.placement.quorum, term);
     this.#send(this.#attempt);
   }
 
   /** Sends the ballot's Prepare or Accept to all acceptors that have not replied to it yet, and schedules a retransmission. */
-  #send(attempt: Attempt): void {
+  #send(attempt: BallotAttempt): void {
     const { ballot, nonce, value } = attempt;
     const message = value === undefined ? ({ kind: 'prepare', ballot, nonce } as const) : ({ kind: 'accept', ballot, value } as const);
     for (const node of attempt.nodes) if (!attempt.has(node)) this.effects.send(this.context.address('acceptor', node), message);
@@ -177,7 +177,7 @@ export class Proposer<Own extends BallotSource = OwnBallots> implements Role<Exc
     this.#updateGauges();
   }
 
-  #decide({ ballot, term }: Attempt, value: Uint8Array): void {
+  #decide({ ballot, term }: BallotAttempt, value: Uint8Array): void {
     this.#stopTimers();
     this.#migratedTerm = term?.number ?? 0;
     this.#requests.decide(ballot, value);

@@ -9,7 +9,7 @@ import type { Probe, ProbeTimer } from '../messages.js';
  * has an acceptor, that one must have replied too. An acceptor started from a stale copy of its data may never be allowed to reply, and its
  * node then starts no futile ballots.
  */
-export class FirstBallot {
+export class StartupBallotDelay {
   readonly #survey: PromiseSurvey<Probe>;
 
   constructor(

@@ -9,7 +9,7 @@ import { EntryType } from '../../../replication/log/entry.js';
 import { settledIn } from '../../../replication/log/member-entries.js';
 import type { Topology } from '../../../wiring/topology.js';
 import type { Owners } from './acceptor-identity.js';
-import { MembersInLog } from './membership-tracker.js';
+import { MembershipTracker } from './membership-tracker.js';
 
 /** Describes, for checkers, a group whose membership is decided by the replicated log of another group on the same nodes. */
 export interface DependentGroupOptions {
@@ -58,9 +58,9 @@ export const restrictToGroup = (group: string, invariant: Invariant): Invariant 
  */
 export const dependentGroupObserver = (
   { group, log, topology, quorums }: DependentGroupOptions,
-  make: (members: MembersInLog, owners: Owners) => TermObserver,
+  make: (members: MembershipTracker, owners: Owners) => TermObserver,
 ): Observer => {
-  const members = new MembersInLog({ topology, quorums: (acceptors) => quorumsOf(acceptors, quorums) });
+  const members = new MembershipTracker({ topology, quorums: (acceptors) => quorumsOf(acceptors, quorums) });
   const observer = make(members, new OwnersByTerm(members));
   const own = inGroup(group, observer);
   const { traces = [] } = observer;
@@ -95,7 +95,7 @@ export const dependentGroupObserver = (
  * term), which determines the members at that ballot.
  */
 class OwnersByTerm implements Owners {
-  constructor(private readonly members: MembersInLog) {}
+  constructor(private readonly members: MembershipTracker) {}
 
   present(node: string): string {
     return this.members.present(node);

@@ -31,7 +31,7 @@ export interface EraVoters {
  * generations (data directory IDs). An era is known as soon as a learner has executed its membership entry, which precedes every ballot of
  * that era. (`RULES.md` §4.5)
  */
-export class MembersInLog implements Owners {
+export class MembershipTracker implements Owners {
   readonly #eras = new Map<number, { readonly configuration: Configuration; readonly quorum: QuorumSystem }>();
   readonly #electorates = new Map<number, EraVoters>();
   /** For each node, the ID (generation) of its current data directory. */
@@ -170,7 +170,7 @@ class SetsByEra extends AcceptorSets {
    */
   readonly #phase2Cache = new Map<string, Map<number, boolean>>();
 
-  constructor(private readonly membersInLog: MembersInLog) {
+  constructor(private readonly membersInLog: MembershipTracker) {
     super(membersInLog.quorum(0) as QuorumSystem);
     this.owners = membersInLog;
   }
@@ -216,7 +216,7 @@ export const voteCountingObserver = (
   make: (acceptors: AcceptorSets) => Observer,
 ): Observer => {
   if (changes === undefined) return make(new AcceptorSets(quorum));
-  const members = new MembersInLog(changes);
+  const members = new MembershipTracker(changes);
   return following(members, make(new SetsByEra(members)));
 };
 
@@ -226,12 +226,12 @@ export const voteCountingObserver = (
  */
 export const promiseOwnerObserver = (changes: ChangingMembers | undefined, make: (owners: Owners) => Observer): Observer => {
   if (changes === undefined) return make(BY_NAME);
-  const members = new MembersInLog(changes);
+  const members = new MembershipTracker(changes);
   return following(members, make(members));
 };
 
 /** Wraps an observer so that it also keeps `members` up to date. */
-export const following = (members: MembersInLog, observer: Observer): Observer => {
+export const following = (members: MembershipTracker, observer: Observer): Observer => {
   const { traces } = observer;
   return overrideObserver(observer, {
     ...(traces && { traces: [...new Set([...traces, 'apply'])] }),

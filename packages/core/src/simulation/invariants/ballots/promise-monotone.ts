@@ -36,7 +36,7 @@ export const promiseMonotone = (evidence: AcceptorEvidence, changes?: ChangingMe
           const { event, ballot } = traced as PromiseEvent | VoteEvent;
           const description = regressions.get(node);
           if (description !== undefined) report(`${description}; yet it ${event}s at ${formatBallot(ballot)}`);
-          const reason = promiseTracker.objectionTo(node, ballot);
+          const reason = promiseTracker.refusalReason(node, ballot);
           if (event === 'promise' && reason !== undefined) report(`${node} promises ${formatBallot(ballot)}, ${reason}`);
           promiseTracker.raise(node, ballot);
         },

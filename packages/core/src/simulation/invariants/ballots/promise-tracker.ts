@@ -74,7 +74,7 @@ export class PromiseTracker {
   }
 
   /** Returns the human-readable reason why the acceptor must not promise or vote at `ballot`, or undefined if it may. */
-  objectionTo(node: string, ballot: Ballot): string | undefined {
+  refusalReason(node: string, ballot: Ballot): string | undefined {
     const { promised, told, lost } = this.of(node);
     if (lost) return `though its disk was lost after it had reported ${formatBallot(told)}`;
     return compareBallots(ballot, promised) < 0 ? `after it had promised ${formatBallot(promised)}` : undefined;

@@ -2,7 +2,7 @@ import type { QuorumSystem } from '../../../consensus/quorum.js';
 import { findDisjointQuorums } from '../../../consensus/quorums/intersection.js';
 import { describeGap } from '../../../consensus/quorums/validation-helpers.js';
 import type { Invariant } from '../../../consensus/simulation-observer-types.js';
-import { type ChangingMembers, following, MembersInLog } from './membership-tracker.js';
+import { type ChangingMembers, following, MembershipTracker } from './membership-tracker.js';
 
 /**
  * QuorumValid (Howard, Malkhi and Spiegelman, Flexible Paxos, §3): every phase-1 quorum intersects every phase-2 quorum. All other
@@ -15,7 +15,7 @@ export const quorumValid = (quorum: QuorumSystem, changes?: ChangingMembers): In
       const gap = findDisjointQuorums(one);
       if (gap !== undefined) report(describeGap(gap));
     };
-    if (changes !== undefined) return following(new MembersInLog(changes, check), { traces: [] });
+    if (changes !== undefined) return following(new MembershipTracker(changes, check), { traces: [] });
     check(quorum);
     return {};
   },

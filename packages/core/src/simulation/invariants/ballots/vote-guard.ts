@@ -21,7 +21,7 @@ export const voteGuard = (evidence: AcceptorEvidence, changes?: ChangingMembers)
         traces: ['promise', 'vote'],
         traced: (node, traced) => {
           const { event, ballot } = traced as PromiseEvent | VoteEvent;
-          const reason = promiseTracker.objectionTo(node, ballot);
+          const reason = promiseTracker.refusalReason(node, ballot);
           if (event === 'vote' && reason !== undefined) report(`${node} votes at ${formatBallot(ballot)}, ${reason}`);
           promiseTracker.raise(node, ballot);
         },

@@ -18,7 +18,7 @@ export interface Proposal {
   told: number;
 }
 
-type EachVote = (slot: number, proposal: Proposal) => void;
+type VoteVisitor = (slot: number, proposal: Proposal) => void;
 
 const NONE: readonly Proposal[] = [];
 
@@ -66,7 +66,7 @@ export class VoteHistory {
   }
 
   /** Records an acceptor's votes. */
-  vote(node: string, { ballot, first, entries }: VoteEvent, each?: EachVote): void {
+  vote(node: string, { ballot, first, entries }: VoteEvent, each?: VoteVisitor): void {
     const voter = this.acceptors.bitOf(node);
     const digests = digestsOf(entries);
     for (const [i, entry] of entries.entries()) {
@@ -93,7 +93,7 @@ export class VoteHistory {
    * Marks the votes in the reply of acceptor `node` as received by another role. Calls `each` for every such vote that this history has
    * recorded.
    */
-  receive(node: string, reply: Told | undefined, each?: EachVote): void {
+  receive(node: string, reply: Told | undefined, each?: VoteVisitor): void {
     if (reply?.first === undefined || reply.count === undefined) return;
     const { ballot, first, count } = reply;
     for (let slot = first; slot < first + count; slot++) {
@@ -105,7 +105,7 @@ export class VoteHistory {
   /**
    * Like `receive`, but calls `each` only for proposals whose votes have been received from a phase-2 quorum, so that their value is chosen.
    */
-  receiveChosen(node: string, reply: Told | undefined, each: EachVote): void {
+  receiveChosen(node: string, reply: Told | undefined, each: VoteVisitor): void {
     this.receive(node, reply, (slot, vote) => {
       if (this.acceptors.isPhase2(vote.told, vote.ballot)) each(slot, vote);
     });

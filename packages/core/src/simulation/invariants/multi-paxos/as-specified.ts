@@ -45,7 +45,7 @@ import { TraceValidator } from '../../../specification/trace-validator.js';
 import type { AcceptorEvidence, Told } from '../ballots/acceptor-evidence.js';
 import { authors, BY_NAME, type Owners } from '../ballots/acceptor-identity.js';
 import { digestOnce, digestsOf } from '../ballots/entry-digests.js';
-import { type ChangingMembers, following, MembersInLog } from '../ballots/membership-tracker.js';
+import { type ChangingMembers, following, MembershipTracker } from '../ballots/membership-tracker.js';
 
 /** The executable specification of a protocol with ballots and slots. */
 export interface Specified {
@@ -79,7 +79,7 @@ export const asSpecified = (
   recalls: [evidence.acceptor],
   watch: (report) => {
     if (changes === undefined) return new AsSpecified(by, () => quorum, BY_NAME, evidence, report);
-    const members = new MembersInLog(changes);
+    const members = new MembershipTracker(changes);
     return following(members, new AsSpecified(by, (era) => members.electorate(era), members, evidence, report, members));
   },
 });
@@ -129,7 +129,7 @@ class AsSpecified implements Observer {
     private readonly owners: Owners,
     private readonly evidence: AcceptorEvidence,
     private readonly report: Report,
-    private readonly members?: MembersInLog,
+    private readonly members?: MembershipTracker,
   ) {
     this.traces = [...STEPS, ...by.steps];
     this.hears = evidence.kinds;

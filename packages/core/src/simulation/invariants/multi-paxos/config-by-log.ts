@@ -1,6 +1,6 @@
 import { type Ballot, eraOf, formatBallot } from '../../../consensus/ballot.js';
 import type { Invariant } from '../../../consensus/simulation-observer-types.js';
-import { type ChangingMembers, following, MembersInLog } from '../ballots/membership-tracker.js';
+import { type ChangingMembers, following, MembershipTracker } from '../ballots/membership-tracker.js';
 
 /**
  * ConfigByLog (`RULES.md` §4.5): a ballot is used only after a log entry has decided its acceptors, and that entry builds on the previous
@@ -9,7 +9,7 @@ import { type ChangingMembers, following, MembersInLog } from '../ballots/member
 export const configByLog = (changes: ChangingMembers): Invariant => ({
   name: 'ConfigByLog',
   watch: (report) => {
-    const members = new MembersInLog(changes);
+    const members = new MembershipTracker(changes);
     return following(members, {
       traces: ['stand', 'promise', 'vote', 'lead'],
       traced: (node, traced) => {

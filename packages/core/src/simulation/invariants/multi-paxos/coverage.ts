@@ -7,11 +7,11 @@ import { eventCoverage } from '../ballots/event-coverage.js';
 const leaderChange: Coverage = {
   name: 'leader change',
   watch: (seen) => {
-    const leaders = new Leaders();
+    const leaders = new LeaderChangeDetector();
     return {
       traces: ['lead'],
       traced: (node) => {
-        if (leaders.leads(node)) seen();
+        if (leaders.recordLeader(node)) seen();
       },
     };
   },
@@ -21,13 +21,13 @@ const leaderChange: Coverage = {
 const readDuringLeaderChange = (isRead: (operation: Operation) => boolean): Coverage => ({
   name: 'read during leader change',
   watch: (seen): Observer => {
-    const leaders = new Leaders();
+    const leaders = new LeaderChangeDetector();
     /** By operation, the number of leader changes before it started. */
     const changesAtStart = new Map<string, number>();
     return {
       traces: ['lead'],
       traced: (node) => {
-        leaders.leads(node);
+        leaders.recordLeader(node);
       },
       invoked: (operation) => {
         if (isRead(operation)) changesAtStart.set(operation.id, leaders.changes);
@@ -41,12 +41,12 @@ const readDuringLeaderChange = (isRead: (operation: Operation) => boolean): Cove
   },
 });
 
-class Leaders {
+class LeaderChangeDetector {
   changes = 0;
   #last: string | undefined;
 
   /** Records that `node` became leader. Returns true if that is a leader change, because the previous leader was another node. */
-  leads(node: string): boolean {
+  recordLeader(node: string): boolean {
     const changes = this.#last !== undefined && this.#last !== node;
     this.#last = node;
     if (changes) this.changes++;

@@ -1,6 +1,6 @@
 import type { Invariant } from '../../../consensus/simulation-observer-types.js';
 import type { RecordEvent } from '../../../consensus/trace-events.js';
-import { type ChangingMembers, following, MembersInLog } from '../ballots/membership-tracker.js';
+import { type ChangingMembers, following, MembershipTracker } from '../ballots/membership-tracker.js';
 
 /**
  * NewestOnRecord: an acceptor that has recorded the ID of a node's data directory (generation) never goes back to the ID of an earlier
@@ -10,7 +10,7 @@ export const newestOnRecord = (changes: ChangingMembers): Invariant => ({
   name: 'NewestOnRecord',
   recalls: ['acceptor'],
   watch: (report) => {
-    const members = new MembersInLog(changes);
+    const members = new MembershipTracker(changes);
     /** The generations (data directory IDs) that each node has had, oldest first. */
     const machines = new Map<string, string[]>();
     /**

@@ -5,7 +5,7 @@ import { membersWithRole } from '../../../consensus/membership/configuration-hel
 import { type Placement, snapshotsOf } from '../../../consensus/multi-paxos/role-placement.js';
 import type { Invariant, Observer, Report } from '../../../consensus/simulation-observer-types.js';
 import type { ConsensusEvent } from '../../../consensus/trace-events.js';
-import { type ChangingMembers, following, MembersInLog } from '../ballots/membership-tracker.js';
+import { type ChangingMembers, following, MembershipTracker } from '../ballots/membership-tracker.js';
 
 /**
  * GCSound (van Renesse and Altinbuken, Paxos Made Moderately Complex, §4.2): everything that an acceptor has truncated was in the durable
@@ -20,7 +20,7 @@ export const gcSound = ({ snapshots }: Pick<Placement, 'snapshots'>, changes?: C
   recalls: ['learner'],
   watch: (report) => {
     if (changes === undefined) return new GCSound(() => [snapshots], report);
-    const members = new MembersInLog(changes);
+    const members = new MembershipTracker(changes);
     return following(members, new GCSound(() => snapshotsIn(members), report));
   },
 });
@@ -29,7 +29,7 @@ export const gcSound = ({ snapshots }: Pick<Placement, 'snapshots'>, changes?: C
  * Returns how many learners must hold a snapshot before the log is truncated, as one rule for the newest membership and one for the
  * previous. Both apply, because a leader uses the rule of its own membership, and a previous member may still lead.
  */
-const snapshotsIn = (members: MembersInLog): readonly Placement['snapshots'][] =>
+const snapshotsIn = (members: MembershipTracker): readonly Placement['snapshots'][] =>
   [members.newest, members.newest - 1].flatMap((era) => {
     const configuration = members.configuration(era);
     if (configuration === undefined) return [];

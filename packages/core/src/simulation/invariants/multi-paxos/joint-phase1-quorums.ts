@@ -4,7 +4,7 @@ import type { ConsensusEvent } from '../../../consensus/trace-events.js';
 import { EntryType } from '../../../replication/log/entry.js';
 import { settledIn } from '../../../replication/log/member-entries.js';
 import type { AcceptorEvidence } from '../ballots/acceptor-evidence.js';
-import { type ChangingMembers, following, MembersInLog } from '../ballots/membership-tracker.js';
+import { type ChangingMembers, following, MembershipTracker } from '../ballots/membership-tracker.js';
 
 /**
  * ErasCovered (`RULES.md` §4.5): a leader's ballot was promised by a phase-1 quorum of its era (membership configuration) and, until the
@@ -16,7 +16,7 @@ export const erasCovered = (changes: ChangingMembers, evidence: AcceptorEvidence
   overhears: evidence.hearers,
   recalls: [evidence.acceptor],
   watch: (report) => {
-    const members = new MembersInLog(changes);
+    const members = new MembershipTracker(changes);
     /** By ballot, the acceptors that promised it, each as its node name and the ID of its data directory. */
     const promised = new Map<string, Set<string>>();
     let settled = 0;

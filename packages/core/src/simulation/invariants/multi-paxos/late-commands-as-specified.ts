@@ -34,7 +34,7 @@ import { TraceValidator } from '../../../specification/trace-validator.js';
 export const lateCommandsAsSpecified = ({ clockDrift }: Pick<MultiPaxosOptions, 'clockDrift'>): Invariant => ({
   name: 'LateCommandsAsSpecified',
   overhears: [PROPOSER],
-  watch: (report, clocksOf) => (clocksOf === undefined ? {} : new LateCommands(Math.min(clockDrift, 0.5), clocksOf, report)),
+  watch: (report, clocksOf) => (clocksOf === undefined ? {} : new LateCommandsAsSpecified(Math.min(clockDrift, 0.5), clocksOf, report)),
 });
 
 const specification = lateCommandsSpecification({ deadline: 0, election: 0 });
@@ -55,7 +55,7 @@ interface LeaderTenure {
   next: number;
 }
 
-class LateCommands implements Observer {
+class LateCommandsAsSpecified implements Observer {
   readonly traces = ['lead', 'send batch', 'ask outcome', 'propose', 'choose', 'never happened'];
   readonly hears = ['reignIs', 'lateAt'];
   readonly #ballots = new BallotNumbers();

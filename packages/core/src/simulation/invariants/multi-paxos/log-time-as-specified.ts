@@ -30,7 +30,7 @@ export const logTimeAsSpecified = (evidence: AcceptorEvidence): Invariant => ({
   name: 'LogTimeAsSpecified',
   overhears: ['leader'],
   recalls: [evidence.acceptor],
-  watch: (report, clocksOf) => (clocksOf === undefined ? {} : new LogTimes(evidence, clocksOf, report)),
+  watch: (report, clocksOf) => (clocksOf === undefined ? {} : new LogTimeAsSpecified(evidence, clocksOf, report)),
 });
 
 /**
@@ -124,7 +124,7 @@ interface LeaderTenure {
   base: LogTimeSample | undefined;
 }
 
-class LogTimes implements Observer {
+class LogTimeAsSpecified implements Observer {
   readonly traces = ['promise', 'lead', 'propose', 'vote', 'choose'];
   readonly hears = ['believeClocks'];
   readonly #acceptors = new Map<string, ObservedAcceptor>();

@@ -4,7 +4,7 @@ import type { ConsensusEvent } from '../../../consensus/trace-events.js';
 import { EntryType } from '../../../replication/log/entry.js';
 import { membershipAfter } from '../../../replication/log/member-entries.js';
 import { FOUNDER_GENERATION } from '../../../replication/log/membership-types-and-codecs.js';
-import { type ChangingMembers, following, MembersInLog } from '../ballots/membership-tracker.js';
+import { type ChangingMembers, following, MembershipTracker } from '../ballots/membership-tracker.js';
 
 /**
  * NewcomersReady (`RULES.md` §4.5): a machine is proposed as a member only after it has caught up to within `tail` slots of the log's end.
@@ -14,7 +14,7 @@ export const newcomersReady = (tail: number, changes: ChangingMembers): Invarian
   name: 'NewcomersReady',
   recalls: ['acceptor', 'learner'],
   watch: (report) => {
-    const members = new MembersInLog(changes);
+    const members = new MembershipTracker(changes);
     /** All slots below this one are chosen. */
     let chosen = 0;
     /** The data directory IDs of all nodes that have ever been at most `tail` slots behind, and so may become members. */

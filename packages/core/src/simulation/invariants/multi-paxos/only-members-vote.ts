@@ -1,7 +1,7 @@
 import { eraOf, formatBallot } from '../../../consensus/ballot.js';
 import type { Invariant } from '../../../consensus/simulation-observer-types.js';
 import type { PromiseEvent, VoteEvent } from '../../../consensus/trace-events.js';
-import { type ChangingMembers, following, MembersInLog } from '../ballots/membership-tracker.js';
+import { type ChangingMembers, following, MembershipTracker } from '../ballots/membership-tracker.js';
 
 /**
  * VoteListed (`RULES.md` §4.5): an acceptor votes only at ballots whose membership configuration lists it with its current generation (data
@@ -11,7 +11,7 @@ export const voteListed = (changes: ChangingMembers): Invariant => ({
   name: 'VoteListed',
   recalls: ['acceptor'],
   watch: (report) => {
-    const members = new MembersInLog(changes);
+    const members = new MembershipTracker(changes);
     return following(members, {
       traces: ['promise', 'vote'],
       traced: (node, traced) => {

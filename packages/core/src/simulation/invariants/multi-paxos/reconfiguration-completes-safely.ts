@@ -5,10 +5,10 @@ import type { Invariant, Observer, Report } from '../../../consensus/simulation-
 import type { ConsensusEvent, ProposeEvent } from '../../../consensus/trace-events.js';
 import { EntryType } from '../../../replication/log/entry.js';
 import { settledIn } from '../../../replication/log/member-entries.js';
-import { type ChangingMembers, following, MembersInLog } from '../ballots/membership-tracker.js';
+import { type ChangingMembers, following, MembershipTracker } from '../ballots/membership-tracker.js';
 
 /**
- * SettledTrue (`RULES.md` §4.5, E1): a leader proposes to complete a membership change only when the previous members are no longer needed.
+ * ReconfigurationCompletesSafely (`RULES.md` §4.5, E1): a leader proposes to complete a membership change only when the previous members are no longer needed.
  * The slot that it names (the floor) holds its own first entry (its barrier), which is chosen, and the required number of the new members
  * hold everything below it in durable snapshots.
  */
@@ -16,12 +16,12 @@ export const settledTrue = (changes: ChangingMembers): Invariant => ({
   name: 'SettledTrue',
   recalls: ['acceptor', 'learner'],
   watch: (report) => {
-    const members = new MembersInLog(changes);
-    return following(members, new SettledTrue(members, report));
+    const members = new MembershipTracker(changes);
+    return following(members, new ReconfigurationCompletesSafely(members, report));
   },
 });
 
-class SettledTrue implements Observer {
+class ReconfigurationCompletesSafely implements Observer {
   readonly traces = ['propose', 'vote', 'snapshotted'];
   /**
    * By data directory ID, the highest slot that a durable snapshot there has ever reached. It never decreases, because a leader may rely on
@@ -37,7 +37,7 @@ class SettledTrue implements Observer {
   readonly #proposed = new Set<string>();
 
   constructor(
-    private readonly members: MembersInLog,
+    private readonly members: MembershipTracker,
     private readonly report: Report,
   ) {}
 

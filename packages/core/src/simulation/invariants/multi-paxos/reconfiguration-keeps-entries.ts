@@ -6,10 +6,10 @@ import type { Invariant, Observer, Report } from '../../../consensus/simulation-
 import type { ChooseEvent, ConsensusEvent } from '../../../consensus/trace-events.js';
 import { EntryType } from '../../../replication/log/entry.js';
 import { settledIn } from '../../../replication/log/member-entries.js';
-import { type ChangingMembers, following, MembersInLog } from '../ballots/membership-tracker.js';
+import { type ChangingMembers, following, MembershipTracker } from '../ballots/membership-tracker.js';
 
 /**
- * NothingLost (`RULES.md` §4.5, E2 and E3): once a membership change is complete, every phase-1 quorum of the new acceptors finds every
+ * ReconfigurationKeepsEntries (`RULES.md` §4.5, E2 and E3): once a membership change is complete, every phase-1 quorum of the new acceptors finds every
  * chosen entry, except entries that the required number of the new members hold in durable snapshots. The previous members may be gone by
  * then, with all their data. Each quorum finds the entries chosen under the new membership itself, from the highest truncation point of its
  * acceptors on.
@@ -18,12 +18,12 @@ export const nothingLost = (changes: ChangingMembers): Invariant => ({
   name: 'NothingLost',
   recalls: ['acceptor', 'learner'],
   watch: (report) => {
-    const members = new MembersInLog(changes);
-    return following(members, new NothingLost(members, report));
+    const members = new MembershipTracker(changes);
+    return following(members, new ReconfigurationKeepsEntries(members, report));
   },
 });
 
-class NothingLost implements Observer {
+class ReconfigurationKeepsEntries implements Observer {
   readonly traces = ['choose', 'truncate', 'snapshotted'];
   /** For each node's data directory, by ID, the slot below which everything has been in a durable snapshot. */
   readonly #snapshotEnds = new Map<string, number>();
@@ -37,7 +37,7 @@ class NothingLost implements Observer {
   #settled = { era: 0, floor: 0 };
 
   constructor(
-    private readonly members: MembersInLog,
+    private readonly members: MembershipTracker,
     private readonly report: Report,
   ) {}
 

@@ -67,7 +67,7 @@ export class Budget {
   }
 
   /** Deducts the cost of copying `values` from the script's budget, and returns them. */
-  copied<T extends readonly unknown[]>(values: T): T {
+  chargeCopy<T extends readonly unknown[]>(values: T): T {
     if (values.length >= 8) this.spend(hasLegacyRules() ? values.length >> 3 : values.length);
     return values;
   }

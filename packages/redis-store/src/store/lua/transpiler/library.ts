@@ -2,7 +2,7 @@ import { SHA1_STEPS, sha1 } from '../../script-cache.js';
 import { bailOut, bailOutIf } from './bailout.js';
 import type { Budget } from './budget.js';
 import { decodeJson, encodeJson } from './json.js';
-import { Unpacker } from './msgpack-decoder.js';
+import { MsgpackDecoder } from './msgpack-decoder.js';
 import { type CallResult, formatNumber, NOTHING, numberOf, textWith } from './operations.js';
 import { stringLibrary } from './string-library.js';
 import { type Callable, NULL, Table, type Value } from './table.js';
@@ -143,7 +143,7 @@ export const libraryWith = (budget: Budget, call: Callable, pcall: Callable): Li
     },
     cmsgpack: {
       unpack: (packed) => {
-        const unpacker = new Unpacker(typeof packed === 'string' ? packed : bailOut(), bailOut, () => budget.charge(2));
+        const unpacker = new MsgpackDecoder(typeof packed === 'string' ? packed : bailOut(), bailOut, () => budget.charge(2));
         budget.spend((packed as string).length >> 2);
         budget.allocate(8 * (packed as string).length);
         const values: Value[] = [];

@@ -4,7 +4,7 @@ import { Table, type Value } from './table.js';
 const MAX_DEPTH = 1_000;
 
 /** Decodes MessagePack from a latin1 string. On malformed input it calls `fail`, which must throw. */
-export class Unpacker {
+export class MsgpackDecoder {
   at = 0;
   #depth = 0;
 

@@ -89,8 +89,8 @@ export const operationsWith = (budget: Budget, methods: Readonly<Record<string, 
     Table,
     NOTHING,
     one: (callResult: CallResult): Value => (Array.isArray(callResult) ? callResult[0] : (callResult as Value)),
-    many: (callResult: CallResult): readonly Value[] => (Array.isArray(callResult) ? budget.copied(callResult) : [callResult as Value]),
-    copied: (values: readonly Value[]): readonly Value[] => budget.copied(values),
+    many: (callResult: CallResult): readonly Value[] => (Array.isArray(callResult) ? budget.chargeCopy(callResult) : [callResult as Value]),
+    copied: (values: readonly Value[]): readonly Value[] => budget.chargeCopy(values),
     add: (one: Value, other: Value): number =>
       typeof one === 'number' && typeof other === 'number' ? one + other : number(one) + number(other),
     subtract: (one: Value, other: Value): number =>

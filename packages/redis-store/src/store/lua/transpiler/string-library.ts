@@ -1,4 +1,4 @@
-import { findPlain, Matcher, PatternError } from '../patterns.js';
+import { findPlain, PatternError, PatternMatcher } from '../pattern-matcher.js';
 import { search } from '../string-functions.js';
 import { bailOut } from './bailout.js';
 import type { Budget } from './budget.js';
@@ -16,9 +16,9 @@ export const stringLibrary = (budget: Budget): Readonly<Record<string, Value>> =
     budget.charge(result.length);
     return result;
   };
-  const withMatcher = <T>(subject: string, pattern: string, work: (matcher: Matcher) => T): T => {
+  const withMatcher = <T>(subject: string, pattern: string, work: (matcher: PatternMatcher) => T): T => {
     try {
-      return work(new Matcher(subject, pattern, (steps) => budget.spend(steps)));
+      return work(new PatternMatcher(subject, pattern, (steps) => budget.spend(steps)));
     } catch (error) {
       // Fall back to the interpreter, which reports the line of the error.
       if (error instanceof PatternError) bailOut();

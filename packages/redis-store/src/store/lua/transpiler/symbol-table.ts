@@ -50,12 +50,12 @@ export class SymbolTable {
     const func = this.#current;
     // The count of locals is approximate when names are redeclared, so `MAX_LOCALS` is below Lua's real limit.
     if (++func.locals > MAX_LOCALS) this.hasTooManyVariables = true;
-    const jsName = this.fresh(name);
+    const jsName = this.uniqueName(name);
     func.blocks.at(-1)!.set(name, jsName);
     return jsName;
   }
 
-  fresh(name: string): string {
+  uniqueName(name: string): string {
     return `${name}$${++this.#nameCount}`;
   }
 

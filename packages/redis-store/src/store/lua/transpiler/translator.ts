@@ -218,7 +218,7 @@ ${used}return (${keys}, ${args}) => {${body}};`;
     const bounds = [this.#expression()];
     while (this.tokenReader.skip(',')) bounds.push(this.#expression());
     if (bounds.length < 2 || bounds.length > 3) fail();
-    const [at, last, step, checked] = ['at', 'last', 'step', 'checked'].map((each) => this.#symbolTable.fresh(each));
+    const [at, last, step, checked] = ['at', 'last', 'step', 'checked'].map((each) => this.#symbolTable.uniqueName(each));
     const [from, to, by = '1'] = bounds.map((each) => `count(${value(each)})`);
     const condition = bounds.length === 2 ? `${at} <= ${last}` : `${step} > 0 ? ${at} <= ${last} : ${last} <= ${at}`;
     this.#symbolTable.open();
@@ -235,9 +235,9 @@ ${used}return (${keys}, ${args}) => {${body}};`;
     const over = value(this.#expression());
     this.tokenReader.expect(')');
     if (names.length > 2) fail();
-    const [table, at] = ['table', 'at'].map((each) => this.#symbolTable.fresh(each));
+    const [table, at] = ['table', 'at'].map((each) => this.#symbolTable.uniqueName(each));
     this.#symbolTable.open();
-    const [key, item = this.#symbolTable.fresh('item')] = names.map((name) => this.#symbolTable.declare(name));
+    const [key, item = this.#symbolTable.uniqueName('item')] = names.map((name) => this.#symbolTable.declare(name));
     const block = this.#loop(() => this.#body('do'));
     this.#symbolTable.close();
     const begin = `const ${table} = tableIn(${over});`;
@@ -249,7 +249,7 @@ ${used}return (${keys}, ${args}) => {${body}};`;
   /** Translates a generic `for` loop, which calls an iterator function. */
   #genericFor(names: readonly string[]): string {
     const by = list(this.#expressions());
-    const [next, state, last, found] = ['next', 'state', 'last', 'found'].map((each) => this.#symbolTable.fresh(each));
+    const [next, state, last, found] = ['next', 'state', 'last', 'found'].map((each) => this.#symbolTable.uniqueName(each));
     this.#symbolTable.open();
     const locals = names.map((name) => this.#symbolTable.declare(name));
     const block = this.#loop(() => this.#body('do'));
@@ -273,7 +273,7 @@ ${used}return (${keys}, ${args}) => {${body}};`;
     const locals = names.map((name) => this.#symbolTable.declare(name));
     if (values.length === 0) return `let ${locals.join(', ')};`;
     if (values.length === locals.length) return `let ${locals.map((local, i) => `${local} = ${value(values[i]!)}`).join(', ')};`;
-    const results = this.#symbolTable.fresh('values');
+    const results = this.#symbolTable.uniqueName('values');
     return `const ${results} = [${list(values)}]; let ${locals.map((local, i) => `${local} = ${results}[${i}]`).join(', ')};`;
   }
 
@@ -315,10 +315,12 @@ ${used}return (${keys}, ${args}) => {${body}};`;
     if (targets.length === 1 && values.length === 1) return this.#assign(target!, value(values[0]!));
     // In a multiple assignment, all tables and keys are evaluated before anything is assigned.
     const resolved = targets.map((each) =>
-      'local' in each ? each : { of: this.#symbolTable.fresh('of'), key: this.#symbolTable.fresh('key'), from: `${each.of}, ${each.key}` },
+      'local' in each
+        ? each
+        : { of: this.#symbolTable.uniqueName('of'), key: this.#symbolTable.uniqueName('key'), from: `${each.of}, ${each.key}` },
     );
     const lookups = resolved.map((each) => ('from' in each ? `const [${each.of}, ${each.key}] = [${each.from}]; ` : '')).join('');
-    const results = this.#symbolTable.fresh('values');
+    const results = this.#symbolTable.uniqueName('values');
     const changes = resolved.map((each, i) => this.#assign(each, `${results}[${i}]`)).toReversed();
     return `{${lookups}const ${results} = [${list(values)}]; ${changes.join(' ')}}`;
   }

@@ -1,16 +1,16 @@
 import { type ActorContext, type Effect, Effects } from '@synod/core/consensus';
 import { describe, expect, test } from 'vitest';
 import { ChangeFeedServer } from '../../../../../../packages/core/src/consensus/multi-paxos/features/change-feed/change-feed-server.js';
-import type { Executed } from '../../../../../../packages/core/src/consensus/multi-paxos/messages.js';
+import type { ChangePageChunk } from '../../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { ReplicaHealth } from '../../../../../../packages/core/src/replication/health/replica-health.js';
 import { ChangeLog } from '../../../../../../packages/core/src/replication/log/change-feed-buffer.js';
 import { addressOf } from '../../../fixtures.js';
 
 describe('a client that follows the change feed', () => {
   const following = () => {
-    const sent: Executed[] = [];
+    const sent: ChangePageChunk[] = [];
     const effects = new Effects((effect: Effect) => {
-      if (effect.effect === 'send' && effect.message.kind === 'executed') sent.push(effect.message as Executed);
+      if (effect.effect === 'send' && effect.message.kind === 'executed') sent.push(effect.message as ChangePageChunk);
     });
     const node = { now: 0, next: 0, changes: new ChangeLog(), health: new ReplicaHealth({ next: 0, repair: undefined }) };
     const context = { now: () => node.now } as unknown as ActorContext;
@@ -23,7 +23,7 @@ describe('a client that follows the change feed', () => {
     const ask = (slot: number): void => {
       server.executedRequest({ kind: 'executedRequest', reader: slot, slot, at: 0 }, addressOf('client', 'proposer'));
     };
-    const replies = (): readonly Executed[] => sent.splice(0);
+    const replies = (): readonly ChangePageChunk[] => sent.splice(0);
     return { node, server, execute, ask, replies };
   };
 

@@ -9,8 +9,8 @@ import {
 } from '../../../../../../packages/core/src/consensus/multi-paxos/features/change-feed/cursor-types.js';
 import { StateStreamFetcher } from '../../../../../../packages/core/src/consensus/multi-paxos/features/change-feed/state-stream-fetcher.js';
 import type {
-  Executed,
-  ExecutedRequest,
+  ChangePageChunk,
+  ChangePageRequest,
   StateRefused,
   StateRequest,
 } from '../../../../../../packages/core/src/consensus/multi-paxos/messages.js';
@@ -126,8 +126,8 @@ describe('a proposer that reads from learners in chunks', () => {
       const reading = new ChangeFeedCursor();
       const ask = (slot: number | undefined): void => reader.readChanges({ kind: 'readChanges', reading, slot });
       ask(3);
-      const [{ reader: id }] = sent as unknown as [ExecutedRequest];
-      const comes = (node: string, at: number, bytes: readonly number[], page: Partial<Executed> = {}): void => {
+      const [{ reader: id }] = sent as unknown as [ChangePageRequest];
+      const comes = (node: string, at: number, bytes: readonly number[], page: Partial<ChangePageChunk> = {}): void => {
         const whole = { slot: 3, size: 4, first: 0, next: 5, end: 5, ...page };
         reader.executed({ kind: 'executed', reader: id, at, bytes: Uint8Array.from(bytes), ...whole }, addressOf(node, 'learner'));
       };

@@ -2,7 +2,7 @@ import { silentLogger } from '@synod/core';
 import { type ActorContext, Effects } from '@synod/core/consensus';
 import { expect, test } from 'vitest';
 import { DivergenceDetector } from '../../../../../../packages/core/src/consensus/multi-paxos/features/divergence/divergence-detector.js';
-import type { Contradicted } from '../../../../../../packages/core/src/consensus/multi-paxos/messages.js';
+import type { DigestMismatch } from '../../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { addressOf } from '../../../fixtures.js';
 
 /** Returns the shortest time that 100 reports take after this many slots, in ms. */
@@ -26,7 +26,7 @@ test('the cost of a report does not grow with the number of earlier reports', ()
 
 /** Returns a detector on node `self` that receives the digests of a, b and c, and records the messages to its learner. */
 const comparing = (self: string) => {
-  const notified: Contradicted[] = [];
+  const notified: DigestMismatch[] = [];
   const clock = { now: 0 };
   const context = {
     self: addressOf(self, 'leader'),
@@ -35,7 +35,7 @@ const comparing = (self: string) => {
     logger: silentLogger,
     address: (role: string) => addressOf(self, role),
   };
-  const effects = new Effects((effect) => void (effect.effect === 'send' && notified.push(effect.message as Contradicted)));
+  const effects = new Effects((effect) => void (effect.effect === 'send' && notified.push(effect.message as DigestMismatch)));
   const answers = new DivergenceDetector(context as unknown as ActorContext, effects, { learners: ['a', 'b', 'c'] });
   /** Reports a result digest and a state digest for one slot from each of a, b and c. */
   const report = (slot: number, ...done: readonly (readonly [answer: number, state: string])[]): void => {

@@ -5,7 +5,7 @@ import { placementOf } from '../../../../../../packages/core/src/consensus/multi
 
 test('a quorum must have replied within the timeout, and the local acceptor within four timeouts', () => {
   const check = new CheckQuorum('a', placementOf(colocated(['a', 'b', 'c'])), 0);
-  expect([check.unresponsive(100, 100), check.unresponsive(101, 100)]).toEqual([undefined, 'quorum']);
+  expect([check.stepDownReason(100, 100), check.stepDownReason(101, 100)]).toEqual([undefined, 'quorum']);
   for (const node of 'bc') check.markSeen(node, 400);
-  expect([check.unresponsive(400, 100), check.unresponsive(401, 100)]).toEqual([undefined, 'disk']);
+  expect([check.stepDownReason(400, 100), check.stepDownReason(401, 100)]).toEqual([undefined, 'disk']);
 });

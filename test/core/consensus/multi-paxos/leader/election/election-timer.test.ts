@@ -26,7 +26,7 @@ test('a restart subtracts the silence so far, and the last leader does not count
     return t.timers.election;
   };
   expect([delayAfter(150), delayAfter(900)]).toEqual([350, 100]);
-  timer.follows('b');
+  timer.onLeaderKnown('b');
   expect(delayAfter(150)).toBe(250);
 });
 
@@ -34,7 +34,7 @@ test('the timeout shrinks only for intervals in which the commit index rose', ()
   const { timer } = timerOf();
   timer.increaseTimeout();
   const timeouts = [0, 5, 5, 6].map((commit) => {
-    timer.ended(commit);
+    timer.onExpired(commit);
     return timer.timeoutMs;
   });
   expect(timeouts).toEqual([600, 580, 580, 560]);
@@ -67,7 +67,7 @@ describe('the first campaign is postponed', () => {
 
   test('never without preferred leaders, or once a leader is known', () => {
     const [plain, followed] = [timerOf(), timerOf('b', 'a')];
-    followed.timer.follows('b');
+    followed.timer.onLeaderKnown('b');
     for (const { t, timer } of [plain, followed])
       expect(Object.assign(t, { lagMs: 100, alive: ['b'] }) && timer.shouldPostpone()).toBe(false);
   });

@@ -26,14 +26,14 @@ test('a leader counts as fresh until it has missed four heartbeats', () => {
 test('the election timer is extended until the leader has been silent for the timeout, plus the local lag', () => {
   const { t, at } = following();
   t.lagMs = 20;
-  expect([at(419).expired(), t.timers.election]).toEqual([false, 1]);
-  expect([at(420).expired(), at(420).leader, t.timers.election]).toEqual([true, undefined, 140]);
+  expect([at(419).onElectionTimeout(), t.timers.election]).toEqual([false, 1]);
+  expect([at(420).onElectionTimeout(), at(420).leader, t.timers.election]).toEqual([true, undefined, 140]);
 });
 
 test('a preempting ballot names no leader, but delays the next campaign', () => {
   const { at } = following();
   at(1000).yieldTo(ballotOf('2.c'));
-  expect([at(1000).leader, at(1000).ballot, at(1399).expired()]).toEqual([undefined, ballotOf('2.c'), false]);
+  expect([at(1000).leader, at(1000).ballot, at(1399).onElectionTimeout()]).toEqual([undefined, ballotOf('2.c'), false]);
   expect(at(1399).onLeaderHeartbeat(ballotOf('2.c'))).toBe(true);
 });
 
@@ -43,7 +43,7 @@ describe('a lost connection', () => {
     follower.nodeLost('c');
     expect([follower.freshLeader, t.timers]).toEqual(['b', {}]);
     follower.nodeLost('b');
-    expect([follower.freshLeader, t.timers.election, follower.expired()]).toEqual([undefined, 50, true]);
+    expect([follower.freshLeader, t.timers.election, follower.onElectionTimeout()]).toEqual([undefined, 50, true]);
   });
 
   test('is forgotten at the next heartbeat or preemption', () => {
@@ -51,7 +51,7 @@ describe('a lost connection', () => {
       const { follower } = following();
       follower.nodeLost('b');
       follower[recover](ballotOf('1.b'));
-      expect(follower.expired()).toBe(false);
+      expect(follower.onElectionTimeout()).toBe(false);
     }
   });
 });
@@ -59,7 +59,7 @@ describe('a lost connection', () => {
 describe('a quiescent leader', () => {
   const quiescent = () => {
     const bench = following();
-    bench.follower.rest();
+    bench.follower.onLeaderQuiesced();
     return bench;
   };
 
@@ -67,7 +67,7 @@ describe('a quiescent leader', () => {
     expect(quiescent().at(10_000).freshLeader).toBe('b');
     const { t, follower, at } = following();
     t.alive = [];
-    follower.rest();
+    follower.onLeaderQuiesced();
     expect([at(10_000).freshLeader, t.timers]).toEqual([undefined, {}]);
   });
 
@@ -78,7 +78,7 @@ describe('a quiescent leader', () => {
   ])('gets a full timeout from %s on', (_, wake) => {
     const { t, at } = quiescent();
     wake(at(10_000));
-    expect([t.timers.election, at(10_200).freshLeader, at(10_399).expired()]).toEqual([400, undefined, false]);
+    expect([t.timers.election, at(10_200).freshLeader, at(10_399).onElectionTimeout()]).toEqual([400, undefined, false]);
   });
 
   test('times out from its last node heartbeat once its node is silent', () => {
@@ -88,20 +88,25 @@ describe('a quiescent leader', () => {
       true,
       false,
     ]);
-    expect([t.timers.election, at(10_000).freshLeader, at(10_099).expired(), at(10_100).expired()]).toEqual([100, undefined, false, true]);
+    expect([t.timers.election, at(10_000).freshLeader, at(10_099).onElectionTimeout(), at(10_100).onElectionTimeout()]).toEqual([
+      100,
+      undefined,
+      false,
+      true,
+    ]);
   });
 
   test('is the only kind whose timeout a wake-up restarts', () => {
     const { at } = following();
     at(300).wake();
-    expect(at(400).expired()).toBe(true);
+    expect(at(400).onElectionTimeout()).toBe(true);
   });
 });
 
 test('a follower whose timer has expired treats the next leader as connected and not quiescent', () => {
   const { t, follower, at } = following();
-  follower.rest();
-  expect(at(1000).expired()).toBe(true);
+  follower.onLeaderQuiesced();
+  expect(at(1000).onElectionTimeout()).toBe(true);
   expect(follower.nodeSilent('b', 0)).toBe(false);
   follower.wake();
   expect(t.timers.election).toBe(100);

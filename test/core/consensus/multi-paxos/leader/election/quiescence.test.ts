@@ -22,15 +22,15 @@ const quiescenceOf = (placed = colocated(['a', 'b', 'c'])) => {
 
 test('invitations start after eight heartbeat intervals without work or new slots', () => {
   const { idleAt } = quiescenceOf();
-  expect([idleAt(1399).invites('b'), idleAt(1400).invites('b')]).toEqual([undefined, true]);
-  expect([1450, 1849, 1850].map((now) => idleAt(now, 'abc', 1).invites('b'))).toEqual([undefined, undefined, true]);
+  expect([idleAt(1399).announcesIdleTo('b'), idleAt(1400).announcesIdleTo('b')]).toEqual([undefined, true]);
+  expect([1450, 1849, 1850].map((now) => idleAt(now, 'abc', 1).announcesIdleTo('b'))).toEqual([undefined, undefined, true]);
 });
 
 test('quiescence needs every responsive acceptor to acknowledge a heartbeat with an invitation', () => {
   const { idleAt, acknowledge } = quiescenceOf();
   acknowledge('abc', 9);
-  idleAt(1400).invites('b', 10);
-  idleAt(1450).invites('b', 11);
+  idleAt(1400).announcesIdleTo('b', 10);
+  idleAt(1450).announcesIdleTo('b', 11);
   acknowledge('ab', 10);
   acknowledge('c', 9);
   expect([idleAt(1500).isQuiesced, idleAt(1500, 'ab').isQuiesced]).toEqual([false, true]);
@@ -38,11 +38,11 @@ test('quiescence needs every responsive acceptor to acknowledge a heartbeat with
 
 test('work ends quiescence and its invitations, and discards the acknowledgments', () => {
   const { quiescence, idleAt, acknowledge } = quiescenceOf();
-  idleAt(1400).invites('b', 10);
+  idleAt(1400).announcesIdleTo('b', 10);
   acknowledge('abc', 10);
-  idleAt(1450).busy();
-  expect([quiescence.isQuiesced, quiescence.invites('b')]).toEqual([false, undefined]);
-  idleAt(1850).invites('b', 20);
+  idleAt(1450).recordActivity();
+  expect([quiescence.isQuiesced, quiescence.announcesIdleTo('b')]).toEqual([false, undefined]);
+  idleAt(1850).announcesIdleTo('b', 20);
   expect(idleAt(1900).isQuiesced).toBe(false);
   acknowledge('abc', 19);
   expect(idleAt(1950).isQuiesced).toBe(false);
@@ -51,7 +51,7 @@ test('work ends quiescence and its invitations, and discards the acknowledgments
 test('a responsive node without node heartbeats prevents quiescence, and a dead node is only not invited', () => {
   const { t, idleAt } = quiescenceOf();
   t.alive = ['b'];
-  expect([idleAt(1400).invites('b'), idleAt(1400, 'ab').invites('b'), idleAt(1400, 'ab').invites('c')]).toEqual([
+  expect([idleAt(1400).announcesIdleTo('b'), idleAt(1400, 'ab').announcesIdleTo('b'), idleAt(1400, 'ab').announcesIdleTo('c')]).toEqual([
     undefined,
     true,
     undefined,
@@ -60,5 +60,5 @@ test('a responsive node without node heartbeats prevents quiescence, and a dead 
 
 test('a leader without a learner never invites', () => {
   const { idleAt } = quiescenceOf(topology({ a: ['leader', 'acceptor'], b: ['*'], c: ['*'] }));
-  expect(idleAt(9000).invites('b')).toBeUndefined();
+  expect(idleAt(9000).announcesIdleTo('b')).toBeUndefined();
 });

@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
 import { beginOf } from '../../../../../../packages/core/src/consensus/ballot.js';
+import { HighestVotes } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/phase-1/highest-votes.js';
 import {
   entriesToRepropose,
   Phase1,
   type Phase1Result,
   Scout,
 } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/phase-1/phase-1.js';
-import { HighestVotes } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/phase-1/value-selection.js';
-import { Roster } from '../../../../../../packages/core/src/consensus/multi-paxos/members/membership-view.js';
+import { MembershipView } from '../../../../../../packages/core/src/consensus/multi-paxos/members/membership-view.js';
 import type { Promise1b, Vote } from '../../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { DEFAULTS } from '../../../../../../packages/core/src/consensus/multi-paxos/options.js';
 import { majority } from '../../../../../../packages/core/src/consensus/quorums/majority.js';
@@ -62,7 +62,7 @@ describe('a scout', () => {
     // Slots 2 and 3 are in neither chunk.
     expect(phase1.promise('b', promise({ life: 1, truncated: 2, chunk: 1, chunks: 2, votes: [vote(4, '1.a', 'v')] }))).toBeUndefined();
     expect(phase1.promise('b', promise({ life: 2, truncated: 0, chunk: 0, chunks: 2, votes: [vote(1, '1.a', 'w')] }))).toBeUndefined();
-    expect(phase1.answered.has('b')).toBe(false);
+    expect(phase1.promisers.has('b')).toBe(false);
   });
 
   test('starts at the highest truncation point, and never below the locally executed slots', () => {
@@ -112,7 +112,7 @@ test('phase 1 resends Prepare to the acceptors that have not promised, with a bo
   const phase1 = new Phase1(
     context,
     leader.effects,
-    Roster.of(ABC_PLACEMENT),
+    MembershipView.of(ABC_PLACEMENT),
     { retry: 200 },
     ballotOf('5.a'),
     0,

@@ -47,7 +47,7 @@ describe('the backlog of a leader', () => {
     backlog.request(batchRequest(1));
     backlog.read(localRead(1));
     expect(leader.sent).toEqual(['flush → a']);
-    backlog.flushed();
+    backlog.onFlushStarted();
     backlog.resume();
     expect(leader.sent).toEqual(['flush → a']);
   });

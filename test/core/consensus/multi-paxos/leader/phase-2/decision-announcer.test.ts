@@ -3,9 +3,9 @@ import { AddressBook, type Effect, Effects } from '@synod/core/consensus';
 import { describe, expect, test } from 'vitest';
 import { SlowHandlers } from '../../../../../../packages/core/src/actor/slow-handlers.js';
 import type { Backlog } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/backlog.js';
-import { Decisions } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/decision-announcer.js';
-import type { Phase2 } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/phase-2.js';
+import { DecisionAnnouncer } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/decision-announcer.js';
 import type { Phase2Context } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/phase-2-context.js';
+import type { Phase2 } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/proposals.js';
 import { placementOf } from '../../../../../../packages/core/src/consensus/multi-paxos/role-placement.js';
 import { entryOf } from '../../../fixtures.js';
 import { ABC_PLACEMENT, Phase2Bench } from '../phase-2-bench.js';
@@ -14,7 +14,7 @@ describe('a leader announces chosen entries', () => {
   const decisionsOf = (node: string, placement = ABC_PLACEMENT) => {
     const leader = new Phase2Bench(node, placement);
     const phase2 = { commit: 5, carried: 0, proposedAt: Number.NEGATIVE_INFINITY };
-    return { leader, phase2, decisions: new Decisions(leader.context, phase2 as Phase2, { resume: () => {} } as Backlog) };
+    return { leader, phase2, decisions: new DecisionAnnouncer(leader.context, phase2 as Phase2, { resume: () => {} } as Backlog) };
   };
 
   test('once to each learner without a local acceptor, and to its own learner', () => {
@@ -72,7 +72,7 @@ const effectsAfter = (kind: string, ms: number): readonly string[] => {
     truncation: { below: 0 },
     first: 0,
   } as unknown as Phase2Context;
-  new Decisions(leader, { commit: 1, carried: 0 } as Phase2, { resume: () => {} } as Backlog).chosen(0, []);
+  new DecisionAnnouncer(leader, { commit: 1, carried: 0 } as Phase2, { resume: () => {} } as Backlog).chosen(0, []);
   return effects.map((effect) => (effect.effect === 'send' ? `${effect.message.kind} to ${effect.to.node}` : effect.effect));
 };
 

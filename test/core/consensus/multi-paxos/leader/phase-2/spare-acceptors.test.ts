@@ -96,8 +96,8 @@ describe('a spare acceptor, which no quorum needs,', () => {
     const sent: Sent[] = [];
     const spare = spareOf('A', sent);
     spare.reselectIfDue(0, new Set(['A', 'B']));
-    expect(spare.hold(7, [entryOf('x')], 0, false)).toEqual(['A', 'B', 'C']);
-    expect(spare.hold(8, [entryOf('y')], 1, false)).toEqual(['A', 'B']);
+    expect(spare.selectRecipients(7, [entryOf('x')], 0, false)).toEqual(['A', 'B', 'C']);
+    expect(spare.selectRecipients(8, [entryOf('y')], 1, false)).toEqual(['A', 'B']);
     spare.reselectIfDue(2000, new Set(['A', 'C']));
     expect(sent).toEqual([[['C'], 8, 1]]);
   });
@@ -106,13 +106,13 @@ describe('a spare acceptor, which no quorum needs,', () => {
     const sent: Sent[] = [];
     const spare = spareOf('A', sent);
     spare.reselectIfDue(0, new Set(['A', 'B']));
-    spare.hold(0, [entryOf('x')], 0, false);
+    spare.selectRecipients(0, [entryOf('x')], 0, false);
     const large = { ...entryOf('x'), payload: new Uint8Array(MESSAGE_CHUNK_BYTES / 2) };
-    spare.hold(1, [large], 0, false);
+    spare.selectRecipients(1, [large], 0, false);
     expect(sent).toEqual([]);
-    spare.hold(2, [large], 0, false);
+    spare.selectRecipients(2, [large], 0, false);
     expect(sent).toEqual([[['C'], 1, 2]]);
-    spare.timer();
+    spare.onTimer();
     spare.flush();
     expect(sent).toHaveLength(1);
   });
@@ -125,20 +125,20 @@ describe('a spare acceptor, which no quorum needs,', () => {
   ])('is another one for a leader on %s, so that leaders share the load', (node, asked) => {
     const spare = spareOf(node);
     spare.reselectIfDue(0, new Set(['A', 'B', 'C']));
-    spare.hold(0, [entryOf('x')], 0, false);
-    expect(spare.hold(1, [entryOf('y')], 1, false)).toEqual(asked);
+    spare.selectRecipients(0, [entryOf('x')], 0, false);
+    expect(spare.selectRecipients(1, [entryOf('y')], 1, false)).toEqual(asked);
   });
 
   /** `first` names the acceptors that receive proposals first. */
   const sparing = (sent: Sent[] = [], votes?: string, first = 'AB'): SpareAcceptors => {
     const spare = spareOf('A', sent, votes);
     spare.reselectIfDue(0, new Set(first));
-    spare.hold(0, [entryOf('x')], 0, false);
+    spare.selectRecipients(0, [entryOf('x')], 0, false);
     return spare;
   };
 
   test('receives a group of proposals later, even if no other proposal is in flight', () => {
-    expect(sparing().hold(1, [entryOf('x'), entryOf('y')], 1, true)).toEqual(['A', 'B']);
+    expect(sparing().selectRecipients(1, [entryOf('x'), entryOf('y')], 1, true)).toEqual(['A', 'B']);
   });
 
   test('receives delayed proposals in slot order', () => {
@@ -148,7 +148,7 @@ describe('a spare acceptor, which no quorum needs,', () => {
       [1, 1],
       [2, 10],
     ] as const)
-      expect(spare.hold(slot, [entryOf('x')], now, false)).toEqual(['A', 'B']);
+      expect(spare.selectRecipients(slot, [entryOf('x')], now, false)).toEqual(['A', 'B']);
     spare.flush();
     expect(sent).toEqual([[['C'], 1, 2]]);
   });
@@ -159,18 +159,18 @@ describe('a spare acceptor, which no quorum needs,', () => {
     ['is not promoted if the preferred acceptors have voted too', 'ABC', 'AC', ['A', 'C']],
   ])('%s', (_, votes, first, asked) => {
     const spare = sparing([], votes, first);
-    spare.hold(1, [entryOf('y')], 1, false);
-    spare.timer();
-    spare.voted();
+    spare.selectRecipients(1, [entryOf('y')], 1, false);
+    spare.onTimer();
+    spare.onVotes();
     spare.reselectIfDue(100, new Set('ABC'));
-    expect(spare.hold(2, [entryOf('z')], 1, false)).toEqual(asked);
+    expect(spare.selectRecipients(2, [entryOf('z')], 1, false)).toEqual(asked);
   });
 
   test('is not promoted for voting on a proposal that it received without delay', () => {
     const spare = sparing([], 'AC');
-    spare.timer();
-    spare.voted();
-    expect(spare.hold(1, [entryOf('y')], 1, false)).toEqual(['A', 'B']);
+    spare.onTimer();
+    spare.onVotes();
+    expect(spare.selectRecipients(1, [entryOf('y')], 1, false)).toEqual(['A', 'B']);
   });
 });
 

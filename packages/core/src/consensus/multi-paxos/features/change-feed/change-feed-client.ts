@@ -21,11 +21,11 @@ import type { StateMachineCodecs } from '../../../../replication/state-machine.j
 import { hasResult, outcomeFor, resultIn } from '../../../../replication/values/lossless-results.js';
 import type { ClientPort } from '../../../../wiring/protocol.js';
 import type { GivesState } from '../../../../wiring/snapshot-stream-interface.js';
-import { ChunkAssembler } from '../../../state-transfer/fragments.js';
-import type { ChangePage, ChangesRead, ReadChanges } from '../../messages.js';
-import { type ReadCursorPort, ReadCursors } from './client-read-cursors.js';
+import { ChunkAssembler } from '../../../state-transfer/chunk-assembler.js';
+import type { ChangePage, ChangePageRead, ReadChanges } from '../../messages.js';
 import { ChangeFeedCursor } from './cursor-types.js';
 import { MigrationReporter } from './migration-reporter.js';
+import { type ReadCursorPort, ReadCursors } from './read-cursors.js';
 
 /** The node interface that `ChangeFeedClient` needs. */
 type ChangeFeedPort = ReadCursorPort<ReadChanges> & Pick<ClientPort, 'logs' | 'now'>;
@@ -44,12 +44,12 @@ export interface ChangeDecoder {
 /** What a change-feed reader needs from its group besides the changes: reading the whole state, and finding where the log ends. */
 interface GroupOperations extends Pick<GivesState, 'state'> {
   /** Resolves with the end of the log. Everything acknowledged to any client before the call is below it. */
-  end(): Promise<number>;
+  logEnd(): Promise<number>;
   /**
    * Resolves if the log reaches `slot`. Rejects with `RefusedError`: `BEYOND_THE_LOG` if it does not, or another code if that cannot be
    * determined.
    */
-  reaches(slot: number): Promise<void>;
+  awaitSlot(slot: number): Promise<void>;
 }
 
 type ChangeFeedItem = Change | ChangedState;
@@ -62,7 +62,7 @@ const UNREACHABLE_SLOT = Number.MAX_SAFE_INTEGER;
  * previous one.
  */
 export class ChangeFeedClient {
-  readonly #readCursors: ReadCursors<ReadChanges, ChangesRead['found']>;
+  readonly #readCursors: ReadCursors<ReadChanges, ChangePageRead['found']>;
 
   constructor(
     private readonly changeFeedPort: ChangeFeedPort,
@@ -90,7 +90,7 @@ export class ChangeFeedClient {
   }
 
   /** Passes the proposer's reply to its reader. */
-  onResponse({ reading, found }: ChangesRead): void {
+  onResponse({ reading, found }: ChangePageRead): void {
     reading.settle?.resolve(found);
   }
 
@@ -110,7 +110,7 @@ export class ChangeFeedClient {
       if (hasPosition && from.log !== log && !former.includes(from.log)) throw otherLogError(from.log, log);
       let commandBoundary: CommandBoundary = hasPosition
         ? from
-        : { slot: from === 'first' ? 0 : await this.groupOperations.end(), index: 0 };
+        : { slot: from === 'first' ? 0 : await this.groupOperations.logEnd(), index: 0 };
       let isChecked = !hasPosition;
       let wantsState = from === 'state';
       const migration = new MigrationReporter(from, this.changeFeedPort, (atLeast) => this.#fetchState(reading, log, atLeast));
@@ -129,7 +129,7 @@ export class ChangeFeedClient {
         }
         // The reader's position is beyond the log of the learner that replied. Either that learner lags or the position is invalid, so
         // check whether the group's log reaches the position.
-        if (!isChecked && found.end < commandBoundary.slot) isChecked = await this.#reaches(commandBoundary.slot);
+        if (!isChecked && found.end < commandBoundary.slot) isChecked = await this.#hasReachedSlot(commandBoundary.slot);
         for (const batch of decodeBatches(found.bytes)) {
           const index = batch.slot === commandBoundary.slot ? commandBoundary.index : 0;
           if (migration.isPending) yield* migration.reportAt({ slot: batch.slot, index });
@@ -215,9 +215,9 @@ export class ChangeFeedClient {
   }
 
   /** Resolves with true if the log is known to reach `slot`. Throws `RefusedError` (`BEYOND_THE_LOG`) if it is known not to. */
-  async #reaches(slot: number): Promise<boolean> {
+  async #hasReachedSlot(slot: number): Promise<boolean> {
     try {
-      await this.groupOperations.reaches(slot);
+      await this.groupOperations.awaitSlot(slot);
       return true;
     } catch (error) {
       if (!(error instanceof RefusedError) || error.code !== 'BEYOND_THE_LOG') return false;
@@ -229,7 +229,7 @@ export class ChangeFeedClient {
   }
 
   #closeCursor(reading: ChangeFeedCursor): void {
-    this.#readCursors.leave(reading, { kind: 'readChanges', reading, slot: undefined });
+    this.#readCursors.closeCursor(reading, { kind: 'readChanges', reading, slot: undefined });
   }
 }
 

@@ -5,7 +5,7 @@ import type { Role } from '../../../../actor/role-to-actor.js';
 import { encodeBatches } from '../../../../replication/log/executed-batch-codec.js';
 import type { Replica } from '../../../../replication/replica.js';
 import { MESSAGE_CHUNK_BYTES } from '../../message-size-limits.js';
-import type { ExecutedRequest, MoreExecuted, MultiPaxosMessage, NothingTimer } from '../../messages.js';
+import type { ChangePageRequest, LongPollTimer, MoreExecuted, MultiPaxosMessage } from '../../messages.js';
 
 /** Max time in ms that a long poll is held. The reader then gets an empty page, which shows that this learner is alive. */
 export const LONG_POLL_TIMEOUT_MS = 1000;
@@ -14,7 +14,7 @@ const MAX_WAITING_READERS = 10_000;
 
 interface PendingPoll {
   readonly sender: Address;
-  readonly request: ExecutedRequest;
+  readonly request: ChangePageRequest;
   readonly since: number;
 }
 
@@ -22,7 +22,7 @@ interface PendingPoll {
  * Change-feed server: sends readers the batches that a learner has executed, one page per request, with long polling. It keeps no state
  * about readers except their pending requests.
  */
-export class ChangeFeedServer implements Role<ExecutedRequest | MoreExecuted | NothingTimer> {
+export class ChangeFeedServer implements Role<ChangePageRequest | MoreExecuted | LongPollTimer> {
   /** The pending requests of readers that are up to date, by node and reader id. */
   readonly #waiting = new Map<string, PendingPoll>();
 
@@ -32,7 +32,7 @@ export class ChangeFeedServer implements Role<ExecutedRequest | MoreExecuted | N
     private readonly replica: Pick<Replica, 'next' | 'changes' | 'health'>,
   ) {}
 
-  executedRequest(request: ExecutedRequest, sender: Address): void {
+  executedRequest(request: ChangePageRequest, sender: Address): void {
     // Ignore the request while this replica may have diverged. The reader retries, here or elsewhere.
     if (!this.replica.health.isTrusted) return;
     const key = `${sender.node} ${request.reader}`;
@@ -56,7 +56,7 @@ export class ChangeFeedServer implements Role<ExecutedRequest | MoreExecuted | N
     if (this.#waiting.size > 0) this.effects.startTimer('nothing', LONG_POLL_TIMEOUT_MS / 2, { kind: 'nothingTimer' });
   }
 
-  #mustWait({ slot }: ExecutedRequest): boolean {
+  #mustWait({ slot }: ChangePageRequest): boolean {
     const { first, last = -1 } = this.replica.changes;
     return slot >= first && slot > last;
   }
@@ -74,7 +74,7 @@ export class ChangeFeedServer implements Role<ExecutedRequest | MoreExecuted | N
     }
   }
 
-  #sendPage({ reader, slot, at }: ExecutedRequest, sender: Address): void {
+  #sendPage({ reader, slot, at }: ChangePageRequest, sender: Address): void {
     const { changes, next: end } = this.replica;
     const { first } = changes;
     const batches = slot < first ? [] : changes.from(slot, MESSAGE_CHUNK_BYTES);

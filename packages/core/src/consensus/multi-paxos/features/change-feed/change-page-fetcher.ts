@@ -3,7 +3,7 @@ import type { Address } from '../../../../actor/address.js';
 import type { Effects } from '../../../../actor/effect.js';
 import type { Role } from '../../../../actor/role-to-actor.js';
 import { concatBytes } from '../../../../encoding/concat-bytes.js';
-import type { ChangesRead, Executed, FollowTimer, MultiPaxosMessage, ReadChanges } from '../../messages.js';
+import type { ChangeFeedTimer, ChangePageChunk, ChangePageRead, MultiPaxosMessage, ReadChanges } from '../../messages.js';
 import type { Placement } from '../../role-placement.js';
 import { LONG_POLL_TIMEOUT_MS } from './change-feed-server.js';
 import type { ChangeFeedCursor } from './cursor-types.js';
@@ -34,7 +34,7 @@ interface PageRequest {
  * Fetches change-feed pages for the clients on a proposer's node: from the local learner if there is one, otherwise from any learner that
  * still has them.
  */
-export class ChangePageFetcher implements Role<ReadChanges | Executed | FollowTimer> {
+export class ChangePageFetcher implements Role<ReadChanges | ChangePageChunk | ChangeFeedTimer> {
   readonly #requests = new Map<number, PageRequest>();
   /**
    * For each change-feed reader, the id by which learners know it, and the learner to ask next. A weak map, so that the entry is freed even
@@ -69,7 +69,7 @@ export class ChangePageFetcher implements Role<ReadChanges | Executed | FollowTi
     this.#requestFromAny(request, reader.donor);
   }
 
-  executed({ reader, slot, at, size, first, next, end, bytes }: Executed, { node }: Address): void {
+  executed({ reader, slot, at, size, first, next, end, bytes }: ChangePageChunk, { node }: Address): void {
     const request = this.#requests.get(reader);
     if (request?.slot !== slot || request.donor !== node || request.at !== at) return;
     if (first > slot) {
@@ -130,7 +130,7 @@ export class ChangePageFetcher implements Role<ReadChanges | Executed | FollowTi
     return learners[(learners.indexOf(node) + 1) % learners.length];
   }
 
-  #finish(request: PageRequest, found: ChangesRead['found']): void {
+  #finish(request: PageRequest, found: ChangePageRead['found']): void {
     this.#requests.delete(request.id);
     this.effects.send(this.context.address('client'), { kind: 'changesRead', reading: request.reading, found });
   }

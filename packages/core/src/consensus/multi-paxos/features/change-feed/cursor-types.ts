@@ -1,5 +1,5 @@
 import type { SnapshotFragment } from '../../messages/any-role.js';
-import { ReadCursor } from './client-read-cursors.js';
+import { ReadCursor } from './read-cursors.js';
 
 /** A page of the change feed: the batches executed in a range of slots. */
 export interface ChangePage {

@@ -2,9 +2,9 @@ import { OverloadedError, RefusedError, StoppedError } from '../../../../errors.
 import { snapshotPositionOf } from '../../../../replication/log/snapshot-header.js';
 import type { StateFragment } from '../../../../wiring/snapshot-stream-interface.js';
 import type { Settle } from '../../../calls/call-completion.js';
-import type { ReadOn, ReadSoFar, SnapshotFragment } from '../../messages.js';
-import { type ReadCursorPort, ReadCursors } from './client-read-cursors.js';
+import type { ReadStateFragment, SnapshotFragment, StateFragmentRead } from '../../messages.js';
 import { StateCursor } from './cursor-types.js';
+import { type ReadCursorPort, ReadCursors } from './read-cursors.js';
 
 /** Max number of fragments read per event-loop iteration. */
 const MAX_FRAGMENTS_PER_ITERATION = 4;
@@ -21,9 +21,9 @@ export const awaitReadBarrier = (ask: (settle: Settle) => void): Promise<void> =
 
 /** Client side of reading a group's whole state. Each reader pulls one fragment at a time. */
 export class StateStreamClient {
-  readonly #readCursors: ReadCursors<ReadOn, ReadSoFar['found']>;
+  readonly #readCursors: ReadCursors<ReadStateFragment, StateFragmentRead['found']>;
 
-  constructor(port: ReadCursorPort<ReadOn>) {
+  constructor(port: ReadCursorPort<ReadStateFragment>) {
     this.#readCursors = new ReadCursors(port);
   }
 
@@ -45,12 +45,12 @@ export class StateStreamClient {
         isLast = last;
       }
     } finally {
-      this.#readCursors.leave(reading, { kind: 'readOn', reading, fragment: undefined });
+      this.#readCursors.closeCursor(reading, { kind: 'readOn', reading, fragment: undefined });
     }
   }
 
   /** Passes the proposer's reply to its reader. */
-  onResponse({ reading, found }: ReadSoFar): void {
+  onResponse({ reading, found }: StateFragmentRead): void {
     reading.settle?.resolve(found);
   }
 
@@ -60,7 +60,7 @@ export class StateStreamClient {
   }
 }
 
-const errorOf = ({ node, why }: Exclude<ReadSoFar['found'], SnapshotFragment>): RefusedError => {
+const errorOf = ({ node, why }: Exclude<StateFragmentRead['found'], SnapshotFragment>): RefusedError => {
   switch (why) {
     case 'busy':
       return new OverloadedError(`node ${node} is already streaming its state to the maximum number of readers`);

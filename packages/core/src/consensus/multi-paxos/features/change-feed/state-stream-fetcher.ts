@@ -2,7 +2,7 @@ import type { ActorContext } from '../../../../actor/actor.js';
 import type { Address } from '../../../../actor/address.js';
 import type { Effects } from '../../../../actor/effect.js';
 import type { Role } from '../../../../actor/role-to-actor.js';
-import type { MultiPaxosMessage, ReadOn, ReadSoFar, ReadTimer, SnapshotFragment, StateRefused } from '../../messages.js';
+import type { MultiPaxosMessage, ReadStateFragment, ReadTimer, SnapshotFragment, StateFragmentRead, StateRefused } from '../../messages.js';
 import type { Placement } from '../../role-placement.js';
 import type { StateCursor } from './cursor-types.js';
 
@@ -31,7 +31,7 @@ interface Transfer {
 }
 
 /** Fetches the group's whole state for the clients on a proposer's node, from the local learner if there is one. */
-export class StateStreamFetcher implements Role<ReadOn | SnapshotFragment | StateRefused | ReadTimer> {
+export class StateStreamFetcher implements Role<ReadStateFragment | SnapshotFragment | StateRefused | ReadTimer> {
   /**
    * The state transfer of each reader. A weak map, so that the entry is freed even if a reader's closing message is dropped because this
    * node is overloaded.
@@ -49,7 +49,7 @@ export class StateStreamFetcher implements Role<ReadOn | SnapshotFragment | Stat
     private readonly retryMs: number,
   ) {}
 
-  readOn({ reading, fragment }: ReadOn): void {
+  readOn({ reading, fragment }: ReadStateFragment): void {
     const transfer = this.#transfers.get(reading) ?? (fragment === 0 ? this.#startTransfer(reading) : undefined);
     if (transfer === undefined) return;
     transfer.wanted = fragment;
@@ -115,7 +115,7 @@ export class StateStreamFetcher implements Role<ReadOn | SnapshotFragment | Stat
     this.effects.send(learner, { kind: 'stateRequest', transfer: id, fragment, atLeast: reading.atLeast });
   }
 
-  #replyToClient(transfer: Transfer, found: ReadSoFar['found']): void {
+  #replyToClient(transfer: Transfer, found: StateFragmentRead['found']): void {
     this.#waiting.delete(transfer.id);
     this.effects.send(this.context.address('client'), { kind: 'readSoFar', reading: transfer.reading, found });
   }

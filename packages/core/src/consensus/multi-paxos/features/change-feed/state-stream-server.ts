@@ -3,8 +3,8 @@ import type { Address } from '../../../../actor/address.js';
 import type { Effects } from '../../../../actor/effect.js';
 import type { Role } from '../../../../actor/role-to-actor.js';
 import type { Replica } from '../../../../replication/replica.js';
-import type { LetGoTimer, MultiPaxosMessage, StateRequest } from '../../messages.js';
-import { SnapshotSender } from '../../snapshots/fragment-sender-receiver.js';
+import type { MultiPaxosMessage, SnapshotIdleTimer, StateRequest } from '../../messages.js';
+import { SnapshotSender } from '../../snapshots/snapshot-transfer.js';
 
 /**
  * Time in ms without a request after which an open snapshot is dropped, because it retains in memory the values changed since it was taken.
@@ -12,7 +12,7 @@ import { SnapshotSender } from '../../snapshots/fragment-sender-receiver.js';
 const SNAPSHOT_IDLE_TIMEOUT_MS = 60_000;
 
 /** Serves a learner's whole state to clients. Each gets a point-in-time snapshot, one fragment per request. */
-export class StateStreamServer implements Role<StateRequest | LetGoTimer> {
+export class StateStreamServer implements Role<StateRequest | SnapshotIdleTimer> {
   readonly #sender: SnapshotSender;
   #isTimerRunning = false;
   #timesSetAside = 0;

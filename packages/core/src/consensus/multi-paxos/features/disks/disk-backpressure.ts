@@ -33,11 +33,11 @@ export class DiskBackpressure implements LeaderPart {
   }
 
   /** Records that the acceptor's disk is nearly full. */
-  told(node: string): void {
+  recordFullDisk(node: string): void {
     this.#reportedFullAt.set(node, this.leader.context.now());
   }
 
-  beat(alive: ReadonlySet<string>): void {
+  onHeartbeat(alive: ReadonlySet<string>): void {
     this.#update(alive);
     if (this.isBusy) this.leader.truncation.truncateTail();
   }
@@ -58,8 +58,8 @@ export class DiskBackpressure implements LeaderPart {
    * Returns true if the leader may accept this request. While the disks are full, it notifies the proposer, and accepts only a small
    * allowance of commands that were already on their way.
    */
-  takes({ origin, seq, payload }: Request): boolean {
-    if (!this.tell(origin)) return true;
+  acceptsRequest({ origin, seq, payload }: Request): boolean {
+    if (!this.notifyIfFull(origin)) return true;
     // While the disks are full, refuse requests to open a session (`seq` 0). A proposer that was notified of full disks reopens its session
     // before it sends any command, so this holds it back until there is space.
     if (seq === 0) return false;
@@ -68,7 +68,7 @@ export class DiskBackpressure implements LeaderPart {
   }
 
   /** If full disks block new commands, reports that to `proposer` (`NoRoom`) and returns true. Otherwise returns false. */
-  tell(proposer: string): boolean {
+  notifyIfFull(proposer: string): boolean {
     if (!this.isBusy) return false;
     const { context, effects } = this.leader;
     effects.send(context.address('proposer', proposer), { kind: 'noRoom', nodes: this.#nodes });

@@ -2,8 +2,8 @@ import type { ActorContext } from '../../../../actor/actor.js';
 import type { Effects } from '../../../../actor/effect.js';
 import type { ResultDigests } from '../../../../replication/divergence/result-digests.js';
 import { isMajority } from '../../health/majority.js';
-import type { Roster } from '../../members/membership-view.js';
-import type { Contradicted, MultiPaxosMessage } from '../../messages.js';
+import type { MembershipView } from '../../members/membership-view.js';
+import type { DigestMismatch, MultiPaxosMessage } from '../../messages.js';
 import { type DigestGroups, type DigestPart, LearnerDigestTable } from './learner-digest-table.js';
 
 /**
@@ -34,7 +34,7 @@ export class DivergenceDetector {
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
-    private readonly roster: Pick<Roster, 'learners'>,
+    private readonly roster: Pick<MembershipView, 'learners'>,
   ) {
     this.#reported = new LearnerDigestTable(roster);
   }
@@ -126,7 +126,7 @@ export class DivergenceDetector {
    * Notifies this node's learner that its digests of the slots `from` to `to` differ from other learners'. The learner then checks whether
    * it has diverged, and stops or continues.
    */
-  #notifyLearner(from: number, to: number, groups: DigestGroups, majorityStatus: Contradicted['most']): void {
+  #notifyLearner(from: number, to: number, groups: DigestGroups, majorityStatus: DigestMismatch['most']): void {
     if (majorityStatus !== 'hold another state') this.#coolDown();
     const others = groups.flat().filter((node) => node !== this.#own);
     if (this.roster.learners.includes(this.#own))

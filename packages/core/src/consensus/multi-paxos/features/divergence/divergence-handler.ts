@@ -6,8 +6,8 @@ import type { Finding } from '../../../../replication/health/health-transition.j
 import { impliesCapability } from '../../../../replication/legacy/peer-capabilities.js';
 import type { Replica } from '../../../../replication/replica.js';
 import { majorityOf } from '../../health/majority.js';
-import type { Roster } from '../../members/membership-view.js';
-import type { Contradicted, MultiPaxosMessage, SnapshotFragment } from '../../messages.js';
+import type { MembershipView } from '../../members/membership-view.js';
+import type { DigestMismatch, MultiPaxosMessage, SnapshotFragment } from '../../messages.js';
 import type { RecentLog } from '../../parts.js';
 import { PeerStateFetcher } from './peer-state-fetcher.js';
 import { type MajorityVerdict, StateComparator } from './state-comparator.js';
@@ -21,7 +21,7 @@ const STATE_FETCH_TIMEOUT_MS = 2000;
 const POLL_INTERVAL_MS = 5;
 
 /** A divergence under investigation. */
-interface Investigation extends Contradicted {
+interface Investigation extends DigestMismatch {
   readonly since: number;
   /** The state comparison. Undefined if the states are too large, or no additional state machine can be created. */
   readonly comparator: StateComparator | undefined;
@@ -49,7 +49,7 @@ export class DivergenceHandler {
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
-    private readonly roster: Pick<Roster, 'learners' | 'mayLead'>,
+    private readonly roster: Pick<MembershipView, 'learners' | 'mayLead'>,
     private readonly replica: Replica,
     private readonly log: RecentLog,
   ) {}
@@ -59,7 +59,7 @@ export class DivergenceHandler {
     this.#investigation = undefined;
   }
 
-  contradicted(message: Contradicted): void {
+  contradicted(message: DigestMismatch): void {
     if (message.most === 'hold the same') {
       this.replica.discardReportedDigests();
       return this.#reportOnce('answers', resultsDivergedMessage(this.#formatNodes(message), this.#formatSlots(message)));
@@ -160,7 +160,7 @@ export class DivergenceHandler {
     this.replica.health.report({ kind: 'confirmed', ...this.#findingOf(found), donors: found.others, error });
   }
 
-  #findingOf(found: Pick<Contradicted, 'from' | 'to' | 'others'>): Finding {
+  #findingOf(found: Pick<DigestMismatch, 'from' | 'to' | 'others'>): Finding {
     const reason = `this node executed ${this.#formatSlots(found)} differently from ${found.others.join(' and ')}`;
     return { cause: 'outvoted', slot: found.from, reason };
   }
@@ -177,11 +177,11 @@ export class DivergenceHandler {
     this.effects.send(this.context.self, { kind: 'proceed' });
   }
 
-  #formatNodes({ others }: Pick<Contradicted, 'others'>): string {
+  #formatNodes({ others }: Pick<DigestMismatch, 'others'>): string {
     return [this.context.self.node, ...others].sort().join(', ');
   }
 
-  #formatSlots({ from, to }: Pick<Contradicted, 'from' | 'to'>): string {
+  #formatSlots({ from, to }: Pick<DigestMismatch, 'from' | 'to'>): string {
     const what = this.log.describe(from, to);
     return `${from === to ? `slot ${from}` : `slots ${from} to ${to}`}${what === '' ? '' : ` (${what})`}`;
   }

@@ -1,5 +1,5 @@
 import type { ResultDigests } from '../../../../replication/divergence/result-digests.js';
-import type { Roster } from '../../members/membership-view.js';
+import type { MembershipView } from '../../members/membership-view.js';
 
 /**
  * Min number of slots whose result digests are kept per learner. A learner that lags further behind cannot be compared with it. Up to twice
@@ -38,7 +38,7 @@ export interface DigestComparison {
 export class LearnerDigestTable {
   readonly #byLearner = new Map<string, LearnerDigests>();
 
-  constructor(private readonly roster: Pick<Roster, 'learners'>) {}
+  constructor(private readonly roster: Pick<MembershipView, 'learners'>) {}
 
   /** Stores a report, and compares it with those of the other learners. Nodes that have left or not yet joined are not compared. */
   add(node: string, { first, digests, writes, state }: ResultDigests): readonly DigestComparison[] {

@@ -4,7 +4,7 @@ import type { ContentScan } from '../../../../replication/divergence/repair-hook
 import type { Replica } from '../../../../replication/replica.js';
 import { isMajority } from '../../health/majority.js';
 import type { Repair } from '../../health/replica-repair.js';
-import type { Roster } from '../../members/membership-view.js';
+import type { MembershipView } from '../../members/membership-view.js';
 import type { ContentDigest, MultiPaxosMessage } from '../../messages.js';
 
 /** Pause in ms between two steps of the scan that hashes a replica's contents, so that the node can do its other work. */
@@ -35,7 +35,7 @@ export class ContentAudit {
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
-    private readonly roster: Pick<Roster, 'learners'>,
+    private readonly roster: Pick<MembershipView, 'learners'>,
     private readonly intervalMs: number,
     private readonly replica: Replica,
     private readonly repair: Pick<Repair, 'checkDamage'>,

@@ -6,7 +6,7 @@ import { isOutOfRepairs } from '../../../../replication/health/health-transition
 import type { Replica } from '../../../../replication/replica.js';
 import { availableMajority, majorityOf } from '../../health/majority.js';
 import { REPORT_REQUEST } from '../../legacy/report-request.js';
-import type { Roster } from '../../members/membership-view.js';
+import type { MembershipView } from '../../members/membership-view.js';
 import type { ChecksumAt, ChecksumReport, MultiPaxosMessage, Reply, Standing } from '../../messages.js';
 import type { ReplayCheck } from '../../replay/replay-check.js';
 import { ChecksumLog } from './checksum-log.js';
@@ -82,7 +82,7 @@ export class WriteVerifier {
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
-    private readonly roster: Pick<Roster, 'learners' | 'acceptors' | 'membership' | 'quorum' | 'runs'>,
+    private readonly roster: Pick<MembershipView, 'learners' | 'acceptors' | 'membership' | 'quorum' | 'runs'>,
     private readonly retryMs: number,
     private readonly replica: Pick<Replica, 'next' | 'health'>,
     private readonly machine: WriteVerification,

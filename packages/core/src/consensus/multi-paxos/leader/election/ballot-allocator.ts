@@ -2,12 +2,12 @@ import type { ActorContext } from '../../../../actor/actor.js';
 import type { Effects } from '../../../../actor/effect.js';
 import { type Ballot, beginOf, eraOf, higherBallot, isPlausible, NO_BALLOT } from '../../../ballot.js';
 import { RoundAllocator } from '../../../round-allocator.js';
-import type { Roster } from '../../members/membership-view.js';
+import type { MembershipView } from '../../members/membership-view.js';
 import type { MultiPaxosMessage } from '../../messages.js';
 import type { MultiPaxosOptions } from '../../options.js';
 
 /** Tracks the highest ballot that this node has seen, and allocates its own ballots above it. */
-export class Ballots {
+export class BallotAllocator {
   readonly rounds: RoundAllocator;
   /**
    * The acceptors that have reported their promised ballot since this node started. Enough must have done so before its first ballot, so
@@ -20,7 +20,7 @@ export class Ballots {
   constructor(
     private readonly context: ActorContext,
     effects: Effects<MultiPaxosMessage>,
-    private readonly roster: Roster,
+    private readonly roster: MembershipView,
     { retry }: Pick<MultiPaxosOptions, 'retry'>,
   ) {
     this.rounds = new RoundAllocator(context, effects, roster.acceptors, retry);
@@ -47,7 +47,7 @@ export class Ballots {
   /**
    * Records a ballot seen in a message, so that this node's next ballot is higher. Ignores it and returns false if it is implausibly high.
    */
-  seen(ballot: Ballot): boolean {
+  observe(ballot: Ballot): boolean {
     if (!isPlausible(ballot, this.#highest, this.roster.membership.newest.era)) return false;
     this.#highest = higherBallot(this.#highest, ballot);
     return true;
@@ -57,11 +57,11 @@ export class Ballots {
    * Allocates this node's next ballot, in configuration number `era` or a later one. Returns undefined if that configuration's voters are
    * unknown here.
    */
-  take(era = 0): Ballot | undefined {
+  allocate(era = 0): Ballot | undefined {
     const seen = Math.max(this.#highest.round, beginOf(Math.max(era, this.era)));
     // Take no ballot in an unknown configuration (era). After a restart, this node may not yet have relearned one in which it used ballots.
     if (!this.roster.knows(eraOf({ round: Math.max(seen, this.rounds.last) }))) return undefined;
-    this.#highest = { round: this.rounds.take(seen), node: this.context.self.node };
+    this.#highest = { round: this.rounds.allocate(seen), node: this.context.self.node };
     this.#hasTaken = true;
     return this.#highest;
   }

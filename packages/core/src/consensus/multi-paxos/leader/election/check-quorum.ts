@@ -1,4 +1,4 @@
-import { LastSeen } from '../../../election/check-quorum-tracker.js';
+import { LastSeen } from '../../../election/last-seen.js';
 import type { Placement } from '../../role-placement.js';
 
 /**
@@ -29,7 +29,7 @@ export class CheckQuorum {
   }
 
   /** Returns the acceptors that have replied since `time`. */
-  since(time: number): ReadonlySet<string> {
+  repliedSince(time: number): ReadonlySet<string> {
     return this.#lastSeen.since(time);
   }
 
@@ -37,10 +37,10 @@ export class CheckQuorum {
    * Returns why the leader must step down, if it must: no quorum has replied for `timeoutMs` ms, or its own acceptor (and so its disk) has
    * been silent for several times as long.
    */
-  unresponsive(now: number, timeoutMs: number): UnresponsiveDependency | undefined {
+  stepDownReason(now: number, timeoutMs: number): UnresponsiveDependency | undefined {
     const { quorum, acceptors } = this.placement;
-    if (!quorum.isPhase2(this.since(now - timeoutMs))) return 'quorum';
-    const diskResponds = !acceptors.includes(this.own) || this.since(now - LOCAL_DISK_TIMEOUT_FACTOR * timeoutMs).has(this.own);
+    if (!quorum.isPhase2(this.repliedSince(now - timeoutMs))) return 'quorum';
+    const diskResponds = !acceptors.includes(this.own) || this.repliedSince(now - LOCAL_DISK_TIMEOUT_FACTOR * timeoutMs).has(this.own);
     return diskResponds ? undefined : 'disk';
   }
 }

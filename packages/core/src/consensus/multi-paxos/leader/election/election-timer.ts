@@ -92,12 +92,12 @@ export class ElectionTimer {
   }
 
   /** Records that another node leads. */
-  follows(leader: string): void {
+  onLeaderKnown(leader: string): void {
     this.#lastLeader = leader;
   }
 
   /** Called when the election timer fires. Shortens the timeout if the commit index has advanced since the last time. */
-  ended(commit: number): void {
+  onExpired(commit: number): void {
     if (commit > this.#commit) this.timeout.progressed();
     this.#commit = commit;
   }
@@ -106,7 +106,7 @@ export class ElectionTimer {
    * Raises the election timeout above `ms`, the duration of a phase 1, because a new leader gets its first replies from a quorum no sooner
    * than that.
    */
-  phase1Took(ms: number): void {
+  recordPhase1Duration(ms: number): void {
     this.timeout.answersTake(ms);
   }
 

@@ -40,7 +40,7 @@ export class Follower {
   /** The leader's node, if it has recently shown that it is alive. */
   get freshLeader(): string | undefined {
     if (this.#isDisconnected) return undefined;
-    return this.#isQuiesced || this.#silence() < MAX_MISSED_HEARTBEATS * this.options.heartbeat ? this.leader : undefined;
+    return this.#isQuiesced || this.#silenceMs() < MAX_MISSED_HEARTBEATS * this.options.heartbeat ? this.leader : undefined;
   }
 
   /** Records that the leader of `ballot` is alive. Returns true if it was not the known leader until now. */
@@ -53,7 +53,7 @@ export class Follower {
       return false;
     }
     this.#watched = { ballot, leads: true, lastSeenAt };
-    this.timer.follows(ballot.node);
+    this.timer.onLeaderKnown(ballot.node);
     return true;
   }
 
@@ -61,7 +61,7 @@ export class Follower {
    * Notes that the leader has announced that it is idle and will stop its heartbeats. This follower then relies on the heartbeats of the
    * leader's node.
    */
-  rest(): void {
+  onLeaderQuiesced(): void {
     if (this.leader === undefined || !isNodeAlive(this.context, this.leader)) return;
     this.#isQuiesced = true;
     this.timer.expireIn(MAX_FOLLOWER_QUIESCE_MS);
@@ -86,7 +86,7 @@ export class Follower {
     if (!this.#isQuiesced || this.#watched?.ballot.node !== node) return false;
     this.#isQuiesced = false;
     this.#watched.lastSeenAt = at;
-    this.timer.restart(this.#silence());
+    this.timer.restart(this.#silenceMs());
     return true;
   }
 
@@ -116,9 +116,9 @@ export class Follower {
    * Handles the election timer. Returns true, and stops following, if the leader or candidate that this node follows has been silent too
    * long.
    */
-  expired(): boolean {
+  onElectionTimeout(): boolean {
     this.#isQuiesced = false;
-    const silence = this.#silence();
+    const silence = this.#silenceMs();
     // The timeout includes this node's lag, because the leader's message may be waiting in the local queue.
     if (!this.#isDisconnected && silence < this.timer.timeoutMs) {
       this.timer.extend(silence);
@@ -130,7 +130,7 @@ export class Follower {
     return true;
   }
 
-  #silence(): number {
+  #silenceMs(): number {
     return this.context.now() - (this.#watched?.lastSeenAt ?? Number.NEGATIVE_INFINITY);
   }
 }

@@ -38,7 +38,7 @@ export class LeadershipTransfer {
    * Starts a transfer, at an operator's request or because this node is about to stop. This node keeps leading until the successor has
    * caught up, because the group would be unavailable in the meantime.
    */
-  handOver(leading: ActiveLeader | undefined, transferRequest: TransferLeadership): void {
+  request(leading: ActiveLeader | undefined, transferRequest: TransferLeadership): void {
     this.#end('another leadership transfer was requested');
     if (leading === undefined) return void this.#blockedReasons.set(transferRequest, ELECTED_AGAIN);
     this.#pending = new PendingTransfer(leading, transferRequest, this.context.now());
@@ -78,7 +78,7 @@ export class LeadershipTransfer {
     const caughtUp = candidates.filter(
       (node) => this.#hasNoLearner(node) || pending.isCaughtUp(this.peerTracker.learners.reportOf(node), now),
     );
-    const next = this.#furthestOf(caughtUp) ?? (isExpired && otherwise === 'leave' ? this.#furthestOf(candidates) : undefined);
+    const next = this.#mostAdvancedOf(caughtUp) ?? (isExpired && otherwise === 'leave' ? this.#mostAdvancedOf(candidates) : undefined);
     if (next !== undefined) {
       this.#end(ELECTED_AGAIN);
       this.#transferTo(next, leading, `it was asked to transfer leadership to ${next}`);
@@ -87,7 +87,7 @@ export class LeadershipTransfer {
 
   /** Hands over leadership once the membership change that removed this node is complete. */
   retire(leading: ActiveLeader): void {
-    const successor = this.#furthest;
+    const successor = this.#mostAdvancedSuccessor;
     this.#transferTo(successor, leading, 'this node is no longer a member');
     // Redirect the local proposer, because no other node notifies a non-member.
     this.effects.send(this.context.address('proposer'), { kind: 'leaderIs', node: successor ?? '' });
@@ -137,7 +137,7 @@ export class LeadershipTransfer {
     return !this.peerTracker.roster.runs(node, 'learner');
   }
 
-  #furthestOf([first, ...more]: readonly string[]): string | undefined {
+  #mostAdvancedOf([first, ...more]: readonly string[]): string | undefined {
     const { learners } = this.peerTracker;
     return more.reduce((best, node) => (learners.executedBy(node) > learners.executedBy(best as string) ? node : best), first);
   }
@@ -157,7 +157,7 @@ export class LeadershipTransfer {
   }
 
   /** The node to which a leader that was removed from the cluster hands over: the eligible member that has executed the most of the log. */
-  get #furthest(): string | undefined {
+  get #mostAdvancedSuccessor(): string | undefined {
     const preferred = this.preferred();
     const others = this.peerTracker.roster.leaders.filter(
       (node) => node !== this.context.self.node && (preferred.length === 0 || preferred.includes(node)),

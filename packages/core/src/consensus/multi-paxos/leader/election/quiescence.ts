@@ -68,7 +68,7 @@ export class Quiescence {
   }
 
   /** Records that the group is active: resumes heartbeats, and restarts the idle time after which the leader may stop them. */
-  busy(): void {
+  recordActivity(): void {
     this.#busyAt = this.context.now();
     this.#isInviting = false;
     this.resume();
@@ -86,7 +86,7 @@ export class Quiescence {
    * `next` is the slot after the last proposal, and `isResponsive` returns whether a node has replied recently.
    */
   update(isIdle: boolean, next: number, isResponsive: (node: string) => boolean): void {
-    if (!isIdle || next !== this.#next) this.busy();
+    if (!isIdle || next !== this.#next) this.recordActivity();
     this.#next = next;
     const { context, options, placement } = this;
     this.#isInviting = context.now() - this.#busyAt >= QUIESCE_AFTER_HEARTBEATS * options.heartbeat && this.#mayQuiesce(isResponsive);
@@ -99,7 +99,7 @@ export class Quiescence {
    * Returns true if a heartbeat to this node should announce that the leader is about to stop its heartbeats, otherwise undefined. For an
    * acceptor, `round` is the number of that heartbeat.
    */
-  invites(node: string, round?: number): true | undefined {
+  announcesIdleTo(node: string, round?: number): true | undefined {
     if (!this.#isInviting) return undefined;
     this.#round ??= round;
     return isNodeAlive(this.context, node) || undefined;

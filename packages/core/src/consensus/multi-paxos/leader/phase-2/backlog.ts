@@ -5,7 +5,7 @@ import type { MultiPaxosMessage, Read, Request } from '../../messages.js';
 import type { MultiPaxosOptions } from '../../options.js';
 import { ProposalThrottle } from '../../snapshots/proposal-throttle.js';
 import { batchKey } from './batch-key.js';
-import type { Phase2 } from './phase-2.js';
+import type { Phase2 } from './proposals.js';
 
 /** Max total size and max number of waiting requests. */
 const MAX_QUEUED_BYTES = 64 * 1024 * 1024;
@@ -138,7 +138,7 @@ export class Backlog {
   }
 
   /** Notes that the leader has started to process the queued requests and reads, so that the next one to arrive schedules another flush. */
-  flushed(): void {
+  onFlushStarted(): void {
     this.#isFlushPending = false;
   }
 

@@ -4,8 +4,8 @@ import type { Entry } from '../../../../replication/log/entry.js';
 import { type ConsensusEvent, tracesEntries } from '../../../trace-events.js';
 import { NO_ANSWER } from '../../messages.js';
 import type { Backlog } from './backlog.js';
-import type { Phase2 } from './phase-2.js';
 import type { Phase2Context } from './phase-2-context.js';
+import type { Phase2 } from './proposals.js';
 
 /**
  * Announces chosen entries. This node's learner, and learners on nodes without an acceptor, get the entries immediately. Acceptors already
@@ -14,7 +14,7 @@ import type { Phase2Context } from './phase-2-context.js';
  * If execution is slow, acceptors get the index immediately, so that their nodes execute in parallel with this one rather than while the
  * next proposal waits for their votes.
  */
-export class Decisions {
+export class DecisionAnnouncer {
   /** This node's learner, if it has one. */
   readonly #learner: Address | undefined;
   readonly #slowHandlers: SlowHandlers | undefined;

@@ -5,7 +5,7 @@ import type { Ballot } from '../../../ballot.js';
 import type { MultiPaxosMessage, Request } from '../../messages.js';
 import type { MultiPaxosOptions } from '../../options.js';
 import type { Placement } from '../../role-placement.js';
-import type { Truncation } from '../../snapshots/log-truncation-policy.js';
+import type { LogTruncationPolicy } from '../../snapshots/log-truncation-policy.js';
 
 /** The active leader's interface that phase 2 needs. */
 export interface Phase2Context {
@@ -13,7 +13,7 @@ export interface Phase2Context {
   readonly effects: Effects<MultiPaxosMessage>;
   readonly placement: Placement;
   readonly options: MultiPaxosOptions;
-  readonly truncation: Truncation;
+  readonly truncation: LogTruncationPolicy;
   readonly ballot: Ballot;
   /** The first slot that this leader proposes in. All lower slots are chosen. */
   readonly first: number;

@@ -54,7 +54,7 @@ export class SpareAcceptors {
    * Returns the acceptors that must get a new proposal now, and holds it back for the rest. `isFirst` is true if no other proposal is in
    * flight.
    */
-  hold(first: number, entries: readonly Entry[], now: number, isFirst: boolean): readonly string[] {
+  selectRecipients(first: number, entries: readonly Entry[], now: number, isFirst: boolean): readonly string[] {
     const isLone = isFirst && entries.length === 1 && sizeOfEntry(entries[0] as Entry) < MIN_DEFERRED_PROPOSAL_BYTES;
     if (isLone) this.flush();
     if (this.#held.length === 0 && (isLone || this.#spare.length === 0 || now - this.#flushedAt >= SPARE_LINGER_MS)) {
@@ -77,7 +77,7 @@ export class SpareAcceptors {
    * Timer handler: sends the held-back proposals to the remaining acceptors, and notes if the selected quorum was too slow to decide the
    * first of them.
    */
-  timer(): void {
+  onTimer(): void {
     if (this.#held.length === 0) return;
     this.#slowSlotVoters = this.votesIn(this.#first);
     this.flush();
@@ -96,7 +96,7 @@ export class SpareAcceptors {
   /**
    * Handles new votes: selects other acceptors as the quorum that gets proposals immediately, if they voted faster than the current ones.
    */
-  voted(): void {
+  onVotes(): void {
     const voters = this.#slowSlotVoters;
     if (voters === undefined || !this.leader.placement.quorum.isPhase2(voters)) return;
     this.#slowSlotVoters = undefined;

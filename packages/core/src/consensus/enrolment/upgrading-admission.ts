@@ -1,0 +1,93 @@
+import type { ActorContext } from '../../actor/actor.js';
+import type { Address } from '../../actor/address.js';
+import type { Effects } from '../../actor/effect.js';
+import { index, message, since } from '../../encoding/field-codecs.js';
+import type { WireMessages } from '../../encoding/message-codec.js';
+import { formatAnnouncing, impliesCapability } from '../../replication/legacy/peer-capabilities.js';
+import type { AdmissionState } from './admission-log.js';
+import type { AdmissionMessage, Enrol, Enrolled } from './messages.js';
+import { type AdmittedAmong, VoterAdmission } from './voter-admission.js';
+
+/**
+ * Announces the newest data format that the sending acceptor can execute. Sent directly before each reply to another acceptor's request to
+ * register its data (`Enrol`).
+ */
+export interface SupportedFormat {
+  readonly kind: 'supportedFormat';
+  readonly format: number;
+}
+
+/**
+ * Codec for the message that announces the newest data format a node supports. Earlier releases do not know it, so list it under `later` in
+ * the acceptor's role definition, with the other messages that they skip and never send.
+ */
+export const supportedFormatWire: WireMessages<SupportedFormat> = {
+  supportedFormat: since(8, message<SupportedFormat>('supportedFormat', { format: index })),
+};
+
+/** The acceptor's hook for proposing a data format upgrade: a command that switches every replica's state machine to the newer format. */
+export interface Upgrader {
+  /**
+   * Called after each `Enrolled` reply from a member. Proposes the data format upgrade if all members support it (`mayUpgrade`) and it has
+   * not happened yet.
+   */
+  proposeUpgrade(): void;
+}
+
+/**
+ * Extends `VoterAdmission`, which decides whether an acceptor may vote, to detect when all members can execute data format 8, so that the
+ * upgrade can be proposed. It serves protocols with fixed members whose log records no format version.
+ *
+ * Members announce their support with each reply to `Enrol`, which is retried until all have replied. The nodes of a new group need replies
+ * from all members anyway, so they propose the upgrade before they vote for any command.
+ */
+export class UpgradingAdmission extends VoterAdmission {
+  readonly #effects: Effects<SupportedFormat>;
+  readonly #members: readonly string[];
+  /**
+   * The members that have announced that they can run the newer data format (8). Cleared with each new epoch of this acceptor's data,
+   * because a member may have been downgraded since.
+   */
+  readonly #supporters = new Set<string>();
+
+  /** Without an `upgrader` this node announces nothing, so no member proposes an upgrade. */
+  constructor(
+    context: ActorContext,
+    effects: Effects<AdmissionMessage | SupportedFormat>,
+    membership: AdmittedAmong,
+    retryMs: number,
+    state: AdmissionState,
+    private readonly upgrader: Upgrader | undefined,
+  ) {
+    super(context, effects, membership, retryMs, state);
+    this.#effects = effects;
+    this.#members = membership.acceptors;
+  }
+
+  get mayUpgrade(): boolean {
+    return this.upgrader !== undefined && this.#members.every((node) => this.#supporters.has(node)) && this.mayVote;
+  }
+
+  announced({ format }: SupportedFormat, { node }: Address): void {
+    if (impliesCapability(format, 'trackedValues')) this.#supporters.add(node);
+  }
+
+  override enrol(request: Enrol, sender: Address): void {
+    if (this.upgrader !== undefined) this.#effects.send(sender, { kind: 'supportedFormat', format: formatAnnouncing('trackedValues') });
+    super.enrol(request, sender);
+  }
+
+  override enrolled(answer: Enrolled, from: Address): void {
+    super.enrolled(answer, from);
+    this.upgrader?.proposeUpgrade();
+  }
+
+  /**
+   * Starts a new epoch (a period of the data's history), and forgets which members support data format 8, because a member may have been
+   * downgraded to an earlier release since it last replied.
+   */
+  override epochTimer(): void {
+    this.#supporters.clear();
+    super.epochTimer();
+  }
+}

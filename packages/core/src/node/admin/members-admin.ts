@@ -1,0 +1,222 @@
+import { defer, ignoreElements, lastValueFrom, type Observable, type SchedulerLike } from 'rxjs';
+import { callDeadline } from '../../consensus/call-options.js';
+import { RefusedError } from '../../errors.js';
+import type { ChangesMembers, MemberChanges, SubmitOptions } from '../../replication/client-types-and-errors.js';
+import type { NodeIdentity } from '../../wiring/injection-tokens.js';
+import { ALL_ROLES } from '../../wiring/topology.js';
+import type { CatalogChannel } from '../catalog/catalog-channel.js';
+import { type ChangeProgress, fixedMembers, GroupRefusedError } from '../catalog/change-progress-and-errors.js';
+import { type ChangeContext, ClusterMembershipChange } from '../catalog/cluster-membership-change.js';
+import { DelegatedMembershipChanges } from '../catalog/delegated-membership-changes.js';
+import { FIXED_PROTOCOL } from '../catalog/membership-change-planner.js';
+import type { Catalog, CatalogEntry, PlainChanges } from '../catalog/messages.js';
+import { fromPlainChanges, toPlainChanges } from '../catalog/serializable-changes.js';
+import type { DirectoryView } from '../directory/messages.js';
+import type { NodeStatus } from '../node-status-type.js';
+import { isMemberOrJoining, nameOf, type ResolvedGroup, rolesOn } from '../startup/resolved-group.js';
+
+export { type ChangeProgress, GroupRefusedError };
+
+/** A cluster member, as the local node knows it. */
+export interface Member {
+  readonly node: string;
+  /** The roles that the member has in at least one group. */
+  readonly roles: readonly string[];
+  /** The member's address, in its transport's format (`reachedAt`); absent until this node has learned it. */
+  readonly at?: string;
+  /** True if the member responds to this node. A failure is detected within half a minute, or immediately if the transport reports it. */
+  readonly answers: boolean;
+}
+
+/** The membership of a deployment, across all its groups. */
+export interface Members {
+  /** Returns the members as this node knows them. The node learns of changes shortly after they are made. */
+  list(): readonly Member[];
+  /**
+   * Returns the nodes that an unfinished membership change removes, as far as this node knows. They must keep running until it completes.
+   */
+  leaving(): readonly string[];
+  /**
+   * True if this node knows a node of that name: a member, a former member, or a running node that may become one. `change` accepts the
+   * removal of an unknown name without an error, since that node may have left long ago, so use this method to validate names that people
+   * type.
+   */
+  knows(node: string): boolean;
+  /**
+   * Changes the membership (reconfiguration) of every group in the cluster, including groups that this node does not run, while all keep
+   * serving. Resolves once no group needs the removed nodes, which may then be shut down and their data deleted. If the call is
+   * interrupted, call it again; groups that have completed the change report that they are done.
+   *
+   * Rejects with `GroupRefusedError` for the same reasons as that group's `changeMembers`. If the code is `FIXED_MEMBERS`, the group can
+   * never change its members, and no group was changed. `deadline` covers all groups together; by default, each group has 10 minutes.
+   */
+  change(changes: MemberChanges, options?: SubmitOptions): Promise<void>;
+  /** Observable form of `change`. Starts on subscription, and emits progress, including the reason for any wait. */
+  change$(changes: MemberChanges, options?: SubmitOptions): Observable<ChangeProgress>;
+}
+
+/** The view of the local node that `node.members` needs to answer membership queries. */
+export interface MembersContext {
+  status(): Pick<NodeStatus, 'node' | 'groups' | 'peers'>;
+  /** Returns this node's name, its cluster's name, and the cluster's initial nodes and roles (topology). */
+  identity(): NodeIdentity;
+  /**
+   * Returns what gossip has revealed about other nodes, such as their addresses and which do not respond. Undefined if the transport can
+   * reach only the nodes that it was configured with.
+   */
+  directoryView(): DirectoryView | undefined;
+}
+
+const EMPTY_DIRECTORY_VIEW: DirectoryView = { places: [], groups: [], silent: [], foreignGroups: [], legacyNodes: [] };
+
+/** Implements `node.members`, and answers other nodes' requests for the list of groups that this node runs or knows of. */
+export class MembersAdmin implements Members {
+  /**
+   * Every node that was a member when a membership change was requested on this node. They still count as known names, because a caller
+   * that retries a change names nodes that may have left since.
+   */
+  readonly #pastMembers = new Set<string>();
+  readonly #context: ChangeContext;
+
+  constructor(
+    private readonly groups: readonly ResolvedGroup[],
+    private readonly clientOf: (group: ResolvedGroup['group']) => unknown,
+    private readonly scheduler: SchedulerLike,
+    private readonly node: MembersContext,
+    channel: CatalogChannel,
+  ) {
+    const changeLocally = (group: string, changes: PlainChanges, timeoutMs: number) => this.#changeLocally$(group, changes, timeoutMs);
+    const view = {
+      identity: () => node.identity(),
+      catalog: () => this.#catalog(),
+      members: () => this.list(),
+      legacyNodes: () => {
+        const directory = node.directoryView();
+        return directory?.legacyNodes.filter((name) => !directory.silent.includes(name));
+      },
+    };
+    this.#context = { channel, scheduler, view, changeLocally, remote: new DelegatedMembershipChanges(channel, scheduler, changeLocally) };
+    channel
+      .received$('listGroups')
+      .subscribe(({ node, message: { life, id } }) => channel.respond(node, { kind: 'groupList', life, id, ...this.#catalog() }));
+  }
+
+  /** Cancels the membership changes that other nodes delegated to this one, because this node has stopped or failed. */
+  stop(): void {
+    this.#context.remote.stop();
+  }
+
+  list(): readonly Member[] {
+    const { node: self, groups, peers } = this.node.status();
+    const { topology } = this.node.identity();
+    const { places, groups: changed, silent } = this.node.directoryView() ?? EMPTY_DIRECTORY_VIEW;
+    const members = new Map<string, Set<string>>();
+    for (const { group, protocol, topology: first } of this.groups) {
+      const newest = changed.find((each) => each.group === group.name)?.membership.newest.members;
+      for (const node of groups[group.name]?.members ?? first.nodes) {
+        const initialRoles = topology.nodes.includes(node) ? topology.roles(node) : [ALL_ROLES];
+        const assignedRoles = newest?.find((member) => member.node === node)?.roles ?? initialRoles;
+        const roles = members.get(node) ?? new Set();
+        for (const { name } of protocol.roles) if (assignedRoles.includes(ALL_ROLES) || assignedRoles.includes(name)) roles.add(name);
+        members.set(node, roles);
+      }
+    }
+    return [...members].map(([node, roles]) => {
+      const at = places.find((place) => place.node === node)?.at;
+      const answers = node === self || (peers[node] !== 'disconnected' && !silent.includes(node));
+      return { node, roles: [...roles], ...(at !== undefined && { at }), answers };
+    });
+  }
+
+  leaving(): readonly string[] {
+    const { groups } = this.node.directoryView() ?? EMPTY_DIRECTORY_VIEW;
+    const leaving = groups.flatMap(({ membership: { newest, before, settled } }) => {
+      const remaining = newest.members.map(({ node }) => node);
+      return settled.era < newest.era ? (before?.members ?? []).filter(({ node }) => !remaining.includes(node)) : [];
+    });
+    return [...new Set(leaving.map(({ node }) => node))];
+  }
+
+  knows(node: string): boolean {
+    if (this.#pastMembers.has(node) || this.node.identity().topology.nodes.includes(node)) return true;
+    const { places, groups } = this.node.directoryView() ?? EMPTY_DIRECTORY_VIEW;
+    const before = groups.flatMap(({ membership }) => membership.before?.members ?? []);
+    return [...this.list(), ...places, ...before].some((known) => known.node === node);
+  }
+
+  change(changes: MemberChanges, options?: SubmitOptions): Promise<void> {
+    return lastValueFrom(this.change$(changes, options).pipe(ignoreElements()), { defaultValue: undefined });
+  }
+
+  change$(changes: MemberChanges, { deadline }: SubmitOptions = {}): Observable<ChangeProgress> {
+    return defer(() => {
+      const members = this.list().map(({ node }) => node);
+      // A group that cannot be reconfigured and runs on all members blocks any change, so refuse without asking the other nodes.
+      for (const group of this.groups)
+        if (typeOf(group) === 'fixed' && members.every((node) => group.topology.nodes.includes(node)))
+          throw fixedMembers(group.group.name, FIXED_PROTOCOL);
+      for (const node of members) this.#pastMembers.add(node);
+      const checked = this.#validate(changes);
+      const identity = this.node.identity();
+      if (!isMemberOrJoining(identity) && [...checked.add, ...checked.replace].includes(nameOf(identity)))
+        throw clientCannotJoinError(identity);
+      return new ClusterMembershipChange(
+        this.#context,
+        checked,
+        deadline === undefined ? undefined : callDeadline(this.scheduler.now(), deadline),
+      ).run$();
+    });
+  }
+
+  #validate(changes: MemberChanges): PlainChanges {
+    try {
+      return toPlainChanges(changes);
+    } catch (error) {
+      const first = this.groups.find((group) => typeOf(group) === 'log');
+      throw error instanceof RefusedError && first !== undefined ? new GroupRefusedError(first.group.name, error) : error;
+    }
+  }
+
+  #changeLocally$(name: string, changes: PlainChanges, deadline: number): Observable<string> {
+    const log = this.groups.find((each) => each.group.name === name && typeOf(each) === 'log');
+    if (log === undefined) throw new Error(`this node has no log named ${name}`);
+    return (this.clientOf(log.group) as ChangesMembers).changeMembers$(fromPlainChanges(changes), { deadline });
+  }
+
+  #catalog(): Catalog {
+    const identity = this.node.identity();
+    const directory = this.node.directoryView();
+    const { groups: changed, foreignGroups } = directory ?? EMPTY_DIRECTORY_VIEW;
+    // Building the node's status is expensive, so use it as the source of memberships only if there is no peer discovery (`Directory`).
+    const status = directory === undefined ? this.node.status().groups : {};
+    const configurations = new Map(changed.map(({ group, membership }) => [group, membership.newest]));
+    for (const {
+      membership: { newest },
+    } of changed)
+      for (const follower of newest.followers ?? []) configurations.set(follower, newest);
+    const groups = this.groups.map((resolved): CatalogEntry => {
+      const { group, protocol, topology } = resolved;
+      const newest = configurations.get(group.name);
+      return {
+        name: group.name,
+        members: newest?.members.map(({ node }) => node) ?? status[group.name]?.members ?? topology.nodes,
+        type: typeOf(resolved),
+        acceptsCalls: rolesOn(identity, protocol).some(({ name }) => name === protocol.entry),
+        log: protocol.follows?.group,
+        configuration: newest && { version: newest.version, followers: newest.followers ?? [] },
+      };
+    });
+    return { groups, elsewhere: foreignGroups };
+  }
+}
+
+const typeOf = ({ protocol }: ResolvedGroup): CatalogEntry['type'] => {
+  if (protocol.changesMembers === 'by call') return 'log';
+  return protocol.follows === undefined && protocol.changesMembers === undefined ? 'fixed' : 'follower';
+};
+
+const clientCannotJoinError = ({ self, called = self }: NodeIdentity): RefusedError =>
+  new RefusedError(
+    'BAD_CHANGE',
+    `node ${called} is a client and stores no data. To make it a member, start it with a storage and "join" or "joins: true". Nothing was sent`,
+  );

@@ -1,0 +1,78 @@
+import { type ActorContext, type Address, type Ballot, type Effects, type Role, sameBallot } from '@synod/core/consensus';
+import { Leader, type MembershipView, type MultiPaxosOptions, type Placement, type Request } from '@synod/core/multi-paxos';
+import { crashesTolerated, type FastQuorumSystem } from '../quorums.js';
+import { CollisionRate } from './collision-rate.js';
+import { hasWaitingProposer, requestOf } from './entry-helpers.js';
+import { FastPhase2 } from './fast-phase-2.js';
+import { FastValuePicker } from './fast-value-picker.js';
+import type { FallBack, FastAccepted, FastLeaderMessage, FastPaxosMessage, FastPropose } from './messages.js';
+import type { FastOptions } from './options.js';
+import { type Coordinator, type FastStrategies, mostVotes } from './strategies.js';
+
+/**
+ * The Fast Paxos coordinator: a Multi-Paxos leader with a different rule for picking values after phase 1, and a different phase 2.
+ * Proposals that name a ballot under which this node does not lead are treated as ordinary requests. (Lamport, Fast Paxos §2.2 and §3.3)
+ */
+export class FastLeader implements Role<FastLeaderMessage | Request> {
+  readonly leader: Leader;
+  #coordinator: Coordinator | undefined;
+
+  constructor(
+    context: ActorContext,
+    effects: Effects<FastPaxosMessage>,
+    roster: MembershipView,
+    options: MultiPaxosOptions,
+    fast: FastOptions,
+    strategies: FastStrategies = {},
+  ) {
+    const {
+      coordinator = (term) => new FastPhase2(term),
+      recovery = mostVotes,
+      fastMode = (options) => new CollisionRate(options),
+    } = strategies;
+    const common = { effects, roster, fast, fastMode: fastMode(fast), recovery };
+    const updateToleranceGauge = ({ quorum }: Pick<Placement, 'quorum'>): void => {
+      context.gauges.tolerates = crashesTolerated(quorum as FastQuorumSystem);
+    };
+    this.leader = new Leader(context, effects, roster, options, {
+      ...strategies,
+      picks: (electorate) => FastValuePicker.after(electorate),
+      phase2: (leader) => {
+        updateToleranceGauge(leader.placement);
+        return (this.#coordinator = coordinator({ ...leader, ...common }));
+      },
+    });
+    updateToleranceGauge(roster);
+  }
+
+  fastPropose({ ballot, first, entries }: FastPropose, { node }: Address): void {
+    const coordinator = this.#coordinatorAt(ballot);
+    // Drop expired proposals. A proposer sends any retry to the leader as an ordinary request.
+    if (entries.some(({ until }) => until !== undefined && until < (this.leader.time ?? 0))) return;
+    if (coordinator === undefined) for (const entry of entries.filter(hasWaitingProposer)) this.leader.request(requestOf(entry));
+    else {
+      coordinator.guest(node);
+      this.leader.goesElsewhere(node);
+      coordinator.proposed(first, entries);
+    }
+  }
+
+  fastAccepted(vote: FastAccepted, { node }: Address): void {
+    this.#coordinatorAt(vote.at)?.voted(node, vote);
+  }
+
+  request(request: Request): void {
+    if (this.leader.leads !== undefined) this.#coordinator?.guest(request.origin);
+    this.leader.request(request);
+  }
+
+  fallBack({ ballot, reason }: FallBack): void {
+    if (this.#coordinatorAt(ballot) !== undefined) this.leader.standAgain(reason);
+  }
+
+  /** Returns the coordinator of `ballot`, if this node leads under that ballot. */
+  #coordinatorAt(ballot: Ballot): Coordinator | undefined {
+    const { leads } = this.leader;
+    return leads !== undefined && sameBallot(leads, ballot) ? this.#coordinator : undefined;
+  }
+}

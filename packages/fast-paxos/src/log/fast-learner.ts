@@ -1,0 +1,139 @@
+import {
+  type ActorContext,
+  type Address,
+  type Ballot,
+  ballotOf,
+  compareBallots,
+  type Effects,
+  type Entry,
+  isPlausible,
+  NO_BALLOT,
+  type Role,
+} from '@synod/core/consensus';
+import type { CatchUpTimer, Chosen, Learner, MembershipView, Replica } from '@synod/core/multi-paxos';
+import { FastTallies } from '../fast-tally.js';
+import type { FastQuorumSystem } from '../quorums.js';
+import { type BallotVoters, votersAt } from './ballot-voters.js';
+import { sameValue } from './entry-helpers.js';
+import type { FastAccepted, FastLearnerMessage, FastPaxosMessage } from './messages.js';
+import { MAX_COUNTED_SLOTS } from './size-limits.js';
+
+/**
+ * The Fast Paxos extension of the Multi-Paxos learner. It counts fast-step votes itself, so it learns a chosen value two message delays
+ * after the proposal. A fast quorum must vote for one value at one step: votes from different steps must not be combined. (Lamport, Fast
+ * Paxos §2.2)
+ */
+export class FastLearner implements Role<FastLearnerMessage | CatchUpTimer | Chosen> {
+  /** The highest ballot of any vote received. Votes at lower ballots are not counted. */
+  #ballot: Ballot = NO_BALLOT;
+  /** The acceptors and quorums by which votes are counted at the highest ballot seen (`#ballot`). */
+  #voters: BallotVoters | undefined;
+  /** Vote tallies, by slot. */
+  readonly #tallies = new Map<number, FastTallies<Entry>>();
+  /** The slot below which the vote counts have been discarded, because those slots are already executed. */
+  #droppedBelow = 0;
+  /** The slot after the last one with a vote at `#ballot`. */
+  #next = 0;
+  /**
+   * The learner's next slot to execute when the catch-up timer last fired. If it is unchanged at the next firing, the learner has stalled.
+   */
+  #stuckAt = -1;
+  /**
+   * The slot from which this node's acceptor passes decided entries on to the learner. If the learner gets further by counting votes, it
+   * asks the acceptor to resume from there.
+   */
+  #acceptorFeedsFrom = 0;
+
+  constructor(
+    private readonly context: ActorContext,
+    private readonly effects: Effects<FastPaxosMessage>,
+    private readonly roster: MembershipView,
+    private readonly replica: Replica,
+    private readonly learner: Learner,
+  ) {}
+
+  fastAccepted({ at, first, entries }: FastAccepted, { node }: Address): void {
+    if (!isPlausible(at, this.#ballot, this.roster.membership.newest.era)) return;
+    const order = compareBallots(at, this.#ballot);
+    const voters = order > 0 ? votersAt(this.roster, at) : this.#voters;
+    if (order < 0 || voters === undefined || !voters.acceptors.includes(node)) return;
+    if (order > 0) this.#startBallot(ballotOf(at), voters);
+    const windowEnd = this.replica.next + MAX_COUNTED_SLOTS;
+    for (const [i, entry] of entries.entries()) {
+      const slot = first + i;
+      if (slot < this.replica.next || slot >= windowEnd) continue;
+      const tally = this.#talliesOf(slot, voters.quorum).at(at);
+      const known = tally.chosen;
+      tally.add(node, entry);
+      if (known === undefined && tally.chosen !== undefined)
+        this.learner.chosen({ kind: 'chosen', first: slot, entries: [tally.chosen.value], commit: 0 });
+    }
+    this.#notifyProposer(first + entries.length);
+    this.#afterProgress();
+  }
+
+  /** Handles chosen entries from this node's acceptor. */
+  chosen(message: Chosen): void {
+    this.#acceptorFeedsFrom = Math.max(this.#acceptorFeedsFrom, message.first + message.entries.length);
+    this.learner.chosen(message);
+    this.#afterProgress();
+  }
+
+  /**
+   * Retries catching up. If the learner lags and has not advanced since the last timer, it also asks all acceptors, including this node's:
+   * entries that no other learner has can be reconstructed only from the votes of a quorum.
+   */
+  catchUpTimer(): void {
+    const { next } = this.replica;
+    this.learner.catchUpTimer();
+    if (this.learner.behind > 0 && next === this.#stuckAt)
+      for (const node of this.roster.catchUpSources.acceptors)
+        this.effects.send(this.context.address('acceptor', node), { kind: 'catchUp', next });
+    this.#stuckAt = next;
+  }
+
+  #startBallot(ballot: Ballot, voters: BallotVoters): void {
+    this.#ballot = ballot;
+    this.#voters = voters;
+    this.#tallies.clear();
+    this.#next = 0;
+  }
+
+  #talliesOf(slot: number, quorum: FastQuorumSystem): FastTallies<Entry> {
+    let steps = this.#tallies.get(slot);
+    if (steps === undefined) this.#tallies.set(slot, (steps = new FastTallies(quorum, sameValue)));
+    return steps;
+  }
+
+  /** Notifies this node's proposer of the first slot without votes, where it should propose next. */
+  #notifyProposer(next: number): void {
+    if (next <= this.#next) return;
+    this.#next = next;
+    if (this.roster.runs(this.context.self.node, 'proposer'))
+      this.effects.send(this.context.address('proposer'), { kind: 'taken', ballot: this.#ballot, next });
+  }
+
+  /**
+   * Discards the vote tallies of executed slots, however their entries arrived, and asks this node's acceptor to resume passing on decided
+   * entries after these slots.
+   */
+  #afterProgress(): void {
+    const { next } = this.replica;
+    this.#dropTalliesBelow(next);
+    this.context.gauges.counting = this.#tallies.size;
+    // The local acceptor cannot infer the chosen value from its own fast-round vote, so it stops forwarding decided entries at such a slot.
+    // Ask it to resume after the slots that this learner has executed.
+    if (next <= this.#acceptorFeedsFrom || !this.roster.runs(this.context.self.node, 'acceptor')) return;
+    this.#acceptorFeedsFrom = next;
+    this.effects.send(this.context.address('acceptor'), { kind: 'resume', next });
+  }
+
+  #dropTalliesBelow(slot: number): void {
+    // Installing a snapshot can skip far more slots than have vote tallies, so loop over the tallies or the slot range, whichever is
+    // smaller.
+    if (slot - this.#droppedBelow > this.#tallies.size) {
+      for (const old of this.#tallies.keys()) if (old < slot) this.#tallies.delete(old);
+    } else for (let old = this.#droppedBelow; old < slot; old++) this.#tallies.delete(old);
+    this.#droppedBelow = slot;
+  }
+}

@@ -1,0 +1,125 @@
+import {
+  type ActorContext,
+  type Address,
+  type Ballot,
+  ballotName,
+  compareBallots,
+  type Effects,
+  isPlausible,
+  NO_BALLOT,
+  type Role,
+  sameBallot,
+} from '@synod/core/consensus';
+import {
+  type LeaderRedirect,
+  type MembershipView,
+  type MultiPaxosOptions,
+  Proposer,
+  type Reply,
+  type Request,
+} from '@synod/core/multi-paxos';
+import { votersAt } from './ballot-voters.js';
+import { entryOf } from './entry-helpers.js';
+import type { BallotOpened, FastPaxosMessage, FastProposerMessage, SlotsTaken } from './messages.js';
+
+/** Number of heartbeat intervals without a `BallotOpened` after which the coordinator is suspected to be down. */
+const MAX_MISSED_HEARTBEATS = 4;
+
+/** The ballot at which proposers may send directly to the acceptors, as its coordinator last announced it. */
+interface AnnouncedBallot {
+  readonly ballot: Ballot;
+  readonly receivedAt: number;
+  /**
+   * The coordinator's log timestamp when it announced the fast path. Entries proposed here are stamped with it plus the elapsed time,
+   * because this node's wall clock may be wrong.
+   */
+  readonly time: number;
+}
+
+/**
+ * The Fast Paxos extension of the Multi-Paxos proposer. While the fast path is on, it sends each batch once directly to the acceptors, for
+ * the first slot that appears free. If no reply arrives in time, it resends the batch to the leader; the client session keeps the batch
+ * from executing twice. (Lamport, Fast Paxos §2.2)
+ */
+export class FastProposer implements Role<FastProposerMessage | Reply | LeaderRedirect> {
+  readonly proposer: Proposer;
+  #announcedBallot: AnnouncedBallot | undefined;
+  /** The slot for the next fast proposal: the first one that appears to be free. */
+  #next = 0;
+  /** All slots below this one are chosen. */
+  #chosen = 0;
+
+  constructor(
+    private readonly context: ActorContext,
+    private readonly effects: Effects<FastPaxosMessage>,
+    private readonly roster: MembershipView,
+    private readonly options: MultiPaxosOptions,
+    join: (commands: readonly Uint8Array[]) => Uint8Array,
+  ) {
+    this.proposer = new Proposer(context, effects, roster, options, join, (request, leader, attempt, byLogTime) =>
+      this.#route(request, leader, attempt, byLogTime),
+    );
+  }
+
+  opened({ ballot, next, commit, time }: BallotOpened, { node }: Address): void {
+    const known = this.#announcedBallot?.ballot ?? NO_BALLOT;
+    const order = compareBallots(ballot, known);
+    if (node !== ballot.node || order < 0 || !isPlausible(ballot, known, this.roster.membership.newest.era)) return;
+    this.#chosen = Math.max(this.#chosen, commit);
+    this.#next = order > 0 ? next : Math.max(this.#next, next);
+    this.#announcedBallot = { ballot, receivedAt: this.context.now(), time };
+  }
+
+  taken({ ballot, next }: SlotsTaken): void {
+    if (this.#announcedBallot !== undefined && sameBallot(ballot, this.#announcedBallot.ballot)) this.#next = Math.max(this.#next, next);
+  }
+
+  reply(reply: Reply, from: Address): void {
+    this.#chosen = Math.max(this.#chosen, reply.index);
+    this.proposer.reply(reply, from);
+  }
+
+  leaderIs(message: LeaderRedirect): void {
+    if (message.node !== '' && message.node !== this.#announcedBallot?.ballot.node) this.#announcedBallot = undefined;
+    this.proposer.leaderIs(message);
+  }
+
+  #route(request: Request, leader: string, attempt: number, byLogTime: () => Request): 'elsewhere' | undefined {
+    const open = this.#usableBallot;
+    // Send only a batch's first attempt directly to the acceptors. Retries go to the leader, and so does the request that opens the client
+    // session (`seq` 0), because it must be ordered before any batch.
+    const voters = open && votersAt(this.roster, open.ballot);
+    if (open === undefined || voters === undefined || attempt > 1 || request.seq === 0) {
+      this.effects.send(this.context.address('leader', leader), request);
+      return undefined;
+    }
+    const { ballot } = open;
+    const proposed = byLogTime();
+    const time = Math.floor(open.time + this.context.now() - open.receivedAt);
+    // Store in the entry the ballot at which it is first proposed. Log formats without deadlines lack that field, so omit it if there is no
+    // deadline.
+    const firstBallot = proposed.until === undefined ? undefined : ballotName(ballot);
+    const entry = entryOf(proposed, this.#learnerFor(proposed, ballot), time, firstBallot);
+    const proposal = { kind: 'fastPropose', ballot, first: this.#next++, entries: [entry] } as const;
+    for (const node of voters.acceptors) this.effects.send(this.context.address('acceptor', node), proposal);
+    this.effects.send(this.context.address('leader', ballot.node), proposal);
+    return 'elsewhere';
+  }
+
+  /**
+   * The ballot at which to propose directly to the acceptors. Undefined if none was announced recently, or the window of in-flight slots is
+   * full.
+   */
+  get #usableBallot(): AnnouncedBallot | undefined {
+    const open = this.#announcedBallot;
+    if (open === undefined || this.context.now() - open.receivedAt > MAX_MISSED_HEARTBEATS * this.options.heartbeat) return undefined;
+    return this.#next < this.#chosen + this.options.window.slots ? open : undefined;
+  }
+
+  /** Returns the learner that should reply: preferably this node's, since it learns the outcome first. */
+  #learnerFor({ learner }: Request, { node }: Ballot): string {
+    const { learners } = this.roster.catchUpSources;
+    if (learners.includes(this.context.self.node)) return this.context.self.node;
+    return learner || (learners.includes(node) ? node : (learners[0] as string));
+  }
+}

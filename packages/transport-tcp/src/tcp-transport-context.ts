@@ -1,0 +1,44 @@
+import type { Socket } from 'node:net';
+import type { Logger } from '@synod/core';
+import type { ConnectionDiagnosis } from '@synod/core/text';
+import type { DropCounter } from '@synod/core/transport';
+import type { TcpLimits } from './options.js';
+import type { CertificateReloader } from './tls.js';
+
+/** Max number of distinct refusals to log, since an unknown client may keep connecting from new addresses. */
+const MAX_LOGGED_REFUSALS = 1_000;
+
+export interface TcpContextOptions {
+  readonly cluster: string;
+  /** The encoded handshake message that identifies this node. Each connection sends it first. */
+  readonly hello: Uint8Array;
+  readonly limits: Required<TcpLimits>;
+  /** The TLS certificates; undefined if TLS is off. */
+  readonly certificates: CertificateReloader | undefined;
+  readonly tally: DropCounter;
+  readonly logger: Logger;
+}
+
+/** The members of `Connection` that the transport needs to send heartbeats on all open connections and to close them. */
+interface OpenConnection {
+  readonly socket: Socket;
+  heartbeat(): void;
+  close(): Promise<void>;
+}
+
+/** State shared by all connections of a transport. */
+export class TcpTransportContext {
+  /** The open connections. */
+  readonly connections = new Set<OpenConnection>();
+  readonly #logged = new Set<string>();
+
+  constructor(readonly options: TcpContextOptions) {}
+
+  /** Counts a refused connection or frame, but logs each reason only once, because a refused peer retries forever. */
+  recordRefusal(reason: string, diagnosis?: ConnectionDiagnosis): void {
+    this.options.tally.refused(reason, diagnosis);
+    if (this.#logged.size >= MAX_LOGGED_REFUSALS || this.#logged.has(reason)) return;
+    this.#logged.add(reason);
+    this.options.logger.warn(`transport-tcp: refused ${reason}`);
+  }
+}

@@ -1,0 +1,102 @@
+import { describe, expect, test } from 'vitest';
+import type { NodeInfoPoller } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/node-info-poller.js';
+import { Backlog } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/backlog.js';
+import { Barrier } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/barrier.js';
+import type { Phase2Context } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/phase-2-context.js';
+import type { Phase2 } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/proposals.js';
+import type { LearnerState } from '../../../../../../packages/core/src/consensus/multi-paxos/messages.js';
+import { DEFAULTS, type MultiPaxosOptions } from '../../../../../../packages/core/src/consensus/multi-paxos/options.js';
+import {
+  barrierEntry,
+  type Entry,
+  formatOf,
+  GIVEN_UP_FORMAT,
+  NEWEST_FORMAT,
+  VERSIONS_FORMAT,
+  versionOf,
+} from '../../../../../../packages/core/src/replication/log/entry.js';
+import { addressOf, ballotOf, entryOf } from '../../../fixtures.js';
+import { ABC_PLACEMENT, Phase2Bench } from '../phase-2-bench.js';
+
+test('a leader can recover more entries than a function call accepts as arguments', () => {
+  const proposed: Entry[][] = [];
+  const leader = { context: { now: () => 0 }, options: DEFAULTS, ballot: ballotOf('5.a'), stamp: () => 0 };
+  const phase2: Pick<Phase2, 'propose'> = { propose: (entries) => void proposed.push([...entries]) };
+  const learner = { format: 1 } as LearnerState;
+  const found = new Array<Entry>(200_000).fill(entryOf('x'));
+  const parts = [leader as unknown as Phase2Context, phase2 as Phase2, {} as NodeInfoPoller, {} as Backlog] as const;
+  new Barrier(...parts, learner, found).proposeAfter(found, found.length);
+  expect(proposed.map(({ length }) => length)).toEqual([200_001]);
+});
+
+describe('the barrier of a leader', () => {
+  /** `missing` holds the nodes that have not confirmed the newest format. The barrier is proposed in slot `end`. */
+  const barrierOf = (found: readonly Entry[], end = 0, options: Partial<MultiPaxosOptions> = {}, common = 1) => {
+    const leader = new Phase2Bench('a', ABC_PLACEMENT, options);
+    const proposed: Entry[] = [];
+    const missing = new Set<string>();
+    const phase2 = { propose: (entries: readonly Entry[]) => void proposed.push(...entries) } as unknown as Phase2;
+    const nodeInfo = { missing: () => [...missing], commonFormat: () => common, isResponsive: () => true } as unknown as NodeInfoPoller;
+    const barrier = new Barrier(
+      leader.context,
+      phase2,
+      nodeInfo,
+      new Backlog(addressOf('a', 'leader'), leader.effects, DEFAULTS.window),
+      { format: 1 } as LearnerState,
+      found,
+    );
+    barrier.proposeAfter([], end);
+    return { barrier, missing, leader, proposed: () => proposed.splice(0) };
+  };
+  const formats = (...all: number[]): readonly Entry[] => all.map((format) => barrierEntry(0, '1.a', format));
+
+  test('uses the newest recovered format, but not the format of abandoned commands before that is executed', () => {
+    expect(barrierOf(formats(3, 2), 2).barrier.format).toBe(3);
+    expect(barrierOf(formats(GIVEN_UP_FORMAT), 1).barrier.format).toBe(GIVEN_UP_FORMAT - 1);
+  });
+
+  test('waits for the supported formats only in an empty log', () => {
+    expect([0, 1].map((end) => barrierOf([], end).barrier.isWaiting)).toEqual([true, false]);
+  });
+
+  test('starts with the newest format and version if all nodes support them, or else with the common ones after a timeout', () => {
+    const t = barrierOf([]);
+    t.missing.add('c');
+    t.barrier.chooseFormat({ common: 3, allAgree: true });
+    t.missing.clear();
+    t.barrier.chooseFormat({ common: 3, allAgree: false });
+    t.barrier.activateVersion(3);
+    expect(t.proposed()).toEqual([]);
+    t.barrier.chooseFormat({ common: 3, allAgree: true });
+    expect(t.proposed().map((entry) => [formatOf(entry), versionOf(entry)])).toEqual([[NEWEST_FORMAT, 3]]);
+    t.leader.now = 10_000;
+    t.missing.add('c');
+    t.barrier.chooseFormat({ common: 4, allAgree: true });
+    expect(t.proposed()).toEqual([]);
+    const afterTimeout = [1, 4, VERSIONS_FORMAT].flatMap((common) => {
+      const late = barrierOf([], 0, {}, common);
+      late.missing.add('c');
+      late.leader.now = 10_000;
+      late.barrier.chooseFormat({ common: 3, allAgree: true });
+      return late.proposed().map((entry) => [formatOf(entry), versionOf(entry)]);
+    });
+    expect(afterTimeout).toEqual([
+      [undefined, undefined],
+      [4, undefined],
+      [VERSIONS_FORMAT, 3],
+    ]);
+  });
+
+  test('includes no version if the format has none, or if that version is already active', () => {
+    const old = barrierOf([], 0, { format: VERSIONS_FORMAT - 1 });
+    old.barrier.chooseFormat({ common: 3, allAgree: true });
+    expect(old.proposed().map(versionOf)).toEqual([undefined]);
+    old.barrier.activateVersion(3);
+    expect(old.proposed()).toEqual([]);
+    const newest = barrierOf(formats(GIVEN_UP_FORMAT), 1);
+    newest.barrier.switchFormatTo(VERSIONS_FORMAT);
+    newest.proposed();
+    for (const version of [2, 2, 1]) newest.barrier.activateVersion(version);
+    expect(newest.proposed().map(versionOf)).toEqual([2]);
+  });
+});
