@@ -7,34 +7,29 @@ const MAX_SPARE_SLOTS = 1024;
 export class EnvelopeQueue {
   #envelopes: (Envelope | undefined)[] = [];
   #head = 0;
-  #tail = 0;
-
-  get length(): number {
-    return this.#tail - this.#head;
-  }
+  length = 0;
 
   push(envelope: Envelope): void {
-    this.#envelopes[this.#tail++] = envelope;
+    this.#envelopes[this.#head + this.length++] = envelope;
   }
 
   shift(): Envelope | undefined {
-    if (this.#head === this.#tail) return undefined;
+    if (this.length === 0) return undefined;
     const envelope = this.#envelopes[this.#head];
     this.#envelopes[this.#head++] = undefined;
-    const { length } = this;
+    const length = --this.length;
     if (length === 0) {
       if (this.#envelopes.length > MAX_SPARE_SLOTS) this.#envelopes = [];
-      this.#head = this.#tail = 0;
-    } else if (this.#head >= MAX_SPARE_SLOTS && this.#head >= length) {
-      this.#envelopes = this.#envelopes.slice(this.#head, this.#tail);
       this.#head = 0;
-      this.#tail = length;
+    } else if (this.#head >= MAX_SPARE_SLOTS && this.#head >= length) {
+      this.#envelopes = this.#envelopes.slice(this.#head, this.#head + length);
+      this.#head = 0;
     }
     return envelope;
   }
 
   clear(): void {
     this.#envelopes = [];
-    this.#head = this.#tail = 0;
+    this.#head = this.length = 0;
   }
 }

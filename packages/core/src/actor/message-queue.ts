@@ -32,8 +32,7 @@ export class MessageQueue {
   }
 
   shift(): Envelope | undefined {
-    const urgent = this.#urgent.shift();
-    if (urgent !== undefined) return urgent;
+    if (this.#urgent.length > 0) return this.#urgent.shift();
     this.#samplePosition--;
     return this.#normal.shift();
   }

@@ -1,4 +1,5 @@
-import type { SchedulerLike, Subject } from 'rxjs';
+import type { Subject } from 'rxjs';
+import type { NodeScheduler } from '../actor/actor-scheduler.js';
 import type { ActorSystem } from '../actor/actor-system.js';
 import type { Address, AddressBook } from '../actor/address.js';
 import { DirectSubject } from '../actor/direct-subject.js';
@@ -50,12 +51,14 @@ export class GroupClients {
   /** Messages from roles to the clients of this node, by the client's address. */
   readonly #replies = new Map<Address, Subject<Message>>();
   readonly #onStart: (() => void)[] = [];
+  /** The address of the client that most recently deferred work. */
+  #lastCaller: Address | undefined;
 
   constructor(
     private readonly identity: NodeIdentity,
     private readonly groups: readonly ResolvedGroup[],
     private readonly addresses: AddressBook,
-    private readonly scheduler: SchedulerLike,
+    private readonly scheduler: NodeScheduler,
     private readonly node: ClientHost,
     private readonly memory: Memory,
   ) {
@@ -148,9 +151,12 @@ export class GroupClients {
       logs: () => this.node.clusterIdentities().map((cluster) => `${cluster}/${group.name}`),
       obstacle: () => this.node.obstacle(resolved),
       failure: () => this.node.failure(),
-      soon: (work) => {
+      soon: (work, isLone) => {
         this.node.running();
-        this.scheduler.schedule(work, NEXT_ITERATION_DELAY_MS);
+        // Lone calls to different groups still share frames and syncs, so they wait too.
+        if (isLone && this.#lastCaller === from && this.scheduler.defer !== undefined) this.scheduler.defer(work);
+        else this.scheduler.schedule(work, NEXT_ITERATION_DELAY_MS);
+        this.#lastCaller = from;
       },
       isShortOfMemory: (now) => this.memory.isShort(now),
       send: (message) => {

@@ -210,9 +210,9 @@ export interface ClientPort {
   readonly replies$: Observable<Message>;
   /**
    * Runs `work` after the current synchronous code, so that calls made together can be batched. Throws `StoppedError` if the node is not
-   * running.
+   * running. With `isLone`, the client expects no concurrent calls, so the node need not wait for other sockets to be read.
    */
-  soon(work: () => void): void;
+  soon(work: () => void, isLone?: boolean): void;
   /**
    * Calls `work` when the node starts its roles. Meant for a client with its own timers, since a client is created even for a node that
    * never starts.

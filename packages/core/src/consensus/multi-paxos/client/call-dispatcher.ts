@@ -23,6 +23,12 @@ interface CallDispatcherPort extends Pick<ClientPort, 'now' | 'soon' | 'obstacle
 type Call = CommandCall | QueryCall;
 
 /**
+ * After this many consecutive batches with a single call, calls no longer wait for others to join them. One in this many still waits,
+ * because concurrent calls that complete without I/O, such as lease reads, would otherwise look sequential forever.
+ */
+const LONE_STREAK = 16;
+
+/**
  * Turns callers' commands and queries into messages to this node's proposer, and its replies into results and typed errors. Calls made in
  * the same synchronous run of code are batched into one message.
  */
@@ -32,6 +38,8 @@ export class CallDispatcher {
   readonly #waiting = new PendingCalls();
   #commands: CommandCall[] = [];
   #queries: QueryCall[] = [];
+  /** The number of consecutive batches that had a single call. */
+  #loneBatches = 0;
 
   /** `validate` throws if a command must not be sent. `commandBytes` is the max size of an encoded command. */
   constructor(
@@ -118,12 +126,15 @@ export class CallDispatcher {
 
   /** Schedules sending the queued calls after the current synchronous code, so that calls made together share one message. */
   #sendSoon(): void {
-    if (this.#commands.length === 0 && this.#queries.length === 0) this.logCallsPort.soon(() => this.#send());
+    if (this.#commands.length > 0 || this.#queries.length > 0) return;
+    const isLone = this.#waiting.size === 0 && this.#loneBatches > LONE_STREAK && this.#loneBatches % LONE_STREAK !== 0;
+    this.logCallsPort.soon(() => this.#send(), isLone);
   }
 
   #send(): void {
     const commands = this.#commands;
     const queries = this.#queries;
+    this.#loneBatches = commands.length + queries.length === 1 ? this.#loneBatches + 1 : 0;
     this.#commands = [];
     this.#queries = [];
     if (commands.length > 0) this.#sendToProposer({ kind: 'submit', calls: commands });

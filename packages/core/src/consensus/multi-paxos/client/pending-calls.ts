@@ -55,6 +55,10 @@ export class PendingCalls {
   readonly #calls: (CommandCall | QueryCall | undefined)[] = [];
   #size = 0;
 
+  get size(): number {
+    return this.#size;
+  }
+
   add(call: CommandCall | QueryCall): void {
     call.place = this.#size;
     this.#calls[this.#size++] = call;
