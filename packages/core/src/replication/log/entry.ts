@@ -1,4 +1,4 @@
-import { type ByteReader, type ByteWriter, MalformedError, sizeOfAscii, sizeOfBlob } from '../../encoding/byte-reader-writer.js';
+import { type ByteReader, type ByteWriter, MalformedError } from '../../encoding/byte-reader-writer.js';
 import type { Field } from '../../encoding/field-codecs.js';
 import { StorageError } from '../../errors.js';
 import { type Configuration, decodeMembership } from './membership-types-and-codecs.js';
@@ -214,7 +214,7 @@ export const sizeOfEntry = ({
   payload,
   firstBallot,
 }: Pick<Entry, 'origin' | 'learner' | 'payload' | 'firstBallot'>): number =>
-  33 + sizeOfAscii(origin) + sizeOfAscii(learner) + sizeOfBlob(payload) + (firstBallot === undefined ? 0 : sizeOfAscii(firstBallot) + 8);
+  MIN_ENTRY + origin.length + learner.length + payload.length + (firstBallot === undefined ? 0 : firstBallot.length + 9);
 
 /** Min size of an entry in bytes, used to validate the entry count in a message. */
 export const MIN_ENTRY = 39;
