@@ -65,7 +65,7 @@ const load = (protocol: keyof typeof PROTOCOLS, conflictsPerMille: number) => {
   return { mean: took.reduce((sum, ms) => sum + ms, 0) / took.length, spread: Math.max(...work) / Math.min(...work) };
 };
 
-// These are the figures of docs/benchmarks.md.
+// These are the figures of packages/epaxos/README.md.
 test('commands with different keys take 10 ms at every node, and all nodes do the same work', () => {
   const { mean, spread } = load('epaxos', 0);
   expect(Math.round(mean)).toBe(10);

@@ -12,6 +12,7 @@ import { measureDistance } from './distance/measure.js';
 import { measureIdleGroups } from './idle-groups.js';
 import { type BenchOptions, HELP, OPTIONS, parseBenchOptions } from './options.js';
 import { measureOverview } from './overview.js';
+import { publish } from './publish/measure.js';
 import { measureQueue } from './queue/measure.js';
 import { measureRecording } from './recording.js';
 import { measureReplacing } from './replacing.js';
@@ -81,6 +82,10 @@ const loadsOf = ({ clients, connections, seconds, bytes, reads }: BenchOptions):
 
 const run = async (options: BenchOptions): Promise<void> => {
   const { warmup, pairs, json, groups, replace, catchUp, keys, distance, scale, recorder } = options;
+  if (options.publish !== undefined) {
+    if (!(await publish(options.publish, options))) process.exitCode = 1;
+    return;
+  }
   if (options.overview) return measureOverview(options, console.log);
   if (options.counts !== undefined) {
     if (!(await checkCounts(options.counts, options, console.log))) process.exitCode = 1;

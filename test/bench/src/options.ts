@@ -1,73 +1,65 @@
 import { tmpdir } from 'node:os';
+import type { parseArgs } from 'node:util';
 import { choiceFrom, numberFrom, UsageError, wholeNumberFrom } from '../../../packages/redis-store/dist/cli-helpers.js';
 import { STORAGES, type StorageName, TRANSPORTS } from '../../../packages/redis-store/dist/config.js';
 import { DEFAULT_TRANSPORT } from '../../../packages/redis-store/dist/default-transport.js';
 import { BENCH_PROTOCOLS, type BenchProtocol } from './agreements.js';
 import { RIVALS, type Rival } from './connections/rivals.js';
 import { CHECK_NAMES, type CheckName } from './counts/budgets.js';
+import { SECTION_NAMES, type SectionName } from './publish/results.js';
 
-export const HELP = `Measures the store against the bare loop: the least program in Node that sends a batch to two others over
-ZeroMQ's sockets, syncs on all three, and answers. Three node processes and a client process each, on this machine. With
---transport memory all of it, and the bare loop beside it, is one process without sockets. CPU is told of these processes, not of a
-NATS server.
+export const HELP = `Measures the store and other parts of Synod, with all nodes and clients on this machine.
 
-  npm run bench [-- OPTIONS]
+  npm run bench [-- MODE] [OPTIONS]
 
-  --clients 1,16,64,256,1024  how many commands are under way at a time
-  --overview                  instead of --clients: what stands out, a line each. One client after a start, and beside the bare loop; values
-                              of 1 MB; 100 groups beside 10
-  --counts                    instead of --clients: checks that count work, and so also hold on a busy Linux machine. Each has a budget,
-                              and the exit code is 1 if one is exceeded
-  --only large,shared-logs    with --counts: the checks to run, of executions, groups, large, lone, import, shared-logs; all unless given
-  --connections 1,50,500      instead of --clients: so many connections to the node that leads, first SET alone, then GET alone; CPU is
-                              that of the servers. If the first number is 1, its first writes after the start are reported too, as "cold"
-  --against etcd,jetstream,redis
-                              what is measured beside that: three members of etcd, three servers of NATS with JetStream, one real Redis;
-                              each syncs every write, but for servers of NATS that cannot ("unsynced"); what is not on this machine is
-                              left out
-  --groups 1000               instead of --clients: what so many groups cost that nobody asks for anything, and what a command costs if 512
-                              callers use them in turn
-  --replace 1000000           instead of --clients: what 64 clients notice while a node of a store with so many keys, whose disk is lost, is
-                              replaced
-  --catch-up 200              instead of --clients: how long a node takes to catch up that was away while so many MB were written, and what
-                              64 clients notice who go on writing meanwhile
-  --keys 1000000,10000000     instead of --clients: how fast a store is filled with so many keys, how long a read waits meanwhile, and how
-                              long a node takes to start again
-  --times 1                   how often each of these keys is written
-  --distance 5                instead of --clients: how long one client at each of three nodes waits that are so many ms apart, over TCP,
-                              if they write and read keys of their own, and if they write the same
-  --scale 1,2,4               instead of --clients: what each process does for a SET and a GET of 400 clients, or as many as --connections
-                              says: at the leader, at the two others, and at so many nodes of their own, which only take clients, while
-                              the others play all roles, or either lead or vote; and what follows for nodes that have machines of their
-                              own. Each number takes three minutes
-  --queue                     instead of --clients: how many jobs of BullMQ a worker process does in a second, 50 at a time, on the store, and
-                              on one real Redis that syncs every write
-  --sqlite                    writes a second to an SQLite database at three nodes, by so many --clients in the process of one of them,
-                              beside one database alone that syncs each write, and beside dqlite if it is installed
-  --sqlite-data 1000          instead of --clients: with so many MB in that database, how long a start takes, the memory and the pauses of the
-                              nodes, and how long a node without data takes to have everything
-  --sqlite-large 3000         instead of --clients: the time, memory and bytes written for the import, backup, restore and catch-up of an
-                              SQLite database of so many MB. Needs five times that on disk, and fails above 600 MB of memory per node
-  --threads 2                 instead of --clients: what a node with 64 groups does in so many threads, beside itself without
-  --recorder                  instead of --clients: what part of the processor time of three nodes, in one process, their recorders take
-  --seconds 4                 of each measurement
-  --warmup 5                  seconds for which each load runs before it is measured, so that V8 has optimized it; with --scale 20,
-                              since many processes share this machine. With --queue, 2,500 jobs for each second, however long they take
-  --pairs 1                   measurements of both in turn; the median is told (figures to quote: 5)
-  --bytes 64                  of a value
-  --reads 0                   the part of commands that read, 0 to 1 (the bare loop only writes)
-  --protocol multi-paxos,fast-paxos
-                              by what the nodes agree: multi-paxos unless given; fast-paxos; epaxos; multi-paxos-leases, whose leader
-                              reads without asking the others ("reads": "lease"). Several are measured in turn, each in the same
-                              minutes, as are several of these two:
-  --transport tcp,nats        over what the nodes talk: tcp; zmq; nats, for which a nats-server is started; memory, in one process.
-                              Unless given: zmq, as the bare loop does, and with --connections, --replace, --catch-up and --keys tcp, as the store does
-  --storage file,level        file, level, memory; each with each of the others; file unless given
-  --directory DIR             where the logs are; the system's temporary directory unless given
-  --json                      one object a line instead of a table
+Without a mode, a client process calls three store processes. The results are compared with the bare loop: a minimal program that sends
+each batch to two other processes over ZeroMQ, syncs it in all three, and replies. CPU times exclude NATS servers.
+
+Modes:
+  --publish                measure everything in docs/benchmarks.md, and rewrite its tables, its charts and the README's figures.
+                           Takes about five minutes, and exits with 1 if a measurement fails
+  --overview               one line each for a cold and a warm client, 1 MB values, and 100 groups
+  --counts                 count work and compare it with budgets; exits with 1 if one is exceeded. Needs Linux, but no idle machine
+  --connections 1,50,500   SET, then GET, over this many connections to the leader, compared with other servers. If the first number is
+                           1, the first writes after the start are also reported, as "cold"
+  --groups 1000            the cost of this many idle groups, and of a command when 512 callers use them in turn
+  --replace 1000000        the effect on 64 writers of replacing a node that has lost its disk, in a store with this many keys
+  --catch-up 200           the time for a node to catch up on this many MB, and the effect on 64 writers
+  --keys 1000000,10000000  the load rate, slowest read and restart time of a store with this many keys
+  --distance 5             the latency of one client at each node, with this one-way delay in ms, for separate and shared keys
+  --scale 1,2,4            the CPU time per command of each role, with clients at the leader, at the followers, and at this many
+                           dedicated nodes. Uses 400 connections, or --connections. Takes three minutes per number
+  --queue                  BullMQ jobs per second with a concurrency of 50, on the store and on one Redis that syncs every write
+  --sqlite                 SQLite writes per second from --clients callers, compared with an unreplicated database, and with dqlite if
+                           it is installed
+  --sqlite-data 1000       the restart time, memory, pauses and rebuild time of SQLite nodes with this many MB
+  --sqlite-large 3000      the time, memory and bytes written to import, back up, restore and transfer this many MB of SQLite data.
+                           Needs five times that much disk space, and fails if a node uses more than 600 MB of memory
+  --threads 2              the throughput of 64 groups with this many worker threads, and with none
+  --recorder               the flight recorder's share of the CPU time
+
+Options (a list is comma-separated, and its items are measured in turn):
+  --clients LIST           commands in flight. Default: 1,16,64,256,1024
+  --seconds N              the duration of each measurement. Default: 4, or 1.5 with --publish
+  --warmup N               seconds of load before a measurement. Default: 5, 8 with --publish, or 20 with --scale.
+                           With --queue, each second stands for 2,500 jobs
+  --pairs N                rounds of measurements, whose median is reported. Default: 1. Use 5 for figures that you quote
+  --bytes N                the size of a value. Default: 64
+  --reads N                the fraction of commands that read, from 0 to 1. The bare loop only writes. Default: 0
+  --protocol LIST          multi-paxos (default), fast-paxos, epaxos, or multi-paxos-leases, whose leader answers reads locally
+  --transport LIST         tcp, zmq, nats (starts a nats-server), or memory (one process). Default: zmq without a mode, otherwise tcp
+  --storage LIST           file (default), level or memory
+  --against LIST           with --connections: etcd, jetstream, redis. Default: all that are installed. Each syncs every write, except
+                           an old NATS server, which is marked "unsynced"
+  --only LIST              with --publish: ${SECTION_NAMES.join(', ')}
+                           with --counts: ${CHECK_NAMES.join(', ')}
+  --times N                with --keys: how often each key is written. Default: 1
+  --directory DIR          where nodes keep their data. Default: the system's temporary directory
+  --json                   print one JSON object per line instead of a table
 `;
 
 export const OPTIONS = {
+  publish: { type: 'boolean', default: false },
   overview: { type: 'boolean', default: false },
   counts: { type: 'boolean', default: false },
   only: { type: 'string' },
@@ -87,7 +79,7 @@ export const OPTIONS = {
   'sqlite-large': { type: 'string' },
   threads: { type: 'string' },
   recorder: { type: 'boolean', default: false },
-  seconds: { type: 'string', default: '4' },
+  seconds: { type: 'string' },
   warmup: { type: 'string' },
   pairs: { type: 'string', default: '1' },
   bytes: { type: 'string', default: '64' },
@@ -104,6 +96,8 @@ export const BENCH_TRANSPORTS = ['memory', ...TRANSPORTS] as const;
 export type BenchTransport = (typeof BENCH_TRANSPORTS)[number];
 
 export interface BenchOptions {
+  /** If set, measures only these sections of the benchmarks page, and rewrites it. */
+  readonly publish: readonly SectionName[] | undefined;
   /** Runs only the overview. */
   readonly overview: boolean;
   /** If set, runs only these count-based checks. */
@@ -152,58 +146,13 @@ export interface BenchOptions {
   readonly json: boolean;
 }
 
-type Texts = Readonly<
-  Record<
-    Exclude<
-      keyof typeof OPTIONS,
-      | 'overview'
-      | 'counts'
-      | 'only'
-      | 'connections'
-      | 'against'
-      | 'groups'
-      | 'replace'
-      | 'catch-up'
-      | 'keys'
-      | 'distance'
-      | 'scale'
-      | 'threads'
-      | 'recorder'
-      | 'queue'
-      | 'sqlite'
-      | 'sqlite-data'
-      | 'sqlite-large'
-      | 'warmup'
-      | 'transport'
-      | 'json'
-      | 'help'
-    >,
-    string
-  >
-> & {
-  readonly connections?: string;
-  readonly against?: string;
-  readonly only?: string;
-  readonly groups?: string;
-  readonly replace?: string;
-  readonly 'catch-up'?: string;
-  readonly keys?: string;
-  readonly distance?: string;
-  readonly 'sqlite-data'?: string;
-  readonly 'sqlite-large'?: string;
-  readonly scale?: string;
-  readonly threads?: string;
-  readonly warmup?: string;
-  readonly transport?: string;
-};
+type GivenOptions = ReturnType<typeof parseArgs<{ options: typeof OPTIONS }>>['values'];
 
 /** Upper limits. That of connections follows from the limit on open files. */
 const MAX = { clients: 65_536, connections: 10_000, keys: 100_000_000, scale: 20 };
 
 /** Throws `UsageError`. */
-export const parseBenchOptions = (
-  given: Texts & Readonly<Record<'overview' | 'counts' | 'json' | 'recorder' | 'queue' | 'sqlite', boolean>>,
-): BenchOptions => {
+export const parseBenchOptions = (given: GivenOptions): BenchOptions => {
   const choices = <T extends string>(
     name: 'against' | 'only' | 'protocol' | 'transport' | 'storage',
     text: string,
@@ -217,19 +166,20 @@ export const parseBenchOptions = (
   const transports = choices('transport', given.transport ?? (ofProcesses === undefined ? 'zmq' : DEFAULT_TRANSPORT), BENCH_TRANSPORTS);
   if (ofProcesses !== undefined && transports.includes('memory'))
     throw new UsageError(
-      `--transport: found "memory" with --${(['connections', 'replace', 'catch-up', 'keys'] as const).find((name) => given[name] !== undefined) ?? (given.queue ? 'queue' : 'scale')}; allowed are the others, since the nodes are processes`,
+      `--transport: found "memory" with --${(['connections', 'replace', 'catch-up', 'keys'] as const).find((name) => given[name] !== undefined) ?? (given.queue ? 'queue' : 'scale')}, whose nodes are processes; expected one of ${TRANSPORTS.join(', ')}`,
     );
   if (given.replace !== undefined && protocols.includes('epaxos'))
-    throw new UsageError('--replace: found with --protocol epaxos, whose members are for good those that the store began with');
+    throw new UsageError('--replace does not work with --protocol epaxos, whose members are fixed');
   if (given.scale !== undefined && protocols.includes('epaxos'))
-    throw new UsageError('--scale: found with --protocol epaxos, whose nodes all play every role');
-  if (given.against !== undefined && given.connections === undefined)
-    throw new UsageError('--against: found without --connections; allowed is with it');
-  if (given.only !== undefined && !given.counts) throw new UsageError('--only requires --counts');
-  const checks = given.only === undefined ? CHECK_NAMES : choices('only', given.only, CHECK_NAMES);
+    throw new UsageError('--scale does not work with --protocol epaxos, whose nodes have all roles');
+  if (given.against !== undefined && given.connections === undefined) throw new UsageError('--against requires --connections');
+  if (given.only !== undefined && !given.counts && !given.publish) throw new UsageError('--only requires --counts or --publish');
+  const selected = <T extends string>(all: readonly T[]): readonly T[] =>
+    given.only === undefined ? all : choices('only', given.only, all);
   return {
+    publish: given.publish ? selected(SECTION_NAMES) : undefined,
     overview: given.overview,
-    counts: given.counts ? checks : undefined,
+    counts: given.counts ? selected(CHECK_NAMES) : undefined,
     clients: counts('clients', given.clients),
     connections: given.connections === undefined ? undefined : counts('connections', given.connections),
     against: given.against === undefined ? RIVALS : choices('against', given.against, RIVALS),
@@ -241,8 +191,8 @@ export const parseBenchOptions = (
     times: wholeNumberFrom('times', given.times, 1, 1_000_000),
     distance: given.distance === undefined ? undefined : numberFrom('distance', given.distance, 0, 1000),
     scale: given.scale === undefined ? undefined : counts('scale', given.scale),
-    seconds: numberFrom('seconds', given.seconds, 0.1, 3600),
-    warmup: numberFrom('warmup', given.warmup ?? (given.scale === undefined ? '5' : '20'), 0, 600),
+    seconds: numberFrom('seconds', given.seconds ?? (given.publish ? '1.5' : '4'), 0.1, 3600),
+    warmup: numberFrom('warmup', given.warmup ?? (given.scale !== undefined ? '20' : given.publish ? '8' : '5'), 0, 600),
     pairs: wholeNumberFrom('pairs', given.pairs, 1, 100),
     bytes: wholeNumberFrom('bytes', given.bytes, 0, 1 << 20),
     reads: numberFrom('reads', given.reads, 0, 1),

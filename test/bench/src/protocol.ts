@@ -5,6 +5,7 @@ import type { Load, Measured } from './closed-loop.js';
 import type { Language } from './connections/clients.js';
 import type { DistantNode } from './distance/node.js';
 import type { IdleCost, IdleNodeOptions } from './idle-node.js';
+import type { LibraryNodeOptions } from './publish/library-node.js';
 import type { SqliteNodeOptions, SqliteTask } from './sqlite/node.js';
 
 /** The role of a worker process, which is its first message. */
@@ -23,13 +24,22 @@ export type Assignment =
   | { readonly role: 'idle node'; readonly options: IdleNodeOptions }
   /** A node and its client, away from the others. */
   | { readonly role: 'distant node'; readonly options: DistantNode }
+  | { readonly role: 'library node'; readonly options: LibraryNodeOptions }
   | { readonly role: 'sqlite node'; readonly options: SqliteNodeOptions }
   | { readonly role: 'sqlite alone'; readonly directory: string; readonly bytes: number }
   | { readonly role: 'bare process'; readonly bare: BareLoop; readonly id: number }
   | { readonly role: 'bare loop in one process'; readonly bare: BareLoop };
 
-/** `heartbeats` and `idle cost` are for an idle node, and tasks are for a node with SQLite. */
-export type Request = Assignment | { readonly run: Load } | SqliteTask | 'usage' | 'heartbeats' | 'idle cost';
+/** `heartbeats` and `idle cost` are for an idle node, `is leader` and `delayMs` for a library node, and tasks for a node with SQLite. */
+export type Request =
+  | Assignment
+  | { readonly run: Load }
+  | SqliteTask
+  | 'usage'
+  | 'heartbeats'
+  | 'idle cost'
+  | 'is leader'
+  | { readonly delayMs: number };
 
 export type Response =
   | 'ready'
@@ -37,6 +47,7 @@ export type Response =
   | { readonly usage: Usage }
   | { readonly heartbeats: number }
   | { readonly idleCost: IdleCost }
+  | { readonly isLeader: boolean }
   | { readonly done: number }
   | { readonly failed: string };
 

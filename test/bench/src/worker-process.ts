@@ -51,6 +51,21 @@ export class WorkerProcess {
     throw new Error(`${this.role} answered ${JSON.stringify(response)} to a question`);
   }
 
+  /** Only for a library node. */
+  async isLeader(): Promise<boolean> {
+    const response = await this.#ask('is leader');
+    return typeof response === 'object' && 'isLeader' in response && response.isLeader;
+  }
+
+  /** Only for a library node. */
+  async setDelay(delayMs: number): Promise<void> {
+    await this.#ask({ delayMs });
+  }
+
+  signal(signal: NodeJS.Signals): void {
+    this.#child.kill(signal);
+  }
+
   /** Only for a node with SQLite. */
   async do(task: SqliteTask): Promise<number> {
     const response = await this.#ask(task);

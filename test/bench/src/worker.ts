@@ -1,6 +1,7 @@
 import { closedLoop, type Load, type Target } from './closed-loop.js';
 import type { IdleNode } from './idle-node.js';
 import type { Assignment, Request, Response } from './protocol.js';
+import type { LibraryNode } from './publish/library-node.js';
 import type { SqliteNode } from './sqlite/node.js';
 
 /** A worker process. It receives its role, replies `ready`, and then runs loads and reports its resource usage. */
@@ -21,6 +22,7 @@ const REPLY_TIMEOUT_MS = 60_000;
 let connect: ((clients: number) => Promise<readonly Target[]>) | undefined;
 
 let idleNode: IdleNode | undefined;
+let libraryNode: LibraryNode | undefined;
 let sqliteNode: SqliteNode | undefined;
 
 /** All clients of one process share its target. */
@@ -47,6 +49,9 @@ const begin = async (assignment: Assignment): Promise<void> => {
       return share(idleNode.target);
     case 'distant node':
       return share(await (await import('./distance/node.js')).startDistantNode(assignment.options));
+    case 'library node':
+      libraryNode = await (await import('./publish/library-node.js')).startLibraryNode(assignment.options);
+      return share(libraryNode.target);
     case 'sqlite node':
       sqliteNode = await (await import('./sqlite/node.js')).startSqliteNode(assignment.options);
       return share(sqliteNode.target);
@@ -78,6 +83,11 @@ process.on('message', (request: Request) => {
   } else if (request === 'heartbeats' || request === 'idle cost') {
     if (idleNode === undefined) failed(new Error('this process is no idle node'));
     else reply(request === 'heartbeats' ? { heartbeats: idleNode.heartbeats() } : { idleCost: idleNode.cost() });
+  } else if (request === 'is leader') reply({ isLeader: libraryNode?.isLeader() === true });
+  else if ('delayMs' in request) {
+    if (libraryNode === undefined) return failed(new Error('this process is not a library node'));
+    libraryNode.delayMs = request.delayMs;
+    reply('ready');
   } else if ('task' in request) {
     if (sqliteNode === undefined) failed(new Error('this process is no node with SQLite'));
     else sqliteNode.do(request).then((done) => reply({ done }), failed);

@@ -82,7 +82,7 @@ describe('the entries of a database', () => {
         const held = (): string[] => Array.from(model.values(), (each) => describeEntry(each.key, each.value, each.deadline)).sort();
         if (freezes) views.push({ view: entries.freeze(), held: held() });
       }
-      const appended = new Entries();
+      const appended = new EntryTable();
       for (const each of model.values()) appended.set(each);
       expect([entries.size, entries.totalBytes]).toEqual([model.size, appended.totalBytes]);
       for (const { key, hash, a, b, value, deadline } of model.values()) {

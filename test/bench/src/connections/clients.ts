@@ -13,11 +13,12 @@ const OPEN: Readonly<Record<Language, (port: number, value: string) => Promise<O
   jetstream: JetStreamConnection.to,
 };
 
-/** Returns a function that opens connections to `port`, after closing those of the previous load. */
+/** Returns a function that opens connections to `port`. It reuses those of the previous load if their number is equal. */
 export const connections = (language: Language, port: number, bytes: number): ((count: number) => Promise<readonly Target[]>) => {
-  let open: readonly OpenConnection[] = [];
+  let open: OpenConnection[] = [];
   return async (count) => {
-    for (const connection of open) connection.close();
+    if (open.length === count) return open;
+    for (const connection of open.splice(0)) connection.close();
     open = await Promise.all(Array.from({ length: count }, () => OPEN[language](port, 'x'.repeat(bytes))));
     return open;
   };

@@ -12,10 +12,10 @@ export interface Fixture {
   onEnd(stop: () => Promise<void>): void;
 }
 
-const start = async (fixture: Fixture, system: Counters | BareTcp, profile = false): Promise<CountedCluster> => {
+const start = async (fixture: Fixture, system: Counters | BareTcp): Promise<CountedCluster> => {
   const cluster = new CountedCluster();
   fixture.onEnd(() => cluster.stop());
-  await cluster.start({ system, profile, directory: fixture.directory() });
+  await cluster.start({ system, directory: fixture.directory() });
   return cluster;
 };
 
@@ -83,14 +83,7 @@ export const CHECKS: Readonly<Record<CheckName, (fixture: Fixture) => Promise<Co
       () => bare.run(load),
       { warmup: 8, counted: 3 },
     );
-    const profiled = await start(fixture, system, true);
-    await profiled.run({ ...load, commands: 8 * load.commands });
-    const { allocatedBytes, clockReads } = await profiled.run(load);
-    return {
-      'kB allocated per lone command': allocatedBytes / 1000,
-      'clock reads per lone command': clockReads,
-      'CPU time of a lone command, relative to the bare loop': ratio,
-    };
+    return { 'CPU time of a lone command, relative to the bare loop': ratio };
   },
 
   import: async (fixture) => ({

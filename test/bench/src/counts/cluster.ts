@@ -44,8 +44,6 @@ export class CountedCluster {
     return {
       cpuMicroseconds: per('cpuMicroseconds'),
       writeCalls: per('writeCalls'),
-      allocatedBytes: per('allocatedBytes'),
-      clockReads: per('clockReads'),
     };
   }
 

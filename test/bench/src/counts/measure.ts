@@ -16,9 +16,9 @@ export const checkCounts = async (
   for (const check of checks)
     for (const [count, value] of Object.entries(await runCheck(check, resolve(directory)))) {
       const budget = BUDGETS[count as keyof Counts];
-      const ok = value <= budget;
+      const ok = budget === undefined || value <= budget;
       allOk &&= ok;
-      const text = `${ok ? 'ok  ' : 'OVER'} ${count}: ${Number(value.toPrecision(3))} (budget: ${budget})`;
+      const text = `${ok ? 'ok  ' : 'OVER'} ${count}: ${Number(value.toPrecision(3))} (budget: ${budget ?? 'none'})`;
       print(json ? JSON.stringify({ check, count, value, budget, ok }) : text);
     }
   return allOk;

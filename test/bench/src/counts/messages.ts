@@ -22,8 +22,6 @@ export interface MemberOptions {
   readonly index: number;
   readonly ports: readonly number[];
   readonly directory: string;
-  /** Counting allocations and clock reads costs CPU time, so it is optional. */
-  readonly profile: boolean;
 }
 
 /** One of the three members, inside its process. */
@@ -37,8 +35,6 @@ export interface Member {
 export interface Usage {
   readonly cpuMicroseconds: number;
   readonly writeCalls: number;
-  readonly allocatedBytes: number;
-  readonly clockReads: number;
 }
 
 export interface FixedLoad {

@@ -25,7 +25,13 @@ export const startDistantNode = async (options: DistantNode): Promise<Target> =>
   const { self, peers, distance, protocol, storage, directory, bytes } = options;
   const transport = tcpTransport({ listen: peers[self]!, peers });
   const cluster = colocated(Object.keys(peers));
-  const node = await startStoreOn(agreementOf(protocol), { self, cluster }, transport, distant(distance), storageIn(storage, directory));
+  const node = await startStoreOn(
+    agreementOf(protocol),
+    { self, cluster },
+    transport,
+    distant(() => distance),
+    storageIn(storage, directory),
+  );
   mustLive(node);
   return targetOf(node, bytes);
 };

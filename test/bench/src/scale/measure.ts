@@ -9,32 +9,37 @@ type Options = Pick<BenchOptions, 'protocols' | 'transports' | 'storages' | 'dir
   readonly connections: number;
 };
 
-/** A layout of roles, and the nodes to which clients connect. */
-interface Place {
-  readonly said: string;
+/** Selects the nodes to which clients connect. `leader` is the leader's client port. */
+type ServesClients = (node: StoreServer, leader: number) => boolean;
+
+/** A layout of roles, and the client placements to measure on it, by label. */
+interface Deployment {
   readonly layout: Layout;
-  isDoor(node: StoreServer, leader: number): boolean;
+  readonly placements: Readonly<Record<string, ServesClients>>;
 }
 
-const AT_LEADER: Place = { said: 'at the leader', layout: THREE_NODES, isDoor: ({ port }, leader) => port === leader };
-const AT_OTHERS: Place = { said: 'at the two others', layout: THREE_NODES, isDoor: ({ port }, leader) => port !== leader };
+const COLOCATED: Deployment = {
+  layout: THREE_NODES,
+  placements: { 'the leader': ({ port }, leader) => port === leader, 'the two followers': ({ port }, leader) => port !== leader },
+};
 
 /** The layouts of the nodes that serve no clients. */
-const BEHIND_DOORS: Readonly<Record<string, Layout>> = {
-  '3 play all roles': THREE_NODES,
-  '2 lead, 3 vote and keep a copy': {
+const BACK_ENDS: Readonly<Record<string, Layout>> = {
+  '3 with all roles': THREE_NODES,
+  '2 leaders, 3 voters with replicas': {
     ...{ a: ['leader'], b: ['leader'] },
     ...{ c: ['acceptor', 'learner'], d: ['acceptor', 'learner'], e: ['acceptor', 'learner'] },
   },
-  '2 lead, 3 vote': { a: ['leader'], b: ['leader'], c: ['acceptor'], d: ['acceptor'], e: ['acceptor'] },
+  '2 leaders, 3 voters': { a: ['leader'], b: ['leader'], c: ['acceptor'], d: ['acceptor'], e: ['acceptor'] },
 };
 
-/** Returns the layouts with this many nodes that only serve clients and keep a replica. */
-const atOwn = (doors: number): readonly Place[] =>
-  Object.entries(BEHIND_DOORS).map(([said, others]) => ({
-    said: `at ${doors} ${doors === 1 ? 'node' : 'nodes'} of their own, ${said}`,
-    layout: { ...others, ...Object.fromEntries(Array.from({ length: doors }, (_, i) => [`door-${i + 1}`, ['learner']])) },
-    isDoor: ({ id }) => id.startsWith('door'),
+const isDedicated = ({ id }: StoreServer): boolean => id.startsWith('front');
+
+/** Returns the deployments with this many nodes that only serve clients and keep a replica. */
+const withDedicated = (count: number): readonly Deployment[] =>
+  Object.entries(BACK_ENDS).map(([label, others]) => ({
+    layout: { ...others, ...Object.fromEntries(Array.from({ length: count }, (_, i) => [`front-${i + 1}`, ['learner']])) },
+    placements: { [`${count} dedicated ${count === 1 ? 'node' : 'nodes'}, ${label}`]: isDedicated },
   }));
 
 const LOADS = [
@@ -42,70 +47,66 @@ const LOADS = [
   { command: 'GET', reads: 1 },
 ] as const;
 
-/** µs of CPU time for each command, by the role of the process. */
-interface Cost {
-  readonly leader: number;
-  readonly voter: number;
-  readonly door: number;
-}
+const line = ([placement, command, ...cells]: readonly string[]): string =>
+  [placement!.padEnd(64), command!.padEnd(4), ...cells.map((cell) => cell.padStart(20))].join(' ').trimEnd();
 
 /**
  * Measures the CPU time per command of each process of a store. With one machine per process, the busiest bounds the throughput. On
  * one machine they share its cores, so more processes are only slower.
  */
-export const measureScale = async (doors: readonly number[], options: Options, print: (line: string) => void): Promise<void> => {
-  print(line(['', '', 'µs a command: leader', 'another voter', 'a door', 'bound, commands/s']));
-  for (const place of [AT_LEADER, AT_OTHERS, ...doors.flatMap(atOwn)]) {
-    for (const [command, { leader, voter, door }] of await measureAt(place, options)) {
-      const bound = 1e6 / Math.max(...[leader, voter, door].filter((each) => !Number.isNaN(each)));
-      print(line([`clients ${place.said}`, command, ...[leader, voter, door].map(figure), `${Math.round(bound)}`]));
+export const measureScale = async (counts: readonly number[], options: Options, print: (line: string) => void): Promise<void> => {
+  const parts = { protocol: options.protocols[0]!, transport: options.transports[0]!, storage: options.storages[0]! };
+  print(line(['', '', 'µs/command: leader', 'other voter', 'dedicated node', 'limit, commands/s']));
+  for (const { layout, placements } of [COLOCATED, ...counts.flatMap(withDedicated)]) {
+    const directory = mkdtempSync(join(options.directory, 'scale-'));
+    const { servers, nodes, port: leader } = await startStore(parts, directory, layout);
+    try {
+      for (const [label, servesClients] of Object.entries(placements))
+        for (const [command, costs] of await measureCosts(nodes, leader, servesClients, options)) {
+          const limit = Math.round(1e6 / Math.max(...costs.map((cost) => cost ?? 0)));
+          print(line([`clients at ${label}`, command, ...costs.map((cost) => cost?.toFixed(1) ?? ''), `${limit}`]));
+        }
+    } finally {
+      await Promise.all(servers.map((server) => server.stop()));
+      rmSync(directory, { recursive: true, force: true });
     }
   }
 };
 
-const figure = (microseconds: number): string => (Number.isNaN(microseconds) ? '' : microseconds.toFixed(1));
-
-const line = ([place, command, ...cells]: readonly string[]): string =>
-  [place!.padEnd(64), command!.padEnd(4), ...cells.map((cell) => cell.padStart(20))].join(' ').trimEnd();
-
-const measureAt = async (
-  { layout, isDoor }: Place,
-  { protocols, transports, storages, directory, seconds, warmup, bytes, connections }: Options,
-): Promise<readonly (readonly [string, Cost])[]> => {
-  const within = mkdtempSync(join(directory, 'scale-'));
-  const parts = { protocol: protocols[0]!, transport: transports[0]!, storage: storages[0]! };
-  const { servers, nodes, port: leader } = await startStore(parts, within, layout);
-  const doors = nodes.filter((node) => isDoor(node, leader));
+/** Returns, for each command, the µs of CPU time at the leader, at the busiest other voter, and at the busiest dedicated node if any. */
+const measureCosts = async (
+  nodes: readonly StoreServer[],
+  leader: number,
+  servesClients: ServesClients,
+  { seconds, warmup, bytes, connections }: Options,
+): Promise<ReadonlyMap<string, readonly (number | undefined)[]>> => {
   const clients: WorkerProcess[] = [];
   try {
-    for (const { port } of doors) clients.push(await WorkerProcess.start({ role: 'connections', language: 'redis', port, bytes }));
+    for (const { port } of nodes.filter((node) => servesClients(node, leader)))
+      clients.push(await WorkerProcess.start({ role: 'connections', language: 'redis', port, bytes }));
     const run = async (reads: number, seconds: number): Promise<number> => {
-      const load = { clients: Math.ceil(connections / doors.length), seconds, bytes, reads };
+      const load = { clients: Math.ceil(connections / clients.length), seconds, bytes, reads };
       const measured = await Promise.all(clients.map((each) => each.run(load)));
       return measured.reduce((sum, { operations }) => sum + operations, 0);
     };
-    const costs: (readonly [string, Cost])[] = [];
+    const costs = new Map<string, readonly (number | undefined)[]>();
     for (const { command, reads } of LOADS) {
       await run(reads, warmup);
       const before = await Promise.all(nodes.map((node) => node.cpu()));
       const operations = await run(reads, seconds);
       const after = await Promise.all(nodes.map((node) => node.cpu()));
-      const most = (which: (node: StoreServer) => boolean): number => {
-        const each = nodes.flatMap((node, i) => (which(node) ? [(after[i]! - before[i]!) / operations] : []));
-        return each.length === 0 ? Number.NaN : Math.max(...each);
+      const maxCostOf = (isIncluded: (node: StoreServer) => boolean): number | undefined => {
+        const each = nodes.flatMap((node, i) => (isIncluded(node) ? [(after[i]! - before[i]!) / operations] : []));
+        return each.length === 0 ? undefined : Math.max(...each);
       };
-      costs.push([
-        command,
-        {
-          leader: most(({ port }) => port === leader),
-          voter: most(({ id, port }) => port !== leader && !id.startsWith('door')),
-          door: most(({ id }) => id.startsWith('door')),
-        },
+      costs.set(command, [
+        maxCostOf(({ port }) => port === leader),
+        maxCostOf((node) => node.port !== leader && !isDedicated(node)),
+        maxCostOf(isDedicated),
       ]);
     }
     return costs;
   } finally {
-    await Promise.all([...clients, ...servers].map((each) => each.stop()));
-    rmSync(within, { recursive: true, force: true });
+    await Promise.all(clients.map((each) => each.stop()));
   }
 };

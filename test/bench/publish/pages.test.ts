@@ -1,0 +1,54 @@
+import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { writePages } from '../src/publish/pages.js';
+import { CALLERS, FAILURES, PLAIN_SQLITE, type Point, REPLICATED, type Results, STORE } from '../src/publish/results.js';
+
+const PAGE = 'docs/benchmarks.md';
+
+const pointsOf = (system: string, perCaller: number, more: Partial<Point> = {}): Point[] =>
+  CALLERS.map((callers) => ({ system, callers, perSecond: perCaller * callers, p50ms: 1.234, p99ms: 5.678, ...more }));
+
+const RESULTS: Results = {
+  version: '0.0.0',
+  method: 'Measured on a test machine.',
+  products: [...pointsOf(PLAIN_SQLITE, 7000).slice(0, 1), ...pointsOf(REPLICATED, 1000)],
+  rivals: [
+    ...pointsOf(STORE, 500, { isRead: false }),
+    ...pointsOf('etcd 9.9.9', 250, { isRead: false }),
+    ...pointsOf(STORE, 10, { isRead: true }),
+  ],
+  networks: pointsOf('carrier pigeon', 2, { delayMs: 30 }),
+  failover: [...pointsOf(FAILURES.crash, 1, { longestMs: 123 }), ...pointsOf(FAILURES.hang, 1, { longestMs: 456 })],
+};
+
+/** Writes the results into copies of the real pages, and returns a function that reads a file of the copy. */
+const publish = (results: Results): ((path: string) => string) => {
+  const root = mkdtempSync(join(tmpdir(), 'synod-pages-'));
+  onTestFinished(() => rmSync(root, { recursive: true }));
+  for (const path of [PAGE, 'README.md']) cpSync(new URL(`../../../${path}`, import.meta.url), join(root, path));
+  writePages(root, results);
+  return (path) => readFileSync(join(root, path), 'utf8');
+};
+
+const blocksOf = (page: string): readonly string[] => page.match(/<!-- (?!end).*?<!-- end -->/gs) ?? [];
+
+test('a full run replaces every block of the page and the README, and draws both charts', () => {
+  const [before, after] = [publish({ version: '', method: '' }), publish(RESULTS)];
+  for (const path of [PAGE, 'README.md']) expect(blocksOf(after(path)).filter((block) => before(path).includes(block))).toEqual([]);
+  expect(after(PAGE)).toContain('| `replicated` | **1,000** (1.2 / 5.7) | **16,000** (1.2 / 5.7) |');
+  expect(after(PAGE)).toContain('| carrier pigeon | not measured | not measured | **130** (1.2 / 5.7) |');
+  expect(after('README.md')).toContain('2 times the rate of etcd 9.9.9');
+  for (const chart of ['docs/throughput.svg', 'docs/rivals.svg']) {
+    expect(after(chart).match(/<polyline points="(\d+,\d+ ?){4}"/g)).toHaveLength(4);
+    expect(after(chart)).not.toMatch(/NaN|undefined/);
+  }
+});
+
+test('a run of one section keeps the other blocks', () => {
+  const partial = { version: '', method: '' };
+  const [before, after] = [publish(partial), publish({ ...partial, networks: RESULTS.networks ?? [] })];
+  expect(blocksOf(after(PAGE)).filter((block) => !before(PAGE).includes(block))).toEqual([expect.stringContaining('<!-- networks -->')]);
+  expect(after('README.md')).toBe(before('README.md'));
+});

@@ -1,0 +1,58 @@
+import { join } from 'node:path';
+import { NatsServer } from '../../../../packages/redis-store/dist/cluster/nats-server.js';
+import { freePorts } from '../../../../packages/redis-store/dist/cluster/reserve-ports.js';
+import { WorkerProcess } from '../worker-process.js';
+import type { LibraryNodeOptions } from './library-node.js';
+
+export type Deployment = Pick<LibraryNodeOptions, 'application' | 'transport'>;
+type Setting = Deployment & Pick<LibraryNodeOptions, 'directory' | 'bytes'>;
+
+const IDS = ['a', 'b', 'c'];
+
+/** Three library nodes, each in its own process. */
+export class LibraryCluster {
+  readonly #nodes = new Map<string, WorkerProcess>();
+
+  private constructor(private readonly options: Omit<LibraryNodeOptions, 'self'>) {}
+
+  /** Starts a cluster, passes it to `measure` once it serves, and stops it. */
+  static async use<T>(setting: Setting, measure: (cluster: LibraryCluster) => Promise<T>): Promise<T> {
+    const ports = await freePorts(IDS.length);
+    const peers = Object.fromEntries(IDS.map((id, i) => [id, `tcp://127.0.0.1:${ports[i]}`]));
+    const nats = setting.transport === 'nats' ? await NatsServer.start() : undefined;
+    const cluster = new LibraryCluster({ ...setting, peers, natsUrl: nats?.url });
+    try {
+      await Promise.all(IDS.map((id) => cluster.start(id)));
+      await cluster.awaitService();
+      return await measure(cluster);
+    } finally {
+      await Promise.all([...cluster.#nodes.values()].map((node) => node.stop()));
+      await nats?.stop();
+    }
+  }
+
+  async start(self: string): Promise<void> {
+    const options = { ...this.options, self, directory: join(this.options.directory, self) };
+    this.#nodes.set(self, await WorkerProcess.start({ role: 'library node', options }));
+  }
+
+  /** Resolves once a write has succeeded at every node. */
+  async awaitService(): Promise<void> {
+    for (const node of this.#nodes.values()) await node.run({ clients: 1, commands: 1, seconds: 60, bytes: this.options.bytes, reads: 0 });
+  }
+
+  node(id: string): WorkerProcess {
+    return this.#nodes.get(id)!;
+  }
+
+  /** Returns the ids of the leader and of a follower. Without a leader, they are the first node and the last. */
+  async roles(): Promise<{ readonly leader: string; readonly follower: string }> {
+    const leads = await Promise.all(IDS.map((id) => this.node(id).isLeader()));
+    const leader = IDS[Math.max(0, leads.indexOf(true))]!;
+    return { leader, follower: IDS.findLast((id) => id !== leader)! };
+  }
+
+  async setDelay(delayMs: number): Promise<void> {
+    await Promise.all([...this.#nodes.values()].map((node) => node.setDelay(delayMs)));
+  }
+}

@@ -1,0 +1,125 @@
+import { colocated, group, logger, type Node, type Part, replicated, silentLogger, startNode, state } from '@synod/core';
+import { fileStorage } from '@synod/storage-file';
+import { tcpTransport } from '@synod/transport-tcp';
+import { DurableActor, durableActors } from '../../../../packages/durable-actors/dist/index.js';
+import { epaxos } from '../../../../packages/epaxos/dist/index.js';
+import { fastPaxos } from '../../../../packages/fast-paxos/dist/index.js';
+import { speculativePaxos } from '../../../../packages/speculative-paxos/dist/index.js';
+import { natsTransport } from '../../../../packages/transport-nats/dist/index.js';
+import { zmqTransport } from '../../../../packages/transport-zmq/dist/index.js';
+import type { Target } from '../closed-loop.js';
+import { distant } from '../distance/delayed.js';
+import { databaseOf, targetOf } from '../sqlite/node.js';
+
+type Values = Map<string, string>;
+type Write = readonly [key: string, value: string];
+
+interface Application {
+  readonly part: Part;
+  writerAt(node: Node, value: string): Target['put'];
+}
+
+/** The first call waits for an election, and a call during a failover for another. */
+const LONG_DEADLINE = { deadline: 60_000 };
+
+const set = (values: Values, [key, value]: Write): void => void values.set(key, value);
+
+const replicatedMap = (protocol?: ReturnType<typeof fastPaxos>): Application => {
+  const part = replicated({ ...(protocol && { protocol }), initial: new Map() as Values, commands: { set } });
+  return {
+    part,
+    writerAt: (node, value) => {
+      const client = node.of(part);
+      return (key) => client.set([key, value], LONG_DEADLINE);
+    },
+  };
+};
+
+/** The same map under a protocol that takes the state machine as an argument. */
+const stateMap = (protocol: 'epaxos' | 'speculative'): Application => {
+  const undo = (values: Values, [key]: Write) => {
+    const before = values.get(key);
+    return () => void (before === undefined ? values.delete(key) : values.set(key, before));
+  };
+  const machine = { initial: new Map() as Values, apply: set, read: (values: ReadonlyMap<string, string>, key: string) => values.get(key) };
+  const part =
+    protocol === 'epaxos'
+      ? group('map', epaxos(state(machine), { command: ([key]) => key, query: (key) => key }))
+      : group('map', speculativePaxos(state({ ...machine, undo })));
+  return {
+    part,
+    writerAt: (node, value) => {
+      const client = node.of(part);
+      return (key) => client.submit([key, value], LONG_DEADLINE);
+    },
+  };
+};
+
+class Cell extends DurableActor {
+  state = { value: '', writes: 0 };
+
+  set(value: string): void {
+    this.state.value = value;
+    this.state.writes++;
+  }
+}
+
+const APPLICATIONS = {
+  multiPaxos: () => replicatedMap(),
+  fastPaxos: () => replicatedMap(fastPaxos()),
+  epaxos: () => stateMap('epaxos'),
+  speculativePaxos: () => stateMap('speculative'),
+  actors: (): Application => {
+    const part = durableActors({ actors: { Cell } });
+    return { part, writerAt: (node, value) => (key) => node.of(part).Cell(key, LONG_DEADLINE).set(value) };
+  },
+  sqlite: (): Application => ({
+    part: databaseOf('statements'),
+    writerAt: (node, value) => targetOf(node, 'statements', value.length).put,
+  }),
+};
+
+export interface LibraryNodeOptions {
+  readonly application: keyof typeof APPLICATIONS;
+  readonly transport: 'tcp' | 'zmq' | 'nats';
+  readonly self: string;
+  /** The address of each node, as `tcp://host:port`. */
+  readonly peers: Readonly<Record<string, string>>;
+  readonly natsUrl: string | undefined;
+  readonly directory: string;
+  readonly bytes: number;
+}
+
+export interface LibraryNode {
+  readonly target: Target;
+  isLeader(): boolean;
+  /** The one-way delay of outgoing frames. */
+  delayMs: number;
+}
+
+const transportOf = ({ transport, self, peers, natsUrl }: LibraryNodeOptions): Part => {
+  if (transport === 'nats') return natsTransport({ servers: natsUrl! });
+  return transport === 'zmq' ? zmqTransport({ bind: peers[self]!, peers }) : tcpTransport({ listen: peers[self]!, peers });
+};
+
+/** Starts a node of a program that uses Synod as a library, with its callers in the same process. */
+export const startLibraryNode = async (options: LibraryNodeOptions): Promise<LibraryNode> => {
+  const { self, peers, directory, bytes } = options;
+  const { part, writerAt } = APPLICATIONS[options.application]();
+  const network = { delayMs: 0 };
+  const node = await startNode(
+    { self, cluster: colocated(Object.keys(peers)) },
+    transportOf(options),
+    distant(() => network.delayMs),
+    fileStorage({ directory }),
+    logger(silentLogger),
+    part,
+  );
+  node.failure$.subscribe((error) => {
+    throw error;
+  });
+  return Object.assign(network, {
+    target: { put: writerAt(node, 'x'.repeat(bytes)), get: () => Promise.reject(new Error('this benchmark only writes')) },
+    isLeader: () => Object.values(node.status().groups)[0]?.leader === self,
+  });
+};

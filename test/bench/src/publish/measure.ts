@@ -1,0 +1,55 @@
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { availableParallelism, constants, cpus, type } from 'node:os';
+import { dirname, join, resolve } from 'node:path';
+import { VERSION } from '../../../../packages/core/dist/version.js';
+import { UsageError } from '../../../../packages/redis-store/dist/cli-helpers.js';
+import type { BenchOptions } from '../options.js';
+import { writePages } from './pages.js';
+import type { Point, Results, SectionName } from './results.js';
+import { type Run, SECTIONS } from './sections.js';
+
+/** The results so far, which let `--only` repeat some sections and keep the others. */
+const SAVED_RESULTS = '.synod/benchmarks.json';
+
+const savedResults = (): Partial<Results> => {
+  const saved: Partial<Results> = existsSync(SAVED_RESULTS) ? JSON.parse(readFileSync(SAVED_RESULTS, 'utf8')) : {};
+  return saved.version === VERSION ? saved : {};
+};
+
+const methodOf = ({ bytes, seconds, warmup }: BenchOptions): string =>
+  `Measured for Synod ${VERSION} on Node.js ${process.versions.node} and ${type()}, with ${availableParallelism()} cores (${cpus()[0]?.model}).\n` +
+  `Values have ${bytes} bytes. A cluster warms up for up to ${warmup} s, and each load then runs once, for up to ${seconds} s.`;
+
+/** Measures sections of the benchmarks page, and rewrites the pages after each. Returns false if a measurement failed. */
+export const publish = async (sections: readonly SectionName[], options: BenchOptions): Promise<boolean> => {
+  if (!existsSync('docs/benchmarks.md')) throw new UsageError('--publish: docs/benchmarks.md is missing. Run it in the root of a checkout');
+  for (const folder of [options.directory, dirname(SAVED_RESULTS)]) mkdirSync(folder, { recursive: true });
+  const data = mkdtempSync(join(resolve(options.directory), 'bench-'));
+  process.once('exit', () => rmSync(data, { recursive: true, force: true, maxRetries: 5 }));
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.once(signal, () => process.exit(128 + constants.signals[signal]));
+
+  let results: Results = { ...savedResults(), version: VERSION, method: methodOf(options) };
+  let isComplete = true;
+  for (const section of sections) {
+    const points: Point[] = [];
+    const run: Run = {
+      ...options,
+      newDirectory: () => mkdtempSync(join(data, 'data-')),
+      record: (point) => {
+        points.push(point);
+        console.log(JSON.stringify({ section, ...point }, (_, value) => (typeof value === 'number' ? Number(value.toFixed(2)) : value)));
+      },
+      attempt: async (name, work) => {
+        await work().catch((error: Error) => {
+          isComplete = false;
+          console.error(`${name} failed: ${error.message}. Repeat it with --publish --only ${section}`);
+        });
+      },
+    };
+    await SECTIONS[section](run);
+    results = { ...results, [section]: points };
+    writeFileSync(SAVED_RESULTS, JSON.stringify(results));
+    writePages('.', results);
+  }
+  return isComplete;
+};

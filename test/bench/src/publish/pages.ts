@@ -1,0 +1,102 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { median } from '../report.js';
+import { chartOf } from './chart.js';
+import {
+  CALLERS,
+  DELAYS_MS,
+  FAILURES,
+  NETWORK_CALLERS,
+  PLAIN_SQLITE,
+  type Point,
+  READERS,
+  REPLICATED,
+  type Results,
+  STORE,
+} from './results.js';
+
+const MISSING = 'not measured';
+
+/** More than two digits would overstate the precision. */
+const figure = (value: number): string => value.toLocaleString('en', { maximumSignificantDigits: 2 });
+
+const latencyOf = (point?: Point): string => (point === undefined ? MISSING : `${figure(point.p50ms)} / ${figure(point.p99ms)}`);
+const cellOf = (point?: Point): string => (point === undefined ? MISSING : `**${figure(point.perSecond)}** (${latencyOf(point)})`);
+
+const find = (points: readonly Point[], wanted: Partial<Point>): Point | undefined =>
+  points.find((point) => Object.entries(wanted).every(([key, value]) => point[key as keyof Point] === value));
+
+/** Returns a table with one row for each system. */
+const tableOf = (points: readonly Point[], head: readonly string[], cellsOf: (own: readonly Point[]) => readonly string[]): string => {
+  const row = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
+  const systems = [...new Set(points.map(({ system }) => system))];
+  const rows = systems.map((system) => row([system, ...cellsOf(points.filter((point) => point.system === system))]));
+  return [row(head), `|${'---|'.repeat(head.length)}`, ...rows].join('\n');
+};
+
+const loadTableOf = (points: readonly Point[], title: string, loads: readonly number[]): string =>
+  tableOf(points, [title, ...loads.map((callers) => `${callers} ${callers === 1 ? 'caller' : 'callers'}`)], (own) =>
+    loads.map((callers) => cellOf(find(own, { callers }))),
+  );
+
+const outagesOf = (points: readonly Point[], system: string): readonly number[] =>
+  points.filter((point) => point.system === system).map(({ longestMs }) => longestMs!);
+
+const headlinesOf = ({ products = [], rivals = [], failover = [] }: Results): string | undefined => {
+  const most = CALLERS.at(-1)!;
+  const [lone, busy] = [1, most].map((callers) => find(products, { system: REPLICATED, callers }));
+  const etcd = rivals.find(({ system }) => system.startsWith('etcd'))?.system ?? 'etcd';
+  const [loneRatio, busyRatio] = [1, most].map((callers) => {
+    const [ours, theirs] = [STORE, etcd].map((system) => find(rivals, { system, callers, isRead: false }));
+    return ours && theirs && figure(ours.perSecond / theirs.perSecond);
+  });
+  const [crash, hang] = [outagesOf(failover, FAILURES.crash), outagesOf(failover, FAILURES.hang)];
+  if (!lone || !busy || !loneRatio || !busyRatio || hang.length === 0) return undefined;
+  return [
+    `- A write to a \`replicated\` value takes ${figure(lone.p50ms)} ms, and ${most} concurrent callers reach ${figure(busy.perSecond)} writes per second.`,
+    `- The store writes at ${busyRatio} times the rate of ${etcd} with ${most} connections, and at ${loneRatio} times its rate with one.`,
+    `- Failover takes ${figure(median(crash))} ms if the leader's process exits, and ${figure(median(hang))} ms if its machine stops responding.`,
+  ].join('\n');
+};
+
+/** Replaces the text between `<!-- NAME -->` and `<!-- end -->` for each block that is defined. */
+const fill = (file: string, blocks: Readonly<Record<string, string | undefined>>): void => {
+  const page = readFileSync(file, 'utf8');
+  const filled = page.replace(/<!-- (?!end )([\w ]+) -->.*?<!-- end -->/gs, (old, name: string) =>
+    blocks[name] === undefined ? old : `<!-- ${name} -->\n\n${blocks[name]}\n\n<!-- end -->`,
+  );
+  writeFileSync(file, filled);
+};
+
+/** Writes the tables, the charts and the README's headline figures into the checkout at `root`. Skips those that lack a section. */
+export const writePages = (root: string, results: Results): void => {
+  const { method, products, rivals, networks, failover } = results;
+  const writes = rivals?.filter(({ isRead }) => !isRead);
+  const reads = rivals?.filter(({ isRead }) => isRead);
+  const own = products &&
+    writes && [...products.filter(({ system }) => system !== PLAIN_SQLITE), ...writes.filter(({ system }) => system === STORE)];
+  const plain = find(products ?? [], { system: PLAIN_SQLITE });
+  fill(join(root, 'docs/benchmarks.md'), {
+    method,
+    products: own && loadTableOf(own, 'Writes', CALLERS),
+    'plain sqlite':
+      plain && `For comparison, one unreplicated SQLite database that syncs each insert reaches ${figure(plain.perSecond)} per second.`,
+    rivals: writes && reads && `${loadTableOf(writes, 'Writes', CALLERS)}\n\n${loadTableOf(reads, 'Reads', READERS)}`,
+    networks:
+      networks &&
+      tableOf(networks, ['Protocol and transport', ...DELAYS_MS.map((ms) => (ms === 0 ? 'No delay' : `${ms} ms delay`))], (points) =>
+        DELAYS_MS.map((delayMs) => {
+          const [lone, busy] = [1, NETWORK_CALLERS].map((callers) => find(points, { delayMs, callers }));
+          return busy === undefined ? MISSING : `**${figure(busy.perSecond)}** (${latencyOf(lone)})`;
+        }),
+      ),
+    failover:
+      failover &&
+      tableOf(failover, ['Failure of the leader', 'Longest write in each trial, in ms'], (trials) => [
+        trials.map(({ longestMs }) => figure(longestMs!)).join('; '),
+      ]),
+  });
+  fill(join(root, 'README.md'), { headlines: headlinesOf(results) });
+  if (own?.length) writeFileSync(join(root, 'docs/throughput.svg'), chartOf('Synod: latency against throughput', own));
+  if (writes?.length) writeFileSync(join(root, 'docs/rivals.svg'), chartOf('The store, etcd, JetStream and Redis', writes));
+};

@@ -1,0 +1,32 @@
+export const SECTION_NAMES = ['products', 'rivals', 'networks', 'failover'] as const;
+export type SectionName = (typeof SECTION_NAMES)[number];
+
+export const CALLERS = [1, 16, 64, 256] as const;
+export const READERS = [1, 64] as const;
+export const DELAYS_MS = [0, 1, 30] as const;
+/** The number of callers that measure the throughput at each network delay. */
+export const NETWORK_CALLERS = 64;
+
+export const STORE = 'Synod store';
+export const REPLICATED = '`replicated`';
+export const PLAIN_SQLITE = 'SQLite, unreplicated';
+export const FAILURES = { crash: 'Its process exits', hang: 'Its machine stops responding' } as const;
+
+/** One measurement of one system under one load. */
+export interface Point {
+  readonly system: string;
+  readonly callers: number;
+  readonly isRead?: boolean;
+  readonly delayMs?: number;
+  readonly perSecond: number;
+  readonly p50ms: number;
+  readonly p99ms: number;
+  readonly longestMs?: number;
+}
+
+export interface Results extends Partial<Record<SectionName, readonly Point[]>> {
+  /** The version of Synod that was measured. */
+  readonly version: string;
+  /** A sentence about the hardware and the settings. */
+  readonly method: string;
+}

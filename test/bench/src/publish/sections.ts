@@ -1,0 +1,162 @@
+import { spawnSync } from 'node:child_process';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { findProgram } from '../../../../packages/redis-store/dist/cluster/find-program.js';
+import type { Load, Measured } from '../closed-loop.js';
+import { ServedContender } from '../connections/contender.js';
+import { RIVALS, type Rival } from '../connections/rivals.js';
+import type { BenchOptions } from '../options.js';
+import { buildDriver } from '../sqlite/build-driver.js';
+import { WorkerProcess } from '../worker-process.js';
+import { type Deployment, LibraryCluster } from './library-cluster.js';
+import {
+  CALLERS,
+  DELAYS_MS,
+  FAILURES,
+  NETWORK_CALLERS,
+  PLAIN_SQLITE,
+  type Point,
+  READERS,
+  REPLICATED,
+  type SectionName,
+  STORE,
+} from './results.js';
+
+/** The services of one run. */
+export interface Run extends Pick<BenchOptions, 'seconds' | 'warmup' | 'bytes'> {
+  /** Creates an empty data directory. */
+  newDirectory(): string;
+  record(point: Point): void;
+  /** Runs `work`. If it fails, reports the error and resolves, so that the other systems are still measured. */
+  attempt(name: string, work: () => Promise<unknown>): Promise<void>;
+}
+
+/** V8 optimizes code that runs per batch soonest when batches are small. */
+const WARM_UP_CALLERS = 4;
+/** The part of `seconds` for which each load runs before it is measured. */
+const RAMP_UP = 0.2;
+const FAILOVER_TRIALS = 3;
+
+const DEFAULT: Deployment = { application: 'multiPaxos', transport: 'tcp' };
+
+const PRODUCTS: Readonly<Record<string, Deployment>> = {
+  [REPLICATED]: DEFAULT,
+  'Durable actors': { ...DEFAULT, application: 'actors' },
+  SQLite: { ...DEFAULT, application: 'sqlite' },
+};
+
+const NETWORKS: Readonly<Record<string, Deployment>> = {
+  '`multiPaxos`, TCP': DEFAULT,
+  '`multiPaxos`, ZeroMQ': { ...DEFAULT, transport: 'zmq' },
+  '`multiPaxos`, NATS': { ...DEFAULT, transport: 'nats' },
+  '`fastPaxos`, TCP': { ...DEFAULT, application: 'fastPaxos' },
+  '`epaxos`, TCP': { ...DEFAULT, application: 'epaxos' },
+  '`speculativePaxos`, NATS': { application: 'speculativePaxos', transport: 'nats' },
+};
+
+const PROGRAMS: Readonly<Record<Rival, readonly [name: string, program: string]>> = {
+  etcd: ['etcd', 'etcd'],
+  jetstream: ['JetStream', 'nats-server'],
+  redis: ['Redis', 'redis-server'],
+};
+
+const labelOf = (rival: Rival, { parts }: ServedContender): string => {
+  const [name, program] = PROGRAMS[rival];
+  const version = /\d+\.\d+\.\d+/.exec(spawnSync(findProgram(program)!, ['--version'], { encoding: 'utf8' }).stdout)?.[0];
+  return `${name} ${version}${rival === 'redis' ? ', unreplicated' : ''}${parts.storage === 'unsynced' ? ', no sync' : ''}`;
+};
+
+const loadOf = ({ bytes }: Run, clients: number, seconds: number, isRead = false): Load => ({
+  clients,
+  seconds,
+  bytes,
+  reads: Number(isRead),
+});
+
+const figuresOf = ({ operations, seconds, ...latencies }: Measured) => ({ perSecond: operations / seconds, ...latencies });
+
+/** Ramps a load up, and measures it. */
+const measure = async <T>(target: { run(load: Load): Promise<T> }, load: Load): Promise<T> => {
+  await target.run({ ...load, seconds: load.seconds * RAMP_UP });
+  return target.run(load);
+};
+
+const withCluster = (run: Run, name: string, deployment: Deployment, work: (cluster: LibraryCluster) => Promise<void>): Promise<void> =>
+  run.attempt(name, () => LibraryCluster.use({ ...deployment, directory: run.newDirectory(), bytes: run.bytes }, work));
+
+export const SECTIONS: Readonly<Record<SectionName, (run: Run) => Promise<void>>> = {
+  async products(run) {
+    await run.attempt(PLAIN_SQLITE, async () => {
+      buildDriver();
+      const plain = await WorkerProcess.start({ role: 'sqlite alone', directory: run.newDirectory(), bytes: run.bytes });
+      const measured = await measure(plain, loadOf(run, 1, run.seconds)).finally(() => plain.stop());
+      run.record({ system: PLAIN_SQLITE, callers: 1, ...figuresOf(measured) });
+    });
+    for (const [system, deployment] of Object.entries(PRODUCTS))
+      await withCluster(run, system, deployment, async (cluster) => {
+        const leader = async () => cluster.node((await cluster.roles()).leader);
+        await (await leader()).run(loadOf(run, WARM_UP_CALLERS, run.warmup));
+        for (const callers of CALLERS)
+          run.record({ system, callers, ...figuresOf(await measure(await leader(), loadOf(run, callers, run.seconds))) });
+      });
+  },
+
+  /** The systems take turns under each load, so that they see the same machine. */
+  async rivals(run) {
+    const contenders = new Map<string, ServedContender>();
+    await run.attempt(STORE, async () => {
+      const parts = { protocol: 'multi-paxos', transport: 'tcp', storage: 'file' } as const;
+      contenders.set(STORE, await ServedContender.synod(parts, run.newDirectory(), run.bytes));
+    });
+    for (const rival of RIVALS)
+      await run.attempt(rival, async () => {
+        const contender = await ServedContender.rival(rival, run.newDirectory(), run.bytes);
+        contenders.set(labelOf(rival, contender), contender);
+      });
+    // Only the client of a rival is JavaScript, so it warms up sooner.
+    for (const [system, contender] of contenders)
+      await run.attempt(system, () => contender.run(loadOf(run, WARM_UP_CALLERS, system === STORE ? run.warmup : run.warmup / 4)));
+    for (const isRead of [false, true])
+      for (const callers of isRead ? READERS : CALLERS)
+        for (const [system, contender] of contenders)
+          await run.attempt(system, async () => {
+            const { opsPerSecond, p50ms, p99ms } = await measure(contender, loadOf(run, callers, run.seconds, isRead));
+            run.record({ system, callers, isRead, perSecond: opsPerSecond, p50ms, p99ms });
+          });
+    await Promise.all([...contenders.values()].map((contender) => contender.stop()));
+  },
+
+  async networks(run) {
+    for (const [system, deployment] of Object.entries(NETWORKS))
+      await withCluster(run, system, deployment, async (cluster) => {
+        const follower = async () => cluster.node((await cluster.roles()).follower);
+        await (await follower()).run(loadOf(run, WARM_UP_CALLERS, run.warmup * 0.75));
+        for (const delayMs of DELAYS_MS) {
+          await cluster.setDelay(delayMs);
+          for (const callers of [1, NETWORK_CALLERS]) {
+            const measured = await measure(await follower(), loadOf(run, callers, run.seconds * 0.6));
+            run.record({ system, callers, delayMs, ...figuresOf(measured) });
+          }
+        }
+      });
+  },
+
+  failover: (run) =>
+    withCluster(run, 'failover', DEFAULT, async (cluster) => {
+      for (const [system, signal] of [
+        [FAILURES.crash, 'SIGKILL'],
+        [FAILURES.hang, 'SIGSTOP'],
+      ] as const)
+        for (let trial = 0; trial < FAILOVER_TRIALS; trial++) {
+          const { leader, follower } = await cluster.roles();
+          // The load outlasts the outage, because it waits for the call in flight.
+          const [measured] = await Promise.all([
+            cluster.node(follower).run(loadOf(run, 1, run.seconds * 0.6)),
+            sleep(run.seconds * 300).then(() => cluster.node(leader).signal(signal)),
+          ]);
+          run.record({ system, callers: 1, ...figuresOf(measured) });
+          await cluster.node(leader).stop();
+          await cluster.start(leader);
+          await cluster.awaitService();
+        }
+    }),
+};
