@@ -8,7 +8,7 @@ import { beforeEach, expect, onTestFinished, test } from 'vitest';
 import { findProgram } from '../../packages/redis-store/src/cluster/find-program.js';
 import { freePorts } from '../../packages/redis-store/src/cluster/reserve-ports.js';
 import { ProcessCluster } from '../support/process-cluster.js';
-import { BUNDLED, type Program } from '../support/program.js';
+import { BUNDLED, type Program, programCalled } from '../support/program.js';
 import { byTier } from '../support/tier.js';
 import { RIVALS, type Rival } from './src/connections/rivals.js';
 import { SECTION_NAMES } from './src/publish/results.js';
@@ -19,10 +19,7 @@ beforeEach(async () => {
   processes = await ProcessCluster.open();
 });
 
-/** These processes are too short-lived to gain from optimized code or parallel garbage collection. Children inherit the flags. */
-const NODE = [process.execPath, '--no-opt', '--no-maglev', '--single-threaded-gc', join(BUNDLED, 'bench/main.js')];
-
-const startBench = (...args: readonly string[]): Program => processes.spawn([...NODE, ...args]);
+const startBench = (...args: readonly string[]): Program => processes.program('bench/main.js', ...args);
 
 test('npm run bench measures several protocols, each against the same bare loop', async () => {
   const parts = ['--protocol', 'multi-paxos,fast-paxos,epaxos', '--transport', 'memory', '--storage', 'memory'];
@@ -70,7 +67,8 @@ test('npm run bench -- --publish writes the measured sections into the page', as
   const sections = byTier<readonly string[]>(['failover'], SECTION_NAMES);
   writeFileSync(page, sections.map((name) => `<!-- ${name} -->\n<!-- end -->\n`).join(''));
   writeFileSync(join(root, 'README.md'), '');
-  const bench = processes.spawn([...NODE, '--publish', '--only', sections.join(), '--seconds', '0.1', '--warmup', '0'], {}, root);
+  const options = ['--publish', '--only', sections.join(), '--seconds', '0.1', '--warmup', '0'];
+  const bench = processes.spawn(programCalled('bench/main.js', ...options), {}, root);
   expect(await bench.code, bench.output).toBe(0);
   const written = readFileSync(page, 'utf8');
   expect(written.match(/-->\n\n\|/g)).toHaveLength(sections.length);
@@ -97,7 +95,7 @@ test('npm run bench -- --connections measures the store and every installed riva
 
 test('npm run bench names a rival that is not installed, and how to install it', async () => {
   const options = ['--connections', '1', '--seconds', '0.1', '--warmup', '0', '--json', '--against', 'etcd'];
-  const bench = processes.spawn([...NODE, ...options], { PATH: '/nowhere' });
+  const bench = processes.programWith({ PATH: '/nowhere' }, 'bench/main.js', ...options);
   expect(await bench.code).toBe(0);
   expect(bench.rows.map(({ name, leftOut }) => [name, leftOut])).toEqual([
     ['etcd', 'there is no etcd on this machine: apt-get install etcd-server'],
@@ -125,12 +123,13 @@ test('npm run bench -- --replace reports the throughput and the longest write wh
 });
 
 test('npm run bench -- --keys reports the write rate and the recovery time for each number of keys', async () => {
-  const bench = startBench('--keys', '10,1000', '--times', '3', '--bytes', '2000');
+  const sizes = byTier([100], [10, 1000]);
+  const bench = startBench('--keys', sizes.join(), '--times', '3', '--bytes', '2000');
   expect(await bench.code, bench.output).toBe(0);
   const line =
     /^(\d+) keys of 2000 bytes, each written 3 times: (\d+) a second, and the longest read meanwhile (\d+) ms; a node has them again ([\d.]+) s after its process was killed$/gm;
   const reported = [...bench.output.matchAll(line)].map(([, ...figures]) => figures.map(Number));
-  expect(reported.map(([keys]) => keys)).toEqual([10, 1000]);
+  expect(reported.map(([keys]) => keys)).toEqual(sizes);
   for (const [, rate, , recovery] of reported) expect(Math.min(rate!, recovery!)).toBeGreaterThan(0);
 });
 
@@ -173,7 +172,7 @@ test('npm run bench -- --recorder reports the recorder’s share of the CPU time
 });
 
 test('npm run bench -- --queue reports BullMQ’s jobs per second on the store and on Redis', async () => {
-  const bench = startBench('--queue', '--seconds', '0.2', '--warmup', '0');
+  const bench = startBench('--queue', '--seconds', '0.1', '--warmup', '0');
   expect(await bench.code, bench.output).toBe(0);
   expect(bench.output).toMatch(/^\d+ jobs of BullMQ a second on three nodes, \d+ on one Redis that syncs each write: [\d.]+ of it/m);
 });
@@ -194,7 +193,7 @@ test('npm run bench -- --scale reports the CPU time per command for each role', 
 });
 
 test('npm run bench -- --sqlite compares a replicated database with a local one, and --sqlite-data measures a database of a given size', async () => {
-  const rates = startBench('--sqlite', '--clients', '1,4', '--seconds', '0.2', '--warmup', '0');
+  const rates = startBench('--sqlite', '--clients', '1,4', '--seconds', '0.1', '--warmup', '0');
   expect(await rates.code, rates.output).toBe(0);
   expect(rates.output.match(/×\d+\.\d+$/gm)).toHaveLength(2);
   const size = startBench('--sqlite-data', '2', '--seconds', '0.2', '--warmup', '0');
