@@ -39,7 +39,7 @@ test('a full run replaces every block of the page and the README, and draws both
   for (const path of [PAGE, 'README.md']) expect(blocksOf(after(path)).filter((block) => before(path).includes(block))).toEqual([]);
   expect(after(PAGE)).toContain('| `replicated` | **1,000** (1.2 / 5.7) | **16,000** (1.2 / 5.7) |');
   expect(after(PAGE)).toContain('| carrier pigeon | not measured | not measured | **130** (1.2 / 5.7) |');
-  expect(after('README.md')).toContain('2 times the rate of etcd 9.9.9');
+  expect(after('README.md')).toContain('2.0 times the rate of etcd 9.9.9');
   for (const chart of ['docs/throughput.svg', 'docs/rivals.svg']) {
     expect(after(chart).match(/<polyline points="(\d+,\d+ ?){4}"/g)).toHaveLength(4);
     expect(after(chart)).not.toMatch(/NaN|undefined/);

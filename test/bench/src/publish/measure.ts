@@ -11,13 +11,16 @@ import { type Run, SECTIONS } from './sections.js';
 /** The results so far, which let `--only` repeat some sections and keep the others. */
 const SAVED_RESULTS = '.synod/benchmarks.json';
 
+/** The version without its build stamp. */
+const RELEASE = VERSION.replace(/\+.*/, '');
+
 const savedResults = (): Partial<Results> => {
   const saved: Partial<Results> = existsSync(SAVED_RESULTS) ? JSON.parse(readFileSync(SAVED_RESULTS, 'utf8')) : {};
-  return saved.version === VERSION ? saved : {};
+  return saved.version === RELEASE ? saved : {};
 };
 
 const methodOf = ({ bytes, seconds, warmup }: BenchOptions): string =>
-  `Measured for Synod ${VERSION} on Node.js ${process.versions.node} and ${type()}, with ${availableParallelism()} cores (${cpus()[0]?.model}).\n` +
+  `Measured for Synod ${RELEASE} on Node.js ${process.versions.node} and ${type()}, with ${availableParallelism()} cores (${cpus()[0]?.model}).\n` +
   `Values have ${bytes} bytes. A cluster warms up for up to ${warmup} s, and each load then runs once, for up to ${seconds} s.`;
 
 /** Measures sections of the benchmarks page, and rewrites the pages after each. Returns false if a measurement failed. */
@@ -28,7 +31,7 @@ export const publish = async (sections: readonly SectionName[], options: BenchOp
   process.once('exit', () => rmSync(data, { recursive: true, force: true, maxRetries: 5 }));
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.once(signal, () => process.exit(128 + constants.signals[signal]));
 
-  let results: Results = { ...savedResults(), version: VERSION, method: methodOf(options) };
+  let results: Results = { ...savedResults(), version: RELEASE, method: methodOf(options) };
   let isComplete = true;
   for (const section of sections) {
     const points: Point[] = [];

@@ -48,7 +48,7 @@ const headlinesOf = ({ products = [], rivals = [], failover = [] }: Results): st
   const etcd = rivals.find(({ system }) => system.startsWith('etcd'))?.system ?? 'etcd';
   const [loneRatio, busyRatio] = [1, most].map((callers) => {
     const [ours, theirs] = [STORE, etcd].map((system) => find(rivals, { system, callers, isRead: false }));
-    return ours && theirs && figure(ours.perSecond / theirs.perSecond);
+    return ours && theirs && (ours.perSecond / theirs.perSecond).toFixed(1);
   });
   const [crash, hang] = [outagesOf(failover, FAILURES.crash), outagesOf(failover, FAILURES.hang)];
   if (!lone || !busy || !loneRatio || !busyRatio || hang.length === 0) return undefined;
