@@ -74,8 +74,8 @@ test('a release with more replicas keeps the initial peers, under its own name',
 test("the container's memory follows the node's budget", () => {
   const large = renderChart('synod', 'maxmemoryMiB=4096')('StatefulSet')[0]!.spec.template.spec.containers[0];
   expect([pod, large].map((each) => [variablesIn(each, 'synod-0').SYNOD_MAXMEMORY, each.resources])).toMatchObject([
-    ['384mb', { requests: { memory: '1168Mi' }, limits: { memory: '1168Mi' } }],
-    ['4096mb', { requests: { memory: '8592Mi' }, limits: { memory: '8592Mi' } }],
+    ['384mb', { requests: { memory: '1360Mi' }, limits: { memory: '1360Mi' } }],
+    ['4096mb', { requests: { memory: '10640Mi' }, limits: { memory: '10640Mi' } }],
   ]);
 });
 

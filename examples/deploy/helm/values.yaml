@@ -8,7 +8,7 @@ initialReplicas: 3
 # The number of pods. Pods beyond the initial ones join, and vote after "synod members add".
 replicas: 3
 
-# The memory budget of each node. The container gets twice as much, plus 400 MiB, for garbage and for snapshots.
+# The memory budget of each node. The container gets 2.5 times as much, plus 400 MiB, for garbage and for snapshots.
 maxmemoryMiB: 384
 cpu: 250m
 

@@ -17,7 +17,7 @@ import {
 } from '@synod/core';
 import { recorder, systemdWatchdog } from '@synod/operator';
 import { ContainerModule } from 'inversify';
-import { type ConsensusSettings, dataDirectoryOf, type KvConfig, type NodeConfig } from './config.js';
+import { ConfigError, type ConsensusSettings, dataDirectoryOf, type KvConfig, type NodeConfig } from './config.js';
 import { LimitRecorder, RECORD_INTERVAL_MS } from './memory/limit-recorder.js';
 import { maxmemoryOf } from './memory/maxmemory.js';
 import { StoreMemory } from './memory/store-memory.js';
@@ -90,8 +90,13 @@ export const startStoreNode = async (
   report: (event: NodeEvent) => void = () => {},
   extraParts: readonly ContainerModule[] = [],
 ): Promise<StoreNode> => {
+  const maxmemory = maxmemoryOf(config.redis?.maxmemory, process.env);
+  if (maxmemory !== undefined && config.protocol === 'epaxos')
+    throw new ConfigError(
+      'maxmemory: found with the protocol "epaxos", which cannot limit what a script or transaction allocates; remove "maxmemory" and SYNOD_MAXMEMORY, or use another protocol',
+    );
   const storage = storageIn(config.storage, dataDirectoryOf(config, self), logger);
-  const memory = StoreMemory.of(maxmemoryOf(config.redis?.maxmemory, process.env), process.env);
+  const memory = StoreMemory.of(maxmemory, process.env);
   let starting = true;
   const warn = (message: string, details: { readonly code?: unknown } = {}): void => {
     const reason = message.replace(/^transport-\w+: /, '');

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { parseConfig } from '../../../packages/redis-store/src/config.js';
 import { heapFlags } from '../../../packages/redis-store/src/memory/heap-size.js';
 import { maxmemoryOf } from '../../../packages/redis-store/src/memory/maxmemory.js';
+import { startStoreNode } from '../../../packages/redis-store/src/start-store-node.js';
 
 test.each([
   [100_000_000, 100_000_000],
@@ -24,8 +25,14 @@ test.each(['63mb', '1.5gb', '1GiB', -1, 1e30, true])('maxmemory %s is refused', 
   expect(() => maxmemoryOf(undefined, { SYNOD_MAXMEMORY: String(maxmemory) })).toThrow(/SYNOD_MAXMEMORY: .*at least 64mb/);
 });
 
-test('the heap is sized to maxmemory, unless the operator has sized it', () => {
-  expect(heapFlags(undefined, { SYNOD_MAXMEMORY: '7gb' })).toEqual(['--max-old-space-size=10336']);
+test('maxmemory is refused with EPaxos', async () => {
+  const nodes = [{ id: 'a', address: 'tcp://127.0.0.1:7101' }];
+  const config = parseConfig({ cluster: 'test', data: 'data', protocol: 'epaxos', nodes, redis: { maxmemory: '1gb' } }, 'store.json', '/');
+  await expect(startStoreNode(config, config.nodes[0]!)).rejects.toThrow(/^maxmemory: found with the protocol "epaxos"/);
+});
+
+test('the heap holds two full states, unless the operator has sized it', () => {
+  expect(heapFlags(undefined, { SYNOD_MAXMEMORY: '7gb' })).toEqual(['--max-old-space-size=18016']);
   expect(heapFlags(undefined, { SYNOD_MAXMEMORY: '7gb', NODE_OPTIONS: '--max-old-space-size=9000' })).toEqual([]);
   expect(heapFlags(undefined, {})).toEqual([]);
 });

@@ -3,7 +3,7 @@
 {{- range until (int .Values.initialReplicas) }}
 {{- $peers = append $peers (printf "%s-%d=%s-%d.%s:7101" $name . $name . $name) }}
 {{- end }}
-{{- $memory := printf "%dMi" (add 400 (mul 2 .Values.maxmemoryMiB)) }}
+{{- $memory := printf "%dMi" (add 400 (div (mul 5 .Values.maxmemoryMiB) 2)) }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:

@@ -5,8 +5,10 @@ import { maxmemoryOf } from './maxmemory.js';
 const MIB = 1 << 20;
 /** Bytes of V8's heap that a node uses without any data. */
 const EMPTY_HEAP_BYTES = 32 * MIB;
-/** Max fraction of the rest that data may occupy. Requests may exceed it by a quarter (`MemoryLimits`), and V8 needs some room too. */
+/** Max fraction of the rest that data may occupy. Requests may exceed it by an eighth (`MemoryLimits`), and V8 needs some room too. */
 const DATA_HEAP_FRACTION = 0.7;
+/** The heap as a multiple of `maxmemory`. A node that installs a snapshot holds two states, each of up to 9/8 of it. */
+const HEAP_BUDGET_FACTOR = 2.5;
 /** Bytes of heap for an empty node and for the buffers of its clients, whatever the budget. */
 const HEAP_RESERVE_BYTES = 96 * MIB;
 
@@ -14,9 +16,8 @@ const HEAP_RESERVE_BYTES = 96 * MIB;
 export const dataBytesIn = (heapLimitBytes: number): number =>
   Math.floor(DATA_HEAP_FRACTION * Math.max(heapLimitBytes / 2, heapLimitBytes - EMPTY_HEAP_BYTES));
 
-/** Returns the Node flag for a heap that can hold all of a node's budget. */
 const heapFlagFor = (maxmemoryBytes: number): string =>
-  `--max-old-space-size=${Math.ceil((maxmemoryBytes / DATA_HEAP_FRACTION + HEAP_RESERVE_BYTES) / MIB)}`;
+  `--max-old-space-size=${Math.ceil((HEAP_BUDGET_FACTOR * maxmemoryBytes + HEAP_RESERVE_BYTES) / MIB)}`;
 
 /** True if the size of the heap was set when this process was started. */
 export const hasHeapFlag = ({ NODE_OPTIONS = '' }: Environment): boolean =>
