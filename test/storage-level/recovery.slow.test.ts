@@ -155,11 +155,15 @@ test('corruption in the log is refused if a later batch is intact', async () => 
   expect(await outcome(at)).toBe('DAMAGED_LOG');
 });
 
-test('a truncated or empty log is refused as soon as its records are acknowledged', async () => {
+const untilWatermark = (at: string, position: number) =>
+  expect.poll(() => readFileSync(join(at, 'CONTENTS'), 'latin1')).toContain(`"position":${position}`);
+
+test('a truncated or empty log is refused once the watermark includes its records', async () => {
   const at = directory();
   await withStorage(at, async (storage) => {
     const log = filesIn(at, '.log').at(-1) as string;
     await append(storage, 'one', 'two', 'three');
+    await untilWatermark(at, 3);
     for (const left of [0, 60]) {
       const copy = copyOf(at);
       truncateSync(join(copy, log), left);
@@ -170,11 +174,12 @@ test('a truncated or empty log is refused as soon as its records are acknowledge
   });
 });
 
-test('corruption of the last record is refused, even if the crash follows its acknowledgment immediately', async () => {
+test('corruption of the last record is refused once the watermark includes it', async () => {
   const at = directory();
   await withStorage(at, async (storage) => {
     await append(storage, 'one');
     await append(storage, 'two');
+    await untilWatermark(at, 2);
     const copy = copyOf(at);
     const log = join(copy, filesIn(copy, '.log').at(-1) as string);
     flip(log, statSync(log).size - 1);

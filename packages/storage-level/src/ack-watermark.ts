@@ -2,6 +2,9 @@ import { Manifest, type ManifestLocation, type Steps, sequence } from '@synod/st
 import { lastValueFrom } from 'rxjs';
 import type { CheckpointHead } from './key-layout.js';
 
+/** Max time in ms from an append until the watermark includes it. Saving it first would double the syncs of every append. */
+const SAVE_DELAY_MS = 100;
+
 const runSteps = <T>(steps: () => Steps<T>): Promise<T> => lastValueFrom(sequence(steps));
 
 /** How far the database has been written. Both numbers only grow. */
@@ -25,6 +28,8 @@ export const progressOf = (state: {
  * silently treat a corrupt end of its log, or a missing log, as a write torn by a crash.
  */
 export class AckWatermark {
+  #timer: ReturnType<typeof setTimeout> | undefined;
+
   private constructor(private readonly manifest: Manifest<Progress>) {}
 
   /** Opens the watermark's file. Returns undefined if it is missing or corrupt. */
@@ -42,13 +47,22 @@ export class AckWatermark {
     return this.manifest.facts;
   }
 
-  /** Advances the watermark durably. Call it after a write is durable in the database, and before acknowledging that write. */
-  save(progress: Progress): Promise<void> {
+  /** Advances the watermark to a position that is durable in the database, and calls `save` shortly afterwards. */
+  advance(position: number, save: () => void): void {
+    this.manifest.facts.position = position;
+    this.#timer ??= setTimeout(save, SAVE_DELAY_MS);
+  }
+
+  /** Makes the watermark durable. `progress` must be durable in the database. */
+  save(progress?: Progress): Promise<void> {
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
     Object.assign(this.manifest.facts, progress);
     return runSteps(() => this.manifest.save());
   }
 
   close(): Promise<void> {
+    clearTimeout(this.#timer);
     return runSteps(() => this.manifest.close());
   }
 }

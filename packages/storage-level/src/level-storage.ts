@@ -41,7 +41,7 @@ const COMPACTION_HEADROOM_BYTES = 8 << 20;
 const CHUNK_BATCH_BYTES = 256 << 10;
 
 /**
- * Stores records and checkpoints in LevelDB. One `append` is one batch: a sync of LevelDB's log, and then one of the `AckWatermark`.
+ * Stores records and checkpoints in LevelDB. One `append` is one batch, and one sync of LevelDB's log.
  *
  * Errors are `StorageError`s, by code: `STORAGE_LOCKED`, `FOREIGN_STORAGE`, `UNKNOWN_FORMAT`, `DAMAGED_IDENTITY`, `DAMAGED_CHECKPOINT` from
  * `open`; `BATCH_TOO_LARGE` from `append`; `INVALID_CHECKPOINT` from `checkpoint`; `DAMAGED_LOG`, `NO_SPACE` and `STORAGE_FAILED` from any
@@ -100,7 +100,8 @@ export class LevelStorage implements Storage {
       // Advance the log position and the per-role record counts only after the batch is durable.
       this.#state.position = position;
       for (const [role, count] of counts) this.#state.counts.set(role, count);
-      await this.#ackWatermark?.save({ position });
+      // If the save fails, so does the storage, and the next call reports it.
+      this.#ackWatermark?.advance(position, () => void this.#run(async () => this.#ackWatermark?.save()).catch(() => {}));
     });
   }
 
@@ -303,9 +304,11 @@ export class LevelStorage implements Storage {
   async #shutDown(): Promise<void> {
     while (this.#running.size > 0) await Promise.allSettled(this.#running);
     try {
-      // Flush LevelDB's log into a table. Without a watermark, as in storage format 1, corruption at the end of the log looks like a torn batch.
+      // Flush LevelDB's log into a table. Tables are checked more strictly, while corruption at the end of the log looks like a torn batch.
       if (this.#failure === undefined) await this.#database?.compactRange(POSITION, POSITION);
       await this.#database?.close();
+      // If this fails, as on a full disk, the next start finds the end of the log without it.
+      await this.#ackWatermark?.save().catch(() => {});
     } finally {
       await this.#ackWatermark?.close();
       await this.#directory?.release();
