@@ -21,14 +21,17 @@ const entryOf = async (program: Layout['program']): Promise<string> => {
 export interface Layout {
   /** The roles of each node. Default: a, b and c with all roles. */
   readonly roles?: Readonly<Record<string, readonly string[]>>;
-  readonly program?: 'log' | 'short log' | 'memory' | 'threads' | 'epaxos' | 'register';
+  readonly program?: 'log' | 'short log' | 'on disk' | 'threads' | 'epaxos' | 'register';
 }
 
 /** A reused connection may be closed by the server just as the next request is sent. */
 const ONE_REQUEST = { connection: 'close' };
 
-type Fault = 'none' | 'hung disk' | 'hung snapshot' | 'full disk' | 'full memory' | 'lost frames';
-type Action = ['write' | 'read', deadlineMs: number] | ['fill' | 'crash'] | ['block', file: string] | ['fault', Fault];
+export type Fault =
+  | ('hung disk' | 'hung snapshot' | 'full disk' | 'full memory' | 'small stack')
+  | ('lost frames' | 'lost snapshots' | 'isolated replica')
+  | ('busy state' | 'full state disk' | 'broken state');
+type Action = ['write' | 'read', deadlineMs: number] | ['fill' | 'crash'] | ['block', file: string] | ['faults', readonly Fault[]];
 
 /** Processes that run one group, `counter`, over TCP and files, each with an operator port. */
 export class Deployment {
@@ -51,10 +54,11 @@ export class Deployment {
     const cluster = await ProcessCluster.open({
       ids,
       context,
-      launch: (self, own) => {
+      launch: (self, own, faults) => {
         const addresses = { peers: byNode((id) => own.peerUrl(id)), operators: byNode((id) => `127.0.0.1:${own.clientPort(id)}`) };
-        const setup = { self, roles, program, ...addresses, controlPort: controlPorts.get(self), directory: own.dataOf(self) };
-        return { command: [process.execPath, entry, JSON.stringify(setup)], ready: /^started$/m };
+        const setup = { self, roles, program, faults, ...addresses, controlPort: controlPorts.get(self), directory: own.dataOf(self) };
+        // These processes are too short-lived for V8's optimizing compiler to pay off.
+        return { command: [process.execPath, '--no-opt', entry, JSON.stringify(setup)], ready: /^started$/m };
       },
     });
     return new Deployment(cluster, controlPorts);
@@ -79,9 +83,13 @@ export class Deployment {
   }
 
   async start(...ids: readonly string[]): Promise<void> {
-    const starting = ids.map((id) => this.cluster.start(id));
-    for (const id of ids) this.#started.add(id);
-    await Promise.all(starting);
+    await Promise.all(ids.map((id) => this.startWith(id)));
+  }
+
+  async startWith(id: string, ...faults: readonly Fault[]): Promise<void> {
+    const starting = this.cluster.start(id, ...faults);
+    this.#started.add(id);
+    await starting;
   }
 
   /** Restarts the nodes that have crashed, as a supervisor does. They may crash again at once. */
@@ -111,9 +119,9 @@ export class Deployment {
     return response.text();
   }
 
-  /** Sets the fault of every node. */
-  async inject(fault: Fault): Promise<void> {
-    await Promise.all(this.ids.map((id) => this.perform(id, 'fault', fault)));
+  /** Sets the faults of every responding node. */
+  async inject(...faults: readonly Fault[]): Promise<void> {
+    await Promise.all(this.responding.map((id) => this.perform(id, 'faults', faults)));
   }
 
   get(id: string, path: string): Promise<Response> {

@@ -2,47 +2,66 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { json } from 'node:stream/consumers';
-import { group, memoryBudget, multiPaxos, register, replicated, SynodError, startNode, topology } from '@synod/core';
+import {
+  decorate,
+  group,
+  memoryBudget,
+  multiPaxos,
+  register,
+  replicated,
+  SynodError,
+  startNode,
+  stateMachine,
+  topology,
+} from '@synod/core';
 import { operator } from '@synod/operator';
 import { FileStorage, fileStorage } from '@synod/storage-file';
 import { TcpTransport, tcpTransport } from '@synod/transport-tcp';
-import { BehaviorSubject, concatMap, first } from 'rxjs';
-import { COUNTER, counter } from './groups.mjs';
+import { concatMap, filter, first } from 'rxjs';
+import { COUNTER, CounterOnDisk, counter, faults$, has } from './groups.mjs';
 
 const LOG_BYTES = 8000;
 const MEMORY_BUDGET_BYTES = 192 * 2 ** 20;
 
-const { self, roles, peers, operators, controlPort, directory, program } = JSON.parse(process.argv[2]);
+const { self, roles, peers, operators, controlPort, directory, program, faults } = JSON.parse(process.argv[2]);
 
-const fault$ = new BehaviorSubject('none');
-const { append, checkpoint, freeBytes } = FileStorage.prototype;
+faults$.next(faults);
+const unless = (fault, operation) =>
+  function (...args) {
+    return faults$.pipe(
+      first(() => !has(fault)),
+      concatMap(() => operation.apply(this, args)),
+    );
+  };
+const { open, append, checkpoint, freeBytes } = FileStorage.prototype;
 Object.assign(FileStorage.prototype, {
-  append(records) {
-    return fault$.pipe(
-      first((fault) => fault !== 'hung disk'),
-      concatMap(() => append.call(this, records)),
-    );
-  },
-  checkpoint(...args) {
-    return fault$.pipe(
-      first((fault) => fault !== 'hung snapshot'),
-      concatMap(() => checkpoint.apply(this, args)),
-    );
-  },
+  open: unless('hung disk', open),
+  append: unless('hung disk', append),
+  checkpoint: unless('hung snapshot', checkpoint),
   freeBytes() {
-    return fault$.value === 'full disk' ? 5_000_000 : freeBytes.call(this);
+    return has('full disk') ? 5_000_000 : freeBytes.call(this);
   },
 });
 const { send } = TcpTransport.prototype;
 TcpTransport.prototype.send = function (node, frame) {
-  return fault$.value === 'lost frames' || send.call(this, node, frame);
+  return has('lost frames') || send.call(this, node, frame);
 };
 const ballast = [];
-fault$.subscribe((fault) => ballast.splice(0, 1, ...(fault === 'full memory' ? [Buffer.alloc(MEMORY_BUDGET_BYTES)] : [])));
+faults$.subscribe(() => ballast.splice(0, 1, ...(has('full memory') ? [Buffer.alloc(MEMORY_BUDGET_BYTES)] : [])));
+const isLost = ({ from, message }) =>
+  (has('isolated replica') && from.role === 'learner' && from.node !== self) ||
+  (has('lost snapshots') && message.kind === 'snapshotFragment');
+const lossyLearner = decorate('learner', (actor) => (mailbox$, context) => actor(mailbox$.pipe(filter((each) => !isLost(each))), context));
 
 const PROGRAMS = {
-  log: async () => [counter],
-  memory: async () => [counter, memoryBudget(MEMORY_BUDGET_BYTES)],
+  log: async () => [counter, memoryBudget(MEMORY_BUDGET_BYTES), lossyLearner],
+  'on disk': async () => [
+    group(
+      'counter',
+      multiPaxos(),
+      stateMachine(() => new CounterOnDisk()),
+    ),
+  ],
   threads: async () => [
     counter,
     (await import('@synod/threads')).threads(1, new URL('groups.mjs', import.meta.url), { timeout: Infinity }),
@@ -56,25 +75,22 @@ const PROGRAMS = {
 };
 const [served, ...parts] = await PROGRAMS[program]();
 
-const node = await startNode(
-  { self, cluster: topology(roles) },
-  tcpTransport({ listen: peers[self], peers }),
-  fileStorage({ directory }),
-  operator({ listen: operators[self], nodes: operators }),
-  served,
-  ...parts,
-);
-
-const client = () => node.of(served);
-const isRegister = program === 'register';
+let client;
+const CALLS = {
+  register: {
+    write: (deadline) => client.change('total', (total = 0) => total + 1, undefined, { deadline }),
+    read: (deadline) => client.read('total', { deadline }),
+  },
+  'on disk': { write: (deadline) => client.submit(1, { deadline }), read: (deadline) => client.query(0, { deadline }) },
+};
 const ACTIONS = {
-  write: (deadline) =>
-    isRegister ? client().change('total', (total = 0) => total + 1, undefined, { deadline }) : client().add(undefined, { deadline }),
-  read: (deadline) => (isRegister ? client().read('total', { deadline }) : client().total(undefined, { deadline })),
-  fill: () => client().add('x'.repeat(2 * LOG_BYTES), { deadline: 600_000 }),
-  crash: () => void client().crash(undefined, { deadline: 600_000 }),
-  block: (file) => void client().block(file, { deadline: 600_000 }),
-  fault: (name) => fault$.next(name),
+  write: (deadline) => client.add(undefined, { deadline }),
+  read: (deadline) => client.total(undefined, { deadline }),
+  ...CALLS[program],
+  fill: () => client.add('x'.repeat(2 * LOG_BYTES), { deadline: 600_000 }),
+  crash: () => void client.crash(undefined, { deadline: 600_000 }),
+  block: (file) => void client.block(file, { deadline: 600_000 }),
+  faults: (names) => faults$.next(names),
 };
 
 const control = createServer(async (request, response) => {
@@ -87,4 +103,17 @@ const control = createServer(async (request, response) => {
   }
 });
 await once(control.listen(controlPort, '127.0.0.1'), 'listening');
+const starting = startNode(
+  { self, cluster: topology(roles) },
+  tcpTransport({ listen: peers[self], peers }),
+  fileStorage({ directory }),
+  operator({ listen: operators[self], nodes: operators }),
+  served,
+  ...parts,
+);
+if (has('hung disk')) console.log('started');
+const node = await starting;
+client = node.of(served);
+// The test kills a node that has failed.
+node.failure$.subscribe(() => {});
 console.log('started');

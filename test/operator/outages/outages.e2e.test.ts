@@ -1,188 +1,13 @@
-import { renameSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import type { OutageCause } from '@synod/core/text';
-import type { OperatorStatus } from '@synod/operator';
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import type { Finding } from '../../../packages/operator/src/command/diagnosis/finding.js';
 import { called } from '../command.js';
 import { expectAlerts } from '../monitoring/alert-rules.js';
-import { Deployment, type Layout } from './deployment.js';
+import { Deployment } from './deployment.js';
+import { eventually, type Outage, SCENARIOS } from './outage-table.js';
 import { livePageOf, type Scrape, scrape, seriesOf } from './outputs.js';
 
-/** Only a hang reaches this timeout. */
-const EVENTUALLY = { timeout: 240_000, interval: 1000 };
 const SHORT_DEADLINE_MS = 1000;
 const LONG_DEADLINE_MS = 20_000;
-
-/** A way in which a cluster stops serving, and what the operator must see. */
-interface Outage extends Layout {
-  readonly name: string;
-  /** True if `begin` starts the nodes itself, so that the cluster has never served. */
-  readonly isAtFirstStart?: boolean;
-  begin(deployment: Deployment): unknown;
-  end(deployment: Deployment): unknown;
-  readonly cause: OutageCause;
-  readonly reads?: true;
-  /** The group's `STATE` in `synod status`. */
-  readonly state: string;
-  /** The first finding of `synod why` and of the live page, with its advice. */
-  readonly finding: RegExp;
-  readonly alert: string;
-}
-
-const NO_QUORUM = { cause: 'NO_QUORUM', state: 'unavailable (no quorum)', alert: 'SynodNoQuorum' } as const;
-const MAJORITY_DOWN = {
-  ...NO_QUORUM,
-  begin: (nodes: Deployment) => nodes.kill('b', 'c'),
-  end: (nodes: Deployment) => nodes.start('b', 'c'),
-  finding: /^Nothing can be decided in group counter\..* Start b and c/,
-};
-const clearFaults = (nodes: Deployment) => nodes.inject('none');
-const blockerOf = ({ cluster }: Deployment): string => join(cluster.directory, 'blocker');
-
-const statusOf = async (nodes: Deployment, id: string) =>
-  ((await (await nodes.get(id, '/status')).json()) as OperatorStatus).groups.counter!;
-
-/** Repeats `attempt` until it succeeds. */
-const eventually = <T>(nodes: Deployment, attempt: () => Promise<T>): Promise<T> =>
-  vi.waitFor(() => nodes.supervise().then(attempt), EVENTUALLY);
-
-/** Restarts b and c after `change` has been applied to their data directories. */
-const restartWith = async (nodes: Deployment, change: (directory: string) => void): Promise<void> => {
-  await nodes.kill('b', 'c');
-  for (const id of ['b', 'c']) change(nodes.cluster.dataOf(id));
-  await nodes.start('b', 'c');
-};
-
-const OUTAGES: readonly Outage[] = [
-  { name: 'a majority is down', ...MAJORITY_DOWN },
-  { name: 'a majority of an EPaxos group is down', program: 'epaxos', ...MAJORITY_DOWN },
-  { name: 'a majority of a register is down', program: 'register', ...MAJORITY_DOWN },
-  {
-    name: 'a majority is down, and a node that cannot notice it is up',
-    roles: { a: ['*'], b: ['*'], c: ['*'], d: ['proposer', 'learner'] },
-    ...MAJORITY_DOWN,
-  },
-  {
-    name: 'a voter is missing at the first start',
-    isAtFirstStart: true,
-    ...NO_QUORUM,
-    begin: (nodes) => nodes.start('a', 'b'),
-    end: (nodes) => nodes.start('c'),
-    finding: /the first start needs every voting node.* Start c.* No data is lost/,
-  },
-  {
-    name: 'a majority hangs',
-    ...NO_QUORUM,
-    begin: (nodes) => nodes.signal('SIGSTOP', 'b', 'c'),
-    end: (nodes) => nodes.signal('SIGCONT', 'b', 'c'),
-    finding: /^Nothing can be decided.* Resume b and c, which are hung/,
-  },
-  {
-    name: 'the network loses all frames',
-    ...NO_QUORUM,
-    begin: (nodes) => nodes.inject('lost frames'),
-    end: clearFaults,
-    finding: /^Nothing can be decided in group counter\. No node leads/,
-  },
-  {
-    name: 'a majority has lost its data',
-    ...NO_QUORUM,
-    begin: (nodes) => restartWith(nodes, (directory) => renameSync(directory, `${directory}.old`)),
-    end: (nodes) =>
-      restartWith(nodes, (directory) => {
-        rmSync(directory, { recursive: true });
-        renameSync(`${directory}.old`, directory);
-      }),
-    finding: /^Nothing can be decided.*lost data/,
-  },
-  {
-    name: 'all disks hang',
-    ...NO_QUORUM,
-    begin: (nodes) => nodes.inject('hung disk'),
-    end: clearFaults,
-    finding: /^Nothing can be decided.* writes to disk are pending/,
-  },
-  {
-    name: 'the disks are full',
-    begin: (nodes) => nodes.inject('full disk'),
-    end: clearFaults,
-    cause: 'DISKS_FULL',
-    reads: true,
-    state: 'reads only (disk full)',
-    finding: /^New commands are refused in group counter, but reads still work: the disks of .*5\.0 MB left/,
-    alert: 'SynodGroupReadOnly',
-  },
-  {
-    name: 'no snapshot completes, and the log fills up',
-    program: 'short log',
-    begin: async (nodes) => {
-      await nodes.inject('hung snapshot');
-      await nodes.perform('a', 'fill');
-    },
-    end: clearFaults,
-    cause: 'LOG_FULL',
-    reads: true,
-    state: 'reads only (log full)',
-    finding: /The log is full.* check why their snapshots fail/,
-    alert: 'SynodGroupReadOnly',
-  },
-  {
-    name: 'the memory is full',
-    program: 'memory',
-    begin: (nodes) => nodes.inject('full memory'),
-    end: clearFaults,
-    cause: 'MEMORY_FULL',
-    reads: true,
-    state: 'reads only (memory full)',
-    finding: /^Nodes a, b and c cannot serve writes in group counter, and no other node can\. The memory is full.* raise the budget/,
-    alert: 'SynodGroupReadOnly',
-  },
-  {
-    name: 'a command crashes every node',
-    begin: async (nodes) => {
-      nodes.mayCrash = true;
-      await nodes.perform('a', 'crash').catch(() => 'the node died before it responded');
-      await eventually(nodes, async () => {
-        for (const id of nodes.ids) expect((await statusOf(nodes, id)).health?.state).toBe('quarantined');
-      });
-    },
-    // After a minute the nodes retry the command, and crash once more.
-    end: (nodes) =>
-      eventually(nodes, async () => {
-        const { slot } = (await statusOf(nodes, 'a')).quarantined!;
-        expect(await called('skip', String(slot), '--yes', '--at', nodes.at)).toMatchObject({ exit: 0 });
-      }),
-    cause: 'COMMAND_QUARANTINED',
-    state: 'unavailable (command quarantined)',
-    finding: /^Nodes a, b and c repeatedly died or hung at slot \d+.*"synod skip /,
-    alert: 'SynodReplicasStopped',
-  },
-  {
-    name: 'a command blocks the worker thread',
-    roles: { a: ['*'] },
-    program: 'threads',
-    begin: (nodes) => {
-      writeFileSync(blockerOf(nodes), '');
-      return nodes.perform('a', 'block', blockerOf(nodes));
-    },
-    end: (nodes) => rmSync(blockerOf(nodes)),
-    cause: 'THREAD_BLOCKED',
-    state: 'unavailable (thread blocked)',
-    finding: /^Node a cannot serve requests in group counter, and no other node can\. The worker thread/,
-    alert: 'SynodReplicasStopped',
-  },
-  {
-    name: 'the only replica is down',
-    roles: { a: ['proposer', 'leader', 'acceptor'], b: ['learner'] },
-    begin: (nodes) => nodes.kill('b'),
-    end: (nodes) => nodes.start('b'),
-    cause: 'NO_REPLICA',
-    state: 'unavailable (no replica)',
-    finding: /No node that executes commands can be reached \(b\)/,
-    alert: 'SynodReplicasStopped',
-  },
-];
 
 const blocking = (findings: readonly Finding[]): readonly string[] =>
   findings.filter(({ weight }) => weight === 'nothing commits').map(({ text, advice }) => `${text} ${advice}`);
@@ -244,35 +69,58 @@ const untilReported = (nodes: Deployment, { cause, reads, state, finding }: Outa
     return metrics;
   });
 
-/** Expects that only `alert` is critical at the end of the outage, and none before or after. Each scrape stands for five minutes. */
-const expectCritical = (alert: string, before: Scrape, during: Scrape, after: Scrape): void =>
-  expectAlerts(
-    { ...(before.size > 0 && { '4m': [] }), '9m': [alert], '14m': [] },
-    { series: seriesOf([before, during, after], 5), interval: '1m', severity: 'critical' },
+/** Expects that exactly the given critical alerts fire at the end of each period. A period repeats its scrape for five minutes. */
+const expectCritical = (periods: readonly (readonly [scrape: Scrape, ...alerts: string[]])[]): void => {
+  const series = seriesOf(
+    periods.map(([scrape]) => scrape),
+    5,
   );
-
-const startServing = async (nodes: Deployment): Promise<Scrape> => {
-  await nodes.start(...nodes.ids);
-  return untilServing(nodes);
+  const expected = Object.fromEntries(periods.map(([, ...alerts], i) => [`${5 * i + 4}m`, alerts]));
+  expectAlerts(expected, { series, interval: '1m', severity: 'critical' });
 };
 
-test.concurrent.for(OUTAGES.map((each) => [each.name, each] as const))(
-  'when %s, every output shows the verdict until the cause ends',
-  async ([, outage], context) => {
-    const nodes = await Deployment.open(outage, context);
-    const before: Scrape = outage.isAtFirstStart ? new Map() : await startServing(nodes);
+test.concurrent.for(SCENARIOS)('every output shows the verdict until its cause ends, $name', async (scenario, context) => {
+  const nodes = await Deployment.open(scenario, context);
+  const periods: [Scrape, ...string[]][] = [];
+  if (!scenario.outages[0]?.isAtFirstStart) {
+    await nodes.start(...nodes.ids);
+    periods.push([await untilServing(nodes)]);
+  }
+  for (const outage of scenario.outages) {
+    // Only a failed test shows its output.
+    console.log(`Outage: ${outage.name}`);
     await outage.begin(nodes);
-    const during = await untilReported(nodes, outage);
+    periods.push([await untilReported(nodes, outage), outage.alert]);
     await outage.end(nodes);
-    expectCritical(outage.alert, before, during, await untilServing(nodes));
-  },
-);
+    periods.push([await untilServing(nodes)]);
+  }
+  expectCritical(periods);
+});
 
-test.concurrent('when all nodes are down, the commands fail and an alert fires until the nodes are back', async (context) => {
-  const nodes = await Deployment.open({ roles: { a: ['*'] } }, context);
-  const before = await startServing(nodes);
+test.concurrent('while no node runs, the commands fail and an alert fires', async (context) => {
+  const nodes = await Deployment.open({ roles: { a: ['*'] }, program: 'on disk' }, context);
+  await nodes.start('a');
+  const before = await untilServing(nodes);
+
+  // A failed replica stops its node, which closes its operator port like a node that was killed.
+  await nodes.inject('broken state');
+  await eventually(nodes, async () => {
+    await nodes.perform('a', 'write', SHORT_DEADLINE_MS);
+    expect(nodes.cluster.node('a').output).toMatch(/node a failed: .*the state is unreadable/);
+    for (const command of ['status', 'why'])
+      expect(await called(command, '--at', nodes.at)).toMatchObject({ exit: 3, errors: expect.stringContaining('Start the nodes') });
+  });
   await nodes.kill('a');
-  for (const command of ['status', 'why'])
-    expect(await called(command, '--at', nodes.at)).toMatchObject({ exit: 3, errors: expect.stringContaining('Start the nodes') });
-  expectCritical('SynodClusterDown', before, await scrape(nodes), await startServing(nodes));
+  const down = await scrape(nodes);
+
+  await nodes.startWith('a', 'hung disk');
+  const starting = await eventually(nodes, async () => {
+    expect(await called('status', '--at', nodes.at)).toMatchObject({ exit: 1, out: expect.stringMatching(/^a +starting/m) });
+    expect(await called('why', '--at', nodes.at)).toMatchObject({ exit: 1, out: expect.stringContaining('Node a is starting') });
+    expect((await nodes.get('a', '/readyz')).status).toBe(503);
+    return scrape(nodes);
+  });
+
+  await nodes.inject();
+  expectCritical([[before], [down, 'SynodClusterDown'], [starting, 'SynodClusterDown'], [await untilServing(nodes)]]);
 });

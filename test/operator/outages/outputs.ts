@@ -36,9 +36,9 @@ export const scrape = async (deployment: Deployment): Promise<Scrape> => {
   const samples = new Map<string, string>();
   for (const id of deployment.ids) {
     const target = `job="synod",instance="${id}"`;
-    const isUp = deployment.responding.includes(id);
-    samples.set(`up{${target}}`, isUp ? '1' : '0');
-    const text = isUp ? await (await deployment.get(id, '/metrics')).text() : '';
+    const response = deployment.responding.includes(id) ? await deployment.get(id, '/metrics') : undefined;
+    samples.set(`up{${target}}`, response?.ok ? '1' : '0');
+    const text = (await response?.text()) ?? '';
     for (const [, name, labels, value] of text.matchAll(/^(synod_\w+(?<!_bucket|_sum|_count|_total))(?:\{(.*)\})? (\S+)$/gm))
       samples.set(`${name}{${target}${labels ? `,${labels}` : ''}}`, value!);
   }

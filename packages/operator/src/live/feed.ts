@@ -1,3 +1,4 @@
+import { setMaxListeners } from 'node:events';
 import type { ServerResponse } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorBodyOf, line, text } from '../http/requests-and-replies.js';
@@ -70,6 +71,8 @@ export class Feed {
 
   #startPolling(): void {
     const { signal } = (this.#polling = new AbortController());
+    // Each peer adds listeners, which Node would report as a leak.
+    setMaxListeners(0, signal);
     // Samples may be far apart. The keep-alive lets viewers distinguish a node with a large status from a suspended one.
     const keepAliveTimer = setInterval(() => this.#send(ALIVE), MIN_SAMPLE_INTERVAL_MS);
     signal.addEventListener('abort', () => clearInterval(keepAliveTimer));
