@@ -4,6 +4,7 @@ import {
   type decorate,
   type Group,
   group,
+  localReplica,
   type MultiPaxosSettings,
   multiPaxos,
   type NodeEvent,
@@ -99,7 +100,7 @@ export const cluster = (setting: ClusterSetting) => {
       recorder = undefined;
       return made;
     };
-    const list = withStateChecker(parts, group('list', multiPaxos(settings), stateMachine(machine)));
+    const list = withStateChecker(parts, group('list', multiPaxos(settings), stateMachine(machine), localReplica(false)));
     const storage = logStorage({ disk: parts.disk, segmentBytes: 16_384 });
     const observers = observeMessages(parts, checked);
     const own = [simulated(parts), storage, ...more(parts), ...observers, interruptible(parts)];

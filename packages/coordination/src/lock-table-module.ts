@@ -1,4 +1,4 @@
-import { NODE_IDENTITY, SCHEDULER, StateMachinePart, stateMachine } from '@synod/core';
+import { localReplica, NODE_IDENTITY, SCHEDULER, StateMachinePart, stateMachine } from '@synod/core';
 import { type ClientPort, PROTOCOL } from '@synod/core/consensus';
 import { LeaseExpirer, type MonitorClient } from './lease-expirer.js';
 import type { Held, QueueCommand, QueueResult } from './lock-commands.js';
@@ -43,6 +43,7 @@ export const lockTable = (): StateMachinePart<QueueCommand, QueueResult, string,
       };
       return Object.create(protocol, { client: { value: client, enumerable: true } });
     });
+    localReplica(false).load(options);
     return v3.load(options);
   });
 };

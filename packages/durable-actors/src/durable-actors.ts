@@ -4,6 +4,7 @@ import {
   ConfigurationError,
   type Group,
   group,
+  localReplica,
   type Meter,
   multiPaxos,
   NODE_IDENTITY,
@@ -120,6 +121,7 @@ const storePart = (token: ServiceIdentifier<Wiring>): ContainerModule =>
       };
       return Object.create(protocol, { client: { value: client, enumerable: true }, status: { value: status, enumerable: true } });
     });
+    localReplica(false).load(container);
     return stateMachine(() => (newest = new ActorStore())).load(container);
   });
 

@@ -4,7 +4,6 @@ import {
   group,
   type JoinOptions,
   type Logger,
-  localReplica,
   logger as logTo,
   MEMORY,
   type NodeEvent,
@@ -40,15 +39,13 @@ const STORE = 'kv';
 
 /**
  * Defines the store's consensus group for a protocol with a log. `listeners` holds the blocked clients and subscribers at this node, which
- * are notified as commands are executed. A node that is not a member keeps a replica too, because only a replica knows the log format,
- * which determines the available commands.
+ * are notified as commands are executed.
  */
 export const storeGroup = (settings: LogConsensusSettings, listeners?: LocalListeners, peers = new PeerChannel()) =>
   group(
     STORE,
     protocolOf(settings),
     stateMachine(() => new ObservedMachine(listeners, peers)),
-    localReplica(),
   );
 
 /**

@@ -7,8 +7,9 @@ export const INITIAL_MEMBERS = Symbol.for('@synod/core/begins-with') as ServiceI
 
 /**
  * Sets the initial members of a group that runs on only some nodes, or that is added after the cluster's membership has changed:
- * `replicated({ … }, initialMembers(['a', 'b', 'd']))`. Other nodes can call the group, but keep no replica. As with `cluster`, pass the
- * same list on every node, and keep it unchanged. Throws `ConfigurationError`: `EMPTY_TOPOLOGY`, `BAD_NODE_ID`, `DUPLICATE_NODE`.
+ * `replicated({ … }, initialMembers(['a', 'b', 'd']))`. Other nodes can call the group; see `localReplica` for whether they keep a replica.
+ * As with `cluster`, pass the same list on every node, and keep it unchanged.
+ * Throws `ConfigurationError`: `EMPTY_TOPOLOGY`, `BAD_NODE_ID`, `DUPLICATE_NODE`.
  */
 export const initialMembers = (nodes: readonly string[]): ContainerModule => {
   const names = colocated(nodes).nodes;

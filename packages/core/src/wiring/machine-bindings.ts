@@ -11,6 +11,7 @@ import type { Storage } from '../storage/storage.js';
 import { SCOPE } from './container-scope.js';
 import { GROUP_NAME, LOGGER, STATE_MACHINE, STATE_MACHINES, STORAGE, type StateMachines } from './injection-tokens.js';
 import { isClass, type MachineSource, mayReuseInstance, resolveDependencies } from './instantiate-state-machine.js';
+import { LOCAL_REPLICA } from './local-replica.js';
 import { inBackground, MachineInstances, type MachineOwner } from './machine-instances.js';
 import { createTemporaryDirectory, removeDirectory } from './state-directories.js';
 
@@ -51,6 +52,8 @@ export const MACHINE_RESOLVED = Symbol.for('@synod/core/machine-resolved') as Se
  */
 export const bindMachines = ({ bind }: ContainerModuleLoadOptions, chain: MachineChain, warning: string): void => {
   const sources = chain.flatMap(({ source }) => source ?? []);
+  // The program has no access to the instance of a value, so a node that is not a member needs no replica of it.
+  if (sources.length === 0) bind(LOCAL_REPLICA).toConstantValue(false);
   let first: StateMachine | undefined;
   let hasOwnFiles = false;
   bind(STATE_MACHINE)

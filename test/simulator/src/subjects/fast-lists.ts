@@ -1,4 +1,4 @@
-import { group, quorums, stateMachine, type Topology } from '@synod/core';
+import { group, localReplica, quorums, stateMachine, type Topology } from '@synod/core';
 import { type ListClient, multiPaxosCoverage, type NodeParts, RecordingMachine, type Subject } from '@synod/core/simulation';
 import { type FastPaxosSettings, type FastQuorums, fastMajority, fastPaxos, fastPaxosPhrases } from '@synod/fast-paxos';
 import { fastPaxosCoverage, fastPaxosInvariants } from '@synod/fast-paxos/simulation';
@@ -14,6 +14,7 @@ const replicatedFast =
       'list',
       fastPaxos(settings),
       stateMachine(() => new RecordingMachine(recorder)),
+      localReplica(false),
       quorums(rule),
       ...parts(),
     );

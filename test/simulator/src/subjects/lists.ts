@@ -1,4 +1,14 @@
-import { group, type MultiPaxosSettings, majority, multiPaxos, type Quorums, quorums, stateMachine, type Topology } from '@synod/core';
+import {
+  group,
+  localReplica,
+  type MultiPaxosSettings,
+  majority,
+  multiPaxos,
+  type Quorums,
+  quorums,
+  stateMachine,
+  type Topology,
+} from '@synod/core';
 import {
   boundedQueues,
   exactlyOnce,
@@ -52,6 +62,7 @@ const replicated =
       'list',
       multiPaxos(settings),
       stateMachine(() => new RecordingMachine(recorder)),
+      localReplica(false),
       quorums(rule),
       ...parts(),
     );
@@ -80,6 +91,7 @@ export const listOnDisk = (placed: Topology): Subject<ListClient> => {
         'list',
         multiPaxos(small(placed)),
         stateMachine(() => new MachineOnDisk(new RecordingMachine(recorder), disks.of(id), undefined, () => disk.syncDirectory())),
+        localReplica(false),
       ),
     // The list may be ahead of the snapshot that refers to it.
     invariants: [...subject.invariants.filter(({ name }) => name !== 'SnapshotSound'), disks.watched],
@@ -103,6 +115,7 @@ export const upgradedListOn = (placed: Topology): Subject<ListClient & Upgradabl
         'list',
         multiPaxos({ ...small(placed), ...(life.life === 1 && { format: 1 }) }),
         stateMachine(() => new RecordingMachine(life.recorder)),
+        localReplica(false),
       ),
     coverage: [...(subject.coverage ?? []), commandsOfBothFormats],
     operate: replaceAndUpgrade,

@@ -1,4 +1,4 @@
-import { group, multiPaxos, stateMachine, type Topology } from '@synod/core';
+import { group, localReplica, multiPaxos, stateMachine, type Topology } from '@synod/core';
 import { boundedQueues, keyValueStore, multiPaxosCoverage, multiPaxosInvariants, type Subject } from '@synod/core/simulation';
 import { multiPaxosPhrases } from '@synod/core/tracing';
 import { KeyValueMachine } from '@synod/redis-store';
@@ -15,6 +15,7 @@ export const storeOn = (placed: Topology): Subject<StoreClient> => ({
       'store',
       multiPaxos(small(placed)),
       stateMachine(() => new KeyValueMachine()),
+      localReplica(false),
     ),
   storage: ({ disk }) => logStorage({ disk, ...SMALL_LOG }),
   workload: storeWorkload(onOneKey),

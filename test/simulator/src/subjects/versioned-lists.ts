@@ -1,5 +1,6 @@
 import {
   group,
+  localReplica,
   multiPaxos,
   RefusedError,
   type SubmitOptions,
@@ -117,6 +118,7 @@ const throwing = (placed: Topology, programs: Programs): Subject<ListClient> => 
         'list',
         multiPaxos(small(placed)),
         stateMachine(() => programs.list(life, 1)),
+        localReplica(false),
       ),
     workload: programs.workload,
     mayFail: programs.mayFail,
@@ -143,7 +145,7 @@ export const versionedListOn = (placed: Topology): Subject<ListClient> => {
           before: first,
           migrate: (before, now: RuledList) => now.continueFrom(before),
         });
-      return group('list', multiPaxos(small(placed)), changing.runsNext(life) ? next() : first);
+      return group('list', multiPaxos(small(placed)), changing.runsNext(life) ? next() : first, localReplica(false));
     },
     coverage: [
       ...(subject.coverage ?? []),

@@ -21,7 +21,7 @@ export const logStatus = (gauges: Gauges, leaderlessReason: string): Readonly<Re
     ...(leader.executed !== undefined && { executed: executedBy(leader.executed as Progress) }),
     ...leadershipStatus(gauges, leaderlessReason),
     digests,
-    format: highest(learner.format, proposer.format) ?? 1,
+    format: highest(replica.format, proposer.format) ?? 1,
     chosen: highest(leader.chosen, learner.chosen, acceptor.chosen),
   };
 };

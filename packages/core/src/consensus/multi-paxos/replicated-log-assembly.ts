@@ -22,7 +22,7 @@ import {
   STATE_MACHINES,
   type StateMachines,
 } from '../../wiring/injection-tokens.js';
-import { LOCAL_REPLICA } from '../../wiring/local-replica.js';
+import { localReplicaPolicyOf } from '../../wiring/local-replica.js';
 import { type ClientPort, PROTOCOL, type Protocol } from '../../wiring/protocol.js';
 import { checkOf, codecsOf } from '../command-executor.js';
 import { needRoles } from '../protocol-part-builder.js';
@@ -80,11 +80,11 @@ export const replicatedLog = (given: LogVariant, settings: MultiPaxosSettings = 
         const { first, quorums } = initialMembershipOf(topology, named, context.get(QUORUMS_AT_FIRST, { optional: true }));
         // Every role gets its own membership view (`MembershipView`) from this transient binding, because each learns of membership changes
         // separately.
-        const hasLocalReplica = context.get(LOCAL_REPLICA, { optional: true });
-        if (!protocol.changesMembers) return new MembershipView(first, topology, undefined, false, [], false, hasLocalReplica);
+        const localReplica = localReplicaPolicyOf(context);
+        if (!protocol.changesMembers) return new MembershipView(first, topology, undefined, false, [], false, localReplica);
         const followers = context.get(DEPENDENT_GROUPS, { optional: true });
         const isOneOfMany = context.get(ONE_OF_MANY, { optional: true });
-        return new MembershipView(first, topology, quorums, joins, followers, isOneOfMany, hasLocalReplica);
+        return new MembershipView(first, topology, quorums, joins, followers, isOneOfMany, localReplica);
       })
       .inTransientScope();
     bind(OPTIONS)

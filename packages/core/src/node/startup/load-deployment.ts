@@ -29,7 +29,7 @@ import {
   WALL_CLOCK,
 } from '../../wiring/injection-tokens.js';
 import { loadParts } from '../../wiring/load-parts.js';
-import { LOCAL_REPLICA } from '../../wiring/local-replica.js';
+import { localReplicaPolicyOf } from '../../wiring/local-replica.js';
 import { MACHINE_RESOLVED, PREPARE_MACHINE } from '../../wiring/machine-bindings.js';
 import { parentAmong } from '../../wiring/parent-container.js';
 import { PROTOCOL } from '../../wiring/protocol.js';
@@ -214,8 +214,9 @@ function* resolvedGroup(node: ContainerScope, group: Group<unknown>, identity: N
   try {
     const protocol = yield* one(inner, PROTOCOL, owner, 'protocol', 'multiPaxos()');
     const { topology } = groupIdentity;
-    const isLeftOut = inner.isCurrentBound(INITIAL_MEMBERS) && !topology.nodes.includes(identity.self) && !inner.isBound(LOCAL_REPLICA);
-    const isClientOnly = isLeftOut && protocol.changesMembers === undefined && protocol.follows === undefined;
+    const isLeftOut = inner.isCurrentBound(INITIAL_MEMBERS) && !topology.nodes.includes(identity.self);
+    const keepsReplica = protocol.givesState === true && localReplicaPolicyOf(inner) !== 'never';
+    const isClientOnly = isLeftOut && !keepsReplica && protocol.changesMembers === undefined && protocol.follows === undefined;
     return { group, protocol: isClientOnly ? { ...protocol, isClientOnly } : protocol, topology, container: inner, machine };
   } catch (error) {
     // If the protocol failed because no state machine is bound, say so clearly. This cannot be checked earlier, since not every protocol

@@ -1,4 +1,15 @@
-import { colocated, decorate, group, initialMembers, localReplica, multiPaxos, type Part, replicated, state } from '@synod/core';
+import {
+  colocated,
+  decorate,
+  group,
+  initialMembers,
+  localReplica,
+  multiPaxos,
+  type Part,
+  replicated,
+  state,
+  stateMachine,
+} from '@synod/core';
 import { calm } from '@synod/core/simulation';
 import { epaxos } from '@synod/epaxos';
 import { fastPaxos } from '@synod/fast-paxos';
@@ -120,6 +131,71 @@ describe('a node that is not a member', () => {
     expect(await cluster.settle(client('d').query('total'))).toBe(2);
     cluster.isolate('d');
     expect(await cluster.settle(client('d').query('total', { consistency: 'local' }))).toBe(2);
+  });
+});
+
+describe('a state machine whose instance the program holds', () => {
+  const startHolding = (...parts: readonly ReturnType<typeof localReplica>[]) => {
+    const replicas = new Map<string, { total: number }>();
+    const counterAt = (id: string) => {
+      const create = () => {
+        const machine = {
+          total: 0,
+          apply: (by: number) => (machine.total += by),
+          query: () => machine.total,
+          snapshot: () => [Uint8Array.of(machine.total)],
+          restore: ([chunk]: Iterable<Uint8Array>) => void (machine.total = chunk![0]!),
+        };
+        if (!replicas.has(id)) replicas.set(id, machine);
+        return machine;
+      };
+      return group('some', multiPaxos(), stateMachine(create), initialMembers(['a', 'b', 'c']), ...parts);
+    };
+    const groups = new Map(NODES.map((id) => [id, counterAt(id)]));
+    const cluster = new VirtualCluster({ topology: colocated(NODES), parts: (id) => [groups.get(id)!] }).startAll();
+    const client = (id: string) => cluster.node(id).of(groups.get(id)!);
+    return {
+      cluster,
+      client,
+      replicas,
+      /** Adds 1, and returns the total in the instance on node `id`. */
+      addAndRead: async (id: string) => {
+        await cluster.settle(client('a').submit(1));
+        cluster.run(20_000);
+        return replicas.get(id)?.total;
+      },
+    };
+  };
+
+  test('stays current on a non-member', async () => {
+    const { addAndRead } = startHolding();
+    expect([await addAndRead('d'), await addAndRead('d')]).toEqual([1, 2]);
+  });
+
+  test('is not executed on a non-member with localReplica(false)', async () => {
+    expect(await startHolding(localReplica(false)).addAndRead('d')).toBe(0);
+  });
+
+  test.each(['c', 'd'])('stops on %s once that is removed, even after a restart, and the members answer its reads', async (id) => {
+    const { cluster, client, replicas, addAndRead } = startHolding();
+    await cluster.settle(client('a').changeMembers({ add: ['d'] }));
+    expect(await addAndRead(id)).toBe(1);
+    await cluster.settle(client('a').changeMembers({ remove: [id] }));
+    cluster.run(3000);
+    expect(await addAndRead(id)).toBe(1);
+    expect(cluster.node(id).status().groups.some?.format).toBe(cluster.node('a').status().groups.some?.format);
+    expect(await cluster.settle(client(id).query(undefined, { consistency: 'local' }))).toBe(2);
+    await cluster.settle(client('a').changeMembers({ add: ['e'] }));
+    replicas.delete(id);
+    cluster.restart(id);
+    expect(await addAndRead(id)).toBeLessThanOrEqual(1);
+    expect(await cluster.settle(client(id).query(undefined))).toBe(3);
+  });
+
+  test('stays current on a removed node with localReplica()', async () => {
+    const { cluster, client, addAndRead } = startHolding(localReplica());
+    await cluster.settle(client('a').changeMembers({ remove: ['c'] }));
+    expect([await addAndRead('c'), await addAndRead('c')]).toEqual([1, 2]);
   });
 });
 

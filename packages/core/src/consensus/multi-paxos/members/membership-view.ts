@@ -2,6 +2,7 @@ import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
 import { type Configuration, FOUNDER_GENERATION, type Membership } from '../../../replication/log/membership-types-and-codecs.js';
 import type { DependentGroup } from '../../../wiring/dependent-group.js';
+import type { LocalReplicaPolicy } from '../../../wiring/local-replica.js';
 import type { Topology } from '../../../wiring/topology.js';
 import { configurationOf, membersWithRole } from '../../membership/configuration-helpers.js';
 import { DependentGroups, type MembershipUpdate } from '../../membership/dependent-groups.js';
@@ -36,8 +37,7 @@ export class MembershipView extends Members implements Placement {
     private readonly dependents: readonly DependentGroup[] = [],
     /** True if the deployment has many groups, whose leaders should be spread across the nodes. */
     private readonly isOneOfMany = false,
-    /** True if nodes that are not members keep a replica too. */
-    readonly hasLocalReplica = false,
+    readonly localReplica: LocalReplicaPolicy = 'never',
   ) {
     super(initialTopology, first.quorum, quorums, joins);
     this.#newest = first;

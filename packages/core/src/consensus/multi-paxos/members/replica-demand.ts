@@ -1,6 +1,6 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
-import type { Membership } from '../../../replication/log/membership-types-and-codecs.js';
+import { FOUNDER_GENERATION, type Member, type Membership } from '../../../replication/log/membership-types-and-codecs.js';
 import type { Replica } from '../../../replication/replica.js';
 import type { MultiPaxosMessage } from '../messages.js';
 import { ANNOUNCEMENT_TTL_MS } from './joining-nodes.js';
@@ -12,8 +12,8 @@ const MIN_INVITATION_MS = 10_000;
 const MIN_INVITATION_RETRIES = 4;
 
 /**
- * Decides whether a learner keeps a replica: on a member, on a node that an operator is adding, and on every node of a group with
- * `localReplica()`. On other nodes the learner is *dormant*: it fetches, executes and reports nothing. (`RULES.md` §4.5)
+ * Decides whether a learner keeps a replica: on a member, on a node that an operator is adding, and wherever the group's
+ * `LocalReplicaPolicy` requires one. On other nodes the learner is *dormant*: it fetches, executes and reports nothing. (`RULES.md` §4.5)
  */
 export class ReplicaDemand {
   /** The last invitation. It expires at time `until`, or with the first configuration after `version`. */
@@ -22,6 +22,10 @@ export class ReplicaDemand {
   #decidedBelow = 0;
   /** When entries first reached this learner while it was dormant. */
   #unexpectedSince: number | undefined;
+  /** True if this node, with its current data, is or was a member. */
+  #hasBeenMember = false;
+  /** The last instruction to the local proposer. */
+  #readsLocally = false;
 
   /** `onStart` is called when a dormant learner must start to catch up. */
   constructor(
@@ -33,16 +37,14 @@ export class ReplicaDemand {
     private readonly onStart: () => void,
   ) {}
 
-  /** Directs this node's reads to this replica, if the group needs one on every node. */
   start(): void {
-    if (this.roster.hasLocalReplica && this.roster.runs(this.context.self.node, 'proposer'))
-      this.effects.send(this.context.address('proposer'), { kind: 'readLocally' });
+    this.#directReads();
   }
 
   get isDormant(): boolean {
     const { roster, replica } = this;
     const { node } = this.context.self;
-    if (roster.needs(node) || roster.hasLocalReplica || replica.next < this.#decidedBelow) return false;
+    if (roster.needs(node) || this.#isKeptByPolicy || replica.next < this.#decidedBelow) return false;
     // A removed node executes the log up to its own removal, so that it emits the event that allows its shutdown.
     if (replica.next > 0 && roster.needs(node, replica.membership ?? roster.initial)) return false;
     const invitation = this.#invitation;
@@ -83,14 +85,36 @@ export class ReplicaDemand {
     return true;
   }
 
-  /** Keeps the leader sending entries to a non-member that has a permanent replica. Call periodically. */
+  /** Keeps the leader sending entries to a non-member that keeps a replica by policy. Call periodically. */
   renew(): void {
-    if (this.roster.hasLocalReplica) this.#announce();
+    this.#directReads();
+    if (this.#isKeptByPolicy) this.#announce();
   }
 
   /** Sends the membership to the proposer on `node`, which has taken this dormant learner for a member. */
   redirect(node: string): void {
+    this.#directReads();
     this.effects.send(this.context.address('proposer', node), { kind: 'members', membership: this.roster.membership });
+  }
+
+  /** True if the group's policy requires a replica on this node, whether or not it is a member. */
+  get #isKeptByPolicy(): boolean {
+    const { localReplica, initial, membership, joins } = this.roster;
+    if (localReplica !== 'until removed') return localReplica === 'always';
+    const { self, generation } = this.context;
+    const isSelf = ({ node, data }: Member): boolean => node === self.node && (data === FOUNDER_GENERATION ? !joins : data === generation);
+    // A removed replica stops at its removal, so its own membership still lists it as a former member after a restart.
+    this.#hasBeenMember ||= [initial, membership, this.replica.membership].some(
+      (each) => each?.newest.members.some(isSelf) || each?.before?.members.some(isSelf),
+    );
+    return !this.#hasBeenMember;
+  }
+
+  /** Directs this node's reads to this replica for as long as the policy keeps it. */
+  #directReads(): void {
+    if (this.#readsLocally === this.#isKeptByPolicy || !this.roster.runs(this.context.self.node, 'proposer')) return;
+    this.#readsLocally = !this.#readsLocally;
+    this.effects.send(this.context.address('proposer'), { kind: 'readLocally', isEnabled: this.#readsLocally });
   }
 
   #inviteUntil(version: number): void {
