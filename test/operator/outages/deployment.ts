@@ -57,8 +57,7 @@ export class Deployment {
       launch: (self, own, faults) => {
         const addresses = { peers: byNode((id) => own.peerUrl(id)), operators: byNode((id) => `127.0.0.1:${own.clientPort(id)}`) };
         const setup = { self, roles, program, faults, ...addresses, controlPort: controlPorts.get(self), directory: own.dataOf(self) };
-        // These processes are too short-lived for V8's optimizing compiler to pay off.
-        return { command: [process.execPath, '--no-opt', entry, JSON.stringify(setup)], ready: /^started$/m };
+        return { command: [process.execPath, entry, JSON.stringify(setup)], ready: /^started$/m };
       },
     });
     return new Deployment(cluster, controlPorts);
