@@ -87,7 +87,7 @@ test('a full store answers as redis-server does with noeviction, until data is d
 test.runIf(process.platform === 'linux')('the launcher sizes the heap, forwards a stop, and ends as its node does', async () => {
   const cluster = await launchStore(['a'], MAXMEMORY);
   const pidOfNode = async (): Promise<number> => (await infoOf(clientOf(cluster.clientPort('a')))).process_id!;
-  expect(readFileSync(`/proc/${await pidOfNode()}/cmdline`, 'utf8')).toContain('--max-old-space-size=234');
+  expect(readFileSync(`/proc/${await pidOfNode()}/cmdline`, 'utf8')).toContain('--max-old-space-size=336');
   await cluster.stop('a');
   const launcher = await cluster.start('a');
   process.kill(await pidOfNode(), 'SIGKILL');
