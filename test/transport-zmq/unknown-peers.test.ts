@@ -10,7 +10,7 @@ const withStubs = () => {
   const peers = new UnknownPeers((node, endpoint) => {
     const name = `${node} at ${endpoint}`;
     open.push(name);
-    const connection = { outbox: { send: () => true }, beat: () => {}, close: () => open.splice(open.indexOf(name), 1) && [FRAME] };
+    const connection = { outbox: { send: () => true }, heartbeat: () => {}, close: () => open.splice(open.indexOf(name), 1) && [FRAME] };
     return connection as unknown as Connection;
   });
   return { open, peers };

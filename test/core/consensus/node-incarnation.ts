@@ -89,7 +89,7 @@ export class Incarnation {
     this.system.addCaller(client, (message) => {
       this.client.onResponse(message as CallsSettled | Upgraded | MemberChangeUpdate);
     });
-    this.system.notices$.subscribe((noticed) => notice(noticed.publishNotice));
+    this.system.notices$.subscribe((noticed) => notice(noticed.notice));
     tracer.events$.subscribe((event) => {
       try {
         watch(event);

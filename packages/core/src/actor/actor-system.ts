@@ -68,7 +68,7 @@ export class ActorSystem {
   readonly #durabilityGate: DurabilityGate;
   readonly #slowHandlers: SlowHandlers;
   readonly #deadLetters$ = new Subject<Envelope>();
-  readonly #notices$ = new Subject<{ readonly from: Address; readonly publishNotice: Notice }>();
+  readonly #notices$ = new Subject<{ readonly from: Address; readonly notice: Notice }>();
   /** True if every message and persisted record is traced. Cached here, because it is checked for each of them. */
   readonly #tracing: boolean;
   #state: 'starting' | 'running' | 'halted' = 'starting';
@@ -77,7 +77,7 @@ export class ActorSystem {
   #hasOutgoing = false;
 
   readonly deadLetters$: Observable<Envelope> = this.#deadLetters$;
-  readonly notices$: Observable<{ readonly from: Address; readonly publishNotice: Notice }> = this.#notices$;
+  readonly notices$: Observable<{ readonly from: Address; readonly notice: Notice }> = this.#notices$;
 
   /** `onFailure` is called once, synchronously, when an actor or the storage throws. No further message is handled after that. */
   constructor(
@@ -195,7 +195,7 @@ export class ActorSystem {
 
   /** Publishes an operator notice from an actor in another thread. */
   publishNotice(from: Address, notice: Notice): void {
-    this.#notices$.next({ from, publishNotice: notice });
+    this.#notices$.next({ from, notice });
   }
 
   /** Stops handling messages immediately, and unsubscribes from every actor. */
@@ -351,7 +351,7 @@ export class ActorSystem {
         cell.timers.stop(effect.name);
         break;
       case 'notify':
-        this.#notices$.next({ from: cell.address, publishNotice: effect.notice });
+        this.#notices$.next({ from: cell.address, notice: effect.notice });
         break;
       case 'trace':
         this.parts.tracer.rule(cell.address, effect.event);

@@ -225,7 +225,7 @@ export class NodeLifecycle {
     if (directoryBinding !== undefined)
       this.#subscriptions.add(this.#components.transport.status$.subscribe((status) => directoryBinding.onTransportStatus(status)));
     this.#subscriptions.add(
-      system.notices$.subscribe(({ from: { group, role }, publishNotice: notice }) => {
+      system.notices$.subscribe(({ from: { group, role }, notice }) => {
         this.#components.eventReporter.notice({ group, role, ...notice }, this.#components.scheduler.now());
         directoryBinding?.onNotice(group, notice);
       }),

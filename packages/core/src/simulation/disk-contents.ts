@@ -213,7 +213,7 @@ export class DiskContents {
   }
 
   /** Flips one bit on the medium, in both the durable and the cached contents. */
-  flipBit(position: number, bit: number): void {
+  rot(position: number, bit: number): void {
     const number = Math.floor(position / SECTOR_BYTES);
     for (const layer of [this.#durable, this.#stale, this.#unsynced]) {
       const sector = layer.get(number)?.slice() ?? (layer === this.#durable ? ZEROS.slice() : undefined);

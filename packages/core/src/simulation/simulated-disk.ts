@@ -39,7 +39,7 @@ export interface DiskCopy {
  *   of the directory changes, in their order. A rename is atomic.
  * - A sync covers the writes that had completed when it was called.
  * - An operation in flight when the process dies may have taken effect, partly if it is a write, and never completes.
- * - No operation fails and no bit flips, unless requested with `impair`, `damage` or `flipBit`.
+ * - No operation fails and no bit flips, unless requested with `impair`, `damage` or `rot`.
  */
 export class SimulatedDisk implements DiskMedium {
   readonly inFlight = new Set<InFlight>();
@@ -225,7 +225,7 @@ export class SimulatedDisk implements DiskMedium {
   rot(name: string, position: number, bit: number): void {
     const contents = this.names.get(name);
     if (contents === undefined) throw new Error(`${this.node}: no file ${JSON.stringify(name)} to damage`);
-    contents.flipBit(position, bit);
+    contents.rot(position, bit);
   }
 
   /** Acquires the disk's lock. Returns false if another live process holds it. */

@@ -99,7 +99,7 @@ export class SimulatedNetwork {
 
   /** Notifies all other nodes that their connections to `node` were lost. Frame delivery is unaffected. */
   lose(node: string): void {
-    for (const [other, transport] of this.#transports) if (other !== node) transport.notifyConnectionLost(node);
+    for (const [other, transport] of this.#transports) if (other !== node) transport.lose(node);
   }
 
   /**

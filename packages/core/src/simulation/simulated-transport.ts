@@ -67,7 +67,7 @@ export class SimulatedTransport<Network extends Carrier = Carrier> implements Tr
   }
 
   /** Notifies this node that its connection to `node` was lost. */
-  notifyConnectionLost(node: string): void {
+  lose(node: string): void {
     if (!this.listening) return;
     this.#status.next({ status: 'connected', node });
     this.#status.next({ status: 'disconnected', node });

@@ -25,7 +25,7 @@ export interface DurableState {
 }
 
 /**
- * Record types, stored in the first byte of a record. Types 3, 4, 7 and 8 are taken by `Admission`, which tracks whether nodes may vote.
+ * Record types, stored in the first byte of a record. Types 3, 4, 7 and 8 are taken by `VoterAdmission`, which tracks whether nodes may vote.
  */
 const RecordKind = { Vote: 1, Head: 2, Promise: 5, Decided: 6, Classes: 9 } as const;
 

@@ -319,8 +319,7 @@ export class FastPhase2 implements Coordinator {
       // Track the latest log timestamp that replicas honour, to know when to propose a newer one. They ignore the timestamps of no-ops and
       // of superseded leaders, whose clocks may be ahead, so cap the value at this leader's time.
       this.#time = Math.max(this.#time, entry.type === EntryType.Noop ? 0 : Math.min(entry.time, now));
-      if (slot >= (this.#openBallot.firstOpenSlot ?? Number.POSITIVE_INFINITY))
-        this.leader.truncation.recordProposed(slot, sizeOfEntry(entry));
+      if (slot >= (this.#openBallot.firstOpenSlot ?? Number.POSITIVE_INFINITY)) this.leader.truncation.proposed(slot, sizeOfEntry(entry));
     }
     this.leader.chosen(first, entries, mustReply);
   }

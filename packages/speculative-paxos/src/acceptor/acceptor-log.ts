@@ -42,7 +42,7 @@ export interface DurableState {
 }
 
 /**
- * The types of the acceptor's storage records, stored in the first byte. Types 3, 4, 7 and 8 are taken by the records of `Admission`, which
+ * The types of the acceptor's storage records, stored in the first byte. Types 3, 4, 7 and 8 are taken by the records of `VoterAdmission`, which
  * tracks whether the acceptor may vote.
  */
 const RecordKind = { Append: 1, Head: 2, Promise: 5, Replace: 6 } as const;

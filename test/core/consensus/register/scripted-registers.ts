@@ -147,7 +147,7 @@ export class ScriptedRegisters {
   requestMigration(proposer: string): string | undefined {
     this.send(proposer, { kind: 'takeStates', membership: this.#membership }, proposer);
     const [answer] = this.wire.take(`${proposer}→${proposer}`, ['statesTaken']);
-    return (answer as { readonly message: Message } as { readonly message: MigrateStateResponse }).message.waitReason;
+    return (answer as { readonly message: Message } as { readonly message: MigrateStateResponse }).message.waitsFor;
   }
 
   /** Submits a change to a proposer. */

@@ -42,14 +42,14 @@ export interface MigrateStateRequest {
 }
 
 /**
- * A group's report on copying its state to the acceptors of configuration number `era`, in reply to `MigrateStateRequest`. `waitReason`
+ * A group's report on copying its state to the acceptors of configuration number `era`, in reply to `MigrateStateRequest`. `waitsFor`
  * describes what remains, and is undefined once the previous acceptors are no longer needed.
  */
 export interface MigrateStateResponse {
   readonly kind: 'statesTaken';
   readonly group: string;
   readonly era: number;
-  readonly waitReason: string | undefined;
+  readonly waitsFor: string | undefined;
 }
 
 /**
@@ -134,9 +134,9 @@ export class DependentGroups {
    * Describes, for status output, which group that inherits this log's membership is still copying its state to the new acceptors, and what
    * it waits for. Undefined if none has reported unfinished work.
    */
-  waitReason({ newest }: Membership): string | undefined {
+  waitsFor({ newest }: Membership): string | undefined {
     for (const { name } of this.#groupsIn(newest)) {
-      const { era, waitReason: waitsFor = '' } = this.#migrationReplies.get(name) ?? {};
+      const { era, waitsFor = '' } = this.#migrationReplies.get(name) ?? {};
       if (era === newest.era && waitsFor !== '') return `group ${name}: ${waitsFor}`;
     }
     return undefined;
@@ -148,6 +148,6 @@ export class DependentGroups {
 
   #hasMigrated(group: string, { newest }: Membership): boolean {
     const reply = this.#migrationReplies.get(group);
-    return reply?.era === newest.era && reply.waitReason === undefined;
+    return reply?.era === newest.era && reply.waitsFor === undefined;
   }
 }

@@ -42,7 +42,7 @@ const stepForward$ = (node: AdminContext, group: ResolvedGroup): Observable<numb
     const { system } = node;
     const roles = matchingRoles(node, group, ({ keepsLogTime }) => keepsLogTime);
     subscriber.add(
-      system.notices$.subscribe(({ from, publishNotice: notice }) => {
+      system.notices$.subscribe(({ from, notice }) => {
         if (roles.includes(from) && isResyncedNotice(notice)) subscriber.next(notice.by);
       }),
     );

@@ -68,7 +68,7 @@ export const skipInThread$ = (node: AdminContext, request: object): Observable<R
 const outcomeOf$ = ({ system }: AdminContext, role: Address, message: SkipBatch): Observable<SkipOutcome> =>
   new Observable((subscriber) => {
     subscriber.add(
-      system.notices$.subscribe(({ from, publishNotice: notice }) => {
+      system.notices$.subscribe(({ from, notice }) => {
         if (from === role && isOutcome(notice) && notice.slot === message.slot) subscriber.next(notice);
       }),
     );

@@ -185,7 +185,7 @@ class WorkerRuntime {
       local: (envelope: Parameters<typeof plainMessage>[0]) => this.#portBatcher.add('local', plainMessage(envelope)),
     };
     const actors = new ThreadActors(identity, groups, workerInit, systemParts, out, (error) => this.#fail(error));
-    actors.system.notices$.subscribe(({ from, publishNotice: notice }) =>
+    actors.system.notices$.subscribe(({ from, notice }) =>
       this.#portBatcher.add('told', { kind: 'notice', from: plainAddress(from), notice }),
     );
     this.#actors = actors;

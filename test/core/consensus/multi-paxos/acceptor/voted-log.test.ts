@@ -53,13 +53,13 @@ test('the truncation point never moves back, and drops the commit indexes at or 
   const log = new VotedLog();
   for (const [i, ballot] of ['1.A', '2.B', '3.C'].entries()) log.learnCommit(ballotOf(ballot), 2 * (i + 1));
   expect([2, 2, 1].map((below) => log.truncate(below))).toEqual([true, false, false]);
-  expect([log.truncatedBelow, log.earlierCommits]).toEqual([2, [{ ballot: ballotOf('2.B'), commit: 4 }]]);
+  expect([log.truncatedBelow, log.earlier]).toEqual([2, [{ ballot: ballotOf('2.B'), commit: 4 }]]);
 });
 
 test('an equal commit index from a stale leader does not replace the ballot that announced it', () => {
   const log = new VotedLog();
   for (const ballot of ['2.B', '1.A']) log.learnCommit(ballotOf(ballot), 2);
-  expect([log.commitBallot, log.earlierCommits]).toEqual([ballotOf('2.B'), []]);
+  expect([log.commitBallot, log.earlier]).toEqual([ballotOf('2.B'), []]);
 });
 
 test('each chunk of a promise is filled to the size of a message', () => {

@@ -19,7 +19,7 @@ const executionOf = (commandMs = 0) => {
   const replica = replicaOf(machine);
   const snapshots = { executed: vi.fn(), size: 0 };
   const replay = { executed: vi.fn(), hasDigest: () => false };
-  const guard = { awaitsMark: false, isBlocking: false, admits: () => true, survived: vi.fn() };
+  const guard = { awaitsMark: false, isBlocking: false, admits: () => true, onBatchReturned: vi.fn() };
   const host = { isFrozen: () => false, sendResults: vi.fn(), executed: vi.fn(), repairs: () => false };
   const execution = new Execution(t.context, t.effects, rosterOf(), DEFAULTS, replica, snapshots, replay, guard as never, host);
   const proceed = vi.fn(() => execution.proceed());
@@ -33,7 +33,7 @@ test('each executed entry reaches the tail, the replay check, the snapshot write
   const { execution, snapshots, replay, guard, host } = executionOf();
   const entries = [batchOf('x'), NOOP];
   execution.take(2, entries);
-  expect([execution.entryAt(2), execution.entryAt(3), guard.survived.mock.calls]).toEqual([...entries, [[2]]]);
+  expect([execution.entryAt(2), execution.entryAt(3), guard.onBatchReturned.mock.calls]).toEqual([...entries, [[2]]]);
   expect(snapshots.executed.mock.calls.flat()).toEqual(entries.map(sizeOfEntry));
   expect([replay.executed.mock.calls.map(([entry]) => entry), host.executed.mock.calls.length]).toEqual([entries, 2]);
 });
@@ -120,7 +120,7 @@ describe('an error', () => {
     expect(() => thrown.execution.take(2, [batchOf('x')])).toThrow('broken');
     repaired.host.repairs = () => true;
     repaired.execution.take(2, [batchOf('x')]);
-    expect(repaired.guard.survived.mock.calls).toEqual([[2]]);
+    expect(repaired.guard.onBatchReturned.mock.calls).toEqual([[2]]);
   });
 
   test('of a state machine that lacks a resource leaves the batch buffered, and it is tried again under the same verdict', () => {
@@ -139,7 +139,7 @@ describe('an error', () => {
     const handled = [false, true].map((isBlocking) => {
       const { execution, guard } = executionOf();
       const threw = vi.spyOn(execution.throws, 'onBatchThrew').mockImplementation(() => {});
-      guard.survived.mockImplementation(() => Object.assign(guard, { isBlocking }));
+      guard.onBatchReturned.mockImplementation(() => Object.assign(guard, { isBlocking }));
       execution.take(2, [batchOf('bad')]);
       return threw.mock.calls.length;
     });

@@ -55,8 +55,8 @@ test("the entries for lagging learners and change feeds fit into a group's share
   for (let slot = 0; slot < 100; slot++) {
     tail.push({ ...emptyEntry(EntryType.Noop, 0), payload });
     changes.add({ slot, commands: payload, results: new Uint8Array(0) } as Parameters<ChangeLog['add']>[0]);
-    truncation.recordProposed(slot, payload.length);
+    truncation.proposed(slot, payload.length);
   }
-  truncation.recordSnapshot('a', 100);
+  truncation.snapshotted('a', 100);
   expect([100 - tail.first, 100 - changes.first, 100 - truncation.below]).toEqual([10, 20, 10]);
 });

@@ -9,22 +9,22 @@ const MIB = 1 << 20;
 describe('the truncation point', () => {
   test('is the slot that enough learners hold in durable snapshots, less the tail', () => {
     const truncation = new LogTruncationPolicy(['a', 'b', 'c'], 2, 10, MIB);
-    truncation.recordSnapshot('a', 100);
+    truncation.snapshotted('a', 100);
     expect(truncation.below).toBe(0);
-    truncation.recordSnapshot('b', 50);
+    truncation.snapshotted('b', 50);
     expect(truncation.below).toBe(40);
-    truncation.recordSnapshot('c', 80);
+    truncation.snapshotted('c', 80);
     expect(truncation.below).toBe(70);
   });
 
   test('never decreases, counts each learner once, and ignores non-members', () => {
     const truncation = new LogTruncationPolicy(['a', 'b', 'c'], 2, 10, MIB);
-    truncation.recordSnapshot('a', 100);
-    truncation.recordSnapshot('a', 200);
-    truncation.recordSnapshot('client', 200);
+    truncation.snapshotted('a', 100);
+    truncation.snapshotted('a', 200);
+    truncation.snapshotted('client', 200);
     expect(truncation.below).toBe(0);
-    truncation.recordSnapshot('b', 100);
-    truncation.recordSnapshot('b', 20);
+    truncation.snapshotted('b', 100);
+    truncation.snapshotted('b', 20);
     expect(truncation.below).toBe(90);
   });
 
@@ -36,7 +36,7 @@ describe('the truncation point', () => {
       ['a', 20],
       ['b', 60],
     ] as const;
-    for (const [node, next] of reports) truncation.recordSnapshot(node, next);
+    for (const [node, next] of reports) truncation.snapshotted(node, next);
     expect(truncation.below).toBe(50);
     truncation.limitTo(() => 30);
     expect(truncation.below).toBe(30);
@@ -44,48 +44,48 @@ describe('the truncation point', () => {
 
   test('does not move back after the tail has been truncated', () => {
     const truncation = new LogTruncationPolicy(['a'], 1, 10, MIB);
-    truncation.recordSnapshot('a', 100);
+    truncation.snapshotted('a', 100);
     truncation.truncateTail();
-    truncation.recordSnapshot('a', 101);
+    truncation.snapshotted('a', 101);
     expect(truncation.below).toBe(100);
   });
 
   test('accounts for proposals however small they are', () => {
     const truncation = new LogTruncationPolicy(['a'], 1, 10, 16 * MIB);
-    for (let slot = 0; slot < 1000; slot++) truncation.recordProposed(slot, 100);
+    for (let slot = 0; slot < 1000; slot++) truncation.proposed(slot, 100);
     expect(truncation.bytes).toBe(100_000);
   });
 
   test('is 0 while the log is shorter than the tail', () => {
     const truncation = new LogTruncationPolicy(['a'], 1, 1000, MIB);
-    truncation.recordSnapshot('a', 100);
+    truncation.snapshotted('a', 100);
     expect(truncation.below).toBe(0);
   });
 
   test('measures the bytes that are proposed and not yet truncated', () => {
     const truncation = new LogTruncationPolicy(['a'], 1, 2, 100 * MIB);
-    for (let slot = 0; slot < 20; slot++) truncation.recordProposed(slot, MIB);
+    for (let slot = 0; slot < 20; slot++) truncation.proposed(slot, MIB);
     expect(truncation.bytes).toBe(20 * MIB);
-    truncation.recordSnapshot('a', 12);
+    truncation.snapshotted('a', 12);
     expect(truncation.bytes).toBe(10 * MIB);
   });
 
   test('counts a slot once, however often a leader that leads again proposes it', () => {
     const truncation = new LogTruncationPolicy(['a'], 1, 2, 100 * MIB);
-    for (let slot = 0; slot < 20; slot++) truncation.recordProposed(slot, MIB);
-    for (let again = 0; again < 3; again++) for (let slot = 15; slot < 22; slot++) truncation.recordProposed(slot, MIB);
+    for (let slot = 0; slot < 20; slot++) truncation.proposed(slot, MIB);
+    for (let again = 0; again < 3; again++) for (let slot = 15; slot < 22; slot++) truncation.proposed(slot, MIB);
     expect(truncation.bytes).toBe(22 * MIB);
-    truncation.recordSnapshot('a', 20);
+    truncation.snapshotted('a', 20);
     expect(truncation.bytes).toBe(4 * MIB);
-    for (let slot = 10; slot < 22; slot++) truncation.recordProposed(slot, MIB);
+    for (let slot = 10; slot < 22; slot++) truncation.proposed(slot, MIB);
     expect(truncation.bytes).toBe(4 * MIB);
   });
 
   test('leaves a tail of few slots if they are large, so memory follows the stored bytes and not the written bytes', () => {
     const truncation = new LogTruncationPolicy(['a'], 1, 1000, 320 * MIB);
     for (let slot = 0; slot < 3000; slot++) {
-      truncation.recordProposed(slot, MIB);
-      if (slot % 64 === 63) truncation.recordSnapshot('a', slot + 1);
+      truncation.proposed(slot, MIB);
+      if (slot % 64 === 63) truncation.snapshotted('a', slot + 1);
       expect(truncation.bytes).toBeLessThanOrEqual((10 + 64) * MIB);
     }
     expect(truncation.below).toBe(2944 - 10);
@@ -93,8 +93,8 @@ describe('the truncation point', () => {
 
   test('includes the tail if that alone would fill the log: a leader must not refuse commands forever while it could truncate', () => {
     const truncation = new LogTruncationPolicy(['a'], 1, 1000, 16 * MIB);
-    for (let slot = 0; slot < 12; slot++) truncation.recordProposed(slot, MIB);
-    truncation.recordSnapshot('a', 10);
+    for (let slot = 0; slot < 12; slot++) truncation.proposed(slot, MIB);
+    truncation.snapshotted('a', 10);
     expect(truncation.below).toBe(10);
     expect(truncation.bytes).toBe(2 * MIB);
   });

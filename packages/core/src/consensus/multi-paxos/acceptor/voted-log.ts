@@ -47,7 +47,7 @@ export class VotedLog {
     return this.#commitBallot;
   }
 
-  get earlierCommits(): readonly ReportedCommit[] {
+  get earlier(): readonly ReportedCommit[] {
     return this.#earlierCommits;
   }
 

@@ -222,7 +222,7 @@ export class ActiveLeader implements LeaderContext {
 
   // ── members ────────────────────────────────────────────────────────────────────────────────────────────────────────
 
-  /** Returns true if the node's acceptor has replied at or after `repliedSince`. */
+  /** Returns true if the node's acceptor has replied at or after `since`. */
   hasReplied(node: string, since: number): boolean {
     return this.#checkQuorum.repliedSince(since).has(node);
   }

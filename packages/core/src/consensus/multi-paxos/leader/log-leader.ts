@@ -134,7 +134,7 @@ export class LogLeader {
   /** Ignores a request for the log time, which only leaders of older releases send. They wait only briefly for the reply. */
   logTime(_: LogTime): void {}
 
-  /** Ignores an acceptor's reply to `AskTime`, a request that only older releases send. */
+  /** Ignores an acceptor's reply to `VotedTimeRequest`, a request that only older releases send. */
   timeVoted(_: VotedTimeResponse): void {}
 
   // ── campaigning: pre-vote and phase 1 ──────────────────────────────────────────────────────────────────────────────
@@ -233,7 +233,7 @@ export class LogLeader {
     this.#peerTracker.learners.onProgress(node, report, commit, this.#peerTracker.truncation.isBelowTail(report.applied));
     if (this.#activeLeader !== undefined && report.applied < commit) this.#peerTracker.changes.notifyLaggingNode(node);
     this.#activeLeader?.switchFormatTo(this.#peerTracker.learners.format);
-    this.#peerTracker.truncation.recordSnapshot(node, report.snapshot);
+    this.#peerTracker.truncation.snapshotted(node, report.snapshot);
     this.#state.onLearnerProgress();
   }
 

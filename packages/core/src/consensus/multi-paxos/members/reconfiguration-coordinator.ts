@@ -312,7 +312,7 @@ export class ReconfigurationCoordinator {
     const { newest } = this.roster.membership;
     if (newest.era > activeLeader.era)
       return `voting nodes must answer: waiting for ${this.#readiness?.unresponsive((node) => this.nodeInfo.isResponsive(node)).join(', ') || 'them'}`;
-    const follower = this.roster.followers?.waitReason(this.roster.membership);
+    const follower = this.roster.followers?.waitsFor(this.roster.membership);
     if (follower !== undefined) return follower;
     const learners = activeLeader.reconfigurationFinalizer.awaitedLearners;
     return learners.length > 0 ? `waiting until ${learners.join(', ')} hold the state on disk` : 'a change is in progress';

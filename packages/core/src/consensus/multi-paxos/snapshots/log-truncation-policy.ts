@@ -89,7 +89,7 @@ export class LogTruncationPolicy {
     return this.#proposedBytes - (this.#marks.findLast((mark) => mark.slot < slot)?.bytes ?? this.#truncatedBytes);
   }
 
-  recordProposed(slot: number, bytes: number): void {
+  proposed(slot: number, bytes: number): void {
     if (slot < this.#next) this.#rewindTo(slot);
     this.#next = slot + 1;
     if (slot < this.#below) return;
@@ -110,7 +110,7 @@ export class LogTruncationPolicy {
   /**
    * Records that the learner on `node` has a durable snapshot of all slots below `next`, which may allow more of the log to be truncated.
    */
-  recordSnapshot(node: string, next: number): void {
+  snapshotted(node: string, next: number): void {
     if (next <= (this.#snapshots.get(node) ?? 0)) return;
     this.#snapshots.set(node, next);
     this.#recompute();

@@ -49,7 +49,7 @@ export interface KnownMembers {
 }
 
 /**
- * Record kinds, stored in a record's first byte. The other values are used by the records of `Admission`, which tracks which nodes may
+ * Record kinds, stored in a record's first byte. The other values are used by the records of `VoterAdmission`, which tracks which nodes may
  * vote.
  */
 const Kind = { Register: 1, Erase: 2, Head: 5, Members: 11 } as const;

@@ -105,7 +105,7 @@ export class KeyMigration {
    */
   onMigrateRequest({ membership }: MigrateStateRequest, leader: Address): void {
     const { group } = this.context.self;
-    this.effects.send(leader, { kind: 'statesTaken', group, era: membership.newest.era, waitReason: this.#advance() });
+    this.effects.send(leader, { kind: 'statesTaken', group, era: membership.newest.era, waitsFor: this.#advance() });
   }
 
   onSurveyReply(node: string, { nonce, by }: SurveyResponse): void {

@@ -23,7 +23,7 @@ export interface AcceptorState {
 
 /**
  * Record kinds. 2 and 5 are retired: they stored votes without a step (the voting round within a ballot). The other missing numbers belong
- * to `Admission`, which records which nodes may vote.
+ * to `VoterAdmission`, which records which nodes may vote.
  */
 const Kind = { Promise: 1, Vote: 9, Head: 10, Members: 11, HeadAndMembers: 12 } as const;
 const RETIRED_RECORD_KINDS = [2, 5];

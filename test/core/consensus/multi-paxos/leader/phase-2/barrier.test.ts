@@ -36,7 +36,11 @@ describe('the barrier of a leader', () => {
     const proposed: Entry[] = [];
     const missing = new Set<string>();
     const phase2 = { propose: (entries: readonly Entry[]) => void proposed.push(...entries) } as unknown as Phase2;
-    const nodeInfo = { missing: () => [...missing], commonFormat: () => common, isResponsive: () => true } as unknown as NodeInfoPoller;
+    const nodeInfo = {
+      nodesWithoutFormat: () => [...missing],
+      commonFormat: () => common,
+      isResponsive: () => true,
+    } as unknown as NodeInfoPoller;
     const barrier = new Barrier(
       leader.context,
       phase2,

@@ -54,11 +54,11 @@ describe('a commander', () => {
     commander.accepted('a', 11, 1);
     commander.accepted('b', 13, 1);
     commander.accepted('c', 13, 1);
-    expect(commander.proposalsToResend('a', 0).map(({ first, entries }) => [first, words(entries)])).toEqual([
+    expect(commander.unanswered('a', 0).map(({ first, entries }) => [first, words(entries)])).toEqual([
       [10, ['u']],
       [12, ['w']],
     ]);
-    expect(commander.proposalsToResend('b', -1)).toEqual([]);
+    expect(commander.unanswered('b', -1)).toEqual([]);
   });
 });
 
@@ -67,7 +67,7 @@ describe('a commander', () => {
     const commander = new Commander(0, ABC_PLACEMENT.quorum);
     const entry = entryOfBytes(MESSAGE_CHUNK_BYTES / 2);
     for (let slot = 0; slot < 40; slot++) commander.propose(entry, 0);
-    expect(commander.proposalsToResend('a', 0).map(({ entries }) => entries.length)).toEqual(new Array(16).fill(2));
+    expect(commander.unanswered('a', 0).map(({ entries }) => entries.length)).toEqual(new Array(16).fill(2));
   });
 
   test('treats a learned slot as chosen, even if a single vote for it arrives later', () => {

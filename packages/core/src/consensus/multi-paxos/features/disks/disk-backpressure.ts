@@ -1,7 +1,7 @@
 import type { Request } from '../../messages.js';
 import type { LeaderContext, LeaderPart } from '../../parts.js';
 
-/** Number of heartbeat intervals without a disk-full report (`NoRoom`) after which an acceptor counts as having disk space again. */
+/** Number of heartbeat intervals without a disk-full report (`DiskFull`) after which an acceptor counts as having disk space again. */
 const DISK_FULL_TTL_HEARTBEATS = 10;
 /**
  * Limits the commands that the leader still accepts after the disks become full, from proposers that do not know yet, to `window.bytes`
@@ -67,7 +67,7 @@ export class DiskBackpressure implements LeaderPart {
     return this.#lateBytes <= this.leader.options.window.bytes / LATE_WINDOW_DIVISOR;
   }
 
-  /** If full disks block new commands, reports that to `proposer` (`NoRoom`) and returns true. Otherwise returns false. */
+  /** If full disks block new commands, reports that to `proposer` (`DiskFull`) and returns true. Otherwise returns false. */
   notifyIfFull(proposer: string): boolean {
     if (!this.isBusy) return false;
     const { context, effects } = this.leader;

@@ -108,7 +108,7 @@ export class Commander {
    * Returns the proposals to resend to an acceptor: those sent before the time `before` that lack its vote. They are grouped into
    * consecutive ranges, and limited to about `BURST_BYTES`, which a link can carry at once.
    */
-  proposalsToResend(node: string, before: number): readonly Range[] {
+  unanswered(node: string, before: number): readonly Range[] {
     const ranges: { first: number; entries: Entry[]; bytes: number }[] = [];
     let bytes = 0;
     for (const [slot, { entry, votes, chosen, sentAt }] of this.#open) {
@@ -126,7 +126,7 @@ export class Commander {
   }
 
   /** Records that these open slots were resent at `now`. */
-  recordResent(first: number, count: number, now: number): void {
+  sent(first: number, count: number, now: number): void {
     for (let slot = first; slot < first + count; slot++) (this.#open.get(slot) as Proposal).sentAt = now;
   }
 

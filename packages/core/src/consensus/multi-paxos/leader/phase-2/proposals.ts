@@ -106,7 +106,7 @@ export class Proposals implements Phase2 {
         const entry = entries[at] as Entry;
         this.commander.propose(entry, now);
         const size = sizeOfEntry(entry);
-        truncation.recordProposed(first + chunk.length, size);
+        truncation.proposed(first + chunk.length, size);
         chunk.push(entry);
         bytes += size;
       }
@@ -114,7 +114,7 @@ export class Proposals implements Phase2 {
       // sending them, so that retransmission sends them gradually.
       if (this.commander.openBytes > BURST_BYTES && entries.length > options.window.slots) {
         this.#spare?.flush();
-        this.commander.recordResent(first, chunk.length, Number.NEGATIVE_INFINITY);
+        this.commander.sent(first, chunk.length, Number.NEGATIVE_INFINITY);
       } else if (this.#spare === undefined) this.send(placement.acceptors, first, chunk);
       else this.send(this.#spare.selectRecipients(first, chunk, now, isFirst), first, chunk);
     }
@@ -160,11 +160,11 @@ export class Proposals implements Phase2 {
     const before = now - this.leader.options.retry;
     const sent: Range[] = [];
     for (const node of this.leader.placement.acceptors)
-      for (const range of this.commander.proposalsToResend(node, before)) {
+      for (const range of this.commander.unanswered(node, before)) {
         this.send([node], range.first, range.entries);
         sent.push(range);
       }
-    for (const { first, entries } of sent) this.commander.recordResent(first, entries.length, now);
+    for (const { first, entries } of sent) this.commander.sent(first, entries.length, now);
   }
 
   isReadQuorum(nodes: ReadonlySet<string>): boolean {
