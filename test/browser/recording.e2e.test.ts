@@ -73,7 +73,7 @@ test('dropping the recording of a failed simulation on the page shows the violat
     .waitFor();
   expect(await page.getByRole('button', { name: 'one step' }).isDisabled()).toBe(true);
   await page
-    .getByRole('button', { name: /BOOT \(life 1\)/ })
+    .getByRole('button', { name: /BOOT \(incarnation 1\)/ })
     .first()
     .click();
   expect(await page.locator('.node.about').textContent()).toContain('no promise yet');

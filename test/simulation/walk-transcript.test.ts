@@ -9,12 +9,12 @@ test('the transcript of a walk marks the start of each step', () => {
   ] as const;
   const { verdict } = play({ protocol: 'multi-paxos', nodes: 3, seed: 1, steps: [...steps] }, (line) => void lines.push(line.slice(12)));
   expect(verdict).toEqual({ verdict: 'passed' });
-  const reported = lines.filter((line) => /STEP|CRASH|BOOT \(life 2/.test(line)).map((line) => line.replace(/ +/g, ' '));
+  const reported = lines.filter((line) => /STEP|CRASH|BOOT \(incarnation 2/.test(line)).map((line) => line.replace(/ +/g, ' '));
   expect(reported).toEqual([
     '* STEP 1: b is killed',
     'b CRASH (kill)',
     '* STEP 2: b starts',
-    'b BOOT (life 2)',
+    'b BOOT (incarnation 2)',
     '* STEP: all faults end, and every node answers',
   ]);
 });

@@ -124,7 +124,7 @@ test('clients with a node’s name or an invalid name, and multipart messages, a
   const shop = await client(door);
   await roundTrip(shop, 'hello');
   const impostor = await reported(a, 'refused', ({ reason }) => reason.includes('listed node b'));
-  expect(impostor.reason).toContain('at the door');
+  expect(impostor.reason).toContain('at the client endpoint');
   let others = 0;
   await reported(a, 'refused', ({ reason }) => {
     if (reason.includes('not a client frame')) others += Number(/\((\d+) times\)/.exec(reason)?.[1] ?? 1);

@@ -45,7 +45,7 @@ test.each<[string, (at: Endpoints) => void, RegExp]>([
   [
     'a node with the key of a client',
     (at) => connectAsNode(at, withKeys(keys.shop)),
-    /at bind: the key of a client; clients must connect to door/,
+    /at bind: the key of a client; clients must connect to clientBind/,
   ],
 ])('%s is refused, counted each time, and logged once', async (_, connect, reason) => {
   const at = await endpoints();

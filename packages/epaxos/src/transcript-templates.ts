@@ -24,7 +24,7 @@ export const phrasesWith = ({ command, instance, after }: Formatters): Phraseboo
       `${before(fields)}: ${commandText(fields)} ${dependenciesText(fields)}`;
   return {
     messages: {
-      lead: (fields) => `give an instance to ${commandText(fields)}`,
+      lead: (fields) => `assign an instance to ${commandText(fields)}`,
       led: withProposal((fields) => `${instanceText(fields)} is yours`),
       preAccept: withProposal((fields) => `pre-accept ${instanceText(fields)} at ${fields.ballot}`),
       preAccepted: (fields) =>
@@ -35,7 +35,7 @@ export const phrasesWith = ({ command, instance, after }: Formatters): Phraseboo
       commitFast: (fields) => `commit ${instanceText(fields)} on the fast path`,
       prepare: (fields) => `prepare ${fields.ballot} for ${instanceText(fields)}`,
       promised: withProposal((fields) => `promised ${fields.ballot} for ${instanceText(fields)}, ${fields.status} at ${fields.voted}`),
-      survey: 'what has touched the key of call {call}?',
+      survey: 'request the dependencies of call {call}',
       surveyed: (fields) => `the key of call ${fields.call} was touched by ${after(fields.dependencies as Prefixes)}`,
       read: (fields) => `answer ${commandText(fields)} ${dependenciesText(fields)}`,
       answered: (fields) => `the answer to ${commandText(fields)}`,
@@ -45,18 +45,18 @@ export const phrasesWith = ({ command, instance, after }: Formatters): Phraseboo
       clockIs: 'my clock shows {clock}',
       carry: (fields) => `lead ${commandText(fields)} for me`,
       carried: 'the outcome of call {call}',
-      notCarried: ({ call, isLost }) => (isLost === true ? `nobody knows what became of call ${call}` : `I cannot lead call ${call}`),
+      notCarried: ({ call, isLost }) => (isLost === true ? `the outcome of call ${call} is unknown` : `I cannot lead call ${call}`),
     },
     events: {
-      start: ({ members }) => `begins as one of ${(members as readonly string[]).join(', ')}`,
+      start: ({ members }) => `starts as one of ${(members as readonly string[]).join(', ')}`,
       promise: (fields) => `promises ${fields.ballot} for ${instanceText(fields)}`,
       vote: withProposal((fields) => `has ${fields.status} ${instanceText(fields)} at ${fields.voted}`),
       commit: withProposal((fields) => `knows that ${instanceText(fields)} is decided`),
       'fast path': (fields) => `commits ${instanceText(fields)} on the fast path`,
       'slow path': (fields) => `proposes what ${instanceText(fields)} depends on`,
-      pick: withProposal((fields) => `sees to ${instanceText(fields)} at ${fields.ballot}, which is ${fields.rule}`),
+      pick: withProposal((fields) => `recovers ${instanceText(fields)} at ${fields.ballot}, which is ${fields.rule}`),
       execute: (fields) => `executes ${instanceText(fields)}`,
-      install: ({ executed }) => `takes over a state after ${after(executed as Prefixes)}`,
+      install: ({ executed }) => `installs a snapshot after ${after(executed as Prefixes)}`,
     },
     routine: { messages: ['enrol', 'enrolled', 'supportedFormat', 'progress', 'more'], events: ['record'] },
   };

@@ -26,8 +26,10 @@ export class ClientRouter {
    */
   admit([id, frame, ...more]: readonly Buffer[]): Uint8Array | undefined {
     const client = id!.toString('latin1');
-    if (frame === undefined || more.length > 0 || !isPlainName(client)) this.#dropCounter.refused('at the door: not a client frame');
-    else if (this.#isNode(client)) this.#dropCounter.refused(`at the door: a client under the name of the listed node ${client}`);
+    if (frame === undefined || more.length > 0 || !isPlainName(client))
+      this.#dropCounter.refused('at the client endpoint: not a client frame');
+    else if (this.#isNode(client))
+      this.#dropCounter.refused(`at the client endpoint: a client under the name of the listed node ${client}`);
     else {
       this.#clients.delete(client);
       this.#clients.set(client, id!);

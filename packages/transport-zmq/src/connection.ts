@@ -195,7 +195,7 @@ export class Connection {
         },
       );
     } else {
-      const kind = 'another kind of endpoint (nodes connect to what a node binds, clients to its door)';
+      const kind = 'another kind of endpoint (nodes connect to "listen", and clients to "clientBind")';
       const others = 'or a node with another transport';
       const guess = curve
         ? `${kind}, without CURVE, or with a key that curve.nodes does not give for it; ${others}`

@@ -86,7 +86,7 @@ export class ZapKeyAuthenticator {
     const node = this.#nodes.get(key);
     if (at === 'bind') {
       if (node !== undefined) return undefined;
-      return this.#keys.clients.has(key) ? 'the key of a client; clients must connect to door' : 'a key that is not in curve.nodes';
+      return this.#keys.clients.has(key) ? 'the key of a client; clients must connect to clientBind' : 'a key that is not in curve.nodes';
     }
     if (this.#keys.clients.has(key)) return undefined;
     return node === undefined ? 'a key that is not in curve.clients' : `the key of node ${node}; nodes must connect to bind`;

@@ -134,12 +134,12 @@ describe('a transcript', () => {
       world('failure', { reason: 'EIO' }),
     ];
     expect(linesOf(events).map((line) => line.replace('5.000  ', ''))).toEqual([
-      'b  BOOT (life 2)',
+      'b  BOOT (incarnation 2)',
       'b  PAUSE (500 ms)',
       'b ┤ c  CUT',
-      'b → c  MENDED',
-      'b ≈ c  WORSE',
-      'b → c  AS BEFORE',
+      'b → c  RECONNECTED',
+      'b ≈ c  DEGRADED',
+      'b → c  RESTORED',
       'b → c  ALL frames arrive',
       'b ┤ c  NO frames arrive: they are lost',
       'b ┤ c  ONLY 2 frames with "accept" arrive: the others are held',
@@ -148,8 +148,8 @@ describe('a transcript', () => {
       '*  FAULT partition begins',
       '*  FAULT partition is over',
       'b  client-0:7 asks: append {"x":1}',
-      'b  client-0:7 is told: done, 4',
-      'b  client-0:8 is told: unknown, the node died',
+      'b  client-0:7 receives: done, 4',
+      'b  client-0:8 receives: unknown, the node died',
       'b  FAILS: EIO',
     ]);
   });

@@ -127,7 +127,7 @@ describe('a node refuses', () => {
 
   test('a frame for another node', () => {
     expect(read(one(), codecOf('c')).refusals).toEqual([
-      { why: 'destination', detail: 'a frame from a for node b came to c: check the addresses' },
+      { why: 'destination', detail: 'a frame from a for node b arrived at c: check the addresses' },
     ]);
   });
 

@@ -41,7 +41,7 @@ describe('traces of three nodes', () => {
       string,
       string,
     ];
-    expect(first(new RegExp(`stands with ${ballot}`))).toBeLessThan(first(new RegExp(`promises ${ballot}`)));
+    expect(first(new RegExp(`campaigns with ${ballot}`))).toBeLessThan(first(new RegExp(`promises ${ballot}`)));
     expect(first(new RegExp(`promises ${ballot}`))).toBeLessThan(first(new RegExp(`leads with ${ballot}`)));
     expect(first(new RegExp(`leads with ${ballot}`))).toBeLessThan(first(new RegExp(`votes at ${ballot}`)));
   });

@@ -38,7 +38,7 @@ export const networkOf = (kinds: readonly FaultKind[]): NetworkConditions => (ki
 /** Runs the histories of a campaign sequentially. */
 export class Campaign {
   readonly totals: Totals = emptyTotals();
-  readonly #begun = performance.now();
+  readonly #startedAt = performance.now();
 
   constructor(private readonly options: CampaignOptions) {}
 
@@ -50,7 +50,7 @@ export class Campaign {
     const history: History = { seed: seed + this.totals.runs, duration, clients, ...conditions };
     const run = this.#simulate(subjectOf(protocol, size), history, size);
     countIn(this.totals, run);
-    this.totals.seconds = Math.round((performance.now() - this.#begun) / 10) / 100;
+    this.totals.seconds = Math.round((performance.now() - this.#startedAt) / 10) / 100;
     return run.verdict.verdict === 'passed' ? undefined : { size, history, run };
   }
 

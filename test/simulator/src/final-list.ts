@@ -16,7 +16,7 @@ class FinalListLinearizable implements Observer {
   readonly #floors = new Map<string, { readonly standing: number; readonly by: string }>();
   readonly #answered: Operation[] = [];
   /** For each index, the operation that returned it. */
-  readonly #told = new Map<number, string>();
+  readonly #operationByIndex = new Map<number, string>();
   readonly #lists = new FinalLists();
 
   constructor(private readonly report: Report) {}
@@ -45,9 +45,9 @@ class FinalListLinearizable implements Observer {
     const standing = op === 'append' ? 2 * place + 1 : 2 * place;
     this.#compare(op === 'append' ? (arg as string) : id, standing);
     if (op === 'append') {
-      const other = this.#told.get(place);
+      const other = this.#operationByIndex.get(place);
       if (other !== undefined) this.report(`${arg} and ${other} both returned index ${place}`);
-      this.#told.set(place, arg as string);
+      this.#operationByIndex.set(place, arg as string);
     }
     if (standing > this.#reached) {
       this.#reached = standing;

@@ -57,11 +57,11 @@ export class MachineOnDisk<Command, Result, Query, Answer> implements StateMachi
   #next = 0;
   #found = 0;
   #knows = 0;
-  #told = new Map<number, unknown[]>();
+  #results = new Map<number, unknown[]>();
   /** For slots that may be applied again, the number of their commands already applied. */
-  readonly #again = new Map<number, number>();
+  readonly #reappliedCounts = new Map<number, number>();
   /** The slot up to which all commands have been applied. */
-  #come = 0;
+  #appliedBelow = 0;
   #named = { file: 1, next: 0 };
   #syncs: () => void = () => {};
   /** There is no file until then, because a failed start must not touch the file of the previous incarnation. */
@@ -82,23 +82,23 @@ export class MachineOnDisk<Command, Result, Query, Answer> implements StateMachi
 
   apply(command: Command, at: At): Result {
     this.#isInUse = true;
-    this.#come = at.index + 1;
+    this.#appliedBelow = at.index + 1;
     if (at.index < this.#found && this.bug !== 'executes what comes again') {
-      const nth = this.#again.get(at.index) ?? 0;
-      const known = this.#told.get(at.index);
+      const nth = this.#reappliedCounts.get(at.index) ?? 0;
+      const known = this.#results.get(at.index);
       if (known === undefined || known.length <= nth) throw new StorageError('STATE_LOST', `nobody knows what came of slot ${at.index}`);
       // The command may be applied again after another restart.
-      this.#again.set(at.index, nth + 1);
+      this.#reappliedCounts.set(at.index, nth + 1);
       return known[nth] as Result;
     }
     const result = this.inner.apply(command, at);
-    this.#told.set(at.index, [...(this.#told.get(at.index) ?? []), result]);
+    this.#results.set(at.index, [...(this.#results.get(at.index) ?? []), result]);
     this.#next = at.index + 1;
     return result;
   }
 
   digest(): string {
-    const isAhead = this.#come < this.#found && this.bug !== 'tells digests of what is still to come again';
+    const isAhead = this.#appliedBelow < this.#found && this.bug !== 'tells digests of what is still to come again';
     return isAhead ? '' : (this.inner.digest?.() ?? '');
   }
 
@@ -110,9 +110,9 @@ export class MachineOnDisk<Command, Result, Query, Answer> implements StateMachi
     const { inner } = this;
     const state = this.bug === 'shows later commands' ? { [Symbol.iterator]: () => inner.snapshot()[Symbol.iterator]() } : inner.snapshot();
     // If this state is ahead of the log, the receiving node replays the same commands.
-    const isAhead = this.#come < this.#found && this.bug !== 'gives no results with its state';
-    const told = isAhead ? [...this.#told].filter(([slot]) => slot >= this.#come) : [];
-    const head = given.encode([this.#come, told]);
+    const isAhead = this.#appliedBelow < this.#found && this.bug !== 'gives no results with its state';
+    const told = isAhead ? [...this.#results].filter(([slot]) => slot >= this.#appliedBelow) : [];
+    const head = given.encode([this.#appliedBelow, told]);
     return (function* () {
       yield head;
       yield* state;
@@ -123,8 +123,8 @@ export class MachineOnDisk<Command, Result, Query, Answer> implements StateMachi
     checkpoint: () => {
       this.#isInUse = true;
       // The log continues at the replica's position, and the state may be ahead of it.
-      const isAhead = this.#come < this.#found && this.bug !== 'forgets what is still to come again';
-      this.#named = { file: this.#file, next: isAhead ? this.#come : this.#next };
+      const isAhead = this.#appliedBelow < this.#found && this.bug !== 'forgets what is still to come again';
+      this.#named = { file: this.#file, next: isAhead ? this.#appliedBelow : this.#next };
       if (this.bug === 'forgets before it is saved') this.#forget();
       const [file, contents] = [this.#file, this.#contents];
       this.#syncs = () => this.disk.synced.set(file, contents);
@@ -170,12 +170,12 @@ export class MachineOnDisk<Command, Result, Query, Answer> implements StateMachi
         this.inner.restore(pieces.slice(1));
         this.#isInUse = true;
         this.#file = Math.max(0, this.#file, ...this.disk.written.keys()) + 1;
-        this.#come = come;
+        this.#appliedBelow = come;
         this.#next = (told.at(-1)?.[0] ?? -1) + 1;
         this.#found = this.#next;
         this.#knows = 0;
-        this.#again.clear();
-        this.#told = new Map(told);
+        this.#reappliedCounts.clear();
+        this.#results = new Map(told);
         if (this.bug === 'removes the old file at once') this.#remove(this.#file);
       },
     };
@@ -190,21 +190,21 @@ export class MachineOnDisk<Command, Result, Query, Answer> implements StateMachi
     this.#file = file;
     this.#next = found.next;
     this.#found = found.next;
-    this.#come = least;
+    this.#appliedBelow = least;
     this.#knows = found.knows;
-    this.#again.clear();
-    this.#told = new Map(Array.from(found.told, ([slot, results]) => [slot, [...results]]));
+    this.#reappliedCounts.clear();
+    this.#results = new Map(Array.from(found.told, ([slot, results]) => [slot, [...results]]));
   }
 
   get #contents(): Contents {
-    const told = new Map(Array.from(this.#told, ([slot, results]) => [slot, [...results]] as const));
+    const told = new Map(Array.from(this.#results, ([slot, results]) => [slot, [...results]] as const));
     return { next: this.#next, knows: this.#knows, state: Array.from(this.inner.snapshot(), (piece) => piece.slice()), told };
   }
 
   #forget(): void {
     if (this.#named.file !== this.#file) return;
     this.#knows = this.#named.next;
-    for (const slot of this.#told.keys()) if (slot < this.#named.next) this.#told.delete(slot);
+    for (const slot of this.#results.keys()) if (slot < this.#named.next) this.#results.delete(slot);
   }
 
   #remove(below: number): void {

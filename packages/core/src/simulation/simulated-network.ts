@@ -58,7 +58,7 @@ export class SimulatedNetwork {
   readonly #transports = new Map<string, SimulatedTransport<SimulatedNetwork>>();
   readonly #copies = new SlabAllocator();
   #conditions: NetworkConditions;
-  #archive: ReplayFrameSample | undefined;
+  #replaySample: ReplayFrameSample | undefined;
   /** The held frames, by link. */
   readonly #held = new Map<Link, FrameInFlight[]>();
   /**
@@ -229,12 +229,12 @@ export class SimulatedNetwork {
 
   /** Starts recording frames for `replay`. */
   remember(): void {
-    this.#archive ??= new ReplayFrameSample(this.random.split('archive'));
+    this.#replaySample ??= new ReplayFrameSample(this.random.split('archive'));
   }
 
   /** Delivers a randomly chosen recorded frame again. Returns false if there is none. */
   replay(random: SeededRandom): boolean {
-    const frame = this.#archive?.pick(random);
+    const frame = this.#replaySample?.pick(random);
     if (frame === undefined) return false;
     const { from, to, bytes, digest, messages } = frame;
     this.counts.replayed++;
@@ -261,7 +261,7 @@ export class SimulatedNetwork {
     const digest = digestBytes(bytes);
     counts.sent++;
     this.trace.mix('send', from, to, digest);
-    this.#archive?.offer({ from, to, bytes, digest, messages });
+    this.#replaySample?.offer({ from, to, bytes, digest, messages });
     const arrival = (): number => this.scheduler.micros + Math.round(conditions.delay(random) * 1000);
     this.#carry(new FrameInFlight(this, link, from, to, bytes, digest, messages), arrival);
     return true;

@@ -166,7 +166,7 @@ export class ChildScheduler implements SchedulerLike {
   #alive = true;
   /** The number of crash points until the process crashes; 0 if no crash is planned. */
   #crashPointsLeft = 0;
-  #die = (): void => {};
+  #onCrashPoint = (): void => {};
 
   constructor(
     readonly parent: VirtualScheduler,
@@ -219,12 +219,12 @@ export class ChildScheduler implements SchedulerLike {
    */
   dieAfter(n: number, die: () => void): void {
     this.#crashPointsLeft = n;
-    this.#die = die;
+    this.#onCrashPoint = die;
   }
 
   /** Marks a crash point: a moment between two external effects of this process at which it may crash. */
   boundary(): void {
-    if (this.#crashPointsLeft > 0 && --this.#crashPointsLeft === 0) this.#die();
+    if (this.#crashPointsLeft > 0 && --this.#crashPointsLeft === 0) this.#onCrashPoint();
   }
 
   /** Kills the process, so that none of its events ever runs. */

@@ -59,7 +59,7 @@ const formatWorldEvent = (event: TracedEvent): TranscriptLine => {
   const line = (what: string, right = '', arrow = ''): TranscriptLine => ({ at, left: node, arrow, right, what });
   switch (event.event) {
     case 'boot':
-      return line(`BOOT (life ${event.life})`);
+      return line(`BOOT (incarnation ${event.life})`);
     case 'crash':
       return line(`CRASH (${event.how})`);
     case 'failure':
@@ -69,11 +69,11 @@ const formatWorldEvent = (event: TracedEvent): TranscriptLine => {
     case 'cut':
       return line('CUT', `${event.to}`, '┤');
     case 'mend':
-      return line('MENDED', `${event.to}`, '→');
+      return line('RECONNECTED', `${event.to}`, '→');
     case 'worsen':
-      return line('WORSE', `${event.to}`, '≈');
+      return line('DEGRADED', `${event.to}`, '≈');
     case 'ease':
-      return line('AS BEFORE', `${event.to}`, '→');
+      return line('RESTORED', `${event.to}`, '→');
     case 'narrow':
       return line(describeFrameLimit(event), `${event.to}`, event.frames === Number.POSITIVE_INFINITY ? '→' : '┤');
     case 'clock rate':
@@ -88,7 +88,7 @@ const formatWorldEvent = (event: TracedEvent): TranscriptLine => {
     case 'invoke':
       return line(`${event.id} asks: ${request(event)}`);
     case 'answer':
-      return line(`${event.id} is told: ${answer(event)}`);
+      return line(`${event.id} receives: ${answer(event)}`);
     default: {
       const { at: _at, node: _node, event: name, ...fields } = event;
       return line(phrase(undefined, name, fields));

@@ -38,7 +38,7 @@ export const story =
  */
 export class Transcript {
   readonly #phrasebook: Phrasebook;
-  readonly #shows: (event: TracedEvent) => boolean;
+  readonly #isShown: (event: TracedEvent) => boolean;
   #last: TranscriptLine | undefined;
   /** The recipients to list in the line that is being held back, in which identical messages to several nodes are merged. */
   #recipients: string[] = [];
@@ -50,12 +50,12 @@ export class Transcript {
     { phrasebook = {}, shows = story(phrasebook) }: TranscriptOptions = {},
   ) {
     this.#phrasebook = phrasebook;
-    this.#shows = shows;
+    this.#isShown = shows;
   }
 
   /** Adds an event. Its line may be held back until a different event arrives, so that repeats can be merged. */
   readonly tell = (event: TracedEvent): void => {
-    if (!this.#shows(event)) return;
+    if (!this.#isShown(event)) return;
     const line = formatEvent(event, this.#phrasebook);
     if (this.#last === undefined || !canMerge(line, this.#last)) {
       this.end();

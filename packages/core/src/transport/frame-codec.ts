@@ -285,7 +285,7 @@ export class FrameCodec {
       const from = reader.ascii();
       const to = reader.ascii();
       if (to !== this.self && to !== EVERY_NODE)
-        return refuse('destination', `a frame from ${from} for node ${to} came to ${this.self}: check the addresses`);
+        return refuse('destination', `a frame from ${from} for node ${to} arrived at ${this.self}: check the addresses`);
       let handshakeRejection: HandshakeRejection | undefined;
       for (let isFirst = true; reader.remaining > 0; isFirst = false) {
         const begin = frame.length - reader.remaining;

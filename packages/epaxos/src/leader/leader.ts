@@ -49,7 +49,7 @@ export class Leader implements Role<LeaderMessage> {
   readonly #commandForwarder: CommandForwarder;
   readonly #forwardedCommands: ForwardedCommandHandler;
   readonly #reads: QuorumReads;
-  readonly #callersAheadTracker: StaleReadGuard;
+  readonly #staleReadGuard: StaleReadGuard;
   /** The commands that this node leads, by instance, until they are executed. */
   readonly #led = new Map<number, Command>();
 
@@ -64,7 +64,7 @@ export class Leader implements Role<LeaderMessage> {
     this.#incarnation = (context.random.uint32() % 2 ** 20) * 2 ** 32 + context.random.uint32();
     this.#attempts = new PhaseRunner(context, effects, placement, options);
     this.#reads = new QuorumReads(context, effects, placement, options.callers);
-    this.#callersAheadTracker = new StaleReadGuard(this.#incarnation);
+    this.#staleReadGuard = new StaleReadGuard(this.#incarnation);
     const route = {
       lead: (command: Command) => this.#lead(command),
       isFull: () => this.#isFull,
@@ -105,7 +105,7 @@ export class Leader implements Role<LeaderMessage> {
    * callers have seen.
    */
   look(message: LocalRead): void {
-    if (this.#isMember && !this.#callersAheadTracker.isAhead) this.effects.send(this.context.address('learner'), message);
+    if (this.#isMember && !this.#staleReadGuard.isAhead) this.effects.send(this.context.address('learner'), message);
     else this.#calls.waiting.submit({ kind: 'submit', call: message.call });
   }
 
@@ -126,7 +126,7 @@ export class Leader implements Role<LeaderMessage> {
   }
 
   carried(message: ForwardResult): void {
-    this.#callersAheadTracker.markAhead();
+    this.#staleReadGuard.markAhead();
     this.#commandForwarder.onResult(message);
   }
 
@@ -187,7 +187,7 @@ export class Leader implements Role<LeaderMessage> {
   }
 
   answered({ command, outcomes }: ReadResults): void {
-    this.#callersAheadTracker.onReadAnswered(command);
+    this.#staleReadGuard.onReadAnswered(command);
     this.#deliverOutcomes(command, outcomes);
   }
 
@@ -204,9 +204,9 @@ export class Leader implements Role<LeaderMessage> {
   resend(): void {
     this.#attempts.resend();
     this.#reads.resend(
-      (command) => this.#isOwn(command) && !this.#callersAheadTracker.isCatchUpRead(command) && this.#calls.isAbandoned(command),
+      (command) => this.#isOwn(command) && !this.#staleReadGuard.isCatchUpRead(command) && this.#calls.isAbandoned(command),
     );
-    const catchUpRead = this.#isMember ? this.#callersAheadTracker.nextCatchUpRead() : undefined;
+    const catchUpRead = this.#isMember ? this.#staleReadGuard.nextCatchUpRead() : undefined;
     if (catchUpRead !== undefined) this.#reads.start(catchUpRead);
     // This node may have gained the right to vote, so try to propose the commands that await forwarding itself.
     if (this.#isMember) for (const command of this.#commandForwarder.takeWaiting()) this.#lead(command);

@@ -25,7 +25,7 @@ export class FastPhase2 implements Coordinator {
   /** The quorum system of the membership configuration that this ballot belongs to. */
   readonly #quorum: FastQuorumSystem;
   readonly #classic: Proposals;
-  readonly #openBallot: FastPathController;
+  readonly #fastPath: FastPathController;
   /** The slot after the last one with a known proposal or vote. */
   #seenBelow = 0;
   readonly #slots: ContestedSlotTable;
@@ -51,7 +51,7 @@ export class FastPhase2 implements Coordinator {
     this.#quorum = quorum;
     this.#classic = new Proposals({ ...leader, chosen: (first, entries) => this.#chosen(first, entries) });
     this.#slots = new ContestedSlotTable(quorum);
-    this.#openBallot = new FastPathController(leader, this, quorum);
+    this.#fastPath = new FastPathController(leader, this, quorum);
   }
 
   get #learner(): string {
@@ -91,7 +91,7 @@ export class FastPhase2 implements Coordinator {
   }
 
   propose(entries: readonly Entry[]): void {
-    if (this.#openBallot.firstOpenSlot === undefined) return this.#classic.propose(entries);
+    if (this.#fastPath.firstOpenSlot === undefined) return this.#classic.propose(entries);
     // Propose only the entries that fit the window of in-flight slots, since acceptors would not vote for the rest. The first fast-path
     // slot may itself lie beyond that window.
     const fitting = Math.max(0, Math.min(entries.length, this.#windowEnd - this.next));
@@ -117,7 +117,7 @@ export class FastPhase2 implements Coordinator {
 
   isReadQuorum(nodes: ReadonlySet<string>): boolean {
     if (!this.#quorum.isPhase2(nodes)) return false;
-    if (this.#openBallot.firstOpenSlot === undefined) return true;
+    if (this.#fastPath.firstOpenSlot === undefined) return true;
     // While the fast path is on, the acceptors that confirm a read must also intersect every fast quorum, or the read could miss a chosen
     // value.
     return !this.#quorum.isFast(new Set(this.#quorum.members.filter((member) => !nodes.has(member))));
@@ -128,14 +128,14 @@ export class FastPhase2 implements Coordinator {
    * slots with votes.
    */
   readIndex(commit: number, end: number): number {
-    if (this.#openBallot.firstOpenSlot === undefined) return commit;
+    if (this.#fastPath.firstOpenSlot === undefined) return commit;
     // Treat the slots that the read waits for as in use, so that this coordinator recovers them after a timeout if it sees no decision.
     this.#seenBelow = Math.max(this.#seenBelow, Math.min(end, this.#windowEnd));
     return Math.max(commit, end);
   }
 
   end(): void {
-    this.#openBallot.end();
+    this.#fastPath.end();
   }
 
   /**
@@ -171,14 +171,14 @@ export class FastPhase2 implements Coordinator {
    * topology.
    */
   guest(node: string): void {
-    this.#openBallot.announcer.recordActivity(node);
+    this.#fastPath.announcer.recordActivity(node);
   }
 
   // ── with each heartbeat ────────────────────────────────────────────────────────────────────────────────────────────
 
   beat(now: number, alive: ReadonlySet<string>, knowsAll: boolean): void {
     this.#classic.beat(now);
-    if (!this.#openBallot.onHeartbeat(now, alive, knowsAll)) return;
+    if (!this.#fastPath.onHeartbeat(now, alive, knowsAll)) return;
     this.#proposeOwn();
     this.#advanceLogTime();
     this.#retryStalledSlots(now);
@@ -238,7 +238,7 @@ export class FastPhase2 implements Coordinator {
     const filler = contested.values[0] ?? emptyEntry(EntryType.Noop, this.leader.stamp());
     this.#slots.addValue(contested, filler);
     if (++contested.retries <= MAX_STALLED_SLOT_RETRIES) return filler;
-    this.#openBallot.fallBack(`slot ${slot} does not settle`);
+    this.#fastPath.fallBack(`slot ${slot} does not settle`);
     return undefined;
   }
 
@@ -250,7 +250,7 @@ export class FastPhase2 implements Coordinator {
   }
 
   #isDecided(slot: number): boolean {
-    return slot < (this.#openBallot.firstOpenSlot ?? Number.POSITIVE_INFINITY) || this.#classic.commander.has(slot);
+    return slot < (this.#fastPath.firstOpenSlot ?? Number.POSITIVE_INFINITY) || this.#classic.commander.has(slot);
   }
 
   #propose(slot: number, entry: Entry): void {
@@ -270,7 +270,7 @@ export class FastPhase2 implements Coordinator {
     this.#reproposeLosers(slot, entry);
     this.#chosenFast.add(slot);
     if (tracesEntries(this.leader.context, slot, [entry])) this.#trace({ event: 'fastChoose', ballot: this.ballot, slot, entry });
-    this.#openBallot.decided('fast');
+    this.#fastPath.decided('fast');
     if (prefix.length > 0) this.#chosen(before, prefix);
   }
 
@@ -289,7 +289,7 @@ export class FastPhase2 implements Coordinator {
     this.#classic.commander.propose(value, context.now(), slot);
     this.#classic.send(placement.acceptors, slot, [value]);
     this.#reproposeLosers(slot, value);
-    this.#openBallot.decided('after a collision');
+    this.#fastPath.decided('after a collision');
     return true;
   }
 
@@ -307,7 +307,7 @@ export class FastPhase2 implements Coordinator {
     if (this.#slots.wasDecided(entry)) return;
     this.#trace({ event: 'lost', entry });
     this.leader.request(requestOf(entry));
-    this.#openBallot.announcer.announceTo(entry.origin);
+    this.#fastPath.announcer.announceTo(entry.origin);
   }
 
   #chosen(first: number, entries: readonly Entry[]): void {
@@ -319,7 +319,7 @@ export class FastPhase2 implements Coordinator {
       // Track the latest log timestamp that replicas honour, to know when to propose a newer one. They ignore the timestamps of no-ops and
       // of superseded leaders, whose clocks may be ahead, so cap the value at this leader's time.
       this.#time = Math.max(this.#time, entry.type === EntryType.Noop ? 0 : Math.min(entry.time, now));
-      if (slot >= (this.#openBallot.firstOpenSlot ?? Number.POSITIVE_INFINITY)) this.leader.truncation.proposed(slot, sizeOfEntry(entry));
+      if (slot >= (this.#fastPath.firstOpenSlot ?? Number.POSITIVE_INFINITY)) this.leader.truncation.proposed(slot, sizeOfEntry(entry));
     }
     this.leader.chosen(first, entries, mustReply);
   }

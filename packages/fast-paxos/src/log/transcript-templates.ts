@@ -12,11 +12,11 @@ export const fastPaxosPhrases: Phrasebook = {
   events: {
     ...multiPaxosPhrases.events,
     open: 'opens {ballot} to proposers from slot {from}',
-    fastChoose: 'hears that a fast quorum has chosen slot {slot} at {ballot}',
+    fastChoose: 'learns that a fast quorum has chosen slot {slot} at {ballot}',
     collided: (fields) => `settles slot ${fields.slot}, ${fields.forced === true ? 'where one value may be chosen' : 'where none can be'}`,
-    lost: 'proposes again what lost its slot',
+    lost: 'reproposes the entries that lost their slots',
     fallBack: 'closes {ballot}: {reason}',
-    recover: 'goes on to {ballot} in slot {slot}',
+    recover: 'recovers at {ballot} in slot {slot}',
   },
   routine: {
     messages: [...(multiPaxosPhrases.routine?.messages ?? []), 'any', 'opened'],

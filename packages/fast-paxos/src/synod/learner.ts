@@ -9,10 +9,10 @@ import type { Placement } from './placement.js';
  * (`DecisionPoller`), and notifies its node's proposer. (Lamport, Fast Paxos §2.2; `RULES.md`, rule 4)
  */
 export class Learner implements Role<LearnerMessage> {
-  readonly #inquiry: DecisionPoller;
+  readonly #decisionPoller: DecisionPoller;
   /** The proposer on the same node, or undefined if there is none. */
   readonly #proposer: Address | undefined;
-  readonly #belief: ProposerSelector;
+  readonly #proposerSelector: ProposerSelector;
   /** True if a caller is waiting for the decision without a timeout. */
   #isWatched = false;
 
@@ -22,17 +22,17 @@ export class Learner implements Role<LearnerMessage> {
     private readonly placement: Placement,
     { retry }: Pick<FastSynodOptions, 'retry'>,
   ) {
-    this.#inquiry = new DecisionPoller(context, effects, placement, retry, (value) => this.#notifyProposer(value));
+    this.#decisionPoller = new DecisionPoller(context, effects, placement, retry, (value) => this.#notifyProposer(value));
     const proposes = placement.proposers.includes(context.self.node) || !this.#isListed;
     this.#proposer = proposes ? context.address('proposer') : undefined;
     const { coordinators } = placement;
-    this.#belief = new ProposerSelector(coordinators[0] as string, coordinators, context.random);
+    this.#proposerSelector = new ProposerSelector(coordinators[0] as string, coordinators, context.random);
   }
 
   start(): void {
     // Acceptors do not notify a learner outside the topology. It starts asking once a caller on its node wants the decision.
-    if (this.#isListed) this.#inquiry.start();
-    this.#inquiry.updateGauges();
+    if (this.#isListed) this.#decisionPoller.start();
+    this.#decisionPoller.updateGauges();
   }
 
   /** True if the topology lists this learner. Nodes outside the topology also run a learner. */
@@ -42,23 +42,23 @@ export class Learner implements Role<LearnerMessage> {
 
   seek({ soon, watches }: SeekDecision): void {
     this.#isWatched ||= watches;
-    if (this.#inquiry.value !== undefined) this.#notifyProposer(this.#inquiry.value);
-    else if (soon) this.#inquiry.queryNow();
-    else this.#inquiry.start();
+    if (this.#decisionPoller.value !== undefined) this.#notifyProposer(this.#decisionPoller.value);
+    else if (soon) this.#decisionPoller.queryNow();
+    else this.#decisionPoller.start();
   }
 
   accepted(vote: Accepted, acceptor: Address): void {
-    this.#inquiry.accepted(vote, acceptor);
+    this.#decisionPoller.accepted(vote, acceptor);
   }
 
   chosen(message: Chosen): void {
-    this.#inquiry.chosen(message);
+    this.#decisionPoller.chosen(message);
   }
 
   askTimer(_timer: AskTimer): void {
-    this.#inquiry.askTimer();
-    if (this.#isWatched && this.#inquiry.isStalled)
-      this.effects.send(this.context.address('coordinator', this.#belief.next()), finishing(this.context.self.node));
+    this.#decisionPoller.askTimer();
+    if (this.#isWatched && this.#decisionPoller.isStalled)
+      this.effects.send(this.context.address('coordinator', this.#proposerSelector.next()), finishing(this.context.self.node));
   }
 
   #notifyProposer(value: Uint8Array): void {

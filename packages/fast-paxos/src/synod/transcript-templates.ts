@@ -11,6 +11,6 @@ export const fastSynodPhrases: Phrasebook = {
     any: 'any value at {ballot}',
     proposal: (fields) => `proposal: ${describeTraceValue(fields.value)}`,
   },
-  events: { ...synodPhrases.events, open: 'opens {ballot} to whatever is proposed' },
+  events: { ...synodPhrases.events, open: 'opens {ballot} to any proposed value' },
   routine: { messages: ['ask', 'seek'], events: ['propose', 'record'] },
 };

@@ -14,8 +14,8 @@ export const SIMPLIFICATIONS: readonly (readonly [pattern: RegExp, replacement: 
   [/enrolled(?: in epoch \d+)?/, 'your disk on record'],
   [/probe: no leader for \d+ ms\?/, 'is the leader alive?'],
   [/probed: no leader/, 'no leader'],
-  [/probed: a leader lives/, 'leader is alive'],
-  [/I am there, and no member/, 'request to join'],
+  [/probed: (?:a leader lives|leader is alive)/, 'leader is alive'],
+  [/I am there, and no member|request to join/, 'request to join'],
   [/the change is not done: .*/, 'the change is pending'],
   [/ \((?:chosen below|commit) \d+\)/, ''],
   [/members are settled/, 'settled'],
@@ -73,7 +73,7 @@ export const DETAIL_LINES: readonly RegExp[] = [
 
 /** The transcript lines about leadership. */
 export const LEADERSHIP_LINES: readonly RegExp[] = [
-  /\bstands with\b/,
+  /\b(?:campaigns|stands) with\b/,
   /\bleads with\b/,
   /\bbegins ballot\b/,
   /\bis preempted\b/,

@@ -52,7 +52,7 @@ const emptyUpdates = (): { -readonly [Part in keyof DisplayUpdates]: DisplayUpda
 /** Converts the trace of a simulation into display updates: node states, frames in flight and transcript lines. */
 export class TraceReader {
   readonly #reading: Reading;
-  readonly #pictures: Map<string, NodeViewBuilder>;
+  readonly #viewBuilders: Map<string, NodeViewBuilder>;
   readonly #members: MembershipViewBuilder;
   readonly #transcript: Transcript;
   /**
@@ -77,7 +77,7 @@ export class TraceReader {
     const reading = stage.among?.(nodes) ?? stage;
     this.#reading = { ...reading, phrasebook: withContents(reading) };
     const { phrasebook, cellsIn } = this.#reading;
-    this.#pictures = new Map(nodes.map((node) => [node, new NodeViewBuilder(node, cellsIn, stage)]));
+    this.#viewBuilders = new Map(nodes.map((node) => [node, new NodeViewBuilder(node, cellsIn, stage)]));
     this.#members = new MembershipViewBuilder(colocated(nodes));
     this.#transcript = new Transcript((text) => this.#recordLine(text), { phrasebook });
   }
@@ -94,12 +94,12 @@ export class TraceReader {
 
   /** True if the node has lost its disk, and so its vote. */
   isWiped(node: string): boolean {
-    return this.#pictures.get(node)?.view.isWiped ?? false;
+    return this.#viewBuilders.get(node)?.view.isWiped ?? false;
   }
 
   /** Starts tracking the displayed state of a node that is not a cluster member yet, by default as one that is joining. */
   join(node: string, standing: MembershipStatus = 'joins'): void {
-    this.#pictures.set(node, new NodeViewBuilder(node, this.#reading.cellsIn, { ...this.stage, standing }));
+    this.#viewBuilders.set(node, new NodeViewBuilder(node, this.#reading.cellsIn, { ...this.stage, standing }));
   }
 
   /** Removes a node from the display. */
@@ -156,7 +156,7 @@ export class TraceReader {
 
   /** Applies a trace event to its node's displayed state, without adding a line to the transcript. */
   updateView(event: TracedEvent): void {
-    const picture = this.#pictures.get(event.node);
+    const picture = this.#viewBuilders.get(event.node);
     for (const step of this.#reading.stepsIn?.(event) ?? [event])
       if (picture?.onEvent(step)) this.#updates.nodes.push({ at: event.at, view: picture.view });
   }
@@ -185,7 +185,7 @@ export class TraceReader {
   #onMembersChanged(at: number): void {
     const { view } = this.#members;
     this.#updates.members.push({ at, view });
-    for (const [node, picture] of this.#pictures) {
+    for (const [node, picture] of this.#viewBuilders) {
       const { standing } = picture.view;
       if (standing === 'gone' || standing === 'asks') continue;
       const now = this.members.includes(node) ? 'member' : standing === 'joins' ? 'joins' : 'leaves';

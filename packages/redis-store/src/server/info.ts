@@ -138,7 +138,7 @@ const obstacleToVoting = ({ roles, formed, admitted, noVote }: GroupStatus, refu
   if (noVote !== undefined) return noVote;
   if (admitted === true) return undefined;
   if (formed === true) return 'it has started, and no majority of the acceptors knows of that yet';
-  return refusal ?? 'not formed yet: it has not heard from every acceptor';
+  return refusal ?? 'not formed yet: some acceptors have not responded';
 };
 
 /** Returns the INFO fields for the node's max latencies since it started, in ms: message handling, storage sync and event-loop lag. */

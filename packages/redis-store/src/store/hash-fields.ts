@@ -118,7 +118,7 @@ export class HashFields implements Collection {
       : ordered((...page) => trie.page(...page), from, count, options);
   }
 
-  successor(owner: object): HashFields {
+  mutableCopy(owner: object): HashFields {
     const fields = new HashFields(owner);
     fields.#list = this.#list?.slice();
     fields.#trie = this.#trie && new Trie(this.#trie);

@@ -195,7 +195,7 @@ export class Keyspace {
     const value = entry?.value;
     if (value !== undefined && !(value instanceof collectionClass)) throw new WrongType();
     const current = value ?? new collectionClass(this.#owner);
-    const collection = current.owner === this.#owner ? current : (current.successor(this.#owner) as C);
+    const collection = current.owner === this.#owner ? current : (current.mutableCopy(this.#owner) as C);
     const bytesBefore = entry === undefined ? -OVERHEAD_BYTES.collectionKey - key.length : collection.logicalBytes;
     const result = work(collection);
     const { bytes, pointerBytes, maxPointers } = COPY_ON_WRITE;

@@ -83,7 +83,7 @@ export class PagedString implements Collection, StringView {
     }
   }
 
-  successor(owner: object): PagedString {
+  mutableCopy(owner: object): PagedString {
     return Object.assign(new PagedString(owner, this.#pages), { a: this.a, b: this.b, bytes: this.bytes });
   }
 

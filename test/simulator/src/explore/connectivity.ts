@@ -7,7 +7,7 @@ type ConnectivityStep = Extract<Step, { do: 'hear' }>;
 export class Connectivity {
   #now: ConnectivityStep;
   /** Resets the extra delays of all links. */
-  #near = (): void => {};
+  #resetDelays = (): void => {};
 
   constructor(private readonly world: World) {
     this.#now = { do: 'hear', among: [[...this.nodes]], but: [] };
@@ -55,12 +55,12 @@ export class Connectivity {
 
   setDistance({ nodes, ms }: Extract<Step, { do: 'far' }>): void {
     const { network } = this.world;
-    this.#near();
+    this.#resetDelays();
     const ends = nodes.map((to, i) => {
       const links = this.nodes.filter((from) => from !== to).map((from) => [from, to] as const);
       return network.worsen(links, (than) => ({ ...than, delay: (random) => than.delay(random) + (i + 1) * ms }));
     });
-    this.#near = () => {
+    this.#resetDelays = () => {
       for (const end of ends) end();
     };
   }

@@ -21,7 +21,7 @@ export class InvariantChecker {
   isUpgraded = false;
   readonly #lateHosts: LateHosts;
   readonly #logTime: LogTimeSteady;
-  readonly #restless: MessageStormChecker;
+  readonly #messageStorms: MessageStormChecker;
   readonly #writeAhead = new WriteAhead();
 
   /** `scene` is called only after the cluster has been created. */
@@ -32,7 +32,7 @@ export class InvariantChecker {
     const now = (): number => scene().world.now();
     const isHeld = (node: string): boolean => scene().world.network.holding.some(([from]) => from === node);
     this.#logTime = new LogTimeSteady(now, () => subject.topology.nodes.map((id) => scene().world.host(id).clocks.day));
-    this.#restless = new MessageStormChecker(() => ({ made: scene().clients.operations.length, open: scene().clients.pending }));
+    this.#messageStorms = new MessageStormChecker(() => ({ made: scene().clients.operations.length, open: scene().clients.pending }));
     this.#lateHosts = new LateHosts(now, (node) => subject.topology.plays(node, 'proposer'));
     this.invariants = [
       this.#lateHosts.invariant,
@@ -50,7 +50,7 @@ export class InvariantChecker {
     const report = (rule: string, what: string | undefined): void => {
       if (what !== undefined) this.scene().world.report(rule, what);
     };
-    report('Restless', this.#restless.observe(event));
+    report('Restless', this.#messageStorms.observe(event));
     report('LogTimeSteady', this.#logTime.observe(event));
     report('WriteAhead', this.#writeAhead.observe(event));
   }

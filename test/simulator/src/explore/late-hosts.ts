@@ -9,7 +9,7 @@ import { legacyText } from '@synod/core/text';
 export class LateHosts {
   readonly #unknown: Operation[] = [];
   /** For each node, the total time in ms for which its clock was stalled. */
-  readonly #stood = new Map<string, number>();
+  readonly #stalledMs = new Map<string, number>();
 
   constructor(
     private readonly now: () => number,
@@ -18,7 +18,7 @@ export class LateHosts {
 
   /** A stall of the caller's own clock does not count, nor does a stall after the work has ended. */
   recordSlowdown(node: string, ms: number): void {
-    this.#stood.set(node, (this.#stood.get(node) ?? 0) + ms);
+    this.#stalledMs.set(node, (this.#stalledMs.get(node) ?? 0) + ms);
     for (const operation of this.#unknown) {
       const { answeredAt = 0, settledIn = 0 } = operation;
       if (operation.node !== node && this.now() <= answeredAt + settledIn) postpone(operation, ms);
@@ -35,7 +35,7 @@ export class LateHosts {
         if (settledBy !== 'read' || (this.proposes(node) && !reason.includes(legacyText.NO_PROPOSER_ANSWERED))) return;
         this.#unknown.push(operation);
         // The caller may have read the clock of its host before that clock stalled.
-        postpone(operation, Math.max(0, ...[...this.#stood].map(([host, ms]) => (host === node ? 0 : ms))));
+        postpone(operation, Math.max(0, ...[...this.#stalledMs].map(([host, ms]) => (host === node ? 0 : ms))));
       },
     }),
   };

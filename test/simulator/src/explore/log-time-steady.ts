@@ -38,7 +38,7 @@ export class LogTimeSteady {
   /** When each log time was first seen. */
   readonly #proposedAt = new Map<number, number>();
   /** The log times that leaders have sent. */
-  readonly #ofLeaders = new Set<number>();
+  readonly #leaderTimes = new Set<number>();
   /** The chosen entry that bounds log time most, against real time: `latest` in the specification. */
   #earliestChosen: Offset | undefined;
   /** The lowest offset of log time against the wall clocks since they were set. */
@@ -65,7 +65,7 @@ export class LogTimeSteady {
 
   /** Returns the violation, in words. */
   observe({ event, node, role, at, ballot, entries, message }: ObservedEvent): string | undefined {
-    if (event === 'send' && role === 'leader') for (const { time } of message?.entries ?? []) this.#ofLeaders.add(time);
+    if (event === 'send' && role === 'leader') for (const { time } of message?.entries ?? []) this.#leaderTimes.add(time);
     if (event === 'crash' && at - (this.#votedAt.get(node) ?? Number.NEGATIVE_INFINITY) < DURABLE_MS) this.#wrongClocks.add(node);
     if (ballot === undefined || entries === undefined) return undefined;
     // An entry that is proposed again has an old time. All steps of a round of Fast Paxos have the same proposals.
@@ -76,7 +76,7 @@ export class LogTimeSteady {
     const proposedAt = this.#proposedAt.get(entry.time) ?? at;
     this.#proposedAt.set(entry.time, proposedAt);
     if (event === 'vote') this.#vote(node, at, at - proposedAt, entry);
-    if (event === 'choose' && this.#ofLeaders.has(entry.time)) this.#choose({ at: proposedAt, ahead: entry.time - proposedAt });
+    if (event === 'choose' && this.#leaderTimes.has(entry.time)) this.#choose({ at: proposedAt, ahead: entry.time - proposedAt });
     if (event !== 'propose' || ballot.round < this.#round) return undefined;
     this.#round = ballot.round;
     return this.#propose(node, at, entry.time);
@@ -99,7 +99,7 @@ export class LogTimeSteady {
 
   #vote(node: string, at: number, age: number, { time, until = Number.POSITIVE_INFINITY }: Entry): void {
     // Acceptors must refuse a proposer's entry after its deadline, so such a vote is no fault of the network.
-    if (!this.#ofLeaders.has(time) && time + age > until + TOLERANCE_MS / 2) return;
+    if (!this.#leaderTimes.has(time) && time + age > until + TOLERANCE_MS / 2) return;
     this.#wrongClocks.delete(node);
     this.#votedAt.set(node, at);
     if (age > TOLERANCE_MS / 2) this.#lateVoters.add(node);

@@ -32,7 +32,7 @@ export class MessageStormChecker {
   readonly #links = new Map<string, Counted>();
   /** The number of answered calls at two instants, the first of which is more than a window ago. */
   #before = 0;
-  #lately = { at: 0, answered: 0 };
+  #lastSample = { at: 0, answered: 0 };
 
   constructor(private readonly calls: () => Calls) {}
 
@@ -57,9 +57,9 @@ export class MessageStormChecker {
   }
 
   #checkWindow(at: number): void {
-    if (at - this.#lately.at <= SPAN) return;
+    if (at - this.#lastSample.at <= SPAN) return;
     const { made, open } = this.calls();
-    this.#before = this.#lately.answered;
-    this.#lately = { at, answered: made - open };
+    this.#before = this.#lastSample.answered;
+    this.#lastSample = { at, answered: made - open };
   }
 }

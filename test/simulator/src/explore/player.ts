@@ -48,7 +48,7 @@ export class Player {
   readonly #operator: Operator;
   #asked = 0;
   /** No clock stalls again before this time, in ms. */
-  #rightUntil = 0;
+  #noStallUntil = 0;
 
   /** False while messages caused by the last step may be in flight. */
   #isSettled = true;
@@ -229,8 +229,8 @@ export class Player {
 
   #slow({ node, ms }: Of<'slow'>): boolean {
     const world = this.#world;
-    if (world.options.mostDrift !== undefined || world.now() < this.#rightUntil) return false;
-    this.#rightUntil = world.now() + STALL_INTERVAL_MS;
+    if (world.options.mostDrift !== undefined || world.now() < this.#noStallUntil) return false;
+    this.#noStallUntil = world.now() + STALL_INTERVAL_MS;
     world.scheduler.schedule(world.host(node).drift(STALLED_RATE_PER_MILLE), ms);
     return true;
   }

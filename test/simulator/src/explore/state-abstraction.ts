@@ -48,7 +48,7 @@ const BATCH = 3;
 export class StateAbstraction {
   readonly #nodes = new Map<string, ObservedNodeState>();
   /** The state of each node, for each position at which the nodes differ. */
-  readonly #places = new Map<number | string, Map<string, string>>();
+  readonly #statesByPosition = new Map<number | string, Map<string, string>>();
   readonly #happened = new Set<string>();
   /** All slots below this one are chosen. */
   #chosen = 0;
@@ -97,19 +97,19 @@ export class StateAbstraction {
   }
 
   #say(node: string, place: number | string, what: string): void {
-    let said = this.#places.get(place);
-    if (said === undefined) this.#places.set(place, (said = new Map()));
+    let said = this.#statesByPosition.get(place);
+    if (said === undefined) this.#statesByPosition.set(place, (said = new Map()));
     said.set(node, what);
-    if (said.size === this.#nodes.size && new Set(said.values()).size === 1) this.#places.delete(place);
+    if (said.size === this.#nodes.size && new Set(said.values()).size === 1) this.#statesByPosition.delete(place);
   }
 
   #choose(end: number): void {
-    for (; this.#chosen < end; this.#chosen++) this.#places.delete(this.#chosen);
+    for (; this.#chosen < end; this.#chosen++) this.#statesByPosition.delete(this.#chosen);
   }
 
   /** Describes the relations between the nodes, without their names. */
   #shape(): string {
-    const places = [...this.#places.values()].slice(-PLACES);
+    const places = [...this.#statesByPosition.values()].slice(-PLACES);
     const all = [...this.#nodes.values()].flatMap(({ promised, leads }) => [promised, leads]);
     const ranked = [...new Set([...all, ...places.flatMap((said) => [...said.values()])])].sort();
     const rank = (what: string): string => (ranked.length - ranked.indexOf(what)).toString(36);

@@ -24,7 +24,7 @@ const dearness = ({ visits, steps, dangers }: StatePath): number => (visits + st
  * that starts from scratch (Ecoffet et al., First return, then explore, 2021).
  */
 export class VisitedStates {
-  readonly #places = new Map<string, StatePath>();
+  readonly #paths = new Map<string, StatePath>();
   readonly #names: string[] = [];
 
   get size(): number {
@@ -36,10 +36,10 @@ export class VisitedStates {
     const before = this.size;
     for (const [i, names] of states.entries())
       for (const name of names) {
-        const place = this.#places.get(name);
+        const place = this.#paths.get(name);
         if (place === undefined) this.#names.push(name);
         if (place === undefined || i + 1 < place.steps.length)
-          this.#places.set(name, { seed, steps: steps.slice(0, i + 1), visits: (place?.visits ?? 0) + 1, dangers: dangers[i] ?? 0 });
+          this.#paths.set(name, { seed, steps: steps.slice(0, i + 1), visits: (place?.visits ?? 0) + 1, dangers: dangers[i] ?? 0 });
         else place.visits++;
       }
     return this.size - before;
@@ -49,7 +49,7 @@ export class VisitedStates {
   draw(random: SeededRandom): StatePath | undefined {
     let best: StatePath | undefined;
     for (let i = 0; i < LOOKED_AT && this.size > 0; i++) {
-      const place = this.#places.get(random.pick(this.#names)) as StatePath;
+      const place = this.#paths.get(random.pick(this.#names)) as StatePath;
       if (best === undefined || dearness(place) < dearness(best)) best = place;
     }
     if (best !== undefined) best.visits++;

@@ -36,7 +36,7 @@ export const callOutcomeMutants: readonly Mutant[] = [
   {
     name: 'epaxos-sequential-read-of-what-is-here',
     file: 'packages/epaxos/src/leader/leader.ts',
-    find: 'if (this.#isMember && !this.#callersAheadTracker.isAhead)',
+    find: 'if (this.#isMember && !this.#staleReadGuard.isAhead)',
     replace: 'if (this.#isMember)',
     breaks: 'a sequential read sees all results returned at its node, even if other nodes lead its commands',
     protocol: 'epaxos',

@@ -149,7 +149,7 @@ export const fastPaxosMutants: readonly Mutant[] = [
     name: 'fast-slots-proposed-in-unasked',
     protocol,
     file: phase2,
-    find: 'if (this.#openBallot.firstOpenSlot === undefined)\n            return this.#classic.propose(entries);',
+    find: 'if (this.#fastPath.firstOpenSlot === undefined)\n            return this.#classic.propose(entries);',
     replace: 'return this.#classic.propose(entries);',
     breaks: 'a coordinator proposes in an open slot like any other proposer',
   },

@@ -26,14 +26,14 @@ export const furthestFirst: Election = ({ nodes, executed }) => [...nodes].sort(
 /** Exponential backoff: doubles the delay after each lost election, and resets it once an entry is chosen. */
 export class DoublingTimeout implements TimeoutPolicy {
   time: number;
-  #least: number;
+  #minMs: number;
 
   constructor(
     private readonly bounds: { readonly least: number; readonly most: number },
     private readonly random: Random,
   ) {
     this.time = bounds.least;
-    this.#least = bounds.least;
+    this.#minMs = bounds.least;
   }
 
   jittered(): number {
@@ -41,8 +41,8 @@ export class DoublingTimeout implements TimeoutPolicy {
   }
 
   answersTake(ms: number): void {
-    this.#least = Math.min(Math.max(this.bounds.least, 2 * ms), this.bounds.most);
-    this.time = Math.max(this.time, this.#least);
+    this.#minMs = Math.min(Math.max(this.bounds.least, 2 * ms), this.bounds.most);
+    this.time = Math.max(this.time, this.#minMs);
   }
 
   preempted(): void {
@@ -50,7 +50,7 @@ export class DoublingTimeout implements TimeoutPolicy {
   }
 
   progressed(): void {
-    this.time = this.#least;
+    this.time = this.#minMs;
   }
 }
 
@@ -69,14 +69,14 @@ export class OpenSlotReporter extends HighestVotes {
 
 /** Sends each proposal to all acceptors at once, and measures how long it takes until a quorum has voted for it. */
 export class TimedProposals extends Proposals {
-  readonly #begun = new Map<number, number>();
+  readonly #startedAt = new Map<number, number>();
 
   constructor(private readonly term: Phase2Context) {
     super(term);
   }
 
   override propose(entries: readonly Entry[]): void {
-    for (let slot = this.next; slot < this.next + entries.length; slot++) this.#begun.set(slot, this.term.context.now());
+    for (let slot = this.next; slot < this.next + entries.length; slot++) this.#startedAt.set(slot, this.term.context.now());
     super.propose(entries);
   }
 
@@ -85,8 +85,8 @@ export class TimedProposals extends Proposals {
     super.accepted(node, first, count);
     for (let slot = commit; slot < this.commit; slot++) {
       const { context } = this.term;
-      context.meter?.duration('phase 2', context.now() - (this.#begun.get(slot) ?? context.now()));
-      this.#begun.delete(slot);
+      context.meter?.duration('phase 2', context.now() - (this.#startedAt.get(slot) ?? context.now()));
+      this.#startedAt.delete(slot);
     }
   }
 }

@@ -78,7 +78,7 @@ const GENERATION_MISMATCH: Diagnosed<NoVoteDiagnosis> = {
  * Trace text for a message that an acceptor ignores because it may not vote yet: since it started, too few acceptors have confirmed that
  * its disk is neither lost nor stale.
  */
-export const NOT_ADMITTED = 'not formed, or this life is not on record with a majority yet';
+export const NOT_ADMITTED = 'not formed, or a majority has not recorded this incarnation yet';
 
 /**
  * Voting eligibility: decides whether an acceptor may vote, and keeps the records that other nodes need to decide the same. Without it, a

@@ -78,7 +78,7 @@ export class ClusterIdentity implements ClusterIdHandshake {
   /** Nodes whose last frame had no cluster-id header, as with older releases. Needed only until this node knows the cluster id. */
   readonly #legacyNodes = new Set<string>();
   /** Nodes that have not yet shown that they know the cluster id. They are sent the full cluster-id header. */
-  readonly #unaware = new Set<string>();
+  readonly #nodesWithoutId = new Set<string>();
   /** Nodes that have sent a cluster-id header, which shows that their release supports cluster ids. */
   readonly #supportsIds = new Set<string>();
   #dueUpdate = new Set<string>();
@@ -158,7 +158,7 @@ export class ClusterIdentity implements ClusterIdHandshake {
   }
 
   messageFor(node: string): HandshakeMessage {
-    const { compatible, short } = this.#unaware.has(node) ? this.#fullHeader : this.#briefHeader;
+    const { compatible, short } = this.#nodesWithoutId.has(node) ? this.#fullHeader : this.#briefHeader;
     return this.#supportsIds.has(node) ? short : compatible;
   }
 
@@ -177,7 +177,7 @@ export class ClusterIdentity implements ClusterIdHandshake {
     if (this.#supportsIds.size >= MAX_TRACKED_NODES) this.#supportsIds.clear();
     this.#supportsIds.add(from);
     if (this.founding !== undefined && sameBytes(introduction, this.#briefHeader.short.bytes)) {
-      this.#unaware.delete(from);
+      this.#nodesWithoutId.delete(from);
       this.#clusterIdCheck.confirm(from);
       return undefined;
     }
@@ -269,7 +269,7 @@ export class ClusterIdentity implements ClusterIdHandshake {
   #setBootstrapSet(founding: BootstrapSet): void {
     this.founding = founding;
     const others = [...this.#headers.keys()];
-    for (const node of others) this.#unaware.add(node);
+    for (const node of others) this.#nodesWithoutId.add(node);
     this.#headers.clear();
     this.#legacyNodes.clear();
     this.#briefHeader = encodeHeaders({ identity: formatClusterId(founding) });
@@ -285,8 +285,8 @@ export class ClusterIdentity implements ClusterIdHandshake {
   // ── after the id is known ──────────────────────────────────────────────────────────────────────────────────────────
 
   #verify(from: string, { identity, more }: ClusterIdHeader, founding: BootstrapSet): HandshakeRejection | undefined {
-    if (this.#unaware.size >= MAX_TRACKED_NODES) this.#unaware.clear();
-    this.#unaware.add(from);
+    if (this.#nodesWithoutId.size >= MAX_TRACKED_NODES) this.#nodesWithoutId.clear();
+    this.#nodesWithoutId.add(from);
     if (more?.isKnown === false) {
       this.#queueUpdate([from]);
       return founding.get(from) === more.generation ? undefined : peerHasNoIdRejection(from);
@@ -298,7 +298,7 @@ export class ClusterIdentity implements ClusterIdHandshake {
     if (all.size > founding.size) this.#setBootstrapSet(all);
     // The sender already has this cluster id, so send it only the short header from now on. It sent a full header only because it has not
     // yet learned that this node has the id.
-    if (identity === this.text) this.#unaware.delete(from);
+    if (identity === this.text) this.#nodesWithoutId.delete(from);
     return undefined;
   }
 

@@ -72,7 +72,7 @@ class WorkerRuntime {
   #machines: readonly StateMachine[] = [];
   #scope: ContainerScope | undefined;
   #wiring: Promise<void> | undefined;
-  #bulkWork: LongCallNotifier | undefined;
+  #longCallNotifier: LongCallNotifier | undefined;
   #clockOffsetMs = 0;
   #reportDelayMs = REPORT_DELAY_MS;
   #unacknowledged = 0;
@@ -90,7 +90,7 @@ class WorkerRuntime {
       this.#portBatcher,
       scheduler,
       () => this.#liveness.freeBytes,
-      (work) => (this.#bulkWork === undefined ? work() : this.#bulkWork.run(work)),
+      (work) => (this.#longCallNotifier === undefined ? work() : this.#longCallNotifier.run(work)),
     );
     this.#try(() => {
       this.#portBatcher.next.groups = partsOf(parts).flatMap((part) => groupsIn(part).map(({ name }) => name));
@@ -153,8 +153,8 @@ class WorkerRuntime {
     const relayed = { scheduler, logger: this.#logger, wallClock: { now: () => Date.now() + this.#clockOffsetMs } };
     const groups = yield* wireWorker(scope, this.mode, identity, parts, workerInit, relayed);
     this.#machines = groups.flatMap(({ machine }) => machine ?? []);
-    if (workerInit.isMonitored) this.#bulkWork = new LongCallNotifier(this.port);
-    for (const { group, machine } of groups) if (machine && workerInit.groups.has(group.name)) this.#bulkWork?.instrument(machine);
+    if (workerInit.isMonitored) this.#longCallNotifier = new LongCallNotifier(this.port);
+    for (const { group, machine } of groups) if (machine && workerInit.groups.has(group.name)) this.#longCallNotifier?.instrument(machine);
     const tracer = new Tracer(identity.self, workerInit.tracing, () => scheduler.now());
     if (tracer.rules) tracer.events$.subscribe((event) => this.#portBatcher.add('told', { kind: 'trace', event: { ...event } }));
     const wallClock = get(container, WALL_CLOCK);

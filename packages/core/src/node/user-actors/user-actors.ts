@@ -20,7 +20,7 @@ export class UserActors {
   readonly #clients = new Map<ActorDefinition, ActorClient<Message, Message>>();
   readonly #maxFrameBytes: number;
   /** Matches replies to requests; undefined if the node has no user actors. */
-  readonly #asker: AskClient | undefined;
+  readonly #askClient: AskClient | undefined;
 
   /**
    * `running` returns the node's actor system, through which messages reach user actors. It throws `StoppedError` if the node is not
@@ -36,14 +36,14 @@ export class UserActors {
     const definitions = actorsIn(container);
     if (definitions.length === 0) return;
     const scheduler: NodeScheduler = get(container, SCHEDULER);
-    this.#asker = new AskClient({
+    this.#askClient = new AskClient({
       self,
       incarnation: randomHex(get(container, RANDOM), 8),
       scheduler: scheduler.exact ?? scheduler,
       maxFrameBytes: this.#maxFrameBytes,
       send: (node, delivery) => this.#send(node, delivery),
     });
-    for (const definition of definitions) this.#clients.set(definition, this.#asker.clientOf(definition.name));
+    for (const definition of definitions) this.#clients.set(definition, this.#askClient.clientOf(definition.name));
   }
 
   /** Adds the router and the actors to a system that has not started. */
@@ -51,7 +51,7 @@ export class UserActors {
     const definitions = [...this.#clients.keys()];
     const address = (role: string) => this.addresses.of(this.self, ACTORS, role);
     system.add(address(ROUTER), router(new Set(definitions.map(({ name }) => name))));
-    system.addCaller(address(ASKER), (message) => this.#asker?.receive(message as RouterMessage));
+    system.addCaller(address(ASKER), (message) => this.#askClient?.receive(message as RouterMessage));
     for (const definition of definitions) {
       const { name } = definition;
       const behavior = decorated(definition.behavior, this.container, name);
@@ -71,7 +71,7 @@ export class UserActors {
 
   /** Rejects all `ask` requests that still await a reply, because the node has stopped. `failure` is the error that stopped it, if any. */
   close(failure: Error | undefined): void {
-    this.#asker?.close(failure);
+    this.#askClient?.close(failure);
   }
 
   #send(node: string, delivery: Delivery): void {

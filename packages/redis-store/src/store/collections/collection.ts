@@ -3,7 +3,7 @@ export type CollectionType = 'string' | 'hash' | 'list' | 'set' | 'zset' | 'stre
 
 /**
  * A value other than a plain string. Collections are copy-on-write: only the owner may modify one in place. Any other writer takes a
- * `successor` first, because a frozen view or another key may share the collection and must not see the change.
+ * `mutableCopy` first, because a frozen view or another key may share the collection and must not see the change.
  */
 export interface Collection {
   readonly type: CollectionType;
@@ -24,7 +24,7 @@ export interface Collection {
   readonly b: number;
   /** The encoding that Redis would use, as OBJECT ENCODING reports it. */
   readonly encoding: string;
-  successor(owner: object): Collection;
+  mutableCopy(owner: object): Collection;
 }
 
 /** The constructor of a collection type, such as `List`. A command passes it to the keyspace to say which type it expects a key to hold. */

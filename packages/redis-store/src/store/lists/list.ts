@@ -85,7 +85,7 @@ export class List implements Collection {
     return this.#items.backwards();
   }
 
-  successor(owner: object): List {
+  mutableCopy(owner: object): List {
     const list = new List(owner, this.#items);
     list.a = this.a;
     list.b = this.b;

@@ -85,7 +85,7 @@ export class SetMembers implements Collection {
       : this.fields.page(from, count);
   }
 
-  successor(owner: object): SetMembers {
-    return new SetMembers(owner, this.fields.successor(owner));
+  mutableCopy(owner: object): SetMembers {
+    return new SetMembers(owner, this.fields.mutableCopy(owner));
   }
 }

@@ -127,7 +127,7 @@ export class SortedSet implements Collection {
       : ordered((...page) => byMember.page(...page), from, count);
   }
 
-  successor(owner: object): SortedSet {
+  mutableCopy(owner: object): SortedSet {
     const set = new SortedSet(owner, this.#order);
     set.#byMember = this.#byMember && new Trie(this.#byMember);
     set.a = this.a;

@@ -133,7 +133,7 @@ export class ConsumerGroup {
   }
 
   /** Returns a copy-on-write copy. This group must not be modified afterwards. */
-  successor(): ConsumerGroup {
+  mutableCopy(): ConsumerGroup {
     const consumerGroup = new ConsumerGroup(this.last, this.read);
     consumerGroup.#pending = new CountedBTree(this.#pending);
     consumerGroup.#byConsumer = new CountedBTree(this.#byConsumer);

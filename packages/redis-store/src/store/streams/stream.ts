@@ -145,13 +145,13 @@ export class Stream implements Collection {
 
   /** Replaces an existing group with a copy that `work` has modified. */
   changeGroup<T>(name: string, work: (group: ConsumerGroup) => T): T {
-    const group = this.group(name)!.successor();
+    const group = this.group(name)!.mutableCopy();
     const result = work(group);
     this.setGroup(name, group);
     return result;
   }
 
-  successor(owner: object): Stream {
+  mutableCopy(owner: object): Stream {
     const stream = new Stream(owner, this.#entries);
     stream.#groups = this.#groups && new NameMap(this.#groups);
     stream.last = this.last;

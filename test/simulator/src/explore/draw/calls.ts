@@ -1,14 +1,14 @@
 import { ALL, type NarrowLink, type Step } from '../step.js';
-import { type Act, one, oneWhoMayLead, some, someNode } from './cluster-view.js';
+import { type Act, leaderCandidate, one, some, someNode } from './cluster-view.js';
 import { BETWEEN_ERAS } from './eras.js';
 import { linked } from './links.js';
-import { ask, atOnce, command, members, wish } from './member-changes.js';
+import { ask, command, members, requestsFor, unawaitedChange } from './member-changes.js';
 
 /**
  * A partitioned node, possibly the leader, receives commands, and reconnects around the time at which they expire. The other nodes do
  * little meanwhile, since later entries would hide a late effect.
  */
-export const inVain: Act = (view) => {
+export const expiringCommands: Act = (view) => {
   const { random, nodes } = view;
   const node = someNode(view);
   const few = Math.max(0, Math.floor((nodes.length - 1) / 2) - 1);
@@ -24,7 +24,7 @@ export const inVain: Act = (view) => {
     { do: 'pass', ms: deadline + random.pick([1, 500, 6000, 6000]) },
     ...(random.chance(700) && others.length > 0 ? [ask(view, random.pick(others), random.pick(['command', 'other']))] : []),
     { do: 'hear', among: [random.chance(500) ? [...nodes] : group.toSorted()], but: [] },
-    ...(random.chance(500) ? [{ do: 'stand', node: oneWhoMayLead(view, group), silence: 500, unheard: false } as const] : []),
+    ...(random.chance(500) ? [{ do: 'stand', node: leaderCandidate(view, group), silence: 500, unheard: false } as const] : []),
   ];
 };
 
@@ -44,7 +44,7 @@ export const full: Act = (view) => {
   const besides = nodes.filter((other) => other !== node);
   return [
     { do: 'ask', node, besides, what: 'command', times: 1, apart: 0, deadline: 2000 },
-    ...(isBefore ? [...atOnce(change), { do: 'until', moment: random.pick(BETWEEN_ERAS), within: 5000 } as const] : []),
+    ...(isBefore ? [...unawaitedChange(change), { do: 'until', moment: random.pick(BETWEEN_ERAS), within: 5000 } as const] : []),
     { do: 'hear', among: [[...nodes]], but: late },
     { do: 'ask', node, besides, what: 'command', times: 12, apart: 1, deadline: 30_000 },
     ...(isBefore ? [] : change),
@@ -58,7 +58,7 @@ export const full: Act = (view) => {
  * A few acceptors receive a command, and their votes are lost. The proposing node stays away until the command has expired. Then a leader
  * is elected that finds these votes.
  */
-export const unheardVotes: Act = (view) => {
+export const lostVotes: Act = (view) => {
   const { random, nodes } = view;
   const [node, few, ...others] = random.shuffle(nodes) as [string, string, ...string[]];
   const deadline = random.pick([300, 2000]);
@@ -79,7 +79,7 @@ export const unheardVotes: Act = (view) => {
 };
 
 /** The messages of a node arrive just when its callers time out and possibly retry. The leader's clock may be slow by then. */
-export const atTheLastMoment: Act = (view) => {
+export const arrivalAtDeadline: Act = (view) => {
   const { random, nodes, leaders } = view;
   const node = one(view, nodes);
   const deadline = random.pick([300, 2000]);
@@ -104,7 +104,7 @@ const EXPIRY_MS = [1, 1, 9000] as const;
  * The messages of a node arrive after its callers have got an unknown outcome, and reads have settled that outcome. The node may be outside
  * the cluster.
  */
-export const comesTooLate: Act = (view) => {
+export const arrivalAfterTimeout: Act = (view) => {
   const { random, nodes, members: now } = view;
   const outside = nodes.filter((node) => !now.includes(node));
   const node = outside.length > 0 && random.chance(700) ? random.pick(outside) : someNode(view);
@@ -127,7 +127,7 @@ export const comesTooLate: Act = (view) => {
     looks,
     { do: 'pass', ms: 12 },
     ...(view.elects && !isOrphaned && random.chance(400)
-      ? [{ do: 'stand', node: oneWhoMayLead(view, others), silence: 500, unheard: false } as const]
+      ? [{ do: 'stand', node: leaderCandidate(view, others), silence: 500, unheard: false } as const]
       : []),
     ...(random.chance(500) ? [all] : []),
     { do: 'release', from: node, to: ALL, again: false },
@@ -137,7 +137,7 @@ export const comesTooLate: Act = (view) => {
 };
 
 /** A node receives a read just when it learns the outcome of its command. If it has lost its disk, other nodes lead that command. */
-export const readWhileTold: Act = (view) => {
+export const readDuringReply: Act = (view) => {
   const { random, nodes, moments } = view;
   const node = one(view, nodes);
   const others = nodes.filter((other) => other !== node);
@@ -160,14 +160,14 @@ export const unheard: Act = (view) => {
     nodes.filter((other) => other !== node),
     0,
   ).slice(0, Math.floor((nodes.length - 1) / 2));
-  return [linked(view, [node, ...few], random.pick([0, 0, 1, 2])), ...wish(view, node)];
+  return [linked(view, [node, ...few], random.pick([0, 0, 1, 2])), ...requestsFor(view, node)];
 };
 
 /**
  * A reply is lost, and the caller retries while the node refuses requests because its queue is full or it is stopping. The command may have
  * taken effect nevertheless.
  */
-export const askedAgainInVain: Act = (view) => {
+export const refusedRetry: Act = (view) => {
   const { random, nodes } = view;
   const node = someNode(view);
   const others = nodes.filter((other) => other !== node);

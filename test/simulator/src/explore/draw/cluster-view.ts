@@ -67,7 +67,7 @@ export const enough = ({ random, members, nodes }: ClusterView): string[] => {
 };
 
 /** Draws one of these nodes, preferring members. */
-export const oneWhoMayLead = (view: ClusterView, among: readonly string[]): string => {
+export const leaderCandidate = (view: ClusterView, among: readonly string[]): string => {
   const may = among.filter((node) => view.members.includes(node));
   return one(view, may.length > 0 ? may : among);
 };

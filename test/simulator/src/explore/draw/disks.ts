@@ -1,13 +1,13 @@
 import { ALL, type NarrowLink, type Step } from '../step.js';
 import { type Act, one, someNode, type View } from './cluster-view.js';
-import { allWell, restart } from './links.js';
-import { ask, carriedOut, command, members } from './member-changes.js';
+import { healAll, restart } from './links.js';
+import { ask, awaitedChange, command, members } from './member-changes.js';
 
 /**
  * All disks are copied after a majority has continued without the other nodes, one of which received commands. Those nodes may have been
  * removed, and may have learned only that.
  */
-export const copiesBehind: Act = (view) => {
+export const copyStaleDisks: Act = (view) => {
   const { random, nodes, members: now, leaders, newcomers } = view;
   const [alone] = leaders.length > 0 && random.chance(500) ? leaders : [];
   const others = now.filter((node) => node !== alone);
@@ -23,14 +23,14 @@ export const copiesBehind: Act = (view) => {
     { do: 'hear', among: [goOn.toSorted()], but: [] },
     ...(alone === undefined ? [] : [ask(view, alone, 'command')]),
     ...(alone !== undefined || random.chance(500) ? [{ do: 'stand', node: next, silence: 500, unheard: false } as const] : []),
-    ...(newcomers !== undefined && random.chance(500) ? carriedOut(members(view, next)) : [ask(view, next, 'command')]),
+    ...(newcomers !== undefined && random.chance(500) ? awaitedChange(members(view, next)) : [ask(view, next, 'command')]),
     ...learns,
     { do: 'restore', nodes: [...nodes] },
   ];
 };
 
 /** A machine is replaced, and then returns, because its data was copied or it was only presumed dead. */
-export const comesBack: Act = (view) => {
+export const replacedNodeReturns: Act = (view) => {
   const { random } = view;
   const { members: now } = view;
   const node = one(view, now);
@@ -66,7 +66,7 @@ export const loseDisk: Act = (view) => {
   };
   const isThere = random.chance(400);
   return [
-    ...allWell(view),
+    ...healAll(view),
     ...(random.chance(500) ? [{ ...ask(view, asked, 'command'), times: 12, apart: 1 } as const] : []),
     ...halfHeard(view, node),
     { do: 'lose disk', node, ...(!isThere && { gone: random.between(1, 600) }) },
@@ -96,7 +96,7 @@ export const afterCheckpoints: Act = (view) => {
   if (asked === undefined) return [];
   const much: Step = { do: 'ask', node: asked, what: 'elsewhere', times: 45, apart: 1, deadline: 30_000 };
   return [
-    ...allWell(view),
+    ...healAll(view),
     ...nodes.map((each) => command(each)),
     { do: 'hear', among: [others], but: [] },
     command(asked),
@@ -111,7 +111,7 @@ export const afterCheckpoints: Act = (view) => {
 /**
  * A node loses power just after an event, possibly before the event is durable. After the restart, its earlier messages must still be true.
  */
-export const fallsAfterItsWords: Act = (view) => {
+export const powerCutAfterEvent: Act = (view) => {
   const { random, nodes, moments } = view;
   const node = one(view, nodes);
   if (moments.isEmpty) return [];

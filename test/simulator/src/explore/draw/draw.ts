@@ -1,16 +1,25 @@
 import { membersOf } from '../current-members.js';
 import { LEADS } from '../event-waiter.js';
 import type { Step } from '../step.js';
-import { askedAgainInVain, atTheLastMoment, comesTooLate, full, inVain, readWhileTold, unheard, unheardVotes } from './calls.js';
-import { type Act, leadersIn, one, oneWhoMayLead, someNode, type View, weighted } from './cluster-view.js';
-import { afterCheckpoints, comesBack, copiesBehind, fallsAfterItsWords, loseDisk } from './disks.js';
-import { forgetful, newLife, proposedInVain, reign } from './elections.js';
-import { betweenEras, lateBetweenEras, twoWishes } from './eras.js';
-import { askedAgain, comesTwice, lateAnswers, lateNews, lateWords, oneKindLate } from './late.js';
+import {
+  arrivalAfterTimeout,
+  arrivalAtDeadline,
+  expiringCommands,
+  full,
+  lostVotes,
+  readDuringReply,
+  refusedRetry,
+  unheard,
+} from './calls.js';
+import { type Act, leaderCandidate, leadersIn, one, someNode, type View, weighted } from './cluster-view.js';
+import { afterCheckpoints, copyStaleDisks, loseDisk, powerCutAfterEvent, replacedNodeReturns } from './disks.js';
+import { electAndSubmit, leaderRestarts, lostProposals, restartedNodeLeads } from './elections.js';
+import { betweenEras, competingChanges, lateBetweenEras } from './eras.js';
+import { duplicateDelivery, lateLeaderMessages, lateReplies, lateSuccessorMessages, oneKindLate, repeatedRequest } from './late.js';
 import { links, release } from './links.js';
-import { ask, members, pass, wish } from './member-changes.js';
-import { goesOnWithout, otherPrograms, outage } from './operators.js';
-import { latePromises, oldRequest, oneWrongClock, rightClocks, timeFallsBack, twoMajorities, wrongClocks } from './time.js';
+import { ask, members, pass, requestsFor } from './member-changes.js';
+import { outage, rollingUpgrade, serveWithout } from './operators.js';
+import { correctClocks, lateLeaseGrants, oldRequest, oneWrongClock, timeFallsBack, twoMajorities, wrongClocks } from './time.js';
 
 /** A fault occurs at the instant of a rare event at a node. */
 const interrupted: Act = (view) => {
@@ -20,8 +29,8 @@ const interrupted: Act = (view) => {
     [15, unheard],
     [15, () => [{ do: 'crash', node: someNode(view), how: random.pick(['kill', 'power cut']) }]],
     [10, () => [{ do: 'pause', node: someNode(view), ms: random.pick([500, 3000]) }]],
-    [10, () => [{ do: 'stand', node: oneWhoMayLead(view, nodes), silence: 0, unheard: random.chance(250) }]],
-    [10, () => wish(view, someNode(view))],
+    [10, () => [{ do: 'stand', node: leaderCandidate(view, nodes), silence: 0, unheard: random.chance(250) }]],
+    [10, () => requestsFor(view, someNode(view))],
     [view.newcomers ? 5 : 1, () => [{ do: 'restore', nodes: [...nodes] }]],
   ]);
   return [{ do: 'until', moment: moments.draw(random), within: random.pick([50, 500, 500, 500, 5000]) }, ...then(view)];
@@ -50,7 +59,7 @@ export const drawSteps = (from: View): readonly Step[] => {
   const view = { ...from, leaders: leadersIn(world, nodes), members: now, elects };
   const down = nodes.filter((id) => !world.host(id).up);
   const act = weighted<Act>(random, [
-    [30, reign],
+    [30, electAndSubmit],
     [20, unheard],
     [10, links],
     [15, () => [ask(view, someNode(view))]],
@@ -61,40 +70,40 @@ export const drawSteps = (from: View): readonly Step[] => {
     [down.length * 10, () => [{ do: 'start', node: random.pick(down) }]],
     [3, () => [{ do: 'pause', node: someNode(view), ms: random.pick([50, 500, 500, 3000]) }]],
     [6, slow],
-    [nodes.length > 1 ? 30 : 0, lateAnswers],
-    [nodes.length > 1 ? 20 : 0, askedAgain],
+    [nodes.length > 1 ? 30 : 0, lateReplies],
+    [nodes.length > 1 ? 20 : 0, repeatedRequest],
     [nodes.length > 1 ? 25 : 0, oneKindLate],
-    [nodes.length > 2 ? 15 : 0, lateWords],
-    [nodes.length > 3 ? 15 : 0, lateNews],
-    [nodes.length > 1 ? 12 : 0, comesTwice],
-    [20, inVain],
+    [nodes.length > 2 ? 15 : 0, lateLeaderMessages],
+    [nodes.length > 3 ? 15 : 0, lateSuccessorMessages],
+    [nodes.length > 1 ? 12 : 0, duplicateDelivery],
+    [20, expiringCommands],
     [view.few || nodes.length < 2 ? 0 : 10, full],
-    [nodes.length > 4 ? 12 : 0, unheardVotes],
-    [10, atTheLastMoment],
-    [10, askedAgainInVain],
-    [nodes.length > 1 ? 6 : 0, readWhileTold],
-    [nodes.length > 1 ? 14 : 0, comesTooLate],
-    [nodes.length > 2 && view.leaders.length > 0 ? 8 : 0, newLife],
-    [nodes.length > 1 ? 8 : 0, forgetful],
-    [nodes.length > 2 && elects ? 12 : 0, proposedInVain],
-    [nodes.length > 1 ? 15 : 0, fallsAfterItsWords],
-    [view.newcomers ? 10 : 1, copiesBehind],
-    [view.newcomers ? 6 : 0, comesBack],
+    [nodes.length > 4 ? 12 : 0, lostVotes],
+    [10, arrivalAtDeadline],
+    [10, refusedRetry],
+    [nodes.length > 1 ? 6 : 0, readDuringReply],
+    [nodes.length > 1 ? 14 : 0, arrivalAfterTimeout],
+    [nodes.length > 2 && view.leaders.length > 0 ? 8 : 0, restartedNodeLeads],
+    [nodes.length > 1 ? 8 : 0, leaderRestarts],
+    [nodes.length > 2 && elects ? 12 : 0, lostProposals],
+    [nodes.length > 1 ? 15 : 0, powerCutAfterEvent],
+    [view.newcomers ? 10 : 1, copyStaleDisks],
+    [view.newcomers ? 6 : 0, replacedNodeReturns],
     [view.few || nodes.length < 3 ? 0 : 4, afterCheckpoints],
-    [view.newcomers ? 8 : 0, twoWishes],
+    [view.newcomers ? 8 : 0, competingChanges],
     [view.newcomers ? 20 : 0, betweenEras],
     [view.newcomers ? 30 : 0, lateBetweenEras],
-    [nodes.length > 2 ? 10 : 0, goesOnWithout],
+    [nodes.length > 2 ? 10 : 0, serveWithout],
     [3, outage],
-    [6, otherPrograms],
-    [4, rightClocks],
+    [6, rollingUpgrade],
+    [4, correctClocks],
     [4, wrongClocks],
     [nodes.length > 2 ? 6 : 0, oneWrongClock],
     [nodes.length > 1 ? 5 : 0, timeFallsBack],
     [nodes.length > 4 && view.leaders.length > 0 ? 15 : 0, twoMajorities],
     // If it is the only possible leader, no other node can correct its time.
     [now.length > 2 && elects ? 6 : 0, oldRequest],
-    [nodes.length > 2 && view.leaders.length > 0 ? 10 : 0, latePromises],
+    [nodes.length > 2 && view.leaders.length > 0 ? 10 : 0, lateLeaseGrants],
     [2, () => [{ do: 'clock', nodes: random.chance(500) ? [...nodes] : [random.pick(nodes)], ms: random.pick([0, 0, 600_000, -600_000]) }]],
     [3, () => [{ do: 'copy disk', node: one(view, nodes) }]],
     [3, () => [{ do: 'put back', node: one(view, nodes), copy: random.pick([0, 0, 1]) }]],

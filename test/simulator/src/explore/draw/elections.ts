@@ -1,18 +1,18 @@
 import { ALL, type Step } from '../step.js';
-import { type Act, enough, oneWhoMayLead, some } from './cluster-view.js';
+import { type Act, enough, leaderCandidate, some } from './cluster-view.js';
 import { linked } from './links.js';
-import { ask, command, wish } from './member-changes.js';
+import { ask, command, requestsFor } from './member-changes.js';
 
 /** Some nodes are connected and elect one of them, which then receives commands. */
-export const reign: Act = (view) => {
+export const electAndSubmit: Act = (view) => {
   const { random, nodes } = view;
   const group = random.chance(850) ? enough(view) : some(view, nodes, 2);
-  const node = oneWhoMayLead(view, group);
+  const node = leaderCandidate(view, group);
   const steps: Step[] = [
     linked(view, group, random.pick([0, 0, 1, 1, 2])),
     { do: 'stand', node, silence: 500, unheard: random.chance(250) },
   ];
-  if (random.chance(650)) steps.push(...wish(view, random.chance(750) ? node : random.pick(group)));
+  if (random.chance(650)) steps.push(...requestsFor(view, random.chance(750) ? node : random.pick(group)));
   return steps;
 };
 
@@ -20,11 +20,11 @@ export const reign: Act = (view) => {
  * The proposals of a leader are lost, at one or two ballots. Other nodes lead, possibly until its callers time out. Then it leads again,
  * and recovers its own proposals.
  */
-export const proposedInVain: Act = (view) => {
+export const lostProposals: Act = (view) => {
   const { random, nodes, few } = view;
-  const node = oneWhoMayLead(view, nodes);
+  const node = leaderCandidate(view, nodes);
   const others = nodes.filter((other) => other !== node);
-  const next = oneWhoMayLead(view, others);
+  const next = leaderCandidate(view, others);
   const stands = (who: string): Step => ({ do: 'stand', node: who, silence: 500, unheard: false });
   const asked = random.chance(700) ? node : random.pick(others);
   const deadline = random.pick([300, 300, 30_000]);
@@ -49,7 +49,7 @@ export const proposedInVain: Act = (view) => {
 /**
  * A leader crashes and restarts at once. Other nodes still consider it the leader, and it receives late messages from the previous leader.
  */
-export const forgetful: Act = (view) => {
+export const leaderRestarts: Act = (view) => {
   const { random, nodes } = view;
   const [old, node] = random.shuffle(nodes) as [string, string];
   const all = [[...nodes]];
@@ -68,7 +68,7 @@ export const forgetful: Act = (view) => {
 };
 
 /** After an idle period, a node that has just restarted becomes leader, and depends on the state that other nodes report. */
-export const newLife: Act = (view) => {
+export const restartedNodeLeads: Act = (view) => {
   const { random, nodes, leaders } = view;
   const node = random.pick(nodes.filter((other) => !leaders.includes(other)));
   if (node === undefined) return [];

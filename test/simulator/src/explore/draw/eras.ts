@@ -1,8 +1,8 @@
 import { ALL, type NarrowLink, type Step } from '../step.js';
-import { type Act, enough, oneWhoMayLead, some, someNode } from './cluster-view.js';
+import { type Act, enough, leaderCandidate, some, someNode } from './cluster-view.js';
 import { unanswered } from './late.js';
-import { allWell, linked } from './links.js';
-import { ask, atOnce, LESS, type MemberRoles, members, notNeeded, thereAfter } from './member-changes.js';
+import { healAll, linked } from './links.js';
+import { ask, dispensableMembers, LESS, type MemberRoles, members, nodesAfter, unawaitedChange } from './member-changes.js';
 
 /** The events of a transition from one era to the next. */
 export const BETWEEN_ERAS = [
@@ -19,16 +19,16 @@ export const BETWEEN_ERAS = [
 /** A membership change proceeds to one of these events, and then other nodes take over the leadership. */
 export const betweenEras: Act = (view) => {
   const { random } = view;
-  const change = atOnce(members(view, someNode(view), 600_000));
-  const group = random.chance(700) ? thereAfter(enough(view), change) : enough(view);
+  const change = unawaitedChange(members(view, someNode(view), 600_000));
+  const group = random.chance(700) ? nodesAfter(enough(view), change) : enough(view);
   return [
-    ...allWell(view),
+    ...healAll(view),
     ...change,
     { do: 'until', moment: random.pick(BETWEEN_ERAS), within: 5000 },
     ...(random.chance(300) ? [{ do: 'crash', node: someNode(view), how: 'kill' } as const] : []),
     linked(view, group, random.pick([0, 1, 2])),
     ...(random.chance(700)
-      ? [{ do: 'stand', node: oneWhoMayLead(view, group), silence: random.pick([0, 500]), unheard: false } as const]
+      ? [{ do: 'stand', node: leaderCandidate(view, group), silence: random.pick([0, 500]), unheard: false } as const]
       : []),
     ask(view, random.pick(group)),
   ];
@@ -43,15 +43,15 @@ const IN_EITHER_ERA = ['choose members', 'choose barrier'];
  */
 export const lateBetweenEras: Act = (view) => {
   const { random, nodes } = view;
-  const change = atOnce(members(view, someNode(view), 600_000));
-  const node = oneWhoMayLead(view, notNeeded(view, change));
-  const others = thereAfter(nodes, change).filter((other) => other !== node);
+  const change = unawaitedChange(members(view, someNode(view), 600_000));
+  const node = leaderCandidate(view, dispensableMembers(view, change));
+  const others = nodesAfter(nodes, change).filter((other) => other !== node);
   const deaf: NarrowLink = { from: ALL, to: node, frames: 0, beyond: 'lost', role: 'leader' };
   const heard: Step = random.chance(500)
     ? { do: 'hear', among: [[...others, node].toSorted()], but: [deaf] }
     : linked(view, [node, ...some(view, others, 1)], 0);
   return [
-    ...allWell(view),
+    ...healAll(view),
     ...change,
     { do: 'until', moment: random.pick(random.chance(800) ? IN_EITHER_ERA : BETWEEN_ERAS), within: 5000 },
     ...unanswered(view, node, view.few ? 300 : 800),
@@ -66,15 +66,21 @@ export const lateBetweenEras: Act = (view) => {
 };
 
 /** Two operators request different changes for the same node in quick succession. Both must eventually complete. */
-export const twoWishes: Act = (view) => {
+export const competingChanges: Act = (view) => {
   const { random, members: now, world } = view;
   const [node] = random.shuffle(now.filter((id) => !world.members.slice(0, 2).includes(id)));
   const [one, other] = random.shuffle(now.filter((id) => id !== node));
   if (node === undefined || one === undefined || other === undefined) return [];
-  const wish = (asked: string, played: MemberRoles): Step => ({
+  const changeRoles = (asked: string, played: MemberRoles): Step => ({
     ...{ do: 'members', node: asked, add: [], remove: [], replace: [], roles: { [node]: [...played] } },
     ...{ deadline: 600_000, waits: 0 },
   });
   const [first, second] = random.shuffle(LESS) as [MemberRoles, MemberRoles];
-  return [...allWell(view), wish(one, first), { do: 'pass', ms: random.between(1, 300) }, wish(other, second), { do: 'pass', ms: 1500 }];
+  return [
+    ...healAll(view),
+    changeRoles(one, first),
+    { do: 'pass', ms: random.between(1, 300) },
+    changeRoles(other, second),
+    { do: 'pass', ms: 1500 },
+  ];
 };

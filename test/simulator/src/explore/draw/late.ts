@@ -1,7 +1,7 @@
 import { ALL, type NarrowLink, type Step } from '../step.js';
-import { type Act, type ClusterView, one, oneWhoMayLead, some, someNode, type View, weighted } from './cluster-view.js';
+import { type Act, type ClusterView, leaderCandidate, one, some, someNode, type View, weighted } from './cluster-view.js';
 import { linked } from './links.js';
-import { ask, carriedOut, command, members, thereAfter } from './member-changes.js';
+import { ask, awaitedChange, command, members, nodesAfter } from './member-changes.js';
 
 /** The share of candidates, per mille, that have just missed some activity of the other nodes. */
 const MISSED = 400;
@@ -25,16 +25,16 @@ export const unanswered = (view: ClusterView, node: string, stands = view.few ? 
 };
 
 /** The replies to a campaign or command of a node arrive after the other nodes have changed their leader or membership. */
-export const lateAnswers: Act = (view) => {
+export const lateReplies: Act = (view) => {
   const { random, nodes } = view;
-  const node = oneWhoMayLead(view, nodes);
+  const node = leaderCandidate(view, nodes);
   const others = nodes.filter((other) => other !== node);
   const goOn = Array.from({ length: random.between(1, 2) }, (): readonly Step[] => {
-    const other = oneWhoMayLead(view, others);
-    if (view.newcomers !== undefined && random.chance(600)) return carriedOut(members(view, other));
+    const other = leaderCandidate(view, others);
+    if (view.newcomers !== undefined && random.chance(600)) return awaitedChange(members(view, other));
     return [...(random.chance(600) ? [{ do: 'stand', node: other, silence: 0, unheard: false } as const] : []), ask(view, other)];
   }).flat();
-  const all: Step = { do: 'hear', among: [thereAfter(nodes, goOn)], but: [] };
+  const all: Step = { do: 'hear', among: [nodesAfter(nodes, goOn)], but: [] };
   // Enough commands that the node needs a snapshot to catch up.
   const isFar = !view.few && random.chance(300);
   const much: Step = { do: 'ask', node: random.pick(others), what: 'command', times: 45, apart: 1, deadline: 30_000 };
@@ -65,7 +65,7 @@ const amidNews = ({ random, kinds }: View, node: string): readonly Step[] =>
   ]);
 
 /** The messages of a leader reach a node after that leader has been replaced. The node may know little about the successor. */
-export const lateWords: Act = (view) => {
+export const lateLeaderMessages: Act = (view) => {
   const { random, nodes } = view;
   const node = one(view, nodes);
   const [old = node, next = old] = random.shuffle(view.members.filter((other) => other !== node));
@@ -89,7 +89,7 @@ export const lateWords: Act = (view) => {
  * A node starts an operation with a few nodes, and misses an election. The new leader's messages reach it after the next leader has been
  * elected.
  */
-export const lateNews: Act = (view) => {
+export const lateSuccessorMessages: Act = (view) => {
   const { random, nodes } = view;
   const node = someNode(view);
   const rest = random.shuffle(nodes.filter((other) => other !== node));
@@ -118,9 +118,9 @@ export const lateNews: Act = (view) => {
  * A node sends two requests, usually at different ballots or in different incarnations. The replies to the first arrive before the second
  * is delivered, and must not count for it.
  */
-export const askedAgain: Act = (view) => {
+export const repeatedRequest: Act = (view) => {
   const { random, nodes, moments } = view;
-  const node = oneWhoMayLead(view, nodes);
+  const node = leaderCandidate(view, nodes);
   const others = nodes.filter((other) => other !== node);
   const all: Step = { do: 'hear', among: [[...nodes]], but: [] };
   const without: Step = { do: 'hear', among: [others], but: [] };
@@ -174,7 +174,7 @@ export const oneKindLate: Act = (view) => {
     ask(view, random.chance(700) ? node : random.pick(nodes)),
     ...(random.chance(400) ? [{ ...all, but: [late, { from: node, to: ALL, frames: 0, beyond: 'lost' } as const] }] : []),
     ...(view.elects && random.chance(400)
-      ? [{ do: 'stand', node: oneWhoMayLead(view, nodes), silence: 500, unheard: false } as const]
+      ? [{ do: 'stand', node: leaderCandidate(view, nodes), silence: 500, unheard: false } as const]
       : []),
     ...comes.flat(),
   ];
@@ -184,7 +184,7 @@ export const oneKindLate: Act = (view) => {
  * The messages that a node sends for a command are delivered once, and again after a later command. Other nodes may lead its commands by
  * then, because it has lost its disk or was removed.
  */
-export const comesTwice: Act = (view) => {
+export const duplicateDelivery: Act = (view) => {
   const { random, nodes, members: now, newcomers, kinds } = view;
   const node = one(view, nodes);
   const others = now.filter((other) => other !== node);

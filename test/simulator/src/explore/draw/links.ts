@@ -28,7 +28,7 @@ export const release: Act = ({ random, world }) => {
 };
 
 /** Starts and connects all nodes, which membership changes and disk losses usually require. */
-export const allWell = ({ nodes, world }: View): readonly Step[] => [
+export const healAll = ({ nodes, world }: View): readonly Step[] => [
   ...nodes.filter((node) => !world.host(node).up).map((node): Step => ({ do: 'start', node })),
   { do: 'hear', among: [[...nodes]], but: [] },
   { do: 'pass', ms: 400 },

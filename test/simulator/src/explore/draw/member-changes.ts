@@ -46,7 +46,7 @@ export const pass = ({ random, world }: View): Step => {
 };
 
 /** Draws requests for a node: commands, and often membership changes if the protocol has them. */
-export const wish = (view: ClusterView, node: string): readonly Step[] =>
+export const requestsFor = (view: ClusterView, node: string): readonly Step[] =>
   view.newcomers !== undefined && view.random.chance(350) ? members(view, node) : [ask(view, node)];
 
 export type MemberRoles = ('acceptor' | 'leader' | 'learner' | 'proposer' | '*')[];
@@ -58,39 +58,39 @@ export const members = (view: ClusterView, node: string, deadline?: number): rea
   const { random, world, members: now } = view;
   const outside = [...new Set([...world.members, ...(view.newcomers ?? [])])].filter((id) => !now.includes(id));
   const may = now.filter((id) => !world.members.slice(0, 2).includes(id));
-  const wish = { add: [] as string[], remove: [] as string[], replace: [] as string[], roles: {} };
+  const change = { add: [] as string[], remove: [] as string[], replace: [] as string[], roles: {} };
   const lost = now.filter((id) => world.wiped.has(id));
   const kind = random.below(5);
-  if (lost.length > 0 && random.chance(700)) wish.replace.push(random.pick(lost));
+  if (lost.length > 0 && random.chance(700)) change.replace.push(random.pick(lost));
   else if (kind <= 1 && outside.length > 0) {
     // A leader would refuse a change after which most members are new.
-    wish.add = some(view, outside, 1).slice(0, Math.max(1, now.length - 1));
-    if (random.chance(300)) wish.roles = { [wish.add[0] as string]: random.pick(LESS) };
-  } else if (kind <= 3 && may.length > 0) wish.remove = random.chance(500) ? [one(view, may)] : some(view, may, 1);
-  else if (may.length > 0) wish.roles = { [one(view, may)]: random.pick(LESS) };
+    change.add = some(view, outside, 1).slice(0, Math.max(1, now.length - 1));
+    if (random.chance(300)) change.roles = { [change.add[0] as string]: random.pick(LESS) };
+  } else if (kind <= 3 && may.length > 0) change.remove = random.chance(500) ? [one(view, may)] : some(view, may, 1);
+  else if (may.length > 0) change.roles = { [one(view, may)]: random.pick(LESS) };
   const until = { deadline: deadline ?? random.pick([300, 5000, 600_000]), waits: random.pick([0, 20, 300, 300, 5000]) };
-  return [{ do: 'members', ...wish, node, ...until }];
+  return [{ do: 'members', ...change, node, ...until }];
 };
 
 /** The change is awaited, and never abandoned. */
-export const carriedOut = (steps: readonly Step[]): readonly Step[] =>
+export const awaitedChange = (steps: readonly Step[]): readonly Step[] =>
   steps.map((step) => (step.do === 'members' ? { ...step, deadline: 600_000, waits: 5000 } : step));
 
 /** The change continues, but is not awaited. */
-export const atOnce = (steps: readonly Step[]): readonly Step[] =>
+export const unawaitedChange = (steps: readonly Step[]): readonly Step[] =>
   steps.map((step) => (step.do === 'members' ? { ...step, waits: 0 } : step));
 
 /** Returns these nodes, plus the nodes that these steps add. */
-export const thereAfter = (nodes: readonly string[], steps: readonly Step[]): string[] => [
+export const nodesAfter = (nodes: readonly string[], steps: readonly Step[]): string[] => [
   ...new Set([...nodes, ...steps.flatMap((step) => (step.do === 'members' ? step.add : []))]),
 ];
 
 /**
  * Returns the members without which the other members can continue and complete this change. If only two would remain, neither qualifies.
  */
-export const notNeeded = ({ members: now, nodes }: ClusterView, steps: readonly Step[]): readonly string[] => {
+export const dispensableMembers = ({ members: now, nodes }: ClusterView, steps: readonly Step[]): readonly string[] => {
   const leaving = new Set(steps.flatMap((step) => (step.do === 'members' ? [...step.remove, ...voteless(step.roles)] : [])));
-  const left = thereAfter(now, steps).filter((node) => !leaving.has(node));
+  const left = nodesAfter(now, steps).filter((node) => !leaving.has(node));
   return left.length > 2 || leaving.size === 0 ? nodes : [...leaving];
 };
 

@@ -1,5 +1,5 @@
 import { ALL, type Step } from '../step.js';
-import { type Act, type ClusterView, one, oneWhoMayLead, some } from './cluster-view.js';
+import { type Act, type ClusterView, leaderCandidate, one, some } from './cluster-view.js';
 import { restart } from './links.js';
 import { ask, command } from './member-changes.js';
 
@@ -10,7 +10,7 @@ const few = (view: ClusterView, node: string): string[] => {
 };
 
 /** Some nodes cannot receive or cannot send, and still get requests. They must not block the other nodes. */
-export const goesOnWithout: Act = (view) => {
+export const serveWithout: Act = (view) => {
   const { random, nodes } = view;
   const node = one(view, nodes);
   const without = few(view, node);
@@ -47,11 +47,11 @@ export const outage: Act = (view) => {
 };
 
 /** Nodes switch to another program one by one, and some roll back. An upgrade may be requested. */
-export const otherPrograms: Act = (view) => {
+export const rollingUpgrade: Act = (view) => {
   const { random, nodes } = view;
   return some(view, nodes, 1).flatMap((node): readonly Step[] => {
     const replaced: readonly Step[] = random.chance(500) ? [{ do: 'replace program', node }] : restart([node]);
-    const stands: Step = { do: 'stand', node: oneWhoMayLead(view, nodes), silence: 500, unheard: false };
+    const stands: Step = { do: 'stand', node: leaderCandidate(view, nodes), silence: 500, unheard: false };
     return [
       ...replaced,
       ...(random.chance(400) ? [stands] : []),

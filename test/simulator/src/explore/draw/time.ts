@@ -1,6 +1,6 @@
 import { ALL, type Step } from '../step.js';
-import { type Act, type ClusterView, oneWhoMayLead, someNode } from './cluster-view.js';
-import { allWell, restart } from './links.js';
+import { type Act, type ClusterView, leaderCandidate, someNode } from './cluster-view.js';
+import { healAll, restart } from './links.js';
 import { ask, command } from './member-changes.js';
 
 /** The clock of one node is wrong, and that node receives commands or leads. It must not determine log time. */
@@ -25,7 +25,7 @@ export const wrongClocks: Act = (view) => [
 ];
 
 /** All clocks are corrected. If they were ahead, log time then runs slower than real time. */
-export const rightClocks: Act = (view) => [
+export const correctClocks: Act = (view) => [
   { do: 'clock', nodes: [...view.nodes], ms: 0 },
   { do: 'pass', ms: 7000 },
   ask(view, someNode(view)),
@@ -37,7 +37,7 @@ const timeAhead = (view: ClusterView, node: string): readonly Step[] => {
   const isNew = random.chance(700);
   const ahead: readonly Step[] = [{ do: 'clock', nodes: [...nodes], ms: 600_000 }, ...restart(nodes), { do: 'pass', ms: 1500 }];
   return [
-    ...allWell(view),
+    ...healAll(view),
     ...(isNew ? ahead : []),
     command(node, 2000),
     { do: 'pass', ms: 400 },
@@ -51,7 +51,7 @@ const timeAhead = (view: ClusterView, node: string): readonly Step[] => {
  */
 export const timeFallsBack: Act = (view) => {
   const { random, nodes } = view;
-  const node = oneWhoMayLead(view, nodes);
+  const node = leaderCandidate(view, nodes);
   const others = nodes.filter((other) => other !== node);
   const [next] = random.shuffle(others);
   if (next === undefined) return [];
@@ -77,7 +77,7 @@ export const timeFallsBack: Act = (view) => {
  */
 export const oldRequest: Act = (view) => {
   const { random, nodes } = view;
-  const next = oneWhoMayLead(view, nodes);
+  const next = leaderCandidate(view, nodes);
   const [node] = random.shuffle(nodes.filter((other) => other !== next));
   if (node === undefined) return [];
   return [
@@ -103,7 +103,7 @@ export const oldRequest: Act = (view) => {
  * Lease grants reach a leader just before they expire, and then the leader is partitioned. Another node is elected, and both receive
  * requests.
  */
-export const latePromises: Act = (view) => {
+export const lateLeaseGrants: Act = (view) => {
   const { random, nodes, kinds } = view;
   const node = someNode(view);
   const others = nodes.filter((other) => other !== node);

@@ -58,7 +58,7 @@ export class Proposer implements Role<ProposerMessage> {
   readonly #members: InheritedMembership;
   readonly #phase: ConfigPhaseTracker;
   readonly #keyMigration: KeyMigration;
-  readonly #remoteCallers: RemoteRequestHandler;
+  readonly #remoteRequestHandler: RemoteRequestHandler;
   readonly #keyQueues = new Map<string, KeyQueue>();
   readonly #forgetResponses = new ForgetResponseCache();
   /** Number of callers' operations that have not settled yet. */
@@ -83,7 +83,7 @@ export class Proposer implements Role<ProposerMessage> {
     this.#members = new InheritedMembership(placement);
     this.#log = new ProposerLog(effects, context.recovered);
     this.#preparedBallotCache = new PreparedBallotCache(options.cachedKeys);
-    this.#remoteCallers = new RemoteRequestHandler(context, effects, (call, settle) => this.#operate(call, settle));
+    this.#remoteRequestHandler = new RemoteRequestHandler(context, effects, (call, settle) => this.#operate(call, settle));
     const sendSurvey = (node: string, nonce: number, term: number | undefined): void =>
       effects.send(context.address('acceptor', node), { kind: 'survey', nonce, term });
     this.#phase = new ConfigPhaseTracker(context, this.#members, this.#log, options.retry, sendSurvey, (age) => this.#onTermEntered(age));
@@ -127,7 +127,7 @@ export class Proposer implements Role<ProposerMessage> {
   request(request: Request, from: Address): void {
     // A caller without peer discovery has no other way to learn that this node was removed.
     if (this.#isNonMember) this.effects.send(from, { kind: 'members', membership: this.#members.membership });
-    this.#remoteCallers.request(request, from);
+    this.#remoteRequestHandler.request(request, from);
   }
 
   #operate({ key, work, deadline, operation }: RequestedCall, settle: (settlement: Settlement) => void): void {

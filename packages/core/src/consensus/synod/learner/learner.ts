@@ -21,7 +21,7 @@ const MAX_BACKOFF_FACTOR = 16;
  * value also wants the decision, so the learner forwards values to a proposer (`PendingCalls`). It owns no ballots.
  */
 export class Learner implements Role<LearnerMessage> {
-  readonly #inquiry: DecisionPoller;
+  readonly #decisionPoller: DecisionPoller;
   readonly #callers: PendingCalls;
   readonly #members: InheritedMembership;
   #proposerHint: ProposerSelector;
@@ -43,7 +43,7 @@ export class Learner implements Role<LearnerMessage> {
     const { self, random } = context;
     this.#members = new InheritedMembership(placement);
     this.#proposerHint = new ProposerSelector(self.node, proposers, random);
-    this.#inquiry = new DecisionPoller(context, effects, placement, retry, (value) => this.#onLearned(value), this.#members);
+    this.#decisionPoller = new DecisionPoller(context, effects, placement, retry, (value) => this.#onLearned(value), this.#members);
     this.#callers = new PendingCalls(context, effects, {
       role: 'proposer',
       belief: { setHint: (node) => this.#proposerHint.setHint(node), next: () => this.#proposerHint.next() },
@@ -54,8 +54,8 @@ export class Learner implements Role<LearnerMessage> {
 
   start(): void {
     // A learner outside the topology is sent no votes. It starts querying only when a local caller needs the decision.
-    if (this.placement.learners.includes(this.context.self.node)) this.#inquiry.start();
-    this.#inquiry.updateGauges();
+    if (this.placement.learners.includes(this.context.self.node)) this.#decisionPoller.start();
+    this.#decisionPoller.updateGauges();
     this.#callers.updateGauges();
     this.#updateGauges();
   }
@@ -65,7 +65,7 @@ export class Learner implements Role<LearnerMessage> {
     const { self, random } = this.context;
     const { proposers } = this.#members.in(this.#members.settled) as ConfigPhase;
     this.#proposerHint = new ProposerSelector(self.node, proposers, random);
-    if (membersWithRole(membership.newest, 'learner').some(({ node }) => node === self.node)) this.#inquiry.queryNow();
+    if (membersWithRole(membership.newest, 'learner').some(({ node }) => node === self.node)) this.#decisionPoller.queryNow();
     this.#updateGauges();
   }
 
@@ -76,34 +76,34 @@ export class Learner implements Role<LearnerMessage> {
   // ── from the client ────────────────────────────────────────────────────────────────────────────────────────────────
 
   propose({ call }: Propose): void {
-    this.#inquiry.start();
+    this.#decisionPoller.start();
     this.#callers.add(call);
   }
 
   learn({ call }: Learn): void {
-    this.#inquiry.queryNow();
+    this.#decisionPoller.queryNow();
     this.#callers.add(call);
   }
 
   watch(_watch: Watch): void {
     this.#isWatched = true;
-    if (this.#inquiry.value !== undefined) this.#callers.notifyClient(this.#inquiry.value);
-    else this.#inquiry.start();
+    if (this.#decisionPoller.value !== undefined) this.#callers.notifyClient(this.#decisionPoller.value);
+    else this.#decisionPoller.start();
   }
 
   // ── learning the decision ──────────────────────────────────────────────────────────────────────────────────────────
 
   accepted(vote: Accepted, acceptor: Address): void {
-    this.#inquiry.accepted(vote, acceptor);
+    this.#decisionPoller.accepted(vote, acceptor);
   }
 
   chosen(message: Chosen): void {
-    this.#inquiry.chosen(message);
+    this.#decisionPoller.chosen(message);
   }
 
   askTimer(_timer: AskTimer): void {
-    this.#inquiry.askTimer();
-    if (this.#isWatched && this.#inquiry.isStalled)
+    this.#decisionPoller.askTimer();
+    if (this.#isWatched && this.#decisionPoller.isStalled)
       this.effects.send(this.context.address('proposer', this.#proposerHint.next()), finishing(this.context.self.node));
   }
 

@@ -15,7 +15,7 @@ export class BallotAllocator {
    */
   readonly reportedVoters = new Set<string>();
   #highest: Ballot = NO_BALLOT;
-  #hasTaken = false;
+  #hasAllocated = false;
 
   constructor(
     private readonly context: ActorContext,
@@ -41,7 +41,7 @@ export class BallotAllocator {
 
   /** True if this node has allocated a ballot since it started. */
   get hasTaken(): boolean {
-    return this.#hasTaken;
+    return this.#hasAllocated;
   }
 
   /**
@@ -62,7 +62,7 @@ export class BallotAllocator {
     // Take no ballot in an unknown configuration (era). After a restart, this node may not yet have relearned one in which it used ballots.
     if (!this.roster.knows(eraOf({ round: Math.max(seen, this.rounds.last) }))) return undefined;
     this.#highest = { round: this.rounds.allocate(seen), node: this.context.self.node };
-    this.#hasTaken = true;
+    this.#hasAllocated = true;
     return this.#highest;
   }
 }
