@@ -1,6 +1,7 @@
 import { backupCopy, colocated, MEMORY, MemoryStorage, memoryStorage, restoreNode, topology, UnknownOutcomeError } from '@synod/core';
-import { calm, quickDisk } from '@synod/core/simulation';
+import { between, calm, quickDisk } from '@synod/core/simulation';
 import { DurableActor, type DurableActorsOptions, durableActors } from '@synod/durable-actors';
+import { interval, lastValueFrom, mergeMap, take } from 'rxjs';
 import { describe, expect, test } from 'vitest';
 import { part } from '../support/part.js';
 import { VirtualCluster } from '../support/virtual-cluster.js';
@@ -99,14 +100,13 @@ test('a turn that changes nothing writes nothing, and neither do pending timers'
   expect(statusOf('a')?.chosen).toBe(before);
 });
 
-test('the status and the counters show the actors, and idle ones leave the cache', async () => {
-  const { cluster, on, placeOf, statusOf } = start({ idleTimeout: 1000 });
+test('the status and the counters show the actors, and idle ones are deactivated', async () => {
+  const { cluster, on, placeOf, statusOf } = start();
   const { owner } = await placeOf('x');
   await on(owner)('x').chargeIn(3_600_000);
-  expect(statusOf(owner)?.durableActors).toMatchObject({ actors: 1, timers: 1, messages: 0, deadLetters: 0, activations: 1, turns: 2 });
+  await cluster.sleep(200);
+  expect(statusOf(owner)?.durableActors).toMatchObject({ actors: 1, timers: 1, messages: 0, deadLetters: 0, turns: 2, activations: 0 });
   expect(cluster.node(owner).measures().counts).toContainEqual({ name: 'actors.writes', group: 'actors', value: 1 });
-  await cluster.sleep(1600);
-  expect(statusOf(owner)?.durableActors).toMatchObject({ actors: 1, activations: 0 });
 });
 
 test.each(['a', 'client'])('node %s streams the committed state, until it stops', async (id) => {
@@ -279,6 +279,19 @@ test('an async method starts only on committed state', async () => {
   expect(await calls).toEqual([11, 12]);
 });
 
+test('an async method does not start on the stale replica of an isolated owner', async () => {
+  const { cluster, runs, on, placeOf } = start();
+  const { owner, other } = await placeOf('x');
+  await on(owner)('x').deposit(1);
+  await cluster.sleep(5000);
+  const heal = cluster.isolate(owner);
+  await on(other)('x', { deadline: 30_000 }).deposit(10);
+  const charging = on(owner)('x', { deadline: 30_000 }).charge();
+  await cluster.sleep(3000);
+  heal();
+  expect([await charging, runs]).toMatchObject([12, [{ balance: 11 }]]);
+});
+
 describe('the deadline', () => {
   const loseReplies = async () => {
     const started = start();
@@ -352,7 +365,7 @@ test('nothing is lost or doubled while every node believes that it owns every ac
 });
 
 test('many large actors can be loaded at once', async () => {
-  const { cluster, on } = start({ idleTimeout: 100 });
+  const { cluster, on } = start();
   const keys = Array.from({ length: 60 }, (_, i) => `k${i}`);
   await Promise.all(keys.map((key) => on('a')(key).annotate('é'.repeat(40_000))));
   await cluster.sleep(1000);
@@ -428,4 +441,18 @@ test('after a restore from a backup, a timer and the message that it sends run w
   await restored.startAll(['z'], { name: 'next' }).settle(gate.promise);
   expect(reruns).toMatchObject([{ turnId: runs[1]?.turnId }]);
   expect(await restored.settle(restored.node('z').of(restoredPart).Account('x').balance())).toBe(7);
+});
+
+test('a call that reached the wrong owner of a busy actor returns to the right one, instead of losing every commit', async () => {
+  const { cluster, on, placeOf } = start({}, { network: { ...calm, delay: between(10, 20) } });
+  const { owner, other } = await placeOf('x');
+  const load = interval(10, cluster.scheduler).pipe(
+    take(300),
+    mergeMap(() => on(owner).call$('x', 'deposit', [1])),
+  );
+  cluster.intercept = (packet) => !(has(packet, 'request') && cluster.blind.has(other));
+  cluster.blind.add(other);
+  void cluster.sleep(800).then(() => cluster.blind.delete(other));
+  await Promise.all([lastValueFrom(load), on(other)('x', { deadline: 2500 }).deposit(1)]);
+  expect(await on(owner)('x').balance()).toBe(301);
 });

@@ -1,3 +1,4 @@
+import { colocated } from '@synod/core';
 import { DurableActor, durableActors } from '@synod/durable-actors';
 import { testActors } from '@synod/durable-actors/testing';
 import { expect, test } from 'vitest';
@@ -108,4 +109,18 @@ test('during a rolling deploy, migrated actors go to the node that has the migra
   // Now c owns every actor, and migrates all of them.
   await cluster.whileAlone('c', () => Promise.all(KEYS.map((key) => cluster.actors('c').User(key).rename('c d'))));
   expect(await Promise.all(KEYS.map((key) => cluster.actors('a').User(key).read()))).toEqual(KEYS.map(() => ({ names: ['c', 'd'] })));
+});
+
+test('hosts whose code cannot run a retried call do not use up its reruns', async () => {
+  const nodes = ['a', 'b', 'c', 'd', 'e'];
+  const cluster = new ActorCluster((id) => (id === 'c' ? migrated : first) as typeof migrated, { topology: colocated(nodes) });
+  const { User } = cluster.actors('c');
+  await cluster.whileAlone('c', () => Promise.all(KEYS.map((key) => User(key).rename('a b'))));
+  await cluster.sleep(2000);
+  // The replies to the first attempts are lost, so every call continues as a retry.
+  cluster.intercept = ({ items }) => !items.some((item) => item.kind === 'reply' && item.status === 'unsupported');
+  const reading = Promise.all(KEYS.map((key) => User(key).read()));
+  await cluster.sleep(200);
+  cluster.intercept = () => true;
+  expect(await reading).toEqual(KEYS.map(() => ({ names: ['a', 'b'] })));
 });

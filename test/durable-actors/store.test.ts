@@ -2,19 +2,19 @@ import { RefusedError } from '@synod/core';
 import { expect, test } from 'vitest';
 import { failure, success } from '../../packages/durable-actors/src/outcome.js';
 import { ActorStore } from '../../packages/durable-actors/src/store/actor-store.js';
-import { type Commit, commandCodec, type Posting } from '../../packages/durable-actors/src/store/commands.js';
+import type { Commit, Posting } from '../../packages/durable-actors/src/store/commands.js';
 import { MAX_DEAD_LETTERS } from '../../packages/durable-actors/src/store/mailboxes.js';
-import type { Answer } from '../../packages/durable-actors/src/store/queries.js';
 
 const ACTOR = 'A/x';
 const FAILED = failure(new RefusedError('NOT_NOW', 'not now'));
 
-const load = (store: ActorStore, limit = 10) => store.query(['load', ACTOR, limit]) as Answer<'load'>;
+const commandCodec = new ActorStore().codecs.command;
+const recordIn = (store: ActorStore) => store.tables.actors.get(ACTOR);
 
 /** Applies a commit, through its codec. By default it is based on the current token, and has no effects. */
 const commit = (store: ActorStore, changes: Partial<Commit>, time = 0) => {
   const command: Commit = {
-    ...{ kind: 'commit', actor: ACTOR, base: load(store, 0).record, writer: 1, outcome: success('') },
+    ...{ kind: 'commit', actor: ACTOR, base: recordIn(store), writer: 1, outcome: success('') },
     ...{ deletes: false, state: undefined, cancels: [], postings: [], call: undefined, message: undefined, retryInMs: undefined },
     ...{ maxInboxMessages: 100_000, maxStoredBytes: 2 ** 40 },
     ...changes,
@@ -23,11 +23,11 @@ const commit = (store: ActorStore, changes: Partial<Commit>, time = 0) => {
 };
 
 const posting = (id: string, delayMs?: number, key = id): Posting => ({ id, key, actor: ACTOR, method: 'm', args: '', delayMs });
-const bytesOf = (chunks: Iterable<Uint8Array>): string => Buffer.concat([...chunks]).toString('hex');
+const textOf = (chunks: Iterable<Uint8Array>): string => Buffer.concat([...chunks]).toString();
 
 test('a pipelined commit fails if its predecessor lost to another owner with the same revision', () => {
   const store = new ActorStore();
-  const base = load(store).record;
+  const base = recordIn(store);
   expect(commit(store, { base, writer: 2, state: 'b' })).toBe('done');
   expect(commit(store, { base, writer: 1, state: 'a' })).toBe('conflict');
   expect(commit(store, { base: { writer: 1, revision: base.revision + 1 }, writer: 1, state: 'aa' })).toBe('conflict');
@@ -35,12 +35,12 @@ test('a pipelined commit fails if its predecessor lost to another owner with the
 
 test('a commit that saw the actor absent fails after it was created and deleted, even once its tombstone is gone', () => {
   const store = new ActorStore();
-  const base = load(store).record;
+  const base = recordIn(store);
   commit(store, { writer: 2, state: 'b' });
   commit(store, { writer: 2, deletes: true });
   expect(commit(store, { base, state: 'a' })).toBe('conflict');
   expect(commit(store, { base, state: 'a' }, 3_600_000)).toBe('conflict');
-  expect(load(store).record.writer).toBe(0);
+  expect(recordIn(store).writer).toBe(0);
   expect(commit(store, { state: 'a' }, 3_600_000)).toBe('done');
 });
 
@@ -62,7 +62,7 @@ test('a message stays in its inbox while the list of dead letters is full', () =
     commit(store, { state: '', postings: [posting(`${i}`)] });
     commit(store, { message: posting(`${i}`), outcome: FAILED });
   }
-  expect(store.stats).toMatchObject({ deadLetters: MAX_DEAD_LETTERS, messages: 1 });
+  expect(store.query(['stats'])).toMatchObject({ deadLetters: MAX_DEAD_LETTERS, messages: 1 });
   expect(store.deadline()).toBe(60_000);
 });
 
@@ -70,9 +70,9 @@ test('timers that are due together fire in steps, and replaced ones do not fire'
   const store = new ActorStore();
   for (let i = 0; i < 9000; i++) commit(store, { state: '', postings: [posting(`${i}`, 10 - Math.floor(i / 3000), `${i % 3000}`)] });
   store.advance(10);
-  expect(store.stats).toMatchObject({ messages: 2000, timers: 1000 });
+  expect(store.query(['stats'])).toMatchObject({ messages: 2000, timers: 1000 });
   store.advance(10);
-  expect([store.stats.messages, store.deadline()]).toEqual([3000, undefined]);
+  expect([store.tables.mailboxes.inboxes.size, store.deadline()]).toEqual([3000, undefined]);
 });
 
 const filled = (): ActorStore => {
@@ -91,7 +91,7 @@ test('a snapshot holds the state of its moment, and a restored store continues a
   const proceed = (each: ActorStore) => {
     each.advance(100);
     const verdicts = [commit(each, { call: { id: 'c', expiresAt: 5000 } }, 100), commit(each, { message: posting('2') }, 700_000)];
-    return [verdicts, each.stats, load(each), bytesOf(each.snapshot())];
+    return [verdicts, each.query(['stats']), [...each.tables.mailboxes.deliverable(ACTOR)], textOf(each.snapshot())];
   };
   const expected = proceed(store);
   copy.restore(snapshot);
@@ -100,20 +100,15 @@ test('a snapshot holds the state of its moment, and a restored store continues a
 });
 
 test('format 1 does not change, and a newer format is refused', async () => {
-  const command = commandCodec.encode({
-    ...{
-      kind: 'commit',
-      actor: ACTOR,
-      base: { writer: 1, revision: 2 },
-      writer: 3,
-      outcome: 'r',
-      deletes: true,
-      state: 's',
-      cancels: ['c'],
-    },
-    ...{ postings: [posting('p', 4)], call: { id: 'c', expiresAt: 5 }, message: posting('m'), retryInMs: 6 },
-    ...{ maxInboxMessages: 7, maxStoredBytes: 8 },
-  } as Commit);
-  await expect([command, ...filled().snapshot()].map((bytes) => `${bytesOf([bytes])}\n`).join('')).toMatchFileSnapshot('format-1.txt');
-  expect(() => new ActorStore().restore([Uint8Array.of(2, 0)])).toThrow(expect.objectContaining({ code: 'NEWER_FORMAT' }));
+  const lines = [...filled().snapshot()].map((chunk) => `${textOf([chunk])}\n`);
+  await expect(lines.join('')).toMatchFileSnapshot('format-1.txt');
+
+  const command =
+    '1{"kind":"commit","actor":"A/x","base":{"writer":0,"revision":0},"writer":3,"deletes":false,"state":"0:{}","cancels":[],' +
+    '"postings":[{"key":":t","id":"p","actor":"A/x","method":"m","args":"[]","delayMs":4}],"outcome":"r","call":{"id":"c","expiresAt":5},' +
+    '"maxInboxMessages":7,"maxStoredBytes":800}';
+  const store = new ActorStore();
+  expect(store.apply(commandCodec.decode(Buffer.from(command)), { index: 0, time: 1 })).toEqual(['done', 1, 1]);
+  expect([recordIn(store), store.deadline()]).toEqual([{ actor: ACTOR, writer: 3, revision: 1, state: '0:{}' }, 5]);
+  expect(() => store.restore([Buffer.from('2[]')])).toThrow(expect.objectContaining({ code: 'NEWER_FORMAT' }));
 });

@@ -138,6 +138,15 @@ describe('state', () => {
     expect((await actors.Counter.state('a'))?.value).toStrictEqual(value);
   });
 
+  test.each([[Number.NaN], [[undefined]], [{ list: ['"\\', '\ud800', 1.5, null] }], [Buffer.of(1, 255)], ['~']])(
+    'keeps %o, whether or not JSON would',
+    async (value) => {
+      const { actors } = await testActors(counters);
+      await actors.Counter('a').store(value);
+      expect((await actors.Counter.state('a'))?.value).toEqual(value);
+    },
+  );
+
   const cyclic: unknown[] = [];
   cyclic.push(cyclic);
   test.each([
@@ -153,7 +162,7 @@ describe('state', () => {
     ],
     [Promise.resolve(), 'NOT_PLAIN_DATA', 'state.value is a Promise'],
     [cyclic, 'NOT_PLAIN_DATA', 'contains itself'],
-    ['x'.repeat(200_000), 'TOO_LARGE', 'state of 200014 bytes, but the limit is 131072'],
+    ['x'.repeat(200_000), 'TOO_LARGE', 'state of 200018 bytes, but the limit is 131072'],
   ])('that cannot be stored fails the turn with its path or size: %#', async (value, code, message) => {
     const { bed, run } = await runInTurn((actor) => void (actor.state.value = value));
     await expect(run()).rejects.toMatchObject({ code, message: expect.stringContaining(message) });

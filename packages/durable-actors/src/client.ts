@@ -1,10 +1,10 @@
 import { ConfigurationError, type QueryOptions, RefusedError, type SubmitOptions } from '@synod/core';
 import { defer, firstValueFrom, map, type Observable } from 'rxjs';
 import { type ActorId, keyOf, kindOf } from './actor-id.js';
-import { type ActorKind, DELETE } from './actor-kind.js';
+import { type ActorKind, type ActorMethod, DELETE } from './actor-kind.js';
 import type { DeadLetter, DeadLetters, DurableActorsClient, PageOptions } from './client-types.js';
 import type { ActorClasses, Settings } from './options.js';
-import { errorOf, type Outcome } from './outcome.js';
+import { errorOf } from './outcome.js';
 import type { ActorRuntime } from './runtime/actor-runtime.js';
 import { outcome$, type Settle } from './runtime/call-router.js';
 import { TurnScope } from './runtime/turn-scope.js';
@@ -21,8 +21,9 @@ const limitOf = ({ limit = 1000 }: PageOptions): number => {
 
 const collectionOf = (kind: ActorKind, running: Running): object => {
   const start = (key: string, method: string, args: unknown[], options: SubmitOptions | undefined, settle: Settle): void => {
-    const { router, environment, settings } = running();
-    const runMs = kind.methods.get(method)?.isAsync ? settings.turnTimeout : 0;
+    const { router, host, environment, settings } = running();
+    const target = kind.methods.get(method) as ActorMethod;
+    const runMs = target.isDeclaredAsync || host.asyncMethods.get(target) ? settings.turnTimeout : 0;
     router.call(kind.id(key), method, encode('arguments', args, environment.maxValueBytes), runMs, options, settle);
   };
   const call = (key: string, method: string, args: unknown[], options: SubmitOptions | undefined): Promise<unknown> => {
@@ -49,7 +50,7 @@ const collectionOf = (kind: ActorKind, running: Running): object => {
         return watchers.watch$(kind.id(key)).pipe(map((record) => store.stateIn(kind, record)));
       }),
     keys: async (options: PageOptions = {}) => {
-      const after = options.after === undefined ? undefined : kind.id(options.after);
+      const after = options.after === undefined ? null : kind.id(options.after);
       return (await read(running, (store) => store.query$(['keys', kind.name, after, limitOf(options)], options))).map(keyOf);
     },
     delete: (key: string, options?: SubmitOptions) => call(key, DELETE, [], options),
@@ -62,7 +63,7 @@ const read = <Answer>(running: Running, query$: (store: ActorRuntime['store']) =
 const addressOf = (actor: ActorId): DeadLetter['to'] => ({ actor: kindOf(actor), key: keyOf(actor) });
 
 const deadLetterOf = ({ id, actor, sender, method, args, failures, lastFailure, dueAt }: Message): DeadLetter => {
-  const { code, message } = errorOf(lastFailure as Outcome);
+  const { code, message } = errorOf(lastFailure);
   return {
     id,
     to: addressOf(actor),

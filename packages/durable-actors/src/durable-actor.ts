@@ -1,9 +1,8 @@
 import { type DeepReadonly, RefusedError } from '@synod/core';
 import type { Observable } from 'rxjs';
 
-/** Converts an actor's stored state to the next version. It receives a copy, and may modify and return it. */
-// biome-ignore lint/suspicious/noExplicitAny: the shape of an old state is usually no longer declared anywhere
-export type Migration = (state: any) => object;
+/** Converts an actor's stored state to the next version. Its parameter declares the old shape. It may modify and return that. */
+export type Migration = (state: never) => object;
 
 /** A class of durable actors. */
 export interface ActorClass<Actor extends DurableActor = DurableActor> {
@@ -58,26 +57,13 @@ export const notInTurn = (): never => {
   );
 };
 
-/** The context of an instance that exists only to provide the initial state. */
-export const outsideTurn = (key: string): TurnContext => ({
-  key,
-  get id() {
-    return notInTurn();
-  },
-  get signal() {
-    return notInTurn();
-  },
-  send: notInTurn,
-  after: notInTurn,
-  cancelTimer: notInTurn,
-  stateOf: notInTurn,
-  deleteSelf: notInTurn,
-});
+let constructing: TurnContext | string = '';
 
-let constructing = outsideTurn('');
-
-/** Runs `create`, so that the actor that it constructs belongs to `turn`, starting with its field initializers. */
-export const constructIn = <Actor>(turn: TurnContext, create: () => Actor): Actor => {
+/**
+ * Runs `create`, so that the actor that it constructs belongs to `turn`, starting with its field initializers. An instance that only
+ * provides the initial state has a key instead of a turn.
+ */
+export const constructIn = <Actor>(turn: TurnContext | string, create: () => Actor): Actor => {
   const outer = constructing;
   constructing = turn;
   try {
@@ -103,11 +89,15 @@ export const constructIn = <Actor>(turn: TurnContext, create: () => Actor): Acto
  * turn commits its state, messages and timers together, or nothing if it throws.
  */
 export abstract class DurableActor {
-  readonly #turn = constructing;
+  readonly #context = constructing;
+
+  get #turn(): TurnContext {
+    return typeof this.#context === 'string' ? notInTurn() : this.#context;
+  }
 
   /** The key by which this actor is addressed. */
   protected get key(): string {
-    return this.#turn.key;
+    return typeof this.#context === 'string' ? this.#context : this.#context.key;
   }
 
   /** Identifies this turn. If the method runs again after a failure, it has the same id, so use it as an idempotency key. */

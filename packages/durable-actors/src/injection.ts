@@ -15,7 +15,7 @@ export const createActor = (kind: ActorKind, container: Resolver): DurableActor 
 
 const check = (kind: ActorKind, container: Resolver): void => {
   const instance = createActor(kind, container);
-  encode('state', kind.initialState(instance), MAX_VALUE_BYTES);
+  encode('state', kind.stateOf(instance), MAX_VALUE_BYTES);
   if (createActor(kind, container) === instance) throw new Error('it is a singleton, and each turn needs a new instance');
 };
 

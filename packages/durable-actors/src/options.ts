@@ -13,8 +13,6 @@ export interface DurableActorsOptions<Actors extends ActorClasses = ActorClasses
   readonly name?: string;
   /** The time after which a running method is abandoned. Default: 30,000. */
   readonly turnTimeout?: number;
-  /** The time after which an unused actor leaves its owner's cache. Its state stays stored. Default: 60,000. */
-  readonly idleTimeout?: number;
   /** The number of times that a message or timer may fail before it becomes a dead letter. Default: 12. */
   readonly maxAttempts?: number;
   /** The delay before the second attempt of a message or timer. It doubles with each further attempt. Default: 1,000. */
@@ -31,7 +29,6 @@ export interface DurableActorsOptions<Actors extends ActorClasses = ActorClasses
 
 const DEFAULTS = {
   turnTimeout: 30_000,
-  idleTimeout: 60_000,
   maxAttempts: 12,
   minBackoff: 1000,
   maxBackoff: 300_000,

@@ -1,7 +1,6 @@
-import { Buffer } from 'node:buffer';
 import { OverloadedError, RefusedError } from '@synod/core';
 import { brandClass } from '@synod/core/consensus';
-import { type Binary, bytesOf, stringOf } from './binary.js';
+import type { Encoded } from './values.js';
 
 /** An actor's method threw, so its turn had no effect. `code` is the code of the thrown error, or `METHOD_THREW` if it had none. */
 export class MethodError extends RefusedError {
@@ -11,25 +10,25 @@ export class MethodError extends RefusedError {
 }
 
 /** How a turn ended: a tag, followed by the encoded result, or by the code and message of an error. */
-export type Outcome = Binary;
+export type Outcome = string;
 
 const [RESULT, THROWN, REFUSED] = ['r', 't', 'e'];
 const MAX_CODE_CHARACTERS = 100;
 const MAX_MESSAGE_CHARACTERS = 2000;
 
-export const success = (result: Binary): Outcome => RESULT + result;
+export const success = (result: Encoded): Outcome => RESULT + result;
 
 export const failure = (error: RefusedError): Outcome => {
   const json = JSON.stringify([error.code.slice(0, MAX_CODE_CHARACTERS), error.message.slice(0, MAX_MESSAGE_CHARACTERS)]);
-  return (error instanceof MethodError ? THROWN : REFUSED) + stringOf(Buffer.from(json));
+  return (error instanceof MethodError ? THROWN : REFUSED) + json;
 };
 
 export const isSuccess = (outcome: Outcome): boolean => outcome[0] === RESULT;
 
-export const resultOf = (outcome: Outcome): Binary => outcome.slice(1);
+export const resultOf = (outcome: Outcome): Encoded => outcome.slice(1);
 
 export const errorOf = (outcome: Outcome): RefusedError => {
-  const [code, message] = JSON.parse(stringOf(bytesOf(outcome.slice(1)), 'utf8')) as [string, string];
+  const [code, message] = JSON.parse(outcome.slice(1)) as [string, string];
   if (outcome[0] === THROWN) return new MethodError(code, message);
   // The constructor of `OverloadedError` would append its advice to the message a second time.
   return Reflect.construct(RefusedError, [code, message], code === 'OVERLOADED' ? OverloadedError : RefusedError);

@@ -1,54 +1,72 @@
+import { Buffer } from 'node:buffer';
 import { RefusedError } from '@synod/core';
 import { losslessData } from '@synod/core/consensus';
-import { type Binary, bytesOf, stringOf } from './binary.js';
+import { encodedSize } from './format.js';
+
+/** A state, a result or a list of arguments. It is JSON if that preserves it, empty if undefined, or else `LOSSLESS` followed by base64. */
+export type Encoded = string;
 
 /** Max encoded size of an actor's state, of the arguments of a call or message, and of a result. */
 export const MAX_VALUE_BYTES = 128 * 1024;
 /** Size at which encoding is abandoned, so that a huge sparse array cannot block the node. Below it, errors report the exact size. */
 const MAX_ENCODED_BYTES = 64 * 1024 * 1024;
+const MAX_JSON_DEPTH = 64;
+const LOSSLESS = '~';
 
 const CODECS = { state: losslessData('state'), arguments: losslessData('arguments'), result: losslessData('result') };
 
 /** Encodes plain data. Throws `RefusedError`: `NOT_PLAIN_DATA` with the path, or `TOO_LARGE` with the size. */
-export const encode = (subject: keyof typeof CODECS, value: unknown, maxBytes: number): Binary => {
+export const encode = (subject: keyof typeof CODECS, value: unknown, maxBytes = Number.POSITIVE_INFINITY): Encoded => {
+  if (value === undefined) return '';
+  if (jsonSize(value, 0) <= MAX_ENCODED_BYTES) return checkSize(subject, JSON.stringify(value), maxBytes);
   const bytes = CODECS[subject].encode(value, MAX_ENCODED_BYTES);
   const problem = findBehaviour(value);
-  if (problem !== undefined)
-    throw new RefusedError('NOT_PLAIN_DATA', `${subject}${problem}, which cannot be stored. Use plain objects, arrays, Map, Set and Date`);
-  if (bytes.length > maxBytes)
-    throw new RefusedError(
-      'TOO_LARGE',
-      `${subject} of ${bytes.length} bytes, but the limit is ${maxBytes}. Spread the data over more actors`,
-    );
-  return stringOf(bytes);
+  if (problem === undefined) return checkSize(subject, LOSSLESS + Buffer.from(bytes).toString('base64'), maxBytes);
+  throw new RefusedError('NOT_PLAIN_DATA', `${subject}${problem}, which cannot be stored. Use plain objects, arrays, Map, Set and Date`);
 };
 
-export const decode = (encoded: Binary): unknown => CODECS.state.decode(bytesOf(encoded));
+export const checkSize = (subject: string, encoded: Encoded, maxBytes: number): Encoded => {
+  // A character of JSON or base64 needs at most three bytes, so most values need no exact count.
+  if (3 * encoded.length + 2 <= maxBytes || encodedSize(encoded) <= maxBytes) return encoded;
+  const problem = `${subject} of ${encodedSize(encoded)} bytes, but the limit is ${maxBytes}`;
+  throw new RefusedError('TOO_LARGE', `${problem}. Spread the data over more actors`);
+};
+
+export const decode = (encoded: Encoded): unknown => {
+  if (encoded === '') return undefined;
+  return encoded[0] === LOSSLESS ? CODECS.state.decode(Buffer.from(encoded.slice(1), 'base64')) : JSON.parse(encoded);
+};
 
 export const isPlainObject = (value: unknown): value is Record<string, unknown> => {
   const prototype = typeof value === 'object' && value !== null ? Object.getPrototypeOf(value) : undefined;
   return prototype === Object.prototype || prototype === null;
 };
 
+/** Returns a lower bound on the size of a value as JSON, or Infinity if JSON would alter it. Stops counting above `MAX_ENCODED_BYTES`. */
+const jsonSize = (value: unknown, depth: number): number => {
+  if (typeof value === 'string') return 1 + value.length;
+  if (value === null || typeof value === 'boolean' || Number.isFinite(value)) return 1;
+  let size = depth < MAX_JSON_DEPTH ? 1 : Number.POSITIVE_INFINITY;
+  if (Array.isArray(value)) for (let i = 0; i < value.length && size <= MAX_ENCODED_BYTES; i++) size += jsonSize(value[i], depth + 1);
+  else if (!isPlainObject(value)) return Number.POSITIVE_INFINITY;
+  else
+    for (const key in value) {
+      if (size > MAX_ENCODED_BYTES || key === '__proto__') return Number.POSITIVE_INFINITY;
+      size += key.length + jsonSize(value[key], depth + 1);
+    }
+  return size;
+};
+
 /** Describes the first function or class instance in an acyclic value, with its path. The codec would silently drop their behaviour. */
 const findBehaviour = (value: unknown): string | undefined => {
   if (typeof value === 'function') return ' is a function';
   if (typeof value !== 'object' || value === null) return undefined;
-  if (Array.isArray(value)) {
-    for (let i = 0; i < value.length; i++) {
-      const problem = findBehaviour(value[i]);
-      if (problem !== undefined) return `[${i}]${problem}`;
-    }
-    return undefined;
-  }
-  if (isPlainObject(value)) {
-    for (const key in value) {
-      const problem = findBehaviour(value[key]);
-      if (problem !== undefined) return `.${key}${problem}`;
-    }
-    return undefined;
-  }
   if (value instanceof Map || value instanceof Set) return findBehaviour([...value]);
-  const isData = value instanceof Date || value instanceof ArrayBuffer || ArrayBuffer.isView(value);
-  return isData ? undefined : ` is an instance of ${value.constructor?.name || 'a class'}`;
+  if (value instanceof Date || value instanceof ArrayBuffer || ArrayBuffer.isView(value)) return undefined;
+  if (!Array.isArray(value) && !isPlainObject(value)) return ` is an instance of ${value.constructor?.name || 'a class'}`;
+  for (const [key, item] of Object.entries(value)) {
+    const problem = findBehaviour(item);
+    if (problem !== undefined) return (Array.isArray(value) ? `[${key}]` : `.${key}`) + problem;
+  }
+  return undefined;
 };

@@ -1,122 +1,95 @@
-import { OverloadedError, RefusedError, randomHex, UnknownOutcomeError } from '@synod/core';
-import type { Subscription } from 'rxjs';
-import { type ActorId, kindOf } from '../actor-id.js';
-import type { Settings } from '../options.js';
-import { failure, type Outcome } from '../outcome.js';
-import type { Token } from '../store/commands.js';
-import { Activation, type ActivationHost, type CallWork, expired, noSuchMethod } from './activation.js';
+import { OverloadedError, RefusedError, randomHex } from '@synod/core';
+import type { ActorId } from '../actor-id.js';
+import type { ActorMethod } from '../actor-kind.js';
+import { failure } from '../outcome.js';
+import { Activation, type CallWork, replyTo } from './activation.js';
+import type { ActorRuntime } from './actor-runtime.js';
 import { sizeOfCall } from './call-router.js';
-import type { Environment } from './environment.js';
-import type { HostDirectory } from './host-directory.js';
-import { CALLER_ID_CHARACTERS, type Handoff, type Reply, type Request } from './packets.js';
-import type { StoreClient } from './store-client.js';
-
-/** The facilities of the node that the host needs. */
-export interface HostPort {
-  readonly environment: Environment;
-  readonly settings: Settings;
-  readonly directory: HostDirectory;
-  readonly store: StoreClient;
-  readonly isServing: boolean;
-  send(node: string, item: Reply | Handoff): void;
-  /** Calls `flush` after the current synchronous code. */
-  flushSoon(): void;
-  /** Checks that this node can still reach the log. */
-  checkHealth(): void;
-}
+import { CALLER_ID_CHARACTERS, type Request } from './packets.js';
 
 const MAX_CALL_BYTES = 128 * 1024 * 1024;
 /** Max memory of the calls that wait for one actor, so that a slow actor leaves capacity for the others. */
 const MAX_CALL_BYTES_PER_ACTOR = 16 * 1024 * 1024;
-const MAX_CACHED_BYTES = 64 * 1024 * 1024;
-/** The approximate memory that an activation needs besides its state. */
-const ACTIVATION_OVERHEAD_BYTES = 1024;
-/** The number of busy actors at which no more inboxes are loaded. */
-const MAX_BUSY_ACTORS = 10_000;
+/** The number of activations at which no more inboxes are read. */
+const MAX_ACTIVATIONS = 10_000;
 const MAX_INBOXES_PER_TICK = 5000;
 const MAX_CALLERS = 10_000;
 
-/** The owner's side of a node: admits calls, finds inboxes to deliver, and caches the activations that run both. */
-export class ActorHost implements ActivationHost {
-  readonly environment: Environment;
-  readonly settings: Settings;
-  readonly store: StoreClient;
+const METRICS = {
+  writes: 'actors.writes',
+  reads: 'actors.reads',
+  failures: 'actors.failures',
+  conflicts: 'actors.conflicts',
+  reruns: 'actors.reruns',
+};
+
+/** The owner's side of a node: admits calls, finds inboxes to deliver, and schedules the activations that run both. */
+export class ActorHost {
+  /** Identifies this process in the records of reruns. */
   readonly processId: string;
   incarnation: string;
+  /** Messages that were due by this log time may have been started by another process. */
   ownerSince = 0;
   /** The number of turns that this node has completed. */
   turns = 0;
-  readonly #activations = new Map<ActorId, Activation>();
-  readonly #busy = new Set<Activation>();
-  readonly #runnable = new Set<Activation>();
+  /** The busy actors. An idle actor is only its record in the replica. */
+  readonly activations = new Map<ActorId, Activation>();
+  /** For each method that has returned on this node, whether it has ever returned a promise or an Observable. */
+  readonly asyncMethods = new Map<ActorMethod, boolean>();
+  #runnable = new Set<Activation>();
   /** The ids of the calls that have no reply yet. */
   readonly #calls = new Set<string>();
+  #callBytes = 0;
   /** The number of the last first attempt from each caller. */
   readonly #lastAttempts = new Map<string, number>();
   /** The actors whose inboxes have changed since the last flush. */
   readonly #hinted = new Set<ActorId>();
   /** The current scan of all inboxes. It finds the messages whose hint came too early, or whose owner has failed. */
-  #sweep: Iterator<ActorId | undefined> | undefined;
+  #sweep: Iterator<ActorId> | undefined;
   #needsSweep = false;
-  #callBytes = 0;
-  #cachedBytes = 0;
-  #eviction: Subscription | undefined;
 
-  constructor(private readonly port: HostPort) {
-    ({ environment: this.environment, settings: this.settings, store: this.store } = port);
-    this.processId = this.incarnation = randomHex(this.environment.random, 8);
-  }
-
-  get activations(): number {
-    return this.#activations.size;
+  constructor(private readonly runtime: ActorRuntime) {
+    this.processId = this.incarnation = randomHex(runtime.environment.random, 8);
   }
 
   /** True if a call or message is being handled. */
   get isBusy(): boolean {
-    return this.#busy.size + this.#calls.size + this.#hinted.size > 0;
+    return [...this.activations.values()].some(({ isIdle }) => !isIdle);
   }
 
-  /** True if some inbox, of any owner, may have a message to deliver. */
-  get hasBacklog(): boolean {
-    return this.port.isServing && (this.#needsSweep || this.#sweep !== undefined);
+  /** True if an activation remains, or if some inbox, of any owner, may have a message to deliver. */
+  get needsTicks(): boolean {
+    return this.activations.size > 0 || (this.runtime.isServing && (this.#needsSweep || this.#sweep !== undefined));
   }
-
-  // ── calls ──────────────────────────────────────────────────────────────────────────────────────────────────────────
 
   request(from: string, request: Request): void {
-    const { id, attempt, actor, method } = request;
+    const { runtime } = this;
+    const { environment } = runtime;
+    const { id, attempt, actor } = request;
     if (this.#calls.has(id)) return;
-    const reply = (status: Reply['status'], outcome: Outcome): void =>
-      this.port.send(from, { kind: 'reply', id, attempt, status, outcome });
+    const send: CallWork['reply'] = (status, outcome) => runtime.send(from, { kind: 'reply', id, attempt, status, outcome });
     const isRetry = request.incarnation === undefined;
     // Spec rule "run: a first attempt is new to its incarnation"
-    if (!isRetry && !this.#isFirstArrival(request)) return reply('unknown', '');
-    if (!this.port.isServing) return reply('declined', failure(new RefusedError('UNAVAILABLE', `${this.environment.self} runs no actors`)));
-    if (!this.settings.kinds.get(kindOf(actor))?.methods.has(method)) return reply('unsupported', failure(noSuchMethod(actor, method)));
+    if (!isRetry && !this.#isFirstArrival(request)) return send('unknown');
+    if (!runtime.isServing) return send('declined');
 
-    const bytes = sizeOfCall(request);
-    const waitingBytes = this.#activations.get(actor)?.callBytes ?? 0;
-    if (this.#callBytes + bytes > MAX_CALL_BYTES || waitingBytes + bytes > MAX_CALL_BYTES_PER_ACTOR) {
-      const overloaded = new OverloadedError(`too many calls are waiting for ${actor} on node ${this.environment.self}`);
-      return reply(isRetry ? 'declined' : 'unlogged', failure(overloaded));
-    }
     const activation = this.#activate(actor);
-    const account = (sign: 1 | -1): void => {
-      this.#callBytes += sign * bytes;
-      activation.callBytes += sign * bytes;
-    };
+    const bytes = sizeOfCall(request);
+    if (this.#callBytes + bytes > MAX_CALL_BYTES || activation.callBytes + bytes > MAX_CALL_BYTES_PER_ACTOR) {
+      const overloaded = new OverloadedError(`too many calls are waiting for ${actor} on node ${environment.self}`);
+      return send(isRetry ? 'declined' : 'unlogged', failure(overloaded));
+    }
     this.#calls.add(id);
-    account(1);
-    const work: CallWork = {
-      type: 'call',
-      invocation: request,
-      deadline: this.environment.scheduler.now() + request.timeoutMs,
-      reply: (status, outcome) => {
-        this.#calls.delete(id);
-        account(-1);
-        reply(status, outcome);
-      },
+    this.#callBytes += bytes;
+    activation.callBytes += bytes;
+    const reply: CallWork['reply'] = (status, outcome) => {
+      this.#calls.delete(id);
+      this.#callBytes -= bytes;
+      activation.callBytes -= bytes;
+      this.schedule(activation);
+      send(status, outcome);
     };
+    const work = { request, deadline: environment.scheduler.now() + request.timeoutMs, reply };
     if (isRetry) this.#recordRerun(activation, work);
     else activation.call(work);
   }
@@ -128,7 +101,7 @@ export class ActorHost implements ActivationHost {
   #isFirstArrival({ id, attempt, incarnation }: Request): boolean {
     if (this.#lastAttempts.size >= MAX_CALLERS) {
       this.#lastAttempts.clear();
-      this.incarnation = randomHex(this.environment.random, 8);
+      this.incarnation = randomHex(this.runtime.environment.random, 8);
     }
     const caller = id.slice(0, CALLER_ID_CHARACTERS);
     if (incarnation !== this.incarnation || attempt <= (this.#lastAttempts.get(caller) ?? 0)) return false;
@@ -138,153 +111,89 @@ export class ActorHost implements ActivationHost {
 
   /** Runs a retried call only once the log has recorded that, and only if it has no outcome yet. */
   #recordRerun(activation: Activation, work: CallWork): void {
+    const { store, environment } = this.runtime;
+    const { id, expiresAt, actor, method } = work.request;
+    // Code that cannot run the call must not use up one of its reruns.
+    const obstacle = activation.obstacleTo(method, environment.replica.tables.actors.get(actor).state);
+    if (obstacle !== undefined) return work.reply('unsupported', failure(obstacle));
     this.count('reruns');
-    this.store.submit(
-      { kind: 'rerunCall', call: work.invocation, host: this.processId },
-      (verdict) => {
-        if (verdict[0] === 'done') activation.call(work);
-        else if (verdict[0] === 'settled') work.reply('logged', verdict[2]);
-        else work.reply('declined', expired());
-        this.schedule(activation);
-      },
-      (error) => {
-        this.storeFailed(error);
-        work.reply('unknown', '');
-        this.schedule(activation);
-      },
-    );
+    store.submit({ kind: 'rerunCall', call: { id, expiresAt }, host: this.processId }, (end) => {
+      if (end instanceof Error || end[0] !== 'done') return replyTo(work, end);
+      activation.call(work);
+      this.schedule(activation);
+    });
   }
-
-  // ── messages ───────────────────────────────────────────────────────────────────────────────────────────────────────
 
   /** Notes that an inbox has changed. The next flush delivers it. */
   deliverable(actor: ActorId): void {
     this.#needsSweep = true;
-    if (this.port.isServing && this.#hinted.size < MAX_BUSY_ACTORS) this.#hinted.add(actor);
+    if (this.runtime.isServing && this.#hinted.size < MAX_ACTIVATIONS) this.#hinted.add(actor);
   }
 
-  handedOff({ actor, skipped }: Handoff): void {
-    if (this.port.isServing) this.#activate(actor).drain(skipped);
-  }
-
-  handOff(actor: ActorId, before: readonly string[]): boolean {
-    const skipped = [...before, this.environment.self];
-    const next = this.port.directory.ownerOf(actor, skipped);
-    if (next !== undefined) this.port.send(next, { kind: 'handoff', actor, skipped });
-    return next !== undefined;
+  /** Delivers an inbox that the code on the `skipped` hosts cannot handle. */
+  drain(actor: ActorId, skipped: readonly string[]): void {
+    if (this.runtime.isServing) this.#activate(actor).drain(skipped);
   }
 
   /** Called when this node may have become the owner of more actors. */
   tookOver(): void {
-    this.ownerSince = this.environment.replica?.time ?? 0;
+    this.ownerSince = this.runtime.environment.replica.tables.time;
     this.#needsSweep = true;
   }
 
   tick(): void {
-    if (!this.hasBacklog) return;
-    if (this.#sweep === undefined) this.#needsSweep = false;
-    this.#sweep ??= this.environment.replica?.backlog();
-    for (let i = 0; i < MAX_INBOXES_PER_TICK && this.#sweep !== undefined && this.#busy.size < MAX_BUSY_ACTORS; i++) {
+    for (const activation of this.activations.values()) if (activation.isDisposable) this.activations.delete(activation.actor);
+    if (!this.runtime.isServing) return;
+    const { mailboxes } = this.runtime.environment.replica.tables;
+    if (this.#sweep === undefined && this.#needsSweep) [this.#sweep, this.#needsSweep] = [mailboxes.inboxes.actors(), false];
+    for (let i = 0; i < MAX_INBOXES_PER_TICK && this.#sweep !== undefined && this.activations.size < MAX_ACTIVATIONS; i++) {
       const { done, value: actor } = this.#sweep.next();
       if (done) this.#sweep = undefined;
-      if (actor === undefined) continue;
-      this.#needsSweep = true;
-      if (!this.#activations.get(actor)?.isDelivering) this.#drainIfOwned(actor);
+      else if (!mailboxes.deliverable(actor).next().done) {
+        this.#needsSweep = true;
+        this.#drainIfOwned(actor);
+      }
     }
   }
 
-  #drainIfOwned(actor: ActorId): void {
-    const { directory } = this.port;
-    if (this.#busy.size >= MAX_BUSY_ACTORS || directory.isSettling) return;
-    if (directory.ownerOf(actor) === this.environment.self) this.#activate(actor).drain([]);
-  }
-
-  // ── activations ────────────────────────────────────────────────────────────────────────────────────────────────────
-
+  /** Calls `activation.step` soon. Methods thus never run inside a callback of the log. */
   schedule(activation: Activation): void {
     this.#runnable.add(activation);
-    this.port.flushSoon();
+    this.runtime.flushSoon();
   }
 
   flush(): void {
     for (const actor of this.#hinted) this.#drainIfOwned(actor);
     this.#hinted.clear();
-    if (this.#runnable.size === 0) return;
-    const runnable = [...this.#runnable];
-    const now = this.environment.scheduler.now();
-    this.#runnable.clear();
+    const runnable = this.#runnable;
+    this.#runnable = new Set();
     for (const activation of runnable) {
       activation.step();
-      if (activation.isIdle && activation.callBytes === 0 && this.#busy.delete(activation)) this.#cache(activation, now);
+      if (activation.isDisposable && this.activations.get(activation.actor) === activation) this.activations.delete(activation.actor);
     }
   }
 
-  /** Drops the cached state of an actor that another host has changed. The compare-and-set would notice too, but only after a turn. */
-  committed(actor: ActorId, token: Token): void {
-    const activation = this.#activations.get(actor);
-    if (activation?.isOutdatedBy(token)) this.#evict(activation);
-  }
-
-  restored(): void {
-    for (const activation of this.#activations.values()) this.#evict(activation);
-    this.tookOver();
-  }
-
-  count(event: Parameters<ActivationHost['count']>[0]): void {
+  count(event: keyof typeof METRICS): void {
     if (event === 'writes' || event === 'reads') this.turns++;
-    this.environment.meter?.count(METRICS[event]);
-  }
-
-  storeFailed(error: Error): Outcome | undefined {
-    if (error instanceof UnknownOutcomeError || (error as RefusedError).code === 'UNAVAILABLE') this.port.checkHealth();
-    return error instanceof RefusedError ? failure(error) : undefined;
+    this.runtime.environment.meter?.count(METRICS[event]);
   }
 
   stop(): void {
-    const reason = new RefusedError('STOPPED', `node ${this.environment.self} has stopped`);
-    this.#eviction?.unsubscribe();
-    for (const activation of this.#busy) activation.abandon(reason);
+    const reason = new RefusedError('STOPPED', `node ${this.runtime.environment.self} has stopped`);
+    for (const activation of this.activations.values()) activation.stop(reason);
+  }
+
+  #drainIfOwned(actor: ActorId): void {
+    const { directory, environment } = this.runtime;
+    if (this.activations.size < MAX_ACTIVATIONS && !directory.isSettling && directory.ownerOf(actor) === environment.self)
+      this.drain(actor, []);
   }
 
   #activate(actor: ActorId): Activation {
-    let activation = this.#activations.get(actor);
-    if (activation === undefined)
-      this.#activations.set(actor, (activation = new Activation(this, actor, this.settings.kinds.get(kindOf(actor)))));
-    this.#busy.add(activation);
+    let activation = this.activations.get(actor);
+    if (activation === undefined) this.activations.set(actor, (activation = new Activation(this.runtime, actor)));
+    this.schedule(activation);
+    this.runtime.wake();
     return activation;
   }
-
-  #cache(activation: Activation, now: number): void {
-    const bytes = ACTIVATION_OVERHEAD_BYTES + activation.actor.length + activation.stateBytes;
-    this.#cachedBytes += bytes - activation.cachedBytes;
-    activation.cachedBytes = bytes;
-    activation.lastUsedAt = now;
-    if (this.#cachedBytes > MAX_CACHED_BYTES) this.#evict(activation);
-    else if (this.#eviction === undefined) this.#scheduleEviction();
-  }
-
-  #scheduleEviction(): void {
-    const { scheduler } = this.environment;
-    const { idleTimeout } = this.settings;
-    this.#eviction = scheduler.schedule(() => {
-      const usedBy = scheduler.now() - idleTimeout;
-      for (const activation of this.#activations.values()) if (activation.lastUsedAt <= usedBy) this.#evict(activation);
-      this.#eviction = undefined;
-      if (this.#activations.size > 0) this.#scheduleEviction();
-    }, idleTimeout / 2);
-  }
-
-  #evict(activation: Activation): void {
-    if (this.#busy.has(activation)) return;
-    this.#activations.delete(activation.actor);
-    this.#cachedBytes -= activation.cachedBytes;
-  }
 }
-
-const METRICS = {
-  writes: 'actors.writes',
-  reads: 'actors.reads',
-  failures: 'actors.failures',
-  conflicts: 'actors.conflicts',
-  reruns: 'actors.reruns',
-};

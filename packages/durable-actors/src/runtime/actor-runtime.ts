@@ -1,12 +1,11 @@
 import { errorFrom } from '@synod/core';
-import { EMPTY, ignoreElements, type Observable, type Subscription, takeUntil, takeWhile, timer } from 'rxjs';
+import { EMPTY, ignoreElements, type Observable, ReplaySubject, type Subscription, takeUntil, takeWhile, timer } from 'rxjs';
 import type { ActorId } from '../actor-id.js';
 import type { Settings } from '../options.js';
 import type { StoreObserver } from '../store/actor-store.js';
-import type { Token } from '../store/commands.js';
-import type { StoreStats } from '../store/queries.js';
-import { ActorHost, type HostPort } from './actor-host.js';
-import { CallRouter, type RouterPort } from './call-router.js';
+import { type StoreStats, statsOf } from '../store/queries.js';
+import { ActorHost } from './actor-host.js';
+import { CallRouter } from './call-router.js';
 import type { Environment } from './environment.js';
 import { HostDirectory } from './host-directory.js';
 import { type Header, type Item, type Packet, packetCodec, packetsOf } from './packets.js';
@@ -15,7 +14,7 @@ import { StoreClient } from './store-client.js';
 
 /** The durable actors of a node that has a replica, as `node.status().groups[name].durableActors` shows them. */
 export interface DurableActorsStatus extends StoreStats {
-  /** The number of actors in this node's cache. */
+  /** The number of actors that this node is running. */
   readonly activations: number;
   /** The number of turns that this node has completed since it started. */
   readonly turns: number;
@@ -26,18 +25,18 @@ const TICK_MS = 100;
 /** The number of ticks that continue after the last work. They include at least one refresh of the members. */
 const LINGER_TICKS = 15;
 const MEMBERS_REFRESH_MS = 1000;
-const HEALTH_CHECK_TIMEOUT_MS = 2000;
 /** Max time for which a stopping node waits for its running turns. */
 const LEAVE_TIMEOUT_MS = 5000;
 const LEAVE_POLL_MS = 10;
 
 /** The durable actors of one node. Connects its callers (`CallRouter`) and its actors (`ActorHost`) to those of the other nodes. */
-export class ActorRuntime implements HostPort, RouterPort, StoreObserver {
+export class ActorRuntime implements StoreObserver {
   readonly store: StoreClient;
   readonly directory: HostDirectory;
   readonly router: CallRouter;
   readonly watchers: StateWatchers;
-  readonly #host: ActorHost;
+  readonly host: ActorHost;
+  readonly stopped$ = new ReplaySubject<void>(1);
   /** True while this node accepts work: it is a host, it has reached the log, and it is not stopping. */
   isServing = false;
   #phase: 'running' | 'leaving' | 'stopped' = 'running';
@@ -55,27 +54,27 @@ export class ActorRuntime implements HostPort, RouterPort, StoreObserver {
     readonly settings: Settings,
   ) {
     const onChange = (): void => {
-      this.#host.tookOver();
+      this.host.tookOver();
       this.router.reroute();
       this.wake();
     };
-    this.store = new StoreClient(environment);
+    this.store = new StoreClient(this);
     this.directory = new HostDirectory(environment, (node) => this.send(node, { kind: 'ping' }), onChange);
     this.router = new CallRouter(this);
-    this.watchers = new StateWatchers(environment, this.store, () => this.isServing);
-    this.#host = new ActorHost(this);
-    if (environment.replica !== undefined) environment.replica.observer = this;
+    this.watchers = new StateWatchers(this);
+    this.host = new ActorHost(this);
+    environment.replica.observer = this;
     environment.scheduler.schedule(() => this.wake());
   }
 
   get status(): DurableActorsStatus | undefined {
-    const { replica } = this.environment;
-    return this.#isHost && replica ? { ...replica.stats, activations: this.#host.activations, turns: this.#host.turns } : undefined;
+    const { activations, turns } = this.host;
+    return this.#isHost ? { ...statsOf(this.environment.replica.tables), activations: activations.size, turns } : undefined;
   }
 
   /** True if a turn or a reply is pending on this node. */
   get isBusy(): boolean {
-    return this.#host.isBusy || this.#isFlushScheduled;
+    return this.host.isBusy || this.#isFlushScheduled;
   }
 
   /** Stops accepting work, and completes when the running turns have ended. They would otherwise run again on another node. */
@@ -83,7 +82,7 @@ export class ActorRuntime implements HostPort, RouterPort, StoreObserver {
     if (this.#phase !== 'running') return EMPTY;
     const { scheduler } = this.environment;
     this.#phase = 'leaving';
-    this.#setServing(false);
+    this.setHealthy(false);
     return timer(0, LEAVE_POLL_MS, scheduler).pipe(
       takeWhile(() => this.isBusy),
       takeUntil(timer(LEAVE_TIMEOUT_MS, scheduler)),
@@ -95,25 +94,24 @@ export class ActorRuntime implements HostPort, RouterPort, StoreObserver {
     this.#phase = 'stopped';
     this.isServing = false;
     this.#ticker?.unsubscribe();
-    this.#host.stop();
+    this.host.stop();
     this.router.stop();
-    this.watchers.stop();
+    this.stopped$.next();
   }
 
   // ── hints from the replica ─────────────────────────────────────────────────────────────────────────────────────────
 
-  committed(actor: ActorId, token: Token): void {
-    this.#host.committed(actor, token);
+  committed(actor: ActorId): void {
     this.watchers.changed(actor);
   }
 
   deliverable(actor: ActorId): void {
-    this.#host.deliverable(actor);
+    this.host.deliverable(actor);
     this.#wakeSoon();
   }
 
   restored(): void {
-    this.#host.restored();
+    this.host.tookOver();
     this.watchers.changed();
     this.#wakeSoon();
   }
@@ -127,7 +125,7 @@ export class ActorRuntime implements HostPort, RouterPort, StoreObserver {
   // ── packets ────────────────────────────────────────────────────────────────────────────────────────────────────────
 
   incarnationOf(host: string): string | undefined {
-    return host === this.environment.self ? this.#host.incarnation : this.directory.incarnationOf(host);
+    return host === this.environment.self ? this.host.incarnation : this.directory.incarnationOf(host);
   }
 
   /** Queues an item for another node or for this one. All items for a node leave together. */
@@ -169,17 +167,18 @@ export class ActorRuntime implements HostPort, RouterPort, StoreObserver {
     for (const [node, items] of outbox)
       if (node !== self) for (const packet of packetsOf(this.#header, items, maxValueBytes)) cluster.send(node, packet);
     for (const item of outbox.get(self) ?? []) this.#handle(self, item);
-    this.#host.flush();
+    this.host.flush();
+    this.store.flush();
   }
 
   get #header(): Header {
-    return { incarnation: this.#host.incarnation, isServing: this.isServing, time: this.store.time, hosts: this.directory.hosts };
+    return { incarnation: this.host.incarnation, isServing: this.isServing, time: this.store.time, hosts: this.directory.hosts };
   }
 
   #handle(from: string, item: Item): void {
-    if (item.kind === 'request') this.#host.request(from, item);
+    if (item.kind === 'request') this.host.request(from, item);
     else if (item.kind === 'reply') this.router.received(item);
-    else if (item.kind === 'handoff') this.#host.handedOff(item);
+    else if (item.kind === 'handoff') this.host.drain(item.actor, item.skipped);
     else if (item.kind === 'ping') this.send(from, { kind: 'pong' });
   }
 
@@ -200,8 +199,8 @@ export class ActorRuntime implements HostPort, RouterPort, StoreObserver {
       this.#refresh();
       this.directory.tick();
       this.router.tick();
-      this.#host.tick();
-      const hasWork = !this.router.isIdle || this.#host.hasBacklog || (this.#isHost && !this.isServing);
+      this.host.tick();
+      const hasWork = !this.router.isIdle || this.host.needsTicks || (this.#isHost && !this.isServing);
       this.#idleTicks = hasWork ? 0 : this.#idleTicks + 1;
       this.#ticker = undefined;
       if (this.#idleTicks < LINGER_TICKS && this.#phase !== 'stopped') this.#scheduleTick();
@@ -216,22 +215,19 @@ export class ActorRuntime implements HostPort, RouterPort, StoreObserver {
       this.#isHost = cluster.isHost();
       this.directory.refreshMembers();
     }
-    if (!this.#isHost) this.#setServing(false);
+    if (!this.#isHost) this.setHealthy(false);
     else if (!this.isServing) this.checkHealth();
   }
 
-  /** A linearizable read succeeds only if this node reaches a quorum and its replica has caught up. */
+  /** Checks that this node reaches a quorum, and that its replica is current. */
   checkHealth(): void {
     if (this.#isCheckingHealth || this.#phase !== 'running') return;
     this.#isCheckingHealth = true;
-    const end = (isHealthy: boolean): void => {
-      this.#isCheckingHealth = false;
-      this.#setServing(isHealthy && this.#isHost && this.#phase === 'running');
-    };
-    this.store.query$(['stats'], { deadline: HEALTH_CHECK_TIMEOUT_MS }).subscribe({ next: () => end(true), error: () => end(false) });
+    this.store.sync(() => (this.#isCheckingHealth = false));
   }
 
-  #setServing(isServing: boolean): void {
+  setHealthy(isHealthy: boolean): void {
+    const isServing = isHealthy && this.#isHost && this.#phase === 'running';
     if (isServing === this.isServing) return;
     this.isServing = isServing;
     this.directory.setServing(isServing);

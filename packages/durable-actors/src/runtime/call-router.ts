@@ -2,14 +2,11 @@ import { OverloadedError, RefusedError, randomHex, StoppedError, type SubmitOpti
 import { callDeadline } from '@synod/core/consensus';
 import { Observable, type Subscription } from 'rxjs';
 import type { ActorId } from '../actor-id.js';
-import type { Binary } from '../binary.js';
 import { errorOf, isSuccess, type Outcome, resultOf } from '../outcome.js';
 import { MAX_CALL_LIFETIME_MS } from '../store/actor-store.js';
-import { decode } from '../values.js';
-import type { Environment } from './environment.js';
-import type { HostDirectory } from './host-directory.js';
+import { decode, type Encoded } from '../values.js';
+import type { ActorRuntime } from './actor-runtime.js';
 import { CALLER_ID_CHARACTERS, type Reply, type Request } from './packets.js';
-import type { StoreClient } from './store-client.js';
 
 /** Receives the end of a call. */
 export interface Settle {
@@ -17,22 +14,11 @@ export interface Settle {
   reject(error: Error): void;
 }
 
-/** The facilities of the node that the router needs. */
-export interface RouterPort {
-  readonly environment: Environment;
-  readonly directory: HostDirectory;
-  readonly store: StoreClient;
-  incarnationOf(host: string): string | undefined;
-  send(host: string, request: Request): void;
-  /** Starts the ticks, if the node is idle. */
-  wake(): void;
-}
-
 interface Call {
   readonly id: string;
   readonly actor: ActorId;
   readonly method: string;
-  readonly args: Binary;
+  readonly args: Encoded;
   /** The time for which the method may still run, if its turn starts just before the deadline. */
   readonly runMs: number;
   /** The callers. There are several if `retry` is called again while it is pending. */
@@ -75,8 +61,8 @@ export class CallRouter {
   #timerDeadline = Number.POSITIVE_INFINITY;
   #isStopped = false;
 
-  constructor(private readonly port: RouterPort) {
-    this.#callerId = randomHex(port.environment.random, CALLER_ID_CHARACTERS / 2);
+  constructor(private readonly runtime: ActorRuntime) {
+    this.#callerId = randomHex(runtime.environment.random, CALLER_ID_CHARACTERS / 2);
   }
 
   get isIdle(): boolean {
@@ -84,7 +70,7 @@ export class CallRouter {
   }
 
   /** Starts a call of a method that may run for `runMs`. Throws if it cannot be started. */
-  call(actor: ActorId, method: string, args: Binary, runMs: number, options: SubmitOptions | undefined, settle: Settle): void {
+  call(actor: ActorId, method: string, args: Encoded, runMs: number, options: SubmitOptions | undefined, settle: Settle): void {
     const call: Call = {
       id: this.#callerId + (this.#calls++).toString(36),
       actor,
@@ -108,25 +94,26 @@ export class CallRouter {
   received({ id, attempt, status, outcome }: Reply): void {
     const call = this.#pending.get(id);
     if (call === undefined) return;
-    if (status === 'logged') return this.#settle(call, outcome);
+    if (status === 'logged') return this.#settle(call, outcome as Outcome);
     // Any other reply is about one attempt, and a later attempt may have a different outcome.
     // Spec rule "reply: the caller has not retried"
     if (call.sent?.request.attempt !== attempt) return;
-    if (status === 'unlogged') return this.#settle(call, outcome);
+    if (status === 'unlogged') return this.#settle(call, outcome as Outcome);
     const { host } = call.sent;
     const isFirstDoubt = status === 'unknown' && !call.isInDoubt;
     call.sent = undefined;
     if (status === 'unknown') call.isInDoubt = true;
     else call.reason = outcome;
     if (status === 'unsupported') call.skipped = [...(call.skipped ?? []), host];
-    // Otherwise the next tick tries again.
-    if (isFirstDoubt || status === 'unsupported') this.#attempt(call);
+    // A conflict returns here, because this node may have chosen the wrong owner, which could lose every commit against the right one.
+    // In all other cases, the next tick tries again.
+    if (isFirstDoubt || status === 'unsupported' || status === 'conflict') this.#attempt(call);
   }
 
   /** Sends the calls that have no live host, after the hosts have changed. */
   reroute(): void {
     for (const call of this.#pending.values()) {
-      if (call.sent !== undefined && !this.port.directory.isDown(call.sent.host)) continue;
+      if (call.sent !== undefined && !this.runtime.directory.isDown(call.sent.host)) continue;
       call.isInDoubt ||= call.sent !== undefined;
       call.sent = undefined;
       this.#attempt(call);
@@ -137,7 +124,7 @@ export class CallRouter {
     for (const call of this.#pending.values()) {
       const { sent } = call;
       if (sent === undefined) call.skipped = undefined;
-      else if (++sent.ticks % RESEND_TICKS === 0) this.port.send(sent.host, sent.request);
+      else if (++sent.ticks % RESEND_TICKS === 0) this.runtime.send(sent.host, sent.request);
     }
     this.reroute();
   }
@@ -150,25 +137,25 @@ export class CallRouter {
 
   #await(call: Call, options: SubmitOptions | undefined, settle: Settle): void {
     if (this.#isStopped) throw this.#stoppedError();
-    const now = this.port.environment.scheduler.now();
+    const now = this.runtime.environment.scheduler.now();
     call.deadline = Math.min(callDeadline(now, options?.deadline), now + MAX_TIMEOUT_MS);
     call.settles = [...call.settles, settle];
     this.#armTimer(call.deadline, now);
     if (this.#pending.has(call.id)) return;
-    this.port.wake();
+    this.runtime.wake();
     this.#pending.set(call.id, call);
     this.#pendingBytes += sizeOfCall(call);
     this.#attempt(call, now);
   }
 
-  #attempt(call: Call, now = this.port.environment.scheduler.now()): void {
+  #attempt(call: Call, now = this.runtime.environment.scheduler.now()): void {
     const { id, actor, method, args, isInDoubt } = call;
-    const host = this.port.directory.ownerOf(actor, call.skipped);
-    const incarnation = host && this.port.incarnationOf(host);
+    const host = this.runtime.directory.ownerOf(actor, call.skipped);
+    const incarnation = host && this.runtime.incarnationOf(host);
     if (host === undefined || incarnation === undefined) return;
     const timeoutMs = Math.max(0, Math.ceil(call.deadline - now));
     // The deadline in log time must not move while an attempt may commit, or the store could forget the outcome before a retry arrives.
-    if (!isInDoubt) call.expiresAt = this.port.store.time + timeoutMs + call.runMs + RETRY_WINDOW_MS;
+    if (!isInDoubt) call.expiresAt = this.runtime.store.time + timeoutMs + call.runMs + RETRY_WINDOW_MS;
     const request: Request = {
       kind: 'request',
       id,
@@ -181,18 +168,18 @@ export class CallRouter {
       timeoutMs,
     };
     call.sent = { host, request, ticks: 0 };
-    this.port.send(host, request);
+    this.runtime.send(host, request);
   }
 
   #armTimer(deadline: number, now: number): void {
     if (deadline >= this.#timerDeadline) return;
     this.#timerDeadline = deadline;
     this.#timer?.unsubscribe();
-    this.#timer = this.port.environment.scheduler.schedule(() => this.#timeOut(), Math.max(1, deadline - now));
+    this.#timer = this.runtime.environment.scheduler.schedule(() => this.#timeOut(), Math.max(1, deadline - now));
   }
 
   #timeOut(): void {
-    const now = this.port.environment.scheduler.now();
+    const now = this.runtime.environment.scheduler.now();
     const late: Call[] = [];
     let next = Number.POSITIVE_INFINITY;
     for (const call of this.#pending.values())
@@ -235,7 +222,7 @@ export class CallRouter {
   }
 
   #stoppedError(): Error {
-    return new StoppedError('STOPPED', `node ${this.port.environment.self} has stopped; nothing was sent. Use another node`);
+    return new StoppedError('STOPPED', `node ${this.runtime.environment.self} has stopped; nothing was sent. Use another node`);
   }
 }
 

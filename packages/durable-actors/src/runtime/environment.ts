@@ -32,7 +32,7 @@ export interface Environment {
   readonly meter: Pick<Meter, 'count'> | undefined;
   readonly log: Pick<ReplicatedClient<Command, Verdict, Query, Answer>, 'submit$' | 'query$'>;
   /** The local copy of the store. It is up to date only on a host. */
-  readonly replica: ActorStore | undefined;
+  readonly replica: ActorStore;
   readonly cluster: Cluster;
   /** Max encoded size of a state, of arguments and of a result. */
   readonly maxValueBytes: number;

@@ -61,7 +61,9 @@ export class HostDirectory {
     let highest = -1;
     for (let i = 0; i < this.hosts.length; i++) {
       const rank = extendDigest(extendDigest(this.#digests[i] as number, digest), digest);
-      if (rank > highest && !skipped?.includes(this.hosts[i] as string)) [owner, highest] = [this.hosts[i], rank];
+      if (rank <= highest || skipped?.includes(this.hosts[i] as string)) continue;
+      owner = this.hosts[i];
+      highest = rank;
     }
     return owner;
   }
@@ -77,8 +79,8 @@ export class HostDirectory {
   setServing(isServing: boolean): void {
     this.#isServing = isServing;
     const { scheduler, replica } = this.environment;
-    const { messages = 0, timers = 0 } = replica?.stats ?? {};
-    if (isServing && messages + timers > 0) this.#settledAt = scheduler.now() + SETTLING_MS;
+    const { inboxes, timers } = replica.tables.mailboxes;
+    if (isServing && inboxes.size + timers.size > 0) this.#settledAt = scheduler.now() + SETTLING_MS;
     this.#update();
   }
 

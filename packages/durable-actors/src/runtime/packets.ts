@@ -1,11 +1,13 @@
-import { fields } from '@synod/core/consensus';
 import type { ActorId } from '../actor-id.js';
-import { type Binary, binary, text, union, versioned } from '../binary.js';
+import { formatCodec } from '../format.js';
 import type { Outcome } from '../outcome.js';
 import type { CallId } from '../store/commands.js';
+import type { Encoded } from '../values.js';
 
 /** The length of the random prefix that all call ids of one caller share. */
 export const CALLER_ID_CHARACTERS = 16;
+/** The approximate size of an item without its actor, arguments and outcome. */
+const ITEM_OVERHEAD_BYTES = 300;
 
 /** One attempt of a call. */
 export interface Request extends CallId {
@@ -19,7 +21,7 @@ export interface Request extends CallId {
   readonly incarnation: string | undefined;
   readonly actor: ActorId;
   readonly method: string;
-  readonly args: Binary;
+  readonly args: Encoded;
   /** The time for which the caller still waits. */
   readonly timeoutMs: number;
 }
@@ -28,7 +30,8 @@ export interface Request extends CallId {
  * A host's answer to an attempt:
  * - `logged`: the call's outcome, which the log has recorded;
  * - `unlogged`: the outcome of this attempt, which had no effect;
- * - `declined`: this attempt had no effect, for the reason in `outcome`, but a later one may succeed;
+ * - `declined`: this attempt had no effect, but a later one may succeed. `outcome` may give the reason;
+ * - `conflict`: like `declined`, because the turn ran on stale state. The caller tries again at once;
  * - `unsupported`: like `declined`, because the host's code cannot handle the call;
  * - `unknown`: this attempt may have committed, or still may.
  */
@@ -36,8 +39,8 @@ export interface Reply {
   readonly kind: 'reply';
   readonly id: string;
   readonly attempt: number;
-  readonly status: 'logged' | 'unlogged' | 'declined' | 'unsupported' | 'unknown';
-  readonly outcome: Outcome;
+  readonly status: 'logged' | 'unlogged' | 'declined' | 'conflict' | 'unsupported' | 'unknown';
+  readonly outcome: Outcome | undefined;
 }
 
 /** Asks a host to deliver an actor's messages, because the code on the `skipped` hosts cannot. */
@@ -68,40 +71,16 @@ export interface Packet {
   readonly items: readonly Item[];
 }
 
-const { ascii, flag, index, list, message, oneOf, orNone, structure } = fields;
+export const packetCodec = formatCodec<Packet>();
 
-const item = union<Item>({
-  request: message<Request>('request', {
-    id: binary,
-    expiresAt: index,
-    attempt: index,
-    incarnation: orNone(ascii),
-    actor: text,
-    method: text,
-    args: binary,
-    timeoutMs: index,
-  }),
-  reply: message<Reply>('reply', {
-    id: binary,
-    attempt: index,
-    status: oneOf('logged', 'unlogged', 'declined', 'unsupported', 'unknown'),
-    outcome: binary,
-  }),
-  handoff: message<Handoff>('handoff', { actor: text, skipped: list(ascii, 1) }),
-  ping: message<{ kind: 'ping' }>('ping', {}),
-  pong: message<{ kind: 'pong' }>('pong', {}),
-});
-
-const header = structure<Header>({ incarnation: ascii, isServing: flag, time: index, hosts: list(ascii, 1) });
-
-export const packetCodec = versioned(structure<Packet>({ header, items: list(item, 1) }));
-
-/** Splits items into packets of at most `maxBytes`. A larger item gets a packet of its own. */
+/** Splits items into packets of at most `maxBytes`. */
 export function* packetsOf(header: Header, items: readonly Item[], maxBytes: number): Generator<Uint8Array> {
   let first = 0;
   let bytes = 0;
-  for (const [i, next] of items.entries()) {
-    const size = item.size(next);
+  for (let i = 0; i < items.length; i++) {
+    const { actor = '', args = '', outcome = '' } = items[i] as Partial<Request> & { readonly outcome?: Outcome };
+    // In JSON, a character needs at most six bytes. An item whose estimate exceeds `maxBytes` gets a packet of its own.
+    const size = ITEM_OVERHEAD_BYTES + 6 * (actor.length + args.length + outcome.length);
     if (i > first && bytes + size > maxBytes) {
       yield packetCodec.encode({ header, items: items.slice(first, i) });
       [first, bytes] = [i, 0];

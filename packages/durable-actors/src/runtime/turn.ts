@@ -1,42 +1,26 @@
-import { Buffer } from 'node:buffer';
 import { createHash } from 'node:crypto';
 import { ConfigurationError, RefusedError } from '@synod/core';
 import { isObservable, type Subscription } from 'rxjs';
 import { type ActorId, keyOf } from '../actor-id.js';
-import { type ActorKind, type ActorMethod, checkKey, DELETE, type HydratedState } from '../actor-kind.js';
-import type { Binary } from '../binary.js';
+import { type ActorKind, type ActorMethod, checkKey, DELETE, type HydratedState, type StoredState } from '../actor-kind.js';
 import { type ActorClass, constructIn, type DurableActor, notInTurn, type TurnContext } from '../durable-actor.js';
-import type { Settings } from '../options.js';
+import { encodedSize } from '../format.js';
 import { failure, methodError, type Outcome, success } from '../outcome.js';
 import type { Posting, TurnEffects } from '../store/commands.js';
-import { decode, encode } from '../values.js';
-import type { Environment } from './environment.js';
-import type { StoreClient } from './store-client.js';
+import { decode, type Encoded, encode } from '../values.js';
+import type { ActorRuntime } from './actor-runtime.js';
 import { TurnScope } from './turn-scope.js';
 
-/** The services that turns use. */
-export interface TurnServices {
-  readonly environment: Environment;
-  readonly settings: Settings;
-  readonly store: StoreClient;
-}
-
 /** A method to run: the content of a call, message or timer. */
-export interface Invocation {
+interface Invocation {
   readonly id: string;
+  readonly actor: ActorId;
   readonly method: string;
-  readonly args: Binary;
+  readonly args: Encoded;
 }
 
-/** An actor's state in its owner's cache. */
-export interface CachedState {
-  readonly stored: Binary | undefined;
-  /** Undefined until a turn has needed it. */
-  readonly hydrated: HydratedState | undefined;
-}
-
-/** How a turn ended, and the state that the next turn sees if this one commits. */
-export interface TurnResult extends CachedState {
+/** How a turn ended. */
+export interface TurnResult {
   readonly outcome: Outcome;
   /** Undefined if the turn changed nothing. */
   readonly effects: TurnEffects | undefined;
@@ -46,12 +30,12 @@ export interface TurnResult extends CachedState {
 /** Max size of all messages and timers of a turn, as a multiple of the max size of one value. The commit must fit into one frame. */
 const MAX_POSTED_VALUES = 4;
 /** An upper bound on the bytes that a message adds to a commit, apart from its recipient, name, method and arguments. */
-const POSTING_OVERHEAD_BYTES = 80;
+const POSTING_OVERHEAD_BYTES = 140;
 const MAX_DELAY_MS = 1000 * 365 * 86_400_000;
 const ID_CHARACTERS = 24;
-const UNDEFINED_RESULT = success(encode('result', undefined, Number.POSITIVE_INFINITY));
 
-const timerKey = (name: string): string => JSON.stringify(checkKey('the name of a timer', name));
+/** The prefix distinguishes a name from an id. */
+const timerKey = (name: string): string => `:${checkKey('the name of a timer', name)}`;
 
 const isThenable = (value: unknown): value is PromiseLike<unknown> =>
   typeof (value as PromiseLike<unknown> | undefined)?.then === 'function';
@@ -61,7 +45,6 @@ export class Turn implements TurnContext {
   readonly key: string;
   readonly id: string;
   #phase: 'constructing' | 'running' | 'ended' = 'constructing';
-  #before: CachedState;
   #postings: Posting[] = [];
   readonly #cancels: string[] = [];
   #deletes = false;
@@ -72,16 +55,14 @@ export class Turn implements TurnContext {
   #waiting: Subscription | undefined;
 
   constructor(
-    private readonly services: TurnServices,
+    private readonly runtime: ActorRuntime,
     private readonly kind: ActorKind,
-    private readonly actor: ActorId,
     private readonly invocation: Invocation,
-    before: CachedState,
+    private readonly stored: StoredState | undefined,
     private readonly onEnd: (result: TurnResult) => void,
   ) {
-    this.key = keyOf(actor);
+    this.key = keyOf(invocation.actor);
     this.id = invocation.id;
-    this.#before = before;
   }
 
   /** Without a caller, the method's result is ignored. */
@@ -89,25 +70,24 @@ export class Turn implements TurnContext {
     const { kind, invocation } = this;
     let instance: DurableActor;
     let declared: Record<string, unknown>;
+    let before: HydratedState;
     try {
-      instance = constructIn(this, () => this.services.environment.create(kind));
-      declared = kind.initialState(instance);
+      instance = constructIn(this, () => this.runtime.environment.create(kind));
+      declared = kind.stateOf(instance);
       // A deletion needs no state, so it also works if a migration throws.
-      if (invocation.method !== DELETE) {
-        const { stored, hydrated = kind.hydrate(stored, declared) } = this.#before;
-        this.#before = { stored, hydrated };
-        (instance as { state?: unknown }).state = decode(hydrated.own);
-      }
+      before = kind.hydrate(invocation.method === DELETE ? undefined : this.stored, declared);
+      (instance as { state?: unknown }).state = before.state;
     } catch (thrown) {
       return this.#fail(methodError(thrown));
     }
 
     this.#phase = 'running';
-    const scope = new TurnScope(method.isAsync !== false);
+    const { asyncMethods } = this.runtime.host;
+    const scope = new TurnScope(asyncMethods.get(method) !== false);
     let isAsync = false;
     const onReturn = (value: unknown): void => {
       scope.close(isAsync);
-      this.#succeed(hasCaller ? value : undefined, instance, declared);
+      this.#succeed(hasCaller ? value : undefined, instance, declared, before);
     };
     const onThrow = (thrown: unknown): void => {
       scope.close(isAsync);
@@ -120,10 +100,10 @@ export class Turn implements TurnContext {
     } catch (thrown) {
       return onThrow(thrown);
     }
-    method.isAsync ||= isAsync;
+    if (!asyncMethods.get(method)) asyncMethods.set(method, isAsync);
     if (!isAsync) return onReturn(returned);
 
-    const { environment, settings } = this.services;
+    const { environment, settings } = this.runtime;
     const problem = `${kind.name}.${method.name} did not finish within ${settings.turnTimeout} ms. Pass this.signal to slow work, or raise turnTimeout`;
     const waiting = environment.scheduler.schedule(() => this.abandon(new RefusedError('TURN_TIMEOUT', problem)), settings.turnTimeout);
     this.#waiting = waiting;
@@ -157,19 +137,19 @@ export class Turn implements TurnContext {
     if (typeof delayMs !== 'number' || !(delayMs <= MAX_DELAY_MS))
       throw new ConfigurationError('BAD_OPTION', `the delay of a timer is ${String(delayMs)}. Pass a finite number of ms`);
     const key = name === undefined ? undefined : timerKey(name);
-    return this.kind.stub((method, args) => this.#post(this.actor, method, args, Math.max(0, Math.ceil(delayMs)), key));
+    return this.kind.stub((method, args) => this.#post(this.invocation.actor, method, args, Math.max(0, Math.ceil(delayMs)), key));
   }
 
   cancelTimer(name: string): void {
     const key = timerKey(name);
-    this.#reserve(POSTING_OVERHEAD_BYTES + 3 * key.length);
+    this.#reserve(POSTING_OVERHEAD_BYTES + encodedSize(key));
     this.#postings = this.#postings.filter((posting) => posting.key !== key);
     this.#cancels.push(key);
   }
 
   stateOf(type: ActorClass, key: string): Promise<unknown> {
     const kind = this.#kindOf(type);
-    return TurnScope.outside(() => this.services.store.readState(kind, kind.id(key)));
+    return TurnScope.outside(() => this.runtime.store.readState(kind, kind.id(key)));
   }
 
   deleteSelf(): void {
@@ -179,7 +159,7 @@ export class Turn implements TurnContext {
   }
 
   #kindOf(type: ActorClass): ActorKind {
-    for (const kind of this.services.settings.kinds.values()) if (kind.type === type) return kind;
+    for (const kind of this.runtime.settings.kinds.values()) if (kind.type === type) return kind;
     if (typeof type !== 'function')
       throw new ConfigurationError(
         'BAD_ACTOR',
@@ -189,8 +169,8 @@ export class Turn implements TurnContext {
   }
 
   #post(actor: ActorId, method: string, values: unknown[], delayMs?: number, key?: string): void {
-    const args = encode('arguments', values, this.services.environment.maxValueBytes);
-    this.#reserve(POSTING_OVERHEAD_BYTES + Buffer.byteLength(actor + method + (key ?? '')) + args.length);
+    const args = encode('arguments', values, this.runtime.environment.maxValueBytes);
+    this.#reserve(POSTING_OVERHEAD_BYTES + encodedSize(actor + method + (key ?? '') + args));
     // A rerun derives the same id, even after a restore from a backup, so outside services can recognize the message's turn.
     const origin = JSON.stringify([this.id, this.#postedCount++, actor, method]);
     const id = createHash('sha256').update(origin).digest('hex').slice(0, ID_CHARACTERS);
@@ -200,7 +180,7 @@ export class Turn implements TurnContext {
   /** Checks that the turn may have another effect of this size. */
   #reserve(bytes: number): void {
     if (this.#phase !== 'running') notInTurn();
-    const maxBytes = MAX_POSTED_VALUES * this.services.environment.maxValueBytes;
+    const maxBytes = MAX_POSTED_VALUES * this.runtime.environment.maxValueBytes;
     if (this.#postedBytes + bytes > maxBytes)
       throw new RefusedError('TOO_LARGE', `the messages and timers of one turn are limited to ${maxBytes} bytes. Continue in another turn`);
     this.#postedBytes += bytes;
@@ -208,39 +188,27 @@ export class Turn implements TurnContext {
 
   // ── the end of the turn ────────────────────────────────────────────────────────────────────────────────────────────
 
-  #succeed(value: unknown, instance: DurableActor, declared: Record<string, unknown>): void {
+  #succeed(value: unknown, instance: DurableActor, declared: Record<string, unknown>, before: HydratedState): void {
     if (this.#phase === 'ended') return;
+    const { maxValueBytes } = this.runtime.environment;
     let result: TurnResult;
     try {
-      result = this.#resultOf(value, instance, declared);
+      const outcome = success(encode('result', value, maxValueBytes));
+      const encoded = this.#deletes ? undefined : this.kind.encodeState(instance, declared);
+      if (encoded === before.encoded && this.#cancels.length + this.#postings.length === 0) result = { outcome, effects: undefined };
+      else {
+        const stored = encoded && this.kind.dehydrate(encoded, before.foreign, maxValueBytes);
+        const state = stored === this.stored ? undefined : stored;
+        result = { outcome, effects: { deletes: this.#deletes, state, cancels: this.#cancels, postings: this.#postings } };
+      }
     } catch (thrown) {
       return this.#fail(thrown instanceof RefusedError ? thrown : methodError(thrown));
     }
     this.#end(result);
   }
 
-  #resultOf(value: unknown, instance: DurableActor, declared: Record<string, unknown>): TurnResult {
-    const { maxValueBytes } = this.services.environment;
-    const outcome = value === undefined ? UNDEFINED_RESULT : success(encode('result', value, maxValueBytes));
-    const [cancels, postings] = [this.#cancels, this.#postings];
-    if (this.#deletes)
-      return { outcome, effects: { deletes: true, state: undefined, cancels, postings }, stored: undefined, hydrated: undefined };
-    const before = this.#before;
-    const own = this.kind.encodeState(instance, declared);
-    if (own === before.hydrated?.own && cancels.length + postings.length === 0)
-      return { outcome, effects: undefined, stored: before.stored, hydrated: before.hydrated };
-    const hydrated = { own, foreign: before.hydrated?.foreign };
-    const stored = this.kind.dehydrate(hydrated, maxValueBytes);
-    return {
-      outcome,
-      effects: { deletes: false, state: stored === before.stored ? undefined : stored, cancels, postings },
-      stored,
-      hydrated,
-    };
-  }
-
   #fail(error: RefusedError): void {
-    if (this.#phase !== 'ended') this.#end({ ...this.#before, outcome: failure(error), effects: undefined, error });
+    if (this.#phase !== 'ended') this.#end({ outcome: failure(error), effects: undefined, error });
   }
 
   #end(result: TurnResult): void {

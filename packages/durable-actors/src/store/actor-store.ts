@@ -1,24 +1,16 @@
 import { type At, RefusedError, type Restoring, type StateMachine } from '@synod/core';
 import type { ActorId } from '../actor-id.js';
+import { formatCodec } from '../format.js';
 import { failure, isSuccess, type Outcome } from '../outcome.js';
 import { sizeOfActor } from './actor-table.js';
-import {
-  type CallId,
-  type Command,
-  type Commit,
-  commandCodec,
-  type RerunCall,
-  type RerunMessage,
-  type Token,
-  type Verdict,
-} from './commands.js';
+import type { CallId, Command, Commit, RerunCall, RerunMessage, Verdict } from './commands.js';
 import { sizeOfMessage } from './message-table.js';
-import { type Answer, answer, type Query, type StoreStats, statsOf } from './queries.js';
+import { type Answer, answer, type Query } from './queries.js';
 import { emptyTables, restoreChunk, snapshotOf } from './snapshot.js';
 
 /** Receives hints from the local replica while it executes the log. It must only take note of them. */
 export interface StoreObserver {
-  committed(actor: ActorId, token: Token): void;
+  committed(actor: ActorId): void;
   /** The actor's inbox may have a new message to deliver. */
   deliverable(actor: ActorId): void;
   /** A snapshot has replaced the whole state. */
@@ -32,6 +24,9 @@ export const MAX_RERUNS = 3;
 /** Min time that the last rerun of a message gets to finish. Nodes that disagree about the owner may all start one at the same moment. */
 const RERUN_GRACE_MS = 5000;
 
+/** A verdict without its time and position. */
+type Decision = 'done' | 'conflict' | 'expired' | { readonly settled: Outcome };
+
 const tooManyReruns = (): Outcome =>
   failure(
     new RefusedError(
@@ -42,32 +37,24 @@ const tooManyReruns = (): Outcome =>
 
 /** The state machine behind durable actors. It runs no application code and never throws: it validates and stores the effects of turns. */
 export class ActorStore implements StateMachine<Command, Verdict, Query, Answer> {
-  readonly codecs = { command: commandCodec };
+  readonly codecs = { command: formatCodec<Command>(), query: formatCodec<Query>(), answer: formatCodec<Answer>() };
   readonly resultsAreOwn = true;
   observer: StoreObserver | undefined;
   readonly #onDeliverable = (actor: ActorId): void => this.observer?.deliverable(actor);
-  #tables = emptyTables(this.#onDeliverable);
-
-  /** The log time of the last change. */
-  get time(): number {
-    return this.#tables.time;
-  }
-
-  get stats(): StoreStats {
-    return statsOf(this.#tables);
-  }
-
-  /** Visits every non-empty inbox, and yields its actor if it has a message to deliver. The state may change between steps. */
-  *backlog(): Generator<ActorId | undefined> {
-    const { mailboxes } = this.#tables;
-    for (const actor of mailboxes.inboxes.actors()) yield mailboxes.deliverable(actor).next().value?.actor;
-  }
+  /** The replicated state. Only this class may change it. */
+  tables = emptyTables(this.#onDeliverable);
 
   apply(command: Command, { time }: At): Verdict {
-    const tables = this.#tables;
+    const { tables } = this;
     tables.time = time;
     tables.calls.expire(time);
     tables.actors.purge(time);
+    const decision = this.#decide(command, time);
+    const position = ++tables.position;
+    return typeof decision === 'string' ? [decision, time, position] : ['settled', time, position, decision.settled];
+  }
+
+  #decide(command: Command, time: number): Decision {
     switch (command.kind) {
       case 'commit':
         return (command.call && this.#checkCall(command.call, time)) ?? this.#commit(command, time);
@@ -76,7 +63,7 @@ export class ActorStore implements StateMachine<Command, Verdict, Query, Answer>
       case 'rerunMessage':
         return this.#rerunMessage(command, time);
       case 'resolveDeadLetter':
-        return [tables.mailboxes.resolveDeadLetter(command.id, command.retries, time) ? 'done' : 'conflict', time];
+        return this.tables.mailboxes.resolveDeadLetter(command.id, command.retries, time) ? 'done' : 'conflict';
     }
   }
 
@@ -86,20 +73,20 @@ export class ActorStore implements StateMachine<Command, Verdict, Query, Answer>
   }
 
   query(query: Query): Answer {
-    return answer(this.#tables, query);
+    return answer(this.tables, query);
   }
 
   deadline(): number | undefined {
-    return this.#tables.mailboxes.next()?.dueAt;
+    return this.tables.mailboxes.next()?.dueAt;
   }
 
   advance(time: number): void {
-    this.#tables.time = time;
-    this.#tables.mailboxes.fire(time);
+    this.tables.time = time;
+    this.tables.mailboxes.fire(time);
   }
 
   snapshot(): Iterable<Uint8Array> {
-    return snapshotOf(this.#tables);
+    return snapshotOf(this.tables);
   }
 
   restoring(): Restoring {
@@ -107,7 +94,7 @@ export class ActorStore implements StateMachine<Command, Verdict, Query, Answer>
     return {
       add: (chunk) => restoreChunk(tables, chunk),
       finish: () => {
-        this.#tables = tables;
+        this.tables = tables;
         this.observer?.restored();
       },
     };
@@ -119,24 +106,24 @@ export class ActorStore implements StateMachine<Command, Verdict, Query, Answer>
     restoring.finish();
   }
 
-  /** Returns the verdict for a call that must not run again. */
-  #checkCall(call: CallId, time: number): Verdict | undefined {
-    const record = this.#tables.calls.get(call);
+  /** Returns the decision for a call that must not run again. */
+  #checkCall(call: CallId, time: number): Decision | undefined {
+    const record = this.tables.calls.get(call);
     // Spec rule "commit: the call has no recorded outcome"
-    if (typeof record === 'string') return ['settled', time, record];
+    if (typeof record === 'string') return { settled: record };
     // Spec rule "commit: the call has not expired"
-    return time > call.expiresAt || call.expiresAt > time + MAX_CALL_LIFETIME_MS ? ['expired', time] : undefined;
+    return time > call.expiresAt || call.expiresAt > time + MAX_CALL_LIFETIME_MS ? 'expired' : undefined;
   }
 
-  #commit(commit: Commit, time: number): Verdict {
-    const { actors, calls, mailboxes } = this.#tables;
+  #commit(commit: Commit, time: number): Decision {
+    const { actors, calls, mailboxes } = this.tables;
     const { actor, base, writer, call } = commit;
     // Spec rule "commit: the revision is current"
     // Spec rule "commit: the writer is current"
-    if (!actors.isCurrent(actor, base)) return ['conflict', time];
+    if (!actors.isCurrent(actor, base)) return 'conflict';
     const message = commit.message && mailboxes.find(actor, commit.message);
     // A timer may have been cancelled or replaced after it fired.
-    if (commit.message !== undefined && (message === undefined || !mailboxes.isFirstOfSender(message))) return ['conflict', time];
+    if (commit.message !== undefined && (message === undefined || !mailboxes.isFirstOfSender(message))) return 'conflict';
 
     const stored = actors.get(actor).state;
     const state = commit.state ?? (commit.deletes ? undefined : stored);
@@ -148,20 +135,19 @@ export class ActorStore implements StateMachine<Command, Verdict, Query, Answer>
     if (call !== undefined) calls.set(call, outcome);
     if (message !== undefined && isSuccess(outcome)) mailboxes.consume(message);
     else if (message !== undefined) mailboxes.fail({ ...message, reruns: [] }, outcome, commit.retryInMs, time);
-    if (refusal !== undefined) return ['settled', time, outcome];
+    if (refusal !== undefined) return { settled: outcome };
 
-    const record = { actor, writer, revision: base.revision + 1, state };
-    actors.write(record, time);
+    actors.write({ actor, writer, revision: base.revision + 1, state }, time);
     if (commit.deletes) mailboxes.cancelAll(actor);
     for (const key of commit.cancels) mailboxes.cancel(actor, key);
     for (const posting of commit.postings) mailboxes.post(actor, posting, time);
-    this.observer?.committed(actor, record);
-    return ['done', time];
+    this.observer?.committed(actor);
+    return 'done';
   }
 
   /** `growth` is the number of bytes that the commit adds, apart from its messages and timers. */
   #checkLimits({ actor: sender, message, postings, maxInboxMessages, maxStoredBytes }: Commit, growth: number): RefusedError | undefined {
-    const { actors, mailboxes } = this.#tables;
+    const { actors, mailboxes } = this.tables;
     let added = growth;
     let inboxSizes: Map<ActorId, number> | undefined;
     for (const posting of postings) {
@@ -180,26 +166,26 @@ export class ActorStore implements StateMachine<Command, Verdict, Query, Answer>
     return new RefusedError('STORE_FULL', `the actors are limited to ${maxStoredBytes} bytes. Delete actors, or raise maxStoredBytes`);
   }
 
-  #rerunCall({ call, host }: RerunCall, time: number): Verdict {
-    const { calls } = this.#tables;
+  #rerunCall({ call, host }: RerunCall, time: number): Decision {
+    const { calls } = this.tables;
     const record = withRerun((calls.get(call) as readonly string[] | undefined) ?? [], host) ?? tooManyReruns();
     calls.set(call, record);
-    return typeof record === 'string' ? ['settled', time, record] : ['done', time];
+    return typeof record === 'string' ? { settled: record } : 'done';
   }
 
-  #rerunMessage({ actor, message: id, host }: RerunMessage, time: number): Verdict {
-    const { mailboxes } = this.#tables;
+  #rerunMessage({ actor, message: id, host }: RerunMessage, time: number): Decision {
+    const { mailboxes } = this.tables;
     const message = mailboxes.find(actor, id);
-    if (message === undefined) return ['conflict', time];
+    if (message === undefined) return 'conflict';
     const reruns = withRerun(message.reruns, host);
     if (reruns !== undefined) {
       mailboxes.inboxes.set({ ...message, reruns, dueAt: time });
-      return ['done', time];
+      return 'done';
     }
-    if (time < message.dueAt + RERUN_GRACE_MS) return ['conflict', time];
+    if (time < message.dueAt + RERUN_GRACE_MS) return 'conflict';
     const outcome = tooManyReruns();
     mailboxes.fail(message, outcome, undefined, time);
-    return ['settled', time, outcome];
+    return { settled: outcome };
   }
 }
 

@@ -1,13 +1,13 @@
 import { digestText } from '@synod/core/consensus';
-import { type ActorId, actorId, kindOf } from '../actor-id.js';
-import type { Binary } from '../binary.js';
+import type { ActorId } from '../actor-id.js';
+import type { StoredState } from '../actor-kind.js';
 import type { Token } from './commands.js';
 
 /** An actor as stored. It is immutable, so that snapshots can share it. */
 export interface ActorRecord extends Token {
   readonly actor: ActorId;
   /** Undefined for a tombstone. */
-  readonly state: Binary | undefined;
+  readonly state: StoredState | undefined;
 }
 
 /** The scheduled removal of a tombstone. */
@@ -22,10 +22,8 @@ const MAX_PURGES_PER_COMMAND = 100;
 /** The approximate memory that an actor needs besides its id and state. */
 const ACTOR_OVERHEAD_BYTES = 160;
 
-export const sizeOfActor = (actor: ActorId, state: Binary | undefined): number =>
+export const sizeOfActor = (actor: ActorId, state: StoredState | undefined): number =>
   state === undefined ? 0 : ACTOR_OVERHEAD_BYTES + actor.length + state.length;
-
-export const isSameToken = (a: Token, b: Token): boolean => a.writer === b.writer && a.revision === b.revision;
 
 const shardOf = (actor: ActorId): number => digestText(actor) % SHARDS;
 
@@ -37,17 +35,17 @@ export class ActorTable {
   /** The number of tombstones ever purged. Tombstones are numbered, and are purged in that order. */
   purged = 0;
   readonly #shards = new Array<Map<ActorId, ActorRecord> | undefined>(SHARDS).fill(undefined);
-  readonly #purges = new Map<number, Purge>();
+  readonly purges = new Map<number, Purge>();
 
   /** Returns an actor's record. The revision of an absent actor is the number of the next tombstone. */
   get(actor: ActorId): ActorRecord {
-    return this.#find(actor) ?? { actor, writer: 0, revision: this.purged + this.#purges.size, state: undefined };
+    return this.#find(actor) ?? { actor, writer: 0, revision: this.purged + this.purges.size, state: undefined };
   }
 
   /** Returns true if the actor has not changed since it had `token`. */
   isCurrent(actor: ActorId, token: Token): boolean {
     const record = this.#find(actor);
-    if (record !== undefined) return isSameToken(record, token);
+    if (record !== undefined) return record.writer === token.writer && record.revision === token.revision;
     // If a later tombstone is gone, the actor may have been created and deleted since it was seen to be absent.
     // Spec rule "commit: no tombstone since the load was purged"
     return token.writer === 0 && token.revision >= this.purged;
@@ -70,29 +68,29 @@ export class ActorTable {
   }
 
   schedulePurge(purge: Purge): void {
-    this.#purges.set(this.purged + this.#purges.size, purge);
+    this.purges.set(this.purged + this.purges.size, purge);
   }
 
   purge(time: number): void {
     for (let i = 0; i < MAX_PURGES_PER_COMMAND; i++) {
-      const purge = this.#purges.get(this.purged);
+      const purge = this.purges.get(this.purged);
       if (purge === undefined || purge.dueAt > time) return;
       if (this.isCurrent(purge.actor, purge)) this.#shards[shardOf(purge.actor)]?.delete(purge.actor);
-      this.#purges.delete(this.purged++);
+      this.purges.delete(this.purged++);
     }
   }
 
   /** Lists the actors of a kind that follow `after`, in an order that does not depend on when they were created. */
-  *list(kind: string, after: ActorId | undefined): Iterable<ActorId> {
+  *list(kind: string, after: ActorId | null): Iterable<ActorId> {
     // The empty key comes first, because callers may start paging with it.
-    const empty = actorId(kind, '');
-    if (after === undefined && this.#find(empty)?.state !== undefined) yield empty;
-    const isStart = after === undefined || after === empty;
+    const empty = `${kind}/`;
+    if (after === null && this.#find(empty)?.state !== undefined) yield empty;
+    const isStart = after === null || after === empty;
     const first = isStart ? 0 : shardOf(after);
     for (let index = first; index < SHARDS; index++) {
       const actors: ActorId[] = [];
       for (const { actor, state } of this.#shards[index]?.values() ?? [])
-        if (state !== undefined && actor.startsWith(kind) && kindOf(actor) === kind && actor !== empty) actors.push(actor);
+        if (state !== undefined && actor.startsWith(empty) && actor !== empty) actors.push(actor);
       for (const actor of actors.sort()) if (isStart || index > first || actor > after) yield actor;
     }
   }
@@ -101,10 +99,6 @@ export class ActorTable {
     const records: ActorRecord[] = [];
     for (const shard of this.#shards) for (const record of shard?.values() ?? []) records.push(record);
     return records;
-  }
-
-  purges(): Purge[] {
-    return [...this.#purges.values()];
   }
 
   #find(actor: ActorId): ActorRecord | undefined {

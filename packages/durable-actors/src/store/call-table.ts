@@ -4,11 +4,8 @@ import type { CallId } from './commands.js';
 /** The store's record of a call: its outcome, or else the processes that have started a rerun of it. */
 export type CallRecord = Outcome | readonly string[];
 
-/** A call and its record, as a snapshot holds them. */
-export interface CallEntry extends CallId {
-  readonly outcome: Outcome | undefined;
-  readonly reruns: readonly string[];
-}
+/** The records of the calls that expire together, by id. */
+export type CallBucket = Iterable<readonly [id: string, CallRecord]>;
 
 const BUCKET_MS = 1000;
 
@@ -17,17 +14,17 @@ const bucketOf = (expiresAt: number): number => Math.ceil(expiresAt / BUCKET_MS)
 
 /** The records that deduplicate calls. They are grouped by deadline, so that they expire a whole group at a time. */
 export class CallTable {
-  readonly #buckets = new Map<number, Map<string, CallRecord>>();
+  readonly buckets = new Map<number, Map<string, CallRecord>>();
   #firstBucket = Number.POSITIVE_INFINITY;
 
   get({ id, expiresAt }: CallId): CallRecord | undefined {
-    return this.#buckets.get(bucketOf(expiresAt))?.get(id);
+    return this.buckets.get(bucketOf(expiresAt))?.get(id);
   }
 
   set({ id, expiresAt }: CallId, record: CallRecord): void {
     const end = bucketOf(expiresAt);
-    const bucket = this.#buckets.get(end);
-    if (bucket === undefined) this.#buckets.set(end, new Map([[id, record]]));
+    const bucket = this.buckets.get(end);
+    if (bucket === undefined) this.buckets.set(end, new Map([[id, record]]));
     else bucket.set(id, record);
     this.#firstBucket = Math.min(this.#firstBucket, end);
   }
@@ -35,25 +32,7 @@ export class CallTable {
   expire(time: number): void {
     // Spec rule "forget: the call has expired"
     if (time <= this.#firstBucket) return;
-    for (const end of this.#buckets.keys()) if (end < time) this.#buckets.delete(end);
-    this.#firstBucket = Math.min(...this.#buckets.keys());
-  }
-
-  /** Returns the current entries. Later changes do not affect them. */
-  entries(): Iterable<CallEntry> {
-    const buckets = [...this.#buckets].map(([expiresAt, bucket]) => ({
-      expiresAt,
-      ids: [...bucket.keys()],
-      records: [...bucket.values()],
-    }));
-    return (function* () {
-      for (const { expiresAt, ids, records } of buckets)
-        for (const [i, record] of records.entries()) {
-          const id = ids[i] as string;
-          yield typeof record === 'string'
-            ? { id, expiresAt, outcome: record, reruns: [] }
-            : { id, expiresAt, outcome: undefined, reruns: record };
-        }
-    })();
+    for (const end of this.buckets.keys()) if (end < time) this.buckets.delete(end);
+    this.#firstBucket = Math.min(...this.buckets.keys());
   }
 }

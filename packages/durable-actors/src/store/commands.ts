@@ -1,14 +1,14 @@
-import { fields } from '@synod/core/consensus';
 import type { ActorId } from '../actor-id.js';
-import { type Binary, binary, text, union, versioned } from '../binary.js';
+import type { StoredState } from '../actor-kind.js';
 import type { Outcome } from '../outcome.js';
+import type { Encoded } from '../values.js';
 
 /**
  * Identifies the commit that last changed an actor. The revision alone would not: if two owners both propose 5→6, the loser's pipelined 6→7
  * would succeed on the winner's state.
  */
 export interface Token {
-  /** A random number that the owner draws whenever it loads the actor, or 0 if the actor does not exist. */
+  /** A random number that the owner draws whenever it reads the actor from its replica, or 0 if the actor does not exist. */
   readonly writer: number;
   readonly revision: number;
 }
@@ -33,7 +33,7 @@ export interface Posting extends MessageId {
   /** The recipient. */
   readonly actor: ActorId;
   readonly method: string;
-  readonly args: Binary;
+  readonly args: Encoded;
   /** Undefined for a message. */
   readonly delayMs: number | undefined;
 }
@@ -43,7 +43,7 @@ export interface TurnEffects {
   /** True if the turn removes the actor's state and timers. */
   readonly deletes: boolean;
   /** The new state, if the turn writes one. */
-  readonly state: Binary | undefined;
+  readonly state: StoredState | undefined;
   /** The keys of the timers to cancel. */
   readonly cancels: readonly string[];
   readonly postings: readonly Posting[];
@@ -91,40 +91,10 @@ export interface ResolveDeadLetter {
 export type Command = Commit | RerunCall | RerunMessage | ResolveDeadLetter;
 
 /**
- * The result of a command, and the log time at which it ran:
+ * The result of a command, with the log time and the store's position after it:
  * - `done`: it took effect;
  * - `conflict`: it did not, because the actor, message or dead letter has changed;
  * - `expired`: it did not, because the call's deadline has passed;
  * - `settled`: it did not, because the call or message has the given outcome instead.
  */
-export type Verdict =
-  | readonly [status: 'done' | 'conflict' | 'expired', time: number]
-  | readonly [status: 'settled', time: number, Outcome];
-
-const { ascii, flag, index, list, message, orNone, structure } = fields;
-
-export const callId = structure<CallId>({ id: binary, expiresAt: index });
-const messageId = structure<MessageId>({ key: text, id: binary });
-
-export const commandCodec = versioned(
-  union<Command>({
-    commit: message<Commit>('commit', {
-      actor: text,
-      base: structure<Token>({ writer: index, revision: index }),
-      writer: index,
-      deletes: flag,
-      state: orNone(binary),
-      cancels: list(text, 4),
-      postings: list(structure<Posting>({ key: text, id: binary, actor: text, method: text, args: binary, delayMs: orNone(index) }), 21),
-      outcome: binary,
-      call: orNone(callId),
-      message: orNone(messageId),
-      retryInMs: orNone(index),
-      maxInboxMessages: index,
-      maxStoredBytes: index,
-    }),
-    rerunCall: message<RerunCall>('rerunCall', { call: callId, host: ascii }),
-    rerunMessage: message<RerunMessage>('rerunMessage', { actor: text, message: messageId, host: ascii }),
-    resolveDeadLetter: message<ResolveDeadLetter>('resolveDeadLetter', { id: text, retries: flag }),
-  }),
-);
+export type Verdict = readonly [status: 'done' | 'conflict' | 'expired' | 'settled', time: number, position: number, outcome?: Outcome];

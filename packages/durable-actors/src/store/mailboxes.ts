@@ -65,7 +65,7 @@ export class Mailboxes {
       dueAt: time + (delayMs ?? 0),
       isDue,
       failures: 0,
-      lastFailure: undefined,
+      lastFailure: '',
       reruns: NO_RERUNS,
     };
     if (isDue) return this.add(this.inboxes, message);

@@ -1,6 +1,6 @@
 import type { ActorId } from '../actor-id.js';
-import type { Binary } from '../binary.js';
 import type { Outcome } from '../outcome.js';
+import type { Encoded } from '../values.js';
 import type { MessageId } from './commands.js';
 
 /** A message, timer or dead letter as stored. It is immutable, so that snapshots can share it. */
@@ -9,13 +9,14 @@ export interface Message extends MessageId {
   /** Undefined for a timer. */
   readonly sender: ActorId | undefined;
   readonly method: string;
-  readonly args: Binary;
+  readonly args: Encoded;
   /** The log time from which it can be delivered, or at which it was last rerun. For a dead letter, the time of its last failure. */
   readonly dueAt: number;
   /** False for a timer that has not fired, and for a message that waits for its next attempt. */
   readonly isDue: boolean;
   readonly failures: number;
-  readonly lastFailure: Outcome | undefined;
+  /** Empty until an attempt has failed. */
+  readonly lastFailure: Outcome;
   /** The processes that have started a rerun of the current attempt. */
   readonly reruns: readonly string[];
 }
@@ -38,7 +39,7 @@ export class MessageTable {
     return this.#byActor.get(actor) ?? NO_MESSAGES;
   }
 
-  actors(): Iterable<ActorId> {
+  actors(): Iterator<ActorId> {
     return this.#byActor.keys();
   }
 

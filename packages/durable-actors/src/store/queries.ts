@@ -20,7 +20,7 @@ export interface StoreStats {
 /** Max size of a page of messages or keys, unless it has only one. */
 const MAX_PAGE_BYTES = 128 * 1024;
 
-const pageOf = <Item>(items: Iterable<Item>, limit: number, sizeOf: (item: Item) => number): Item[] => {
+export const pageOf = <Item>(items: Iterable<Item>, limit: number, sizeOf: (item: Item) => number): Item[] => {
   const page: Item[] = [];
   let bytes = 0;
   for (const item of items) {
@@ -40,26 +40,18 @@ export const statsOf = ({ actors, mailboxes }: Tables): StoreStats => ({
 });
 
 const QUERIES = {
-  /** Returns an actor, and up to `limit` messages that can be delivered to it. */
-  load: ({ actors, mailboxes }: Tables, actor: ActorId, limit: number): { record: ActorRecord; messages: Message[] } => ({
-    record: actors.get(actor),
-    messages: limit === 0 ? [] : pageOf(mailboxes.deliverable(actor), limit, sizeOfMessage),
-  }),
+  position: ({ position }: Tables): number => position,
 
-  /** Returns true if the actor still has the token `seen`, or a later one that `writer` derived from it. */
-  confirm: ({ actors }: Tables, actor: ActorId, seen: Token, writer: number): boolean =>
-    actors.isCurrent(actor, seen) || actors.get(actor).writer === writer,
+  /** Returns an actor, or null if it still has the token `seen`. */
+  actor: ({ actors }: Tables, actor: ActorId, seen: Token | null): ActorRecord | null =>
+    seen !== null && actors.isCurrent(actor, seen) ? null : actors.get(actor),
 
-  /** Returns an actor, unless it still has the token `seen`. */
-  changed: ({ actors }: Tables, actor: ActorId, seen: Token | undefined): ActorRecord | undefined =>
-    seen !== undefined && actors.isCurrent(actor, seen) ? undefined : actors.get(actor),
-
-  keys: ({ actors }: Tables, kind: string, after: ActorId | undefined, limit: number): ActorId[] =>
+  keys: ({ actors }: Tables, kind: string, after: ActorId | null, limit: number): ActorId[] =>
     pageOf(actors.list(kind, after), limit, ({ length }) => length),
 
   deadLetters: ({ mailboxes }: Tables, after: string, limit: number): Message[] => {
     const letters = [...mailboxes.deadLetters.values()].filter(({ id }) => id > after).sort((a, b) => (a.id < b.id ? -1 : 1));
-    return pageOf(letters, limit, (letter) => sizeOfMessage(letter) + (letter.lastFailure?.length ?? 0));
+    return pageOf(letters, limit, (letter) => sizeOfMessage(letter) + letter.lastFailure.length);
   },
 
   stats: statsOf,

@@ -80,8 +80,8 @@ const LOADS = [
   ['writes, one caller', 'hit', 1, 1000],
 ] as const;
 
-/** Longer than a call's outcome is kept, and than an idle actor is cached. */
-const EXPIRY_MS = 17_000;
+/** Longer than a call's outcome is kept. */
+const EXPIRY_MS = 27_000;
 
 const MODES: Readonly<Record<string, (nodes: NodeProcess[]) => Promise<void>>> = {
   async speed(nodes) {

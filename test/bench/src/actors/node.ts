@@ -27,7 +27,7 @@ class Account extends DurableActor {
 type Method = 'hit' | 'read' | 'hitTomorrow';
 
 const { self, peers, directory } = JSON.parse(process.argv[2] as string) as NodeSettings;
-const bank = durableActors({ actors: { Account }, idleTimeout: 10_000 });
+const bank = durableActors({ actors: { Account } });
 const node = await startNode(
   { self, cluster: colocated(Object.keys(peers)) },
   tcpTransport({ listen: peers[self] as string, peers }),
@@ -35,7 +35,7 @@ const node = await startNode(
   logger({ ...silentLogger, error: (message) => console.error(self, message) }),
   bank,
 );
-const call = (key: number, method: Method, deadline = 60_000): Promise<unknown> => node.of(bank).Account(`k${key}`, { deadline })[method]();
+const call = (key: number, method: Method, deadline = 15_000): Promise<unknown> => node.of(bank).Account(`k${key}`, { deadline })[method]();
 const concurrently = (callers: number, caller: () => Promise<void>) => Promise.all(Array.from({ length: callers }, caller));
 
 const requests = {

@@ -14,7 +14,7 @@ export const durableActorMutants: readonly Mutant[] = [
   {
     name: 'actor-token-is-a-revision',
     file: 'packages/durable-actors/src/store/actor-table.ts',
-    find: 'return isSameToken(record, token);',
+    find: 'return record.writer === token.writer && record.revision === token.revision;',
     replace: 'return record.revision === token.revision;',
     breaks: 'a pipelined turn does not commit if its predecessor lost to another owner',
     protocol: 'durable-actors-wrong-owners',
@@ -30,9 +30,9 @@ export const durableActorMutants: readonly Mutant[] = [
   {
     name: 'actor-retried-read-not-logged',
     file: 'packages/durable-actors/src/runtime/activation.ts',
-    find: ' || work.invocation.incarnation === undefined;',
-    replace: ';',
+    find: ' || work.request.incarnation === undefined)',
+    replace: ')',
     breaks: 'a retry without effects commits its outcome, so that an earlier attempt cannot commit after it',
-    protocol: 'durable-actors',
+    protocol: 'durable-actors-wrong-owners',
   },
 ];

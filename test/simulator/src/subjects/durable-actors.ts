@@ -20,6 +20,7 @@ import {
   forkJoin,
   map,
   type Observable,
+  of,
   pairwise,
   repeat,
   take,
@@ -36,6 +37,9 @@ const MAX_TIMER_MS = 500;
 /** The number of times that an audit reads all accounts while it waits for messages and timers. */
 const MAX_AUDIT_ROUNDS = 20;
 const AUDIT_ROUND_MS = 100;
+/** With wrong owners, a member delays the packets of client nodes for `STALL_MS` in each period, so that they suspect it. */
+const STALL_PERIOD_MS = 2000;
+const STALL_MS = 800;
 
 interface AccountState {
   balance: number;
@@ -49,9 +53,12 @@ interface AccountState {
   received: Record<string, number[]>;
 }
 
+/** The position of a payment in its account, and the id of the payment before it. */
+type Receipt = readonly [position: number, previous: string | undefined];
+
 interface BankAccount extends DurableActor {
-  pay(id: string, to: string): number;
-  paySlowly(id: string, to: string): Observable<number>;
+  pay(id: string, to: string): Receipt;
+  paySlowly(id: string, to: string): Observable<Receipt>;
   remind(id: string): void;
   count(): number;
   read(): Observable<AccountState>;
@@ -62,18 +69,18 @@ const accountOn = ({ random, scheduler }: NodeParts): ActorClass<BankAccount> =>
   class Account extends DurableActor {
     state: AccountState = { balance: OPENING_BALANCE, payments: [], reminded: [], sent: {}, received: {} };
 
-    pay(id: string, to: string): number {
+    pay(id: string, to: string): Receipt {
       const amount = random.between(1, 10);
       this.state.balance -= amount;
       this.state.sent[to] = (this.state.sent[to] ?? 0) + 1;
       this.send(Account, to).receive(this.key, amount, this.state.sent[to]);
       this.after(random.between(0, MAX_TIMER_MS)).remind(id);
       if (random.chance(250)) throw new Error('declined');
-      return this.state.payments.push(id);
+      return [this.state.payments.push(id), this.state.payments.at(-2)];
     }
 
-    /** Waits as an `async` method would. The simulator cannot wait for promises. */
-    paySlowly(id: string, to: string): Observable<number> {
+    /** Waits as an `async` method would, but needs no `simulateAsync`. */
+    paySlowly(id: string, to: string): Observable<Receipt> {
       return timer(random.between(1, MAX_SLOW_TURN_MS), scheduler).pipe(map(() => this.pay(id, to)));
     }
 
@@ -148,26 +155,50 @@ function* violationsIn(accounts: Accounts, operations: readonly Operation[], bef
   }
 }
 
-/** Hides the other members from a node's actors, so that it believes that it owns all of them. */
+/** Hides the other members from a node's actors, so that it believes that it owns all of them, and delays its clients. */
 const ignoringMembers =
   (placed: Topology) =>
   (actor: Actor): Actor =>
   (mailbox$, context) => {
     if (!placed.nodes.includes(context.self.node)) return actor(mailbox$, context);
     const blind: ActorContext = Object.create(context, { lastHeartbeat: { value: () => undefined } });
-    return actor(mailbox$.pipe(filter(({ from }) => !placed.nodes.includes(from.node))), blind);
+    const offsetMs = context.random.uint32() % STALL_PERIOD_MS;
+    const packets$ = mailbox$.pipe(
+      filter(({ from }) => !placed.nodes.includes(from.node)),
+      concatMap((packet) => {
+        const stallMs = STALL_MS - ((context.now() + offsetMs) % STALL_PERIOD_MS);
+        return stallMs > 0 ? timer(stallMs + 1, context.scheduler).pipe(map(() => packet)) : of(packet);
+      }),
+    );
+    return actor(packets$, blind);
   };
 
 /** Accounts that pay each other by messages, and set a timer for each payment. With `wrong` owners, every member runs every actor. */
 export const accountsOn = (placed: Topology, owners: 'right' | 'wrong' = 'right'): Subject<Client> => {
   let operations: Operation[] = [];
+  /** The receipt of the payment that is being answered. */
+  let lastReceipt: Receipt = [0, undefined];
   let audit: { readonly accounts: Accounts; readonly before: number } | undefined;
   const exactlyOnce: Invariant = {
     name: 'ActorsExactlyOnce',
     watch: (report) => {
       [operations, audit] = [[], undefined];
+      /** The payment at each position of each account, according to the receipts so far. */
+      const payments = new Map<string, string>();
+      const checkPosition = (key: string, position: number, id: string): void => {
+        const other = payments.get(`${position} of ${key}`) ?? id;
+        if (other !== id) report(`payment ${position} of ${key} is both ${other} and ${id}`);
+        payments.set(`${position} of ${key}`, id);
+      };
       return {
-        answered: (operation) => void operations.push(operation),
+        answered: (operation) => {
+          operations.push(operation);
+          const { id, key = '', op, outcome } = operation;
+          if (outcome !== 'done' || !op.startsWith('pay')) return;
+          const [position, previous] = lastReceipt;
+          checkPosition(key, position, id);
+          if (previous !== undefined) checkPosition(key, position - 1, previous);
+        },
         converged: () => {
           for (const violation of audit ? violationsIn(audit.accounts, operations, audit.before) : ['no audit has completed'])
             report(violation);
@@ -206,6 +237,7 @@ export const accountsOn = (placed: Topology, owners: 'right' | 'wrong' = 'right'
           map(() => 'audited'),
         );
       },
+      readResult: (answer) => (Array.isArray(answer) ? (lastReceipt = answer as unknown as Receipt)[0] : answer),
       probe: (id) => ({ op: 'audit', key: 'auditor', arg: id }),
     },
     model: model as Model<unknown>,
