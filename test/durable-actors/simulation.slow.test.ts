@@ -1,41 +1,62 @@
 import { colocated } from '@synod/core';
-import { crashes, simulate } from '@synod/core/simulation';
+import { allFaults, type NodeParts, rough, simulateAsync } from '@synod/core/simulation';
 import { DurableActor, durableActors } from '@synod/durable-actors';
 import { logStorage } from '@synod/storage-file/log';
+import { ContainerModule, decorate, inject } from 'inversify';
+import { firstValueFrom, timer } from 'rxjs';
 import { expect, test } from 'vitest';
+
+type Payments = (idempotencyKey: string) => Promise<unknown>;
 
 class Counter extends DurableActor {
   state = { count: 0 };
 
+  constructor(private readonly pay: Payments) {
+    super();
+  }
+
   add() {
     return ++this.state.count;
   }
+  async addLater() {
+    const { count } = this.state;
+    await this.stateOf(Counter, 'other');
+    await this.pay(this.turnId);
+    return (this.state.count = count + 1);
+  }
 }
+decorate(inject('payments'), Counter, 0);
 
 const counters = durableActors({ actors: { Counter } });
 
+const paymentsOn = ({ random, scheduler }: NodeParts) =>
+  new ContainerModule(({ bind }) => {
+    bind<Payments>('payments').toConstantValue(() => firstValueFrom(timer(random.between(1, 20), scheduler)));
+  });
+
 const run = () =>
-  simulate({
+  simulateAsync({
     seed: 1,
-    duration: 1000,
+    duration: 2000,
     clients: 2,
     topology: colocated(['a', 'b', 'c']),
     group: () => counters,
+    besides: (node) => [paymentsOn(node)],
     storage: ({ disk }) => logStorage({ disk, segmentBytes: 65_536 }),
     workload: {
-      next: () => ({ op: 'add' }),
-      probe: () => ({ op: 'add' }),
-      ask: (client, _, deadline) => client.Counter.call$('x', 'add', [], { deadline }),
+      next: (random) => ({ op: random.pick(['add', 'addLater']) }),
+      probe: () => ({ op: 'addLater' }),
+      ask: (client, { op }, deadline) => client.Counter.call$('x', op as 'add', [], { deadline }),
     },
-    faults: [crashes],
+    model: { initial: 0, step: (count) => ({ state: Number(count) + 1, result: Number(count) + 1 }) },
+    faults: allFaults,
+    network: rough,
     invariants: [],
   });
 
-test('an application passes its part to the simulator unchanged, and the seed determines the history', () => {
-  const { verdict, operations, hash } = run();
-  const counts = operations.filter(({ outcome }) => outcome === 'done').map(({ result }) => result);
+test('the simulator runs async methods unchanged under all faults, and the seed determines the history', async () => {
+  const { verdict, operations, hash } = await run();
   expect(verdict).toEqual({ verdict: 'passed' });
-  expect(counts.length).toBeGreaterThan(10);
-  expect(new Set(counts).size).toBe(counts.length);
-  expect(run().hash).toBe(hash);
+  expect(operations.filter(({ op, outcome }) => op === 'addLater' && outcome === 'done').length).toBeGreaterThan(10);
+  expect((await run()).hash).toBe(hash);
 });

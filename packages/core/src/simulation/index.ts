@@ -136,7 +136,7 @@ export { type Append, RecordingMachine, type ReplicaRecorder } from './recording
 export { RollingUpgradeOperator } from './rolling-upgrade-operator.js';
 export { SeededRandom } from './seeded-random.js';
 export { type Shrunk, shrink } from './shrink.js';
-export { simulate } from './simulate.js';
+export { simulate, simulateAsync } from './simulate.js';
 export { type Definition, simulateUpgrade, type UpgradeSimulationOptions, type UpgradeSimulationResult } from './simulate-upgrade.js';
 export { SimulatedCluster } from './simulated-cluster.js';
 export { type DiskCopy, quickDisk, SimulatedDisk } from './simulated-disk.js';

@@ -2,7 +2,7 @@ import type { TracedEvent } from '../actor/tracer.js';
 import { between } from './delay-distributions.js';
 import type { Fault } from './faults/fault.js';
 import { Nemesis, type PlannedFault, planFaults } from './nemesis.js';
-import { HISTORY_DEFAULTS, type PartSimulationOptions, type Run } from './options-and-results.js';
+import { HISTORY_DEFAULTS, type HistoryResult, type PartSimulationOptions, type Run } from './options-and-results.js';
 import { SeededRandom } from './seeded-random.js';
 import { SimulatedCluster } from './simulated-cluster.js';
 import type { Flight } from './trace.js';
@@ -23,21 +23,48 @@ export const simulate = <Client>(
   onEvent?: (event: TracedEvent) => void,
   onFrame?: (flight: Flight) => void,
 ): Run => {
+  const { cluster, steps, runOf } = prepare(options, onEvent, onFrame);
+  return runOf(
+    cluster.play(() => {
+      for (const ms of steps) cluster.world.runFor(ms);
+    }),
+  );
+};
+
+/**
+ * Like `simulate`, for code that awaits promises, such as the `async` methods of durable actors. The seed still determines everything, as
+ * long as those promises wait only for the simulated nodes and their schedulers.
+ */
+export const simulateAsync = async <Client>(
+  options: PartSimulationOptions<Client>,
+  onEvent?: (event: TracedEvent) => void,
+  onFrame?: (flight: Flight) => void,
+): Promise<Run> => {
+  const { cluster, steps, runOf } = prepare(options, onEvent, onFrame);
+  return runOf(
+    await cluster.playAsync(async () => {
+      for (const ms of steps) await cluster.world.runForAsync(ms);
+    }),
+  );
+};
+
+/** Sets up a history. Iterating over `steps` performs it, and yields each time in ms by which the caller must advance the world. */
+const prepare = <Client>(...[options, onEvent, onFrame]: Parameters<typeof simulate<Client>>) => {
   const { seed, duration, faults = [], plan = drawnPlan(seed, duration, faults) } = { ...HISTORY_DEFAULTS, ...options };
-  const simulatedCluster = new SimulatedCluster(options, onEvent, onFrame);
-  const { world, clients } = simulatedCluster;
+  const cluster = new SimulatedCluster(options, onEvent, onFrame);
+  const { world, clients } = cluster;
   let nemesis: Nemesis | undefined;
-  const outcome = simulatedCluster.play(() => {
-    const endOperation = options.operate?.(world, simulatedCluster.of);
+  function* steps(): Generator<number> {
+    const endOperation = options.operate?.(world, cluster.of);
     nemesis = new Nemesis(world, faults, plan);
-    world.runFor(duration);
+    yield duration;
     nemesis.stop();
     endOperation?.();
     world.heal();
-    world.runFor(LOAD_AFTER_FAULTS_MS);
+    yield LOAD_AFTER_FAULTS_MS;
     clients.stop();
-  });
-  return { ...outcome, plan, faults: nemesis?.counts ?? {} };
+  }
+  return { cluster, steps: steps(), runOf: (result: HistoryResult): Run => ({ ...result, plan, faults: nemesis?.counts ?? {} }) };
 };
 
 const drawnPlan = (seed: number, duration: number, faults: readonly Fault[]): readonly PlannedFault[] =>

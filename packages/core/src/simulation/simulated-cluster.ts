@@ -33,6 +33,8 @@ const MAX_EVENTS_PER_SECOND = 10_000;
  */
 const REPROBED_OUTCOMES: readonly (Operation['outcome'] | undefined)[] = [undefined, 'unknown', 'refused'];
 
+const RECOVERY_POLL_MS = 10;
+
 /** The client nodes that are added if no other node accepts requests. */
 const DEFAULT_CLIENT_NODES = ['outside-1', 'outside-2'];
 
@@ -82,15 +84,41 @@ export class SimulatedCluster<Client> {
    * verdict on the run.
    */
   play(scenario: () => void): HistoryResult {
-    const { world, clients, options } = this;
-    const verdict = verdictOf(() => {
-      world.boot();
-      this.#ensureEntryNodes();
+    try {
+      this.#boot();
       scenario();
       this.checkRecovery();
-      world.conclude();
-      return options.model && linearizabilityVerdict(clients.operations, options.model, options);
-    }, world);
+      return this.#resultOf(this.#conclude());
+    } catch (error) {
+      return this.#resultOf(verdictFor(error, this.world));
+    }
+  }
+
+  /** Like `play`, for nodes whose code awaits promises. `scenario` must advance time with `world.runForAsync`. */
+  async playAsync(scenario: () => Promise<void>): Promise<HistoryResult> {
+    try {
+      this.#boot();
+      await scenario();
+      for (const ms of this.#recoverySteps()) await this.world.runForAsync(ms);
+      return this.#resultOf(this.#conclude());
+    } catch (error) {
+      return this.#resultOf(verdictFor(error, this.world));
+    }
+  }
+
+  #boot(): void {
+    this.world.boot();
+    this.#ensureEntryNodes();
+  }
+
+  #conclude(): Verdict {
+    const { world, clients, options } = this;
+    world.conclude();
+    return options.model ? linearizabilityVerdict(clients.operations, options.model, options) : { verdict: 'passed' };
+  }
+
+  #resultOf(verdict: Verdict): HistoryResult {
+    const { world, clients, options } = this;
     return {
       seed: options.seed,
       verdict,
@@ -111,6 +139,11 @@ export class SimulatedCluster<Client> {
    * outcome is repeated, and a node that a disk fault has just stopped gets its write once it has restarted.
    */
   checkRecovery(): void {
+    for (const ms of this.#recoverySteps()) this.world.runFor(ms);
+  }
+
+  /** Performs `checkRecovery`, and yields each time in ms by which the caller must advance the world. */
+  *#recoverySteps(): Generator<number> {
     const { world, clients } = this;
     const { topology, newcomers = [], recovery } = { ...HISTORY_DEFAULTS, ...this.options };
     const nodes = [...topology.nodes, ...newcomers.filter((id) => world.hosts.has(id))];
@@ -118,13 +151,13 @@ export class SimulatedCluster<Client> {
     const probed = accepting(nodes).length > 0 ? accepting(nodes) : accepting(this.#nodes);
     const probes = new Map<string, string>();
     const answers = (): readonly Operation[] => clients.operations.filter(({ node, id }) => probes.get(node) === id);
-    const settled = world.runUntil(() => {
+    for (const end = world.now() + recovery; ; yield RECOVERY_POLL_MS) {
       const outcomes = new Map(answers().map(({ node, outcome }) => [node, outcome]));
       const toProbe = probed.filter((node) => REPROBED_OUTCOMES.includes(outcomes.get(node)));
       for (const node of toProbe) if (world.host(node).up) probes.set(node, clients.ask(node));
-      return toProbe.length === 0 && clients.pending === 0 && world.agrees(nodes);
-    }, recovery);
-    if (settled) return;
+      if (toProbe.length === 0 && clients.pending === 0 && world.agrees(nodes)) return;
+      if (world.now() >= end) break;
+    }
     const progress = describeProgress(world.hosts.values());
     const probeLines = answers().map(
       ({ node, outcome, reason }) => `${node} answered: ${outcome}${reason === undefined ? '' : `, ${reason}`}`,
@@ -136,7 +169,7 @@ export class SimulatedCluster<Client> {
       ...describeDifferences(world.hosts.values()),
     ];
     world.report('EventualProgress', lines.join('\n  '));
-    world.runFor(0);
+    yield 0;
   }
 
   /** Adds client nodes if no node accepts requests, because the history would otherwise have no operations and prove nothing. */
@@ -192,14 +225,11 @@ export class SimulatedCluster<Client> {
 const groupIn = <Client>(part: GroupLike<Client> | CompositePart<Client>): Group<Client> =>
   'innerGroup' in part ? (part.innerGroup as Group<Client>) : groupOf(part);
 
-const verdictOf = (run: () => Verdict | undefined, world: World): Verdict => {
-  try {
-    return run() ?? { verdict: 'passed' };
-  } catch (error) {
-    if (error instanceof HistoryTooLong || error instanceof PlatformTimerError) return { verdict: 'undecided', why: error.message };
-    if (!(error instanceof InvariantViolation)) throw error;
-    return { verdict: 'violated', invariant: error.code, what: error.message, at: world.now() };
-  }
+/** Returns the verdict on a history that ended with `error`. Rethrows an error of the simulator itself. */
+const verdictFor = (error: unknown, world: World): Verdict => {
+  if (error instanceof HistoryTooLong || error instanceof PlatformTimerError) return { verdict: 'undecided', why: error.message };
+  if (!(error instanceof InvariantViolation)) throw error;
+  return { verdict: 'violated', invariant: error.code, what: error.message, at: world.now() };
 };
 
 /** Checks that the history is linearizable (Herlihy and Wing, 1990). */

@@ -50,6 +50,8 @@ export interface WorldOptions {
 
 const RESTART_DELAY_MS = between(20, 1000);
 
+const { setImmediate: nextMacrotask = setTimeout } = globalThis as { setImmediate?: (callback: () => void) => unknown };
+
 /** A history violated an invariant. `code` is the invariant's name. */
 export class InvariantViolation extends SynodError {
   override readonly name = 'InvariantViolation';
@@ -208,6 +210,21 @@ export class World {
     this.#runActors(() => this.scheduler.runUntil(this.now() + ms, mostEvents - this.scheduler.executed));
     this.#check();
     if (this.scheduler.executed >= mostEvents) throw new HistoryTooLong(mostEvents, this.now());
+  }
+
+  /**
+   * Like `runFor`, but lets all pending promise callbacks run after each event. Code that awaits promises is then deterministic too, unless
+   * they wait for real time or I/O.
+   */
+  async runForAsync(ms: number): Promise<void> {
+    const { mostEvents = Number.POSITIVE_INFINITY } = this.options;
+    const end = this.now() + ms;
+    for (let ran = 1; ran > 0; ) {
+      await new Promise<void>((resolve) => nextMacrotask(resolve));
+      this.#runActors(() => (ran = this.scheduler.runUntil(end, 1)));
+      this.#check();
+      if (this.scheduler.executed >= mostEvents) throw new HistoryTooLong(mostEvents, this.now());
+    }
   }
 
   /** Advances time until `reached` returns true, but by at most `timeoutMs`, polling every `intervalMs`. Returns false on timeout. */

@@ -59,7 +59,7 @@ export class ActorStore implements StateMachine<Command, Verdict, Query, Answer>
       case 'commit':
         return (command.call && this.#checkCall(command.call, time)) ?? this.#commit(command, time);
       case 'rerunCall':
-        return this.#checkCall(command.call, time) ?? this.#rerunCall(command, time);
+        return this.#checkCall(command.call, time) ?? this.#rerunCall(command);
       case 'rerunMessage':
         return this.#rerunMessage(command, time);
       case 'resolveDeadLetter':
@@ -166,7 +166,7 @@ export class ActorStore implements StateMachine<Command, Verdict, Query, Answer>
     return new RefusedError('STORE_FULL', `the actors are limited to ${maxStoredBytes} bytes. Delete actors, or raise maxStoredBytes`);
   }
 
-  #rerunCall({ call, host }: RerunCall, time: number): Decision {
+  #rerunCall({ call, host }: RerunCall): Decision {
     const { calls } = this.tables;
     const record = withRerun((calls.get(call) as readonly string[] | undefined) ?? [], host) ?? tooManyReruns();
     calls.set(call, record);
