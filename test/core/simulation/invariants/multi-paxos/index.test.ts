@@ -299,4 +299,28 @@ describe('AsSpecified', () => {
     propose('a', '2.a', 0, 'xy');
     expect(violations).toEqual([]);
   });
+
+  test.each([
+    ['allows an empty tick', emptyEntry(EntryType.Tick, 1), []],
+    ['rejects a batch', batch('x'), [expect.stringContaining('without an effect if it was given up')]],
+  ])('%s that is executed after the barrier of a later leader, and not reported as late', (_, proposal, expected) => {
+    const { violations, trace, promise } = watching('AsSpecified');
+    const propose = (node: string, at: string, first: number, entries: readonly (typeof proposal)[], by: readonly string[]) => {
+      trace(node, { event: 'propose', ballot: ballot(at), first, entries, commit: 0 });
+      for (const each of by) trace(each, { event: 'vote', ballot: ballot(at), first, entries });
+    };
+    const lead = (node: string, at: string, end: number, by: readonly string[]) => {
+      for (const each of by) promise(each, at);
+      trace(node, { event: 'lead', ballot: ballot(at), from: 0, end, adopted: end, gaps: 0, by });
+    };
+    const [barrier, old] = [barrierEntry(1, '2.b', 10), { ...proposal, firstBallot: '1.a' }];
+    lead('a', '1.a', 0, ['a', 'b']);
+    propose('a', '1.a', 0, [barrierEntry(1, '1.a', 10), old], ['a']);
+    lead('b', '2.b', 0, ['b', 'c']);
+    propose('b', '2.b', 0, [barrier], ['b', 'c']);
+    lead('c', '3.c', 2, ['a', 'c']);
+    propose('c', '3.c', 0, [barrier, old], ['a', 'c']);
+    for (const [slot, entry] of [barrier, old].entries()) trace('c', { event: 'apply', slot, entry, repeated: false });
+    expect(violations).toEqual(expected);
+  });
 });

@@ -358,7 +358,9 @@ class AsSpecified implements Observer {
   #execute(node: string, { slot, entry, late = false, refused = false, repeated }: ApplyEvent): void {
     const { state } = this.#traceValidator;
     const { first, ...value } = this.#valueIn(entry);
-    const effect = value.is !== 'nothing' && value.is !== 'barrier' && !late && !refused && !repeated;
+    // An empty tick only carries log time, as a no-op does, so a replica does not report it as late even if its leader was superseded.
+    const isEmptyTick = entry.type === EntryType.Tick && entry.payload.length === 0;
+    const effect = value.is !== 'nothing' && value.is !== 'barrier' && !isEmptyTick && !late && !refused && !repeated;
     if (slot < state.executed) {
       if (this.#effects[slot] !== effect)
         this.report(`${node} executes slot ${slot} ${effect ? 'with' : 'without'} an effect, unlike the first replica that executed it`);
