@@ -1,4 +1,14 @@
-import { backupCopy, colocated, MEMORY, MemoryStorage, memoryStorage, restoreNode, topology, UnknownOutcomeError } from '@synod/core';
+import {
+  backupCopy,
+  colocated,
+  MEMORY,
+  MemoryBudget,
+  MemoryStorage,
+  memoryStorage,
+  restoreNode,
+  topology,
+  UnknownOutcomeError,
+} from '@synod/core';
 import { between, calm, quickDisk } from '@synod/core/simulation';
 import { DurableActor, type DurableActorsOptions, durableActors } from '@synod/durable-actors';
 import { interval, lastValueFrom, mergeMap, take } from 'rxjs';
@@ -380,6 +390,16 @@ test('a node that is short of memory refuses growth, and still reads and deletes
   await expect(on('a')('x').deposit(1)).rejects.toMatchObject({ code: 'OVERLOADED' });
   expect(await on('a')('x').balance()).toBe(1);
   await on('a').delete('x');
+});
+
+test('the calls that wait on a node are bounded by its memory budget', async () => {
+  const empty = { heap: 0, external: 0 };
+  const meter = { systemBytes: 2 ** 30, heapLimitBytes: 2 ** 30, live: empty, sample: () => empty, collect: () => {}, now: () => 0 };
+  const budget = () => part(({ bind }) => void bind(MEMORY).toConstantValue(new MemoryBudget(64 * 2 ** 20, meter)));
+  const { on } = start({}, { parts: () => [budget()] });
+  const note = 'x'.repeat(100_000);
+  const outcomes = await Promise.allSettled(Array.from({ length: 100 }, (_, i) => on('a')(`k${i}`).annotate(note)));
+  expect([outcomes[0], outcomes[99]]).toMatchObject([{ status: 'fulfilled' }, { reason: { code: 'OVERLOADED' } }]);
 });
 
 test('actors move to added members, and away from removed ones', async () => {

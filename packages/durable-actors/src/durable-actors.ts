@@ -25,7 +25,7 @@ import type { DurableActorsClient } from './client-types.js';
 import { createActor, prepareActors } from './injection.js';
 import { type ActorClasses, type DurableActorsOptions, type Settings, settingsOf } from './options.js';
 import { ActorRuntime } from './runtime/actor-runtime.js';
-import type { Cluster, Environment } from './runtime/environment.js';
+import { type Cluster, type Environment, MAX_PENDING_BYTES } from './runtime/environment.js';
 import { ActorStore } from './store/actor-store.js';
 import { MAX_VALUE_BYTES } from './values.js';
 
@@ -48,6 +48,7 @@ interface PacketMessage {
 const HOST_ROLES = ['learner', 'proposer'];
 /** A commit holds a state, a result, and messages of four times that size. It must fit into one frame, with other commands. */
 const VALUES_PER_FRAME = 8;
+const PENDING_BUDGET_FRACTION = 1 / 8;
 const MAX_ACTOR_NAME_CHARACTERS = 64;
 
 /** Durable actors as a part of a node. `node.of(part)` returns their client. */
@@ -163,6 +164,7 @@ const loadRuntime = (container: ContainerModuleLoadOptions, settings: Settings, 
       log,
       replica: wiring.replica ?? new ActorStore(),
       maxValueBytes: Math.min(MAX_VALUE_BYTES, Math.floor(services.get(LIMITS).maxFrameBytes / VALUES_PER_FRAME)),
+      maxPendingBytes: Math.min(MAX_PENDING_BYTES, PENDING_BUDGET_FRACTION * (context.memory?.budgetBytes ?? Number.POSITIVE_INFINITY)),
       wallClock: () => context.wallClock(),
       create: (kind) => createActor(kind, services),
       cluster: {

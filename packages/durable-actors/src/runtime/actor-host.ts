@@ -7,9 +7,8 @@ import type { ActorRuntime } from './actor-runtime.js';
 import { sizeOfCall } from './call-router.js';
 import { CALLER_ID_CHARACTERS, type Request } from './packets.js';
 
-const MAX_CALL_BYTES = 128 * 1024 * 1024;
-/** Max memory of the calls that wait for one actor, so that a slow actor leaves capacity for the others. */
-const MAX_CALL_BYTES_PER_ACTOR = 16 * 1024 * 1024;
+/** The share of `maxPendingBytes` that one actor may use, so that a slow actor leaves capacity for the others. */
+const ACTOR_SHARE = 1 / 8;
 /** The number of activations at which no more inboxes are read. */
 const MAX_ACTIVATIONS = 10_000;
 const MAX_INBOXES_PER_TICK = 5000;
@@ -75,7 +74,8 @@ export class ActorHost {
 
     const activation = this.#activate(actor);
     const bytes = sizeOfCall(request);
-    if (this.#callBytes + bytes > MAX_CALL_BYTES || activation.callBytes + bytes > MAX_CALL_BYTES_PER_ACTOR) {
+    const { maxPendingBytes } = environment;
+    if (this.#callBytes + bytes > maxPendingBytes || activation.callBytes + bytes > ACTOR_SHARE * maxPendingBytes) {
       const overloaded = new OverloadedError(`too many calls are waiting for ${actor} on node ${environment.self}`);
       return send(isRetry ? 'declined' : 'unlogged', failure(overloaded));
     }

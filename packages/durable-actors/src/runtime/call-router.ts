@@ -37,7 +37,6 @@ interface Call {
   outcome: Outcome | undefined;
 }
 
-const MAX_PENDING_BYTES = 128 * 1024 * 1024;
 /** The approximate memory that a pending call needs besides its key and arguments. */
 const CALL_OVERHEAD_BYTES = 1024;
 /** Time after the caller's deadline during which `UnknownOutcomeError.retry` can still find the outcome. */
@@ -86,7 +85,7 @@ export class CallRouter {
       reason: undefined,
       outcome: undefined,
     };
-    if (this.#pendingBytes + sizeOfCall(call) > MAX_PENDING_BYTES)
+    if (this.#pendingBytes + sizeOfCall(call) > this.runtime.environment.maxPendingBytes)
       throw new OverloadedError(`${this.#pending.size} calls are waiting for actors`);
     this.#await(call, options, settle);
   }

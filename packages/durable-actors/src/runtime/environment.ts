@@ -6,6 +6,8 @@ import type { ActorStore } from '../store/actor-store.js';
 import type { Command, Verdict } from '../store/commands.js';
 import type { Answer, Query } from '../store/queries.js';
 
+export const MAX_PENDING_BYTES = 128 * 1024 * 1024;
+
 /** The other nodes, as the runtime sees them. All times are on the scheduler's clock. */
 export interface Cluster {
   members(): readonly string[];
@@ -36,6 +38,8 @@ export interface Environment {
   readonly cluster: Cluster;
   /** Max encoded size of a state, of arguments and of a result. */
   readonly maxValueBytes: number;
+  /** Max memory of the calls that this node has made, and of the calls that wait for its actors. */
+  readonly maxPendingBytes: number;
   wallClock(): number;
   /** Creates an instance, with its services. */
   create(kind: ActorKind): DurableActor;

@@ -9,7 +9,7 @@ import type { DurableActors } from '../durable-actors.js';
 import { createActor, prepareActors } from '../injection.js';
 import { type ActorClasses, settingsOf } from '../options.js';
 import { ActorRuntime } from '../runtime/actor-runtime.js';
-import type { Cluster, Environment } from '../runtime/environment.js';
+import { type Cluster, type Environment, MAX_PENDING_BYTES } from '../runtime/environment.js';
 import { ActorStore } from '../store/actor-store.js';
 import { MAX_VALUE_BYTES } from '../values.js';
 
@@ -82,6 +82,7 @@ const start = async <Actors extends ActorClasses>(
     replica: store,
     cluster: SINGLE_NODE,
     maxValueBytes: MAX_VALUE_BYTES,
+    maxPendingBytes: MAX_PENDING_BYTES,
     wallClock: now,
     create: (kind) => createActor(kind, container),
   };
