@@ -33,6 +33,6 @@ export const durableActorMutants: readonly Mutant[] = [
     find: ' || work.request.incarnation === undefined)',
     replace: ')',
     breaks: 'a retry without effects commits its outcome, so that an earlier attempt cannot commit after it',
-    protocol: 'durable-actors-wrong-owners',
+    protocol: 'durable-actors',
   },
 ];

@@ -1,4 +1,4 @@
-import { type Actor, type ActorContext, decorate, type Topology } from '@synod/core';
+import { type Actor, type ActorContext, decorate, type Envelope, type Topology } from '@synod/core';
 import {
   boundedQueues,
   type Invariant,
@@ -15,12 +15,18 @@ import {
   catchError,
   concatMap,
   defer,
+  EMPTY,
   filter,
   first,
   forkJoin,
+  groupBy,
+  ignoreElements,
   map,
+  merge,
+  mergeMap,
   type Observable,
   of,
+  onErrorResumeNextWith,
   pairwise,
   repeat,
   take,
@@ -37,12 +43,12 @@ const MAX_TIMER_MS = 500;
 /** The number of times that an audit reads all accounts while it waits for messages and timers. */
 const MAX_AUDIT_ROUNDS = 20;
 const AUDIT_ROUND_MS = 100;
-/** With wrong owners, a member delays the packets of client nodes for `STALL_MS` in each period, so that they suspect it. */
-const STALL_PERIOD_MS = 2000;
+/** Longer than a client node waits for a silent host. */
 const STALL_MS = 800;
 
 interface AccountState {
   balance: number;
+  visits: number;
   /** The ids of the operations that have taken effect, in order. */
   payments: string[];
   /** The payments whose timers have fired. */
@@ -60,6 +66,7 @@ interface BankAccount extends DurableActor {
   pay(id: string, to: string): Receipt;
   paySlowly(id: string, to: string): Observable<Receipt>;
   remind(id: string): void;
+  visit(): void;
   count(): number;
   read(): Observable<AccountState>;
 }
@@ -67,7 +74,7 @@ interface BankAccount extends DurableActor {
 /** Every method is non-deterministic, so that two runs of one turn differ. */
 const accountOn = ({ random, scheduler }: NodeParts): ActorClass<BankAccount> =>
   class Account extends DurableActor {
-    state: AccountState = { balance: OPENING_BALANCE, payments: [], reminded: [], sent: {}, received: {} };
+    state: AccountState = { balance: OPENING_BALANCE, visits: 0, payments: [], reminded: [], sent: {}, received: {} };
 
     pay(id: string, to: string): Receipt {
       const amount = random.between(1, 10);
@@ -75,7 +82,7 @@ const accountOn = ({ random, scheduler }: NodeParts): ActorClass<BankAccount> =>
       this.state.sent[to] = (this.state.sent[to] ?? 0) + 1;
       this.send(Account, to).receive(this.key, amount, this.state.sent[to]);
       this.after(random.between(0, MAX_TIMER_MS)).remind(id);
-      if (random.chance(250)) throw new Error('declined');
+      if (random.chance(350)) throw new Error('declined');
       return [this.state.payments.push(id), this.state.payments.at(-2)];
     }
 
@@ -92,6 +99,10 @@ const accountOn = ({ random, scheduler }: NodeParts): ActorClass<BankAccount> =>
 
     remind(id: string): void {
       this.state.reminded.push(id);
+    }
+
+    visit(): void {
+      this.state.visits++;
     }
 
     count(): number {
@@ -155,22 +166,32 @@ function* violationsIn(accounts: Accounts, operations: readonly Operation[], bef
   }
 }
 
-/** Hides the other members from a node's actors, so that it believes that it owns all of them, and delays its clients. */
+/** Hides the other members from a node's actors, so that it believes that it owns all of them. */
 const ignoringMembers =
   (placed: Topology) =>
   (actor: Actor): Actor =>
   (mailbox$, context) => {
     if (!placed.nodes.includes(context.self.node)) return actor(mailbox$, context);
     const blind: ActorContext = Object.create(context, { lastHeartbeat: { value: () => undefined } });
-    const offsetMs = context.random.uint32() % STALL_PERIOD_MS;
+    return actor(mailbox$.pipe(filter(({ from }) => !placed.nodes.includes(from.node))), blind);
+  };
+
+/** Delays some payments of client nodes, and the packets that follow them, so that a first attempt runs after its retry elsewhere. */
+const stallingClients =
+  (placed: Topology, { random }: NodeParts) =>
+  (actor: Actor): Actor =>
+  (mailbox$, context) => {
+    const stall = (packet: Envelope): Observable<Envelope> => {
+      const content = Buffer.from((packet.message as unknown as { bytes: Uint8Array }).bytes);
+      const isFirstAttempt = content.includes('"incarnation"', content.indexOf('"items"'));
+      const stalls = !placed.nodes.includes(packet.from.node) && isFirstAttempt && content.includes('"pay') && random.chance(500);
+      return stalls ? timer(STALL_MS, context.scheduler).pipe(map(() => packet)) : of(packet);
+    };
     const packets$ = mailbox$.pipe(
-      filter(({ from }) => !placed.nodes.includes(from.node)),
-      concatMap((packet) => {
-        const stallMs = STALL_MS - ((context.now() + offsetMs) % STALL_PERIOD_MS);
-        return stallMs > 0 ? timer(stallMs + 1, context.scheduler).pipe(map(() => packet)) : of(packet);
-      }),
+      groupBy(({ from }) => from.node),
+      mergeMap((link$) => link$.pipe(concatMap(stall))),
     );
-    return actor(packets$, blind);
+    return actor(packets$, context);
   };
 
 /** Accounts that pay each other by messages, and set a timer for each payment. With `wrong` owners, every member runs every actor. */
@@ -217,7 +238,7 @@ export const accountsOn = (placed: Topology, owners: 'right' | 'wrong' = 'right'
         maxBackoff: 100,
         maxAttempts: 1000,
       }) as never,
-    besides: () => (owners === 'wrong' ? [decorate('durable-actors', ignoringMembers(placed))] : []),
+    besides: (life) => [decorate('durable-actors', owners === 'wrong' ? ignoringMembers(placed) : stallingClients(placed, life))],
     storage: ({ disk }) => logStorage({ disk, ...SMALL_LOG }),
     workload: {
       next: (random, id) => {
@@ -226,7 +247,14 @@ export const accountsOn = (placed: Topology, owners: 'right' | 'wrong' = 'right'
       },
       ask: (client, { op, key = '', arg }, deadline) => {
         if (op === 'count') return client.Account.call$(key, op, [], { deadline });
-        if (op !== 'audit') return client.Account.call$(key, op as 'pay', arg as [string, string], { deadline });
+        if (op !== 'audit') {
+          // The payment is pipelined after a commit that another owner may beat.
+          const visit$ = owners === 'wrong' ? client.Account.call$(key, 'visit', [], { deadline }) : EMPTY;
+          return merge(
+            visit$.pipe(ignoreElements(), onErrorResumeNextWith()),
+            client.Account.call$(key, op as 'pay', arg as [string, string], { deadline }),
+          );
+        }
         const before = operations.length;
         return audit$(client, arg as string, deadline).pipe(
           // The simulated client would retry only the failed step of an audit.
