@@ -1,7 +1,8 @@
 /** Benchmarks durable actors on processes of this machine, over TCP and with files. */
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { rmSync } from 'node:fs';
+import { mkdtemp } from 'node:fs/promises';
 import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -81,7 +82,7 @@ const LOADS = [
 ] as const;
 
 /** Longer than a call's outcome is kept. */
-const EXPIRY_MS = 27_000;
+const EXPIRY_MS = 72_000;
 
 const MODES: Readonly<Record<string, (nodes: NodeProcess[]) => Promise<void>>> = {
   async speed(nodes) {
@@ -113,11 +114,14 @@ const MODES: Readonly<Record<string, (nodes: NodeProcess[]) => Promise<void>>> =
       await node().ask('fill', method, actors);
       await sleep(EXPIRY_MS);
       await node().ask('fill', 'hit', 1);
-      const bytes = Math.round(((await node().ask('liveBytes')) - before) / actors);
+      const after = await node().ask('liveBytes');
+      const [heap, buffers] = [after.heapUsed - before.heapUsed, after.external - before.external].map((bytes) =>
+        Math.round(bytes / actors),
+      );
       const cpuBefore = await cpuSecondsOf(nodes);
       await sleep(seconds * 1000);
       const idleShare = (100 * ((await cpuSecondsOf(nodes)) - cpuBefore)) / seconds;
-      console.log(`${bytes} bytes per ${subject}; ${idleShare.toFixed(1)}% of a core while idle`);
+      console.log(`per ${subject}, ${heap} bytes of heap and ${buffers} of buffers; ${idleShare.toFixed(1)}% of a core while idle`);
       const ms = await restart(nodes, 0);
       console.log(`first call ${(ms / 1000).toFixed(1)} s after a restart, with ${(await cpuSecondsOf(nodes)).toFixed(1)} s of CPU`);
     }
@@ -131,10 +135,10 @@ if (run === undefined || values.help || !(seconds > 0 && actors > 0)) {
   process.exit(values.help ? 0 : 2);
 }
 const folder = await mkdtemp(join(tmpdir(), 'synod-bench-actors-'));
+process.on('exit', () => rmSync(folder, { recursive: true, force: true, maxRetries: 5 }));
 const peers: Record<string, string> = {};
 for (const id of mode === 'size' ? ['a'] : ['a', 'b', 'c']) peers[id] = await freeAddress();
 const nodes = Object.keys(peers).map((self) => new NodeProcess({ self, peers, directory: join(folder, self) }));
 await Promise.all(nodes.map((node) => node.ask('ready')));
 await run(nodes);
 await Promise.all(nodes.map((node) => node.kill()));
-await rm(folder, { recursive: true });

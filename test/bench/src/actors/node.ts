@@ -1,4 +1,5 @@
 /** One node of the durable actors benchmark. It runs the functions that its parent process requests. */
+import { setImmediate as nextEventLoopTurn } from 'node:timers/promises';
 import { colocated, logger, silentLogger, startNode } from '@synod/core';
 import { DurableActor, durableActors } from '@synod/durable-actors';
 import { fileStorage } from '@synod/storage-file';
@@ -59,7 +60,7 @@ const requests = {
   async fill(method: Method, keys: number) {
     let next = 0;
     await concurrently(1000, async () => {
-      while (next < keys) await call(next++, method);
+      while (next < keys) await call(next++, method, 60_000);
     });
   },
 
@@ -69,9 +70,10 @@ const requests = {
   },
 
   async liveBytes() {
-    globalThis.gc?.();
+    // Buffers are freed after the collection that finds them.
+    for (let i = 0; i < 3; i++) await nextEventLoopTurn(globalThis.gc?.());
     const { heapUsed, external } = process.memoryUsage();
-    return heapUsed + external;
+    return { heapUsed, external };
   },
 };
 
