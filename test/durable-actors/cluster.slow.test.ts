@@ -356,6 +356,17 @@ describe('the deadline', () => {
     expect(await on(caller)('x').deposit(1)).toBe(1);
   });
 
+  test('of a call outlasts the timeout of its commit, while the log has no leader', async () => {
+    const { cluster, on, placeOf } = start();
+    const { owner } = await placeOf('x');
+    const account = on(owner)('x', { deadline: 60_000 });
+    await account.deposit(1);
+    const heal = cluster.isolate(owner);
+    await cluster.sleep(10_000);
+    void cluster.sleep(8000).then(heal);
+    expect(await account.deposit(1)).toBe(2);
+  });
+
   test('refuses a call that no node has received', async () => {
     const { cluster, on } = start();
     cluster.crash('a', 'b', 'c').start('client');

@@ -327,9 +327,11 @@ export class Activation {
 
 /** Answers a call from the end of its command. `outcome` is the outcome that the command would record. */
 export const replyTo = (work: CallWork, end: Verdict | Error, outcome?: Outcome): void => {
-  // A refusal by the log is the outcome of a first attempt, so that its method does not run again. A retry stays in doubt.
-  if (end instanceof RefusedError) work.reply(work.request.incarnation === undefined ? 'declined' : 'unlogged', failure(end));
-  else if (end instanceof Error) work.reply('unknown');
+  if (end instanceof RefusedError) {
+    // A refusal is the outcome of a first attempt, unless it only means that the command timed out, which may be long before the call does.
+    const isFinal = work.request.incarnation !== undefined && end.code !== 'UNAVAILABLE';
+    work.reply(isFinal ? 'unlogged' : 'declined', failure(end));
+  } else if (end instanceof Error) work.reply('unknown');
   else if (end[0] === 'conflict') work.reply('conflict');
   else if (end[0] === 'expired') work.reply('declined', failure(new RefusedError('UNAVAILABLE', EXPIRED)));
   else work.reply('logged', end[3] ?? outcome);

@@ -82,7 +82,7 @@ const LOADS = [
 ] as const;
 
 /** Longer than a call's outcome is kept. */
-const EXPIRY_MS = 72_000;
+const EXPIRY_MS = 42_000;
 
 const MODES: Readonly<Record<string, (nodes: NodeProcess[]) => Promise<void>>> = {
   async speed(nodes) {

@@ -60,7 +60,7 @@ const requests = {
   async fill(method: Method, keys: number) {
     let next = 0;
     await concurrently(1000, async () => {
-      while (next < keys) await call(next++, method, 60_000);
+      while (next < keys) await call(next++, method, 30_000);
     });
   },
 
