@@ -44,7 +44,7 @@ export interface Reply {
 }
 
 /** Asks a host to deliver an actor's messages, because the code on the `skipped` hosts cannot. */
-export interface Handoff {
+interface Handoff {
   readonly kind: 'handoff';
   readonly actor: ActorId;
   readonly skipped: readonly string[];

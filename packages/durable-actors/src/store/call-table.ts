@@ -2,7 +2,7 @@ import type { Outcome } from '../outcome.js';
 import type { CallId } from './commands.js';
 
 /** The store's record of a call: its outcome, or else the processes that have started a rerun of it. */
-export type CallRecord = Outcome | readonly string[];
+type CallRecord = Outcome | readonly string[];
 
 /** The records of the calls that expire together, by id. */
 export type CallBucket = Iterable<readonly [id: string, CallRecord]>;

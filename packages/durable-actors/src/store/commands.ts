@@ -82,7 +82,7 @@ export interface RerunMessage {
 }
 
 /** Removes a dead letter, and returns it to its inbox if `retries` is true. */
-export interface ResolveDeadLetter {
+interface ResolveDeadLetter {
   readonly kind: 'resolveDeadLetter';
   readonly id: string;
   readonly retries: boolean;

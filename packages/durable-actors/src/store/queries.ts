@@ -57,7 +57,7 @@ const QUERIES = {
   stats: statsOf,
 };
 
-export type QueryName = keyof typeof QUERIES;
+type QueryName = keyof typeof QUERIES;
 /** A query of the store: its name, followed by its arguments. */
 export type Query<Name extends QueryName = QueryName> = {
   [N in QueryName]: (typeof QUERIES)[N] extends (tables: Tables, ...args: infer Args) => unknown ? readonly [N, ...Args] : never;
