@@ -86,7 +86,7 @@ export {
 export { logOf, type ReplicatedLog, type ValueClient, type ValueLog } from './node/value-client-types.js';
 export { type Codec, msgpack } from './replication/codec.js';
 export type { CommandContext } from './replication/command-context.js';
-export type { ContentScan, StateRepair } from './replication/divergence/repair-hook-interfaces.js';
+export type { ContentScan, StateRepair } from './replication/divergence/state-repair.js';
 export type { WriteVerification } from './replication/divergence/write-verification.js';
 export type {
   At,

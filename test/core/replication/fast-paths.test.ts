@@ -8,9 +8,9 @@ import { type Field, index, message, u32 } from '../../../packages/core/src/enco
 import { DurationHistogram } from '../../../packages/core/src/node/monitoring/duration-histogram.js';
 import { batchOf } from '../../../packages/core/src/replication/codec.js';
 import { entriesField } from '../../../packages/core/src/replication/log/entry.js';
-import { SessionTable } from '../../../packages/core/src/replication/log/sessions.js';
+import { SessionTable } from '../../../packages/core/src/replication/log/session-table.js';
 import { partitionCodec } from '../../../packages/core/src/replication/partitions/codecs.js';
-import { Adopter } from '../../../packages/core/src/replication/values/copy-in.js';
+import { Adopter } from '../../../packages/core/src/replication/values/adopter.js';
 import { TrackedValue } from '../../../packages/core/src/replication/values/tracked-value.js';
 import { argumentCodec } from '../../../packages/core/src/replication/values/value-codecs.js';
 

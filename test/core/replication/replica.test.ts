@@ -5,8 +5,9 @@ import { MalformedError } from '../../../packages/core/src/encoding/byte-reader-
 import { ApplyError } from '../../../packages/core/src/replication/apply-errors.js';
 import { decodeCommands, encodeCommands, type Outcome, readResults } from '../../../packages/core/src/replication/log/batch-encoding.js';
 import { barrierEntry, type Entry, EntryType, emptyEntry } from '../../../packages/core/src/replication/log/entry.js';
-import type { SessionLimits } from '../../../packages/core/src/replication/log/sessions.js';
-import { Replica, type RolledBackBatch, type SlotOutcome } from '../../../packages/core/src/replication/replica.js';
+import type { SessionLimits } from '../../../packages/core/src/replication/log/session-table.js';
+import { Replica } from '../../../packages/core/src/replication/replica.js';
+import type { RolledBackBatch, SlotOutcome } from '../../../packages/core/src/replication/slot-outcome.js';
 
 type Command = { add: number } | { fail: string } | { half: number } | { wake: number };
 

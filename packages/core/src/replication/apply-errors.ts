@@ -148,7 +148,7 @@ const textOf = (thrown: unknown): string => {
   try {
     return String(thrown);
   } catch {
-    return 'something that has no text';
+    return 'a value that cannot be converted to a string';
   }
 };
 

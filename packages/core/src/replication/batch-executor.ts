@@ -3,12 +3,12 @@ import { encodeResults, refusePromise, UNDECODABLE_RESULTS } from './batch-resul
 import { CapturedResults } from './captured-results.js';
 import { CommandRunner, type CommandSource } from './command-runner.js';
 import { describeBatch, MAX_DESCRIPTION_CHARACTERS } from './describe-commands.js';
-import { describeValue } from './divergence/first-difference.js';
+import { describeValue } from './describe-value.js';
 import type { BatchOutcome, Executor, ExecutorParts } from './executor.js';
 import { type Outcome, withThrownErrors } from './log/batch-encoding.js';
 import type { MachineCall } from './machine-call.js';
 import type { At } from './state-machine.js';
-import { encodeThrown } from './thrown-errors.js';
+import { encodeThrown, suspendStackTraces } from './thrown-errors.js';
 import { exactOutcome, isPreservedByCodec } from './values/lossless-results.js';
 import type { SlotTransaction } from './values/managed-state.js';
 import { hasOwnState } from './values/wrapper-registry.js';
@@ -115,10 +115,9 @@ export class BatchExecutor implements Executor {
     }
   }
 
-  query(bytes: Uint8Array, onDecoded: (query: unknown) => void): Outcome {
+  query(bytes: Uint8Array): Outcome {
     const { machine, codecs } = this.parts;
     const query = codecs.query.decode(bytes);
-    onDecoded(query);
     const answer = machine.query(query);
     if (isPreservedByCodec(codecs.answer, answer)) return { ok: true, bytes: codecs.answer.encode(answer) };
     return exactOutcome(answer, () => `the query ${describeValue(query)}`, 'Nothing happened', unwrapManagedState(machine) !== undefined);
@@ -141,6 +140,7 @@ class Attempt implements CommandSource {
   readonly #captured: CapturedResults;
   readonly #mayChange: boolean;
   #pristine: readonly unknown[] | undefined;
+  #restoreStackTraces: (() => void) | undefined;
 
   /** Returns undefined if the batch cannot be decoded. */
   static of(parts: ExecutorParts, payload: Uint8Array, excluded: ReadonlyMap<number, Outcome>, encodesEach: boolean): Attempt | undefined {
@@ -175,6 +175,14 @@ class Attempt implements CommandSource {
 
   /** Applies the commands. Stops at the first that throws and cannot be undone, and returns it. */
   applyAll(at: At, slot: SlotTransaction | undefined): CommandFailure | undefined {
+    try {
+      return this.#applyAll(at, slot);
+    } finally {
+      this.#restoreStackTraces?.();
+    }
+  }
+
+  #applyAll(at: At, slot: SlotTransaction | undefined): CommandFailure | undefined {
     const { commands, excluded } = this;
     const runner = new CommandRunner(this.parts.machine, this, slot);
     let refusals: Map<number, Outcome> | undefined;
@@ -186,6 +194,8 @@ class Attempt implements CommandSource {
       this.refusals = refusals ??= new Map(excluded);
       refusals.set(command, failure.kind === 'unkept' ? { ok: false, bytes: failure.bytes, unkept: true } : THREW);
       if (failure.kind === 'threw') {
+        // Callers receive no stack, so the rest of a batch that rejects commands by throwing does not pay for one.
+        this.#restoreStackTraces ??= suspendStackTraces();
         this.threw.push({ command, cause });
         this.errors.push([command, failure.bytes]);
       } else if (!failure.isUndone) return { command, cause };

@@ -1,5 +1,5 @@
 import { oneLine } from '../text/sanitize-line.js';
-import { describeValue, shortened } from './divergence/first-difference.js';
+import { describeValue, shortened } from './describe-value.js';
 import type { ExecutorParts } from './executor.js';
 
 /** Max length in characters of a command's description in messages. */

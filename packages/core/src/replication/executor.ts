@@ -44,8 +44,8 @@ export interface Executor {
   execute(payload: Uint8Array, at: At, skipped: ReadonlySet<number> | undefined): BatchOutcome | readonly CommandFailure[];
   /** Executes a recorded batch again, after an earlier copy of the state was restored. */
   replay(payload: Uint8Array, call: MachineCall): void;
-  /** Answers an encoded query, which is passed to `onDecoded` first. Propagates the query's error. */
-  query(bytes: Uint8Array, onDecoded: (query: unknown) => void): Outcome;
+  /** Answers an encoded query. Propagates the query's error. */
+  query(bytes: Uint8Array): Outcome;
   /** Returns a snapshot of the state machine. With `since`, it holds an earlier state, and `since` encodes the calls made after it. */
   snapshot(): { readonly chunks: Iterable<Uint8Array>; readonly since?: Uint8Array };
   /** Completes the restore of a snapshot that has `since`. Throws `MalformedError`. */

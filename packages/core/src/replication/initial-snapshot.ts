@@ -1,7 +1,7 @@
 import { ConfigurationError, StorageError } from '../errors.js';
 import { rulesOfFormat } from './legacy/format-rules.js';
 import { type Entry, EntryType, NEWEST_FORMAT } from './log/entry.js';
-import { type InitialSnapshot, initialPartOf } from './log/initial-state.js';
+import { type InitialSnapshot, initialPartOf } from './log/initial-state-assembler.js';
 import type { StateMachine } from './state-machine.js';
 import { unwrapManagedState } from './versioned-machine.js';
 

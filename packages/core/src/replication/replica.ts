@@ -1,58 +1,29 @@
-import type { ObservableInput } from 'rxjs';
 import { MalformedError } from '../encoding/byte-reader-writer.js';
-import { digestBytes, extendDigest } from '../encoding/digest.js';
-import { StorageError } from '../errors.js';
-import { ApplyError, type CommandFailure, formatThrown } from './apply-errors.js';
+import { digestBytes } from '../encoding/digest.js';
+import type { CommandFailure } from './apply-errors.js';
 import { lengthPrefixed } from './codec.js';
 import { describeBatch, describeCommand } from './describe-commands.js';
-import { type Digest, Digests } from './divergence/periodic-digests.js';
-import { RecentQueries } from './divergence/recent-queries.js';
-import type { StateRepair } from './divergence/repair-hook-interfaces.js';
-import { ResultDigestLog, type ResultDigests } from './divergence/result-digests.js';
-import type { SlotDigest } from './divergence/slot-digest.js';
-import { compareStates, type StateComparison } from './divergence/state-comparison.js';
+import { type Digest, DigestLog, type SlotDigest } from './divergence/digest-log.js';
 import type { BatchOutcome, CommandBatches, Executor, ExecutorParts } from './executor.js';
 import { ReplicaHealth } from './health/replica-health.js';
 import { checkLogStart } from './initial-snapshot.js';
-import { executorFor, executorOfCall } from './legacy/executor-selection.js';
+import { executorFor, executorOfCall, startsCurrentRules } from './legacy/executor-selection.js';
 import { type FormatRules, rulesOfFormat } from './legacy/format-rules.js';
 import { impliesCapability } from './legacy/peer-capabilities.js';
+import { compareStates, type StateDifference } from './legacy/state-comparison.js';
 import { type Outcome, replicatedSizeOf } from './log/batch-encoding.js';
-import { ChangeLog } from './log/change-feed-buffer.js';
+import { ChangeLog } from './log/change-log.js';
 import { type Entry, EntryType, isSuperseded, versionOf } from './log/entry.js';
 import { migrationMarker } from './log/executed-batch-codec.js';
-import { InitialStateAssembler } from './log/initial-state.js';
-import { LogState } from './log/log-state.js';
+import { InitialStateAssembler } from './log/initial-state-assembler.js';
 import type { Membership } from './log/membership-types-and-codecs.js';
-import { DEFAULT_SESSION_LIMITS, type SessionLimits, type SessionSummary, SessionTable } from './log/sessions.js';
+import { DEFAULT_SESSION_LIMITS, type SessionLimits, type SessionSummary, SessionTable } from './log/session-table.js';
 import { decodeSnapshotHeader, encodeSnapshotHeader } from './log/snapshot-header.js';
-import { MAX_EAGER_COPY_BYTES, RollbackLog } from './rollback-log.js';
-import type { Restoring, StateMachine, StateMachineCodecs, WriteTurnStatus } from './state-machine.js';
-import { answerVersionQuery, checkKnown, digestOf, unwrapManagedState } from './versioned-machine.js';
-
-/** The outcome of a slot, for the proposer that waits for it. */
-export type SlotOutcome =
-  | { readonly outcome: 'opened'; readonly session: number }
-  /**
-   * The batch was executed, with these results. `repeated` is true for a retry of a batch that an earlier slot had already executed. `threw`
-   * lists the commands whose result is their error.
-   */
-  | { readonly outcome: 'executed'; readonly results: Uint8Array; readonly repeated: boolean; readonly threw?: readonly CommandFailure[] }
-  | { readonly outcome: 'stale' | 'no session' | 'too many outstanding' }
-  /**
-   * The entry had no effect, because it came after its deadline or after a later leader had started. If it is a batch, it was not executed
-   * in an earlier slot either.
-   */
-  | { readonly outcome: 'late' };
-
-/**
- * The outcome of a batch in which the state machine threw for some commands; the state was rolled back. The batch must be executed again
- * once the decision to skip these commands has been made.
- */
-export interface RolledBackBatch {
-  readonly outcome: 'threw';
-  readonly threw: readonly CommandFailure[];
-}
+import { MachineHost } from './machine-host.js';
+import { RollbackLog } from './rollback-log.js';
+import type { RolledBackBatch, SlotOutcome } from './slot-outcome.js';
+import type { Restoring, StateMachine, StateMachineCodecs } from './state-machine.js';
+import { answerVersionQuery } from './versioned-machine.js';
 
 /** A replica's state other than that of its state machine. */
 export interface ReplicaMetadata {
@@ -68,9 +39,6 @@ export interface ReplicaMetadata {
 
 const LATE: SlotOutcome = { outcome: 'late' };
 
-/** Delay in ms of log time before the state machine's `advance` is called again, if it left some of its due timed work unfinished. */
-const ADVANCE_RESUME_DELAY_MS = 10;
-
 const MAX_COMMAND_CHARACTERS = 200;
 const MAX_U32 = 2 ** 32 - 1;
 
@@ -78,13 +46,13 @@ const utf8 = new TextEncoder();
 
 /**
  * Executes a decided log slot by slot. It drives the state machine and the sessions that provide exactly-once execution. State that follows
- * from the log only is in `LogState`. A replica counts no votes: the caller of `execute` must pass only decided slots, in order.
+ * from the log only is in `LogState`, and the machine's optional capabilities are in `MachineHost`.
+ * A replica counts no votes: the caller of `execute` must pass only decided slots, in order.
  */
-export class Replica extends LogState {
+export class Replica extends MachineHost {
   readonly initial = new InitialStateAssembler();
   readonly #sessions: SessionTable;
-  readonly #digests = new Digests(() => digestOf(this.machine));
-  readonly #resultDigests = new ResultDigestLog();
+  readonly digestLog = new DigestLog(this.machine);
   readonly #parts: ExecutorParts;
   readonly #history: RollbackLog;
   #executor: Executor;
@@ -92,12 +60,10 @@ export class Replica extends LogState {
   /** The outcome of the batch in the slot that is being executed. */
   #batch: BatchOutcome | undefined;
   #lastDigest: SlotDigest | undefined;
-  readonly #queries = new RecentQueries();
   readonly health: ReplicaHealth = new ReplicaHealth(this);
-  #timesSetAside = 0;
 
   constructor(
-    private readonly machine: StateMachine,
+    machine: StateMachine,
     codecs: StateMachineCodecs,
     limits: SessionLimits = DEFAULT_SESSION_LIMITS,
     readonly resultBytes = Number.POSITIVE_INFINITY,
@@ -107,7 +73,7 @@ export class Replica extends LogState {
     /** Creates a fresh replica of the same kind, for trial runs. Absent if no further state machine can be created. */
     readonly another?: () => Replica,
   ) {
-    super();
+    super(machine);
     this.#sessions = new SessionTable(limits, replicatedSizeOf);
     this.#history = new RollbackLog(machine, (payload, call) => executorOfCall(call, this.#parts).replay(payload, call));
     this.#parts = { machine, codecs, batches, resultBytes, history: this.#history };
@@ -135,22 +101,7 @@ export class Replica extends LogState {
    * fixed slot.
    */
   get digests(): readonly Digest[] {
-    return this.#digests.upTo(this.next);
-  }
-
-  /** Returns the result digests since the previous call, for comparison with other replicas. */
-  takeResultDigests(): ResultDigests {
-    return this.#resultDigests.take(this.next, digestOf(this.machine) ?? '');
-  }
-
-  /** Discards all digests for the comparison with other replicas, because they stem from a state that was replaced. */
-  discardResultDigests(): void {
-    this.#resultDigests.clear(this.next);
-  }
-
-  /** Excludes the slots that were already compared from the next comparison after a membership change. */
-  discardReportedDigests(): void {
-    this.#resultDigests.discardReported();
+    return this.digestLog.samples(this.next);
   }
 
   /**
@@ -160,11 +111,6 @@ export class Replica extends LogState {
   #takeWriteDigest(): number | undefined {
     const digest = this.machine.onDisk === undefined ? this.machine.takeWriteDigest?.() : undefined;
     return digest === undefined ? undefined : digest >>> 0;
-  }
-
-  /** Rolls back uncommitted changes to an on-disk state, because the node is stopping and the last slot must not persist. */
-  discardUncommitted(): void {
-    this.machine.onDisk?.discard?.();
   }
 
   /** Returns a truncated, human-readable description of a batch, or of one command in it. */
@@ -194,91 +140,8 @@ export class Replica extends LogState {
   }
 
   /** Compares this replica's state with that of a replica that has executed the same slots. */
-  compareWith(other: Replica): StateComparison {
+  compareWith(other: Replica): StateDifference {
     return compareStates(this.machine, other.machine);
-  }
-
-  /**
-   * Returns a function that builds a new replica by replaying the last commands on a copy of the state before them. Returns undefined if
-   * there is no copy, or if no further state machine can be created.
-   */
-  prepareReplay(): (() => Replica) | undefined {
-    const { another: createReplica } = this;
-    const replay = this.#history.prepareReplay();
-    if (createReplica === undefined || replay === undefined) return undefined;
-    return () => {
-      const other = createReplica();
-      replay(other.#history);
-      return other;
-    };
-  }
-
-  /** The names of the last queries that this replica ran. A divergence report lists them, because a query may have changed the state. */
-  get queries(): readonly string[] {
-    return this.#queries.names;
-  }
-
-  /** The active version of the state machine. */
-  get version(): number {
-    return this.machine.versions?.inForce ?? 1;
-  }
-  /** The oldest version of the state machine that this program supports. */
-  get oldestVersion(): number {
-    return this.machine.versions?.known[0] ?? 1;
-  }
-  /** True if the state machine was defined with `replicated` or `state`. */
-  get isValue(): boolean {
-    return unwrapManagedState(this.machine) !== undefined;
-  }
-  /** The newest version of the state machine that this program supports. */
-  get newestVersion(): number {
-    return this.machine.versions?.known.at(-1) ?? 1;
-  }
-
-  get engine(): string | undefined {
-    return this.machine.engine;
-  }
-
-  get writeTurn(): WriteTurnStatus | undefined {
-    return this.machine.writeTurn?.();
-  }
-
-  get verification(): StateMachine['verification'] {
-    return this.machine.verification;
-  }
-
-  /**
-   * The state machine's hooks for replacing a diverged state with another node's snapshot. Undefined unless it has opted into automatic
-   * repair.
-   */
-  get repair(): Omit<StateRepair, 'setAside'> | undefined {
-    return this.machine.repair;
-  }
-
-  /** Marks this replica's state as diverged from the majority's, until a snapshot from another node replaces it. */
-  setAside(): void {
-    this.#timesSetAside++;
-    this.machine.repair?.setAside();
-  }
-
-  /**
-   * Number of times that the state was marked as diverged (`setAside`). A snapshot taken before the last time must not be served to other
-   * nodes.
-   */
-  get timesSetAside(): number {
-    return this.#timesSetAside;
-  }
-
-  get waitsForOperator(): boolean {
-    return this.machine.versions?.waits === true;
-  }
-
-  /**
-   * Dry-runs the migration to the newest version on a copy of the current state, and propagates its error. It takes as long as the real
-   * migration.
-   */
-  tryNewestVersion(): void {
-    this.machine.versions?.tryNewest();
   }
 
   /** The replica's bookkeeping, for diagnostics and invariant checkers. */
@@ -290,16 +153,6 @@ export class Replica extends LogState {
   /** Returns true if replies to this session's client may include the log time. */
   acceptsLogTime(session: number): boolean {
     return impliesCapability(this.format, 'logTimeInReplies') && this.#sessions.acceptsLogTime(session);
-  }
-
-  /**
-   * The log time at which the state machine next has timed work, if any. A log entry must then advance the time, even if no command
-   * arrives.
-   */
-  get deadline(): number | undefined {
-    const deadline = this.machine.deadline?.();
-    // A deadline in the past means that `advance` did only part of the due work, to avoid blocking.
-    return deadline !== undefined && deadline <= this.time ? this.time + ADVANCE_RESUME_DELAY_MS : deadline;
   }
 
   /**
@@ -324,16 +177,16 @@ export class Replica extends LogState {
     const maxResultBytes = Math.min(this.resultBytes, MAX_U32);
     this.#lastDigest = { slot, results, resultBytes: digested?.length ?? 0, maxResultBytes, writes, isPartial };
     const comparedResults = compared === undefined ? results : digestBytes(compared) || 1;
-    const comparedWrites = this.#rules.comparesWrites ? reported : undefined;
-    this.#resultDigests.executed(slot, comparedResults, comparedWrites);
-    if (results !== 0) this.#digests.addResults(comparedWrites ? extendDigest(comparedResults, comparedWrites) : comparedResults);
+    this.digestLog.executed(slot, comparedResults, this.#rules.comparesWrites ? reported : undefined);
   }
 
   #executeEntry(entry: Entry, skipped: ReadonlySet<number> | undefined): SlotOutcome | RolledBackBatch | undefined {
     const index = this.next;
-    if (this.format === 1) checkLogStart(this.machine, entry);
-    this.#digests.beforeSlot(index);
-    this.#executor.prepare();
+    if (!this.hasFormat) checkLogStart(this.machine, entry);
+    if (this.hasFormat || !startsCurrentRules(entry)) {
+      this.digestLog.beforeSlot(index);
+      this.#executor.prepare();
+    }
     const previousTime = this.time;
     this.#advanceTime(index, this.#rules.ignoresSupersededTime && isSuperseded(entry, this.ballot) ? previousTime : entry.time);
     this.advanceTo(index + 1, this.time);
@@ -382,7 +235,7 @@ export class Replica extends LogState {
         if (this.#isLate(entry)) return LATE;
         this.#executeControlEntry(entry, index);
         // A new member has received no reports so far, and its own were not compared.
-        if (entry.type !== EntryType.Barrier) this.#resultDigests.rewind();
+        if (entry.type !== EntryType.Barrier) this.digestLog.rewind();
         return undefined;
       default:
         return undefined;
@@ -392,7 +245,7 @@ export class Replica extends LogState {
   /** Executes an entry that may change the leader, the members, the format or the version, or hold a part of the initial state. */
   #executeControlEntry(entry: Entry, index: number): void {
     const { recordsInitialState } = this.#rules;
-    const needsInitial = this.initial.isIncomplete || (this.format === 1 && this.#sessions.size === 0);
+    const needsInitial = this.initial.isIncomplete || (!this.hasFormat && this.#sessions.size === 0);
     this.follow(entry, index);
     this.#setFormat(this.format);
     const chunks = needsInitial ? this.initial.add(entry) : undefined;
@@ -408,25 +261,15 @@ export class Replica extends LogState {
     const version = answerVersionQuery(bytes, this.machine);
     if (version !== undefined) return { ok: true, bytes: version };
     try {
-      return this.#executor.query(bytes, this.#recordQuery);
+      return this.#executor.query(bytes);
     } catch (error) {
       return refusal(error);
     }
   }
 
-  readonly #recordQuery = (query: unknown): void => this.#queries.record(query);
-
   /** True if taking a snapshot costs negligible time. */
   get isSmall(): boolean {
     return this.#history.isSmall;
-  }
-
-  /**
-   * True if copying the state in memory costs negligible time. `isSmall` does not imply this, because an on-disk state of any size is saved
-   * quickly.
-   */
-  get isCheapToCopy(): boolean {
-    return this.isSmall && (this.bytesOnDisk ?? 0) <= MAX_EAGER_COPY_BYTES;
   }
 
   /** Returns a snapshot of the state after slot `next - 1`. Later slots do not affect it. */
@@ -450,34 +293,6 @@ export class Replica extends LogState {
   checkpoint(): Iterable<Uint8Array> {
     const { onDisk } = this.machine;
     return onDisk === undefined ? this.snapshot() : this.#withHeader(undefined, onDisk.checkpoint());
-  }
-
-  /**
-   * The function that flushes an on-disk state machine, which must complete before a checkpoint is written. Undefined if none is needed.
-   */
-  get checkpointSync(): (() => ObservableInput<unknown>) | undefined {
-    const { onDisk } = this.machine;
-    return onDisk?.sync?.bind(onDisk);
-  }
-
-  /** Notifies an on-disk state that the last checkpoint is durable. */
-  onCheckpointDurable(): void {
-    this.machine.onDisk?.saved();
-  }
-
-  /** True if `execute` would currently block on disk I/O. */
-  get isBusy(): boolean {
-    return this.machine.onDisk?.isBusy?.() === true;
-  }
-
-  /** The reason why an on-disk state cannot execute commands for now, if any. A batch that failed meanwhile is still the next slot. */
-  get stallReason(): string | undefined {
-    return this.machine.onDisk?.stalled?.();
-  }
-
-  /** Size in bytes of an on-disk state. Undefined if the state is in memory. */
-  get bytesOnDisk(): number | undefined {
-    return this.machine.onDisk?.bytes();
   }
 
   #withHeader(since: Uint8Array | undefined, machineChunks: Iterable<Uint8Array>): Iterable<Uint8Array> {
@@ -543,8 +358,9 @@ export class Replica extends LogState {
       this.#sessions.restore(head.sessions);
       this.changes.restore(head.next, head.changes);
       this.initial.restore(head.initial);
-      this.#digests.reset();
+      this.digestLog.restored();
       this.restoreLog(head);
+      this.health.report({ kind: 'loaded' });
     };
   }
 
@@ -565,42 +381,15 @@ export class Replica extends LogState {
   /** Migrates the state machine to `version`. Versions never decrease, so a lower one is ignored. */
   #activateVersion(version: number, index: number): void {
     if (version <= this.version) return;
-    const { machine } = this;
-    checkKnown(machine, `the log from slot ${index} on`, version);
-    if (machine.versions === undefined) return;
     const at = { index, time: this.time };
-    try {
-      machine.versions.switchTo(version, at);
-    } catch (cause) {
-      if (cause instanceof StorageError) throw cause;
-      throw new ApplyError(
-        'MIGRATION_FAILED',
-        `"migrate" threw at slot ${index}, where version ${version} of your state machine begins: ${formatThrown(cause)} Every replica stops there, and again after a restart, until it does not throw`,
-        { cause },
-      );
-    }
+    this.migrate(version, at);
     this.#history.add({ payload: undefined, at, passedOver: undefined, version });
     if (this.version === version) this.changes.add(migrationMarker(index, this.time));
   }
 
   #advanceTime(index: number, time: number): void {
     if (time > this.time) this.advanceTo(index, time);
-    const { machine } = this;
-    const deadline = machine.deadline?.();
-    if (deadline === undefined || deadline > this.time) return;
-    try {
-      machine.advance?.(this.time);
-      this.#history.add({ payload: undefined, at: { index, time: this.time }, passedOver: undefined });
-    } catch (cause) {
-      const where = `the state machine threw while log time advanced at slot ${index}: ${formatThrown(cause)}`;
-      throw new ApplyError(
-        'ADVANCE_FAILED',
-        `${where} Every replica stops there, and again after a restart, until "advance" does not throw`,
-        {
-          cause,
-        },
-      );
-    }
+    if (this.runDueWork(index)) this.#history.add({ payload: undefined, at: { index, time: this.time }, passedOver: undefined });
   }
 }
 

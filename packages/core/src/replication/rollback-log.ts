@@ -22,11 +22,6 @@ const CALL_OVERHEAD_BYTES = 256;
 /** Max total size in bytes of the state machine calls that are retained for replay in a rollback. */
 const MAX_RETAINED_BYTES = 128 * 1024 * 1024;
 /**
- * Max total size in bytes of the calls that `prepareReplay` replays on a second state machine, to diagnose a divergence. The replay briefly
- * blocks the node.
- */
-const MAX_REPLAY_BYTES = 4 * 1024 * 1024;
-/**
  * If a rollback has to replay more calls than this, a new copy is taken, because a caller that makes the machine throw once often does so
  * again.
  */
@@ -36,7 +31,7 @@ const RECOPY_AFTER_CALLS = 16;
  * Rollback log of a state machine: an earlier copy of its state, plus the calls made since. Restoring the copy and replaying the calls
  * recovers the state before a command that threw. The machine's state must be read and replaced only through this object.
  *
- * A replicated value rolls back with its undo log instead. A copy of it is kept only while it is small, to diagnose a diverged replica. A
+ * A replicated value rolls back with its undo log instead. A copy of it is kept only while it is small, which is how `isSmall` is measured. A
  * wrapper around such a value may have its own state, and so keeps its copy.
  *
  * State that lives on disk is never copied.
@@ -159,22 +154,6 @@ export class RollbackLog implements Pick<StateMachine, 'snapshot' | 'restore'> {
     if (before.length > RECOPY_AFTER_CALLS && this.isSmall && this.#pinned === undefined) this.takeCopy();
     for (const call of since) this.replay(call);
     return true;
-  }
-
-  /**
-   * Returns a reusable function that restores the copy into another machine and replays the recorded calls there. Returns undefined if
-   * there is no copy, or too much to replay.
-   */
-  prepareReplay(): ((other: RollbackLog) => void) | undefined {
-    if (this.#copy === undefined || this.#bytes > MAX_REPLAY_BYTES) return undefined;
-    const copy = this.#copy;
-    const calls = [...this.#calls];
-    const format = this.#format;
-    return (other) => {
-      other.machine.restore(copy.map((chunk) => chunk.slice()));
-      other.setFormat(format);
-      for (const call of calls) other.replay(call);
-    };
   }
 
   /** Executes a recorded call again. */

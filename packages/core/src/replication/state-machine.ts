@@ -1,6 +1,6 @@
 import type { ObservableInput } from 'rxjs';
 import type { Codec } from './codec.js';
-import type { StateRepair } from './divergence/repair-hook-interfaces.js';
+import type { StateRepair } from './divergence/state-repair.js';
 import type { WriteVerification } from './divergence/write-verification.js';
 
 /** The position of a command in the log. */

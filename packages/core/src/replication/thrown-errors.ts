@@ -2,6 +2,8 @@ import { concatBytes } from '../encoding/concat-bytes.js';
 import { RefusedError } from '../errors.js';
 import { formatThrown } from './apply-errors.js';
 import { detach } from './values/copy-out.js';
+import { RECORD } from './values/native-container-operations.js';
+import { isSimple } from './values/plain-data.js';
 import { VALUE_CODECS } from './values/value-codecs.js';
 
 /*
@@ -19,6 +21,14 @@ const [encoder, decoder] = [new TextEncoder(), new TextDecoder()];
 const SEPARATOR = Uint8Array.of(0);
 
 type Properties = Record<string, unknown>;
+
+/** Turns off the capture of stack traces, which is most of the cost of an error. Returns the function that turns it on again. */
+export const suspendStackTraces = (): (() => void) => {
+  const limit: unknown = Reflect.get(Error, 'stackTraceLimit');
+  if (limit === undefined) return () => {};
+  Reflect.set(Error, 'stackTraceLimit', 0);
+  return () => void Reflect.set(Error, 'stackTraceLimit', limit);
+};
 
 /** Encodes the error that a command threw at the position `where`. Call it before the rollback, because the error may refer to the state. */
 export const encodeThrown = (where: string, thrown: unknown): Uint8Array => {
@@ -52,7 +62,7 @@ const encodeProperties = (properties: Properties): Uint8Array => {
 
 const tryEncode = (data: unknown, maxBytes: number): Uint8Array | undefined => {
   try {
-    const bytes = codec.encode(detach(data), maxBytes);
+    const bytes = codec.encode(isSimple(data) ? data : detach(data), maxBytes);
     return bytes.length <= maxBytes ? bytes : undefined;
   } catch {
     return undefined;
@@ -65,21 +75,22 @@ export const commandThrewError = (bytes: Uint8Array): RefusedError => {
   const message =
     decoder.decode(end < 0 ? bytes : bytes.subarray(0, end)) || 'the state machine threw at this command, so it has no effect';
   // A stack trace would show only the decoding of the reply, and costs more than the rest of the call.
-  const limit: unknown = Reflect.get(Error, 'stackTraceLimit');
-  if (limit !== undefined) Reflect.set(Error, 'stackTraceLimit', 0);
+  const restoreStackTraces = suspendStackTraces();
   try {
     const cause = end < 0 ? undefined : errorIn(bytes.subarray(end + 1));
     return new RefusedError('COMMAND_THREW', message, cause && { cause });
   } finally {
-    if (limit !== undefined) Reflect.set(Error, 'stackTraceLimit', limit);
+    restoreStackTraces();
   }
 };
 
 const errorIn = (bytes: Uint8Array): Error | undefined => {
   try {
     const { name, message, ...others } = codec.decode(bytes) as Properties;
-    const error = Object.defineProperty(new Error(String(message)), 'name', { value: name, writable: true, configurable: true });
-    return Object.defineProperties(error, Object.getOwnPropertyDescriptors(others));
+    const error = new Error(String(message));
+    if (name !== error.name) Object.defineProperty(error, 'name', { value: name, writable: true, configurable: true });
+    for (const key in others) RECORD.set(error, key, others[key]);
+    return error;
   } catch {
     // The properties are malformed. The caller must still learn that the command has no effect.
     return undefined;

@@ -1,6 +1,6 @@
 import { ContainerModule } from 'inversify';
 import { ConfigurationError } from '../errors.js';
-import { deepCopy } from '../replication/values/deep-copy.js';
+import { plainCopy } from '../replication/values/plain-copy.js';
 import { oneLine } from '../text/sanitize-line.js';
 import { STATE_MACHINE, STATE_MACHINES } from '../wiring/injection-tokens.js';
 import { contentsOf, textOf } from './canonical-string.js';
@@ -26,7 +26,7 @@ export const appliedTwice = (): ContainerModule =>
       const restart = (): void => copy.restore(Array.from(machine.snapshot(), (chunk) => chunk.slice()));
       machine.apply = (command, at) => {
         restart();
-        const copyResult = withShiftedClock(() => copy.apply(deepCopy(command).copy, at));
+        const copyResult = withShiftedClock(() => copy.apply(plainCopy(command).copy, at));
         const result = apply(command, at);
         compare('answers', command, textOf(result), textOf(copyResult), REEXECUTION_PHRASE);
         compare('leaves', command, contentsOf(machine), contentsOf(copy), REEXECUTION_PHRASE);

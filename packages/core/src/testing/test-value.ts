@@ -14,7 +14,7 @@ import { formatThrown } from '../replication/apply-errors.js';
 import { batchOf } from '../replication/codec.js';
 import { initialSnapshotOf } from '../replication/initial-snapshot.js';
 import { barrierEntry, type Entry, EntryType, emptyEntry, NEWEST_FORMAT } from '../replication/log/entry.js';
-import { type InitialSnapshot, initialStateEntries } from '../replication/log/initial-state.js';
+import { type InitialSnapshot, initialStateEntries } from '../replication/log/initial-state-assembler.js';
 import type { Replica } from '../replication/replica.js';
 import type { StateMachine } from '../replication/state-machine.js';
 import { LOGGER, STATE_MACHINE } from '../wiring/injection-tokens.js';

@@ -4,7 +4,7 @@ import { brandClass } from '../duplicate-package-support.js';
 import { hash32 } from '../encoding/hash32.js';
 import { ConfigurationError, RefusedError } from '../errors.js';
 import type { LogClient, QueryOptions, SubmitOptions } from '../replication/client-types-and-errors.js';
-import { PartitionClient, type SharedLogClient } from '../replication/partitions/single-partition-client.js';
+import { PartitionClient, type SharedLogClient } from '../replication/partitions/partition-client.js';
 import { GROUP, type Group, group, type ProtocolPart, type ReplicatesStateMachine, type StateMachinePart } from './group.js';
 import { PARTITION } from './injection-tokens.js';
 import { sharedLogPart } from './partitions-sharing-log.js';

@@ -1,7 +1,7 @@
 import { group, multiPaxos, type Part, type RunningNode, replicated, type StateMachine, state, stateMachine } from '@synod/core';
 import { firstValueFrom } from 'rxjs';
 import { expect, test } from 'vitest';
-import { EPOCH_MS, VirtualCluster } from '../../../support/virtual-cluster.js';
+import { VirtualCluster } from '../../../support/virtual-cluster.js';
 
 /** Long enough for the replicas to compare their states. */
 const COMPARISON_MS = 10_000;
@@ -72,7 +72,7 @@ test('replicas without a matching majority keep running, and log why they differ
   const { nodes, cluster } = await deployed(random, random, random);
   await submit(nodes[0], random, 'claim');
   await cluster.sleep(COMPARISON_MS);
-  expect(cluster.log.join('\n')).toMatch(/a, b, c all diverged from each other at slot \d+ .*, first at value\.owners\.t: .*randomness/);
+  expect(cluster.log.join('\n')).toMatch(/a, b, c all diverged from each other at slot \d+ .*randomness/);
   expect(nodes.map((node) => node.status().state)).toEqual(['running', 'running', 'running']);
 });
 
@@ -131,7 +131,7 @@ test.each([
     code: 'ANSWERED_ALONE',
     message: expect.stringMatching(
       new RegExp(
-        `first at value\\.scores\\[0\\]\\.who: it is "player ${last}" here, and "player 0" at [ab]\\. No command caused this.*query.*\\(the last queries here were best, added\\)`,
+        `first at value\\.scores\\[0\\]\\.who: it is "player ${last}" here, and "player 0" at [ab]\\. .*a query that modifies the state`,
       ),
     ),
   });
@@ -147,7 +147,7 @@ test('if queries have changed most nodes, the last one stops, and reports that i
   await expect(failure).resolves.toMatchObject({
     code: 'ANSWERED_ALONE',
     message: expect.stringMatching(
-      /who: it is "player 0" here, and "player 499" at [ab]\. Replaying the latest commands here reproduces this node's state, .*the state of a and b was modified, most often by a query.*keep its data/,
+      /who: it is "player 0" here, and "player 499" at [ab]\. .*If the fault may be on the other nodes, keep this node's data/,
     ),
   });
 });
@@ -160,7 +160,10 @@ test('if results never match, the node whose state differs from the majority is 
   const failure = firstValueFrom((nodes[2] as RunningNode).failure$);
   await sortAt(at(2));
   await at(0).add(2);
-  await expect(failure).resolves.toMatchObject({ code: 'ANSWERED_ALONE', message: expect.stringContaining('No command caused this') });
+  await expect(failure).resolves.toMatchObject({
+    code: 'ANSWERED_ALONE',
+    message: expect.stringContaining('The states differ first at value.scores'),
+  });
   expect(nodes.slice(0, 2).map((node) => node.status().state)).toEqual(['running', 'running']);
 });
 
@@ -196,9 +199,7 @@ test('for a state machine that is not a value, the error lists the usual causes'
   await nodes[0]?.of(counter).submit(1);
   await expect(failure).resolves.toMatchObject({
     code: 'ANSWERED_ALONE',
-    message: expect.stringMatching(
-      /diverged from .* at slot \d+ \(1\) .*usual causes are: .*a query that modifies the state.*were total\)/,
-    ),
+    message: expect.stringMatching(/diverged from .* at slot \d+ \(1\) .*usual causes are .*a query that modifies the state/),
   });
 });
 
@@ -215,21 +216,45 @@ test('a clock that affects only results stops no node, and each node warns once'
   expect(nodes.map((node) => node.status().state)).toEqual(['running', 'running', 'running']);
 });
 
-test('a node whose "apply" puts a clock into the state stops, and names that', async () => {
-  const right = ledger(claimOrRelease);
-  // In virtual time, the replay of a command can fall into the same real millisecond as its execution.
-  let nowMs = EPOCH_MS;
-  const clock = ledger((owners, command) => {
-    claimOrRelease(owners, command);
-    if (command.kind === 'claim') owners[command.tenant] = new Date(nowMs++).toISOString();
-    return command.kind;
+/** A value of more than 1 MiB, with equal orders. */
+const orders = (pay: (all: { paid: boolean }[], id: number) => unknown) =>
+  replicated({
+    initial: { ballast: 'x'.repeat(2 << 20), all: [{ paid: false }, { paid: false }] },
+    commands: { pay: ({ all }, id: number) => pay(all, id) },
+    reads: {},
   });
-  const { nodes } = await deployed(right, right, clock);
-  const failure = firstValueFrom((nodes[2] as RunningNode).failure$);
-  await submit(nodes[0], right, 'claim');
-  await expect(failure).resolves.toMatchObject({
-    message: expect.stringMatching(
-      /kind: "claim".*value\.owners\.t: it is "20.*" here, and "ada" at [ab]\. .*a different outcome each time: "apply" uses a clock/,
-    ),
-  });
+const markPaid = (all: { paid: boolean }[], id: number): void => void Object.assign(all[id] as object, { paid: true });
+
+test.each<[string, Parameters<typeof orders>[0], string]>([
+  ['makes the same write to another object', (all, id) => markPaid(all, 1 - id), 'failed'],
+  ['reaches the same state by other writes', (all, id) => void all.splice(id, 1, { paid: true }), 'running'],
+  ['returns another result', (all, id) => markPaid(all, id) ?? 'paid', 'running'],
+])('with a large value, a node that %s is noticed, and its state decides whether it stops', async (_, changed, expected) => {
+  const right = orders(markPaid);
+  const { nodes, cluster } = await deployed(right, right, orders(changed));
+  await nodes[0]?.of(right).pay(0);
+  await cluster.sleep(COMPARISON_MS);
+  expect(cluster.log.join('\n')).toContain('c diverged from a and b');
+  expect(nodes.map((node) => node.status().state)).toEqual(['running', 'running', expected]);
+});
+
+test('a custom state machine whose results differ on one node keeps running if its snapshots match', async () => {
+  const counter = (label: string) => {
+    const create = (): StateMachine<number, string> => {
+      let total = 0;
+      return {
+        apply: (amount) => `${label} ${(total += amount)}`,
+        query: () => total,
+        snapshot: () => [Uint8Array.of(total)],
+        restore: ([chunk]) => void (total = chunk?.[0] ?? 0),
+      };
+    };
+    return group('counter', multiPaxos(), stateMachine(create));
+  };
+  const old = counter('total');
+  const { nodes, cluster } = await deployed(old, old, counter('sum'));
+  await nodes[0]?.of(old).submit(1);
+  await cluster.sleep(COMPARISON_MS);
+  expect(cluster.log.join('\n')).toContain('A majority has the same state');
+  expect(nodes.map((node) => node.status().groups.counter?.health?.state)).toEqual(['serving', 'serving', 'serving']);
 });

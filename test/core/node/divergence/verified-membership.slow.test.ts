@@ -1,7 +1,7 @@
 import { colocated, type Node } from '@synod/core';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { ContentAudit } from '../../../../packages/core/src/consensus/multi-paxos/features/divergence/content-audit.js';
 import { DivergenceDetector } from '../../../../packages/core/src/consensus/multi-paxos/features/divergence/divergence-detector.js';
-import { ContentAudit } from '../../../../packages/core/src/consensus/multi-paxos/features/divergence/periodic-hash-comparison.js';
 import { CatchUpServer } from '../../../../packages/core/src/consensus/multi-paxos/snapshots/catch-up-server.js';
 import { follow } from '../../../support/follow.js';
 import { seeds } from '../../../support/tier.js';

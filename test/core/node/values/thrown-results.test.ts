@@ -87,9 +87,10 @@ test('each command of a batch runs once, and errors that do not fit in the reply
   const client = (await startSingleNode(accounts)).of(accounts);
   await client.submit(100);
   executions.count = 0;
+  const { stackTraceLimit } = Error;
   const outcomes = await Promise.all(Array.from({ length: 200 }, () => outcomeOf(client.submit(-1))));
   expect(outcomes).toEqual([...Array.from({ length: 100 }, (_, i) => 99 - i), ...new Array(100).fill('COMMAND_THREW')]);
-  expect(executions.count).toBe(200);
+  expect([executions.count, Error.stackTraceLimit]).toEqual([200, stackTraceLimit]);
 });
 
 test('a throw undoes only its own command in partitions that share a log', async () => {
@@ -155,7 +156,7 @@ test('the writes of a node from before it joined are compared', async () => {
   d.failure$.subscribe((error) => failures.push(error));
   await a?.of(right.group).changeMembers({ add: ['d'] });
   await cluster.sleep(10_000);
-  expect(failures).toMatchObject([{ code: 'ANSWERED_ALONE', message: expect.stringContaining('value.balance') }]);
+  expect(failures).toMatchObject([{ code: 'ANSWERED_ALONE', message: expect.stringContaining('charge') }]);
 });
 
 test('a node whose migration of a large value differs stops', async () => {

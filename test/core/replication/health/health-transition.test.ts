@@ -5,6 +5,7 @@ import {
   type Health,
   type HealthCause,
   isTrusted,
+  isVerified,
   transition,
 } from '../../../../packages/core/src/replication/health/health-transition.js';
 
@@ -53,4 +54,10 @@ test('a wrong state has a durable record until its replacement is saved, and an 
 test('the third repair within ten minutes fails', () => {
   const from = after([confirmed('threw'), INSTALLED, confirmed('damaged'), INSTALLED]);
   expect([599_999, 600_000].map((now) => after([confirmed('outvoted')], { from, now }).status.state)).toEqual(['failed', 'repairing']);
+});
+
+test('a loaded snapshot is unverified, whatever was verified before', () => {
+  const verified = after([{ kind: 'verified', end: 5 }]);
+  expect([5, 6].map((end) => isVerified(verified, end))).toEqual([true, false]);
+  expect(after([{ kind: 'loaded' }], { from: verified })).toMatchObject({ loadedEnd: 7, verifiedEnd: 0 });
 });

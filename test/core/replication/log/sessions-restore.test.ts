@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { SessionTable } from '../../../../packages/core/src/replication/log/sessions.js';
+import { SessionTable } from '../../../../packages/core/src/replication/log/session-table.js';
 
 const LIMITS = { sessions: 3, bytes: 100, outstanding: 10 };
 

@@ -1,7 +1,7 @@
 import { msgpack } from '@synod/core';
 import { expect, test } from 'vitest';
 import { decodeData, encodeData } from '../../../../packages/core/src/replication/values/compatible-data-encoding.js';
-import { deepCopy } from '../../../../packages/core/src/replication/values/deep-copy.js';
+import { plainCopy } from '../../../../packages/core/src/replication/values/plain-copy.js';
 
 const kept = <Data>(data: Data): Data => decodeData(encodeData(data)) as Data;
 
@@ -46,7 +46,7 @@ class Order {
 
 test('an instance of a class is stored as its data, or as the result of its toJSON', () => {
   const order = new Order(['x']);
-  const { copy, instance, lost } = deepCopy<{ order: object; at: unknown }>({ order, at: new URL('http://127.0.0.1/') });
+  const { copy, instance, lost } = plainCopy<{ order: object; at: unknown }>({ order, at: new URL('http://127.0.0.1/') });
   expect(lost).toBeUndefined();
   expect(instance).toBe(order);
   expect(Object.getPrototypeOf(copy.order)).toBe(Object.prototype);
@@ -60,7 +60,7 @@ test('a getter is stored as its value, and the copy of a frozen object is mutabl
       return this.items.length;
     },
   });
-  const { copy } = deepCopy({ cart });
+  const { copy } = plainCopy({ cart });
   (copy.cart.items as string[]).push('y');
   expect(copy).toEqual({ cart: { items: ['x', 'y'], count: 1 } });
   expect(kept({ cart })).toEqual({ cart: { items: ['x'], count: 1 } });
@@ -73,5 +73,5 @@ test.each([
   [{ why: new Error('x') }, '.why is an Error'],
   [{ like: /x/ }, '.like is a RegExp'],
 ])('a value that is not plain data is named: $1', (value, found) => {
-  expect(deepCopy(value).lost).toMatchObject({ code: 'NOT_PLAIN_DATA', found });
+  expect(plainCopy(value).lost).toMatchObject({ code: 'NOT_PLAIN_DATA', found });
 });

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { Adopter } from '../../../../packages/core/src/replication/values/copy-in.js';
+import { Adopter } from '../../../../packages/core/src/replication/values/adopter.js';
 import { detach } from '../../../../packages/core/src/replication/values/copy-out.js';
 import { TrackedValue } from '../../../../packages/core/src/replication/values/tracked-value.js';
 import { FIRST_SEED } from '../../../support/tier.js';
@@ -44,7 +44,7 @@ const textOf = ({ map, record, list, bytes, count }: Value): string =>
 
 const executeSlot = (commands: readonly Command[], end: 'commit' | 'rollback') => {
   const tracked = new TrackedValue(new Adopter().adopt(initial()), {});
-  tracked.begin(true);
+  tracked.begin({ marksPendingChanges: true, digestsPaths: true });
   for (const each of commands) {
     tracked.savepoint();
     tracked.run((value) => apply(value, each));

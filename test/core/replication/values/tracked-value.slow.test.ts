@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { afterEach, expect, test, vi } from 'vitest';
 import { decodeCommands, readResults } from '../../../../packages/core/src/replication/log/batch-encoding.js';
 import { NEWEST_FORMAT } from '../../../../packages/core/src/replication/log/entry.js';
-import { Adopter } from '../../../../packages/core/src/replication/values/copy-in.js';
+import { Adopter } from '../../../../packages/core/src/replication/values/adopter.js';
 import { SnapshotReader } from '../../../../packages/core/src/replication/values/snapshot.js';
 import { TrackedValue } from '../../../../packages/core/src/replication/values/tracked-value.js';
 import { unwrapManagedState } from '../../../../packages/core/src/replication/versioned-machine.js';
@@ -138,7 +138,7 @@ test('a snapshot has the value of its beginning, whichever commands and rollback
           const next = pieces.next();
           if (next.done !== true) read.push(next.value);
         }
-        value.begin(true);
+        value.begin({ marksPendingChanges: true, digestsPaths: true });
         value.run((root) => execute(root as object, { ...command, throws: false }));
         // A read inside the slot, as a wrapper of the machine may make, sees the slot's writes and reverts only its own.
         const before = textOf(value);

@@ -2,7 +2,7 @@ import type { Mutant } from './mutant.js';
 
 /*
  * These guards have no mutant, because no simulated history violates an invariant without them:
- * - Which learner replies (`answeringBelow`): the outcome is the same at every learner.
+ * - Which learner replies (`replyBelow`): the outcome is the same at every learner.
  * - `next >= replica.next` in `catchUp`, `next <= replica.next` in `offered`, and `forgetBelow`: they save work.
  * - The transfer number: a late fragment would have to come from the same donor, and have exactly the expected index. The snapshot transfer
  *   tests in test/simulation cover it.
@@ -15,7 +15,7 @@ import type { Mutant } from './mutant.js';
  * - The limits of EarlyEntries, LogTail, Queries and SnapshotSender: they save memory.
  */
 
-const learner = 'packages/core/src/consensus/multi-paxos/learner/learner.ts';
+const installer = 'packages/core/src/consensus/multi-paxos/learner/snapshot-installer.ts';
 const execution = 'packages/core/src/consensus/multi-paxos/learner/apply-loop.ts';
 const catchingUp = 'packages/core/src/consensus/multi-paxos/snapshots/catch-up-client.ts';
 const fetching = 'packages/core/src/consensus/multi-paxos/snapshots/snapshot-fetcher.ts';
@@ -40,8 +40,8 @@ export const learnerMutants: readonly Mutant[] = [
   },
   {
     name: 'older-snapshot-installed',
-    file: learner,
-    find: 'if (fragment.next > this.replica.next)',
+    file: installer,
+    find: 'if (fragment.next > replica.next)',
     replace: 'if (true)',
     breaks: 'a snapshot is installed only where it is ahead',
   },
@@ -83,7 +83,7 @@ export const learnerMutants: readonly Mutant[] = [
   },
   {
     name: 'snapshot-not-restored',
-    file: learner,
+    file: 'packages/core/src/consensus/multi-paxos/learner/learner-components.ts',
     find: 'checkpoint && this.#restore(',
     replace: 'undefined && this.#restore(',
     breaks: 'a learner restores its snapshot after a restart, since its slots may be truncated everywhere',

@@ -8,7 +8,7 @@ import type { Mutant } from './mutant.js';
  * - Deadlines, withheld results and undecodable commands: the list has none. test/core covers them.
  */
 
-const sessions = 'packages/core/src/replication/log/sessions.ts';
+const sessions = 'packages/core/src/replication/log/session-table.ts';
 const replica = 'packages/core/src/replication/replica.ts';
 
 export const sessionMutants: readonly Mutant[] = [

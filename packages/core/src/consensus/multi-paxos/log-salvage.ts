@@ -3,7 +3,7 @@ import { recoveredOf } from '../../actor/actor-system.js';
 import { ConfigurationError } from '../../errors.js';
 import type { CommandFailure } from '../../replication/apply-errors.js';
 import { describeCommandPosition, divergedSnapshotError, replayFailedError } from '../../replication/apply-errors.js';
-import type { SlotDigest } from '../../replication/divergence/slot-digest.js';
+import type { SlotDigest } from '../../replication/divergence/digest-log.js';
 import { type Entry, sameEntry } from '../../replication/log/entry.js';
 import type { Membership } from '../../replication/log/membership-types-and-codecs.js';
 import { type SkippedCommands, skippedCommandsIn } from '../../replication/log/skipped-commands.js';

@@ -35,7 +35,7 @@ import type {
   Upgraded,
 } from './messages.js';
 import { awaitVersion } from './versions/await-version.js';
-import { UpgradeCalls } from './versions/format-upgrade-client.js';
+import { FormatUpgradeClient } from './versions/format-upgrade-client.js';
 import { VersionGate } from './versions/version-gate.js';
 
 const EMPTY_BYTES = new Uint8Array(0);
@@ -55,7 +55,7 @@ export type ProposerResponse = CallsSettled | Upgraded | MemberChangeUpdate | St
 export class MultiPaxosClient implements LogClient, GivesState {
   readonly stateOf = 'learner';
   readonly #calls: CallDispatcher;
-  readonly #upgrades: UpgradeCalls;
+  readonly #upgrades: FormatUpgradeClient;
   readonly #members: MemberChangeClient;
   readonly #states: StateStreamClient;
   readonly #changes: ChangeFeedClient;
@@ -78,7 +78,7 @@ export class MultiPaxosClient implements LogClient, GivesState {
   ) {
     if (requiredVersion !== undefined) this.#versions = new VersionGate(requiredVersion, (options) => this.#activeVersion(options));
     this.#calls = new CallDispatcher(multiPaxosClientPort, codecs, validate, commandBytes, results);
-    this.#upgrades = new UpgradeCalls(multiPaxosClientPort);
+    this.#upgrades = new FormatUpgradeClient(multiPaxosClientPort);
     this.#members = new MemberChangeClient(multiPaxosClientPort);
     this.#states = new StateStreamClient(multiPaxosClientPort);
     this.#changes = new ChangeFeedClient(

@@ -1,5 +1,5 @@
 import { NEWEST_FORMAT } from '../../replication/log/entry.js';
-import { DEFAULT_SESSION_LIMITS, type SessionLimits } from '../../replication/log/sessions.js';
+import { DEFAULT_SESSION_LIMITS, type SessionLimits } from '../../replication/log/session-table.js';
 import type { SettingsOf } from '../option-aliases.js';
 import { SettingsCheck } from '../settings-check.js';
 import { ENVELOPE_BYTES } from './message-size-limits.js';

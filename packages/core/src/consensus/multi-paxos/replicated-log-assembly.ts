@@ -7,7 +7,7 @@ import { extended, type Role, react } from '../../actor/role-to-actor.js';
 import { ConfigurationError } from '../../errors.js';
 import { batchOf } from '../../replication/codec.js';
 import { checkFormatLimit, initialSnapshotOf } from '../../replication/initial-snapshot.js';
-import { ChangeLog } from '../../replication/log/change-feed-buffer.js';
+import { ChangeLog } from '../../replication/log/change-log.js';
 import { Replica } from '../../replication/replica.js';
 import type { StateMachine } from '../../replication/state-machine.js';
 import { DEPENDENT_GROUPS } from '../../wiring/dependent-group.js';

@@ -41,6 +41,10 @@ export interface Health {
   readonly record?: RepairSource | undefined;
   /** The error with which a failed replica stops its node. Undefined if it needed too many repairs. */
   readonly error?: unknown;
+  /** The position of the last snapshot that was loaded. Which commands produced it is unknown, so it needs verification. */
+  readonly loadedEnd: number;
+  /** The position up to which a quorum has recorded the same writes. Infinite while verification is waived. */
+  readonly verifiedEnd: number;
   /** Number of consecutive repairs, and the time and slot at which the last one ended. */
   readonly repairs: { readonly count: number; readonly at: number; readonly next: number };
 }
@@ -59,8 +63,10 @@ export type Evidence =
   | ({ readonly kind: 'fatal'; readonly error: unknown } & Finding)
   /** The node has started with the record of an unfinished repair. */
   | { readonly kind: 'recovered'; readonly record: RepairSource }
-  /** Another replica's snapshot has replaced the state, or that state has become durable. */
-  | { readonly kind: 'installed' | 'saved' };
+  /** The slots below `end`, and no others, are verified. */
+  | { readonly kind: 'verified'; readonly end: number }
+  /** A snapshot has replaced the state; it came from another replica; the state from that replica has become durable. */
+  | { readonly kind: 'loaded' | 'installed' | 'saved' };
 
 /** The facts about a replica on which a transition depends. */
 export interface Circumstances {
@@ -78,13 +84,21 @@ const STABLE_AFTER_MS = 600_000;
 
 const SERVING: ReplicaHealthStatus = { state: 'serving' };
 
-export const HEALTHY: Health = { status: SERVING, repairs: { count: 0, at: Number.NEGATIVE_INFINITY, next: 0 } };
+export const HEALTHY: Health = {
+  status: SERVING,
+  loadedEnd: 0,
+  verifiedEnd: 0,
+  repairs: { count: 0, at: Number.NEGATIVE_INFINITY, next: 0 },
+};
 
 /** Returns true if the cause only prevents the next slot, and leaves the state before it correct. */
 const sparesState = (cause: HealthCause | undefined): boolean => cause === undefined || cause === 'threw' || cause === 'crashed';
 
 /** Returns true if the replica's state is a correct prefix of the log, so that it may be read, saved and copied. */
 export const isTrusted = ({ status }: Health): boolean => status.state !== 'failed' && sparesState(status.cause);
+
+/** Returns true if the slots below `end` are verified. With `verification`, callers see the effects of no others. (`RULES.md` §4.10) */
+export const isVerified = ({ verifiedEnd }: Health, end: number): boolean => verifiedEnd >= end;
 
 /** Returns true if the replica can continue only from another replica's snapshot. */
 export const needsSnapshot = ({ status }: Health): boolean =>
@@ -122,6 +136,10 @@ export const transition = (health: Health, evidence: Evidence, circumstances: Ci
       const reason = 'this node stopped before its state was repaired';
       return { ...enter(health, 'repairing', { cause: 'outvoted', slot: record.next, reason }), source: record, record };
     }
+    case 'verified':
+      return evidence.end === health.verifiedEnd ? health : { ...health, verifiedEnd: evidence.end };
+    case 'loaded':
+      return { ...health, loadedEnd: circumstances.next, verifiedEnd: 0 };
     case 'installed': {
       const repairs = { count: health.repairs.count, at: circumstances.now, next: circumstances.next };
       if (state === 'repairing') return { ...health, status: SERVING, source: undefined, repairs };

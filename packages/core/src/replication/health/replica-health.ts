@@ -1,4 +1,5 @@
-import { type Evidence, HEALTHY, type Health, isTrusted, needsSnapshot, transition } from './health-transition.js';
+import type { WriteVerification } from '../divergence/write-verification.js';
+import { type Evidence, HEALTHY, type Health, isTrusted, isVerified, needsSnapshot, transition } from './health-transition.js';
 
 /** The role that acts on the changes of a replica's health. */
 export interface HealthObserver {
@@ -18,33 +19,41 @@ const UNOBSERVED: HealthObserver = {
 /** The only owner of a replica's health. Detectors report evidence to it, and `transition` decides on the consequences. */
 export class ReplicaHealth {
   observer = UNOBSERVED;
-  #current = HEALTHY;
-
-  constructor(private readonly replica: { readonly next: number; readonly repair: object | undefined }) {}
-
-  get current(): Health {
-    return this.#current;
-  }
-
+  readonly current: Health = HEALTHY;
   /** True if the replica may execute the log. */
-  get isServing(): boolean {
-    return this.#current.status.state === 'serving';
-  }
-
+  readonly isServing: boolean = true;
   /** True if the state may be read, saved and copied. That includes a replica that is only unable to execute its next slot. */
-  get isTrusted(): boolean {
-    return isTrusted(this.#current);
+  readonly isTrusted: boolean = true;
+  /** True if the replica can continue only from another replica's snapshot. */
+  readonly needsSnapshot: boolean = false;
+
+  constructor(
+    private readonly replica: {
+      readonly next: number;
+      readonly repair: object | undefined;
+      readonly verification?: WriteVerification | undefined;
+    },
+  ) {}
+
+  /** The slot after the last one that needs verification; 0 for a state machine without `verification`. */
+  get requiredEnd(): number {
+    const { verification } = this.replica;
+    return verification === undefined ? 0 : Math.max(this.current.loadedEnd, verification.end());
   }
 
-  /** True if the replica can continue only from another replica's snapshot. */
-  get needsSnapshot(): boolean {
-    return needsSnapshot(this.#current);
+  /** Returns true if callers may see the effects of the slots below `end`, because none of them is waiting for verification. */
+  isVerified(end: number): boolean {
+    return isVerified(this.current, Math.min(end, this.requiredEnd));
   }
 
   report(evidence: Evidence): void {
-    const before = this.#current;
+    const before = this.current;
     const { next, repair } = this.replica;
-    this.#current = transition(before, evidence, { now: this.observer.now(), next, hasRepairHooks: repair !== undefined });
-    if (this.#current !== before) this.observer.changed(this.#current, before);
+    const current = transition(before, evidence, { now: this.observer.now(), next, hasRepairHooks: repair !== undefined });
+    if (current === before) return;
+    // These are fields rather than getters, because every slot reads them.
+    const isServing = current.status.state === 'serving';
+    Object.assign(this, { current, isServing, isTrusted: isTrusted(current), needsSnapshot: needsSnapshot(current) });
+    this.observer.changed(current, before);
   }
 }

@@ -2,8 +2,8 @@ import { encodeData } from '../values/compatible-data-encoding.js';
 import { classify, contentsOf } from '../values/container-contents.js';
 import { detach } from '../values/copy-out.js';
 import { writePages } from '../values/entry-pages.js';
+import { isObject, OwnedObject } from '../values/owned-object.js';
 import { NotPlainError } from '../values/plain-data.js';
-import { isObject, Owned } from '../values/tracked-object-marker.js';
 
 /**
  * Returns a snapshot in the encoding of earlier releases, or undefined if that encoding cannot represent the value exactly. It serves
@@ -31,7 +31,7 @@ const areIndependent = (entries: object): boolean => {
     while (unvisited.length > 0) {
       const part = unvisited.pop();
       if (!isObject(part)) continue;
-      if (Owned.mayBeShared(part)) {
+      if (OwnedObject.mayBeShared(part)) {
         const first = entryOf.get(part);
         if (first === entry) continue;
         if (first !== undefined) return false;

@@ -10,12 +10,14 @@ export interface FormatRules {
   readonly ignoresSupersededTime: boolean;
   /** From format 10: a command's error is its result. */
   readonly throwsAreResults: boolean;
-  /** From format 10: replicas compare their writes, in addition to their results. */
+  /** From format 10: replicas compare their writes too, and settle a difference by hashing their states at a slot that the log marks. */
   readonly comparesWrites: boolean;
   /** From format 10: a new log records the initial state of a value, and a snapshot can be restored without `initial`. */
   readonly recordsInitialState: boolean;
   /** From format 10: `v8.serialize` refuses a `Map` or `Set` that has uncommitted deletions, instead of returning its old contents. */
   readonly marksPendingChanges: boolean;
+  /** From format 10: the digest of a write covers the path to the written object. */
+  readonly digestsPaths: boolean;
 }
 
 const rulesAt = (format: number): FormatRules => ({
@@ -26,6 +28,7 @@ const rulesAt = (format: number): FormatRules => ({
   comparesWrites: format >= THROWN_RESULT_FORMAT,
   recordsInitialState: format >= THROWN_RESULT_FORMAT,
   marksPendingChanges: format >= THROWN_RESULT_FORMAT,
+  digestsPaths: format >= THROWN_RESULT_FORMAT,
 });
 
 const RULES = Array.from({ length: NEWEST_FORMAT + 1 }, (_, format) => rulesAt(format));

@@ -1,21 +1,21 @@
 import { sameBytes } from '../../encoding/byte-reader-writer.js';
 import { EXACT_FORMAT } from '../log/entry.js';
-import { Adopter } from '../values/copy-in.js';
-import type { SharingPolicy } from '../values/deep-copy.js';
+import { Adopter } from '../values/adopter.js';
 import { Entries } from '../values/entries.js';
 import type { ApiStyle } from '../values/initial-value.js';
 import type { WarnOnce } from '../values/managed-state.js';
 import { SnapshotWriter } from '../values/snapshot.js';
 import { DataState } from './data-state.js';
+import type { SharingPolicy } from './deep-copy.js';
 import { EntriesState } from './entries-state.js';
 import type { LegacyState } from './legacy-state.js';
 import { losesMethods, msgpackCopy } from './msgpack-copy.js';
 
 const AMBIGUOUS_INITIAL =
-  'release 3ac3ade5 and earlier ones copied this "initial" differently (a Map became an object, a Set an array, a hole undefined, bytes a Buffer). If such a release wrote this log, its commands may now give different results: see "Protocols without log formats" in docs/upgrade.md. Otherwise, replace "queries" or "query" with "reads" or "read" to end this warning';
+  'release 0.3 and earlier ones copied this "initial" differently (a Map became an object, a Set an array, a hole undefined, bytes a Buffer). If such a release wrote this log, its commands may now give different results: see "Protocols without log formats" in docs/upgrade.md. Otherwise, replace "queries" or "query" with "reads" or "read" to end this warning';
 
 const OLDER_INITIAL =
-  'this log has a format below 7, so commands see "initial" as release 3ac3ade5 and earlier ones copied it (a Map as an object, a Set as an array, a hole as undefined, bytes as a Buffer). If a later release created this log, its commands may now give different results: see "Logs of earlier releases" in docs/upgrade.md';
+  'this log has a format below 7, so commands see "initial" as release 0.3 and earlier ones copied it (a Map as an object, a Set as an array, a hole as undefined, bytes as a Buffer). If a later release created this log, its commands may now give different results: see "Logs of earlier releases" in docs/upgrade.md';
 
 /** Copies an initial or migrated value into an untracked state, as the releases that wrote log formats 1 to 7 did. */
 export class InitialCopier<State> {

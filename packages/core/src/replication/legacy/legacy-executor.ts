@@ -3,7 +3,7 @@ import { encodeResults, type Refusals, refusePromise, UNDECODABLE_RESULTS } from
 import { CapturedResults } from '../captured-results.js';
 import type { Codec } from '../codec.js';
 import { describeBatch, describeCommand, MAX_DESCRIPTION_CHARACTERS } from '../describe-commands.js';
-import { describeValue } from '../divergence/first-difference.js';
+import { describeValue } from '../describe-value.js';
 import type { BatchOutcome, Executor, ExecutorParts } from '../executor.js';
 import type { Outcome } from '../log/batch-encoding.js';
 import { EXACT_FORMAT, TRACKED_FORMAT } from '../log/entry.js';
@@ -78,11 +78,10 @@ export class LegacyExecutor implements Executor {
     managed?.settle(at.index);
   }
 
-  query(bytes: Uint8Array, onDecoded: (query: unknown) => void): Outcome {
+  query(bytes: Uint8Array): Outcome {
     const { machine, codecs } = this.parts;
     if (this.#isTooNew(codecs.query, bytes)) return { ok: false, bytes: utf8.encode(UNDECODABLE_QUERY) };
     const query = codecs.query.decode(bytes);
-    onDecoded(query);
     const answer = machine.query(query);
     if (this.#rules !== 'exact' || isPreservedByCodec(codecs.answer, answer)) return { ok: true, bytes: codecs.answer.encode(answer) };
     return exactOutcome(answer, () => `the query ${describeValue(query)}`, 'Nothing happened', this.#onlyExactResults);

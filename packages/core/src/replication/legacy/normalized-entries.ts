@@ -1,8 +1,8 @@
 import { type EncodedData, encodeData } from '../values/compatible-data-encoding.js';
-import { deepCopy } from '../values/deep-copy.js';
 import { Entries } from '../values/entries.js';
 import { pagesOf } from '../values/entry-pages.js';
 import { isSimple, NotPlainError, simpleCopy } from '../values/plain-data.js';
+import { deepCopy } from './deep-copy.js';
 
 /**
  * Max number of values that one iteration over the entries marks as accessed, so that they are copied after the slot. Copying more would

@@ -1,6 +1,6 @@
-import { deepCopy } from '../values/deep-copy.js';
 import type { WarnOnce } from '../values/managed-state.js';
 import { isDevelopment } from '../values/warnings.js';
+import { deepCopy } from './deep-copy.js';
 import { ReadonlyProxy } from './readonly-proxy.js';
 
 /**

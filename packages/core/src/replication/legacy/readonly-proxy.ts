@@ -1,6 +1,6 @@
 import { sameBytes } from '../../encoding/byte-reader-writer.js';
-import { deepCopy } from '../values/deep-copy.js';
 import { kindOf } from '../values/plain-data.js';
+import { deepCopy } from './deep-copy.js';
 
 /** The mutating methods of `Map` and `Set`. */
 const MUTATING_METHODS: Readonly<Record<string, readonly string[]>> = { Map: ['set', 'delete', 'clear'], Set: ['add', 'delete', 'clear'] };

@@ -19,7 +19,7 @@ export const EntryType = {
   /**
    * The first entry of each leader, from format 2 on. From this slot on, the log has the format given by the first payload byte, and a
    * batch takes effect only if this leader was the first to propose it. From format 6 on, four more bytes may follow: the state machine
-   * version that is active from this slot on. From format 10 on, a part of the initial state may follow them (`initial-state.ts`).
+   * version that is active from this slot on. From format 10 on, a part of the initial state may follow them (`initial-state-assembler.ts`).
    */
   Barrier: 4,
   /** A membership change; the payload holds the new members. From format 3 on. */
@@ -164,7 +164,7 @@ export const formatOf = ({ type, firstBallot, payload }: Entry): number | undefi
  * | 10 | 74a731bc | each command of a value is its own transaction, and its error is its result; replicas compare their writes; a new log records the initial state of a value |
  *
  * Every version can open the data of all earlier versions. The last barrier determines the log's format, so all replicas switch at the same
- * slot. A new log starts with the newest format that its nodes support (`FirstFormat`). An existing log keeps its format until `upgrade()`
+ * slot. A new log starts with the newest format that its nodes support (`InitialFormatNegotiation`). An existing log keeps its format until `upgrade()`
  * is called, which first checks every listed node and is irreversible: older versions then refuse to start on the data.
  *
  * To change the format, give entries and snapshots an encoding that is unique to the new format, increment this number, and add a row.

@@ -33,6 +33,11 @@ export abstract class LogState {
     return this.#leaderFence.format;
   }
 
+  /** False until an entry has named the log's format. A new log starts like one of the first release, which names none. */
+  protected get hasFormat(): boolean {
+    return this.format > 1;
+  }
+
   /** The cluster membership recorded in the log, if any. */
   get membership(): Membership | undefined {
     return this.#membership;

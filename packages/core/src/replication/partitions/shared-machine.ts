@@ -5,7 +5,7 @@ import { plainData } from '../values/plain-data-codec.js';
 import { managedStateOf, setManagedState } from '../values/value-machine.js';
 import { valueSnapshot } from '../values/wrapper-registry.js';
 import { type PartitionCall, partitionCodec } from './codecs.js';
-import { combinedDigest, SharedValues } from './combined-partition-state.js';
+import { combinedDigest, SharedValues } from './shared-values.js';
 
 /**
  * Size in bytes of the prefix of each snapshot chunk: the index of the partition's state machine that wrote the chunk, as a little-endian

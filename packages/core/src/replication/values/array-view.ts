@@ -1,9 +1,9 @@
-import { ValueIterator } from './iterator-base-class.js';
 import { ABSENT } from './mutation-digest.js';
+import { expose, isForeign, OwnedObject, rawOf } from './owned-object.js';
 import { NotPlainError } from './plain-data.js';
 import { fillWhenPrinted, INSPECT, ProxyView } from './proxy-view.js';
-import { expose, isForeign, Owned, rawOf } from './tracked-object-marker.js';
-import { type Adopt, beginWrite, type Container } from './transaction.js';
+import { type Adopt, beginWrite, type Container, exposeAt } from './transaction.js';
+import { ValueIterator } from './value-iterator.js';
 
 class Placeholder extends Array<unknown> {
   static {
@@ -44,7 +44,8 @@ export class ArrayView extends ProxyView<unknown[]> implements Container {
 
   protected read(key: string | symbol): unknown {
     const value = this.raw[key as never] as unknown;
-    return typeof value === 'function' ? (FAST_METHODS.get(value) ?? value) : expose(value);
+    if (typeof value === 'function') return FAST_METHODS.get(value) ?? value;
+    return typeof value === 'object' ? exposeAt(this, Number(String(key)), value) : value;
   }
 
   protected write(key: string, value: unknown): void {
@@ -55,7 +56,7 @@ export class ArrayView extends ProxyView<unknown[]> implements Container {
     if (length < old) return void this.splice(length, old - length, []);
     if (length === old) return;
     const transaction = beginWrite(raw);
-    transaction.record(key, old, length);
+    transaction.record(raw, key, old, length);
     transaction.onRollback(() => {
       raw.length = old;
     });
@@ -80,7 +81,7 @@ export class ArrayView extends ProxyView<unknown[]> implements Container {
     const transaction = beginWrite(raw);
     const old = index in raw ? raw[index] : ABSENT;
     if (Object.is(old, value)) return;
-    transaction.record(index, old, value);
+    transaction.record(raw, index, old, value);
     transaction.onRollback(() => {
       if (index >= length) raw.length = length;
       else if (old === ABSENT) delete raw[index];
@@ -102,9 +103,9 @@ export class ArrayView extends ProxyView<unknown[]> implements Container {
     const isShift = start === 0 && count === 1 && items.length === 0 && 0 in raw;
     const removed = isShift ? [raw.shift()] : raw.splice(start, count, ...items);
     transaction.onRollback(() => replaceRange(raw, start, items.length, removed));
-    if (removed.length > 0) transaction.record(start, removed.length, ABSENT);
+    if (removed.length > 0) transaction.record(raw, start, removed.length, ABSENT);
     for (const [i, item] of items.entries()) {
-      transaction.record(start + i, ABSENT, item);
+      transaction.record(raw, start + i, ABSENT, item);
       transaction.store(this, start + i, item);
     }
     return removed;
@@ -113,7 +114,7 @@ export class ArrayView extends ProxyView<unknown[]> implements Container {
   adopt(keys: readonly unknown[], adopt: Adopt): void {
     const { raw } = this;
     const adoptAt = (item: unknown, index: number): void => {
-      if (isForeign(item)) raw[index] = adopt(item);
+      if (isForeign(item)) raw[index] = adopt(item, index);
     };
     if (keys.includes(ANYWHERE)) raw.forEach(adoptAt);
     else for (const index of keys as number[]) adoptAt(raw[index], index);
@@ -134,12 +135,13 @@ const replaceRange = (raw: unknown[], start: number, count: number, items: reado
 class ItemIterator extends ValueIterator {
   #index = 0;
 
-  constructor(private readonly raw: readonly unknown[]) {
+  constructor(private readonly view: ArrayView) {
     super();
   }
 
   next(): IteratorResult<unknown> {
-    if (this.#index < this.raw.length) return { done: false, value: expose(this.raw[this.#index++]) };
+    const { view } = this;
+    if (this.#index < view.raw.length) return { done: false, value: exposeAt(view, this.#index, view.raw[this.#index++]) };
     this.#index = Number.POSITIVE_INFINITY;
     return { done: true, value: undefined };
   }
@@ -154,14 +156,22 @@ const FAST_METHODS = new Map<unknown, Method>();
 const accelerate = (name: string, fast: (view: ArrayView, args: unknown[], native: Method) => unknown): void => {
   const native = NATIVE[name] as Method;
   FAST_METHODS.set(native, function (...args) {
-    const view = Owned.tracker(Object(rawOf(this)));
+    const view = OwnedObject.tracker(Object(rawOf(this)));
     return view instanceof ArrayView ? fast(view, args, native) : native.apply(this, args);
   });
 };
 
-const exposeAll = (items: unknown): unknown[] => (items as unknown[]).map(expose);
+/** Exposes consecutive items of an array, the first of which has the index `start`. */
+const exposeFrom = (view: ArrayView, start: number, items: readonly unknown[]): unknown[] =>
+  items.map((item, i) => exposeAt(view, start + i, item));
+
+/** Converts an argument of `slice` or `splice` to an index within the array. */
+const startIndex = ({ raw: { length } }: ArrayView, from: number): number =>
+  from < 0 ? Math.max(length + from, 0) : Math.min(from, length);
+const integerOf = (argument: unknown): number => Math.trunc(Number(argument)) || 0;
 const identity = (result: unknown): unknown => result;
 
+/** The methods with a callback, and how each exposes its result. The paths of the items were recorded for the callback. */
 const WITH_CALLBACK = {
   forEach: identity,
   map: identity,
@@ -171,40 +181,43 @@ const WITH_CALLBACK = {
   findLastIndex: identity,
   find: expose,
   findLast: expose,
-  filter: exposeAll,
+  filter: (items: unknown) => (items as unknown[]).map(expose),
 };
 for (const [name, finish] of Object.entries(WITH_CALLBACK))
   accelerate(name, (view, [callback, self], native) => {
     if (typeof callback !== 'function') return native.call(view.raw, callback);
     const proxy = view.expose();
-    return finish(native.call(view.raw, (item: unknown, i: number) => callback.call(self, expose(item), i, proxy)));
+    return finish(native.call(view.raw, (item: unknown, i: number) => callback.call(self, exposeAt(view, i, item), i, proxy)));
   });
 for (const name of ['indexOf', 'lastIndexOf', 'includes']) accelerate(name, ({ raw }, args, native) => native.apply(raw, args.map(rawOf)));
-accelerate('values', ({ raw }) => new ItemIterator(raw));
-accelerate('slice', ({ raw }, args, native) => exposeAll(native.apply(raw, args)));
+accelerate('values', (view) => new ItemIterator(view));
+accelerate('slice', (view, [from, end]) => {
+  const start = startIndex(view, integerOf(from));
+  return exposeFrom(view, start, view.raw.slice(start, end as number));
+});
 accelerate('reduce', (view, args, native) => {
   const [callback, first] = args;
   const proxy = view.expose();
   if (typeof callback !== 'function' || args.length < 2) return native.apply(proxy, args);
-  return view.raw.reduce((sum, item, i) => callback(sum, expose(item), i, proxy), first);
+  return view.raw.reduce((sum, item, i) => callback(sum, exposeAt(view, i, item), i, proxy), first);
 });
 accelerate('push', (view, items) => {
   for (const item of items) view.setItem(view.raw.length, rawOf(item));
   return view.raw.length;
 });
-accelerate('shift', (view) => expose(view.splice(0, 1, [])[0]));
+accelerate('shift', (view) => exposeAt(view, 0, view.splice(0, 1, [])[0]));
 accelerate('unshift', (view, items) => {
   view.splice(0, 0, items.map(rawOf));
   return view.raw.length;
 });
 accelerate('splice', (view, args) => {
   const { length } = view.raw;
-  const [from = 0, count = args.length === 1 ? length : 0] = args.slice(0, 2).map((number) => Math.trunc(Number(number)) || 0);
-  const start = from < 0 ? Math.max(length + from, 0) : Math.min(from, length);
-  return exposeAll(view.splice(start, Math.max(count, 0), args.slice(2).map(rawOf)));
+  const [from = 0, count = args.length === 1 ? length : 0] = args.slice(0, 2).map(integerOf);
+  const start = startIndex(view, from);
+  return exposeFrom(view, start, view.splice(start, Math.max(count, 0), args.slice(2).map(rawOf)));
 });
 accelerate('sort', (view, args, native) => {
-  const sorted = native.apply(exposeAll(view.raw), args) as unknown[];
+  const sorted = native.apply(exposeFrom(view, 0, view.raw), args) as unknown[];
   for (let i = 0; i < sorted.length; i++) view.setItem(i, i in sorted ? rawOf(sorted[i]) : ABSENT);
   return view.expose();
 });

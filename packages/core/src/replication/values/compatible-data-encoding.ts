@@ -1,6 +1,6 @@
 import { msgpack } from '../codec.js';
-import { deepCopy } from './deep-copy.js';
 import { dataOf, isOrdinary, type Tree, treeOf, withPlainBytes } from './lossless-encoding.js';
+import { plainCopy } from './plain-copy.js';
 
 const codec = msgpack<unknown>();
 
@@ -30,10 +30,10 @@ export type EncodedData = readonly [every: Uint8Array] | readonly [every: Uint8A
  * Encodes data into bytes that do not change afterwards: first the encoding that every version reads, then a lossless one if MessagePack
  * does not preserve the data exactly. Throws `NotPlainError` if the data is nested too deeply.
  */
-export const encodeData = (data: unknown): EncodedData => (isOrdinary(data) ? [codec.encode(data)] : encodeCopy(deepCopy(data).copy));
+export const encodeData = (data: unknown): EncodedData => (isOrdinary(data) ? [codec.encode(data)] : encodeCopy(plainCopy(data).copy));
 
 /**
- * Like `encodeData`, for data that `deepCopy` has already copied. With `onlyExact`, a lossy MessagePack encoding for older releases is left
+ * Like `encodeData`, for data that `plainCopy` has already copied. With `onlyExact`, a lossy MessagePack encoding for older releases is left
  * empty.
  */
 export const encodeCopy = (data: unknown, onlyExact = false): EncodedData => {

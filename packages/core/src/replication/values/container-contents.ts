@@ -1,10 +1,10 @@
 import { ArrayView } from './array-view.js';
 import { CollectionView } from './collection-view.js';
-import { type Leaf, LeafView } from './date-and-binary-view.js';
+import { type Leaf, LeafView } from './leaf-view.js';
 import { MAP, RECORD, SET } from './native-container-operations.js';
+import { OwnedObject, type TrackerFactory } from './owned-object.js';
 import { kindOf } from './plain-data.js';
 import { RecordView, recordKeys } from './record-view.js';
-import { Owned, type TrackerFactory } from './tracked-object-marker.js';
 
 /** The kinds of containers in a replicated value. The numbers are persisted in snapshots. */
 export const Shape = {
@@ -62,7 +62,7 @@ const isDense = (items: readonly unknown[]): boolean => {
  * value.
  */
 export const contentsOf = (raw: object, shape: Shape): Contents => {
-  const table = Owned.table(raw);
+  const table = OwnedObject.table(raw);
   switch (shape) {
     case Shape.Array:
     case Shape.SparseArray: {
@@ -115,7 +115,7 @@ const trackLeaf: TrackerFactory = (raw) => new LeafView(raw);
 
 /** Creates an empty container that is owned by a replicated value. */
 export const ownedEmptyOf = (shape: Shape): object =>
-  new Owned(emptyOf(shape), shape <= Shape.Dictionary ? trackRecord : shape <= Shape.SparseArray ? trackArray : trackCollection);
+  new OwnedObject(emptyOf(shape), shape <= Shape.Dictionary ? trackRecord : shape <= Shape.SparseArray ? trackArray : trackCollection);
 
 /** Marks a date or binary value as part of a replicated value, so that writes to it are tracked. */
-export const ownedLeaf = (leaf: Leaf): object => new Owned(leaf, trackLeaf);
+export const ownedLeaf = (leaf: Leaf): object => new OwnedObject(leaf, trackLeaf);

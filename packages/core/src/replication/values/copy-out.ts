@@ -1,8 +1,8 @@
 import { append, type Contents, classify, contentsOf, emptyOf, Shape } from './container-contents.js';
-import { imageOf, type Leaf, leafOf, typeOfLeaf } from './date-and-binary-view.js';
 import { Entries } from './entries.js';
+import { imageOf, type Leaf, leafOf, typeOfLeaf } from './leaf-view.js';
+import { isObject, OwnedObject, rawOf } from './owned-object.js';
 import { NotPlainError } from './plain-data.js';
-import { isObject, Owned, rawOf } from './tracked-object-marker.js';
 
 const PLAIN_PROTOTYPES = new Set<unknown>([Object.prototype, Array.prototype, Map.prototype, Set.prototype, null]);
 
@@ -26,7 +26,7 @@ const detachObject = (root: object, instances: 'keep' | 'copy'): unknown => {
   const visit = (input: unknown): unknown => {
     if (!isObject(input)) return input;
     const value = rawOf(input) as object;
-    const isOwned = Owned.has(value);
+    const isOwned = OwnedObject.has(value);
     const existing = copies.get(value);
     if (existing !== undefined) return existing;
     if (!isOwned && value instanceof Entries) return visit(new Map(value));

@@ -1,6 +1,6 @@
 import { classify, contentsOf, Shape } from './container-contents.js';
+import { isObject, rawOf } from './owned-object.js';
 import { stepTo, stepToKey } from './property-paths.js';
-import { isObject, rawOf } from './tracked-object-marker.js';
 
 interface SearchNode {
   readonly value: object;

@@ -1,8 +1,8 @@
 import { ConfigurationError } from '../../errors.js';
-import { Adopter } from './copy-in.js';
-import { deepCopy } from './deep-copy.js';
+import { Adopter } from './adopter.js';
 import { Entries } from './entries.js';
 import { locate } from './find-path.js';
+import { plainCopy } from './plain-copy.js';
 import { isNotPlain } from './plain-data.js';
 import { pathTo } from './property-paths.js';
 import { lossWarnings, lostMethodsOf } from './warnings.js';
@@ -23,7 +23,7 @@ const REMEDY = 'Keep data in the value, and functions in the program';
  */
 export const checkInitialValue = (label: string, initial: unknown, apiStyle: ApiStyle): string => {
   if (initial instanceof Entries) return unstorableWarning(label, new Map(initial));
-  const { lost, instance } = deepCopy(initial);
+  const { lost, instance } = plainCopy(initial);
   if (lost !== undefined) {
     const message = `${label}${lost.found}, which would be lost before any command runs. ${REMEDY}`;
     if (apiStyle === 'now') throw new ConfigurationError('BAD_STATE_MACHINE', message);

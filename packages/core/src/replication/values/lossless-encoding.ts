@@ -118,7 +118,7 @@ const isOrdinaryObject = (data: object, visited: VisitedSet, depth: number): boo
 
 const fitsIn64Bits = (number: bigint): boolean => BigInt.asIntN(64, number) === number || BigInt.asUintN(64, number) === number;
 
-/** Builds the lossless tree of `data`, which must be a copy made by `deepCopy`. */
+/** Builds the lossless tree of `data`, which must be a copy made by `plainCopy`. */
 export const treeOf = (data: unknown): Tree => {
   const treeBuilder = new TreeBuilder();
   const root = treeBuilder.tree(data);

@@ -1,8 +1,8 @@
 import { type Codec, isMsgpack } from '../codec.js';
 import type { Outcome } from '../log/batch-encoding.js';
 import { compatibleEncoding, decodeData, encodeCopy, PLAIN_BYTES } from './compatible-data-encoding.js';
-import { deepCopy } from './deep-copy.js';
 import { isOrdinary, treeOf } from './lossless-encoding.js';
+import { plainCopy } from './plain-copy.js';
 import type { NotPlainError } from './plain-data.js';
 import { EXACT } from './value-codecs.js';
 
@@ -41,7 +41,7 @@ export const isPreservedByCodec = (codec: Codec<unknown>, result: unknown): bool
  * (`source`) and what follows from that (`consequence`).
  */
 export const exactOutcome = (result: unknown, source: () => string, consequence: string, onlyExact = false): Outcome => {
-  const { copy, lost } = deepCopy(result, 'as it is', 'left out');
+  const { copy, lost } = plainCopy(result, { omitsMethods: true });
   if (lost !== undefined) {
     const noData = utf8.encode(notDataMessage(source(), lost, consequence));
     // Produce the lossy MessagePack fallback only for a result of bounded size. MessagePack repeats a shared object for each reference,

@@ -37,6 +37,9 @@ const mix = (digest: number, element: number): number => {
   return mixed ^ (mixed >>> 15);
 };
 
+/** Returns the digest of a path: the path `parent`, extended by a key whose digest is `keyDigest`. */
+export const extendPath = (parent: number, keyDigest: number): number => mix(mix(0x2545_f491, parent), keyDigest);
+
 /**
  * Returns the digest of one write. Write digests are summed, so reordering independent writes does not change the total. These sums are
  * persisted in logs.

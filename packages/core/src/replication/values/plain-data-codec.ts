@@ -1,6 +1,6 @@
 import { RefusedError } from '../../errors.js';
 import { type Codec, msgpack } from '../codec.js';
-import { hiddenContents } from './copy-in.js';
+import { hiddenContents } from './adopter.js';
 import { stepTo, stepToKey } from './property-paths.js';
 
 const ALLOWED_TYPES_HINT =

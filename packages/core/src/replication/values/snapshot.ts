@@ -1,9 +1,9 @@
 import { MalformedError, sameBytes } from '../../encoding/byte-reader-writer.js';
 import { msgpack } from '../codec.js';
 import { append, type Contents, classify, contentsOf, ownedEmptyOf, ownedLeaf, Shape } from './container-contents.js';
-import { type Image, imageOf, type Leaf, leafOf, typeOfLeaf } from './date-and-binary-view.js';
+import { type Image, imageOf, type Leaf, leafOf, typeOfLeaf } from './leaf-view.js';
 import { decodeUtf16, encodeUtf16 } from './lossless-encoding.js';
-import { isObject, Owned } from './tracked-object-marker.js';
+import { isObject, OwnedObject } from './owned-object.js';
 import type { OpenSnapshot } from './transaction.js';
 
 /*
@@ -149,7 +149,7 @@ export class SnapshotWriter implements OpenSnapshot {
   }
 
   #writeObject(raw: object): void {
-    if (Owned.mayBeShared(raw)) {
+    if (OwnedObject.mayBeShared(raw)) {
       const number = this.#numbers.get(raw);
       if (number !== undefined) return this.#token(Tag.Reference, number);
       this.#numbers.set(raw, this.#objects);
@@ -223,7 +223,7 @@ export class SnapshotReader {
   #resolveReference(number: number): object {
     const object = this.#objects[number];
     if (object === undefined) throw new MalformedError(`the snapshot of a value refers to the unknown object ${number}`);
-    Owned.share(object);
+    OwnedObject.share(object);
     return object;
   }
 

@@ -1,10 +1,12 @@
-import { Adopter, type AdoptionPolicy } from './copy-in.js';
+import { Adopter, type AdoptionPolicy } from './adopter.js';
 import { detach } from './copy-out.js';
 import { SnapshotWriter } from './snapshot.js';
-import { expose } from './tracked-object-marker.js';
-import { Transaction } from './transaction.js';
+import { exposeAt, Transaction, type TransactionRules } from './transaction.js';
 
 const NO_SNAPSHOTS: readonly SnapshotWriter[] = [];
+
+/** The imaginary container of a value's root. */
+const ABOVE_ROOT = { path: 0 };
 
 type Clone = (value: unknown, options?: unknown) => unknown;
 
@@ -33,7 +35,7 @@ export class TrackedValue {
   #writeDigest: number;
   #outerClone = nativeClone;
 
-  /** All objects in `root` must already be marked as `Owned`. `policy` decides how the values that commands store are validated. */
+  /** All objects in `root` must already be marked as `OwnedObject`. `policy` decides how the values that commands store are validated. */
   constructor(
     root: unknown,
     private readonly policy: AdoptionPolicy,
@@ -69,8 +71,8 @@ export class TrackedValue {
   }
 
   /** Starts a slot transaction. Follow it with any number of `run` calls, and then `commit` or `rollback`. */
-  begin(marksPendingChanges = false): void {
-    this.#slot = new Transaction(this.#openSnapshots(), marksPendingChanges);
+  begin(rules?: TransactionRules): void {
+    this.#slot = new Transaction(this.#openSnapshots(), rules);
     this.#outerClone = wrapClone();
   }
 
@@ -108,7 +110,7 @@ export class TrackedValue {
     const slot = this.#slot as Transaction;
     const outer = slot.enter();
     try {
-      const result = command(expose(this.#root));
+      const result = command(exposeAt(ABOVE_ROOT, 0, this.#root));
       if (slot.hasStored()) this.#adopt(slot, this.policy);
       return detach(result);
     } catch (error) {
@@ -122,8 +124,8 @@ export class TrackedValue {
   }
 
   #adopt(slot: Transaction, policy: AdoptionPolicy): void {
-    const adopter = new Adopter(policy);
-    slot.adoptStored((value) => adopter.adopt(value));
+    const adopter = new Adopter(policy, slot.rules.digestsPaths);
+    slot.adoptStored((value, path) => adopter.adopt(value, path));
     slot.digest = (slot.digest + adopter.digest) | 0;
   }
 
@@ -133,7 +135,7 @@ export class TrackedValue {
     const outer = transaction.enter();
     const outerClone = wrapClone();
     try {
-      const answer = detach(query(expose(this.#root)));
+      const answer = detach(query(exposeAt(ABOVE_ROOT, 0, this.#root)));
       if (transaction.hasChanges) onWrite();
       return answer;
     } finally {

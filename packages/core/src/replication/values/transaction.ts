@@ -1,14 +1,25 @@
-import { digestOf, digestOfWrite, digestOfWriteAt } from './mutation-digest.js';
-import { isForeign, isObject, Owned } from './tracked-object-marker.js';
+import { digestOf, digestOfWrite, digestOfWriteAt, extendPath } from './mutation-digest.js';
+import { isForeign, isObject, OwnedObject, type Tracker } from './owned-object.js';
 
-/** Validates a value that a command stored, and returns a copy whose objects belong to the replicated value. */
-export type Adopt = (value: unknown) => unknown;
+/** Validates a value that a command stored under `key`, and returns a copy whose objects belong to the replicated value. */
+export type Adopt = (value: unknown, key: unknown) => unknown;
+
+/** The behaviours of a transaction that depend on the log format (`FormatRules`). */
+export interface TransactionRules {
+  /** True if a `Map` or `Set` gets a marker while it lacks some of the transaction's changes (`CollectionTable`). */
+  readonly marksPendingChanges: boolean;
+  /** True if the digest of a write covers the path to the written object. */
+  readonly digestsPaths: boolean;
+}
+
+const BASIC_RULES: TransactionRules = { marksPendingChanges: false, digestsPaths: false };
 
 /**
  * A record, array, `Map` or `Set` of a replicated value. Outside objects that a command stores in it are replaced by tracked copies when
  * the command ends.
  */
 export interface Container {
+  readonly raw: object;
   /** Replaces the outside objects that a command stored under these keys with the tracked copies that `adopt` returns. */
   adopt(keys: readonly unknown[], adopt: Adopt): void;
 }
@@ -35,6 +46,17 @@ let active: Transaction | undefined;
 
 /** Returns the transaction of the running command or read. A single variable suffices, because both are synchronous. */
 export const activeTransaction = (): Transaction | undefined => active;
+
+/** Returns the digest of a key or value, in which an object of the replicated value is identified by its path. */
+export const identityOf = (part: unknown): number => OwnedObject.pathOf(part) ?? digestOf(part);
+
+/** Like `expose`, for the part under `key` of the object that `parent` tracks. Records the path by which a command has reached that part. */
+export const exposeAt = (parent: Pick<Tracker, 'path'>, key: unknown, part: unknown): unknown => {
+  const tracker = typeof part === 'object' && part !== null ? OwnedObject.tracker(part) : undefined;
+  if (tracker === undefined) return part;
+  if (active?.rules.digestsPaths) tracker.path = extendPath(parent.path, identityOf(key));
+  return tracker.expose();
+};
 
 /**
  * Registers a write to an object of a replicated value, and returns the active transaction; call it before the write. Throws if no command
@@ -76,10 +98,9 @@ export class Transaction {
   #savedImages = 0;
   #commandUndoLog: UndoRecord | undefined;
 
-  /** If `marksPendingChanges` is true, a `Map` or `Set` gets a marker while it lacks some of the transaction's changes (`CollectionTable`). */
   constructor(
     public snapshots: readonly OpenSnapshot[],
-    readonly marksPendingChanges = false,
+    readonly rules = BASIC_RULES,
   ) {}
 
   /** Makes this the transaction that records all writes. Returns the previously active transaction, which must be passed to `leave`. */
@@ -157,15 +178,18 @@ export class Transaction {
     (this.#images ??= []).push(image);
   }
 
-  /** Adds a write to the transaction's digest, which replicas compare to detect divergence. */
-  record(key: unknown, old: unknown, value: unknown): void {
-    this.digest = (this.digest + digestOfWrite(key, old, value)) | 0;
+  /** Adds a write to the object `raw` to the transaction's digest, which replicas compare to detect divergence. */
+  record(raw: object, key: unknown, old: unknown, value: unknown): void {
+    const write = this.rules.digestsPaths
+      ? digestOfWriteAt(extendPath(identityOf(raw), identityOf(key)), old, OwnedObject.pathOf(value) ?? value)
+      : digestOfWrite(key, old, value);
+    this.digest = (this.digest + write) | 0;
   }
 
-  /** Like `record`, for the key of the last `setLastLogged` call. */
-  recordAtLastLogged(old: number, value: number): void {
-    this.#lastLoggedKeyDigest ??= digestOf(this.#lastLoggedKey);
-    this.digest = (this.digest + digestOfWriteAt(this.#lastLoggedKeyDigest, old, value)) | 0;
+  /** Like `record`, for the key of the last `setLastLogged` call, in the object at `path`. */
+  recordAtLastLogged(path: number, old: number, value: number): void {
+    const key = (this.#lastLoggedKeyDigest ??= digestOf(this.#lastLoggedKey));
+    this.digest = (this.digest + digestOfWriteAt(this.rules.digestsPaths ? extendPath(path, key) : key, old, value)) | 0;
   }
 
   /**
@@ -174,7 +198,7 @@ export class Transaction {
    */
   store(container: Container, key: unknown, value: unknown): void {
     if (!isForeign(value)) {
-      if (isObject(value)) Owned.share(value);
+      if (isObject(value)) OwnedObject.share(value);
       return;
     }
     const keys = (this.#stored ??= new Map()).get(container);
@@ -190,8 +214,10 @@ export class Transaction {
     return this.#stored !== undefined && (container === undefined || this.#stored.has(container));
   }
 
-  adoptStored(adopt: Adopt): void {
-    for (const [container, keys] of this.#stored ?? []) container.adopt(keys, adopt);
+  /** Calls `adopt` for each stored outside value, with the digest of the path under which it is stored. */
+  adoptStored(adopt: (value: unknown, path: number) => unknown): void {
+    for (const [container, keys] of this.#stored ?? [])
+      container.adopt(keys, (value, key) => adopt(value, extendPath(identityOf(container.raw), identityOf(key))));
   }
 
   /** True if this transaction changed the state, either by a tracked write or by mutating a date or binary value in place. */

@@ -1,7 +1,7 @@
 import { ABSENT } from './mutation-digest.js';
 import type { CollectionStorage, Storage } from './native-container-operations.js';
 import { Overlay } from './overlay.js';
-import { isForeign } from './tracked-object-marker.js';
+import { isForeign } from './owned-object.js';
 import { type Adopt, activeTransaction, beginWrite, type Container, type Transaction } from './transaction.js';
 
 /**
@@ -46,13 +46,13 @@ export class Table<Native extends Storage = Storage> implements Container {
     if (isLogged || (storage.has(raw, key) && !overlay?.deleted.has(key))) {
       const old = storage.get(raw, key);
       if (Object.is(old, value)) return;
-      transaction.record(key, old, value);
+      transaction.record(raw, key, old, value);
       if (!isLogged) this.#logOverwrite(transaction, key, old);
       storage.set(raw, key, value);
     } else {
       const old = overlay?.appended.has(key) ? overlay.appended.get(key) : ABSENT;
       if (Object.is(old, value)) return;
-      transaction.record(key, old, value);
+      transaction.record(raw, key, old, value);
       transaction.store(this, key, key);
       if (overlay !== undefined) overlay.append(key, value);
       else {
@@ -75,7 +75,7 @@ export class Table<Native extends Storage = Storage> implements Container {
   delete(key: unknown): boolean {
     if (!this.has(key)) return false;
     const transaction = beginWrite(this.raw);
-    transaction.record(key, this.get(key), ABSENT);
+    transaction.record(this.raw, key, this.get(key), ABSENT);
     const overlay = this.overlayOf(transaction);
     if (overlay.removeAppended(key)) return true;
     if (overlay.isSaved) this.storage.delete(this.raw, key);
@@ -85,14 +85,17 @@ export class Table<Native extends Storage = Storage> implements Container {
 
   adopt(keys: readonly unknown[], adopt: Adopt): void {
     const { raw, storage, overlay } = this;
-    for (const key of keys) {
+    for (const [i, key] of keys.entries()) {
       if (!this.has(key)) continue;
       const value = this.get(key);
       if (!isForeign(value)) continue;
-      if (overlay?.appended.has(key)) overlay.appended.set(key, adopt(value));
-      else storage.set(raw, key, adopt(value));
+      // A new object that serves as a key has no path yet, so its position identifies it.
+      const copy = adopt(value, isForeign(key) ? i : key);
+      if (overlay?.appended.has(key)) overlay.appended.set(key, copy);
+      else storage.set(raw, key, copy);
     }
-    if (overlay !== undefined && keys.some(isForeign)) overlay.replaceKeys((key) => (isForeign(key) ? adopt(key) : key));
+    let position = 0;
+    if (overlay !== undefined && keys.some(isForeign)) overlay.replaceKeys((key) => (isForeign(key) ? adopt(key, ~position++) : key));
   }
 
   /**
@@ -132,7 +135,7 @@ export class CollectionTable extends Table<CollectionStorage> {
   clear(): void {
     if (this.size === 0) return;
     const transaction = beginWrite(this.raw);
-    transaction.record(ABSENT, this.size, ABSENT);
+    transaction.record(this.raw, ABSENT, this.size, ABSENT);
     const overlay = this.overlayOf(transaction);
     this.#save(overlay);
     this.storage.clear(this.raw);
@@ -162,7 +165,7 @@ export class CollectionTable extends Table<CollectionStorage> {
   /** Adds `PENDING_CHANGES` as a key whose deletion is deferred, which hides it from commands and removes it on commit. */
   #mark(overlay: Overlay): void {
     const { raw, storage } = this;
-    if (!overlay.owner.marksPendingChanges || storage.has(raw, PENDING_CHANGES)) return;
+    if (!overlay.owner.rules.marksPendingChanges || storage.has(raw, PENDING_CHANGES)) return;
     storage.set(raw, PENDING_CHANGES, undefined);
     overlay.owner.onRollback(() => storage.delete(raw, PENDING_CHANGES));
     overlay.deferDeletion(PENDING_CHANGES);

@@ -1,9 +1,9 @@
 import { type BatchCodec, type Codec, joinTrimmed, msgpack, TRIMMING_JOINS } from '../codec.js';
 import { decodeCommands, encodeCommands } from '../log/batch-encoding.js';
 import type { StateMachineCodecs } from '../state-machine.js';
-import { deepCopy } from './deep-copy.js';
 import type { ApiStyle } from './initial-value.js';
 import { dataOf, treeOf } from './lossless-encoding.js';
+import { plainCopy } from './plain-copy.js';
 import { checkSendable, plainData } from './plain-data-codec.js';
 import { encodeSmall } from './small-value-encoder.js';
 
@@ -28,7 +28,7 @@ const withTreeMark = (bytes: Uint8Array): Uint8Array => {
 };
 
 /** Encodes data that plain MessagePack would alter, such as a `Map`: the byte `TREE_MARK`, followed by the data's lossless tree. */
-const encodeTree = (data: unknown): Uint8Array => withTreeMark(plain.encode(treeOf(deepCopy(data, 'as it is', 'left out').copy).root));
+const encodeTree = (data: unknown): Uint8Array => withTreeMark(plain.encode(treeOf(plainCopy(data, { omitsMethods: true }).copy).root));
 
 const decode = (bytes: Uint8Array): unknown => (isMarked(bytes) ? dataOf(plain.decode(bytes.subarray(1))) : plain.decode(bytes));
 

@@ -2,7 +2,7 @@ import { sharedByCopies } from '../../duplicate-package-support.js';
 import { oneLine } from '../../text/sanitize-line.js';
 import { formatThrown } from '../apply-errors.js';
 import type { Codec } from '../codec.js';
-import { describeValue } from '../divergence/first-difference.js';
+import { describeValue } from '../describe-value.js';
 import type { At, StateMachine, StateMachineCodecs } from '../state-machine.js';
 import { Entries } from './entries.js';
 import { CustomCodecState, type ManagedState, type SingleValue, type WarnOnce } from './managed-state.js';

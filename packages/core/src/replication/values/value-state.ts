@@ -5,14 +5,15 @@ import { FORMATLESS, rulesOfFormat } from '../legacy/format-rules.js';
 import { InitialCopier } from '../legacy/initial-copier.js';
 import type { LegacyState } from '../legacy/legacy-state.js';
 import type { Restoring } from '../state-machine.js';
-import { Adopter } from './copy-in.js';
+import { Adopter } from './adopter.js';
 import { detach } from './copy-out.js';
 import { Entries } from './entries.js';
 import { locate } from './find-path.js';
 import type { ApiStyle } from './initial-value.js';
 import type { ManagedState, SlotTransaction, WarnOnce } from './managed-state.js';
+import { expose } from './owned-object.js';
+import { plainCopy } from './plain-copy.js';
 import { isSnapshotHeader, mapKindIn, SnapshotReader, SnapshotWriter, withMapKind } from './snapshot.js';
-import { expose } from './tracked-object-marker.js';
 import { TrackedValue } from './tracked-value.js';
 import { isDevelopment, lossWarnings, writingReadMessage } from './warnings.js';
 
@@ -41,13 +42,15 @@ export class ValueState<State> implements ManagedState<State> {
   isWrapped = false;
   migrationLoss: string | undefined;
   /**
-   * The current value, with write tracking (log format 8) or without (earlier formats). A new or restored value stays untracked until its
-   * first use, because the log format is not known earlier.
+   * The current value, with write tracking (log format 8) or without (earlier formats). It is converted on first use, because
+   * the log format is not known earlier.
    */
   #state: LegacyState<State> | TrackedValue;
   readonly #copier: InitialCopier<State>;
   /** True while the state is still an exact copy of the user's initial value, so that `prepareInitial` need not compare the two. */
   #isPristine = true;
+  /** The user's initial value, until the state is converted or replaced. Older formats start from their own copy of it. */
+  #unconverted: { readonly initial: State } | undefined;
   #isFormatless = false;
   #hasDigest: boolean;
   #rolledBack: { readonly error: unknown } | undefined;
@@ -67,8 +70,15 @@ export class ValueState<State> implements ManagedState<State> {
     this.#blank = blank;
     this.#copier = new InitialCopier(before === undefined && blank === undefined ? { value: initial } : undefined, written, warnOnce);
     if (blank !== undefined) this.#state = this.#trackedOf(this.#toOwned(initial));
-    else if (before === undefined) this.#state = this.#copier.stateOf(initial, 'own');
-    else {
+    else if (before === undefined) {
+      // Entries share no objects with each other, and the parts of any other initial value share none at all.
+      const copy =
+        initial instanceof Entries
+          ? new Map(Array.from(initial, ([key, part]) => [key, plainCopy(part).copy]))
+          : plainCopy(initial, { unshares: true }).copy;
+      this.#state = this.#trackedOf(new Adopter().adopt(copy));
+      this.#unconverted = { initial };
+    } else {
       const { root, digest } = this.#adoptMigrated(initial);
       const isTracked = before.format !== undefined && this.isTracked;
       this.#state = isTracked
@@ -97,8 +107,7 @@ export class ValueState<State> implements ManagedState<State> {
 
   setFormat(format: number): void {
     this.format = format;
-    const { legacy } = this;
-    if (rulesOfFormat(format).hasExactSnapshots) legacy?.track();
+    if (rulesOfFormat(format).hasExactSnapshots) this.legacy?.track();
   }
 
   useLegacyRules(): void {
@@ -119,6 +128,7 @@ export class ValueState<State> implements ManagedState<State> {
     const wanted = this.#copier.firstState(this.format, this.#isPristine ? undefined : () => this.value);
     if (wanted === undefined) return false;
     this.#state = wanted;
+    this.#unconverted = undefined;
     this.#isPristine = false;
     return true;
   }
@@ -126,7 +136,7 @@ export class ValueState<State> implements ManagedState<State> {
   beginSlot(): SlotTransaction | undefined {
     const state = this.#current();
     if (!(state instanceof TrackedValue)) return undefined;
-    state.begin(rulesOfFormat(this.format ?? 1).marksPendingChanges);
+    state.begin(rulesOfFormat(this.format ?? 1));
     return new ValueSlot(state, this.#resetContexts);
   }
 
@@ -148,6 +158,7 @@ export class ValueState<State> implements ManagedState<State> {
     const state = this.#current();
     if (this.#isPristine && this.#isFormatless) this.#copier.warnIfFormatless();
     this.#isPristine = false;
+    this.#unconverted = undefined;
     if (!(state instanceof TrackedValue)) return command(state.value);
     const run = this.#isEntries ? this.#onExposed(command) : (command as (root: unknown) => Result);
     if (state.isInSlot) return state.run(run) as Result;
@@ -208,6 +219,7 @@ export class ValueState<State> implements ManagedState<State> {
           if (this.#isPristine && this.#isEntries && reader === undefined)
             this.#state = this.#copier.stateOf(new Entries() as State, 'own');
         }
+        this.#unconverted = undefined;
         if (reader === undefined) this.#restoreLegacy(legacyChunks);
         else this.#install(root);
         this.#isPristine = false;
@@ -241,6 +253,10 @@ export class ValueState<State> implements ManagedState<State> {
 
   /** Returns the state, first converting it to or from the write-tracking form if the log's format requires the other form. */
   #current(): LegacyState<State> | TrackedValue {
+    if (this.#unconverted !== undefined && this.format !== undefined && !rulesOfFormat(this.format).recordsInitialState) {
+      this.#state = this.#copier.stateOf(this.#unconverted.initial, 'own');
+      this.#unconverted = undefined;
+    }
     const state = this.#state;
     if (state instanceof TrackedValue) {
       if (!this.isTracked) this.#state = this.#copier.stateOf(this.#detachedCopy(state), 'as it is');
@@ -271,7 +287,7 @@ export class ValueState<State> implements ManagedState<State> {
       (_kind, message) => this.warnOnce('initial', message),
       (part) => locate(root, part),
     );
-    const adopter = new Adopter({ onLoss, ...warnings });
+    const adopter = new Adopter({ onLoss, ...warnings }, true);
     return { root: adopter.adopt(root), digest: adopter.digest };
   }
 

@@ -1,4 +1,4 @@
-import type { AdoptionPolicy } from './copy-in.js';
+import type { AdoptionPolicy } from './adopter.js';
 import type { WarnOnce } from './managed-state.js';
 import { kindOf } from './plain-data.js';
 

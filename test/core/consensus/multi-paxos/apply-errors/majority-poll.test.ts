@@ -1,6 +1,7 @@
 import { topology } from '@synod/core';
 import type { Message } from '@synod/core/consensus';
 import { describe, expect, test } from 'vitest';
+import { HealthContext } from '../../../../../packages/core/src/consensus/multi-paxos/health/health-context.js';
 import { MajorityPoll } from '../../../../../packages/core/src/consensus/multi-paxos/apply-errors/majority-poll.js';
 import { rosterOf } from '../../fixtures.js';
 import { RoleBench } from '../../role-bench.js';
@@ -50,14 +51,7 @@ describe('a batch that throws on a majority', () => {
     ['the whole batch if the replicas throw at different commands', [[1], [2]], [0, 1, 2]],
   ])('loses %s', (_, [atB = [], atC = []], skipped) => {
     const t = new RoleBench('learner');
-    const shared = {
-      context: t.context,
-      effects: t.effects,
-      roster: rosterOf(),
-      retryMs: 300,
-      health: replicaOf().health,
-      timedOutAt: new Map(),
-    };
+    const shared = new HealthContext(t.context, t.effects, rosterOf(), 300, replicaOf(), () => false);
     const batch = { cause: 'threw', slot: 2, reason: '', where: '', threw: [{ command: 0, cause: 'overflow' }] } as const;
     const poll = new MajorityPoll(shared, batch, false, () => 3);
     poll.start();

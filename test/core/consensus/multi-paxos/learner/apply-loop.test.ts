@@ -1,8 +1,9 @@
 import { describe, expect, test, vi } from 'vitest';
-import { Execution } from '../../../../../packages/core/src/consensus/multi-paxos/learner/apply-loop.js';
+import { HealthContext } from '../../../../../packages/core/src/consensus/multi-paxos/health/health-context.js';
+import { ApplyLoop } from '../../../../../packages/core/src/consensus/multi-paxos/learner/apply-loop.js';
 import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
 import { type Entry, sizeOfEntry } from '../../../../../packages/core/src/replication/log/entry.js';
-import { NONCE_BYTES } from '../../../../../packages/core/src/replication/log/sessions.js';
+import { NONCE_BYTES } from '../../../../../packages/core/src/replication/log/session-table.js';
 import { skippedCommandsEntry } from '../../../../../packages/core/src/replication/log/skipped-commands.js';
 import { addressOf, kindsOf, rosterOf } from '../../fixtures.js';
 import { ListMachine } from '../../list-machine.js';
@@ -19,9 +20,10 @@ const executionOf = (commandMs = 0) => {
   const replica = replicaOf(machine);
   const snapshots = { executed: vi.fn(), size: 0 };
   const replay = { executed: vi.fn(), hasDigest: () => false };
-  const guard = { awaitsMark: false, isBlocking: false, admits: () => true, onBatchReturned: vi.fn() };
-  const host = { isFrozen: () => false, sendResults: vi.fn(), executed: vi.fn(), repairs: () => false };
-  const execution = new Execution(t.context, t.effects, rosterOf(), DEFAULTS, replica, snapshots, replay, guard as never, host);
+  const guard = { awaitsMark: false, isBlocking: false, admits: () => true, onBatchReturned: vi.fn(), replay };
+  const host = { isFrozen: () => false, sendResults: vi.fn(), executed: vi.fn(), recoversFrom: () => false };
+  const shared = new HealthContext(t.context, t.effects, rosterOf(), DEFAULTS.retry, replica, () => false);
+  const execution = new ApplyLoop(shared, DEFAULTS, snapshots, replay, guard as never, host);
   const proceed = vi.fn(() => execution.proceed());
   t.role = { proceed };
   execution.take(0, LOG_START);
@@ -118,7 +120,7 @@ describe('an error', () => {
     const [thrown, repaired] = [executionOf(), executionOf()];
     for (const { replica } of [thrown, repaired]) vi.spyOn(replica, 'execute').mockImplementation(fail);
     expect(() => thrown.execution.take(2, [batchOf('x')])).toThrow('broken');
-    repaired.host.repairs = () => true;
+    repaired.host.recoversFrom = () => true;
     repaired.execution.take(2, [batchOf('x')]);
     expect(repaired.guard.onBatchReturned.mock.calls).toEqual([[2]]);
   });
@@ -150,7 +152,7 @@ describe('an error', () => {
 describe('a reply', () => {
   test('is sent for slots that the local leader decided, and for entries that name this learner', () => {
     const { execution, host } = executionOf();
-    execution.answersBelow(3);
+    execution.replyBelow(3);
     execution.take(2, [batchOf('v'), batchOf('w', 2), batchOf('x', 3, { learner: 'a' }), batchOf('y', 4, { learner: 'a', origin: '' })]);
     expect(host.sendResults.mock.calls).toMatchObject([
       [addressOf('b', 'proposer'), { session: 1, seq: 1, status: 'executed', index: 3, nonce: { length: 0 }, time: 0 }],

@@ -6,12 +6,14 @@ import { divergedCommandsIn } from '../../../../../packages/core/src/consensus/m
 import { PROGRESS_REPORT_INTERVAL_MS } from '../../../../../packages/core/src/consensus/multi-paxos/leader/learner-tracker.js';
 import { MembershipView } from '../../../../../packages/core/src/consensus/multi-paxos/members/membership-view.js';
 import type {
+  CancelBatch,
   ComparisonStateRequest,
   MultiPaxosMessage,
   Progress,
   Reply,
   SnapshotFragment,
   SnapshotRequest,
+  StateDigest,
 } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { DEFAULTS, type MultiPaxosOptions } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
 import { type Placement, placementOf } from '../../../../../packages/core/src/consensus/multi-paxos/role-placement.js';
@@ -28,7 +30,7 @@ import {
   VERSIONS_FORMAT,
 } from '../../../../../packages/core/src/replication/log/entry.js';
 import { FOUNDER_GENERATION } from '../../../../../packages/core/src/replication/log/membership-types-and-codecs.js';
-import { NONCE_BYTES } from '../../../../../packages/core/src/replication/log/sessions.js';
+import { NONCE_BYTES } from '../../../../../packages/core/src/replication/log/session-table.js';
 import { skippedCommandsEntry } from '../../../../../packages/core/src/replication/log/skipped-commands.js';
 import { Replica } from '../../../../../packages/core/src/replication/replica.js';
 import { addressOf, changingTo, rosterOf } from '../../fixtures.js';
@@ -396,9 +398,9 @@ describe('the progress reports of a learner', () => {
   });
 });
 
-describe('a learner that others contradict', () => {
+describe('a learner that others contradict in log format 9', () => {
   const contradicted = { kind: 'contradicted', others: ['b', 'c'], most: 'answered otherwise' } as const;
-  const log = [begun('1.a'), opened, command('x'), command('y', 2)];
+  const log = [begun('1.a', 9), opened, command('x'), command('y', 2)];
 
   /** Returns a donor of the snapshot of a replica that has executed these entries. */
   const stateOf = (entries: readonly Entry[]) => {
@@ -417,7 +419,7 @@ describe('a learner that others contradict', () => {
     learner.chosen({ kind: 'chosen', first: 0, entries: log, commit: 4 });
     learner.contradicted({ ...contradicted, from, to });
     expect(timers.has('doubt')).toBe(true);
-    learner.doubtTimer();
+    learner.digestsDiscarded();
     expect(() => learner.doubtTimer()).toThrow(
       expect.objectContaining({ code: 'ANSWERED_ALONE', message: expect.stringMatching(message) }),
     );
@@ -469,7 +471,8 @@ describe('a learner that others contradict', () => {
     learner.contradicted({ ...contradicted, from: 2, to: 2 });
     for (; now < 2000; now += 100) learner.doubtTimer();
     learner.doubtTimer();
-    expect(() => learner.doubtTimer()).toThrow(/the latest commands here reproduces this node's state/);
+    // The node stops once the digests of its wrong execution are discarded durably.
+    expect(() => learner.digestsDiscarded()).toThrow(/diverged from b and c/);
   });
 
   test('names the slot in its error even if it installed a snapshot and never had that entry', () => {
@@ -481,8 +484,53 @@ describe('a learner that others contradict', () => {
     for (const fragment of [0, 1]) learner.snapshotFragment(answer({ ...request, fragment }), addressOf('b', 'learner'));
     expect(gauges.applied).toBe(3);
     learner.contradicted({ ...contradicted, from: 2, to: 2 });
-    learner.doubtTimer();
     expect(() => learner.doubtTimer()).toThrow(/diverged from b and c at slot 2 and is stopping/);
+  });
+});
+
+describe('a learner that others contradict', () => {
+  const [b, c] = [addressOf('b', 'learner'), addressOf('c', 'learner')];
+
+  /** Returns a learner that has asked for a mark, and has hashed its state there unless the mark is lost. */
+  const disputed = (isMarked = true) => {
+    const clock = { now: 0 };
+    const bench = learning({ now: () => clock.now });
+    const { learner, sent } = bench;
+    learner.chosen({ kind: 'chosen', first: 0, entries: [begun('1.a'), opened, command('x')], commit: 3 });
+    learner.contradicted({ kind: 'contradicted', others: ['b', 'c'], most: 'answered otherwise', from: 2, to: 2 });
+    learner.doubtTimer();
+    const request = sent.find(({ kind }) => kind === 'cancelBatch') as CancelBatch;
+    if (isMarked) learner.chosen({ kind: 'chosen', first: 3, entries: [skippedCommandsEntry(0, '1.a', request)], commit: 4 });
+    for (let step = 0; step < 3; step++) learner.scanTimer();
+    learner.doubtTimer();
+    const hashes = (): StateDigest[] => sent.filter(({ kind }) => kind === 'stateDigest') as StateDigest[];
+    return { ...bench, clock, hashes, own: hashes()[0] as StateDigest };
+  };
+
+  test("waits at the mark, repeats its request, and continues once a majority has its state's hash", () => {
+    const { learner, gauges, clock, hashes, own } = disputed();
+    clock.now += DEFAULTS.retry;
+    learner.doubtTimer();
+    expect([gauges.health, hashes().at(-1)]).toMatchObject([{ state: 'checking' }, { at: 4, wantsReply: true }]);
+    learner.stateDigest({ ...own, wantsReply: true }, b);
+    expect(hashes().at(-1)).toEqual(own);
+    learner.doubtTimer();
+    expect(gauges.health).toEqual({ state: 'serving' });
+  });
+
+  test('stops if a majority has another hash', () => {
+    const { learner, own } = disputed();
+    learner.digestsDiscarded();
+    for (const peer of [b, c]) learner.stateDigest({ ...own, digest: 'other' }, peer);
+    expect(() => learner.doubtTimer()).toThrow(expect.objectContaining({ code: 'ANSWERED_ALONE' }));
+  });
+
+  test('stops on the evidence of the digests if the log never gets a mark', () => {
+    const { learner, gauges, clock } = disputed(false);
+    expect(gauges.health).toEqual({ state: 'serving' });
+    clock.now = 10_000;
+    learner.doubtTimer();
+    expect(() => learner.digestsDiscarded()).toThrow(/diverged from b and c at slot 2/);
   });
 });
 

@@ -2,7 +2,7 @@ import { msgpack, type StateMachine } from '@synod/core';
 import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
 import { encodeCommands } from '../../../../../packages/core/src/replication/log/batch-encoding.js';
 import { barrierEntry, type Entry, EntryType, emptyEntry, NEWEST_FORMAT } from '../../../../../packages/core/src/replication/log/entry.js';
-import { NONCE_BYTES } from '../../../../../packages/core/src/replication/log/sessions.js';
+import { NONCE_BYTES } from '../../../../../packages/core/src/replication/log/session-table.js';
 import { Replica } from '../../../../../packages/core/src/replication/replica.js';
 import { ListMachine } from '../../list-machine.js';
 

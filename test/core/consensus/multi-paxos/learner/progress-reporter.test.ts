@@ -1,6 +1,6 @@
 import { type Topology, topology } from '@synod/core';
 import { expect, test, vi } from 'vitest';
-import { LearnerReports } from '../../../../../packages/core/src/consensus/multi-paxos/learner/progress-reporter.js';
+import { ProgressReporter } from '../../../../../packages/core/src/consensus/multi-paxos/learner/progress-reporter.js';
 import { GIVEN_UP_FORMAT, NEWEST_FORMAT } from '../../../../../packages/core/src/replication/log/entry.js';
 import type { Membership } from '../../../../../packages/core/src/replication/log/membership-types-and-codecs.js';
 import type { Replica } from '../../../../../packages/core/src/replication/replica.js';
@@ -14,11 +14,10 @@ const reportsOf = (placed?: Topology) => {
   const replica = {
     ...{ next: 5, time: 9, format: NEWEST_FORMAT, barrier: '1.b' },
     ...{ deadline: undefined as number | undefined, membership: undefined as Membership | undefined },
-    takeResultDigests: vi.fn(() => 'digests'),
-    discardResultDigests: vi.fn(),
+    digestLog: { takeReport: vi.fn(() => 'digests'), discardAll: vi.fn() },
   };
   const catchUp = { behind: 0, fetchedFragments: 0 };
-  const reports = new LearnerReports(t.context, t.effects, rosterOf(placed), replica as unknown as Replica, catchUp);
+  const reports = new ProgressReporter(t.context, t.effects, rosterOf(placed), replica as unknown as Replica, catchUp);
   const progress = (snapshot = 0) => {
     reports.broadcastProgress(snapshot);
     return t.take('progress')[0];
@@ -28,7 +27,7 @@ const reportsOf = (placed?: Topology) => {
 
 test('a starting learner reports its position and its snapshot to the local acceptor and leader, if they exist', () => {
   const [full, alone] = [reportsOf(), reportsOf(LEARNER_ONLY)].map(({ t, reports }) => {
-    reports.begin();
+    reports.start();
     reports.reportSnapshot(3);
     return t.take();
   });
@@ -42,7 +41,7 @@ test('a starting learner reports its position and its snapshot to the local acce
 
 test('the local leader is notified once of each change of the deadline, the format or the lag', () => {
   const { t, replica, catchUp, reports } = reportsOf();
-  reports.begin();
+  reports.start();
   const changes = [() => {}, () => (replica.deadline = 50), () => (replica.format = 3), () => (catchUp.behind = 2)];
   const counts = changes.map((change) => {
     t.clear();
@@ -92,13 +91,13 @@ test('only a leader that is no longer a member gets a direct reply', () => {
 });
 
 test('an executed membership is passed once to the local roles and to leaders without a learner, also at startup', () => {
-  for (const step of ['begin', 'reportChanges'] as const) {
+  for (const step of ['start', 'reportChanges'] as const) {
     const { t, replica, reports } = reportsOf();
     replica.membership = settledAt(0, changingTo(['a', 'b']));
     reports[step]();
     reports.reportChanges();
     expect(t.receiversOf('members')).toEqual(['acceptor@a', 'leader@a', 'proposer@a', 'leader@c']);
-    expect([t.take('resume').length, t.notices.length]).toEqual(step === 'begin' ? [2, 0] : [1, 1]);
+    expect([t.take('resume').length, t.notices.length]).toEqual(step === 'start' ? [2, 0] : [1, 1]);
   }
 });
 
@@ -109,5 +108,5 @@ test('a repair is reported at its start and end, and its pending result digests 
   reports.repaired(0);
   expect(t.take('learnerState').map(({ isRepairing }) => isRepairing)).toEqual([true, undefined]);
   expect([t.receiversOf('repaired'), t.take('progress')[0]?.answers]).toEqual([['leader@a'], 'digests']);
-  expect(replica.discardResultDigests).toHaveBeenCalledOnce();
+  expect(replica.digestLog.discardAll).toHaveBeenCalledOnce();
 });

@@ -6,7 +6,7 @@ import { DEFAULTS, type MultiPaxosOptions } from '../../../../../packages/core/s
 import { Proposer } from '../../../../../packages/core/src/consensus/multi-paxos/proposer/proposer.js';
 import { decodeCommands, encodeCommands } from '../../../../../packages/core/src/replication/log/batch-encoding.js';
 import { NEWEST_FORMAT } from '../../../../../packages/core/src/replication/log/entry.js';
-import { NONCE_BYTES } from '../../../../../packages/core/src/replication/log/sessions.js';
+import { NONCE_BYTES } from '../../../../../packages/core/src/replication/log/session-table.js';
 import { rosterOf } from '../../fixtures.js';
 import { RoleBench, type Sent } from '../../role-bench.js';
 

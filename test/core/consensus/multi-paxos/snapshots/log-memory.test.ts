@@ -3,7 +3,7 @@ import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos
 import { LogMemory, logShareBytes } from '../../../../../packages/core/src/consensus/multi-paxos/snapshots/log-memory.js';
 import { logTailFor } from '../../../../../packages/core/src/consensus/multi-paxos/snapshots/log-tail.js';
 import { LogTruncationPolicy } from '../../../../../packages/core/src/consensus/multi-paxos/snapshots/log-truncation-policy.js';
-import { ChangeLog } from '../../../../../packages/core/src/replication/log/change-feed-buffer.js';
+import { ChangeLog } from '../../../../../packages/core/src/replication/log/change-log.js';
 import { EntryType, emptyEntry } from '../../../../../packages/core/src/replication/log/entry.js';
 
 const MIB = 1024 * 1024;

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { NodeInfoPoller } from '../../../../../packages/core/src/consensus/multi-paxos/leader/node-info-poller.js';
 import type { MultiPaxosMessage } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
-import { PendingUpgrade } from '../../../../../packages/core/src/consensus/multi-paxos/versions/pending-format-upgrade.js';
+import { PendingFormatUpgrade } from '../../../../../packages/core/src/consensus/multi-paxos/versions/pending-format-upgrade.js';
 import { type Entry, formatOf, NEWEST_FORMAT } from '../../../../../packages/core/src/replication/log/entry.js';
 import { ScriptedCluster } from '../../scripted-cluster.js';
 
@@ -124,7 +124,7 @@ test('an upgrade call ends when its last caller gives up, and a later call ignor
   const context = { self: { node: 'B' }, now: () => 0, address: () => undefined };
   const effects = { send: (_: unknown, message: MultiPaxosMessage) => sent.push(message) };
   const given = [context, effects, { leader: 'A', answered: () => {} }, { format: NEWEST_FORMAT, retry: 300 }];
-  const upgrade = new PendingUpgrade(...(given as unknown as ConstructorParameters<typeof PendingUpgrade>));
+  const upgrade = new PendingFormatUpgrade(...(given as unknown as ConstructorParameters<typeof PendingFormatUpgrade>));
   const replies = () => sent.splice(0).filter(({ kind }) => kind === 'upgraded');
   for (const deadline of [1000, 500]) upgrade.start({ kind: 'upgrade', deadline });
   upgrade.request.giveUp(999);

@@ -1,8 +1,6 @@
-import type { ActorContext } from '../../../actor/actor.js';
-import type { Effects } from '../../../actor/effect.js';
 import { ByteReader } from '../../../encoding/byte-reader-writer.js';
-import type { CommandFailure } from '../../../replication/apply-errors.js';
 import {
+  type CommandFailure,
   describeCommandPosition,
   executedAloneError,
   formatThrown,
@@ -14,12 +12,13 @@ import type { Entry } from '../../../replication/log/entry.js';
 import { type LookAhead, type SkippedCommands, skippedCommandsField } from '../../../replication/log/skipped-commands.js';
 import type { Replica } from '../../../replication/replica.js';
 import { recordOf, unknownRecord } from '../../storage-records.js';
-import { ThrowAgreement, type ThrowRecords, UPGRADE_ADVICE } from '../legacy/throw-agreement.js';
-import type { MembershipView } from '../members/membership-view.js';
-import type { BatchExecuted, LogRecovered, MultiPaxosMessage, ThrowReport } from '../messages.js';
+import type { HealthContext } from '../health/health-context.js';
+import { legacyThrowRules } from '../legacy/throw-agreement.js';
+import type { BatchExecuted, LogRecovered, ThrowReport } from '../messages.js';
+import type { CrashGuard } from '../quarantine/crash-guard.js';
 import { DonorWait } from './donor-wait.js';
 import { MajorityPoll } from './majority-poll.js';
-import type { PollContext, ThrowingBatch, ThrowPoll } from './throw-poll.js';
+import type { ThrowingBatch, ThrowPoll } from './throw-poll.js';
 
 /** The type tag of the records that list commands which this learner executed and other replicas skipped. */
 const DIVERGED_RECORD_TAG = 1;
@@ -33,7 +32,16 @@ export const divergedCommandsIn = (records: Iterable<Uint8Array>): readonly Skip
     return skippedCommandsField.read(reader);
   });
 
-const RESULT_ADVICE = 'This error pauses the group until the replicas agree on it. To reject a command, return a result';
+/** How a log format handles a batch that was rolled back. */
+export interface ThrowRules {
+  /** Ends the log message about a skipped command. */
+  readonly advice: string;
+  /** The learners from which a replica that cannot follow the verdict may be repaired. */
+  readonly donors: readonly string[];
+  /** The first slot that this learner may report as executed. */
+  readonly firstReportableSlot: number;
+  pollFor(batch: ThrowingBatch): ThrowPoll;
+}
 
 /** A batch before which this learner has paused, until the log holds a verdict on it. */
 interface PausedBatch {
@@ -49,8 +57,6 @@ export interface ExecutedLog {
   entryAt(slot: number): Entry | undefined;
   /** Returns true if this learner is responsible for replying to the callers of `slot`. */
   repliesFor(slot: number): boolean;
-  /** Returns true if this node has stored a digest of `slot`, and so has executed it before. */
-  hasDigest(slot: number): boolean;
 }
 
 /**
@@ -59,11 +65,8 @@ export interface ExecutedLog {
  * was rolled back pauses before it, and polls the others to request a verdict. (`RULES.md` §4.7)
  */
 export class ApplyErrorHandler {
-  readonly #shared: PollContext;
-  /**
-   * The end of the log that this node found at startup; an earlier run may have executed the slots below it. Infinite until the local
-   * acceptor reports it, since other nodes may be ready sooner.
-   */
+  readonly #replica: Replica;
+  /** The end of the log that this node found at startup. Infinite until the local acceptor reports it, since peers may be ready sooner. */
   #recoveredEnd: number;
   /** Maps the slot of each batch that may have a verdict to the last slot that may hold it. */
   readonly #markSlots = new Map<number, number>();
@@ -77,17 +80,14 @@ export class ApplyErrorHandler {
   /** By slot, the commands that this node executed before its last restart, although the other replicas skipped them. */
   readonly #divergedCommands = new Map<number, ReadonlySet<number>>();
 
-  /** `retryMs` is the interval for resending reports that a batch throws. Throws `StorageError` and `MalformedError`. */
+  /** Throws `StorageError` and `MalformedError`. */
   constructor(
-    private readonly context: ActorContext,
-    private readonly effects: Effects<MultiPaxosMessage>,
-    private readonly roster: MembershipView,
-    retryMs: number,
-    private readonly replica: Replica,
-    private readonly throwRecords: ThrowRecords,
+    private readonly shared: HealthContext,
+    private readonly guard: CrashGuard,
     private readonly log: ExecutedLog,
   ) {
-    this.#shared = { context, effects, roster, retryMs, health: replica.health, timedOutAt: new Map() };
+    const { context, roster, replica } = shared;
+    this.#replica = replica;
     this.#firstExecutedSlot = replica.next;
     this.#recoveredEnd = roster.runs(context.self.node, 'acceptor') ? Number.POSITIVE_INFINITY : 0;
     for (const { slot, commands } of divergedCommandsIn(context.recovered.records)) {
@@ -104,20 +104,20 @@ export class ApplyErrorHandler {
 
   /** Records that slot `by` holds a verdict on the batch in `slot`. It may still turn out to be abandoned by a leader change. */
   onSkipMark(slot: number, by: number): void {
-    if (slot >= this.replica.next) this.#markSlots.set(slot, Math.max(by, this.#markSlots.get(slot) ?? 0));
+    if (slot >= this.#replica.next) this.#markSlots.set(slot, Math.max(by, this.#markSlots.get(slot) ?? 0));
   }
 
   /** Ends any pause, because a snapshot from another learner has replaced the state. */
   onSnapshotInstalled(): void {
-    this.#firstExecutedSlot = this.replica.next;
+    this.#firstExecutedSlot = this.#replica.next;
     this.#donorWait = undefined;
-    for (const slot of this.#markSlots.keys()) if (slot < this.replica.next) this.#markSlots.delete(slot);
+    for (const slot of this.#markSlots.keys()) if (slot < this.#replica.next) this.#markSlots.delete(slot);
     this.#unpause();
   }
 
   /** Returns the positions of the commands to skip in the next batch, or 'wait' if it cannot be executed yet. */
   commandsToSkip(): ReadonlySet<number> | undefined | 'wait' {
-    const { next: slot, health } = this.replica;
+    const { next: slot, health } = this.#replica;
     // The batch may be tried again after its verdict was found, as when the state machine lacked a resource.
     if (this.#verdict?.slot === slot) return this.#verdict.skipped;
     if (this.#paused === undefined) {
@@ -141,23 +141,19 @@ export class ApplyErrorHandler {
     this.#unpause();
     if (skipped === undefined) return undefined;
     health.report({ kind: 'cleared', cause: 'crashed' });
-    const advice = this.replica.rules.throwsAreResults ? RESULT_ADVICE : UPGRADE_ADVICE;
-    reportCommandFailures(this.context, this.effects, slot, poll?.batch.threw ?? [], advice);
+    reportCommandFailures(this.shared.context, this.shared.effects, slot, poll?.batch.threw ?? [], this.#rules.advice);
     return skipped;
   }
 
   /** Handles the rollback of the next batch, which was executed without the commands in `skipped`. */
   onBatchThrew(failures: readonly CommandFailure[], skipped: ReadonlySet<number> | undefined): void {
-    const { next: slot, health, rules } = this.replica;
+    const { next: slot, health } = this.#replica;
     const threw = failures as ThrowingBatch['threw'];
     const where = describeCommandPosition(slot, threw[0].command, threw[0].what);
     const reason = `the state machine threw at ${where}: ${formatThrown(threw[0].cause)}`;
     const batch: ThrowingBatch = { cause: 'threw', slot, reason, threw, where };
     if (skipped !== undefined || this.#verdict?.slot === slot) return this.#repair(batch);
-    const commandCount = (): number => this.replica.describeEach((this.log.entryAt(slot) as Entry).payload).length;
-    const poll = rules.throwsAreResults
-      ? new MajorityPoll(this.#shared, batch, this.log.hasDigest(slot), commandCount)
-      : new ThrowAgreement(this.#shared, batch, this.#recoveredEnd, this.throwRecords);
+    const poll = this.#rules.pollFor(batch);
     this.#pause({ upTo: Number.POSITIVE_INFINITY, poll });
     health.report({ kind: 'suspected', ...batch });
     poll.start();
@@ -166,10 +162,10 @@ export class ApplyErrorHandler {
   /** Reports that this replica cannot execute the next batch as the log has decided, so that it needs the state of one that can. */
   #repair(batch: ThrowingBatch): void {
     const { cause, slot, reason, where, threw } = batch;
-    this.#donorWait = new DonorWait(this.#shared, batch);
-    const donors = this.replica.rules.throwsAreResults ? this.roster.learners.filter((node) => node !== this.context.self.node) : [];
+    this.#donorWait = new DonorWait(this.shared, batch);
+    const { donors } = this.#rules;
     const next = this.#verdict?.slot === slot ? this.#verdict.agreedFrom : slot + 1;
-    this.replica.health.report({ kind: 'confirmed', cause, slot, reason, donors, next, error: threwAloneError(where, threw[0].cause) });
+    this.#replica.health.report({ kind: 'confirmed', cause, slot, reason, donors, next, error: threwAloneError(where, threw[0].cause) });
   }
 
   /** Timer handler during a repair: stops the node if no replica can execute the next batch. */
@@ -181,26 +177,24 @@ export class ApplyErrorHandler {
   resend(): void {
     if (this.#paused === undefined) return;
     const { upTo, poll } = this.#paused;
-    this.effects.startTimer('throws', this.#shared.retryMs, { kind: 'throwsTimer' });
+    this.shared.effects.startTimer('throws', this.shared.retryMs, { kind: 'throwsTimer' });
     if (poll !== undefined) return poll.resend();
     // This node voted for a verdict in slot `upTo`. That entry may have been abandoned, and an idle log would never reach the slot.
-    for (const node of this.roster.mayLead) this.effects.send(this.context.address('leader', node), { kind: 'extendLog', slot: upTo });
+    this.shared.sendToLeaders({ kind: 'extendLog', slot: upTo });
   }
 
   /** Handles another learner's report that a batch throws there. */
   onThrowReport(report: ThrowReport, node: string): void {
     const { slot } = report;
-    const { next, passed, health, rules } = this.replica;
+    const { next, passed, health } = this.#replica;
     if (report.commands.length === 0) return this.#donorWait?.onPeerWaiting(slot, node);
     if (slot === next) return this.#paused?.poll?.onThrowReport(report, node);
-    // In older formats this report stops the sender, so it must not rest on a snapshot.
-    const isKnown = rules.throwsAreResults || slot >= this.#firstExecutedSlot;
-    if (slot < next && isKnown && !passed.has(slot) && health.isTrusted)
-      this.effects.send(this.context.address('learner', node), { kind: 'hasExecuted', slot, answered: this.log.repliesFor(slot) });
+    if (slot < next && slot >= this.#rules.firstReportableSlot && !passed.has(slot) && health.isTrusted)
+      this.shared.sendToLearners({ kind: 'hasExecuted', slot, answered: this.log.repliesFor(slot) }, [node]);
   }
 
   hasExecuted({ slot, answered }: BatchExecuted, node: string): void {
-    if (slot === this.replica.next) this.#paused?.poll?.hasExecuted(node, answered);
+    if (slot === this.#replica.next) this.#paused?.poll?.hasExecuted(node, answered);
   }
 
   /** True if execution is paused until a verdict is found in a later slot. */
@@ -219,28 +213,45 @@ export class ApplyErrorHandler {
    */
   checkMark({ slot, commands }: SkippedCommands): boolean {
     // Spec rule "advance: its state agrees with the verdict"
-    if (this.replica.passed.has(slot)) return true;
-    this.replica.health.report({ kind: 'suspected', ...executedAlone(slot) });
-    this.effects.persist(recordOf(DIVERGED_RECORD_TAG, skippedCommandsField, { slot, commands }), { kind: 'wentAstray', slot, commands });
+    if (this.#replica.passed.has(slot)) return true;
+    this.#replica.health.report({ kind: 'suspected', ...executedAlone(slot) });
+    this.shared.effects.persist(recordOf(DIVERGED_RECORD_TAG, skippedCommandsField, { slot, commands }), {
+      kind: 'wentAstray',
+      slot,
+      commands,
+    });
     return false;
   }
 
   /** Stops the node, because it has executed commands that the other replicas skipped. Called once the record of that is durable. */
   onDivergenceRecorded(skipped: SkippedCommands): void {
     const entry = this.log.entryAt(skipped.slot);
-    const error = executedAloneError(skipped, 'memory', entry && this.replica.describe(entry.payload, skipped.commands[0]));
-    this.replica.health.report({ kind: 'fatal', ...executedAlone(skipped.slot), error });
+    const error = executedAloneError(skipped, 'memory', entry && this.#replica.describe(entry.payload, skipped.commands[0]));
+    this.#replica.health.report({ kind: 'fatal', ...executedAlone(skipped.slot), error });
+  }
+
+  get #rules(): ThrowRules {
+    const { shared, log } = this;
+    const countCommands = (slot: number): number => this.#replica.describeEach((log.entryAt(slot) as Entry).payload).length;
+    return (
+      legacyThrowRules(shared, this.guard, this.#recoveredEnd, this.#firstExecutedSlot) ?? {
+        advice: 'This error pauses the group until the replicas agree on it. To reject a command, return a result',
+        donors: shared.peers,
+        firstReportableSlot: 0,
+        pollFor: (batch) => new MajorityPoll(shared, batch, this.guard.replay.hasDigest(batch.slot), () => countCommands(batch.slot)),
+      }
+    );
   }
 
   #pause(batch: Omit<PausedBatch, 'ahead'>): void {
-    this.#paused = { ...batch, ahead: this.replica.lookAhead() };
-    this.effects.startTimer('throws', this.#shared.retryMs, { kind: 'throwsTimer' });
+    this.#paused = { ...batch, ahead: this.#replica.lookAhead() };
+    this.shared.effects.startTimer('throws', this.shared.retryMs, { kind: 'throwsTimer' });
   }
 
   #unpause(): void {
     this.#paused = undefined;
-    this.effects.stopTimer('throws');
-    this.replica.health.report({ kind: 'cleared', cause: 'threw' });
+    this.shared.effects.stopTimer('throws');
+    this.#replica.health.report({ kind: 'cleared', cause: 'threw' });
   }
 }
 

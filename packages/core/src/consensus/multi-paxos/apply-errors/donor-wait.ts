@@ -1,5 +1,6 @@
 import { threwEverywhereError } from '../../../replication/apply-errors.js';
-import type { PollContext, ThrowingBatch } from './throw-poll.js';
+import type { HealthContext } from '../health/health-context.js';
+import type { ThrowingBatch } from './throw-poll.js';
 
 /** Time in ms for which a replica waits for a snapshot before it checks whether any replica can supply one. */
 const CHECK_AFTER_MS = 10_000;
@@ -16,7 +17,7 @@ export class DonorWait {
   readonly #reportedAt = new Map<string, number>();
 
   constructor(
-    private readonly shared: PollContext,
+    private readonly shared: HealthContext,
     private readonly batch: ThrowingBatch,
   ) {
     this.#since = shared.context.now();
@@ -28,14 +29,12 @@ export class DonorWait {
 
   /** Call at the interval of the `retry` option. */
   check(): void {
-    const { context, effects, roster, retryMs, health } = this.shared;
+    const { context, peers, retryMs, replica } = this.shared;
     const { slot, where, threw } = this.batch;
     const now = context.now();
-    if (now - this.#since < CHECK_AFTER_MS || !health.isTrusted) return;
-    const others = roster.learners.filter((node) => node !== context.self.node);
-    for (const node of others) effects.send(context.address('learner', node), { kind: 'throwsAt', slot, commands: [], found: false });
-    const oldest = now - REPORT_LIFETIME_RETRIES * retryMs;
-    if (others.every((node) => (this.#reportedAt.get(node) ?? Number.NEGATIVE_INFINITY) >= oldest))
-      health.report({ kind: 'fatal', ...this.batch, error: threwEverywhereError(where, threw[0].cause) });
+    if (now - this.#since < CHECK_AFTER_MS || !replica.health.isTrusted) return;
+    this.shared.sendToLearners({ kind: 'throwsAt', slot, commands: [], found: false });
+    if (peers.every((node) => now - (this.#reportedAt.get(node) ?? Number.NEGATIVE_INFINITY) <= REPORT_LIFETIME_RETRIES * retryMs))
+      replica.health.report({ kind: 'fatal', ...this.batch, error: threwEverywhereError(where, threw[0].cause) });
   }
 }

@@ -1,7 +1,8 @@
 import { replayFailedError } from '../../../replication/apply-errors.js';
-import { availableMajority } from '../health/majority.js';
+import type { HealthContext } from '../health/health-context.js';
+import { availableMajority, vote } from '../health/majority.js';
 import type { ThrowReport } from '../messages.js';
-import { type PollContext, type ThrowingBatch, ThrowPoll } from './throw-poll.js';
+import { type ThrowingBatch, ThrowPoll } from './throw-poll.js';
 
 /**
  * Decides on a batch whose error may be local to this replica. If any replica has executed the batch, it stands. If a majority throws, its
@@ -17,7 +18,7 @@ export class MajorityPoll extends ThrowPoll {
 
   /** `commandCount` returns the number of commands in the batch. */
   constructor(
-    shared: PollContext,
+    shared: HealthContext,
     batch: ThrowingBatch,
     hasDigest: boolean,
     private readonly commandCount: () => number,
@@ -27,7 +28,7 @@ export class MajorityPoll extends ThrowPoll {
 
   start(): void {
     this.report();
-    this.#count(this.self, this.commands, this.mayHaveExecuted);
+    this.#count(this.shared.self, this.commands, this.mayHaveExecuted);
   }
 
   onThrowReport({ commands, found }: ThrowReport, node: string): void {
@@ -43,7 +44,7 @@ export class MajorityPoll extends ThrowPoll {
   }
 
   resend(): void {
-    for (const node of this.others) this.#throwing.delete(node);
+    for (const node of this.shared.peers) this.#throwing.delete(node);
     this.#hasRequested = false;
     this.report();
     this.#decide();
@@ -67,18 +68,21 @@ export class MajorityPoll extends ThrowPoll {
   #verdict(): readonly number[] | undefined {
     // Spec rule "uphold: a replica has executed the batch"
     if (this.#isExecuted) return [];
-    const { roster, health } = this.shared;
-    const reports = roster.learners.flatMap((node) => (this.#throwing.has(node) ? [this.#throwing.get(node) as readonly number[]] : []));
+    const { roster, replica } = this.shared;
+    const {
+      voters,
+      groups: [largest = []],
+    } = vote(roster, (node) => this.#throwing.get(node)?.join());
     const absent = this.unresponsiveLearners();
-    if (this.mayHaveExecuted && this.others.every((node) => this.#throwing.has(node)))
-      health.report({ kind: 'fatal', ...this.batch, error: replayFailedError(this.batch.where, this.batch.threw[0].cause) });
+    if (this.mayHaveExecuted && this.shared.peers.every((node) => this.#throwing.has(node)))
+      replica.health.report({ kind: 'fatal', ...this.batch, error: replayFailedError(this.batch.where, this.batch.threw[0].cause) });
     // Callers may have the results of a batch that a replica has executed at any time.
     // Spec rule "cancel: no replica that responds has executed the batch"
     if (absent === undefined || this.#executedEarlier.size > 0) return undefined;
     const quorum = Math.max(1, availableMajority(roster, absent, []));
     // Spec rule "cancel: a majority has thrown"
-    if (reports.length < quorum) return undefined;
-    const common = reports.find((commands) => reports.filter((other) => other.join() === commands.join()).length >= quorum);
+    if (voters.length < quorum) return undefined;
+    const common = largest.length >= quorum ? this.#throwing.get(largest[0] as string) : undefined;
     // If the replicas throw at different commands, only skipping all of them is certain to succeed everywhere.
     return common ?? Array.from({ length: this.commandCount() }, (_, command) => command);
   }

@@ -1,25 +1,10 @@
-import type { ActorContext } from '../../../actor/actor.js';
-import type { Effects } from '../../../actor/effect.js';
 import type { CommandFailure } from '../../../replication/apply-errors.js';
 import type { Finding } from '../../../replication/health/health-transition.js';
-import type { ReplicaHealth } from '../../../replication/health/replica-health.js';
-import type { MembershipView } from '../members/membership-view.js';
-import type { MultiPaxosMessage, ThrowReport } from '../messages.js';
+import type { HealthContext } from '../health/health-context.js';
+import type { ThrowReport } from '../messages.js';
 
 /** Time in ms for which a learner that did not answer one poll is not waited for in the next ones, unless it is down for longer. */
 const ABSENT_FOR_MS = 5000;
-
-/** The objects that the polls of one learner share. */
-export interface PollContext {
-  readonly context: ActorContext;
-  readonly effects: Effects<MultiPaxosMessage>;
-  readonly roster: MembershipView;
-  /** The interval in ms at which reports are resent, and the time for which a poll waits for all learners. */
-  readonly retryMs: number;
-  readonly health: ReplicaHealth;
-  /** When each learner last failed to answer a poll in time. */
-  readonly timedOutAt: Map<string, number>;
-}
 
 /** A batch that was rolled back on this replica, because commands of it threw. */
 export interface ThrowingBatch extends Finding {
@@ -31,20 +16,18 @@ export interface ThrowingBatch extends Finding {
 /** Polls the other learners about a batch that throws on this one, until the log holds a verdict. Subclasses decide which to request. */
 export abstract class ThrowPoll {
   protected readonly commands: readonly number[];
-  protected readonly self: string;
   /** The learners that have responded at least once. */
   protected readonly answered: Set<string>;
   readonly #since: number;
 
   constructor(
-    protected readonly shared: PollContext,
+    protected readonly shared: HealthContext,
     readonly batch: ThrowingBatch,
     /** True if this node may have executed the batch before its last restart. */
     protected readonly mayHaveExecuted: boolean,
   ) {
     this.commands = batch.threw.map(({ command }) => command);
-    this.self = shared.context.self.node;
-    this.answered = new Set([this.self]);
+    this.answered = new Set([shared.self]);
     this.#since = shared.context.now();
   }
 
@@ -59,21 +42,13 @@ export abstract class ThrowPoll {
    */
   abstract resend(): void;
 
-  protected get others(): readonly string[] {
-    return this.shared.roster.learners.filter((node) => node !== this.self);
-  }
-
-  protected report(nodes = this.others): void {
-    const { context, effects } = this.shared;
-    const report = { kind: 'throwsAt', slot: this.batch.slot, commands: this.commands, found: this.mayHaveExecuted } as const;
-    for (const node of nodes) effects.send(context.address('learner', node), report);
+  protected report(nodes?: readonly string[]): void {
+    this.shared.sendToLearners({ kind: 'throwsAt', slot: this.batch.slot, commands: this.commands, found: this.mayHaveExecuted }, nodes);
   }
 
   /** Asks the leader to log a verdict: that these `commands` are skipped or, if there are none, that the batch stands. */
   protected request(commands: readonly number[]): void {
-    const { context, effects, roster } = this.shared;
-    const kind = commands.length === 0 ? 'cancelBatch' : 'passOver';
-    for (const node of roster.mayLead) effects.send(context.address('leader', node), { kind, slot: this.batch.slot, commands });
+    this.shared.sendToLeaders({ kind: commands.length === 0 ? 'cancelBatch' : 'passOver', slot: this.batch.slot, commands });
   }
 
   /**
@@ -82,7 +57,7 @@ export abstract class ThrowPoll {
    */
   protected unresponsiveLearners(): readonly string[] | undefined {
     const { context, retryMs, timedOutAt } = this.shared;
-    const silent = this.others.filter((node) => !this.answered.has(node));
+    const silent = this.shared.peers.filter((node) => !this.answered.has(node));
     const now = context.now();
     if (now - this.#since >= retryMs) for (const node of silent) timedOutAt.set(node, now);
     const isAbsent = (node: string): boolean => {

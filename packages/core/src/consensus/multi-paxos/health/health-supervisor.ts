@@ -1,118 +1,104 @@
-import type { ActorContext } from '../../../actor/actor.js';
-import type { Effects } from '../../../actor/effect.js';
-import { ByteReader } from '../../../encoding/byte-reader-writer.js';
-import { ascii, index, list, structure } from '../../../encoding/field-codecs.js';
+import type { Address } from '../../../actor/address.js';
 import { ApplyError } from '../../../replication/apply-errors.js';
-import {
-  type Health,
-  isTrusted,
-  MAX_CONSECUTIVE_REPAIRS,
-  needsSnapshot,
-  type RepairSource,
-} from '../../../replication/health/health-transition.js';
+import { type Health, isTrusted, MAX_CONSECUTIVE_REPAIRS, needsSnapshot } from '../../../replication/health/health-transition.js';
 import type { HealthObserver } from '../../../replication/health/replica-health.js';
-import type { Replica } from '../../../replication/replica.js';
-import { recordOf } from '../../storage-records.js';
-import type { MultiPaxosMessage } from '../messages.js';
+import type { Reply } from '../messages.js';
 import type { CrashGuard } from '../quarantine/crash-guard.js';
+import type { ReplayCheck } from '../replay/replay-check.js';
+import { type HealthContext, reportDifference } from './health-context.js';
+import type { HealthRecord } from './health-record.js';
 
-/** The first byte of the health record, which distinguishes it from the learner's other auxiliary (`setAside`) storage records. */
-const HEALTH_RECORD_TAG = 4;
-/** The last record wins, and one without donors ends a repair. */
-const recordField = structure<RepairSource>({ next: index, donors: list(ascii, 1) });
-const NO_REPAIR: RepairSource = { next: 0, donors: [] };
+/** Max number of withheld replies. Beyond that the oldest is dropped, and its proposer retries. */
+const MAX_WITHHELD_REPLIES = 4096;
 
 /** The reactions of the learner that owns the supervisor. */
 export interface SupervisorHost {
-  /** Called when the state stops being trusted. `wrongFrom` is the first slot that may have been executed wrongly, if that is the cause. */
-  distrusted(wrongFrom: number | undefined): void;
+  distrusted(): void;
   /** Called when the replica starts to need another replica's snapshot. `isWrong` is false if its own state is only behind. */
   needsSnapshot(isWrong: boolean): void;
-  /** Returns true if the disk is so full that a record might never become durable. */
-  isDiskLow(): boolean;
 }
 
-/** Carries out the transitions of a replica's health: writes its durable record, notifies the operator, and stops a failed node. */
+/**
+ * Carries out the transitions of a replica's health: withholds unverified replies, writes the durable record, notifies the operator, and
+ * stops a failed node.
+ */
 export class HealthSupervisor implements HealthObserver {
-  readonly #recovered: RepairSource = NO_REPAIR;
-  #pendingWrites = 0;
+  /** The replies that wait until the slots below `end` are verified. */
+  #withheld: { readonly proposer: Address; readonly reply: Reply; readonly end: number }[] = [];
 
-  /** Throws `MalformedError`. */
   constructor(
-    private readonly context: ActorContext,
-    private readonly effects: Effects<MultiPaxosMessage>,
-    private readonly replica: Pick<Replica, 'health' | 'setAside'>,
-    private readonly guard: Pick<CrashGuard, 'isWriting' | 'abandonAttempt'>,
+    private readonly shared: HealthContext,
+    private readonly record: HealthRecord,
+    private readonly guard: Pick<CrashGuard, 'abandonAttempt'>,
+    private readonly replay: Pick<ReplayCheck, 'discardFrom' | 'isDiscarding'>,
     private readonly host: SupervisorHost,
   ) {
-    for (const record of context.recovered.aside ?? []) {
-      const reader = new ByteReader(record);
-      if (reader.u8() === HEALTH_RECORD_TAG) this.#recovered = recordField.read(reader);
-    }
-    replica.health.observer = this;
-  }
-
-  /** The health record, if any. It must be kept when `clearAside` deletes the learner's auxiliary storage records. */
-  get records(): readonly Uint8Array[] {
-    const { record } = this.replica.health.current;
-    return record === undefined ? [] : [recordOf(HEALTH_RECORD_TAG, recordField, record)];
+    shared.replica.health.observer = this;
   }
 
   /** Continues a repair that a restart has interrupted. */
   start(): void {
-    if (this.#recovered.donors.length > 0) this.replica.health.report({ kind: 'recovered', record: this.#recovered });
+    if (this.record.repair !== undefined) this.shared.replica.health.report({ kind: 'recovered', record: this.record.repair });
   }
 
   now(): number {
-    return this.context.now();
+    return this.shared.context.now();
+  }
+
+  /** Sends the results of the slot just executed, or withholds them until the slot is verified. */
+  reply(proposer: Address, reply: Reply): void {
+    const { context, effects, roster, replica, self } = this.shared;
+    // Spec rule "reply: the slot is verified"
+    if (replica.health.isVerified(replica.next)) return effects.send(proposer, reply);
+    if (this.#withheld.push({ proposer, reply, end: replica.health.requiredEnd }) > MAX_WITHHELD_REPLIES) this.#withheld.shift();
+    // The other learners would otherwise learn of this slot only with the next proposal, which its callers are waiting to make.
+    if (roster.runs(self, 'leader')) effects.send(context.address('leader'), { kind: 'announceCommit' });
   }
 
   changed(health: Health, before: Health): void {
+    const { effects, replica } = this.shared;
     const { status, record } = health;
-    const isResumed = record === this.#recovered && before.record === undefined;
-    if (isTrusted(before) && !isTrusted(health)) this.host.distrusted(status.cause === 'outvoted' && !isResumed ? status.slot : undefined);
-    const becameWrong = isWrong(health) && !isWrong(before);
-    if (becameWrong) this.replica.setAside();
-    if (becameWrong || (needsSnapshot(health) && !needsSnapshot(before))) this.host.needsSnapshot(becameWrong);
-    if (record !== before.record && !isResumed) {
-      this.#pendingWrites++;
-      this.effects.setAside(recordOf(HEALTH_RECORD_TAG, recordField, record ?? NO_REPAIR), { kind: 'repairRecorded' });
+    const isResumed = record !== before.record && record === this.record.repair;
+    if (isTrusted(before) && !isTrusted(health)) {
+      this.host.distrusted();
+      // A restart with the correct program must not be checked against the digests of a wrong execution.
+      if (status.cause === 'outvoted' && !isResumed) this.replay.discardFrom(status.slot as number);
     }
+    const becameWrong = isWrong(health) && !isWrong(before);
+    if (becameWrong || health.loadedEnd !== before.loadedEnd) this.#withheld = [];
+    if (becameWrong) replica.setAside();
+    if (becameWrong || (needsSnapshot(health) && !needsSnapshot(before))) this.host.needsSnapshot(becameWrong);
+    if (record !== before.record && !isResumed) this.record.writeRepair(record);
+    this.#releaseReplies();
     if (status === before.status) return;
-    this.effects.notify({ event: 'replica health', ...status });
-    if (health.source !== undefined) this.#reportRepair(health, health.source, isResumed);
+    effects.notify({ event: 'replica health', ...status });
+    if (health.source !== undefined) this.#reportRepair(health, `a snapshot from ${health.source.donors.join(' or ')}`, isResumed);
     if (status.state !== 'failed') return;
     // Otherwise the next start would blame the batch that was running.
     this.guard.abandonAttempt();
     this.stopIfFailed();
   }
 
-  #reportRepair({ status }: Health, { donors }: RepairSource, isResumed: boolean): void {
-    const fetches = `a snapshot from ${donors.join(' or ')}`;
-    if (isResumed) return this.context.logger.warn(`${status.reason}. It is fetching ${fetches}`);
-    if (status.cause === 'threw') return this.context.logger.warn(`${status.reason} It stops serving until it has ${fetches}`);
-    const reason = `${status.reason}. It stops serving, sets its state aside and fetches ${fetches}`;
-    this.effects.notify({ event: 'replicas differ', reason });
-    this.context.logger.error(reason);
-  }
-
-  /** Called when the health record is durable. Throws if the replica has failed. */
-  recorded(): void {
-    this.#pendingWrites--;
-    this.stopIfFailed();
-  }
-
   /** Throws the error of a failed replica, once the records that its next start needs are durable. */
   stopIfFailed(): void {
-    const { status, error } = this.replica.health.current;
-    if (status.state !== 'failed' || ((this.#pendingWrites > 0 || this.guard.isWriting) && !this.host.isDiskLow())) return;
-    throw (
-      error ??
-      new ApplyError(
-        'ANSWERED_ALONE',
-        `${status.reason}. It was repaired ${MAX_CONSECUTIVE_REPAIRS} times in a row and has diverged again, so it is stopping. Give it the same program and library versions as the others, check its disk, and start it again: it then fetches their state`,
-      )
-    );
+    const { status, error } = this.shared.replica.health.current;
+    if (status.state !== 'failed' || ((this.record.isWriting || this.replay.isDiscarding) && !this.shared.isDiskLow())) return;
+    const repeated = `${status.reason}. It was repaired ${MAX_CONSECUTIVE_REPAIRS} times in a row and has diverged again, so it is stopping. Give it the same program and library versions as the others, check its disk, and start it again: it then fetches their state`;
+    throw error ?? new ApplyError('ANSWERED_ALONE', repeated);
+  }
+
+  #releaseReplies(): void {
+    const { effects, replica } = this.shared;
+    if (!replica.health.isTrusted) return;
+    const waiting = this.#withheld.findIndex(({ end }) => !replica.health.isVerified(end));
+    for (const { proposer, reply } of this.#withheld.splice(0, waiting < 0 ? MAX_WITHHELD_REPLIES : waiting)) effects.send(proposer, reply);
+  }
+
+  #reportRepair({ status }: Health, snapshot: string, isResumed: boolean): void {
+    const { logger } = this.shared.context;
+    if (isResumed) logger.warn(`${status.reason}. It is fetching ${snapshot}`);
+    else if (status.cause === 'threw') logger.warn(`${status.reason} It stops serving until it has ${snapshot}`);
+    else reportDifference(this.shared, `${status.reason}. It stops serving, sets its state aside and fetches ${snapshot}`);
   }
 }
 

@@ -7,6 +7,26 @@ export const majorityOf = ({ learners }: Learners): number => Math.floor(learner
 
 export const isMajority = (count: number, roster: Learners): boolean => count >= majorityOf(roster);
 
+/** The learners' digests of one position. */
+export interface Vote {
+  /** The learners whose digest is known. */
+  readonly voters: readonly string[];
+  /** The voters grouped by digest, largest group first. */
+  readonly groups: readonly (readonly string[])[];
+  readonly majority: readonly string[] | undefined;
+  /** True if all learners have voted, so that no later report can create a majority. */
+  readonly isComplete: boolean;
+}
+
+/** Counts the learners' digests. `digestOf` returns undefined for a learner that has reported none. */
+export const vote = (roster: Pick<MembershipView, 'learners'>, digestOf: (node: string) => unknown): Vote => {
+  const voters = roster.learners.filter((node) => digestOf(node) !== undefined);
+  const groups = Array.from(new Set(voters.map(digestOf)), (digest) => voters.filter((node) => digestOf(node) === digest));
+  groups.sort((a, b) => b.length - a.length);
+  const majority = groups.find(({ length }) => isMajority(length, roster));
+  return { voters, groups, majority, isComplete: voters.length === roster.learners.length };
+};
+
 /**
  * Returns how many learners must agree before callers get a reply: a majority, because no other majority can then contradict them.
  *

@@ -1,17 +1,10 @@
-import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
-import type { Effects } from '../../../actor/effect.js';
 import { ApplyError } from '../../../replication/apply-errors.js';
-import type { Replica } from '../../../replication/replica.js';
-import type { MembershipView } from '../members/membership-view.js';
-import type { MultiPaxosMessage } from '../messages.js';
 import type { CatchUpClient } from '../snapshots/catch-up-client.js';
+import type { HealthContext } from './health-context.js';
 import { isMajority } from './majority.js';
 
-/**
- * Max time in ms that a replica with a damaged state waits for a majority to confirm that they executed the slot at which it failed. After
- * that, the node stops.
- */
+/** Max time in ms that a damaged replica waits for a majority to confirm that they executed the slot at which it failed. */
 const CONFIRMATION_TIMEOUT_MS = 10_000;
 
 /** Damage that the state machine has reported, kept until a majority of replicas confirms that only this node is affected. */
@@ -27,24 +20,19 @@ interface Damage {
  * Fetches the snapshot that a replica needs according to its health. It uses only catch-up messages, so nodes of every version can supply
  * the snapshot. (`RULES.md` §13)
  */
-export class Repair {
+export class ReplicaRepair {
   #damage: Damage | undefined;
   /** Number of snapshot requests made for a repair so far. Used to ask the learners that can supply the snapshot in turn. */
   #round = 0;
 
-  /** `retryMs` is the interval between requests for a snapshot. */
   constructor(
-    private readonly context: ActorContext,
-    private readonly effects: Effects<MultiPaxosMessage>,
-    private readonly roster: Pick<MembershipView, 'learners'>,
-    private readonly retryMs: number,
-    private readonly replica: Pick<Replica, 'next' | 'health' | 'repair'>,
+    private readonly shared: HealthContext,
     private readonly catchUp: Pick<CatchUpClient, 'isFetching' | 'fetchFrom'>,
   ) {}
 
   /** Human-readable description of the active repair. */
   get status(): string | undefined {
-    const { health } = this.replica;
+    const { health } = this.shared.replica;
     if (!health.needsSnapshot) return undefined;
     if (this.#damage !== undefined) return 'its state is damaged, and it is waiting for a majority of intact replicas';
     const problem = health.isTrusted ? 'it cannot execute a batch' : 'its state has diverged';
@@ -52,7 +40,7 @@ export class Repair {
   }
 
   start(): void {
-    this.effects.startTimer('repair', 0, { kind: 'repairTimer' });
+    this.shared.effects.startTimer('repair', 0, { kind: 'repairTimer' });
   }
 
   /**
@@ -60,14 +48,14 @@ export class Repair {
    * majority of the replicas turns out to be intact, the node stops with `error`, because a minority's state must not replace theirs.
    */
   checkDamage(error?: unknown): boolean {
-    const { health, next } = this.replica;
+    const { health, next, repair } = this.shared.replica;
     if (health.needsSnapshot && !health.isTrusted) return true;
-    const damage = this.replica.repair?.damage();
-    if (damage === undefined || !isMajority(this.#others.length, this.roster)) return false;
+    const damage = repair?.damage();
+    if (damage === undefined || !isMajority(this.shared.peers.length, this.shared.roster)) return false;
     const reason = `the state of this node is damaged (${damage.message})`;
     health.report({ kind: 'suspected', cause: 'damaged', slot: next, reason });
     const stop = error ?? new ApplyError('STATE_NOT_KEPT', `the state of this node is damaged: ${damage.message}`, { cause: damage });
-    if (health.needsSnapshot) this.#damage = { error: stop, reason, since: this.context.now(), ahead: new Set() };
+    if (health.needsSnapshot) this.#damage = { error: stop, reason, since: this.shared.context.now(), ahead: new Set() };
     return true;
   }
 
@@ -76,14 +64,14 @@ export class Repair {
    * confirms that only this replica is damaged, and may supply the snapshot.
    */
   peerReached(next: number, { node, role }: Address): void {
-    const { health } = this.replica;
+    const { health } = this.shared.replica;
     if (!health.needsSnapshot || role !== 'learner' || next < this.#minNext) return;
     if (this.#damage !== undefined) {
       const { ahead, reason } = this.#damage;
-      if (this.#others.includes(node)) ahead.add(node);
-      if (!isMajority(ahead.size, this.roster)) return;
+      if (this.shared.peers.includes(node)) ahead.add(node);
+      if (!isMajority(ahead.size, this.shared.roster)) return;
       this.#damage = undefined;
-      health.report({ kind: 'confirmed', cause: 'damaged', slot: this.replica.next, reason, donors: [...ahead] });
+      health.report({ kind: 'confirmed', cause: 'damaged', slot: this.shared.replica.next, reason, donors: [...ahead] });
     } else if (this.#donors.includes(node) && !this.catchUp.isFetching) this.catchUp.fetchFrom(node, next);
   }
 
@@ -95,38 +83,35 @@ export class Repair {
 
   /** Timer handler: asks the learners that could supply a snapshot how far they have executed. */
   poll(): void {
-    if (!this.replica.health.needsSnapshot) return;
+    if (!this.shared.replica.health.needsSnapshot) return;
     const damage = this.#damage;
-    if (damage !== undefined && this.context.now() - damage.since >= CONFIRMATION_TIMEOUT_MS) return this.#failUnconfirmed(damage);
+    if (damage !== undefined && this.shared.context.now() - damage.since >= CONFIRMATION_TIMEOUT_MS) return this.#failUnconfirmed(damage);
     const donors = this.#donors;
-    const targets = damage === undefined ? donors.slice(this.#round++ % donors.length).slice(0, 1) : this.#others;
-    if (!this.catchUp.isFetching)
-      for (const node of targets) this.effects.send(this.context.address('learner', node), { kind: 'catchUp', next: this.#minNext - 1 });
-    this.effects.startTimer('repair', this.retryMs, { kind: 'repairTimer' });
+    const targets = damage === undefined ? donors.slice(this.#round++ % donors.length).slice(0, 1) : this.shared.peers;
+    if (!this.catchUp.isFetching) this.shared.sendToLearners({ kind: 'catchUp', next: this.#minNext - 1 }, targets);
+    this.shared.effects.startTimer('repair', this.shared.retryMs, { kind: 'repairTimer' });
   }
 
   /** Ends the repair, after the snapshot from node `donor` has replaced the state. */
   installed(donor: string): void {
-    this.replica.health.report({ kind: 'installed' });
-    this.context.logger.warn(`this node has replaced its state with that of ${donor} at slot ${this.replica.next}, and serves again`);
+    this.shared.replica.health.report({ kind: 'installed' });
+    this.shared.context.logger.warn(
+      `this node has replaced its state with that of ${donor} at slot ${this.shared.replica.next}, and serves again`,
+    );
   }
 
   #failUnconfirmed({ error, reason, ahead }: Damage): void {
     const found = ahead.size === 0 ? 'no other replica' : `only ${[...ahead].join(' and ')}`;
-    this.context.logger.error(
+    this.shared.context.logger.error(
       `this node cannot be repaired, because ${found} confirmed executing slot ${this.#minNext - 1}, which is not a majority. If other nodes are down, start them and then this one. If a majority fails at this slot, a restart does not help: keep the data of all nodes, and restore a backup`,
     );
-    this.replica.health.report({ kind: 'fatal', cause: 'damaged', slot: this.replica.next, reason, error });
+    this.shared.replica.health.report({ kind: 'fatal', cause: 'damaged', slot: this.shared.replica.next, reason, error });
   }
 
   /** The snapshot must cover all slots below this one. */
   get #minNext(): number {
-    const { source, record } = this.replica.health.current;
-    return Math.max(1, (source ?? record)?.next ?? 0, this.replica.next);
-  }
-
-  get #others(): readonly string[] {
-    return this.roster.learners.filter((node) => node !== this.context.self.node);
+    const { source, record } = this.shared.replica.health.current;
+    return Math.max(1, (source ?? record)?.next ?? 0, this.shared.replica.next);
   }
 
   /**
@@ -134,8 +119,8 @@ export class Repair {
    * learner. Former members stay candidates, because all current ones may be under repair.
    */
   get #donors(): readonly string[] {
-    const donors = this.replica.health.current.source?.donors ?? [];
-    const remaining = this.#others.filter((node) => donors.includes(node));
-    return remaining.length > 0 ? remaining : [...donors, ...this.#others];
+    const donors = this.shared.replica.health.current.source?.donors ?? [];
+    const remaining = this.shared.peers.filter((node) => donors.includes(node));
+    return remaining.length > 0 ? remaining : [...donors, ...this.shared.peers];
   }
 }

@@ -1,7 +1,7 @@
 import { ContainerModule, type ServiceIdentifier } from 'inversify';
 import type { Random } from '../../../actor/random.js';
 import { ConfigurationError } from '../../../errors.js';
-import type { InitialSnapshot } from '../../../replication/log/initial-state.js';
+import type { InitialSnapshot } from '../../../replication/log/initial-state-assembler.js';
 import { ElectionTimeout, type TimeoutPolicy } from '../../election/election-timeout.js';
 import type { JointQuorum } from '../../membership/joint-quorum.js';
 import type { MembershipView } from '../members/membership-view.js';

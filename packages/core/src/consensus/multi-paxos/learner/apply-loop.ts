@@ -5,12 +5,12 @@ import { assertionFailed } from '../../../assertion.js';
 import { type CommandFailure, describeCommandPosition, formatThrown } from '../../../replication/apply-errors.js';
 import { type Entry, EntryType, sizeOfEntry } from '../../../replication/log/entry.js';
 import { skippedCommandsIn } from '../../../replication/log/skipped-commands.js';
-import type { Replica, SlotOutcome } from '../../../replication/replica.js';
+import type { Replica } from '../../../replication/replica.js';
+import type { SlotOutcome } from '../../../replication/slot-outcome.js';
 import { type ConsensusEvent, tracesEntries } from '../../trace-events.js';
 import { ApplyErrorHandler } from '../apply-errors/apply-error-handler.js';
 import { assertSameChosen } from '../assert-same-chosen.js';
-import type { ThrowRecords } from '../legacy/throw-agreement.js';
-import type { MembershipView } from '../members/membership-view.js';
+import type { HealthContext } from '../health/health-context.js';
 import type { MultiPaxosMessage, Reply } from '../messages.js';
 import type { MultiPaxosOptions } from '../options.js';
 import type { CrashGuard } from '../quarantine/crash-guard.js';
@@ -38,45 +38,46 @@ const THROW_EVENT_INTERVAL_MS = 1000;
 const EMPTY_BYTES = new Uint8Array(0);
 
 /** The callbacks of the learner that owns the apply loop. */
-export interface ExecutionHost {
+export interface ApplyLoopHost {
   /** Returns true while no entry may be executed, because the node is stopping and writes its final snapshot. */
   isFrozen(): boolean;
   /** Sends the results of the slot just executed to their proposer. */
   sendResults(proposer: Address, reply: Reply): void;
   /** Called after the apply loop has executed a slot. */
-  executed(): void;
+  executed(entry: Entry): void;
   /**
    * Called when executing a slot has thrown. Returns true if the replica is damaged and will be replaced by a copy from another node, so
    * that this node need not stop.
    */
-  repairs(error: unknown): boolean;
+  recoversFrom(error: unknown): boolean;
 }
 
 /** The learner's apply loop: executes chosen entries exactly once and in slot order, and replies to their proposers. */
-export class Execution {
+export class ApplyLoop {
   readonly tail: LogTail;
+  private readonly context: ActorContext;
+  private readonly effects: Effects<MultiPaxosMessage>;
+  private readonly replica: Replica;
   readonly throws: ApplyErrorHandler;
   /** Buffered entries that cannot be executed yet, such as entries above a gap. */
   readonly #reorderBuffer = new ReorderBuffer(MAX_BUFFERED_SLOTS, MAX_BUFFERED_BYTES, () => this.awaitsMark);
   /** This learner sends the proposers the results for all slots below this one, because the leader on its own node got them chosen. */
-  #answeringBelow = 0;
+  #replyBelow = 0;
   #reportedThrowAt = Number.NEGATIVE_INFINITY;
 
   constructor(
-    private readonly context: ActorContext,
-    private readonly effects: Effects<MultiPaxosMessage>,
-    roster: MembershipView,
-    options: Pick<MultiPaxosOptions, 'retry' | 'snapshot' | 'tail' | 'logBytes'>,
-    private readonly replica: Replica,
+    shared: HealthContext,
+    options: Pick<MultiPaxosOptions, 'snapshot' | 'tail' | 'logBytes'>,
     private readonly snapshots: Pick<SnapshotWriter, 'executed' | 'size'>,
-    private readonly replay: Pick<ReplayCheck, 'executed' | 'hasDigest'>,
-    private readonly guard: Pick<CrashGuard, 'awaitsMark' | 'isBlocking' | 'admits' | 'onBatchReturned'> & ThrowRecords,
-    private readonly host: ExecutionHost,
+    private readonly replay: Pick<ReplayCheck, 'executed'>,
+    private readonly guard: CrashGuard,
+    private readonly host: ApplyLoopHost,
   ) {
-    this.throws = new ApplyErrorHandler(context, effects, roster, options.retry, replica, guard, {
+    const { context, effects, replica } = shared;
+    [this.context, this.effects, this.replica] = [context, effects, replica];
+    this.throws = new ApplyErrorHandler(shared, guard, {
       entryAt: (slot) => this.entryAt(slot),
       repliesFor: (slot) => this.#hasAnswered(slot),
-      hasDigest: (slot) => replay.hasDigest(slot),
     });
     this.tail = logTailFor(context, options, replica, snapshots);
   }
@@ -86,8 +87,8 @@ export class Execution {
     return this.guard.awaitsMark || this.throws.awaitsMark;
   }
 
-  answersBelow(end: number): void {
-    this.#answeringBelow = Math.max(this.#answeringBelow, end);
+  replyBelow(end: number): void {
+    this.#replyBelow = Math.max(this.#replyBelow, end);
   }
 
   /**
@@ -188,7 +189,7 @@ export class Execution {
       outcome = this.replica.execute(entry, skipped);
     } catch (error) {
       const isStalled = this.replica.next === slot && this.replica.stallReason !== undefined;
-      if (isStalled || this.host.repairs(error)) this.guard.onBatchReturned(slot);
+      if (isStalled || this.host.recoversFrom(error)) this.guard.onBatchReturned(slot);
       else health.report({ kind: 'fatal', cause: 'threw', slot, reason: formatThrown(error), error });
       return isStalled && this.#retrySoon();
     }
@@ -211,7 +212,7 @@ export class Execution {
       this.effects.trace({ event: 'apply', slot, entry, repeated, late, refused } satisfies ConsensusEvent);
     }
     if (outcome !== undefined && this.#mustReply(slot, entry)) this.#reply(entry, outcome);
-    this.host.executed();
+    this.host.executed(entry);
     return true;
   }
 
@@ -226,7 +227,7 @@ export class Execution {
   }
 
   #mustReply(slot: number, { origin, learner }: Entry): boolean {
-    return origin !== '' && (slot < this.#answeringBelow || learner === this.context.self.node);
+    return origin !== '' && (slot < this.#replyBelow || learner === this.context.self.node);
   }
 
   /**

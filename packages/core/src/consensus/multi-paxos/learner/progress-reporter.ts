@@ -23,7 +23,7 @@ const IDLE_REPORT_DIVISOR = 4;
  * Sends a learner's progress reports to other roles: the applied index, the state machine's next deadline and the current membership. Roles
  * on the same node are notified of changes immediately.
  */
-export class LearnerReports {
+export class ProgressReporter {
   /** The state machine's deadline as last sent to the local leader role, to detect changes. */
   #deadline: number | undefined;
   /** The learner's lag in slots as last sent to the local leader role. */
@@ -46,7 +46,7 @@ export class LearnerReports {
   ) {}
 
   /** Sends the initial reports to the other roles of this node. */
-  begin(): void {
+  start(): void {
     this.#broadcastMembership();
     this.resumeAcceptor();
     this.reportState();
@@ -101,7 +101,7 @@ export class LearnerReports {
     if (this.roster.runs(this.context.self.node, 'leader')) this.effects.send(this.context.address('leader'), { kind: 'repaired' });
     this.#lastReport.applied = -1;
     // Discard the result digests that are not reported yet, because they came from the faulty state that was just replaced.
-    this.replica.discardResultDigests();
+    this.replica.digestLog.discardAll(this.replica.next);
     this.broadcastProgress(snapshotEnd);
   }
 
@@ -118,7 +118,7 @@ export class LearnerReports {
     const repeats = hasChanged ? 0 : this.#lastReport.times + 1;
     this.#lastReport = { applied, snapshot, times: repeats };
     if (this.#mayBackOff && repeats > MAX_BACKOFF_STEPS && repeats % IDLE_REPORT_DIVISOR > 0) return;
-    const answers = hasChanged && impliesCapability(format, 'digestReports') ? this.replica.takeResultDigests() : undefined;
+    const answers = hasChanged && impliesCapability(format, 'digestReports') ? this.replica.digestLog.takeReport(applied) : undefined;
     for (const node of this.roster.mayLead) {
       const leader = this.context.address('leader', node);
       this.effects.send(leader, { ...progress, answers, writes: answers?.writes });

@@ -1,13 +1,13 @@
 import { replayFailedError, threwAloneError } from '../../../replication/apply-errors.js';
-import { type PollContext, type ThrowingBatch, ThrowPoll } from '../apply-errors/throw-poll.js';
+import type { ThrowRules } from '../apply-errors/apply-error-handler.js';
+import { type ThrowingBatch, ThrowPoll } from '../apply-errors/throw-poll.js';
+import type { HealthContext } from '../health/health-context.js';
+import { IDLE } from '../health/health-record.js';
 import type { ThrowReport } from '../messages.js';
 import type { CrashGuard } from '../quarantine/crash-guard.js';
 
-/** The methods of `CrashGuard` that remember across a restart that the state machine threw on a batch. */
-export type ThrowRecords = Pick<CrashGuard, 'threwBefore' | 'recordThrow' | 'withdrawThrow' | 'quarantineThrowing'>;
-
 /** The advice in the log message about a command that was skipped in a format below 10. */
-export const UPGRADE_ADVICE =
+const UPGRADE_ADVICE =
   'In log formats below 10, each throw pauses the group. Call upgrade() on the group once all nodes run this release (docs/upgrade.md)';
 
 /**
@@ -22,7 +22,7 @@ export const UPGRADE_ADVICE =
  * If too few nodes count, but none is known to have executed the batch, the batch is quarantined: only an operator knows whether the
  * program has changed.
  */
-export class ThrowAgreement extends ThrowPoll {
+class ThrowAgreement extends ThrowPoll {
   /** The latest report of each node: true if it throws at the same commands, and so counts towards the quorum needed to skip them. */
   readonly #agrees = new Map<string, boolean>();
   /** True if another node has executed the batch, or throws at different commands of it. */
@@ -30,17 +30,18 @@ export class ThrowAgreement extends ThrowPoll {
 
   /** `recoveredEnd` is the end of the log that this node found at startup. */
   constructor(
-    shared: PollContext,
+    shared: HealthContext,
     batch: ThrowingBatch,
     recoveredEnd: number,
-    private readonly records: ThrowRecords,
+    private readonly guard: CrashGuard,
   ) {
-    super(shared, batch, batch.slot < recoveredEnd && !records.threwBefore(batch.slot));
+    super(shared, batch, batch.slot < recoveredEnd && !threwBefore(guard, batch.slot));
   }
 
   start(): void {
-    if (!this.mayHaveExecuted) this.records.recordThrow();
-    this.#count(this.self, this.commands, this.mayHaveExecuted);
+    // Record durably that this node has never executed the batch.
+    if (!this.mayHaveExecuted && !this.shared.isDiskLow()) this.guard.write({ stage: 'threw', slot: this.batch.slot, attempts: 0 });
+    this.#count(this.shared.self, this.commands, this.mayHaveExecuted);
     this.#broadcast();
   }
 
@@ -57,12 +58,12 @@ export class ThrowAgreement extends ThrowPoll {
   }
 
   resend(): void {
-    for (const [node, agrees] of this.#agrees) if (agrees && node !== this.self) this.#agrees.delete(node);
+    for (const [node, agrees] of this.#agrees) if (agrees && node !== this.shared.self) this.#agrees.delete(node);
     this.#broadcast();
   }
 
   #broadcast(): void {
-    if (!this.shared.health.isTrusted) return;
+    if (!this.shared.replica.health.isTrusted) return;
     this.report();
     if (this.#mayRequestMark) this.request(this.commands);
   }
@@ -80,15 +81,16 @@ export class ThrowAgreement extends ThrowPoll {
    * results, it stops this node or quarantines the batch.
    */
   #exclude(node: string, hasReplied: boolean): void {
-    const { roster, health } = this.shared;
+    const { roster, replica } = this.shared;
     this.#agrees.set(node, false);
     if (!hasReplied && roster.quorum.isPhase1(new Set(roster.acceptors.filter((each) => this.#agrees.get(each) !== false)))) return;
-    if (!this.#isDisputed && this.records.quarantineThrowing(this.commands)) return;
+    if (!this.#isDisputed && this.guard.quarantineThrowing(this.commands)) return;
     // Callers may already have the batch's results. Withdraw the record that the batch threw here before stopping, so that after a restart
     // this node does not count towards the quorum for skipping it.
-    this.records.withdrawThrow();
+    const { stage, slot } = this.guard.record.attempt;
+    if (stage === 'threw' && slot === this.batch.slot) this.guard.write(IDLE);
     const error = (this.mayHaveExecuted ? replayFailedError : threwAloneError)(this.batch.where, this.batch.threw[0].cause);
-    health.report({ kind: 'fatal', ...this.batch, error });
+    replica.health.report({ kind: 'fatal', ...this.batch, error });
   }
 
   /** True if enough nodes throw, and any reachable node that executed the batch has had time to report it. */
@@ -97,3 +99,27 @@ export class ThrowAgreement extends ThrowPoll {
     return this.unresponsiveLearners() !== undefined && quorum.isPhase1(new Set(acceptors.filter((node) => this.#agrees.get(node))));
   }
 }
+
+/** Returns true if the batch in `slot` threw when the previous run reached it, so that this node has never executed it. */
+const threwBefore = ({ recovered, replay }: CrashGuard, slot: number): boolean =>
+  recovered.stage === 'threw' && recovered.slot === slot && slot >= replay.end;
+
+/**
+ * Returns the rules for throws in the replica's log format, or undefined if the current ones apply. The log that this node found at startup
+ * ends at `recoveredEnd`, and the slots below `installedEnd` came from a snapshot.
+ */
+export const legacyThrowRules = (
+  shared: HealthContext,
+  guard: CrashGuard,
+  recoveredEnd: number,
+  installedEnd: number,
+): ThrowRules | undefined =>
+  shared.replica.rules.throwsAreResults
+    ? undefined
+    : {
+        advice: UPGRADE_ADVICE,
+        donors: [],
+        // The report that a batch was executed stops its receiver, so it must not rest on a snapshot.
+        firstReportableSlot: installedEnd,
+        pollFor: (batch) => new ThrowAgreement(shared, batch, recoveredEnd, guard),
+      };

@@ -124,6 +124,7 @@ export const multiPaxosPhrases: Phrasebook = {
     askStance: 'status request for slot {slot}',
     stanceIs: 'slot {slot}: {stance}',
     contentDigest: 'my contents below slot {at} have digest {digest}',
+    stateDigest: 'my state below slot {at} has hash {digest}',
     cancelBatch: 'record that slot {slot} has no effect',
     extendLog: 'extend the log to slot {slot}',
     slower: 'throttle to {bytes} bytes per second during a snapshot transfer',

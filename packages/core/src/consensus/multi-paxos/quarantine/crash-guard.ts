@@ -1,9 +1,7 @@
-import type { ActorContext } from '../../../actor/actor.js';
-import type { Effects } from '../../../actor/effect.js';
-import type { MultiPaxosMessage } from '../messages.js';
+import type { HealthContext } from '../health/health-context.js';
+import { type Attempt, type HealthRecord, IDLE } from '../health/health-record.js';
 import type { ReplayCheck } from '../replay/replay-check.js';
 import { AttemptLock } from './attempt-lock.js';
-import { IDLE, type Progress, progressIn, progressRecord, REPLAYING } from './crash-guard-record.js';
 
 /**
  * Delay in ms, plus random jitter of up to the same amount, before replaying the first batch that may have crashed the previous replay. A
@@ -23,6 +21,8 @@ const MAX_ATTEMPTS_PER_BATCH = 3;
 /** Time in ms that an operator has to skip a provisionally quarantined batch before the node retries it. */
 const RETRY_AFTER_MS = 60_000;
 
+const REPLAYING: Attempt = { ...IDLE, stage: 'replaying' };
+
 /**
  * Crash-loop protection: finds a poison batch that kills or hangs the node, and quarantines it. When replaying a batch that has no stored
  * digest to show that it once finished, the learner first records its slot on disk. If two such replays die there, the next start does not
@@ -32,10 +32,8 @@ const RETRY_AFTER_MS = 60_000;
 export class CrashGuard {
   readonly #lock: AttemptLock;
   #retryAt: number;
-  /** The progress record that the previous run left on disk. */
-  readonly #recovered: Progress;
-  #progress: Progress;
-  #pendingWrites = 0;
+  /** The attempt that the previous run left on disk. */
+  readonly recovered: Attempt;
   /** The slot whose batch may have crashed this node, or threw. Execution stops there until the batch is retried or skipped. */
   #suspect: number | undefined;
   /** The positions of the commands that throw, if an exception caused the quarantine. */
@@ -44,16 +42,10 @@ export class CrashGuard {
   #retried: number | undefined;
   /** The slot after the last vote that the local acceptor recovered at startup. */
   #votedEnd = 0;
-  /**
-   * The slot at which the startup replay ends: all slots below it were voted for or chosen before startup. Later batches run without a
-   * crash record.
-   */
+  /** The end of the startup replay: all slots below it were voted for or chosen before startup. Later batches run unrecorded. */
   #replayEnd = 0;
   #hasCaughtUpBefore = false;
-  /**
-   * True if a batch that had no stored digest, and so may have caused the last crash, has finished since startup. Until then, the previous
-   * run's progress record stays in effect.
-   */
+  /** True once a batch without a stored digest has finished. Until then, the previous run's record stays in effect. */
   #hasSurvived = false;
   /** The last slot whose execution was recorded on disk beforehand, and from which the state machine returned. */
   #lastFinished: number | undefined;
@@ -64,22 +56,17 @@ export class CrashGuard {
   #attempt: 'none' | 'open' | 'ending' = 'none';
   #quietUntil: number | undefined;
 
-  /**
-   * Loads the previous run's record of which batch it was executing, and quarantines that batch if two replays of it failed.
-   * Throws `MalformedError`.
-   */
+  /** Quarantines the batch that the previous run was executing, if two replays of it have failed. */
   constructor(
-    private readonly context: Pick<ActorContext, 'self' | 'recovered' | 'now' | 'random' | 'shared'>,
-    private readonly effects: Effects<MultiPaxosMessage>,
-    private readonly replica: { readonly next: number },
-    private readonly replay: Pick<ReplayCheck, 'end' | 'wasCancelled' | 'flush' | 'sync'>,
-    /** Returns true if the disk is so full that a record of the batch about to run might never become durable. */
-    private readonly isDiskLow: () => boolean,
+    private readonly shared: HealthContext,
+    readonly record: HealthRecord,
+    readonly replay: Pick<ReplayCheck, 'end' | 'hasDigest' | 'wasCancelled' | 'flush' | 'sync'>,
   ) {
+    const { context, replica } = shared;
     this.#lock = context.shared?.(AttemptLock) ?? new AttemptLock();
     this.#retryAt = context.now() + RETRY_AFTER_MS;
-    this.#progress = this.#recovered = progressIn(context.recovered.aside);
-    const { stage, slot, attempts } = this.#recovered;
+    this.recovered = record.attempt;
+    const { stage, slot, attempts } = this.recovered;
     if (slot < Math.max(replica.next, replay.end)) return;
     // Quarantine the batch that the previous run was executing, or had promised not to retry. This node has not finished that batch.
     // Spec rule "quarantine: it has no promise, and has not executed the batch"
@@ -91,7 +78,7 @@ export class CrashGuard {
 
   /** The slot at which execution is halted because its batch crashed the node or threw; undefined if execution is not halted. */
   get quarantinedSlot(): number | undefined {
-    return this.#suspect === this.replica.next ? this.#suspect : undefined;
+    return this.#suspect === this.shared.replica.next ? this.#suspect : undefined;
   }
 
   /** The positions of the commands that throw in the quarantined batch; undefined if the node died or hung in it. */
@@ -101,22 +88,18 @@ export class CrashGuard {
 
   /** Time in ms until the node automatically retries the quarantined batch; undefined if it will not. */
   get retryInMs(): number | undefined {
-    const isProvisional = this.#mayRetry && this.#progress.stage !== 'promised';
-    return isProvisional ? Math.max(0, this.#retryAt - this.context.now()) : undefined;
+    const isProvisional = this.#mayRetry && this.record.attempt.stage !== 'promised';
+    return isProvisional ? Math.max(0, this.#retryAt - this.shared.context.now()) : undefined;
   }
 
   /** True if execution is blocked until a skip mark, the entry that cancels commands of the next batch, is found later in the log. */
   get awaitsMark(): boolean {
-    return this.quarantinedSlot !== undefined || this.replay.wasCancelled(this.replica.next);
+    return this.quarantinedSlot !== undefined || this.replay.wasCancelled(this.shared.replica.next);
   }
 
   /** True if this learner's promise not to retry the quarantined batch is durable. */
   get hasPromised(): boolean {
-    return this.#progress.stage === 'promised' && !this.isWriting;
-  }
-
-  get isWriting(): boolean {
-    return this.#pendingWrites > 0;
+    return this.record.attempt.stage === 'promised' && !this.record.isWriting;
   }
 
   /**
@@ -124,27 +107,16 @@ export class CrashGuard {
    * batch. The learner is woken afterwards.
    */
   get isBlocking(): boolean {
-    return this.#lock.blocks(this.context.self) || (this.#attempt === 'ending' && !this.isDiskLow());
+    return this.#lock.blocks(this.shared.context.self) || (this.#attempt === 'ending' && !this.shared.isDiskLow());
   }
 
-  /** The current progress record, if any. It must be kept when `clearAside` deletes the learner's auxiliary storage records. */
-  get records(): readonly Uint8Array[] {
-    return this.#progress.stage === 'idle' ? [] : [progressRecord(this.#progress)];
-  }
-
-  /**
-   * Records that the votes which the local acceptor recovered at startup end before slot `end`. Batches up to there are guarded against
-   * crashes during replay.
-   */
+  /** Extends the startup replay to `end`, where the votes that the local acceptor recovered end. */
   onLogRecovered(end: number): void {
     this.#votedEnd = end;
     this.#replayEnd = Math.max(this.#replayEnd, end);
   }
 
-  /**
-   * Extends the startup replay to the commit index of the first catch-up response; later responses are ignored. That range may contain a
-   * batch that crashed this node although the node never voted for it.
-   */
+  /** Extends the startup replay to the commit index of the first catch-up: a batch may have crashed this node before it voted. */
   caughtUp(commit: number): void {
     if (!this.#hasCaughtUpBefore) this.#replayEnd = Math.max(this.#replayEnd, commit);
     this.#hasCaughtUpBefore = true;
@@ -152,30 +124,35 @@ export class CrashGuard {
 
   /** True if the batch in the next slot may run now. Otherwise the learner is woken when it may. */
   admits(): boolean {
-    const slot = this.replica.next;
+    const slot = this.shared.replica.next;
     // The stored digest shows that a later entry (a skip mark) cancels commands of this batch. Wait for that entry, although this node has
     // no vote for it.
     if (this.replay.wasCancelled(slot)) return false;
     // Never execute the quarantined batch; only the slots before it may run.
     // Spec rule "finish: the batch is not quarantined here"
     if (this.#suspect !== undefined && slot <= this.#suspect) return slot < this.#suspect;
-    if (slot < Math.max(this.replay.end, this.#retried ?? 0) || slot >= this.#replayEnd || slot === this.#lastFinished || this.isDiskLow())
+    if (
+      slot < Math.max(this.replay.end, this.#retried ?? 0) ||
+      slot >= this.#replayEnd ||
+      slot === this.#lastFinished ||
+      this.shared.isDiskLow()
+    )
       return true;
-    if (this.#attempt === 'open') return !this.isWriting && this.#progress.slot === slot;
+    if (this.#attempt === 'open') return !this.record.isWriting && this.record.attempt.slot === slot;
     if (this.#recordsSlot(slot)) {
       if (this.#hasFailedReplay && this.#isQuiet()) return false;
-      this.#lock.acquire(this.context.self);
+      this.#lock.acquire(this.shared.context.self);
       this.#attempt = 'open';
-      this.#write({ stage: 'attempting', slot, attempts: slot === this.#retried ? this.#recovered.attempts + 1 : 1 });
-    } else if (this.#progress.stage !== 'replaying') this.#write(REPLAYING);
-    return !this.isWriting;
+      this.write({ stage: 'attempting', slot, attempts: slot === this.#retried ? this.recovered.attempts + 1 : 1 });
+    } else if (this.record.attempt.stage !== 'replaying') this.write(REPLAYING);
+    return !this.record.isWriting;
   }
 
   /** Records that the state machine returned or threw from the batch in `slot`. */
   onBatchReturned(slot: number): void {
     if (slot < (this.#suspect ?? this.#retried ?? 0) || slot + 1 < this.replay.end) return;
     this.#suspect = this.#throwing = undefined;
-    const { stage } = this.#progress;
+    const { stage } = this.record.attempt;
     if (stage === 'idle' || stage === 'threw') return;
     this.#hasSurvived = true;
     if (stage === 'replaying') return;
@@ -185,22 +162,7 @@ export class CrashGuard {
 
   /** Clears the on-disk record that a batch is running, because the node is about to stop for another reason. */
   abandonAttempt(): void {
-    if (this.#attempt === 'open' && !this.isDiskLow()) this.#endAttempt();
-  }
-
-  /** True if the batch in `slot` threw when the previous run reached it, so that this node has never executed it. */
-  threwBefore(slot: number): boolean {
-    return this.#recovered.stage === 'threw' && this.#recovered.slot === slot && slot >= this.replay.end;
-  }
-
-  /** Durably records that the batch in the next slot throws, and that this node has never executed it. */
-  recordThrow(): void {
-    if (!this.isDiskLow()) this.#write({ stage: 'threw', slot: this.replica.next, attempts: 0 });
-  }
-
-  /** Withdraws the record written by `recordThrow`, if any. */
-  withdrawThrow(): void {
-    if (this.#progress.stage === 'threw' && this.#progress.slot === this.replica.next) this.#write(IDLE);
+    if (this.#attempt === 'open' && !this.shared.isDiskLow()) this.#endAttempt();
   }
 
   /**
@@ -208,53 +170,42 @@ export class CrashGuard {
    * instead if a stored digest shows that this node has executed the batch before.
    */
   quarantineThrowing(commands: readonly number[]): boolean {
-    if (this.replica.next < this.replay.end) return false;
-    if (this.quarantinedSlot === undefined) this.effects.send(this.context.self, { kind: 'proceed' });
-    this.#suspect = this.replica.next;
+    if (this.shared.replica.next < this.replay.end) return false;
+    if (this.quarantinedSlot === undefined) this.shared.wake();
+    this.#suspect = this.shared.replica.next;
     this.#throwing = commands;
     return true;
   }
 
-  /**
-   * Updates the on-disk record of the replay's progress after some slots were executed. After a crash, the restarted process finds how far
-   * execution got from the stored per-slot digests.
-   */
+  /** Updates the record after some slots were executed. After a crash, the stored digests show how far execution got. */
   flush(): void {
     // The batch recorded on disk as running did not run after all. Clear the record, so that the batch is not blamed for a later crash and
     // other groups are not held up.
-    if (this.#attempt === 'open' && !this.isWriting) this.#endAttempt();
-    if (this.#progress.stage !== 'replaying' || !this.#hasSurvived || this.#suspect !== undefined) return;
-    if (this.replica.next >= this.#replayEnd) this.#write(IDLE);
+    if (this.#attempt === 'open' && !this.record.isWriting) this.#endAttempt();
+    if (this.record.attempt.stage !== 'replaying' || !this.#hasSurvived || this.#suspect !== undefined) return;
+    if (this.shared.replica.next >= this.#replayEnd) this.write(IDLE);
     else this.replay.sync();
   }
 
-  /**
-   * Called when the crash guard's record is durable. Returns true if the learner should continue executing now. Otherwise it is woken
-   * later, after the thread's other groups that were waiting to execute.
-   */
+  /** Called when a write is durable. Returns false if the learner is woken later, after the thread's other waiting groups. */
   onRecordDurable(): boolean {
-    this.#pendingWrites--;
-    if (this.isWriting || this.#attempt !== 'ending') return true;
+    if (this.record.isWriting || this.#attempt !== 'ending') return true;
     this.#attempt = 'none';
-    const waiting = this.#lock.release(this.context.self);
+    const waiting = this.#lock.release(this.shared.context.self);
     if (waiting.length === 0) return true;
-    for (const learner of [...waiting, this.context.self]) this.effects.send(learner, { kind: 'proceed' });
+    for (const learner of [...waiting, this.shared.context.self]) this.shared.effects.send(learner, { kind: 'proceed' });
     return false;
   }
 
   promise(): void {
     const slot = this.quarantinedSlot;
-    // Promise not to retry a batch only if it is quarantined here.
     // Spec rule "pledge: it has quarantined the batch"
-    if (slot !== undefined && this.#progress.stage !== 'promised') this.#write({ ...this.#progress, stage: 'promised', slot });
+    if (slot !== undefined && this.record.attempt.stage !== 'promised') this.write({ ...this.record.attempt, stage: 'promised', slot });
   }
 
-  /**
-   * Postpones the automatic retry, because an operator is intervening or another replica is about to try the batch. Hanging again would
-   * only delay the skip.
-   */
+  /** Postpones the automatic retry, because an operator or another replica is busy with the batch, and a hang would delay the skip. */
   postponeRetry(): void {
-    this.#retryAt = this.context.now() + RETRY_AFTER_MS;
+    this.#retryAt = this.shared.context.now() + RETRY_AFTER_MS;
   }
 
   /** Retries the quarantined batch if no operator has skipped it in time. */
@@ -262,29 +213,26 @@ export class CrashGuard {
     if (this.retryInMs === 0) this.#retry();
   }
 
-  /**
-   * Called when another replica reports that it executed the quarantined batch. This node may then have died for another reason, so it
-   * retries the batch if a retry is still allowed.
-   */
+  /** Called when another replica has executed the quarantined batch, so that this node may have died for another reason. */
   executedElsewhere(): void {
     if (this.#mayRetry) this.#retry();
-    else if (this.quarantinedSlot !== undefined && this.#progress.stage === 'promised')
-      this.#write({ ...this.#progress, stage: 'attempting' });
+    else if (this.quarantinedSlot !== undefined && this.record.attempt.stage === 'promised')
+      this.write({ ...this.record.attempt, stage: 'attempting' });
   }
 
   /** Called on an orderly stop, so that the next start retries a quarantined batch, possibly with a fixed program. */
   onOrderlyStop(): void {
     // Let the next start retry the quarantined batch, unless this node has promised not to retry it so that an operator can skip it.
     // Spec rule "retry: it has not promised, or another replica has executed the batch"
-    if (this.#progress.stage === 'attempting' && this.#attempt === 'none') this.#write(REPLAYING);
+    if (this.record.attempt.stage === 'attempting' && this.#attempt === 'none') this.write(REPLAYING);
   }
 
   get #hasFailedReplay(): boolean {
-    return this.#recovered.stage !== 'idle' && this.#recovered.stage !== 'threw';
+    return this.recovered.stage !== 'idle' && this.recovered.stage !== 'threw';
   }
 
   get #mayRetry(): boolean {
-    return this.quarantinedSlot !== undefined && this.#throwing === undefined && this.#recovered.attempts < MAX_ATTEMPTS_PER_BATCH;
+    return this.quarantinedSlot !== undefined && this.#throwing === undefined && this.recovered.attempts < MAX_ATTEMPTS_PER_BATCH;
   }
 
   /**
@@ -297,29 +245,28 @@ export class CrashGuard {
   }
 
   #retry(): void {
-    this.#retried = this.replica.next;
+    this.#retried = this.shared.replica.next;
     this.#suspect = undefined;
     this.#replayEnd = Math.max(this.#replayEnd, this.#retried + 1);
-    this.effects.send(this.context.self, { kind: 'proceed' });
+    this.shared.wake();
   }
 
   #endAttempt(): void {
     this.#attempt = 'ending';
-    this.#write(REPLAYING);
+    this.write(REPLAYING);
   }
 
   #isQuiet(): boolean {
-    const now = this.context.now();
-    this.#quietUntil ??= now + Math.round(QUIET_PERIOD_MS * (1 + this.context.random.uint32() / 2 ** 32));
+    const now = this.shared.context.now();
+    this.#quietUntil ??= now + Math.round(QUIET_PERIOD_MS * (1 + this.shared.context.random.uint32() / 2 ** 32));
     if (now >= this.#quietUntil) return false;
-    this.effects.startTimer('quiet', this.#quietUntil - now, { kind: 'proceed' });
+    this.shared.effects.startTimer('quiet', this.#quietUntil - now, { kind: 'proceed' });
     return true;
   }
 
-  #write(progress: Progress): void {
+  /** Replaces the attempt on disk. The pending digests join the write. */
+  write(attempt: Attempt): void {
     this.replay.flush();
-    this.#progress = progress;
-    this.#pendingWrites++;
-    this.effects.setAside(progressRecord(progress), { kind: 'progressRecorded' });
+    this.record.writeAttempt(attempt);
   }
 }

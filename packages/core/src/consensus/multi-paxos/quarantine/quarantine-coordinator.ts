@@ -1,15 +1,10 @@
-import type { ActorContext } from '../../../actor/actor.js';
-import type { Address } from '../../../actor/address.js';
-import type { Effects } from '../../../actor/effect.js';
 import { formatThrown } from '../../../replication/apply-errors.js';
 import type { Finding } from '../../../replication/health/health-transition.js';
 import type { Entry } from '../../../replication/log/entry.js';
-import type { Replica } from '../../../replication/replica.js';
 import type { QuarantinedBatch, SkipBatch, SkipOutcome } from '../../../wiring/quarantined-batch.js';
-import type { Execution } from '../learner/apply-loop.js';
-import type { MembershipView } from '../members/membership-view.js';
-import type { BatchStatus, BatchStatusRequest, BatchStatusResponse, MultiPaxosMessage } from '../messages.js';
-import type { ReplayCheck } from '../replay/replay-check.js';
+import type { HealthContext } from '../health/health-context.js';
+import type { ApplyLoop } from '../learner/apply-loop.js';
+import type { BatchStatusRequest, BatchStatus, BatchStatusResponse } from '../messages.js';
 import type { CrashGuard } from './crash-guard.js';
 
 /** Time in ms after which a replica that has not answered a skip poll counts as unreachable. */
@@ -39,13 +34,8 @@ export class QuarantineCoordinator {
   #skip: Skip | undefined;
 
   constructor(
-    private readonly context: ActorContext,
-    private readonly effects: Effects<MultiPaxosMessage>,
-    private readonly roster: Pick<MembershipView, 'learners' | 'mayLead'>,
-    private readonly retryMs: number,
-    private readonly replica: Replica,
-    private readonly log: Pick<Execution, 'entryAt' | 'throws'>,
-    private readonly replay: Pick<ReplayCheck, 'end' | 'wasCancelled'>,
+    private readonly shared: HealthContext,
+    private readonly log: Pick<ApplyLoop, 'entryAt' | 'throws'>,
     private readonly guard: CrashGuard,
   ) {}
 
@@ -62,12 +52,12 @@ export class QuarantineCoordinator {
     const entry = slot === undefined || this.#batch !== undefined ? undefined : this.log.entryAt(slot);
     if (slot !== undefined && entry !== undefined) this.#begin(slot, entry);
     if (this.#finding !== undefined && this.guard.quarantinedSlot !== undefined)
-      this.replica.health.report({ kind: 'halted', ...this.#finding });
+      this.shared.replica.health.report({ kind: 'halted', ...this.#finding });
   }
 
   #begin(slot: number, entry: Entry): void {
-    const commands = this.replica.describe(entry.payload);
-    const descriptions = this.replica.describeEach(entry.payload);
+    const commands = this.shared.replica.describe(entry.payload);
+    const descriptions = this.shared.replica.describeEach(entry.payload);
     const threw = this.log.throws.thrownErrors.slice(0, 1).map(({ cause }) => formatThrown(cause))[0];
     this.#commandCount = descriptions.length;
     this.#batch = {
@@ -77,15 +67,15 @@ export class QuarantineCoordinator {
       ...(threw !== undefined && { threw }),
       executedBy: [],
     };
-    const location = `slot ${slot} of group ${this.context.self.group} (${commands})`;
+    const location = `slot ${slot} of group ${this.shared.context.self.group} (${commands})`;
     const cause =
       threw === undefined
         ? `this node repeatedly died or hung at ${location}`
         : `the state machine threw at ${location}: ${threw} Another version of your program may have executed it before this start`;
     const reason = `${cause}, so the node executes nothing from there on. It still votes. Run "synod why"`;
     this.#finding = { cause: threw === undefined ? 'crashed' : 'threw', slot, reason };
-    this.effects.notify({ event: 'command quarantined', slot, reason });
-    this.context.logger.error(reason);
+    this.shared.effects.notify({ event: 'command quarantined', slot, reason });
+    this.shared.context.logger.error(reason);
     this.poll();
   }
 
@@ -100,18 +90,14 @@ export class QuarantineCoordinator {
     if (this.#skip === undefined) this.guard.retryIfDue();
     this.#clearIfRetried();
     const { phase, cancelled: commands = [] } = this.#skip ?? {};
-    if (phase === 'marking') {
-      for (const node of this.roster.mayLead)
-        this.effects.send(this.context.address('leader', node), { kind: 'cancelBatch', slot, commands });
-    } else
-      for (const node of this.#others)
-        this.effects.send(this.context.address('learner', node), { kind: 'askStance', slot, promise: phase === 'promising' });
-    this.effects.startTimer('quarantine', this.retryMs, { kind: 'quarantineTimer' });
+    if (phase === 'marking') this.shared.sendToLeaders({ kind: 'cancelBatch', slot, commands });
+    else this.shared.sendToLearners({ kind: 'askStance', slot, promise: phase === 'promising' });
+    this.shared.effects.startTimer('quarantine', this.shared.retryMs, { kind: 'quarantineTimer' });
   }
 
-  onStatusRequest({ slot, promise }: BatchStatusRequest, sender: Address): void {
+  onStatusRequest({ slot, promise }: BatchStatusRequest, node: string): void {
     if (promise && slot === this.guard.quarantinedSlot) this.guard.promise();
-    this.effects.send(sender, { kind: 'stanceIs', slot, stance: this.#ownBatchStatus(slot) });
+    this.shared.sendToLearners({ kind: 'stanceIs', slot, stance: this.#ownBatchStatus(slot) }, [node]);
   }
 
   onStatusResponse({ slot, stance }: BatchStatusResponse, node: string): void {
@@ -124,17 +110,14 @@ export class QuarantineCoordinator {
   }
 
   #clearIfRetried(): void {
-    if (this.guard.quarantinedSlot === undefined) this.replica.health.report({ kind: 'cleared', cause: 'crashed' });
+    if (this.guard.quarantinedSlot === undefined) this.shared.replica.health.report({ kind: 'cleared', cause: 'crashed' });
   }
 
   skipBatch(request: SkipBatch): void {
     if (request.slot !== this.#batch?.slot) {
       const instead = this.#batch === undefined ? '' : `, but slot ${this.#batch.slot}`;
-      return this.#reportOutcome(
-        request.slot,
-        'not quarantined',
-        `node ${this.context.self.node} has not quarantined slot ${request.slot}${instead}`,
-      );
+      const reason = `node ${this.shared.self} has not quarantined slot ${request.slot}${instead}`;
+      return this.#reportOutcome(request.slot, 'not quarantined', reason);
     }
     this.guard.postponeRetry();
     // The log entry that skips the batch may already be in flight, so it is too late to refuse this request.
@@ -142,15 +125,17 @@ export class QuarantineCoordinator {
     if (request.commands?.some((command) => command >= this.#commandCount))
       return this.#reportOutcome(request.slot, 'bad commands', `slot ${request.slot} has only the commands 0 to ${this.#commandCount - 1}`);
     this.#peerStatuses.clear();
-    this.#skip = { ...request, since: this.context.now(), phase: 'polling', answered: [], cancelled: [] };
+    this.#skip = { ...request, since: this.shared.context.now(), phase: 'polling', answered: [], cancelled: [] };
     this.poll();
   }
 
   #ownBatchStatus(slot: number): BatchStatus {
     if (slot === this.guard.quarantinedSlot) return this.guard.hasPromised ? 'promised' : 'quarantined';
-    const { next, passed } = this.replica;
+    const { next, passed } = this.shared.replica;
     // Report the batch as executed if this run executed it, or if stored digests up to its slot show that an earlier run of this node did.
-    return (slot < next ? !passed.has(slot) : slot < this.replay.end && !this.replay.wasCancelled(slot)) ? 'executed' : 'running';
+    return (slot < next ? !passed.has(slot) : slot < this.guard.replay.end && !this.guard.replay.wasCancelled(slot))
+      ? 'executed'
+      : 'running';
   }
 
   /**
@@ -160,39 +145,33 @@ export class QuarantineCoordinator {
   #advance(): boolean {
     const skip = this.#skip;
     if (skip === undefined || skip.phase === 'marking') return false;
-    const [executed, running] = [this.#nodesWithStatus('executed'), this.#nodesWithStatus('running')];
-    if (executed.length > 0)
-      return this.#refuse(skip, 'executed', `${executed.join(', ')} executed slot ${skip.slot}, so callers may have its results`);
-    if (running.length > 0)
-      return this.#refuse(
-        skip,
-        'not quarantined',
-        `${running.join(', ')} did not quarantine slot ${skip.slot}, and may still execute it. Restart a node each time it hangs or dies there, until it quarantines the slot`,
-      );
+    const refuse = (outcome: SkipOutcome['outcome'], reason: string): false => {
+      this.#skip = undefined;
+      this.#reportOutcome(skip.slot, outcome, reason);
+      return false;
+    };
+    const [executed, running] = [this.#nodesWithStatus('executed').join(', '), this.#nodesWithStatus('running').join(', ')];
+    if (executed !== '') return refuse('executed', `${executed} executed slot ${skip.slot}, so callers may have its results`);
+    const remedy = 'Restart a node each time it hangs or dies there, until it quarantines the slot';
+    if (running !== '')
+      return refuse('not quarantined', `${running} did not quarantine slot ${skip.slot}, and may still execute it. ${remedy}`);
     if (skip.phase === 'promising') {
-      // Ask the leader to skip the batch only once this replica, and every replica that answered, has promised not to retry it.
       // Spec rule "skip: every replica that answers has promised"
       const havePromised = this.guard.hasPromised && skip.answered.every((node) => this.#peerStatuses.get(node) === 'promised');
       if (havePromised) skip.phase = 'marking';
       return havePromised;
     }
-    const silent = this.#others.filter((node) => !this.#peerStatuses.has(node));
-    if (silent.length > 0 && this.context.now() - skip.since < ANSWER_TIMEOUT_MS) return false;
-    // Refuse to skip the batch while a replica is unreachable, unless the operator forces it.
+    const silent = this.shared.peers.filter((node) => !this.#peerStatuses.has(node));
+    if (silent.length > 0 && this.shared.context.now() - skip.since < ANSWER_TIMEOUT_MS) return false;
     // Spec rule "skip: all replicas answer, or the operator forces it"
     if (silent.length > 0 && !skip.force)
-      return this.#refuse(
-        skip,
+      return refuse(
         'unreachable',
         `${silent.join(', ')} did not answer, and may have executed slot ${skip.slot}. Start these nodes, or force the skip: then results that they returned for that slot are void`,
       );
     const cancelled = this.#commandsToCancel(skip);
     if (typeof cancelled === 'string')
-      return this.#refuse(
-        skip,
-        'bad commands',
-        `the rest of the batch cannot be tried on a copy of the state: ${cancelled} Skip the whole slot`,
-      );
+      return refuse('bad commands', `the rest of the batch cannot be tried on a copy of the state: ${cancelled} Skip the whole slot`);
     skip.cancelled = cancelled;
     skip.answered = [...this.#peerStatuses.keys()];
     skip.phase = 'promising';
@@ -211,7 +190,7 @@ export class QuarantineCoordinator {
     const chosen = new Set(commands);
     if (chosen.size === all.length) return all;
     try {
-      const throwing = this.replica.tryOnCopy(this.log.entryAt(slot) as Entry, chosen);
+      const throwing = this.shared.replica.tryOnCopy(this.log.entryAt(slot) as Entry, chosen);
       if (throwing === undefined) return 'this state machine cannot be copied in memory.';
       const cancelled = new Set([...chosen, ...throwing]);
       return all.filter((command) => cancelled.has(command));
@@ -221,31 +200,22 @@ export class QuarantineCoordinator {
   }
 
   #end(slot: number): void {
-    const isSkipped = slot < this.replica.next && this.replica.passed.has(slot);
-    if (isSkipped) this.context.logger.warn(`slot ${slot} (${this.#batch?.commands}) was skipped: the cancelled commands have no effect`);
+    const isSkipped = slot < this.shared.replica.next && this.shared.replica.passed.has(slot);
+    if (isSkipped)
+      this.shared.context.logger.warn(`slot ${slot} (${this.#batch?.commands}) was skipped: the cancelled commands have no effect`);
     if (this.#skip !== undefined)
       this.#reportOutcome(slot, isSkipped ? 'skipped' : 'executed', `another replica has executed slot ${slot}`);
     this.#batch = this.#finding = this.#skip = undefined;
-    this.replica.health.report({ kind: 'cleared', cause: 'crashed' });
+    this.shared.replica.health.report({ kind: 'cleared', cause: 'crashed' });
     this.#peerStatuses.clear();
-    this.effects.stopTimer('quarantine');
-  }
-
-  #refuse({ slot }: Skip, outcome: SkipOutcome['outcome'], reason: string): false {
-    this.#skip = undefined;
-    this.#reportOutcome(slot, outcome, reason);
-    return false;
+    this.shared.effects.stopTimer('quarantine');
   }
 
   #reportOutcome(slot: number, outcome: SkipOutcome['outcome'], reason: string): void {
-    this.effects.notify({ event: 'skip ended', slot, outcome, ...(outcome !== 'skipped' && { reason }) } satisfies SkipOutcome);
+    this.shared.effects.notify({ event: 'skip ended', slot, outcome, ...(outcome !== 'skipped' && { reason }) } satisfies SkipOutcome);
   }
 
   #nodesWithStatus(stance: BatchStatus): readonly string[] {
     return [...this.#peerStatuses].flatMap(([node, nodeStance]) => (nodeStance === stance ? [node] : [])).sort();
-  }
-
-  get #others(): readonly string[] {
-    return this.roster.learners.filter((node) => node !== this.context.self.node);
   }
 }

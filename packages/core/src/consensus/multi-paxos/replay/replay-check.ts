@@ -1,9 +1,6 @@
-import type { ActorContext } from '../../../actor/actor.js';
-import type { Effects } from '../../../actor/effect.js';
-import type { SlotDigest } from '../../../replication/divergence/slot-digest.js';
+import type { SlotDigest } from '../../../replication/divergence/digest-log.js';
 import type { Entry } from '../../../replication/log/entry.js';
-import type { Replica } from '../../../replication/replica.js';
-import type { MultiPaxosMessage } from '../messages.js';
+import type { HealthContext } from '../health/health-context.js';
 import type { MultiPaxosOptions } from '../options.js';
 import { describeMismatch, replayDivergedError } from './replay-errors.js';
 import { digestRecord, SlotDigests } from './slot-digests.js';
@@ -32,15 +29,13 @@ export class ReplayCheck {
    * then cover all slots below `end`. Throws `MalformedError`.
    */
   constructor(
-    private readonly context: Pick<ActorContext, 'recovered' | 'logger'>,
-    private readonly effects: Effects<MultiPaxosMessage>,
-    private readonly replica: Replica,
+    private readonly shared: HealthContext,
     private readonly changedReplay: MultiPaxosOptions['changedReplay'],
     private readonly onAccepted: (end: number) => void,
   ) {
-    this.#digests = new SlotDigests(context.recovered.aside);
+    this.#digests = new SlotDigests(shared.context.recovered.aside);
     this.#hasRecords = this.#digests.end > 0;
-    this.#digests.dropBelow(replica.next);
+    this.#digests.dropBelow(shared.replica.next);
   }
 
   /** The slot after the last one that has a digest. */
@@ -53,13 +48,10 @@ export class ReplayCheck {
    * it could capture a divergence that no digest has revealed yet.
    */
   get isVerifying(): boolean {
-    return this.replica.next < this.#digests.end;
+    return this.shared.replica.next < this.#digests.end;
   }
 
-  /**
-   * True while the write that invalidates stored per-slot digests is not durable. A snapshot must wait for it: after a crash, those digests
-   * would not match a replay from that snapshot.
-   */
+  /** True until `discardFrom` is durable. A snapshot must wait, because the discarded digests would not match a replay from it. */
   get isDiscarding(): boolean {
     return this.#pendingDiscards > 0;
   }
@@ -78,13 +70,13 @@ export class ReplayCheck {
     if (digest.slot < this.#digests.end) {
       const verdict = this.#digests.compare(digest);
       if (verdict === 'same' || verdict === 'unknown') return;
-      const mismatch = verdict === 'superseded' ? undefined : describeMismatch(this.replica, entry, verdict);
+      const mismatch = verdict === 'superseded' ? undefined : describeMismatch(this.shared.replica, entry, verdict);
       if (mismatch !== undefined && this.changedReplay !== 'accept') return this.#refuse(digest.slot, mismatch);
       if (mismatch !== undefined) this.#accept(mismatch);
       this.discardFrom(digest.slot);
     }
     if (digest.results === 0 && !digest.writes) return;
-    this.#digests.add(digest);
+    this.#digests.set(digest.slot, digest);
     this.#pending.push(digest);
   }
 
@@ -92,7 +84,7 @@ export class ReplayCheck {
   flush(): void {
     const [first] = this.#pending;
     if (first === undefined) return;
-    this.effects.setAsideLazily(digestRecord(first.slot, this.#pending));
+    this.shared.effects.setAsideLazily(digestRecord(first.slot, this.#pending));
     this.#pending = [];
     this.#hasRecords = this.#isUnsynced = true;
   }
@@ -100,18 +92,16 @@ export class ReplayCheck {
   /** Writes the digests immediately, for a node that may have no further log write. */
   sync(): void {
     this.flush();
-    if (this.#isUnsynced) this.effects.setAside(digestRecord(this.#digests.end, []), { kind: 'proceed' });
+    if (this.#isUnsynced) this.shared.effects.setAside(digestRecord(this.#digests.end, []), { kind: 'proceed' });
     this.#isUnsynced = false;
   }
 
-  /**
-   * Discards the digests from `slot` on. This node's execution of these slots is not the cluster's history, so a replay need not match it.
-   */
+  /** Discards the digests from `slot` on. This node's execution of these slots is not the cluster's history. */
   discardFrom(slot: number): void {
     if (slot >= this.#digests.end) return;
     this.flush();
     this.#digests.dropFrom(slot);
-    this.effects.setAside(digestRecord(slot, []), { kind: 'digestsDiscarded' });
+    this.shared.effects.setAside(digestRecord(slot, []), { kind: 'digestsDiscarded' });
     this.#hasRecords = true;
     this.#pendingDiscards++;
   }
@@ -121,10 +111,7 @@ export class ReplayCheck {
     this.#pendingDiscards--;
   }
 
-  /**
-   * Drops the digests of the slots below `next`, which a durable snapshot makes unnecessary. Returns true if the disk holds digest records
-   * that can now be released.
-   */
+  /** Drops the digests that a durable snapshot at `next` covers. Returns true if the disk holds records that can now be released. */
   compact(next: number): boolean {
     this.#digests.dropBelow(next);
     const hadRecords = this.#hasRecords;
@@ -132,21 +119,18 @@ export class ReplayCheck {
     return hadRecords;
   }
 
-  /**
-   * The digest records to keep when `clearAside` deletes the learner's auxiliary storage records. They are generated when the storage
-   * iterates over them, so they are current.
-   */
-  readonly retained: Iterable<Uint8Array> = { [Symbol.iterator]: () => recordsOf([...this.#digests.all]) };
+  /** The records to keep when `clearAside` deletes the others. They are generated when the storage reads them, so they are current. */
+  readonly retained: Iterable<Uint8Array> = { [Symbol.iterator]: () => recordsOf(this.#digests.entries().map(([, digest]) => digest)) };
 
   #refuse(slot: number, reason: string): void {
-    this.replica.discardUncommitted();
-    this.replica.health.report({ kind: 'fatal', cause: 'replay differs', slot, reason, error: replayDivergedError(reason) });
+    this.shared.replica.discardUncommitted();
+    this.shared.replica.health.report({ kind: 'fatal', cause: 'replay differs', slot, reason, error: replayDivergedError(reason) });
   }
 
   #accept(mismatch: string): void {
     const reason = `${mismatch}. The option changedReplay is 'accept', so the new outcome stands, here and in later slots`;
-    this.effects.notify({ event: 'replay differs', reason });
-    this.context.logger.warn(reason);
+    this.shared.effects.notify({ event: 'replay differs', reason });
+    this.shared.context.logger.warn(reason);
     this.onAccepted(this.#digests.end);
   }
 }

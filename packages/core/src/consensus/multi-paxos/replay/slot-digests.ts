@@ -1,6 +1,7 @@
 import { ByteReader } from '../../../encoding/byte-reader-writer.js';
 import { flag, index, list, orNone, structure, u32 } from '../../../encoding/field-codecs.js';
-import type { SlotDigest } from '../../../replication/divergence/slot-digest.js';
+import type { SlotDigest } from '../../../replication/divergence/digest-log.js';
+import { DigestSeries } from '../../../replication/divergence/digest-series.js';
 import { recordOf } from '../../storage-records.js';
 
 /** A storage record of per-slot digests. On recovery, its `digests` replace all those read so far for slots at or above `from`. */
@@ -9,10 +10,7 @@ interface DigestRecord {
   readonly digests: readonly SlotDigest[];
 }
 
-/**
- * The first byte of a digest record, which distinguishes it from the learner's other auxiliary (`setAside`) storage records. Tag 1 is a
- * snapshot fragment.
- */
+/** The first byte of a digest record, which distinguishes it from the learner's other auxiliary (`setAside`) storage records. */
 const DIGEST_RECORD_TAG = 2;
 const MIN_DIGEST_BYTES = 22;
 
@@ -28,48 +26,17 @@ export const digestRecord = (from: number, digests: readonly SlotDigest[]): Uint
   recordOf(DIGEST_RECORD_TAG, recordField, { from, digests });
 
 /** The digests of the slots that one node has executed, in slot order. */
-export class SlotDigests {
-  #digests: SlotDigest[] = [];
-
-  /**
-   * Loads the per-slot digests from the records that the learner stored beside its log (`setAside`), ignoring records of other types.
-   * Throws `MalformedError`.
-   */
+export class SlotDigests extends DigestSeries<SlotDigest> {
+  /** Loads the digests from a learner's auxiliary storage records. Throws `MalformedError`. */
   constructor(records: Iterable<Uint8Array> = []) {
+    super();
     for (const record of records) {
       const reader = new ByteReader(record);
       if (reader.u8() !== DIGEST_RECORD_TAG) continue;
       const { from, digests } = recordField.read(reader);
       this.dropFrom(from);
-      for (const digest of digests) this.add(digest);
+      for (const digest of digests) this.set(digest.slot, digest);
     }
-  }
-
-  get all(): readonly SlotDigest[] {
-    return this.#digests;
-  }
-
-  /** The slot after the last digest; 0 if there is none. */
-  get end(): number {
-    return (this.#digests.at(-1)?.slot ?? -1) + 1;
-  }
-
-  /** Appends a digest, whose slot must be at or above `end`. */
-  add(digest: SlotDigest): void {
-    this.#digests.push(digest);
-  }
-
-  at(slot: number): SlotDigest | undefined {
-    const digest = slot < this.end ? this.#digests[this.#indexOf(slot)] : undefined;
-    return digest?.slot === slot ? digest : undefined;
-  }
-
-  dropFrom(slot: number): void {
-    if (slot < this.end) this.#digests.length = this.#indexOf(slot);
-  }
-
-  dropBelow(slot: number): void {
-    this.#digests = this.#digests.slice(this.#indexOf(slot));
   }
 
   /**
@@ -83,17 +50,6 @@ export class SlotDigests {
     if (recorded.results !== replayed.results && areResultsComparable(recorded, replayed)) return 'results';
     const areTracked = recorded.writes !== undefined && replayed.writes !== undefined;
     return areTracked && recorded.writes !== replayed.writes ? 'writes' : 'same';
-  }
-
-  /** Binary search: returns the array index of the first stored digest whose slot is at or above `slot`. */
-  #indexOf(slot: number): number {
-    let [low, high] = [0, this.#digests.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((this.#digests[middle] as SlotDigest).slot < slot) low = middle + 1;
-      else high = middle;
-    }
-    return low;
   }
 }
 

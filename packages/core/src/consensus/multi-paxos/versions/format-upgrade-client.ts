@@ -4,14 +4,14 @@ import { callDeadline } from '../../call-options.js';
 import type { Settle } from '../../calls/call-completion.js';
 import type { Upgrade, Upgraded } from '../messages.js';
 
-/** The clock and send function that `UpgradeCalls` needs from its node. */
+/** The clock and send function that `FormatUpgradeClient` needs from its node. */
 interface UpgradeCallsPort {
   now(): number;
   send(message: Upgrade): void;
 }
 
 /** Client-side calls to upgrade the log to the newest format. One response settles all pending calls. */
-export class UpgradeCalls {
+export class FormatUpgradeClient {
   readonly #waiting: Settle[] = [];
 
   constructor(private readonly port: UpgradeCallsPort) {}

@@ -14,7 +14,7 @@ const SILENT_RETRIES = 32;
  * may run the first release, which ignores such queries. It is assumed to run that release only if it sends other messages meanwhile. The
  * leader waits for a completely silent node, and eventually starts without it.
  */
-export class FirstFormat {
+export class InitialFormatNegotiation {
   readonly #startedAt: number;
   /** By node, the time at which it first responded to a heartbeat. */
   readonly #respondingSince = new Map<string, number>();

@@ -5,7 +5,7 @@ import type { LeaderHint } from '../proposer/leader-hint.js';
 import { OperatorRequest } from '../proposer/operator-request.js';
 
 /** An operator's pending log format upgrade at a proposer. It ends once the leader reports the newest format. */
-export class PendingUpgrade {
+export class PendingFormatUpgrade {
   readonly request: OperatorRequest<SwitchFormat>;
   #lastResponse: Upgraded['known'];
 

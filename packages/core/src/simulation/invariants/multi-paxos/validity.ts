@@ -3,7 +3,7 @@ import type { Invariant, Observer, Report } from '../../../consensus/simulation-
 import type { ConsensusEvent } from '../../../consensus/trace-events.js';
 import { digestBytes } from '../../../encoding/digest.js';
 import { type Entry, EntryType, versionOf } from '../../../replication/log/entry.js';
-import { initialPartOf } from '../../../replication/log/initial-state.js';
+import { initialPartOf } from '../../../replication/log/initial-state-assembler.js';
 import { skippedCommandsIn } from '../../../replication/log/skipped-commands.js';
 import { describeEntry } from '../ballots/entry-digests.js';
 

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { ChangeFeedServer } from '../../../../../../packages/core/src/consensus/multi-paxos/features/change-feed/change-feed-server.js';
 import type { ChangePageChunk } from '../../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { ReplicaHealth } from '../../../../../../packages/core/src/replication/health/replica-health.js';
-import { ChangeLog } from '../../../../../../packages/core/src/replication/log/change-feed-buffer.js';
+import { ChangeLog } from '../../../../../../packages/core/src/replication/log/change-log.js';
 import { addressOf } from '../../../fixtures.js';
 
 describe('a client that follows the change feed', () => {

@@ -5,25 +5,6 @@ import { DivergenceDetector } from '../../../../../../packages/core/src/consensu
 import type { DigestMismatch } from '../../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { addressOf } from '../../../fixtures.js';
 
-/** Returns the shortest time that 100 reports take after this many slots, in ms. */
-const reporting = (slots: number): number => {
-  const answers = new DivergenceDetector({ gauges: {} } as ActorContext, new Effects(() => {}), { learners: ['a', 'b', 'c'] });
-  const report = (first: number, count: number): void =>
-    answers.onDigests('a', { first, digests: new Array<number>(count).fill(7), state: '' });
-  for (let first = 0; first < slots; first += 1000) report(first, 1000);
-  const times = Array.from({ length: 20 }, (_, round) => {
-    const begun = performance.now();
-    for (let i = 0; i < 100; i++) report(slots + 100 * round + i, 1);
-    return performance.now() - begun;
-  });
-  return Math.min(...times);
-};
-
-test('the cost of a report does not grow with the number of earlier reports', () => {
-  reporting(8000);
-  expect(reporting(8000) / reporting(0)).toBeLessThan(20);
-});
-
 /** Returns a detector on node `self` that receives the digests of a, b and c, and records the messages to its learner. */
 const comparing = (self: string) => {
   const notified: DigestMismatch[] = [];

@@ -1,34 +1,42 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import type { Effects } from '../../../../actor/effect.js';
-import type { ResultDigests } from '../../../../replication/divergence/result-digests.js';
-import { isMajority } from '../../health/majority.js';
+import type { ResultDigests } from '../../../../replication/divergence/digest-log.js';
+import { formatSlots } from '../../../../replication/divergence/divergence-report.js';
+import { DigestTable } from '../../health/digest-table.js';
+import { reportDifference } from '../../health/health-context.js';
+import type { Vote } from '../../health/majority.js';
 import type { MembershipView } from '../../members/membership-view.js';
 import type { DigestMismatch, MultiPaxosMessage } from '../../messages.js';
-import { type DigestGroups, type DigestPart, LearnerDigestTable } from './learner-digest-table.js';
 
 /**
- * Time in ms for which replicas' results are not compared, after differing results caused a comparison of their states. Results that contain
- * a clock reading always differ, and would trigger it constantly. The comparison of writes pauses only if the writes differed.
+ * Time in ms for which results are not compared, after differing results caused a comparison of states. Results that contain a clock
+ * reading always differ, and would trigger it constantly. The comparison of writes pauses only if the writes differed.
  */
-const COMPARISON_COOLDOWN_MS = 600_000;
+const COOLDOWN_MS = 600_000;
+/** Max number of slot digests per learner. A learner that lags further behind cannot be compared with it. */
+const MAX_SLOT_DIGESTS = 12_288;
+const MAX_STATE_DIGESTS = 4;
+
+/** The two halves of a slot's digest. */
+const PARTS = ['writes', 'results'] as const;
+type Part = (typeof PARTS)[number];
 
 /**
- * Detects diverged replicas by comparing the digests that learners report of their results, their writes and, where available, their states.
- * Notifies this node's learner if it differs from the majority, or if there is no majority; the learner then decides by comparing states.
- * If another learner diverges, warns the operator once.
+ * Compares the digests that learners report of their results, their writes and, where that is cheap, their states. Notifies this node's
+ * learner if it differs from the majority, or if there is no majority. If another learner differs, warns the operator once.
  */
 export class DivergenceDetector {
-  readonly #reported: LearnerDigestTable;
-  /** The slot at which two learners' state digests last matched. A later divergence is reported as starting here. */
+  readonly #slots: Readonly<Record<Part, DigestTable<number>>>;
+  readonly #states: DigestTable<string>;
+  /** The slot after each learner's last report. */
+  readonly #reportedEnd = new Map<string, number>();
+  /** The position at which two learners' states last matched. A later divergence is reported as starting here. */
   #equalBelow = 0;
-  #isWarned = false;
-  #cooldownUntil = { results: Number.NEGATIVE_INFINITY, writes: Number.NEGATIVE_INFINITY };
-  /** The part of the digests in which the last difference was found. */
-  #differing: DigestPart = 'results';
-  /**
-   * The nodes whose replicas differ from this node's, each with the slots in question, for the node's status. They stop if the majority has
-   * this node's state.
-   */
+  #hasWarned = false;
+  #cooldownUntil: Partial<Record<Part, number>> = {};
+  /** The part in which the last difference was found. */
+  #differing: Part = 'results';
+  /** The nodes that differ from this one, with the slots in question. The status shows them, since a stopped node cannot report itself. */
   readonly #diverged = new Map<string, string>();
 
   constructor(
@@ -36,125 +44,98 @@ export class DivergenceDetector {
     private readonly effects: Effects<MultiPaxosMessage>,
     private readonly roster: Pick<MembershipView, 'learners'>,
   ) {
-    this.#reported = new LearnerDigestTable(roster);
+    this.#slots = { results: new DigestTable(roster, MAX_SLOT_DIGESTS), writes: new DigestTable(roster, MAX_SLOT_DIGESTS) };
+    this.#states = new DigestTable(roster, MAX_STATE_DIGESTS);
   }
 
-  /** Handles a learner's report of digests. */
-  onDigests(node: string, resultDigests: ResultDigests): void {
-    const at = resultDigests.first + resultDigests.digests.length;
-    // Remove the reporting learner from the list of diverged nodes. It has either recovered, or the comparison below detects it again.
-    this.#clearDiverged([node]);
-    for (const { states, ...slots } of this.#reported.add(node, resultDigests)) {
-      const part = (['writes', 'results'] as const).find((each) => slots[each] !== undefined && !this.#isCoolingDown(each));
-      const slot = part && slots[part];
-      if (part !== undefined || states === 'other') this.#differing = part ?? 'results';
-      if (states === 'other' && this.#statesDiffer(slot ?? Math.min(this.#equalBelow, at - 1), slot ?? at - 1, at)) return;
-      if (slot !== undefined) return this.#answersDiffer(slot);
-      if (states === 'other') return;
-      if (states === 'same') this.#equalBelow = at;
-    }
+  onDigests(node: string, report: ResultDigests): void {
+    const at = this.#store(node, report);
+    // The learner has either recovered, or the comparison detects it again.
+    this.#setDiverged([node], undefined);
+    if (!this.roster.learners.includes(node)) return;
+    const disputes = PARTS.map((part) => (this.#isCoolingDown(part) ? undefined : this.#slots[part].firstDispute(node, report.first)));
+    const [part, slot] = [PARTS.find((_, i) => disputes[i] !== undefined), disputes[0] ?? disputes[1]];
+    const states = this.#states.vote(at);
+    const doStatesDiffer = report.state !== '' && states.groups.length > 1;
+    if (part !== undefined || doStatesDiffer) this.#differing = part ?? 'results';
+    if (doStatesDiffer && (states.majority !== undefined || states.isComplete))
+      this.#onDispute(slot ?? Math.min(this.#equalBelow, at - 1), slot ?? at - 1, states, 'hold another state');
+    else if (slot !== undefined) this.#onSlotDispute(slot);
+    else if (!doStatesDiffer && states.voters.length > 1) this.#equalBelow = at;
   }
 
-  /**
-   * Notes that a learner suspected of divergence keeps running, because only its command results differ or no state has a majority. Pauses
-   * the comparison of results for a while.
-   */
+  /** Notes that a suspected learner keeps running, because it has the majority's state, or no state has a majority. */
   onLearnerContinues(node: string): void {
     this.#coolDown();
-    this.#clearDiverged([node]);
+    this.#setDiverged([node], undefined);
   }
 
-  /** Notes that this node's replica was repaired: discards its old digests, and resumes comparing command results immediately. */
+  /** Discards the digests of this node's replica, which was repaired, and resumes all comparisons. */
   repaired(): void {
-    this.#cooldownUntil = { results: Number.NEGATIVE_INFINITY, writes: Number.NEGATIVE_INFINITY };
-    this.#reported.delete(this.#own);
+    this.#cooldownUntil = {};
+    for (const table of [this.#slots.results, this.#slots.writes, this.#states]) table.of(this.context.self.node).dropFrom(0);
   }
 
-  /**
-   * Handles learners whose state digests differ at slot `at`, after a divergence in the slots `from` to `to`. Returns false if too few have
-   * reported to know the majority's state.
-   */
-  #statesDiffer(from: number, to: number, at: number): boolean {
-    const groups = this.#reported.byState(at);
-    if (!this.#isMajority(groups[0]) && groups.flat().length < this.roster.learners.length) return false;
-    this.#onDivergence(from, to, groups, 'hold another state');
-    return true;
-  }
-
-  #answersDiffer(slot: number): void {
-    const groups = this.#reported.bySlot(slot, this.#differing);
-    const sameState = this.#reported.sameStateAfter(slot);
-    const isKnown = this.#isMajority(sameState);
-    if (isKnown && groups.flat().every((node) => sameState.includes(node))) {
-      this.#clearDiverged(sameState);
-      return this.#notifyLearner(slot, slot, groups, 'hold the same');
+  /** Returns the slot after the report. */
+  #store(node: string, { first, digests, writes = [], state }: ResultDigests): number {
+    for (const part of PARTS) {
+      const series = this.#slots[part].of(node);
+      // After a gap or an overlap, the earlier digests may stem from a state that was replaced.
+      if (this.#reportedEnd.get(node) !== first) series.dropFrom(0);
+      for (const [i, digest] of (part === 'writes' ? writes : digests).entries()) if (digest !== 0) series.set(first + i, digest);
     }
-    // A node that has the majority's state is correct, even if its command results differ.
-    const isRight = isKnown && sameState.includes(this.#own);
-    if (!isRight || groups[0]?.includes(this.#own)) this.#onDivergence(slot, slot, groups, 'answered otherwise');
+    const end = first + digests.length;
+    this.#reportedEnd.set(node, end);
+    if (state !== '') this.#states.of(node).set(end, state);
+    return end;
   }
 
-  #onDivergence(from: number, to: number, groups: DigestGroups, others: 'hold another state' | 'answered otherwise'): void {
-    const [largestGroup = []] = groups;
-    const hasMajority = this.#isMajority(largestGroup);
-    const known = groups.flat();
+  /** Handles differing digests of a slot. A learner that is known to have the majority's state at a later position is correct. */
+  #onSlotDispute(slot: number): void {
+    const own = this.context.self.node;
+    const digests = this.#slots[this.#differing].vote(slot);
+    const positions = this.roster.learners.flatMap((node) => this.#states.of(node).entries(slot + 1));
+    const correct = positions.flatMap(([at]) => this.#states.vote(at).majority ?? []);
+    if (digests.voters.every((node) => correct.includes(node))) {
+      this.#setDiverged(correct, undefined);
+      this.#notifyLearner(slot, slot, digests.voters, 'hold the same');
+    } else if (!correct.includes(own) || digests.groups[0]?.includes(own)) this.#onDispute(slot, slot, digests, 'answered otherwise');
+  }
+
+  #onDispute(from: number, to: number, { groups, voters, majority, isComplete }: Vote, most: DigestMismatch['most']): void {
+    const own = this.context.self.node;
     // Spec rule "outvote: a majority has another digest"
-    if (hasMajority && known.includes(this.#own) && !largestGroup.includes(this.#own))
-      return this.#notifyLearner(from, to, [largestGroup], others);
-    const slots = from === to ? `slot ${from}` : `slots ${from} to ${to}`;
-    // List the nodes that differ from this one as diverged right away, because they may stop before enough reports arrive to show a
-    // majority.
-    const same = groups.find((nodes) => nodes.includes(this.#own)) ?? largestGroup;
-    for (const node of known) if (!same.includes(node)) this.#diverged.set(node, slots);
-    this.#updateGauge();
-    if (hasMajority)
-      return this.#warn(known.filter((node) => !largestGroup.includes(node)).join(' and '), slots, largestGroup.join(' and '));
-    // Conclude that no digest has a majority only once all learners have reported, because a missing report could still create one.
-    if (known.length === this.roster.learners.length && !this.#isCoolingDown(this.#differing))
-      this.#notifyLearner(from, to, groups, 'differ');
+    if (majority !== undefined && voters.includes(own) && !majority.includes(own)) return this.#notifyLearner(from, to, majority, most);
+    // List the nodes that differ from this one right away, because they may stop before enough reports arrive to show a majority.
+    const same = groups.find((nodes) => nodes.includes(own)) ?? groups[0];
+    const differing = voters.filter((node) => !same?.includes(node));
+    this.#setDiverged(differing, formatSlots(from, to));
+    if (majority === undefined && isComplete && !this.#isCoolingDown(this.#differing)) this.#notifyLearner(from, to, voters, 'differ');
+    if (majority === undefined || this.#hasWarned) return;
+    this.#hasWarned = true;
+    const reason = `${differing.join(' and ')} diverged from ${majority.join(' and ')} at ${formatSlots(from, to)}. A replica whose state differs from the majority stops, and logs the cause`;
+    reportDifference({ context: this.context, effects: this.effects }, reason);
   }
 
-  #warn(minority: string, slots: string, majority: string): void {
-    if (this.#isWarned) return;
-    this.#isWarned = true;
-    const reason = `${minority} diverged from ${majority} at ${slots}. A replica whose state differs from the majority stops, and logs the cause`;
-    this.effects.notify({ event: 'replicas differ', reason });
-    this.context.logger.error(reason);
-  }
-
-  /**
-   * Notifies this node's learner that its digests of the slots `from` to `to` differ from other learners'. The learner then checks whether
-   * it has diverged, and stops or continues.
-   */
-  #notifyLearner(from: number, to: number, groups: DigestGroups, majorityStatus: DigestMismatch['most']): void {
-    if (majorityStatus !== 'hold another state') this.#coolDown();
-    const others = groups.flat().filter((node) => node !== this.#own);
-    if (this.roster.learners.includes(this.#own))
-      this.effects.send(this.context.address('learner'), { kind: 'contradicted', from, to, others, most: majorityStatus });
-  }
-
-  get #own(): string {
-    return this.context.self.node;
+  #notifyLearner(from: number, to: number, nodes: readonly string[], most: DigestMismatch['most']): void {
+    const own = this.context.self.node;
+    if (most !== 'hold another state') this.#coolDown();
+    const others = nodes.filter((node) => node !== own);
+    if (this.roster.learners.includes(own))
+      this.effects.send(this.context.address('learner'), { kind: 'contradicted', from, to, others, most });
   }
 
   #coolDown(): void {
-    this.#cooldownUntil.results = this.#cooldownUntil[this.#differing] = this.context.now() + COMPARISON_COOLDOWN_MS;
+    this.#cooldownUntil.results = this.#cooldownUntil[this.#differing] = this.context.now() + COOLDOWN_MS;
   }
 
-  #isCoolingDown(part: DigestPart): boolean {
-    return this.context.now() < this.#cooldownUntil[part];
+  #isCoolingDown(part: Part): boolean {
+    return this.context.now() < (this.#cooldownUntil[part] ?? Number.NEGATIVE_INFINITY);
   }
 
-  #isMajority(nodes: readonly string[] = []): boolean {
-    return isMajority(nodes.length, this.roster);
-  }
-
-  #clearDiverged(nodes: readonly string[]): void {
-    if (nodes.filter((node) => this.#diverged.delete(node)).length > 0) this.#updateGauge();
-  }
-
-  /** Exposes the diverged nodes to operators, since a stopped node cannot report itself. */
-  #updateGauge(): void {
+  #setDiverged(nodes: readonly string[], slots: string | undefined): void {
+    if (slots === undefined && this.#diverged.size === 0) return;
+    for (const node of nodes) slots === undefined ? this.#diverged.delete(node) : this.#diverged.set(node, slots);
     this.context.gauges.alone = this.#diverged.size > 0 ? Object.fromEntries(this.#diverged) : undefined;
   }
 }

@@ -1,35 +1,23 @@
-import type { ActorContext } from '../../../../actor/actor.js';
 import type { Address } from '../../../../actor/address.js';
-import type { Effects } from '../../../../actor/effect.js';
+import { formatSlots } from '../../../../replication/divergence/divergence-report.js';
 import type { WriteVerification } from '../../../../replication/divergence/write-verification.js';
 import { isOutOfRepairs } from '../../../../replication/health/health-transition.js';
-import type { Replica } from '../../../../replication/replica.js';
+import type { ReplicaHealth } from '../../../../replication/health/replica-health.js';
+import { type HealthContext, reportDifference } from '../../health/health-context.js';
 import { availableMajority, majorityOf } from '../../health/majority.js';
 import { REPORT_REQUEST } from '../../legacy/report-request.js';
-import type { MembershipView } from '../../members/membership-view.js';
-import type { ChecksumAt, ChecksumReport, MultiPaxosMessage, Reply, Standing } from '../../messages.js';
+import type { ChecksumAt, ChecksumReport, Standing } from '../../messages.js';
 import type { ReplayCheck } from '../../replay/replay-check.js';
 import { ChecksumLog } from './checksum-log.js';
 import { allReport, mayBeOutvoted, overrulingPeers, tieBreakWinner, verifiedMajority } from './disagreement.js';
 import { PeerChecksums } from './peer-checksums.js';
 
-/** Max number of withheld replies. Beyond that the oldest is dropped, and its proposer retries. */
-const MAX_WITHHELD_REPLIES = 4096;
 /** Time in ms without a heartbeat after which a learner counts as down. */
 const DOWN_AFTER_MS = 1000;
 /** Time in ms for which verification may make no progress before a warning is logged. */
 const WARN_AFTER_MS = 5000;
 /** Max number of disputed slots whose commands a message lists. */
 const MAX_DESCRIBED_SLOTS = 3;
-
-const ADVICE = 'Check that all nodes run the same program, and that its commands are deterministic';
-
-interface WithheldReply {
-  readonly proposer: Address;
-  readonly reply: Reply;
-  /** The position up to which the log must be verified before the reply is sent. */
-  readonly needs: number;
-}
 
 /** Another detector's finding that a majority contradicts this replica. */
 interface Vote {
@@ -48,9 +36,9 @@ export interface VerifierHost {
 }
 
 /**
- * Withholds results and linearizable reads until a majority of the learners has durably recorded the same write checksum. A changed program
- * can then no longer undo an acknowledged command unnoticed: a replica that recorded it stops if its replay differs, and any other replica
- * is outvoted and repaired. Only for state machines with `verification`. (`RULES.md` §4.10)
+ * Reports to a replica's health up to which position a majority of the learners has durably recorded the same write checksum, or that this
+ * replica is outvoted. Later results are withheld, so a changed program cannot undo an acknowledged command unnoticed. Only for state
+ * machines with `verification`. (`RULES.md` §4.10)
  */
 export class WriteVerifier {
   readonly #log: ChecksumLog;
@@ -58,11 +46,9 @@ export class WriteVerifier {
   /** The learners that the last membership change removed. They may hold the only verified state. */
   readonly #formerPeers = new Map<string, PeerChecksums>();
   readonly #startedAt: number;
-  #withheld: WithheldReply[] = [];
+  readonly #health: ReplicaHealth;
   /** The latest vote against this replica, while it waits for the reports of its voters. */
   #vote: Vote | undefined;
-  /** The position of the state that was recovered or installed. Which commands produced it is unknown, so it needs verification. */
-  #loadedEnd: number;
   /** The latest durable position of this replica, as reported to the peers. */
   #recorded: ChecksumAt | undefined;
   /** The position whose record is being written, if any. */
@@ -80,17 +66,14 @@ export class WriteVerifier {
   #waitingSince: number | undefined;
 
   constructor(
-    private readonly context: ActorContext,
-    private readonly effects: Effects<MultiPaxosMessage>,
-    private readonly roster: Pick<MembershipView, 'learners' | 'acceptors' | 'membership' | 'quorum' | 'runs'>,
-    private readonly retryMs: number,
-    private readonly replica: Pick<Replica, 'next' | 'health'>,
+    private readonly shared: HealthContext,
     private readonly machine: WriteVerification,
     private readonly replay: Pick<ReplayCheck, 'flush'>,
     private readonly host: VerifierHost,
   ) {
+    const { context, replica } = shared;
+    this.#health = replica.health;
     this.#startedAt = context.now();
-    this.#loadedEnd = replica.next;
     this.#log = new ChecksumLog(context.recovered.aside, replica.next);
     this.#recorded = this.#log.history.last;
   }
@@ -105,11 +88,11 @@ export class WriteVerifier {
    * Any other vote may be stale, and would replace acknowledged writes. It is dropped, and the checksums decide. (`RULES.md` §4.10, rule 9)
    */
   admitVote(voters: readonly string[], count: () => void): void {
-    if (this.#standing === 'waived' || this.#others.some((node) => this.#peer(node).isLegacy)) return count();
-    const vote = { voters, needs: Math.min(this.#verifiedEnd, this.#requiredEnd), count };
+    if (this.#standing === 'waived' || this.shared.peers.some((node) => this.#peer(node).isLegacy)) return count();
+    const vote = { voters, needs: Math.min(this.#verifiedEnd, this.#health.requiredEnd), count };
     this.#vote = vote;
     this.#decideVote();
-    if (this.#vote === vote) this.#sendToPeers(REPORT_REQUEST);
+    if (this.#vote === vote) this.shared.sendToLearners(REPORT_REQUEST);
   }
 
   #decideVote(): void {
@@ -127,28 +110,29 @@ export class WriteVerifier {
    * them would replace the log entries, so lagging learners would copy the writes instead of checking them.
    */
   get isDisputed(): boolean {
-    if (this.isVerified(this.replica.next)) return false;
-    if (!this.#hasVerified && this.machine.end() > this.#loadedEnd) return true;
+    if (this.#health.isVerified(this.shared.replica.next)) return false;
+    if (!this.#hasVerified && this.machine.end() > this.#health.current.loadedEnd) return true;
     return this.#isContradicted;
   }
 
   /** Returns false if the learner on `node` must not catch up from this replica's snapshot, which may lack acknowledged writes. */
   mayDonate(node: string): boolean {
-    if (this.isVerified(this.replica.next) || this.#peers.get(node)?.report?.standing === 'repairing') return true;
-    const isUnverifiedCopy = this.#log.history.at(this.#verifiedEnd) === undefined && this.#loadedEnd > this.#verifiedEnd;
+    if (this.#health.isVerified(this.shared.replica.next) || this.#peers.get(node)?.report?.standing === 'repairing') return true;
+    const isUnverifiedCopy = this.#log.history.at(this.#verifiedEnd) === undefined && this.#health.current.loadedEnd > this.#verifiedEnd;
     if (!this.#isContradicted && !isUnverifiedCopy) return true;
-    return !mayBeOutvoted(this.#verifiedEnd, new Map(this.#others.map((other) => [other, this.#peer(other)])));
+    return !mayBeOutvoted(this.#verifiedEnd, new Map(this.shared.peers.map((other) => [other, this.#peer(other)])));
   }
 
   start(): void {
-    if (this.replica.next > 0) this.executed();
-    this.#sendToPeers(REPORT_REQUEST);
-    this.#sendToPeers(this.#report);
+    this.#reportVerified();
+    if (this.shared.replica.next > 0) this.executed();
+    this.shared.sendToLearners(REPORT_REQUEST);
+    this.shared.sendToLearners(this.#report);
   }
 
   /** Records the checksum at the replica's position. Call after each slot. */
   executed(): void {
-    const { next } = this.replica;
+    const { next } = this.shared.replica;
     const checksum = this.machine.checksum(next);
     if (checksum !== undefined && !this.#log.add({ next, checksum })) this.#forgetComparisons('verifiable');
   }
@@ -156,9 +140,8 @@ export class WriteVerifier {
   /** Starts over, because the state was replaced with another node's snapshot. */
   installed(): void {
     this.#discard('verifiable');
-    this.#loadedEnd = this.replica.next;
     this.executed();
-    this.#sendToPeers(REPORT_REQUEST);
+    this.shared.sendToLearners(REPORT_REQUEST);
   }
 
   /** Notes that this replica's state is wrong, and is being replaced. */
@@ -166,9 +149,8 @@ export class WriteVerifier {
     this.#discard('repairing');
   }
 
-  /** Drops the checksums and the withheld replies, because they belong to an obsolete state. Proposers retry. */
+  /** Drops the checksums, because they belong to an obsolete state. */
   #discard(standing: Standing): void {
-    this.#withheld = [];
     this.#vote = undefined;
     this.#formerPeers.clear();
     this.#log.clear();
@@ -179,21 +161,12 @@ export class WriteVerifier {
     for (const peer of this.#peers.values()) peer.reset();
     this.#recorded = this.#syncing = undefined;
     this.#standing = standing;
-    this.#sendToPeers(this.#report);
+    this.#reportVerified();
+    this.shared.sendToLearners(this.#report);
   }
 
-  /** Sends the results of the slot just executed, or withholds them until the slot is verified. */
-  reply(proposer: Address, reply: Reply): void {
-    if (this.isVerified(this.replica.next)) return this.effects.send(proposer, reply);
-    if (this.#withheld.length >= MAX_WITHHELD_REPLIES) this.#withheld.shift();
-    this.#withheld.push({ proposer, reply, needs: this.#requiredEnd });
-    // The other learners would otherwise learn of this slot only with the next proposal, which its callers are waiting to make.
-    if (this.roster.runs(this.context.self.node, 'leader')) this.effects.send(this.context.address('leader'), { kind: 'announceCommit' });
-  }
-
-  /** Returns true if no slot below `end` is waiting for verification. */
-  isVerified(end: number): boolean {
-    return this.#standing === 'waived' || this.#verifiedEnd >= Math.min(end, this.#requiredEnd);
+  #reportVerified(): void {
+    this.#health.report({ kind: 'verified', end: this.#standing === 'waived' ? Number.POSITIVE_INFINITY : this.#verifiedEnd });
   }
 
   onReport(report: ChecksumReport, node: string): void {
@@ -208,8 +181,8 @@ export class WriteVerifier {
     this.#isRequested = true;
     // Slots without writes advance the position unreported. The other learners need it too: a diverged requester is repaired only once they
     // have verified the position at which it differs.
-    this.#sendToPeers(this.#report);
-    if (!this.#others.includes(requester.node)) this.effects.send(requester, this.#report);
+    this.shared.sendToLearners(this.#report);
+    if (!this.shared.peers.includes(requester.node)) this.shared.effects.send(requester, this.#report);
   }
 
   /** Called when the record that `update` wrote is durable. */
@@ -222,32 +195,33 @@ export class WriteVerifier {
   /** Timer handler: asks the peers for their reports again, in case one was lost. */
   onTimer(): void {
     this.#isTimerRunning = false;
-    if (!this.#needsReports || !this.replica.health.isTrusted) return;
-    this.#sendToPeers(REPORT_REQUEST);
-    if (this.#waitingSince === undefined || this.context.now() - this.#waitingSince < WARN_AFTER_MS) return;
+    if (!this.#needsReports || !this.#health.isTrusted) return;
+    this.shared.sendToLearners(REPORT_REQUEST);
+    if (this.#waitingSince === undefined || this.shared.context.now() - this.#waitingSince < WARN_AFTER_MS) return;
     this.#waitingSince = Number.POSITIVE_INFINITY;
-    const lagging = this.#others.filter((node) => this.#peer(node).agreedEnd <= this.#verifiedEnd);
+    const lagging = this.shared.peers.filter((node) => this.#peer(node).agreedEnd <= this.#verifiedEnd);
     const states = lagging.map(
       (node) => `${node} ${this.#peer(node).differsAt === undefined ? 'has not executed them' : 'wrote other data'}`,
     );
-    this.context.logger.warn(
+    this.shared.context.logger.warn(
       `results and linearizable reads are withheld until a majority has recorded the writes from slot ${this.#verifiedEnd} on (${states.join(', ') || 'the local disk is slow'}). Start any node that is down`,
     );
   }
 
-  /** Records and compares checksums, and sends the replies that have become verified. Call after executing entries, and after each event. */
+  /** Records and compares checksums. Call after executing entries, and after each event. */
   update(): void {
-    if (!this.replica.health.isTrusted) return;
+    if (!this.#health.isTrusted) return;
     this.#record();
     this.#removeNonMembers();
-    const formerDonors = overrulingPeers(this.#log, this.replica.next, this.#formerPeers);
+    const formerDonors = overrulingPeers(this.#log, this.shared.replica.next, this.#formerPeers);
     if (formerDonors.length > 0) return this.#repair(formerDonors, false);
-    const peers = this.#others.map((node) => this.#peer(node));
+    const peers = this.shared.peers.map((node) => this.#peer(node));
     for (const peer of peers) peer.compare(this.#log.history);
     const quorum = this.#quorum;
-    const ends = peers.map(({ isLegacy, agreedEnd }) => (isLegacy ? this.replica.next : agreedEnd));
-    if (this.roster.learners.includes(this.context.self.node)) ends.push(this.#recorded?.next ?? 0);
+    const ends = peers.map(({ isLegacy, agreedEnd }) => (isLegacy ? this.shared.replica.next : agreedEnd));
+    if (this.shared.roster.learners.includes(this.shared.self)) ends.push(this.#recorded?.next ?? 0);
     const agreedEnd = ends.sort((a, b) => b - a)[quorum - 1] ?? 0;
+    // Spec rule "verify: a majority has recorded the same digest"
     if (agreedEnd > this.#verifiedEnd) {
       const overruling = overrulingPeers(this.#log, agreedEnd, this.#peers);
       if (overruling.length > 0) return this.#repair(overruling, false);
@@ -257,33 +231,30 @@ export class WriteVerifier {
     if (differing.length > ends.length - quorum || differing.some(({ report }) => report?.standing === 'waived'))
       this.#resolveDisagreement();
     else this.#setStanding('verifiable');
-    while (this.#withheld[0] !== undefined && this.isVerified(this.#withheld[0].needs)) {
-      const { proposer, reply } = this.#withheld.shift() as WithheldReply;
-      this.effects.send(proposer, reply);
-    }
-    if (this.isVerified(this.replica.next)) this.#waitingSince = undefined;
-    else this.#waitingSince ??= this.context.now();
+    this.#reportVerified();
+    if (this.#health.isVerified(this.shared.replica.next)) this.#waitingSince = undefined;
+    else this.#waitingSince ??= this.shared.context.now();
     this.#decideVote();
     if (this.#isTimerRunning || !this.#needsReports) return;
     this.#isTimerRunning = true;
-    this.effects.startTimer('verification', this.retryMs, { kind: 'verificationTimer' });
+    this.shared.effects.startTimer('verification', this.shared.retryMs, { kind: 'verificationTimer' });
   }
 
   #removeNonMembers(): void {
     for (const [node, peer] of this.#peers) {
-      if (this.roster.learners.includes(node)) continue;
+      if (this.shared.roster.learners.includes(node)) continue;
       this.#peers.delete(node);
-      if (this.roster.membership.before?.members.some((member) => member.node === node)) this.#formerPeers.set(node, peer);
+      if (this.shared.roster.membership.before?.members.some((member) => member.node === node)) this.#formerPeers.set(node, peer);
     }
   }
 
   get #quorum(): number {
-    const others = this.#others;
-    const downBefore = this.context.now() - DOWN_AFTER_MS;
-    const down = others.filter((node) => (this.context.pulseOf?.(node)?.at ?? this.#startedAt) < downBefore);
-    const reached = Math.max(this.#verifiedEnd, this.#loadedEnd);
+    const others = this.shared.peers;
+    const downBefore = this.shared.context.now() - DOWN_AFTER_MS;
+    const down = others.filter((node) => (this.shared.context.pulseOf?.(node)?.at ?? this.#startedAt) < downBefore);
+    const reached = Math.max(this.#verifiedEnd, this.#health.current.loadedEnd);
     const behind = others.filter((node) => this.#peer(node).isBehind(reached));
-    return availableMajority(this.roster, down, behind);
+    return availableMajority(this.shared.roster, down, behind);
   }
 
   /** Makes the current position durable and reports it, if it includes slots that need verification. */
@@ -291,7 +262,7 @@ export class WriteVerifier {
     const { last } = this.#log.history;
     if (last === undefined || last.next === this.#recorded?.next || this.#syncing !== undefined || this.host.isUnsaved()) return;
     const { next = 0, checksum } = this.#recorded ?? {};
-    const isRequired = this.#requiredEnd > next;
+    const isRequired = this.#health.requiredEnd > next;
     if (last.checksum === checksum && this.machine.end() <= next) {
       // The slots since the last record ran no application code, and wrote nothing.
       if (isRequired) this.#publish(last);
@@ -301,22 +272,22 @@ export class WriteVerifier {
       this.#isRequested = false;
       // The replay digests join this write.
       this.replay.flush();
-      this.effects.setAside(this.#log.takeRecord(), { kind: 'checksumsDurable', end: last.next });
+      this.shared.effects.setAside(this.#log.takeRecord(), { kind: 'checksumsDurable', end: last.next });
     }
   }
 
   #publish(recorded: ChecksumAt): void {
     this.#recorded = recorded;
-    this.#sendToPeers(this.#report);
+    this.shared.sendToLearners(this.#report);
   }
 
   #advance(verifiedEnd: number): void {
-    const isFirstOfCopy = this.#verifiedEnd === 0 && this.#loadedEnd > 0 && !this.host.isUnsaved();
+    const isFirstOfCopy = this.#verifiedEnd === 0 && this.#health.current.loadedEnd > 0 && !this.host.isUnsaved();
     this.#log.verified(verifiedEnd);
     if (isFirstOfCopy) {
       // An idle log brings no further record, and a restart would again find an unverified copy that this node may not donate.
       this.replay.flush();
-      this.effects.setAside(this.#log.takeRecord(), { kind: 'proceed' });
+      this.shared.effects.setAside(this.#log.takeRecord(), { kind: 'proceed' });
     }
     this.#hasVerified = true;
     this.#waitingSince = undefined;
@@ -325,21 +296,21 @@ export class WriteVerifier {
   #setStanding(standing: Standing): void {
     if (standing === this.#standing) return;
     this.#standing = standing;
-    this.#sendToPeers(this.#report);
-    if (standing === 'outnumbered') this.#sendToPeers(REPORT_REQUEST);
+    this.shared.sendToLearners(this.#report);
+    if (standing === 'outnumbered') this.shared.sendToLearners(REPORT_REQUEST);
   }
 
   /** Decides what to do now that so many learners differ from this replica that it cannot be verified. */
   #resolveDisagreement(): void {
     const peers = this.#peers;
-    const majority = verifiedMajority(this.#verifiedEnd, peers, majorityOf(this.roster));
+    const majority = verifiedMajority(this.#verifiedEnd, peers, majorityOf(this.shared.roster));
     if (majority !== undefined) return this.#repair(majority, false);
     if (this.#standing === 'waived' || [...peers.values()].some(({ report }) => report?.standing === 'waived')) return this.#waive();
     this.#setStanding(allReport(peers, 'outnumbered', 'ranked') ? 'ranked' : 'outnumbered');
     if (!allReport(peers, 'ranked')) return;
-    const winner = tieBreakWinner(this.context.self.node, this.#verifiedEnd, peers);
+    const winner = tieBreakWinner(this.shared.self, this.#verifiedEnd, peers);
     if (peers.get(winner)?.differsAt === undefined) return;
-    if (this.#hasLostTieBreak && isOutOfRepairs(this.replica.health.current, this.context.now())) this.#waive();
+    if (this.#hasLostTieBreak && isOutOfRepairs(this.#health.current, this.shared.context.now())) this.#waive();
     else this.#repair([winner], true);
   }
 
@@ -348,36 +319,29 @@ export class WriteVerifier {
     const reason = isTieBreak
       ? `${this.#allNodes} all diverged from each other at ${this.#disputedSlots}, so a command was changed, or uses a clock or randomness. This node may lack acknowledged writes`
       : `this node executed ${this.#disputedSlots} differently from ${donors.join(' and ')}`;
-    this.replica.health.report({ kind: 'confirmed', cause: 'outvoted', slot: this.#verifiedEnd, reason, donors });
+    this.#health.report({ kind: 'confirmed', cause: 'outvoted', slot: this.#verifiedEnd, reason, donors });
   }
 
   #waive(): void {
     this.#setStanding('waived');
     if (this.#hasReportedWaiver) return;
     this.#hasReportedWaiver = true;
-    const reason = `${this.#allNodes} wrote different data in ${this.#disputedSlots}, and no majority agrees. All keep running, but acknowledged writes are no longer verified. ${ADVICE}`;
-    this.effects.notify({ event: 'replicas differ', reason });
-    this.context.logger.error(reason);
+    const reason = `${this.#allNodes} wrote different data in ${this.#disputedSlots}, and no majority agrees. All keep running, but acknowledged writes are no longer verified. Check that all nodes run the same program, and that its commands are deterministic`;
+    reportDifference(this.shared, reason);
   }
 
   get #disputedSlots(): string {
-    const to = Math.min(...this.#others.map((node) => this.#peer(node).differsAt ?? this.replica.next)) - 1;
-    const from = Math.min(to, this.#verifiedEnd || this.#loadedEnd);
-    const commands = to - from < MAX_DESCRIBED_SLOTS ? this.host.describe(from, to) : '';
-    return `${from === to ? `slot ${to}` : `slots ${from} to ${to}`}${commands === '' ? '' : ` (${commands})`}`;
-  }
-
-  /** The slot after the last one that needs verification. */
-  get #requiredEnd(): number {
-    return Math.max(this.#loadedEnd, this.machine.end());
+    const to = Math.min(...this.shared.peers.map((node) => this.#peer(node).differsAt ?? this.shared.replica.next)) - 1;
+    const from = Math.min(to, this.#verifiedEnd || this.#health.current.loadedEnd);
+    return formatSlots(from, to, to - from < MAX_DESCRIBED_SLOTS ? this.host.describe(from, to) : '');
   }
 
   get #report(): ChecksumReport {
     return {
       kind: 'checksumReport',
-      recorded: this.replica.health.isTrusted ? this.#recorded : undefined,
+      recorded: this.#health.isTrusted ? this.#recorded : undefined,
       verifiedEnd: this.#verifiedEnd,
-      verifiedChecksum: this.replica.health.isTrusted ? this.#log.history.at(this.#verifiedEnd) : undefined,
+      verifiedChecksum: this.#health.isTrusted ? this.#log.history.at(this.#verifiedEnd) : undefined,
       standing: this.#standing,
       changes: this.#isOutnumbered ? this.#log.history.between(-1, this.#recorded?.next ?? -1) : [],
     };
@@ -388,7 +352,7 @@ export class WriteVerifier {
   }
 
   get #isContradicted(): boolean {
-    return this.#others.some((node) => (this.#peer(node).differsAt ?? 0) > this.#verifiedEnd);
+    return this.shared.peers.some((node) => (this.#peer(node).differsAt ?? 0) > this.#verifiedEnd);
   }
 
   get #verifiedEnd(): number {
@@ -400,20 +364,12 @@ export class WriteVerifier {
   }
 
   get #allNodes(): string {
-    return this.roster.learners.toSorted().join(', ');
-  }
-
-  get #others(): readonly string[] {
-    return this.roster.learners.filter((node) => node !== this.context.self.node);
+    return this.shared.roster.learners.toSorted().join(', ');
   }
 
   #peer(node: string): PeerChecksums {
     let peer = this.#peers.get(node);
     if (peer === undefined) this.#peers.set(node, (peer = new PeerChecksums()));
     return peer;
-  }
-
-  #sendToPeers(message: MultiPaxosMessage): void {
-    for (const node of this.#others) this.effects.send(this.context.address('learner', node), message);
   }
 }

@@ -1,4 +1,4 @@
-import { oneLine } from '../../text/sanitize-line.js';
+import { describeValue, MAX_DESCRIBED_VALUES, nameIn, shortened } from '../describe-value.js';
 import { childrenOf, hasKeys, type PathStep, stepToKey } from '../values/property-paths.js';
 
 /** The first difference between two values: its path, and a human-readable description of each value there. */
@@ -8,13 +8,6 @@ export interface Difference {
   readonly one: string;
   readonly other: string;
 }
-
-/** Default max length in characters of a value's description. */
-const MAX_DESCRIPTION_CHARACTERS = 80;
-/** Max number of characters of a string that are shown when a value is described in a message. */
-const MAX_STRING_CHARACTERS = 300;
-/** Max number of nested values included in a description. */
-const MAX_DESCRIBED_VALUES = 40;
 
 /** Placeholder for a property or element that one of the two compared values lacks. */
 const ABSENT = Symbol('nothing');
@@ -120,36 +113,6 @@ const kindOf = (value: object): string => Object.prototype.toString.call(value);
 
 const differenceAt = (path: string, one: unknown, other: unknown): Difference => ({
   path,
-  one: describeValue(one),
-  other: describeValue(other),
+  one: one === ABSENT ? 'nothing' : describeValue(one),
+  other: other === ABSENT ? 'nothing' : describeValue(other),
 });
-
-/** Formats data as one human-readable line, truncated to `maxCharacters` characters. */
-export const describeValue = (part: unknown, maxCharacters = MAX_DESCRIPTION_CHARACTERS): string =>
-  shortened(oneLine(textOf(part, { left: MAX_DESCRIBED_VALUES })), maxCharacters);
-
-export const shortened = (text: string, maxCharacters = MAX_DESCRIPTION_CHARACTERS): string =>
-  text.length > maxCharacters ? `${text.slice(0, maxCharacters)}…` : text;
-
-/** Formats a value as text for a diagnostic message. `budget.left` counts how many more nested values may be included. */
-const textOf = (part: unknown, budget: { left: number }): string => {
-  if (part === ABSENT) return 'nothing';
-  if (typeof part === 'string') return JSON.stringify(part.slice(0, MAX_STRING_CHARACTERS));
-  if (typeof part === 'bigint') return `${part}n`;
-  if (!isObject(part)) return Object.is(part, -0) ? '-0' : String(part);
-  if (part instanceof Date) return Number.isNaN(part.getTime()) ? 'an invalid date' : part.toISOString();
-  if (ArrayBuffer.isView(part) || part instanceof ArrayBuffer) return `${part.byteLength} bytes`;
-  const texts: string[] = [];
-  for (const [step, inner] of childrenOf(part)) {
-    if (budget.left-- <= 0) {
-      texts.push('…');
-      break;
-    }
-    const text = textOf(inner, budget);
-    texts.push(Array.isArray(part) || part instanceof Set ? text : `${nameIn(step)}: ${text}`);
-  }
-  return Array.isArray(part) ? `[${texts.join(', ')}]` : texts.length === 0 ? '{}' : `{ ${texts.join(', ')} }`;
-};
-
-/** Extracts the key from a path step: `name` from `.name`, and `"key"` from `.get("key")`. */
-const nameIn = (step: PathStep): string => /^\.get\((.*)\)$/s.exec(step)?.[1] ?? step.replace(/^\./, '');

@@ -1,17 +1,77 @@
-import type { Difference } from '../../../../replication/divergence/first-difference.js';
-import type { Entry } from '../../../../replication/log/entry.js';
-import type { Replica } from '../../../../replication/replica.js';
-import type { SnapshotFragment } from '../../messages.js';
-import type { PeerStateFetcher } from './peer-state-fetcher.js';
+import type { Difference } from '../../../replication/legacy/first-difference.js';
+import { impliesCapability } from '../../../replication/legacy/peer-capabilities.js';
+import type { Entry } from '../../../replication/log/entry.js';
+import type { Replica } from '../../../replication/replica.js';
+import { MAX_EAGER_COPY_BYTES } from '../../../replication/rollback-log.js';
+import type { StateComparison } from '../features/divergence/divergence-handler.js';
+import type { HealthContext } from '../health/health-context.js';
+import { majorityOf } from '../health/majority.js';
+import type { SnapshotFragment } from '../messages.js';
+import type { RecentLog } from '../parts.js';
+import { PeerStateFetcher } from './peer-state-fetcher.js';
+
+/** Max time in ms to wait for the states of other nodes. */
+const STATE_FETCH_TIMEOUT_MS = 2000;
+
+const IMPOSSIBLE: StateComparison = { poll: () => ({ is: 'unknown' }), needsExecution: () => false };
+
+/**
+ * Starts the comparison of states in log formats 1 to 9, whose nodes may run releases that hash no state: it fetches the states of `others`,
+ * if they are small. Returns undefined in a later format.
+ */
+export const legacyStateComparison = (shared: HealthContext, log: RecentLog, others: readonly string[]): StateComparison | undefined => {
+  const { context, effects, roster, replica } = shared;
+  const { another, rules } = replica;
+  if (rules.comparesWrites) return undefined;
+  const own = copyOf(replica);
+  if (own === undefined || another === undefined) return IMPOSSIBLE;
+  const kind = impliesCapability(replica.format, 'stateComparison') ? 'stateToCompare' : 'snapshotRequest';
+  const states = others.map((node) => new PeerStateFetcher(context, effects, node, another(), kind));
+  const comparator = new StateComparator(own, states, majorityOf(roster), (slot) => log.entryAt(slot));
+  const since = context.now();
+  comparator.requestFragments();
+  // Only a format whose snapshots preserve the whole state proves a difference. Other nodes may run a release whose snapshots do not.
+  const verdicts = {
+    'the same': 'majority',
+    'no state in common': 'split',
+    'another state': rules.hasExactSnapshots ? 'minority' : 'unknown',
+    'cannot be told': 'unknown',
+  } as const;
+  return {
+    poll({ most }) {
+      const verdict = comparator.poll();
+      const { found, majority } = comparator;
+      const isKnown = verdict !== undefined || (most === 'hold another state' && found !== undefined);
+      if (!isKnown && context.now() - since < STATE_FETCH_TIMEOUT_MS) return void comparator.requestFragments();
+      const difference =
+        found && ` The states differ first at value${found.path}: it is ${found.one} here, and ${found.other} at ${found.node}.`;
+      return { is: verdicts[verdict ?? 'cannot be told'], majority, difference };
+    },
+    needsExecution: () => false,
+    received: (fragment, node) => comparator.received(fragment, node),
+  };
+};
+
+/** Returns a copy of a replica with a small state, or undefined if it is large or the state machine cannot read its own snapshot. */
+const copyOf = (replica: Replica): Replica | undefined => {
+  if (!replica.isSmall || (replica.bytesOnDisk ?? 0) > MAX_EAGER_COPY_BYTES) return undefined;
+  try {
+    const copy = replica.another?.();
+    copy?.restore(Array.from(replica.snapshotOfLiveState(), (chunk) => chunk.slice()));
+    return copy;
+  } catch {
+    return undefined;
+  }
+};
 
 /**
  * The result of comparing states: a majority of learners has this learner's state, a majority has another one, or no state has a majority.
  * The last value means that some states cannot be compared, and the rest are too few to decide.
  */
-export type MajorityVerdict = 'the same' | 'another state' | 'no state in common' | 'cannot be told';
+type MajorityVerdict = 'the same' | 'another state' | 'no state in common' | 'cannot be told';
 
 /** A difference between this node's state and that of `node`. */
-export interface StateDifference extends Difference {
+interface StateDifference extends Difference {
   readonly node: string;
 }
 
@@ -27,7 +87,7 @@ interface SameStateGroup {
  * Compares this learner's state with other learners' states, to decide which has diverged. It works on copies, and first replays the log on
  * them up to the slot of the furthest one, so the learners need not be at the same slot.
  */
-export class StateComparator {
+class StateComparator {
   /** The fetched states that have not failed to decode. */
   #readable: readonly PeerStateFetcher[];
   #stateDifference: StateDifference | undefined;

@@ -2,8 +2,8 @@ import { sameBytes } from '../../encoding/byte-reader-writer.js';
 import { digestBytes } from '../../encoding/digest.js';
 import { areNative, native } from '../../encoding/native-bytes.js';
 import { digestOfWrite } from './mutation-digest.js';
+import type { Tracker } from './owned-object.js';
 import { kindOf } from './plain-data.js';
-import type { Tracker } from './tracked-object-marker.js';
 import { activeTransaction, type BeforeImage, type Transaction } from './transaction.js';
 
 /** A date or binary value. It is mutable but contains no other objects, so it is a leaf in the state's object graph. */
@@ -48,6 +48,7 @@ export const leafOf = (type: string, image: Image): Leaf => {
  * accesses it.
  */
 export class LeafView implements Tracker {
+  path = 0;
   /** The transaction that has already saved this value's contents for rollback, if any. */
   #savedIn: Transaction | undefined;
   /** The savepoint of that transaction after which the contents were last saved. */
@@ -73,7 +74,7 @@ export class LeafView implements Tracker {
 
   #save(transaction: Transaction): void {
     const [outer, outerSavedAt] = [this.#savedIn, this.#savedAt];
-    const before = new LeafImage(this.leaf);
+    const before = new LeafImage(this.leaf, transaction.rules.digestsPaths ? this.path : undefined);
     this.#savedIn = transaction;
     this.#savedAt = transaction.savepoints;
     transaction.preserve(this.leaf);
@@ -92,14 +93,17 @@ export class LeafView implements Tracker {
 class LeafImage implements BeforeImage {
   readonly #image: Image;
 
-  constructor(private readonly leaf: Leaf) {
+  constructor(
+    private readonly leaf: Leaf,
+    private readonly path?: number,
+  ) {
     this.#image = imageOf(leaf);
   }
 
   changeDigest(): number | undefined {
     const [before, now] = [this.#image, liveImageOf(this.leaf)];
     const isSame = typeof before === 'number' ? Object.is(before, now) : sameBytes(before, now as Uint8Array);
-    return isSame ? undefined : digestOfWrite(undefined, undefined, digestOfImage(now));
+    return isSame ? undefined : digestOfWrite(this.path, undefined, digestOfImage(now));
   }
 
   restore(): void {

@@ -1,9 +1,9 @@
 import { append, type Contents, classify, contentsOf, ownedEmptyOf, ownedLeaf, Shape } from './container-contents.js';
-import { digestOfImage, imageOf, type Leaf, leafOf, typeOfLeaf } from './date-and-binary-view.js';
-import { ABSENT, digestOfWrite } from './mutation-digest.js';
+import { digestOfImage, imageOf, type Leaf, leafOf, typeOfLeaf } from './leaf-view.js';
+import { ABSENT, digestOf, digestOfWrite, extendPath } from './mutation-digest.js';
+import { isForeign, isObject, OwnedObject, rawOf } from './owned-object.js';
 import { kindOf, NotPlainError } from './plain-data.js';
 import { stepTo } from './property-paths.js';
-import { isForeign, isObject, Owned, rawOf } from './tracked-object-marker.js';
 
 /**
  * Max nesting depth of the data that one command stores. The limit also stops an endless chain of getters or `toJSON` methods, and applies
@@ -36,6 +36,8 @@ interface PendingCopy {
   readonly copy: object;
   readonly contents: Contents;
   readonly depth: number;
+  /** The digest of the path to the copy. */
+  readonly path: number;
 }
 
 /**
@@ -47,23 +49,28 @@ export class Adopter {
    * A checksum of everything copied so far: the sum of `digestOfWrite` over all entries. Replicas compare such sums to detect divergence.
    */
   digest = 0;
-  readonly #copies = new Map<object, unknown>();
+  readonly #copies = new Map<object, { readonly copy: unknown; readonly path: number }>();
   readonly #pendingCopies: PendingCopy[] = [];
 
-  constructor(private readonly policy: AdoptionPolicy = {}) {}
+  /** With `digestsPaths`, `digest` covers where each part is stored, and which existing objects the copies refer to. */
+  constructor(
+    private readonly policy: AdoptionPolicy = {},
+    private readonly digestsPaths = false,
+  ) {}
 
   /**
-   * Returns a deep copy of `value` whose objects belong to the replicated value. Throws `NotPlainError` if the policy refuses it, or if it
-   * is nested endlessly.
+   * Returns a deep copy of `value` whose objects belong to the replicated value, to be stored at `path`. Throws `NotPlainError` if the
+   * policy refuses it, or if it is nested endlessly.
    */
-  adopt(value: unknown): unknown {
-    const root = this.#visit(value, 0);
+  adopt(value: unknown, path = 0): unknown {
+    const root = this.#visit(value, 0, path);
     for (let next = this.#pendingCopies.pop(); next !== undefined; next = this.#pendingCopies.pop()) {
       const { shape, keys, values } = next.contents;
       for (let i = 0; i < values.length; i++) {
-        const key = keys === undefined ? i : this.#visit(keys[i], next.depth);
-        const part = this.#visit(values[i], next.depth);
-        this.#record(key, part);
+        const key = keys === undefined ? i : this.#visit(keys[i], next.depth, isObject(keys[i]) ? extendPath(next.path, ~i) : 0);
+        const partPath = this.digestsPaths ? extendPath(next.path, isObject(key) ? i : digestOf(key)) : 0;
+        const part = this.#visit(values[i], next.depth, partPath);
+        this.#record(this.digestsPaths ? partPath : key, part);
         append(next.copy, shape, key, part);
       }
     }
@@ -74,26 +81,27 @@ export class Adopter {
     this.digest = (this.digest + digestOfWrite(key, ABSENT, value)) | 0;
   }
 
-  #visit(input: unknown, depth: number): unknown {
+  #visit(input: unknown, depth: number, path: number): unknown {
     if (!isObject(input)) return isForeign(input) ? this.#drop(input, ` is a ${typeof input}`) : input;
     const value = rawOf(input) as object;
-    const existing = Owned.has(value) ? value : this.#copies.get(value);
-    if (existing !== undefined) {
-      if (isObject(existing)) Owned.share(existing);
-      return existing;
+    const existing = OwnedObject.has(value) ? { copy: value, path: OwnedObject.pathOf(value) } : this.#copies.get(value);
+    if (existing?.copy !== undefined) {
+      if (isObject(existing.copy)) OwnedObject.share(existing.copy);
+      if (this.digestsPaths) this.#record(path, existing.path);
+      return existing.copy;
     }
     if (this.policy.locate !== undefined) checkDepth(depth + 1);
-    const copy = this.#copy(value, depth + 1);
-    this.#copies.set(value, copy);
+    const copy = this.#copy(value, depth + 1, path);
+    this.#copies.set(value, { copy, path });
     return copy;
   }
 
-  #copy(value: object, depth: number): unknown {
+  #copy(value: object, depth: number, path: number): unknown {
     const kind = classify(value);
     if (kind === 'leaf') {
       if (!ArrayBuffer.isView(value)) this.#reportLosses(value, kind);
       const image = imageOf(value as Leaf);
-      this.#record(undefined, digestOfImage(image));
+      this.#record(this.digestsPaths ? path : undefined, digestOfImage(image));
       return ownedLeaf(leafOf(typeOfLeaf(value as Leaf), image));
     }
     if (kind === 'instance' || kind === 'opaque') {
@@ -103,14 +111,14 @@ export class Adopter {
       this.policy.onInstance?.(value);
       if (typeof toJSON === 'function') {
         checkDepth(depth);
-        return this.#visit(toJSON.call(value), depth);
+        return this.#visit(toJSON.call(value), depth, path);
       }
     }
     const shape = typeof kind === 'string' ? Shape.Record : kind;
     const contents = shape <= Shape.Dictionary ? this.#fieldsOf(value, shape, depth) : contentsOf(value, shape);
     this.#reportLosses(value, contents.shape);
     const copy = ownedEmptyOf(shape);
-    this.#pendingCopies.push({ copy, contents, depth });
+    this.#pendingCopies.push({ copy, contents, depth, path });
     return copy;
   }
 

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { type SessionLimits, SessionTable } from '../../../../packages/core/src/replication/log/sessions.js';
+import { type SessionLimits, SessionTable } from '../../../../packages/core/src/replication/log/session-table.js';
 
 const bytes = (...values: number[]): Uint8Array => Uint8Array.from(values);
 

@@ -11,6 +11,8 @@ export interface TableReader {
 
 /** Intercepts access to one object of a replicated value. */
 export interface Tracker {
+  /** The digest of the path by which the running command reached the object. It identifies the object to other replicas. */
+  path: number;
   /** Returns the object that commands and queries get in place of the underlying one, so that their writes are tracked. */
   expose(): object;
   /** Read access to a plain object, `Map` or `Set` that reflects the deletions which are deferred until commit. */
@@ -35,7 +37,7 @@ class Identity {
  * Marks the objects that belong to a replicated value. Private fields are invisible to programs and, unlike a `WeakMap` with millions of
  * keys, never pause the process to rehash.
  */
-export class Owned extends Identity {
+export class OwnedObject extends Identity {
   /** The `Tracker` that intercepts access to this object or, until the first access, the function that creates it. */
   #tracker: Tracker | TrackerFactory;
   #mayBeShared = false;
@@ -59,6 +61,11 @@ export class Owned extends Identity {
     return typeof tracker === 'function' ? (value.#tracker = tracker(value as never)) : tracker;
   }
 
+  /** Returns the digest of the path by which the running command reached an object, or undefined if it is not part of the value. */
+  static pathOf(value: unknown): number | undefined {
+    return isObject(value) ? OwnedObject.tracker(value)?.path : undefined;
+  }
+
   static table(value: object): TableReader | undefined {
     return #tracker in value && typeof value.#tracker !== 'function' ? value.#tracker.table : undefined;
   }
@@ -78,7 +85,7 @@ export class Owned extends Identity {
  * as is, so that `(v.carts[id] ??= []).push(x)` changes the stored array.
  */
 export const expose = (value: unknown): unknown =>
-  typeof value === 'object' && value !== null ? (Owned.tracker(value)?.expose() ?? value) : value;
+  typeof value === 'object' && value !== null ? (OwnedObject.tracker(value)?.expose() ?? value) : value;
 
 /** Returns the object behind a tracking proxy, and any other value unchanged. The inverse of `expose`. */
 export const rawOf = (value: unknown): unknown =>
@@ -86,4 +93,4 @@ export const rawOf = (value: unknown): unknown =>
 
 /** Returns true if a value must be validated and copied before it becomes part of the state. */
 export const isForeign = (value: unknown): boolean =>
-  typeof value === 'object' ? value !== null && !Owned.has(value) : typeof value === 'function' || typeof value === 'symbol';
+  typeof value === 'object' ? value !== null && !OwnedObject.has(value) : typeof value === 'function' || typeof value === 'symbol';

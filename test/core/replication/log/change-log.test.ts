@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { ChangeLog } from '../../../../packages/core/src/replication/log/change-feed-buffer.js';
+import { ChangeLog } from '../../../../packages/core/src/replication/log/change-log.js';
 import { decodeBatches, type ExecutedBatch, encodeBatches } from '../../../../packages/core/src/replication/log/executed-batch-codec.js';
 
 const batch = (slot: number, size = 10): ExecutedBatch => ({

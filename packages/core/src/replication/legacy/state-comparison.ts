@@ -4,7 +4,7 @@ import { unwrapManagedState } from '../versioned-machine.js';
 import { type Difference, firstDifference } from './first-difference.js';
 
 /** The result of a divergence check: how the states of two replicas compare after executing the same slots. */
-export interface StateComparison {
+export interface StateDifference {
   /**
    * Whether the two states are equal. `unknown` means that their snapshots differ but that proves nothing: a state machine that is not a
    * plain value and has no digest may write different snapshots of equal states.
@@ -15,7 +15,7 @@ export interface StateComparison {
 }
 
 /** Compares the states of two machines created by the same program. Reads both states in full. */
-export const compareStates = (one: StateMachine, other: StateMachine): StateComparison => {
+export const compareStates = (one: StateMachine, other: StateMachine): StateDifference => {
   if (haveSameSnapshot(one, other)) return { is: 'same' };
   const [managed, otherManaged] = [unwrapManagedState(one), unwrapManagedState(other)];
   if (managed !== undefined && otherManaged !== undefined) {

@@ -1,16 +1,12 @@
 import { areNative, native } from '../../encoding/native-bytes.js';
-import { kindOf, NotPlainError } from './plain-data.js';
-import { pathTo } from './property-paths.js';
+import { MAX_NESTING_DEPTH, type PlainCopy } from '../values/plain-copy.js';
+import { kindOf, NotPlainError } from '../values/plain-data.js';
+import { pathTo } from '../values/property-paths.js';
 
-/** A deep copy of a value as a snapshot would preserve it. The copy shares no objects with the program. */
-export interface CopyResult<Value> {
-  readonly copy: Value;
+/** A deep copy of a value as a snapshot would preserve it. */
+export interface CopyResult<Value> extends PlainCopy<Value> {
   /** Approximate size of the copy: each nested value counts as 1, and so does every 16 bytes of binary data. */
   readonly size: number;
-  /** The error for the first part that is not plain data. Such parts are `undefined` in the copy. */
-  readonly lost: NotPlainError | undefined;
-  /** A class instance whose methods were lost in the copy, if there was one. */
-  readonly instance: object | undefined;
 }
 
 /**
@@ -18,9 +14,6 @@ export interface CopyResult<Value> {
  * copy.
  */
 export type SharingPolicy = 'as it is' | 'own';
-
-/** Whether the functions in an object that also has data properties are refused as non-data, or omitted from the copy like methods. */
-export type MethodPolicy = 'refused' | 'left out';
 
 /**
  * Builds the operator's warning that a value which snapshots cannot preserve was dropped from the state, because the command that stored it
@@ -30,15 +23,11 @@ export const droppedValueMessage = ({ message }: NotPlainError): string =>
   `${message}. A recent command stored it, and it has been dropped, as it would be after a restart`;
 
 /**
- * Deep-copies any JavaScript data. A class instance is copied as its data properties, or as the result of its `toJSON`; a getter as its
- * value; and a frozen object as a mutable one. Throws `NotPlainError` if the value is nested too deeply.
+ * The recursive copier with which log formats 1 to 7 normalize a value. It copies as `plainCopy` does, and also measures the value, which
+ * decides when it is next normalized. Throws `NotPlainError` if the value is nested too deeply.
  */
-export const deepCopy = <Value>(
-  value: Value,
-  sharingPolicy: SharingPolicy = 'as it is',
-  methodPolicy: MethodPolicy = 'refused',
-): CopyResult<Value> => {
-  const copier = new Copier(sharingPolicy, methodPolicy);
+export const deepCopy = <Value>(value: Value, sharingPolicy: SharingPolicy = 'as it is'): CopyResult<Value> => {
+  const copier = new Copier(sharingPolicy);
   try {
     const copy = copier.copy(value) as Value;
     const { size, lost, instance } = copier;
@@ -49,9 +38,6 @@ export const deepCopy = <Value>(
   }
 };
 
-/** Max nesting depth of data. Reading needs stack space for each level, and every replica must accept the same data. */
-const MAX_NESTING_DEPTH = 1000;
-
 const BYTES_PER_SIZE_UNIT = 16;
 
 class Copier {
@@ -61,10 +47,7 @@ class Copier {
   readonly #copies = new Map<object, unknown>();
   #depth = 0;
 
-  constructor(
-    private readonly sharingPolicy: SharingPolicy,
-    private readonly methodPolicy: MethodPolicy,
-  ) {}
+  constructor(private readonly sharingPolicy: SharingPolicy) {}
 
   copy(value: unknown): unknown {
     this.size++;
@@ -94,30 +77,23 @@ class Copier {
 
   #copyPlain(value: object, copy: object): unknown {
     this.#register(value, copy);
-    const method = this.#copyProperties(value, copy as Record<string, unknown>);
-    // Functions next to data are omitted like methods. In an object with nothing but functions, they must be its content, so report them as
-    // lost data.
-    if (method !== undefined && Object.keys(copy).length === 0) this.#recordLoss(method, 'a function');
+    this.#copyProperties(value, copy as Record<string, unknown>);
     return copy;
   }
 
-  /** Copies the properties of `value` into `copy`. Returns the first function that was omitted, if any. */
-  #copyProperties(value: object, copy: Record<string, unknown>): unknown {
-    let method: unknown;
+  #copyProperties(value: object, copy: Record<string, unknown>): void {
     for (const key in value) {
       const part = (value as Readonly<Record<string, unknown>>)[key];
       const isAssignable = key !== '__proto__';
       if (isAssignable && typeof part !== 'object' && typeof part !== 'function' && typeof part !== 'symbol') {
         this.size++;
         copy[key] = part;
-      } else if (typeof part === 'function' && this.methodPolicy === 'left out') method ??= part;
-      else if (Object.hasOwn(value, key)) {
+      } else if (Object.hasOwn(value, key)) {
         const partCopy = this.copy(part);
         if (isAssignable) copy[key] = partCopy;
         else Object.defineProperty(copy, key, { value: partCopy, writable: true, enumerable: true, configurable: true });
       }
     }
-    return method;
   }
 
   #copyByType(value: object): unknown {

@@ -7,7 +7,7 @@ import { DEFAULTS } from '../../../../packages/core/src/consensus/multi-paxos/op
 import { replicaOf } from '../../../../packages/core/src/consensus/multi-paxos/replicated-log-assembly.js';
 import { initialSnapshotOf } from '../../../../packages/core/src/replication/initial-snapshot.js';
 import { barrierEntry, type Entry, EntryType, emptyEntry, NEWEST_FORMAT } from '../../../../packages/core/src/replication/log/entry.js';
-import { type InitialSnapshot, initialStateEntries } from '../../../../packages/core/src/replication/log/initial-state.js';
+import { type InitialSnapshot, initialStateEntries } from '../../../../packages/core/src/replication/log/initial-state-assembler.js';
 
 const machineOf = (id: string) => {
   const container = new Container();

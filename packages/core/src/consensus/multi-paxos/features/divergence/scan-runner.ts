@@ -1,0 +1,56 @@
+import type { ContentScan } from '../../../../replication/divergence/state-repair.js';
+import type { HealthContext } from '../../health/health-context.js';
+
+/** Pause in ms between two steps of a scan, so that the node can do its other work. */
+const STEP_PAUSE_MS = 2;
+/** Max number of unfinished scans, each of which keeps an old state alive. Beyond that, the oldest is abandoned. */
+const MAX_SCANS = 4;
+
+/** Runs the scans that hash a replica's whole state, in small steps and newest first. */
+export class ScanRunner {
+  readonly #scans: { readonly scan: ContentScan; readonly onDigest: (digest: string) => void }[] = [];
+
+  /** `checkDamage` returns true if the state machine reports damage, which explains a failed scan. */
+  constructor(
+    private readonly shared: HealthContext,
+    private readonly checkDamage: () => boolean,
+  ) {}
+
+  get isBusy(): boolean {
+    return this.#scans.length > 0;
+  }
+
+  run(start: () => ContentScan | undefined, onDigest: (digest: string) => void): void {
+    const scan = this.#attempt(start);
+    if (scan && this.#scans.push({ scan, onDigest }) > MAX_SCANS) this.#scans.shift()?.scan.close();
+    this.#schedule();
+  }
+
+  /** Timer handler. */
+  step(): void {
+    const running = this.#scans.at(-1);
+    const digest = running && this.#attempt(() => running.scan.step());
+    if (digest !== undefined) this.#scans.pop()?.scan.close();
+    if (typeof digest === 'string') running?.onDigest(digest);
+    this.#schedule();
+  }
+
+  /** Abandons all scans, because the state is being replaced. */
+  cancel(): void {
+    for (const { scan } of this.#scans.splice(0)) scan.close();
+  }
+
+  #schedule(): void {
+    if (this.isBusy) this.shared.effects.startTimer('scan', STEP_PAUSE_MS, { kind: 'scanTimer' });
+  }
+
+  /** Returns false if the state machine throws. */
+  #attempt<Result>(work: () => Result): Result | false {
+    try {
+      return work();
+    } catch (error) {
+      if (!this.checkDamage()) this.shared.context.logger.warn(`this node cannot read its contents to compare them: ${String(error)}`);
+      return false;
+    }
+  }
+}

@@ -1,0 +1,49 @@
+import type { ActorContext } from '../../../actor/actor.js';
+import type { Effects } from '../../../actor/effect.js';
+import type { Replica } from '../../../replication/replica.js';
+import type { MembershipView } from '../members/membership-view.js';
+import type { MultiPaxosMessage } from '../messages.js';
+
+/** Notifies the operator that replicas differ. */
+export const reportDifference = ({ context, effects }: Pick<HealthContext, 'context' | 'effects'>, reason: string): void => {
+  effects.notify({ event: 'replicas differ', reason });
+  context.logger.error(reason);
+};
+
+/** The objects that all detectors of one learner share, and their connection to the other learners. */
+export class HealthContext {
+  readonly self: string;
+  /** When each other learner last failed to answer a poll in time. */
+  readonly timedOutAt = new Map<string, number>();
+
+  constructor(
+    readonly context: ActorContext,
+    readonly effects: Effects<MultiPaxosMessage>,
+    readonly roster: MembershipView,
+    /** The interval in ms at which unanswered messages are resent. */
+    readonly retryMs: number,
+    readonly replica: Replica,
+    /** Returns true if the disk is so full that a record might never become durable. */
+    readonly isDiskLow: () => boolean,
+  ) {
+    this.self = context.self.node;
+  }
+
+  /** The other learners. */
+  get peers(): readonly string[] {
+    return this.roster.learners.filter((node) => node !== this.self);
+  }
+
+  sendToLearners(message: MultiPaxosMessage, nodes = this.peers): void {
+    for (const node of nodes) this.effects.send(this.context.address('learner', node), message);
+  }
+
+  sendToLeaders(message: MultiPaxosMessage): void {
+    for (const node of this.roster.mayLead) this.effects.send(this.context.address('leader', node), message);
+  }
+
+  /** Makes the learner try to execute again in a later turn. */
+  wake(): void {
+    this.effects.send(this.context.self, { kind: 'proceed' });
+  }
+}

@@ -1,0 +1,78 @@
+import { ByteReader } from '../../../encoding/byte-reader-writer.js';
+import { ascii, index, list, oneOf, structure, u32 } from '../../../encoding/field-codecs.js';
+import type { RepairSource } from '../../../replication/health/health-transition.js';
+import { recordOf } from '../../storage-records.js';
+import type { HealthContext } from './health-context.js';
+
+/** The crash guard's note of what the learner is executing. */
+export interface Attempt {
+  /**
+   * - `replaying`: the learner is executing batches from before its start.
+   * - `attempting`: it is executing the batch in `slot`.
+   * - `promised`: it will not retry that batch.
+   * - `threw`: that batch has thrown here in a log format below 10, and this node has never executed it.
+   */
+  readonly stage: 'idle' | 'replaying' | 'attempting' | 'promised' | 'threw';
+  readonly slot: number;
+  /** Number of recorded attempts at the batch in `slot`. */
+  readonly attempts: number;
+}
+
+export const IDLE: Attempt = { stage: 'idle', slot: 0, attempts: 0 };
+const NO_REPAIR: RepairSource = { next: 0, donors: [] };
+
+/** The first bytes that distinguish the two parts from the learner's other auxiliary (`setAside`) storage records. */
+const [ATTEMPT_TAG, REPAIR_TAG] = [3, 4];
+const attemptField = structure<Attempt>({
+  stage: oneOf('idle', 'replaying', 'attempting', 'promised', 'threw'),
+  slot: index,
+  attempts: u32,
+});
+const repairField = structure<RepairSource>({ next: index, donors: list(ascii, 1) });
+
+/** The part of a replica's health that its next start needs. Its two parts are written separately, and the last of each wins. */
+export class HealthRecord {
+  attempt = IDLE;
+  /** Present while the state on disk is known to be wrong. */
+  repair: RepairSource | undefined;
+  #pendingWrites = 0;
+
+  /** Throws `MalformedError`. */
+  constructor(private readonly shared: Pick<HealthContext, 'context' | 'effects'>) {
+    for (const record of shared.context.recovered.aside ?? []) {
+      const reader = new ByteReader(record);
+      const tag = reader.u8();
+      if (tag === ATTEMPT_TAG) this.attempt = attemptField.read(reader);
+      if (tag === REPAIR_TAG) this.repair = repairField.read(reader);
+    }
+    if (this.repair?.donors.length === 0) this.repair = undefined;
+  }
+
+  get isWriting(): boolean {
+    return this.#pendingWrites > 0;
+  }
+
+  /** The storage records that must be kept when `clearAside` deletes the others. */
+  get retained(): readonly Uint8Array[] {
+    const attempt = this.attempt.stage === 'idle' ? [] : [recordOf(ATTEMPT_TAG, attemptField, this.attempt)];
+    return this.repair === undefined ? attempt : [...attempt, recordOf(REPAIR_TAG, repairField, this.repair)];
+  }
+
+  writeAttempt(attempt: Attempt): void {
+    this.#write(recordOf(ATTEMPT_TAG, attemptField, (this.attempt = attempt)));
+  }
+
+  writeRepair(repair: RepairSource | undefined): void {
+    this.#write(recordOf(REPAIR_TAG, repairField, (this.repair = repair) ?? NO_REPAIR));
+  }
+
+  /** Called when a write is durable. */
+  onDurable(): void {
+    this.#pendingWrites--;
+  }
+
+  #write(record: Uint8Array): void {
+    this.#pendingWrites++;
+    this.shared.effects.setAside(record, { kind: 'progressRecorded' });
+  }
+}

@@ -1,0 +1,385 @@
+import type { ActorContext } from '../../../actor/actor.js';
+import type { Address } from '../../../actor/address.js';
+import type { Effects } from '../../../actor/effect.js';
+import { impliesCapability } from '../../../replication/legacy/peer-capabilities.js';
+import type { Entry } from '../../../replication/log/entry.js';
+import type { Replica } from '../../../replication/replica.js';
+import type { ConsensusEvent } from '../../trace-events.js';
+import { PROGRESS_REPORT_INTERVAL_MS } from '../leader/learner-tracker.js';
+import type {
+  BatchExecuted,
+  CatchUpRequest,
+  CatchUpResponse,
+  Chosen,
+  ComparisonStateRequest,
+  Decided,
+  DivergenceRecorded,
+  FragmentDurable,
+  LeaderChose,
+  LogRecovered,
+  Members,
+  MultiPaxosMessage,
+  ProgressRequest,
+  Query,
+  SaveSnapshotRequest,
+  SnapshotFragment,
+  SnapshotOffer,
+  SnapshotRequest,
+  SnapshotSize,
+  SnapshotWindow,
+  ThrowReport,
+  VotedEnd,
+} from '../messages.js';
+import type { Placement } from '../role-placement.js';
+import { CheckpointScheduler } from './checkpoint-scheduler.js';
+import { LearnerComponents, type LearnerOptions } from './learner-components.js';
+import { SnapshotInstaller } from './snapshot-installer.js';
+
+/** Interval in ms at which a dormant learner releases the snapshots that it served before. */
+const DORMANT_CLEANUP_INTERVAL_MS = 60_000;
+
+/**
+ * The Multi-Paxos learner: executes the contiguous decided prefix of the log in order (`ApplyLoop`) and snapshots the state. It learns
+ * entries from a leader, the local acceptor or another learner, all of which send only chosen entries. (Paxos Made Simple §2.3) The
+ * exported `Learner` adds the optional features (`roles.ts`).
+ */
+export class LogLearner {
+  protected readonly parts: LearnerComponents;
+  protected readonly checkpoints: CheckpointScheduler;
+  readonly #installer: SnapshotInstaller;
+  /** False while the learner recovers. A repair that it resumes then keeps the snapshot fragments on disk. */
+  #hasStarted = false;
+
+  constructor(
+    private readonly context: ActorContext,
+    private readonly effects: Effects<MultiPaxosMessage>,
+    placement: Placement,
+    options: LearnerOptions,
+    protected readonly replica: Replica,
+  ) {
+    this.parts = new LearnerComponents(context, effects, placement, options, replica, {
+      slotExecuted: (entry) => this.afterSlot(entry),
+      repairStarted: (isWrong) => this.onRepairStart(isWrong),
+      featureRecords: () => this.featureRecords,
+    });
+    this.checkpoints = new CheckpointScheduler(this.parts, () => this.isDisputed);
+    this.#installer = new SnapshotInstaller(this.parts, { installed: () => this.afterInstall(), proceed: () => this.proceed() });
+  }
+
+  start(): void {
+    this.parts.supervisor.start();
+    this.#hasStarted = true;
+    this.parts.reports.start();
+    const { next } = this.replica;
+    if (this.context.tracing && next > 0)
+      this.effects.trace({ event: 'snapshotted', next, state: this.replica.metadata } satisfies ConsensusEvent);
+    this.parts.reports.reportSnapshot(next);
+    this.effects.startTimer('report', this.parts.shared.retryMs, { kind: 'reportTimer' });
+    this.parts.demand.start();
+    this.versionTimer();
+    this.#installer.resume();
+  }
+
+  /** Called after each executed slot. */
+  protected afterSlot(_entry: Entry): void {}
+
+  /** Called after a snapshot from another learner has replaced the state. */
+  protected afterInstall(): void {
+    this.checkpoints.installed();
+  }
+
+  /** Called after a run of entries has been executed, before waiting queries are answered. */
+  protected afterExecution(): void {}
+
+  /** True while the state may turn out to be wrong, so that no snapshot of it may be written. */
+  protected get isDisputed(): boolean {
+    return false;
+  }
+
+  /** The auxiliary storage records of the optional features. */
+  protected get featureRecords(): readonly Uint8Array[] {
+    return [];
+  }
+
+  /**
+   * Called when this replica starts to replace its state with a copy from another node. `isWrong` is true if the state is damaged or has
+   * diverged.
+   */
+  protected onRepairStart(isWrong: boolean): void {
+    if (isWrong) this.parts.donor.abortTransfers();
+    if (isWrong && this.#hasStarted) this.parts.catchUp.abandon();
+    this.parts.repair.start();
+    this.parts.reports.repairing();
+  }
+
+  // ── learning ───────────────────────────────────────────────────────────────────────────────────────────────────────
+
+  /** Handles chosen entries sent by the leader. */
+  decided({ first, entries, answer }: Decided, leader?: Address): void {
+    const end = first + entries.length;
+    if (leader?.node === this.context.self.node) this.parts.demand.decidedLocally(end);
+    if (answer) this.parts.applyLoop.replyBelow(end);
+    this.#receiveEntries(first, entries, end);
+  }
+
+  /** Handles the local acceptor's report of the log that it recovered at startup. */
+  found(found: LogRecovered): void {
+    this.parts.applyLoop.throws.onLogRecovered(found);
+    this.parts.guard.onLogRecovered(found.end);
+    this.parts.versionAnnouncer.found(found.end);
+  }
+
+  /**
+   * Handles the local acceptor's notification that it may vote. That proves that this node's data is a member's, so its snapshots are
+   * included in progress reports from now on.
+   */
+  admitted(): void {
+    this.parts.reports.admitted();
+    this.parts.reports.broadcastProgress(this.parts.snapshots.next);
+  }
+
+  /** Handles chosen entries from the local acceptor. */
+  chosen({ first, entries, commit }: Chosen): void {
+    // The acceptor delivers each entry only once, and after a restart faster than the learner executes. Request any that did not fit.
+    if (!this.#receiveEntries(first, entries, commit)) this.parts.catchUp.preferSource(this.context.address('acceptor'));
+  }
+
+  /** Handles a commit index that the local leader role received from another leader. */
+  leaderChose({ commit }: LeaderChose): void {
+    this.parts.catchUp.learnLeaderCommit(commit);
+    this.parts.catchUp.requestSoon();
+  }
+
+  /** Handles a catch-up response from a learner or an acceptor. */
+  caughtUp({ first, entries, commit }: CatchUpResponse, peer: Address): void {
+    const before = this.replica.next;
+    const { missing } = this.parts.applyLoop;
+    this.parts.repair.peerReached(commit, peer);
+    this.parts.guard.caughtUp(commit);
+    this.#receiveEntries(first, entries, commit);
+    // Execution is blocked until a skip mark (an entry that cancels commands) is found in a later slot, so keep fetching the log.
+    if (this.parts.applyLoop.awaitsMark && this.parts.applyLoop.missing > missing && this.parts.applyLoop.missing < commit)
+      this.parts.catchUp.continueFrom(peer);
+    // Entries fetched from a peer are missing from the local acceptor's log. Record that gap even if the crash guard delays their
+    // execution.
+    const hasExecuted = this.replica.next !== before;
+    const isNew = hasExecuted || this.parts.applyLoop.missing > missing;
+    if (isNew && this.parts.hasAcceptor && peer.node !== this.context.self.node) this.parts.snapshots.recordGap();
+    if (!hasExecuted) return;
+    this.parts.reports.resumeAcceptor();
+    if (this.parts.catchUp.behind > 0) this.parts.catchUp.continueFrom(peer);
+  }
+
+  snapshotOffer({ next }: SnapshotOffer, peer: Address): void {
+    this.#installer.offered(next, peer);
+  }
+
+  snapshotFragment(fragment: SnapshotFragment, peer: Address): void {
+    this.#installer.received(fragment, peer);
+  }
+
+  snapshotSize(message: SnapshotSize, peer: Address): void {
+    this.parts.catchUp.snapshotSize(message, peer);
+  }
+
+  fragmentKept(confirmation: FragmentDurable): void {
+    this.parts.catchUp.onFragmentDurable(confirmation);
+  }
+
+  repairTimer(): void {
+    this.parts.repair.poll();
+    this.parts.applyLoop.throws.checkDonors();
+  }
+
+  catchUpTimer(): void {
+    this.parts.catchUp.onTimer();
+  }
+
+  /** Number of slots that are known to be chosen but not yet executed. */
+  get behind(): number {
+    return this.parts.catchUp.behind;
+  }
+
+  initialStateTimer(): void {
+    this.parts.initialState.onTimer();
+  }
+
+  versionTimer(): void {
+    this.parts.announceVersion();
+  }
+
+  // ── state machine exceptions ───────────────────────────────────────────────────────────────────────────────────────
+
+  throwsAt(message: ThrowReport, { node }: Address): void {
+    this.parts.applyLoop.throws.onThrowReport(message, node);
+  }
+
+  hasExecuted(message: BatchExecuted, { node }: Address): void {
+    this.parts.applyLoop.throws.hasExecuted(message, node);
+  }
+
+  throwsTimer(): void {
+    this.parts.applyLoop.throws.resend();
+  }
+
+  wentAstray(skipped: DivergenceRecorded): void {
+    this.parts.applyLoop.throws.onDivergenceRecorded(skipped);
+  }
+
+  // ── queries and reports ────────────────────────────────────────────────────────────────────────────────────────────
+
+  query(query: Query, sender?: Address): void {
+    // A dormant replica never advances, so it answers only at a read index that a leader has just confirmed.
+    if (this.parts.demand.isDormant && sender?.role !== 'leader') return this.parts.demand.redirect(query.origin);
+    this.parts.repair.checkDamage();
+    // If the query must wait, catch up to its read index, unless that came from a quorum read: such an index reflects only votes, which may
+    // not be chosen, so it is no commit index.
+    if (this.parts.queries.answerOrQueue(query) || query.told !== undefined) return;
+    this.parts.catchUp.learnCommit(query.index);
+    this.parts.catchUp.requestSoon();
+  }
+
+  /**
+   * Handles a membership update, which may be ahead of this learner's log. Until the learner reaches it in the log, the update determines
+   * which nodes it fetches from and reports to.
+   */
+  members({ membership }: Members, { node }: Address): void {
+    const isFromLeader = node !== this.context.self.node;
+    this.parts.demand.learn(membership, isFromLeader);
+    if (isFromLeader) this.parts.reports.broadcastProgress(this.parts.snapshots.next);
+  }
+
+  saveState(): void {
+    this.checkpoints.stop();
+  }
+
+  /** Handles the local acceptor's report of where its votes end, during shutdown. */
+  votedEnd({ end }: VotedEnd): void {
+    this.parts.finalSnapshot.onVotedEnd(end);
+    this.checkpoints.writeIfDue();
+  }
+
+  progressRecorded(): void {
+    this.parts.record.onDurable();
+    const mayProceed = this.parts.guard.onRecordDurable();
+    this.parts.supervisor.stopIfFailed();
+    if (mayProceed) this.proceed();
+  }
+
+  digestsDiscarded(): void {
+    this.parts.replay.onDigestsDiscarded();
+    this.parts.supervisor.stopIfFailed();
+    this.checkpoints.writeIfDue();
+  }
+
+  stopTimer(): void {
+    this.parts.finalSnapshot.checkProgress();
+    this.checkpoints.writeIfDue();
+  }
+
+  saveBelow({ below }: SaveSnapshotRequest, leader: Address): void {
+    this.parts.demand.assumeMember();
+    this.parts.snapshots.request(below);
+    this.checkpoints.writeIfDue();
+    this.parts.reports.replyToFormerLeader(leader, this.parts.snapshots.next);
+  }
+
+  locate(): void {
+    this.parts.reports.reportState();
+  }
+
+  howFar(_: ProgressRequest, leader: Address): void {
+    this.parts.reports.sendProgress(leader, this.parts.snapshots.next);
+  }
+
+  reportTimer(): void {
+    if (this.parts.demand.isDormant) {
+      this.parts.donor.releaseIdle();
+      return this.effects.startTimer('report', DORMANT_CLEANUP_INTERVAL_MS, { kind: 'reportTimer' });
+    }
+    this.parts.demand.renew();
+    this.parts.reports.broadcastProgress(this.parts.snapshots.next);
+    // Check periodically whether a snapshot is due: low disk space can make one due even though no command was executed.
+    this.checkpoints.writeIfDue();
+    this.parts.donor.releaseIdle();
+    // The digests that verify a replay after a restart normally share a disk write with votes. A node without an acceptor casts no votes,
+    // so write them now.
+    if (!this.parts.hasAcceptor) this.parts.replay.sync();
+    // A learner without a local acceptor is sent each decision only once, so it polls in case one was lost.
+    if (!this.#isFedByAcceptor) this.parts.catchUp.requestFromNextPeer();
+    this.effects.startTimer('report', this.parts.reports.intervalMs, { kind: 'reportTimer' });
+  }
+
+  checkpointed(): void {
+    this.checkpoints.written();
+  }
+
+  // ── serving entries and snapshots to peers ─────────────────────────────────────────────────────────────────────────
+
+  catchUp(request: CatchUpRequest, sender: Address): void {
+    const { health } = this.replica;
+    if (health.isTrusted || !health.needsSnapshot) this.parts.donor.catchUp(request, sender);
+  }
+
+  snapshotRequest(request: SnapshotRequest, sender: Address): void {
+    // Serve no snapshot of a state that may be wrong. The check is needed here because a learner under repair requests a snapshot without
+    // waiting for an offer.
+    // Older formats also compare states through this request.
+    const { health, repair, format } = this.replica;
+    // Spec rule "copy: the donor's state is trusted"
+    const isSuspect =
+      this.parts.repair.checkDamage() || (!health.isTrusted && (repair !== undefined || impliesCapability(format, 'stateComparison')));
+    if (!isSuspect) this.parts.donor.send(request, sender);
+  }
+
+  snapshotAhead(ahead: SnapshotWindow, sender: Address): void {
+    this.parts.donor.updateSendWindow(ahead, sender);
+  }
+
+  sendAhead(): void {
+    this.parts.donor.sendAhead();
+  }
+
+  stateToCompare(request: ComparisonStateRequest, sender: Address): void {
+    if (!this.parts.repair.checkDamage()) this.parts.donor.send(request, sender, () => this.replica.snapshotOfLiveState());
+  }
+
+  // ── executing ──────────────────────────────────────────────────────────────────────────────────────────────────────
+
+  /**
+   * Buffers and executes decided entries; all slots below `commit` are chosen. Returns false if some entries did not fit in the buffer and
+   * must be fetched again.
+   */
+  #receiveEntries(first: number, entries: readonly Entry[], commit: number): boolean {
+    if (!this.parts.demand.acceptsEntries()) return true;
+    this.parts.catchUp.learnCommit(commit);
+    const hasAll = this.parts.applyLoop.take(first, entries);
+    this.proceed();
+    this.parts.catchUp.requestSoon();
+    return hasAll;
+  }
+
+  /** Executes buffered entries, then handles the queries, reports and snapshots that were waiting for them. */
+  proceed(): void {
+    this.parts.applyLoop.proceed();
+    this.parts.catchUp.executed();
+    this.parts.initialState.executed();
+    this.parts.switchSnapshots.executed();
+    this.parts.replay.flush();
+    this.parts.guard.flush();
+    this.afterExecution();
+    this.parts.queries.answerHeld();
+    this.parts.reports.reportChanges();
+    this.parts.donor.throttleLeaders(this.parts.roster);
+    if (this.parts.reports.isOverdue) this.effects.startTimer('report', PROGRESS_REPORT_INTERVAL_MS, { kind: 'reportTimer' });
+    this.checkpoints.writeIfDue();
+  }
+
+  /**
+   * True if this node's acceptor can be relied on to deliver chosen entries. False during a membership change, because an acceptor that was
+   * just added may not be receiving any yet.
+   */
+  get #isFedByAcceptor(): boolean {
+    return this.parts.hasAcceptor && this.parts.roster.membership.settled.era === this.parts.roster.membership.newest.era;
+  }
+}

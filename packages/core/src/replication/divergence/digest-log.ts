@@ -1,0 +1,139 @@
+import { digestBytes, extendDigest } from '../../encoding/digest.js';
+import type { StateMachine } from '../state-machine.js';
+import { digestOf, unwrapManagedState } from '../versioned-machine.js';
+import type { ContentScan } from './state-repair.js';
+
+/** The digest of one executed slot. The replay check and the comparison of replicas both use it. */
+export interface SlotDigest {
+  readonly slot: number;
+  /** Hash of the results of the slot's commands, including which of them threw; 0 if no command ran. */
+  readonly results: number;
+  /** Size in bytes of the encoded results, and the limit above which results were withheld. */
+  readonly resultBytes: number;
+  readonly maxResultBytes: number;
+  /** Digest of the state changes; undefined if the state machine does not track them. */
+  readonly writes: number | undefined;
+  /** True if a later log entry (a skip) had cancelled commands of the batch when it was executed. */
+  readonly isPartial: boolean;
+}
+
+/** A replica's report of the digests of consecutive slots, starting at `first`. An unknown digest is 0. */
+export interface ResultDigests {
+  readonly first: number;
+  readonly digests: readonly number[];
+  /** Absent if the writes of all these slots are unknown. */
+  readonly writes?: readonly number[] | undefined;
+  /** Digest of the state after the last of these slots, or '' if it is not cheap to compute. */
+  readonly state: string;
+}
+
+/** A digest of the state after all slots below `at`. */
+export interface Digest {
+  readonly at: number;
+  readonly digest: string;
+}
+
+/** Max number of slots in a report. If there are more, only the newest are reported. */
+const MAX_REPORTED_SLOTS = 4096;
+/** Interval in slots between the digests in a node's status. Two nodes that are at most this far apart have one in common. */
+const SAMPLE_INTERVAL_SLOTS = 1024;
+
+/** A replica's recent digests, for its reports to other replicas and for its status. */
+export class DigestLog {
+  /** The digests of the results and of the writes, alternating, from slot `#first` on. */
+  #digests: number[] = [];
+  #first = 0;
+  #firstUnreported = 0;
+  #samples: readonly Digest[] = [];
+  /** The digest of all slots since the last sample. Undefined if a snapshot has replaced some of them. */
+  #sinceSample: number | undefined = 0;
+
+  constructor(private readonly machine: StateMachine) {}
+
+  beforeSlot(slot: number): void {
+    if (slot % SAMPLE_INTERVAL_SLOTS !== 0 || this.#samples.at(-1)?.at === slot) return;
+    this.#samples = this.samples(slot).slice(-2);
+    this.#sinceSample = 0;
+  }
+
+  /** `writes` is undefined if the writes are not compared. */
+  executed(slot: number, results: number, writes: number | undefined): void {
+    if (slot - this.#first >= 2 * MAX_REPORTED_SLOTS) this.#dropBelow(slot - MAX_REPORTED_SLOTS);
+    this.#advanceTo(slot);
+    this.#digests.push(results, writes === undefined ? 0 : writes || 1);
+    if (results !== 0 && this.#sinceSample !== undefined)
+      this.#sinceSample = extendDigest(this.#sinceSample, writes ? extendDigest(results, writes) : results);
+  }
+
+  /** Returns the samples, oldest first, and the current digest. They cover the state if it has a digest, and otherwise the slots. */
+  samples(next: number): readonly Digest[] {
+    const digest = digestOf(this.machine) ?? this.#sinceSample?.toString(16);
+    return digest ? [...this.#samples, { at: next, digest }] : this.#samples;
+  }
+
+  /** Discards the samples, because a snapshot has replaced the state. */
+  restored(): void {
+    this.#samples = [];
+    this.#sinceSample = undefined;
+  }
+
+  /** Returns the digests of the slots below `next` that have not been reported. */
+  takeReport(next: number): ResultDigests {
+    this.#advanceTo(next);
+    const first = Math.min(next, Math.max(this.#first, this.#firstUnreported, next - MAX_REPORTED_SLOTS));
+    const both = this.#digests.slice(2 * (first - this.#first));
+    const [digests, writes] = [both.filter((_, i) => i % 2 === 0), both.filter((_, i) => i % 2 === 1)];
+    this.#firstUnreported = next;
+    return { first, digests, ...(writes.some(Boolean) && { writes }), state: digestOf(this.machine) ?? '' };
+  }
+
+  /** Includes the slots that were already reported in the next report. */
+  rewind(): void {
+    this.#firstUnreported = 0;
+  }
+
+  /** Excludes the slots that were already reported from all later reports. */
+  discardReported(): void {
+    this.#dropBelow(this.#firstUnreported);
+  }
+
+  /** Excludes all slots below `next` from later reports. */
+  discardAll(next: number): void {
+    this.#first = this.#firstUnreported = next;
+    this.#digests = [];
+  }
+
+  /** Starts hashing the whole state as it is now. Returns undefined while the machine's own digest is unknown. */
+  scanState(): ContentScan | undefined {
+    const digest = this.machine.digest?.();
+    if (digest !== undefined) return digest === '' ? undefined : { step: () => digest, close: () => {} };
+    const chunks = this.machine.snapshot()[Symbol.iterator]();
+    let hash = 0;
+    const step = (): string | undefined => {
+      const chunk = chunks.next();
+      if (chunk.done) return hash.toString(16);
+      hash = extendDigest(hash, digestBytes(chunk.value));
+      return undefined;
+    };
+    return { step, close: () => void chunks.return?.() };
+  }
+
+  /** True if equal states always have equal hashes. A custom machine may write different snapshots of the same state. */
+  get isStateHashCanonical(): boolean {
+    const managed = unwrapManagedState(this.machine);
+    return this.machine.digest !== undefined || (managed?.isTracked === true && !managed.isWrapped);
+  }
+
+  #dropBelow(slot: number): void {
+    const slots = Math.min(Math.max(0, slot - this.#first), this.#digests.length / 2);
+    this.#digests = this.#digests.slice(2 * slots);
+    this.#first += slots;
+  }
+
+  /** Moves the end of the log to `slot`. A short run of slots that a snapshot has replaced gets unknown digests. */
+  #advanceTo(slot: number): void {
+    const missing = slot - this.#first - this.#digests.length / 2;
+    if (missing < 0 || missing > MAX_REPORTED_SLOTS) return this.discardAll(slot);
+    for (let i = 0; i < missing; i++) this.#digests.push(0, 0);
+  }
+}

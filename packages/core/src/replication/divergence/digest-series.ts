@@ -1,0 +1,77 @@
+/** Digests by log position, in ascending order. Every history of digests or checksums is one of these. */
+export class DigestSeries<Digest> {
+  readonly #positions: number[] = [];
+  readonly #digests: Digest[] = [];
+
+  /** Beyond `capacity` digests, the oldest quarter is dropped. */
+  constructor(private readonly capacity = Number.POSITIVE_INFINITY) {}
+
+  /** The position after the last digest; 0 if there is none. */
+  get end(): number {
+    return (this.#positions.at(-1) ?? -1) + 1;
+  }
+
+  set(position: number, digest: Digest): void {
+    if (position >= this.end) {
+      this.#positions.push(position);
+      this.#digests.push(digest);
+    } else {
+      const [index, end] = [this.#countBelow(position), this.#countBelow(position + 1)];
+      this.#positions.splice(index, end - index, position);
+      this.#digests.splice(index, end - index, digest);
+    }
+    if (this.#positions.length > this.capacity) this.#remove(0, Math.ceil(this.capacity / 4));
+  }
+
+  at(position: number): Digest | undefined {
+    if (position >= this.end) return undefined;
+    const index = this.#countBelow(position);
+    return this.#positions[index] === position ? this.#digests[index] : undefined;
+  }
+
+  /** Returns the last digest at or below `position`. */
+  latest(position: number): Digest | undefined {
+    return this.#digests[this.#countBelow(position + 1) - 1];
+  }
+
+  /** Returns the digests at the positions from `from` up to, but excluding, `end`. */
+  entries(from = 0, end = this.end): (readonly [position: number, digest: Digest])[] {
+    const first = this.#countBelow(from);
+    return this.#positions.slice(first, this.#countBelow(end)).map((position, i) => [position, this.#digests[first + i] as Digest]);
+  }
+
+  /** Returns the first position from `from` on at which both series have a digest, and the two differ. */
+  firstDifference(other: DigestSeries<Digest>, from: number): number | undefined {
+    const [ours, theirs] = [this.#positions, other.#positions];
+    for (let i = this.#countBelow(from), j = other.#countBelow(from); i < ours.length && j < theirs.length; ) {
+      const gap = (ours[i] as number) - (theirs[j] as number);
+      if (gap === 0 && this.#digests[i] !== other.#digests[j]) return ours[i];
+      if (gap <= 0) i++;
+      if (gap >= 0) j++;
+    }
+    return undefined;
+  }
+
+  dropFrom(position: number): void {
+    this.#remove(this.#countBelow(position), this.#positions.length);
+  }
+
+  dropBelow(position: number): void {
+    this.#remove(0, this.#countBelow(position));
+  }
+
+  #remove(start: number, count: number): void {
+    this.#positions.splice(start, count);
+    this.#digests.splice(start, count);
+  }
+
+  #countBelow(position: number): number {
+    let [low, high] = [0, this.#positions.length];
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if ((this.#positions[middle] as number) < position) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+}

@@ -1,0 +1,150 @@
+import type { ObservableInput } from 'rxjs';
+import { StorageError } from '../errors.js';
+import { ApplyError, formatThrown } from './apply-errors.js';
+import type { StateRepair } from './divergence/state-repair.js';
+import { LogState } from './log/log-state.js';
+import type { At, StateMachine, WriteTurnStatus } from './state-machine.js';
+import { checkKnown, unwrapManagedState } from './versioned-machine.js';
+
+/** Delay in ms of log time before the state machine's `advance` is called again, if it left some of its due timed work unfinished. */
+const ADVANCE_RESUME_DELAY_MS = 10;
+
+/** The part of a replica that holds its state machine, and exposes the machine's optional capabilities: versions, timers, repair and files. */
+export abstract class MachineHost extends LogState {
+  #timesSetAside = 0;
+
+  constructor(protected readonly machine: StateMachine) {
+    super();
+  }
+
+  /** The active version of the state machine. */
+  get version(): number {
+    return this.machine.versions?.inForce ?? 1;
+  }
+  /** The oldest version of the state machine that this program supports. */
+  get oldestVersion(): number {
+    return this.machine.versions?.known[0] ?? 1;
+  }
+  /** True if the state machine was defined with `replicated` or `state`. */
+  get isValue(): boolean {
+    return unwrapManagedState(this.machine) !== undefined;
+  }
+  /** The newest version of the state machine that this program supports. */
+  get newestVersion(): number {
+    return this.machine.versions?.known.at(-1) ?? 1;
+  }
+
+  get engine(): string | undefined {
+    return this.machine.engine;
+  }
+
+  get writeTurn(): WriteTurnStatus | undefined {
+    return this.machine.writeTurn?.();
+  }
+
+  get verification(): StateMachine['verification'] {
+    return this.machine.verification;
+  }
+
+  /**
+   * The state machine's hooks for replacing a diverged state with another node's snapshot. Undefined unless it has opted into automatic
+   * repair.
+   */
+  get repair(): Omit<StateRepair, 'setAside'> | undefined {
+    return this.machine.repair;
+  }
+
+  /** Marks this replica's state as diverged from the majority's, until a snapshot from another node replaces it. */
+  setAside(): void {
+    this.#timesSetAside++;
+    this.machine.repair?.setAside();
+  }
+
+  /**
+   * Number of times that the state was marked as diverged (`setAside`). A snapshot taken before the last time must not be served to other
+   * nodes.
+   */
+  get timesSetAside(): number {
+    return this.#timesSetAside;
+  }
+
+  get waitsForOperator(): boolean {
+    return this.machine.versions?.waits === true;
+  }
+
+  /**
+   * Dry-runs the migration to the newest version on a copy of the current state, and propagates its error. It takes as long as the real
+   * migration.
+   */
+  tryNewestVersion(): void {
+    this.machine.versions?.tryNewest();
+  }
+
+  /**
+   * The log time at which the state machine next has timed work, if any. A log entry must then advance the time, even if no command
+   * arrives.
+   */
+  get deadline(): number | undefined {
+    const deadline = this.machine.deadline?.();
+    // A deadline in the past means that `advance` did only part of the due work, to avoid blocking.
+    return deadline !== undefined && deadline <= this.time ? this.time + ADVANCE_RESUME_DELAY_MS : deadline;
+  }
+
+  /** Rolls back uncommitted changes to an on-disk state, because the node is stopping and the last slot must not persist. */
+  discardUncommitted(): void {
+    this.machine.onDisk?.discard?.();
+  }
+
+  /**
+   * The function that flushes an on-disk state machine, which must complete before a checkpoint is written. Undefined if none is needed.
+   */
+  get checkpointSync(): (() => ObservableInput<unknown>) | undefined {
+    const { onDisk } = this.machine;
+    return onDisk?.sync?.bind(onDisk);
+  }
+
+  /** Notifies an on-disk state that the last checkpoint is durable. */
+  onCheckpointDurable(): void {
+    this.machine.onDisk?.saved();
+  }
+
+  /** True if `execute` would currently block on disk I/O. */
+  get isBusy(): boolean {
+    return this.machine.onDisk?.isBusy?.() === true;
+  }
+
+  /** The reason why an on-disk state cannot execute commands for now, if any. A batch that failed meanwhile is still the next slot. */
+  get stallReason(): string | undefined {
+    return this.machine.onDisk?.stalled?.();
+  }
+
+  /** Size in bytes of an on-disk state. Undefined if the state is in memory. */
+  get bytesOnDisk(): number | undefined {
+    return this.machine.onDisk?.bytes();
+  }
+
+  /** Migrates the state machine to `version`. Throws `ApplyError` or `StorageError`. */
+  protected migrate(version: number, at: At): void {
+    checkKnown(this.machine, `the log from slot ${at.index} on`, version);
+    try {
+      this.machine.versions?.switchTo(version, at);
+    } catch (cause) {
+      if (cause instanceof StorageError) throw cause;
+      const message = `"migrate" threw at slot ${at.index}, where version ${version} of your state machine begins: ${formatThrown(cause)} Every replica stops there, and again after a restart, until it does not throw`;
+      throw new ApplyError('MIGRATION_FAILED', message, { cause });
+    }
+  }
+
+  /** Runs the state machine's timed work that is due at the current log time. Returns false if there is none. Throws `ApplyError`. */
+  protected runDueWork(slot: number): boolean {
+    const deadline = this.machine.deadline?.();
+    if (deadline === undefined || deadline > this.time) return false;
+    try {
+      this.machine.advance?.(this.time);
+      return true;
+    } catch (cause) {
+      const message = `the state machine threw while log time advanced at slot ${slot}: ${formatThrown(cause)} Every replica stops there, and again after a restart, until "advance" does not throw`;
+      throw new ApplyError('ADVANCE_FAILED', message, { cause });
+    }
+  }
+}
