@@ -1,6 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
 import { EarlyFailureReporter } from './test/support/early-failure-reporter.js';
+import { LongestFirstSequencer } from './test/support/longest-first-sequencer.js';
 import { RunJournal } from './test/support/run-journal.js';
 import { byTier } from './test/support/tier.js';
 
@@ -63,6 +64,7 @@ export default defineConfig(({ mode }) => ({
     pool: 'forks',
     // More than there are cores, since many tests wait most of the time.
     maxWorkers: 3,
+    sequence: { sequencer: LongestFirstSequencer },
     setupFiles: ['test/support/file-timer.ts', 'test/support/property-seed.ts'],
     // `minimal` prints only failures and the summary. `default` adds a line per file, as progress.
     reporters: [
@@ -88,6 +90,7 @@ export default defineConfig(({ mode }) => ({
           // Last, because a failed simulation explains a bug sooner and better than a failed process.
           sequence: { groupOrder: 1 },
           include: [E2E],
+          env: { NODE_OPTIONS: `${process.env.NODE_OPTIONS ?? ''} --require "${source('test/support/load-bundled-modules.cjs')}"` },
           globalSetup: [
             'test/support/nats-setup.ts',
             'test/support/programs-setup.ts',

@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url';
 import { type Plugin, rolldown } from 'rolldown';
 
 /** Packages with native addons, which they find relative to their own files. */
-const NATIVE = ['classic-level', 'fs-native-extensions', 'zeromq'];
+const NATIVE = /^(classic-level|fs-native-extensions|zeromq)$/;
 
 /** The ways in which a module creates a `require` for its own location. */
 const OWN_REQUIRE = /createRequire\((?:typeof __filename === 'string' \? __filename : )?import\.meta\.url\)/g;
@@ -13,11 +13,14 @@ const OWN_REQUIRE = /createRequire\((?:typeof __filename === 'string' \? __filen
 /** Makes a bundled module resolve packages from its original location. */
 const originalLocations: Plugin = {
   name: 'original-locations',
-  transform: (code, id) => code.replace(OWN_REQUIRE, () => `createRequire(${JSON.stringify(pathToFileURL(id).href)})`),
-  resolveId: (id, importer) =>
-    importer !== undefined && NATIVE.includes(id)
-      ? { id: pathToFileURL(createRequire(importer).resolve(id)).href, external: true }
-      : undefined,
+  transform: {
+    filter: { code: 'createRequire(' },
+    handler: (code, id) => code.replace(OWN_REQUIRE, () => `createRequire(${JSON.stringify(pathToFileURL(id).href)})`),
+  },
+  resolveId: {
+    filter: { id: NATIVE },
+    handler: (id, importer) => ({ id: pathToFileURL(createRequire(importer as string).resolve(id)).href, external: true }),
+  },
 };
 
 /** Bundles built programs into `directory`. `programs` maps the name of each bundle, without `.js`, to the path of its entry module. */

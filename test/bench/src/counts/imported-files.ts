@@ -6,8 +6,11 @@ import { promisify } from 'node:util';
 
 const ROOT = new URL('../../../../', import.meta.url);
 
+/** The tests preload a module that replaces dependencies with bundles, which would lower the count. */
+const env = { ...process.env, NODE_OPTIONS: undefined };
+
 const evaluate = async (program: string, cwd: string): Promise<string> =>
-  (await promisify(execFile)(process.execPath, ['--input-type=module', '--eval', program], { cwd })).stdout;
+  (await promisify(execFile)(process.execPath, ['--input-type=module', '--eval', program], { cwd, env })).stdout;
 
 /** Lays out the published package in `directory`, with this checkout's dependencies, and counts the files that a program loads from both. */
 export const countImportedFiles = async (directory: string): Promise<number> => {
