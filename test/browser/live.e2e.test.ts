@@ -79,12 +79,15 @@ test('the page of a suspended node fails over to another node, and shows the tim
   expect(problems).toEqual([]);
 });
 
+/** Each poll searches every page. */
+const SLOW_POLL = { interval: 500 };
+
 test.each([
   ['at once', 0],
   ['late, as on a busy machine', 1_000],
 ])('five of seven tabs are live, and two show why they are not, if the others answer %s', async (_, late) => {
   const { url } = await threeNodes();
-  const context = await browser.newContext();
+  const context = await browser.newContext({ viewport: PHONE });
   onTestFinished(() => context.close());
   await context.addInitScript((ms: number) => {
     const post = BroadcastChannel.prototype.postMessage;
@@ -98,9 +101,9 @@ test.each([
   for (let opened = 1; opened <= 7; opened++) {
     pages.push((await visit(await context.newPage(), url('a'))).page);
     // On a busy machine any page may lose its connection for a moment, and another takes its place.
-    await expect.poll(() => showing('● live')).toBe(Math.min(opened, 5));
+    await expect.poll(() => showing('● live'), SLOW_POLL).toBe(Math.min(opened, 5));
   }
-  await expect.poll(() => showing('this browser already shows it in five other tabs')).toBe(2);
+  await expect.poll(() => showing('this browser already shows it in five other tabs'), SLOW_POLL).toBe(2);
 });
 
 test('the user rewinds to a healthy state and returns to the present, and the page fits every screen', async () => {

@@ -3,18 +3,21 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import * as ours from '@synod/core';
 import { expect, test } from 'vitest';
-import { directory } from '../support/machine.js';
+import { buildOnce } from '../support/build-once.js';
 import { LONG_DEADLINE } from '../support/single-node.js';
 
 const CORE = dirname(dirname(fileURLToPath(import.meta.resolve('@synod/core'))));
 
 /** Loads a second copy of the package, as a library with its own copy would. */
 const another = async (): Promise<typeof ours> => {
-  const copy = await directory();
-  await cp(join(CORE, 'dist'), join(copy, 'dist'), { recursive: true });
-  await cp(join(CORE, 'package.json'), join(copy, 'package.json'));
-  await symlink(join(CORE, 'node_modules'), join(copy, 'node_modules'));
-  return import(pathToFileURL(join(copy, 'dist/index.js')).href);
+  // Vitest would transform every module outside `node_modules`.
+  const COPY = 'node_modules/core';
+  const project = await buildOnce('second-core', async (directory) => {
+    await cp(join(CORE, 'dist'), join(directory, COPY, 'dist'), { recursive: true, filter: (path) => !/\.(ts|map)$/.test(path) });
+    await cp(join(CORE, 'package.json'), join(directory, COPY, 'package.json'));
+    await symlink(join(CORE, 'node_modules'), join(directory, COPY, 'node_modules'));
+  });
+  return import(pathToFileURL(join(project, COPY, 'dist/index.js')).href);
 };
 
 test('instanceof recognizes the errors of another copy of the package by their class', async () => {

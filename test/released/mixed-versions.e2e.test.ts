@@ -1,4 +1,3 @@
-import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { NATS_FRAME_BYTES } from '../../packages/redis-store/src/node-components.js';
 import { WriteLoad } from '../redis-store/support/write-load.js';
@@ -25,7 +24,7 @@ const WRITES = 10;
 /** Starts three nodes of a release. `upgradedConfig` has keys that only the current version knows. */
 const startRelease = async (release: Release, config: object, upgradedConfig: object = {}) => {
   const cluster = await ProcessCluster.open({ config });
-  const main = await ReleasedBuild.of(release).bundleStore(join(cluster.directory, 'release'));
+  const main = await ReleasedBuild.of(release).bundledStore();
   const upgradedFile = cluster.writeConfig('upgraded.json', upgradedConfig);
   const startReleased = (id: string) => cluster.startWith(id, cluster.storeLaunch(id, main));
   await Promise.all(cluster.ids.map(startReleased));

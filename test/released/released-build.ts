@@ -1,8 +1,9 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { cachedDirectory } from '../bench/src/cache.js';
+import { buildOnce } from '../support/build-once.js';
 import { bundlePrograms } from '../support/bundle.js';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
@@ -28,11 +29,11 @@ export class ReleasedBuild {
     return new ReleasedBuild(directory);
   }
 
-  /** Bundles the program that runs one node of the store into `directory`, and resolves with its path. */
-  async bundleStore(directory: string): Promise<string> {
+  /** Bundles the program that runs one node of the store once per run, and resolves with its path. */
+  async bundledStore(): Promise<string> {
     const candidates = ['packages/redis-store', 'examples/kv'].map((project) => join(this.directory, project, 'dist/main.js'));
-    await bundlePrograms({ main: candidates.find((path) => existsSync(path))! }, directory);
-    return join(directory, 'main.js');
+    const main = candidates.find((path) => existsSync(path))!;
+    return join(await buildOnce(basename(this.directory), (directory) => bundlePrograms({ main }, directory)), 'main.js');
   }
 
   /** Resolves a path relative to the root of the build. */

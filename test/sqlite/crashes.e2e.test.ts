@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { directory, freePorts } from '../support/machine.js';
-import { buildDriver, nodeWithSqlite } from './driver.js';
+import { buildDriver } from './driver.js';
+import { nodeWithSqlite } from './node-with-sqlite.js';
 
 const PROGRAM = fileURLToPath(new URL('./crash-node.mjs', import.meta.url));
 const IDS = ['a', 'b', 'c'] as const;
@@ -24,9 +25,9 @@ interface Reply {
 let node24 = '';
 let calls = 0;
 
-beforeAll(() => {
+beforeAll(async () => {
   buildDriver();
-  node24 = nodeWithSqlite();
+  node24 = await nodeWithSqlite();
 });
 
 class NodeProcess {

@@ -5,7 +5,8 @@ import { connect } from '../../packages/sqlite/dist/load-driver.js';
 import { nodeSqlite } from '../../packages/sqlite/dist/node-sqlite.js';
 import { checksumsOfAllWrites } from './checksummed-writes.js';
 import { SCRIPTS } from './differential-scripts.js';
-import { buildDriver, nodeWithSqlite } from './driver.js';
+import { buildDriver } from './driver.js';
+import { nodeWithSqlite } from './node-with-sqlite.js';
 import { databaseSuites } from './suites.js';
 import { transcript } from './transcript.js';
 
@@ -17,8 +18,8 @@ let node = process.execPath;
 
 beforeAll(buildDriver);
 
-beforeAll(() => {
-  node = nodeWithSqlite();
+beforeAll(async () => {
+  node = await nodeWithSqlite();
 });
 
 /** Runs a program as if `better-sqlite3` were not installed, and returns the JSON that it prints. */

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { createInterface, type Interface } from 'node:readline';
 import { promisify } from 'node:util';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
-import { nodeWithSqlite } from '../sqlite/driver.js';
+import { nodeWithSqlite } from '../sqlite/node-with-sqlite.js';
 import { directory } from '../support/machine.js';
 
 /** Without the addon, as on Alpine, in Bun or in a bundle, SQLite locks the directory. It comes with Node from 22.13 on. */
@@ -11,8 +11,8 @@ const built = new URL('../../packages/storage-file/dist/index.js', import.meta.u
 const run = promisify(execFile);
 let node = process.execPath;
 
-beforeAll(() => {
-  if (process.getBuiltinModule('node:sqlite') === undefined) node = nodeWithSqlite();
+beforeAll(async () => {
+  if (process.getBuiltinModule('node:sqlite') === undefined) node = await nodeWithSqlite();
 });
 
 const WITHOUT_ADDON = `
