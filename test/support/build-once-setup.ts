@@ -1,5 +1,6 @@
 /** Vitest global setup. Provides the directory in which `buildOnce` keeps the artifacts of one run. */
-import { mkdtempSync, realpathSync, rmSync } from 'node:fs';
+import { mkdtempSync, realpathSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestProject } from 'vitest/node';
@@ -10,9 +11,10 @@ declare module 'vitest' {
   }
 }
 
-export const setup = (project: TestProject): (() => void) => {
+export const setup = (project: TestProject): (() => Promise<void>) => {
   const artifacts = realpathSync(mkdtempSync(join(tmpdir(), 'synod-artifacts-')));
-  const clear = (): void => rmSync(artifacts, { recursive: true, force: true });
+  // This takes many seconds, in which Vitest must be able to end its last worker.
+  const clear = (): Promise<void> => rm(artifacts, { recursive: true, force: true });
   project.provide('artifacts', artifacts);
   project.onTestsRerun(clear);
   return clear;
