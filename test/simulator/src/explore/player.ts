@@ -120,6 +120,9 @@ export class Player {
         return true;
       case 'slow':
         return this.#slow(step);
+      case 'drift':
+        world.scheduler.schedule(world.host(step.node).drift(step.rate), step.ms);
+        return true;
       case 'full': {
         const host = world.host(step.node);
         if (!host.up || host.full) return false;

@@ -64,6 +64,8 @@ const STEP = z.discriminatedUnion('do', [
   z.strictObject({ do: z.literal('pause'), node: NODE, ms: z.number().positive() }),
   /** Stalls the clock of a node. Its timers are late, but it still replies to messages. */
   z.strictObject({ do: z.literal('slow'), node: NODE, ms: z.number().positive() }),
+  /** Sets the rate of a node's clock for `ms`, in per mille of the true rate. Only scripted walks use it. */
+  z.strictObject({ do: z.literal('drift'), node: NODE, rate: z.int().positive(), ms: z.number().positive() }),
   /** Fills the queue of a node, so that it refuses all calls but otherwise keeps working. */
   z.strictObject({ do: z.literal('full'), node: NODE, ms: z.number().positive() }),
   /** Stops a node gracefully. */
@@ -190,6 +192,8 @@ export const describeStep = (step: Step): string => {
       return `${step.node} is paused for ${span(step.ms)}`;
     case 'slow':
       return `the clock of ${step.node} stalls for ${span(step.ms)}`;
+    case 'drift':
+      return `the clock of ${step.node} runs at ${step.rate / 10} % for ${span(step.ms)}`;
     case 'full':
       return `the queue of ${step.node} is full for ${span(step.ms)}`;
     case 'stop':
