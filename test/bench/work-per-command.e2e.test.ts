@@ -15,7 +15,9 @@ const flatten = (counts: Counts): Record<string, number> =>
 
 test('function calls, messages, frames and syncs per command stay within 5% of their budgets', async () => {
   const budgets = flatten(JSON.parse(readFileSync(new URL('work-budgets.json', import.meta.url), 'utf8')));
-  const { stdout } = await promisify(execFile)(process.execPath, [builtBench('work/main.js')]);
+  // Calls are counted by file, so the program must not preload the bundled modules.
+  const env = { ...process.env, NODE_OPTIONS: undefined };
+  const { stdout } = await promisify(execFile)(process.execPath, [builtBench('work/main.js')], { env });
   const counts = flatten(JSON.parse(stdout));
   expect(Object.keys(counts)).toEqual(Object.keys(budgets));
   for (const [name, budget] of Object.entries(budgets)) {
