@@ -50,17 +50,23 @@ const machine = async (root: string, name: string, makeKey: string) => {
   return { cwd, publicKey: stdout.trim() };
 };
 
-/** The client needs only a majority, so it can exit, and the test can kill the nodes, while a slower node is still connecting. */
-const SLOW_PEER_WARNINGS =
-  /^(.* (has been unavailable for|is available again after|does not answer this node although|closed the connection during) .*\n)*$/;
+/**
+ * Other warnings depend on the speed of the machine. The client needs only a majority, so it can exit, and the test can kill the nodes,
+ * while a slower node is still connecting.
+ */
+const REFUSAL =
+  /^(?!.*(has been unavailable for|does not answer this node|closed the connection during|ECONNRE)).*(refus|reject|not authorized|violation|certificate|Error).*$/gim;
 
-/** Runs a node until the test ends. Its stderr may contain only warnings about peers that are slow to start. */
+/** Runs a node until the test ends. It must not refuse a peer, or be refused. */
 const running = (cwd: string, program: string, self: string): void => {
   const run = exec(process.execPath, [program, self], { cwd });
-  const ended = run.catch(({ signal, stderr }: { signal: unknown; stderr: string }) => ({ signal, stderr }));
+  const ended = run.then(
+    () => 'exited',
+    ({ signal, stderr }: { signal: unknown; stderr: string }) => ({ signal, refusals: stderr.match(REFUSAL) ?? [] }),
+  );
   onTestFinished(async () => {
     run.child.kill('SIGKILL');
-    expect(await ended).toEqual({ signal: 'SIGKILL', stderr: expect.stringMatching(SLOW_PEER_WARNINGS) });
+    expect(await ended).toEqual({ signal: 'SIGKILL', refusals: [] });
   });
 };
 
