@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { FrameReader } from '../../packages/transport-tcp/src/frame-reader.js';
+import { SegmentedFrame } from '../../packages/transport-tcp/src/segmented-frame.js';
 import { FRAGMENT_BYTES, SendQueue } from '../../packages/transport-tcp/src/send-queue.js';
-import { SegmentedFrame } from '../../packages/transport-tcp/src/wire.js';
 
 const noise = (length: number): Buffer => Buffer.from(Uint8Array.from({ length }, (_, i) => (i * 7 + (i >> 8)) & 255));
 const word = (text: string): Buffer => Buffer.from(text);

@@ -2,8 +2,8 @@ import { lookup as lookUp } from 'node:dns/promises';
 import { connect, isIP, type LookupFunction, type Socket } from 'node:net';
 import { connect as connectSecurely } from 'node:tls';
 import { DnsResolver } from '@synod/core/transport';
+import type { CertificateReloader } from './certificate-reloader.js';
 import type { Endpoint } from './endpoint.js';
-import type { CertificateReloader } from './tls.js';
 
 const hostNames = new DnsResolver(async (host) => (await lookUp(host, { all: true })).map(({ address }) => address));
 

@@ -2,8 +2,8 @@ import { type AddressInfo, createServer, type Server, type Socket } from 'node:n
 import { createServer as createSecureServer, type TLSSocket } from 'node:tls';
 import { SynodError } from '@synod/core';
 import type { ConnectionDiagnosis, Diagnosed } from '@synod/core/text';
+import type { CertificateReloader } from './certificate-reloader.js';
 import { type Endpoint, formatEndpoint } from './endpoint.js';
-import type { CertificateReloader } from './tls.js';
 import { describeTlsError, isPlaintextPeerError, TLS_MISMATCH_ADVICE } from './tls-errors.js';
 
 const REMEDIES: Readonly<Record<string, string>> = {

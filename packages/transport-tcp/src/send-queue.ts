@@ -1,4 +1,5 @@
-import { type Frame, fragmentHeader, prefix, prefixed, SegmentedFrame } from './wire.js';
+import { SegmentedFrame } from './segmented-frame.js';
+import { type Frame, fragmentHeader, prefix, prefixed } from './wire.js';
 
 /**
  * Max size in bytes of a frame that is copied into one buffer with its length prefix. Up to this size, the copy is cheaper than two writes.

@@ -2,8 +2,8 @@ import type { Socket } from 'node:net';
 import type { Logger } from '@synod/core';
 import type { ConnectionDiagnosis } from '@synod/core/text';
 import type { DropCounter } from '@synod/core/transport';
+import type { CertificateReloader } from './certificate-reloader.js';
 import type { TcpLimits } from './options.js';
-import type { CertificateReloader } from './tls.js';
 
 /** Max number of distinct refusals to log, since an unknown client may keep connecting from new addresses. */
 const MAX_LOGGED_REFUSALS = 1_000;

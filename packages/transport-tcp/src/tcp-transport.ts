@@ -11,6 +11,7 @@ import {
   TransportStreams,
 } from '@synod/core/transport';
 import type { Observable } from 'rxjs';
+import { CertificateReloader } from './certificate-reloader.js';
 import { Connection, MAX_SILENT_HEARTBEATS } from './connection.js';
 import { DuplicateNodeDetector } from './duplicate-node-detector.js';
 import { type Endpoint, formatEndpoint, isConnectable, parseAddress, parseEndpoint } from './endpoint.js';
@@ -19,9 +20,9 @@ import { InboundConnections } from './inbound-connections.js';
 import { Listener } from './listener.js';
 import { type Settings, settingsOf, type TcpOptions } from './options.js';
 import { Peer } from './peer.js';
+import { SegmentedFrame } from './segmented-frame.js';
 import { TcpTransportContext } from './tcp-transport-context.js';
-import { CertificateReloader } from './tls.js';
-import { type Frame, SegmentedFrame, WireError, writeHello } from './wire.js';
+import { type Frame, WireError, writeHello } from './wire.js';
 
 /** The sockets that `unwrap()` returns. Reading from or writing to them breaks the transport. */
 export interface TcpSockets {

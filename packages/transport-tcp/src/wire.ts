@@ -1,6 +1,7 @@
 import { ConfigurationError } from '@synod/core';
 import { type ConnectionDiagnosis, legacyText } from '@synod/core/text';
 import { isPlainName } from '@synod/core/transport';
+import type { SegmentedFrame } from './segmented-frame.js';
 
 /**
  * Length prefix that marks a heartbeat.
@@ -20,26 +21,6 @@ export const FRAGMENT_HEADER_BYTES = 16;
 
 /** A frame, either contiguous or split across several buffers. */
 export type Frame = Uint8Array | SegmentedFrame;
-
-/** A large frame that consists of several buffers. */
-export class SegmentedFrame {
-  readonly length: number;
-
-  constructor(readonly pieces: readonly Uint8Array[]) {
-    this.length = pieces.reduce((sum, { length }) => sum + length, 0);
-  }
-
-  /** Returns views of the frame's bytes in `[start, end)`. */
-  between(start: number, end: number): readonly Uint8Array[] {
-    const found: Uint8Array[] = [];
-    let at = 0;
-    for (const piece of this.pieces) {
-      if (at < end && at + piece.length > start) found.push(piece.subarray(Math.max(0, start - at), end - at));
-      at += piece.length;
-    }
-    return found;
-  }
-}
 
 const VERSION = 'synod-tcp/2';
 export const PREFIX_BYTES = 4;

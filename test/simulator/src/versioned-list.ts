@@ -28,7 +28,7 @@ export interface Rules {
  * A list whose rules have versions. Each version throws at some commands after it has changed the list. The list records the version that
  * executed each command, so replicas that use different rules diverge.
  */
-export class RuledList extends RecordingMachine {
+export class VersionedList extends RecordingMachine {
   constructor(
     recorder: ReplicaRecorder,
     private readonly version: number,

@@ -1,4 +1,4 @@
-import { Sfc32Random } from '../actor/seeded-random.js';
+import { Sfc32Random } from '../actor/sfc32-random.js';
 import type { At } from './state-machine.js';
 
 /** The context that a command receives in addition to its argument. */

@@ -1,5 +1,5 @@
 import { randomBelow } from '../actor/random.js';
-import { Sfc32Random } from '../actor/seeded-random.js';
+import { Sfc32Random } from '../actor/sfc32-random.js';
 
 /**
  * Deterministic RNG that yields the same integers for the same seed on every machine. `split` gives each concern its own stream, derived

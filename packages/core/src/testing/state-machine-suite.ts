@@ -1,6 +1,6 @@
 import { from, lastValueFrom } from 'rxjs';
 import { randomBelow } from '../actor/random.js';
-import { Sfc32Random } from '../actor/seeded-random.js';
+import { Sfc32Random } from '../actor/sfc32-random.js';
 import type { Crash } from '../consensus/simulation-observer-types.js';
 import type { At, StateMachine } from '../replication/state-machine.js';
 import { check } from './assertions.js';

@@ -10,14 +10,8 @@ import {
 } from '../../../../packages/core/src/consensus/register/acceptor/acceptor-log.js';
 import { Operation } from '../../../../packages/core/src/consensus/register/operation.js';
 import { Phase1, Phase2 } from '../../../../packages/core/src/consensus/register/proposer/phase-tallies.js';
-import {
-  decodeState,
-  encodeState,
-  NO_STATE,
-  RECENT_CHANGES_PER_PROPOSER,
-  type RegisterState,
-  VersionAllocator,
-} from '../../../../packages/core/src/consensus/register/state.js';
+import { decodeState, encodeState, NO_STATE, type RegisterState } from '../../../../packages/core/src/consensus/register/state.js';
+import { RECENT_CHANGES_PER_PROPOSER, VersionAllocator } from '../../../../packages/core/src/consensus/register/version-allocator.js';
 import { byTier } from '../../../support/tier.js';
 
 const PROPOSERS = ['a', 'b', 'c'];

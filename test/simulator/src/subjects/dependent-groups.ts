@@ -1,7 +1,7 @@
 import { group, multiPaxos, type Quorums, state, type Topology } from '@synod/core';
 import type { NodeParts, World } from '@synod/core/simulation';
 import { changeMembers } from '../changing-members.js';
-import { MembershipLogs } from '../changing-registers.js';
+import { MembershipLogs } from '../membership-logs.js';
 
 import { small } from './common.js';
 

@@ -2,7 +2,7 @@ import { group, majority, type Quorums, quorums, type RegisterClient, register, 
 import { boundedQueues, registerCoverage, registerInvariants, type Subject } from '@synod/core/simulation';
 import { registerPhrases } from '@synod/core/tracing';
 import { logStorage } from '@synod/storage-file/log';
-import { coverageBeside, phrasesBeside } from '../changing-registers.js';
+import { coverageBeside, phrasesBeside } from '../membership-logs.js';
 import { outlives } from '../placements.js';
 import { MANY, registeredChanges, registerWorkload, textRegisters } from '../register-workload.js';
 import { OUTSIDE, SMALL_LOG, tornTail } from './common.js';

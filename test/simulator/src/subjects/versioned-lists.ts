@@ -23,7 +23,7 @@ import {
 } from '@synod/core/simulation';
 import { legacyText } from '@synod/core/text';
 import { catchError, map, type Observable } from 'rxjs';
-import { NoPlaceError, RuledList } from '../versioned-list.js';
+import { NoPlaceError, VersionedList } from '../versioned-list.js';
 import { small } from './common.js';
 import { listOn } from './lists.js';
 
@@ -70,11 +70,11 @@ const refusing = (answer$: Observable<unknown>): Observable<unknown> =>
 class Programs {
   readonly #repaired = new Set<string>();
 
-  list({ life, recorder }: NodeParts, version: number): RuledList {
+  list({ life, recorder }: NodeParts, version: number): VersionedList {
     // A first incarnation means that a new history has started.
     if (life === 1) this.#repaired.clear();
     const repaired = new Set(this.#repaired);
-    return new RuledList(recorder, version, { throwsAt: throwsIn(version), refuses: (op) => repaired.has(op), refusal: REFUSED });
+    return new VersionedList(recorder, version, { throwsAt: throwsIn(version), refuses: (op) => repaired.has(op), refusal: REFUSED });
   }
 
   readonly workload: Workload<ListClient> = {
@@ -143,7 +143,7 @@ export const versionedListOn = (placed: Topology): Subject<ListClient> => {
         stateMachine(() => programs.list(life, 2), {
           version: 2,
           before: first,
-          migrate: (before, now: RuledList) => now.continueFrom(before),
+          migrate: (before, now: VersionedList) => now.continueFrom(before),
         });
       return group('list', multiPaxos(small(placed)), changing.runsNext(life) ? next() : first, localReplica(false));
     },

@@ -1,6 +1,7 @@
 import { sameBytes } from '../../encoding/byte-reader-writer.js';
 import type { Codec } from '../../replication/codec.js';
-import type { RegisterState, VersionAllocator } from './state.js';
+import type { RegisterState } from './state.js';
+import type { VersionAllocator } from './version-allocator.js';
 
 /** The value that a change returns to leave the state as it is. The state is written back unchanged before the caller is notified. */
 export class Rejected {

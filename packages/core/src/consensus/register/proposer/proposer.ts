@@ -30,7 +30,7 @@ import { DELETE } from '../named-changes.js';
 import { Operation } from '../operation.js';
 import type { RegisterOptions } from '../options.js';
 import type { Placement } from '../placement.js';
-import { VersionAllocator } from '../state.js';
+import { VersionAllocator } from '../version-allocator.js';
 import { ForgetResponseCache } from './forget-response-cache.js';
 import { KeyMigration } from './key-migration.js';
 import { abandonTask, KeyQueue, type ProposerContext } from './key-queue.js';
