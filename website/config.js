@@ -43,7 +43,7 @@ const literalCode = (md) => {
 
 /** Returns the HTML to index. It has no syntax highlighting, and lists of exports have only their names and summaries. */
 const renderForSearch = (source, env, md) => {
-  if (['index.md', 'api/index.md'].includes(env.relativePath)) return '';
+  if (['index.md', 'api/index.md', 'api/entry-points.md'].includes(env.relativePath)) return '';
   if (env.relativePath.startsWith('api/modules/')) return md.render(source.replace(/^```\n[\s\S]*?^```$|^(- | {2}|Types: ).*$/gm, ''), env);
   return md.render(source.replace(/^```\w+$/gm, '```'), env);
 };

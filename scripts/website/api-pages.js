@@ -1,5 +1,9 @@
-/** Generates the API reference as Markdown: a page for each function that applications use, and a page for each entry point. */
+/**
+ * Generates the API reference as Markdown: a first page with the names that an application needs, a page for each of its main functions, and
+ * a page for each entry point.
+ */
 import { readApiGuide } from './api-guide.js';
+import { OTHER_NAMES } from './api-other-names.js';
 import { readExports } from './exports.js';
 
 /** Entry points for those who write a protocol, a transport or a storage. */
@@ -13,6 +17,7 @@ const fence = (language, code) => `\`\`\`${language}\n${code.trimEnd()}\n\`\`\``
 const inline = (code) => (code.includes('`') ? `\`\` ${code} \`\`` : `\`${code}\``);
 const page = (...blocks) => `${blocks.flat().filter(Boolean).join('\n\n')}\n`;
 const entryPath = (entry) => `api/modules/${entry.replace('synod/', '').replaceAll('/', '-')}.md`;
+const ENTRY_POINTS_PATH = 'api/entry-points.md';
 const functionPath = (name) => `api/${name}.md`;
 
 /** Escapes HTML and attribute syntax outside code, and turns the paths of manual pages into links. */
@@ -89,12 +94,34 @@ const entryPage = (entries, entry, featured) => {
   return page(
     '---\npageClass: exports\n---',
     `# ${entry.name} {#entry-point}`,
-    `The exports of \`${entry.name}\`. Deprecated names are left out.`,
+    `The exports of \`${entry.name}\`. Deprecated and internal names are left out.`,
     main.length > 0 && `These functions have their own pages: ${main.map((name) => `[${name}](/${functionPath(name)})`).join(', ')}.`,
     Object.entries(KINDS).flatMap(([kind, title]) => {
       const ofKind = others.filter((one) => one.kind === kind);
       return ofKind.length === 0 ? [] : [`## ${title} {#all-${title.toLowerCase()}}`, ...ofKind.flatMap(section)];
     }),
+  );
+};
+
+const indexPage = (entries, topics) => {
+  const unknown = Object.keys(OTHER_NAMES).find((title) => !topics.some((topic) => topic.title === title));
+  if (unknown !== undefined) throw new Error(`api-other-names.js: website/api.md has no topic "${unknown}"`);
+  const item = (name, path, summary) => `- [\`${name}\`](/${path}): ${summary}`;
+  const otherItem = ([entry, name, summary]) => {
+    if (!entries.find((one) => one.name === entry)?.exports.some((one) => one.name === name))
+      throw new Error(`api-other-names.js: ${entry} has no visible export ${name}`);
+    return item(name, `${entryPath(entry)}#${name}`, summary);
+  };
+  return page(
+    '# API reference',
+    'These are the names that an application needs. To choose among the kinds of replicated state, see ' +
+      `[Which API do I need?](/docs/which-api.md) Everything else is listed [by entry point](/${ENTRY_POINTS_PATH}).`,
+    topics.flatMap(({ title, functions }) => [
+      `## ${title}`,
+      [...functions.map(({ name, summary }) => item(name, functionPath(name), summary)), ...(OTHER_NAMES[title] ?? []).map(otherItem)].join(
+        '\n',
+      ),
+    ]),
   );
 };
 
@@ -109,19 +136,14 @@ export const apiPages = () => {
     'Simulation testing': names.filter((name) => FOR_TESTS.test(name)),
     'For protocol, transport and storage authors': names.filter((name) => FOR_AUTHORS.test(name)),
   });
-  const index = page(
-    '# API reference',
-    'The functions that applications use come first, each with its parameters, its errors and a complete example. ' +
-      'The last three sections list every export by entry point.',
-    topics.flatMap(({ title, functions }) => [
-      `## ${title}`,
-      functions.map(({ name, summary }) => `- [\`${name}\`](/${functionPath(name)}): ${summary}`).join('\n'),
-    ]),
+  const entryPoints = page(
+    '# Entry points',
     sections.flatMap(([title, list]) => [`## ${title}`, list.map((name) => `- [\`${name}\`](/${entryPath(name)})`).join('\n')]),
   );
   return {
     pages: new Map([
-      ['api/index.md', index],
+      ['api/index.md', indexPage(entries, topics)],
+      [ENTRY_POINTS_PATH, entryPoints],
       ...featured.map((guide) => [functionPath(guide.name), functionPage(entries, files, guide)]),
       ...entries.map((entry) => [entryPath(entry.name), entryPage(entries, entry, featured)]),
     ]),

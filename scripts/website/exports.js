@@ -15,9 +15,9 @@ const KINDS = [
 
 const isHidden = (node) => ts.getJSDocTags(node).some(({ tagName }) => ['deprecated', 'internal'].includes(tagName.text));
 
-/** True for an export specifier that follows a `@deprecated` comment, or whose whole statement does. */
-const isDeprecatedExport = (node) =>
-  ts.isExportSpecifier(node) && [node, node.parent.parent].some((one) => /@deprecated/.test(leadingTextOf(one)));
+/** True for an export specifier that follows a `@deprecated` or `@internal` comment, or whose whole statement does. */
+const isHiddenExport = (node) =>
+  ts.isExportSpecifier(node) && [node, node.parent.parent].some((one) => /@(deprecated|internal)\b/.test(leadingTextOf(one)));
 
 const leadingTextOf = (node) => node.getFullText().slice(0, node.getLeadingTriviaWidth());
 
@@ -96,7 +96,7 @@ const describe = (checker, name, symbol) => {
   };
 };
 
-/** Returns every entry point with its exports, sorted by name and without the deprecated ones. */
+/** Returns the entry points that have visible exports, each with those exports sorted by name. Deprecated and internal ones are hidden. */
 export const readExports = () => {
   const entries = entryPoints();
   const program = ts.createProgram(
@@ -107,13 +107,13 @@ export const readExports = () => {
   const exportOf = (exported) => {
     let symbol = exported;
     for (; symbol?.flags & ts.SymbolFlags.Alias; symbol = checker.getImmediateAliasedSymbol(symbol))
-      if (symbol.declarations.some(isDeprecatedExport)) return [];
+      if (symbol.declarations.some(isHiddenExport)) return [];
     return (symbol?.declarations && describe(checker, exported.name, symbol)) ?? [];
   };
-  return entries.map(({ name, file }) => {
+  return entries.flatMap(({ name, file }) => {
     const source = program.getSourceFile(file);
     if (source === undefined) throw new Error(`${name} is not built; run npm run build`);
     const exports = checker.getExportsOfModule(checker.getSymbolAtLocation(source)).flatMap(exportOf);
-    return { name, exports: exports.sort((a, b) => a.name.localeCompare(b.name, 'en')) };
+    return exports.length === 0 ? [] : { name, exports: exports.sort((a, b) => a.name.localeCompare(b.name, 'en')) };
   });
 };

@@ -100,12 +100,14 @@ test('no page has a dead link, anchor or image', () => {
   expect([...new Set(dead.map(({ path, target }) => `${path}: ${target}`))]).toEqual([]);
 });
 
-test('the API reference has the exports of each entry point, without deprecated aliases', () => {
+test('the API reference has the exports of each entry point, without deprecated and internal names', () => {
   const core = read('api/modules/synod.html');
   expect(core).toContain(' id="TransferLeadershipOptions"');
   expect(core).not.toContain(' id="HandOverOptions"');
-  expect(core).not.toContain(' id="AddressBook"');
-  expect(read('api/modules/core-consensus.html')).toContain(' id="AddressBook"');
+  expect(core).not.toContain(' id="runGroups"');
+  expect(core).not.toContain(' id="ByteReader"');
+  expect(read('api/modules/core-consensus.html')).toContain(' id="ByteReader"');
+  expect(existsSync(join(folder, 'api/modules/operator-browser.html'))).toBe(false);
   for (const section of ['parameters', 'errors', 'example']) expect(read('api/startNode.html')).toContain(` id="${section}"`);
 });
 
