@@ -7,8 +7,6 @@ import { VotingEligibility } from '../../membership/voting-eligibility.js';
 import type { MultiPaxosMessage } from '../messages.js';
 import type { MembershipView } from './membership-view.js';
 
-export type { EraEligibility } from '../../membership/voting-eligibility.js';
-
 /** Interval in ms between announcements of an acceptor that has a member's name, but other data. */
 const ANNOUNCE_INTERVAL_MS = 1000;
 

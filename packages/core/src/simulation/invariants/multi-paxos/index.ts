@@ -29,7 +29,7 @@ import { validity } from './validity.js';
 import { windowRespected } from './window-respected.js';
 
 export { evidence as multiPaxosEvidence } from './acceptor-evidence.js';
-export { type CoverageOptions, multiPaxosCoverage } from './coverage.js';
+export { multiPaxosCoverage } from './coverage.js';
 
 export interface MultiPaxosInvariantsOptions {
   readonly topology: Pick<Topology, 'playing'> & Partial<Pick<Topology, 'nodes' | 'roles'>>;
