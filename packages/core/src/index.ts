@@ -8,28 +8,23 @@
 
 export { consoleLogger, type Logger, silentLogger } from './actor/logger.js';
 export type { Meter } from './actor/meter.js';
-export { type Random, randomBelow, randomHex, systemRandom } from './actor/random.js';
+export { type Random, randomBelow, randomHex } from './actor/random.js';
 export type { Tracing } from './actor/tracer.js';
 export { type ChangeProgress, GroupRefusedError, type Member, type Members } from './node/admin/members-admin.js';
 export type { ResyncLogTimeOptions, SkipOptions, TransferLeadershipOptions } from './node/admin/options.js';
-export { SERVICE, type Service, service } from './node/background-services.js';
+export { type Service, service } from './node/background-services.js';
 export { backupCopy } from './node/backup/backup-as-restore-source.js';
 export { type QueryOf, type ReadData, readData } from './node/backup/query-offline-data.js';
 export { type Restored, type RestoreOptions, restoreNode } from './node/backup/restore-node.js';
-export { type BackupPiece, backupPieces } from './node/backup/stream-backup-chunks.js';
-export type { CompositePart } from './node/composite-part.js';
 export { createNode, type JoinOptions, type NodeOptions } from './node/create-node.js';
 export { memoryStorage, memoryTransport } from './node/in-memory-modules.js';
-export { MemoryBudget, memoryBudget } from './node/memory/memory-budget.js';
+export { memoryBudget } from './node/memory/memory-budget.js';
 export { DURATION_BOUNDS, type Durations } from './node/monitoring/duration-histogram.js';
 export type { Count, Measure, Measures, NodeDurations } from './node/monitoring/metrics-registry.js';
-export { schedulerOn } from './node/monotonic-scheduler.js';
 export type { NamedGroups, Node, OffersClient, RunningNode } from './node/node.js';
 export type { NodeEvent } from './node/node-event.js';
 export type { MemoryStatus, NodeStatus } from './node/node-status-type.js';
 export { startNode } from './node/start-node.js';
-export { THREADS, type ThreadPort, type Threads } from './node/threads/port.js';
-export { groupsAmong, runGroups } from './node/threads/worker-runtime.js';
 export type { ReplicaHealthStatus } from './replication/health/health-transition.js';
 export { MemoryStorage } from './storage/memory-storage.js';
 export { MemoryNetwork } from './transport/memory-transport.js';
@@ -83,7 +78,7 @@ export {
   replicated,
   type VersionChanges,
 } from './node/replicated.js';
-export { logOf, type ReplicatedLog, type ValueClient, type ValueLog } from './node/value-client-types.js';
+export type { ReplicatedLog, ValueClient, ValueLog } from './node/value-client-types.js';
 export { type Codec, msgpack } from './replication/codec.js';
 export type { CommandContext } from './replication/command-context.js';
 export type { ContentScan, StateRepair } from './replication/divergence/state-repair.js';
@@ -170,6 +165,27 @@ export {
 } from './errors.js';
 export { type CallError, type CallErrorCode, isCallError } from './replication/call-error-codes.js';
 export { QueryError, ResultWithheldError, UnknownOutcomeError } from './replication/client-types-and-errors.js';
+
+// ── Internal: only Synod's own packages and tests need these.
+
+/** @internal */
+export { systemRandom } from './actor/random.js';
+/** @internal */
+export { SERVICE } from './node/background-services.js';
+/** @internal */
+export { type BackupPiece, backupPieces } from './node/backup/stream-backup-chunks.js';
+/** @internal */
+export type { CompositePart } from './node/composite-part.js';
+/** @internal */
+export { MemoryBudget } from './node/memory/memory-budget.js';
+/** @internal */
+export { schedulerOn } from './node/monotonic-scheduler.js';
+/** @internal */
+export { THREADS, type ThreadPort, type Threads } from './node/threads/port.js';
+/** @internal */
+export { groupsAmong, runGroups } from './node/threads/worker-runtime.js';
+/** @internal */
+export { logOf } from './node/value-client-types.js';
 
 // ── Deprecated.
 

@@ -1,11 +1,18 @@
-export { eventText } from './event-text.js';
 export type { OperatorStatus } from './http/status.js';
-export { changeDone, type MemberChange, mayLose, noMembers } from './membership-change-text.js';
 export { METRICS, type Metric } from './metrics/catalogue.js';
 export { openTelemetry } from './metrics/open-telemetry.js';
 export { type OperatorOptions, operator } from './operator.js';
 export { whyNotReady } from './readiness.js';
 export { type RecorderOptions, recorder } from './recorder/recorder.js';
-export { type Environment, secretIn } from './secrets.js';
 export { systemdWatchdog } from './systemd-watchdog.js';
+
+// ── Internal: only Synod's own packages and tests need these.
+
+/** @internal */
+export { eventText } from './event-text.js';
+/** @internal */
+export { changeDone, type MemberChange, mayLose, noMembers } from './membership-change-text.js';
+/** @internal */
+export { type Environment, secretIn } from './secrets.js';
+/** @internal */
 export { votersOf } from './voters-after-change.js';

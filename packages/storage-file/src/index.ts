@@ -1,12 +1,18 @@
+export { FileStorage, type FileStorageOptions, logStorage } from './log/index.js';
+export { fileStorage } from './module.js';
+export { NodeDisk } from './node-disk.js';
+export type { NodeFile } from './node-file.js';
+export { fileCopy } from './open-stopped-node-files.js';
+
+// ── Internal: only Synod's own packages and tests need these.
+
+/** @internal */
 export {
   type Attempt,
   adviceOn,
   copyOn,
   DiskSpaceBudget,
-  FileStorage,
-  type FileStorageOptions,
   hasTooManyFiles,
-  logStorage,
   Manifest,
   type ManifestLocation,
   SMALL,
@@ -15,10 +21,7 @@ export {
   sequence,
   wait,
 } from './log/index.js';
-export { fileStorage } from './module.js';
-export { NodeDisk } from './node-disk.js';
-export type { NodeFile } from './node-file.js';
-export { fileCopy } from './open-stopped-node-files.js';
+/** @internal */
 export { blockBytes } from './statfs-block-size.js';
 
 // ── Deprecated.

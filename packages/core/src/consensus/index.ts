@@ -6,86 +6,51 @@
 // ── The elements of a protocol: roles, which are actors, and their messages.
 
 export type { Actor, ActorContext, ActorDecorator, MemoryShare, NodeHeartbeat, RecoveredRole, RoleGauges } from '../actor/actor.js';
-export { type Address, AddressBook, formatAddress } from '../actor/address.js';
+export type { Address } from '../actor/address.js';
 export { type Effect, Effects, type Notice, type TraceEvent } from '../actor/effect.js';
 export type { Envelope, Message } from '../actor/envelope.js';
 export { extended, type Role, react } from '../actor/role-to-actor.js';
 export { type AgentOptions, agent } from '../actor/standalone-role.js';
 export { assertionFailed } from '../assertion.js';
-export { brandClass } from '../duplicate-package-support.js';
 export { ByteReader, ByteWriter, MalformedError } from '../encoding/byte-reader-writer.js';
 /** Codecs for message fields. */
 export * as fields from '../encoding/field-codecs.js';
 export type { MessageCodec, WireMessages } from '../encoding/message-codec.js';
-export { ONE_OF_MANY, QUORUMS_AT_FIRST, STATE_MACHINE, STATE_MACHINES, type StateMachines } from '../wiring/injection-tokens.js';
+export { STATE_MACHINE } from '../wiring/injection-tokens.js';
 export { type ClientPort, type Gauges, PROTOCOL, type Protocol, type RoleDefinition } from '../wiring/protocol.js';
 export type { Purpose, RecoveredGroupData, Salvage, Salvaged, SalvageReport } from '../wiring/salvage-interfaces.js';
-export type { GivesState, StateFragment } from '../wiring/snapshot-stream-interface.js';
 
 // ── Components shared by protocols.
 
 export { sameBytes } from '../encoding/byte-reader-writer.js';
-export { digestBytes, digestText, extendDigest } from '../encoding/digest.js';
-export { contextOf } from '../replication/command-context.js';
+export { digestBytes, extendDigest } from '../encoding/digest.js';
 export {
-  barrierEntry,
-  COMPLETE_CHECKSUM_FORMAT,
   type Entry,
   EntryType,
-  EXACT_FORMAT,
   emptyEntry,
   entriesField,
-  formatOf,
-  formatOfMembers,
-  GIVEN_UP_FORMAT,
-  isLowerBallot,
-  isSuperseded,
-  MEMBERS_FORMAT,
-  MIN_ENTRY,
-  memberEntry,
-  NEWEST_FORMAT,
-  QUORUMS_FORMAT,
-  readEntries,
   readEntry,
   sameEntry,
-  sizeOfEntries,
   sizeOfEntry,
-  TRACKED_FORMAT,
-  VERSIONS_FORMAT,
-  versionOf,
-  writeEntries,
   writeEntry,
 } from '../replication/log/entry.js';
-export { plainData } from '../replication/values/plain-data-codec.js';
-export { losslessData } from '../replication/values/value-codecs.js';
-export { checkKnown } from '../replication/versioned-machine.js';
 export { BackOff } from './back-off.js';
 export {
   type Ballot,
   ballotField,
   ballotName,
-  ballotNamed,
   ballotOf,
-  beginOf,
   compareBallots,
   compareSteps,
   eraOf,
   formatBallot,
-  higherBallot,
   isPlausible,
   NO_BALLOT,
-  readBallot,
-  readStep,
   type Step,
   sameBallot,
   sameStep,
-  sizeOfBallot,
-  sizeOfStep,
   stepField,
-  writeBallot,
-  writeStep,
 } from './ballot.js';
-export { callDeadline } from './call-options.js';
 export { BatchedCalls, type CallBatch, type CallLimits, type CallTaker, type CallTooLate, type FlushCalls } from './calls/batched-calls.js';
 export { CallClient, type CallRules, type NodePort } from './calls/call-client.js';
 export {
@@ -123,22 +88,13 @@ export {
   writeAdmission,
 } from './enrolment/admission-log.js';
 export { Enrolment } from './enrolment/enrolment.js';
-export {
-  type AdmissionMessage,
-  type Enrol,
-  type Enrolled,
-  type EnrolTimer,
-  type EpochTimer,
-  enrolWire,
-  settledWire,
-} from './enrolment/messages.js';
+export { type AdmissionMessage, type Enrol, type Enrolled, type EnrolTimer, type EpochTimer, enrolWire } from './enrolment/messages.js';
 export { type SupportedFormat, supportedFormatWire, type Upgrader, UpgradingAdmission } from './enrolment/upgrading-admission.js';
 export {
   type AdmittedAmong,
   type Admitting,
   admitted,
   type KnownMembers,
-  NOT_ADMITTED,
   type TruncatedLog,
   VoterAdmission,
 } from './enrolment/voter-admission.js';
@@ -152,10 +108,10 @@ export { atLeast } from './quorums/by-size.js';
 export { QUORUMS, quorumsOf } from './quorums/quorum-module.js';
 export { describeGap, onlyMembers, refuse, wholeNumber } from './quorums/validation-helpers.js';
 export { RoundLog } from './round-log.js';
-export { SettingsCheck, shown } from './settings-check.js';
+export { SettingsCheck } from './settings-check.js';
 export { type NextStatePart, type StatePart, stateTransferWire } from './state-transfer/messages.js';
-export { StateReceiver, StateSender, StateTransfers } from './state-transfer/state-transfers.js';
-export { StopErrors, withUnavailableReason } from './stop-errors.js';
+export { StateTransfers } from './state-transfer/state-transfers.js';
+export { StopErrors } from './stop-errors.js';
 export { unknownRecord } from './storage-records.js';
 export {
   type ApplyEvent,
@@ -186,6 +142,63 @@ export {
   tracesEntries,
   type VoteEvent,
 } from './trace-events.js';
+
+// ── Internal: only Synod's own packages and tests need these.
+
+/** @internal */
+export { AddressBook, formatAddress } from '../actor/address.js';
+/** @internal */
+export { brandClass } from '../duplicate-package-support.js';
+/** @internal */
+export { digestText } from '../encoding/digest.js';
+/** @internal */
+export { contextOf } from '../replication/command-context.js';
+/** @internal */
+export {
+  barrierEntry,
+  COMPLETE_CHECKSUM_FORMAT,
+  EXACT_FORMAT,
+  formatOf,
+  formatOfMembers,
+  GIVEN_UP_FORMAT,
+  isLowerBallot,
+  isSuperseded,
+  MEMBERS_FORMAT,
+  MIN_ENTRY,
+  memberEntry,
+  NEWEST_FORMAT,
+  QUORUMS_FORMAT,
+  readEntries,
+  sizeOfEntries,
+  TRACKED_FORMAT,
+  VERSIONS_FORMAT,
+  versionOf,
+  writeEntries,
+} from '../replication/log/entry.js';
+/** @internal */
+export { plainData } from '../replication/values/plain-data-codec.js';
+/** @internal */
+export { losslessData } from '../replication/values/value-codecs.js';
+/** @internal */
+export { checkKnown } from '../replication/versioned-machine.js';
+/** @internal */
+export { ONE_OF_MANY, QUORUMS_AT_FIRST, STATE_MACHINES, type StateMachines } from '../wiring/injection-tokens.js';
+/** @internal */
+export type { GivesState, StateFragment } from '../wiring/snapshot-stream-interface.js';
+/** @internal */
+export { ballotNamed, beginOf, higherBallot, readBallot, readStep, sizeOfBallot, sizeOfStep, writeBallot, writeStep } from './ballot.js';
+/** @internal */
+export { callDeadline } from './call-options.js';
+/** @internal */
+export { settledWire } from './enrolment/messages.js';
+/** @internal */
+export { NOT_ADMITTED } from './enrolment/voter-admission.js';
+/** @internal */
+export { shown } from './settings-check.js';
+/** @internal */
+export { StateReceiver, StateSender } from './state-transfer/state-transfers.js';
+/** @internal */
+export { withUnavailableReason } from './stop-errors.js';
 
 // ── Deprecated.
 

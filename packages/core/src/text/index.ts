@@ -3,8 +3,18 @@
  * error messages. It is a separate entry point that loads quickly.
  */
 
+export type { ConnectionDiagnosis, ErrorDiagnosis, NoVoteDiagnosis, ObstacleDiagnosis } from './diagnosis-codes.js';
+export type { OutageCause, Verdict, VerdictCheck } from './verdict.js';
+
+// ── Internal: only Synod's own packages and tests need these.
+
+/** @internal */
 export { pemOfFile, textOfFile } from './decode-text-file.js';
-export type { ConnectionDiagnosis, Diagnosed, ErrorDiagnosis, NoVoteDiagnosis, ObstacleDiagnosis } from './diagnosis-codes.js';
+/** @internal */
+export type { Diagnosed } from './diagnosis-codes.js';
+/** @internal */
 export { legacyText } from './legacy-message-parsing.js';
+/** @internal */
 export { oneLine } from './sanitize-line.js';
-export { groupVerdict, nodeVerdict, type OutageCause, type Verdict, type VerdictCheck, type VerdictEvidence } from './verdict.js';
+/** @internal */
+export { groupVerdict, nodeVerdict, type VerdictEvidence } from './verdict.js';

@@ -14,9 +14,13 @@ export { DropCounter } from './drop-counter.js';
 export { senderOf } from './frame-codec.js';
 export { Lifecycle } from './lifecycle.js';
 export { checkLimits, type LimitBounds } from './limits.js';
-export { resolveOptionAlias } from './option-aliases.js';
 export type { Certificate, Certificates, Transport, TransportCapabilities, TransportStatus } from './transport.js';
 export { TransportStreams } from './transport-streams.js';
+
+// ── Internal: only Synod's own packages and tests need these.
+
+/** @internal */
+export { resolveOptionAlias } from './option-aliases.js';
 
 // ── Deprecated.
 

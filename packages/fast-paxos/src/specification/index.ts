@@ -3,5 +3,9 @@
  * (`@synod/core/specification`)
  */
 
+// ── Internal: only Synod's own packages and tests need these.
+
+/** @internal */
 export { type FastDecreeWorld, fastDecreeWorld, fastLogWorld } from './models.js';
+/** @internal */
 export { fastPaxosSpecification, type Steps as FastPaxosSteps } from './specification.js';
