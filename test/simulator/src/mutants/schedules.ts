@@ -23,6 +23,7 @@ const askAgain = (node: string, deadline: number): Extract<Step, { do: 'ask' }> 
 const read = (node: string): Extract<Step, { do: 'ask' }> => ({ do: 'ask', node, what: 'other', times: 1, apart: 0, deadline: 2000 });
 const crash = (node: string): Step => ({ do: 'crash', node, how: 'kill' });
 const restart = (nodes: string): Step[] => [...[...nodes].map(crash), ...[...nodes].map((node): Step => ({ do: 'start', node }))];
+const drift = (node: string, rate: number): Step => ({ do: 'drift', node, rate, ms: 1000 });
 const clocks = (ms: number, nodes: string): Step => ({ do: 'clock', nodes: [...nodes], ms });
 
 const change = (wish: { readonly add?: string; readonly remove?: string; readonly replace?: string }, waits: number): Step => ({
@@ -85,6 +86,12 @@ const askOnce = (node: string, deadline = 30_000): Extract<Step, { do: 'ask' }> 
 });
 /** Connects the members and the client node `guest`. */
 const connectWith = (guest: string, ...but: NarrowLink[]): Step => ({ do: 'hear', among: [[...'abc', guest]], but });
+/** Connects these acceptors and the other nodes of a topology with dedicated acceptors. */
+const connectApart = (acceptors: string, ...but: NarrowLink[]): Step => ({
+  do: 'hear',
+  among: [[...acceptors, 'leader-1', 'leader-2', 'learner-1']],
+  but,
+});
 /** A seed for which a walk has a client node outside the cluster. */
 const OUTSIDE = 3;
 const SLOW_DISKS = 5;
@@ -450,6 +457,118 @@ const ROWS: readonly Row[] = [
     3,
     1,
     [ask('a', 45), pass(1500), { do: 'lose disk', node: 'b', gone: 416 }, change({ replace: 'b' }, 5000)],
+  ],
+  // The acceptor c receives many votes and truncations at once, while its disk is slow.
+  [
+    'two-checkpoints-at-once',
+    'NoFailure',
+    'multi-paxos-apart',
+    3,
+    SLOW_DISKS,
+    [
+      ...[campaign('leader-2'), ask('a'), pass(50), connectApart('abc', held('*', 'c')), { ...askOnce('a'), times: 60, apart: 6 }],
+      ...[pass(20), connectApart('abc'), release('*', 'c')],
+    ],
+  ],
+  // The new b restarts before it learns that it has replaced the founder, and then receives a proposal of the first era.
+  [
+    'formed-after-it-was-replaced',
+    'VoteListed',
+    'multi-paxos-members',
+    3,
+    1,
+    [
+      ...[campaign('a'), ask('a'), loseDisk('b'), change({ replace: 'b' }, 0), until('propose members', 5000, 'a')],
+      connect('abc', deaf('b'), lost('*', 'b', 'members'), lost('*', 'b', 'accept'), lost('*', '*', 'probe')),
+      ...[pass(50), { do: 'copy disk', node: 'b' } as const, pass(50)],
+      ...[connect('abc', deaf('b'), lost('*', 'b', 'members'), lost('*', '*', 'probe')), ask('a'), pass(50)],
+    ],
+  ],
+  [
+    'lease-without-room-for-drift',
+    'AsSpecified',
+    'multi-paxos-leases',
+    3,
+    2,
+    [
+      ...[campaign('a'), ask('a'), drift('a', 750), drift('b', 1250), drift('c', 1250), pass(100)],
+      ...[connect('bc'), until('lead', 400), read('a')],
+    ],
+  ],
+  // A duplicate of c's request for a session arrives after the eviction. Only b, which has restored a snapshot, opens a new session.
+  [
+    'nonce-of-an-evicted-session-kept',
+    'AsSpecified',
+    'multi-paxos',
+    3,
+    1,
+    [
+      ...[campaign('a'), pass(50), connect('abc', held('c', 'a')), askOnce('c'), connect('abc')],
+      { do: 'release', from: 'c', to: 'a', again: true },
+      ...[pass(50), ask('a'), ask('b'), ask('a', 50), ask('b'), pass(50), ...restart('b'), pass(100)],
+      ...[release('c', 'a'), pass(20), ask('a'), ask('b'), ask('a', 50), ...restart('b')],
+    ],
+  ],
+  [
+    'version-switched-too-early',
+    'PrefixExec',
+    'multi-paxos-versions',
+    3,
+    1,
+    [ask('a', 3), { do: 'replace program', node: 'b' }, pass(3000), ask('a', 30)],
+  ],
+  // A request from the second machine named b arrives after the third has replaced it.
+  [
+    'old-machine',
+    'NewestOnRecord',
+    'multi-paxos-members',
+    3,
+    1,
+    [
+      ...[campaign('a'), ask('a'), loseDisk('b'), change({ replace: 'b' }, 5000), connect('abc', held('b', 'a', 'enrol')), ...restart('b')],
+      ...[connect('abc'), pass(500), loseDisk('b'), change({ replace: 'b' }, 5000), pass(50), release('b', 'a')],
+    ],
+  ],
+  // Four votes collide, and the late vote of e changes the value to recover with.
+  [
+    'fast-recovers-twice',
+    'OneVote',
+    'fast-paxos-apart',
+    5,
+    1,
+    [
+      ...[campaign('leader-1'), ask('a'), ask('c'), pass(1500)],
+      connectApart('abcde', ...[...'cde'].map((to) => held('a', to)), held('c', 'a'), held('c', 'b'), held('e', '*')),
+      ...[{ ...askOnce('a'), besides: ['c'] }, release('*', '*')],
+    ],
+  ],
+  // Two of the three acceptors that reply have voted for one value, and the fourth may have too.
+  [
+    'fast-synod-picks-by-half-of-all',
+    'SafeAt',
+    'fast-synod',
+    4,
+    1,
+    [connect('bc'), { ...askOnce('b'), besides: ['d'] }, connect('bcd'), pass(1500)],
+  ],
+  // c executes a command only in the next view, and then receives a poll from the previous leader, which has executed it too.
+  [
+    'speculative-answers-below-promise',
+    'AsSpecified',
+    'speculative-paxos',
+    3,
+    1,
+    [
+      ...[
+        askOnce('b'),
+        pass(50),
+        { do: 'slow', node: 'a', ms: 2000 } as const,
+        connect('abc', lost('*', 'c'), lost('a', '*')),
+        askOnce('b'),
+      ],
+      connect('abc', lost('*', 'a'), lost('a', 'b'), held('a', 'c'), lost('b', 'c', 'deliver'), lost('b', 'c', 'request')),
+      ...[pass(600), connect('ac'), release('a', 'c')],
+    ],
   ],
 ];
 
