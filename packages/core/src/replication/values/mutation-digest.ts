@@ -38,7 +38,11 @@ const mix = (digest: number, element: number): number => {
 };
 
 /** Returns the digest of a path: the path `parent`, extended by a key whose digest is `keyDigest`. */
-export const extendPath = (parent: number, keyDigest: number): number => mix(mix(0x2545_f491, parent), keyDigest);
+export const extendPath = (parent: number, keyDigest: number): number => {
+  const start = Math.imul(parent ^ 0x2545_f491, 0x85eb_ca6b);
+  const mixed = Math.imul(start ^ (start >>> 13) ^ keyDigest, 0x9e37_79b1);
+  return mixed ^ (mixed >>> 15);
+};
 
 /**
  * Returns the digest of one write. Write digests are summed, so reordering independent writes does not change the total. These sums are

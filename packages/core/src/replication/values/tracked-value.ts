@@ -1,12 +1,9 @@
 import { Adopter, type AdoptionPolicy } from './adopter.js';
 import { detach } from './copy-out.js';
 import { SnapshotWriter } from './snapshot.js';
-import { exposeAt, Transaction, type TransactionRules } from './transaction.js';
+import { exposeRoot, Transaction, type TransactionRules } from './transaction.js';
 
 const NO_SNAPSHOTS: readonly SnapshotWriter[] = [];
-
-/** The imaginary container of a value's root. */
-const ABOVE_ROOT = { path: 0 };
 
 type Clone = (value: unknown, options?: unknown) => unknown;
 
@@ -110,7 +107,7 @@ export class TrackedValue {
     const slot = this.#slot as Transaction;
     const outer = slot.enter();
     try {
-      const result = command(exposeAt(ABOVE_ROOT, 0, this.#root));
+      const result = command(exposeRoot(this.#root));
       if (slot.hasStored()) this.#adopt(slot, this.policy);
       return detach(result);
     } catch (error) {
@@ -135,7 +132,7 @@ export class TrackedValue {
     const outer = transaction.enter();
     const outerClone = wrapClone();
     try {
-      const answer = detach(query(exposeAt(ABOVE_ROOT, 0, this.#root)));
+      const answer = detach(query(exposeRoot(this.#root)));
       if (transaction.hasChanges) onWrite();
       return answer;
     } finally {

@@ -1,4 +1,4 @@
-import { digestOf, digestOfWrite, digestOfWriteAt, extendPath } from './mutation-digest.js';
+import { digestOf, digestOfWriteAt, extendPath } from './mutation-digest.js';
 import { isForeign, isObject, OwnedObject, type Tracker } from './owned-object.js';
 
 /** Validates a value that a command stored under `key`, and returns a copy whose objects belong to the replicated value. */
@@ -48,13 +48,21 @@ let active: Transaction | undefined;
 export const activeTransaction = (): Transaction | undefined => active;
 
 /** Returns the digest of a key or value, in which an object of the replicated value is identified by its path. */
-export const identityOf = (part: unknown): number => OwnedObject.pathOf(part) ?? digestOf(part);
+const identityOf = (part: unknown): number => (typeof part === 'object' ? OwnedObject.pathOf(part) : undefined) ?? digestOf(part);
 
 /** Like `expose`, for the part under `key` of the object that `parent` tracks. Records the path by which a command has reached that part. */
-export const exposeAt = (parent: Pick<Tracker, 'path'>, key: unknown, part: unknown): unknown => {
+export const exposeAt = (parent: Tracker, key: unknown, part: unknown): unknown => {
   const tracker = typeof part === 'object' && part !== null ? OwnedObject.tracker(part) : undefined;
   if (tracker === undefined) return part;
-  if (active?.rules.digestsPaths) tracker.path = extendPath(parent.path, identityOf(key));
+  if (active?.rules.digestsPaths) tracker.path = extendPath(parent.path, typeof key === 'object' ? identityOf(key) : digestOf(key));
+  return tracker.expose();
+};
+
+/** Like `exposeAt`, for the root of the value, at which every path starts. */
+export const exposeRoot = (root: unknown): unknown => {
+  const tracker = typeof root === 'object' && root !== null ? OwnedObject.tracker(root) : undefined;
+  if (tracker === undefined) return root;
+  tracker.path = 0;
   return tracker.expose();
 };
 
@@ -180,10 +188,10 @@ export class Transaction {
 
   /** Adds a write to the object `raw` to the transaction's digest, which replicas compare to detect divergence. */
   record(raw: object, key: unknown, old: unknown, value: unknown): void {
-    const write = this.rules.digestsPaths
-      ? digestOfWriteAt(extendPath(identityOf(raw), identityOf(key)), old, OwnedObject.pathOf(value) ?? value)
-      : digestOfWrite(key, old, value);
-    this.digest = (this.digest + write) | 0;
+    let target = typeof key === 'object' && this.rules.digestsPaths ? identityOf(key) : digestOf(key);
+    if (this.rules.digestsPaths) target = extendPath((OwnedObject.tracker(raw) as Tracker).path, target);
+    const written = typeof value === 'object' && this.rules.digestsPaths ? (OwnedObject.pathOf(value) ?? value) : value;
+    this.digest = (this.digest + digestOfWriteAt(target, old, written)) | 0;
   }
 
   /** Like `record`, for the key of the last `setLastLogged` call, in the object at `path`. */
