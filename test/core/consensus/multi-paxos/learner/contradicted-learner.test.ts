@@ -9,7 +9,6 @@ import type {
 } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
 import { SnapshotSender } from '../../../../../packages/core/src/consensus/multi-paxos/snapshots/snapshot-transfer.js';
-import { majority } from '../../../../../packages/core/src/consensus/quorums/majority.js';
 import type { Entry } from '../../../../../packages/core/src/replication/log/entry.js';
 import { skippedCommandsEntry } from '../../../../../packages/core/src/replication/log/skipped-commands.js';
 import { Replica } from '../../../../../packages/core/src/replication/replica.js';

@@ -5,6 +5,7 @@ import { MembershipView } from '../../../../../packages/core/src/consensus/multi
 import type { SnapshotRequest } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
 import { placementOf } from '../../../../../packages/core/src/consensus/multi-paxos/role-placement.js';
+import { majority } from '../../../../../packages/core/src/consensus/quorums/majority.js';
 import { FOUNDER_GENERATION } from '../../../../../packages/core/src/replication/log/membership-types-and-codecs.js';
 import { Replica } from '../../../../../packages/core/src/replication/replica.js';
 import { addressOf } from '../../fixtures.js';
