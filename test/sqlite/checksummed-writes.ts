@@ -1,6 +1,6 @@
 import type { Db } from '../../packages/sqlite/dist/legacy/call-types.js';
 import { NamedWriteMachine } from '../../packages/sqlite/dist/legacy/named-write-machine.js';
-import { MemoryDatabaseStore } from '../../packages/sqlite/dist/memory-store.js';
+import { MemoryDatabaseStore } from '../../packages/sqlite/dist/memory-database-store.js';
 
 export type Write = readonly [sql: string, ...values: readonly unknown[]];
 

@@ -2,10 +2,10 @@ import { colocated, MemoryNetwork, memoryTransport, startNode } from '@synod/cor
 import { type Db, sqlite, sqliteDatabase } from '@synod/sqlite';
 import { fileStorage } from '@synod/storage-file';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
+import { replyCodec } from '../../packages/sqlite/dist/encoded-reply.js';
 import type { DatabaseDefinition } from '../../packages/sqlite/dist/legacy/call-types.js';
 import { NamedWriteMachine } from '../../packages/sqlite/dist/legacy/named-write-machine.js';
-import { MemoryDatabaseStore } from '../../packages/sqlite/dist/memory-store.js';
-import { replyCodec } from '../../packages/sqlite/dist/reply.js';
+import { MemoryDatabaseStore } from '../../packages/sqlite/dist/memory-database-store.js';
 import { packTransactions } from '../../packages/sqlite/dist/statements/entry.js';
 import { encodeArguments } from '../../packages/sqlite/dist/statements/values.js';
 import { countStatements, STATEMENT_BUDGET } from '../bench/src/sqlite/statement-count.js';

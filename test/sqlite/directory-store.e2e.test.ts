@@ -130,7 +130,7 @@ test('each snapshot transfer includes the current replay progress', async () => 
   onTestFinished(() => db.close());
   const received = async (): Promise<unknown> => {
     const copy = open(new DirectoryStore(await directory()), store.pagesOf(db));
-    const [reached, digest] = [copy.progress.reached, copy.digest];
+    const [reached, digest] = [copy.progress.position, copy.digest];
     copy.close();
     return { reached, digest };
   };

@@ -1,8 +1,8 @@
 import { type Db, sqlite, sqliteDatabase } from '@synod/sqlite';
 import { beforeAll, expect, test } from 'vitest';
 import { NamedWriteMachine } from '../../packages/sqlite/dist/legacy/named-write-machine.js';
-import { MemoryDatabaseStore } from '../../packages/sqlite/dist/memory-store.js';
-import { statementMachine } from '../../packages/sqlite/dist/state-machine.js';
+import { MemoryDatabaseStore } from '../../packages/sqlite/dist/memory-database-store.js';
+import { statementMachine } from '../../packages/sqlite/dist/sqlite-machine.js';
 import { packTransactions } from '../../packages/sqlite/dist/statements/entry.js';
 import { encodeArguments } from '../../packages/sqlite/dist/statements/values.js';
 import { runUntilRepaired, startVirtual } from './cluster.js';

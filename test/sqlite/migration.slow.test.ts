@@ -1,10 +1,10 @@
 import { beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { DirectoryStore } from '../../packages/sqlite/dist/directory-store.js';
+import { replyCodec } from '../../packages/sqlite/dist/encoded-reply.js';
 import type { Db } from '../../packages/sqlite/dist/legacy/call-types.js';
 import { NamedWriteMachine } from '../../packages/sqlite/dist/legacy/named-write-machine.js';
 import { sqlite } from '../../packages/sqlite/dist/legacy/sqlite.js';
-import { MemoryDatabaseStore } from '../../packages/sqlite/dist/memory-store.js';
-import { replyCodec } from '../../packages/sqlite/dist/reply.js';
+import { MemoryDatabaseStore } from '../../packages/sqlite/dist/memory-database-store.js';
 import { directory } from '../support/machine.js';
 import { EPOCH_MS } from '../support/virtual-cluster.js';
 import { startVirtual } from './cluster.js';

@@ -5,7 +5,7 @@ import { encrypted } from '@synod/encryption';
 import { sqliteDatabase } from '@synod/sqlite';
 import { fileStorage } from '@synod/storage-file';
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { DatabaseRepair } from '../../packages/sqlite/dist/database-damage-tracker.js';
+import { DatabaseRepair } from '../../packages/sqlite/dist/database-repair.js';
 import { DirectoryStore } from '../../packages/sqlite/dist/directory-store.js';
 import { connect } from '../../packages/sqlite/dist/load-driver.js';
 import { BARRIER } from '../../packages/sqlite/dist/statements/entry.js';

@@ -3,7 +3,7 @@ import { beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import type { Database } from '../../packages/sqlite/dist/database.js';
 import { DirectoryStore } from '../../packages/sqlite/dist/directory-store.js';
 import { connect, sqliteVersion } from '../../packages/sqlite/dist/load-driver.js';
-import { statementMachine } from '../../packages/sqlite/dist/state-machine.js';
+import { statementMachine } from '../../packages/sqlite/dist/sqlite-machine.js';
 import { BARRIER, type Entry, packTransactions } from '../../packages/sqlite/dist/statements/entry.js';
 import { LocalReplica } from '../../packages/sqlite/dist/statements/local-replica.js';
 import { encodeArguments } from '../../packages/sqlite/dist/statements/values.js';

@@ -6,11 +6,11 @@ import { catchError, Observable, switchMap, throwError } from 'rxjs';
 import { beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { Database } from '../../packages/sqlite/dist/database.js';
 import { connect } from '../../packages/sqlite/dist/load-driver.js';
-import type { StatementLog } from '../../packages/sqlite/dist/statements/client.js';
 import { BARRIER } from '../../packages/sqlite/dist/statements/entry.js';
 import { LocalReplica } from '../../packages/sqlite/dist/statements/local-replica.js';
+import type { StatementLog } from '../../packages/sqlite/dist/statements/statement-client.js';
 import type { Session } from '../../packages/sqlite/dist/statements/transaction-job.js';
-import { encodeArguments } from '../../packages/sqlite/dist/statements/values.js';
+import { encodeArguments, type RawResult } from '../../packages/sqlite/dist/statements/values.js';
 import { LEASE_MS } from '../../packages/sqlite/dist/statements/write-lease-state.js';
 import { Writer } from '../../packages/sqlite/dist/statements/writer.js';
 import { seeds } from '../support/tier.js';
@@ -37,7 +37,7 @@ const KEYS = ['x', 'y'];
 const PAUSES_MS = [0, 0, 0, 1, 20, 1500];
 
 const run = (session: Session, sql: string, ...args: readonly string[]) =>
-  session.execute({ sql, values: encodeArguments(args), bigints: false }).values;
+  (session.execute({ sql, values: encodeArguments(args), bigints: false }) as RawResult).values;
 
 const readAll = (session: Session): string => {
   const hasTable = run(session, 'PRAGMA table_info(cells)').length > 0;

@@ -1,7 +1,8 @@
 import { sqlite, sqliteDatabase } from '@synod/sqlite';
 import { expect, test } from 'vitest';
 
-// Defining a database needs no driver. Tests that execute SQL are `.slow` or `.e2e`, because the driver must be compiled first.
+// Defining a database needs no driver. Except for the smoke test, tests that execute SQL are `.slow` or `.e2e`,
+// because the driver must be compiled first.
 
 const TABLES = 'CREATE TABLE items (id INTEGER PRIMARY KEY, name TEXT)';
 const NO_FUNCTIONS = { write: {}, read: {} };
@@ -28,9 +29,9 @@ test.each([
 });
 
 test.each([
-  ['CREATE TABLE t (id UNIQUE ON CONFLICT ROLLBACK)', 'Write ABORT'],
-  [`${TABLES}; CREATE TRIGGER few BEFORE INSERT ON items BEGIN SELECT RAISE (rollback, 'no'); END`, 'Write ABORT'],
-  [`${TABLES}; CREATE TABLE parts (item REFERENCES items DEFERRABLE INITIALLY DEFERRED)`, 'Leave these words out'],
+  ['CREATE TABLE t (id UNIQUE ON CONFLICT ROLLBACK)', 'Use ABORT'],
+  [`${TABLES}; CREATE TRIGGER few BEFORE INSERT ON items BEGIN SELECT RAISE (rollback, 'no'); END`, 'Use ABORT'],
+  [`${TABLES}; CREATE TABLE parts (item REFERENCES items DEFERRABLE INITIALLY DEFERRED)`, 'Remove that clause'],
 ])('a schema that lets one call roll back others is refused before a node starts: %s', (sql, advice) => {
   const before = sqlite({
     schema: "CREATE TABLE t (id REFERENCES t NOT DEFERRABLE INITIALLY DEFERRED DEFAULT 'or rollback')",

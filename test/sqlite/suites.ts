@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { type StateMachinePlace, stateMachineSuite, type TestRunner } from '@synod/core/testing';
 import { from, lastValueFrom } from 'rxjs';
 import { DirectoryStore } from '../../packages/sqlite/dist/directory-store.js';
+import type { EncodedReply, Reply } from '../../packages/sqlite/dist/encoded-reply.js';
 import type { DatabaseDefinition, NamedCall } from '../../packages/sqlite/dist/legacy/call-types.js';
 import { NamedWriteMachine } from '../../packages/sqlite/dist/legacy/named-write-machine.js';
-import { MemoryDatabaseStore } from '../../packages/sqlite/dist/memory-store.js';
-import type { EncodedReply, Reply } from '../../packages/sqlite/dist/reply.js';
+import { MemoryDatabaseStore } from '../../packages/sqlite/dist/memory-database-store.js';
 import type { Entry } from '../../packages/sqlite/dist/statements/entry.js';
 
 type Machine = NamedWriteMachine;

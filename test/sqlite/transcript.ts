@@ -1,6 +1,6 @@
+import { CachedStatement, withAccess } from '../../packages/sqlite/dist/legacy/cached-statement.js';
 import type { Db } from '../../packages/sqlite/dist/legacy/call-types.js';
 import { prepareForCall } from '../../packages/sqlite/dist/legacy/forbidden-sql.js';
-import { CachedStatement, withAccess } from '../../packages/sqlite/dist/legacy/statement.js';
 import type { connect } from '../../packages/sqlite/dist/load-driver.js';
 import { guardRowids } from '../../packages/sqlite/dist/rowid-limit.js';
 

@@ -11,20 +11,21 @@ const MAX_PRUNED_ROWS_PER_COMMIT = 4;
 type SlotResults = [slot: number, results: Uint8Array[]];
 const slotResultsCodec = msgpack<SlotResults[]>();
 
+/** The stored columns `come` and `knows` hold `replayPosition` and `firstStoredSlot`. */
 const statementsOf = (db: Connection) => {
   const prepare = (sql: string): Statement => db.prepare(sql);
   return {
-    found: prepare('SELECT next, come, knows FROM _synod'),
-    next: prepare('UPDATE _synod SET next = ?, digest = ?, come = ?'),
-    tell: prepare('INSERT INTO _synod_results VALUES (?, ?)'),
-    told: prepare('SELECT results FROM _synod_results WHERE first <= ? ORDER BY first DESC LIMIT 1').pluck(),
+    readPosition: prepare('SELECT next, come, knows FROM _synod'),
+    writePosition: prepare('UPDATE _synod SET next = ?, digest = ?, come = ?'),
+    insertResults: prepare('INSERT INTO _synod_results VALUES (?, ?)'),
+    readResults: prepare('SELECT results FROM _synod_results WHERE first <= ? ORDER BY first DESC LIMIT 1').pluck(),
     // Deletes stored call results below a slot. A row holds the results of all slots of one transaction, so the row that may contain the
     // given slot is kept.
-    forget: prepare(`
+    pruneResults: prepare(`
       DELETE FROM _synod_results WHERE first IN (
         SELECT first FROM _synod_results WHERE first < (SELECT max(first) FROM _synod_results WHERE first <= ?) ORDER BY first LIMIT ${MAX_PRUNED_ROWS_PER_COMMIT})`),
-    knows: prepare('UPDATE _synod SET knows = ?'),
-    come: prepare('UPDATE _synod SET come = ?'),
+    writeFirstStoredSlot: prepare('UPDATE _synod SET knows = ?'),
+    writeReplayPosition: prepare('UPDATE _synod SET come = ?'),
   };
 };
 
@@ -35,12 +36,12 @@ const statementsOf = (db: Connection) => {
  */
 export class ApplyProgress {
   /** The first slot that was not in the database when it was opened. Replayed calls of lower slots have already been executed. */
-  readonly found: number;
+  readonly nextAtOpen: number;
   /**
    * How far the log replay after a restart has got: calls of lower slots have been replayed since the database was opened, or never will
    * be. Any later calls that the database already contains are still to be replayed.
    */
-  come: number;
+  replayPosition: number;
   readonly #statements: ReturnType<typeof statementsOf>;
   #next: number;
   /** Call results by log slot, loaded from one stored SQLite transaction. They answer the calls that the log replays after a restart. */
@@ -53,13 +54,13 @@ export class ApplyProgress {
   constructor(db: Connection) {
     this.#statements = statementsOf(db);
     const { next, come } = this.#storedProgress;
-    this.found = next;
-    this.come = come;
+    this.nextAtOpen = next;
+    this.replayPosition = come;
     this.#next = next;
   }
 
   get #storedProgress(): Readonly<Record<'next' | 'come' | 'knows', number>> {
-    return this.#statements.found.get() as never;
+    return this.#statements.readPosition.get() as never;
   }
 
   /** The next slot to apply. All lower slots are in the database. */
@@ -67,22 +68,27 @@ export class ApplyProgress {
     return this.#next;
   }
 
+  /** The value of `next` at the last commit. */
+  get committedNext(): number {
+    return this.#storedProgress.next;
+  }
+
   /** The first log slot whose call results the database still stores. Results of lower slots have been discarded. */
-  get knows(): number {
+  get firstStoredSlot(): number {
     return this.#storedProgress.knows;
   }
 
   /** True while the log replay after a restart has not caught up with the calls that the database file already contains. */
   get isAhead(): boolean {
-    return this.come < this.found;
+    return this.replayPosition < this.nextAtOpen;
   }
 
   /**
    * The slot that the log will deliver next: the replay position while the log is replayed after a restart, and afterwards the first
    * unapplied slot.
    */
-  get reached(): number {
-    return this.isAhead ? this.come : this.#next;
+  get position(): number {
+    return this.isAhead ? this.replayPosition : this.#next;
   }
 
   /**
@@ -90,10 +96,10 @@ export class ApplyProgress {
    * does not store it.
    */
   replayedResult(slot: number): Uint8Array | undefined {
-    this.come = slot + 1;
-    if (slot >= this.found) return undefined;
+    this.replayPosition = slot + 1;
+    if (slot >= this.nextAtOpen) return undefined;
     if (!this.#replayResults.has(slot)) {
-      const stored = this.#statements.told.get(slot) as Uint8Array | undefined;
+      const stored = this.#statements.readResults.get(slot) as Uint8Array | undefined;
       this.#replayResults = new Map(stored && slotResultsCodec.decode(stored));
     }
     return this.#replayResults.get(slot)?.shift();
@@ -118,17 +124,17 @@ export class ApplyProgress {
     return this.#slotResults.length > 0;
   }
 
-  /** Forgets the calls of the slot being applied, which will be executed again. `next` and `come` are their values before that slot. */
-  rewind(slot: number, { next, come }: { readonly next: number; readonly come: number }): void {
+  /** Forgets the calls of the slot being applied, which will be executed again. The second argument has the values before that slot. */
+  rewind(slot: number, { next, replayPosition }: Pick<ApplyProgress, 'next' | 'replayPosition'>): void {
     if (this.countIn(slot) > 0) this.#slotResults.pop();
     this.#next = next;
-    this.come = come;
+    this.replayPosition = replayPosition;
   }
 
   /** Marks a log slot as applied to the database, so that the following slot is expected next. */
   markApplied(slot: number): void {
     this.#next = slot + 1;
-    this.come = slot + 1;
+    this.replayPosition = slot + 1;
   }
 
   /** Schedules deletion of the stored call results below this log slot. The log will never replay those calls. */
@@ -142,12 +148,12 @@ export class ApplyProgress {
    */
   write(next: number, digest: number): void {
     const pending = this.#slotResults;
-    this.#statements.next.run(next, digest, next);
+    this.#statements.writePosition.run(next, digest, next);
     if (pending[0] === undefined) return;
-    this.#statements.tell.run(pending[0][0], slotResultsCodec.encode(pending));
+    this.#statements.insertResults.run(pending[0][0], slotResultsCodec.encode(pending));
     if (this.#pruneBelow === undefined) return;
-    this.#statements.knows.run(this.#pruneBelow);
-    if (this.#statements.forget.run(this.#pruneBelow).changes < MAX_PRUNED_ROWS_PER_COMMIT) this.#pruneBelow = undefined;
+    this.#statements.writeFirstStoredSlot.run(this.#pruneBelow);
+    if (this.#statements.pruneResults.run(this.#pruneBelow).changes < MAX_PRUNED_ROWS_PER_COMMIT) this.#pruneBelow = undefined;
   }
 
   /** Call it after the transaction that `write` ended has committed. */
@@ -156,12 +162,12 @@ export class ApplyProgress {
   }
 
   /** True if the database records how far the log replay after a restart has got. */
-  get isReachedStored(): boolean {
-    return this.#storedProgress.come === this.reached;
+  get isPositionStored(): boolean {
+    return this.#storedProgress.come === this.position;
   }
 
   /** Stores in the database how far the log replay after a restart has got, which shows which calls are still to be replayed. */
-  writeReached(): void {
-    this.#statements.come.run(this.reached);
+  writePosition(): void {
+    this.#statements.writeReplayPosition.run(this.position);
   }
 }

@@ -97,9 +97,12 @@ export class DatabaseFileHandles {
    * The number of WAL frames, and how many are checkpointed. Read from the shared WAL index, because querying SQLite would wait for the
    * disk.
    */
-  get frames(): { readonly count: number; readonly moved: number } {
+  get frames(): { readonly count: number; readonly checkpointed: number } {
     const head = this.#read(0, CHECKPOINTED_COUNT_OFFSET + 4);
-    return { count: head.getUint32(FRAME_COUNT_OFFSET, isLittleEndian), moved: head.getUint32(CHECKPOINTED_COUNT_OFFSET, isLittleEndian) };
+    return {
+      count: head.getUint32(FRAME_COUNT_OFFSET, isLittleEndian),
+      checkpointed: head.getUint32(CHECKPOINTED_COUNT_OFFSET, isLittleEndian),
+    };
   }
 
   /** Yields the page number of each WAL frame from `first` (zero-based) up to, but excluding, `end`. */

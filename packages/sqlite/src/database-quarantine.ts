@@ -10,7 +10,7 @@ const KEPT_DIRECTORY_NAME = /^replaced-(\d+)$/;
  * refers to the database, it is moved to `replaced-N/` instead of being deleted. The marker is removed last, so a crash only postpones the
  * move.
  */
-export class ReplacedFiles {
+export class DatabaseQuarantine {
   constructor(private readonly path: string) {}
 
   /** The N of each `replaced-N/` directory, which holds a database kept for inspection. Oldest first. */

@@ -11,13 +11,13 @@ export interface SnapshotReceiver {
   open<Db extends Database>(opener: Opener<Db>): Db;
 }
 
-/** Prefix of a checkpoint record. It is followed by the file number, the log position reached, and the database version. */
+/** Prefix of a checkpoint record. It is followed by the file number, the log position, the database version, and any `PendingProgress` as JSON. */
 export const CHECKPOINT_PREFIX = 'synod sqlite ';
 
 /** Returns the text after `CHECKPOINT_PREFIX`, or undefined if this first chunk of a state is not a checkpoint record. */
 export const checkpointIn = (chunk: Uint8Array): string | undefined => {
-  const text = Buffer.from(chunk.subarray(0, 64)).toString('latin1');
-  return text.startsWith(CHECKPOINT_PREFIX) ? text.slice(CHECKPOINT_PREFIX.length) : undefined;
+  const isCheckpoint = Buffer.from(chunk.subarray(0, CHECKPOINT_PREFIX.length)).toString() === CHECKPOINT_PREFIX;
+  return isCheckpoint ? Buffer.from(chunk.subarray(CHECKPOINT_PREFIX.length)).toString() : undefined;
 };
 
 /**

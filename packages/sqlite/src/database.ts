@@ -6,6 +6,7 @@ import type { Connection, Statement } from './driver-types.js';
 import { createGuardTriggers } from './guard-triggers.js';
 import { connect } from './load-driver.js';
 import { Metadata } from './metadata.js';
+import { type PageOverlay, progressPages } from './progress-pages.js';
 import { isShortage, sqliteError } from './result-codes.js';
 import { readSchema } from './schema-catalog.js';
 import { schemaDigest } from './schema-digest.js';
@@ -27,12 +28,18 @@ const createInternalTables = (db: Connection): void => {
   db.exec('COMMIT');
 };
 
+/** The effect of the uncommitted entries from slot `committedNext` on. While a draft is open, they have changed nothing but the write turn. */
+export interface PendingProgress {
+  readonly committedNext: number;
+  readonly turn: TurnState;
+}
+
 /** The state before the slot that is being applied. `entries` counts the uncommitted entries of earlier slots. */
 interface SlotStart {
   readonly turn: TurnState;
   readonly digest: number;
   readonly next: number;
-  readonly come: number;
+  readonly replayPosition: number;
   entries: number;
 }
 
@@ -105,6 +112,8 @@ export class Database {
   #storedTurn: TurnState;
   #foreignKeysOff = false;
   #bytes: number | undefined;
+  /** The committed contents of an in-memory database, kept from a snapshot that rolled a draft back until the next write. */
+  #image: { readonly base: number; readonly bytes: Uint8Array } | undefined;
   #commitWaiters: { resolve(): void; reject(error: unknown): void }[] = [];
 
   /** `create` sets up a new database. Rethrows SQLite's errors. */
@@ -296,7 +305,13 @@ export class Database {
     if (progress.countIn(slot) > 0) return;
     if (this.#foreignKeysOff || this.#mustRedo) this.commit();
     const entries = this.uncommittedEntries?.length ?? 0;
-    this.#slotStart = { turn: this.turn, digest: this.runner.digest, next: progress.next, come: progress.come, entries };
+    this.#slotStart = {
+      turn: this.turn,
+      digest: this.runner.digest,
+      next: progress.next,
+      replayPosition: progress.replayPosition,
+      entries,
+    };
   }
 
   /**
@@ -369,6 +384,7 @@ export class Database {
     if (!this.#hasSlotFailed) this.shortage = undefined;
     if (this.#foreignKeysOff) this.connection.pragma('foreign_keys = ON');
     this.#foreignKeysOff = false;
+    if (this.#image?.base !== this.base) this.#image = undefined;
     this.reader.onCommit();
     this.onCommit();
     for (const { resolve } of this.#commitWaiters.splice(0)) resolve();
@@ -390,9 +406,28 @@ export class Database {
     }
   }
 
-  /** Resolves at the next commit, and rejects if the database is closed first. */
-  nextCommit(): Promise<void> {
-    return new Promise((resolve, reject) => this.#commitWaiters.push({ resolve, reject }));
+  /** Commits, and calls `next`. On a full disk, both happen later. Rejects if the database is closed first. */
+  onceCommitted(next: () => Promise<void>): Promise<void> {
+    if (this.tryCommit()) return next();
+    return new Promise((resolve, reject) => this.#commitWaiters.push({ resolve: () => resolve(next()), reject }));
+  }
+
+  /** Present while a draft is open. A checkpoint then stores this instead of committing, which would roll the draft back. */
+  get pendingProgress(): PendingProgress | undefined {
+    return this.#hasDraft ? { committedNext: this.progress.committedNext, turn: this.turn } : undefined;
+  }
+
+  /** Advances a newly opened database to the slot `next` of a checkpoint, if it lacks only the checkpoint's pending progress. */
+  applyPendingProgress({ committedNext, turn }: PendingProgress, next: number): void {
+    if (this.progress.next !== committedNext || committedNext >= next) return;
+    this.begin();
+    this.turn = turn;
+    this.progress.markApplied(next - 1);
+    this.tryCommit();
+  }
+
+  get #hasDraft(): boolean {
+    return this.runner.drafts.isOpen && this.failure === undefined;
   }
 
   /** Commits and lends the database to the WAL checkpoint thread. Writes block until that thread returns it. */
@@ -416,20 +451,41 @@ export class Database {
     this.connection.pragma(`wal_autocheckpoint = ${isEnabled ? 1000 : 0}`);
   }
 
-  /** Prepares the database to be copied to another node: commits, and records which commands are still to be replayed. */
-  prepareForCopy(): void {
+  /**
+   * Prepares the database to be copied to another node: commits, and records which commands are still to be replayed. While a draft is
+   * open, only entries without writes are uncommitted. This then keeps the draft, and returns the pages that the commit would change.
+   */
+  prepareForCopy(): PageOverlay {
+    const overlay = this.#hasDraft ? this.#progressPages() : undefined;
+    if (overlay !== undefined) return overlay;
+    this.claimConnection();
     this.commit();
     this.#waitForCheckpointer();
-    if (this.progress.isReachedStored) return;
-    this.claimConnection();
-    this.progress.writeReached();
+    if (!this.progress.isPositionStored) this.progress.writePosition();
+    return new Map();
   }
 
-  /** Returns the bytes of an in-memory database. */
+  #progressPages(): PageOverlay | undefined {
+    return progressPages(this.connection, this.#pageBytes, (scratch) => {
+      scratch.prepare('UPDATE _synod SET next = ?, come = ?').run(this.progress.next, this.progress.position);
+      new Metadata(scratch).set('turn', this.turn);
+    });
+  }
+
+  /** Returns the committed bytes of an in-memory database. Of the calls between two writes, only the first rolls a draft back. */
   serialize(): Uint8Array {
+    const [image, hasDraft] = [this.#image, this.#hasDraft];
+    const overlay = hasDraft && image?.base === this.base ? this.#progressPages() : undefined;
+    if (image !== undefined && overlay !== undefined) {
+      const bytes = Buffer.from(image.bytes);
+      for (const [page, contents] of overlay) bytes.set(contents, (page - 1) * this.#pageBytes);
+      return bytes;
+    }
     this.claimConnection();
     this.prepareForCopy();
-    return this.connection.serialize();
+    const bytes = this.connection.serialize();
+    if (hasDraft) this.#image = { base: this.base, bytes };
+    return bytes;
   }
 
   close(): void {

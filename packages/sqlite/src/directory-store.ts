@@ -3,14 +3,14 @@ import { join } from 'node:path';
 import { ConfigurationError, StorageError } from '@synod/core';
 import type { Database } from './database.js';
 import { DatabaseFileHandles } from './database-file-handles.js';
-import { ReplacedFiles, removeFile } from './database-quarantine.js';
+import { DatabaseQuarantine, removeFile } from './database-quarantine.js';
 import { CHECKPOINT_PREFIX, checkpointIn, type DatabaseStore, type Opener, type SnapshotReceiver } from './database-store.js';
 import type { Connection } from './driver-types.js';
 import { IncomingFile, PARTIAL_FILE_SUFFIX } from './incoming-file.js';
 import { connect } from './load-driver.js';
 import { PageStream } from './page-stream.js';
 import { isCorruption } from './result-codes.js';
-import { isOlderThanWal, WalBase } from './stale-file-detector.js';
+import { isOlderThanWal, StaleFileDetector } from './stale-file-detector.js';
 import { WalCheckpointer } from './wal-checkpointer.js';
 import { WalResetGate } from './wal-reset-gate.js';
 
@@ -35,29 +35,29 @@ export class DirectoryStore implements DatabaseStore {
   #synced = Promise.resolve();
   /** The snapshots of the database file that are currently being read. */
   readonly #pageStreams = new Set<PageStream>();
-  readonly #replaced: ReplacedFiles;
+  readonly #quarantine: DatabaseQuarantine;
 
   /** `warn` logs a warning for the operator. */
   constructor(
     private readonly path: string,
     private readonly warn: (message: string) => void = () => {},
   ) {
-    this.#replaced = new ReplacedFiles(path);
+    this.#quarantine = new DatabaseQuarantine(path);
   }
 
   readonly onDisk = {
     checkpoint: (db: Database): Uint8Array => {
       const files = this.#files.get(db) as DatabaseFileHandles;
-      // On a full disk, the checkpoint becomes durable only after the database has space to commit.
-      const isCommitted = db.tryCommit();
-      // Check that the database file was not deleted or replaced, because the log will be truncated up to this checkpoint.
-      files.checkLinked();
-      this.#lastCheckpoint = { number: this.#fileNumber, next: db.progress.reached };
+      const { pendingProgress } = db;
       const makeDurable = (): Promise<void> => files.sync();
-      const synced = isCommitted ? makeDurable() : db.nextCommit().then(makeDurable);
+      const synced = pendingProgress === undefined ? db.onceCommitted(makeDurable) : makeDurable();
       this.#synced = Promise.all([this.#synced, synced]).then(() => {});
       this.#synced.catch(() => {});
-      return Buffer.from(`${CHECKPOINT_PREFIX}${this.#fileNumber} ${db.progress.reached} ${db.version}`);
+      // Check that the database file was not deleted or replaced, because the log will be truncated up to this checkpoint.
+      files.checkLinked();
+      this.#lastCheckpoint = { number: this.#fileNumber, next: db.progress.position };
+      const record = `${CHECKPOINT_PREFIX}${this.#fileNumber} ${db.progress.position} ${db.version}`;
+      return Buffer.from(pendingProgress === undefined ? record : `${record} ${JSON.stringify(pendingProgress)}`);
     },
     sync: (): Promise<void> => this.#synced,
     saved: (db: Database): void => {
@@ -69,7 +69,7 @@ export class DirectoryStore implements DatabaseStore {
         // On Windows, deleting an old database file fails while a thread still has it open. A later checkpoint retries the deletion.
       }
     },
-    keepWhenReplaced: (): void => this.#replaced.mark(this.#fileNumber),
+    keepWhenReplaced: (): void => this.#quarantine.mark(this.#fileNumber),
     close: (): void => {
       for (const pages of this.#pageStreams) pages.return();
     },
@@ -82,11 +82,11 @@ export class DirectoryStore implements DatabaseStore {
   create<Db extends Database>(opener: Opener<Db>): Db {
     mkdirSync(this.path, { recursive: true });
     this.#remove((_, name) => name.endsWith(PARTIAL_FILE_SUFFIX));
-    if (this.#fileNumber === 0) this.#setAside();
+    if (this.#fileNumber === 0) this.#moveUnknownFiles();
     return this.#open(this.#nextNumber(), opener);
   }
 
-  #setAside(): void {
+  #moveUnknownFiles(): void {
     const names = readdirSync(this.path).filter((name) => DATABASE_FILE_NAME.test(name));
     if (names.every((name) => !name.endsWith('.sqlite') || isUnused(join(this.path, name)))) return this.#remove(() => true);
     const aside = mkdtempSync(join(this.path, 'left-'));
@@ -97,8 +97,8 @@ export class DirectoryStore implements DatabaseStore {
   }
 
   pagesOf(db: Database): Iterable<Uint8Array> {
-    db.prepareForCopy();
-    const pages: PageStream = new PageStream(this.#files.get(db) as DatabaseFileHandles, () => this.#pageStreams.delete(pages));
+    const overlay = db.prepareForCopy();
+    const pages: PageStream = new PageStream(this.#files.get(db) as DatabaseFileHandles, overlay, () => this.#pageStreams.delete(pages));
     this.#pageStreams.add(pages);
     return pages;
   }
@@ -140,9 +140,9 @@ export class DirectoryStore implements DatabaseStore {
     // old file, SQLite would apply the new database's WAL to it.
     this.#fileNumber = number;
     const path = this.#pathOf(number);
-    const lostError = (what: string, cause?: unknown): StorageError => {
-      this.#replaced.mark(number);
-      return new StorageError('STATE_LOST', `the database ${path} ${what}, although this node has a log`, { cause });
+    const lostError = (problem: string, cause?: unknown): StorageError => {
+      this.#quarantine.mark(number);
+      return new StorageError('STATE_LOST', `the database ${path} ${problem}, although this node has a log`, { cause });
     };
     if (!existsSync(path)) throw lostError('is missing');
     if (isOlderThanWal(path)) throw lostError('is an older copy than its WAL');
@@ -159,10 +159,12 @@ export class DirectoryStore implements DatabaseStore {
         { cause },
       );
     }
-    const { next, knows } = db.progress;
-    db.progress.come = checkpointSlot;
-    if (next >= checkpointSlot && knows <= checkpointSlot && db.version >= version) {
-      this.#replaced.unmark(number);
+    const [pendingProgress] = /\{.*/s.exec(checkpoint) ?? [];
+    if (pendingProgress !== undefined) db.applyPendingProgress(JSON.parse(pendingProgress), checkpointSlot);
+    const { next, firstStoredSlot } = db.progress;
+    db.progress.replayPosition = checkpointSlot;
+    if (next >= checkpointSlot && firstStoredSlot <= checkpointSlot && db.version >= version) {
+      this.#quarantine.unmark(number);
       // Delete newer files, which come from a transfer that was interrupted when this node stopped.
       this.#remove((other) => other > number);
       return db;
@@ -181,10 +183,10 @@ export class DirectoryStore implements DatabaseStore {
     const file = new DatabaseFileHandles(path, incoming);
     this.#files.set(db, file);
     const checkpointer = new WalCheckpointer(file, db);
-    const base = new WalBase(file);
+    const staleFileDetector = new StaleFileDetector(file);
     db.onCommit = () => {
       file.checkLinked();
-      base.onCommit();
+      staleFileDetector.onCommit();
       checkpointer.onCommit();
     };
     db.walResetGate = new WalResetGate(checkpointer);
@@ -192,7 +194,7 @@ export class DirectoryStore implements DatabaseStore {
     db.afterClose = () =>
       checkpointer.close(() => {
         file.release();
-        base.onClose();
+        staleFileDetector.onClose();
       });
     this.#fileNumber = number;
     return db;
@@ -204,14 +206,14 @@ export class DirectoryStore implements DatabaseStore {
 
   #nextNumber(): number {
     const numbers = readdirSync(this.path).flatMap((name) => DATABASE_FILE_NAME.exec(name)?.[1] ?? []);
-    return Math.max(this.#fileNumber, ...numbers.map(Number), ...this.#replaced.numbers) + 1;
+    return Math.max(this.#fileNumber, ...numbers.map(Number), ...this.#quarantine.numbers) + 1;
   }
 
   #remove(shouldRemove: (number: number, name: string) => boolean): void {
     for (const name of readdirSync(this.path)) {
       const number = DATABASE_FILE_NAME.exec(name)?.[1];
       if (number === undefined || !shouldRemove(Number(number), name)) continue;
-      const keptDirectory = this.#replaced.moveIfMarked(Number(number));
+      const keptDirectory = this.#quarantine.moveIfMarked(Number(number));
       if (keptDirectory !== undefined)
         this.warn(`the replaced database file is kept in ${keptDirectory}. Delete that directory when you no longer need it`);
       removeFile(join(this.path, name));

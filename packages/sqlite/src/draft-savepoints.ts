@@ -28,6 +28,8 @@ export class DraftSavepoints {
   #marks: { readonly checksums: number; schemaEpoch: number }[] = [];
   /** The id of the submitted log entry that contains exactly the open draft's tentative changes, once `seal` has been called. */
   #sealedEntry: string | undefined;
+  /** Ends the process to which the open draft has lent SQLite's write lock. */
+  #reclaim: (() => void) | undefined;
   /** For each writing statement among the tentative changes, in order, the checksum of the rows that it wrote. */
   checksums: number[] = [];
 
@@ -101,11 +103,22 @@ export class DraftSavepoints {
     mark.schemaEpoch = this.host.schemaEpoch;
   }
 
+  /**
+   * Rolls the draft back, so that another process can take SQLite's write lock. The draft still counts as open, which postpones commits.
+   * `close` calls `reclaim`, which must end that process.
+   */
+  lend(reclaim: () => void): void {
+    this.close();
+    this.#open = { owner: reclaim, areKeysOff: false, schemaEpoch: this.host.schemaEpoch };
+    this.#reclaim = reclaim;
+  }
+
   /** Rolls back all tentative changes (the draft), if there are any. */
   close(): void {
     const open = this.#open;
     if (open === undefined) return;
-    this.#sealedEntry = undefined;
+    this.#reclaim?.();
+    this.#sealedEntry = this.#reclaim = undefined;
     if (this.db.inTransaction) this.#run('ROLLBACK');
     this.#open = undefined;
     this.host.deferKeys(false);

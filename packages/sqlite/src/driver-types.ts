@@ -36,6 +36,8 @@ export interface Connection {
     options: { readonly varargs?: boolean; readonly deterministic?: boolean; readonly safeIntegers?: boolean },
     run: (...args: never[]) => unknown,
   ): unknown;
+  /** Allows statements that could corrupt the file, such as writes to `sqlite_schema`. */
+  unsafeMode(isOn: boolean): unknown;
   serialize(): Uint8Array;
   close(): unknown;
 }

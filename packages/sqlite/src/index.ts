@@ -3,10 +3,7 @@ export { drizzleClient } from './adapters/drizzle.js';
 export { type KyselyModule, kyselyDialect } from './adapters/kysely.js';
 export { type AdminResult, type DatabaseAdmin, importRemotely, type JsonSqlValue } from './admin/database-admin.js';
 export { type Exported, type ExportOptions, exportFile } from './admin/export-file.js';
-export type { Statement } from './driver-types.js';
-export type { Db, Read, Write } from './legacy/call-types.js';
-export { type NextSqliteOptions, Sqlite, type SqliteCalls, type SqliteOptions, sqlite } from './legacy/sqlite.js';
-export { TransactionError } from './result-codes.js';
+export * from './deprecated.js';
 export type {
   ImportProgress,
   ManualSqlTransaction,
@@ -20,3 +17,4 @@ export type {
 } from './statements/api.js';
 export { SqliteDatabase, type SqliteDatabaseOptions, sqliteDatabase } from './statements/sqlite-database.js';
 export type { SqlArguments, SqlResult, SqlValue } from './statements/values.js';
+export { TransactionError } from './transaction-error.js';

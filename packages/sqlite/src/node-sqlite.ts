@@ -23,6 +23,7 @@ interface DatabaseSync {
   exec(sql: string): void;
   function(name: string, options: object, run: (...args: never[]) => unknown): void;
   setAuthorizer(callback: (action: number, first: string | null) => number): void;
+  enableDefensive(isOn: boolean): void;
   serialize(): Uint8Array;
   deserialize(bytes: Uint8Array): void;
   close(): void;
@@ -37,7 +38,7 @@ interface Module {
  * The newest `node:sqlite` methods that this driver needs. A Node version check cannot replace testing for them: Node 24.16 has them all,
  * but Node 25 does not.
  */
-const REQUIRED_METHODS = ['function', 'setAuthorizer', 'serialize', 'deserialize'];
+const REQUIRED_METHODS = ['function', 'setAuthorizer', 'enableDefensive', 'serialize', 'deserialize'];
 /** The actions that SQLite reports to its authorizer callback for a read-only statement. */
 const READ_ACTIONS = ['SELECT', 'READ', 'FUNCTION', 'RECURSIVE'];
 /**
@@ -147,6 +148,10 @@ export const nodeSqlite = (): Driver | undefined => {
       // `node:sqlite` takes a SQL function's argument count from the callback's `length`, so copy that to the wrapper.
       Object.defineProperty(wrapper, 'length', { value: run.length });
       this.#db.function(name, { ...options, useBigIntArguments: true }, wrapper as (...args: never[]) => unknown);
+    }
+
+    unsafeMode(isOn: boolean): void {
+      this.#db.enableDefensive(!isOn);
     }
 
     serialize(): Uint8Array {

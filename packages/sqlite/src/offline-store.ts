@@ -5,7 +5,7 @@ import type { Database } from './database.js';
 import { checkpointIn, type DatabaseStore, type Opener, type SnapshotReceiver, WAL_FLAG_OFFSETS } from './database-store.js';
 import { DirectoryStore } from './directory-store.js';
 import type { Connection } from './driver-types.js';
-import { MemoryDatabaseStore } from './memory-store.js';
+import { MemoryDatabaseStore } from './memory-database-store.js';
 
 /** The temporary directories that are still in use. A program that reads a backup need not close it, so they are also deleted on exit. */
 const temporaryDirectories = new Set<string>();

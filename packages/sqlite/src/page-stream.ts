@@ -2,6 +2,7 @@ import { readSync } from 'node:fs';
 import type { DatabaseFileHandles } from './database-file-handles.js';
 import type { Connection } from './driver-types.js';
 import { connect } from './load-driver.js';
+import type { PageOverlay } from './progress-pages.js';
 import { ReadAhead } from './read-ahead.js';
 
 const CHUNK_BYTES = 64 * 1024;
@@ -25,6 +26,7 @@ export class PageStream implements IterableIterator<Uint8Array> {
 
   constructor(
     private readonly handles: DatabaseFileHandles,
+    private readonly overlay: PageOverlay,
     private readonly onEnd: () => void,
   ) {
     const reader = connect(handles.path, { readonly: true });
@@ -35,9 +37,9 @@ export class PageStream implements IterableIterator<Uint8Array> {
     this.#pageCount = reader.pragma('page_count', { simple: true }) as number;
     // Read the WAL's frame counts only after the read transaction has pinned the snapshot. If they were read earlier and a WAL checkpoint
     // finished in between, the transaction would not protect those frames from being overwritten.
-    const { count, moved } = handles.frames;
+    const { count, checkpointed } = handles.frames;
     // Record the offsets of only those WAL frames that are not checkpointed yet. All other pages are read from the database file.
-    for (const [frame, page] of handles.pagesOfFrames(moved, count))
+    for (const [frame, page] of handles.pagesOfFrames(checkpointed, count))
       this.#walOffsets.set(page, WAL_HEADER_BYTES + frame * (FRAME_HEADER_BYTES + this.#pageBytes) + FRAME_HEADER_BYTES);
     handles.retain();
     this.#readAhead = new ReadAhead(handles, this.#pageCount * this.#pageBytes);
@@ -55,7 +57,9 @@ export class PageStream implements IterableIterator<Uint8Array> {
     const chunk = this.#readAhead.take(pages * size);
     for (let i = 0; i < pages; i++) {
       const at = this.#walOffsets.get(first + i);
-      if (at !== undefined) readSync(this.handles.wal, chunk, i * size, size, at);
+      const replacement = this.overlay.get(first + i);
+      if (replacement !== undefined) chunk.set(replacement, i * size);
+      else if (at !== undefined) readSync(this.handles.wal, chunk, i * size, size, at);
     }
     this.#nextPage += pages;
     return { done: false, value: chunk };

@@ -59,7 +59,7 @@ export const isOlderThanWal = (path: string): boolean => {
  * Maintains the `-base` file of an open database, which records the log slot at which the current WAL started. `isOlderThanWal` uses it to
  * detect a database file that was replaced by an older copy.
  */
-export class WalBase {
+export class StaleFileDetector {
   #salt: string;
 
   constructor(private readonly handles: DatabaseFileHandles) {

@@ -3,9 +3,9 @@ import { STATE_MACHINE, STATE_MACHINES } from '@synod/core/consensus';
 import { STORAGE } from '@synod/core/storage';
 import type { DatabaseStore } from './database-store.js';
 import { DirectoryStore } from './directory-store.js';
-import { MemoryDatabaseStore } from './memory-store.js';
+import type { EncodedReply, Reply } from './encoded-reply.js';
+import { MemoryDatabaseStore } from './memory-database-store.js';
 import { OfflineStore } from './offline-store.js';
-import type { EncodedReply, Reply } from './reply.js';
 import type { NodeServices } from './statements/local-replica.js';
 
 /** The place in which a machine runs. */

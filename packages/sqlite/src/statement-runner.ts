@@ -78,13 +78,13 @@ export class StatementRunner {
     this.#isFormat8 = true;
   }
 
-  /** Runs one SQL statement with its time, randomness and limit on recursion. */
-  run<T>(environment: SqlEnvironment, maxSteps: number, run: () => T): T {
-    this.recursion.remaining = maxSteps;
+  /** Runs one SQL statement with its time and randomness. Recursion is limited unless `maxMs` is undefined, as in a replay. */
+  run<T>(environment: SqlEnvironment, maxMs: number | undefined, run: () => T): T {
+    this.recursion.remaining = Number.POSITIVE_INFINITY;
     this.#sqlEnvironment = environment;
     this.rowChecksum.startStatement('untyped');
     try {
-      return run();
+      return maxMs === undefined ? run() : this.recursion.within(maxMs, run);
     } catch (error) {
       if (isLocalCorruption(error)) this.onCorruption(error);
       throw error;

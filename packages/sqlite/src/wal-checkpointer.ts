@@ -17,11 +17,11 @@ const FINAL_PASS_THRESHOLDS = { frames: 256, shrinks: 3 / 4 };
 const READER_WAIT_MS = { wait: 100, pause: 1000 };
 
 type Frames = DatabaseFileHandles['frames'];
-const pendingFrames = ({ count, moved }: Frames): number => count - moved;
+const pendingFrames = ({ count, checkpointed }: Frames): number => count - checkpointed;
 
-type Task = 'move' | 'begin anew' | 'close';
-/** The checkpoint worker's reply: `moved` once a pass has copied WAL frames into the database file, `full` if they did not fit, or an error. */
-type CheckpointReply = 'moved' | 'full' | { readonly message: string; readonly code: unknown };
+type Task = 'copy' | 'restart' | 'close';
+/** The checkpoint worker's reply: `copied` once a pass has copied WAL frames into the database file, `full` if they did not fit, or an error. */
+type CheckpointReply = 'copied' | 'full' | { readonly message: string; readonly code: unknown };
 
 /**
  * Source of the checkpoint worker, which opens the database with the same driver as the node.
@@ -41,12 +41,12 @@ const WORKER_SOURCE = `
   let db = open(false);
   db.exec('PRAGMA busy_timeout = ${READER_WAIT_MS.wait}; PRAGMA synchronous = NORMAL; PRAGMA wal_autocheckpoint = 0; PRAGMA journal_size_limit = 0');
   const tasks = {
-    move: () => {
+    copy: () => {
       db.exec('PRAGMA wal_checkpoint(PASSIVE)');
       fdatasyncSync(file);
-      parentPort.postMessage('moved');
+      parentPort.postMessage('copied');
     },
-    'begin anew': () => {
+    'restart': () => {
       try {
         if (db.prepare('PRAGMA wal_checkpoint(RESTART)').get().busy === 0)
           db.exec('PRAGMA user_version = ' + db.prepare('PRAGMA user_version').get().user_version);
@@ -86,7 +86,7 @@ export class WalCheckpointer {
   #worker: Worker | undefined;
   #isCheckpointing = false;
   /** The WAL frame counters at the start of the last checkpoint pass. */
-  #framesAtPassStart = { count: 0, moved: 0 };
+  #framesAtPassStart = { count: 0, checkpointed: 0 };
   #pausedUntil = 0;
   /** True if the final pass waits for the next commit, because it would have rolled back a draft. */
   #isFinalPassDue = false;
@@ -128,11 +128,11 @@ export class WalCheckpointer {
 
   #startPass(frames: Frames): void {
     this.#framesAtPassStart = frames;
-    this.#postTask('move');
+    this.#postTask('copy');
   }
 
   #postTask(task: Task): void {
-    this.#isCheckpointing = task === 'move';
+    this.#isCheckpointing = task === 'copy';
     try {
       this.#worker ??= this.#startWorker();
       this.#worker.postMessage(task);
@@ -150,7 +150,10 @@ export class WalCheckpointer {
     }
     const { frames } = this.file;
     const pending = pendingFrames(frames);
-    if (checkpointReply === 'full' || (pending > FINAL_PASS_THRESHOLDS.frames && frames.moved === this.#framesAtPassStart.moved)) {
+    if (
+      checkpointReply === 'full' ||
+      (pending > FINAL_PASS_THRESHOLDS.frames && frames.checkpointed === this.#framesAtPassStart.checkpointed)
+    ) {
       this.#isCheckpointing = false;
       this.#pausedUntil = performance.now() + READER_WAIT_MS.pause;
     } else if (pending > FINAL_PASS_THRESHOLDS.frames && pending <= pendingFrames(this.#framesAtPassStart) * FINAL_PASS_THRESHOLDS.shrinks)
@@ -168,7 +171,7 @@ export class WalCheckpointer {
       this.#isCheckpointing = false;
       return;
     }
-    this.#postTask('begin anew');
+    this.#postTask('restart');
   }
 
   #startWorker(): Worker {

@@ -7,7 +7,7 @@ import { NodeDisk } from '@synod/storage-file';
 import { DirectoryStore } from '../../../packages/sqlite/dist/directory-store.js';
 import type { NamedWriteDatabase } from '../../../packages/sqlite/dist/legacy/named-write-database.js';
 import { connect } from '../../../packages/sqlite/dist/load-driver.js';
-import { MemoryDatabaseStore } from '../../../packages/sqlite/dist/memory-store.js';
+import { MemoryDatabaseStore } from '../../../packages/sqlite/dist/memory-database-store.js';
 import { openerOf } from '../../sqlite/execute.js';
 import { done } from '../../support/storage.js';
 import type { Workload } from '../workload.js';

@@ -1,9 +1,10 @@
 import { join } from 'node:path';
 import { type ImportProgress, sqliteDatabase } from '@synod/sqlite';
-import { beforeAll, beforeEach, expect, test } from 'vitest';
+import { beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { connect } from '../../../packages/sqlite/dist/load-driver.js';
 import { importFile } from '../../../packages/sqlite/src/statements/import-file.js';
 import { type ImportClient, importTargetOf } from '../../../packages/sqlite/src/statements/import-target.js';
+import { SWAP_SQL } from '../../../packages/sqlite/src/statements/staging-table.js';
 import { directory } from '../../support/machine.js';
 import { startVirtual, virtualClients } from '../cluster.js';
 import { buildDriver } from '../driver.js';
@@ -72,7 +73,7 @@ test('a file that cannot be imported whole is refused before anything is written
       CREATE TABLE t (state);
       CREATE TRIGGER first AFTER INSERT ON t BEGIN SELECT 1; END;
       CREATE TRIGGER second AFTER UPDATE OF state ON t BEGIN SELECT function_of_the_application(); END`,
-    'write ABORT': 'CREATE TABLE t (id UNIQUE ON CONFLICT ROLLBACK)',
+    'Use ABORT': 'CREATE TABLE t (id UNIQUE ON CONFLICT ROLLBACK)',
   };
   for (const [message, sql] of Object.entries(refusals)) await expect(db.importFile(fileWith(sql))).rejects.toThrow(message);
   await expect(db.importFile(join(folder, 'missing'))).rejects.toMatchObject({ code: 'SQLITE_CANTOPEN' });
@@ -89,6 +90,60 @@ test('indexes are built after the rows, even one that a foreign key needs', asyn
   await importFile(path, { ...target, send: (request) => target.send(request).then(() => void kinds.push(request.kind)) });
   expect(kinds).toEqual(['begin', 'rows', 'rows', 'index', 'finish']);
   await expect(b.execute('DELETE FROM users')).rejects.toMatchObject({ code: 'SQLITE_CONSTRAINT_FOREIGNKEY' });
+});
+
+const UNIQUE_KEYS = `
+  CREATE TABLE users (id INTEGER PRIMARY KEY AUTOINCREMENT, email TEXT COLLATE NOCASE UNIQUE, score REAL, doubled AS (score * 2), negated AS (-id) STORED UNIQUE);
+  CREATE TABLE sessions (token TEXT PRIMARY KEY DESC, user ANY REFERENCES users, UNIQUE (user, token)) STRICT;
+  CREATE TABLE tags (weight UNIQUE, name PRIMARY KEY) WITHOUT ROWID;
+  WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 1001) INSERT INTO users SELECT i, hex(randomblob(8)) || 'a', i FROM n;
+  UPDATE users SET email = lower(email) WHERE id % 2;
+  INSERT INTO sessions (rowid, token, user) SELECT 3 * id, email, CAST(id AS TEXT) FROM users;
+  INSERT INTO tags SELECT email, -score FROM users`;
+
+test.each([
+  [10, true],
+  [9, false],
+])('in log format %i, the indexes of constraints are built after the rows: %s', async (format, isStaged) => {
+  const path = fileWith(UNIQUE_KEYS);
+  const [a, b] = (await virtualClients(sqliteDatabase({ settings: { format } }), { onDisk: true })).clients;
+  const target = importTargetOf(a as unknown as ImportClient, 1_000_000);
+  const filled = new Set<string | undefined>();
+  const send: typeof target.send = (request) => {
+    if (request.kind === 'rows') filled.add(/^INSERT INTO "(\w+)"/.exec(request.steps[0]?.sql ?? '')?.[1]);
+    return target.send(request);
+  };
+  await importFile(path, { ...target, send });
+  expect(['users', 'sessions', 'tags'].filter((table) => filled.has(table))).toHaveLength(isStaged ? 0 : 3);
+  const file = connect(path);
+  onTestFinished(() => void file.close());
+  for (const db of [a, b])
+    for (const sql of [
+      "SELECT type, name, tbl_name, sql FROM sqlite_schema WHERE name NOT GLOB '*_synod*' ORDER BY name",
+      'SELECT *, typeof(score) FROM users',
+      'SELECT rowid, *, typeof(user) FROM sessions',
+      'SELECT * FROM tags',
+      'SELECT * FROM sqlite_sequence',
+      'PRAGMA integrity_check',
+    ])
+      expect((await db.execute(sql)).values).toEqual(file.prepare(sql).raw().all());
+  const duplicate = 'INSERT INTO users (email) SELECT lower(email) FROM users WHERE id = 2';
+  await expect(b.execute(duplicate)).rejects.toMatchObject({ code: 'SQLITE_CONSTRAINT_UNIQUE' });
+  await expect(b.execute(SWAP_SQL, { a: 'users', b: 'tags' })).rejects.toThrow('may not be modified');
+});
+
+test('an import fails instead of leaving an index empty that was added meanwhile', async () => {
+  const db = (await startVirtual([shop])).node('a').of(shop);
+  const target = importTargetOf(db as unknown as ImportClient, 1_000_000);
+  const send: typeof target.send = async (request) => {
+    await target.send(request);
+    if (request.kind === 'begin') await db.execute('CREATE INDEX by_score ON users (score)');
+  };
+  await expect(importFile(fileWith(UNIQUE_KEYS), { ...target, send })).rejects.toThrow('a table was changed during its import');
+  await db.importFile(fileWith('CREATE TABLE t (x)'));
+  expect((await db.execute("SELECT name FROM sqlite_schema WHERE name NOT GLOB '[_]*' AND name NOT GLOB 'sqlite_*'")).values).toEqual([
+    ['t'],
+  ]);
 });
 
 test('full-text tables are imported with their options', async () => {

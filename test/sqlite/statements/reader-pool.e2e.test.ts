@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { colocated, MemoryNetwork, memoryTransport, startNode } from '@synod/core';
-import { sqliteDatabase } from '@synod/sqlite';
+import { type ManualSqlTransaction, type SqlClient, sqliteDatabase } from '@synod/sqlite';
 import { fileStorage } from '@synod/storage-file';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { directory } from '../../support/machine.js';
@@ -25,6 +25,16 @@ const start = async () => {
   return { node, db: node.of(shop) };
 };
 
+/** Beyond 16 open snapshots, a process starts only after half the deadline. So this uses a short one, and retries if that expires. */
+const beginSoon = async (db: SqlClient, timeout = 10 * READ_ONLY.timeout): Promise<ManualSqlTransaction> => {
+  for (;;)
+    try {
+      return await db.begin({ readOnly: true, deadline: 2000, timeout });
+    } catch (error) {
+      expect(error).toMatchObject({ code: expect.stringMatching(/^(SQLITE_BUSY|UNAVAILABLE)$/) });
+    }
+};
+
 test('a read that times out is ended, and disturbs no other', async () => {
   const { node, db } = await start();
   const bystander = await db.begin(READ_ONLY);
@@ -46,13 +56,14 @@ test('a read that times out is ended, and disturbs no other', async () => {
 test('many snapshots can be open, each with its own state, and the timeout of another does not end them', async () => {
   const { db } = await start();
   const snapshots = [];
-  for (let x = 1; x <= 6; x++) {
+  for (let x = 1; x <= 18; x++) {
     await db.execute('DELETE FROM t WHERE x = ?', [x], LONG_DEADLINE);
-    snapshots.push(await db.begin(READ_ONLY));
+    snapshots.push(await beginSoon(db));
   }
-  await expect(db.transaction((tx) => tx.execute(ENDLESS), { ...READ_ONLY, timeout: 100 })).rejects.toMatchObject({ code: 'SQLITE_ABORT' });
+  const endless = await beginSoon(db, 100);
+  await expect(endless.execute(ENDLESS)).rejects.toMatchObject({ code: 'SQLITE_ABORT' });
   const minima = await Promise.all(snapshots.map(async (tx) => (await tx.execute('SELECT min(x) FROM t')).values[0]?.[0]));
-  expect(minima).toEqual([2, 3, 4, 5, 6, 7]);
+  expect(minima).toEqual(snapshots.map((_, i) => i + 2));
   await Promise.all(snapshots.map((tx) => tx.commit()));
 });
 

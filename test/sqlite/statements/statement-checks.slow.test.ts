@@ -1,7 +1,5 @@
 import { sqliteDatabase } from '@synod/sqlite';
 import { beforeAll, expect, test } from 'vitest';
-import { connect } from '../../../packages/sqlite/dist/load-driver.js';
-import { Bytecode } from '../../../packages/sqlite/dist/statements/bytecode.js';
 import { startVirtual } from '../cluster.js';
 import { buildDriver } from '../driver.js';
 
@@ -89,19 +87,4 @@ test('a table or a string with the name of a non-portable function is accepted',
     'WITH sqlite_version(id) AS (SELECT 1) INSERT INTO source SELECT id FROM sqlite_version',
   ]);
   expect((await db.execute('SELECT id FROM optimize')).values).toEqual([['sqlite_version()']]);
-});
-
-test.each([
-  ['SELECT count(*) FROM t a, t b', true],
-  ['SELECT count(*) FROM t a JOIN t b ON a.indexed < b.indexed', true],
-  ['SELECT (SELECT count(*) FROM t b WHERE b.other > a.other) FROM t a', true],
-  ['SELECT * FROM t ORDER BY other LIMIT 5', false],
-  ['SELECT * FROM t a JOIN t b ON a.other = b.indexed JOIN t c ON c.id = b.other', false],
-  ['SELECT * FROM t WHERE other IN (SELECT other + 1 FROM t) AND indexed IN (1, 2)', false],
-  ['SELECT other FROM t UNION ALL SELECT value FROM t, json_each(other)', false],
-])('%s has a nested scan: %s', (sql, expected) => {
-  const db = connect(':memory:');
-  db.exec('CREATE TABLE t (id INTEGER PRIMARY KEY, indexed, other); CREATE INDEX by_indexed ON t (indexed)');
-  expect(new Bytecode(db, sql).hasNestedScan).toBe(expected);
-  db.close();
 });

@@ -1,9 +1,9 @@
 import { msgpack } from '@synod/core';
 import type { ImportProgress } from '../statements/api.js';
 import { planOf } from '../statements/classify-statement.js';
-import type { StatementClient } from '../statements/client.js';
 import { importFile } from '../statements/import-file.js';
 import { type ImportRequest, importTargetOf } from '../statements/import-target.js';
+import type { StatementClient } from '../statements/statement-client.js';
 import type { RawResult } from '../statements/values.js';
 
 /**

@@ -5,10 +5,11 @@ import { backupPieces } from '@synod/core';
 import { syncDirectory } from '../database-file-handles.js';
 import { WAL_FLAG_OFFSETS } from '../database-store.js';
 import { connect, sqliteVersion } from '../load-driver.js';
-import { sqliteError, TransactionError } from '../result-codes.js';
+import { sqliteError } from '../result-codes.js';
 import { quoteIdentifier } from '../sql-text.js';
 import { withTransactionErrors } from '../statements/convert-driver-errors.js';
 import { IMPORT_MARKER_TABLE } from '../statements/import-target.js';
+import { TransactionError } from '../transaction-error.js';
 
 /** The magic bytes at the start of every SQLite database file. (https://www.sqlite.org/fileformat2.html#database_header) */
 const FILE_MAGIC = Buffer.from('SQLite format 3\0');

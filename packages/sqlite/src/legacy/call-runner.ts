@@ -4,10 +4,10 @@ import type { Statement } from '../driver-types.js';
 import { MAX_RECURSION_STEPS } from '../recursion-limit.js';
 import { isLocalFailure } from '../result-codes.js';
 import { StatementCache } from '../statement-cache.js';
+import { CachedStatement, type DatabaseAccess } from './cached-statement.js';
 import { CallChecksum, statementDigest, unwatchedWriteTest } from './call-checksum.js';
 import { prepareForCall } from './forbidden-sql.js';
 import type { RedoLog } from './redo-log.js';
-import { CachedStatement, type DatabaseAccess } from './statement.js';
 
 /** Runs the statements of named reads and writes, and checksums them by the rules of the log's format. */
 export class CallRunner {

@@ -7,21 +7,26 @@ import { hasDeferredKey, isSchemaChange, stripComments, stripCommentsAndQuoted, 
  * no call may end that transaction or make its commit fail.
  */
 const FORBIDDEN_PATTERNS = [
-  [
-    usesRollback,
-    'has ROLLBACK, which would take back other calls, too. Write ABORT instead: then the call throws, and nothing of it stays',
-  ],
-  [
-    hasDeferredKey,
-    'has a foreign key that is INITIALLY DEFERRED, and would be checked only after callers have their answers. Leave these words out, and write rows before those that refer to them',
-  ],
+  {
+    isIn: usesRollback,
+    problem: 'uses ROLLBACK, which would also roll back other calls. Use ABORT, which fails only the current call',
+    replicatedText:
+      'has ROLLBACK, which would take back other calls, too. Write ABORT instead: then the call throws, and nothing of it stays',
+  },
+  {
+    isIn: hasDeferredKey,
+    problem:
+      'has an INITIALLY DEFERRED foreign key, which would be checked only after the call has returned. Remove that clause, and insert parent rows first',
+    replicatedText:
+      'has a foreign key that is INITIALLY DEFERRED, and would be checked only after callers have their answers. Leave these words out, and write rows before those that refer to them',
+  },
 ] as const;
 
 /**
  * Checks for SQL that could roll back or fail the SQLite transaction that several calls share. Returns the reason and the remedy as an
- * error message without its subject ("has ROLLBACK, …"), or undefined if there is no problem.
+ * error message without its subject ("uses ROLLBACK, …"), or undefined if there is no problem.
  */
-export const sharedTransactionProblem = (sql: string): string | undefined => FORBIDDEN_PATTERNS.find(([isIn]) => isIn(sql))?.[1];
+export const sharedTransactionProblem = (sql: string): string | undefined => FORBIDDEN_PATTERNS.find(({ isIn }) => isIn(sql))?.problem;
 
 /** Statements that a call may not run: each call is already its own transaction, and a temporary table would be gone after a restart. */
 const FORBIDDEN_STATEMENTS =
@@ -30,13 +35,16 @@ const QUOTED_TEMP = /^.temp.$/i;
 /** Matches this package's internal tables and the `pragma_` tables, which describe the local file. */
 const INTERNAL_TABLES = /\b(_synod|pragma_)/i;
 
-/** Prepares a statement of a named read or write. Throws if the statement is not allowed in a call. */
+/**
+ * Prepares a statement of a named read or write. Throws if the statement is not allowed in a call. Replicas of different releases compare
+ * these messages as results, so they must not change.
+ */
 export const prepareForCall = (db: Connection, sql: string, limitsRecursion: boolean): Statement => {
   if (FORBIDDEN_STATEMENTS.test(stripCommentsAndQuoted(sql, QUOTED_TEMP)))
     throw new Error(`not allowed here, since each call is a transaction of its own: ${sql}`);
   if (INTERNAL_TABLES.test(stripComments(sql)))
     throw new Error(`not allowed here, since _synod and pragma_… may differ between nodes: ${sql}`);
-  const problem = sharedTransactionProblem(sql);
+  const problem = FORBIDDEN_PATTERNS.find(({ isIn }) => isIn(sql))?.replicatedText;
   if (problem !== undefined) throw new Error(`this statement ${problem}: ${sql}`);
   const text = limitsRecursion && !isSchemaChange(sql) ? withRecursionLimit(sql) : sql;
   try {

@@ -4,12 +4,12 @@ import type { SqlEnvironment } from '../deterministic-functions.js';
 import type { Statement } from '../driver-types.js';
 import { readSchema } from '../schema-catalog.js';
 import { schemaDigest } from '../schema-digest.js';
+import { withAccess } from './cached-statement.js';
 import { definitionsDigest, initialChecksum, normalizedSqlDigest, sqlTextDigest } from './call-checksum.js';
 import { CallRunner } from './call-runner.js';
 import type { Db } from './call-types.js';
 import { runMigration } from './migration.js';
 import { RedoLog } from './redo-log.js';
-import { withAccess } from './statement.js';
 
 /** A database that also executes named reads and writes, and the migrations between their versions. Many calls share one transaction. */
 export class NamedWriteDatabase extends Database {

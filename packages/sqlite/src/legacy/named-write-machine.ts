@@ -2,17 +2,17 @@ import { type At, StorageError, type WriteVerification } from '@synod/core';
 import { COMPLETE_CHECKSUM_FORMAT, checkKnown, contextOf } from '@synod/core/consensus';
 import type { DatabaseStore } from '../database-store.js';
 import { localEnvironment, type SqlEnvironment } from '../deterministic-functions.js';
-import { MemoryDatabaseStore } from '../memory-store.js';
-import { type EncodedReply, encodeReply, type Reply } from '../reply.js';
+import { type EncodedReply, encodeReply, type Reply } from '../encoded-reply.js';
+import { MemoryDatabaseStore } from '../memory-database-store.js';
 import { isLocalFailure, sqliteError } from '../result-codes.js';
-import { SqliteMachine } from '../state-machine.js';
+import { SqliteMachine } from '../sqlite-machine.js';
 import { BARRIER, type Entry } from '../statements/entry.js';
 import type { NodeServices } from '../statements/local-replica.js';
 import { callCodec, provesFormat8 } from './call-codec.js';
+import type { CallSamples } from './call-samples.js';
 import type { DatabaseDefinition, Db, NamedCall } from './call-types.js';
 import { disablesForeignKeys, INITIAL_SCHEMA_ENVIRONMENT } from './migration.js';
 import { NamedWriteDatabase } from './named-write-database.js';
-import type { CallSamples } from './pending-migration-check.js';
 import { SlowCallMonitor } from './slow-call-monitor.js';
 
 /** Built-in error types, whose messages differ between Node versions. */
@@ -59,7 +59,7 @@ export class NamedWriteMachine extends SqliteMachine<NamedWriteDatabase, Command
     super((at) => new NamedWriteDatabase(at, rules[0].migrate, () => this.#sqlEnvironment), store, warn, services, callCodec());
     this.verification = {
       end: () => this.#verificationEnd,
-      checksum: (next) => (next < this.database.progress.found ? undefined : this.database.checksum),
+      checksum: (next) => (next < this.database.progress.nextAtOpen ? undefined : this.database.checksum),
       slotDigest: (slot) => (slot === this.#executedSlot ? this.database.checksum : undefined),
       setFormat: (format) => {
         this.#isFormat9 = format >= COMPLETE_CHECKSUM_FORMAT;

@@ -1,5 +1,5 @@
 import type { SqlEnvironment } from '../deterministic-functions.js';
-import type { CachedStatement } from './statement.js';
+import type { CachedStatement } from './cached-statement.js';
 
 /**
  * Max cost of the recorded writes; beyond it, write function calls use savepoints instead of the redo log. Each statement, changed row,

@@ -11,13 +11,13 @@ import {
   type SubmitOptions,
 } from '@synod/core';
 import { ContainerModule } from 'inversify';
-import type { EncodedReply, Reply } from '../reply.js';
-import { TransactionError } from '../result-codes.js';
+import type { EncodedReply, Reply } from '../encoded-reply.js';
 import { machinePart } from '../state-machine-module.js';
+import { TransactionError } from '../transaction-error.js';
+import { CallSamples } from './call-samples.js';
 import type { DatabaseDefinition, Db, NamedCall, Read, Write } from './call-types.js';
 import { checkOptions } from './check-options.js';
 import { NamedWriteMachine } from './named-write-machine.js';
-import { CallSamples } from './pending-migration-check.js';
 
 type Writes = Readonly<Record<string, Write>>;
 type Reads = Readonly<Record<string, Read>>;

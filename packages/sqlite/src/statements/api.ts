@@ -7,8 +7,10 @@ export interface SqlStatementOptions {
   readonly bigints?: boolean;
 }
 
-/** Options of a statement outside a transaction. */
-export type SqlExecuteOptions = SqlStatementOptions & Pick<QueryOptions, 'deadline' | 'consistency'>;
+/** Options of a statement outside a transaction. `timeout` applies only to writes. */
+export type SqlExecuteOptions = SqlStatementOptions &
+  Pick<QueryOptions, 'deadline' | 'consistency'> &
+  Pick<SqlTransactionOptions, 'timeout'>;
 
 /** A statement of a batch. */
 export interface SqlStatement extends SqlStatementOptions {

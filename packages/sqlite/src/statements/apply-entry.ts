@@ -1,6 +1,6 @@
 import type { At } from '@synod/core';
 import type { Database } from '../database.js';
-import { encodeReply } from '../reply.js';
+import { encodeReply } from '../encoded-reply.js';
 import type { Entry, EntryResult } from './entry.js';
 import { replayEntry, type SkippedTransaction } from './entry-replay.js';
 import { advanceTurn, entryId, nodeOf } from './write-lease-state.js';

@@ -3,7 +3,7 @@ import { codeOf } from '../result-codes.js';
 import { quoteIdentifier, stripComments } from '../sql-text.js';
 
 /** A row of `EXPLAIN`. (https://www.sqlite.org/opcode.html) */
-type Instruction = readonly [address: number, opcode: string, p1: number, p2: number, p3: number, p4: string | null, p5: number];
+export type Instruction = readonly [address: number, opcode: string, p1: number, p2: number, p3: number, p4: string | null, p5: number];
 
 const TEMP_DATABASE = 1;
 /** The `p2` of a `Halt` whose conflict resolution is `FAIL`. */
@@ -13,8 +13,6 @@ const ROOT_IN_REGISTER = 0x10;
 
 const CALLS = /^(Function|PureFunc|AggStep1?)$/;
 const OPENS = /^(OpenRead|OpenWrite|ReopenIdx)$/;
-/** Opcodes that start a loop. Their `p2` is the address after it. */
-const LOOPS = /^(Rewind|Last|Seek(GE|GT|LE|LT)|VFilter|Yield)$/;
 
 const functionsIn = (instructions: readonly Instruction[]): ReadonlySet<string> =>
   new Set(instructions.flatMap(([, opcode, , , , p4]) => (CALLS.test(opcode) ? [String(p4).replace(/\(.*/, '').toLowerCase()] : [])));
@@ -36,9 +34,13 @@ export class Bytecode {
     this.#all = explain.raw().all(...values) as Instruction[];
   }
 
-  /** The statement's own instructions. Those of each trigger follow them, and start at address 0 again. */
-  get #own(): readonly Instruction[] {
-    return this.#all.filter(([address], i) => address === i);
+  /** The statement's own instructions, followed by those of each trigger. Each list starts at address 0. */
+  get programs(): readonly (readonly Instruction[])[] {
+    const programs: Instruction[][] = [];
+    for (const instruction of this.#all)
+      if (instruction[0] === 0) programs.push([instruction]);
+      else programs.at(-1)?.push(instruction);
+    return programs;
   }
 
   get writes(): boolean {
@@ -51,7 +53,7 @@ export class Bytecode {
 
   /** The functions that the statement calls outside triggers. */
   get ownFunctions(): ReadonlySet<string> {
-    return functionsIn(this.#own);
+    return functionsIn(this.programs[0] ?? []);
   }
 
   /** The codes of the errors on which the statement stops, but keeps its earlier changes. */
@@ -103,20 +105,5 @@ export class Bytecode {
 
   get #virtualTables(): readonly (string | null)[] {
     return this.#all.flatMap(([, opcode, , , , address]) => (opcode === 'VOpen' ? [address] : []));
-  }
-
-  /** True if the statement scans a table or a range of it once for each row of a loop, as a join without an index does. */
-  get hasNestedScan(): boolean {
-    const own = this.#own;
-    let [loopEnd, onceEnd] = [0, 0];
-    for (const [address, opcode, , end] of own) {
-      // `Once` skips to its `p2` after the first time, for example over the code that builds an automatic index.
-      if (opcode === 'Once') onceEnd = Math.max(onceEnd, end);
-      if (!LOOPS.test(opcode) || end <= address) continue;
-      const isLookup = /^(VFilter|Yield)$/.test(opcode) || (/^Seek.E$/.test(opcode) && /^Idx[GL]T$/.test(own[address + 1]?.[1] ?? ''));
-      if (!isLookup && address < loopEnd && (address >= onceEnd || loopEnd <= onceEnd)) return true;
-      loopEnd = Math.max(loopEnd, end);
-    }
-    return false;
   }
 }

@@ -43,7 +43,7 @@ const planPragma = (text: string): Plan => {
 };
 
 const planWrite = (sql: string): Plan => {
-  if (usesRollback(sql)) refuse('ROLLBACK would undo other transactions too, so write ABORT instead', sql);
+  if (usesRollback(sql)) refuse('ROLLBACK would also roll back the transactions of other callers. Use ABORT instead', sql);
   refuseNonPortable(nonPortableSyntaxOf(sql), sql);
   return { kind: 'write' };
 };

@@ -1,13 +1,16 @@
 import type { Connection } from '../driver-types.js';
 import { connect } from '../load-driver.js';
-import { MAX_RECURSION_STEPS, RecursionLimit } from '../recursion-limit.js';
-import { isLocalCorruption, sqliteError } from '../result-codes.js';
+import { RecursionLimit } from '../recursion-limit.js';
+import { errorCodeOf, isLocalCorruption, sqliteError } from '../result-codes.js';
 import { StatementCache } from '../statement-cache.js';
 import type { StatementRunner } from '../statement-runner.js';
 import { CompiledStatement, type Request } from './compiled-statement.js';
 import type { CheckedStatement, Executor } from './executor.js';
 import { COUNTERS_ADVICE } from './statement-checks.js';
 import type { RawResult } from './values.js';
+
+/** Time in ms after which a recursive read leaves the event loop, and starts again in a reader process. */
+const MAX_RECURSION_MS = 500;
 
 /** A copy of an in-memory database takes about as long as one statement per this many bytes, and at least as long as `minStatements`. */
 const COPY_COST = { bytesPerStatement: 16 * 1024, minStatements: 64 };
@@ -49,9 +52,8 @@ class ReadConnection implements Reads {
     return { request, compiled, bound, traits: compiled.check('read', bound) };
   }
 
-  read({ request, compiled, bound }: CheckedStatement): RawResult {
-    this.#recursion.remaining = MAX_RECURSION_STEPS;
-    return compiled.run(bound, request.bigints, 'read');
+  read({ request, compiled, bound }: CheckedStatement, maxMs: number): RawResult {
+    return this.#recursion.within(maxMs, () => compiled.run(bound, request.bigints, 'read'));
   }
 }
 
@@ -67,8 +69,8 @@ export class CommittedReader {
   constructor(private readonly db: Host) {}
 
   /**
-   * Runs the reads on one state. If the database is a file and one of them may block for long, runs none and returns undefined: such reads
-   * belong in a process that can be stopped.
+   * Runs the reads on one state. If one of them may run long, returns undefined: such reads belong in a process that can be
+   * killed.
    */
   read(requests: readonly Request[]): RawResult[] | undefined {
     const { db } = this;
@@ -77,9 +79,10 @@ export class CommittedReader {
       const statements = requests.map((request) => reads.check(request, 'read'));
       for (const { traits, request } of statements)
         if (traits.needsEarlierWrite) throw sqliteError('MISUSE', `${COUNTERS_ADVICE}: ${request.sql}`);
-      if (db.path !== undefined && statements.some(({ traits }) => traits.hasNestedScan)) return undefined;
-      return statements.map((statement) => reads.read(statement, Date.now()));
+      if (statements.some(({ traits }) => traits.loops?.mayRunLong(db.path === undefined))) return undefined;
+      return statements.map((statement) => reads.read(statement, MAX_RECURSION_MS));
     } catch (error) {
+      if (errorCodeOf(error) === 'SQLITE_INTERRUPT') return undefined;
       if (isLocalCorruption(error)) db.fail(error);
       throw error;
     }

@@ -1,6 +1,7 @@
 import type { Connection, DriverStatement } from '../driver-types.js';
+import { Placeholders } from '../placeholders.js';
 import { withRecursionLimit } from '../recursion-limit.js';
-import { isSchemaChange, Placeholders, verbOf } from '../sql-text.js';
+import { isSchemaChange, verbOf } from '../sql-text.js';
 import { preparedBytes } from '../statement-cache.js';
 import { collectRows, resultTooLargeError } from './result-limit.js';
 import { checkStatement, type StatementTraits } from './statement-checks.js';
@@ -25,6 +26,7 @@ export class CompiledStatement {
    * counts towards that collection, and takes no memory because it is never touched.
    */
   readonly ballast: Buffer | undefined;
+  readonly #limitedSql: string;
   readonly #statement: DriverStatement;
   readonly #placeholders: Placeholders;
   readonly #columns: readonly string[];
@@ -37,7 +39,8 @@ export class CompiledStatement {
   ) {
     this.isSchemaChange = isSchemaChange(sql);
     this.verb = verbOf(sql);
-    const statement = db.prepare(this.isSchemaChange ? sql : withRecursionLimit(sql));
+    this.#limitedSql = this.isSchemaChange ? sql : withRecursionLimit(sql);
+    const statement = db.prepare(this.#limitedSql);
     if (statement.reader) statement.raw();
     this.#statement = statement;
     this.#placeholders = new Placeholders(sql);
@@ -59,7 +62,7 @@ export class CompiledStatement {
 
   /** Throws if a caller may not run this statement. */
   check(kind: 'read' | 'write', bound: readonly unknown[]): StatementTraits {
-    this.#traits ??= checkStatement(this.db, this.sql, bound, kind);
+    this.#traits ??= checkStatement(this.db, this.sql, this.#limitedSql, bound, kind);
     return this.#traits;
   }
 

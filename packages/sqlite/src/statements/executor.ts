@@ -1,6 +1,5 @@
 import { mayExposeCounters } from '../connection-state-usage.js';
 import type { SqlEnvironment } from '../deterministic-functions.js';
-import { MAX_RECURSION_STEPS } from '../recursion-limit.js';
 import { sqliteError } from '../result-codes.js';
 import { memoized } from '../schema-catalog.js';
 import { hasDeferredKey } from '../sql-text.js';
@@ -8,9 +7,10 @@ import { StatementCache } from '../statement-cache.js';
 import type { StatementRunner } from '../statement-runner.js';
 import { CompiledStatement, type Request } from './compiled-statement.js';
 import type { LoggedTransaction } from './entry.js';
+import { SWAP_SQL, swapContents } from './staging-table.js';
 import { checkSchemaChange, type StatementTraits } from './statement-checks.js';
 import { statementEnvironment } from './transaction-environment.js';
-import type { RawResult } from './values.js';
+import { decodeArguments, type RawResult } from './values.js';
 
 /** The usual values of the connection settings that a logged transaction changes around one of its statements. */
 export const DEFAULT_SETTINGS = { legacy_alter_table: 0, analysis_limit: 0 } as const;
@@ -45,19 +45,24 @@ export class Executor {
     return { request, compiled, bound, traits: compiled.check(kind, bound) };
   }
 
-  read({ request, compiled, bound }: CheckedStatement, time: number): RawResult {
+  /** `maxMs` limits a recursive query. */
+  read({ request, compiled, bound }: CheckedStatement, maxMs: number, time = Date.now()): RawResult {
     const environment = { time, random: Math.random, isLocal: true };
-    return this.runner.run(environment, MAX_RECURSION_STEPS, () => compiled.run(bound, request.bigints, 'read'));
+    return this.runner.run(environment, maxMs, () => compiled.run(bound, request.bigints, 'read'));
   }
 
-  write({ request, compiled, bound }: CheckedStatement, environment: SqlEnvironment): RawResult {
-    return this.#write(request, compiled, bound, environment, 'write');
+  write({ request, compiled, bound }: CheckedStatement, maxMs: number, environment: SqlEnvironment): RawResult {
+    return this.#write(request, compiled, bound, environment, maxMs);
   }
 
   /** Runs a write without checks or limits, because it has succeeded before or comes from this package. */
   replayStatement(request: Request, environment: SqlEnvironment): void {
+    if (request.sql === SWAP_SQL) {
+      this.runner.schemaChanged();
+      return swapContents(this.runner.connection, decodeArguments(request.values));
+    }
     const compiled = this.#compile(request.sql);
-    this.#write(request, compiled, compiled.bind(request), environment, 'replay');
+    this.#write(request, compiled, compiled.bind(request), environment, undefined);
   }
 
   #write(
@@ -65,11 +70,12 @@ export class Executor {
     compiled: CompiledStatement,
     bound: readonly unknown[],
     environment: SqlEnvironment,
-    kind: 'write' | 'replay',
+    maxMs: number | undefined,
   ): RawResult {
+    const kind = maxMs === undefined ? 'replay' : 'write';
     const { runner } = this;
     const run = (): RawResult => compiled.run(bound, bigints, kind);
-    return runner.run(environment, kind === 'write' ? MAX_RECURSION_STEPS : Number.POSITIVE_INFINITY, () => {
+    return runner.run(environment, maxMs, () => {
       const result = compiled.isSchemaChange
         ? runner.changeSchema(sql, run, kind === 'write' ? (before, after) => checkSchemaChange(sql, before, after) : undefined)
         : run();

@@ -7,6 +7,7 @@ import { sqliteError } from '../result-codes.js';
 import { quoteIdentifier, stripComments, stripCommentsAndQuoted } from '../sql-text.js';
 import { planOf } from './classify-statement.js';
 import { IMPORT_MARKER_TABLE, type ImportStep } from './import-target.js';
+import { type StagingTable, stagingTableFor } from './staging-table.js';
 import { compileUsesOf } from './statement-checks.js';
 import { encodeArguments, type SqlValue } from './values.js';
 
@@ -63,7 +64,11 @@ const tryDefinitions = (source: Pick<ImportSource, 'definitionsOf'>): void => {
     const { sql } = definition;
     try {
       planOf(sql);
-      db.executor.write(db.executor.check({ sql, values: encodeArguments(), bigints: false }, 'write'), localEnvironment());
+      db.executor.write(
+        db.executor.check({ sql, values: encodeArguments(), bigints: false }, 'write'),
+        Number.POSITIVE_INFINITY,
+        localEnvironment(),
+      );
     } catch (error) {
       refuseObject(definition, error as Error);
     }
@@ -90,6 +95,8 @@ const tryDefinitions = (source: Pick<ImportSource, 'definitionsOf'>): void => {
 /** Reads the file of an import. The connection must be in a read transaction, so that all reads see one state. */
 export class ImportSource {
   readonly #definitions: readonly Definition[];
+  /** The staging table of each table that needs one. Set by `validate`. */
+  readonly stagingTables = new Map<string, StagingTable>();
 
   /** `maxBytes` is the max size of a transaction in the target database. */
   constructor(
@@ -119,15 +126,20 @@ export class ImportSource {
     if (violated !== undefined) refuse(`rows of ${violated} violate a foreign key. PRAGMA foreign_key_check lists them`);
     this.file.function('_synod_is_utf8', {}, (bytes: Uint8Array) => Number(isUtf8(bytes)));
     let rows = 0;
-    for (const table of this.definitionsOf('table', 'virtual')) rows += await this.#validateRows(table);
+    for (const [nth, table] of this.definitionsOf('table', 'virtual').entries()) {
+      const staging = table.type === 'table' ? stagingTableFor(this.file, table.name, `synod_import_staging_${nth}`) : undefined;
+      const count = await this.#validateRows(table, staging);
+      if (staging !== undefined && count > MAX_BATCH_ROWS) this.stagingTables.set(table.name, staging);
+      rows += count;
+    }
     return rows;
   }
 
-  /** Yields the rows of a table, one transaction's worth at a time. */
-  *batchesOf(table: string): Generator<Required<ImportStep>> {
+  /** Yields the rows of a table, one transaction's worth at a time, with the SQL that inserts them into `staging` or the table. */
+  *batchesOf(table: string, staging?: StagingTable): Generator<Required<ImportStep>> {
     const maxBytes = Math.min(MAX_BATCH_BYTES, this.maxBytes / 2);
-    const columns = this.#columnsOf(table);
-    const sql = `INSERT INTO ${quoteIdentifier(table)} (${columns.join()}) VALUES (${columns.map(() => '?').join()})`;
+    const columns = this.#columnsOf(table, staging);
+    const sql = `INSERT INTO ${quoteIdentifier(staging?.name ?? table)} (${columns.join()}) VALUES (${columns.map(() => '?').join()})`;
     const select = this.file.prepare(`SELECT ${columns.join()} FROM ${this.#fromClause(table)}`);
     let [rows, bytes]: [SqlValue[][], number] = [[], 0];
     for (const row of select.raw().safeIntegers().iterate() as Iterable<SqlValue[]>) {
@@ -167,8 +179,8 @@ export class ImportSource {
   }
 
   /** Checks that a table's rows can be imported unchanged, and returns their number. */
-  async #validateRows({ name, sql }: Definition): Promise<number> {
-    const columns = this.#columnsOf(name);
+  async #validateRows({ name, sql }: Definition, staging?: StagingTable): Promise<number> {
+    const columns = this.#columnsOf(name, staging);
     const isUtf8File = this.file.pragma('encoding', { simple: true }) === 'UTF-8';
     // Estimate each value's size in UTF-8. Text from a UTF-16 file can grow by a factor of 1.5 when converted.
     const sizes = columns.map((c) => `coalesce(octet_length(${c}), 0) * iif(typeof(${c}) = 'text', ${isUtf8File ? 1 : 1.5}, 1)`);
@@ -207,15 +219,15 @@ export class ImportSource {
     return quoteIdentifier(table) + filter;
   }
 
-  /** Returns the stored columns of a table, preceded by the rowid if no column is an alias for it. */
-  #columnsOf(table: string): readonly string[] {
+  /** Returns the columns to copy, preceded by the rowid if no column is an alias for it. */
+  #columnsOf(table: string, staging?: StagingTable): readonly string[] {
     const { file } = this;
     const columns = file.prepare('SELECT name FROM pragma_table_info(?)').pluck().all(table) as string[];
     const isWithoutRowid = file.prepare('SELECT wr FROM pragma_table_list(?)').pluck().get(table) === 1;
     const hasKey = file.prepare('SELECT 1 FROM pragma_table_info(?) WHERE pk').get(table) !== undefined;
     const hasKeyIndex = file.prepare("SELECT 1 FROM pragma_index_list(?) WHERE origin = 'pk'").get(table) !== undefined;
     const rowid = ROWID_NAMES.filter((name) => !columns.some((column) => column.toLowerCase() === name)).slice(0, 1);
-    return [...(isWithoutRowid || (hasKey && !hasKeyIndex) ? [] : rowid), ...columns.map(quoteIdentifier)];
+    return [...(isWithoutRowid || (hasKey && !hasKeyIndex) ? [] : rowid), ...(staging?.columns ?? columns.map(quoteIdentifier))];
   }
 }
 

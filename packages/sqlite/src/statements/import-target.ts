@@ -1,7 +1,10 @@
-import { sqliteError, TransactionError } from '../result-codes.js';
+import { RefusedError } from '@synod/core';
+import { sqliteError } from '../result-codes.js';
 import { quoteIdentifier } from '../sql-text.js';
+import { TransactionError } from '../transaction-error.js';
 import type { SqlClient, SqlStatement, SqlTransaction } from './api.js';
-import type { SqlValue } from './values.js';
+import { SWAP_LOG_FORMAT, SWAP_SQL } from './staging-table.js';
+import type { SqlArguments } from './values.js';
 
 /**
  * Name of a table that exists only during an import. Its single row holds the id of the import and the names of its virtual tables. Guard
@@ -11,13 +14,14 @@ export const IMPORT_MARKER_TABLE = 'synod_import_in_progress';
 const GUARD_PREFIX = 'synod_import_guard_';
 const GUARDS = `sqlite_schema WHERE type = 'trigger' AND name GLOB '${GUARD_PREFIX}*'`;
 const GUARD_MESSAGE = 'an import has not finished; wait for it, or run it again';
+const CHANGED_MESSAGE = 'a table was changed during its import; stop the application, and import again';
 /** Max time in ms for the replicas to build one index. */
 const INDEX_DEADLINE_MS = 3_600_000;
 
 /** One step of a file import: a SQL statement that runs once per argument list in `rows`, or once without arguments. */
 export interface ImportStep {
   readonly sql: string;
-  readonly rows?: readonly (readonly SqlValue[])[];
+  readonly rows?: readonly SqlArguments[];
 }
 
 /** A request that a file import sends to the target database. Each request runs as one transaction. */
@@ -42,9 +46,17 @@ export interface ImportTarget {
  * the whole file.
  */
 export interface ImportClient extends Pick<SqlClient, 'execute'> {
+  logFormat(): number;
   transactionUnchecked(run: (tx: SqlTransaction) => Promise<void>): Promise<void>;
   batchUnchecked(statements: readonly SqlStatement[], deadline?: number): Promise<unknown>;
 }
+
+/** Returns a step that fails unless the table is empty, is defined by `sql`, and has no other indexes than those of its constraints. */
+export const requireUnchanged = (table: string, sql: string): ImportStep => ({
+  sql: `UPDATE ${IMPORT_MARKER_TABLE} SET is_locked = NULL WHERE EXISTS (SELECT 1 FROM ${quoteIdentifier(table)})
+    OR (SELECT group_concat(sql) FROM sqlite_schema WHERE tbl_name = ? AND type <> 'trigger') IS NOT ?`,
+  rows: [[table, sql]],
+});
 
 const statementsOf = (steps: readonly ImportStep[]): readonly SqlStatement[] =>
   steps.flatMap(({ sql, rows = [[]] }) => rows.map((args) => ({ sql, args })));
@@ -82,7 +94,9 @@ const begin = (db: ImportClient, { id, tables, steps }: Extract<ImportRequest, {
     await makeEmpty(tx);
     const virtualTables = tables.filter(({ isVirtual }) => isVirtual).map(({ name }) => name);
     for (const { sql, args } of [
-      { sql: `CREATE TABLE ${IMPORT_MARKER_TABLE} (id NOT NULL, is_locked, virtual_tables)` },
+      {
+        sql: `CREATE TABLE ${IMPORT_MARKER_TABLE} (id NOT NULL, is_locked CONSTRAINT "${CHANGED_MESSAGE}" CHECK (is_locked NOT NULL), virtual_tables)`,
+      },
       { sql: `INSERT INTO ${IMPORT_MARKER_TABLE} VALUES (?, 1, ?)`, args: [id, JSON.stringify(virtualTables)] },
       ...statementsOf(steps),
       // SQLite allows no triggers on virtual tables.
@@ -104,6 +118,8 @@ const isCurrent = (db: ImportClient, id: string): Promise<boolean> =>
   );
 
 const write = async (db: ImportClient, { kind, id, steps }: ImportRequest): Promise<void> => {
+  if (steps.some(({ sql }) => sql === SWAP_SQL) && db.logFormat() < SWAP_LOG_FORMAT)
+    throw new RefusedError('OLD_NODES', `staging tables need log format ${SWAP_LOG_FORMAT}. Nothing was written`);
   // Unlock the import's write-blocking triggers for this transaction. The statement fails if a later import has taken over, by replacing
   // this import's id in the marker table or by dropping that table.
   const unlock = { sql: `UPDATE ${IMPORT_MARKER_TABLE} SET is_locked = 0, id = CASE id WHEN ? THEN id END`, args: [id] };

@@ -1,21 +1,26 @@
 import { StoppedError } from '@synod/core';
 import type { Database } from '../database.js';
+import { Placeholders } from '../placeholders.js';
 import { withRecursionLimit } from '../recursion-limit.js';
 import { sqliteError } from '../result-codes.js';
-import { Placeholders } from '../sql-text.js';
+import { isSchemaChange } from '../sql-text.js';
 import type { Request } from './compiled-statement.js';
+import type { LoggedStatement } from './entry.js';
 import { ReaderProcess } from './reader-process.js';
 import { RESULT_LIMIT, type ResultLimit, resultTooLargeError } from './result-limit.js';
 import { asTransactionError, decodeArguments, type RawResult } from './values.js';
 
-/** Numbers of reader processes of one replica. Up to `eager` start on demand, and further ones only for snapshots that keep waiting. */
-const PROCESSES = { eager: 4, max: 16 };
+/**
+ * Numbers of reader processes of one replica. Up to `eager` start on demand, and up to `busy` for snapshots that keep waiting. Further ones
+ * start only if a snapshot has waited for half its deadline, and open transactions hold processes without using them.
+ */
+const PROCESSES = { eager: 4, busy: 16, max: 64 };
 /** Interval in ms at which waiting snapshots are checked. At most one further process starts in each. */
 const TICK_MS = 100;
-/** Time in ms after which an unused process ends, unless it is the only one. */
-const IDLE_MS = 30_000;
+/** Time in ms after which an unused process ends. */
+const IDLE_MS = 60_000;
 
-/** A WAL snapshot of a database file, in a reader process. */
+/** A snapshot of a database, in a reader process. */
 export interface Snapshot {
   /** Runs a query. With `truncateAt`, it returns the rows up to the first that exceeds that limit, instead of failing at `RESULT_LIMIT`. */
   read(request: Request, truncateAt?: ResultLimit): Promise<RawResult>;
@@ -25,78 +30,99 @@ export interface Snapshot {
   abort(error: Error): void;
 }
 
-interface Reader {
-  readonly process: ReaderProcess;
-  snapshots: number;
-  idleTimer?: NodeJS.Timeout;
+/** A transaction to run and roll back, to find out whether its last statement ends. */
+export interface DryRun {
+  /** The path of the database, or its contents. */
+  readonly source: string | Uint8Array;
+  readonly areKeysOff: boolean;
+  readonly statements: readonly LoggedStatement<string>[];
 }
 
 /** A snapshot that waits for a process. */
 interface Waiter {
-  /** The time from which it accepts a process that holds other snapshots. */
-  readonly sharesAt: number;
+  readonly overdueAt: number;
   readonly expiresAt: number;
   /** Receives the process, or undefined if the wait has ended without one. */
-  resolve(reader: Reader | undefined): void;
+  resolve(reader: ReaderProcess | undefined): void;
 }
-
-const lostSnapshotError = (): Error =>
-  sqliteError('BUSY', `this read shared its process with one that timed out, because more than ${PROCESSES.max} were open. Run it again`);
 
 const stoppedError = (): Error => new StoppedError('STOPPED', 'the node has stopped, and its database is closed');
 
 const asBuffer = (value: unknown): unknown =>
   value instanceof Uint8Array ? Buffer.from(value.buffer, value.byteOffset, value.length) : value;
 
+const boundValues = (sql: string, values: Uint8Array): readonly unknown[] => new Placeholders(sql).fill(decodeArguments(values));
+
 /**
- * The reader processes of one replica, which run its read-only transactions and its long reads. A timeout kills a process with all its
- * snapshots, so each snapshot waits for a process of its own. It shares one only as an alternative to failing at its deadline.
+ * The child processes of one replica, which run its read-only transactions, long reads and dry runs. A timeout kills the process, so each
+ * has one user at a time.
  */
 export class ReaderPool {
-  readonly #readers = new Set<Reader>();
+  readonly #readers = new Set<ReaderProcess>();
+  /** The unused processes, each with the timer that ends it. */
+  readonly #idle = new Map<ReaderProcess, NodeJS.Timeout>();
   readonly #waiters = new Set<Waiter>();
   #ticker: NodeJS.Timeout | undefined;
-  #lastId = 0;
   #isClosed = false;
 
-  /** Opens a snapshot of a database on disk, with all writes that it has applied. Rejects with `SQLITE_BUSY` after `deadlineMs`. */
+  /** Opens a snapshot with all writes that the database has applied. Rejects with `SQLITE_BUSY` after `deadlineMs`. */
   async open(db: Database, deadlineMs: number): Promise<Snapshot> {
     const end = performance.now() + deadlineMs;
+    const source = db.path ?? db.serialize();
     db.commitWrites();
     await db.walResetGate?.pass(deadlineMs / 2);
     const busyError = (): Error => sqliteError('BUSY', `no reader process was free within ${deadlineMs} ms. Read again later`);
-    for (;;) {
-      const reader = this.#isClosed ? undefined : await this.#acquire(end - deadlineMs / 2, end);
-      if (reader === undefined) throw this.#isClosed ? stoppedError() : busyError();
-      const id = ++this.#lastId;
-      const snapshot = this.#snapshotIn(reader, id);
-      let timer: NodeJS.Timeout | undefined;
-      try {
-        await new Promise((resolve, reject) => {
-          timer = setTimeout(() => reject(busyError()), Math.max(0, end - performance.now()));
-          reader.process.request('open', id, db.path).then(resolve, reject);
-        });
-        return snapshot;
-      } catch (error) {
-        snapshot.close();
-        // Try another process if this one was killed for a neighbour's timeout.
-        const wasKilled = !this.#readers.has(reader) && asTransactionError(error).code === 'SQLITE_BUSY';
-        if (!wasKilled) throw error;
-      } finally {
-        clearTimeout(timer);
-      }
+    const reader = this.#isClosed ? undefined : await this.#acquire(end - deadlineMs / 2, end);
+    if (reader === undefined) throw this.#isClosed ? stoppedError() : busyError();
+    const snapshot = this.#snapshotIn(reader);
+    let timer: NodeJS.Timeout | undefined;
+    try {
+      await new Promise((resolve, reject) => {
+        timer = setTimeout(() => reject(busyError()), Math.max(0, end - performance.now()));
+        reader.request('open', source).then(resolve, reject);
+      });
+      return snapshot;
+    } catch (error) {
+      snapshot.close();
+      throw error;
+    } finally {
+      clearTimeout(timer);
     }
+  }
+
+  /** Starts a dry run, without waiting for readers. `ended` resolves to false if `cancel` has stopped it. */
+  dryRun({ source, areKeysOff, statements }: DryRun): { readonly ended: Promise<boolean>; cancel(): void } {
+    if (this.#isClosed) throw stoppedError();
+    const bound = statements.map(([sql, values]) => [isSchemaChange(sql) ? sql : withRecursionLimit(sql), boundValues(sql, values)]);
+    const reader = this.#take();
+    let state: 'running' | 'ended' | 'cancelled' = 'running';
+    const ended = reader
+      .request('dryRun', source, areKeysOff, bound)
+      .then(
+        () => state === 'running',
+        (error) => (state === 'cancelled' ? false : Promise.reject(error)),
+      )
+      .finally(() => {
+        state = 'ended';
+        this.#release(reader);
+      });
+    const cancel = (): void => {
+      if (state !== 'running') return;
+      state = 'cancelled';
+      reader.kill(stoppedError());
+    };
+    return { ended, cancel };
   }
 
   close(): void {
     this.#isClosed = true;
     for (const waiter of this.#waiters) this.#answer(waiter, undefined);
-    for (const { process } of this.#readers) process.kill(stoppedError());
+    for (const reader of this.#readers) reader.kill(stoppedError());
   }
 
-  #acquire(sharesAt: number, expiresAt: number): Promise<Reader | undefined> {
+  #acquire(overdueAt: number, expiresAt: number): Promise<ReaderProcess | undefined> {
     return new Promise((resolve) => {
-      this.#waiters.add({ sharesAt, expiresAt, resolve });
+      this.#waiters.add({ overdueAt, expiresAt, resolve });
       this.#dispatch();
       if (this.#waiters.size > 0) this.#ticker ??= setInterval(() => this.#tick(), TICK_MS);
     });
@@ -105,28 +131,21 @@ export class ReaderPool {
   /** Gives free processes to the waiting snapshots, in order of arrival. */
   #dispatch(): void {
     for (const waiter of this.#waiters) {
-      const free = [...this.#readers].find(({ snapshots }) => snapshots === 0);
-      if (free === undefined && this.#readers.size >= PROCESSES.eager) return;
-      this.#answer(waiter, free ?? this.#start());
+      if (this.#idle.size === 0 && this.#readers.size >= PROCESSES.eager) return;
+      this.#answer(waiter, this.#take());
     }
   }
 
   #tick(): void {
     const now = performance.now();
-    if (this.#readers.size < PROCESSES.max && [...this.#readers].every(({ process }) => process.hasReplied)) this.#start();
-    this.#dispatch();
-    const betweenStatements = [...this.#readers].filter(({ process }) => !process.isBusy);
-    const canShare = this.#readers.size >= PROCESSES.max && betweenStatements.length > 0;
-    for (const waiter of this.#waiters)
-      if (now >= waiter.expiresAt) this.#answer(waiter, undefined);
-      else if (canShare && now >= waiter.sharesAt) this.#answer(waiter, betweenStatements.sort((a, b) => a.snapshots - b.snapshots)[0]);
+    for (const waiter of this.#waiters) if (now >= waiter.expiresAt) this.#answer(waiter, undefined);
+    const readers = [...this.#readers];
+    const next = [...this.#waiters].find(({ overdueAt }) => readers.length < PROCESSES.busy || now >= overdueAt);
+    const hasCapacity = readers.length < PROCESSES.max && readers.filter(({ isBusy }) => isBusy).length < PROCESSES.busy;
+    if (next !== undefined && hasCapacity && readers.every(({ hasReplied }) => hasReplied)) this.#answer(next, this.#take());
   }
 
-  #answer(waiter: Waiter, reader: Reader | undefined): void {
-    if (reader !== undefined) {
-      clearTimeout(reader.idleTimer);
-      reader.snapshots++;
-    }
+  #answer(waiter: Waiter, reader: ReaderProcess | undefined): void {
     this.#waiters.delete(waiter);
     waiter.resolve(reader);
     if (this.#waiters.size > 0) return;
@@ -134,31 +153,39 @@ export class ReaderPool {
     this.#ticker = undefined;
   }
 
-  #start(): Reader {
-    const onEnd = (): void => {
-      this.#readers.delete(reader);
-      this.#dispatch();
-    };
-    const reader: Reader = { process: new ReaderProcess(onEnd), snapshots: 0 };
+  /** Returns the process that was used last, so that the others expire, or starts one. */
+  #take(): ReaderProcess {
+    const reader: ReaderProcess =
+      [...this.#idle.keys()].at(-1) ??
+      new ReaderProcess(() => {
+        this.#leaveIdle(reader);
+        this.#readers.delete(reader);
+        this.#dispatch();
+      });
+    this.#leaveIdle(reader);
     this.#readers.add(reader);
     return reader;
   }
 
-  #release(reader: Reader): void {
-    if (--reader.snapshots > 0) return;
-    reader.idleTimer = setTimeout(() => this.#readers.size > 1 && reader.process.kill(stoppedError()), IDLE_MS).unref();
+  #leaveIdle(reader: ReaderProcess): void {
+    clearTimeout(this.#idle.get(reader));
+    this.#idle.delete(reader);
+  }
+
+  #release(reader: ReaderProcess): void {
+    if (!this.#readers.has(reader)) return;
+    this.#idle.set(reader, setTimeout(() => reader.kill(stoppedError()), IDLE_MS).unref());
     this.#dispatch();
   }
 
-  #snapshotIn(reader: Reader, id: number): Snapshot {
+  #snapshotIn(reader: ReaderProcess): Snapshot {
     let pendingReads = 0;
     let isClosed = false;
-    let abortedBy: Error | undefined;
     const close = (): void => {
       if (isClosed) return;
       isClosed = true;
       // Ignore errors, since a process that has ended has no connection left to close.
-      const closed = reader.process.request('close', id).catch(() => {});
+      const closed = reader.request('close').catch(() => {});
       if (pendingReads === 0) this.#release(reader);
       else void closed.then(() => this.#release(reader));
     };
@@ -166,21 +193,25 @@ export class ReaderPool {
       read: async ({ sql, values, bigints }, truncateAt) => {
         pendingReads++;
         try {
-          const bound = new Placeholders(sql).fill(decodeArguments(values));
-          const answer = await reader.process.request('read', id, withRecursionLimit(sql), bound, bigints, truncateAt ?? RESULT_LIMIT);
+          const answer = await reader.request(
+            'read',
+            withRecursionLimit(sql),
+            boundValues(sql, values),
+            bigints,
+            truncateAt ?? RESULT_LIMIT,
+          );
           const { columns, rows, isComplete } = answer as { columns: string[]; rows: unknown[][]; isComplete: boolean };
           if (!isComplete && truncateAt === undefined) throw resultTooLargeError();
           return { columns, values: rows.map((row) => row.map(asBuffer)), rowsAffected: 0, lastInsertRowid: undefined };
         } catch (error) {
-          throw abortedBy ?? asTransactionError(error);
+          throw asTransactionError(error);
         } finally {
           pendingReads--;
         }
       },
       close,
       abort: (error) => {
-        abortedBy = error;
-        if (pendingReads > 0) reader.process.kill(lostSnapshotError());
+        if (pendingReads > 0) reader.kill(error);
         close();
       },
     };

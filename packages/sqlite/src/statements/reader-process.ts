@@ -27,26 +27,55 @@ const readerSource = (): string => `
     for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => {});
     new Worker(${JSON.stringify(WATCHDOG_SOURCE)}, { eval: true, execArgv: [] });
   }
-  const connections = new Map();
   const refuse = (code, message) => {
     throw Object.assign(new Error(message), { code });
   };
+  let db;
   let steps = 0;
+  const connect = (source, readonly) => {
+    const isFile = typeof source === 'string';
+    if (!loaded.DatabaseSync) db = new loaded(isFile ? source : Buffer.from(source.buffer, source.byteOffset, source.length), { readonly, fileMustExist: isFile });
+    else db = new loaded.DatabaseSync(isFile ? source : ':memory:', { readOnly: readonly && isFile });
+    if (loaded.DatabaseSync && !isFile) db.deserialize(source);
+    db.function('_synod_step', () => (++steps > ${MAX_RECURSION_STEPS} ? refuse('SQLITE_INTERRUPT', ${JSON.stringify(recursionError().message)}) : 1));
+    // An in-memory database may be an encrypted one, so it must not spill plaintext to disk.
+    db.exec('PRAGMA busy_timeout = 5000; PRAGMA temp_store = ' + (isFile ? 'FILE' : 'MEMORY'));
+  };
+  const prepare = (sql) => {
+    steps = 0;
+    const statement = db.prepare(sql);
+    if (loaded.DatabaseSync) statement.setReturnArrays(true), statement.setReadBigInts(true);
+    else if (statement.reader) statement.raw().safeIntegers();
+    return statement;
+  };
   const tasks = {
-    open: (id, path) => {
-      const db = loaded.DatabaseSync ? new loaded.DatabaseSync(path, { readOnly: true }) : new loaded(path, { readonly: true });
-      connections.set(id, db);
-      db.function('_synod_step', () => (++steps > ${MAX_RECURSION_STEPS} ? refuse('SQLITE_INTERRUPT', ${JSON.stringify(recursionError().message)}) : 1));
+    open: (source) => {
+      connect(source, true);
       for (const name of ['last_insert_rowid', 'changes', 'total_changes'])
         db.function(name, () => refuse('SQLITE_MISUSE', ${JSON.stringify(COUNTERS_ADVICE)}));
-      db.exec('PRAGMA busy_timeout = 5000; BEGIN; SELECT next FROM _synod');
+      db.exec('BEGIN; SELECT next FROM _synod');
     },
-    read: (id, sql, values, bigints, { maxBytes, rowBytes, valueBytes }) => {
-      steps = 0;
-      const statement = connections.get(id).prepare(sql);
+    dryRun: (source, areKeysOff, statements) => {
+      try {
+        connect(source, false);
+        db.exec('PRAGMA foreign_keys = ' + Number(!areKeysOff));
+        db.exec('CREATE TEMP TABLE _synod_zero (id INTEGER PRIMARY KEY); BEGIN IMMEDIATE; PRAGMA defer_foreign_keys = ON');
+        for (const [sql, values] of statements)
+          try {
+            const statement = prepare(sql);
+            if (statement.reader === false) statement.run(...values);
+            else for (const _ of statement.iterate(...values));
+          } catch (error) {
+            // The real run reports any error. But if SQLite has ended the transaction, a further statement would commit.
+            if (!(db.inTransaction ?? db.isTransaction)) throw error;
+          }
+      } finally {
+        tasks.close();
+      }
+    },
+    read: (sql, values, bigints, { maxBytes, rowBytes, valueBytes }) => {
+      const statement = prepare(sql);
       if (statement.reader === false) return { columns: [], rows: [], isComplete: true };
-      if (loaded.DatabaseSync) statement.setReturnArrays(true), statement.setReadBigInts(true);
-      else statement.raw().safeIntegers();
       const rows = [];
       for (const row of statement.iterate(...values)) {
         maxBytes -= rowBytes;
@@ -56,9 +85,9 @@ const readerSource = (): string => `
       }
       return { columns: statement.columns().map(({ name }) => name), rows, isComplete: maxBytes >= 0 };
     },
-    close: (id) => {
-      connections.get(id)?.close();
-      connections.delete(id);
+    close: () => {
+      db?.close();
+      db = undefined;
     },
   };
   const send = (reply) => (parentPort ? parentPort.postMessage(reply) : process.send(reply));
@@ -115,13 +144,13 @@ const startThread = (): Runtime => {
 };
 
 /** False in a program that embeds its runtime, where the executable would start the program again, and under Node's permission model. */
-const canStartProcess = (): boolean =>
+export const canStartProcess = (): boolean =>
   /^node(js)?[-\d.]*(\.exe)?$/.test(basename(process.execPath)) &&
   (process.getBuiltinModule?.('node:sea') as { isSea(): boolean } | undefined)?.isSea() !== true &&
   process.permission?.has('child') !== false;
 
 /**
- * A child process that runs reads in order. Neither driver can interrupt a statement, and terminating a thread waits for it, so only killing
+ * A child process that runs tasks in order. Neither driver can interrupt a statement, and terminating a thread waits for it, so only killing
  * a process ends one. Where no process can be started, this uses a thread, whose last statement then runs to its end.
  */
 export class ReaderProcess {

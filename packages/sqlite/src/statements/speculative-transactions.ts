@@ -1,11 +1,15 @@
 import type { Database } from '../database.js';
 import type { SqlEnvironment } from '../deterministic-functions.js';
-import { errorCodeOf, sqliteError, TransactionError } from '../result-codes.js';
+import { errorCodeOf, sqliteError } from '../result-codes.js';
 import { hasDeferredKey } from '../sql-text.js';
+import { TransactionError } from '../transaction-error.js';
 import { type Plan, planOf } from './classify-statement.js';
 import type { Request } from './compiled-statement.js';
 import type { LoggedStatement, LoggedTransaction } from './entry.js';
 import { type CheckedStatement, DEFAULT_SETTINGS } from './executor.js';
+import type { ReaderPool } from './reader-pool.js';
+import { canStartProcess } from './reader-process.js';
+import { SWAP_SQL } from './staging-table.js';
 import { COUNTERS_ADVICE } from './statement-checks.js';
 import { statementEnvironment } from './transaction-environment.js';
 import { emptyResult, encodeArguments, type RawResult, type SqlArguments } from './values.js';
@@ -17,6 +21,12 @@ const OPTIMIZE_PLAN_SQL = 'PRAGMA optimize(0x10003)';
 
 /** Sets `last_insert_rowid()` to the second argument, and `changes()` to the first, but at least to 1. */
 const SET_COUNTERS_SQL = 'WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < ?) REPLACE INTO temp._synod_zero SELECT ? FROM n';
+
+/**
+ * A dry run replays its transaction. Beyond this many logged statements, each SQL text therefore gets only one, which keeps the number of
+ * executions linear.
+ */
+const MAX_REPLAYED_STATEMENTS = 64;
 
 const requestOf = (sql: string, args?: SqlArguments): Request => ({ sql, values: encodeArguments(args), bigints: false });
 
@@ -52,7 +62,10 @@ interface OpenTransaction {
   readonly savepoints: { readonly name: string; readonly statements: number }[];
   /** True if any failed statement ends the transaction, so that none needs to be undone on its own. */
   readonly endsOnError: boolean;
+  readonly timeoutMs: number;
   texts: Set<string> | undefined;
+  /** The SQL texts that have passed a dry run. */
+  dryRunTexts: Set<string> | undefined;
   bytes: number;
   /**
    * True if the transaction starts at a savepoint. Without one, undoing it also rolls back the earlier tentative transactions, which must
@@ -74,9 +87,9 @@ interface OpenTransaction {
   changes: bigint | undefined;
 }
 
-export interface DraftOptions {
+export interface SpeculationOptions {
   readonly areKeysOff: boolean;
-  readonly skipsKeyCheck: boolean;
+  readonly isImport: boolean;
   /** Max size in bytes of one transaction. */
   readonly maxBytes: number;
   /**
@@ -91,7 +104,7 @@ export interface DraftOptions {
  * in place when the log accepts their entry. If the replica must write meanwhile, it rolls them back, and the draft replays them before its
  * next statement.
  */
-export class Draft {
+export class SpeculativeTransactions {
   #base: number;
   readonly #finishedTransactions: FinishedTransaction[] = [];
   #open: OpenTransaction | undefined;
@@ -106,7 +119,7 @@ export class Draft {
 
   constructor(
     private readonly database: () => Database,
-    readonly options: DraftOptions,
+    readonly options: SpeculationOptions,
   ) {
     this.#base = database().base;
   }
@@ -126,6 +139,11 @@ export class Draft {
     return this.#isInvalid ? undefined : this.#base;
   }
 
+  /** True while transactions before the open one wait to be applied. */
+  get hasEarlierTransactions(): boolean {
+    return this.base === undefined || this.#finishedTransactions.length > 0;
+  }
+
   markSent(id: string, count: number): void {
     if (count > 0) this.#inFlight = { id, count };
   }
@@ -135,7 +153,7 @@ export class Draft {
     this.#isInvalid = true;
   }
 
-  begin(time: number, seed: Uint8Array, endsOnError: boolean): void {
+  begin(time: number, seed: Uint8Array, endsOnError: boolean, timeoutMs: number): void {
     const { runner } = this.#resume();
     // Start with a savepoint after an earlier rollback, or if the schema depends on connection state, because a savepoint flushes the write
     // buffers of virtual tables.
@@ -146,7 +164,9 @@ export class Draft {
       statements: [],
       savepoints: [],
       endsOnError,
+      timeoutMs,
       texts: undefined,
+      dryRunTexts: undefined,
       bytes: TRANSACTION_OVERHEAD_BYTES,
       hasSavepoint,
       defersAll: false,
@@ -161,10 +181,15 @@ export class Draft {
     runner.resetLastInsert();
   }
 
-  execute(request: Request): RawResult {
+  /** Runs a statement of the open transaction. Returns undefined instead if it may run long, and needs a dry run first. */
+  execute(request: Request, hasPassedDryRun: boolean): RawResult | undefined {
     const open = this.#open as OpenTransaction;
     const plan = planOf(request.sql);
     const db = this.#resume();
+    if (request.sql === SWAP_SQL && this.options.isImport) {
+      this.#log(open, request, (environment) => db.executor.replayStatement(request, environment));
+      return emptyResult();
+    }
     if (plan.kind !== 'read' && plan.kind !== 'write') {
       this.#control(db, open, plan, request.sql);
       return emptyResult();
@@ -173,10 +198,21 @@ export class Draft {
       open.changes ??= db.executor.counters[1];
     });
     if (statement.traits.needsEarlierWrite && !open.hasWritten) throw sqliteError('MISUSE', `${COUNTERS_ADVICE}: ${request.sql}`);
+    if (hasPassedDryRun) (open.dryRunTexts ??= new Set()).add(request.sql);
+    else if (needsDryRun(db, open, statement)) return undefined;
     if (statement.traits.usesCounters) this.#fixCounters(db, open, plan.kind);
-    if (plan.kind === 'read') return db.executor.read(statement, open.time);
+    if (plan.kind === 'read') return db.executor.read(statement, open.timeoutMs, open.time);
     if (!open.usesLegacyAlter || statement.compiled.verb !== 'alter') return this.#write(db, open, statement);
     return this.#withSetting(db, open, 'legacy_alter_table', 1, () => this.#write(db, open, statement));
+  }
+
+  /** Runs the open transaction and this statement in a child process, which rolls them back. There must be no earlier transactions. */
+  startDryRun({ sql, values }: Request, processes: ReaderPool): ReturnType<ReaderPool['dryRun']> {
+    const db = this.#resume();
+    const statements = [...(this.#open as OpenTransaction).statements, [sql, values] as const];
+    const dryRun = processes.dryRun({ source: db.path ?? db.serialize(), areKeysOff: this.options.areKeysOff, statements });
+    if (db.path !== undefined) db.runner.drafts.lend(dryRun.cancel);
+    return dryRun;
   }
 
   /** Commits the open transaction locally, and returns it for logging, or undefined if it wrote nothing. On an error it is rolled back. */
@@ -185,7 +221,7 @@ export class Draft {
     try {
       const db = this.#resume();
       const { statements, bytes } = open;
-      if (statements.length > 0 && !this.options.skipsKeyCheck) this.#checkForeignKeys(db, open);
+      if (statements.length > 0 && !this.options.isImport) this.#checkForeignKeys(db, open);
       db.runner.deferKeys(false);
       if (open.hasSavepoint || open.savepoints.length > 0) db.runner.drafts.release(0);
       this.#open = undefined;
@@ -277,7 +313,7 @@ export class Draft {
       open.mayCountersDiffer ||= depth !== undefined || compiled.isSchemaChange;
       if (!compiled.isSchemaChange && compiled.verb !== 'pragma') open.changes = undefined;
       try {
-        const result = executor.write(statement, environment);
+        const result = executor.write(statement, open.timeoutMs, environment);
         if (depth !== undefined) runner.drafts.release(depth);
         open.hasWritten = true;
         return result;
@@ -411,6 +447,12 @@ export class Draft {
     runner.deferKeys(open.defersAll);
   }
 }
+
+const needsDryRun = (db: Database, open: OpenTransaction, { request, traits }: CheckedStatement): boolean => {
+  if (open.statements.length > MAX_REPLAYED_STATEMENTS && open.dryRunTexts?.has(request.sql)) return false;
+  // A thread cannot be killed, and would keep the write lock.
+  return traits.loops?.mayRunLong(db.path === undefined) === true && canStartProcess();
+};
 
 const loggedOf = ({ time, seed, hasDeferredAll, sawDeferredKey, statements }: OpenTransaction): LoggedTransaction => [
   time,

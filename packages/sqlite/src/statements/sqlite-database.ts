@@ -12,10 +12,10 @@ import {
 import { ContainerModule } from 'inversify';
 import { DATABASE_ADMIN, DatabaseAdmin } from '../admin/database-admin.js';
 import type { Sqlite } from '../legacy/sqlite.js';
-import { statementMachine } from '../state-machine.js';
+import { statementMachine } from '../sqlite-machine.js';
 import { machinePart } from '../state-machine-module.js';
 import type { SqlClient } from './api.js';
-import { StatementClient, type StatementLog } from './client.js';
+import { StatementClient, type StatementLog } from './statement-client.js';
 import type { WriterOptions } from './writer.js';
 
 /** Default max size in bytes of one log command. It equals the protocol's default for the `commandBytes` setting. */
@@ -66,8 +66,10 @@ export class SqliteDatabase extends ContainerModule implements OffersClient<SqlC
 
   #clientOn(node: Node): StatementClient {
     let client = this.#clients.get(node);
-    if (client === undefined)
-      this.#clients.set(node, (client = new StatementClient(node.id, node.of(this.group) as StatementLog, this.#options)));
+    if (client !== undefined) return client;
+    const logFormat = (): number => Number(node.status().groups[this.group.name]?.format ?? 1);
+    client = new StatementClient(node.id, node.of(this.group) as StatementLog, this.#options, logFormat);
+    this.#clients.set(node, client);
     return client;
   }
 }

@@ -5,6 +5,7 @@ import { errorCodeOf, isLocalFailure, sqliteError } from '../result-codes.js';
 import { changedObjects, type Schema, type SchemaObject } from '../schema-catalog.js';
 import { blankCommentsAndQuoted, quoteIdentifier, stripComments, verbOf } from '../sql-text.js';
 import { Bytecode } from './bytecode.js';
+import { LoopEstimate } from './loop-estimate.js';
 import { nonPortableCallIn, nonPortablePartIn, refuseNonPortable } from './portable-sql.js';
 
 /*
@@ -24,11 +25,10 @@ export interface StatementTraits {
   readonly needsEarlierWrite: boolean;
   /** The codes of the errors on which SQLite would keep the statement's earlier changes. */
   readonly failCodes: ReadonlySet<string>;
-  /** True for a read that may take far longer than a scan of its tables. */
-  readonly hasNestedScan: boolean;
+  readonly loops?: LoopEstimate;
 }
 
-const NO_TRAITS: StatementTraits = { usesCounters: false, needsEarlierWrite: false, failCodes: new Set(), hasNestedScan: false };
+const NO_TRAITS: StatementTraits = { usesCounters: false, needsEarlierWrite: false, failCodes: new Set() };
 
 const refuse = (reason: string, sql: string): never => {
   throw sqliteError('MISUSE', `${reason}: ${sql}`);
@@ -39,11 +39,20 @@ export const COUNTERS_ADVICE =
 
 const hasCounter = (functions: ReadonlySet<string>): boolean => functions.has('last_insert_rowid') || functions.has('changes');
 
-/** Throws `TransactionError` (`SQLITE_MISUSE`) if the statement cannot run as this kind, and SQLite's error if it is invalid. */
-export const checkStatement = (db: Connection, sql: string, values: readonly unknown[], kind: 'read' | 'write'): StatementTraits => {
+/**
+ * Throws `TransactionError` (`SQLITE_MISUSE`) if the statement cannot run as this kind, and SQLite's error if it is invalid. `limitedSql` is
+ * the text that runs, with the limit on recursion.
+ */
+export const checkStatement = (
+  db: Connection,
+  sql: string,
+  limitedSql: string,
+  values: readonly unknown[],
+  kind: 'read' | 'write',
+): StatementTraits => {
   const verb = verbOf(sql);
   if (verb === 'pragma' || verb === 'explain') return NO_TRAITS;
-  const code = new Bytecode(db, sql, values);
+  const code = new Bytecode(db, limitedSql, values);
   const { functions } = code;
   if (functions.has('total_changes')) refuse('total_changes() differs between nodes, so add up rowsAffected instead', sql);
   if (kind === 'write') checkWrite(db, code, verb, sql);
@@ -55,7 +64,7 @@ export const checkStatement = (db: Connection, sql: string, values: readonly unk
     usesCounters: hasCounter(functions),
     needsEarlierWrite: hasCounter(code.ownFunctions) && (kind === 'read' || /(last_insert_rowid|changes)\W*\(/i.test(beforeReturning)),
     failCodes: code.failCodes,
-    hasNestedScan: kind === 'read' && code.hasNestedScan,
+    loops: new LoopEstimate(db, code.programs),
   };
 };
 

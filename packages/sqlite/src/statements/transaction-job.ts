@@ -15,7 +15,8 @@ const DISPUTED_RETRY_DELAY_MS = 1000;
 
 /** A running transaction. The first call of `commit` or `rollback` ends it. */
 export interface Session {
-  execute(request: Request): RawResult;
+  /** Returns a promise only if the statement, or an earlier one, needs a dry run. */
+  execute(request: Request): RawResult | Promise<RawResult>;
   /** Commits locally. The caller's request (the job) resolves with `value` once the replicated log has accepted the transaction. */
   commit(value: unknown): void;
   /**
@@ -27,11 +28,11 @@ export interface Session {
 
 /** A transaction that is queued to run. It uses callbacks instead of promises, so that the simulator can run it. */
 export interface Job {
-  /** True if the transaction can be retried automatically after a write conflict: `start` runs it to its end, and may be called again. */
+  /** True if the transaction can be retried automatically after a write conflict: `start` needs no caller, and may be called again. */
   readonly isRepeatable: boolean;
   readonly isolation: Isolation | null;
-  /** True to skip the foreign key check. Used only by imports, whose source file was checked as a whole. */
-  readonly skipsKeyCheck?: boolean;
+  /** True for a step of an import. It skips the foreign key check, because the source file was checked as a whole. */
+  readonly isImport?: boolean;
   /** Max time in ms to wait for the cluster-wide write lock (the write turn), and then separately for the commit. */
   readonly deadlineMs: number;
   /** Max time in ms that the transaction may stay open. */

@@ -1,5 +1,6 @@
 import { msgpack, SynodError } from '@synod/core';
-import { sqliteError, TransactionError } from '../result-codes.js';
+import { sqliteError } from '../result-codes.js';
+import { TransactionError } from '../transaction-error.js';
 
 /** A value that can be bound to a parameter. A boolean is stored as 1 or 0, and `undefined` as NULL. */
 export type SqlValue = null | undefined | boolean | number | bigint | string | ArrayBuffer | ArrayBufferView;

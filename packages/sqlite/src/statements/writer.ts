@@ -4,21 +4,10 @@ import { sqliteVersion } from '../load-driver.js';
 import { convertDriverError } from './convert-driver-errors.js';
 import { type Entry, type EntryResult, packTransactions } from './entry.js';
 import type { LocalReplica } from './local-replica.js';
-import { Draft, type FinishedTransaction, writeConflictError } from './speculative-transactions.js';
+import { type FinishedTransaction, SpeculativeTransactions, writeConflictError } from './speculative-transactions.js';
 import { generateSeed } from './transaction-environment.js';
-import {
-  commitError,
-  deadlineError,
-  disputedError,
-  type EndedJob,
-  endedError,
-  expire,
-  type Job,
-  type Session,
-  settle,
-  timeoutError,
-  type WaitingJob,
-} from './transaction-job.js';
+import { commitError, deadlineError, disputedError, type EndedJob, expire, type Job, settle, type WaitingJob } from './transaction-job.js';
+import { TransactionSession } from './transaction-session.js';
 import { asTransactionError } from './values.js';
 import { entryId, LEASE_MS } from './write-lease-state.js';
 
@@ -53,10 +42,8 @@ export interface WriterOptions {
 }
 
 interface RunningJob {
-  readonly startedAt: number;
   readonly waiting: WaitingJob;
-  /** Rolls the transaction back and rejects its job immediately. */
-  abort(error: unknown): void;
+  readonly session: TransactionSession;
 }
 
 /**
@@ -67,12 +54,12 @@ export class Writer {
   #waiting: WaitingJob[] = [];
   #runningJob: RunningJob | undefined;
   #ended: EndedJob[] = [];
-  #draft: Draft | undefined;
+  #draft: SpeculativeTransactions | undefined;
   #batch = { startedAt: 0, bytes: 0 };
   #seq = 0;
   #isInFlight = false;
   /** The transactions in flight whose deadlines are earlier than that of their log entry. */
-  #impatient: EndedJob[] = [];
+  #expiringEarly: EndedJob[] = [];
   /**
    * From the reply to this writer's last log entry: the number of SQL entries applied so far, and the reply's arrival time. The local
    * replica must have applied that many before the next entry is built.
@@ -137,7 +124,7 @@ export class Writer {
       this.#isStepping = false;
     }
     if (this.#runningJob !== undefined && this.#ended.length > 0 && !this.#isInFlight) this.#scheduleStep(FLUSH_MS);
-    else if (this.#runningJob !== undefined || this.#waiting.length + this.#ended.length + this.#impatient.length > 0)
+    else if (this.#runningJob !== undefined || this.#waiting.length + this.#ended.length + this.#expiringEarly.length > 0)
       this.#scheduleStep(TICK_MS);
   }
 
@@ -152,10 +139,9 @@ export class Writer {
 
   #checkDeadlines(): void {
     const now = this.#now;
-    const running = this.#runningJob;
-    if (running !== undefined && now - running.startedAt > running.waiting.job.timeoutMs)
-      running.abort(timeoutError(running.waiting.job.timeoutMs));
-    for (const jobs of [this.#impatient, this.#ended])
+    const timeoutError = this.#runningJob?.session.timeoutErrorAt(now);
+    if (timeoutError !== undefined) this.#abort(timeoutError);
+    for (const jobs of [this.#expiringEarly, this.#ended])
       for (const ended of jobs) if (ended.commitBy <= now) expire(ended, this.replica.services.scheduler);
     const expired = this.#waiting.filter(({ expiresAt }) => expiresAt <= now);
     if (expired.length === 0) return;
@@ -174,7 +160,7 @@ export class Writer {
     const running = this.#runningJob;
     const isRenewalDue = this.#now - this.#sentAt >= RENEW_MS;
     if (running !== undefined) {
-      if (isRenewalDue || (this.#ended.length > 0 && this.#now - running.startedAt >= FLUSH_MS)) this.#sendBatch();
+      if (isRenewalDue || (this.#ended.length > 0 && this.#now - running.session.startedAt >= FLUSH_MS)) this.#sendBatch();
       return;
     }
     if (this.#ended.length > 0) return this.#sendBatch();
@@ -219,18 +205,15 @@ export class Writer {
       return job.reject(asTransactionError(error));
     }
     if (this.#ended.length === 0) {
-      this.#draft = new Draft(this.replica.database, {
+      this.#draft = new SpeculativeTransactions(this.replica.database, {
         ...this.options,
         areKeysOff: job.isolation === 'foreign keys off',
-        skipsKeyCheck: job.skipsKeyCheck === true,
+        isImport: job.isImport === true,
       });
       this.#batch = { startedAt, bytes: 0 };
     }
-    const draft = this.#draft as Draft;
-    let closedBy: (() => unknown) | undefined;
+    const draft = this.#draft as SpeculativeTransactions;
     const end = (requestedOutcome: EndedJob['outcome']): void => {
-      if (closedBy !== undefined) return;
-      closedBy = endedError;
       let outcome = requestedOutcome;
       let finished: FinishedTransaction | undefined;
       try {
@@ -253,27 +236,20 @@ export class Writer {
       this.#batch.bytes += finished?.bytes ?? 0;
       this.#step(false);
     };
-    const abort = (error: unknown): void => {
-      closedBy = () => error;
-      this.#runningJob = undefined;
-      job.reject(error);
-      draft.rollback();
-    };
-    const session: Session = {
-      execute: (request) => {
-        if (closedBy !== undefined) throw closedBy();
-        try {
-          return draft.execute(request);
-        } catch (error) {
-          throw asTransactionError(error);
-        }
-      },
-      commit: (value) => end({ value }),
-      rollback: (error) => end({ error }),
-    };
-    this.#runningJob = { startedAt, waiting, abort };
-    draft.begin(Math.floor(Math.max(clock.now(), this.replica.time)), generateSeed(random), job.isRepeatable);
+    const session = new TransactionSession(this.replica, draft, startedAt, job.timeoutMs, end);
+    this.#runningJob = { waiting, session };
+    draft.begin(Math.floor(Math.max(clock.now(), this.replica.time)), generateSeed(random), job.isRepeatable, job.timeoutMs);
     job.start(session);
+  }
+
+  /** Rolls back the running transaction, if there is one, and rejects its job immediately. */
+  #abort(error: unknown): void {
+    const running = this.#runningJob;
+    if (running === undefined) return;
+    this.#runningJob = undefined;
+    running.session.close(() => error);
+    running.waiting.job.reject(error);
+    this.#draft?.rollback();
   }
 
   /**
@@ -281,7 +257,7 @@ export class Writer {
    * write lock for the transaction that is still running.
    */
   #sendBatch(): void {
-    const draft = this.#draft as Draft;
+    const draft = this.#draft as SpeculativeTransactions;
     const { base } = draft;
     if (base === undefined) {
       this.#dropDraft();
@@ -318,14 +294,14 @@ export class Writer {
     const draft = this.#draft;
     draft?.markSent(entryId(entry), logged.length);
     const deadline = batch.length === 0 ? CONTROL_DEADLINE_MS : Math.max(...batch.map(({ job }) => job.deadlineMs));
-    this.#impatient = batch.filter(({ job }) => job.deadlineMs < deadline);
+    this.#expiringEarly = batch.filter(({ job }) => job.deadlineMs < deadline);
     this.#isInFlight = true;
     this.#sentAt = this.#now;
     this.log.submit$(entry, { deadline }).subscribe({
       next: (reply) => {
         const { isAccepted, entries, skipped } = (reply as { readonly value: EntryResult }).value;
         this.#isInFlight = this.#hasFailed = false;
-        this.#impatient = [];
+        this.#expiringEarly = [];
         this.#formatError = undefined;
         this.#lastReply = { entries, at: this.#now };
         if (skipped !== undefined) {
@@ -345,7 +321,7 @@ export class Writer {
       error: (error: unknown) => {
         this.#isInFlight = false;
         this.#hasFailed = true;
-        this.#impatient = [];
+        this.#expiringEarly = [];
         draft?.invalidate();
         let written = 0;
         for (const ended of batch) {
@@ -378,11 +354,14 @@ export class Writer {
   }
 
   /**
-   * Discards the tentative changes of this node's transactions. Aborts the running transaction, and retries or rejects the ended ones that
+   * Discards the tentative changes of this node's transactions. Retries or rejects the running transaction, and the ended ones that
    * were not sent.
    */
   #dropDraft(): void {
-    this.#runningJob?.abort(writeConflictError());
+    const running = this.#runningJob;
+    this.#runningJob = undefined;
+    running?.session.close(writeConflictError);
+    if (running !== undefined) this.#retry([{ ...running.waiting, durationMs: this.#now - running.session.startedAt }]);
     this.#retry(this.#ended.splice(0));
     this.#draft?.suspend();
     this.#draft = undefined;
@@ -392,7 +371,7 @@ export class Writer {
    * Handles transactions that lost a write conflict: requeues those that can run again, and rejects the rest. Each retry asks to lease the
    * write lock for at least four times as long as its last run took.
    */
-  #retry(failedJobs: readonly EndedJob[]): void {
+  #retry(failedJobs: readonly (WaitingJob & Pick<EndedJob, 'durationMs'>)[]): void {
     const repeated = failedJobs
       .filter(({ job }) => job.isRepeatable)
       .map(({ job, expiresAt, leaseMs, durationMs }) => ({ job, expiresAt, leaseMs: Math.max(leaseMs, Math.ceil(4 * durationMs)) }));
@@ -404,7 +383,7 @@ export class Writer {
     for (const { job } of [...this.#ended.splice(0), ...this.#waiting.splice(0)]) job.reject(error);
     this.#draft?.invalidate();
     try {
-      this.#runningJob?.abort(error);
+      this.#abort(error);
       this.#draft?.suspend();
     } catch {
       // Ignore a failed rollback, which means that the database is closed or has failed. The transaction's caller already has its error.

@@ -10,7 +10,7 @@ import type { Command, Invocation } from '../command-interface.js';
 import { bytesText } from '../format.js';
 import { interruptible } from '../interrupt.js';
 import { asCliError, interruptedError } from './file-errors.js';
-import { ProgressLine } from './progress.js';
+import { ProgressLine } from './progress-line.js';
 import { findReplicas } from './remote-database.js';
 
 /**

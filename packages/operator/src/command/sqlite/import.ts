@@ -5,7 +5,7 @@ import type { Command } from '../command-interface.js';
 import { countText } from '../format.js';
 import { interruptible } from '../interrupt.js';
 import { asCliError, interruptedError } from './file-errors.js';
-import { ProgressLine } from './progress.js';
+import { ProgressLine } from './progress-line.js';
 import { RemoteDatabase } from './remote-database.js';
 
 /** The `synod sqlite import` command, which reads a local SQLite file and sends its rows to a node. */

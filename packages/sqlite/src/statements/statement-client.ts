@@ -51,7 +51,7 @@ const checkedMs = (name: string, value: number): number => {
   throw sqliteError('MISUSE', `${name} is ${String(value)}; pass a positive number of ms, up to ${MAX_DELAY_MS}`);
 };
 
-type Limits = Pick<Job, 'isolation' | 'skipsKeyCheck' | 'deadlineMs' | 'timeoutMs' | 'leaseMs'>;
+type Limits = Pick<Job, 'isolation' | 'isImport' | 'deadlineMs' | 'timeoutMs' | 'leaseMs'>;
 
 const limitsOf = (options: SqlTransactionOptions): Limits => {
   const {
@@ -86,6 +86,8 @@ export class StatementClient implements SqlClient {
     private readonly node: string,
     private readonly log: StatementLog,
     private readonly options: WriterOptions,
+    /** Returns the log format of the database's group, as far as this node knows. */
+    readonly logFormat: () => number,
   ) {}
 
   async execute<Row>(sql: string, args?: SqlArguments, options: SqlExecuteOptions = {}): Promise<SqlResult<Row>> {
@@ -113,8 +115,8 @@ export class StatementClient implements SqlClient {
     return this.#transaction(run, options, false);
   }
 
-  async #transaction<T>(run: (tx: SqlTransaction) => T | Promise<T>, options: SqlTransactionOptions, skipsKeyCheck: boolean): Promise<T> {
-    const { execute, commit, rollback, outcome } = await this.#begin(options, skipsKeyCheck);
+  async #transaction<T>(run: (tx: SqlTransaction) => T | Promise<T>, options: SqlTransactionOptions, isImport: boolean): Promise<T> {
+    const { execute, commit, rollback, outcome } = await this.#begin(options, isImport);
     const scope = options.readOnly === true ? undefined : new TransactionScope(this);
     const result = (async () => {
       if (scope !== undefined) await scope.enterAfter(Promise.resolve(), 1);
@@ -157,7 +159,7 @@ export class StatementClient implements SqlClient {
 
   /** Like `transactionUnchecked`, for a list of statements. */
   batchUnchecked(statements: readonly SqlStatement[], deadline = LONG_TIMEOUT_MS): Promise<unknown> {
-    const limits = { ...limitsOf({ foreignKeys: false, timeout: DEFAULT_TIMEOUT_MS, deadline }), skipsKeyCheck: true };
+    const limits = { ...limitsOf({ foreignKeys: false, timeout: DEFAULT_TIMEOUT_MS, deadline }), isImport: true };
     return this.#write(
       statements.map(({ sql, args }) => requestOf(sql, args)),
       limits,
@@ -223,8 +225,8 @@ export class StatementClient implements SqlClient {
     return this.#enqueue(writer, job, results);
   }
 
-  async #begin(options: SqlTransactionOptions, skipsKeyCheck = false): Promise<TransactionHandle> {
-    const limits = { ...limitsOf(options), skipsKeyCheck };
+  async #begin(options: SqlTransactionOptions, isImport = false): Promise<TransactionHandle> {
+    const limits = { ...limitsOf(options), isImport };
     const { readOnly = false } = options;
     if (readOnly) {
       const { replica } = await this.#barrier({ deadline: limits.deadlineMs });
@@ -238,9 +240,10 @@ export class StatementClient implements SqlClient {
         const start: Job['start'] = (session) => {
           const execute: TransactionHandle['execute'] = async (sql, args, statementOptions) => {
             if (readOnly) requireRead(sql);
-            return withRows(session.execute(requestOf(sql, args, statementOptions)));
+            const result = session.execute(requestOf(sql, args, statementOptions));
+            return withRows(result instanceof Promise ? await result : result);
           };
-          onStarted({ execute, commit: session.commit, rollback: session.rollback, outcome });
+          onStarted({ execute, commit: (value) => session.commit(value), rollback: (error) => session.rollback(error), outcome });
         };
         job = jobOf(limits, false, start, resolve, reject);
       });
@@ -265,8 +268,8 @@ const refuseIfAwaited = async <T>(scope: TransactionScope, writer: Writer, job: 
  * SQL statement.
  */
 const jobOf = (limits: Limits, isRepeatable: boolean, start: Job['start'], resolve: Job['resolve'], reject: Job['reject']): Job => {
-  const { isolation, skipsKeyCheck = false, deadlineMs, timeoutMs, leaseMs } = limits;
-  return { isolation, skipsKeyCheck, deadlineMs, timeoutMs, leaseMs, isRepeatable, start, resolve, reject };
+  const { isolation, isImport = false, deadlineMs, timeoutMs, leaseMs } = limits;
+  return { isolation, isImport, deadlineMs, timeoutMs, leaseMs, isRepeatable, start, resolve, reject };
 };
 
 /**
@@ -276,11 +279,21 @@ const jobOf = (limits: Limits, isRepeatable: boolean, start: Job['start'], resol
 const runAll =
   (requests: readonly Request[]): Job['start'] =>
   (session) => {
-    try {
-      session.commit(requests.map(session.execute));
-    } catch (error) {
-      session.rollback(error);
-    }
+    const results: RawResult[] = [];
+    const rollback = (error: unknown): void => session.rollback(error);
+    const runRest = (): void => {
+      try {
+        while (results.length < requests.length) {
+          const result = session.execute(requests[results.length] as Request);
+          if (result instanceof Promise) return void result.then((value) => results.push(value)).then(runRest, rollback);
+          results.push(result);
+        }
+        session.commit(results);
+      } catch (error) {
+        rollback(error);
+      }
+    };
+    runRest();
   };
 
 const openSnapshot = (replica: LocalReplica, deadlineMs: number, timeoutMs: number): Promise<SnapshotTransaction> =>

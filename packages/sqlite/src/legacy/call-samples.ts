@@ -1,10 +1,10 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { ConfigurationError, msgpack } from '@synod/core';
 import { contextOf } from '@synod/core/consensus';
+import { withAccess } from './cached-statement.js';
 import type { DatabaseDefinition, NamedCall } from './call-types.js';
 import { laterAddedName } from './missing-schema-names.js';
 import type { NamedWriteDatabase } from './named-write-database.js';
-import { withAccess } from './statement.js';
 
 const MAX_SAMPLE_BYTES = 16 * 1024;
 

@@ -13,14 +13,14 @@ import {
 import { asyncScheduler, type SchedulerLike, type Subscription } from 'rxjs';
 import { commandCodec } from './command-codec.js';
 import { Database } from './database.js';
-import { DatabaseRepair } from './database-damage-tracker.js';
+import { DatabaseRepair } from './database-repair.js';
 import type { DatabaseStore, Opener } from './database-store.js';
+import { EncodedReply, type Reply, replyCodec } from './encoded-reply.js';
 import { sqliteVersion } from './load-driver.js';
-import { EncodedReply, type Reply, replyCodec } from './reply.js';
 import { applyEntry } from './statements/apply-entry.js';
 import { BARRIER, type Entry } from './statements/entry.js';
 import { LocalReplica, type NodeServices } from './statements/local-replica.js';
-import { TurnMonitor } from './write-lock-monitor.js';
+import { TurnMonitor } from './turn-monitor.js';
 
 /**
  * Time in ms for which consecutive log entries of SQL statements share one SQLite transaction, because a commit costs as much as several
@@ -162,7 +162,7 @@ export class SqliteMachine<Db extends Database = Database, Command extends objec
   apply(command: Command, at: At): EncodedReply {
     const db = this.database;
     if (db.failure !== undefined) throw db.failure;
-    if (at.index < db.progress.found) {
+    if (at.index < db.progress.nextAtOpen) {
       const storedResult = db.progress.replayedResult(at.index);
       if (storedResult !== undefined) return new EncodedReply(storedResult);
       throw new StorageError('STATE_LOST', `the database is at slot ${db.progress.next}, and has no stored results for slot ${at.index}`);

@@ -1,5 +1,5 @@
 import { beforeAll, expect, test } from 'vitest';
-import { DatabaseScan } from '../../packages/sqlite/dist/content-digest-scan.js';
+import { DatabaseScan } from '../../packages/sqlite/dist/database-scan.js';
 import { connect } from '../../packages/sqlite/dist/load-driver.js';
 import { buildDriver } from './driver.js';
 

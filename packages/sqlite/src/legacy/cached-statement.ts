@@ -1,7 +1,8 @@
 import { digestText } from '@synod/core/consensus';
 import { usesCounters } from '../connection-state-usage.js';
 import type { Statement } from '../driver-types.js';
-import { isSchemaChange, Placeholders } from '../sql-text.js';
+import { Placeholders } from '../placeholders.js';
+import { isSchemaChange } from '../sql-text.js';
 import type { CallChecksum } from './call-checksum.js';
 import type { Db } from './call-types.js';
 

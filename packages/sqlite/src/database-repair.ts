@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { ContentScan, StateRepair } from '@synod/core';
-import { DatabaseScan } from './content-digest-scan.js';
 import type { Database } from './database.js';
+import { DatabaseScan } from './database-scan.js';
 import type { DatabaseStore } from './database-store.js';
 import { isCorruption, isLocalCorruption, isLocalFailure } from './result-codes.js';
 
