@@ -9,7 +9,7 @@ const PACKAGES = fileURLToPath(new URL('../../packages', import.meta.url));
 const SYSTEM_SYNC = /\bf(data)?sync(Sync|Async)?\)?\((?!\w+: )|constants\.O_D?SYNC|\b(sync|flush): true|synchronous = [A-Z\d]/g;
 /** Calls of the wrappers around them, in the packages that write files. */
 const WRAPPED_SYNC = /(?<!^ *)\b(syncDirectory|writeDurably|sync)\((?!\): )|, DURABLE\)/gm;
-const WRITES_FILES = /^(storage-|operator\/command\/backup|sqlite\/(?!state-machine|offline-store))/;
+const WRITES_FILES = /^(storage-|operator\/command\/backup|sqlite\/|core\/node\/backup)/;
 
 const modules = readdirSync(PACKAGES).flatMap((name) =>
   readdirSync(`${PACKAGES}/${name}/src`, { recursive: true, encoding: 'utf8' })

@@ -32,6 +32,7 @@ const FILES = 'the file storage';
 const KILLED = 'the file storage after killed processes';
 const SQLITE = 'an SQLite database';
 const SNAPSHOT = 'an SQLite database that a snapshot replaces';
+const RESTORE = 'a restored SQLite database';
 
 const logSync = (module: string, code: string, workload: WorkloadName = FILES): SyncSite =>
   site(`storage-file/log/${module}`, code, code.replace(/\w+\.(syncDirectory|sync)\(\)/, '[0]').replace('writeDurably', 'write'), workload);
@@ -135,6 +136,15 @@ export const SYNC_SITES: Readonly<Record<string, SyncSite>> = {
     'an SQLite database whose WAL is reset',
   ),
   'the fdatasync of the WAL thread': site('sqlite/wal-checkpointer', 'fdatasyncSync(file)', '0', 'an SQLite database with a slow reader'),
+  'the sync of the SQLite machine': site('sqlite/sqlite-machine', 'onDisk.sync()', RESOLVED, RESTORE),
+  'the sync of a restored database': site('sqlite/offline-store', 'this.#files?.onDisk.sync()', RESOLVED, RESTORE),
+  'the sync of a restored state before it is moved': site('core/node/backup/restore-node', 'state.sync?.()', '[]', RESTORE),
+  'the sync of the state directory after a restore': site(
+    'core/node/backup/staging-directory',
+    'createDurableDirectory(parent, name)',
+    '0',
+    RESTORE,
+  ),
   'the fsync of an exported file': site('sqlite/admin/export-file', 'fsyncSync(file)', '0', 'an exported SQLite file'),
   'the sync of the folder of an exported file': site(
     'sqlite/admin/export-file',

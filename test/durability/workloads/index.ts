@@ -9,6 +9,7 @@ import {
 } from './file-storage.js';
 import { levelStorageWorkload } from './level-storage.js';
 import { clusterWorkload, encryptedFiles, files, levelDb, listInMemory, listInSqlite, listOnDisk } from './nodes.js';
+import { sqliteRestoreWorkload } from './restore.js';
 import { sqliteSnapshotWorkload, sqliteStoreWorkload, walReaderWorkload, walResetWorkload } from './sqlite-store.js';
 import { transportMarkerWorkload } from './transport-marker.js';
 
@@ -23,6 +24,7 @@ const workloads = {
   'an SQLite database that a snapshot replaces': sqliteSnapshotWorkload,
   'an SQLite database whose WAL is reset': walResetWorkload,
   'an SQLite database with a slow reader': walReaderWorkload,
+  'a restored SQLite database': sqliteRestoreWorkload,
   'an exported SQLite file': exportWorkload,
   'a folder of backups': backupWorkload,
   'the transport marker of the store': transportMarkerWorkload,
