@@ -89,8 +89,12 @@ export class FileSystemModel {
 
   rename(from: string, to: string): void {
     const inode = this.find(from);
-    if (inode === undefined || dirname(from) !== dirname(to)) throw new Error(`the model cannot rename ${from} to ${to}`);
-    this.#change(to, { description: `rename to ${to}`, removed: basename(from), added: [basename(to), inode] });
+    if (inode === undefined) throw new Error(`the model cannot rename ${from} to ${to}`);
+    const change = { description: `rename to ${to}`, added: [basename(to), inode] } as const;
+    if (dirname(from) === dirname(to)) return this.#change(to, { ...change, removed: basename(from) });
+    // A move changes two directories, each of which becomes durable on its own.
+    this.#change(to, change);
+    this.remove(from);
   }
 
   truncate(file: DiskContents, size: number): void {

@@ -9,7 +9,9 @@ const PACKAGES = fileURLToPath(new URL('../../packages', import.meta.url));
 const SYSTEM_SYNC = /\bf(data)?sync(Sync|Async)?\)?\((?!\w+: )|constants\.O_D?SYNC|\b(sync|flush): true|synchronous = [A-Z\d]/g;
 /** Calls of the wrappers around them, in the packages that write files. */
 const WRAPPED_SYNC = /(?<!^ *)\b(syncDirectory|writeDurably|sync)\((?!\): )|, DURABLE\)/gm;
-const WRITES_FILES = /^(storage-|operator\/command\/backup|sqlite\/|core\/node\/backup)/;
+const WRITES_FILES = /^(storage-|operator\/command\/backup|sqlite\/)/;
+/** Expressions that start no sync, but return the promise of the one that `DirectoryStore` started at its checkpoint. */
+const AWAITS_LISTED_SYNC = /^sqlite\/\S+ sync: .*=> (this\.#files\?\.)?onDisk\.sync\(\),$/;
 
 const modules = readdirSync(PACKAGES).flatMap((name) =>
   readdirSync(`${PACKAGES}/${name}/src`, { recursive: true, encoding: 'utf8' })
@@ -26,7 +28,7 @@ test('every sync in the product is listed, so that a test removes it', () => {
     return [...source.matchAll(SYSTEM_SYNC), ...(WRITES_FILES.test(module) ? source.matchAll(WRAPPED_SYNC) : [])]
       .filter(({ index }) => !isListed(index))
       .map(({ index }) => `${module}: ${source.slice(source.lastIndexOf('\n', index) + 1, source.indexOf('\n', index)).trim()}`)
-      .filter((line) => !/^\S+ (\/?\*|\/\/)/.test(line));
+      .filter((line) => !/^\S+ (\/?\*|\/\/)/.test(line) && !AWAITS_LISTED_SYNC.test(line));
   });
   expect(unlisted).toEqual([]);
 });

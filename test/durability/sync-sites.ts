@@ -136,9 +136,6 @@ export const SYNC_SITES: Readonly<Record<string, SyncSite>> = {
     'an SQLite database whose WAL is reset',
   ),
   'the fdatasync of the WAL thread': site('sqlite/wal-checkpointer', 'fdatasyncSync(file)', '0', 'an SQLite database with a slow reader'),
-  'the sync of the SQLite machine': site('sqlite/sqlite-machine', 'onDisk.sync()', RESOLVED, RESTORE),
-  'the sync of a restored database': site('sqlite/offline-store', 'this.#files?.onDisk.sync()', RESOLVED, RESTORE),
-  'the sync of a restored state before it is moved': site('core/node/backup/restore-node', 'state.sync?.()', '[]', RESTORE),
   'the sync of the state directory after a restore': site(
     'core/node/backup/staging-directory',
     'createDurableDirectory(parent, name)',

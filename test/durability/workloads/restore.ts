@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { backupCopy, colocated, MemoryNetwork, memoryTransport, type RunningNode, restoreNode, startNode } from '@synod/core';
 import type { Workload } from '../workload.js';
 import { files, listInSqlite } from './nodes.js';
+import { rowsIn } from './sqlite-store.js';
 
 const ITEMS = [1, 2, 3];
 const RESTORED = { self: 'a', name: 'restored', cluster: colocated(['a']) };
@@ -33,7 +34,7 @@ const createBackup = async (): Promise<readonly Uint8Array[]> => {
 };
 
 /** Restores a node, which builds its database in a staging directory and moves it into place. */
-export const sqliteRestoreWorkload: Workload<'restored', readonly number[] | 'refused'> = {
+export const sqliteRestoreWorkload: Workload<'restored', readonly number[] | string> = {
   isSampled: true,
   async run(directory, acknowledge) {
     const chunks = await createBackup();
@@ -41,13 +42,16 @@ export const sqliteRestoreWorkload: Workload<'restored', readonly number[] | 're
     await restoreNode(RESTORED, [backup], files(join(directory, 'a')), listInSqlite.part);
     acknowledge('restored');
   },
-  recover: (directory) =>
-    withNode(RESTORED.name, join(directory, 'a'), listInSqlite.read).catch((error) =>
-      error.code === 'HALF_RESTORED' ? 'refused' : Promise.reject(error),
-    ),
+  async recover(directory) {
+    // Check the file first, because a node without its database would wait for a copy from another.
+    const file = join(directory, 'a/state/sqlite/1.sqlite');
+    const rows = existsSync(file) ? rowsIn(file) : 'it is missing';
+    if (rows !== ITEMS.length) return `the database is incomplete: ${rows}`;
+    return withNode(RESTORED.name, join(directory, 'a'), listInSqlite.read).catch((error) =>
+      error.code === 'HALF_RESTORED' ? 'the restore is incomplete' : Promise.reject(error),
+    );
+  },
   check(items, acknowledged) {
-    // Until the restore has written its marker, the storage is still empty.
-    const isUnfinished = acknowledged.length === 0 && (items === 'refused' || items.length === 0);
-    if (!isUnfinished) assert.deepEqual(items, ITEMS);
+    if (acknowledged.length > 0 || typeof items !== 'string') assert.deepEqual(items, ITEMS);
   },
 };

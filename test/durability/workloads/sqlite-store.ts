@@ -33,7 +33,7 @@ const insert = (db: NamedWriteDatabase, rows: number): void => {
   }
 };
 
-const rowsIn = (path: string): number | string => {
+export const rowsIn = (path: string): number | string => {
   const db = connect(path);
   try {
     const verdict = db.pragma('integrity_check', { simple: true }) as string;
