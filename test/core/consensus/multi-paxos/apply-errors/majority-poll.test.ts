@@ -1,8 +1,8 @@
 import { topology } from '@synod/core';
 import type { Message } from '@synod/core/consensus';
 import { describe, expect, test } from 'vitest';
-import { HealthContext } from '../../../../../packages/core/src/consensus/multi-paxos/health/health-context.js';
 import { MajorityPoll } from '../../../../../packages/core/src/consensus/multi-paxos/apply-errors/majority-poll.js';
+import { HealthContext } from '../../../../../packages/core/src/consensus/multi-paxos/health/health-context.js';
 import { rosterOf } from '../../fixtures.js';
 import { RoleBench } from '../../role-bench.js';
 import { ScriptedCluster } from '../../scripted-cluster.js';

@@ -4,7 +4,7 @@ import type { Entry } from '../../../replication/log/entry.js';
 import type { QuarantinedBatch, SkipBatch, SkipOutcome } from '../../../wiring/quarantined-batch.js';
 import type { HealthContext } from '../health/health-context.js';
 import type { ApplyLoop } from '../learner/apply-loop.js';
-import type { BatchStatusRequest, BatchStatus, BatchStatusResponse } from '../messages.js';
+import type { BatchStatus, BatchStatusRequest, BatchStatusResponse } from '../messages.js';
 import type { CrashGuard } from './crash-guard.js';
 
 /** Time in ms after which a replica that has not answered a skip poll counts as unreachable. */
