@@ -19,6 +19,7 @@ import type { CrashGuard } from '../quarantine/crash-guard.js';
 import { DonorWait } from './donor-wait.js';
 import { MajorityPoll } from './majority-poll.js';
 import type { ThrowingBatch, ThrowPoll } from './throw-poll.js';
+import type { ThrowRules } from './throw-rules.js';
 
 /** The type tag of the records that list commands which this learner executed and other replicas skipped. */
 const DIVERGED_RECORD_TAG = 1;
@@ -31,17 +32,6 @@ export const divergedCommandsIn = (records: Iterable<Uint8Array>): readonly Skip
     if (kind !== DIVERGED_RECORD_TAG) throw unknownRecord(kind);
     return skippedCommandsField.read(reader);
   });
-
-/** How a log format handles a batch that was rolled back. */
-export interface ThrowRules {
-  /** Ends the log message about a skipped command. */
-  readonly advice: string;
-  /** The learners from which a replica that cannot follow the verdict may be repaired. */
-  readonly donors: readonly string[];
-  /** The first slot that this learner may report as executed. */
-  readonly firstReportableSlot: number;
-  pollFor(batch: ThrowingBatch): ThrowPoll;
-}
 
 /** A batch before which this learner has paused, until the log holds a verdict on it. */
 interface PausedBatch {

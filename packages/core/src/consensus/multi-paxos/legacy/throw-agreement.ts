@@ -1,6 +1,6 @@
 import { replayFailedError, threwAloneError } from '../../../replication/apply-errors.js';
-import type { ThrowRules } from '../apply-errors/apply-error-handler.js';
 import { type ThrowingBatch, ThrowPoll } from '../apply-errors/throw-poll.js';
+import type { ThrowRules } from '../apply-errors/throw-rules.js';
 import type { HealthContext } from '../health/health-context.js';
 import { IDLE } from '../health/health-record.js';
 import type { ThrowReport } from '../messages.js';
