@@ -55,8 +55,8 @@ export function epaxos(...given: readonly unknown[]): ProtocolPart<unknown> {
       leader: (context, effects, placement, options) => new Leader(context, effects, placement, options),
       acceptor: (context, effects, placement, options, replicated) =>
         admitted<AcceptorMessage>(
-          new Acceptor(context, effects, placement, options, isReplicatedValue(replicated), (isRequired) =>
-            initialChunksOf(replicated, options.commandBytes, isRequired),
+          new Acceptor(context, effects, placement, options, isReplicatedValue(replicated), () =>
+            initialChunksOf(replicated, options.commandBytes),
           ),
         ),
       learner: (context, effects, placement, options, replicated) =>

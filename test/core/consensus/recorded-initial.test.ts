@@ -22,3 +22,17 @@ test.each([
   after.upgrade(initialChunksOf(machineOf('recorded'), 4096));
   expect(restored.query(null)).toBe(expected);
 });
+
+test('after a snapshot of no commands is restored, an initial value that is too large to record is still compared', () => {
+  const upgradeWith = (id: string) => () => {
+    const [donor, restored] = [machineOf('own'), machineOf('own')];
+    const [before, after] = [new CommandExecutor(donor, codecsOf(donor)), new CommandExecutor(restored, codecsOf(restored))];
+    after.restore(
+      before.snapshot(() => Uint8Array.of(7)),
+      (header) => header.u8(),
+    );
+    after.upgrade(initialChunksOf(machineOf(id), 1));
+  };
+  expect(upgradeWith('own')).not.toThrow();
+  expect(upgradeWith('edited')).toThrow(/"initial" of this node differs/);
+});

@@ -1,7 +1,7 @@
 import { ByteReader, MalformedError, sameBytes } from '../encoding/byte-reader-writer.js';
 import { concatBytes } from '../encoding/concat-bytes.js';
 import { digestBytes, digestText, extendDigest } from '../encoding/digest.js';
-import { ConfigurationError, MemoryFullError, SynodError } from '../errors.js';
+import { MemoryFullError, SynodError } from '../errors.js';
 import { applyFailedMessage } from '../replication/apply-errors.js';
 import { type Codec, msgpack } from '../replication/codec.js';
 import { CommandRunner } from '../replication/command-runner.js';
@@ -62,20 +62,22 @@ const isEngineFailure = (error: unknown): boolean => error instanceof RangeError
 /** The first payload of an upgrade command that records an initial state. The chunks of that state follow it. */
 const INITIAL_STATE_MARK = Uint8Array.of(0xc1, ...new TextEncoder().encode('initial state'));
 
+/** The first payload of an upgrade command whose initial state is too large for it. The digest of that state follows. */
+const INITIAL_DIGEST_MARK = Uint8Array.of(0xc1, ...new TextEncoder().encode('initial digest'));
+
+const digestOfChunks = (chunks: readonly Uint8Array[]): Uint8Array => {
+  const digest = chunks.reduce((sum, chunk) => extendDigest(sum, digestBytes(chunk)), 0);
+  return Uint8Array.of(digest, digest >>> 8, digest >>> 16, digest >>> 24);
+};
+
 /**
  * Returns the chunks of a value's initial state, for the command that upgrades a new group (`CommandExecutor.upgrade`). The machine must not
- * have executed a command. If they exceed `maxBytes`, throws `ConfigurationError` (`BAD_STATE_MACHINE`) if they are required, and otherwise
- * returns none, as for a group that an earlier release has formed.
+ * have executed a command. If they exceed `maxBytes`, returns their digest instead, against which each replica checks its own.
  */
-export const initialChunksOf = (machine: StateMachine, maxBytes: number, isRequired = false): readonly Uint8Array[] => {
+export const initialChunksOf = (machine: StateMachine, maxBytes: number): readonly Uint8Array[] => {
   const chunks = initialSnapshotOf(machine)?.chunks ?? [];
-  const bytes = chunks.reduce((sum, { length }) => sum + length, 0);
-  if (bytes <= maxBytes) return [INITIAL_STATE_MARK, ...chunks];
-  if (!isRequired) return [];
-  throw new ConfigurationError(
-    'BAD_STATE_MACHINE',
-    `"initial" takes ${bytes} bytes, but this protocol records it in one command, and "commandBytes" is ${maxBytes}. Raise "commandBytes", or start with a smaller value and load the rest with commands`,
-  );
+  const fits = chunks.reduce((bytes, { length }) => bytes + length, 0) <= maxBytes;
+  return fits ? [INITIAL_STATE_MARK, ...chunks] : [INITIAL_DIGEST_MARK, digestOfChunks(chunks)];
 };
 
 /** 32-bit hashes of what a batch of commands returned and of what it wrote to the state, used to detect a replay that differs. */
@@ -108,6 +110,8 @@ export class CommandExecutor {
   #isUpgraded = false;
   /** True while the state includes no command. */
   #isPristine = true;
+  /** The digest of this program's initial state. It is kept for a repeated upgrade, because rolling back commands may reorder keys. */
+  #initialDigest: Uint8Array | undefined;
   #resultDigest = 0;
   #writeDigest = 0;
   /**
@@ -144,20 +148,29 @@ export class CommandExecutor {
    * are undone.
    *
    * If no command precedes the switch (`isFirst`), the state is replaced with the one in the upgrade command's payloads
-   * (`initialChunksOf`), so that all replicas start from the same value.
+   * (`initialChunksOf`), so that all replicas start from the same value. Throws `ExecutionError` if they hold the digest of another value.
    */
   upgrade([mark, ...initial]: readonly Uint8Array[] = [], isFirst = this.#isPristine): () => void {
     if (this.#isUpgraded) return () => {};
     if (isFirst && mark !== undefined && sameBytes(mark, INITIAL_STATE_MARK)) {
       this.machine.restore(initial.map((chunk) => new Uint8Array(chunk)));
       unwrapManagedState(this.machine)?.useLegacyRules();
-    }
+    } else if (isFirst && mark !== undefined && sameBytes(mark, INITIAL_DIGEST_MARK)) this.#checkInitial(initial[0] as Uint8Array);
     const revert = unwrapManagedState(this.machine)?.upgrade();
     this.#isUpgraded = revert !== undefined;
     return () => {
       revert?.();
       this.#isUpgraded = false;
     };
+  }
+
+  #checkInitial(recorded: Uint8Array): void {
+    this.#initialDigest ??= digestOfChunks(initialSnapshotOf(this.machine)?.chunks ?? []);
+    if (sameBytes(recorded, this.#initialDigest)) return;
+    throw new ExecutionError(
+      'APPLY_FAILED',
+      'the "initial" of this node differs from the one that the group started with, which exceeds "commandBytes" and so is not in the log. Restore that value. If it contains a random ID or a time, start a new group, and set that part with a command or raise "commandBytes"',
+    );
   }
 
   /** Executes one command. Throws `ExecutionError` if the state machine throws and the command cannot be refused. */

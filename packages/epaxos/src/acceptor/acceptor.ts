@@ -77,7 +77,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     private readonly placement: Placement,
     private readonly options: EPaxosOptions,
     isValue = false,
-    private readonly initialState: (isRequired?: boolean) => readonly Uint8Array[] = () => [],
+    private readonly initialState: () => readonly Uint8Array[] = () => [],
   ) {
     const { members, quorum } = placement;
     this.#durableState = recoverState(context.recovered, members.length);
@@ -85,8 +85,6 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     this.#self = members.indexOf(context.self.node);
     this.#recoveryTimers = new RecoveryTimers(options.patience, context.random);
     const upgrader = isValue && options.upgrade === 'automatic' ? { proposeUpgrade: () => this.#proposeUpgrade() } : undefined;
-    // A new node refuses to start with an initial value that it cannot record.
-    if (upgrader !== undefined && !this.#durableState.admission.formed) initialState(true);
     this.admission = new UpgradingAdmission(
       context,
       effects,

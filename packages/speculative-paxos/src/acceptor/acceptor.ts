@@ -73,8 +73,6 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     this.#others = othersOf(placement, context);
     this.#isValue = isReplicatedValue(machine);
     const upgrader = this.#isValue && options.upgrade === 'automatic' ? { proposeUpgrade: () => this.#proposeUpgrade() } : undefined;
-    // A new node refuses to start with an initial value that it cannot record.
-    if (upgrader !== undefined && !this.#log.admission.formed) initialChunksOf(machine, options.commandBytes, true);
     this.admission = new UpgradingAdmission(context, effects, { acceptors, quorum }, options.retry, this.#log.admission, upgrader);
     this.#viewChange = new ViewChange(context, effects, placement, options, this.#log, this.admission);
   }

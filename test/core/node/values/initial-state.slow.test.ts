@@ -155,26 +155,41 @@ test.each([
 });
 
 describe.each([
-  ['EPaxos', (machine: Machine, commandBytes: number) => epaxos(machine, undefined, { commandBytes })],
-  ['Speculative Paxos', (machine: Machine, commandBytes: number) => speculativePaxos(machine, { commandBytes })],
+  ['EPaxos', (machine: Machine) => epaxos(machine, undefined, { commandBytes: 4096 })],
+  ['Speculative Paxos', (machine: Machine) => speculativePaxos(machine, { commandBytes: 4096 })],
 ])('with %s, an initial value that exceeds commandBytes', (_, protocolOf) => {
-  const groupOf = (id: string, commandBytes: number) => {
-    const initial = { id, visits: 0, padding: 'x'.repeat(5000) };
-    return group('visits', protocolOf(state({ initial, apply: (value) => `${value.id} ${++value.visits}`, read: () => 0 }), commandBytes));
+  const groupOf = (id: string) => {
+    const shared = { at: new Date(0), bytes: Uint8Array.of(1), nothing: undefined };
+    const initial = { id, visits: 0, tags: new Map([[1n, new Set([shared])]]), shared, padding: 'x'.repeat(5000) };
+    return group('visits', protocolOf(state({ initial, apply: (value) => `${value.id} ${++value.visits}`, read: () => 0 })));
   };
 
-  test('is refused when a new node starts', async () => {
-    const cluster = new VirtualCluster({ mayFail: true }).autoAdvance();
-    const started = cluster.startAsync('a', { parts: [groupOf('a', 4096)] });
-    await expect(started).rejects.toMatchObject({ code: 'BAD_STATE_MACHINE', message: expect.stringContaining('Raise "commandBytes"') });
+  test('works if all nodes have the same, and stops a node that replays its log with another', async () => {
+    const visits = groupOf('same');
+    const cluster = new VirtualCluster({ parts: [visits], network: calm, mayFail: true }).startAll();
+    const visit = (id: string) => cluster.settle(cluster.node(id).of(visits).submit(null, { deadline: 60_000 }));
+    expect(await visit('a')).toBe('same 1');
+    cluster.run(1000).crash('a', 'b', 'c').startAll();
+    expect([await visit('b'), cluster.failures, cluster.log]).toEqual(['same 2', [], []]);
+    const restart = (): never => {
+      cluster.restart('c', { parts: [groupOf('edited')] });
+      throw cluster.run(2000).failures[0];
+    };
+    expect(restart).toThrow(/"initial" of this node differs/);
   });
 
-  test('is ignored once the group has data', async () => {
-    const [first, edited] = [groupOf('first', 8192), groupOf('edited', 4096)];
-    const cluster = new VirtualCluster({ parts: [first], network: calm }).startAll();
-    expect(await cluster.settle(cluster.node('a').of(first).submit(null, { deadline: 60_000 }))).toBe('first 1');
-    cluster.run(1000).restart('c', { parts: [edited] });
-    expect(await cluster.settle(cluster.node('c').of(edited).submit(null, { deadline: 60_000 }))).toBe('first 2');
+  test('gives no results from different values', async () => {
+    const groups = { a: groupOf('a'), b: groupOf('b'), c: groupOf('c') };
+    const cluster = new VirtualCluster({ parts: (id) => [groups[id as 'a']], network: calm, mayFail: true }).startAll();
+    const calls = cluster.running.map((id) =>
+      cluster
+        .node(id)
+        .of(groups[id as 'a'])
+        .submit(null, { deadline: 10_000 }),
+    );
+    const results = (await cluster.settle(Promise.allSettled(calls))).flatMap((call) => (call.status === 'fulfilled' ? [call.value] : []));
+    expect(new Set(results.map((result) => String(result)[0])).size).toBeLessThan(2);
+    expect(cluster.failures).toContainEqual(expect.objectContaining({ code: 'APPLY_FAILED' }));
   });
 });
 
