@@ -73,3 +73,24 @@ test('format 9 keeps the digests that its logs have stored, which omit the path'
   const [first, second] = ([0, 1] as const).map((i) => digestOf(WRITES['an array item'] as Write, i, undefined, 9));
   expect(first).toBe(second);
 });
+
+test('the check for a reducer, which a restored replica repeats, does not affect the digest', () => {
+  const [live, restored] = [false, true].map((isRestored) => {
+    const part = state({
+      initial: [new Date(1), new Date(2)],
+      apply: (dates, command: string) => {
+        if (command === 'list') return [];
+        dates.unshift(new Date(0));
+        return command === 'touch' && dates[2]?.setTime(5);
+      },
+      read: () => null,
+    });
+    const [driver, log] = [new ReplicaDriver(CURRENT, part), new LogBuilder(CURRENT)];
+    for (const entry of [log.barrier(10), log.open(), log.batch(['add'])]) driver.execute(entry);
+    const executor = isRestored ? new ReplicaDriver(CURRENT, part) : driver;
+    if (isRestored) executor.replica.restore(driver.snapshot());
+    executor.execute(log.batch(['list', 'touch']));
+    return executor.replica.lastDigest.writes;
+  });
+  expect(restored).toBe(live);
+});

@@ -1,5 +1,7 @@
 import { sameBytes } from '../../encoding/byte-reader-writer.js';
 import { msgpack } from '../codec.js';
+import { detach } from './copy-out.js';
+import { rawOf } from './owned-object.js';
 
 const codec = msgpack<unknown>();
 
@@ -24,10 +26,10 @@ export class ReducerWarning {
 
   /**
    * Call after each command. Warns if `apply` returned what looks like the next state and left the state unchanged. Cheap once a command
-   * has changed the state.
+   * has changed the state. Only some replicas run this check, so it bypasses the tracking proxies, which would affect the write digest.
    */
   check(state: unknown, command: unknown, result: unknown): void {
-    if (this.#isDone || !looksLikeNextState(state, command, result)) return;
+    if (this.#isDone || !looksLikeNextState(rawOf(state), command, rawOf(result))) return;
     if (!this.#isInitial(state)) this.#isDone = true;
     else if (!this.#isInitial(result)) {
       this.#isDone = true;
@@ -41,15 +43,15 @@ export class ReducerWarning {
   }
 
   #isInitial(value: unknown): boolean {
-    const bytes = tryEncode(value);
+    const bytes = tryEncode(value, detach);
     return bytes !== undefined && this.#initial !== undefined && sameBytes(bytes, this.#initial);
   }
 }
 
 /** Encodes a value, or returns undefined if only a custom codec can encode it. */
-const tryEncode = (value: unknown): Uint8Array | undefined => {
+const tryEncode = (value: unknown, copy = (part: unknown): unknown => part): Uint8Array | undefined => {
   try {
-    return codec.encode(value);
+    return codec.encode(copy(value));
   } catch {
     return undefined;
   }
