@@ -258,3 +258,18 @@ test('a custom state machine whose results differ on one node keeps running if i
   expect(cluster.log.join('\n')).toContain('A majority has the same state');
   expect(nodes.map((node) => node.status().groups.counter?.health?.state)).toEqual(['serving', 'serving', 'serving']);
 });
+
+test('with one node down, a difference between the other two is logged, and both keep running', async () => {
+  const right = orders(markPaid);
+  const { nodes, cluster } = await deployed(
+    right,
+    orders((all, id) => markPaid(all, 1 - id)),
+    right,
+  );
+  await cluster.sleep(COMPARISON_MS);
+  cluster.crash('c');
+  await nodes[0]?.of(right).pay(0);
+  await cluster.sleep(6 * COMPARISON_MS);
+  expect(cluster.log.join('\n')).toMatch(/a and b executed slot \d+ differently, and no majority/);
+  expect(nodes.slice(0, 2).map((node) => node.status().state)).toEqual(['running', 'running']);
+});

@@ -16,6 +16,8 @@ const COOLDOWN_MS = 600_000;
 /** Max number of slot digests per learner. A learner that lags further behind cannot be compared with it. */
 const MAX_SLOT_DIGESTS = 12_288;
 const MAX_STATE_DIGESTS = 4;
+/** Time in ms after which a difference is logged although too few learners have reported to settle it. */
+const UNSETTLED_TIMEOUT_MS = 10_000;
 
 /** The two halves of a slot's digest. */
 const PARTS = ['writes', 'results'] as const;
@@ -33,6 +35,9 @@ export class DivergenceDetector {
   /** The position at which two learners' states last matched. A later divergence is reported as starting here. */
   #equalBelow = 0;
   #hasWarned = false;
+  /** The oldest difference that waits for the digests of more learners. */
+  #unsettled: { readonly slot: number; readonly part: Part; readonly voters: readonly string[]; readonly since: number } | undefined;
+  #hasWarnedUnsettled = false;
   #cooldownUntil: Partial<Record<Part, number>> = {};
   /** The part in which the last difference was found. */
   #differing: Part = 'results';
@@ -62,6 +67,18 @@ export class DivergenceDetector {
       this.#onDispute(slot ?? Math.min(this.#equalBelow, at - 1), slot ?? at - 1, states, 'hold another state');
     else if (slot !== undefined) this.#onSlotDispute(slot);
     else if (!doStatesDiffer && states.voters.length > 1) this.#equalBelow = at;
+  }
+
+  /** Logs a difference that no majority has settled in time, as when a learner is down. That learner may never execute the slot itself. */
+  checkUnsettled(): void {
+    if (this.#unsettled === undefined || this.context.now() - this.#unsettled.since < UNSETTLED_TIMEOUT_MS) return;
+    const { slot, part, voters } = this.#unsettled;
+    this.#unsettled = undefined;
+    const { majority, isComplete } = this.#slots[part].vote(slot);
+    if (majority !== undefined || isComplete || this.#isCoolingDown(part) || this.#hasWarnedUnsettled) return;
+    this.#hasWarnedUnsettled = true;
+    const reason = `${voters.join(' and ')} executed ${formatSlots(slot, slot)} differently, and no majority has reported which is right, so they keep running. Start the other nodes, and check that all run the same program`;
+    reportDifference({ context: this.context, effects: this.effects }, reason);
   }
 
   /** Notes that a suspected learner keeps running, because it has the majority's state, or no state has a majority. */
@@ -104,6 +121,8 @@ export class DivergenceDetector {
 
   #onDispute(from: number, to: number, { groups, voters, majority, isComplete }: Vote, most: DigestMismatch['most']): void {
     const own = this.context.self.node;
+    if (majority !== undefined || isComplete) this.#unsettled = undefined;
+    else this.#unsettled ??= { slot: from, part: this.#differing, voters, since: this.context.now() };
     // Spec rule "outvote: a majority has another digest"
     if (majority !== undefined && voters.includes(own) && !majority.includes(own)) return this.#notifyLearner(from, to, majority, most);
     // List the nodes that differ from this one right away, because they may stop before enough reports arrive to show a majority.
