@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, parse } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { textOf } from './blocks.js';
@@ -51,4 +51,21 @@ test('test titles use no retired word', () => {
 
 test('no comment starts with "Of" or "The same,"', () => {
   expect(matching((line) => /^\s*\/\*\* (Of |The same[,.])/.test(line))).toEqual([]);
+});
+
+const EXPORT = /^export (?:abstract )?(class|interface|type|const|function) (\w+)(.*)/gm;
+const lettersOf = (name: string): string => name.replaceAll('-', '').toLowerCase();
+
+test('a file that exports one class, apart from errors, is named after it or after another export', () => {
+  const misnamed = sources
+    .filter(({ path }) => /^(packages|test.simulator)/.test(path))
+    .flatMap(({ path, text }) => {
+      const file = lettersOf(parse(path).name);
+      const exported = [...text.matchAll(EXPORT)].map(([, kind, name = '', rest = '']) => ({ kind, name, rest }));
+      const [only, another] = exported.filter(({ kind, rest }) => kind === 'class' && !/ extends \w*(Error|Failure)\b/.test(rest));
+      if (only === undefined || another !== undefined || exported.some(({ name }) => lettersOf(name) === file)) return [];
+      // A module such as `snapshot.ts` may export `SnapshotReader` among its functions.
+      return exported.length > 1 && lettersOf(only.name).startsWith(file) ? [] : [`${path}: ${only.name}`];
+    });
+  expect(misnamed).toEqual([]);
 });
