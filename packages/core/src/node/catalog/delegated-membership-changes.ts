@@ -16,7 +16,7 @@ import {
 } from 'rxjs';
 import { RefusedError } from '../../errors.js';
 import type { CatalogChannel } from './catalog-channel.js';
-import type { ChangeGroup, ChangeState, PlainChanges } from './messages.js';
+import type { ChangeGroup, DelegatedChangeStatus, PlainChanges } from './messages.js';
 
 const POLL_INTERVAL_MS = 100;
 /**
@@ -40,7 +40,7 @@ interface Run {
   readonly node: string;
   readonly group: string;
   readonly subscription: Subscription;
-  state: ChangeState;
+  state: DelegatedChangeStatus;
   polledAt: number;
 }
 
@@ -130,9 +130,9 @@ export class DelegatedMembershipChanges {
   }
 }
 
-const stateOf = (status: ChangeState['status'], reason = ''): ChangeState => ({ status, code: '', reason });
+const stateOf = (status: DelegatedChangeStatus['status'], reason = ''): DelegatedChangeStatus => ({ status, code: '', reason });
 
-const end = (run: Run, state: ChangeState): void => {
+const end = (run: Run, state: DelegatedChangeStatus): void => {
   if (run.subscription.closed) return;
   run.state = state;
   run.subscription.unsubscribe();

@@ -78,7 +78,7 @@ export interface ChangeGroup extends CorrelationFields, PlainChanges {
   readonly timeoutMs: number;
 }
 
-export interface ChangeState {
+export interface DelegatedChangeStatus {
   /**
    * Status of a membership change that this node runs for another node. `failed` means that this node cannot run it, but a different node
    * may.
@@ -89,7 +89,7 @@ export interface ChangeState {
   readonly reason: string;
 }
 
-export interface GroupChange extends CorrelationFields, ChangeState {
+export interface GroupChange extends CorrelationFields, DelegatedChangeStatus {
   readonly kind: 'groupChange';
 }
 
