@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { STORE_COMMANDS } from '../../../packages/redis-store/src/store/commands.js';
+import type { Databases } from '../../../packages/redis-store/src/store/databases.js';
 import { oldOp } from '../../../packages/redis-store/src/store/log-format-versions.js';
 import type { Call, Requests } from '../../../packages/redis-store/src/store/request-types.js';
 import { call, plain, Replica } from '../support/store.js';
@@ -92,4 +93,15 @@ test('an extended command uses the first format exactly when old nodes would exe
   expect([logged('SET', 'k', 'v', 'IFEQ', 'w'), logged('SET', 'k', 'v', 'PX', '9007199254740993')]).toEqual(['2:27', '2:27']);
   expect([logged('EXPIRE', 'k', 100), logged('EXPIRE', 'k', '-9007199254740993')]).toEqual(['1:16', '2:28']);
   expect([logged('UNLINK', 'k'), logged('TOUCH', 'k')]).toEqual(['1:6', '1:7']);
+});
+
+test('the deprecated `tentatively` still rolls back writes', () => {
+  const replica = new Replica();
+  // A subclass of the machine can use this protected field.
+  const databases: Databases = Reflect.get(replica.machine, 'databases');
+  databases.tentatively((undo) => {
+    run(replica, on(0, 'SET', 'k', 'v'));
+    undo();
+  });
+  expect(run(replica, on(0, 'DBSIZE'))).toEqual([0]);
 });

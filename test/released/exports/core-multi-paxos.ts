@@ -5,6 +5,7 @@ export {
   type AcceptorLogDump,
   type AcceptorMessage,
   type Admitted,
+  type AnsweredAlone,
   type Answers,
   type Ask,
   type AskEnd,

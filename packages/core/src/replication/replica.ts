@@ -81,6 +81,11 @@ export class Replica extends MachineHost {
     this.#executor = executorFor(this.format, this.#parts);
   }
 
+  /** @deprecated Use `health.isTrusted`, which has the opposite value. */
+  get isInDoubt(): boolean {
+    return !this.health.isTrusted;
+  }
+
   /** The execution rules of the log's current format. */
   get rules(): FormatRules {
     return this.#rules;

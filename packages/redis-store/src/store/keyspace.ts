@@ -120,6 +120,11 @@ export class Keyspace {
     return [this.#digestA, this.#digestB];
   }
 
+  /** @deprecated Use `digestHalves`. */
+  get lanes(): readonly [number, number] {
+    return this.digestHalves;
+  }
+
   /** Returns the entry of a key, or undefined if the key does not exist or has expired. */
   get(key: string): Entry | undefined {
     chargeReads(1);

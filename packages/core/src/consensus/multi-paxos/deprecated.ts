@@ -60,6 +60,8 @@ export type {
   /** @deprecated Use `DeadlineMissed`. */
   DeadlineMissed as LateAt,
   /** @deprecated Use `DigestMismatch`. */
+  DigestMismatch as AnsweredAlone,
+  /** @deprecated Use `DigestMismatch`. */
   DigestMismatch as Contradicted,
   /** @deprecated Use `DiskFull`. */
   DiskFull as NoRoom,

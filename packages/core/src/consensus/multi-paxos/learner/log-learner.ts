@@ -6,6 +6,7 @@ import type { Entry } from '../../../replication/log/entry.js';
 import type { Replica } from '../../../replication/replica.js';
 import type { ConsensusEvent } from '../../trace-events.js';
 import { PROGRESS_REPORT_INTERVAL_MS } from '../leader/learner-tracker.js';
+import type { MembershipView } from '../members/membership-view.js';
 import type {
   BatchExecuted,
   CatchUpRequest,
@@ -78,6 +79,10 @@ export class LogLearner {
     this.parts.demand.start();
     this.versionTimer();
     this.#installer.resume();
+  }
+
+  protected get roster(): MembershipView {
+    return this.parts.roster;
   }
 
   /** Called after each executed slot. */
