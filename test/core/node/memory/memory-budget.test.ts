@@ -43,8 +43,8 @@ const budgetOf100 = (contents: Partial<FakeHeap>) => {
   return { heap, budget, isFull: (afterMs = 1): boolean => budget.isShort((heap.time += afterMs)) };
 };
 
-test("the default budget is half of the system's memory", () => {
-  expect(new MemoryBudget(undefined, new FakeHeap()).budgetBytes).toBe(500 * MIB);
+test("the default budget is 75% of the system's memory, the limit of earlier releases", () => {
+  expect(new MemoryBudget(undefined, new FakeHeap()).budgetBytes).toBe(750 * MIB);
 });
 
 test.each([0, -1, 1e6, 1e9 + 0.5, Number.NaN, '2gb'])('memoryBudget refuses %s', (bytes) => {

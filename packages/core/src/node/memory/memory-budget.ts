@@ -4,8 +4,8 @@ import { ConfigurationError } from '../../errors.js';
 import { MEMORY, type Memory } from '../../wiring/injection-tokens.js';
 import { type HeapMeter, type HeapUsage, heapMeter } from './heap-meter.js';
 
-/** The default budget, as a fraction of the system's memory. The rest is for garbage, and for a second state while a snapshot is installed. */
-const DEFAULT_BUDGET_FRACTION = 1 / 2;
+/** The default budget, as a fraction of the system's memory. With less, an upgrade could refuse commands that earlier releases accept. */
+const DEFAULT_BUDGET_FRACTION = 3 / 4;
 /** Min budget in bytes. An empty node uses about half of it. */
 const MIN_BUDGET_BYTES = 64 * 1024 * 1024;
 /** Max fraction of V8's heap that live objects may occupy. Above 0.8, V8 treats ineffective garbage collections as fatal. */
@@ -53,7 +53,7 @@ export class MemoryBudget implements Memory {
   #debt = { until: Number.NEGATIVE_INFINITY, cost: 0 };
 
   /**
-   * `budgetBytes` defaults to half of the container's memory limit, or of the machine's memory. Throws `ConfigurationError` (`BAD_OPTION`)
+   * `budgetBytes` defaults to 75% of the container's memory limit, or of the machine's memory. Throws `ConfigurationError` (`BAD_OPTION`)
    * if it is too small.
    */
   constructor(
@@ -148,7 +148,7 @@ const checkBudget = (bytes: number): void => {
 
 /**
  * Sets the node's memory budget in bytes, which covers the state, logs and buffers of all its groups. Beyond it, the node refuses commands
- * that may grow the state. Default: half of the container's memory limit, or of the machine's memory.
+ * that may grow the state. Default: 75% of the container's memory limit, or of the machine's memory.
  */
 export const memoryBudget = (bytes: number): ContainerModule => {
   checkBudget(bytes);
