@@ -186,11 +186,12 @@ export const SCENARIOS: readonly Scenario[] = [
             expect((await statusOf(nodes, 'a')).health?.state).toBe('quarantined');
           });
         },
-        // After a minute the node retries the command, and crashes once more.
+        // After a minute the node retries the command, and crashes once more. So a skip may take effect without reporting success.
         end: (nodes) =>
           eventually(nodes, async () => {
-            const { slot } = (await statusOf(nodes, 'a')).quarantined!;
-            expect(await called('skip', String(slot), '--yes', '--at', nodes.at)).toMatchObject({ exit: 0 });
+            const { quarantined } = await statusOf(nodes, 'a');
+            if (quarantined !== undefined) await called('skip', String(quarantined.slot), '--yes', '--at', nodes.at);
+            expect(await nodes.perform('a', 'write', 20_000)).toBe('ok');
           }),
         cause: 'COMMAND_QUARANTINED',
         state: 'unavailable (command quarantined)',

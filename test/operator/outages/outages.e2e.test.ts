@@ -14,13 +14,14 @@ const blocking = (findings: readonly Finding[]): readonly string[] =>
 
 /** Reads every output except the log. */
 const outputsOf = async (nodes: Deployment) => {
-  const [status, why, page, metrics, ready] = await Promise.all([
+  const [status, why, page, ready] = await Promise.all([
     called('status', '--at', nodes.at),
     called('why', '--json', '--at', nodes.at),
     livePageOf(nodes, 'a'),
-    scrape(nodes),
     nodes.get('a', '/readyz'),
   ]);
+  // Scraped last: an alert needs every node to have noticed the outage, which only the verdicts above establish.
+  const metrics = await scrape(nodes);
   const { verdicts, findings } = JSON.parse(why.out);
   const causes = [...metrics.keys()].flatMap((series) => /^synod_group_outage\{.*cause="(\w+)"/.exec(series)?.[1] ?? []);
   return {
