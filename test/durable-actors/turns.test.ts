@@ -147,6 +147,17 @@ describe('state', () => {
     },
   );
 
+  test.each([[-0], [Uint8Array.of(1)], [new ArrayBuffer(2)], [Object.create(null)], [new Array(2)], [Float64Array.of(0.5)]])(
+    'keeps the exact type of %o',
+    async (value) => {
+      const { actors } = await testActors(counters);
+      await actors.Counter('a').store(value);
+      const stored = (await actors.Counter.state('a'))?.value;
+      expect(stored).toStrictEqual(value);
+      expect(Object.getPrototypeOf(stored)).toBe(Object.getPrototypeOf(value));
+    },
+  );
+
   const cyclic: unknown[] = [];
   cyclic.push(cyclic);
   test.each([
@@ -161,6 +172,7 @@ describe('state', () => {
       'state.value.url is an instance of Money',
     ],
     [Promise.resolve(), 'NOT_PLAIN_DATA', 'state.value is a Promise'],
+    [JSON.parse('{"__proto__":1}'), 'NOT_PLAIN_DATA', 'state.value has the key "__proto__"'],
     [cyclic, 'NOT_PLAIN_DATA', 'contains itself'],
     ['x'.repeat(200_000), 'TOO_LARGE', 'state of 200018 bytes, but the limit is 131072'],
   ])('that cannot be stored fails the turn with its path or size: %#', async (value, code, message) => {

@@ -45,10 +45,10 @@ export const isPlainObject = (value: unknown): value is Record<string, unknown> 
 /** Returns a lower bound on the size of a value as JSON, or Infinity if JSON would alter it. Stops counting above `MAX_ENCODED_BYTES`. */
 const jsonSize = (value: unknown, depth: number): number => {
   if (typeof value === 'string') return 1 + value.length;
-  if (value === null || typeof value === 'boolean' || Number.isFinite(value)) return 1;
+  if (value === null || typeof value === 'boolean' || (Number.isFinite(value) && !Object.is(value, -0))) return 1;
   let size = depth < MAX_JSON_DEPTH ? 1 : Number.POSITIVE_INFINITY;
   if (Array.isArray(value)) for (let i = 0; i < value.length && size <= MAX_ENCODED_BYTES; i++) size += jsonSize(value[i], depth + 1);
-  else if (!isPlainObject(value)) return Number.POSITIVE_INFINITY;
+  else if (!isPlainObject(value) || !(value instanceof Object)) return Number.POSITIVE_INFINITY;
   else
     for (const key in value) {
       if (size > MAX_ENCODED_BYTES || key === '__proto__') return Number.POSITIVE_INFINITY;

@@ -69,13 +69,17 @@ export const argumentCodec = (subject: string, apiStyle: ApiStyle): Codec<unknow
 };
 
 /**
- * Returns a codec that preserves plain data exactly, including `Map`, `Set` and lone surrogates. It refuses other values as `plainData`
- * does. `subject` names the value in error messages.
+ * Returns a codec that preserves plain data exactly, including `Map`, `Set`, `ArrayBuffer`, `-0` and lone surrogates. It refuses other values
+ * as `plainData` does. `subject` names the value in error messages.
  */
-export const losslessData = (subject: string): Codec<unknown> => {
-  const { encode } = argumentCodec(subject, 'now');
-  return { encode, decode };
-};
+export const losslessData = (subject: string): Codec<unknown> => ({
+  encode(value, maxBytes) {
+    checkSendable(value, subject, maxBytes, 'exact');
+    const { root, isPlain } = treeOf(plainCopy(value, { omitsMethods: true }).copy);
+    return isPlain === true ? plain.encode(root) : withTreeMark(plain.encode(root));
+  },
+  decode,
+});
 
 /**
  * The result codec for programs that use the current API, in which queries are declared under `reads`. Their callers get lossless results
