@@ -6,9 +6,9 @@ import { MAX_RERUNS } from '../store/actor-store.js';
 import type { Commit, Token, TurnEffects, Verdict } from '../store/commands.js';
 import type { Message } from '../store/message-table.js';
 import { pageOf } from '../store/queries.js';
-import type { ActorRuntime } from './actor-runtime.js';
-import type { Reply, Request } from './packets.js';
-import { Turn, type TurnResult } from './turn.js';
+import type { HostDirectory } from './host-directory.js';
+import type { Item, Reply, Request } from './packets.js';
+import { Turn, type TurnResult, type TurnRuntime } from './turn.js';
 
 /** A call that waits for its turn, or for the end of its turn. */
 export interface CallWork {
@@ -16,6 +16,22 @@ export interface CallWork {
   /** The time at which the caller stops waiting, on the scheduler's clock. */
   readonly deadline: number;
   reply(status: Reply['status'], outcome?: Outcome): void;
+}
+
+/** An event that a host counts in its metrics. */
+export type HostEvent = 'writes' | 'reads' | 'failures' | 'conflicts' | 'reruns';
+
+/** The part of the runtime that an activation uses. */
+export interface ActivationRuntime extends TurnRuntime {
+  readonly directory: HostDirectory;
+  readonly isServing: boolean;
+  readonly host: TurnRuntime['host'] & {
+    readonly processId: string;
+    readonly ownerSince: number;
+    count(event: HostEvent): void;
+    schedule(activation: Activation): void;
+  };
+  send(node: string, item: Item): void;
 }
 
 type Work = CallWork | Message;
@@ -70,7 +86,7 @@ export class Activation {
   #pausedUntil = Number.NEGATIVE_INFINITY;
 
   constructor(
-    private readonly runtime: ActorRuntime,
+    private readonly runtime: ActivationRuntime,
     readonly actor: ActorId,
   ) {
     this.#kind = runtime.settings.kinds.get(kindOf(actor));

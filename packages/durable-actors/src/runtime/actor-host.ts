@@ -2,8 +2,7 @@ import { OverloadedError, RefusedError, randomHex } from '@synod/core';
 import type { ActorId } from '../actor-id.js';
 import type { ActorMethod } from '../actor-kind.js';
 import { failure } from '../outcome.js';
-import { Activation, type CallWork, replyTo } from './activation.js';
-import type { ActorRuntime } from './actor-runtime.js';
+import { Activation, type ActivationRuntime, type CallWork, type HostEvent, replyTo } from './activation.js';
 import { sizeOfCall } from './call-router.js';
 import { CALLER_ID_CHARACTERS, type Request } from './packets.js';
 
@@ -14,13 +13,19 @@ const MAX_ACTIVATIONS = 10_000;
 const MAX_INBOXES_PER_TICK = 5000;
 const MAX_CALLERS = 10_000;
 
-const METRICS = {
+const METRICS: Readonly<Record<HostEvent, string>> = {
   writes: 'actors.writes',
   reads: 'actors.reads',
   failures: 'actors.failures',
   conflicts: 'actors.conflicts',
   reruns: 'actors.reruns',
 };
+
+/** The part of the runtime that `ActorHost` uses. */
+interface HostRuntime extends ActivationRuntime {
+  flushSoon(): void;
+  wake(): void;
+}
 
 /** The owner's side of a node: admits calls, finds inboxes to deliver, and schedules the activations that run both. */
 export class ActorHost {
@@ -47,7 +52,7 @@ export class ActorHost {
   #sweep: Iterator<ActorId> | undefined;
   #needsSweep = false;
 
-  constructor(private readonly runtime: ActorRuntime) {
+  constructor(private readonly runtime: HostRuntime) {
     this.processId = this.incarnation = randomHex(runtime.environment.random, 8);
   }
 
@@ -173,7 +178,7 @@ export class ActorHost {
     }
   }
 
-  count(event: keyof typeof METRICS): void {
+  count(event: HostEvent): void {
     if (event === 'writes' || event === 'reads') this.turns++;
     this.runtime.environment.meter?.count(METRICS[event]);
   }

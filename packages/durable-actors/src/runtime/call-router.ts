@@ -5,8 +5,10 @@ import type { ActorId } from '../actor-id.js';
 import { errorOf, isSuccess, type Outcome, resultOf } from '../outcome.js';
 import { MAX_CALL_LIFETIME_MS } from '../store/actor-store.js';
 import { decode, type Encoded } from '../values.js';
-import type { ActorRuntime } from './actor-runtime.js';
+import type { Environment } from './environment.js';
+import type { HostDirectory } from './host-directory.js';
 import { CALLER_ID_CHARACTERS, type Reply, type Request } from './packets.js';
+import type { StoreClient } from './store-client.js';
 
 /** Receives the end of a call. */
 export interface Settle {
@@ -48,6 +50,16 @@ const RESEND_TICKS = 5;
 
 export const sizeOfCall = ({ actor, args }: Pick<Request, 'actor' | 'args'>): number => CALL_OVERHEAD_BYTES + actor.length + args.length;
 
+/** The part of the runtime that `CallRouter` uses. */
+interface RouterRuntime {
+  readonly environment: Environment;
+  readonly store: StoreClient;
+  readonly directory: HostDirectory;
+  incarnationOf(host: string): string | undefined;
+  send(node: string, request: Request): void;
+  wake(): void;
+}
+
 /** The caller's side of calls: sends each to its actor's owner, and retries it until it has an outcome or its deadline passes. */
 export class CallRouter {
   /** Call ids are random, because a counter would repeat after a restore from a backup. */
@@ -60,7 +72,7 @@ export class CallRouter {
   #timerDeadline = Number.POSITIVE_INFINITY;
   #isStopped = false;
 
-  constructor(private readonly runtime: ActorRuntime) {
+  constructor(private readonly runtime: RouterRuntime) {
     this.#callerId = randomHex(runtime.environment.random, CALLER_ID_CHARACTERS / 2);
   }
 

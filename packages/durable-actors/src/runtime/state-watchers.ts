@@ -15,18 +15,26 @@ import {
 } from 'rxjs';
 import type { ActorId } from '../actor-id.js';
 import type { ActorRecord } from '../store/actor-table.js';
-import type { ActorRuntime } from './actor-runtime.js';
-import { CATCH_UP_POLL_MS } from './store-client.js';
+import type { Environment } from './environment.js';
+import { CATCH_UP_POLL_MS, type StoreClient } from './store-client.js';
 
 /** The interval at which a node without a current replica checks a watched actor. */
 const POLL_INTERVAL_MS = 200;
 const TRANSIENT_CODES: readonly string[] = ['UNAVAILABLE', 'OVERLOADED', 'STOPPED', 'NOT_RUNNING'];
 
+/** The part of the runtime that `StateWatchers` uses. */
+interface WatcherRuntime {
+  readonly environment: Environment;
+  readonly store: StoreClient;
+  readonly stopped$: Observable<void>;
+  readonly isServing: boolean;
+}
+
 /** Streams the committed state of actors. A host follows its own replica, and any other node polls. */
 export class StateWatchers {
   readonly #waiting = new Map<ActorId, Set<Subscriber<void>>>();
 
-  constructor(private readonly runtime: ActorRuntime) {}
+  constructor(private readonly runtime: WatcherRuntime) {}
 
   /** Emits an actor's record now, and whenever its state has changed. It never goes back, but may skip states. */
   watch$(actor: ActorId): Observable<ActorRecord> {

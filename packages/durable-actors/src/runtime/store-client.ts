@@ -6,11 +6,19 @@ import { constructIn } from '../durable-actor.js';
 import type { ActorRecord } from '../store/actor-table.js';
 import type { Command, Verdict } from '../store/commands.js';
 import type { Answer, Query } from '../store/queries.js';
-import type { ActorRuntime } from './actor-runtime.js';
+import type { Environment } from './environment.js';
 
 const SYNC_TIMEOUT_MS = 2000;
 /** The interval at which a replica that lags behind another one is checked again. */
 export const CATCH_UP_POLL_MS = 10;
+
+/** The part of the runtime that `StoreClient` uses. */
+interface StoreClientRuntime {
+  readonly environment: Environment;
+  flushSoon(): void;
+  checkHealth(): void;
+  setHealthy(isHealthy: boolean): void;
+}
 
 /** Typed access to the replicated store, and an estimate of its log time. */
 export class StoreClient {
@@ -18,7 +26,7 @@ export class StoreClient {
   #offsetMs = 0;
   #syncs: ((isCurrent: boolean) => void)[] = [];
 
-  constructor(private readonly runtime: ActorRuntime) {}
+  constructor(private readonly runtime: StoreClientRuntime) {}
 
   /** The estimated log time. A wrong estimate can make a call expire early, but cannot make it run twice. */
   get time(): number {

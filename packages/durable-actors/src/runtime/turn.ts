@@ -5,10 +5,12 @@ import { type ActorId, keyOf } from '../actor-id.js';
 import { type ActorKind, type ActorMethod, checkKey, DELETE, type HydratedState, type StoredState } from '../actor-kind.js';
 import { type ActorClass, constructIn, type DurableActor, notInTurn, type TurnContext } from '../durable-actor.js';
 import { encodedSize } from '../format.js';
+import type { Settings } from '../options.js';
 import { failure, methodError, type Outcome, success } from '../outcome.js';
 import type { Posting, TurnEffects } from '../store/commands.js';
 import { decode, type Encoded, encode } from '../values.js';
-import type { ActorRuntime } from './actor-runtime.js';
+import type { Environment } from './environment.js';
+import type { StoreClient } from './store-client.js';
 import { TurnScope } from './turn-scope.js';
 
 /** A method to run: the content of a call, message or timer. */
@@ -17,6 +19,14 @@ interface Invocation {
   readonly actor: ActorId;
   readonly method: string;
   readonly args: Encoded;
+}
+
+/** The part of the runtime that a turn uses. */
+export interface TurnRuntime {
+  readonly environment: Environment;
+  readonly settings: Settings;
+  readonly store: StoreClient;
+  readonly host: { readonly asyncMethods: Map<ActorMethod, boolean> };
 }
 
 /** How a turn ended. */
@@ -55,7 +65,7 @@ export class Turn implements TurnContext {
   #waiting: Subscription | undefined;
 
   constructor(
-    private readonly runtime: ActorRuntime,
+    private readonly runtime: TurnRuntime,
     private readonly kind: ActorKind,
     private readonly invocation: Invocation,
     private readonly stored: StoredState | undefined,
