@@ -71,7 +71,7 @@ const workload: Workload<StatementLog> = {
             if (op === '0') finish();
             else replica.services.scheduler.schedule(finish, Number(op));
           };
-          const limits = { isolation: null, deadlineMs: deadline, timeoutMs: 5000, leaseMs: LEASE_MS };
+          const limits = { isolation: null, deadlineMs: deadline, timeoutMs: 5000, statementTimeoutMs: 5000, leaseMs: LEASE_MS };
           writer.enqueue({
             ...limits,
             isRepeatable: op === '0',

@@ -139,3 +139,21 @@ test('the number of statements that a schema change prepares does not grow with 
   const [, second, , fourth] = [await preparedFor(0), await preparedFor(10), await preparedFor(20), await preparedFor(30)];
   expect(fourth).toBe(second);
 });
+
+test.each([
+  [{}, 60_000],
+  [{ deadline: 80_000 }, 80_000],
+])('with the options %j, a dry run outlasts the default timeout, and is stopped after %i ms', async (options, limitMs) => {
+  const { cluster, clients } = await virtualClients(shop, { onDisk: true });
+  const [db] = clients;
+  await db.batch([
+    'CREATE TABLE t (x)',
+    'WITH n(x) AS (SELECT 1 UNION ALL SELECT x + 1 FROM n WHERE x < 5000) INSERT INTO t SELECT x FROM n',
+  ]);
+  const onError = vi.fn();
+  const ended = db.execute('INSERT INTO t SELECT count(*) FROM t a, t b, t c WHERE a.x + b.x > c.x', [], options).catch(onError);
+  await cluster.sleep(limitMs - 1000);
+  expect(onError).not.toHaveBeenCalled();
+  await ended;
+  expect(onError.mock.calls).toMatchObject([[{ code: 'SQLITE_ABORT', message: expect.stringContaining(`after ${limitMs} ms`) }]]);
+});

@@ -51,7 +51,7 @@ const checkedMs = (name: string, value: number): number => {
   throw sqliteError('MISUSE', `${name} is ${String(value)}; pass a positive number of ms, up to ${MAX_DELAY_MS}`);
 };
 
-type Limits = Pick<Job, 'isolation' | 'isImport' | 'deadlineMs' | 'timeoutMs' | 'leaseMs'>;
+type Limits = Pick<Job, 'isolation' | 'isImport' | 'deadlineMs' | 'timeoutMs' | 'statementTimeoutMs' | 'leaseMs'>;
 
 const limitsOf = (options: SqlTransactionOptions): Limits => {
   const {
@@ -63,7 +63,10 @@ const limitsOf = (options: SqlTransactionOptions): Limits => {
   const timeoutMs = checkedMs('timeout', timeout);
   // With a long timeout, lease the write lock for the whole timeout: a long statement blocks the event loop, which prevents lease renewals.
   const leaseMs = timeoutMs > DEFAULT_TIMEOUT_MS && !readOnly ? timeoutMs : LEASE_MS;
-  return { isolation: foreignKeys ? null : 'foreign keys off', deadlineMs: checkedMs('deadline', deadline), timeoutMs, leaseMs };
+  const deadlineMs = checkedMs('deadline', deadline);
+  // The default timeout is meant for a caller that leaves its transaction open, and is too short for a large statement.
+  const statementTimeoutMs = options.timeout ?? Math.max(LONG_TIMEOUT_MS, deadlineMs);
+  return { isolation: foreignKeys ? null : 'foreign keys off', deadlineMs, timeoutMs, statementTimeoutMs, leaseMs };
 };
 
 const requireRead = (sql: string): void => {
@@ -268,8 +271,8 @@ const refuseIfAwaited = async <T>(scope: TransactionScope, writer: Writer, job: 
  * SQL statement.
  */
 const jobOf = (limits: Limits, isRepeatable: boolean, start: Job['start'], resolve: Job['resolve'], reject: Job['reject']): Job => {
-  const { isolation, isImport = false, deadlineMs, timeoutMs, leaseMs } = limits;
-  return { isolation, isImport, deadlineMs, timeoutMs, leaseMs, isRepeatable, start, resolve, reject };
+  const { isolation, isImport = false, deadlineMs, timeoutMs, statementTimeoutMs, leaseMs } = limits;
+  return { isolation, isImport, deadlineMs, timeoutMs, statementTimeoutMs, leaseMs, isRepeatable, start, resolve, reject };
 };
 
 /**

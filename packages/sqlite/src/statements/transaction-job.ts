@@ -37,6 +37,8 @@ export interface Job {
   readonly deadlineMs: number;
   /** Max time in ms that the transaction may stay open. */
   readonly timeoutMs: number;
+  /** Replaces `timeoutMs` during a dry run, and limits a recursive query. */
+  readonly statementTimeoutMs: number;
   /** Length in ms of the lease on the cluster-wide write lock (the write turn) that this node must hold before the transaction starts. */
   readonly leaseMs: number;
   start(session: Session): void;

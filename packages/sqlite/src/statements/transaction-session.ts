@@ -3,7 +3,7 @@ import { sqliteError } from '../result-codes.js';
 import type { Request } from './compiled-statement.js';
 import type { LocalReplica } from './local-replica.js';
 import type { SpeculativeTransactions } from './speculative-transactions.js';
-import { type EndedJob, endedError, type Session, timeoutError } from './transaction-job.js';
+import { type EndedJob, endedError, type Job, type Session, timeoutError } from './transaction-job.js';
 import { asTransactionError, type RawResult } from './values.js';
 
 /** Interval in ms at which a dry run checks whether the earlier transactions of its batch have been applied. */
@@ -25,10 +25,10 @@ export class TransactionSession implements Session {
     private readonly replica: LocalReplica,
     private readonly draft: SpeculativeTransactions,
     readonly startedAt: number,
-    private readonly timeoutMs: number,
+    private readonly limits: Pick<Job, 'timeoutMs' | 'statementTimeoutMs'>,
     private readonly onEnd: (outcome: EndedJob['outcome']) => void,
   ) {
-    this.#timeoutAt = startedAt + timeoutMs;
+    this.#timeoutAt = startedAt + limits.timeoutMs;
   }
 
   execute(request: Request): RawResult | Promise<RawResult> {
@@ -46,11 +46,11 @@ export class TransactionSession implements Session {
   /** Returns the error with which to abort the transaction, if it has timed out. */
   timeoutErrorAt(now: number): Error | undefined {
     if (now <= this.#timeoutAt) return undefined;
-    if (this.#dryRun === undefined) return timeoutError(this.timeoutMs);
+    if (this.#dryRun === undefined) return timeoutError(this.limits.timeoutMs);
     const advice = 'Check its joins, add an index, or pass a longer timeout';
     return sqliteError(
       'ABORT',
-      `a statement was stopped after ${this.timeoutMs} ms, and nothing was written. ${advice}: ${this.#dryRun.sql}`,
+      `a statement was stopped after ${this.limits.statementTimeoutMs} ms, and nothing was written. ${advice}: ${this.#dryRun.sql}`,
     );
   }
 
@@ -94,9 +94,11 @@ export class TransactionSession implements Session {
     const { draft, replica } = this;
     const { scheduler } = replica.services;
     const startedAt = scheduler.now();
-    // Applying an earlier transaction would cancel the dry run, because both need SQLite's write lock.
-    while (this.#whileOpen(() => draft.hasEarlierTransactions)) await firstValueFrom(timer(POLL_MS, scheduler));
+    const extensionMs = this.limits.statementTimeoutMs - this.limits.timeoutMs;
+    this.#timeoutAt += extensionMs;
     try {
+      // Applying an earlier transaction would cancel the dry run, because both need SQLite's write lock.
+      while (this.#whileOpen(() => draft.hasEarlierTransactions)) await firstValueFrom(timer(POLL_MS, scheduler));
       for (let hasPassed = false; !hasPassed; ) {
         const { ended, cancel } = this.#whileOpen(() => draft.startDryRun(request, replica.readers));
         this.#dryRun = { sql: request.sql, cancel };
@@ -104,6 +106,7 @@ export class TransactionSession implements Session {
       }
     } finally {
       this.#dryRun = undefined;
+      this.#timeoutAt -= extensionMs;
     }
     // Charge the statement to the timeout only once.
     this.#timeoutAt += scheduler.now() - startedAt;

@@ -236,9 +236,9 @@ export class Writer {
       this.#batch.bytes += finished?.bytes ?? 0;
       this.#step(false);
     };
-    const session = new TransactionSession(this.replica, draft, startedAt, job.timeoutMs, end);
+    const session = new TransactionSession(this.replica, draft, startedAt, job, end);
     this.#runningJob = { waiting, session };
-    draft.begin(Math.floor(Math.max(clock.now(), this.replica.time)), generateSeed(random), job.isRepeatable, job.timeoutMs);
+    draft.begin(Math.floor(Math.max(clock.now(), this.replica.time)), generateSeed(random), job.isRepeatable, job.statementTimeoutMs);
     job.start(session);
   }
 
