@@ -162,7 +162,7 @@ export class ValueState<State> implements ManagedState<State> {
     if (!(state instanceof TrackedValue)) return command(state.value);
     const run = this.#isEntries ? this.#onExposed(command) : (command as (root: unknown) => Result);
     if (state.isInSlot) return state.run(run) as Result;
-    state.begin();
+    state.begin(rulesOfFormat(this.format ?? 1));
     try {
       const result = state.run(run);
       state.commit();
