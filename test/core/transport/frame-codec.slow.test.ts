@@ -314,7 +314,7 @@ test('a new message kind needs a `since` above every released one, so that older
   expect([laterWire, registerWire, synodWire].flatMap(known)).toEqual([
     'acceptor: askNode enrolled probe members askLease2 endLease2 askEnd6 askTime6',
     'leader: askNode enrolled tellNode logTime switchFormat request progress noRoom promise probed members takeOver newcomer changeMembers leaseGranted2 wake3 canExecute5 passOver5 timeVoted6 timeReckoned7 requestUnder7 reignIs7 wantsTick7 goesOn7 slower7 extendLog8 cancelBatch8',
-    'learner: askNode members saveBelow stateRequest4 executedRequest5 throwsAt5 hasExecuted5 stateToCompare7 howFar7 snapshotAhead7 snapshotSize7 askStance8 stanceIs8 contentDigest9 checksumReport10 stateDigest11',
+    'learner: askNode members saveBelow stateRequest4 executedRequest5 throwsAt5 hasExecuted5 stateToCompare7 howFar7 snapshotAhead7 snapshotSize7 askStance8 stanceIs8 contentDigest9 checksumReport10',
     'proposer: askNode readFor formatIs reply noRoom members membersAre snapshotFragment4 stateRefused4 executed5 endIs6 lateAt7 reignIs7',
     'acceptor: enrolled survey list',
     'proposer: promise surveyed members listed request7',
