@@ -5,7 +5,7 @@ import type { Mutant } from './mutant.js';
  * - `first + i >= truncatedBelow` during recovery: keeping chosen entries too long is harmless.
  * - `commit <= this.#commit`: every commit index that a leader ever sent is true.
  * - `below > this.#commit` in `truncate`: the leader truncates only chosen slots, whether or not this acceptor knows that.
- * - `!sameBallot` in `noveltyOf`: a leader proposes recovered entries together with its barrier, which has no earlier votes.
+ * - `!sameStep` in `compareVotes`: a leader proposes recovered entries together with its barrier, which has no earlier votes.
  * - The feed to the learner: duplicates are executed once, and missing entries are requested.
  */
 

@@ -78,7 +78,7 @@ export const replicatedLog = (given: LogVariant, settings: MultiPaxosSettings = 
         const { topology, joins } = context.get(NODE_IDENTITY);
         const named = groupQuorums(protocol.quorumsOf, protocol.rules ?? {}, rule);
         const { first, quorums } = initialMembershipOf(topology, named, context.get(QUORUMS_AT_FIRST, { optional: true }));
-        // Every role gets its own membership view (`MembershipView`) from this transient binding, because each learns of membership changes
+        // Every role gets its own `MembershipView` from this transient binding, because each learns of membership changes
         // separately.
         const localReplica = localReplicaPolicyOf(context);
         if (!protocol.changesMembers) return new MembershipView(first, topology, undefined, false, [], false, localReplica);

@@ -44,7 +44,7 @@ export class MembershipView extends Members implements Placement {
   }
 
   /**
-   * Returns a membership view (`MembershipView`) for an assignment of roles: `placement` itself if it is one, otherwise one whose membership is
+   * Returns a `MembershipView` for an assignment of roles: `placement` itself if it is one, otherwise one whose membership is
    * fixed.
    */
   static of(placement: Pick<Placement, 'acceptors' | 'quorum'> & Partial<Placement>): MembershipView {

@@ -6,7 +6,7 @@ import type { ConsensusEvent } from '../../trace-events.js';
 import type { MembershipView } from '../members/membership-view.js';
 import type { LogEndResponse, MultiPaxosMessage, ToldByQuorum } from '../messages.js';
 
-/** The part of the membership view (`MembershipView`) that a proposer needs for reads. */
+/** The part of `MembershipView` that a proposer needs for reads. */
 export type KnownMembers = Pick<MembershipView, 'acceptors' | 'learners' | 'membership' | 'quorum'>;
 
 /**
