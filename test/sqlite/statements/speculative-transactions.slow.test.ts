@@ -7,6 +7,7 @@ import type { Connection, Statement } from '../../../packages/sqlite/dist/driver
 import { connect } from '../../../packages/sqlite/dist/load-driver.js';
 import { MemoryDatabaseStore } from '../../../packages/sqlite/dist/memory-database-store.js';
 import { applyEntry } from '../../../packages/sqlite/dist/statements/apply-entry.js';
+import { ReaderPool } from '../../../packages/sqlite/dist/statements/reader-pool.js';
 import { directory } from '../../support/machine.js';
 import { startVirtual, virtualClients } from '../cluster.js';
 import { buildDriver } from '../driver.js';
@@ -156,4 +157,27 @@ test.each([
   expect(onError).not.toHaveBeenCalled();
   await ended;
   expect(onError.mock.calls).toMatchObject([[{ code: 'SQLITE_ABORT', message: expect.stringContaining(`after ${limitMs} ms`) }]]);
+});
+
+test.each([
+  ['the same text', () => 0, 1],
+  ['different texts', (i: number) => i, 8],
+])('dry runs repeat each write a bounded number of times, for statements with %s', async (_, variantOf, dryRuns) => {
+  const [db] = (await virtualClients(shop, { onDisk: true })).clients;
+  await db.batch([
+    'CREATE TABLE t (x)',
+    'CREATE TABLE log (x)',
+    'WITH n(x) AS (SELECT 1 UNION ALL SELECT x + 1 FROM n WHERE x < 5000) INSERT INTO t SELECT x FROM n',
+  ]);
+  const run = vi.spyOn(driverPrototypes().statement, 'run');
+  // A real child process would not keep up with virtual time.
+  const dryRun = vi.spyOn(ReaderPool.prototype, 'dryRun').mockReturnValue({ ended: Promise.resolve(true), cancel: () => {} });
+  const writes = 30;
+  const tx = await db.begin();
+  for (let i = 0; i < writes; i++)
+    await tx.execute(`INSERT INTO log SELECT ? FROM t a CROSS JOIN t b WHERE a.x = ${variantOf(i) + 1} AND +b.x = a.x`, [`write ${i}`]);
+  expect(dryRun).toHaveBeenCalledTimes(dryRuns);
+  expect(run.mock.calls.filter(([value]) => value === 'write 0')).toHaveLength(dryRuns);
+  await tx.commit();
+  expect((await db.execute('SELECT count(*) FROM log')).values).toEqual([[writes]]);
 });

@@ -66,7 +66,7 @@ describe.each(['on disk', 'in memory'])('%s', (where) => {
           tx.execute('DELETE FROM log'),
           tx.execute(FEW_PAIRS, [4]),
           tx.execute('SAVEPOINT one'),
-          tx.execute(FEW_PAIRS, [5]),
+          tx.execute(`${FEW_PAIRS} -- Another text gets its own dry run`, [5]),
           tx.execute('ROLLBACK TO one'),
           tx.execute('INSERT INTO log VALUES (6)'),
         ]),

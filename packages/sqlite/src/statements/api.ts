@@ -23,7 +23,10 @@ export interface SqlStatement extends SqlStatementOptions {
  * separately limits the wait for the commit.
  */
 export interface SqlTransactionOptions extends SubmitOptions {
-  /** Max time in ms that the transaction may stay open. Default: 5,000, or 60,000 with `readOnly` or `foreignKeys: false`. */
+  /**
+   * Max time in ms that the transaction may stay open. Default: 5,000, or 60,000 with `readOnly` or `foreignKeys: false`. The dry run of a
+   * long statement is timed separately, with this limit if it is given, and otherwise with 60,000 or a longer `deadline`.
+   */
   readonly timeout?: number;
   /** If false, foreign key actions are disabled and the keys are checked only at the end. A migration that rebuilds a table needs this. */
   readonly foreignKeys?: boolean;

@@ -23,10 +23,10 @@ const OPTIMIZE_PLAN_SQL = 'PRAGMA optimize(0x10003)';
 const SET_COUNTERS_SQL = 'WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < ?) REPLACE INTO temp._synod_zero SELECT ? FROM n';
 
 /**
- * A dry run replays its transaction. Beyond this many logged statements, each SQL text therefore gets only one, which keeps the number of
- * executions linear.
+ * A dry run repeats the earlier writes of its transaction twice: in the child process, and here afterwards. To keep the number of executions
+ * linear, a transaction that has written gets dry runs for at most this many SQL texts, and one for each.
  */
-const MAX_REPLAYED_STATEMENTS = 64;
+const MAX_DRY_RUN_TEXTS = 8;
 
 const requestOf = (sql: string, args?: SqlArguments): Request => ({ sql, values: encodeArguments(args), bigints: false });
 
@@ -213,6 +213,11 @@ export class SpeculativeTransactions {
     const dryRun = processes.dryRun({ source: db.path ?? db.serialize(), areKeysOff: this.options.areKeysOff, statements });
     if (db.path !== undefined) db.runner.drafts.lend(dryRun.cancel);
     return dryRun;
+  }
+
+  /** Replays the open transaction, which a dry run may have rolled back. */
+  endDryRun(): void {
+    this.#resume();
   }
 
   /** Commits the open transaction locally, and returns it for logging, or undefined if it wrote nothing. On an error it is rolled back. */
@@ -449,7 +454,8 @@ export class SpeculativeTransactions {
 }
 
 const needsDryRun = (db: Database, open: OpenTransaction, { request, traits }: CheckedStatement): boolean => {
-  if (open.statements.length > MAX_REPLAYED_STATEMENTS && open.dryRunTexts?.has(request.sql)) return false;
+  const texts = open.dryRunTexts;
+  if (open.statements.length > 0 && texts !== undefined && (texts.size >= MAX_DRY_RUN_TEXTS || texts.has(request.sql))) return false;
   // A thread cannot be killed, and would keep the write lock.
   return traits.loops?.mayRunLong(db.path === undefined) === true && canStartProcess();
 };

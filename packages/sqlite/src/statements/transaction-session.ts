@@ -11,7 +11,7 @@ const POLL_MS = 1;
 
 /**
  * Runs the statements of one transaction in order. Most run at once. One that may run long first has a dry run in a child process, which is
- * killed at the transaction's timeout, and later statements queue behind it.
+ * killed after `statementTimeoutMs`, and later statements queue behind it.
  */
 export class TransactionSession implements Session {
   #timeoutAt: number;
@@ -93,9 +93,9 @@ export class TransactionSession implements Session {
   async #runAfterDryRun(request: Request): Promise<RawResult> {
     const { draft, replica } = this;
     const { scheduler } = replica.services;
-    const startedAt = scheduler.now();
-    const extensionMs = this.limits.statementTimeoutMs - this.limits.timeoutMs;
-    this.#timeoutAt += extensionMs;
+    // Pause the transaction's timeout, so that each statement counts towards it only once. The dry run has its own.
+    const remainingMs = this.#timeoutAt - scheduler.now();
+    this.#timeoutAt = scheduler.now() + this.limits.statementTimeoutMs;
     try {
       // Applying an earlier transaction would cancel the dry run, because both need SQLite's write lock.
       while (this.#whileOpen(() => draft.hasEarlierTransactions)) await firstValueFrom(timer(POLL_MS, scheduler));
@@ -104,12 +104,11 @@ export class TransactionSession implements Session {
         this.#dryRun = { sql: request.sql, cancel };
         hasPassed = await ended;
       }
+      this.#whileOpen(() => draft.endDryRun());
     } finally {
       this.#dryRun = undefined;
-      this.#timeoutAt -= extensionMs;
+      this.#timeoutAt = scheduler.now() + remainingMs;
     }
-    // Charge the statement to the timeout only once.
-    this.#timeoutAt += scheduler.now() - startedAt;
     return this.#run(request, true) as RawResult;
   }
 }
