@@ -20,10 +20,17 @@ interface Setting {
   readonly placed?: Placement;
   /** Whether its state can be compared with that of others. */
   readonly comparable?: boolean;
+  readonly learnerClass?: typeof Learner;
 }
 
 /** Runs a learner in isolation, and records its messages, its running timers and the number of snapshots that it starts. */
-export const learning = ({ now = () => 0, isBad, placed = placementOf(colocated(['a', 'b', 'c'])), comparable = false }: Setting = {}) => {
+export const learning = ({
+  now = () => 0,
+  isBad,
+  placed = placementOf(colocated(['a', 'b', 'c'])),
+  comparable = false,
+  learnerClass = Learner,
+}: Setting = {}) => {
   const sent: { kind: string }[] = [];
   /** The delay of each running timer, by name. */
   const timers = new Map<string, number>();
@@ -52,7 +59,7 @@ export const learning = ({ now = () => 0, isBad, placed = placementOf(colocated(
   const machine = new ListMachine(isBad);
   const another = comparable ? () => new Replica(new ListMachine() as StateMachine, CODECS, DEFAULTS.sessions) : undefined;
   const replica = new Replica(machine as StateMachine, CODECS, DEFAULTS.sessions, undefined, undefined, undefined, another);
-  const learner = new Learner(context, new Effects(perform), placed, DEFAULTS, replica);
+  const learner = new learnerClass(context, new Effects(perform), placed, DEFAULTS, replica);
   learner.start();
   return { learner, sent, timers, traced, gauges, machine, snapshots };
 };

@@ -1,4 +1,4 @@
-import { colocated, msgpack, StorageError, type Topology, topology } from '@synod/core';
+import { type Address, colocated, msgpack, StorageError, type Topology, topology } from '@synod/core';
 import { describe, expect, test, vi } from 'vitest';
 import { divergedCommandsIn } from '../../../../../packages/core/src/consensus/multi-paxos/apply-errors/apply-error-handler.js';
 import { PROGRESS_REPORT_INTERVAL_MS } from '../../../../../packages/core/src/consensus/multi-paxos/leader/learner-tracker.js';
@@ -31,6 +31,30 @@ test('each applied command is traced as executed, repeated, late or refused', ()
     { ...nothing, refused: true },
   ]);
   expect(machine.applied).toEqual(['x']);
+});
+
+test('a subclass can withhold results and delay queries', () => {
+  const withheld: Reply[] = [];
+  let isOpen = false;
+  class GatedLearner extends Learner {
+    protected override sendResults(_proposer: Address, reply: Reply): void {
+      withheld.push(reply);
+    }
+
+    protected override isReadable(index: number): boolean {
+      return isOpen && super.isReadable(index);
+    }
+  }
+  const { learner, sent } = learning({ learnerClass: GatedLearner });
+  learner.decided({ kind: 'decided', first: 0, entries: [begun('1.a'), opened, command('x')], answer: true });
+  expect(withheld).toMatchObject([{ status: 'executed', seq: 1 }]);
+  expect(sent).not.toContainEqual(withheld[0]);
+
+  learner.query({ kind: 'query', origin: 'b', id: 1, index: 3, queries: [msgpack().encode('all')] });
+  expect(sent.map(({ kind }) => kind)).not.toContain('answers');
+  isOpen = true;
+  learner.proceed();
+  expect(sent.map(({ kind }) => kind)).toContain('answers');
 });
 
 describe('a learner replies', () => {

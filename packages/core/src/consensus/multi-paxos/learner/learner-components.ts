@@ -1,4 +1,5 @@
 import type { ActorContext } from '../../../actor/actor.js';
+import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
 import { exposeGauges } from '../../../actor/expose-computed-gauges.js';
 import { StorageError } from '../../../errors.js';
@@ -10,7 +11,7 @@ import { HealthSupervisor } from '../health/health-supervisor.js';
 import { ReplicaRepair } from '../health/replica-repair.js';
 import { MembershipView } from '../members/membership-view.js';
 import { ReplicaDemand } from '../members/replica-demand.js';
-import type { MultiPaxosMessage } from '../messages.js';
+import type { MultiPaxosMessage, Reply } from '../messages.js';
 import type { MultiPaxosOptions } from '../options.js';
 import { CrashGuard } from '../quarantine/crash-guard.js';
 import { QueryExecutor } from '../reads/query-executor.js';
@@ -31,6 +32,8 @@ export type LearnerOptions = Pick<MultiPaxosOptions, 'retry' | 'snapshot' | 'tai
 /** The learner's reactions to the events of its components. */
 export interface LearnerHooks {
   slotExecuted(entry: Entry): void;
+  sendResults(proposer: Address, reply: Reply): void;
+  isReadable(index: number): boolean;
   /** The replica starts to replace its state with a peer's. `isWrong` is true if that state is damaged or has diverged. */
   repairStarted(isWrong: boolean): void;
   /** Returns the auxiliary storage records of the optional features. */
@@ -101,13 +104,13 @@ export class LearnerComponents {
     );
     if (lostStateMessage !== undefined) this.catchUp.lostState(lostStateMessage);
     this.reports = new ProgressReporter(context, effects, roster, replica, this.catchUp);
-    const isReadable = (index: number): boolean => !this.initialState.isWaiting && replica.health.isVerified(index);
+    const isReadable = (index: number): boolean => !this.initialState.isWaiting && hooks.isReadable(index);
     this.queries = new QueryExecutor(context, effects, replica, options.resultBytes, isReadable);
     this.snapshots = new SnapshotWriter(context, effects, options.snapshot, replica, options.logBytes, restoredBytes);
     this.finalSnapshot = new FinalSnapshot(context, effects, options.retry, replica, this.snapshots);
     this.applyLoop = new ApplyLoop(shared, options, this.snapshots, this.replay, this.guard, {
       isFrozen: () => this.finalSnapshot.isFrozen || this.demand.isDormant,
-      sendResults: (proposer, reply) => this.supervisor.reply(proposer, reply),
+      sendResults: hooks.sendResults,
       executed: hooks.slotExecuted,
       recoversFrom: (error) => this.initialState.recoversFrom(error) || this.repair.checkDamage(error),
     });

@@ -22,6 +22,7 @@ import type {
   MultiPaxosMessage,
   ProgressRequest,
   Query,
+  Reply,
   SaveSnapshotRequest,
   SnapshotFragment,
   SnapshotOffer,
@@ -60,6 +61,8 @@ export class LogLearner {
   ) {
     this.parts = new LearnerComponents(context, effects, placement, options, replica, {
       slotExecuted: (entry) => this.afterSlot(entry),
+      sendResults: (proposer, reply) => this.sendResults(proposer, reply),
+      isReadable: (index) => this.isReadable(index),
       repairStarted: (isWrong) => this.onRepairStart(isWrong),
       featureRecords: () => this.featureRecords,
     });
@@ -83,6 +86,46 @@ export class LogLearner {
 
   protected get roster(): MembershipView {
     return this.parts.roster;
+  }
+
+  /** @deprecated Use `parts.donor`. */
+  protected get donor(): LearnerComponents['donor'] {
+    return this.parts.donor;
+  }
+
+  /** @deprecated Use `parts.repair`. */
+  protected get repair(): LearnerComponents['repair'] {
+    return this.parts.repair;
+  }
+
+  /** @deprecated Use `parts.applyLoop`. */
+  protected get execution(): LearnerComponents['applyLoop'] {
+    return this.parts.applyLoop;
+  }
+
+  /** @deprecated Use `parts.replay`. */
+  protected get replay(): LearnerComponents['replay'] {
+    return this.parts.replay;
+  }
+
+  /** @deprecated Use `parts.guard`. */
+  protected get guard(): LearnerComponents['guard'] {
+    return this.parts.guard;
+  }
+
+  /** @deprecated Use `checkpoints.isInstallUnsaved`. */
+  protected get isInstallUnsaved(): boolean {
+    return this.checkpoints.isInstallUnsaved;
+  }
+
+  /** Sends the results of a batch, once the replica's health allows it. */
+  protected sendResults(proposer: Address, reply: Reply): void {
+    this.parts.supervisor.reply(proposer, reply);
+  }
+
+  /** Returns false if a linearizable query must wait although the slots below its read index are executed. */
+  protected isReadable(index: number): boolean {
+    return this.replica.health.isVerified(index);
   }
 
   /** Called after each executed slot. */
