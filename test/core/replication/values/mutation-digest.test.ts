@@ -94,3 +94,27 @@ test('the check for a reducer, which a restored replica repeats, does not affect
   });
   expect(restored).toBe(live);
 });
+
+test('a warning, which a restored replica repeats, does not affect the digest', () => {
+  class Money {
+    cents = 0;
+    add(): void {}
+  }
+  const [live, restored] = [false, true].map((isRestored) => {
+    const part = state({
+      initial: { addresses: [{ city: 'Oslo' }], customer: { address: {} }, orders: [] as object[] },
+      apply: (value, order: object) => {
+        value.customer.address = value.addresses[0]!;
+        value.orders.push(Object.assign(order, { total: new Money(), address: value.addresses[0], customer: value.customer }));
+      },
+      read: () => null,
+    });
+    const [driver, log] = [new ReplicaDriver(CURRENT, part), new LogBuilder(CURRENT)];
+    for (const entry of [log.barrier(10), log.open(), log.batch([{}])]) driver.execute(entry);
+    const executor = isRestored ? new ReplicaDriver(CURRENT, part) : driver;
+    if (isRestored) executor.replica.restore(driver.snapshot());
+    expect(executor.execute(log.batch([{}])).threw).toEqual([]);
+    return executor.replica.lastDigest.writes;
+  });
+  expect(restored).toBe(live);
+});

@@ -47,6 +47,17 @@ let active: Transaction | undefined;
 /** Returns the transaction of the running command or read. A single variable suffices, because both are synchronous. */
 export const activeTransaction = (): Transaction | undefined => active;
 
+/** Runs diagnostic code that reads the value during a command. It records no paths, because other replicas may not run it. */
+export const withoutTransaction = <Result>(read: () => Result): Result => {
+  const outer = active;
+  active = undefined;
+  try {
+    return read();
+  } finally {
+    active = outer;
+  }
+};
+
 /** Returns the digest of a key or value, in which an object of the replicated value is identified by its path. */
 const identityOf = (part: unknown): number => (typeof part === 'object' ? OwnedObject.pathOf(part) : undefined) ?? digestOf(part);
 
