@@ -238,6 +238,24 @@ test.each<[string, Parameters<typeof orders>[0], string]>([
   expect(nodes.map((node) => node.status().state)).toEqual(['running', 'running', expected]);
 });
 
+test.each([
+  ['a missing write', 'failed', (all: { paid: boolean }[]) => all],
+  ['another harmless one', 'running', (all: { paid: boolean }[]) => all[1]?.paid || all.splice(1, 1, { paid: true })],
+])('after a harmless difference in writes, %s is examined after the cooldown: the node is %s', async (_, expected, second) => {
+  const right = orders(markPaid);
+  const changed = orders((all, id) => void (id === 0 ? all.splice(0, 1, { paid: true }) : second(all)));
+  const { nodes, cluster } = await deployed(right, right, changed);
+  for (const id of [0, 1]) {
+    await nodes[0]?.of(right).pay(id);
+    await cluster.sleep(COMPARISON_MS);
+  }
+  await cluster.sleep(600_000);
+  // This command writes nothing on any node. It wakes the idle group.
+  await nodes[0]?.of(right).pay(1);
+  await cluster.sleep(COMPARISON_MS);
+  expect(nodes.map((node) => node.status().state)).toEqual(['running', 'running', expected]);
+});
+
 test('a custom state machine whose results differ on one node keeps running if its snapshots match', async () => {
   const counter = (label: string) => {
     const create = (): StateMachine<number, string> => {

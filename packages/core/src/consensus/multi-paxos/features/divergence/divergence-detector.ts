@@ -10,7 +10,7 @@ import type { DigestMismatch, MultiPaxosMessage } from '../../messages.js';
 
 /**
  * Time in ms for which results are not compared, after differing results caused a comparison of states. Results that contain a clock
- * reading always differ, and would trigger it constantly. The comparison of writes pauses only if the writes differed.
+ * reading always differ, and would trigger it constantly. If the writes differed, later differences in writes wait as long.
  */
 const COOLDOWN_MS = 600_000;
 /** Max number of slot digests per learner. A learner that lags further behind cannot be compared with it. */
@@ -39,6 +39,8 @@ export class DivergenceDetector {
   #unsettled: { readonly slot: number; readonly part: Part; readonly voters: readonly string[]; readonly since: number } | undefined;
   #hasWarnedUnsettled = false;
   #cooldownUntil: Partial<Record<Part, number>> = {};
+  /** The first slot at which this node's writes were outvoted during a cooldown. The states are compared after the cooldown. */
+  #deferred: { readonly slot: number; readonly majority: readonly string[] } | undefined;
   /** The part in which the last difference was found. */
   #differing: Part = 'results';
   /** The nodes that differ from this one, with the slots in question. The status shows them, since a stopped node cannot report itself. */
@@ -58,6 +60,7 @@ export class DivergenceDetector {
     // The learner has either recovered, or the comparison detects it again.
     this.#setDiverged([node], undefined);
     if (!this.roster.learners.includes(node)) return;
+    if (this.#isCoolingDown('writes')) this.#deferDispute(node, report.first);
     const disputes = PARTS.map((part) => (this.#isCoolingDown(part) ? undefined : this.#slots[part].firstDispute(node, report.first)));
     const [part, slot] = [PARTS.find((_, i) => disputes[i] !== undefined), disputes[0] ?? disputes[1]];
     const states = this.#states.vote(at);
@@ -81,6 +84,16 @@ export class DivergenceDetector {
     reportDifference({ context: this.context, effects: this.effects }, reason);
   }
 
+  /** Starts the comparison of states that a cooldown has deferred. No later digest need reveal that difference again. */
+  checkDeferred(): void {
+    if (this.#deferred === undefined || this.#isCoolingDown('writes')) return;
+    const { slot, majority } = this.#deferred;
+    this.#deferred = undefined;
+    this.#differing = 'writes';
+    // With 'differ', only the state hashes can stop the learner. The majority may be down by now, and the difference harmless.
+    this.#notifyLearner(slot, slot, majority, 'differ');
+  }
+
   /** Notes that a suspected learner keeps running, because it has the majority's state, or no state has a majority. */
   onLearnerContinues(node: string): void {
     this.#coolDown();
@@ -90,6 +103,7 @@ export class DivergenceDetector {
   /** Discards the digests of this node's replica, which was repaired, and resumes all comparisons. */
   repaired(): void {
     this.#cooldownUntil = {};
+    this.#deferred = undefined;
     for (const table of [this.#slots.results, this.#slots.writes, this.#states]) table.of(this.context.self.node).dropFrom(0);
   }
 
@@ -105,6 +119,14 @@ export class DivergenceDetector {
     this.#reportedEnd.set(node, end);
     if (state !== '') this.#states.of(node).set(end, state);
     return end;
+  }
+
+  #deferDispute(node: string, from: number): void {
+    const slot = this.#slots.writes.firstDispute(node, from);
+    if (slot === undefined) return;
+    const own = this.context.self.node;
+    const { voters, majority } = this.#slots.writes.vote(slot);
+    if (majority !== undefined && voters.includes(own) && !majority.includes(own)) this.#deferred ??= { slot, majority };
   }
 
   /** Handles differing digests of a slot. A learner that is known to have the majority's state at a later position is correct. */
