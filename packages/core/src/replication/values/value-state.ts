@@ -42,7 +42,7 @@ export class ValueState<State> implements ManagedState<State> {
   isWrapped = false;
   migrationLoss: string | undefined;
   /**
-   * The current value, with write tracking (log format 8) or without (earlier formats). It is converted on first use, because
+   * The current value, with write tracking (from log format 8) or without (earlier formats). It is converted on first use, because
    * the log format is not known earlier.
    */
   #state: LegacyState<State> | TrackedValue;
