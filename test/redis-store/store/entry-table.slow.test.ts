@@ -70,12 +70,8 @@ describe('the entries of a database', () => {
         for (let i = 0; i < times; i++) {
           const key = String(first + i);
           const put = length === undefined ? undefined : entry(key, hashOf(key), String.fromCharCode(i & 255).repeat(length), deadline);
-          const expected = model.get(key);
-          const overwritten = put === undefined ? undefined : entries.overwrite(put);
-          if (overwritten === undefined) {
-            const before = put === undefined ? entries.delete(key, hashOf(key)) : entries.set(put);
-            if (before?.value !== expected?.value) expect.fail(`${key} held something else`);
-          } else if (overwritten.b !== expected?.b || overwritten.deadline !== expected.deadline) expect.fail(`${key} had another digest`);
+          const before = put === undefined ? entries.delete(key, hashOf(key)) : entries.set(put);
+          if (before?.value !== model.get(key)?.value) expect.fail(`${key} held something else`);
           if (put === undefined) model.delete(key);
           else model.set(key, put);
         }
@@ -119,23 +115,6 @@ describe('the entries of a database', () => {
     for (let i = 0; i < 400_000; i++) write(i * 7919, 'y'.repeat(100));
     expect(bytesOf(entries)).toBeLessThan(2.5 * held);
     expect(held).toBeGreaterThan(20_000 * 100);
-  });
-
-  test('are overwritten in place if the value fits and no view includes them', () => {
-    const entries = new StringArena();
-    const overwrite = (length: number): boolean => entries.overwrite(entry('key', 1, 'y'.repeat(length))) !== undefined;
-    expect(overwrite(1)).toBe(false);
-    entries.add(entry('key', 1, 'x'.repeat(61)));
-    expect([61, 0, 30, 61, 62].map(overwrite)).toEqual([true, true, true, true, false]);
-    entries.freeze();
-    expect(overwrite(61)).toBe(false);
-  });
-
-  test('release the capacity of values that shrink in place', () => {
-    const entries = new StringArena();
-    for (let i = 0; i < 2000; i++) entries.add(entry(`key${i}`, Math.imul(i, 0x9e3779b1), 'x'.repeat(16_000)));
-    for (let i = 0; i < 2000; i++) expect(entries.overwrite(entry(`key${i}`, Math.imul(i, 0x9e3779b1), 'y'))).toBeDefined();
-    expect(bytesOf(entries)).toBeLessThanOrEqual(3 << 20);
   });
 
   test('pages are in the order of hashes, and not much longer than requested', () => {

@@ -1,6 +1,6 @@
 import type { Collection } from './collections/collection.js';
 import { DeadlineHeap } from './deadline-heap.js';
-import { type Entry, type EntryDigest, holdsPlainString, UndecodedEntry } from './entry.js';
+import { type Entry, holdsPlainString, UndecodedEntry } from './entry.js';
 import { isHeapString, OVERHEAD_BYTES, sizeOfValue } from './memory/logical-size.js';
 import type { PackedText } from './record-block.js';
 import { StringArena } from './string-arena.js';
@@ -118,11 +118,6 @@ export class EntryTable {
     this.#count(other, 1);
     if (previous !== undefined) this.#count(previous, -1);
     return packed ?? previous;
-  }
-
-  /** Like `set`, but destroys the previous entry and returns only its digest. Returns undefined if `set` is needed instead. */
-  overwrite(entry: Entry): EntryDigest | undefined {
-    return entry instanceof UndecodedEntry ? undefined : this.#stringArena.overwrite(entry);
   }
 
   /**

@@ -17,9 +17,6 @@ export interface Entry extends Item {
   readonly deadline: number | undefined;
 }
 
-/** The fields through which an entry contributes to its database's digest. */
-export type EntryDigest = Pick<Entry, 'a' | 'b' | 'deadline'>;
-
 /**
  * An entry whose large string value has not been read yet, and is still kept as the bytes of the command that wrote it. Decoding is
  * deferred because V8 maps new pages for every large string, which costs more than the rest of a write, and most replicas never read the

@@ -1,6 +1,6 @@
 import type { Collection, CollectionClass } from './collections/collection.js';
 import { MAX_UNHASHED_BYTES } from './deferred-hashing.js';
-import { type Entry, type EntryDigest, holdsPlainString, type StringEntry, UndecodedEntry, WrongType } from './entry.js';
+import { type Entry, holdsPlainString, type StringEntry, UndecodedEntry, WrongType } from './entry.js';
 import { EntryTable, type FrozenEntries } from './entry-table.js';
 import { avalanche, Fingerprint } from './fingerprint.js';
 import type { KeyspaceStats } from './keyspace-stats.js';
@@ -384,15 +384,8 @@ export class Keyspace {
   }
 
   #replace(entry: Entry, isHashDeferred = false): void {
-    // An undo log needs the previous record intact.
-    const overwritten = this.#undo === undefined ? this.#entries.overwrite(entry) : undefined;
-    if (this.watches.size > 0) this.watches.markChanged(entry.key, true);
-    if (overwritten !== undefined) {
-      this.#count(entry, 1);
-      this.#count(overwritten, -1);
-      return;
-    }
     const previous = this.#entries.set(entry);
+    if (this.watches.size > 0) this.watches.markChanged(entry.key, true);
     if (holdsPlainString(entry) ? previous !== undefined && isStream(previous) : !this.#isQuiet) this.changed(entry.key);
     this.#undo?.push(() => (previous === undefined ? this.delete(entry.key) : this.#replace(previous)));
     if (!isHashDeferred) this.#count(entry, 1);
@@ -404,7 +397,7 @@ export class Keyspace {
     if (!(entry instanceof UndecodedEntry && this.#unhashed.delete(entry))) this.#count(entry, -1);
   }
 
-  #count({ a, b, deadline }: EntryDigest, sign: 1 | -1): void {
+  #count({ a, b, deadline }: Pick<Entry, 'a' | 'b' | 'deadline'>, sign: 1 | -1): void {
     const at = deadline === undefined ? 0 : deadline ^ Math.imul(deadline / 2 ** 32, 0x9e3779b1);
     this.#digestA = (this.#digestA + sign * avalanche(a ^ at)) | 0;
     this.#digestB = (this.#digestB + sign * avalanche(b ^ avalanche(at))) | 0;

@@ -2,10 +2,10 @@ import type { Entry } from './entry.js';
 
 /**
  * Offsets in 32-bit words of a key-value record's header fields: the `StringArena` version in which it was replaced or removed, or 0; the
- * key's hash; the two halves of the content hash; the lengths of key and value (16 bits each); the words allocated to the record; the expiry
- * time (two words), or -1; the index in the expiry heap. Key and value follow, at `HEAD`.
+ * key's hash; the two halves of the content hash; the lengths of key and value; the expiry time (two words), or -1; the index in the expiry
+ * heap. Key and value follow, at `HEAD`.
  */
-const [ENDED, HASH, A, B, LENGTHS, CAPACITY, DEADLINE_0, DEADLINE_1, HEAP_INDEX, HEAD] = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9] as const;
+const [ENDED, HASH, A, B, KEY, VALUE, DEADLINE_0, DEADLINE_1, HEAP_INDEX, HEAD] = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9] as const;
 
 /** Scratch space for converting between a double and its two 32-bit words. */
 const number = new Float64Array(1);
@@ -36,17 +36,14 @@ export interface PackedText {
 export const lengthOf = (textLength: number): number => HEAD + ((textLength + 3) >> 2);
 
 /**
- * A block of key-value records outside V8's heap. Records are appended, and never move or grow. One that a snapshot view includes never
- * changes, except for the storage version (edition) in which it was replaced or removed, and its index in the expiry heap. Offsets are in
- * 32-bit words.
+ * An append-only block of key-value records outside V8's heap. A record never changes, except for the storage version (edition) in which it
+ * was replaced or removed, and its index in the expiry heap. Offsets are in 32-bit words.
  */
 export class RecordBlock {
   /** Offset in 32-bit words at which the next record will be appended. The block's first word is unused, so that no record has offset 0. */
   end = 1;
-  /** Total size, in 32-bit words, of the records in this block that have not been replaced or removed, without their unused capacity. */
+  /** Total size, in 32-bit words, of the records in this block that have not been replaced or removed. */
   live = 0;
-  /** Snapshot views may include the records below this offset. */
-  frozenEnd = 0;
   readonly bytes: Buffer;
   readonly #words: Int32Array;
 
@@ -56,31 +53,26 @@ export class RecordBlock {
   }
 
   /** Appends a record without writing its key and value, and returns its offset. The block must have enough free space. */
-  add(header: RecordHeader): number {
-    const length = lengthOf(header.keyLength + header.valueLength);
-    const at = this.#claim(length);
-    this.#words[at + CAPACITY] = length;
-    this.#writeHeader(at, header);
+  add({ hash, a, b, keyLength, valueLength, deadline }: RecordHeader): number {
+    const at = this.#claim(lengthOf(keyLength + valueLength));
+    const words = this.#words;
+    number[0] = deadline;
+    words[at + ENDED] = 0;
+    words[at + HASH] = hash;
+    words[at + A] = a;
+    words[at + B] = b;
+    words[at + KEY] = keyLength;
+    words[at + VALUE] = valueLength;
+    words[at + DEADLINE_0] = halves[0]!;
+    words[at + DEADLINE_1] = halves[1]!;
     return at;
   }
 
-  /** Returns true if the record at `at` may be overwritten with a key and value of `textLength` bytes in total. */
-  canOverwrite(at: number, textLength: number): boolean {
-    return at >= this.frozenEnd && lengthOf(textLength) <= this.#words[at + CAPACITY]!;
-  }
-
-  /** Replaces the header of a live record, without writing its key and value. Requires `canOverwrite`. */
-  overwrite(at: number, header: RecordHeader): void {
-    this.live += lengthOf(header.keyLength + header.valueLength) - this.lengthAt(at);
-    this.#writeHeader(at, header);
-  }
-
-  /** Appends a copy of a record from another block, without its unused capacity, and returns its offset. */
+  /** Appends a copy of a record from another block, and returns its offset. */
   copy(from: RecordBlock, fromAt: number): number {
     const length = from.lengthAt(fromAt);
     const at = this.#claim(length);
     this.#words.set(from.#words.subarray(fromAt, fromAt + length), at);
-    this.#words[at + CAPACITY] = length;
     return at;
   }
 
@@ -98,14 +90,8 @@ export class RecordBlock {
     return this.#words[at + ENDED]!;
   }
 
-  /** Returns the words that the record at `at` uses. */
   lengthAt(at: number): number {
-    return lengthOf(this.textLengthAt(at));
-  }
-
-  /** Returns the words that are allocated to the record at `at`. The next record follows them. */
-  capacityAt(at: number): number {
-    return this.#words[at + CAPACITY]!;
+    return lengthOf(this.#words[at + KEY]! + this.#words[at + VALUE]!);
   }
 
   hashAt(at: number): number {
@@ -142,21 +128,20 @@ export class RecordBlock {
 
   /** Returns the total length of a record's key and value. */
   textLengthAt(at: number): number {
-    const lengths = this.#words[at + LENGTHS]!;
-    return (lengths & 0xffff) + (lengths >>> 16);
+    return this.#words[at + KEY]! + this.#words[at + VALUE]!;
   }
 
   keyAt(at: number): string {
-    return this.bytes.toString('latin1', this.textAt(at), this.textAt(at) + this.#keyLengthAt(at));
+    return this.bytes.toString('latin1', this.textAt(at), this.textAt(at) + this.#words[at + KEY]!);
   }
 
   valueAt(at: number): string {
-    const text = this.textAt(at);
-    return this.bytes.toString('latin1', text + this.#keyLengthAt(at), text + this.textLengthAt(at));
+    const from = this.textAt(at) + this.#words[at + KEY]!;
+    return this.bytes.toString('latin1', from, from + this.#words[at + VALUE]!);
   }
 
   hasKeyAt(at: number, key: string): boolean {
-    if (this.#keyLengthAt(at) !== key.length) return false;
+    if (this.#words[at + KEY] !== key.length) return false;
     const text = this.textAt(at);
     for (let i = 0; i < key.length; i++) if (this.bytes[text + i] !== key.charCodeAt(i)) return false;
     return true;
@@ -164,8 +149,8 @@ export class RecordBlock {
 
   /** Compares the keys of two records: true if the one at `at` in this block sorts before the one at `otherAt` in the block `others`. */
   hasKeyBefore(at: number, others: RecordBlock, otherAt: number): boolean {
-    const length = this.#keyLengthAt(at);
-    const otherLength = others.#keyLengthAt(otherAt);
+    const length = this.#words[at + KEY]!;
+    const otherLength = others.#words[otherAt + KEY]!;
     const text = this.textAt(at);
     const otherText = others.textAt(otherAt);
     for (let i = 0; i < length && i < otherLength; i++) {
@@ -179,25 +164,9 @@ export class RecordBlock {
   readInto(at: number, text: PackedText): void {
     text.bytes = this.bytes;
     text.from = this.textAt(at);
-    text.keyLength = this.#keyLengthAt(at);
-    text.valueLength = this.textLengthAt(at) - text.keyLength;
+    text.keyLength = this.#words[at + KEY]!;
+    text.valueLength = this.#words[at + VALUE]!;
     text.deadline = this.deadlineAt(at);
-  }
-
-  #keyLengthAt(at: number): number {
-    return this.#words[at + LENGTHS]! & 0xffff;
-  }
-
-  #writeHeader(at: number, { hash, a, b, keyLength, valueLength, deadline }: RecordHeader): void {
-    const words = this.#words;
-    number[0] = deadline;
-    words[at + ENDED] = 0;
-    words[at + HASH] = hash;
-    words[at + A] = a;
-    words[at + B] = b;
-    words[at + LENGTHS] = keyLength | (valueLength << 16);
-    words[at + DEADLINE_0] = halves[0]!;
-    words[at + DEADLINE_1] = halves[1]!;
   }
 
   #claim(length: number): number {
@@ -210,7 +179,6 @@ export class RecordBlock {
 
 /**
  * An `Entry` that reads its key and string value from a record in a `RecordBlock`, outside V8's heap. The value is decoded on first access.
- * A write to the key may overwrite the record, so read the entry before writing.
  */
 export class PackedEntry implements Entry {
   #value: string | undefined;

@@ -1,13 +1,13 @@
 import { writeLatin1 } from './bytes.js';
 import { DeadlineHeap } from './deadline-heap.js';
-import type { Entry, EntryDigest } from './entry.js';
+import type { Entry } from './entry.js';
 import { HashIndex } from './hash-index.js';
 import { lengthOf, PackedEntry, type PackedText, RecordBlock, type RecordHeader } from './record-block.js';
 import type { Page } from './trie.js';
 
 /**
  * Max bytes of key and value together that are stored in the arena's off-heap blocks. Longer entries are kept elsewhere: they are rare, and
- * APPEND would copy them each time. A record stores lengths in 16 bits.
+ * APPEND would copy them each time.
  */
 const MAX_PACKED_BYTES = 16 << 10;
 
@@ -25,9 +25,8 @@ const wordOffsetOf = (location: number): number => location & (MAX_BLOCK_WORDS -
 /**
  * Off-heap arena for short strings, in blocks of memory outside V8's heap. A million keys are only a few hundred objects to the garbage
  * collector, which would otherwise pause the node while it visits them all.
- * - A write overwrites the key's record if the value fits and no view includes the record. Otherwise it appends a record, and marks the
- *   previous one as dead.
- * - A block that is more than half dead or unused is compacted: its live records are copied.
+ * - A write appends a record, and marks the previous one as dead. A block that is more than half dead is compacted: its live records are
+ *   copied.
  * - Freezing copies no data: a view sees the records that each block held at that time, except the ones that were already dead.
  */
 export class StringArena {
@@ -114,30 +113,6 @@ export class StringArena {
     return true;
   }
 
-  /**
-   * Overwrites the value and deadline of an existing key in place, and returns the digest of its previous entry. Returns undefined, and
-   * changes nothing, if the arena does not have the key, the value does not fit, or a view includes the record.
-   */
-  overwrite({ key, hash, value, a, b, deadline = -1 }: Entry): EntryDigest | undefined {
-    if (typeof value !== 'string') return undefined;
-    const location = this.#index.find(hash, key);
-    if (location === 0) return undefined;
-    const number = blockNumberOf(location);
-    const block = this.#blocks[number]!;
-    const at = wordOffsetOf(location);
-    const textLength = key.length + value.length;
-    if (!block.canOverwrite(at, textLength)) return undefined;
-    const previousDeadline = block.deadlineAt(at);
-    const previous = { a: block.aAt(at), b: block.bAt(at), deadline: previousDeadline < 0 ? undefined : previousDeadline };
-    if (previousDeadline >= 0) this.#deadlineHeap.remove(location);
-    this.#textBytes += textLength - block.textLengthAt(at);
-    block.overwrite(at, { hash, a, b, keyLength: key.length, valueLength: value.length, deadline });
-    writeLatin1(block.bytes, block.textAt(at) + key.length, value);
-    if (deadline >= 0) this.#deadlineHeap.add(location);
-    if (number !== this.#currentBlockNumber) this.#compactIfSparse(number);
-    return previous;
-  }
-
   /** Removes an entry, and returns it. */
   take(key: string, hash: number): PackedEntry | undefined {
     const location = this.#index.find(hash, key);
@@ -158,7 +133,6 @@ export class StringArena {
   freeze(): Iterable<PackedText> {
     const edition = this.#edition++;
     const blocks = this.#blocks.flatMap((block) => (block === undefined ? [] : [{ block, end: block.end }]));
-    for (const { block, end } of blocks) block.frozenEnd = end;
     return { [Symbol.iterator]: () => textsOf(blocks, edition) };
   }
 
@@ -226,13 +200,13 @@ export class StringArena {
   }
 
   /**
-   * If a block consists mostly of dead records and unused capacity, copies its live records to another block and releases it. Snapshot views
+   * If a block consists mostly of replaced or removed records, copies its live records to another block and releases it. Snapshot views
    * taken earlier keep their references to the old block.
    */
   #compactIfSparse(number: number): void {
     const from = this.#blocks[number]!;
     if (from.live >= from.end / 2) return;
-    for (let at = 1; at < from.end; at += from.capacityAt(at)) {
+    for (let at = 1; at < from.end; at += from.lengthAt(at)) {
       if (from.endedAt(at) !== 0) continue;
       const to = this.#blockWithSpace(from.lengthAt(at));
       if (to === undefined) return;
@@ -250,7 +224,7 @@ export class StringArena {
 function* textsOf(blocks: readonly { readonly block: RecordBlock; readonly end: number }[], edition: number): Iterator<PackedText> {
   const text: PackedText = { bytes: Buffer.alloc(0), from: 0, keyLength: 0, valueLength: 0, deadline: -1 };
   for (const { block, end } of blocks)
-    for (let at = 1; at < end; at += block.capacityAt(at)) {
+    for (let at = 1; at < end; at += block.lengthAt(at)) {
       const ended = block.endedAt(at);
       if (ended !== 0 && ended <= edition) continue;
       block.readInto(at, text);
