@@ -15,10 +15,13 @@ const { runRequests } = await import('../../../packages/redis-store/src/store/ru
 const { takeChargedSteps } = await import('../../../packages/redis-store/src/store/work-counter.js');
 const { call } = await import('../support/store.js');
 
+/** Matches the store's modules, and the bundles that replace them in e2e tests (`bundled-modules.ts`). */
+const STORE_URL = /packages\/redis-store\/|dist\/modules\/redis-store-/;
+
 /** The blocks that the store has executed since the last call. This count does not rely on the store's own accounting. */
 const executedBlocks = async (): Promise<number> => {
   const { result } = await session.post('Profiler.takePreciseCoverage');
-  const functions = result.filter(({ url }) => /packages\/redis-store\//.test(url)).flatMap((script) => script.functions);
+  const functions = result.filter(({ url }) => STORE_URL.test(url)).flatMap((script) => script.functions);
   return functions.flatMap(({ ranges }) => ranges).reduce((sum, { count }) => sum + count, 0);
 };
 
