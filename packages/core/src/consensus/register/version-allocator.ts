@@ -9,7 +9,7 @@ import type { RegisterState } from './state.js';
  */
 export const RECENT_CHANGES_PER_PROPOSER = 4;
 
-/** What is needed to turn a ballot into a register version: the reconfiguration phase (term) of the ballot, and that phase's proposers. */
+/** The reconfiguration phase (term) of a ballot and its proposers, which convert the ballot into a register version. */
 export type PhaseInfo = Pick<InheritedMembership, 'termOf'> & { in(term: number): Pick<ConfigPhase, 'proposers'> | undefined };
 
 /**

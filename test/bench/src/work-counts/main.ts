@@ -4,7 +4,7 @@ import { CallCounter } from './call-counter.js';
 
 const HELP = `Counts the function calls, messages, frames and syncs per command of three nodes in virtual time, and prints them as JSON.
 
-  node test/bench/dist/work/main.js [OPTIONS]
+  node test/bench/dist/work-counts/main.js [OPTIONS]
 
   --record     save the counts as the budgets, in test/bench/work-budgets.json
   --functions  also list each function's calls per command, on stderr`;
