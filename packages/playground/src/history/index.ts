@@ -12,3 +12,4 @@ export { type DisplayUpdates, type FlightView, TraceReader } from './trace-reade
 // ── Deprecated.
 
 export * from './deprecated.js';
+export * from './deprecated.js';
