@@ -19,6 +19,7 @@ const complete = (): Required<StateMachine> => ({
   repair: { damage: () => undefined, setAside: () => {}, scan: () => undefined },
   verification: { end: () => 0, checksum: () => undefined, slotDigest: () => undefined },
   writeTurn: () => undefined,
+  isObserved: () => false,
   takeWriteDigest: () => 42,
   deadline: () => 5,
   advance: () => {},

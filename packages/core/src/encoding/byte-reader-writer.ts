@@ -9,7 +9,9 @@ const SLAB_BYTES = 64 * 1024;
  * own buffer, so that it keeps no other data alive.
  */
 const MAX_SLAB_MESSAGE_BYTES = 1024;
-let slab = new DataView(new ArrayBuffer(SLAB_BYTES));
+/** Kept beside its view, because V8 does not inline the view's `buffer` getter. */
+let slabBuffer = new ArrayBuffer(SLAB_BYTES);
+let slab = new DataView(slabBuffer);
 let slabUsed = 0;
 
 /** Binary encoder over a fixed-size buffer. A message is sized first and then written, so the buffer never grows or moves. */
@@ -32,10 +34,11 @@ export class ByteWriter {
       return;
     }
     if (slabUsed + size > SLAB_BYTES) {
-      slab = new DataView(new ArrayBuffer(SLAB_BYTES));
+      slabBuffer = new ArrayBuffer(SLAB_BYTES);
+      slab = new DataView(slabBuffer);
       slabUsed = 0;
     }
-    this.bytes = new Uint8Array(slab.buffer, slabUsed, size);
+    this.bytes = new Uint8Array(slabBuffer, slabUsed, size);
     this.#view = slab;
     this.#start = slabUsed;
     slabUsed += size;

@@ -17,6 +17,7 @@ const KINDS = {
   repair: 'state',
   verification: 'state',
   writeTurn: 'state',
+  isObserved: 'state',
   takeWriteDigest: 'state',
   deadline: 'state',
   advance: 'state',

@@ -42,6 +42,10 @@ export abstract class MachineHost extends LogState {
     return this.machine.writeTurn?.();
   }
 
+  get isObserved(): boolean {
+    return this.machine.isObserved?.() === true;
+  }
+
   get verification(): StateMachine['verification'] {
     return this.machine.verification;
   }

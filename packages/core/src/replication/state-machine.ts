@@ -170,6 +170,11 @@ export interface StateMachine<Command = unknown, Result = unknown, Query = unkno
    * status, and may be called after the node has stopped.
    */
   writeTurn?(): WriteTurnStatus | undefined;
+  /**
+   * Returns true while code on this node waits for `apply` to notify it, as a pub/sub subscriber does. Otherwise a follower may execute a
+   * sustained stream of commands a few ms later, in batches. Must be cheap.
+   */
+  isObserved?(): boolean;
   /** Returns a 32-bit digest of the state changes since the previous call, and resets it. */
   takeWriteDigest?(): number;
   /** Returns the log time at which the machine next needs `advance`, if any. Must be cheap, because it is called after every slot. */

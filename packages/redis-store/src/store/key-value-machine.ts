@@ -28,6 +28,11 @@ export class KeyValueMachine extends StoreMachine {
     return isDigestNeeded() || this.databases.unhashedBytes === 0 ? this.databases.digest : '';
   }
 
+  isObserved(): boolean {
+    const { audience } = this.databases;
+    return audience.awaited.size > 0 || audience.hasSubscribers();
+  }
+
   deadline(): number | undefined {
     return this.databases.nextDeadline;
   }

@@ -56,6 +56,11 @@ export class ChangeLog {
     return this.#batches.at(-1)?.slot;
   }
 
+  /** True if a reader waits for the next batch. */
+  get hasWaitingReader(): boolean {
+    return this.#onNextBatch !== undefined;
+  }
+
   add(batch: ExecutedBatch): void {
     this.#batches.push(batch);
     this.#bytes += sizeOf(batch);

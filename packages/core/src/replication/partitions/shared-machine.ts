@@ -24,6 +24,7 @@ export class SharedMachine implements StateMachine<PartitionCall, unknown, Parti
   readonly digest?: () => string;
   readonly takeWriteDigest?: () => number;
   readonly deadline?: () => number | undefined;
+  readonly isObserved?: () => boolean;
   /**
    * The partitions' values combined into one state, so that a slot can be rolled back across them. Undefined unless all partitions are
    * replicated values.
@@ -48,6 +49,7 @@ export class SharedMachine implements StateMachine<PartitionCall, unknown, Parti
     if (machines.every(({ digest }) => digest !== undefined)) this.digest = () => combinedDigest(machines, (each) => each.digest?.()) ?? '';
     if (machines.some(({ takeWriteDigest }) => takeWriteDigest !== undefined)) this.takeWriteDigest = () => this.#takeWriteDigest();
     if (machines.some(({ deadline }) => deadline !== undefined)) this.deadline = () => this.#earliestDeadline();
+    if (machines.some(({ isObserved }) => isObserved !== undefined)) this.isObserved = () => machines.some((each) => each.isObserved?.());
     const states = machines.flatMap((machine) => managedStateOf(machine) ?? []);
     this.#values =
       states.length === machines.length

@@ -28,6 +28,7 @@ import type {
   Progress,
   Promise1b,
   Read,
+  ReplicaAwaited,
   Request,
   SwitchFormat,
   ThrottleRequest,
@@ -255,6 +256,10 @@ export class LogLeader {
 
   spareTimer(): void {
     this.#activeLeader?.phase2.spareTimer?.();
+  }
+
+  replicaAwaited(_: ReplicaAwaited, { node }: Address): void {
+    this.#activeLeader?.phase2.onReplicaAwaited?.(node);
   }
 
   tickTimer(): void {

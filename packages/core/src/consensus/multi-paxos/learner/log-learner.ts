@@ -34,6 +34,7 @@ import type {
 } from '../messages.js';
 import type { Placement } from '../role-placement.js';
 import { CheckpointScheduler } from './checkpoint-scheduler.js';
+import { EntryReceiver } from './entry-receiver.js';
 import { LearnerComponents, type LearnerOptions } from './learner-components.js';
 import { SnapshotInstaller } from './snapshot-installer.js';
 
@@ -49,6 +50,7 @@ export class LogLearner {
   protected readonly parts: LearnerComponents;
   protected readonly checkpoints: CheckpointScheduler;
   readonly #installer: SnapshotInstaller;
+  readonly #entries: EntryReceiver;
   /** False while the learner recovers. A repair that it resumes then keeps the snapshot fragments on disk. */
   #hasStarted = false;
 
@@ -68,6 +70,7 @@ export class LogLearner {
     });
     this.checkpoints = new CheckpointScheduler(this.parts, () => this.isDisputed);
     this.#installer = new SnapshotInstaller(this.parts, { installed: () => this.afterInstall(), proceed: () => this.proceed() });
+    this.#entries = new EntryReceiver(this.parts, { publishExecuted: () => this.#publishExecuted(), proceed: () => this.proceed() });
   }
 
   start(): void {
@@ -163,11 +166,8 @@ export class LogLearner {
   // ── learning ───────────────────────────────────────────────────────────────────────────────────────────────────────
 
   /** Handles chosen entries sent by the leader. */
-  decided({ first, entries, answer }: Decided, leader?: Address): void {
-    const end = first + entries.length;
-    if (leader?.node === this.context.self.node) this.parts.demand.decidedLocally(end);
-    if (answer) this.parts.applyLoop.replyBelow(end);
-    this.#receiveEntries(first, entries, end);
+  decided(message: Decided, leader?: Address): void {
+    this.#entries.fromLeader(message, leader);
   }
 
   /** Handles the local acceptor's report of the log that it recovered at startup. */
@@ -187,35 +187,24 @@ export class LogLearner {
   }
 
   /** Handles chosen entries from the local acceptor. */
-  chosen({ first, entries, commit }: Chosen): void {
-    // The acceptor delivers each entry only once, and after a restart faster than the learner executes. Request any that did not fit.
-    if (!this.#receiveEntries(first, entries, commit)) this.parts.catchUp.preferSource(this.context.address('acceptor'));
+  chosen(message: Chosen): void {
+    this.#entries.fromAcceptor(message);
+  }
+
+  batchTimer(): void {
+    this.#entries.batcher.onTimer();
   }
 
   /** Handles a commit index that the local leader role received from another leader. */
   leaderChose({ commit }: LeaderChose): void {
+    this.#entries.batcher.flush();
     this.parts.catchUp.learnLeaderCommit(commit);
     this.parts.catchUp.requestSoon();
   }
 
   /** Handles a catch-up response from a learner or an acceptor. */
-  caughtUp({ first, entries, commit }: CatchUpResponse, peer: Address): void {
-    const before = this.replica.next;
-    const { missing } = this.parts.applyLoop;
-    this.parts.repair.peerReached(commit, peer);
-    this.parts.guard.caughtUp(commit);
-    this.#receiveEntries(first, entries, commit);
-    // Execution is blocked until a skip mark (an entry that cancels commands) is found in a later slot, so keep fetching the log.
-    if (this.parts.applyLoop.awaitsMark && this.parts.applyLoop.missing > missing && this.parts.applyLoop.missing < commit)
-      this.parts.catchUp.continueFrom(peer);
-    // Entries fetched from a peer are missing from the local acceptor's log. Record that gap even if the crash guard delays their
-    // execution.
-    const hasExecuted = this.replica.next !== before;
-    const isNew = hasExecuted || this.parts.applyLoop.missing > missing;
-    if (isNew && this.parts.hasAcceptor && peer.node !== this.context.self.node) this.parts.snapshots.recordGap();
-    if (!hasExecuted) return;
-    this.parts.reports.resumeAcceptor();
-    if (this.parts.catchUp.behind > 0) this.parts.catchUp.continueFrom(peer);
+  caughtUp(response: CatchUpResponse, peer: Address): void {
+    this.#entries.fromCatchUp(response, peer);
   }
 
   snapshotOffer({ next }: SnapshotOffer, peer: Address): void {
@@ -279,6 +268,7 @@ export class LogLearner {
   query(query: Query, sender?: Address): void {
     // A dormant replica never advances, so it answers only at a read index that a leader has just confirmed.
     if (this.parts.demand.isDormant && sender?.role !== 'leader') return this.parts.demand.redirect(query.origin);
+    this.#entries.batcher.markAwaited();
     this.parts.repair.checkDamage();
     // If the query must wait, catch up to its read index, unless that came from a quorum read: such an index reflects only votes, which may
     // not be chosen, so it is no commit index.
@@ -298,6 +288,7 @@ export class LogLearner {
   }
 
   saveState(): void {
+    this.#entries.batcher.markAwaited();
     this.checkpoints.stop();
   }
 
@@ -326,6 +317,7 @@ export class LogLearner {
   }
 
   saveBelow({ below }: SaveSnapshotRequest, leader: Address): void {
+    this.#entries.batcher.flush();
     this.parts.demand.assumeMember();
     this.parts.snapshots.request(below);
     this.checkpoints.writeIfDue();
@@ -337,6 +329,7 @@ export class LogLearner {
   }
 
   howFar(_: ProgressRequest, leader: Address): void {
+    this.#entries.batcher.flush();
     this.parts.reports.sendProgress(leader, this.parts.snapshots.next);
   }
 
@@ -394,33 +387,25 @@ export class LogLearner {
 
   // ── executing ──────────────────────────────────────────────────────────────────────────────────────────────────────
 
-  /**
-   * Buffers and executes decided entries; all slots below `commit` are chosen. Returns false if some entries did not fit in the buffer and
-   * must be fetched again.
-   */
-  #receiveEntries(first: number, entries: readonly Entry[], commit: number): boolean {
-    if (!this.parts.demand.acceptsEntries()) return true;
-    this.parts.catchUp.learnCommit(commit);
-    const hasAll = this.parts.applyLoop.take(first, entries);
-    this.proceed();
-    this.parts.catchUp.requestSoon();
-    return hasAll;
-  }
-
-  /** Executes buffered entries, then handles the queries, reports and snapshots that were waiting for them. */
+  /** Executes buffered entries, publishes their effects, and checks for lag, version switches and due snapshots. */
   proceed(): void {
     this.parts.applyLoop.proceed();
     this.parts.catchUp.executed();
     this.parts.initialState.executed();
     this.parts.switchSnapshots.executed();
+    this.#publishExecuted();
+    this.parts.donor.throttleLeaders(this.parts.roster);
+    if (this.parts.reports.isOverdue) this.effects.startTimer('report', PROGRESS_REPORT_INTERVAL_MS, { kind: 'reportTimer' });
+    this.checkpoints.writeIfDue();
+  }
+
+  /** Records the executed slots for a restart, and handles the queries and reports that were waiting for them. */
+  #publishExecuted(): void {
     this.parts.replay.flush();
     this.parts.guard.flush();
     this.afterExecution();
     this.parts.queries.answerHeld();
     this.parts.reports.reportChanges();
-    this.parts.donor.throttleLeaders(this.parts.roster);
-    if (this.parts.reports.isOverdue) this.effects.startTimer('report', PROGRESS_REPORT_INTERVAL_MS, { kind: 'reportTimer' });
-    this.checkpoints.writeIfDue();
   }
 
   /**

@@ -73,8 +73,15 @@ export class CatchUpClient {
     this.#lagDetector.checkLeaderCommit(commit, this.replica.next, this.context.now());
   }
 
+  /** Like `learnCommit`, for entries that are about to be executed. A learner that keeps up measures its lag only in `executed`. */
+  beforeExecution(commit: number): void {
+    this.#commit = Math.max(this.#commit, commit);
+    if (!this.#lagDetector.isLevel) this.#updateLag();
+  }
+
   /** Updates the lag detector, so that it knows when the learner caught up. Call after executing entries. */
   executed(): void {
+    if (this.#lagDetector.isLevel && this.replica.next >= this.#commit) return;
     this.#lagDetector.update(this.#commit, this.replica.next, this.context.now());
   }
 

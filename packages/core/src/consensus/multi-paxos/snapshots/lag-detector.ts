@@ -50,6 +50,11 @@ export class LagDetector {
     this.#overdueEnd = Math.max(this.#overdueEnd, commit);
   }
 
+  /** True if the learner had executed all slots known to be chosen at the last update, and has not been marked as lagging since. */
+  get isLevel(): boolean {
+    return this.#goal === undefined && !this.#isLagging;
+  }
+
   /** True if the learner has not caught up yet. */
   get isLagging(): boolean {
     return this.#isLagging;

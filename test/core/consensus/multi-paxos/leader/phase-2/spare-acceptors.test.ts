@@ -166,6 +166,22 @@ describe('a spare acceptor, which no quorum needs,', () => {
     expect(spare.selectRecipients(2, [entryOf('z')], 1, false)).toEqual(asked);
   });
 
+  test('in a sustained stream of lone proposals is the acceptor that votes last, unless its replica is awaited', () => {
+    const sent: Sent[] = [];
+    const spare = spareOf('A', sent, 'AC');
+    spare.reselectIfDue(0, new Set('ABC'));
+    const propose = (slot: number): string => {
+      const recipients = spare.selectRecipients(slot, [entryOf('x')], 0, true).join('');
+      spare.onVotes();
+      return recipients;
+    };
+    expect(Array.from({ length: 131 }, (_, slot) => propose(slot))).toEqual([...Array(129).fill('ABC'), 'AC', 'AC']);
+    spare.onReplicaAwaited('C');
+    expect([propose(131), sent]).toEqual(['AC', []]);
+    spare.onReplicaAwaited('B');
+    expect([propose(132), sent]).toEqual(['ABC', [[['B'], 129, 3]]]);
+  });
+
   test('is not promoted for voting on a proposal that it received without delay', () => {
     const spare = sparing([], 'AC');
     spare.onTimer();

@@ -48,6 +48,8 @@ export interface Phase2 {
   readonly undecided?: readonly Request[];
   /** Timer handler: sends the proposals that were held back for the spare acceptors, those not needed for a quorum. */
   spareTimer?(): void;
+  /** Handles a report that something on `node` waits for its replica, so that proposals should not be held back for it. */
+  onReplicaAwaited?(node: string): void;
   /** Called when the leader steps down. */
   end(): void;
 }
@@ -153,6 +155,10 @@ export class Proposals implements Phase2 {
 
   spareTimer(): void {
     this.#spare?.onTimer();
+  }
+
+  onReplicaAwaited(node: string): void {
+    this.#spare?.onReplicaAwaited(node);
   }
 
   beat(now: number, alive: ReadonlySet<string> = new Set()): void {

@@ -1,14 +1,19 @@
 import { type Entry, sizeOfEntry } from '../../../../replication/log/entry.js';
 import { MESSAGE_CHUNK_BYTES } from '../../message-size-limits.js';
+import { StreamDetector } from '../../stream-detector.js';
 import type { Phase2Context } from './phase-2-context.js';
 
 /** Time in ms for which proposals are held back and batched for the spare acceptors, those not needed for a quorum. */
 const SPARE_LINGER_MS = 5;
 /**
- * A single proposal below this size in bytes, with no other in flight, goes to all acceptors at once. A larger one batches many callers, so
+ * A single proposal below this size in bytes, with no other in flight, counts as a lone caller's. A larger one batches many callers, so
  * acceptors that are not needed for a quorum may get it later.
  */
-const MIN_DEFERRED_PROPOSAL_BYTES = 1024;
+export const MIN_DEFERRED_PROPOSAL_BYTES = 1024;
+/** The number of lone proposals in close succession after which they are held back too. */
+const MIN_STREAM_PROPOSALS = 128;
+/** Interval in ms at which a learner repeats `ReplicaAwaited` during a stream. A report is valid for four intervals. */
+export const AWAITED_REPORT_INTERVAL_MS = 250;
 /** Interval in ms after which acceptors that were too slow are tried again. */
 const SLOW_ACCEPTOR_RETRY_MS = 1000;
 
@@ -19,8 +24,10 @@ type Send = (nodes: readonly string[], first: number, entries: readonly Entry[])
  * Thrifty sending: delays proposals to the spare acceptors, which are not needed for a quorum. While proposals follow each other closely,
  * the spares get them slightly later, many in one message, which saves them and the leader most messages and syncs.
  *
- * If the quorum has not voted by then, the spares stand in for it, and the acceptors that vote first become the new quorum. A lone caller's
- * proposal goes to all acceptors, so that it waits only for the fastest quorum.
+ * If the quorum has not voted by then, the spares stand in for it, and the acceptors that vote first become the new quorum.
+ *
+ * A lone caller's proposal goes to all acceptors, so that it waits only for the fastest quorum. In a sustained stream of such proposals,
+ * that quorum is measured and then gets them first, unless something on a spare's node waits for its replica.
  */
 export class SpareAcceptors {
   /** The acceptors that get every proposal immediately. All of them, until it is known which ones reply. */
@@ -35,10 +42,15 @@ export class SpareAcceptors {
   /** When the acceptors outside the selected quorum (the spares) were last sent all proposals. */
   #flushedAt = Number.NEGATIVE_INFINITY;
   /**
-   * The acceptors that have voted in a slot that the currently selected quorum was too slow to decide. The set grows as votes arrive, and
-   * once it holds a quorum, those faster acceptors get new proposals first.
+   * The acceptors that have voted in a slot that all of them compete to decide. The set grows as votes arrive, and once it holds a quorum,
+   * those faster acceptors get new proposals first.
    */
-  #slowSlotVoters: ReadonlySet<string> | undefined;
+  #fastestVoters: ReadonlySet<string> | undefined;
+  readonly #loneStream = new StreamDetector(MIN_STREAM_PROPOSALS);
+  /** True if a lone proposal has measured which quorum is the fastest, since the last periodic selection. */
+  #isMeasured = false;
+  /** For each node, until when something waits for its replica. */
+  readonly #awaitedUntil = new Map<string, number>();
 
   constructor(
     private readonly leader: Pick<Phase2Context, 'context' | 'effects' | 'placement'>,
@@ -56,8 +68,9 @@ export class SpareAcceptors {
    */
   selectRecipients(first: number, entries: readonly Entry[], now: number, isFirst: boolean): readonly string[] {
     const isLone = isFirst && entries.length === 1 && sizeOfEntry(entries[0] as Entry) < MIN_DEFERRED_PROPOSAL_BYTES;
-    if (isLone) this.flush();
-    if (this.#held.length === 0 && (isLone || this.#spare.length === 0 || now - this.#flushedAt >= SPARE_LINGER_MS)) {
+    const goesToAll = isLone && !this.#mayHoldLone(first, now);
+    if (goesToAll) this.flush();
+    if (this.#held.length === 0 && (goesToAll || this.#spare.length === 0 || now - this.#flushedAt >= SPARE_LINGER_MS)) {
       this.#flushedAt = now;
       return this.leader.placement.acceptors;
     }
@@ -73,13 +86,28 @@ export class SpareAcceptors {
     return this.#quorum;
   }
 
+  /** Records a lone proposal in `slot`, and returns true if it may be held back for the spares. */
+  #mayHoldLone(slot: number, now: number): boolean {
+    if (!this.#loneStream.record(now, 1)) return false;
+    if (this.#isMeasured) return this.#spare.every((node) => now >= (this.#awaitedUntil.get(node) ?? now));
+    this.#isMeasured = true;
+    this.#fastestVoters = this.votesIn(slot);
+    return false;
+  }
+
+  /** Handles a report that something on `node` waits for its replica, which must therefore not lag behind a lone caller. */
+  onReplicaAwaited(node: string): void {
+    this.#awaitedUntil.set(node, this.leader.context.now() + 4 * AWAITED_REPORT_INTERVAL_MS);
+    if (this.#spare.includes(node)) this.flush();
+  }
+
   /**
    * Timer handler: sends the held-back proposals to the remaining acceptors, and notes if the selected quorum was too slow to decide the
    * first of them.
    */
   onTimer(): void {
     if (this.#held.length === 0) return;
-    this.#slowSlotVoters = this.votesIn(this.#first);
+    this.#fastestVoters = this.votesIn(this.#first);
     this.flush();
   }
 
@@ -97,18 +125,22 @@ export class SpareAcceptors {
    * Handles new votes: selects other acceptors as the quorum that gets proposals immediately, if they voted faster than the current ones.
    */
   onVotes(): void {
-    const voters = this.#slowSlotVoters;
+    const voters = this.#fastestVoters;
     if (voters === undefined || !this.leader.placement.quorum.isPhase2(voters)) return;
-    this.#slowSlotVoters = undefined;
+    this.#fastestVoters = undefined;
     if (!this.#quorum.every((node) => voters.has(node))) this.#selectQuorum(voters);
   }
 
   /** Periodically selects the quorum again. Called with each heartbeat. `alive` lists the acceptors that replied recently. */
   reselectIfDue(now: number, alive: ReadonlySet<string>): void {
-    if (now - this.#selectedAt >= SLOW_ACCEPTOR_RETRY_MS) this.#selectQuorum(alive);
+    if (now - this.#selectedAt < SLOW_ACCEPTOR_RETRY_MS) return;
+    this.#isMeasured = false;
+    this.#selectQuorum(alive);
   }
 
   end(): void {
+    // A spare would otherwise have to fetch the last commands of a lone caller, and write a snapshot to close the gap in its log.
+    if (this.#loneStream.isSustained(this.leader.context.now())) this.flush();
     this.leader.effects.stopTimer('spare');
   }
 

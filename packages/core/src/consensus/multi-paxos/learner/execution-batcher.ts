@@ -1,0 +1,126 @@
+import type { ActorContext } from '../../../actor/actor.js';
+import type { Effects } from '../../../actor/effect.js';
+import { type Entry, EntryType } from '../../../replication/log/entry.js';
+import type { Replica } from '../../../replication/replica.js';
+import { AWAITED_REPORT_INTERVAL_MS, MIN_DEFERRED_PROPOSAL_BYTES } from '../leader/phase-2/spare-acceptors.js';
+import type { MembershipView } from '../members/membership-view.js';
+import type { MultiPaxosMessage } from '../messages.js';
+import { StreamDetector } from '../stream-detector.js';
+
+/** Fewer than the leader needs before it delays proposals to spare acceptors, so that a `ReplicaAwaited` report arrives in time. */
+const MIN_STREAM_MESSAGES = 104;
+const MAX_BATCH_SLOTS = 16;
+const MAX_DELAY_MS = 10;
+/** Time in ms for which a replica counts as awaited after something has waited for it. */
+const AWAITED_MS = 10_000;
+/** A batch that runs longer than this, in ms, delays the node's next vote by more than batching saves. */
+const SLOW_BATCH_MS = 1;
+/** After a slow batch, slots are executed one by one for this multiple of its duration. */
+const SLOW_BATCH_PAUSE_FACTOR = 50;
+
+/** The callbacks of the learner that owns the batcher. */
+interface ExecutionBatcherHost {
+  /** Executes chosen entries from slot `first` on, and runs the checks that follow execution. */
+  execute(first: number, entries: readonly Entry[]): void;
+  /** Runs only the checks that follow execution. */
+  check(): void;
+}
+
+/**
+ * Batches a learner's work during a sustained stream of small commands, while nothing on its node waits for the replica. A follower
+ * executes several slots at a time. The leader's learner, which replies, executes each slot at once and batches only its checks.
+ */
+export class ExecutionBatcher {
+  readonly #stream = new StreamDetector(MIN_STREAM_MESSAGES);
+  /** The chosen entries whose execution is deferred, from slot `#first` on. */
+  #deferred: Entry[] = [];
+  #first = 0;
+  /** The number of slots that were executed without the checks. */
+  #unchecked = 0;
+  #isTimerRunning = false;
+  #awaitedUntil = Number.NEGATIVE_INFINITY;
+  #reportedAt = Number.NEGATIVE_INFINITY;
+  #pausedUntil = Number.NEGATIVE_INFINITY;
+
+  constructor(
+    private readonly context: ActorContext,
+    private readonly effects: Effects<MultiPaxosMessage>,
+    private readonly roster: Pick<MembershipView, 'mayLead'>,
+    private readonly replica: Pick<Replica, 'next' | 'changes' | 'verification' | 'isObserved'>,
+    private readonly host: ExecutionBatcherHost,
+  ) {}
+
+  /** Takes the newest chosen entries to execute them later. Returns false if the caller must execute them now, after `flush`. */
+  defers(first: number, entries: readonly Entry[]): boolean {
+    if (!this.#mayBatch(entries) || (entries[0] as Entry).learner === this.context.self.node) return false;
+    if (this.#deferred.length === 0) this.#first = this.replica.next;
+    if (first !== this.#first + this.#deferred.length) return false;
+    if (this.#deferred.push(entries[0] as Entry) >= MAX_BATCH_SLOTS) this.flush();
+    else this.#startTimer();
+    return true;
+  }
+
+  /** Returns true if the checks after `entries`, which have just been executed, may wait for later slots or the timer. */
+  defersChecks(entries: readonly Entry[]): boolean {
+    if (this.#mayBatch(entries) && ++this.#unchecked < MAX_BATCH_SLOTS) {
+      this.#startTimer();
+      return true;
+    }
+    this.#unchecked = 0;
+    return false;
+  }
+
+  /** Executes the deferred entries, and stops batching for a while, because something waits for the replica. */
+  markAwaited(): void {
+    const now = this.context.now();
+    this.#awaitedUntil = now + AWAITED_MS;
+    if (this.#stream.isSustained(now)) this.#reportAwaited(now);
+    this.flush();
+  }
+
+  /** Executes the deferred entries. */
+  flush(): void {
+    const entries = this.#deferred;
+    if (entries.length === 0) return;
+    this.#deferred = [];
+    const start = this.context.now();
+    this.host.execute(this.#first, entries);
+    const ms = this.context.now() - start;
+    if (ms > SLOW_BATCH_MS) this.#pausedUntil = start + SLOW_BATCH_PAUSE_FACTOR * ms;
+  }
+
+  onTimer(): void {
+    this.#isTimerRunning = false;
+    this.flush();
+    if (this.#unchecked === 0) return;
+    this.#unchecked = 0;
+    this.host.check();
+  }
+
+  /** Records new entries. Returns true if they are one small batch of commands in a sustained stream, and nothing waits for the replica. */
+  #mayBatch(entries: readonly Entry[]): boolean {
+    const now = this.context.now();
+    if (!this.#stream.record(now, entries.length)) return false;
+    const { replica } = this;
+    if (replica.changes.hasWaitingReader || replica.verification !== undefined || replica.isObserved) this.#awaitedUntil = now + AWAITED_MS;
+    if (now < this.#awaitedUntil) {
+      this.#reportAwaited(now);
+      return false;
+    }
+    if (entries.length !== 1 || now < this.#pausedUntil) return false;
+    const { type, payload } = entries[0] as Entry;
+    return type === EntryType.Batch && payload.length < MIN_DEFERRED_PROPOSAL_BYTES;
+  }
+
+  #reportAwaited(now: number): void {
+    if (now - this.#reportedAt < AWAITED_REPORT_INTERVAL_MS) return;
+    this.#reportedAt = now;
+    for (const node of this.roster.mayLead)
+      if (node !== this.context.self.node) this.effects.send(this.context.address('leader', node), { kind: 'replicaAwaited' });
+  }
+
+  #startTimer(): void {
+    if (!this.#isTimerRunning) this.effects.startTimer('batch', MAX_DELAY_MS, { kind: 'batchTimer' });
+    this.#isTimerRunning = true;
+  }
+}

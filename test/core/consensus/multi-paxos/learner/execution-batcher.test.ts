@@ -1,0 +1,127 @@
+import { group, multiPaxos, type StateMachine, stateMachine } from '@synod/core';
+import { always, calm } from '@synod/core/simulation';
+import { describe, expect, test } from 'vitest';
+import { VirtualCluster } from '../../../../support/virtual-cluster.js';
+
+const STREAM_COMMANDS = 140;
+
+/** Three nodes with a counter. The leader has a lone caller, whose commands take about 1.5 ms. */
+const start = () => {
+  const counts = new Map<string, number>();
+  const observed = new Set<string>();
+  const counterAt = (id: string) =>
+    group(
+      'counter',
+      multiPaxos(),
+      stateMachine(
+        (): StateMachine<number, number, null, number> => ({
+          apply: (by) => counts.set(id, (counts.get(id) ?? 0) + by).get(id) as number,
+          query: () => counts.get(id) ?? 0,
+          snapshot: () => [new TextEncoder().encode(String(counts.get(id) ?? 0))],
+          restore: (chunks) => void counts.set(id, Number(Buffer.concat([...chunks]).toString())),
+          isObserved: () => observed.has(id),
+        }),
+      ),
+    );
+  const groups = new Map(['a', 'b', 'c'].map((id) => [id, counterAt(id)]));
+  const cluster = new VirtualCluster({
+    parts: (id) => [groups.get(id)!],
+    network: { ...calm, delay: always(0.1) },
+    disk: { read: always(0.02), write: always(0.02), sync: always(0.2), name: always(0.02) },
+  }).startAll();
+  const leader = cluster.leader();
+  const clientAt = (id: string) => cluster.node(id).of(groups.get(id)!);
+  /** Returns by how many commands the replica of a node trails the leader's. */
+  const lagOf = (id: string): number => (counts.get(leader) ?? 0) - (counts.get(id) ?? 0);
+  const followers = cluster.running.filter((id) => id !== leader);
+  /** Submits commands one by one, and returns the max lag of each follower. */
+  const stream = async (commands = STREAM_COMMANDS): Promise<number[]> => {
+    let lags = followers.map(() => 0);
+    for (let i = 0; i < commands; i++) {
+      await cluster.settle(clientAt(leader).submit(1));
+      lags = followers.map((id, at) => Math.max(lags[at]!, lagOf(id)));
+    }
+    return lags;
+  };
+  /** Returns the virtual time in ms that a call takes. */
+  const timed = async (call: Promise<unknown>): Promise<number> => {
+    const before = cluster.scheduler.micros;
+    await cluster.settle(call);
+    return (cluster.scheduler.micros - before) / 1000;
+  };
+  return { cluster, leader, followers, observed, counts, clientAt, lagOf, stream, timed };
+};
+
+describe('during a sustained stream of lone commands,', () => {
+  test('followers execute in batches, a spare gets fewer frames, and all catch up when the stream ends', async () => {
+    const { cluster, followers, lagOf, stream } = start();
+    const framesOf = async (commands: number): Promise<number> => {
+      const before = cluster.network.counts.sent;
+      await stream(commands);
+      return (cluster.network.counts.sent - before) / commands;
+    };
+    expect(await stream(10)).toEqual([1, 1]);
+    expect(await framesOf(20)).toBeGreaterThanOrEqual(4);
+    await stream();
+    expect(await framesOf(50)).toBeLessThan(3);
+    for (const lag of await stream(20)) expect(lag).toBeGreaterThan(2);
+    cluster.run(20);
+    expect(followers.map(lagOf)).toEqual([0, 0]);
+  });
+
+  test.each([0, 1])('reads at follower %i take as long as without a stream, from the second one on', async (at) => {
+    const { followers, clientAt, stream, timed } = start();
+    const read = () => timed(clientAt(followers[at]!).query(null));
+    await stream(3);
+    const usualMs = await read();
+    const fresh = start();
+    const readInStream = () => fresh.timed(fresh.clientAt(fresh.followers[at]!).query(null));
+    await fresh.stream();
+    // The first read at a spare waits for one more round trip and one sync, but for no timer.
+    expect(await readInStream()).toBeLessThan(usualMs + 0.5);
+    for (const commands of [1, 7, 2 * STREAM_COMMANDS]) {
+      await fresh.stream(commands);
+      expect(await readInStream()).toBeLessThanOrEqual(usualMs);
+    }
+  });
+
+  test.each([0, 1])('follower %i keeps up while its state machine is observed', async (at) => {
+    const { followers, observed, stream } = start();
+    observed.add(followers[at]!);
+    await stream();
+    const lags = await stream(20);
+    expect(lags[at]).toBe(1);
+    expect(lags[1 - at]).toBeGreaterThan(2);
+  });
+
+  test.each([0, 1])('follower %i keeps up while a change feed waits there', async (at) => {
+    const { cluster, followers, clientAt, stream } = start();
+    await stream();
+    const subscription = clientAt(followers[at]!).changes$().subscribe();
+    // The feed starts with a read, which alone makes the replica keep up for a while.
+    await cluster.settle(cluster.sleep(11_000));
+    await stream();
+    expect((await stream(20))[at]).toBe(1);
+    subscription.unsubscribe();
+  });
+
+  test('a follower executes its deferred slots without any further message', async () => {
+    const { cluster, leader, followers, counts, lagOf, stream } = start();
+    await stream();
+    while (Math.min(...followers.map(lagOf)) < 3) await stream(1);
+    cluster.crash(leader).run(10);
+    expect(Math.max(...followers.map((id) => counts.get(id)!))).toBe(counts.get(leader)! - 1);
+  });
+
+  test('a silent acceptor delays one command by 5 ms, and is then replaced by the spare', async () => {
+    for (const at of [0, 1]) {
+      const { cluster, leader, followers, clientAt, stream, timed } = start();
+      await stream();
+      cluster.isolate(followers[at]!);
+      const durations: number[] = [];
+      for (let i = 0; i < 20; i++) durations.push(await timed(clientAt(leader).submit(1)));
+      expect(durations.filter((ms) => ms > 2).length).toBeLessThanOrEqual(1);
+      expect(Math.max(...durations)).toBeLessThan(7);
+    }
+  });
+});
