@@ -40,7 +40,7 @@ class SimulatedPlace implements StoragePlace {
     const hows = [...Array.from({ length: POWER_CUTS }, () => 'power cut' as const), 'kill' as const];
     return hows.map((how) => {
       const random = new SeededRandom(this.random.uint32());
-      const left = this.disk.crashed(how, random);
+      const left = this.disk.copyAfterCrash(how, random);
       left.latency = instant;
       return new SimulatedPlace(left, random);
     });

@@ -1,7 +1,7 @@
 import type { QueueCommand } from '@synod/coordination';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { type ExpireCommand, LEASE_SUMMARY_QUERY } from '../../packages/coordination/src/lease-queue.js';
+import { type ExpireCommand, LEASE_SUMMARY_QUERY } from '../../packages/coordination/src/leases-by-duration.js';
 import { LockTable } from '../../packages/coordination/src/lock-table.js';
 import { LockTableV2 } from '../../packages/coordination/src/lock-table-v2.js';
 

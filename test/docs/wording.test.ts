@@ -34,7 +34,8 @@ const RETIRED_WORD = new RegExp(`\\b(${retired?.join('|')})\\b`, 'i');
 const TITLE = /(?:\b(?:test|it|describe)(?:\.concurrent)?|\))\(\s*(['"`])((?:\\.|(?!\1).)* (?:\\.|(?!\1).)*)\1,/g;
 
 /** Returns the prose of a comment line, without code and quotations. Lines that name a rule must match the specification, so they have none. */
-const proseOf = (line: string): string => (/^\s*(\/\*|\*|\/\/(?! [a-z]\w*: ))/.test(line) ? line.replace(/`[^`]*`|"[^"]*"/g, '') : '');
+const proseOf = (line: string): string =>
+  /^\s*(\/\*|\*|\/\/(?! [a-z]\w*: ))/.test(line) ? line.replace(/`[^`]*`|"[^"]*"|\*\/.*/g, '') : '';
 
 test('comments use no retired word', () => {
   expect(retired).toContain('somebody');

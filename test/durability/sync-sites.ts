@@ -69,8 +69,8 @@ export const SYNC_SITES: Readonly<Record<string, SyncSite>> = {
 
   'the durable write of a frame': logSync('log-writer', 'active.file.writeDurably(offset, bytes)'),
   'the durable write of the manifest': logSync('manifest', 'file.writeDurably((this.version % 2) * half, bytes)'),
-  'the durable write of a replaced file': logSync('file-names-and-helpers', 'draft.writeDurably(0, bytes)'),
-  'the directory sync after a file is replaced': logSync('file-names-and-helpers', 'disk.syncDirectory()'),
+  'the durable write of a replaced file': logSync('log-files', 'draft.writeDurably(0, bytes)'),
+  'the directory sync after a file is replaced': logSync('log-files', 'disk.syncDirectory()'),
   'the durable zeros of a new segment': logSync('segment', 'draft.writeDurably(at, ZEROS.subarray(0, bytes - at))'),
   'the sync of a sparse segment': logSync('segment', 'draft.sync()'),
   'the directory sync after a segment is created': logSync('segment', 'disk.syncDirectory()'),

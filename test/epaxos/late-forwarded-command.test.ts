@@ -18,7 +18,7 @@ test('a command that reaches its host after its deadline never takes effect, and
   expect(outcomeOf(follow(at('x').submit$('first')))).toBe('first');
 
   // Hold the messages of x until after their deadline.
-  for (const node of cluster.topology.nodes) cluster.network.narrow(['x', node], 0, 'held');
+  for (const node of cluster.topology.nodes) cluster.network.limitFrames(['x', node], 0, 'held');
   const late = follow(at('x').submit$('late', { deadline: 1000 }));
   cluster.run(1500);
   expect(late.error).toBeInstanceOf(UnknownOutcomeError);

@@ -5,7 +5,7 @@ import { logStorage } from '@synod/storage-file/log';
 import { expect, test } from 'vitest';
 import { RecoveryTimers } from '../../packages/epaxos/src/acceptor/recovery-timers.js';
 import type { Command } from '../../packages/epaxos/src/command.js';
-import type { Forward, ForwardHelloReply } from '../../packages/epaxos/src/messages.js';
+import type { ForwardCommand, ForwardHelloReply } from '../../packages/epaxos/src/messages.js';
 import { Schedule } from './schedule.js';
 
 const NODES = ['a', 'b', 'c'];
@@ -155,6 +155,6 @@ test('a node resends a forwarded read until it is answered', () => {
   const [greeted] = s.take(({ message }) => message.kind === 'greeted').map(({ message }) => message as ForwardHelloReply);
   const { life, guest } = greeted as ForwardHelloReply;
   const command: Command = { type: 'read', classes: [1], life: 7, call: 8, time: 0, payloads: [new Uint8Array(0)] };
-  s.sendBetween<Forward>('C', 'A', 'leader', { kind: 'carry', life, guest, floor: 8, command }).lose().fire('A', 'resend', 'leader');
+  s.sendBetween<ForwardCommand>('C', 'A', 'leader', { kind: 'carry', life, guest, floor: 8, command }).lose().fire('A', 'resend', 'leader');
   expect(s.onWire()).toContain('A→B.acceptor survey');
 });

@@ -119,7 +119,7 @@ test('new clients get a renewed certificate, and unusable files are reported onc
   const reasons: string[] = [];
   const settings = serverSettingsOf({ file: 'kv.json', redis: { tls } }, (reason) => reasons.push(reason));
   const container = new Container();
-  container.load(settings.tls!.monitored());
+  container.load(settings.tls!.monitoringPart());
   const monitored = container.get(CERTIFICATES);
   const port = await startServer(settings);
 

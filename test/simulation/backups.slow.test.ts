@@ -75,7 +75,7 @@ test('a backup taken during crashes and network faults either fails or contains 
     world.boot();
     expect(world.runUntil(() => leaders().length > 0, 10_000)).toBe(true);
     const workload = clients({ think: (random) => random.between(5, 100), deadline: 5000 });
-    for (let i = 0; i < LARGE.count; i++) workload.ask('a', { op: 'append', arg: `${i} ${'x'.repeat(LARGE.bytes)}` });
+    for (let i = 0; i < LARGE.count; i++) workload.invokeOnce('a', { op: 'append', arg: `${i} ${'x'.repeat(LARGE.bytes)}` });
     world.runFor(1000);
     const nemesis = new Nemesis(
       world,
@@ -100,7 +100,7 @@ test('a backup taken during crashes and network faults either fails or contains 
     workload.stop();
     // Nodes that have just restarted agree, but have not yet recovered their position in the log.
     expect(world.runUntil(() => leaders().length > 0, 30_000)).toBe(true);
-    workload.ask(leaders()[0] as string);
+    workload.invokeOnce(leaders()[0] as string);
     expect(world.runUntil(() => workload.pending === 0 && world.agrees(ids), 30_000)).toBe(true);
     world.conclude();
   }

@@ -10,9 +10,9 @@ import { walk } from '../simulator/src/explore/walk.js';
 
 test('the same seed and steps produce the same history', () => {
   const steps: readonly Step[] = [
-    { do: 'hear', among: [['a', 'b']], but: [{ from: 'a', to: 'c', frames: 1, beyond: 'held' }] },
-    { do: 'stand', node: 'b', silence: 500, unheard: false },
-    { do: 'ask', node: 'b', what: 'command', times: 12, apart: 1, deadline: 2000 },
+    { do: 'connect', among: [['a', 'b']], but: [{ from: 'a', to: 'c', frames: 1, beyond: 'held' }] },
+    { do: 'campaign', node: 'b', silence: 500, isolated: false },
+    { do: 'call', node: 'b', what: 'command', times: 12, apart: 1, deadline: 2000 },
     { do: 'crash', node: 'a', how: 'power cut' },
     { do: 'release', from: 'a', to: 'c', again: false },
   ];
@@ -27,26 +27,26 @@ test('the same seed and steps produce the same history', () => {
 test('late votes of a fast round may hold back log time, like late votes of a classic round', async () => {
   const all = ['a', 'b', 'c', 'd', 'outside'];
   const steps: readonly Step[] = [
-    { do: 'pass', ms: 12 },
+    { do: 'wait', ms: 12 },
     { do: 'crash', node: 'd', how: 'power cut' },
-    { do: 'ask', node: 'c', what: 'command', times: 1, apart: 0, deadline: 300 },
-    { do: 'pass', ms: 1 },
+    { do: 'call', node: 'c', what: 'command', times: 1, apart: 0, deadline: 300 },
+    { do: 'wait', ms: 1 },
     { do: 'crash', node: 'outside', how: 'power cut' },
-    { do: 'hear', among: [['c'], ['a', 'b', 'd', 'outside']], but: [] },
-    { do: 'pass', ms: 800 },
-    { do: 'hear', among: [all], but: [] },
+    { do: 'connect', among: [['c'], ['a', 'b', 'd', 'outside']], but: [] },
+    { do: 'wait', ms: 800 },
+    { do: 'connect', among: [all], but: [] },
     { do: 'until', moment: 'collided', within: 500 },
-    { do: 'hear', among: [all], but: [{ from: 'a', to: '*', frames: 0, beyond: 'held' }] },
-    { do: 'ask', node: 'a', what: 'command', times: 1, apart: 0, deadline: 300 },
-    { do: 'pass', ms: 9300 },
+    { do: 'connect', among: [all], but: [{ from: 'a', to: '*', frames: 0, beyond: 'held' }] },
+    { do: 'call', node: 'a', what: 'command', times: 1, apart: 0, deadline: 300 },
+    { do: 'wait', ms: 9300 },
   ];
   expect(await replaySchedule({ protocol: 'fast-paxos', nodes: 4, seed: 625311, steps })).toBeUndefined();
 });
 
 test('restoring copies that contain a command that throws is not a violation, since the program must be fixed first', async () => {
   const steps: readonly Step[] = [
-    { do: 'ask', node: 'a', what: 'command', times: 1, apart: 0, deadline: 5000 },
-    { do: 'ask', node: 'b', what: 'command', times: 2, apart: 0, deadline: 5000 },
+    { do: 'call', node: 'a', what: 'command', times: 1, apart: 0, deadline: 5000 },
+    { do: 'call', node: 'b', what: 'command', times: 2, apart: 0, deadline: 5000 },
     { do: 'restore', nodes: ['a'] },
   ];
   expect(await replaySchedule({ protocol: 'multi-paxos-throws', nodes: 2, seed: 415913, steps })).toBeUndefined();
@@ -54,9 +54,9 @@ test('restoring copies that contain a command that throws is not a violation, si
 
 test('a step can be triggered by an event at a node, and a link can drop one kind of message', () => {
   const steps: readonly Step[] = [
-    { do: 'hear', among: [['a', 'b', 'c']], but: [{ from: '*', to: 'c', frames: 0, beyond: 'lost', kind: 'prepare' }] },
-    { do: 'stand', node: 'a', silence: 500, unheard: false },
-    { do: 'ask', node: 'a', what: 'command', times: 1, apart: 0, deadline: 2000 },
+    { do: 'connect', among: [['a', 'b', 'c']], but: [{ from: '*', to: 'c', frames: 0, beyond: 'lost', kind: 'prepare' }] },
+    { do: 'campaign', node: 'a', silence: 500, isolated: false },
+    { do: 'call', node: 'a', what: 'command', times: 1, apart: 0, deadline: 2000 },
     { do: 'until', moment: 'take heartbeat', within: 5000 },
     { do: 'crash', node: 'b', how: 'kill' },
   ];
@@ -72,8 +72,8 @@ test('a step can be triggered by an event at a node, and a link can drop one kin
 
 test('a step can start while the effects of the previous step are in flight', () => {
   const steps: readonly Step[] = [
-    { do: 'stand', node: 'a', silence: 500, unheard: false },
-    { do: 'ask', node: 'a', what: 'command', times: 1, apart: 0, deadline: 2000 },
+    { do: 'campaign', node: 'a', silence: 500, isolated: false },
+    { do: 'call', node: 'a', what: 'command', times: 1, apart: 0, deadline: 2000 },
     { do: 'until', moment: 'take accept', node: 'b', within: 500 },
     { do: 'crash', node: 'b', how: 'kill' },
   ];
@@ -90,9 +90,9 @@ test('a step can start while the effects of the previous step are in flight', ()
 
 test('the promises for a candidate can be delayed until another node leads', () => {
   const steps: readonly Step[] = [
-    { do: 'stand', node: 'a', silence: 500, unheard: false, late: 'promises' },
-    { do: 'hear', among: [['b', 'c']], but: [] },
-    { do: 'stand', node: 'b', silence: 0, unheard: false },
+    { do: 'campaign', node: 'a', silence: 500, isolated: false, late: 'promises' },
+    { do: 'connect', among: [['b', 'c']], but: [] },
+    { do: 'campaign', node: 'b', silence: 0, isolated: false },
     { do: 'release', from: '*', to: 'a', again: false },
   ];
   const events: TracedEvent[] = [];
@@ -107,7 +107,7 @@ test('the promises for a candidate can be delayed until another node leads', () 
 
 test.each(['fast-paxos', 'speculative-paxos'])('the promises of a candidate can be held in %s', (protocol) => {
   const steps: readonly Step[] = [
-    { do: 'stand', node: 'b', silence: 500, unheard: false, late: 'promises' },
+    { do: 'campaign', node: 'b', silence: 500, isolated: false, late: 'promises' },
     // A release step is omitted from the walk if no frames are held.
     { do: 'release', from: 'c', to: 'b', again: false },
   ];
@@ -117,21 +117,21 @@ test.each(['fast-paxos', 'speculative-paxos'])('the promises of a candidate can 
 });
 
 test('a leader whose clock nearly stops is replaced', () => {
-  const stands: Step = { do: 'stand', node: 'a', silence: 500, unheard: false };
+  const stands: Step = { do: 'campaign', node: 'a', silence: 500, isolated: false };
   const leadersAfter = (...steps: readonly Step[]): readonly string[] => {
     const events: TracedEvent[] = [];
     walk(subjectOf('multi-paxos', 3), 1, [stands, ...steps], undefined, { listen: (event) => void events.push(event) });
     const first = events.findLastIndex(({ event, node }) => event === 'lead' && node === 'a');
     return events.slice(first + 1).flatMap(({ event, node }) => (event === 'lead' ? [node] : []));
   };
-  expect(leadersAfter({ do: 'pass', ms: 2000 })).toEqual([]);
-  expect(leadersAfter({ do: 'slow', node: 'a', ms: 2000 }, { do: 'pass', ms: 2000 })).not.toEqual([]);
+  expect(leadersAfter({ do: 'wait', ms: 2000 })).toEqual([]);
+  expect(leadersAfter({ do: 'slow', node: 'a', ms: 2000 }, { do: 'wait', ms: 2000 })).not.toEqual([]);
 });
 
 describe('walks reach situations that random faults under load rarely reach', () => {
-  const stands: Step = { do: 'stand', node: 'a', silence: 500, unheard: false };
-  const asked: Step = { do: 'ask', node: 'a', what: 'command', times: 2, apart: 1, deadline: 5000 };
-  const connect = (...among: string[][]): Step => ({ do: 'hear', among, but: [] });
+  const stands: Step = { do: 'campaign', node: 'a', silence: 500, isolated: false };
+  const asked: Step = { do: 'call', node: 'a', what: 'command', times: 2, apart: 1, deadline: 5000 };
+  const connect = (...among: string[][]): Step => ({ do: 'connect', among, but: [] });
   const change = { add: ['x'], remove: [], replace: [], roles: {}, deadline: 600_000, waits: 5000 };
 
   test.each<[string, string, readonly Step[]]>([
@@ -141,7 +141,7 @@ describe('walks reach situations that random faults under load rarely reach', ()
       'multi-paxos-members',
       [
         { do: 'members', node: 'a', ...change },
-        { do: 'pass', ms: 20_000 },
+        { do: 'wait', ms: 20_000 },
       ],
     ],
     [
@@ -165,8 +165,8 @@ describe('walks reach situations that random faults under load rarely reach', ()
 
 test('walks reach the timers for batching commands and for sparing acceptors', () => {
   const steps: readonly Step[] = [
-    { do: 'ask', node: 'a', what: 'command', times: 45, apart: 0.05, deadline: 5000 },
-    { do: 'ask', node: 'a', what: 'command', times: 45, apart: 0.05, deadline: 5000 },
+    { do: 'call', node: 'a', what: 'command', times: 45, apart: 0.05, deadline: 5000 },
+    { do: 'call', node: 'a', what: 'command', times: 45, apart: 0.05, deadline: 5000 },
   ];
   const { seen } = walk(subjectOf('multi-paxos', 3), 1, steps).moments;
   expect([...seen]).toEqual(expect.arrayContaining(['take gatherTimer', 'take spareTimer']));

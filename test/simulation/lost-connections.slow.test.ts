@@ -13,7 +13,7 @@ const withLeader = (seed: number) => {
 test.each(seeds(5))('if a leader crashes and its connections break, another node leads within 200 ms (seed %i)', (seed) => {
   const { world, leader, leaders } = withLeader(seed);
   world.crash(leader);
-  world.network.lose(leader);
+  world.network.reportDisconnected(leader);
   world.runFor(200);
   expect(leaders()).toEqual([expect.not.stringMatching(leader)]);
 });
@@ -22,7 +22,7 @@ test.each(seeds(5))('a live leader stays leader although all its connections bre
   const { world, leader, leaders, changes } = withLeader(seed);
   const before = changes.length;
   for (let i = 0; i < 100; i++) {
-    world.network.lose(leader);
+    world.network.reportDisconnected(leader);
     world.runFor(100);
   }
   expect(leaders()).toEqual([leader]);

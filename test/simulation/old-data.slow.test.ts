@@ -64,7 +64,7 @@ describe('a node that restarts on an old copy of its disk', () => {
       expect(workload.count('done')).toBeGreaterThan(served + 20);
       expect(world.failures.OLD_DATA).toBeGreaterThan(5);
       world.crash('b');
-      disk.putRight(newest);
+      disk.restoreCurrent(newest);
       const before = { ...world.failures };
       world.restart('b');
       world.runFor(2000);

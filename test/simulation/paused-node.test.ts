@@ -7,7 +7,7 @@ test('a node promptly retransmits messages that were lost just after a long paus
   expect(world.runUntil(() => leaders().length === 1, 5000)).toBe(true);
   const client = clients({ clients: 0 });
   const served = (node: string, within: number): boolean => {
-    client.ask(node);
+    client.invokeOnce(node);
     return world.runUntil(() => client.pending === 0, within);
   };
   const [leader] = leaders();
@@ -17,7 +17,7 @@ test('a node promptly retransmits messages that were lost just after a long paus
   world.runFor(15_000.01);
   // Its connections have broken, and are restored while it processes its backlog.
   for (const each of [leader as string, other]) world.network.cut(node, each);
-  client.ask(node);
+  client.invokeOnce(node);
   world.runFor(20);
   world.network.heal();
   expect(world.runUntil(() => client.pending === 0, 3000)).toBe(true);

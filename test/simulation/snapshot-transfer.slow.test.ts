@@ -59,7 +59,7 @@ const withLaggingNode = (setting: ClusterSetting) => {
   world.crash('c');
   /** Appends commands until the other nodes have truncated most of the log. */
   const grow = (): void => {
-    for (let i = 0; i < COMMANDS; i++) workload.ask('a', { op: 'append', arg: `${i} ${'x'.repeat(COMMAND_BYTES)}` });
+    for (let i = 0; i < COMMANDS; i++) workload.invokeOnce('a', { op: 'append', arg: `${i} ${'x'.repeat(COMMAND_BYTES)}` });
     const forgot = (id: string) => Number(status(id).truncatedBelow) > COMMANDS / 2;
     expect(world.runUntil(() => forgot('a') && forgot('b') && world.agrees(['a', 'b']), 5000)).toBe(true);
     expect(world.host('a').replica.count).toBeGreaterThanOrEqual(COMMANDS);
@@ -123,7 +123,7 @@ describe('a node that is behind the truncated log of the other nodes', () => {
       const donor = halfway();
       // The other nodes now write more than the log tail that they retain for lagging nodes.
       for (const other of ['a', 'b']) world.network.cut('c', other);
-      for (let i = 0; i < COMMANDS / 2; i++) workload.ask(donor, { op: 'append', arg: `later ${i} ${'x'.repeat(COMMAND_BYTES)}` });
+      for (let i = 0; i < COMMANDS / 2; i++) workload.invokeOnce(donor, { op: 'append', arg: `later ${i} ${'x'.repeat(COMMAND_BYTES)}` });
       expect(world.runUntil(() => workload.pending === 0, 2000)).toBe(true);
       world.network.heal();
       resume();
@@ -179,7 +179,7 @@ describe('a node that is behind the truncated log of the other nodes', () => {
       resume();
       world.restart('a');
       expect(world.runUntil(() => world.host('a').replica.count > 0, 1000)).toBe(true);
-      for (let i = 0; i < 50; i++) workload.ask('a');
+      for (let i = 0; i < 50; i++) workload.invokeOnce('a');
       expect([seed, world.runUntil(() => workload.pending === 0 && world.agrees(['a', 'c']), 10_000)]).toEqual([seed, true]);
       const [first, second] = eventsNamed('snapshot transfer').map(({ next }) => Number(next)) as [number, number];
       if (second > first) changed++;
@@ -194,11 +194,11 @@ describe('a node that is behind the truncated log of the other nodes', () => {
 describe('a command that was executed while a node was down', () => {
   test('returns its original result when it is retried at that node, after the node has installed a snapshot and become leader', () => {
     const { world, grow, workload, leaders, installs, executed } = withLaggingNode({ seed: 1, others: ['x'] });
-    workload.ask('x', { op: 'append', arg: 'the first' });
+    workload.invokeOnce('x', { op: 'append', arg: 'the first' });
     expect(world.runUntil(() => workload.pending === 0, 5000)).toBe(true);
     // No node that executes the command can reply to the client.
     for (const node of ['a', 'b']) world.network.cut(node, 'x');
-    workload.ask('x', { op: 'append', arg: 'the retried' });
+    workload.invokeOnce('x', { op: 'append', arg: 'the retried' });
     expect(world.runUntil(() => world.host('a').replica.count === 2, 5000)).toBe(true);
     grow();
     world.network.conditions = lossy(10);

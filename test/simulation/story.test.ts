@@ -37,7 +37,7 @@ const tellStory = (seed: number): string => {
   // Wait until the messages of the election have been delivered.
   world.runFor(20);
   const client = clients({ clients: 0 });
-  client.ask('a');
+  client.invokeOnce('a');
   expect(world.runUntil(() => client.pending === 0, 1000, 0.1)).toBe(true);
   // No other node has learned yet that the command is chosen.
   world.crash('a');

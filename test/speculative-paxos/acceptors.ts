@@ -6,7 +6,7 @@ import { SpeculativeLog } from '../../packages/speculative-paxos/src/acceptor/sp
 import type { Command } from '../../packages/speculative-paxos/src/command.js';
 import type { AcceptorMessage } from '../../packages/speculative-paxos/src/messages.js';
 import { type SpeculativePaxosSettings, withDefaults } from '../../packages/speculative-paxos/src/options.js';
-import { placementOf } from '../../packages/speculative-paxos/src/quorums-and-leader-rotation.js';
+import { placementOf } from '../../packages/speculative-paxos/src/view-quorums.js';
 import { ScriptedRoles, utf8 } from '../core/consensus/synod/scripted-roles.js';
 
 const codec = { encode: (value: unknown) => utf8.encode(String(value)), decode: utf8.decode };
@@ -49,7 +49,7 @@ export const logOf = (
 /** Returns the snapshot of an acceptor that knows all these commands to be chosen. */
 export const stateAfter = (names: string): readonly Uint8Array[] => {
   const log = logOf(names);
-  log.learn(names.length);
+  log.markChosen(names.length);
   return [...log.freeze().pieces];
 };
 

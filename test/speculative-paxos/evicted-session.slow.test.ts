@@ -5,7 +5,7 @@ import type { Command } from '../../packages/speculative-paxos/src/command.js';
 import type { AcceptorMessage } from '../../packages/speculative-paxos/src/messages.js';
 import { withDefaults } from '../../packages/speculative-paxos/src/options.js';
 import { Proposer } from '../../packages/speculative-paxos/src/proposer/proposer.js';
-import { placementOf } from '../../packages/speculative-paxos/src/quorums-and-leader-rotation.js';
+import { placementOf } from '../../packages/speculative-paxos/src/view-quorums.js';
 import { ScriptedRoles, utf8 } from '../core/consensus/synod/scripted-roles.js';
 
 const codec = { encode: (value: unknown) => utf8.encode(String(value)), decode: utf8.decode };

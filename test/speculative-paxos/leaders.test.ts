@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { EMPTY_LOG_HASH } from '../../packages/speculative-paxos/src/acceptor/hash-chained-log.js';
 import type { Order } from '../../packages/speculative-paxos/src/acceptor/log-merge.js';
 import { ProgressTracker } from '../../packages/speculative-paxos/src/acceptor/progress-tracker.js';
-import { placementOf } from '../../packages/speculative-paxos/src/quorums-and-leader-rotation.js';
+import { placementOf } from '../../packages/speculative-paxos/src/view-quorums.js';
 import { Acceptors, commandsOf, hashOf, logOf } from './acceptors.js';
 
 describe('a leader', () => {

@@ -5,7 +5,7 @@ import { Acceptor } from '../../packages/speculative-paxos/src/acceptor/acceptor
 import type { AcceptorMessage } from '../../packages/speculative-paxos/src/messages.js';
 import { withDefaults } from '../../packages/speculative-paxos/src/options.js';
 import { Proposer } from '../../packages/speculative-paxos/src/proposer/proposer.js';
-import { placementOf } from '../../packages/speculative-paxos/src/quorums-and-leader-rotation.js';
+import { placementOf } from '../../packages/speculative-paxos/src/view-quorums.js';
 import { invariantHooks } from '../core/consensus/synod/invariant-hooks.js';
 import { ScriptedRoles, utf8 } from '../core/consensus/synod/scripted-roles.js';
 import { codecs } from './acceptors.js';

@@ -47,7 +47,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
       // Copy the bytes, because the message is a view of a frame.
       this.#memory.held = { tag, value: value.slice() };
       this.effects.persist(storedRecord(this.#memory.held));
-      this.admission.used();
+      this.admission.onPromiseOrVote();
       this.#kept.persisted();
       this.#show();
     }

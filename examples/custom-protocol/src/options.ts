@@ -12,4 +12,4 @@ const DEFAULTS: AtomicRegisterOptions = { retry: 200, callers: 1024 };
 const check = new SettingsCheck('atomicRegister', ['retry']);
 
 /** Throws `ConfigurationError` (`BAD_OPTION`), naming the option. */
-export const withDefaults = (given: Partial<AtomicRegisterOptions>): AtomicRegisterOptions => check.merged(given, DEFAULTS);
+export const withDefaults = (given: Partial<AtomicRegisterOptions>): AtomicRegisterOptions => check.withDefaults(given, DEFAULTS);

@@ -15,7 +15,7 @@ const place = (disk: SimulatedDisk, random: SeededRandom): StoragePlace => {
     // After `kill` the operating system still has all writes; a power cut may lose any part of the unsynced data.
     crashes: async () =>
       (['kill', 'power cut', 'power cut'] as const).map((how) => {
-        const left = disk.crashed(how, random);
+        const left = disk.copyAfterCrash(how, random);
         left.latency = { read: none, write: none, sync: none, name: none };
         return place(left, new SeededRandom(random.uint32()));
       }),

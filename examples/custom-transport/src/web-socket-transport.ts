@@ -105,7 +105,7 @@ export class WebSocketTransport implements Transport {
       throw new SynodError('BIND_FAILED', `cannot listen at port ${port}: ${cause.message}`, { cause });
     });
     this.#server = server.on('error', ({ message }) => this.#outlets.tally.refused(message));
-    this.#outlets.tell({ status: 'listening', at: `port ${port}` });
+    this.#outlets.reportStatus({ status: 'listening', at: `port ${port}` });
   }
 
   #dial(node: string, at: string, pause: number): void {
@@ -115,10 +115,10 @@ export class WebSocketTransport implements Transport {
     socket.on('open', () => {
       next = REDIAL.first;
       this.#ways.set(node, socket);
-      this.#outlets.tell({ status: 'connected', node });
+      this.#outlets.reportStatus({ status: 'connected', node });
     });
     this.#use(socket, () => {
-      if (this.#ways.delete(node)) this.#outlets.tell({ status: 'disconnected', node });
+      if (this.#ways.delete(node)) this.#outlets.reportStatus({ status: 'disconnected', node });
       if (this.#lifetime.stopped) return;
       const timer = setTimeout(() => this.#timers.delete(timer) && this.#dial(node, at, next), pause * (0.5 + Math.random() / 2));
       this.#timers.add(timer);

@@ -2,7 +2,7 @@ import { RefusedError, UnknownOutcomeError } from '@synod/core';
 import { pause } from './abort-signals.js';
 import { DualClockTimestamp } from './dual-clock-timestamp.js';
 import type { QueueCommand, QueueResult } from './lock-commands.js';
-import type { LockGroupClient } from './ticket-manager.js';
+import type { LockGroupClient } from './wait-ticket-manager.js';
 
 /** Delay in ms between two attempts while the cluster is unavailable. */
 const RETRY_DELAY_MS = 100;

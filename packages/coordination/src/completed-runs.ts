@@ -46,7 +46,7 @@ export class CompletedRuns {
     return run <= (this.#jobs.get(job)?.run ?? Number.NEGATIVE_INFINITY);
   }
 
-  complete(job: string, run: number, holder: string, time: number): void {
+  markCompleted(job: string, run: number, holder: string, time: number): void {
     this.#jobs.delete(job);
     this.#jobs.set(job, { run, at: time, node: nodeOf(holder) });
   }
@@ -56,7 +56,7 @@ export class CompletedRuns {
    * recorded under a wrong date, drops the record so that the job can run again. Otherwise the caller's clock is taken to be slow, and the
    * recorded run's due time is returned.
    */
-  reconcile({ lock: job, holder, run, now }: Acquire, isRunning: boolean): number | undefined {
+  reconcileFutureRun({ lock: job, holder, run, now }: Acquire, isRunning: boolean): number | undefined {
     const record = this.#jobs.get(job);
     if (record === undefined || run === undefined || now === undefined) return undefined;
     if (record.run <= Math.max(run, now + CLOCK_TOLERANCE_MS)) return undefined;

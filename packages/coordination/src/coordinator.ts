@@ -160,7 +160,7 @@ export class Coordinator {
     checkArguments('every', name, work, lease);
     return this.#startStandby('every', name, async (signal) => {
       const timer = new JobTimer(cronSchedule, (message) => this.logger.warn(`coordination: job ${JSON.stringify(name)} ${message}`));
-      for (let run = await timer.next(signal); run !== undefined; run = await timer.next(signal)) {
+      for (let run = await timer.awaitNextRun(signal); run !== undefined; run = await timer.awaitNextRun(signal)) {
         const { due, patience: waitMs } = run;
         try {
           const superseded = (latest: number): void => timer.onSuperseded(due, latest);

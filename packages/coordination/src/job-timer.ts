@@ -39,7 +39,7 @@ export class JobTimer {
   }
 
   /** Resolves with the next run when it is due, or with undefined if the schedule has ended. */
-  async next(signal: AbortSignal): Promise<DueRun | undefined> {
+  async awaitNextRun(signal: AbortSignal): Promise<DueRun | undefined> {
     for (let due = this.#due; due !== undefined; due = this.#due) {
       const before = this.#lastWallClock;
       this.#lastWallClock = Date.now();

@@ -1,5 +1,5 @@
 import type { ReplicatedClient } from '@synod/core';
-import { type ExpireCommand, type ExpireResult, LEASE_SUMMARY_QUERY, type LeaseSummary } from './lease-queue.js';
+import { type ExpireCommand, type ExpireResult, LEASE_SUMMARY_QUERY, type LeaseSummary } from './leases-by-duration.js';
 
 /** Poll interval while leases exist (`busy`) and while there are none (`idle`). A lease expires late by at most this much. */
 const POLL_MS = { busy: 100, idle: 500 };
@@ -46,7 +46,7 @@ export class LeaseExpirer {
   ) {}
 
   start(): void {
-    this.#pollIn(POLL_MS.idle);
+    this.#schedulePoll(POLL_MS.idle);
   }
 
   stop(): void {
@@ -54,7 +54,7 @@ export class LeaseExpirer {
     this.#timer?.unsubscribe();
   }
 
-  #pollIn(delay: number): void {
+  #schedulePoll(delay: number): void {
     if (!this.#isStopped) this.#timer = this.clock.schedule(() => this.#poll(), delay);
   }
 
@@ -64,14 +64,14 @@ export class LeaseExpirer {
   #poll(): void {
     this.client.query$(LEASE_SUMMARY_QUERY, { consistency: 'sequential', deadline: CALL_DEADLINE_MS }).subscribe({
       next: (summary) => {
-        this.#observe(summary ?? []);
-        this.#expire();
+        this.#observeLeases(summary ?? []);
+        this.#expireOverdue();
       },
-      error: () => this.#pollIn(POLL_MS.idle),
+      error: () => this.#schedulePoll(POLL_MS.idle),
     });
   }
 
-  #observe(summary: LeaseSummary): void {
+  #observeLeases(summary: LeaseSummary): void {
     const now = this.clock.now();
     const before = this.#observed;
     this.#observed = new Map();
@@ -84,7 +84,7 @@ export class LeaseExpirer {
     }
   }
 
-  #expire(): void {
+  #expireOverdue(): void {
     const now = this.clock.now();
     const elapsed = new Map<number, number>();
     let delay = this.#observed.size === 0 ? POLL_MS.idle : POLL_MS.busy;
@@ -96,9 +96,9 @@ export class LeaseExpirer {
         }
         elapsed.set(length, revision);
       }
-    if (elapsed.size === 0) return this.#pollIn(delay);
+    if (elapsed.size === 0) return this.#schedulePoll(delay);
     const command: ExpireCommand = { do: 'expire', elapsed: [...elapsed].slice(0, MAX_LENGTHS_PER_COMMAND) };
-    const again = (): void => this.#pollIn(delay);
+    const again = (): void => this.#schedulePoll(delay);
     this.client.submit$(command, { deadline: CALL_DEADLINE_MS }).subscribe({ complete: again, error: again });
   }
 }

@@ -58,7 +58,7 @@ export class LeaseKeeper implements LockContext {
   ) {
     this.token = grant.token;
     this.#grant = grant;
-    this.#hold(grant);
+    this.#adoptGrant(grant);
   }
 
   get signal(): AbortSignal {
@@ -93,7 +93,7 @@ export class LeaseKeeper implements LockContext {
     if (!(await released.catch(() => !isLate))) this.#onLeaseLost();
   }
 
-  #hold(grant: Grant): void {
+  #adoptGrant(grant: Grant): void {
     this.#grant = grant;
     clearTimeout(this.#expiryTimer);
     // Waiting for the reply may have used up part of the lease.
@@ -107,7 +107,7 @@ export class LeaseKeeper implements LockContext {
     const renewed = await this.locks.renew(this.#grant, this.lease).catch(() => undefined);
     if (this.#isStopped) return;
     if (renewed === undefined) this.#onLeaseLost();
-    else this.#hold(renewed);
+    else this.#adoptGrant(renewed);
   }
 
   #onLeaseLost(): void {

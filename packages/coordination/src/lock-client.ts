@@ -3,7 +3,7 @@ import { pause, unlessAborted } from './abort-signals.js';
 import { CommandSubmitter, type RetryLimit, type SubmitResult } from './command-submitter.js';
 import type { DualClockTimestamp } from './dual-clock-timestamp.js';
 import type { Acquire, Held, LockCommand, LockResult, QueueCommand, QueueResult } from './lock-commands.js';
-import { type LockGroupClient, nextPollDelayMs, type Ticket, TicketManager, type TicketOutcome } from './ticket-manager.js';
+import { type LockGroupClient, nextPollDelayMs, type Ticket, type TicketOutcome, WaitTicketManager } from './wait-ticket-manager.js';
 
 /** A granted lock. Every operation done under the lock should carry its fencing token. */
 export interface Grant {
@@ -72,7 +72,7 @@ const TICKET_TTL_MS = { least: 5_000, most: 10_000 };
 export class LockClient {
   readonly #client: LockGroupClient;
   readonly #commandSubmitter: CommandSubmitter;
-  readonly #ticketManager: TicketManager;
+  readonly #ticketManager: WaitTicketManager;
   readonly #attemptTimeoutMs: number;
   readonly #replyTimeoutMs: number;
   readonly #onWaiting: (why: string) => void;
@@ -91,7 +91,7 @@ export class LockClient {
   ) {
     this.#client = client as LockGroupClient;
     this.#commandSubmitter = new CommandSubmitter(this.#client, deadline, waiting);
-    this.#ticketManager = new TicketManager(this.#client, holder, deadline);
+    this.#ticketManager = new WaitTicketManager(this.#client, holder, deadline);
     this.#attemptTimeoutMs = deadline;
     this.#replyTimeoutMs = answerWithin;
     this.#onWaiting = waiting;
@@ -222,7 +222,7 @@ export class LockClient {
       throw error;
     } finally {
       clearTimeout(timer);
-      this.#ticketManager.drop(number);
+      this.#ticketManager.dropTicket(number);
     }
     // The wait has timed out, so leave the queue. The reply is `holding` if the lock was granted at the last moment.
     const { result } = await this.#commandSubmitter.submit(
@@ -235,7 +235,7 @@ export class LockClient {
   /** Leaves the queue, and releases the lock if it was granted in the meantime. */
   async #leaveQueue({ lock, number }: Pick<Ticket, 'lock' | 'number'>, timeoutMs: number): Promise<void> {
     const { result } = await this.#commandSubmitter.submit({ do: 'leave', lock, place: number }, { end: performance.now() + timeoutMs });
-    this.#ticketManager.drop(number);
+    this.#ticketManager.dropTicket(number);
     if (result.is === 'holding') await this.release({ lock, token: result.token, until: 0 }, timeoutMs);
   }
 

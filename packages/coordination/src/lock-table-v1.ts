@@ -23,7 +23,7 @@ export class LockTableV1 implements StateMachine<LockCommand, LockResult, string
       if (command.run !== undefined) this.#completedRuns.set(command.lock, command.run);
       return { is: 'released' };
     }
-    this.#hold(command.lock, { ...held, until: time + command.lease });
+    this.#storeGrant(command.lock, { ...held, until: time + command.lease });
     return { is: 'renewed' };
   }
 
@@ -67,7 +67,7 @@ export class LockTableV1 implements StateMachine<LockCommand, LockResult, string
       this.#lastToken = tokens;
       this.#held = new Map();
       this.#expiryQueue.clear();
-      for (const [lock, grant] of held) this.#hold(lock, grant);
+      for (const [lock, grant] of held) this.#storeGrant(lock, grant);
       this.#completedRuns = new Map(done);
     }
   }
@@ -82,11 +82,11 @@ export class LockTableV1 implements StateMachine<LockCommand, LockResult, string
     if (run !== undefined && run > time) return { is: 'early', left: run - time };
     if (held !== undefined) return { is: 'taken', by: held.holder, left: held.until - time };
     const token = ++this.#lastToken;
-    this.#hold(lock, { holder, token, until: time + lease });
+    this.#storeGrant(lock, { holder, token, until: time + lease });
     return { is: 'granted', token };
   }
 
-  #hold(lock: string, held: Held): void {
+  #storeGrant(lock: string, held: Held): void {
     this.#held.set(lock, held);
     this.#expiryQueue.set({ until: held.until, number: held.token, lock });
   }

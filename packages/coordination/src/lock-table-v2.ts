@@ -46,17 +46,17 @@ export class LockTableV2 implements StateMachine<QueueCommand, QueueResult, stri
     if (command.do === 'acquire') return this.#acquire(command, time);
     if (command.do === 'stay') return this.#renewTickets(command.places, time);
     const held = this.#held.get(command.lock);
-    if (command.do === 'leave') return this.#leave(command, held);
+    if (command.do === 'leave') return this.#leaveQueue(command, held);
     if (held === undefined || held.token !== command.token) return { is: 'lost' };
     if (command.do === 'renew') {
-      this.#hold({ ...held, until: time + command.lease });
+      this.#storeGrant({ ...held, until: time + command.lease });
       return { is: 'renewed' };
     }
     if (command.run !== undefined) {
       this.#completedRuns.delete(command.lock);
       this.#completedRuns.set(command.lock, command.run);
     }
-    const next = this.#free(held, time);
+    const next = this.#freeAndGrantNext(held, time);
     return next === undefined ? { is: 'released' } : { is: 'released', next };
   }
 
@@ -75,7 +75,7 @@ export class LockTableV2 implements StateMachine<QueueCommand, QueueResult, stri
   advance(time: number): void {
     for (let expiry = this.#expiryQueue.first; expiry !== undefined && expiry.until <= time; expiry = this.#expiryQueue.first) {
       const held = this.#held.get(expiry.lock);
-      if (held?.token === expiry.number) this.#free(held, expiry.until);
+      if (held?.token === expiry.number) this.#freeAndGrantNext(held, expiry.until);
       else this.#removeTicket(expiry.lock, expiry.number);
     }
   }
@@ -116,7 +116,7 @@ export class LockTableV2 implements StateMachine<QueueCommand, QueueResult, stri
     for (const chunk of chunks) {
       const [count, held, places, done] = snapshotCodecV2.decode(chunk);
       this.#counter = count;
-      for (const each of held) this.#hold(each);
+      for (const each of held) this.#storeGrant(each);
       for (const ticket of places) this.#setTicket(ticket);
       for (const [job, run] of done) this.#completedRuns.set(job, run);
     }
@@ -131,20 +131,20 @@ export class LockTableV2 implements StateMachine<QueueCommand, QueueResult, stri
     for (const chunk of table.snapshot()) {
       const [tokens, held, done] = firstContents.decode(chunk);
       this.#counter = tokens;
-      for (const [lock, { holder, token, until }] of held) this.#hold({ lock, holder, token, until });
+      for (const [lock, { holder, token, until }] of held) this.#storeGrant({ lock, holder, token, until });
       this.#completedRuns = new Map(done.sort(([, a], [, b]) => a - b));
     }
   }
 
   #acquire(command: Acquire & { readonly place?: number }, time: number): QueueResult {
     const { lock, holder, lease, run, place: ticketTtlMs } = command;
-    if (run !== undefined && this.#isDone(lock, run, time)) return { is: 'done' };
+    if (run !== undefined && this.#isRunCompleted(lock, run, time)) return { is: 'done' };
     // Refuse a run that is not due yet by the log's timestamps, or a caller whose clock is a year ahead would suppress the job for a year.
     if (run !== undefined && run > time) return { is: 'early', left: run - time };
     const held = this.#held.get(lock);
     if (held === undefined) {
       const token = ++this.#counter;
-      this.#hold({ lock, holder, token, until: time + lease });
+      this.#storeGrant({ lock, holder, token, until: time + lease });
       return { is: 'granted', token };
     }
     if (ticketTtlMs === undefined) return { is: 'taken', by: held.holder, left: held.until - time };
@@ -168,13 +168,13 @@ export class LockTableV2 implements StateMachine<QueueCommand, QueueResult, stri
     return { is: 'staying', granted, gone };
   }
 
-  #leave({ lock, place }: Extract<QueueCommand, { do: 'leave' }>, held: HeldLock | undefined): QueueResult {
+  #leaveQueue({ lock, place }: Extract<QueueCommand, { do: 'leave' }>, held: HeldLock | undefined): QueueResult {
     if (held?.place === place) return { is: 'holding', token: held.token };
     this.#removeTicket(lock, place);
     return { is: 'left' };
   }
 
-  #hold(held: HeldLock): void {
+  #storeGrant(held: HeldLock): void {
     this.#held.set(held.lock, held);
     this.#expiryQueue.set({ until: held.until, number: held.token, lock: held.lock });
   }
@@ -183,14 +183,14 @@ export class LockTableV2 implements StateMachine<QueueCommand, QueueResult, stri
    * Frees the lock, and grants it to the first waiter in its queue, if there is one. Waiters for a job's run that is already done are
    * dropped.
    */
-  #free({ lock, token }: HeldLock, time: number): Next | undefined {
+  #freeAndGrantNext({ lock, token }: HeldLock, time: number): Next | undefined {
     this.#held.delete(lock);
     this.#expiryQueue.delete(token);
     for (const { number, holder, until, run } of this.#waitQueues.get(lock)?.values() ?? []) {
       this.#removeTicket(lock, number);
-      if (run !== undefined && this.#isDone(lock, run, time)) continue;
+      if (run !== undefined && this.#isRunCompleted(lock, run, time)) continue;
       const next = { holder, place: number, token: ++this.#counter };
-      this.#hold({ lock, until, ...next });
+      this.#storeGrant({ lock, until, ...next });
       return next;
     }
     return undefined;
@@ -210,7 +210,7 @@ export class LockTableV2 implements StateMachine<QueueCommand, QueueResult, stri
     if (queue.size === 0) this.#waitQueues.delete(lock);
   }
 
-  #isDone(job: string, run: number, time: number): boolean {
+  #isRunCompleted(job: string, run: number, time: number): boolean {
     return run <= Math.max(this.#completedRuns.get(job) ?? Number.NEGATIVE_INFINITY, time - RUN_RETENTION_MS);
   }
 

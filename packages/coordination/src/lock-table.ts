@@ -6,9 +6,9 @@ import {
   type ExpireResult,
   type LEASE_SUMMARY_QUERY,
   type Lease,
-  LeaseQueue,
   type LeaseSummary,
-} from './lease-queue.js';
+  LeasesByDuration,
+} from './leases-by-duration.js';
 import { type Acquire, checkCommand, type Held, type Next, type QueueCommand, type QueueResult } from './lock-commands.js';
 import { type LockTableV2, snapshotCodecV2 as secondContents } from './lock-table-v2.js';
 
@@ -53,7 +53,7 @@ export class LockTable
   #held = new Map<string, LockGrant>();
   /** The wait queue of each lock: its tickets by number, in order. */
   #waitQueues = new Map<string, Map<number, QueuedTicket>>();
-  #leases = new LeaseQueue<Claim>();
+  #leases = new LeasesByDuration<Claim>();
   #runs = new CompletedRuns();
   #counter = 0;
   #revision = 0;
@@ -69,14 +69,14 @@ export class LockTable
     if (command.do === 'stay') return this.#renewTickets(command.places, time);
     if (command.do === 'expire') return this.#expire(command);
     const held = this.#held.get(command.lock);
-    if (command.do === 'leave') return this.#leave(command, held);
+    if (command.do === 'leave') return this.#leaveQueue(command, held);
     if (held === undefined || held.token !== command.token) return { is: 'lost' };
     if (command.do === 'renew') {
       this.#renew(held, command.lease, time);
       return { is: 'renewed' };
     }
-    if (command.run !== undefined) this.#runs.complete(command.lock, command.run, held.holder, time);
-    const next = this.#free(held);
+    if (command.run !== undefined) this.#runs.markCompleted(command.lock, command.run, held.holder, time);
+    const next = this.#freeAndGrantNext(held);
     return next === undefined ? { is: 'released' } : { is: 'released', next };
   }
 
@@ -128,10 +128,10 @@ export class LockTable
       [this.#counter, this.#revision, this.#isMigrating] = [count, revision, isMigrating];
     this.#held = new Map();
     this.#waitQueues = new Map();
-    this.#leases = new LeaseQueue();
+    this.#leases = new LeasesByDuration();
     this.#runs = new CompletedRuns(decoded.flatMap(([, , , , runs]) => runs));
     const claims = decoded.flatMap(([, , , claims]) => claims);
-    for (const claim of claims) this.#store(claim);
+    for (const claim of claims) this.#storeClaim(claim);
     for (const claim of claims.sort(byRevision)) this.#leases.add(claim);
   }
 
@@ -156,7 +156,7 @@ export class LockTable
     const { lock, holder, lease, run, place: ticketTtlMs } = command;
     const held = this.#held.get(lock);
     if (run !== undefined) {
-      const latest = this.#runs.reconcile(command, held !== undefined);
+      const latest = this.#runs.reconcileFutureRun(command, held !== undefined);
       if (this.#runs.isDone(lock, run)) return { is: 'done', ...(latest !== undefined && { latest }) };
       // Refuse a run that is not due yet by the log's timestamps, so that one caller with a fast clock cannot mark future runs as done.
       if (run > time) return { is: 'early', left: run - time };
@@ -187,7 +187,7 @@ export class LockTable
     return { is: 'staying', granted, gone };
   }
 
-  #leave({ lock, place: number }: Extract<QueueCommand, { do: 'leave' }>, held: LockGrant | undefined): QueueResult {
+  #leaveQueue({ lock, place: number }: Extract<QueueCommand, { do: 'leave' }>, held: LockGrant | undefined): QueueResult {
     if (held?.place === number) return { is: 'holding', token: held.token };
     const place = this.#waitQueues.get(lock)?.get(number);
     if (place !== undefined) this.#dropTicket(place);
@@ -198,14 +198,14 @@ export class LockTable
   #expire({ elapsed }: ExpireCommand): ExpireResult {
     const expired = new Set(elapsed.flatMap(([length, revision]) => this.#leases.itemsUpToLength(length, revision)));
     for (const claim of expired) if (!isGrant(claim)) this.#dropTicket(claim as QueuedTicket);
-    return { is: 'expired', next: [...expired].filter(isGrant).flatMap((grant) => this.#free(grant) ?? []) };
+    return { is: 'expired', next: [...expired].filter(isGrant).flatMap((grant) => this.#freeAndGrantNext(grant) ?? []) };
   }
 
   /**
    * Frees the lock, and grants it to the first waiter in its queue, if there is one. Waiters for a job's run that is already done are
    * dropped.
    */
-  #free(grant: LockGrant): Next | undefined {
+  #freeAndGrantNext(grant: LockGrant): Next | undefined {
     const { lock } = grant;
     this.#held.delete(lock);
     this.#leases.delete(grant);
@@ -214,7 +214,7 @@ export class LockTable
         this.#dropTicket(ticket);
         continue;
       }
-      this.#dequeue(ticket);
+      this.#dequeueWaiter(ticket);
       const next = { ...ticket, token: ++this.#counter };
       this.#held.set(lock, next);
       this.#leases.replace(next);
@@ -225,7 +225,7 @@ export class LockTable
 
   #startLease(fields: Omit<Claim, keyof Lease | 'until'>, length: number, until: number): void {
     const claim = { ...fields, length, until, revision: ++this.#revision };
-    this.#store(claim);
+    this.#storeClaim(claim);
     this.#leases.add(claim);
   }
 
@@ -234,18 +234,18 @@ export class LockTable
     this.#startLease(claim, length, time + length);
   }
 
-  #store(claim: Claim): void {
+  #storeClaim(claim: Claim): void {
     if (isGrant(claim)) return void this.#held.set(claim.lock, claim);
     const ticket = claim as QueuedTicket;
     this.#waitQueues.set(ticket.lock, (this.#waitQueues.get(ticket.lock) ?? new Map<number, QueuedTicket>()).set(ticket.place, ticket));
   }
 
   #dropTicket(ticket: QueuedTicket): void {
-    this.#dequeue(ticket);
+    this.#dequeueWaiter(ticket);
     this.#leases.delete(ticket);
   }
 
-  #dequeue({ lock, place }: QueuedTicket): void {
+  #dequeueWaiter({ lock, place }: QueuedTicket): void {
     const queue = this.#waitQueues.get(lock);
     queue?.delete(place);
     if (queue?.size === 0) this.#waitQueues.delete(lock);

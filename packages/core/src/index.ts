@@ -13,7 +13,7 @@ export type { Tracing } from './actor/tracer.js';
 export { type ChangeProgress, GroupRefusedError, type Member, type Members } from './node/admin/members-admin.js';
 export type { ResyncLogTimeOptions, SkipOptions, TransferLeadershipOptions } from './node/admin/options.js';
 export { type Service, service } from './node/background-services.js';
-export { backupCopy } from './node/backup/backup-as-restore-source.js';
+export { backupCopy } from './node/backup/backup-source.js';
 export { type QueryOf, type ReadData, readData } from './node/backup/query-offline-data.js';
 export { type Restored, type RestoreOptions, restoreNode } from './node/backup/restore-node.js';
 export { createNode, type JoinOptions, type NodeOptions } from './node/create-node.js';

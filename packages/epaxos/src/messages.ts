@@ -1,6 +1,5 @@
 import type {
   AdmissionMessage,
-  AskAgain,
   Call,
   CallOutcome,
   CallSettled,
@@ -9,6 +8,7 @@ import type {
   FlushCalls,
   LocalRead as LookCall,
   NextStatePart,
+  RetryCall as RetryAnyCall,
   StatePart,
   SubmitCall,
   SupportedFormat,
@@ -70,7 +70,7 @@ export interface CommitFast {
  * Notifies this node's acceptor that the leader's proposal was rejected, because some acceptor has promised a higher ballot for the
  * instance.
  */
-export interface Outbid {
+export interface ProposalOutbid {
   readonly kind: 'outbid';
   readonly instance: number;
   readonly promised: number;
@@ -82,7 +82,7 @@ export interface Outbid {
  * Gossip between acceptors. For each member, it gives how many of its first instances the sender knows to be decided (`committed`), and how
  * many the sender's durable snapshot covers (`saved`).
  */
-export interface Progress {
+export interface ProgressGossip {
   readonly kind: 'progress';
   readonly committed: Prefixes;
   readonly saved: Prefixes;
@@ -91,7 +91,7 @@ export interface Progress {
  * Asks this node's acceptor for the decisions that a snapshot received from a peer does not cover. The learner needs them to install that
  * snapshot without losing commands that it has executed.
  */
-export interface DecisionsRequest {
+export interface DecisionsAfterSnapshotRequest {
   readonly kind: 'recall';
   readonly state: readonly Uint8Array[];
   readonly executed: Prefixes;
@@ -129,7 +129,7 @@ export interface Promised extends Proposal {
   readonly status: Status;
   readonly unchanged: boolean;
 }
-export interface Refused {
+export interface BallotRefused {
   readonly kind: 'refused';
   readonly instance: number;
   readonly promised: number;
@@ -218,7 +218,7 @@ export interface ForwardHelloReply {
  * Asks a member to propose a command on behalf of the sender, which may not vote or is not a member. The sender knows the outcomes of all
  * calls below `floor`, so the member may discard them.
  */
-export interface Forward {
+export interface ForwardCommand {
   readonly kind: 'carry';
   readonly life: number;
   readonly guest: number;
@@ -238,8 +238,8 @@ export interface ForwardResult {
   readonly outcomes: readonly CallOutcome[];
 }
 /**
- * A member's refusal of a forwarded command (`Forward`). With `isLost`, it does not know whether it proposed the command earlier, such as
- * before a restart. Otherwise it has not proposed the command, and never will.
+ * A member's refusal of a forwarded command (`ForwardCommand`). With `isLost`, it does not know whether it proposed the command earlier,
+ * such as before a restart. Otherwise it has not proposed the command, and never will.
  */
 export interface ForwardRefused {
   readonly kind: 'notCarried';
@@ -251,7 +251,7 @@ export interface ForwardRefused {
 
 // ── to learners ────────────────────────────────────────────────────────────────────────────────────────────────────────
 
-export interface Learn extends Omit<Proposal, 'ballot'> {
+export interface LearnDecision extends Omit<Proposal, 'ballot'> {
   readonly kind: 'learn';
 }
 
@@ -259,7 +259,7 @@ export interface Learn extends Omit<Proposal, 'ballot'> {
  * A read with its dependencies. It goes first to the acceptor, which ensures that they get decided, and then to the learner, which answers
  * once they are executed.
  */
-export interface Read {
+export interface ReadWithDependencies {
   readonly kind: 'read';
   readonly command: Command;
   readonly dependencies: Prefixes;
@@ -267,11 +267,11 @@ export interface Read {
 
 // ── between learners: snapshot transfer to a node that lacks instances that its peers have discarded ───────────────────
 
-/** The reply to `DecisionsRequest`: the decisions that this node knows beyond a peer's snapshot, by instance. */
-export interface DecisionsResponse {
+/** The reply to `DecisionsAfterSnapshotRequest`: the decisions that this node knows beyond a peer's snapshot, by instance. */
+export interface DecisionsAfterSnapshotResponse {
   readonly kind: 'recalled';
   readonly state: readonly Uint8Array[];
-  readonly decisions: ReadonlyMap<number, Omit<Learn, 'kind' | 'instance'>>;
+  readonly decisions: ReadonlyMap<number, Omit<LearnDecision, 'kind' | 'instance'>>;
 }
 
 /** Asks the learner to send a snapshot to the lagging `node`. */
@@ -302,7 +302,7 @@ type Only<Kind extends Timer['kind']> = { readonly kind: Kind };
 /** A client call together with the keys that it touches, hashed into buckets (key classes). */
 export type KeyedCall = Call<readonly number[]>;
 export type Submit = SubmitCall<readonly number[]>;
-export type RetryCall = AskAgain<readonly number[]>;
+export type RetryCall = RetryAnyCall<readonly number[]>;
 export type LocalRead = LookCall<readonly number[]>;
 export type Settled = CallSettled<readonly number[]>;
 
@@ -312,14 +312,14 @@ export type AcceptorMessage =
   | Accept
   | Commit
   | Prepare
-  | Progress
+  | ProgressGossip
   | MoreDecisions
   | AssignInstance
   | DependencyQuery
-  | Read
-  | DecisionsRequest
+  | ReadWithDependencies
+  | DecisionsAfterSnapshotRequest
   | CommitFast
-  | Outbid
+  | ProposalOutbid
   | SnapshotSaved
   | Checkpointed
   | SupportedFormat
@@ -330,7 +330,7 @@ export type LeaderMessage =
   | PreAccepted
   | Accepted
   | Promised
-  | Refused
+  | BallotRefused
   | DependencyReply
   | InstanceAssigned
   | AssignRefused
@@ -346,16 +346,16 @@ export type LeaderMessage =
   | ForwardHello
   | ClockReading
   | ForwardHelloReply
-  | Forward
+  | ForwardCommand
   | ForwardResult
   | ForwardRefused
   | FlushCalls
   | Only<'resend'>;
 export type LearnerMessage =
-  | Learn
-  | Read
+  | LearnDecision
+  | ReadWithDependencies
   | LocalRead
-  | DecisionsResponse
+  | DecisionsAfterSnapshotResponse
   | SendSnapshot
   | StatePart
   | NextStatePart

@@ -54,7 +54,7 @@ const check = new SettingsCheck('epaxos', ['retry', 'patience'], [], [], {
 });
 
 /** Validates the settings and applies the defaults. Throws `ConfigurationError` (`BAD_OPTION`). */
-export const withDefaults = (settings: EPaxosSettings): EPaxosOptions => check.merged(settings, DEFAULTS);
+export const withDefaults = (settings: EPaxosSettings): EPaxosOptions => check.withDefaults(settings, DEFAULTS);
 
 /** Max size in bytes of a message's fields other than the command: names, keys, and one number per member. */
 const MAX_ENVELOPE_BYTES = 4096;

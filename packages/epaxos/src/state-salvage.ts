@@ -31,7 +31,7 @@ export class StateSalvage implements Salvage {
     let lastTime = 0;
     for (const [instance, { command, dependencies }] of table.decidedBeyond(table.compacted)) {
       lastTime = Math.max(lastTime, command.time);
-      graph.decided(instance, { command, dependencies }, execute);
+      graph.addDecision(instance, { command, dependencies }, execute);
     }
     this.#salvaged = {
       next: graph.count,

@@ -3,11 +3,12 @@ import { classesField, commandField } from './command.js';
 import {
   type Accept,
   type Accepted,
+  type BallotRefused,
   type ClockReading,
   type Commit,
   type DependencyQuery,
   type DependencyReply,
-  type Forward,
+  type ForwardCommand,
   type ForwardHello,
   type ForwardHelloReply,
   type ForwardRefused,
@@ -16,9 +17,8 @@ import {
   type PreAccept,
   type PreAccepted,
   type Prepare,
-  type Progress,
+  type ProgressGossip,
   type Promised,
-  type Refused,
   STATUSES,
 } from './messages.js';
 
@@ -34,14 +34,14 @@ const proposal = { ...instanceAndBallot, command: commandField, dependencies: pr
  * node.
  */
 export const acceptorWire: WireMessages<
-  PreAccept | Accept | Commit | Prepare | DependencyQuery | Progress | MoreDecisions | Enrol | Enrolled
+  PreAccept | Accept | Commit | Prepare | DependencyQuery | ProgressGossip | MoreDecisions | Enrol | Enrolled
 > = {
   preAccept: fields.message<PreAccept>('preAccept', proposal),
   accept: fields.message<Accept>('accept', proposal),
   commit: fields.message<Commit>('commit', decision),
   prepare: fields.message<Prepare>('prepare', instanceAndBallot),
   survey: fields.message<DependencyQuery>('survey', { ...reads, classes: classesField }),
-  progress: fields.message<Progress>('progress', { committed: prefixesField, saved: prefixesField }),
+  progress: fields.message<ProgressGossip>('progress', { committed: prefixesField, saved: prefixesField }),
   more: fields.message<MoreDecisions>('more', {}),
   ...enrolWire,
 };
@@ -50,11 +50,11 @@ export const leaderWire: WireMessages<
   | PreAccepted
   | Accepted
   | Promised
-  | Refused
+  | BallotRefused
   | DependencyReply
   | ForwardHello
   | ForwardHelloReply
-  | Forward
+  | ForwardCommand
   | ForwardResult
   | ForwardRefused
 > = {
@@ -66,11 +66,11 @@ export const leaderWire: WireMessages<
     status: fields.oneOf(...STATUSES),
     unchanged: fields.flag,
   }),
-  refused: fields.message<Refused>('refused', { instance: fields.index, promised: fields.index }),
+  refused: fields.message<BallotRefused>('refused', { instance: fields.index, promised: fields.index }),
   surveyed: fields.message<DependencyReply>('surveyed', { ...reads, dependencies: prefixesField }),
   greet: fields.message<ForwardHello>('greet', {}),
   greeted: fields.message<ForwardHelloReply>('greeted', { life: fields.index, guest: fields.index }),
-  carry: fields.message<Omit<Forward, 'until'>>('carry', carry),
+  carry: fields.message<Omit<ForwardCommand, 'until'>>('carry', carry),
   carried: fields.message<ForwardResult>('carried', {
     life: fields.index,
     guest: fields.index,
@@ -91,7 +91,10 @@ export const leaderWire: WireMessages<
  */
 export const laterLeaderWire = {
   clockIs: fields.since(7, fields.message<ClockReading>('clockIs', { life: fields.index, clock: fields.index })),
-  carry: fields.since(7, fields.newForm(fields.message<Forward>('carry', { ...carry, until: fields.orNone(fields.index) }), 'until')),
-} satisfies WireMessages<ClockReading | Forward>;
+  carry: fields.since(
+    7,
+    fields.newForm(fields.message<ForwardCommand>('carry', { ...carry, until: fields.orNone(fields.index) }), 'until'),
+  ),
+} satisfies WireMessages<ClockReading | ForwardCommand>;
 
 export const learnerWire = stateTransferWire;

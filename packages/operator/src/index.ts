@@ -3,7 +3,7 @@ export { METRICS, type Metric } from './metrics/catalogue.js';
 export { openTelemetry } from './metrics/open-telemetry.js';
 export { type OperatorOptions, operator } from './operator.js';
 export { whyNotReady } from './readiness.js';
-export { type RecorderOptions, recorder } from './recorder/recorder.js';
+export { type RecorderOptions, recorder } from './recorder/flight-recorder.js';
 export { systemdWatchdog } from './systemd-watchdog.js';
 
 // ── Internal: only Synod's own packages and tests need these.

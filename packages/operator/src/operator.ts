@@ -7,7 +7,7 @@ import { RecentEvents } from './http/recent-events.js';
 import { DATABASE_ADMIN, type DatabaseAdminFactory, SqliteRoutes } from './http/sqlite.js';
 import { StatsWindow } from './http/stats-window.js';
 import { type OperatorStatus, statusOf } from './http/status.js';
-import { Feed } from './live/feed.js';
+import { StatusFeed } from './live/status-feed.js';
 import { prometheus } from './metrics/prometheus.js';
 
 /** Options of `operator`. */
@@ -45,7 +45,12 @@ export const operator = ({ listen = '127.0.0.1:7300', token, listening, notReady
     const history = { recent: new StatsWindow(node), warnings: new ActiveWarnings(), newest: new RecentEvents() };
     const status = (): OperatorStatus => statusOf(node, history, notReady?.());
     const metricsHistory = new MetricsHistory(node);
-    const feed = new Feed({ self: node.id, status, hour: () => metricsHistory.all, others: peers.filter(({ name }) => name !== node.id) });
+    const feed = new StatusFeed({
+      self: node.id,
+      status,
+      hour: () => metricsHistory.all,
+      others: peers.filter(({ name }) => name !== node.id),
+    });
     const server = new AdminServer(node, status, metricsHistory, registry, feed, new SqliteRoutes(node, databases), serverOptions);
     return {
       start: async () => {

@@ -98,7 +98,7 @@ const runDemo = async (store: ThrowawayStore, { seconds, writers: count, protoco
 
   const leader = await leaderOrAny();
   const before = journal.keys.length;
-  const leaderRecovery = journal.recovery();
+  const leaderRecovery = journal.awaitRecoveryMs();
   await store.kill(leader);
   logStep(`${isLeaderBased ? 'leader ' : ''}${leader} killed with SIGKILL after ${before} writes`);
   const leaderMs = await leaderRecovery;
@@ -113,7 +113,7 @@ const runDemo = async (store: ThrowawayStore, { seconds, writers: count, protoco
 
   await store.kill(...ids);
   logStep(`all three killed with SIGKILL after ${journal.keys.length} writes`);
-  const allRecovery = journal.recovery();
+  const allRecovery = journal.awaitRecoveryMs();
   await store.start(...ids);
   const allMs = await allRecovery;
   logStep(`all three run again; writing again ${allMs.toFixed(0)} ms after they were started`);

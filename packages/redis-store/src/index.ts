@@ -6,3 +6,7 @@ export type { Call, Request, Requests } from './store/request-types.js';
 
 /** @internal */
 export { STORE_COMMANDS } from './store/commands.js';
+
+// ── Deprecated.
+
+import './deprecated.js';

@@ -171,7 +171,7 @@ const run = async (config: KvConfig, self: NodeConfig, json: boolean): Promise<v
     logEvent(event);
   };
   const isRecovering = hasPersistedData(config, self);
-  const parts = wanted.tls === undefined ? port.parts : [...port.parts, wanted.tls.monitored()];
+  const parts = wanted.tls === undefined ? port.parts : [...port.parts, wanted.tls.monitoringPart()];
   const starting = startStoreNode(config, self, loggerOf(logEvent), onStartupEvent, parts).catch((error) => {
     throw startFailure(error, config, self);
   });

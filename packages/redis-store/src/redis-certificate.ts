@@ -53,7 +53,7 @@ export class RedisCertificate {
   }
 
   /** Returns the part through which a node monitors this certificate as it does its own: in its status, metrics and warnings. */
-  monitored(): Part {
+  monitoringPart(): Part {
     const certificates = () =>
       certificatesOf(this.current(), 'redis.tls').map((each, i) =>
         i === 0 && this.#reloadError !== undefined ? { ...each, notReplaced: this.#reloadError } : each,

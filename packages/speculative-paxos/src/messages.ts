@@ -1,12 +1,12 @@
 import type {
   AdmissionMessage,
-  AskAgain,
   CallOutcome,
   CallSettled,
   CallTooLate,
   DigestMessage,
   FlushCalls,
   NextStatePart,
+  RetryCall,
   StatePart,
   SubmitCall,
   SupportedFormat,
@@ -18,7 +18,7 @@ import type { Command } from './command.js';
 // ── from proposers to acceptors ────────────────────────────────────────────────────────────────────────────────────────
 
 /** Asks an acceptor to relay a command to all acceptors. */
-export interface Request {
+export interface RelayRequest {
   readonly kind: 'request';
   readonly command: Command;
 }
@@ -26,17 +26,17 @@ export interface Request {
  * Delivers a command to an acceptor. It is broadcast through a broker or relayed by one acceptor, so that all usually receive commands in
  * the same order.
  */
-export interface Deliver {
+export interface DeliverCommand {
   readonly kind: 'deliver';
   readonly command: Command;
 }
 /** Asks an acceptor for the length of its log and its clock. A proposer sends it when it starts, and periodically afterwards. */
-export interface Hello {
+export interface ProposerHello {
   readonly kind: 'hello';
 }
 
 /** A broadcast that tests which acceptors receive broadcasts. */
-export interface Probe {
+export interface BroadcastProbeRequest {
   readonly kind: 'probe';
   readonly number: number;
 }
@@ -74,7 +74,7 @@ export interface Executed {
   readonly outcomes: readonly CallOutcome[];
 }
 /** The reply to the probe with this number: the sender receives broadcasts. */
-export interface ProbeReply {
+export interface BroadcastProbeReply {
   readonly kind: 'heard';
   readonly number: number;
 }
@@ -87,7 +87,7 @@ export const REPLY_QUORUMS = ['fast quorum', 'majority', 'nobody else'] as const
 // ── between acceptors ──────────────────────────────────────────────────────────────────────────────────────────────────
 
 /** The leader's periodic poll, with the length of its log and of its chosen prefix. */
-export interface Sync {
+export interface LogSyncPoll {
   readonly kind: 'sync';
   readonly view: number;
   readonly length: number;
@@ -98,14 +98,14 @@ export interface Sync {
  * An acceptor's reply to the leader's periodic poll (`sync`): the hash of its first `length` commands, for comparison with the leader's
  * log.
  */
-export interface SyncReply {
+export interface LogSyncReply {
   readonly kind: 'synced';
   readonly view: number;
   readonly length: number;
   readonly hash: Hash;
 }
 /** Rejects a message because the sender has promised a higher view. */
-export interface Outdated {
+export interface StaleViewRejection {
   readonly kind: 'outdated';
   readonly promised: number;
 }
@@ -165,29 +165,29 @@ export interface LogTruncated {
 
 // ── within a role, and between proposer and client ─────────────────────────────────────────────────────────────────────
 
-interface Only<Kind extends string> {
+interface KindOnly<Kind extends string> {
   readonly kind: Kind;
 }
 
 export type ProposerMessage =
   | SubmitCall
-  | AskAgain
+  | RetryCall
   | ClockReading
   | HelloReply
   | Executed
-  | ProbeReply
+  | BroadcastProbeReply
   | FlushCalls
   | CallTooLate
-  | Only<'look'>;
+  | KindOnly<'look'>;
 export type AcceptorMessage =
   | AdmissionMessage
-  | Request
-  | Deliver
-  | Hello
-  | Probe
-  | Sync
-  | SyncReply
-  | Outdated
+  | RelayRequest
+  | DeliverCommand
+  | ProposerHello
+  | BroadcastProbeRequest
+  | LogSyncPoll
+  | LogSyncReply
+  | StaleViewRejection
   | CatchUpRequest
   | CatchUpResponse
   | StartView
@@ -199,9 +199,9 @@ export type AcceptorMessage =
   | NextStatePart
   | SupportedFormat
   | DigestMessage
-  | Only<'checkpointed'>
-  | Only<'saveState'>
-  | Only<'saveNow'>
-  | Only<'watch'>
-  | Only<'tell'>;
+  | KindOnly<'checkpointed'>
+  | KindOnly<'saveState'>
+  | KindOnly<'saveNow'>
+  | KindOnly<'watch'>
+  | KindOnly<'tell'>;
 export type SpeculativeMessage = ProposerMessage | AcceptorMessage | CallSettled;

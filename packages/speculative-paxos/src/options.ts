@@ -79,7 +79,7 @@ const check = new SettingsCheck('speculativePaxos', ['retry', 'sync', 'patience'
 });
 
 /** Validates the settings and applies the defaults. Throws `ConfigurationError` (`BAD_OPTION`). */
-export const withDefaults = (settings: SpeculativePaxosSettings): SpeculativePaxosOptions => check.merged(settings, DEFAULTS);
+export const withDefaults = (settings: SpeculativePaxosSettings): SpeculativePaxosOptions => check.withDefaults(settings, DEFAULTS);
 
 /** Max size in bytes of a message's fields other than its commands. This much of each transport frame is reserved for them. */
 const MAX_ENVELOPE_BYTES = 4096;

@@ -13,7 +13,7 @@ import { Acceptor } from './acceptor/acceptor.js';
 import type { AcceptorMessage } from './messages.js';
 import { fitToFrameSize, type SpeculativePaxosSettings, withDefaults } from './options.js';
 import { Proposer } from './proposer/proposer.js';
-import { checkRoles, type Placement, placementOf } from './quorums-and-leader-rotation.js';
+import { checkRoles, type Placement, placementOf } from './view-quorums.js';
 import { acceptorWire, laterWire, proposerWire } from './wire.js';
 
 /**

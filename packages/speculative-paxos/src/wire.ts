@@ -14,24 +14,24 @@ import {
 import { ORDERS } from './acceptor/log-merge.js';
 import { commandField, commandsField } from './command.js';
 import {
+  type BroadcastProbeReply,
+  type BroadcastProbeRequest,
   type CatchUpRequest,
   type CatchUpResponse,
   type ClockReading,
-  type Deliver,
+  type DeliverCommand,
   type Executed,
-  type Hello,
   type HelloReply,
+  type LogSyncPoll,
+  type LogSyncReply,
   type LogTruncated,
   type OrderedCommand,
-  type Outdated,
-  type Probe,
-  type ProbeReply,
+  type ProposerHello,
   REPLY_QUORUMS,
-  type Request,
+  type RelayRequest,
+  type StaleViewRejection,
   type StartView,
   type StartViewChange,
-  type Sync,
-  type SyncReply,
   type ViewChangeReply,
 } from './messages.js';
 
@@ -43,12 +43,12 @@ const order = fields.oneOf(...ORDERS);
  * node.
  */
 export const acceptorWire: WireMessages<
-  | Request
-  | Deliver
-  | Hello
-  | Sync
-  | SyncReply
-  | Outdated
+  | RelayRequest
+  | DeliverCommand
+  | ProposerHello
+  | LogSyncPoll
+  | LogSyncReply
+  | StaleViewRejection
   | CatchUpRequest
   | CatchUpResponse
   | StartView
@@ -61,12 +61,12 @@ export const acceptorWire: WireMessages<
   | Enrol
   | Enrolled
 > = {
-  request: fields.message<Request>('request', { command: commandField }),
-  deliver: fields.message<Deliver>('deliver', { command: commandField }),
-  hello: fields.message<Hello>('hello', {}),
-  sync: fields.message<Sync>('sync', { view: fields.index, length: fields.index, chosen: fields.index, hash: fields.index }),
-  synced: fields.message<SyncReply>('synced', { view: fields.index, length: fields.index, hash: fields.index }),
-  outdated: fields.message<Outdated>('outdated', { promised: fields.index }),
+  request: fields.message<RelayRequest>('request', { command: commandField }),
+  deliver: fields.message<DeliverCommand>('deliver', { command: commandField }),
+  hello: fields.message<ProposerHello>('hello', {}),
+  sync: fields.message<LogSyncPoll>('sync', { view: fields.index, length: fields.index, chosen: fields.index, hash: fields.index }),
+  synced: fields.message<LogSyncReply>('synced', { view: fields.index, length: fields.index, hash: fields.index }),
+  outdated: fields.message<StaleViewRejection>('outdated', { promised: fields.index }),
   lack: fields.message<CatchUpRequest>('lack', { view: fields.index, chosen: fields.index }),
   facts: fields.message<CatchUpResponse>('facts', log),
   enter: fields.message<StartView>('enter', { view: fields.index, order, began: fields.index, ...log }),
@@ -103,11 +103,12 @@ export const proposerWire: WireMessages<HelloReply | Executed> = {
  * Message kinds that older versions do not know. Only ever append, with a version number that no release has used: `fields.since(11, …)`.
  */
 export const laterWire = {
-  acceptor: { probe: fields.message<Probe>('probe', { number: fields.index }), ...supportedFormatWire } satisfies WireMessages<
-    Probe | SupportedFormat
-  >,
+  acceptor: {
+    probe: fields.message<BroadcastProbeRequest>('probe', { number: fields.index }),
+    ...supportedFormatWire,
+  } satisfies WireMessages<BroadcastProbeRequest | SupportedFormat>,
   proposer: {
-    heard: fields.message<ProbeReply>('heard', { number: fields.index }),
+    heard: fields.message<BroadcastProbeReply>('heard', { number: fields.index }),
     timeIs: fields.since(7, fields.message<ClockReading>('timeIs', { time: fields.index })),
-  } satisfies WireMessages<ProbeReply | ClockReading>,
+  } satisfies WireMessages<BroadcastProbeReply | ClockReading>,
 };

@@ -1,4 +1,7 @@
-/** The former names of exports. They keep existing programs working. Only `index.ts` imports this file. */
+/** The former names of exports and of their members. They keep released programs working. Only `index.ts` imports this file. */
+
+import { aliasMembers } from '@synod/core/storage';
+import { InodeGuard } from './inode-guard.js';
 
 export {
   /** @deprecated Use `DiskSpaceBudget`. */
@@ -8,3 +11,13 @@ export {
   /** @deprecated Use `ManifestLocation`. */
   type ManifestLocation as Place,
 } from './log/index.js';
+
+declare module './inode-guard.js' {
+  interface InodeGuard {
+    /** @deprecated */ renamed: this['trackRename'];
+    /** @deprecated */ lose: this['fail'];
+    /** @deprecated */ look: this['check'];
+    /** @deprecated */ lookAgain: this['checkIfDue'];
+  }
+}
+aliasMembers(InodeGuard, { renamed: 'trackRename', lose: 'fail', look: 'check', lookAgain: 'checkIfDue' });

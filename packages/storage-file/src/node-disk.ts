@@ -139,12 +139,12 @@ export class NodeDisk implements Disk {
   }
 
   list(): Observable<readonly string[]> {
-    return this.#guarded(async () => (await readdir(this.directory)).filter((name) => name !== this.lockName).sort());
+    return this.#unlessMoved(async () => (await readdir(this.directory)).filter((name) => name !== this.lockName).sort());
   }
 
   open(name: string, mode: 'create' | 'existing'): Observable<NodeFile> {
     const path = this.#path(name);
-    return this.#guarded(async () => {
+    return this.#unlessMoved(async () => {
       const file = await NodeFile.open(path, mode, (fd) => this.#lockOpenedFile(fd, path));
       // Check again that the data directory is still at its path, because it may have been replaced while the file was being opened.
       const moved = await this.#checkMoved();
@@ -158,7 +158,7 @@ export class NodeDisk implements Disk {
   }
 
   rename(from: string, to: string): Observable<void> {
-    return this.#guarded(async () => {
+    return this.#unlessMoved(async () => {
       const path = this.#path(to);
       const guard = this.#fileGuards.get(from);
       if (guard === undefined) return renameFile(this.#path(from), path);
@@ -169,14 +169,14 @@ export class NodeDisk implements Disk {
   }
 
   remove(name: string): Observable<void> {
-    return this.#guarded(async () => {
+    return this.#unlessMoved(async () => {
       await unlink(this.#path(name));
       this.#fileGuards.delete(name);
     });
   }
 
   syncDirectory(): Observable<void> {
-    return this.#guarded(() => (this.#handle ? sync(this.#handle, this.directory) : syncDirectory(this.directory)));
+    return this.#unlessMoved(() => (this.#handle ? sync(this.#handle, this.directory) : syncDirectory(this.directory)));
   }
 
   readNow(name: string): Uint8Array {
@@ -186,7 +186,7 @@ export class NodeDisk implements Disk {
   }
 
   space(): Observable<{ free: number; total: number }> {
-    return this.#guarded(async () => {
+    return this.#unlessMoved(async () => {
       const found = await statfs(this.directory);
       const bytes = blockBytes(found);
       return { free: found.bavail * bytes, total: found.blocks * bytes };
@@ -196,7 +196,7 @@ export class NodeDisk implements Disk {
   /**
    * Runs `work` only if the locked directory is still at its path. A directory that has replaced it may be a copy, and must not be touched.
    */
-  #guarded<T>(work: () => Promise<T>): Observable<T> {
+  #unlessMoved<T>(work: () => Promise<T>): Observable<T> {
     return defer(async () => {
       const moved = await this.#checkMoved();
       if (moved) throw moved;

@@ -107,7 +107,7 @@ export class NodeFile implements DiskFile {
   }
 
   sync(): Observable<void> {
-    return this.#guarded((done) => {
+    return this.#withMoveCheck((done) => {
       // Clear the flag before syncing, because this sync may not cover later writes.
       this.#dirty = false;
       fs.fdatasync(this.fd, (error) => {
@@ -118,7 +118,7 @@ export class NodeFile implements DiskFile {
   }
 
   writeDurably(position: number, bytes: Uint8Array): Observable<void> {
-    return this.#guarded((done) => {
+    return this.#withMoveCheck((done) => {
       if (this.durableFd !== undefined && !this.#dirty) return writeAll(this.durableFd, bytes, position, done);
       writeAll(this.fd, bytes, position, (error) => {
         if (error) done(error, undefined);
@@ -144,7 +144,7 @@ export class NodeFile implements DiskFile {
   }
 
   /** Runs a disk operation, and concurrently checks that the file is still at its path. The check takes less time than the disk does. */
-  #guarded(start: (done: Callback<void>) => void): Observable<void> {
+  #withMoveCheck(start: (done: Callback<void>) => void): Observable<void> {
     return this.#call((done) => {
       const checking = this.place.checkIfDue();
       start((error) => {

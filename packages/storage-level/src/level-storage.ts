@@ -3,7 +3,6 @@ import type { LogRecord, Recovered, Storage, StorageCapabilities, StorageIdentit
 import { type Attempt, DiskSpaceBudget, SMALL, sequence, wait } from '@synod/storage-file/log';
 import { asyncScheduler, firstValueFrom, from, lastValueFrom, throwError, timeout } from 'rxjs';
 import { AckWatermark, progressOf } from './ack-watermark.js';
-import { Compaction, slicesOf } from './compaction.js';
 import { CLOSE_TIMEOUT_MS, closeTimeoutError, corruptLogError, storageFailed } from './errors.js';
 import { identify, upgrade } from './identity.js';
 import {
@@ -26,6 +25,7 @@ import {
 import { databaseIn } from './load-leveldb.js';
 import { LockedDirectory } from './locked-directory.js';
 import { type LevelStorageOptions, withDefaults } from './options.js';
+import { RangeCompactor, slicesOf } from './range-compactor.js';
 import { type RecoveredState, recover } from './recovery.js';
 
 /** Max size in bytes of one batch. LevelDB holds a batch in memory and writes it whole. */
@@ -64,7 +64,7 @@ export class LevelStorage implements Storage {
   #upgrade: (() => Promise<void>) | undefined;
   #diskSpaceBudget: DiskSpaceBudget<{ check: () => void }> | undefined;
   #state: Omit<RecoveredState, 'roles' | 'sizes'> = { position: 0, counts: new Map(), heads: new Map(), nextNumber: 0 };
-  readonly #compaction = new Compaction(({ gte, lt }) => this.#run(() => this.#db.compactRange(gte, lt)));
+  readonly #compaction = new RangeCompactor(({ gte, lt }) => this.#run(() => this.#db.compactRange(gte, lt)));
   #failure: Error | undefined;
   #closed: Promise<void> | undefined;
 
@@ -128,7 +128,7 @@ export class LevelStorage implements Storage {
       // Delete the records and the older checkpoint that the new checkpoint replaces. After a crash, the next `open` finishes this cleanup.
       const freed = [recordsBelow(role, covers), ...(older ? await slicesOf(db, older) : [])];
       for (const range of freed) await db.clear(range);
-      void this.#compaction.free(freed);
+      void this.#compaction.queueRanges(freed);
     });
   }
 
@@ -200,7 +200,7 @@ export class LevelStorage implements Storage {
 
   /** Waits for a write, and fails if the database's files were moved or removed, because the next start would not find that write. */
   async #awaitGuarded(writing: Promise<void>): Promise<void> {
-    const checking = this.#directory?.check();
+    const checking = this.#directory?.checkNotMoved();
     await writing;
     const checkError = await checking;
     if (checkError) throw checkError;

@@ -79,7 +79,7 @@ export class LockedDirectory {
    * Resolves to an error if the database's files have been moved or removed. Returns undefined synchronously if the last check is recent
    * enough.
    */
-  check(): Promise<Error | undefined> | undefined {
+  checkNotMoved(): Promise<Error | undefined> | undefined {
     return (
       this.#manifest?.place
         .checkIfDue()

@@ -58,7 +58,7 @@ export class ExternalUplink implements Uplink {
   }
 
   stop(): Promise<void> {
-    return this.link.leave();
+    return this.link.drainSubscriptions();
   }
 
   /** Waits until the server has confirmed all earlier operations, retrying across any number of disconnects. */

@@ -58,7 +58,7 @@ export class NatsTransport implements Transport {
       self: identity.self,
       subjects: this.#subjects,
       limits,
-      life: randomHex(systemRandom(), 16),
+      incarnation: randomHex(systemRandom(), 16),
       tally: this.#transportStreams.tally,
       signal: this.#stopping.signal,
       logger,
@@ -67,7 +67,7 @@ export class NatsTransport implements Transport {
         this.#subjects.onFrame(frame);
         this.#transportStreams.deliver(frame);
       },
-      reportStatus: (status) => this.#transportStreams.tell(status),
+      reportStatus: (status) => this.#transportStreams.reportStatus(status),
     };
     this.#uplink =
       connection !== undefined

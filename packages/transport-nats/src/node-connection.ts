@@ -14,7 +14,7 @@ export interface LinkContext {
   readonly subjects: Subjects;
   readonly limits: Required<NatsLimits>;
   /** A random id of this run of the node, which distinguishes it from any other process with the same node id. */
-  readonly life: string;
+  readonly incarnation: string;
   readonly tally: DropCounter;
   /** Aborted when the transport stops. */
   readonly signal: AbortSignal;
@@ -46,7 +46,7 @@ export class NodeConnection {
   constructor(connection: NatsConnection, context: LinkContext) {
     this.connection = connection;
     this.#context = context;
-    this.#duplicateNodeDetector = new DuplicateNodeDetector(connection, context.subjects, context.life);
+    this.#duplicateNodeDetector = new DuplicateNodeDetector(connection, context.subjects, context.incarnation);
     this.#backlog = this.#emptyBacklog();
   }
 
@@ -77,7 +77,7 @@ export class NodeConnection {
    * both start at once and it wins the tie-break.
    */
   answerPresenceRequests(): void {
-    this.#subscriptions.push(this.#duplicateNodeDetector.subscribe((error) => this.#deny(error)));
+    this.#subscriptions.push(this.#duplicateNodeDetector.subscribe((error) => this.#onPermissionDenied(error)));
   }
 
   /** Claims the node id and subscribes to its subject. Frames arrive once the server has processed the subscription. */
@@ -125,8 +125,8 @@ export class NodeConnection {
   }
 
   /**
-   * Watches the NATS client's status events until the connection closes or `leave` is called. Calls `onStateChange` when the client
-   * disconnects, reconnects, or learns of other servers.
+   * Watches the NATS client's status events until the connection closes or `drainSubscriptions` is called. Calls `onStateChange` when the
+   * client disconnects, reconnects, or learns of other servers.
    */
   watchStatus(onStateChange: (state: LinkStateChange) => void): void {
     this.#readStatusEvents(onStateChange).catch((error: unknown) => this.#context.tally.refused(`the client’s events ended: ${error}`));
@@ -166,7 +166,7 @@ export class NodeConnection {
   }
 
   /** Drains this node's subscriptions, with a timeout. The NATS connection stays open for the application that owns it. */
-  async leave(): Promise<void> {
+  async drainSubscriptions(): Promise<void> {
     this.#unwatchStatus();
     if (this.connection.isClosed()) return;
     const ended = await completesInTime(Promise.all(this.#subscriptions.map((subscription) => subscription.drain())));
@@ -210,7 +210,7 @@ export class NodeConnection {
   /** Handles an incoming message. It must never throw, because the client would silently stop reading. */
   #receive(error: Error | null, message: NatsMessage): void {
     try {
-      if (error !== null) return this.#deny(error);
+      if (error !== null) return this.#onPermissionDenied(error);
       this.#backlog.onMessage();
       const { data, reply, headers } = message;
       const { tally, limits, deliver } = this.#context;
@@ -222,7 +222,7 @@ export class NodeConnection {
     }
   }
 
-  #deny(error: Error): void {
+  #onPermissionDenied(error: Error): void {
     this.#denied ??= permissionError(error, this.#context.subjects);
   }
 }

@@ -102,7 +102,7 @@ export class Connection {
   }
 
   /** Destroys the connection and returns the queued frames, which are not counted as dropped. */
-  abandon(): readonly Frame[] {
+  destroyAndTakeQueued(): readonly Frame[] {
     this.socket.destroy();
     return this.#queue.takeAll();
   }

@@ -45,6 +45,6 @@ export class InboundConnections {
   forget(node: string): void {
     const connections = this.#open.get(node) ?? [];
     this.#open.delete(node);
-    for (const connection of connections) connection.abandon();
+    for (const connection of connections) connection.destroyAndTakeQueued();
   }
 }

@@ -96,7 +96,7 @@ export class Peer {
   close(): readonly Frame[] {
     this.#closed = true;
     clearTimeout(this.#redialTimer);
-    return [...(this.#dialled?.abandon() ?? []), ...this.#waiting.splice(0)];
+    return [...(this.#dialled?.destroyAndTakeQueued() ?? []), ...this.#waiting.splice(0)];
   }
 
   #onConnected(connection: Connection): void {

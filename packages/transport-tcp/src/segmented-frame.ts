@@ -7,7 +7,7 @@ export class SegmentedFrame {
   }
 
   /** Returns views of the frame's bytes in `[start, end)`. */
-  between(start: number, end: number): readonly Uint8Array[] {
+  viewsBetween(start: number, end: number): readonly Uint8Array[] {
     const found: Uint8Array[] = [];
     let at = 0;
     for (const piece of this.pieces) {

@@ -83,7 +83,7 @@ export class SendQueue {
     fragmented.sent = end;
     this.#bytes -= end - start;
     if (end === frame.length) this.#fragmented = undefined;
-    return [fragmentHeader(frame.length, start, end), ...frame.between(start, end)];
+    return [fragmentHeader(frame.length, start, end), ...frame.viewsBetween(start, end)];
   }
 
   /** If the frame that is being sent in fragments has taken too long, dequeues the first small frame, to be sent between two fragments. */

@@ -143,7 +143,7 @@ export class TcpTransport implements Transport {
     if (node === this.self || (existing !== undefined && formatEndpoint(existing.endpoint) === formatEndpoint(endpoint))) return;
     const waiting = existing?.close() ?? [];
     if (existing?.connected)
-      this.#transportStreams.tell({ status: 'disconnected', node, reason: `it is at ${formatEndpoint(endpoint)} now` });
+      this.#transportStreams.reportStatus({ status: 'disconnected', node, reason: `it is at ${formatEndpoint(endpoint)} now` });
     const peer = this.#addPeer(node, endpoint);
     for (const frame of waiting) peer.send(frame);
     if (this.#heartbeat !== undefined) peer.dial();
@@ -186,7 +186,7 @@ export class TcpTransport implements Transport {
 
   #addPeer(node: string, endpoint: Endpoint): Peer {
     const peer = new Peer(node, endpoint, this.#tcpTransportContext, {
-      status: (status) => this.#transportStreams.tell(status),
+      status: (status) => this.#transportStreams.reportStatus(status),
       frame: this.#onFrame,
     });
     this.#peers.set(node, peer);
@@ -207,7 +207,7 @@ export class TcpTransport implements Transport {
       });
       if (duplicate !== undefined) throw alreadyRunningError(this.self, formatEndpoint(duplicate));
       this.#port = this.#listener.port;
-      this.#transportStreams.tell({ status: 'listening', at: formatEndpoint({ host: listen.host, port: this.#port }) });
+      this.#transportStreams.reportStatus({ status: 'listening', at: formatEndpoint({ host: listen.host, port: this.#port }) });
     }
     if (this.#lifecycle.stopped) return;
     for (const peer of this.#peers.values()) peer.dial();

@@ -51,10 +51,10 @@ export class ClientRouter {
       return false;
     }
     try {
-      this.#socket.send([id, frame]).catch((error: { code?: string }) => this.#failed(client, error.code));
+      this.#socket.send([id, frame]).catch((error: { code?: string }) => this.#onSendFailed(client, error.code));
       return true;
     } catch (error) {
-      this.#failed(client, (error as { code?: string }).code);
+      this.#onSendFailed(client, (error as { code?: string }).code);
       return false;
     }
   }
@@ -64,7 +64,7 @@ export class ClientRouter {
     this.#socket.close();
   }
 
-  #failed(client: string, code: string | undefined): void {
+  #onSendFailed(client: string, code: string | undefined): void {
     if (code === 'EAGAIN') return this.#dropCounter.dropped(client, 'queue full');
     this.#clients.delete(client);
     this.#dropCounter.dropped(client, code === 'EHOSTUNREACH' ? 'client gone' : `the socket failed: ${code}`);

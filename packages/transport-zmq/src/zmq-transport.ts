@@ -46,7 +46,7 @@ export class ZmqTransport implements Transport {
   readonly capabilities: TransportCapabilities;
   readonly kind: string;
   readonly #transportStreams: TransportStreams;
-  readonly #report = (status: TransportStatus): void => this.#transportStreams.tell(status);
+  readonly #report = (status: TransportStatus): void => this.#transportStreams.reportStatus(status);
   readonly #dropCounter: DropCounter;
   readonly #identity: NodeIdentity;
   readonly #options: ZmqOptions;

@@ -5,11 +5,7 @@ import { MembershipView } from '../../../packages/core/src/consensus/multi-paxos
 import { placementOf } from '../../../packages/core/src/consensus/multi-paxos/role-placement.js';
 import { majority } from '../../../packages/core/src/consensus/quorums/majority.js';
 import { type Entry, EntryType, emptyEntry } from '../../../packages/core/src/replication/log/entry.js';
-import {
-  type Configuration,
-  FOUNDER_GENERATION,
-  type Membership,
-} from '../../../packages/core/src/replication/log/membership-types-and-codecs.js';
+import { type Configuration, FOUNDER_GENERATION, type Membership } from '../../../packages/core/src/replication/log/membership.js';
 
 /** Parses a ballot such as `2.B`. */
 export const ballotOf = (text: string): Ballot => {

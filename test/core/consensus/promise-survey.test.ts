@@ -33,7 +33,7 @@ const bench = () => {
   const survey = new PromiseSurvey(context, effects, grid(rows)(rows.flat()), (nonce) => ({ kind: 'recall', nonce }));
   const ask = (): readonly string[] => {
     asked = [];
-    survey.ask();
+    survey.queryAcceptors();
     return asked;
   };
   return { survey, ask };
@@ -42,21 +42,21 @@ const bench = () => {
 test('a survey asks every acceptor, and then only the ones that have not replied', () => {
   const { survey, ask } = bench();
   expect(ask()).toEqual(['acceptor a', 'acceptor b', 'acceptor c', 'acceptor d']);
-  expect(survey.answered('b', NONCE)).toBe(true);
+  expect(survey.recordResponse('b', NONCE)).toBe(true);
   expect(ask()).toEqual(['acceptor a', 'acceptor c', 'acceptor d']);
 });
 
 test('a survey is done once acceptors of every phase-1 quorum have answered', () => {
   const { survey } = bench();
-  survey.answered('a', NONCE);
-  survey.answered('c', NONCE);
+  survey.recordResponse('a', NONCE);
+  survey.recordResponse('c', NONCE);
   expect(survey.done).toBe(false);
-  survey.answered('b', NONCE);
+  survey.recordResponse('b', NONCE);
   expect(survey.done).toBe(true);
 });
 
 test('a reply to an earlier incarnation is ignored', () => {
   const { survey } = bench();
-  for (const node of ['a', 'b', 'c', 'd']) expect(survey.answered(node, NONCE - 1)).toBe(false);
+  for (const node of ['a', 'b', 'c', 'd']) expect(survey.recordResponse(node, NONCE - 1)).toBe(false);
   expect(survey.done).toBe(false);
 });

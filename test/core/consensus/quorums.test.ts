@@ -255,7 +255,7 @@ test('a candidate on a grid needs a reply from every column before its first bal
   const ballots = new BallotAllocator(context, effects, roster, DEFAULTS);
   const preVote = (): PreVoteRound => {
     const asked = new PreVoteRound(context, effects, roster, ballots);
-    asked.ask(1000, 0);
+    asked.requestVotes(1000, 0);
     return asked;
   };
   const first = preVote();

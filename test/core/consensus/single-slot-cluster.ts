@@ -60,7 +60,7 @@ export class SlotProposer {
   prepare(...nodes: string[]): string[] {
     return nodes.map((node) => {
       const [answer] = this.#acceptor(node).prepare(this.ballot);
-      if (answer?.kind === 'promise') this.#result = this.#scout.promise(node, answer) ?? this.#result;
+      if (answer?.kind === 'promise') this.#result = this.#scout.onPromise(node, answer) ?? this.#result;
       return answer?.kind ?? 'nothing';
     });
   }

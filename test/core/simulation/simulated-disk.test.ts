@@ -131,7 +131,7 @@ describe('the simulated disk', () => {
     from(file.writeDurably(0, bytes(2 * SECTOR_BYTES, 2))).subscribe({ complete: () => (written = true) });
     const outcomes = new Set<string>();
     for (let seed = 0; seed < 100; seed++) {
-      const left = disk.crashed('power cut', new SeededRandom(seed));
+      const left = disk.copyAfterCrash('power cut', new SeededRandom(seed));
       left.latency = instant;
       const after = left.mount(scheduler.child());
       const found = read(after, 'f');
@@ -162,7 +162,7 @@ describe('the simulated disk', () => {
       disk.crash('kill');
       const after = done(mount().open('f', 'existing'));
       done(after.writeDurably(SECTOR_BYTES, bytes(SECTOR_BYTES, 3)));
-      const beside = disk.crashed('power cut', new SeededRandom(seed));
+      const beside = disk.copyAfterCrash('power cut', new SeededRandom(seed));
       done(after.write(2 * SECTOR_BYTES, bytes(SECTOR_BYTES, 4)));
       done(after.writeDurably(3 * SECTOR_BYTES, bytes(SECTOR_BYTES, 5)));
       disk.crash('power cut');

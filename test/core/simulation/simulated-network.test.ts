@@ -59,13 +59,13 @@ describe('the simulated network', () => {
     const { scheduler, network, received, join } = setUp();
     const a = join('a').transport;
     join('b');
-    network.narrow(['a', 'b'], 0, 'held');
+    network.limitFrames(['a', 'b'], 0, 'held');
     for (let i = 0; i < 3; i++) a.send('b', frame(i));
     scheduler.flush();
     expect(received).toEqual([]);
     const [first, second, third] = network.held;
-    network.letGo(second!);
-    network.letGo(second!);
+    network.releaseHeldFrame(second!);
+    network.releaseHeldFrame(second!);
     network.drop(first!);
     scheduler.flush();
     expect(received).toEqual(['b 1']);
@@ -81,7 +81,7 @@ describe('the simulated network', () => {
     expect(a.send('b', frame(3))).toBe(true);
     scheduler.flush();
     expect(received).toEqual(['a 2']);
-    network.mend('a', 'b');
+    network.restoreLink('a', 'b');
     a.send('b', frame(4));
     scheduler.flush();
     expect(received).toEqual(['a 2', 'b 4']);

@@ -100,7 +100,7 @@ describe('a transcript', () => {
       send('a', 'a', { kind: 'prepare' }),
       send('a', 'b', { kind: 'heartbeat', ballot }),
     ];
-    const beat = send('a', 'b', { kind: 'beat' }, { group: '@pulses', role: 'heart' });
+    const beat = send('a', 'b', { kind: 'nodeHeartbeat' }, { group: '@pulses', role: 'heart' });
     expect(linesOf([...events, beat], { phrasebook: multiPaxosPhrases })).toEqual([]);
     expect(linesOf(events, { shows: () => true })).toEqual([
       '1.000  a ← b  accepted slot 1',

@@ -88,7 +88,7 @@ test('decided instances stay decided when a snapshot with fewer of them is insta
   const table = new InstanceTable(2);
   const state = { promised: 0, voted: 0, status: 'committed', command: NO_OP, dependencies: [0, 0], unchanged: true } as const;
   for (const instance of [0, 2]) table.set(instance, state);
-  table.skip([1, 1]);
+  table.markCoveredBySnapshot([1, 1]);
   expect([table.decided, table.skipped]).toEqual([
     [2, 1],
     [0, 1],

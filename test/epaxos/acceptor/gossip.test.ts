@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Progress } from '../../../packages/epaxos/src/messages.js';
+import type { ProgressGossip } from '../../../packages/epaxos/src/messages.js';
 import { Schedule } from '../schedule.js';
 
 /** C has restarted, and has learned and saved a decision that B lacks. No answer to its enrolment has arrived. */
@@ -34,7 +34,7 @@ test('an acceptor reports no snapshot until it is admitted', () => {
   const reported = (): readonly number[] | undefined => {
     s.take(({ message }) => message.kind === 'progress');
     const [report] = s.fire('C', 'tell', 'acceptor').take(({ message }) => message.kind === 'progress');
-    return (report?.message as Progress | undefined)?.saved;
+    return (report?.message as ProgressGossip | undefined)?.saved;
   };
   expect(reported()).toEqual([0, 0, 0]);
   s.deliverAll();

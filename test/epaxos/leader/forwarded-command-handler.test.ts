@@ -4,7 +4,7 @@ import type { Command } from '../../../packages/epaxos/src/command.js';
 import type { CallBatcher } from '../../../packages/epaxos/src/leader/call-batcher.js';
 import { CommandForwarder } from '../../../packages/epaxos/src/leader/command-forwarder.js';
 import { ForwardedCommandHandler } from '../../../packages/epaxos/src/leader/forwarded-command-handler.js';
-import type { Forward, ForwardHelloReply } from '../../../packages/epaxos/src/messages.js';
+import type { ForwardCommand, ForwardHelloReply } from '../../../packages/epaxos/src/messages.js';
 import { Schedule } from '../schedule.js';
 
 const DONE = [{ outcome: 'done', value: new Uint8Array(0) }] as const;
@@ -75,7 +75,7 @@ test('an expired command is not led, and neither is a duplicate with a later dea
 
 test('a command that was decided as a no-op is led again only until its deadline, which its caller may extend', () => {
   const { clock, guests, led, sent, carry } = hosting();
-  const leadAgain = (): void => guests.leadAgain(commandOf(9, 1));
+  const leadAgain = (): void => guests.proposeOrRefuse(commandOf(9, 1));
   carry(1, { until: 1000 });
   clock.time = 900;
   leadAgain();
@@ -126,7 +126,8 @@ test('a guest ignores outcomes that were meant for its previous incarnation', ()
   const ended: number[] = [];
   const carried: number[] = [];
   const record = (effect: Effect): void => {
-    if (effect.effect === 'send' && effect.message.kind === 'carry') carried.push((effect.message as unknown as Forward).command.call);
+    if (effect.effect === 'send' && effect.message.kind === 'carry')
+      carried.push((effect.message as unknown as ForwardCommand).command.call);
   };
   const guestOf = (life: number): CommandForwarder => {
     const context = {
@@ -137,7 +138,7 @@ test('a guest ignores outcomes that were meant for its previous incarnation', ()
     } as unknown as ActorContext;
     const calls = { isAbandoned: () => false, onBatchEnded: () => ended.push(life) } as unknown as CallBatcher;
     const hosts = new CommandForwarder(context, new Effects(record), ['guest', 'host'], calls);
-    hosts.lead({ type: 'query', classes: [1], life, call: 1, time: 0, payloads: [new Uint8Array(1)] });
+    hosts.forwardOrQueue({ type: 'query', classes: [1], life, call: 1, time: 0, payloads: [new Uint8Array(1)] });
     // Both incarnations receive the same hello reply, because it is duplicated.
     hosts.onHelloReply({ kind: 'greeted', life: 7, guest: 2 }, host);
     return hosts;
@@ -176,7 +177,7 @@ test("a guest reads a host's clock again after possible drift, unless the host r
   const host = book.of('host', 'g', 'leader');
   const sent: string[] = [];
   const record = ({ message }: { readonly message: object }): void => {
-    const { kind, until } = message as Forward;
+    const { kind, until } = message as ForwardCommand;
     sent.push(until === undefined ? kind : `${kind} until ${until}`);
   };
   const clock = { time: 0, now: () => clock.time };
@@ -185,7 +186,7 @@ test("a guest reads a host's clock again after possible drift, unless the host r
   const calls = { isAbandoned: () => false, latestDeadline: () => clock.time + 1000 } as unknown as CallBatcher;
   const effects = new Effects((effect) => effect.effect === 'send' && record(effect));
   const lead = (hosts: CommandForwarder, call: number): string | undefined => {
-    hosts.lead(commandOf(8, call));
+    hosts.forwardOrQueue(commandOf(8, call));
     return sent.at(-1);
   };
 
@@ -210,9 +211,9 @@ describe('a guest whose host does not reply', () => {
   const book = new AddressBook(['guest', 'silent', 'other']);
   /** The guest has sent a command to the first host, timed out, and then received this hello reply from the second. */
   const after = (greeting: Pick<ForwardHelloReply, 'life' | 'guest'>) => {
-    const carried: Forward[] = [];
+    const carried: ForwardCommand[] = [];
     const record = (effect: Effect): void => {
-      if (effect.effect === 'send' && effect.message.kind === 'carry') carried.push(effect.message as unknown as Forward);
+      if (effect.effect === 'send' && effect.message.kind === 'carry') carried.push(effect.message as unknown as ForwardCommand);
     };
     const self = book.of('guest', 'g', 'leader');
     const context = { self, random: { uint32: () => 0 }, now: () => 0, address: (role: string, node: string) => book.of(node, 'g', role) };
@@ -229,9 +230,9 @@ describe('a guest whose host does not reply', () => {
       ['silent', 'other'],
       calls as unknown as CallBatcher,
     );
-    const lead = (call: number): Forward => {
-      hosts.lead(commandOf(8, call));
-      return carried.at(-1) as Forward;
+    const lead = (call: number): ForwardCommand => {
+      hosts.forwardOrQueue(commandOf(8, call));
+      return carried.at(-1) as ForwardCommand;
     };
     hosts.onHelloReply({ kind: 'greeted', life: 7, guest: 1 }, book.of('silent', 'g', 'leader'));
     const first = lead(1);

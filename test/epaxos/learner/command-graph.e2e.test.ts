@@ -13,7 +13,7 @@ test('the graph retains no memory for executed commands, even if several waited 
   /** Decides three commands in reverse dependency order: the third depends on the first, and the second on both. */
   const three = (before: number): void => {
     const decide = (owner: number, ...dependencies: number[]): void =>
-      graph.decided(3 * before + owner, { command: NO_OP, dependencies }, () => executed++);
+      graph.addDecision(3 * before + owner, { command: NO_OP, dependencies }, () => executed++);
     decide(1, before + 1, before, before + 1);
     decide(2, before + 1, before, before);
     decide(0, before, before, before);

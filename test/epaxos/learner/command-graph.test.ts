@@ -15,7 +15,7 @@ interface Decision {
 /** Returns the execution order if the decisions arrive in the given order. */
 const executedOf = (decisions: readonly Decision[], graph = new CommandGraph(MEMBERS)): readonly number[] => {
   const executed: number[] = [];
-  for (const { instance, dependencies } of decisions) graph.decided(instance, { command, dependencies }, (at) => executed.push(at));
+  for (const { instance, dependencies } of decisions) graph.addDecision(instance, { command, dependencies }, (at) => executed.push(at));
   return executed;
 };
 
@@ -61,7 +61,7 @@ test('the work per decision is constant if decisions arrive grouped by owner', (
           return dependencies;
         },
       };
-      graph.decided(instance, decided, () => executed++);
+      graph.addDecision(instance, decided, () => executed++);
     }
   expect(executed).toBe(count);
   expect(reads).toBeLessThan(20 * count);

@@ -32,7 +32,7 @@ test.each(choices)('$protocol decides with the quorums "$kind", and the value is
   expect(recording.lines.some(({ text }) => /client at b: tea is/.test(text))).toBe(true);
   const chosen = new ChosenValueTracker(recording, () => quorumsOf(scene, nodesOf(NODES)));
   const isHighlighted = (time: number): boolean =>
-    recording.at(time).nodes.some(({ cells }) => cells.some((cell) => isTea(cell) && chosen.at(time)(cell)));
+    recording.at(time).nodes.some(({ cells }) => cells.some((cell) => isTea(cell) && chosen.chosenAt(time)(cell)));
   expect([1000, 1400].map(isHighlighted)).toEqual([false, true]);
 });
 
@@ -49,7 +49,7 @@ test('a chosen value stays highlighted when its votes are replaced, and a value 
   ].map((view, at) => ({ at, view }));
   const chosen = new ChosenValueTracker({ views }, () => quorumsOf({ protocol: 'synod' }, ['a', 'b', 'c']));
   const [tea, , coffee] = views.map(({ view }) => view.cells[0]) as [CellView, CellView, CellView];
-  expect([2, 3, 4].map((time) => [tea, coffee].map(chosen.at(time)))).toEqual([
+  expect([2, 3, 4].map((time) => [tea, coffee].map(chosen.chosenAt(time)))).toEqual([
     [false, false],
     [false, true],
     [false, true],

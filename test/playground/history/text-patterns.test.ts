@@ -116,7 +116,7 @@ test('slots, batches and housekeeping entries are recognized by their current na
   expect(slotsNamed(phrase(stageOf('epaxos').phrasebook.events, 'execute', { instance: 17 }))).toEqual(['17']);
   const batches = new BatchDescriptions();
   batches.onEvent(eventOf([batch]), () => [{ at: '3', text: 'tea' }]);
-  expect(batches.readable(describeMessage('multi-paxos', 'decided', { first: 3, entries: [batch] }))).toBe('decided slot 3 = tea');
+  expect(batches.expandBatchNames(describeMessage('multi-paxos', 'decided', { first: 3, entries: [batch] }))).toBe('decided slot 3 = tea');
   const housekeeping = [EntryType.Open, EntryType.Barrier, EntryType.Tick].map(entryOf);
   expect(cellsIn(eventOf(housekeeping)).map(({ text }) => text)).toEqual(HOUSEKEEPING_ENTRIES);
 });

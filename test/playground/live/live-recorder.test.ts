@@ -43,10 +43,10 @@ test('the live view can rewind to an earlier state of each group', () => {
   recorder.add(seenAfter(1000, { kv: 'b', locks: 'c' }));
   expect([0, 999, 1000].map((time) => leadersAt(recorder, time))).toEqual([['a'], ['a'], ['b']]);
   expect(recorder.at(999)?.now).toBe(START_MS);
-  recorder.choose('locks');
+  recorder.selectGroup('locks');
   expect([0, 1000].map((time) => leadersAt(recorder, time))).toEqual([['c'], ['c']]);
   // A link may name a group that does not exist.
-  recorder.choose('orders');
+  recorder.selectGroup('orders');
   expect(recorder.group).toBe('kv');
 });
 

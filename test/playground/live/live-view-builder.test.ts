@@ -40,7 +40,7 @@ test('a node’s lag is relative to the progress that others reported before it 
   for (const message of all) progress.onStatus(message);
   const view = viewOf(all.slice(1).map(({ status }) => ({ status, clock: { least: 0, most: 0 }, place: { host: '', port: 0, text: '' } })));
   expect(view.groups[0]?.behind.get('b')).toBe(830);
-  expect(progress.correct(view).groups[0]?.behind).toEqual(
+  expect(progress.withCorrectedLag(view).groups[0]?.behind).toEqual(
     new Map([
       ['b', 30],
       ['a', 0],
@@ -55,7 +55,7 @@ test('the lag of an unresponsive node grows as the other nodes advance', () => {
   progress.markUnresponsive('b');
   const later = statusOf('a', 5_000, { chosen: 900, applied: 900, executed: { a: 900, b: 120 } }, { peers: { b: 'disconnected' } });
   progress.onStatus(later);
-  expect(progress.correct(seenIn(later)).groups[0]?.behind.get('b')).toBe(780);
+  expect(progress.withCorrectedLag(seenIn(later)).groups[0]?.behind.get('b')).toBe(780);
 });
 
 const factsOf = (node: string, seen: LiveView): readonly string[] =>
@@ -135,7 +135,7 @@ test('if several nodes claim to lead, the one with the highest ballot is shown a
 test('a removed node is not shown as lagging', () => {
   const peers = { b: 'connected' } as const;
   const view = seenIn(statusOf('a', 0, { chosen: 9, applied: 9, executed: { a: 9, b: 8, d: 1 } }, { peers }));
-  expect([...(new ReplicationLag().correct(view).groups[0]?.behind.keys() ?? [])].sort()).toEqual(['a', 'b']);
+  expect([...(new ReplicationLag().withCorrectedLag(view).groups[0]?.behind.keys() ?? [])].sort()).toEqual(['a', 'b']);
 });
 
 test('findings with the same advice are merged', () => {

@@ -114,8 +114,8 @@ test('stepping or seeking before the first update stays at the start of the less
 
 test('with manual delivery, each action takes effect before the next one, however fast the user clicks', () => {
   const player = new Player({ postMessage: () => {} }, { protocol: 'synod', nodes: 3, seed: 1, byHand: true, acts: [] }, 500, () => {});
-  player.act({ do: 'propose', node: 'a', text: 'tea' });
-  player.act({ do: 'propose', node: 'c', text: 'coffee' });
+  player.addActions({ do: 'propose', node: 'a', text: 'tea' });
+  player.addActions({ do: 'propose', node: 'c', text: 'coffee' });
   expect(player.scene.acts.map(({ at }) => at)).toEqual([500, 535]);
   expect(player.time).toBe(535);
 });

@@ -9,7 +9,7 @@ const shown = (end: number) => ({ recording: { end } as never, from: 0 });
 
 test('playback takes the same time from each line to the next, however far apart they are', () => {
   const replay = new PlaybackController(shown(1000));
-  replay.follow(shown(1000), linesAt(10, 900));
+  replay.setRecording(shown(1000), linesAt(10, 900));
   replay.toggle();
   replay.advance(1000);
   expect(replay.time).toBe(10);
@@ -21,7 +21,7 @@ test('playback takes the same time from each line to the next, however far apart
 
 test('steps move to the next or previous line, and jump there with reduced motion', () => {
   const replay = new PlaybackController(shown(1000));
-  replay.follow(shown(1000), linesAt(10, 900));
+  replay.setRecording(shown(1000), linesAt(10, 900));
   replay.step();
   replay.advance(100);
   expect(replay.time).toBeGreaterThan(0);
@@ -37,15 +37,15 @@ test('steps move to the next or previous line, and jump there with reduced motio
 
 test('a viewer at the end of a growing recording follows it, and a viewer at an earlier time stays there', () => {
   const replay = new PlaybackController(shown(100), Number.POSITIVE_INFINITY);
-  replay.follow(shown(100), []);
+  replay.setRecording(shown(100), []);
   expect(replay.time).toBe(100);
-  replay.follow(shown(200), linesAt(150));
+  replay.setRecording(shown(200), linesAt(150));
   expect([replay.time, replay.isAtEnd]).toEqual([200, true]);
   replay.back();
-  replay.follow(shown(300), linesAt(150));
+  replay.setRecording(shown(300), linesAt(150));
   expect([replay.time, replay.isAtEnd]).toEqual([150, false]);
   // The start of the recording has been evicted.
-  replay.follow({ ...shown(900), from: 400 }, linesAt(150));
+  replay.setRecording({ ...shown(900), from: 400 }, linesAt(150));
   expect(replay.time).toBe(400);
 });
 

@@ -33,7 +33,7 @@ const nodeA = () => {
     const connection = { push, end() {}, destroy() {}, evict() {}, bufferedBytes: () => ({ received: 0, unsent: 0 }) };
     const session = new Session(1, 'client:1', 'a:7001', 'default', connection);
     if (masterName !== undefined) void SENTINEL.run(['GET-MASTER-ADDR-BY-NAME', masterName], session, server);
-    void server.pubsub.change(session, 'subscribe', kind, [name], true);
+    void server.pubsub.changeSubscriptions(session, 'subscribe', kind, [name], true);
     received.length = 0;
     return received;
   };
@@ -44,8 +44,8 @@ test('each loss of another node is announced once, whether it fails or is remove
   const { peers, server, subscribe } = nodeA();
   const received = subscribe();
   const afterChecks = async (): Promise<readonly string[]> => {
-    await Promise.all([server.failover.check(), server.failover.check()]);
-    await server.failover.check();
+    await Promise.all([server.failover.announceLostNodes(), server.failover.announceLostNodes()]);
+    await server.failover.announceLostNodes();
     return received.splice(0);
   };
   expect(await afterChecks()).toEqual([]);
@@ -64,13 +64,13 @@ test('a node names itself only once it serves and reaches a majority', async () 
   const received = subscribe();
   peers.set('b', false).set('c', false);
   store.before = () => Promise.reject(new Error('no majority'));
-  await server.failover.check();
+  await server.failover.announceLostNodes();
   store.before = () => {};
   peers.set('c', true);
   whyNotServing.mockReturnValueOnce('this node is catching up');
-  await server.failover.check();
+  await server.failover.announceLostNodes();
   expect(received).toEqual([]);
-  await server.failover.check();
+  await server.failover.announceLostNodes();
   expect(received).toEqual(['synod b 7001 a 7001']);
 });
 
@@ -78,7 +78,7 @@ test('the event has the master name that the client asked for, and does not reac
   const { peers, server, subscribe } = nodeA();
   const clients = [subscribe('channels', '+switch-master', 'mymaster'), subscribe('patterns'), subscribe('patterns', '*')];
   peers.set('b', false);
-  await server.failover.check();
+  await server.failover.announceLostNodes();
   expect(clients).toEqual([['mymaster b 7001 a 7001'], ['synod b 7001 a 7001'], []]);
 });
 
@@ -88,6 +88,6 @@ test('a node that stalls names a node that is up, before it disconnects its subs
   peers.set('b', false);
   whyNotServing.mockReturnValue('stalled');
   vi.spyOn(server.availability, 'isStalled', 'get').mockReturnValueOnce(false).mockReturnValue(true);
-  server.check();
+  server.checkAvailability();
   expect([received, server.pubsub.sessions.size]).toEqual([['synod a 7001 c 7001'], 0]);
 });

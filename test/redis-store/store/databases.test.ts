@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { STORE_COMMANDS } from '../../../packages/redis-store/src/store/commands.js';
+import { STORE_COMMANDS } from '../../../packages/redis-store/src/index.js';
 import type { Databases } from '../../../packages/redis-store/src/store/databases.js';
 import { oldOp } from '../../../packages/redis-store/src/store/log-format-versions.js';
 import type { Call, Requests } from '../../../packages/redis-store/src/store/request-types.js';

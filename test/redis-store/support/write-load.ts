@@ -40,7 +40,7 @@ export class WriteLoad {
   /** Resolves once `count` more writes are acknowledged, at least one of which was sent after this call. */
   async progress(count = 1): Promise<void> {
     const target = this.#journal.keys.length + count;
-    do await this.#journal.recovery();
+    do await this.#journal.awaitRecoveryMs();
     while (this.#journal.keys.length < target);
   }
 

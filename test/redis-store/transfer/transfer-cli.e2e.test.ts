@@ -4,8 +4,8 @@ import { FlowProducer, Queue, Worker } from 'bullmq';
 import { Redis } from 'ioredis';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { freePorts } from '../../../packages/redis-store/src/cluster/reserve-ports.js';
-import { Copy } from '../../../packages/redis-store/src/transfer/copy.js';
 import { Endpoint } from '../../../packages/redis-store/src/transfer/endpoint.js';
+import { KeyCopier } from '../../../packages/redis-store/src/transfer/key-copier.js';
 import { connectToUrl, parseRedisUrl } from '../../../packages/redis-store/src/transfer/redis-url.js';
 import { Program, programCalled } from '../../support/program.js';
 import { Cluster, EVENTUALLY } from '../support/cluster.js';
@@ -149,7 +149,7 @@ test('a copy of 5,000 keys takes fewer than 100 sequential round trips', async (
     spy.mockRestore();
     for (const each of endpoints) each.close();
   });
-  await new Copy(endpoints[0]!, endpoints[1]!, { database: 0, log: () => {} }).run();
+  await new KeyCopier(endpoints[0]!, endpoints[1]!, { database: 0, log: () => {} }).run();
   expect(await clientOf(port).dbsize()).toBe(5_000);
   expect(rounds).toBeLessThan(100);
 });

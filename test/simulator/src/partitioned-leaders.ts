@@ -22,7 +22,7 @@ const SETTLE_MS = 100;
 export const cutOffLeaders = (world: World): (() => void) => {
   const random = world.random.split('operator');
   const others = (leader: string): readonly string[] => world.options.nodes.filter((id) => id !== leader);
-  const ends = new Set(world.clients.map((clients) => clients.hurry(CLIENT_TIMEOUT_MS, THINK_MS)));
+  const ends = new Set(world.clients.map((clients) => clients.shortenTimeouts(CLIENT_TIMEOUT_MS, THINK_MS)));
   let ended = false;
   const after = (ms: number, act: () => void): void => {
     world.scheduler.schedule(() => {
@@ -30,7 +30,7 @@ export const cutOffLeaders = (world: World): (() => void) => {
     }, ms);
   };
   const ask = (node: string): void => {
-    if (world.host(node).up) world.clients[0]?.ask(node);
+    if (world.host(node).up) world.clients[0]?.invokeOnce(node);
   };
   /** Partitions the leader once there is one, and passes it to `then` with a function that reconnects it. */
   const takeAway = (then: (leader: string, bringBack: () => void) => void): void => {

@@ -32,10 +32,10 @@ export const costsOf = (protocol: Compared, size: number): Costs => {
   const start = (): RegionCluster => new RegionCluster(evenly(nodes, protocol === 'speculativePaxos (broker)'), CHOICES[protocol]);
   const cluster = start();
   const own = (node: string): string => node;
-  const alone = nodes.map((node) => ({ node, delays: delays(cluster.ask([node], own).get(node) ?? []) }));
+  const alone = nodes.map((node) => ({ node, delays: delays(cluster.runClients([node], own).get(node) ?? []) }));
   const [first, ...rest] = alone.toSorted((one, other) => one.delays - other.delays) as [(typeof alone)[0], ...typeof alone];
-  const cost = cluster.costAt(rest[0]?.node as string);
-  const contended = cluster.ask(nodes, () => 'everybody');
+  const cost = cluster.costPerWriteAt(rest[0]?.node as string);
+  const contended = cluster.runClients(nodes, () => 'everybody');
   return {
     best: first.delays,
     others: quantile(

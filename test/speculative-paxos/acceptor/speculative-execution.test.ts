@@ -31,11 +31,11 @@ test('a pending snapshot contains the writes of its commands, even if they were 
     if (effect.effect === 'checkpoint') checkpoints.push([...effect.state]);
   });
   log.append(UPGRADE);
-  log.learn(1);
+  log.markChosen(1);
   log.checkpointed();
   for (const command of commandsOf('a')) log.append(command);
   log.freeze();
-  log.learn(2);
+  log.markChosen(2);
   expect(checkpoints).toHaveLength(2);
   const restarted = counter(checkpoints[1]);
   restarted.log.start();

@@ -31,7 +31,7 @@ describe('a snapshot from another acceptor', () => {
 
   test('is not installed while a checkpoint is being written', () => {
     const log = logOf('x', { logBytes: 1 });
-    log.learn(1);
+    log.markChosen(1);
     log.installIfAhead(stateAfter('xyz'));
     expect(positionOf(log)).toEqual([1, 1, false]);
     log.checkpointed();
@@ -45,7 +45,7 @@ test('an acceptor writes one checkpoint at a time, each when its log has grown e
   const log = logOf('xyz', { logBytes: 1 }, ({ effect }) => void effects.push(effect));
   const written = (): number => effects.filter((effect) => effect === 'checkpoint').length;
   const after = [0, 1, 3].map((length) => {
-    log.learn(length);
+    log.markChosen(length);
     return written();
   });
   log.checkpointed();
@@ -54,8 +54,8 @@ test('an acceptor writes one checkpoint at a time, each when its log has grown e
 
 test('the chosen prefix never shrinks', () => {
   const log = logOf('xy');
-  log.learn(2);
-  log.learn(1);
+  log.markChosen(2);
+  log.markChosen(1);
   expect(log.chosen).toBe(2);
 });
 

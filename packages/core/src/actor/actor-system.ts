@@ -139,7 +139,7 @@ export class ActorSystem {
     };
     this.#cells.set(address, cell);
     run.start(actor, context, (effect) => {
-      this.#perform(cell, effect);
+      this.#performEffect(cell, effect);
       // Schedule a round of message handling, because an effect that a decorator has delayed may arrive while none is running.
       this.#scheduleTurn();
     });
@@ -260,7 +260,7 @@ export class ActorSystem {
     const deadline = startedAt + MAX_TURN_MS;
     let now = startedAt;
     let budget = MAX_MESSAGES_PER_TURN;
-    this.#queue.startSample(startedAt);
+    this.#queue.startDelaySample(startedAt);
     do {
       for (; budget > 0 && now < deadline; budget--) {
         const envelope = this.#queue.shift();
@@ -283,7 +283,7 @@ export class ActorSystem {
       if (hasOutput) now = scheduler.now();
     } while (budget > 0 && now < deadline && (this.#queue.length > 0 || this.#hasOutgoing));
     this.#isTurnScheduled = false;
-    this.#queue.measure(now);
+    this.#queue.updateMeasuredDelay(now);
     this.parts.turned?.(now - startedAt);
     if (this.#queue.length > 0 || this.#hasOutgoing) this.#scheduleTurn(1);
   }
@@ -319,7 +319,7 @@ export class ActorSystem {
     this.parts.outbox.flush();
   }
 
-  #perform(cell: ActorCell, effect: Effect): void {
+  #performEffect(cell: ActorCell, effect: Effect): void {
     if (this.#state === 'halted') return;
     switch (effect.effect) {
       case 'send':
@@ -354,7 +354,7 @@ export class ActorSystem {
         this.#notices$.next({ from: cell.address, notice: effect.notice });
         break;
       case 'trace':
-        this.parts.tracer.rule(cell.address, effect.event);
+        this.parts.tracer.protocolEvent(cell.address, effect.event);
         break;
     }
   }

@@ -30,7 +30,7 @@ export interface Journal {
 /** Tracks one actor's writes that are not durable yet, so that the `DurabilityGate` can hold back its messages until they are. */
 export class PendingWrites {
   /** The group-commit batch that holds the actor's newest record. The actor's messages are held until this batch is durable. */
-  batch: Batch | undefined;
+  batch: WriteBatch | undefined;
   /**
    * The write-ahead log position after this actor's newest record. The actor's checkpoint replaces only the records below it, which
    * excludes any that other actors have added to the same append since.
@@ -62,7 +62,7 @@ interface Checkpoint {
 const MAX_PENDING_BYTES = 64 * 1024 * 1024;
 const MAX_HELD_MESSAGES = 65_536;
 
-class Batch {
+class WriteBatch {
   readonly records: JournalRecord[] = [];
   bytes = 0;
   readonly sends: Envelope[] = [];
@@ -77,8 +77,8 @@ class Batch {
  * Also implements group commit: records of all actors accumulate while an append is in flight, and form the next append.
  */
 export class DurabilityGate {
-  #nextBatch = new Batch();
-  #inFlight: Batch | undefined;
+  #nextBatch = new WriteBatch();
+  #inFlight: WriteBatch | undefined;
   /** Records that cause no disk write of their own. They join the next append that another record causes. */
   #lazyRecords: { readonly owner: PendingWrites; readonly record: Uint8Array }[] = [];
   readonly #startPosition: number;
@@ -195,7 +195,7 @@ export class DurabilityGate {
       this.#addLazyRecords();
       const batch = this.#nextBatch;
       this.#inFlight = batch;
-      this.#nextBatch = new Batch();
+      this.#nextBatch = new WriteBatch();
       const stopTiming = this.journal.timeAppend?.();
       let synchronous = true;
       from(this.journal.append(batch.records)).subscribe({
@@ -210,7 +210,7 @@ export class DurabilityGate {
     }
   }
 
-  #onBatchDurable(batch: Batch): void {
+  #onBatchDurable(batch: WriteBatch): void {
     this.#durableBelow = batch.end;
     batch.durable = true;
     this.#inFlight = undefined;

@@ -46,14 +46,14 @@ export class MessageQueue {
    * Starts timing the last queued message to measure the queueing delay, unless an earlier sample is still queued. Call it before each
    * round of message handling (turn).
    */
-  startSample(now: number): void {
+  startDelaySample(now: number): void {
     if (this.#samplePosition > 0) return;
     this.#samplePosition = this.#normal.length;
     this.#sampledAt = now;
   }
 
   /** Updates the measured queueing delay. Call it after each round of message handling (turn). */
-  measure(now: number): void {
+  updateMeasuredDelay(now: number): void {
     if (this.#normal.length === 0) this.#lastDelayMs = this.#samplePosition = 0;
     else if (this.#samplePosition <= 0) this.#lastDelayMs = now - this.#sampledAt;
   }

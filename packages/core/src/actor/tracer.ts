@@ -64,7 +64,7 @@ export class Tracer {
   }
 
   /** Publishes a protocol event that a role reported, such as a promise or a vote, after adding the time and the role's address. */
-  rule({ group, role }: Address, event: TraceEvent): void {
+  protocolEvent({ group, role }: Address, event: TraceEvent): void {
     if (!this.rules) return;
     // Add the fields to the event in place, which is safe because the role built it only for this call. A copy would cost more than the
     // rest of tracing it.

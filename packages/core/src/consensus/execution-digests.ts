@@ -6,7 +6,7 @@ import { type BatchDigest, ExecutionError } from './command-executor.js';
 import { recordOf } from './storage-records.js';
 
 /**
- * Messages that a role which records execution digests sends to itself. It must pass `digestTimer` to `ExecutionDigests.timer`;
+ * Messages that a role which records execution digests sends to itself. It must pass `digestTimer` to `ExecutionDigests.onIdleTimer`;
  * `digestsSynced` only reports a finished write, and needs no action.
  */
 export type DigestMessage = { readonly kind: 'digestTimer' } | { readonly kind: 'digestsSynced' };
@@ -72,7 +72,7 @@ export class ExecutionDigests {
    * Verifies or records the digest of a batch. Call it after each batch that has one. `describe` names the batch. Throws `ExecutionError`
    * (`REPLAY_DIFFERS`).
    */
-  executed(position: number, history: number, { results, writes }: BatchDigest, describe: () => string): void {
+  verifyOrRecord(position: number, history: number, { results, writes }: BatchDigest, describe: () => string): void {
     const digest = { position, history, results, writes };
     const recorded = this.#digests.get(position);
     const isReplay = this.#unverified.delete(position);
@@ -94,7 +94,7 @@ export class ExecutionDigests {
    * Handles the idle timer: once no batch has been executed for a while, syncs the digests that were waiting for the node's next disk
    * write.
    */
-  timer(): void {
+  onIdleTimer(): void {
     if (this.#syncState === 'busy') {
       this.#syncState = 'idle';
       return this.#startTimer();

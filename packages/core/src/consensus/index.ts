@@ -54,7 +54,6 @@ export {
 export { BatchedCalls, type CallBatch, type CallLimits, type CallTaker, type CallTooLate, type FlushCalls } from './calls/batched-calls.js';
 export { CallClient, type CallRules, type NodePort } from './calls/call-client.js';
 export {
-  type AskAgain,
   type Call,
   type CallAnswer,
   type CallOutcome,
@@ -62,6 +61,7 @@ export {
   failedOutcome,
   type LocalRead,
   outcomesField,
+  type RetryCall,
   type SubmitCall,
   withinBytes,
 } from './calls/call-messages.js';

@@ -71,7 +71,7 @@ export class LogExecutor {
   /** Executes the next batch. Throws `ExecutionError`. */
   run(calls: LoggedEntry): void {
     const { type, payloads } = calls;
-    if (type === 'upgrade') return void this.#upgrade(payloads);
+    if (type === 'upgrade') return void this.#upgradeDataFormat(payloads);
     const index = this.#length;
     const time = Math.max(this.#time, calls.time);
     this.#time = time;
@@ -89,7 +89,7 @@ export class LogExecutor {
    * commands have been rolled back.
    */
   runSpeculatively(calls: LoggedEntry): () => void {
-    if (calls.type === 'upgrade') return this.#upgrade(calls.payloads);
+    if (calls.type === 'upgrade') return this.#upgradeDataFormat(calls.payloads);
     const [time, undoSessions] = [this.#time, this.sessions.undo(calls)];
     const undos: (() => void)[] = [];
     this.#undos = undos;
@@ -130,7 +130,7 @@ export class LogExecutor {
   }
 
   /** Executes the entry that upgrades the state machine's data format, and returns a function that rolls it back. */
-  #upgrade(payloads: readonly Uint8Array[]): () => void {
+  #upgradeDataFormat(payloads: readonly Uint8Array[]): () => void {
     const revert = this.#executor.upgrade(payloads, this.#length === 0);
     this.#length++;
     return () => {

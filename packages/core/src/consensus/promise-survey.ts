@@ -36,13 +36,13 @@ export class PromiseSurvey<Question extends Message> {
   }
 
   /** Sends the request to the acceptors that have not responded. */
-  ask(): void {
+  queryAcceptors(): void {
     for (const node of this.quorum.members)
       if (!this.#answered.has(node)) this.effects.send(this.context.address('acceptor', node), this.#question);
   }
 
   /** Records an acceptor's response. Returns false if it was meant for an earlier incarnation. */
-  answered(node: string, nonce: number): boolean {
+  recordResponse(node: string, nonce: number): boolean {
     if (nonce !== this.#nonce) return false;
     this.#answered.add(node);
     return true;

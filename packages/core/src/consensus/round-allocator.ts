@@ -37,10 +37,10 @@ export class RoundAllocator {
    * Allows allocating rounds without first registering with the acceptors. Call when the group's log lists this node with the id of its
    * data directory (its generation), which is equivalent to that registration.
    */
-  enable(): void {
+  enableWithoutEnrolment(): void {
     if (this.canAllocate) return;
     this.#log.initialize();
-    this.#enrolment.end();
+    this.#enrolment.grantWithoutReplies();
   }
 
   /** The last round used; 0 if there was none. */
@@ -50,17 +50,17 @@ export class RoundAllocator {
 
   /** Allocates a never-used ballot round above `seen`, which is durable before any later message is sent. Requires `canAllocate`. */
   allocate(seen: number): number {
-    return this.#log.take(seen);
+    return this.#log.reserveRound(seen);
   }
 
   enrolled(response: Enrolled, { node }: Address): void {
     if (this.canAllocate) return;
-    this.#enrolment.answered(node, response);
+    this.#enrolment.onAcceptorReply(node, response);
     if (this.#enrolment.granted) this.#log.initialize();
   }
 
   enrolTimer(): void {
-    if (!this.canAllocate) this.#enrolment.ask();
+    if (!this.canAllocate) this.#enrolment.requestFromAcceptors();
   }
 
   checkpointed(): void {

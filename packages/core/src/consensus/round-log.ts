@@ -48,7 +48,7 @@ export class RoundLog {
   }
 
   /** Reserves and returns an unused round above `seen`. The round is durable before any later message leaves the node. */
-  take(seen: number): number {
+  reserveRound(seen: number): number {
     this.#highestRound = Math.max(this.#highestRound, seen) + 1;
     this.#persist();
     return this.#highestRound;

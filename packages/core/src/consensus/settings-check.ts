@@ -29,7 +29,7 @@ export class SettingsCheck {
    * Validates the given options and fills in defaults for the rest. `path` is the location of `defaults` within the options; '' at the top
    * level. `displayPath` is the same location as the caller spelled it. Throws `ConfigurationError` (`BAD_OPTION`), naming the option.
    */
-  merged<Options extends object>(given: unknown, defaults: Options, path = '', displayPath = path): Options {
+  withDefaults<Options extends object>(given: unknown, defaults: Options, path = '', displayPath = path): Options {
     const names = [...Object.keys(defaults), ...(path === '' ? this.uncheckedOptions : [])];
     const standardName = (name: string): string => {
       const standard = STANDARD_OPTION_NAMES[name];
@@ -50,13 +50,16 @@ export class SettingsCheck {
         const own = (given as Readonly<Record<string, unknown>>)[used];
         const ownPath = joinPath(path, name);
         if (typeof value === 'string') return [name, this.#checkEnum(own, ownPath)];
-        return [name, typeof value === 'object' ? this.merged(own, value, ownPath, at(used)) : this.#checkNumber(own, ownPath, at(used))];
+        return [
+          name,
+          typeof value === 'object' ? this.withDefaults(own, value, ownPath, at(used)) : this.#checkNumber(own, ownPath, at(used)),
+        ];
       }),
     ) as Options;
   }
 
   /** Throws `ConfigurationError` (`BAD_OPTION`) if the option at `path`, a range of durations in ms, has a max below its min. */
-  ordered({ least, most }: { readonly least: number; readonly most: number }, path: string): void {
+  checkRange({ least, most }: { readonly least: number; readonly most: number }, path: string): void {
     if (most < least) this.refuse(`${path}.max is ${most} ms, below ${path}.min, ${least} ms`);
   }
 

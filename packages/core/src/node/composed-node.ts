@@ -11,7 +11,7 @@ import { resyncLogTime$ } from './admin/resync-log-time.js';
 import { skip$ } from './admin/skip-batch.js';
 import { transferLeadership$ } from './admin/transfer-leadership.js';
 import { NODES } from './directory/messages.js';
-import { pollNodeMetadata } from './directory/node-metadata.js';
+import { pollNodeMetadata } from './directory/node-metadata-exchange.js';
 import { NODE_METADATA } from './directory/node-metadata-messages.js';
 import type { Measures } from './monitoring/metrics-registry.js';
 import type { NamedGroups, Node, OffersClient } from './node.js';
@@ -100,7 +100,7 @@ export class ComposedNode implements Node {
 
   remarks(): ReadonlyMap<string, string> {
     return pollNodeMetadata(
-      this.#runtime.running(),
+      this.#runtime.runningSystem(),
       this.#runtime.components.addresses.of(this.#runtime.configuredIdentity.self, NODES, NODE_METADATA),
       this.#runtime.upToDateMembers,
     );

@@ -121,9 +121,9 @@ export class GroupClients {
   }
 
   /** Connects the clients to the actor system, so that they receive the actors' replies. */
-  join(system: ActorSystem): void {
+  attachTo(system: ActorSystem): void {
     for (const [address, replies$] of this.#replies) system.addCaller(address, (message) => replies$.next(message));
-    this.#catalog.join(system);
+    this.#catalog.attachTo(system);
     for (const work of this.#onStart.splice(0)) work();
   }
 

@@ -17,7 +17,7 @@ const throwUncaught = (error: unknown): void =>
  * An RxJS scheduler action that is several times cheaper than the built-in one, which matters because a node runs one for every batch of
  * messages that it handles. Rescheduling reuses the action.
  */
-class Task<T> extends Subscription implements SchedulerAction<T> {
+class TimerAction<T> extends Subscription implements SchedulerAction<T> {
   /**
    * Counts this task's `schedule` calls. A microtask cannot be cancelled, so one queued by an earlier call sees the higher count and does
    * nothing.
@@ -73,7 +73,7 @@ const startCoalescedTimer: StartTimer = (run, delay) => {
 
 const schedulerOf = (now: () => number, startTimer: StartTimer): SchedulerLike => ({
   now,
-  schedule: <T>(work: Work<T>, delay?: number, state?: T) => new Task(startTimer, work).schedule(state, delay),
+  schedule: <T>(work: Work<T>, delay?: number, state?: T) => new TimerAction(startTimer, work).schedule(state, delay),
 });
 
 /**

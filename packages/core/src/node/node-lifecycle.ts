@@ -88,9 +88,9 @@ export class NodeLifecycle {
       return concat(
         this.#components.services.start$(node),
         defer(() => this.runtime.threads?.loaded$ ?? EMPTY).pipe(takeUntil(this.#ended$)),
-        this.#open().pipe(
+        this.#openStorage().pipe(
           concatMap((recovered) =>
-            this.#resolveTopology(recovered).pipe(concatMap((initialTopology) => this.#wire(initialTopology, recovered))),
+            this.#resolveTopology(recovered).pipe(concatMap((initialTopology) => this.#resolveGroups(initialTopology, recovered))),
           ),
         ),
         defer(() => this.runtime.threads?.ready$ ?? EMPTY).pipe(takeUntil(this.#ended$)),
@@ -156,7 +156,7 @@ export class NodeLifecycle {
 
   // ── starting ───────────────────────────────────────────────────────────────────────────────────────────────────────
 
-  #open(): Observable<Recovered> {
+  #openStorage(): Observable<Recovered> {
     const { cluster } = this.runtime.configuredIdentity;
     const newGeneration = randomHex(get(this.deployment.container, RANDOM), 16);
     return from(
@@ -173,7 +173,7 @@ export class NodeLifecycle {
     if (this.runtime.state !== 'starting') return EMPTY;
     refuseEncrypted(this.runtime.id, recovered);
     refuseHalfRestored(this.runtime.id, recovered);
-    this.#subscriptions.add(this.#components.traffic.watch());
+    this.#subscriptions.add(this.#components.traffic.watchTransportStatus());
     const logger = this.#components.logger;
     const parts = {
       identity: this.runtime.configuredIdentity,
@@ -186,14 +186,14 @@ export class NodeLifecycle {
     );
   }
 
-  #wire(initialTopology: InitialTopology, recovered: Recovered): Observable<unknown> {
+  #resolveGroups(initialTopology: InitialTopology, recovered: Recovered): Observable<unknown> {
     return finalGroups$(this.deployment, initialTopology.identity, this.#wired).pipe(
       takeUntil(this.#ended$),
-      tap((groups) => this.#assemble(initialTopology, recovered, groups)),
+      tap((groups) => this.#assembleActors(initialTopology, recovered, groups)),
     );
   }
 
-  #assemble(initialTopology: InitialTopology, recovered: Recovered, groups: readonly WiredGroup[]): void {
+  #assembleActors(initialTopology: InitialTopology, recovered: Recovered, groups: readonly WiredGroup[]): void {
     const { scope, doubt } = this.deployment;
     const lastAddress = initialTopology.before?.places.find(({ node }) => node === this.runtime.id);
     if (lastAddress !== undefined) this.#components.transport.wasAt?.(lastAddress.at);
@@ -211,22 +211,22 @@ export class NodeLifecycle {
       memory: this.#components.memory,
     };
     const failed = (error: Error): void => void this.#shutDown('failed', error);
-    assemble(startupContext, initialTopology, recovered, failed, (assembly) => this.#connect(assembly));
+    assemble(startupContext, initialTopology, recovered, failed, (assembly) => this.#connectActorsToNetwork(assembly));
     this.#wired = undefined;
     if (this.runtime.system === undefined) return;
-    this.runtime.clients?.join(this.runtime.system);
+    this.runtime.clients?.attachTo(this.runtime.system);
     this.runtime.userActors.addTo(this.runtime.system, recovered);
   }
 
-  #connect(assembly: Assembly): void {
+  #connectActorsToNetwork(assembly: Assembly): void {
     const { system, codec, directoryBinding } = assembly;
-    this.runtime.adopt(assembly);
+    this.runtime.adoptActors(assembly);
     this.#subscriptions.add(this.#components.traffic.deliverTo(system, codec));
     if (directoryBinding !== undefined)
       this.#subscriptions.add(this.#components.transport.status$.subscribe((status) => directoryBinding.onTransportStatus(status)));
     this.#subscriptions.add(
       system.notices$.subscribe(({ from: { group, role }, notice }) => {
-        this.#components.eventReporter.notice({ group, role, ...notice }, this.#components.scheduler.now());
+        this.#components.eventReporter.emitRoleNotice({ group, role, ...notice }, this.#components.scheduler.now());
         directoryBinding?.onNotice(group, notice);
       }),
     );
@@ -236,7 +236,7 @@ export class NodeLifecycle {
   #run(): void {
     this.runtime.state = 'running';
     this.#subscriptions.add(this.runtime.healthMonitor.start(this.runtime.groups ?? []));
-    this.runtime.directoryBinding?.listening();
+    this.runtime.directoryBinding?.onTransportStarted();
     this.runtime.system?.start();
     this.runtime.threads?.run();
     this.#components.eventReporter.emit({ event: 'started' });

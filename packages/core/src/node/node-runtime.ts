@@ -54,7 +54,7 @@ export class NodeRuntime {
     this.identity = configuredIdentity;
     this.groups = groups && withoutContainers(groups);
     this.components = components;
-    this.userActors = new UserActors(deployment.container, configuredIdentity.self, addresses, () => this.running());
+    this.userActors = new UserActors(deployment.container, configuredIdentity.self, addresses, () => this.runningSystem());
     this.healthMonitor = new HealthMonitor(
       scheduler,
       eventReporter,
@@ -63,7 +63,7 @@ export class NodeRuntime {
       (group) => briefStatusOf(group, this.#statusInputs),
       (unavailable) =>
         reportUnavailableGroups(
-          this.running(),
+          this.runningSystem(),
           addresses.of(configuredIdentity.self, NODES, MISSING_GROUPS),
           unavailable,
           this.upToDateMembers,
@@ -73,7 +73,7 @@ export class NodeRuntime {
   }
 
   /** Adopts the node's assembled actors, and the identity and groups that follow from its stored data. */
-  adopt({ identity, groups, system, directoryBinding, clusterIdentity }: Assembly): void {
+  adoptActors({ identity, groups, system, directoryBinding, clusterIdentity }: Assembly): void {
     this.identity = identity;
     this.groups = groups;
     this.clients ??= this.#clientsOf(groups);
@@ -83,7 +83,7 @@ export class NodeRuntime {
   }
 
   /** Returns the actor system. Throws `NOT_RUNNING` unless the node is running. */
-  running(): ActorSystem {
+  runningSystem(): ActorSystem {
     if (this.state === 'running' && this.system !== undefined) return this.system;
     const cause = this.failure;
     if (cause !== undefined)
@@ -119,7 +119,7 @@ export class NodeRuntime {
       identity: this.identity,
       groups: this.groups ?? [],
       addresses: this.components.addresses,
-      system: this.running(),
+      system: this.runningSystem(),
       scheduler: this.components.scheduler,
       leaderOf: (group) => briefStatusOf(group, this.#statusInputs).leader,
     };
@@ -147,11 +147,11 @@ export class NodeRuntime {
 
   #clientsOf(groups: readonly ResolvedGroup[]): GroupClients {
     const node = {
-      running: () => this.running(),
+      running: () => this.runningSystem(),
       failure: () => this.failure,
       identityMismatch: () => this.clusterIdentity?.mismatch,
       clusterIdentities: () => formatClusterIds(this.clusterIdentity?.bootstrapSet ?? new Map()),
-      meterOf: (group: string) => this.components.counters.of(group),
+      meterOf: (group: string) => this.components.counters.meterFor(group),
       obstacle: (group: ResolvedGroup) => briefStatusOf(group, this.#statusInputs).obstacle,
       status: () => this.status(),
       identity: () => this.identity,

@@ -16,7 +16,7 @@ import { ChangeLog } from './log/change-log.js';
 import { type Entry, EntryType, isSuperseded, versionOf } from './log/entry.js';
 import { migrationMarker } from './log/executed-batch-codec.js';
 import { InitialStateAssembler } from './log/initial-state-assembler.js';
-import type { Membership } from './log/membership-types-and-codecs.js';
+import type { Membership } from './log/membership.js';
 import { DEFAULT_SESSION_LIMITS, type SessionLimits, type SessionSummary, SessionTable } from './log/session-table.js';
 import { decodeSnapshotHeader, encodeSnapshotHeader } from './log/snapshot-header.js';
 import { MachineHost } from './machine-host.js';

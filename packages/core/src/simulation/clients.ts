@@ -108,7 +108,7 @@ export class Clients<Client = unknown> {
    * Lowers the timeout of all clients to `deadline` ms and, if `pace` is given, sets their delay between operations. Lasts until the
    * returned function is called.
    */
-  hurry(deadline: number, pace?: Delay): () => void {
+  shortenTimeouts(deadline: number, pace?: Delay): () => void {
     return this.#timingLayers.add((below) => ({ deadline: Math.min(below.deadline, deadline), pace: pace ?? below.pace }));
   }
 
@@ -131,7 +131,7 @@ export class Clients<Client = unknown> {
    * Starts one operation immediately on node `id`, as a separate client, and returns the operation's id. The default `invocation` is the
    * workload's `probe`, a write that every node must be able to execute.
    */
-  ask(id: string, invocation?: Invocation, askOptions: Asking = {}): string {
+  invokeOnce(id: string, invocation?: Invocation, askOptions: Asking = {}): string {
     const operation = `probe-${this.operations.length}:0`;
     this.#invoke(operation, invocation ?? this.options.workload.probe(operation), this.world.host(id), askOptions, () => {});
     return operation;

@@ -103,7 +103,7 @@ export class DiskContents {
       const start = at % SECTOR_BYTES;
       const part = bytes.subarray(done, done + Math.min(SECTOR_BYTES - start, bytes.length - done));
       if (keep()) {
-        this.#unsynced.set(number, part.length === SECTOR_BYTES ? copies.copy(part) : this.#merged(number, part, start));
+        this.#unsynced.set(number, part.length === SECTOR_BYTES ? copies.copy(part) : this.#mergedSector(number, part, start));
         this.#stale.delete(number);
         reached = Math.max(reached, at + part.length);
       }
@@ -247,7 +247,7 @@ export class DiskContents {
     };
   }
 
-  #merged(number: number, part: Uint8Array, start: number): Uint8Array {
+  #mergedSector(number: number, part: Uint8Array, start: number): Uint8Array {
     const sector = copies.copy(this.#sector(number));
     sector.set(part, start);
     return sector;

@@ -63,7 +63,7 @@ export class EventHeap<E extends Entry> {
   }
 
   /** Reschedules each entry to the time that `when` returns. */
-  move(when: (entry: E, time: number) => number): void {
+  reschedule(when: (entry: E, time: number) => number): void {
     for (const [i, entry] of this.#entries.entries()) this.#times[i] = when(entry, this.#times[i] as number);
     this.#heapify();
   }

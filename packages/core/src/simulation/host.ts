@@ -190,7 +190,7 @@ export class Host {
     const fail = (error: unknown): void => this.#fail(scheduler, errorFrom(error));
     subscriptions.add(
       node.trace$.subscribe((event) => {
-        if (isMessageEvent(event)) return this.trace.heard(event);
+        if (isMessageEvent(event)) return this.trace.emitNodeEvent(event);
         this.trace.record(event.event, id, undefined, undefined, event);
         observers.traced(id, event);
       }),
@@ -204,7 +204,7 @@ export class Host {
     if (this.#incarnation === undefined) return;
     this.trace.record('crash', this.id, how, undefined, { how });
     this.observers.crashed(this.id, how);
-    this.#end();
+    this.#endIncarnation();
     this.disk.crash(how);
   }
 
@@ -242,19 +242,19 @@ export class Host {
   #fail(scheduler: ChildScheduler, error: Error): void {
     if (this.#incarnation?.scheduler !== scheduler) return;
     this.trace.record('failure', this.id, undefined, digestText(error.message), { reason: error.message });
-    this.#end();
+    this.#endIncarnation();
     this.disk.crash('kill');
     this.onFailure(error);
   }
 
-  #end(): void {
+  #endIncarnation(): void {
     const incarnation = this.#incarnation;
     this.#incarnation = undefined;
     this.#handled += incarnation?.node.status().handled ?? 0;
     // Kill the scheduler first, because unsubscribing may schedule work in the dead node, which must never run.
     incarnation?.scheduler.kill();
     incarnation?.subscriptions.unsubscribe();
-    this.trace.died(this.id);
+    this.trace.discardUnsent(this.id);
     this.#ended.next();
   }
 

@@ -84,7 +84,6 @@ export type { Blocked, LinearizabilityVerdict, Linearization } from './lineariza
 export { type ListClient, listWorkload } from './list-workload.js';
 export type { PlannedFault } from './nemesis.js';
 export type { NetworkConditions } from './network-link-types.js';
-export type { History, HistoryResult, Run, SimulationOptions, Subject, Verdict } from './options-and-results.js';
 export type { Cell, FixedQuorums, ProtocolAdapter, Reading, Staged } from './playground-adapters/protocol-adapter.js';
 export { PlatformTimerError } from './real-timer-detector.js';
 export { type Append, RecordingMachine, type ReplicaRecorder } from './recording-machine.js';
@@ -96,6 +95,7 @@ export { type Definition, simulateUpgrade, type UpgradeSimulationOptions, type U
 export { quickDisk, SimulatedDisk } from './simulated-disk.js';
 export { calm, rough } from './simulated-network.js';
 export { simulatedThreads } from './simulated-threads.js';
+export type { History, HistoryResult, Run, SimulationOptions, Subject, Verdict } from './simulation-types.js';
 export type { Flight } from './trace.js';
 export { type ChildScheduler, VirtualScheduler } from './virtual-scheduler.js';
 export type { Workload } from './workload-interface.js';
@@ -166,8 +166,6 @@ export type { HoldPolicy, MessageFilter } from './network-link-types.js';
 /** @internal */
 export { historyOf } from './operations-to-history.js';
 /** @internal */
-export { HISTORY_DEFAULTS } from './options-and-results.js';
-/** @internal */
 export { slotsIn, summarizeCommand } from './playground-adapters/entry-summaries.js';
 /** @internal */
 export { logStage, stagedLog, textLog } from './playground-adapters/log-protocol-adapter.js';
@@ -187,6 +185,8 @@ export type { DiskCopy } from './simulated-disk.js';
 export { type Direction, type NetworkCounts, SimulatedNetwork } from './simulated-network.js';
 /** @internal */
 export { interruptible, observeMessages, simulated, withStateChecker } from './simulated-node-modules.js';
+/** @internal */
+export { HISTORY_DEFAULTS } from './simulation-types.js';
 /** @internal */
 export { Trace } from './trace.js';
 /** @internal */

@@ -96,13 +96,13 @@ export class MountedDisk implements Disk {
   perform<T>(operation: DiskOperation, name: string, { latency, act, tear, contents, fail }: OperationSpec<T>): Observable<T> {
     const { disk, scheduler } = this;
     const answer = new AsyncSubject<T>();
-    scheduler.boundary();
+    scheduler.markCrashPoint();
     if (!this.alive) return answer;
     const fault = disk.faultOf(operation, name);
     disk.trace?.record('disk', disk.node, operation, digestText(name), disk.trace.sink && { operation, file: name });
     const inFlight: InFlight | undefined = tear && !(fault instanceof Error) ? { contents, tear } : undefined;
     if (inFlight !== undefined) disk.inFlight.add(inFlight);
-    scheduler.boundary();
+    scheduler.markCrashPoint();
     if (fault === 'hang') return answer;
     const finish = (): void => {
       if (!this.alive) return;
@@ -116,7 +116,7 @@ export class MountedDisk implements Disk {
         answer.error(error);
         return;
       }
-      scheduler.boundary();
+      scheduler.markCrashPoint();
       if (!this.alive) return;
       answer.next(result);
       answer.complete();

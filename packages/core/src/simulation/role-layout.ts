@@ -20,7 +20,7 @@ export class RoleLayout {
   ) {}
 
   /** Wraps a group so that it reports its protocol and quorums to this object. */
-  inspect<Client>({ name, parts }: Group<Client>): Group<Client> {
+  observeGroup<Client>({ name, parts }: Group<Client>): Group<Client> {
     const inspector = new ContainerModule(({ onActivation }) =>
       onActivation(PROTOCOL, (context, protocol) => {
         this.#protocol ??= protocol;

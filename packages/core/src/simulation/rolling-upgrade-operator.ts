@@ -16,7 +16,7 @@ export class RollingUpgradeOperator {
   readonly #upgraded = new Set<string>();
 
   /** Returns true if this incarnation of a node runs the new program. All nodes start with the old one. */
-  runsNext({ id, life }: Pick<NodeParts, 'id' | 'life'>): boolean {
+  runsNewProgram({ id, life }: Pick<NodeParts, 'id' | 'life'>): boolean {
     // A node's first start (`life` is 1) means that a new simulation run has begun, so reset the node to the old program.
     if (life === 1) this.#upgraded.delete(id);
     return this.#upgraded.has(id);
@@ -47,7 +47,7 @@ export class RollingUpgradeOperator {
    * Switches a node between the old and the new program, from its next start on. Returns false for a rollback that is not allowed: once all
    * members are upgraded, or while a member is down that may have seen them all upgraded.
    */
-  change(world: World, node: string): boolean {
+  switchProgram(world: World, node: string): boolean {
     const mayRollBack = world.members.every((id) => world.host(id).running) && world.members.some((id) => !this.#upgraded.has(id));
     if (this.#upgraded.has(node) && !mayRollBack) return false;
     this.#toggleProgram(node);

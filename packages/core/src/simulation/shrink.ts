@@ -1,5 +1,5 @@
-import { HISTORY_DEFAULTS, type History, type Run } from './options-and-results.js';
 import { calm } from './simulated-network.js';
+import { HISTORY_DEFAULTS, type History, type Run } from './simulation-types.js';
 
 /** The result of shrinking: a simpler history that violates the same invariant as the original. */
 export interface Shrunk {

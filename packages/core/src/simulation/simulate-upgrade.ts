@@ -9,11 +9,11 @@ import { colocated } from '../wiring/topology.js';
 import { allFaults } from './faults/index.js';
 import type { NodeParts } from './host.js';
 import { SameAnswers } from './invariants/same-answers.js';
-import type { Subject, Verdict } from './options-and-results.js';
 import { RollingUpgradeOperator } from './rolling-upgrade-operator.js';
 import { SeededRandom } from './seeded-random.js';
 import { simulate } from './simulate.js';
 import { rough } from './simulated-network.js';
+import type { Subject, Verdict } from './simulation-types.js';
 
 /** A state machine definition, as returned by `state`, `stateMachine` or `replicated`. */
 export type Definition = ContainerModule | { readonly machine: object };
@@ -83,7 +83,7 @@ const subjectOf = (
   return {
     topology: TOPOLOGY,
     group: (nodeParts) => {
-      const isNew = programs.runsNext(nodeParts);
+      const isNew = programs.runsNewProgram(nodeParts);
       const program = `${nodeParts.id}, with the ${isNew ? 'new' : 'old'} program,`;
       return group(
         'rehearsal',
@@ -118,7 +118,7 @@ const ALWAYS_RESTORED_NODE = 'c';
 const resultReporter = ({ id, scheduler }: NodeParts, program: string, answers: SameAnswers): ContainerModule =>
   new ContainerModule(({ onActivation }) =>
     onActivation(STATE_MACHINE, (_context, machine: StateMachine) => {
-      const replica = answers.replica(program, () => scheduler.alive);
+      const replica = answers.recorderForReplica(program, () => scheduler.alive);
       const apply = machine.apply.bind(machine);
       const restore = machine.restore.bind(machine);
       machine.restore = (chunks) => {

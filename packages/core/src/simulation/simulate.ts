@@ -2,9 +2,9 @@ import type { TracedEvent } from '../actor/tracer.js';
 import { between } from './delay-distributions.js';
 import type { Fault } from './faults/fault.js';
 import { Nemesis, type PlannedFault, planFaults } from './nemesis.js';
-import { HISTORY_DEFAULTS, type HistoryResult, type PartSimulationOptions, type Run } from './options-and-results.js';
 import { SeededRandom } from './seeded-random.js';
 import { SimulatedCluster } from './simulated-cluster.js';
+import { HISTORY_DEFAULTS, type HistoryResult, type PartSimulationOptions, type Run } from './simulation-types.js';
 import type { Flight } from './trace.js';
 
 /** Time in ms for which the load continues after the faults end, so that recovery must happen under load. */

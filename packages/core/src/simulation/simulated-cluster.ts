@@ -14,13 +14,13 @@ import { describeDifferences, describeProgress } from './invariants/progress-dia
 import { checkLinearizability } from './linearizability/check.js';
 import type { Model } from './linearizability/model.js';
 import { historyOf } from './operations-to-history.js';
-import { HISTORY_DEFAULTS, type History, type HistoryResult, type PartSimulationOptions, type Verdict } from './options-and-results.js';
 import { PlatformTimerError } from './real-timer-detector.js';
 import { RoleLayout } from './role-layout.js';
 import { quickDisk } from './simulated-disk.js';
 import { calm } from './simulated-network.js';
 import { observeMessages, simulated, withSimulatedOverload, withStateChecker } from './simulated-node-modules.js';
 import { simulatedThreads } from './simulated-threads.js';
+import { HISTORY_DEFAULTS, type History, type HistoryResult, type PartSimulationOptions, type Verdict } from './simulation-types.js';
 import type { Flight } from './trace.js';
 import { HistoryTooLong, InvariantViolation, World } from './world.js';
 
@@ -154,7 +154,7 @@ export class SimulatedCluster<Client> {
     for (const end = world.now() + recovery; ; yield RECOVERY_POLL_MS) {
       const outcomes = new Map(answers().map(({ node, outcome }) => [node, outcome]));
       const toProbe = probed.filter((node) => REPROBED_OUTCOMES.includes(outcomes.get(node)));
-      for (const node of toProbe) if (world.host(node).up) probes.set(node, clients.ask(node));
+      for (const node of toProbe) if (world.host(node).up) probes.set(node, clients.invokeOnce(node));
       if (toProbe.length === 0 && clients.pending === 0 && world.agrees(nodes)) return;
       if (world.now() >= end) break;
     }
@@ -199,7 +199,9 @@ export class SimulatedCluster<Client> {
     const { topology, group: partOf, storage, newcomers = [], faults = [], besides, threads = 0 } = this.options;
     const part = partOf(nodeParts);
     const group =
-      'actorDefinition' in part ? part : withSimulatedOverload(nodeParts, withStateChecker(nodeParts, this.#layout.inspect(groupIn(part))));
+      'actorDefinition' in part
+        ? part
+        : withSimulatedOverload(nodeParts, withStateChecker(nodeParts, this.#layout.observeGroup(groupIn(part))));
     const instrumentation = [...observeMessages(nodeParts, observing), ...faults.flatMap(({ parts }) => parts?.(nodeParts) ?? [])];
     const { wiped } = this.world;
     const node = createNode(

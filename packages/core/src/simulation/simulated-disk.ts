@@ -149,7 +149,7 @@ export class SimulatedDisk implements DiskMedium {
    * Returns a separate disk in a state that a crash at this moment could leave. This disk is unaffected. In-flight directory changes are
    * not included.
    */
-  crashed(how: Crash, random: SeededRandom): SimulatedDisk {
+  copyAfterCrash(how: Crash, random: SeededRandom): SimulatedDisk {
     const disk = new SimulatedDisk(this.node, random, undefined, this.latency);
     const forks = new Map<DiskContents, DiskContents>();
     const forked = (contents: DiskContents): DiskContents => {
@@ -205,7 +205,7 @@ export class SimulatedDisk implements DiskMedium {
 
   /** Replaces the contents with an old copy. Call it only while the node is down. The same copy may be restored repeatedly. */
   restore(copy: DiskCopy): void {
-    this.putRight(copy);
+    this.restoreCurrent(copy);
     this.#isOldCopy = true;
   }
 
@@ -213,7 +213,7 @@ export class SimulatedDisk implements DiskMedium {
    * Puts the node's up-to-date files back on the disk, undoing the rollback to an old copy that `restore` simulates. The disk then no
    * longer counts as faulty.
    */
-  putRight({ files }: DiskCopy): void {
+  restoreCurrent({ files }: DiskCopy): void {
     this.wipe();
     for (const [name, contents] of copyOf(files)) {
       this.names.set(name, contents);

@@ -98,7 +98,7 @@ export class SimulatedNetwork {
   }
 
   /** Notifies all other nodes that their connections to `node` were lost. Frame delivery is unaffected. */
-  lose(node: string): void {
+  reportDisconnected(node: string): void {
     for (const [other, transport] of this.#transports) if (other !== node) transport.lose(node);
   }
 
@@ -106,7 +106,7 @@ export class SimulatedNetwork {
    * Makes `links` worse than the network's base conditions, by applying `worse` on top of any earlier degradations. Returns a function that
    * removes this degradation.
    */
-  worsen(links: readonly Direction[], worse: (base: NetworkConditions) => NetworkConditions): () => void {
+  degradeLinks(links: readonly Direction[], worse: (base: NetworkConditions) => NetworkConditions): () => void {
     const ends = links.map((link) => this.#changeConditions(link, (conditions) => conditions.add(worse)));
     return () => {
       for (const [i, link] of links.entries()) this.#changeConditions(link, () => ends[i]?.());
@@ -118,16 +118,16 @@ export class SimulatedNetwork {
     const { conditions } = this.#link(from, to);
     const before = conditions.isChanged;
     const changed = change(conditions);
-    if (conditions.isChanged !== before && this.trace.sink !== undefined) this.trace.tell(before ? 'ease' : 'worsen', from, { to });
+    if (conditions.isChanged !== before && this.trace.sink !== undefined) this.trace.emitUnhashed(before ? 'ease' : 'worsen', from, { to });
     return changed;
   }
 
-  /** Drops all frames from `from` to `to`, including frames in flight, until every `cut` is matched by a call to `mend`. */
+  /** Drops all frames from `from` to `to`, including frames in flight, until every `cut` is matched by a call to `restoreLink`. */
   cut(from: string, to: string): void {
     if (this.#link(from, to).cuts++ === 0) this.trace.record('cut', from, to, undefined, { to });
   }
 
-  mend(from: string, to: string): void {
+  restoreLink(from: string, to: string): void {
     const link = this.#link(from, to);
     if (link.cuts > 0 && --link.cuts === 0) this.trace.record('mend', from, to, undefined, { to });
   }
@@ -141,7 +141,7 @@ export class SimulatedNetwork {
     const healCount = this.#healCount;
     let isActive = true;
     return () => {
-      if (isActive && healCount === this.#healCount) for (const [from, to] of links) this.mend(from, to);
+      if (isActive && healCount === this.#healCount) for (const [from, to] of links) this.restoreLink(from, to);
       isActive = false;
     };
   }
@@ -160,7 +160,7 @@ export class SimulatedNetwork {
    * `messageFilter`, the limit applies only to frames that contain a matching message, and limits with other filters stay in effect. A
    * filter works only if the `trace` has a listener.
    */
-  narrow([from, to]: Direction, frames: number, beyond: HoldPolicy, messageFilter: MessageFilter = {}): void {
+  limitFrames([from, to]: Direction, frames: number, beyond: HoldPolicy, messageFilter: MessageFilter = {}): void {
     const { kind, role } = messageFilter;
     const link = this.#link(from, to);
     const isForAll = kind === undefined && role === undefined;
@@ -169,13 +169,15 @@ export class SimulatedNetwork {
     this.trace.record('narrow', from, to, frames, { to, frames, beyond, kind, about: role });
   }
 
-  /** The frames that the network is holding back because they exceeded a link's frame limit (`narrow`), link by link, in send order. */
+  /**
+   * The frames that the network is holding back because they exceeded a link's frame limit (`limitFrames`), link by link, in send order.
+   */
   get held(): readonly HeldFrame[] {
     return [...this.#held.values()].flat();
   }
 
   /** Releases one of the `held` frames, which then has the normal latency. */
-  letGo(frame: HeldFrame): void {
+  releaseHeldFrame(frame: HeldFrame): void {
     const found = this.#takeHeld(frame);
     if (found !== undefined) this.#depart(found, this.scheduler.micros + Math.round(found.link.now.delay(this.random) * 1000));
   }
@@ -198,14 +200,14 @@ export class SimulatedNetwork {
     return undefined;
   }
 
-  /** The links on which frames are being held back because they exceeded a frame limit (`narrow`). */
+  /** The links on which frames are being held back because they exceeded a frame limit (`limitFrames`). */
   get holding(): readonly Direction[] {
     return [...this.#held.values()].flatMap(([first]) => (first === undefined ? [] : [[first.from, first.to] as const]));
   }
 
   /**
-   * Sends the frames that a link's frame limit (`narrow`) has held back. With `copies`, sends copies and keeps holding the originals, so
-   * that they can arrive again.
+   * Sends the frames that a link's frame limit (`limitFrames`) has held back. With `copies`, sends copies and keeps holding the originals,
+   * so that they can arrive again.
    */
   release([from, to]: Direction, copies = false): void {
     const link = this.#link(from, to);
@@ -223,12 +225,12 @@ export class SimulatedNetwork {
       for (const [to, link] of links) {
         this.#changeConditions([from, to], (conditions) => conditions.clear());
         link.cuts = Math.min(link.cuts, 1);
-        this.mend(from, to);
+        this.restoreLink(from, to);
       }
   }
 
   /** Starts recording frames for `replay`. */
-  remember(): void {
+  recordForReplay(): void {
     this.#replaySample ??= new ReplayFrameSample(this.random.split('archive'));
   }
 
@@ -250,7 +252,7 @@ export class SimulatedNetwork {
   /** Sends a frame on behalf of a transport; `to` may be `EVERY_NODE`. Returns false if the frame was dropped immediately. */
   send(from: string, to: string, bytes: Uint8Array): boolean {
     const { counts, random } = this;
-    const messages = this.trace.frame(from, to);
+    const messages = this.trace.messagesInFrame(from, to);
     if (!this.#transports.has(to) && to !== EVERY_NODE) return false;
     const link = this.#link(from, to);
     const conditions = link.now;
@@ -263,7 +265,7 @@ export class SimulatedNetwork {
     this.trace.mix('send', from, to, digest);
     this.#replaySample?.offer({ from, to, bytes, digest, messages });
     const arrival = (): number => this.scheduler.micros + Math.round(conditions.delay(random) * 1000);
-    this.#carry(new FrameInFlight(this, link, from, to, bytes, digest, messages), arrival);
+    this.#transmit(new FrameInFlight(this, link, from, to, bytes, digest, messages), arrival);
     return true;
   }
 
@@ -271,7 +273,7 @@ export class SimulatedNetwork {
    * Puts a frame on its link, applying the link's cuts, frame limits, loss, reordering and duplication. `due` returns its normal arrival
    * time.
    */
-  #carry(frame: FrameInFlight, due: () => number): void {
+  #transmit(frame: FrameInFlight, due: () => number): void {
     const { counts, random } = this;
     const { link, from, to, messages } = frame;
     const conditions = link.now;
@@ -314,7 +316,7 @@ export class SimulatedNetwork {
     for (const [to, { hears }] of this.#transports) {
       if (!hears) continue;
       const link = this.#link(this.isCut(from, to) ? from : EVERY_NODE, to);
-      this.#carry(new FrameInFlight(this, link, from, to, bytes, digest, messages), () => this.scheduler.micros);
+      this.#transmit(new FrameInFlight(this, link, from, to, bytes, digest, messages), () => this.scheduler.micros);
     }
   }
 

@@ -80,4 +80,4 @@ export const observeMessages = (
  * two.
  */
 export const interruptible = ({ scheduler }: NodeParts): ContainerModule =>
-  decorate(ALL_ROLES, (actor) => (mailbox$, context) => actor(mailbox$, context).pipe(tap(() => scheduler.boundary())));
+  decorate(ALL_ROLES, (actor) => (mailbox$, context) => actor(mailbox$, context).pipe(tap(() => scheduler.markCrashPoint())));

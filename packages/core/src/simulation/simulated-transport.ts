@@ -44,7 +44,7 @@ export class SimulatedTransport<Network extends Carrier = Carrier> implements Tr
   }
 
   send(node: string, frame: Uint8Array): boolean {
-    this.life.boundary();
+    this.life.markCrashPoint();
     return this.listening && node !== this.node && this.network.send(this.node, node, frame);
   }
 

@@ -56,7 +56,7 @@ export class Trace {
    */
   record(event: string, node: string, word?: string, digest?: number, detail?: object): void {
     this.mix(event, node, word, digest);
-    if (this.sink !== undefined) this.tell(event, node, detail);
+    if (this.sink !== undefined) this.emitUnhashed(event, node, detail);
   }
 
   /**
@@ -68,9 +68,9 @@ export class Trace {
     const { micros } = this.scheduler;
     this.#mix(micros | 0);
     this.#mix((micros / 0x1_0000_0000) | 0);
-    this.#mix(this.#number(event));
-    this.#mix(this.#number(node));
-    if (word !== undefined) this.#mix(this.#number(word));
+    this.#mix(this.#internName(event));
+    this.#mix(this.#internName(node));
+    if (word !== undefined) this.#mix(this.#internName(word));
     if (digest !== undefined) this.#mix(digest | 0);
   }
 
@@ -78,19 +78,19 @@ export class Trace {
    * Passes an event to the `sink` listener without adding it to the trace hash. Use it for events that follow from ones already hashed, and
    * only if `sink` is set.
    */
-  tell(event: string, node: string, detail?: object): void {
+  emitUnhashed(event: string, node: string, detail?: object): void {
     this.sink?.({ ...detail, at: this.scheduler.micros / 1000, node, event });
   }
 
   /** Passes a node's trace event about a message or storage record to the `sink` listener, if there is one. The event is not hashed. */
-  heard(event: TracedEvent): void {
+  emitNodeEvent(event: TracedEvent): void {
     if (this.sink === undefined) return;
     this.#contents.onTraced(event);
-    this.tell(event.event, event.node, event);
+    this.emitUnhashed(event.event, event.node, event);
   }
 
   /** Called when a node crashes. Discards the sends that it traced but had not passed to the network. */
-  died(node: string): void {
+  discardUnsent(node: string): void {
     if (this.sink !== undefined) this.#contents.discardFrom(node);
   }
 
@@ -98,7 +98,7 @@ export class Trace {
    * Returns the traced messages of the frame that node `from` is now sending to `to`. Returns undefined if the trace has no `sink`
    * listener, since messages are then not traced.
    */
-  frame(from: string, to: string): readonly TracedEvent[] | undefined {
+  messagesInFrame(from: string, to: string): readonly TracedEvent[] | undefined {
     return this.sink && this.#contents.take(from, to);
   }
 
@@ -117,11 +117,11 @@ export class Trace {
   /** Reports that the network lost a frame: one `drop` event per message, or a single one if its messages are unknown. */
   lost(from: string, to: string, messages: readonly TracedEvent[] | undefined, reason: string): void {
     if (this.sink === undefined) return;
-    if (messages === undefined || messages.length === 0) this.tell('drop', from, { to: { node: to }, reason });
-    else for (const { group, role, to, message } of messages) this.tell('drop', from, { group, role, to, message, reason });
+    if (messages === undefined || messages.length === 0) this.emitUnhashed('drop', from, { to: { node: to }, reason });
+    else for (const { group, role, to, message } of messages) this.emitUnhashed('drop', from, { group, role, to, message, reason });
   }
 
-  #number(name: string): number {
+  #internName(name: string): number {
     let number = this.#numbers.get(name);
     if (number === undefined) this.#numbers.set(name, (number = digestText(name) | 0));
     return number;

@@ -78,19 +78,19 @@ export class VirtualScheduler implements SchedulerLike {
     if (event.sequence === NOT_SCHEDULED) return;
     event.sequence = NOT_SCHEDULED;
     this.#stale++;
-    if (this.#stale > 64 && this.#stale * 2 > this.#heap.size) this.#sweep();
+    if (this.#stale > 64 && this.#stale * 2 > this.#heap.size) this.#removeCancelled();
   }
 
   /** Cancels all scheduled events of the simulated process whose scheduler is `owner`. */
   drop(owner: ChildScheduler): void {
-    this.#sweep((event) => event.owner !== owner);
+    this.#removeCancelled((event) => event.owner !== owner);
   }
 
   /** Reschedules all future events of `owner`. `stretch` maps each event's old remaining time to its new one, in µs. */
   stretch(owner: ChildScheduler, stretch: (micros: number) => number): void {
-    this.#sweep();
+    this.#removeCancelled();
     const now = this.#now;
-    this.#heap.move((event, time) => (event.owner === owner && time > now ? now + stretch(time - now) : time));
+    this.#heap.reschedule((event, time) => (event.owner === owner && time > now ? now + stretch(time - now) : time));
   }
 
   /** Runs the next event, and returns false if there is none. Errors from the event propagate. */
@@ -150,7 +150,7 @@ export class VirtualScheduler implements SchedulerLike {
     return ran;
   }
 
-  #sweep(keep: (event: VirtualEvent) => boolean = () => true): void {
+  #removeCancelled(keep: (event: VirtualEvent) => boolean = () => true): void {
     this.#heap.retain((event, sequence) => event.sequence === sequence && keep(event));
     this.#stale = 0;
   }
@@ -214,8 +214,8 @@ export class ChildScheduler implements SchedulerLike {
   }
 
   /**
-   * Plans a crash of this process: `die` is called at the `n`th crash point from now, that is, the `n`th call to `boundary`. An `n` of 0
-   * cancels a planned crash.
+   * Plans a crash of this process: `die` is called at the `n`th crash point from now, that is, the `n`th call to `markCrashPoint`. An `n`
+   * of 0 cancels a planned crash.
    */
   dieAfter(n: number, die: () => void): void {
     this.#crashPointsLeft = n;
@@ -223,7 +223,7 @@ export class ChildScheduler implements SchedulerLike {
   }
 
   /** Marks a crash point: a moment between two external effects of this process at which it may crash. */
-  boundary(): void {
+  markCrashPoint(): void {
     if (this.#crashPointsLeft > 0 && --this.#crashPointsLeft === 0) this.#onCrashPoint();
   }
 

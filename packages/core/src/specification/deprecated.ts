@@ -1,4 +1,7 @@
-/** The former names of exports. They keep existing programs working. Only `index.ts` imports this file. */
+/** The former names of exports and of their members. They keep released programs working. Only `index.ts` imports this file. */
+
+import { aliasMembers } from '../member-aliases.js';
+import { TraceValidator } from './trace-validator.js';
 
 export {
   /** @deprecated Use `BoundedModel`. */
@@ -10,3 +13,10 @@ export {
   /** @deprecated Use `TraceValidator`. */
   TraceValidator as Follower,
 } from './trace-validator.js';
+
+declare module './trace-validator.js' {
+  interface TraceValidator<State, Steps> {
+    /** @deprecated */ wrong: this['violationOf'];
+  }
+}
+aliasMembers(TraceValidator, { wrong: 'violationOf' });

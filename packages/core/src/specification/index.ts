@@ -15,7 +15,7 @@ export {
   type StepOf,
   without,
 } from './specification.js';
-export { fingerprint } from './state-copy-and-hash.js';
+export { fingerprint } from './state-helpers.js';
 export { describeStep, TraceValidator } from './trace-validator.js';
 
 // ── Internal: only Synod's own packages and tests need these.

@@ -1,5 +1,5 @@
 import { missing, type Specification, type StepOf } from './specification.js';
-import { cacheFingerprints, copyOf, fingerprint } from './state-copy-and-hash.js';
+import { cacheFingerprints, copyOf, fingerprint } from './state-helpers.js';
 
 /** A bounded model for a specification: the finite set of steps to try. */
 export interface BoundedModel<State, Steps extends object> {

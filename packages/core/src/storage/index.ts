@@ -11,6 +11,11 @@ export type { Disk, DiskFile } from './disk.js';
 export type { DataCopy, PersistedData } from './offline-reader-interface.js';
 export type { LogRecord, Recovered, Storage, StorageCapabilities, StorageIdentity } from './storage.js';
 
+// ── Internal: only Synod's own packages and tests need these.
+
+/** @internal */
+export { aliasMembers } from '../member-aliases.js';
+
 // ── Deprecated.
 
 export * from './deprecated.js';

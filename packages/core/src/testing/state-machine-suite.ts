@@ -97,7 +97,7 @@ class MachineHarness<Command, Result, Query, Answer> {
   }
 
   /** Crashes the node, restores the last checkpoint and replays the log after it. Calls `meanwhile` halfway through the replay. */
-  async crash(how: Crash = 'kill', meanwhile?: () => unknown): Promise<void> {
+  async crashAndReplay(how: Crash = 'kill', meanwhile?: () => unknown): Promise<void> {
     const end = this.next;
     this.place.crash(how);
     this.#machine = this.#open();
@@ -111,7 +111,7 @@ class MachineHarness<Command, Result, Query, Answer> {
   }
 
   /** Installs the snapshot of another node: chunk by chunk if the machine supports that, otherwise all at once. */
-  install({ next, pieces: chunks }: { readonly next: number; readonly pieces: Iterable<Uint8Array> }): void {
+  installSnapshot({ next, pieces: chunks }: { readonly next: number; readonly pieces: Iterable<Uint8Array> }): void {
     const state = this.#machine.restoring?.();
     if (state === undefined) this.#machine.restore(copyChunks(chunks));
     for (const chunk of state === undefined ? [] : chunks) state?.add(chunk.slice());
@@ -176,7 +176,7 @@ export const stateMachineSuite = <Command, Result, Query, Answer>(
       checkCapabilities(first, one.machine as StateMachine, 'behind its wrapper');
       one.execute(10);
       await one.checkpoint();
-      await one.crash();
+      await one.crashAndReplay();
       checkCapabilities(first, one.machine as StateMachine, 'after a restart');
     });
 
@@ -185,10 +185,10 @@ export const stateMachineSuite = <Command, Result, Query, Answer>(
         for (const node of [one, other]) node.execute(slots);
         if (slots % 3 === 0) await one.checkpoint();
         if (slots % 4 === 0) await one.checkpoint(true);
-        await one.crash(slots % 2 === 0 ? 'kill' : 'power cut', slots % 4 === 2 ? () => one.checkpoint() : undefined);
+        await one.crashAndReplay(slots % 2 === 0 ? 'kill' : 'power cut', slots % 4 === 2 ? () => one.checkpoint() : undefined);
         if (slots % 5 === 0) await one.checkpoint(true);
         // Crash again, so that the machine replays commands that it has already replayed once.
-        if (slots % 2 === 1) await one.crash();
+        if (slots % 2 === 1) await one.crashAndReplay();
         checkSame(one, other, `after a crash at slot ${one.next}`);
       }
     });
@@ -198,7 +198,7 @@ export const stateMachineSuite = <Command, Result, Query, Answer>(
       const saving = one.checkpoint();
       one.execute(7);
       await saving;
-      await one.crash('power cut');
+      await one.crashAndReplay('power cut');
       other.execute(17);
       checkSame(one, other, 'after a power cut');
     });
@@ -208,10 +208,10 @@ export const stateMachineSuite = <Command, Result, Query, Answer>(
       await one.checkpoint();
       one.execute(20);
       await one.checkpoint(true);
-      await one.crash('kill', () => one.checkpoint());
+      await one.crashAndReplay('kill', () => one.checkpoint());
       one.execute(1);
       await one.checkpoint(true);
-      await one.crash();
+      await one.crashAndReplay();
       other.execute(31);
       checkSame(one, other, 'after two crashes');
     });
@@ -221,7 +221,7 @@ export const stateMachineSuite = <Command, Result, Query, Answer>(
       await one.checkpoint();
       one.place.crash('kill');
       one.place.open().onDisk?.close();
-      await one.crash();
+      await one.crashAndReplay();
       checkSame(one, other, 'after a start that failed');
     });
 
@@ -233,7 +233,7 @@ export const stateMachineSuite = <Command, Result, Query, Answer>(
       const before = status();
       machine.onDisk?.close();
       check(status() === before, () => `a closed machine must keep reporting its last status: it was ${before}, and is ${status()}`);
-      await one.crash();
+      await one.crashAndReplay();
       checkSame(one, other, 'after a stop');
     });
 
@@ -244,8 +244,8 @@ export const stateMachineSuite = <Command, Result, Query, Answer>(
         const what = STEP_KINDS[randomBelow(random, STEP_KINDS.length)] as (typeof STEP_KINDS)[number];
         if (what === 'execute') node.execute(1 + randomBelow(random, 8));
         else if (what === 'checkpoint' || what === 'lost checkpoint') await node.checkpoint(what === 'lost checkpoint');
-        else if (what !== 'install') await node.crash(what, depth < 2 ? () => steps(3, depth + 1) : undefined);
-        else if (another.next > node.next) node.install({ next: another.next, pieces: another.machine.snapshot() });
+        else if (what !== 'install') await node.crashAndReplay(what, depth < 2 ? () => steps(3, depth + 1) : undefined);
+        else if (another.next > node.next) node.installSnapshot({ next: another.next, pieces: another.machine.snapshot() });
       };
       const steps = async (count: number, depth: number): Promise<void> => {
         for (let i = 0; i < count; i++) await step(depth);
@@ -263,7 +263,7 @@ export const stateMachineSuite = <Command, Result, Query, Answer>(
       one.execute(20);
       await one.checkpoint();
       other.execute(5);
-      other.install(state);
+      other.installSnapshot(state);
       check(
         other.answers === before,
         () => `a snapshot that is read later must hold the state of its slot: it was ${before}, and is ${other.answers}`,
@@ -272,7 +272,7 @@ export const stateMachineSuite = <Command, Result, Query, Answer>(
       checkSame(one, other, 'after one installed a snapshot of the other');
       await one.checkpoint();
       one.execute(20);
-      await one.crash('kill', () => other.install({ next: one.next, pieces: copyChunks(one.machine.snapshot()) }));
+      await one.crashAndReplay('kill', () => other.installSnapshot({ next: one.next, pieces: copyChunks(one.machine.snapshot()) }));
       other.execute(one.next - other.next);
       checkSame(one, other, 'after one installed a snapshot that the other took during replay');
     });
@@ -282,14 +282,14 @@ export const stateMachineSuite = <Command, Result, Query, Answer>(
       await other.checkpoint();
       one.execute(30);
       const end = other.next;
-      other.install({ next: one.next, pieces: one.machine.snapshot() });
+      other.installSnapshot({ next: one.next, pieces: one.machine.snapshot() });
       other.next = end;
-      await other.crash();
+      await other.crashAndReplay();
       other.execute(30);
       checkSame(one, other, 'after commands were executed again');
-      other.install({ next: one.next, pieces: one.machine.snapshot() });
+      other.installSnapshot({ next: one.next, pieces: one.machine.snapshot() });
       await other.checkpoint();
-      await other.crash();
+      await other.crashAndReplay();
       checkSame(one, other, 'after a checkpoint of an installed snapshot');
     });
   });

@@ -3,7 +3,7 @@ import type { Logger } from '../actor/logger.js';
 import type { Settle } from '../consensus/calls/call-completion.js';
 import { codecsOf } from '../consensus/command-executor.js';
 import { CallDispatcher } from '../consensus/multi-paxos/client/call-dispatcher.js';
-import type { Retry, Submit, SubmitQueries } from '../consensus/multi-paxos/messages.js';
+import type { RetryUnknownCall, Submit, SubmitQueries } from '../consensus/multi-paxos/messages.js';
 import { DEFAULTS } from '../consensus/multi-paxos/options.js';
 import { replicaOf } from '../consensus/multi-paxos/replicated-log-assembly.js';
 import { ConfigurationError, RefusedError } from '../errors.js';
@@ -67,7 +67,7 @@ class LocalLog {
     const port = {
       now: () => 0,
       soon: (send: () => void) => void (this.#pendingSend = send),
-      send: (message: Submit | Retry | SubmitQueries) => this.#execute(message as Submit | SubmitQueries),
+      send: (message: Submit | RetryUnknownCall | SubmitQueries) => this.#execute(message as Submit | SubmitQueries),
     };
     this.#calls = new CallDispatcher(port, codecs, (command) => machine.validate?.(command), DEFAULTS.commandBytes, batchOf(codecs.result));
   }

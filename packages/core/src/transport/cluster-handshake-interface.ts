@@ -18,22 +18,22 @@ export interface HandshakeMessage {
 /** Cluster id handshake: distinguishes the nodes of this cluster from nodes of other clusters with the same name. */
 export interface ClusterIdHandshake {
   /** Returns the message that identifies this node's cluster at the start of a frame to `node`, which may be `EVERY_NODE`. */
-  messageFor(node: string): HandshakeMessage | undefined;
+  headerMessageFor(node: string): HandshakeMessage | undefined;
   /**
    * Returns the bytes that identify the sender's cluster (its introduction), read from the first message of a frame. Returns undefined if
    * that message is of another kind. Throws `MalformedError`.
    */
-  introductionIn(handshakeMessage: HandshakeMessage): Uint8Array | undefined;
+  headerIn(handshakeMessage: HandshakeMessage): Uint8Array | undefined;
   /**
    * Checks the cluster identification (`introduction`) in a frame from node `from`, and returns the reason for rejecting the frame, if any.
    * `introduction` is undefined if the sender runs an older version that sends none.
    */
-  checkIntroduction(from: string, introduction: Uint8Array | undefined): HandshakeRejection | undefined;
+  checkHeader(from: string, introduction: Uint8Array | undefined): HandshakeRejection | undefined;
 }
 
 /** Disables the handshake: sends no cluster id and accepts every sender. */
 export const NO_HANDSHAKE: ClusterIdHandshake = {
-  messageFor: () => undefined,
-  introductionIn: () => undefined,
-  checkIntroduction: () => undefined,
+  headerMessageFor: () => undefined,
+  headerIn: () => undefined,
+  checkHeader: () => undefined,
 };

@@ -1,4 +1,7 @@
-/** The former names of exports. They keep existing programs working. Only `index.ts` imports this file. */
+/** The former names of exports and of their members. They keep released programs working. Only `index.ts` imports this file. */
+
+import { aliasMembers } from '../member-aliases.js';
+import { TransportStreams } from './transport-streams.js';
 
 export {
   /** @deprecated Use `alreadyRunningError`. */
@@ -32,3 +35,10 @@ export {
   /** @deprecated Use `TransportStreams`. */
   TransportStreams as Outlets,
 } from './transport-streams.js';
+
+declare module './transport-streams.js' {
+  interface TransportStreams {
+    /** @deprecated */ tell: this['reportStatus'];
+  }
+}
+aliasMembers(TransportStreams, { tell: 'reportStatus' });

@@ -190,7 +190,7 @@ export class FrameCodec {
     tooLarge: (envelope: Envelope) => void,
     sendChunks?: (chunks: readonly Uint8Array[], parts: readonly { readonly envelope: Envelope }[]) => void,
   ): void {
-    const handshakeMessage = this.handshake.messageFor(to);
+    const handshakeMessage = this.handshake.headerMessageFor(to);
     const header = headerSize(this.self, to) + sizeOfHandshake(handshakeMessage);
     let parts: PreparedMessage[] = [];
     let size = header;
@@ -224,8 +224,8 @@ export class FrameCodec {
   }
 
   /** Builds a frame that contains only this node's cluster id header, for the peer that claims the name `to`. */
-  introduction(to: string): Uint8Array {
-    const handshakeMessage = this.handshake.messageFor(to);
+  clusterIdFrame(to: string): Uint8Array {
+    const handshakeMessage = this.handshake.headerMessageFor(to);
     return this.#frame(to, handshakeMessage, [], headerSize(this.self, to) + sizeOfHandshake(handshakeMessage));
   }
 
@@ -233,8 +233,8 @@ export class FrameCodec {
    * Returns `frame` with the message that identifies this node's cluster inserted after the header. Used for frames that another thread
    * encoded without that message.
    */
-  withIntroduction(to: string, frame: Uint8Array): Uint8Array {
-    const handshakeMessage = this.handshake.messageFor(to);
+  withClusterIdHeader(to: string, frame: Uint8Array): Uint8Array {
+    const handshakeMessage = this.handshake.headerMessageFor(to);
     if (handshakeMessage === undefined) return frame;
     const header = headerSize(this.self, to);
     const whole = this.#frame(to, handshakeMessage, [], frame.length + sizeOfHandshake(handshakeMessage));
@@ -262,7 +262,7 @@ export class FrameCodec {
    * Returns true if the message can be sent to another node, because its recipient role has a codec for it. Some message kinds are local to
    * a node, and have none.
    */
-  carries({ to, message }: Envelope): boolean {
+  canEncode({ to, message }: Envelope): boolean {
     const target = this.#receivers.get(to.group)?.targets.get(to.role);
     return target !== undefined && (target.kinds.has(message.kind) || target.later.has(message.kind));
   }
@@ -298,9 +298,8 @@ export class FrameCodec {
         const kind = reader.u8();
         const body = reader.nested();
         if (isFirst) {
-          const introduction =
-            toId + fromId + kind === 0 ? this.handshake.introductionIn({ group: number, bytes: body.peek() }) : undefined;
-          handshakeRejection = this.handshake.checkIntroduction(from, introduction);
+          const introduction = toId + fromId + kind === 0 ? this.handshake.headerIn({ group: number, bytes: body.peek() }) : undefined;
+          handshakeRejection = this.handshake.checkHeader(from, introduction);
           if (introduction !== undefined) {
             // Do not answer a frame that holds only the sender's cluster id (its introduction), or nodes of two clusters would answer each
             // other forever.

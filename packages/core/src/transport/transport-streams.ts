@@ -10,7 +10,7 @@ export class TransportStreams {
   readonly #status = new Subject<TransportStatus>();
   readonly inbound$: Observable<Uint8Array> = this.#inbound.asObservable();
   readonly status$: Observable<TransportStatus> = this.#status.asObservable();
-  readonly tally = new DropCounter((status) => this.tell(status));
+  readonly tally = new DropCounter((status) => this.reportStatus(status));
 
   /** `transport` is the transport's name in log messages. */
   constructor(
@@ -27,7 +27,7 @@ export class TransportStreams {
     }
   }
 
-  tell(status: TransportStatus): void {
+  reportStatus(status: TransportStatus): void {
     this.#status.next(status);
   }
 

@@ -34,7 +34,7 @@ export interface Salvage {
    * Returns a function that takes the checkpoint of a role in a backup chunk by chunk, so that it need not fit in memory. The `add` for that
    * backup then omits the checkpoint. Returns undefined for a role that it cannot stream.
    */
-  receive?(node: string, role: string): ((chunk: Uint8Array) => void) | undefined;
+  backupChunkSink?(node: string, role: string): ((chunk: Uint8Array) => void) | undefined;
   /** Returns the group's state as reconstructed from all the nodes' data. Called once, after the last `add`. */
   finish(): Salvaged;
 }

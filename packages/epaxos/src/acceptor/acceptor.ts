@@ -17,16 +17,16 @@ import type {
   AssignInstance,
   Commit,
   CommitFast,
-  DecisionsRequest,
+  DecisionsAfterSnapshotRequest,
   DependencyQuery,
   EPaxosMessage,
   LeaderMessage,
   MoreDecisions,
-  Outbid,
   PreAccept,
   Prepare,
-  Progress,
-  Read,
+  ProgressGossip,
+  ProposalOutbid,
+  ReadWithDependencies,
   SnapshotSaved,
 } from '../messages.js';
 import type { EPaxosOptions } from '../options.js';
@@ -111,7 +111,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   /** Assigns this node's next instance to one of its commands. */
   lead({ command }: AssignInstance): void {
     if (!this.admission.mayVote) return this.#sendToLeader({ kind: 'notLed', command });
-    const instance = this.#table.next(this.#self);
+    const instance = this.#table.nextUnusedInstance(this.#self);
     const dependencies = this.#table.interference.dependenciesOf(command);
     const vote = { promised: NO_BALLOT, voted: OWNERS_BALLOT, status: 'pre-accepted', command, dependencies, unchanged: true } as const;
     this.#vote(instance, vote);
@@ -123,7 +123,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     const before = this.#checkBallot(instance, ballot, leader);
     if (before === undefined) return;
     if (before.voted < ballot) {
-      const own = this.#interfering(instance, command);
+      const own = this.#addedDependencies(instance, command);
       const unchanged = ballot === OWNERS_BALLOT && covers(dependencies, own);
       const vote = { promised: ballot, voted: ballot, status: 'pre-accepted', command: withCopiedPayloads(command), unchanged } as const;
       this.#vote(instance, { ...vote, dependencies: union(dependencies, own) });
@@ -169,12 +169,12 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     this.effects.send(leader, { kind: 'surveyed', life, call, dependencies });
   }
 
-  read(message: Read): void {
+  read(message: ReadWithDependencies): void {
     this.#table.markKnown(message.dependencies);
     this.effects.send(this.context.address('learner'), message);
   }
 
-  recall({ state, executed }: DecisionsRequest): void {
+  recall({ state, executed }: DecisionsAfterSnapshotRequest): void {
     const decisions = new Map(this.#table.decidedBeyond(executed));
     this.effects.send(this.context.address('learner'), { kind: 'recalled', state, decisions });
   }
@@ -191,7 +191,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     this.effects.send(leader, { kind: 'promised', instance, ballot, ...reportOf(before) });
   }
 
-  outbid({ instance, promised }: Outbid): void {
+  outbid({ instance, promised }: ProposalOutbid): void {
     this.#outbidBallots.set(instance, promised);
     this.#ledLocally.delete(instance);
     this.#recoveryTimers.restart(instance, this.context.now());
@@ -214,12 +214,12 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     this.#gossip.tick();
   }
 
-  progress(message: Progress, peer: Address): void {
+  progress(message: ProgressGossip, peer: Address): void {
     if (this.#gossip.onProgress(message, peer)) this.#afterCompaction();
   }
 
   more(message: MoreDecisions, peer: Address): void {
-    this.#gossip.onMore(message, peer);
+    this.#gossip.onMoreDecisions(message, peer);
   }
 
   saved(message: SnapshotSaved): void {
@@ -245,7 +245,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     // If this node has already proposed the data format upgrade, repeat it only if recovery may have decided that instance as a no-op
     // instead.
     if (last !== undefined && !isWithin(last, this.#table.skipped) && this.#table.get(last).command.type === 'upgrade') return;
-    this.#upgrade = this.#table.next(this.#self);
+    this.#upgrade = this.#table.nextUnusedInstance(this.#self);
     const { skipped, states } = this.#table;
     const isNewGroup = skipped.every((count) => count === 0) && [...states.values()].every(({ command }) => command.type !== 'command');
     this.lead({ kind: 'lead', command: { ...UPGRADE, payloads: isNewGroup ? this.initialState() : [] } });
@@ -283,7 +283,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
    * Returns the dependencies that this acceptor adds to a command: the known instances that interfere with it. Instances of the same owner
    * are left out, because an owner already makes each of its commands depend on its earlier ones.
    */
-  #interfering(instance: number, command: Command): Prefixes {
+  #addedDependencies(instance: number, command: Command): Prefixes {
     const owner = ownerOf(instance, this.placement.members.length);
     return this.#table.interference.dependenciesOf(command).map((count, memberIndex) => (memberIndex === owner ? 0 : count));
   }
@@ -305,7 +305,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     this.#table.promise(instance, ballot);
     this.#recoveryTimers.restart(instance, this.context.now());
     this.#persist(promiseRecord(instance, ballot));
-    this.admission.used();
+    this.admission.onPromiseOrVote();
     if (this.context.tracing) this.effects.trace({ event: 'promise', instance, ballot });
   }
 
@@ -316,7 +316,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     this.#table.set(instance, vote);
     this.#recoveryTimers.restart(instance, this.context.now());
     this.#persist(voteRecord(instance, vote));
-    this.admission.used();
+    this.admission.onPromiseOrVote();
     if (tracesAt(this.context, instance)) this.effects.trace({ event: 'vote', instance, ...vote });
   }
 

@@ -41,7 +41,7 @@ export class ConflictIndex {
   /** Registers an instance, so that later interfering commands depend on it. */
   add(instance: number, { type, classes }: Command, dependencies: Prefixes): void {
     if (type === 'no-op') return;
-    for (const accesses of [this.#all, ...classes.map((keyClass) => this.of(keyClass))]) {
+    for (const accesses of [this.#all, ...classes.map((keyClass) => this.accessesOf(keyClass))]) {
       // Record the command's dependencies too, so that nodes that know different instances converge on the same dependencies for the next
       // command.
       extend(accesses.commands, dependencies);
@@ -51,13 +51,13 @@ export class ConflictIndex {
 
   /** Restores the recorded accesses to one key class (a hash bucket of keys) from a checkpoint. */
   restore(keyClass: number, { commands, queries }: KeyClassAccesses): void {
-    for (const accesses of [this.#all, this.of(keyClass)]) {
+    for (const accesses of [this.#all, this.accessesOf(keyClass)]) {
       extend(accesses.commands, commands);
       extend(accesses.queries, queries);
     }
   }
 
-  of(keyClass: number): KeyClassAccesses {
+  accessesOf(keyClass: number): KeyClassAccesses {
     let accesses = this.classes.get(keyClass);
     if (accesses === undefined)
       this.classes.set(keyClass, (accesses = { commands: emptyPrefixes(this.members), queries: emptyPrefixes(this.members) }));

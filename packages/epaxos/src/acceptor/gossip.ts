@@ -1,7 +1,7 @@
 import type { ActorContext, Address, Effects } from '@synod/core/consensus';
 import { sizeOfPayloads } from '../command.js';
 import { covers, emptyPrefixes, type Prefixes } from '../instance-numbering.js';
-import type { EPaxosMessage, MoreDecisions, Progress, SnapshotSaved } from '../messages.js';
+import type { EPaxosMessage, MoreDecisions, ProgressGossip, SnapshotSaved } from '../messages.js';
 import type { EPaxosOptions } from '../options.js';
 import { majorityOf, type Placement } from '../placement.js';
 import type { InstanceTable } from './instance-table.js';
@@ -93,7 +93,7 @@ export class Gossip {
   }
 
   /** Handles a peer's gossip: sends it the decisions that it lacks, and notes its snapshot. Returns true if that allowed log compaction. */
-  onProgress({ committed, saved }: Progress, peer: Address): boolean {
+  onProgress({ committed, saved }: ProgressGossip, peer: Address): boolean {
     this.#lastSeenAt.set(peer.node, this.context.now());
     if (this.admission.mayVote) this.#sendMissing(committed, peer);
     this.#recordPeerSnapshot(peer.node, saved);
@@ -126,7 +126,7 @@ export class Gossip {
     this.#uncoveredSnapshots.set(node, saved);
   }
 
-  onMore(_: MoreDecisions, peer: Address): void {
+  onMoreDecisions(_: MoreDecisions, peer: Address): void {
     // Request the peer's next batch of decisions only if the last batch filled this node's first gap. Otherwise the peer lacks or has
     // discarded that decision too, and would send the same batch forever.
     if (!covers(this.#lastReported.get(peer.node) ?? [], this.table.decided)) this.#sendProgress(peer);
@@ -140,7 +140,7 @@ export class Gossip {
     this.#snapshots.set(this.context.self.node, executed);
     // A snapshot that includes instances whose decisions this acceptor lacks must have come from a peer. Mark those instances as executed.
     const skips = !covers(this.table.decided, executed);
-    if (skips) this.table.skip(executed);
+    if (skips) this.table.markCoveredBySnapshot(executed);
     return this.#compact() || skips;
   }
 

@@ -64,7 +64,7 @@ export class InstanceTable {
   }
 
   /** Returns the next unused instance of the member at index `owner`: the one after the highest that this acceptor knows of. */
-  next(owner: number): number {
+  nextUnusedInstance(owner: number): number {
     return instanceOf(owner, this.known[owner] as number, this.members);
   }
 
@@ -119,7 +119,7 @@ export class InstanceTable {
    * Marks the instances that an installed snapshot covers (`prefixes`, one count per member) as executed. Known decisions are kept, since
    * this may be the last node that has them.
    */
-  skip(prefixes: Prefixes): void {
+  markCoveredBySnapshot(prefixes: Prefixes): void {
     for (let owner = 0; owner < this.members; owner++) {
       let end = prefixes[owner] as number;
       while (this.get(instanceOf(owner, end - 1, this.members)).status === 'committed') end--;

@@ -5,7 +5,7 @@ import { recoverState } from '../acceptor/acceptor-log.js';
 import { OWNERS_BALLOT } from '../ballots.js';
 import type { EPaxosEvent } from '../events.js';
 import { isWithin, ownerOf } from '../instance-numbering.js';
-import type { Learn } from '../messages.js';
+import type { LearnDecision } from '../messages.js';
 import {
   egalitarianPaxosSpecification,
   instanceOf,
@@ -55,7 +55,7 @@ class AsSpecified implements Observer {
    * Marks an instance as decided in the specification once a learner receives the decision, which the deciding node has persisted by then.
    */
   received({ to: { node }, message }: Envelope): void {
-    this.#decide(node, message as Learn);
+    this.#decide(node, message as LearnDecision);
   }
 
   traced(node: string, traced: TraceEvent): void {

@@ -1,7 +1,7 @@
 import type { Envelope } from '@synod/core/consensus';
 import type { Invariant, Observer, Report } from '@synod/core/simulation';
 import { isWithin } from '../instance-numbering.js';
-import type { Learn } from '../messages.js';
+import type { LearnDecision } from '../messages.js';
 import { interferes } from './command-helpers.js';
 
 /**
@@ -11,12 +11,12 @@ export const conflictEdge: Invariant = { name: 'ConflictEdge', overhears: ['lear
 
 class ConflictEdge implements Observer {
   readonly hears = ['learn'];
-  readonly #commits = new Map<number, Learn>();
+  readonly #commits = new Map<number, LearnDecision>();
 
   constructor(private readonly report: Report) {}
 
   received({ to: { node }, message }: Envelope): void {
-    const commit = message as Learn;
+    const commit = message as LearnDecision;
     const { instance, command, dependencies } = commit;
     if (this.#commits.has(instance)) return;
     for (const other of this.#commits.values())

@@ -1,7 +1,7 @@
 import type { Envelope } from '@synod/core/consensus';
 import type { Invariant, Observer, Report } from '@synod/core/simulation';
 import { sameCommand } from '../command.js';
-import type { Learn } from '../messages.js';
+import type { LearnDecision } from '../messages.js';
 import { describeCommand } from './command-helpers.js';
 
 /**
@@ -12,12 +12,12 @@ export const instanceAgree: Invariant = { name: 'InstanceAgree', overhears: ['le
 
 class InstanceAgree implements Observer {
   readonly hears = ['learn'];
-  readonly #commits = new Map<number, Learn & { readonly node: string }>();
+  readonly #commits = new Map<number, LearnDecision & { readonly node: string }>();
 
   constructor(private readonly report: Report) {}
 
   received({ to: { node }, message }: Envelope): void {
-    const commit = message as Learn;
+    const commit = message as LearnDecision;
     const { instance, command, dependencies } = commit;
     const first = this.#commits.get(instance);
     if (first === undefined) this.#commits.set(instance, { ...commit, node });

@@ -76,7 +76,7 @@ export class CallBatcher {
 
   /** Ends every call of a batch as refused, without effect. Used when no caller waits any more, so that the batch is not executed late. */
   refuse(command: Command, outcome = REFUSED_AS_NOT_LED): void {
-    this.waiting.ended(
+    this.waiting.settleCalls(
       command.call,
       command.payloads.map(() => outcome),
     );
@@ -88,12 +88,12 @@ export class CallBatcher {
    */
   outcomeUnknown(command: Command): void {
     if (command.type !== 'command') return this.retryOrRefuse(command);
-    this.waiting.lost(batchOf(command));
+    this.waiting.abandonBatch(batchOf(command));
   }
 
   onBatchEnded({ call }: Pick<Command, 'call'>, outcomes: readonly CallOutcome[]): void {
     for (const linger of Object.values(this.#lingers)) linger.end(call);
-    this.waiting.ended(call, outcomes);
+    this.waiting.settleCalls(call, outcomes);
     this.flush();
   }
 

@@ -59,7 +59,7 @@ export class CommandForwarder {
     this.#nextMember = context.random.uint32() % Math.max(1, this.#members.length);
   }
 
-  lead(command: Command): void {
+  forwardOrQueue(command: Command): void {
     if (this.#forwardTarget !== undefined && this.#isClockKnown(this.#forwardTarget, command))
       return this.#forward(command, this.#forwardTarget);
     this.#forwardTarget = undefined;
@@ -67,7 +67,7 @@ export class CommandForwarder {
     if (this.#unsent.size === 1) this.#sendHello();
   }
 
-  giveUp(call: number): boolean {
+  dropUnsent(call: number): boolean {
     return this.#unsent.delete(call);
   }
 
@@ -152,7 +152,14 @@ export class CommandForwarder {
     const { address, life, guest, clock } = host;
     // Queries need no deadline, because they change nothing however late they run.
     const until = clock && command.type === 'command' ? remoteDeadline(clock, this.calls.latestDeadline(command)) : undefined;
-    this.effects.send(address, { kind: 'carry', life, guest, floor: this.#floorOf(host), command: { ...command, call }, until });
+    this.effects.send(address, {
+      kind: 'carry',
+      life,
+      guest,
+      floor: this.#oldestUnansweredCall(host),
+      command: { ...command, call },
+      until,
+    });
   }
 
   /** Returns true if the target member's last clock reading is recent enough to express this command's deadline on that clock. */
@@ -164,7 +171,7 @@ export class CommandForwarder {
    * Returns the number of the oldest call forwarded to this member that is still unanswered, or 0 if there is none. It is sent along with
    * commands, so that the member can discard its stored outcomes of earlier calls.
    */
-  #floorOf({ life, guest }: ForwardTarget): number {
+  #oldestUnansweredCall({ life, guest }: ForwardTarget): number {
     for (const [call, { host }] of this.#forwarded) if (host.life === life && host.guest === guest) return call;
     return 0;
   }

@@ -1,6 +1,6 @@
 import { type ActorContext, type Address, type CallOutcome, clockNow, type Effects, withinBytes } from '@synod/core/consensus';
 import { type Command, withCopiedPayloads } from '../command.js';
-import type { EPaxosMessage, Forward } from '../messages.js';
+import type { EPaxosMessage, ForwardCommand } from '../messages.js';
 
 interface ForwardedBatch {
   /** Number of calls in the batch. */
@@ -70,7 +70,7 @@ export class ForwardedCommandHandler {
     this.effects.send(address, { kind: 'greeted', life: this.life, guest });
   }
 
-  onForward({ life, guest: number, floor, command, until }: Forward, address: Address): void {
+  onForward({ life, guest: number, floor, command, until }: ForwardCommand, address: Address): void {
     // Accept the command only if it is addressed to this run of the leader, which cannot know what an earlier run has proposed.
     // Spec rule "begin: in the life that the request names"
     const guest = life === this.life ? this.#forwarders.get(number) : undefined;
@@ -95,14 +95,14 @@ export class ForwardedCommandHandler {
     }
     guest.commands.set(call, { calls: payloads.length, until });
     this.#open.set(commandKey(command), number);
-    this.leadAgain(withCopiedPayloads(command));
+    this.proposeOrRefuse(withCopiedPayloads(command));
   }
 
   /**
    * Proposes a forwarded command, or refuses it if its deadline has passed. Call it only for a command that has no instance yet, or whose
    * instance was decided as a no-op.
    */
-  leadAgain(command: Command): void {
+  proposeOrRefuse(command: Command): void {
     const until = this.#forwarders.get(this.#open.get(commandKey(command)) ?? 0)?.commands.get(command.call)?.until;
     // Never propose a command after its deadline, which is given on this node's clock.
     // Spec rule "begin: until the moment that it names, by its own clock"

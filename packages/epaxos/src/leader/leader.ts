@@ -4,12 +4,13 @@ import { isWithin } from '../instance-numbering.js';
 import type {
   Accepted,
   AssignRefused,
+  BallotRefused,
   ClockReading,
   Decided,
   DependencyReply,
   EPaxosMessage,
   Executed,
-  Forward,
+  ForwardCommand,
   ForwardHello,
   ForwardHelloReply,
   ForwardRefused,
@@ -21,7 +22,6 @@ import type {
   Promised,
   ReadResults,
   Recover,
-  Refused,
   RetryCall,
   SnapshotInstalled,
   Submit,
@@ -66,15 +66,15 @@ export class Leader implements Role<LeaderMessage> {
     this.#reads = new QuorumReads(context, effects, placement, options.callers);
     this.#staleReadGuard = new StaleReadGuard(this.#incarnation);
     const route = {
-      lead: (command: Command) => this.#lead(command),
+      lead: (command: Command) => this.#proposeOrForward(command),
       isFull: () => this.#isFull,
-      tryCancel: (call: number) => this.#commandForwarder.giveUp(call),
+      tryCancel: (call: number) => this.#commandForwarder.dropUnsent(call),
     };
     this.#calls = new CallBatcher(context, effects, options, this.#incarnation, route);
     this.#commandForwarder = new CommandForwarder(context, effects, members, this.#calls);
     this.#forwardedCommands = new ForwardedCommandHandler(context, effects, this.#incarnation, options.commandBytes, (command) => {
       if (context.tracing) effects.trace({ event: 'carry', command });
-      this.#lead(command);
+      this.#proposeOrForward(command);
     });
   }
 
@@ -93,11 +93,11 @@ export class Leader implements Role<LeaderMessage> {
   }
 
   again(message: RetryCall): void {
-    this.#calls.waiting.again(message);
+    this.#calls.waiting.retryCall(message);
   }
 
   tooLate(_: CallTooLate): void {
-    this.#calls.waiting.tooLate();
+    this.#calls.waiting.onDeadline();
   }
 
   /**
@@ -121,12 +121,12 @@ export class Leader implements Role<LeaderMessage> {
     this.#commandForwarder.onHelloReply(message, host);
   }
 
-  carry(message: Forward, guest: Address): void {
+  carry(message: ForwardCommand, guest: Address): void {
     if (!this.#isFull) this.#forwardedCommands.onForward(message, guest);
   }
 
   carried(message: ForwardResult): void {
-    this.#staleReadGuard.markAhead();
+    this.#staleReadGuard.markAnsweredRemotely();
     this.#commandForwarder.onResult(message);
   }
 
@@ -143,7 +143,7 @@ export class Leader implements Role<LeaderMessage> {
   }
 
   notLed({ command }: AssignRefused): void {
-    if (this.#isOwn(command)) this.#commandForwarder.lead(command);
+    if (this.#isOwn(command)) this.#commandForwarder.forwardOrQueue(command);
     else this.#forwardedCommands.onAssignRefused(command, false);
   }
 
@@ -163,7 +163,7 @@ export class Leader implements Role<LeaderMessage> {
     this.#attempts.accepted(message, from);
   }
 
-  refused(message: Refused): void {
+  refused(message: BallotRefused): void {
     this.#attempts.refused(message);
   }
 
@@ -173,7 +173,7 @@ export class Leader implements Role<LeaderMessage> {
     if (command === undefined || !isNoOp) return;
     this.#led.delete(instance);
     if (this.#isOwn(command)) this.#calls.retryOrRefuse(command);
-    else this.#forwardedCommands.leadAgain(command);
+    else this.#forwardedCommands.proposeOrRefuse(command);
   }
 
   executed({ instance, command, outcomes }: Executed): void {
@@ -209,7 +209,7 @@ export class Leader implements Role<LeaderMessage> {
     const catchUpRead = this.#isMember ? this.#staleReadGuard.nextCatchUpRead() : undefined;
     if (catchUpRead !== undefined) this.#reads.start(catchUpRead);
     // This node may have gained the right to vote, so try to propose the commands that await forwarding itself.
-    if (this.#isMember) for (const command of this.#commandForwarder.takeWaiting()) this.#lead(command);
+    if (this.#isMember) for (const command of this.#commandForwarder.takeWaiting()) this.#proposeOrForward(command);
     this.#commandForwarder.resend();
     this.#calls.flush();
     this.context.gauges.open = this.#attempts.size;
@@ -229,8 +229,8 @@ export class Leader implements Role<LeaderMessage> {
     return life === this.#incarnation;
   }
 
-  #lead(command: Command): void {
-    if (!this.#isMember) this.#commandForwarder.lead(command);
+  #proposeOrForward(command: Command): void {
+    if (!this.#isMember) this.#commandForwarder.forwardOrQueue(command);
     else if (command.type === 'read') this.#reads.start(command);
     else this.effects.send(this.context.address('acceptor'), { kind: 'lead', command });
   }

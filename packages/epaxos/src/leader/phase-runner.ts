@@ -2,7 +2,7 @@ import type { ActorContext, Address, Effects } from '@synod/core/consensus';
 import { OWNERS_BALLOT } from '../ballots.js';
 import { type Command, NO_OP } from '../command.js';
 import { emptyPrefixes, isWithin, type Prefixes, union } from '../instance-numbering.js';
-import type { Accepted, EPaxosMessage, InstanceAssigned, PreAccepted, Promised, Recover, Refused } from '../messages.js';
+import type { Accepted, BallotRefused, EPaxosMessage, InstanceAssigned, PreAccepted, Promised, Recover } from '../messages.js';
 import type { EPaxosOptions } from '../options.js';
 import { fastQuorumOf, majorityOf, type Placement } from '../placement.js';
 import { pick, type Report } from './recovery-value-picker.js';
@@ -112,7 +112,7 @@ export class PhaseRunner {
   }
 
   /** Abandons the attempt, because another node is recovering the instance at a higher ballot. */
-  refused({ instance, promised }: Refused): void {
+  refused({ instance, promised }: BallotRefused): void {
     const attempt = this.#attempts.get(instance);
     if (attempt === undefined || attempt.ballot >= promised) return;
     this.#attempts.delete(instance);

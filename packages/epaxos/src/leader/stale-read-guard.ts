@@ -24,7 +24,7 @@ export class StaleReadGuard {
    * Records that a remote node answered one of this node's callers. Local state may now be older than what that caller has seen, so it must
    * not serve reads until this node has caught up.
    */
-  markAhead(): void {
+  markAnsweredRemotely(): void {
     this.#isAhead = true;
     this.#catchUpRead = undefined;
   }

@@ -105,7 +105,7 @@ export class CommandGraph {
   }
 
   /** Adds a decision, and calls `execute` for each command that becomes executable. */
-  decided(instance: number, decision: Decision, execute: Execute): void {
+  addDecision(instance: number, decision: Decision, execute: Execute): void {
     if (this.#isExecuted(instance) || this.#waiting.has(instance)) return;
     this.#waiting.set(instance, decision);
     const roots = this.#blocked.get(instance) ?? [];
@@ -133,7 +133,7 @@ export class CommandGraph {
   #visit(root: number, execute: Execute): void {
     if (this.#isExecuted(root)) return;
     const reached = this.#searchReachable(root);
-    if (typeof reached === 'number') return this.#block(root, reached);
+    if (typeof reached === 'number') return this.#blockOnMissing(root, reached);
     this.#executeAll(reached, execute);
     // The instance `root` ran along with its dependencies only if it is in a cycle with them. Otherwise execute it now, after them.
     if (!this.#isExecuted(root)) this.#execute([root], execute);
@@ -206,7 +206,7 @@ export class CommandGraph {
     return at[owner] as number;
   }
 
-  #block(root: number, missing: number): void {
+  #blockOnMissing(root: number, missing: number): void {
     let blocked = this.#blocked.get(missing);
     if (blocked === undefined) this.#blocked.set(missing, (blocked = []));
     const last = blocked.at(-1);

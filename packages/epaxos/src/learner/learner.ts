@@ -14,7 +14,15 @@ import {
 } from '@synod/core/consensus';
 import { sizeOfPayloads } from '../command.js';
 import { covers, isWithin, ownerOf } from '../instance-numbering.js';
-import type { DecisionsResponse, EPaxosMessage, Learn, LearnerMessage, LocalRead, Read, SendSnapshot } from '../messages.js';
+import type {
+  DecisionsAfterSnapshotResponse,
+  EPaxosMessage,
+  LearnDecision,
+  LearnerMessage,
+  LocalRead,
+  ReadWithDependencies,
+  SendSnapshot,
+} from '../messages.js';
 import type { EPaxosOptions } from '../options.js';
 import type { Placement } from '../placement.js';
 import { CommandGraph, type Execute } from './command-graph.js';
@@ -30,7 +38,7 @@ export class Learner implements Role<LearnerMessage> {
   readonly #digests: ExecutionDigests;
   readonly #isValue: boolean;
   /** Reads that are waiting for their dependencies to be executed. */
-  readonly #reads = new Set<Read>();
+  readonly #reads = new Set<ReadWithDependencies>();
   readonly #self: number;
   /** Number of instances executed since the last snapshot started. */
   #instancesSinceSnapshot = 0;
@@ -75,15 +83,15 @@ export class Learner implements Role<LearnerMessage> {
     this.#updateGauges();
   }
 
-  learn({ instance, command, dependencies }: Learn): void {
+  learn({ instance, command, dependencies }: LearnDecision): void {
     if (this.#isFrozen) return;
-    this.#graph.decided(instance, { command, dependencies }, this.#execute);
+    this.#graph.addDecision(instance, { command, dependencies }, this.#execute);
     this.#answerReads();
     if (this.#instancesSinceSnapshot >= this.options.snapshot || this.#bytesSinceSnapshot >= this.options.logBytes) this.#saveSnapshot();
     this.#updateGauges();
   }
 
-  read(message: Read): void {
+  read(message: ReadWithDependencies): void {
     this.#reads.add(message);
     const [oldest] = this.#reads;
     // If more reads wait here than a node may have pending calls, the oldest one's caller must have timed out, so drop that read.
@@ -101,11 +109,11 @@ export class Learner implements Role<LearnerMessage> {
   }
 
   nextPart(message: NextStatePart, from: Address): void {
-    this.#transfers.nextPart(message, from);
+    this.#transfers.sendNextPart(message, from);
   }
 
   part(message: StatePart, from: Address): void {
-    const chunks = this.#transfers.part(message, from);
+    const chunks = this.#transfers.receivePart(message, from);
     const [head] = chunks ?? [];
     if (chunks === undefined || head === undefined) return;
     this.effects.send(this.context.address('acceptor'), { kind: 'recall', state: chunks, executed: headOf(head).executed });
@@ -116,7 +124,7 @@ export class Learner implements Role<LearnerMessage> {
    * is safe: they cannot interfere with instances that only the snapshot has, since one of two interfering commands waits for the other. A
    * node can therefore catch up under any load, without waiting for a snapshot that includes its whole state.
    */
-  recalled({ state, decisions }: DecisionsResponse): void {
+  recalled({ state, decisions }: DecisionsAfterSnapshotResponse): void {
     if (this.#isFrozen) return;
     const { executed, beyond } = headOf(state[0] as Uint8Array);
     // Ignore the snapshot if this node has caught up in the meantime.
@@ -156,7 +164,7 @@ export class Learner implements Role<LearnerMessage> {
   }
 
   digestTimer(): void {
-    this.#digests.timer();
+    this.#digests.onIdleTimer();
   }
 
   digestsSynced(): void {}
@@ -174,7 +182,7 @@ export class Learner implements Role<LearnerMessage> {
     const { type, payloads, time } = command;
     const outcomes = this.#executor.run({ type: type === 'query' ? type : 'command', payloads }, { index: instance, time });
     const digest = type === 'command' ? this.#executor.digest : undefined;
-    if (digest !== undefined) this.#digests.executed(instance, 0, digest, () => this.#executor.describe(payloads, instance));
+    if (digest !== undefined) this.#digests.verifyOrRecord(instance, 0, digest, () => this.#executor.describe(payloads, instance));
     if (isOwn) this.effects.send(this.context.address('leader'), { kind: 'executed', instance, command, outcomes });
   };
 

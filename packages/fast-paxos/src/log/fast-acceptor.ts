@@ -56,11 +56,11 @@ export class FastAcceptor implements Role<FastAcceptorMessage | CatchUpRequest> 
   }
 
   fastPropose({ ballot, first, entries }: FastPropose, { role }: Address): void {
-    if (!this.#isOpen(ballot)) return this.voting.ignore('fastPropose', 'its ballot is not open here');
+    if (!this.#isOpen(ballot)) return this.voting.traceIgnored('fastPropose', 'its ballot is not open here');
     // Do not vote for a proposer's entry whose deadline has passed. Replicas check deadlines against the log's timestamps, which do not
     // advance while there is no leader, so the entry could otherwise still take effect.
     if (role === 'proposer' && entries.some(({ until }) => until !== undefined && until < this.voting.logTime))
-      return this.voting.ignore('fastPropose', 'it comes too late');
+      return this.voting.traceIgnored('fastPropose', 'it comes too late');
     const at: Step = { ...ballot, step: this.#firstStep };
     for (let i = 0; i < entries.length; i++) {
       const runStart = i;
@@ -109,7 +109,7 @@ export class FastAcceptor implements Role<FastAcceptorMessage | CatchUpRequest> 
    * even if it promised that ballot.
    */
   #mayVoteAt(ballot: Ballot): boolean {
-    return this.voting.rights.at(eraOf(ballot)) === 'may vote';
+    return this.voting.rights.eligibilityAt(eraOf(ballot)) === 'may vote';
   }
 
   /**

@@ -36,7 +36,7 @@ export class FastLeader implements Role<FastLeaderMessage | Request> {
     };
     this.leader = new Leader(context, effects, roster, options, {
       ...strategies,
-      picks: (electorate) => FastValuePicker.after(electorate),
+      picks: (electorate) => FastValuePicker.forPhase1(electorate),
       phase2: (leader) => {
         updateToleranceGauge(leader.placement);
         return (this.#coordinator = coordinator({ ...leader, ...common }));

@@ -109,7 +109,7 @@ export class FastLearner implements Role<FastLearnerMessage | CatchUpTimer | Cho
   #notifyProposer(next: number): void {
     if (next <= this.#next) return;
     this.#next = next;
-    if (this.roster.runs(this.context.self.node, 'proposer'))
+    if (this.roster.runsRole(this.context.self.node, 'proposer'))
       this.effects.send(this.context.address('proposer'), { kind: 'taken', ballot: this.#ballot, next });
   }
 
@@ -123,7 +123,7 @@ export class FastLearner implements Role<FastLearnerMessage | CatchUpTimer | Cho
     this.context.gauges.counting = this.#tallies.size;
     // The local acceptor cannot infer the chosen value from its own fast-round vote, so it stops forwarding decided entries at such a slot.
     // Ask it to resume after the slots that this learner has executed.
-    if (next <= this.#acceptorFeedsFrom || !this.roster.runs(this.context.self.node, 'acceptor')) return;
+    if (next <= this.#acceptorFeedsFrom || !this.roster.runsRole(this.context.self.node, 'acceptor')) return;
     this.#acceptorFeedsFrom = next;
     this.effects.send(this.context.address('acceptor'), { kind: 'resume', next });
   }

@@ -161,7 +161,7 @@ export class FastPhase2 implements Coordinator {
       this.#slots.addValue(contested, entry);
       const tally = contested.votes.at(at);
       tally.add(node, entry);
-      if (tally.chosen !== undefined) this.#learn(slot, tally.chosen.value);
+      if (tally.chosen !== undefined) this.#onFastChosen(slot, tally.chosen.value);
       else if (contested.votes.last.collided) this.#recover(slot, contested);
     }
   }
@@ -264,7 +264,7 @@ export class FastPhase2 implements Coordinator {
   }
 
   /** Records that a fast quorum has chosen `entry` in `slot`, and proposes the entries that lost this slot again in other slots. */
-  #learn(slot: number, entry: Entry): void {
+  #onFastChosen(slot: number, entry: Entry): void {
     const before = this.commit;
     const prefix = this.#classic.commander.learn(slot, entry);
     this.#reproposeLosers(slot, entry);

@@ -33,7 +33,7 @@ export class FastValuePicker implements Picks {
    * Creates the picker for one phase 1. `electorate` provides the acceptors and quorums of each membership configuration that takes part in
    * it.
    */
-  static after(electorate: Pick<JointQuorum, 'of'>): FastValuePicker {
+  static forPhase1(electorate: Pick<JointQuorum, 'of'>): FastValuePicker {
     // The cast is safe: in a Fast Paxos group, every configuration's quorum system is built with fast quorums (`quorumsOf`).
     return new FastValuePicker((era) => electorate.of(era) as EraQuorums | undefined);
   }

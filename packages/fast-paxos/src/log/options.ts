@@ -38,7 +38,7 @@ const check = new SettingsCheck('fastPaxos.fast', ['patience', 'collisions', 'ho
 
 /** Validates the options and applies the defaults. Throws `ConfigurationError` (`BAD_OPTION`), naming the invalid option. */
 export const withFastDefaults = (given: FastSettings): FastOptions => {
-  const merged = check.merged(given, FAST_DEFAULTS) as FastOptions;
+  const merged = check.withDefaults(given, FAST_DEFAULTS) as FastOptions;
   if (merged.collisions > 1) check.refuse(`collisions is ${merged.collisions}; it must be a fraction above 0 and at most 1`);
   if (merged.steps > MAX_STEPS) check.refuse(`steps is ${merged.steps}; it must be a whole number from 1 to ${MAX_STEPS}`);
   return merged;

@@ -64,7 +64,7 @@ export const fastPaxosLog = (given: FastSettings = {}): LogProtocol => {
     },
     wire,
     quorumsOf: (acceptors, rule) => withProtocolName(NAME, fastQuorumsOf(acceptors, rule)),
-    picksOf: (_, electorate) => FastValuePicker.after(electorate),
+    picksOf: (_, electorate) => FastValuePicker.forPhase1(electorate),
     takes: ['election', 'backOff', 'coordinator', 'recovery', 'fastMode'],
     changesMembers: true,
     fingerprint: `${fast.steps} `,

@@ -12,7 +12,7 @@ import {
   sameBytes,
   type VoterAdmission,
 } from '@synod/core/consensus';
-import { type Accept, type Ask, DurableVoter, type Prepare, type Probe } from '@synod/core/synod';
+import { type Accept, DurableVoter, type LastVoteRequest, type Prepare, type PromisedBallotRequest } from '@synod/core/synod';
 import { UncoordinatedRecovery } from '../uncoordinated-recovery.js';
 import type { Accepted, AcceptorMessage, Any, FastSynodMessage, Proposal } from './messages.js';
 import type { FastSynodOptions } from './options.js';
@@ -99,12 +99,12 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     this.#recover();
   }
 
-  ask(question: Ask, learner: Address): void {
-    this.#voter.ask(question, learner);
+  ask(question: LastVoteRequest, learner: Address): void {
+    this.#voter.reportLastVote(question, learner);
   }
 
-  probe(question: Probe, coordinator: Address): void {
-    this.#voter.probe(question, coordinator);
+  probe(question: PromisedBallotRequest, coordinator: Address): void {
+    this.#voter.reportPromise(question, coordinator);
   }
 
   checkpointed(): void {

@@ -1,5 +1,5 @@
 import type { ActorContext, Address, Effects, Role } from '@synod/core/consensus';
-import { type AskTimer, type Chosen, DecisionPoller, finishing, ProposerSelector } from '@synod/core/synod';
+import { type Chosen, DecisionPoller, finishing, ProposerSelector, type VoteQueryTimer } from '@synod/core/synod';
 import type { Accepted, FastSynodMessage, LearnerMessage, SeekDecision } from './messages.js';
 import type { FastSynodOptions } from './options.js';
 import type { Placement } from './placement.js';
@@ -55,8 +55,8 @@ export class Learner implements Role<LearnerMessage> {
     this.#decisionPoller.chosen(message);
   }
 
-  askTimer(_timer: AskTimer): void {
-    this.#decisionPoller.askTimer();
+  askTimer(_timer: VoteQueryTimer): void {
+    this.#decisionPoller.queryAcceptors();
     if (this.#isWatched && this.#decisionPoller.isStalled)
       this.effects.send(this.context.address('coordinator', this.#proposerSelector.next()), finishing(this.context.self.node));
   }

@@ -1,22 +1,22 @@
 import type { AdmissionMessage, Ballot, Checkpointed, Step } from '@synod/core/consensus';
 import type {
   Accept,
-  Ask,
-  AskTimer,
   BackOffTimer,
   BallotMessage,
+  CallExpiryAndRetryTimer,
   Chosen,
   ClientMessage,
-  LeaderIs,
+  LastVoteRequest,
   Learn,
-  LookTimer,
   Nack,
   Prepare,
-  Probe,
+  PromisedBallotRequest,
   Propose,
+  ProposerRedirect,
   Request,
   RetryTimer,
-  Watch,
+  VoteQueryTimer,
+  WatchDecision,
 } from '@synod/core/synod';
 
 /**
@@ -60,8 +60,8 @@ export interface Promise1b {
 }
 
 /**
- * Phase 2b, sent to the learners, the ballot's coordinator and, with uncoordinated recovery, the other acceptors. Also the reply to `Ask`,
- * with the acceptor's last vote.
+ * Phase 2b, sent to the learners, the ballot's coordinator and, with uncoordinated recovery, the other acceptors. Also the reply to
+ * `LastVoteRequest`, with the acceptor's last vote.
  */
 export interface Accepted {
   readonly kind: 'accepted';
@@ -85,13 +85,29 @@ export interface SeekDecision {
   readonly watches: boolean;
 }
 
-export type AcceptorMessage = Prepare | Accept | Any | Proposal | Accepted | Ask | Probe | CollisionTimer | Checkpointed | AdmissionMessage;
+export type AcceptorMessage =
+  | Prepare
+  | Accept
+  | Any
+  | Proposal
+  | Accepted
+  | LastVoteRequest
+  | PromisedBallotRequest
+  | CollisionTimer
+  | Checkpointed
+  | AdmissionMessage;
 export type CoordinatorMessage = Promise1b | Accepted | Nack | Request | RetryTimer | RecoverTimer | BackOffTimer | BallotMessage;
-export type LearnerMessage = Accepted | Chosen | SeekDecision | AskTimer;
+export type LearnerMessage = Accepted | Chosen | SeekDecision | VoteQueryTimer;
 /**
  * The messages that the proposer accepts. They include `decided` from `ClientMessage`, which the learner reuses to report the decision to
  * the proposer.
  */
-export type ProposerMessage = Propose | Learn | Watch | LeaderIs | LookTimer | Extract<ClientMessage, { kind: 'decided' }>;
+export type ProposerMessage =
+  | Propose
+  | Learn
+  | WatchDecision
+  | ProposerRedirect
+  | CallExpiryAndRetryTimer
+  | Extract<ClientMessage, { kind: 'decided' }>;
 
 export type FastSynodMessage = AcceptorMessage | CoordinatorMessage | LearnerMessage | ProposerMessage | ClientMessage;

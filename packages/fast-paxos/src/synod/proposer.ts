@@ -1,13 +1,13 @@
 import { type ActorContext, type Address, BackOff, type Effects, type Role } from '@synod/core/consensus';
 import {
+  type CallExpiryAndRetryTimer,
   type Decided,
-  type LeaderIs,
   type Learn,
-  type LookTimer,
   PendingCalls,
   type Propose,
+  type ProposerRedirect,
   ProposerSelector,
-  type Watch,
+  type WatchDecision,
 } from '@synod/core/synod';
 import type { FastSynodMessage, ProposerMessage, SeekDecision } from './messages.js';
 import type { FastSynodOptions } from './options.js';
@@ -52,18 +52,18 @@ export class Proposer implements Role<ProposerMessage> {
   // ── from the client ────────────────────────────────────────────────────────────────────────────────────────────────
 
   propose({ call }: Propose): void {
-    this.#seek({ soon: false, watches: false });
+    this.#requestDecision({ soon: false, watches: false });
     this.#callers.add(call);
   }
 
   learn({ call }: Learn): void {
-    this.#seek({ soon: true, watches: false });
+    this.#requestDecision({ soon: true, watches: false });
     this.#callers.add(call);
   }
 
-  watch(_watch: Watch): void {
+  watch(_watch: WatchDecision): void {
     if (this.#decided !== undefined) this.#callers.notifyClient(this.#decided);
-    else this.#seek({ soon: false, watches: true });
+    else this.#requestDecision({ soon: false, watches: true });
   }
 
   // ── from elsewhere ─────────────────────────────────────────────────────────────────────────────────────────────────
@@ -73,15 +73,15 @@ export class Proposer implements Role<ProposerMessage> {
     this.#callers.decided(value);
   }
 
-  leaderIs(message: LeaderIs): void {
-    this.#callers.leaderIs(message);
+  leaderIs(message: ProposerRedirect): void {
+    this.#callers.onRedirect(message);
   }
 
-  lookTimer(_timer: LookTimer): void {
-    this.#callers.lookTimer();
+  lookTimer(_timer: CallExpiryAndRetryTimer): void {
+    this.#callers.expireAndRetry();
   }
 
-  #seek(how: Omit<SeekDecision, 'kind'>): void {
+  #requestDecision(how: Omit<SeekDecision, 'kind'>): void {
     if (this.#decided === undefined) this.effects.send(this.#learner, { kind: 'seek', ...how });
   }
 

@@ -19,7 +19,7 @@ const accepted = message<M.Accepted>('accepted', { ballot: step, value: blob });
 
 /** Codecs for the messages that each role accepts from other nodes. Local messages are not listed, so no frame can contain one. */
 export const acceptorWire: WireMessages<
-  synod.Prepare | synod.Accept | M.Any | M.Proposal | M.Accepted | synod.Ask | synod.Probe | Enrol | Enrolled
+  synod.Prepare | synod.Accept | M.Any | M.Proposal | M.Accepted | synod.LastVoteRequest | synod.PromisedBallotRequest | Enrol | Enrolled
 > = {
   prepare,
   accept,
@@ -31,7 +31,9 @@ export const acceptorWire: WireMessages<
   ...enrolWire,
 };
 
-export const coordinatorWire: WireMessages<M.Promise1b | M.Accepted | synod.Nack | synod.Probed | synod.Request | Enrolled> = {
+export const coordinatorWire: WireMessages<
+  M.Promise1b | M.Accepted | synod.Nack | synod.PromisedBallotResponse | synod.Request | Enrolled
+> = {
   promise: message<M.Promise1b>('promise', { ballot, nonce: u32, voted: step, value: blob }),
   accepted,
   nack,
@@ -42,4 +44,4 @@ export const coordinatorWire: WireMessages<M.Promise1b | M.Accepted | synod.Nack
 
 export const learnerWire: WireMessages<M.Accepted | synod.Chosen> = { accepted, chosen };
 
-export const proposerWire: WireMessages<synod.LeaderIs> = { leaderIs };
+export const proposerWire: WireMessages<synod.ProposerRedirect> = { leaderIs };

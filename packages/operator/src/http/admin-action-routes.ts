@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { MemberChanges, Node } from '@synod/core';
 import { finalize } from 'rxjs';
-import { errorBodyOf, fieldsOf, json, line, numberField, stringArrayField, stringField, stringListsField } from './requests-and-replies.js';
+import { errorBodyOf, fieldsOf, json, line, numberField, stringArrayField, stringField, stringListsField } from './http-helpers.js';
 
 type Action = (node: Node, request: IncomingMessage, response: ServerResponse) => Promise<void>;
 

@@ -2,16 +2,16 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { type AddressInfo, isIPv6 } from 'node:net';
 import { ConfigurationError, type Node } from '@synod/core';
 import type { Registry } from 'prom-client';
-import type { Feed } from '../live/feed.js';
 import { page } from '../live/serve-dashboard-page.js';
+import type { StatusFeed } from '../live/status-feed.js';
 import { whyNotReady } from '../readiness.js';
 import { changeMembers, resyncLogTime, transfer } from './admin-action-routes.js';
 import { type Refusal, refusalOf } from './authorization.js';
 import { backup } from './backup.js';
 import { ConnectionLimiter } from './connection-limiter.js';
 import { events } from './events.js';
+import { BadRequest, errorBodyOf, json, text } from './http-helpers.js';
 import type { MetricsHistory } from './metrics-history.js';
-import { BadRequest, errorBodyOf, json, text } from './requests-and-replies.js';
 import { skip } from './skip-slot-route.js';
 import type { SqliteRoutes } from './sqlite.js';
 import type { OperatorStatus } from './status.js';
@@ -58,7 +58,7 @@ export class AdminServer {
     status: () => OperatorStatus,
     history: MetricsHistory,
     metrics: Registry,
-    live: Feed,
+    live: StatusFeed,
     sqlite: SqliteRoutes,
     private readonly options: AdminServerOptions,
   ) {
@@ -81,7 +81,7 @@ export class AdminServer {
       '/hour': { method: 'GET', answer: (_, response) => json(response, 200, history.all) },
       '/events': { method: 'GET', answer: (_, response) => events(node, response, readers) },
       '/': { method: 'GET', answer: (_, response) => page(response) },
-      '/live': { method: 'GET', answer: (_, response) => live.watch(response) },
+      '/live': { method: 'GET', answer: (_, response) => live.addViewer(response) },
       '/backup': { method: 'GET', needsAuthorization: true, answer: (request, response) => backup(node, request, response) },
       '/traces': { method: 'GET', needsAuthorization: true, answer: (_, response) => traces(node, response) },
       '/transfer': { method: 'POST', needsAuthorization: true, answer: (request, response) => transfer(node, request, response) },

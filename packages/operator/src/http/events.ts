@@ -1,7 +1,7 @@
 import type { ServerResponse } from 'node:http';
 import type { Node } from '@synod/core';
 import { MAX_CONNECTIONS } from './connection-limiter.js';
-import { line, text } from './requests-and-replies.js';
+import { line, text } from './http-helpers.js';
 
 /** Interval in ms of the keep-alive comments that stop proxies from closing an idle connection. */
 const KEEP_ALIVE_INTERVAL_MS = 15_000;

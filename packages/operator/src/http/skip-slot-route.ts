@@ -1,6 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Node } from '@synod/core';
-import { fieldsOf, json, numberField, stringField } from './requests-and-replies.js';
+import { fieldsOf, json, numberField, stringField } from './http-helpers.js';
 
 /**
  * `POST /skip`: cancels a batch of commands that this node has quarantined (stopped executing the log at), by recording in the log that it

@@ -2,7 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Node } from '@synod/core';
 import type { DatabaseAdmin } from '@synod/sqlite';
 import type { ServiceIdentifier } from 'inversify';
-import { BadRequest, fieldsOf, json, stringArrayField } from './requests-and-replies.js';
+import { BadRequest, fieldsOf, json, stringArrayField } from './http-helpers.js';
 
 export type DatabaseAdminFactory = (node: Node) => DatabaseAdmin;
 

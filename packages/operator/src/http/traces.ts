@@ -2,9 +2,9 @@ import type { ServerResponse } from 'node:http';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
 import type { Node } from '@synod/core';
-import { type Recorder, recorderOf } from '../recorder/recorder.js';
+import { type FlightRecorder, recorderOf } from '../recorder/flight-recorder.js';
 import { GZIP_OPTIONS } from '../recorder/trace-files.js';
-import { json } from './requests-and-replies.js';
+import { json } from './http-helpers.js';
 
 /**
  * `GET /traces`: streams the traces that the node's `recorder()` part saved at incidents, oldest first, followed by the trace in memory.
@@ -20,7 +20,7 @@ export const traces = async (node: Node, response: ServerResponse): Promise<void
   await pipeline(gzippedTraces(recorder), response);
 };
 
-async function* gzippedTraces(recorder: Recorder): AsyncGenerator<Uint8Array> {
+async function* gzippedTraces(recorder: FlightRecorder): AsyncGenerator<Uint8Array> {
   for (const saved of recorder.savedTraces) yield* saved();
   const gzip = createGzip(GZIP_OPTIONS);
   const compressing = pipeline(recorder.currentTrace(), gzip);

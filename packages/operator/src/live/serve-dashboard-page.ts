@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import type { ServerResponse } from 'node:http';
-import { text } from '../http/requests-and-replies.js';
+import { text } from '../http/http-helpers.js';
 
 /**
  * The URL of the live dashboard's HTML file, built by `npm run build`. The relative path is valid from both the sources and the compiled

@@ -1,6 +1,6 @@
 import type { TracedEvent } from '@synod/core/tracing';
-import { SlotChunk } from './slot-chunk.js';
-import { TextChunk } from './text-chunk.js';
+import { JsonEventChunk } from './json-event-chunk.js';
+import { SlotEventChunk } from './slot-event-chunk.js';
 import type { Line, TraceChunk } from './trace-chunk.js';
 
 /** The key under which the trace buffer stores the high-volume events about log slots, such as proposals and votes. */
@@ -13,7 +13,7 @@ const SLOTS = 'slots';
 const TEXT_EVENTS_PER_MS = 0.002;
 const MAX_BURST_EVENTS = 200;
 
-class KindBuffer {
+class EventKindBuffer {
   chunks: readonly TraceChunk[] = [];
   size = 0;
   #tokens = MAX_BURST_EVENTS;
@@ -36,8 +36,8 @@ class KindBuffer {
 export class TraceBuffer {
   /** Called with the JSON of each trace event that is stored as text, as rare events are, and not packed into numbers. */
   onLine: ((json: string) => void) | undefined;
-  readonly #kinds = new Map<string, KindBuffer>();
-  #slots = new SlotChunk();
+  readonly #kinds = new Map<string, EventKindBuffer>();
+  #slots = new SlotEventChunk();
   #size = 0;
   #count = 0;
 
@@ -59,7 +59,7 @@ export class TraceBuffer {
     const kind = this.#kindOf(event.event);
     if (!this.keepsPayloads && !kind.takeToken(event.at)) return;
     if (kind.chunks.at(-1)?.add(number, event) === 'added') return;
-    const chunk = new TextChunk(this.keepsPayloads, (json) => this.onLine?.(json));
+    const chunk = new JsonEventChunk(this.keepsPayloads, (json) => this.onLine?.(json));
     chunk.add(number, event);
     this.#appendChunk(kind, chunk);
   }
@@ -68,7 +68,7 @@ export class TraceBuffer {
   #tryAddToSlots(number: number, event: TracedEvent): boolean {
     const added = this.#slots.add(number, event);
     if (added !== 'no room') return added === 'added';
-    this.#appendChunk(this.#kindOf(SLOTS), (this.#slots = new SlotChunk()));
+    this.#appendChunk(this.#kindOf(SLOTS), (this.#slots = new SlotEventChunk()));
     return this.#slots.add(number, event) === 'added';
   }
 
@@ -87,13 +87,13 @@ export class TraceBuffer {
     }
   }
 
-  #kindOf(name: string): KindBuffer {
+  #kindOf(name: string): EventKindBuffer {
     let kind = this.#kinds.get(name);
-    if (kind === undefined) this.#kinds.set(name, (kind = new KindBuffer()));
+    if (kind === undefined) this.#kinds.set(name, (kind = new EventKindBuffer()));
     return kind;
   }
 
-  #appendChunk(kind: KindBuffer, chunk: TraceChunk): void {
+  #appendChunk(kind: EventKindBuffer, chunk: TraceChunk): void {
     kind.chunks = [...kind.chunks, chunk];
     this.#size = 0;
     for (const each of this.#kinds.values()) {

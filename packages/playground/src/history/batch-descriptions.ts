@@ -28,7 +28,7 @@ export class BatchDescriptions {
     }
   }
 
-  readable(description: string): string {
+  expandBatchNames(description: string): string {
     return description.replace(BATCH_NAMES, (name, seq, session) => this.#texts.get(`${seq} ${session}`) ?? name);
   }
 }

@@ -3,7 +3,7 @@ import type { HeldFrame, SimulatedNetwork } from '@synod/core/simulation';
 import type { TracedEvent } from '@synod/core/tracing';
 
 /** A message that is held until the user delivers it. */
-export interface WaitingView {
+export interface HeldMessageView {
   readonly from: string;
   readonly to: string;
   /** The message's kind and ballot, by which a user action refers to it. */
@@ -13,7 +13,7 @@ export interface WaitingView {
   readonly text: string;
 }
 
-type MessageRef = Pick<WaitingView, 'from' | 'to' | 'what'>;
+type MessageRef = Pick<HeldMessageView, 'from' | 'to' | 'what'>;
 
 /** The message kinds that are held until the user delivers them: those of the Paxos paper. */
 const HELD_KINDS = ['prepare', 'promise', 'accept', 'accepted', 'nack'];
@@ -30,7 +30,7 @@ const kindIn = ({ message }: TracedEvent): string => (message as { readonly kind
 export class HeldMessages {
   /** Messages already delivered, kept to drop the retransmissions that nodes send until they get a reply. */
   #delivered: readonly MessageRef[] = [];
-  #updates: { readonly at: number; readonly view: readonly WaitingView[] }[] = [];
+  #updates: { readonly at: number; readonly view: readonly HeldMessageView[] }[] = [];
 
   /** Starts holding Paxos messages on every link between `nodes`. `describe` returns the text that the user sees for a held message. */
   constructor(
@@ -41,8 +41,8 @@ export class HeldMessages {
     for (const from of nodes)
       for (const to of nodes) {
         if (from === to) continue;
-        for (const kind of HELD_KINDS) network.narrow([from, to], 0, 'held', { kind });
-        network.narrow([from, to], 0, 'lost', { kind: DROPPED_KIND });
+        for (const kind of HELD_KINDS) network.limitFrames([from, to], 0, 'held', { kind });
+        network.limitFrames([from, to], 0, 'lost', { kind: DROPPED_KIND });
       }
   }
 
@@ -51,7 +51,7 @@ export class HeldMessages {
    * already waiting or were delivered.
    */
   refresh(at: number): void {
-    const views: WaitingView[] = [];
+    const views: HeldMessageView[] = [];
     for (const frame of this.network.held) {
       const view = this.#viewOf(frame);
       if (view === undefined) continue;
@@ -65,7 +65,7 @@ export class HeldMessages {
   deliver(at: number, message: MessageRef): void {
     const frame = this.network.held.find((one) => isSame(this.#viewOf(one), message));
     if (frame === undefined) return;
-    this.network.letGo(frame);
+    this.network.releaseHeldFrame(frame);
     this.#delivered = [...this.#delivered, message];
     this.refresh(at);
   }
@@ -79,13 +79,13 @@ export class HeldMessages {
   }
 
   /** Returns each version of the list of held messages since the previous call, with its time, and then forgets these versions. */
-  takeUpdates(): readonly { readonly at: number; readonly view: readonly WaitingView[] }[] {
+  takeUpdates(): readonly { readonly at: number; readonly view: readonly HeldMessageView[] }[] {
     const updates = this.#updates;
     this.#updates = [];
     return updates;
   }
 
-  #viewOf({ from, to, messages = [] }: HeldFrame): WaitingView | undefined {
+  #viewOf({ from, to, messages = [] }: HeldFrame): HeldMessageView | undefined {
     const event = messages.find((one) => HELD_KINDS.includes(kindIn(one)));
     return (
       event && { from, to, what: `${kindIn(event)} ${formatBallot(ballotIn(event))}`, kind: kindIn(event), text: this.describe(event) }

@@ -12,4 +12,3 @@ export { type DisplayUpdates, type FlightView, TraceReader } from './trace-reade
 // ── Deprecated.
 
 export * from './deprecated.js';
-export * from './deprecated.js';

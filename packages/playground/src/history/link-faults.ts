@@ -15,7 +15,7 @@ export class LinkFaults {
         // Do not cut a link that is already cut: the simulated network counts cuts, so the link would have to be repaired twice.
         return this.network.isCut(from, to) ? undefined : this.network.cut(from, to);
       case 'mend':
-        return this.network.mend(from, to);
+        return this.network.restoreLink(from, to);
       case 'slow':
         return this.#degrade(act, act.ms, (base) => ({ ...base, delay: (random) => base.delay(random) + act.ms }));
       case 'lose':
@@ -31,6 +31,6 @@ export class LinkFaults {
     const key = `${what} ${from}→${to}`;
     this.#undo.get(key)?.();
     if (amount === 0) this.#undo.delete(key);
-    else this.#undo.set(key, this.network.worsen([[from, to]], degrade));
+    else this.#undo.set(key, this.network.degradeLinks([[from, to]], degrade));
   }
 }

@@ -24,7 +24,7 @@ export class MembershipActions {
   }
 
   /** True if the node must start by joining the cluster, not as one of its initial members. */
-  joins(node: string): boolean {
+  mustJoin(node: string): boolean {
     return !this.initialNodes.includes(node) || (this.world.wiped.has(node) && this.reader.haveMembersChanged);
   }
 
@@ -45,7 +45,7 @@ export class MembershipActions {
       return reader.addLine(world.now(), `cannot add a node: the limit is ${MAX_NODES}`);
     const node = nodesOf(world.hosts.size + 1).at(-1) as string;
     world.add(node);
-    reader.join(node);
+    reader.addNode(node);
     world.restart(node);
     // A single-node cluster can grow only with `force`, because it will depend on the new node.
     this.#operator.enqueue({ what: `${node} joins`, changes: { add: [node], force: reader.members.length === 1 } });
@@ -56,7 +56,7 @@ export class MembershipActions {
     const done = (): void => {
       this.#removed.add(node);
       this.world.crash(node);
-      this.reader.leave(this.world.now(), node);
+      this.reader.removeNode(this.world.now(), node);
     };
     this.#operator.enqueue({ what: `${node} leaves`, changes: { remove: [node] }, done });
   }

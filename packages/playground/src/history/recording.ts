@@ -1,4 +1,4 @@
-import type { WaitingView } from './held-messages.js';
+import type { HeldMessageView } from './held-messages.js';
 import type { MembersView } from './membership-view-builder.js';
 import type { NodeView } from './node-view-builder.js';
 import type { RuleViolation, Update } from './scenario-runner.js';
@@ -17,7 +17,7 @@ export interface Moment {
   /** The cluster's membership at this moment; undefined if it has never changed. */
   readonly members: MembersView | undefined;
   /** Held messages that the user may deliver, if messages are delivered by hand. */
-  readonly waiting: readonly WaitingView[];
+  readonly waiting: readonly HeldMessageView[];
 }
 
 /** Default time in ms for which a lost message stays visible in the diagram. It is tuned to the playground's slow simulated network. */
@@ -53,7 +53,7 @@ export class Recording {
   readonly views: TimedView<NodeView>[] = [];
   readonly #flights: RecordedFlight[] = [];
   readonly #members: TimedView<MembersView>[] = [];
-  readonly #waiting: TimedView<readonly WaitingView[]>[] = [];
+  readonly #waiting: TimedView<readonly HeldMessageView[]>[] = [];
   /** The steps in which nodes violated the protocol because the user removed a rule of Paxos, in chronological order. */
   readonly offences: RuleViolation[] = [];
   readonly lines: { readonly at: number; readonly text: string }[] = [];
@@ -110,7 +110,7 @@ export class Recording {
   }
 
   /** Returns the earliest time, from `time` on, at which the nodes' displayed states satisfy `test`; undefined if none is recorded. */
-  first(time: number, test: (nodes: readonly NodeView[]) => boolean): number | undefined {
+  firstTimeWhen(time: number, test: (nodes: readonly NodeView[]) => boolean): number | undefined {
     const changes = [...this.#nodes.values()].flatMap((views) => views.map(({ at }) => at).filter((at) => at > time));
     return [time, ...changes.sort((a, b) => a - b)].find((at) => test(this.#nodesAt(at)));
   }

@@ -12,7 +12,7 @@ import {
 } from '@synod/core/simulation';
 import { logStorage } from '@synod/storage-file/log';
 import { RULE_REMOVERS } from '../rule-challenges/rule-removers.js';
-import { HeldMessages, type WaitingView } from './held-messages.js';
+import { HeldMessages, type HeldMessageView } from './held-messages.js';
 import { LinkFaults } from './link-faults.js';
 import { MembershipActions } from './membership-actions.js';
 import { type Act, nodesOf, type Scenario } from './scenario.js';
@@ -27,7 +27,7 @@ export interface Update extends DisplayUpdates {
   /** The message of an invariant violation, which ends the simulation run. */
   readonly violation?: string;
   /** Each version of the list of messages that wait for the user to deliver them, with its time. Set only if the user delivers messages. */
-  readonly waiting?: readonly { readonly at: number; readonly view: readonly WaitingView[] }[];
+  readonly waiting?: readonly { readonly at: number; readonly view: readonly HeldMessageView[] }[];
   /** The steps in which nodes violated the Paxos specification. They occur only if the user has removed a rule of Paxos. */
   readonly offences?: readonly RuleViolation[];
 }
@@ -84,7 +84,7 @@ export class ScenarioRunner {
       create: (parts) => {
         const storage = logStorage({ disk: parts.disk, segmentBytes: SEGMENT_BYTES });
         const missing = without === undefined ? [] : (RULE_REMOVERS[without]?.(parts, cluster.playing('acceptor')) ?? []);
-        const identity = { self: parts.id, cluster, joins: this.#membershipActions.joins(parts.id) };
+        const identity = { self: parts.id, cluster, joins: this.#membershipActions.mustJoin(parts.id) };
         return this.#watchStepDown(
           createNode(identity, simulated(parts), storage, ...missing, ...observeMessages(parts, invariants), staged.group),
         );
@@ -116,7 +116,7 @@ export class ScenarioRunner {
     return {
       now: this.now,
       ...this.#reader.takeUpdates(this.now),
-      ...(this.#violation !== undefined && { violation: this.#reader.readable(this.#violation) }),
+      ...(this.#violation !== undefined && { violation: this.#reader.toReadableText(this.#violation) }),
       ...(this.#held && { waiting: this.#held.takeUpdates() }),
       ...(offences.length > 0 && { offences }),
     };
@@ -136,7 +136,7 @@ export class ScenarioRunner {
    */
   #nonFatal(invariant: Invariant): Invariant {
     const note = (what: string): void =>
-      void this.#ruleViolations.push({ at: this.now, invariant: invariant.name, what: this.#reader.readable(what) });
+      void this.#ruleViolations.push({ at: this.now, invariant: invariant.name, what: this.#reader.toReadableText(what) });
     return { ...invariant, watch: (_, clocksOf) => invariant.watch(note, clocksOf) };
   }
 
@@ -191,7 +191,7 @@ export class ScenarioRunner {
   #propose(node: string, text: string): void {
     const host = this.#world.host(node);
     const called = this.stage.called?.(text);
-    if (called !== undefined) this.#reader.name(called, text);
+    if (called !== undefined) this.#reader.registerValue(called, text);
     const log = (what: string): void => this.#reader.addLine(this.now, `client at ${node}: ${what}`);
     if (host.node === undefined) return log('the node is down');
     log(`wants ${text}`);

@@ -98,12 +98,12 @@ export class TraceReader {
   }
 
   /** Starts tracking the displayed state of a node that is not a cluster member yet, by default as one that is joining. */
-  join(node: string, standing: MembershipStatus = 'joins'): void {
+  addNode(node: string, standing: MembershipStatus = 'joins'): void {
     this.#viewBuilders.set(node, new NodeViewBuilder(node, this.#reading.cellsIn, { ...this.stage, standing }));
   }
 
   /** Removes a node from the display. */
-  leave(at: number, node: string): void {
+  removeNode(at: number, node: string): void {
     this.updateView({ at, node, event: 'membership', standing: 'gone' } as TracedEvent);
   }
 
@@ -115,13 +115,13 @@ export class TraceReader {
   /**
    * Registers a value that the user proposed: message and event descriptions will show its `text` in place of its internal name, `called`.
    */
-  name(called: string, text: string): void {
+  registerValue(called: string, text: string): void {
     this.#texts.set(called, text);
   }
 
   /** Converts a trace event into updates of the node states and the transcript. Use it as the simulation's `Trace.sink` callback. */
   readonly tell = (event: TracedEvent): void => {
-    this.#resume(event.at);
+    this.#endDuePauses(event.at);
     // Record the batch contents before the transcript writes the line for the message just sent.
     this.#batches.onEvent(event, this.#reading.cellsIn);
     if (event.event === 'pause') this.#resumes.push({ at: event.at + Number((event as { readonly ms?: number }).ms), node: event.node });
@@ -150,7 +150,7 @@ export class TraceReader {
     }
     // A frame that the network drops immediately is still shown leaving.
     const arrives = at > leaves ? at : leaves + MIN_FLIGHT_MS;
-    const texts = (important.length > 0 ? important : described).map(({ text }) => this.readable(text));
+    const texts = (important.length > 0 ? important : described).map(({ text }) => this.toReadableText(text));
     this.#updates.flights.push({ id, from, to, leaves, arrives, messages: texts, kind: first.kind, isRoutine: important.length === 0 });
   };
 
@@ -163,7 +163,7 @@ export class TraceReader {
 
   /** Returns a human-readable description of a sent message. */
   describeMessage(event: TracedEvent): string {
-    return this.readable(messageIn(event, this.#reading.phrasebook).text);
+    return this.toReadableText(messageIn(event, this.#reading.phrasebook).text);
   }
 
   /** Adds a transcript line that does not come from an event. */
@@ -174,7 +174,7 @@ export class TraceReader {
 
   /** Returns and clears the updates since the previous call. `now` is the current simulated time. */
   takeUpdates(now: number): DisplayUpdates {
-    this.#resume(now);
+    this.#endDuePauses(now);
     this.#transcript.end();
     const updates = this.#updates;
     this.#updates = emptyUpdates();
@@ -193,7 +193,7 @@ export class TraceReader {
     }
   }
 
-  #resume(now: number): void {
+  #endDuePauses(now: number): void {
     const due = this.#resumes.filter(({ at }) => at <= now).sort((a, b) => a.at - b.at);
     if (due.length === 0) return;
     this.#resumes = this.#resumes.filter(({ at }) => at > now);
@@ -202,12 +202,12 @@ export class TraceReader {
 
   /** Records a transcript line. Its time is parsed from its start, because the line may be written later than its event. */
   #recordLine(text: string): void {
-    this.#updates.lines.push({ at: Number.parseFloat(text), text: this.readable(text.trim()) });
+    this.#updates.lines.push({ at: Number.parseFloat(text), text: this.toReadableText(text.trim()) });
   }
 
   /** Replaces batch numbers and internal names in a description with the values that users proposed, as far as they are known yet. */
-  readable(description: string): string {
-    let result = this.#batches.readable(withEras(description));
+  toReadableText(description: string): string {
+    let result = this.#batches.expandBatchNames(withEras(description));
     for (const [called, text] of this.#texts) result = result.replaceAll(called, text);
     return result;
   }

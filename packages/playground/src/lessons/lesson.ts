@@ -50,7 +50,7 @@ export const momentsOf = ({ from, captions }: Pick<Lesson, 'from' | 'captions'>,
     const sentAt = sent === undefined ? before : recording.nextDeparture(before, sent);
     const repliedAt = replied === undefined ? before : repliesAt(replied, recording).find((at) => at > before);
     if (sentAt === undefined || repliedAt === undefined) break;
-    const at = recording.first(Math.max(sentAt, repliedAt), (nodes) =>
+    const at = recording.firstTimeWhen(Math.max(sentAt, repliedAt), (nodes) =>
       Object.entries(when).every(([id, pattern]) =>
         matches(
           nodes.find(({ node }) => node === id),

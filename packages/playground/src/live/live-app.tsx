@@ -33,7 +33,7 @@ export const LiveApp = () => {
   }, []);
   // The selected group is kept in the URL fragment, so that it survives a failover to another node's page.
   const [address, go] = useAddress();
-  watched.choose(new URLSearchParams(address).get('group') ?? undefined);
+  watched.selectGroup(new URLSearchParams(address).get('group') ?? undefined);
   const [lost, setLost] = useState<string>();
   const isLost = lost !== undefined;
   const lastMessageAt = useRef(Date.now());

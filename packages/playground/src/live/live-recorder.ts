@@ -60,7 +60,7 @@ export class LiveRecorder {
   }
 
   /** Selects the consensus group to display, and rebuilds the recording for that group from the retained cluster states. */
-  choose(group: string | undefined): void {
+  selectGroup(group: string | undefined): void {
     this.#selectedGroup = group;
     if (this.group !== this.#recordedGroup) this.#rebuild();
   }

@@ -94,7 +94,7 @@ export class LiveViewBuilder {
   get liveView(): LiveView | undefined {
     const own = this.#own;
     if (own === undefined) return undefined;
-    const view = withNewestLeaders(this.#progress.correct(viewOf([...this.#answers.values()])));
+    const view = withNewestLeaders(this.#progress.withCorrectedLag(viewOf([...this.#answers.values()])));
     const problems = [...this.#answers].flatMap(([node, answer]): [string, string][] =>
       'problem' in answer ? [[node, answer.problem.message]] : [],
     );

@@ -26,7 +26,7 @@ export class ReplicationLag {
    * Returns `clusterView` with each node's replication lag lowered to the amount that the status reports prove. The nodes report at
    * different times, so comparing their reports directly would overstate the lag.
    */
-  correct(clusterView: ClusterView): ClusterView {
+  withCorrectedLag(clusterView: ClusterView): ClusterView {
     // The leader still reports the progress of nodes that have been removed.
     const isMember = (node: string): boolean => clusterView.nodes.some(({ name }) => name === node);
     const groups = clusterView.groups.map((group) => {

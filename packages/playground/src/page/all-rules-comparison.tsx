@@ -28,7 +28,7 @@ export const ControlRun = ({ scene, time, isStill, isBroken, repair }: Props) =>
   useEffect(() => {
     if (player.scene !== controlScene) player.start(controlScene, time);
   }, [controlScene]);
-  useEffect(() => player.search(undefined), [player]);
+  useEffect(() => player.searchCounterexample(undefined), [player]);
   const { recording } = player;
   useEffect(() => player.seek(time), [time, recording, recording.end]);
   const { shown, choices } = useDiagram(controlScene, recording, time);

@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
-import type { WaitingView } from '../history/held-messages.js';
+import type { HeldMessageView } from '../history/held-messages.js';
 import type { Scenario } from '../history/scenario.js';
 import { LESSONS, type Lesson, momentsOf } from '../lessons/index.js';
 import { CHALLENGE_START_MS, challengeOf, linkToChallenge } from '../rule-challenges/challenge-scenario.js';
@@ -69,7 +69,7 @@ export const App = ({ opener }: Props) => {
   };
   usePlaying(player, toggle, changed);
   useEffect(() => {
-    if (scene.byHand) player.search(scene.without);
+    if (scene.byHand) player.searchCounterexample(scene.without);
   }, [scene.byHand, scene.without]);
   useEffect(() => {
     // Start playback automatically if the page was opened from a shared link that replays how a user broke Paxos.
@@ -110,7 +110,7 @@ export const App = ({ opener }: Props) => {
   };
   const act = (...acts: readonly UntimedAct[]): void => {
     leave();
-    player.act(...acts);
+    player.addActions(...acts);
     if (!scene.byHand) history.replaceState(null, '', `#${linkTo(player)}`);
     // Close the popover of the selected node, which would cover the effects of the user's action. Actions on a link leave it open.
     if (!acts.some((act) => 'from' in act)) select(undefined);
@@ -149,7 +149,7 @@ export const App = ({ opener }: Props) => {
   player.marks = moments;
   const view = moment.nodes.find(({ node }) => node === selected);
   const link = selected?.split(',') ?? [];
-  const deliver = ({ from, to, what }: WaitingView): void => act({ do: 'deliver', from, to, what });
+  const deliver = ({ from, to, what }: HeldMessageView): void => act({ do: 'deliver', from, to, what });
   const seek = (at: number): void => {
     player.isPlaying = false;
     player.seek(at);

@@ -34,7 +34,7 @@ export class ChosenValueTracker {
     private readonly quorumAt: QuorumAt,
   ) {}
 
-  at(time: number): IsChosen {
+  chosenAt(time: number): IsChosen {
     const { views } = this.recording;
     for (; this.#processed < views.length; this.#processed++) {
       const { at, view } = views[this.#processed] as (typeof views)[number];
@@ -43,13 +43,13 @@ export class ChosenValueTracker {
     return (cell) => this.#choices.get(cell.at)?.some(({ text, at }) => at <= time && text === textIn(cell)) ?? false;
   }
 
-  /** Returns all values chosen up to `time`, in any slot or key. The method `at` must have been called first. */
-  until(time: number): readonly Choice[] {
+  /** Returns all values chosen up to `time`, in any slot or key. The method `chosenAt` must have been called first. */
+  chosenUpTo(time: number): readonly Choice[] {
     return [...this.#choices.values()].flat().filter(({ at }) => at <= time);
   }
 
   /** Returns the values chosen up to `time` in the most recently decided slot or key: one, or several if agreement was violated. */
-  newest(time: number): readonly Choice[] {
+  newestChosen(time: number): readonly Choice[] {
     const cells = [...this.#choices.values()].map((choices) => choices.filter(({ at }) => at <= time)).filter(({ length }) => length > 0);
     return cells.sort(([one], [other]) => (one as Choice).at - (other as Choice).at).at(-1) ?? [];
   }

@@ -18,7 +18,7 @@ export const ClientFigure = ({
   return (
     <g
       class={wants === undefined ? 'client told' : 'client'}
-      style={painted(values?.colourIn(words))}
+      style={painted(values?.colorOfMentionedValue(words))}
       transform={`translate(0 ${CARD.height - HEIGHT - 4})`}
     >
       <title>{wants === undefined ? `the client received: ${hears}` : `a client proposes ${wants}`}</title>

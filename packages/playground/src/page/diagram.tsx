@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { inCircle, type Roles } from '../history/circle-layout.js';
-import type { WaitingView } from '../history/held-messages.js';
+import type { HeldMessageView } from '../history/held-messages.js';
 import type { Moment } from '../history/recording.js';
 import type { IsChosen } from './chosen-value-tracker.js';
 import type { Client } from './client-requests.js';
@@ -42,7 +42,7 @@ interface Props {
   /** Toggles the selection of a node or link. */
   readonly select: (what: string) => void;
   /** Delivers a held message. */
-  readonly deliver?: (message: WaitingView) => void;
+  readonly deliver?: (message: HeldMessageView) => void;
   /** The content of the popover that opens next to the selected node or link. */
   readonly children?: ComponentChildren;
 }

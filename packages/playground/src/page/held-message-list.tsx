@@ -1,8 +1,8 @@
-import type { WaitingView } from '../history/held-messages.js';
+import type { HeldMessageView } from '../history/held-messages.js';
 
 interface Props {
-  readonly messages: readonly WaitingView[];
-  readonly deliver: (message: WaitingView) => void;
+  readonly messages: readonly HeldMessageView[];
+  readonly deliver: (message: HeldMessageView) => void;
 }
 
 /** Lists the held messages as buttons, for users who cannot click them in the diagram. */

@@ -51,7 +51,7 @@ const Entry = ({ cell, isChosen, values }: Omit<Props, 'nodes'> & { readonly cel
   const text = cell?.chosen ?? cell?.vote?.text;
   if (cell === undefined || text === undefined) return <td />;
   return (
-    <td class={isChosen(cell) ? 'log-chosen' : 'log-voted'} style={painted(values.colourOf(text))} title={text}>
+    <td class={isChosen(cell) ? 'log-chosen' : 'log-voted'} style={painted(values.colorOf(text))} title={text}>
       {text}{' '}
       <small>
         {signOf(cell)} {cell.vote && ballotLabel(cell.vote)}

@@ -19,7 +19,7 @@ export const MajorityShapes = ({ majorities, place, values }: Props) => (
       <path
         key={`${does} ${ballot} ${text}`}
         class={`majority ${does}`}
-        style={painted(values?.colourOf(text))}
+        style={painted(values?.colorOf(text))}
         d={hullAround(nodes.map(place), OUTLINE_MARGIN + i * OUTLINE_MARGIN * 2)}
       />
     ))}
@@ -33,7 +33,7 @@ const formatList = (names: readonly string[]): string =>
 export const MajorityWords = ({ majorities, shared, values }: Omit<Props, 'place'> & { readonly shared: readonly string[] }) => (
   <>
     {majorities.map(({ does, ballot, nodes, text }) => (
-      <span key={`${does} ${ballot} ${text}`} class={`shape ${does}`} style={painted(values?.colourOf(text))}>
+      <span key={`${does} ${ballot} ${text}`} class={`shape ${does}`} style={painted(values?.colorOf(text))}>
         {formatList(nodes)} {nodes.length === 1 ? 'has' : 'have'} {text === undefined ? `promised ${ballot}` : `voted for ${text}`}
       </span>
     ))}

@@ -1,4 +1,4 @@
-import type { WaitingView } from '../history/held-messages.js';
+import type { HeldMessageView } from '../history/held-messages.js';
 import type { RecordedFlight } from '../history/recording.js';
 import { labelOf, paxosKindOf } from '../history/text-patterns.js';
 import { type Point, pointOnPath } from './geometry.js';
@@ -60,12 +60,12 @@ export interface Mark extends LabeledItem {
   /** The full description, shown as a tooltip. */
   readonly title: string;
   /** Set if the message is held until the user delivers it. */
-  readonly waits?: WaitingView;
+  readonly waits?: HeldMessageView;
 }
 
 interface Marking {
   readonly flights: readonly RecordedFlight[];
-  readonly waiting: readonly WaitingView[];
+  readonly waiting: readonly HeldMessageView[];
   readonly time: number;
   /** True to draw messages at fixed positions instead of animating them (reduced-motion mode). */
   readonly isStill: boolean;
@@ -126,7 +126,7 @@ const markOf = (flight: RecordedFlight, at: Point, angle: number, time: number):
   };
 };
 
-const waitingMark = (view: WaitingView, waiting: readonly WaitingView[], place: Marking['place']): Mark => {
+const waitingMark = (view: HeldMessageView, waiting: readonly HeldMessageView[], place: Marking['place']): Mark => {
   const onPath = waiting.filter(({ from, to }) => from === view.from && to === view.to);
   const fraction = MIN_NODE_GAP_FRACTION + (0.5 * onPath.indexOf(view)) / onPath.length;
   return {

@@ -1,4 +1,4 @@
-import type { WaitingView } from '../history/held-messages.js';
+import type { HeldMessageView } from '../history/held-messages.js';
 import type { Point, Size } from './geometry.js';
 import { type Label, type LabeledItem, labelsFor } from './label-layout.js';
 import type { Form, Mark } from './message-markers.js';
@@ -13,7 +13,7 @@ interface Props {
   readonly words: readonly LabeledItem[];
   readonly values: ValueColors | undefined;
   /** Called when the user clicks a message that the simulation is holding back, to deliver it to its receiver. */
-  readonly deliver: ((message: WaitingView) => void) | undefined;
+  readonly deliver: ((message: HeldMessageView) => void) | undefined;
 }
 
 /**
@@ -37,7 +37,13 @@ export const Messages = ({ marks, nodes, size, words: linkLabels, values, delive
   return (
     <>
       {marks.map((mark) => (
-        <MessageMark key={mark.id} mark={mark} colour={values?.colourIn(mark.title)} label={labels.get(mark.id)} deliver={deliver} />
+        <MessageMark
+          key={mark.id}
+          mark={mark}
+          colour={values?.colorOfMentionedValue(mark.title)}
+          label={labels.get(mark.id)}
+          deliver={deliver}
+        />
       ))}
     </>
   );

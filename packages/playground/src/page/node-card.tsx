@@ -99,7 +99,7 @@ export const NodeCard = (props: Props) => {
           isFramed={isChosen(cell)}
           isClash={isChosen(cell) && clashes.has(cell.at)}
           isAbout={highlightedCells?.has(cell.at) === true}
-          colourOf={(text) => values?.colourOf(text)}
+          colourOf={(text) => values?.colorOf(text)}
         />
       ))}
       {client !== undefined && <ClientFigure client={client} values={values} />}

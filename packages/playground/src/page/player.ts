@@ -110,7 +110,7 @@ export class Player {
   }
 
   /** Adds user actions, such as a proposal or a crash, to the scenario at the playback position, and reruns the simulation with them. */
-  act(...acts: readonly DistributiveOmit<Act, 'at'>[]): void {
+  addActions(...acts: readonly DistributiveOmit<Act, 'at'>[]): void {
     // A new action rewrites the future, so keep only the earlier actions up to the playback position.
     const before = this.scene.acts.filter((other) => other.at <= this.time);
     const last = before.at(-1)?.at;
@@ -122,7 +122,7 @@ export class Player {
   /**
    * Starts the search for a counterexample (two chosen values) with the Paxos rule `without` removed, unless its result is already known.
    */
-  search(without: string | undefined): void {
+  searchCounterexample(without: string | undefined): void {
     if (!this.searchResults.has(without)) this.port.postMessage({ ask: 'search', history: this.#historyId, without });
   }
 

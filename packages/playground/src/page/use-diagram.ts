@@ -45,8 +45,8 @@ export const useDiagram = (scenario: Scenario, recording: Recording, time: numbe
   );
   const quorumAt = useCallback((ballot: string) => quorums[eraIn(ballot)], [quorums]);
   const chosen = useMemo(() => new ChosenValueTracker(recording, quorumAt), [recording, quorumAt]);
-  const isChosen = chosen.at(time);
-  const newest = chosen.newest(time);
+  const isChosen = chosen.chosenAt(time);
+  const newest = chosen.newestChosen(time);
   const majorities = useMemo(
     () => majoritiesIn(moment.nodes, newest, scenario.protocol === SINGLE_DECREE_PROTOCOL),
     [moment.nodes, newest.length, newest[0], scenario],
@@ -61,7 +61,7 @@ export const useDiagram = (scenario: Scenario, recording: Recording, time: numbe
     /** The props for the cluster diagram component, `Picture`. */
     shown: { ...others, moment: views === moment.nodes ? moment : { ...moment, nodes: views }, time, cluster, links },
     /** All values chosen up to `time`. */
-    choices: chosen.until(time),
+    choices: chosen.chosenUpTo(time),
     /** The current acceptors. */
     acceptors: members.at(-1) ?? [],
     quorum: quorums.at(-1),

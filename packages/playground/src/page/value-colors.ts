@@ -20,13 +20,13 @@ export class ValueColors {
   }
 
   /** Returns a value's CSS color, or undefined if no client proposed it, as with a no-op. */
-  colourOf(text: string | undefined): string | undefined {
+  colorOf(text: string | undefined): string | undefined {
     const i = this.#texts.indexOf(text ?? '');
     return i === -1 ? undefined : `var(--value-${i % COLOURS})`;
   }
 
   /** Returns the color of the value that a message's description mentions, if any. If it mentions several, the last one counts. */
-  colourIn(description: string): string | undefined {
+  colorOfMentionedValue(description: string): string | undefined {
     if (this.#colours.size > MAX_CACHED_COLOURS) this.#colours.clear();
     if (!this.#colours.has(description)) this.#colours.set(description, this.#find(description));
     return this.#colours.get(description);
@@ -36,7 +36,7 @@ export class ValueColors {
     const found = this.#texts
       .map((text) => ({ text, at: ` ${description} `.search(new RegExp(`[^\\p{L}\\p{N}]${escaped(text)}[^\\p{L}\\p{N}]`, 'u')) }))
       .sort((one, other) => other.at - one.at)[0];
-    return found === undefined || found.at === -1 ? undefined : this.colourOf(found.text);
+    return found === undefined || found.at === -1 ? undefined : this.colorOf(found.text);
   }
 }
 

@@ -30,7 +30,7 @@ const isFastVote = (vote: CellView['vote']): boolean => (vote?.step ?? 0) < 0;
 export const Tally = ({ nodes, needed, values }: Props) => (
   <span class="tally" role="status">
     {talliesIn(nodes).map(([text, votes]) => (
-      <span key={text} style={painted(values.colourOf(text))}>
+      <span key={text} style={painted(values.colorOf(text))}>
         {text} <i aria-hidden="true">{'▮'.repeat(votes)}</i> {votes}
       </span>
     ))}

@@ -54,7 +54,7 @@ const deploymentOf = (situation: Situation, { choice }: Contender): Deployment =
 const costOf = (nodes: readonly string[], { choice }: Contender): Cost => {
   const [first] = ('leaders' in choice && choice.leaders) || nodes;
   const caller = nodes.find((node) => node !== first) as string;
-  return new RegionCluster(evenly(nodes, choice.protocol === 'speculativePaxos'), choice).costAt(caller);
+  return new RegionCluster(evenly(nodes, choice.protocol === 'speculativePaxos'), choice).costPerWriteAt(caller);
 };
 
 /**

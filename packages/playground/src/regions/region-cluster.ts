@@ -84,17 +84,18 @@ export class RegionCluster {
         createNode({ self: parts.id, cluster }, simulated(parts), logStorage({ disk: parts.disk, segmentBytes: 2 ** 20 }), this.#group),
     });
     for (const from of nodes)
-      for (const to of nodes) if (from !== to) this.#world.network.worsen([[from, to]], (link) => ({ ...link, delay: way(from, to) }));
+      for (const to of nodes)
+        if (from !== to) this.#world.network.degradeLinks([[from, to]], (link) => ({ ...link, delay: way(from, to) }));
     this.#world.boot();
     this.#world.runFor(WARM_UP_MS);
     // Make one unmeasured write at each node, because a node's first write also opens a client session and so is slower.
-    this.ask(nodes, (node) => node, 1);
+    this.runClients(nodes, (node) => node, 1);
   }
 
   /** Returns the cost per write, summed over all nodes, while only a client at `node` writes. */
-  costAt(node: string): Cost {
+  costPerWriteAt(node: string): Cost {
     const before = this.#totalCost;
-    this.ask([node], () => node);
+    this.runClients([node], () => node);
     const { frames, syncs } = this.#totalCost;
     return { frames: (frames - before.frames) / WRITES_PER_CLIENT, syncs: (syncs - before.syncs) / WRITES_PER_CLIENT };
   }
@@ -110,19 +111,19 @@ export class RegionCluster {
           pending--;
         });
       }, at);
-    this.#finish(() => pending === 0, (writes.at(-1)?.at ?? 0) + WRITE_TIMEOUT_MS);
+    this.#runUntilDone(() => pending === 0, (writes.at(-1)?.at ?? 0) + WRITE_TIMEOUT_MS);
     return latencies;
   }
 
   /** Runs one client at each node in `nodes`. Each client makes `calls` writes, one after another. Returns the writes' latencies. */
-  ask(nodes: readonly string[], keyOf: (node: string) => string, calls = WRITES_PER_CLIENT): Waits {
+  runClients(nodes: readonly string[], keyOf: (node: string) => string, calls = WRITES_PER_CLIENT): Waits {
     const latencies = this.#emptyLatencies();
     const call = (node: string): void =>
       this.#write(node, keyOf(node), (ms) => {
         if ((latencies.get(node)?.push(ms) ?? calls) < calls) call(node);
       });
     for (const node of nodes) call(node);
-    this.#finish(() => nodes.every((node) => latencies.get(node)?.length === calls), calls * WRITE_TIMEOUT_MS);
+    this.#runUntilDone(() => nodes.every((node) => latencies.get(node)?.length === calls), calls * WRITE_TIMEOUT_MS);
     return latencies;
   }
 
@@ -161,7 +162,7 @@ export class RegionCluster {
     return new Map(this.#nodes.map((node) => [node, []]));
   }
 
-  #finish(isDone: () => boolean, timeoutMs: number): void {
+  #runUntilDone(isDone: () => boolean, timeoutMs: number): void {
     if (!this.#world.runUntil(isDone, timeoutMs, 1)) throw new Error('the simulation timed out before all writes were executed');
   }
 

@@ -50,7 +50,7 @@ export class Recorder {
   ) {
     const members = metadata.nodes.filter((node) => !standings.has(node));
     this.#reader = new TraceReader(members, reading);
-    for (const [node, standing] of standings) this.#reader.join(node, standing);
+    for (const [node, standing] of standings) this.#reader.addNode(node, standing);
   }
 
   /** Adds a trace event to the recording. Use it as the simulation's `Trace.sink` callback. */
@@ -85,7 +85,7 @@ export class Recorder {
     const from = this.#chunks[0]?.from ?? 0;
     const before = [...this.#before.views.values()].map((view) => ({ at: from, view }));
     const nodes = [...before, ...this.#chunks.flatMap(({ news }) => news.nodes)];
-    const violationText = violation === undefined ? undefined : this.#reader.readable(violation);
+    const violationText = violation === undefined ? undefined : this.#reader.toReadableText(violation);
     const includesCell = this.#cellFilter(violationText ?? '');
     return {
       kind: KIND,
@@ -102,7 +102,7 @@ export class Recorder {
         )
         .sort((a, b) => a.at - b.at),
       flights: this.#flights(),
-      lines: this.#chunks.flatMap(({ news }) => news.lines.map(({ at, text }) => ({ at, text: this.#reader.readable(text) }))),
+      lines: this.#chunks.flatMap(({ news }) => news.lines.map(({ at, text }) => ({ at, text: this.#reader.toReadableText(text) }))),
       members: [...this.#before.members.map(({ view }) => ({ at: from, view })), ...this.#chunks.flatMap(({ news }) => news.members)],
       troubles: [...this.#before.troubles.map((fault) => ({ ...fault, at: from })), ...this.#chunks.flatMap(({ troubles }) => troubles)],
     };
@@ -115,7 +115,7 @@ export class Recorder {
         const loss = lost.get(id);
         return {
           ...flight,
-          messages: messages.map((message) => this.#reader.readable(message)),
+          messages: messages.map((message) => this.#reader.toReadableText(message)),
           ...(loss !== undefined && { lost: loss }),
         };
       }),

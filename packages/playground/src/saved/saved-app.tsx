@@ -56,7 +56,7 @@ const Saved = ({ saved, children }: Props & { readonly saved: SavedRecording }) 
   const { shown, replay } = useMemo(() => {
     const prepared = shownOf(saved);
     const player = new PlaybackController(prepared);
-    player.follow(prepared, prepared.story ?? prepared.lines);
+    player.setRecording(prepared, prepared.story ?? prepared.lines);
     if (saved.violation !== undefined) player.nearEnd(LINES_BEFORE_VIOLATION);
     // Open a recording of real nodes (one with a wall-clock start time) at its end, since the nodes' state is unknown at its start.
     else if (saved.begun !== undefined) player.toEnd();

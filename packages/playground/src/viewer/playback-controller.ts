@@ -55,7 +55,7 @@ export class PlaybackController implements PlaybackSource {
    * Sets the recording to play, and the transcript lines at which playback steps. Call it again when the recording has grown or dropped its
    * oldest part.
    */
-  follow(of: Pick<PreparedRecording, 'recording' | 'from'>, lines: Lines): void {
+  setRecording(of: Pick<PreparedRecording, 'recording' | 'from'>, lines: Lines): void {
     this.#source = of;
     const { from, end } = this;
     this.#stops = [...new Set([from, ...lines.map(({ at }) => at), end])].filter((at) => at >= from && at <= end);

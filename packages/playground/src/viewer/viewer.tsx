@@ -54,7 +54,7 @@ export const Viewer = ({ shown, replay, changed, says: summary, detailsOf, child
   );
   // Update the playback controller with the current recording and transcript lines. This must happen during rendering, not in an effect,
   // because `replay.time` is read below.
-  useMemo(() => replay.follow(shown, lines), [replay, shown, lines]);
+  useMemo(() => replay.setRecording(shown, lines), [replay, shown, lines]);
   usePlaying(replay, () => replay.toggle(), changed);
 
   const { time } = replay;

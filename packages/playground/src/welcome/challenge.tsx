@@ -72,7 +72,7 @@ export const Dare = () => {
   }, [isOver]);
 
   const act = (...acts: readonly UntimedAct[]): void => {
-    player.act(...acts);
+    player.addActions(...acts);
     player.isPlaying = true;
     changed();
   };

@@ -30,7 +30,7 @@ export class WriteHistory {
   }
 
   /** Resolves with the time in ms from now until a write sent after this call is acknowledged. */
-  recovery(): Promise<number> {
+  awaitRecoveryMs(): Promise<number> {
     const since = performance.now();
     return new Promise((resolve) => this.#recoveries.push({ since, resolve }));
   }

@@ -96,7 +96,7 @@ class BlockedCall {
     };
     let reply: Reply = null;
     try {
-      reply = await (this.#consumes ? this.#consume(blockedClients) : this.#read(blockedClients));
+      reply = await (this.#consumes ? this.#awaitKeysAndSubmit(blockedClients) : this.#read(blockedClients));
       return reply === null ? (this.#unblockReply ?? NULL_ARRAY) : shapeReply(call, reply);
     } finally {
       session.unblock = undefined;
@@ -112,7 +112,7 @@ class BlockedCall {
    * Waits until one of the blocked command's keys exists at the local replica, and then submits the command to the log. Returns null if no
    * data arrived.
    */
-  async #consume(blockedClients: BlockedClients | undefined): Promise<Reply> {
+  async #awaitKeysAndSubmit(blockedClients: BlockedClients | undefined): Promise<Reply> {
     for (let isFirst = true; ; isFirst = false) {
       this.#isWoken = false;
       // Once the timeout has expired, check the keys a last time with a linearizable read, so that the blocked command never misses a write

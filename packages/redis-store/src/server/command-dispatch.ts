@@ -7,7 +7,7 @@ import type { Call } from '../store/request-types.js';
 import { requestSize } from '../store/requests-codec.js';
 import { unsupportedReason } from '../store/unsupported-commands.js';
 import { blockingTask } from './blocking.js';
-import { returnsTimestamp, timestampArgumentIndex } from './clock-skew.js';
+import { returnsTimestamp, timestampArgumentIndex } from './clock-skew-compensator.js';
 import { findCommand } from './commands.js';
 import { unavailable } from './error-replies.js';
 import type { LocalCommand } from './local-command.js';
@@ -18,7 +18,7 @@ import type { ServerState } from './server-state.js';
 import type { Session } from './session.js';
 import type { StoreTask } from './store-task.js';
 import { ALLOWED_WHILE_SUBSCRIBED } from './subscription-commands.js';
-import { FollowUp, type LocalTask, type Task } from './task-queue.js';
+import { FollowUpTask, type LocalTask, type Task } from './task-queue.js';
 import type { QueuedCall } from './transaction-state.js';
 
 const NO_PASSWORD = new Failure('NOAUTH Authentication required.');
@@ -109,8 +109,8 @@ const fail = ({ transaction }: Session, failure: Failure): LocalTask => ({ acces
 const afterFormatConfirmed = (words: Words, session: Session, serverState: ServerState): LocalTask => ({
   access: 'door',
   run: async () => {
-    const failure = await serverState.logFormat.confirm();
-    return failure === undefined ? new FollowUp(interpret(words, session, serverState)) : session.transaction.fail(failure);
+    const failure = await serverState.logFormat.refreshFormat();
+    return failure === undefined ? new FollowUpTask(interpret(words, session, serverState)) : session.transaction.fail(failure);
   },
   forStore: !session.transaction.open,
 });
@@ -126,7 +126,7 @@ const afterSubscribing = (pending: Promise<void>, words: Words, session: Session
   forStore: true,
   // Run the command once the client's earlier (UN)SUBSCRIBE commands are confirmed. If they fail, the client is disconnected, and the
   // command must not run.
-  run: () => pending.then(() => (session.subscriptions.hasFailed ? NO_REPLY : new FollowUp(interpret(words, session, serverState)))),
+  run: () => pending.then(() => (session.subscriptions.hasFailed ? NO_REPLY : new FollowUpTask(interpret(words, session, serverState)))),
 });
 
 /**
@@ -134,7 +134,7 @@ const afterSubscribing = (pending: Promise<void>, words: Words, session: Session
  * part of the replicated state.
  */
 const publishTask = (call: Call, session: Session, { pubsub }: ServerState): Task => {
-  const answer = (): number => pubsub.receivers(call.args[0]!);
+  const answer = (): number => pubsub.countReceivers(call.args[0]!);
   return session.transaction.open ? queue(session, { ...call, answer }) : { ...taskOf(call), finish: answer };
 };
 
@@ -146,7 +146,7 @@ const timestampTask = (call: Call, session: Session, serverState: ServerState): 
   const { logTime } = serverState;
   if (!logTime.isKnown) {
     const resume = (isMeasured: boolean) =>
-      isMeasured ? new FollowUp(timestampTask(call, session, serverState)) : session.transaction.fail(LOG_TIME_UNAVAILABLE);
+      isMeasured ? new FollowUpTask(timestampTask(call, session, serverState)) : session.transaction.fail(LOG_TIME_UNAVAILABLE);
     return { access: 'door', run: () => logTime.measure().then(resume), forStore: !session.transaction.open };
   }
   if (session.transaction.open) return queue(session, logTime.toLogTime(call));

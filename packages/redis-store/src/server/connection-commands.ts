@@ -76,7 +76,7 @@ export const setClientName = (session: Session, name: string): Failure | typeof 
 };
 
 const reset = (_args: readonly string[], session: Session, { pubsub }: ServerState): Reply => {
-  pubsub.drop(session);
+  pubsub.unsubscribeAll(session);
   session.reset();
   return new Status('RESET');
 };

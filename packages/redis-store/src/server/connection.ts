@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import { MemoryFullError, QueryError } from '@synod/core';
 import type { Failure, Reply } from '../store/reply.js';
-import { accessOf } from './batch.js';
+import { accessOf } from './command-batch.js';
 import { interpret, protocolError } from './command-dispatch.js';
 import { failureFrom, unavailable } from './error-replies.js';
 import { LIMITS, UNAUTHENTICATED_LIMITS } from './limits.js';
@@ -12,7 +12,7 @@ import type { ServerState } from './server-state.js';
 import type { Session } from './session.js';
 import type { StoreTask } from './store-task.js';
 import { submitWhileFull } from './submit-while-full.js';
-import { FollowUp, replyTask, TaskQueue } from './task-queue.js';
+import { FollowUpTask, replyTask, TaskQueue } from './task-queue.js';
 
 /** Grace period in ms for a client to read its last replies and close its end of the connection. */
 const CLOSE_GRACE_MS = 1_000;
@@ -85,7 +85,7 @@ export class Connection {
     socket.on('close', () => {
       this.#ending = true;
       this.#session.unblock?.(NO_REPLY);
-      serverState.leave(this.#session);
+      serverState.closeSession(this.#session);
     });
     this.#setIdleTimeout(serverState.settings.timeout * 1000);
   }
@@ -148,12 +148,12 @@ export class Connection {
   async #run(): Promise<void> {
     this.#running = true;
     while (this.#queue.length > 0 && !this.socket.destroyed) {
-      const tasks = this.#queue.take();
+      const tasks = this.#queue.takeBatch();
       if (tasks[0]!.access === 'door') {
         const running = tasks[0]!.run();
         if (running instanceof Promise) this.#flush();
         const reply = running instanceof Promise ? await running.catch(failureFrom) : running;
-        if (reply instanceof FollowUp) this.#queue.requeue([reply.task]);
+        if (reply instanceof FollowUpTask) this.#queue.requeue([reply.task]);
         else this.#answer(reply);
       } else {
         const batch = tasks as readonly StoreTask[];
@@ -229,7 +229,7 @@ export class Connection {
   #failBatch(batch: readonly StoreTask[], failure: Failure): readonly Reply[] {
     // The command that timed out may still be in flight. To preserve order, refuse the queued commands, which could overtake it.
     if (failure.error.startsWith('TIMEOUT')) {
-      this.#queue.refuse(PREVIOUS_OUTCOME_UNKNOWN);
+      this.#queue.failStoreTasks(PREVIOUS_OUTCOME_UNKNOWN);
       // Unparsed input from the client must not overtake the timed-out command either, so close the connection if there is any.
       if (this.socket.isPaused() || this.#reader.bufferedBytes > 0) this.#ending = true;
     }

@@ -1,4 +1,4 @@
-import type { Availability } from './availability.js';
+import type { AvailabilityCheck } from './availability-check.js';
 import type { PubSub } from './pub-sub.js';
 import { PushReply } from './resp-encoder.js';
 import { type AddressSources, MASTER_NAME, otherNodes, ownAddress } from './sentinel-addresses.js';
@@ -23,7 +23,7 @@ export class FailoverAnnouncer {
   readonly #masterNames = new WeakMap<Session, string>();
   #isConfirming = false;
 
-  constructor(private readonly serverState: AddressSources & { readonly availability: Availability; readonly pubsub: PubSub }) {}
+  constructor(private readonly serverState: AddressSources & { readonly availability: AvailabilityCheck; readonly pubsub: PubSub }) {}
 
   /** Records the name under which a client has asked for the master. Clients ignore events for other names. */
   setMasterName(session: Session, name: string): void {
@@ -31,7 +31,7 @@ export class FailoverAnnouncer {
   }
 
   /** Names this node as the successor of each node that is down or was removed. Call it periodically. */
-  async check(): Promise<void> {
+  async announceLostNodes(): Promise<void> {
     const { availability, backend, cluster } = this.serverState;
     if (this.#isConfirming || this.#lostNodes().length === 0 || availability.whyNotServing !== undefined) return;
     // A node that is cut off also finds the others down, and must not attract their clients. A linearizable read rules that out.

@@ -50,14 +50,14 @@ export class LogFormatTracker {
    * Returns the newest implementation of a Redis command that all nodes support at the log's current format version, or undefined if some
    * node may not know the command.
    */
-  versionOf(command: StoreCommand): StoreCommand | undefined {
+  commandVersionOf(command: StoreCommand): StoreCommand | undefined {
     if (!needsNewFormat(command) || commandForFormat(command, this.#format) === command) return command;
     return commandForFormat(command, this.current);
   }
 
   /**
-   * True if the log's format version may be higher than this node knows. A command must then wait for `confirm` before it is refused or
-   * downgraded to an older version.
+   * True if the log's format version may be higher than this node knows. A command must then wait for `refreshFormat` before it is refused
+   * or downgraded to an older version.
    */
   get isInDoubt(): boolean {
     return !this.#isConfirmed && this.backend.protocol !== 'epaxos' && this.current < RULES_3_FORMAT;
@@ -67,7 +67,7 @@ export class LogFormatTracker {
    * Makes a round trip through the cluster, so that this node's view of the log's format version is up to date. Resolves with an error
    * reply for the client if the cluster does not answer.
    */
-  confirm(): Promise<Failure | undefined> {
+  refreshFormat(): Promise<Failure | undefined> {
     this.#confirming ??= this.#probe()
       .then(
         () => undefined,

@@ -1,7 +1,7 @@
 import { GlobMatcher } from '../store/glob-matcher.js';
 import type { Reply } from '../store/reply.js';
 import { KINDS, type Kind } from '../store/subscription-counts.js';
-import type { ClusterView } from './peers/cluster-view.js';
+import type { PeerServerExchange } from './peers/peer-server-exchange.js';
 import { NO_REPLY, PushReply, type ServerReply, SeveralReplies } from './resp-encoder.js';
 import type { Session } from './session.js';
 
@@ -18,7 +18,7 @@ export class PubSub {
    * `cluster` shares subscriber counts with the other nodes through the log. Without it, subscription changes take effect at once, and only
    * this node's subscribers are counted.
    */
-  constructor(private readonly cluster?: ClusterView) {}
+  constructor(private readonly cluster?: PeerServerExchange) {}
 
   /** Clients with a subscription, confirmed or not. */
   get sessions(): ReadonlySet<Session> {
@@ -29,7 +29,7 @@ export class PubSub {
    * Implements (P)SUBSCRIBE and (P)UNSUBSCRIBE. Each name gets one reply, which is pushed, or returned if within EXEC. With `isLocal`, the
    * change does not wait for the log.
    */
-  change(
+  changeSubscriptions(
     session: Session,
     action: 'subscribe' | 'unsubscribe',
     kind: Kind,
@@ -51,7 +51,7 @@ export class PubSub {
     for (const name of names) {
       if (requested[kind].has(name) === isSubscribe) continue;
       requested[kind][isSubscribe ? 'add' : 'delete'](name);
-      this.cluster?.announcer.count(kind, name, isSubscribe ? 1 : -1);
+      this.cluster?.announcer.adjustCount(kind, name, isSubscribe ? 1 : -1);
       hasChanged = true;
     }
     const word = kind === 'patterns' ? `p${action}` : action;
@@ -62,19 +62,19 @@ export class PubSub {
         reply(word, name, subscriptions.size);
       }
       if (names.length === 0) reply(word, null, subscriptions.size);
-      if (subscriptions.size === 0 && subscriptions.pending === undefined) this.drop(session);
+      if (subscriptions.size === 0 && subscriptions.pending === undefined) this.unsubscribeAll(session);
     });
     if (!isExecuting) return NO_REPLY;
     return subscriptions.pending?.then(() => new SeveralReplies(replies)) ?? new SeveralReplies(replies);
   }
 
   /** Ends all subscriptions of a client, without a reply. */
-  drop(session: Session): void {
+  unsubscribeAll(session: Session): void {
     if (!this.#sessions.delete(session)) return;
     const { subscriptions } = session;
     for (const kind of KINDS) {
       for (const name of subscriptions[kind]) this.#remove(session, kind, name);
-      for (const name of subscriptions.requested![kind]) this.cluster?.announcer.count(kind, name, -1);
+      for (const name of subscriptions.requested![kind]) this.cluster?.announcer.adjustCount(kind, name, -1);
     }
     subscriptions.requested = undefined;
     this.cluster?.announcer.flush();
@@ -98,25 +98,25 @@ export class PubSub {
   }
 
   /** Returns the number of subscriptions on all nodes that match a channel, which is the reply to PUBLISH. */
-  receivers(channel: string): number {
+  countReceivers(channel: string): number {
     let total = this.#subscribers.channels.get(channel)?.size ?? 0;
     const matcher = new GlobMatcher();
     for (const [pattern, { size }] of this.#subscribers.patterns) if (matcher.matches(pattern, channel)) total += size;
-    for (const [, counts] of this.cluster?.peers.live() ?? []) total += counts.receivers(channel, matcher);
+    for (const [, counts] of this.cluster?.peers.livePeers() ?? []) total += counts.receivers(channel, matcher);
     return total;
   }
 
   /** Returns the number of subscribers of a channel on all nodes, not counting patterns. */
-  count(channel: string): number {
+  countSubscribers(channel: string): number {
     let total = this.#subscribers.channels.get(channel)?.size ?? 0;
-    for (const [, counts] of this.cluster?.peers.live() ?? []) total += counts.get('channels', channel);
+    for (const [, counts] of this.cluster?.peers.livePeers() ?? []) total += counts.get('channels', channel);
     return total;
   }
 
   /** Returns the channels or patterns that have subscribers on any node. */
-  names(kind: Kind): ReadonlySet<string> {
+  subscribedNames(kind: Kind): ReadonlySet<string> {
     const names = new Set(this.#subscribers[kind].keys());
-    for (const [, counts] of this.cluster?.peers.live() ?? []) for (const name of counts[kind].keys()) names.add(name);
+    for (const [, counts] of this.cluster?.peers.livePeers() ?? []) for (const name of counts[kind].keys()) names.add(name);
     return names;
   }
 
@@ -141,7 +141,7 @@ export class PubSub {
   }
 
   #disconnect(session: Session): void {
-    this.drop(session);
+    this.unsubscribeAll(session);
     session.subscriptions.hasFailed = true;
     session.connection.end();
   }

@@ -1,6 +1,6 @@
 import { createServer, type Server, type ServerOpts, type Socket } from 'node:net';
 import { createServer as createTlsServer } from 'node:tls';
-import { CHECK_INTERVAL_MS } from './availability.js';
+import { CHECK_INTERVAL_MS } from './availability-check.js';
 import type { Backend } from './backend-interface.js';
 import { Connection } from './connection.js';
 import type { ListenAddress } from './listen-address.js';
@@ -52,8 +52,8 @@ export class RedisServer {
         this.#server.off('error', reject);
         const address = this.#server.address();
         this.#serverState.port = typeof address === 'object' && address !== null ? address.port : port;
-        this.#checkTimer = setInterval(() => this.#serverState.check(), CHECK_INTERVAL_MS).unref();
-        this.#serverState.check();
+        this.#checkTimer = setInterval(() => this.#serverState.checkAvailability(), CHECK_INTERVAL_MS).unref();
+        this.#serverState.checkAvailability();
         resolve(this.#serverState.port);
       });
     });

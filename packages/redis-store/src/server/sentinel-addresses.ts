@@ -1,6 +1,6 @@
 import { withoutDigest } from '../store/deferred-hashing.js';
 import type { Backend } from './backend-interface.js';
-import type { ClusterView } from './peers/cluster-view.js';
+import type { PeerServerExchange } from './peers/peer-server-exchange.js';
 import type { Session } from './session.js';
 import type { ClientAddress, ServerSettings } from './settings.js';
 
@@ -8,7 +8,7 @@ import type { ClientAddress, ServerSettings } from './settings.js';
 export interface AddressSources {
   readonly backend: Backend;
   readonly settings: ServerSettings;
-  readonly cluster: ClusterView | undefined;
+  readonly cluster: PeerServerExchange | undefined;
   readonly port: number;
 }
 

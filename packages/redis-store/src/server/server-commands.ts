@@ -13,7 +13,7 @@ const configOf = (patterns: readonly string[], serverState: ServerState): MapRep
   const matcher = new GlobMatcher();
   const lowered = patterns.map((pattern) => pattern.toLowerCase());
   return new MapReply(
-    Object.entries(serverState.parameters()).filter(([name]) => lowered.some((pattern) => matcher.matches(pattern, name))),
+    Object.entries(serverState.configParameters()).filter(([name]) => lowered.some((pattern) => matcher.matches(pattern, name))),
   );
 };
 

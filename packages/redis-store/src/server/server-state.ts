@@ -5,17 +5,17 @@ import { STORE_COMMANDS } from '../store/commands.js';
 import { DATABASE_COUNT, MAX_VALUE_BYTES } from '../store/limits.js';
 import { NEW_FORMAT, TYPES_FORMAT } from '../store/log-format-versions.js';
 import { Failure, type Reply, replyWeight } from '../store/reply.js';
-import { Availability } from './availability.js';
+import { AvailabilityCheck } from './availability-check.js';
 import type { Backend } from './backend-interface.js';
 import { listLocalClients } from './client-list.js';
 import { ClientMemoryLimit, clientBytesWithin } from './client-memory-limit.js';
 import { ClientStats, type LookupCounts } from './client-stats.js';
-import { ClockSkew } from './clock-skew.js';
+import { ClockSkewCompensator } from './clock-skew-compensator.js';
 import { FailoverAnnouncer } from './failover-announcer.js';
 import { infoText } from './info.js';
 import { LIMITS } from './limits.js';
 import { LogFormatTracker } from './log-format-tracker.js';
-import { ClusterView } from './peers/cluster-view.js';
+import { PeerServerExchange } from './peers/peer-server-exchange.js';
 import { PubSub } from './pub-sub.js';
 import { type ConnectionHandle, DEFAULT_USER, Session } from './session.js';
 import { KEEP_ALIVE_SECONDS, type ServerSettings } from './settings.js';
@@ -30,10 +30,10 @@ const UNKNOWN_USER_DIGEST = digestOf('');
 export class ServerState {
   readonly sessions = new Set<Session>();
   readonly memoryLimit: ClientMemoryLimit;
-  readonly logTime: ClockSkew;
-  readonly availability: Availability;
+  readonly logTime: ClockSkewCompensator;
+  readonly availability: AvailabilityCheck;
   /** Exchanges subscriber counts, addresses and client lists with the other nodes' Redis servers; undefined if the store has no log. */
-  readonly cluster: ClusterView | undefined;
+  readonly cluster: PeerServerExchange | undefined;
   readonly pubsub: PubSub;
   readonly failover: FailoverAnnouncer = new FailoverAnnouncer(this);
   readonly startedAt = Date.now();
@@ -54,11 +54,11 @@ export class ServerState {
     readonly settings: ServerSettings,
   ) {
     this.logFormat = new LogFormatTracker(backend);
-    this.logTime = new ClockSkew(backend, () => this.supportsNewCommands);
-    this.availability = new Availability(backend);
+    this.logTime = new ClockSkewCompensator(backend, () => this.supportsNewCommands);
+    this.availability = new AvailabilityCheck(backend);
     this.cluster =
       backend.peers &&
-      new ClusterView(backend, backend.peers, {
+      new PeerServerExchange(backend, backend.peers, {
         isEnabled: () => this.logFormat.current >= TYPES_FORMAT && this.availability.hasReplica && !this.availability.isCutOff,
         format: () => this.logFormat.current,
         address: () => settings.address && { host: settings.address.host, port: settings.address.port ?? this.port },
@@ -91,7 +91,7 @@ export class ServerState {
    * command. EPaxos has no log to show when all nodes are upgraded, so its command set stays fixed.
    */
   supportedVersionOf(command: StoreCommand): StoreCommand | undefined {
-    return this.logFormat.versionOf(command);
+    return this.logFormat.commandVersionOf(command);
   }
 
   /** True if a password is required. */
@@ -118,9 +118,9 @@ export class ServerState {
     return session;
   }
 
-  leave(session: Session): void {
+  closeSession(session: Session): void {
     this.sessions.delete(session);
-    this.pubsub.drop(session);
+    this.pubsub.unsubscribeAll(session);
   }
 
   /**
@@ -128,7 +128,7 @@ export class ServerState {
    * that would otherwise wait forever: subscribers, blocked clients and, as Redis Sentinel does in a failover, all clients that may have
    * been directed here as the master.
    */
-  check(): void {
+  checkAvailability(): void {
     const { availability, pubsub } = this;
     const blockedClients = this.backend.listeners?.awaited;
     const wasStalled = availability.isStalled;
@@ -138,7 +138,7 @@ export class ServerState {
     // Record whether this node has a replica that can wake clients blocked in commands such as BLPOP. Without one, they must poll.
     if (blockedClients !== undefined) blockedClients.isFed = this.#hadReplica;
     if (!availability.isStalled) this.cluster?.refresh();
-    void this.failover.check();
+    void this.failover.announceLostNodes();
     if (!availability.isStalled && !lostReplica) return;
     if (!wasStalled) this.failover.announceDeparture();
     pubsub.disconnectAll();
@@ -164,7 +164,7 @@ export class ServerState {
   }
 
   /** Returns the settings that CONFIG GET reports, under their Redis names. */
-  parameters(): Readonly<Record<string, string>> {
+  configParameters(): Readonly<Record<string, string>> {
     const { timeout, maxclients } = this.settings;
     const numbers = { timeout, maxclients, port: this.port, databases: DATABASE_COUNT, 'tcp-keepalive': KEEP_ALIVE_SECONDS };
     return {
@@ -177,11 +177,11 @@ export class ServerState {
 
   /** Resets the statistics, for CONFIG RESETSTAT. */
   async resetStats(): Promise<void> {
-    this.stats = new ClientStats(await this.#lookups());
+    this.stats = new ClientStats(await this.#keyspaceCounters());
   }
 
   /** Returns the local replica's counts of hits, misses and expired keys, or zeros if the query fails. */
-  async #lookups(): Promise<LookupCounts> {
+  async #keyspaceCounters(): Promise<LookupCounts> {
     const request = { command: STORE_COMMANDS.get('DEBUG')!, args: ['TALLY'] };
     const [counts] = await this.backend.client.query([request], { consistency: 'local', deadline: 500 }).catch((): Reply[] => []);
     return Array.isArray(counts) ? (counts as unknown as LookupCounts) : [0, 0, 0];
@@ -192,7 +192,7 @@ export class ServerState {
     const command = STORE_COMMANDS.get('DEBUG')!;
     const requests = Array.from({ length: DATABASE_COUNT }, (_, database) => ({ command, args: ['KEYSPACE'], database }));
     const keyspaceQuery = client.query(requests, { consistency: 'local', deadline: 500 }).catch((): Reply[] => []);
-    const [keyspaces, lookups] = await Promise.all([keyspaceQuery, this.#lookups()]);
+    const [keyspaces, lookups] = await Promise.all([keyspaceQuery, this.#keyspaceCounters()]);
     const traffic = { ...this.stats.report(Date.now(), lookups), evicted_clients: this.memoryLimit.evictedCount };
     const { port, startedAt, backend, settings } = this;
     const { protocol, listeners } = backend;

@@ -19,14 +19,14 @@ const subscribeHandler =
   (names, session, { pubsub, availability }) => {
     const isLocal = names.every((name) => SENTINEL_EVENT.test(name));
     if (!isLocal && !availability.hasReplica) return NO_REPLICA;
-    return pubsub.change(session, 'subscribe', kind, names, isLocal);
+    return pubsub.changeSubscriptions(session, 'subscribe', kind, names, isLocal);
   };
 
 /** Returns the handler for UNSUBSCRIBE or PUNSUBSCRIBE. Without names, it ends all subscriptions of that kind. */
 const unsubscribeHandler =
   (kind: Kind): LocalHandler =>
   (names, session, { pubsub }) =>
-    pubsub.change(session, 'unsubscribe', kind, names);
+    pubsub.changeSubscriptions(session, 'unsubscribe', kind, names);
 
 /** Wraps a PUBSUB subcommand in a linearizable read, so that the replica first sees every subscription that any node has confirmed. */
 const withLinearizableRead =
@@ -48,10 +48,16 @@ export const SUBSCRIPTION_COMMANDS: readonly LocalCommand[] = [
     {
       name: 'CHANNELS',
       arity: -2,
-      run: withLinearizableRead(([pattern = '*'], { pubsub }) => filterByGlob([...pubsub.names('channels')], pattern, (name) => name)),
+      run: withLinearizableRead(([pattern = '*'], { pubsub }) =>
+        filterByGlob([...pubsub.subscribedNames('channels')], pattern, (name) => name),
+      ),
     },
-    { name: 'NUMSUB', arity: -2, run: withLinearizableRead((names, { pubsub }) => names.flatMap((name) => [name, pubsub.count(name)])) },
-    { name: 'NUMPAT', arity: 2, run: withLinearizableRead((_args, { pubsub }) => pubsub.names('patterns').size) },
+    {
+      name: 'NUMSUB',
+      arity: -2,
+      run: withLinearizableRead((names, { pubsub }) => names.flatMap((name) => [name, pubsub.countSubscribers(name)])),
+    },
+    { name: 'NUMPAT', arity: 2, run: withLinearizableRead((_args, { pubsub }) => pubsub.subscribedNames('patterns').size) },
   ]),
 ];
 

@@ -1,5 +1,5 @@
 import type { Reply } from '../store/reply.js';
-import { Batch } from './batch.js';
+import { CommandBatch } from './command-batch.js';
 import type { Words } from './request-reader.js';
 import type { ServerReply } from './resp-encoder.js';
 import type { StoreTask } from './store-task.js';
@@ -10,10 +10,10 @@ export type Task = StoreTask | LocalTask;
 /** A queued unit of work that this node's Redis server runs by itself, instead of sending it to the replicated store. */
 export interface LocalTask {
   readonly access: 'door';
-  readonly run: () => ServerReply | Promise<ServerReply | FollowUp>;
+  readonly run: () => ServerReply | Promise<ServerReply | FollowUpTask>;
   /**
-   * True if this task only prepares a request to the replicated store. When the queued store commands are failed (`TaskQueue.refuse`), this
-   * task fails with them.
+   * True if this task only prepares a request to the replicated store. When the queued store commands are failed
+   * (`TaskQueue.failStoreTasks`), this task fails with them.
    */
   readonly forStore?: boolean;
 }
@@ -22,7 +22,7 @@ export interface LocalTask {
  * Returned by a task in place of a reply, to continue its command with another task. That `task` runs next, ahead of the connection's
  * queued commands.
  */
-export class FollowUp {
+export class FollowUpTask {
   constructor(readonly task: Task) {}
 }
 
@@ -51,8 +51,8 @@ export class TaskQueue {
   #ready: Task[] = [];
   #bytes = 0;
   /**
-   * Number of commands at the head of the queue that `refuse` has marked to fail. Those that need the replicated store get its error reply
-   * instead of running.
+   * Number of commands at the head of the queue that `failStoreTasks` has marked to fail. Those that need the replicated store get its
+   * error reply instead of running.
    */
   #refused = 0;
   #refusal: LocalTask | undefined;
@@ -74,10 +74,10 @@ export class TaskQueue {
   }
 
   /** Dequeues one local task, or the longest run of store tasks that can be batched. The queue must not be empty. */
-  take(): readonly [LocalTask] | readonly StoreTask[] {
+  takeBatch(): readonly [LocalTask] | readonly StoreTask[] {
     // Fast path for a single queued command, which needs no batch. Most clients send a command only after the reply to the previous one.
     if (this.#entries.length === 1 && this.#ready.length === 0) return [this.#next(this.#entries.pop()!)] as [LocalTask] | [StoreTask];
-    const batch = new Batch();
+    const batch = new CommandBatch();
     let used = 0;
     while (!batch.isFull) {
       const task = this.#ready.pop() ?? (used < this.#entries.length ? this.#next(this.#entries[used++]!) : undefined);
@@ -104,7 +104,7 @@ export class TaskQueue {
    * Fails every queued command that needs the replicated store with `reply`, instead of running it. Commands that this server answers
    * itself still run.
    */
-  refuse(reply: Reply): void {
+  failStoreTasks(reply: Reply): void {
     this.#refusal = replyTask(reply);
     this.#refused = this.#entries.length;
     this.#ready = this.#ready.map((task) => (isForStore(task) ? this.#refusal! : task));

@@ -155,11 +155,6 @@ export class Databases {
     for (const keys of this.#all) keys?.clear();
   }
 
-  /** @deprecated Use `runWithUndo`. */
-  tentatively<T>(work: (undo: () => void) => T): T {
-    return this.runWithUndo(work);
-  }
-
   /**
    * Runs `work` so that it can be undone. `work` receives a function that rolls back all writes made since it started, including those in
    * nested calls of this method.

@@ -26,7 +26,7 @@ export class DeadlineHeap<T> {
   }
 
   /** Returns up to `limit` due items, in any order. If an item satisfies `isDue`, all earlier items must too. */
-  due(isDue: (item: T) => boolean, limit: number): readonly T[] {
+  dueItems(isDue: (item: T) => boolean, limit: number): readonly T[] {
     const found: T[] = [];
     const pending = [0];
     for (let index = pending.pop(); index !== undefined && found.length < limit; index = pending.pop()) {

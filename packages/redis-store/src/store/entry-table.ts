@@ -101,7 +101,7 @@ export class EntryTable {
   /** Returns up to `limit` entries whose deadline is at or before `time`. */
   due(time: number, limit: number): readonly Entry[] {
     const packed = this.#stringArena.due(time, limit);
-    return [...packed, ...this.#deadlineHeap.due(({ deadline }) => deadline! <= time, limit - packed.length)];
+    return [...packed, ...this.#deadlineHeap.dueItems(({ deadline }) => deadline! <= time, limit - packed.length)];
   }
 
   get(key: string, hash: number): Entry | undefined {

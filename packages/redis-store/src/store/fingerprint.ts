@@ -13,16 +13,16 @@ export class Fingerprint {
 
   /** Resets the hash, and feeds it a key followed by a separator. */
   start(key: string): this {
-    return this.#begin().feed(key).end();
+    return this.#begin().feed(key).feedSeparator();
   }
 
   /** Adds a zero byte to the running hash, to separate one string from the next. */
-  end(): this {
+  feedSeparator(): this {
     return this.resume(Math.imul(this.a, 0x01000193), Math.imul(this.b, 0x5bd1e995));
   }
 
   startBytes(bytes: Uint8Array, from: number, to: number): this {
-    return this.#begin().feedBytes(bytes, from, to).end();
+    return this.#begin().feedBytes(bytes, from, to).feedSeparator();
   }
 
   /** Continues an earlier hash from its two saved 32-bit halves, so that more bytes can be added to it. */

@@ -70,15 +70,15 @@ export class HashFields implements Collection {
   set(name: string, value: string): boolean {
     const field = fieldOf(name, value);
     const previous = this.#put(field);
-    this.#count(field, 1);
-    if (previous !== undefined) this.#count(previous, -1);
+    this.#updateDigestAndSize(field, 1);
+    if (previous !== undefined) this.#updateDigestAndSize(previous, -1);
     return previous === undefined;
   }
 
   /** Deletes a field. Returns true if it existed. */
   delete(name: string): boolean {
     const previous = this.#remove(name);
-    if (previous !== undefined) this.#count(previous, -1);
+    if (previous !== undefined) this.#updateDigestAndSize(previous, -1);
     return previous !== undefined;
   }
 
@@ -162,7 +162,7 @@ export class HashFields implements Collection {
     return removed;
   }
 
-  #count({ key, value, a, b }: Field, sign: 1 | -1): void {
+  #updateDigestAndSize({ key, value, a, b }: Field, sign: 1 | -1): void {
     chargeWrite(key.length + value.length);
     this.bytes += sign * (key.length + value.length);
     this.a = (this.a + sign * avalanche(a)) | 0;

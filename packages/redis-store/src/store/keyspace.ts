@@ -115,21 +115,16 @@ export class Keyspace {
    * regardless of insertion order.
    */
   get digestHalves(): readonly [number, number] {
-    for (const entry of this.#unhashed) this.#count(entry, 1);
+    for (const entry of this.#unhashed) this.#addToDigest(entry, 1);
     this.#unhashed.clear();
     return [this.#digestA, this.#digestB];
-  }
-
-  /** @deprecated Use `digestHalves`. */
-  get lanes(): readonly [number, number] {
-    return this.digestHalves;
   }
 
   /** Returns the entry of a key, or undefined if the key does not exist or has expired. */
   get(key: string): Entry | undefined {
     chargeReads(1);
     chargeBytes(key.length);
-    const entry = this.#entries.get(key, this.#locate(key));
+    const entry = this.#entries.get(key, this.#hashKey(key));
     const isVisible = entry !== undefined && this.#isVisible(entry);
     this.keyspaceStats.recordLookup(isVisible);
     return isVisible ? entry : undefined;
@@ -157,8 +152,8 @@ export class Keyspace {
    */
   set(key: string, value: string | Collection, at?: number): void {
     chargeAllocation(sizeOfString(key.length, typeof value === 'string' ? value.length : 0));
-    const hash = this.#locate(key);
-    const { a, b } = this.#feed(value);
+    const hash = this.#hashKey(key);
+    const { a, b } = this.#hashValue(value);
     this.#put(key, hash, value, a, b, at);
   }
 
@@ -167,7 +162,7 @@ export class Keyspace {
    * change. With `mayDeferHash`, the value of a frequently overwritten key is not hashed until the digest is read.
    */
   setBytes(key: string, bytes: Buffer, mayDeferHash: boolean): void {
-    const hash = this.#locate(key);
+    const hash = this.#hashKey(key);
     chargeBytes(bytes.length);
     chargeAllocation(sizeOfString(key.length, bytes.length));
     const previous = this.#entries.get(key, hash);
@@ -181,8 +176,8 @@ export class Keyspace {
   /** Replaces the value and keeps the deadline. */
   update({ key, deadline }: Pick<Entry, 'key' | 'deadline'>, value: string | Collection): void {
     if (typeof value === 'string') chargeAllocation(sizeOfString(key.length, value.length));
-    const hash = this.#locate(key);
-    const { a, b } = this.#feed(value);
+    const hash = this.#hashKey(key);
+    const { a, b } = this.#hashValue(value);
     this.#replace({ key, hash, value, a, b, deadline });
   }
 
@@ -238,13 +233,13 @@ export class Keyspace {
 
   /** Deletes a key. Returns true if it existed. */
   delete(key: string): boolean {
-    const removed = this.#entries.delete(key, this.#locate(key));
+    const removed = this.#entries.delete(key, this.#hashKey(key));
     if (removed === undefined) return false;
-    this.#uncount(removed);
+    this.#removeFromDigest(removed);
     this.#undo?.push(() => this.#replace(removed));
     if (isStream(removed)) this.changed(key);
     // An expired key counts as absent even before it is removed.
-    const existed = this.#alive(removed);
+    const existed = this.#isUnexpired(removed);
     if (existed && this.watches.size > 0) this.watches.markChanged(key, false);
     return existed;
   }
@@ -278,8 +273,8 @@ export class Keyspace {
 
   /** Adds a key that was read from a snapshot, with its value and expiry time. The keyspace must have been empty when the restore began. */
   restore(key: string, value: string | Collection, at: number | undefined): void {
-    const hash = this.#locate(key);
-    const { a, b } = this.#feed(value);
+    const hash = this.#hashKey(key);
+    const { a, b } = this.#hashValue(value);
     this.#replace({ key, hash, value, a, b, deadline: at });
   }
 
@@ -290,7 +285,7 @@ export class Keyspace {
     const valueFrom = from + keyLength;
     const hash = avalanche(this.#fingerprint.startBytes(bytes, from, valueFrom).a);
     const { a, b } = this.#fingerprint.feedBytes(bytes, valueFrom, valueFrom + valueLength);
-    if (this.#entries.addText(text, hash, a, b)) this.#count({ a, b, deadline }, 1);
+    if (this.#entries.addText(text, hash, a, b)) this.#addToDigest({ a, b, deadline }, 1);
     else this.restore(bytes.toString('latin1', from, valueFrom), bytes.toString('latin1', valueFrom, valueFrom + valueLength), deadline);
   }
 
@@ -333,7 +328,7 @@ export class Keyspace {
    * this database's `OverdueKeyPolicy` specifies.
    */
   #isVisible(entry: Entry): boolean {
-    if (this.#alive(entry)) return true;
+    if (this.#isUnexpired(entry)) return true;
     if (this.overdue.action === 'stop') throw new OverdueKeyError();
     if (this.overdue.action === 'remove') this.#expire(entry.key);
     return false;
@@ -344,7 +339,7 @@ export class Keyspace {
     this.keyspaceStats.expired++;
   }
 
-  #alive({ deadline }: Entry): boolean {
+  #isUnexpired({ deadline }: Entry): boolean {
     return deadline === undefined || deadline > this.#time;
   }
 
@@ -352,7 +347,7 @@ export class Keyspace {
    * Returns the hash by which a key is looked up. Leaves the running hash (`#fingerprint`) just after the key, so that the caller can add
    * the value to get the entry's content hash.
    */
-  #locate(key: string): number {
+  #hashKey(key: string): number {
     const fingerprint = this.#fingerprint;
     // Cache the last key, because a command usually looks up the same key several times.
     if (key === this.#key) fingerprint.resume(this.#keyA, this.#keyB);
@@ -365,13 +360,13 @@ export class Keyspace {
     return avalanche(fingerprint.a);
   }
 
-  /** Completes an entry's content hash by adding its value to the running hash. `#locate` must have hashed the entry's key just before. */
-  #feed(value: string | Collection): Fingerprint {
+  /** Completes an entry's content hash by adding its value to the running hash. `#hashKey` must have hashed the entry's key just before. */
+  #hashValue(value: string | Collection): Fingerprint {
     if (typeof value === 'string') {
       chargeBytes(value.length);
       return this.#fingerprint.feed(value);
     }
-    const { a, b } = this.#fingerprint.end().feed(value.type);
+    const { a, b } = this.#fingerprint.feedSeparator().feed(value.type);
     return this.#fingerprint.resume(a ^ value.a, b ^ value.b);
   }
 
@@ -388,16 +383,16 @@ export class Keyspace {
     if (this.watches.size > 0) this.watches.markChanged(entry.key, true);
     if (holdsPlainString(entry) ? previous !== undefined && isStream(previous) : !this.#isQuiet) this.changed(entry.key);
     this.#undo?.push(() => (previous === undefined ? this.delete(entry.key) : this.#replace(previous)));
-    if (!isHashDeferred) this.#count(entry, 1);
-    if (previous !== undefined) this.#uncount(previous);
+    if (!isHashDeferred) this.#addToDigest(entry, 1);
+    if (previous !== undefined) this.#removeFromDigest(previous);
   }
 
   /** Removes an entry from the digest. */
-  #uncount(entry: Entry): void {
-    if (!(entry instanceof UndecodedEntry && this.#unhashed.delete(entry))) this.#count(entry, -1);
+  #removeFromDigest(entry: Entry): void {
+    if (!(entry instanceof UndecodedEntry && this.#unhashed.delete(entry))) this.#addToDigest(entry, -1);
   }
 
-  #count({ a, b, deadline }: Pick<Entry, 'a' | 'b' | 'deadline'>, sign: 1 | -1): void {
+  #addToDigest({ a, b, deadline }: Pick<Entry, 'a' | 'b' | 'deadline'>, sign: 1 | -1): void {
     const at = deadline === undefined ? 0 : deadline ^ Math.imul(deadline / 2 ** 32, 0x9e3779b1);
     this.#digestA = (this.#digestA + sign * avalanche(a ^ at)) | 0;
     this.#digestB = (this.#digestB + sign * avalanche(b ^ avalanche(at))) | 0;

@@ -92,12 +92,12 @@ export class PagedString implements Collection, StringView {
     if (previous === undefined) this.#pages.insert(index, page);
     else {
       this.#pages.replace(index, page);
-      this.#count(index, previous, -1);
+      this.#updateDigestAndSize(index, previous, -1);
     }
-    this.#count(index, page, 1);
+    this.#updateDigestAndSize(index, page, 1);
   }
 
-  #count(index: number, page: string, sign: 1 | -1): void {
+  #updateDigestAndSize(index: number, page: string, sign: 1 | -1): void {
     chargeWrite(page.length);
     const { a, b } = fingerprint.start(String(index)).feed(page);
     this.bytes += sign * page.length;

@@ -38,7 +38,7 @@ export const randomSample = <T>(from: RankedCollection<T>, count: number, random
   const length = count < 0 ? -count : Math.min(count, size);
   chargeReads(READS_PER_PICK * length);
   if (count < 0 || length === 1) return Array.from({ length }, () => from.at(random.nextRandom() % size)!);
-  const remaining = new RemainingRanks(size);
+  const remaining = new UndrawnIndexes(size);
   return Array.from({ length }, (_, taken) => from.at(remaining.take(random.nextRandom() % (size - taken)))!);
 };
 
@@ -46,7 +46,7 @@ export const randomSample = <T>(from: RankedCollection<T>, count: number, random
  * The indexes that have not been drawn yet, for sampling without replacement. It is a sparse Fenwick tree, in which node `i` covers the `i
  * & -i` indexes below `i`.
  */
-class RemainingRanks {
+class UndrawnIndexes {
   /** A sparse Fenwick tree of the indexes already sampled: maps each tree node to the number of sampled indexes in its range. */
   readonly #taken = new Map<number, number>();
 

@@ -86,7 +86,7 @@ export class RecordBlock {
   }
 
   /** Returns the arena's version number at the time when the record at `at` was replaced or removed, or 0 if the record is still live. */
-  endedAt(at: number): number {
+  removedInVersion(at: number): number {
     return this.#words[at + ENDED]!;
   }
 
@@ -98,11 +98,11 @@ export class RecordBlock {
     return this.#words[at + HASH]!;
   }
 
-  aAt(at: number): number {
+  digestLowAt(at: number): number {
     return this.#words[at + A]!;
   }
 
-  bAt(at: number): number {
+  digestHighAt(at: number): number {
     return this.#words[at + B]!;
   }
 
@@ -194,11 +194,11 @@ export class PackedEntry implements Entry {
   }
 
   get a(): number {
-    return this.recordBlock.aAt(this.at);
+    return this.recordBlock.digestLowAt(this.at);
   }
 
   get b(): number {
-    return this.recordBlock.bAt(this.at);
+    return this.recordBlock.digestHighAt(this.at);
   }
 
   get deadline(): number | undefined {

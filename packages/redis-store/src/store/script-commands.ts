@@ -62,7 +62,7 @@ export const scriptCommands = (commands: () => ReadonlyMap<string, StoreCommand>
     switch (word!.toUpperCase()) {
       case 'LOAD':
         if (args.length !== 1) return wrongArity('script|load');
-        return runner.check(args[0]!, databases) ?? scripts.add(args[0]!);
+        return runner.checkSyntax(args[0]!, databases) ?? scripts.add(args[0]!);
       case 'EXISTS':
         return args.length === 0 ? wrongArity('script|exists') : args.map((hash) => (scripts.has(hash.toLowerCase()) ? 1 : 0));
       case 'FLUSH':

@@ -55,7 +55,7 @@ export class ChunkWriter {
   }
 
   /** Appends a large buffer as a chunk of its own, without copying it. The buffer must never change. */
-  share(bytes: Buffer): void {
+  appendWithoutCopy(bytes: Buffer): void {
     // Copy the bytes that precede it. They are usually just a key, and would otherwise keep a whole chunk in memory.
     const preceding = Buffer.allocUnsafeSlow(this.#at);
     this.#chunk.copy(preceding);
@@ -82,7 +82,7 @@ export class ChunkReader {
   #at = 0;
 
   /** Yields for further snapshot chunks until the next `length` bytes are buffered. Call it before reading those bytes. */
-  *need(length: number): ChunkDecoder<void> {
+  *awaitBytes(length: number): ChunkDecoder<void> {
     if (this.#at + length <= this.#chunk.length) return;
     const parts = [this.#chunk.subarray(this.#at)];
     for (let missing = length - parts[0]!.length; missing > 0; missing -= parts.at(-1)!.length) {

@@ -91,7 +91,7 @@ function* pieces(
       writer.f64(deadline ?? -1);
       writer.text(key);
       if (typeof value === 'string') writer.text(value);
-      else if (Buffer.isBuffer(value)) writer.share(value);
+      else if (Buffer.isBuffer(value)) writer.appendWithoutCopy(value);
       else yield* writeCollection(writer, value);
       if (writer.hasFull) yield* writer.takeFull();
     }
@@ -149,7 +149,7 @@ export const readSnapshot = (chunks: Iterable<Uint8Array>): Databases => {
 };
 
 function* read(reader: ChunkReader): ChunkDecoder<Databases> {
-  yield* reader.need(OLD!.length + 8);
+  yield* reader.awaitBytes(OLD!.length + 8);
   const magic = reader.text(OLD!.length);
   if (![OLD, NEW, WITH_SUBSCRIBERS, WITH_LIMITS].includes(magic)) throw new Error('not a snapshot of this store');
   const time = reader.f64();
@@ -173,12 +173,12 @@ function* read(reader: ChunkReader): ChunkDecoder<Databases> {
 }
 
 function* readNumber(reader: ChunkReader): ChunkDecoder<number> {
-  yield* reader.need(8);
+  yield* reader.awaitBytes(8);
   return reader.f64();
 }
 
 function* readText(reader: ChunkReader, length: number): ChunkDecoder<string> {
-  yield* reader.need(length);
+  yield* reader.awaitBytes(length);
   return reader.text(length);
 }
 
@@ -186,7 +186,7 @@ function* readEntries(reader: ChunkReader, keys: Keyspace): ChunkDecoder<void> {
   for (let left = yield* readNumber(reader); left > 0; left--) {
     left -= readPacked(reader, keys, left);
     if (left === 0) return;
-    yield* reader.need(16);
+    yield* reader.awaitBytes(16);
     const [keyLength, valueLength, at] = [reader.u32(), reader.u32(), reader.f64()];
     const key = yield* readText(reader, keyLength);
     const readCollection = collectionReader(valueLength);
@@ -209,7 +209,7 @@ const readPacked = (reader: ChunkReader, keys: Keyspace, limit: number): number 
 };
 
 function* readWatched(reader: ChunkReader, databases: Databases): ChunkDecoder<void> {
-  yield* reader.need(5 * 8);
+  yield* reader.awaitBytes(5 * 8);
   const { watches } = databases.at(reader.f64());
   const [version, until, present, length] = [reader.f64(), reader.f64(), reader.f64() === 1, reader.f64()];
   watches.restore({ key: yield* readText(reader, length), version, until, present });

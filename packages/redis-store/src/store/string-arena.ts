@@ -79,7 +79,9 @@ export class StringArena {
 
   /** Returns the entries of up to `maxCount` keys in the arena whose expiry time is at or before `time`. */
   due(time: number, maxCount: number): readonly PackedEntry[] {
-    return this.#deadlineHeap.due((location) => this.#deadlineOf(location) <= time, maxCount).map((location) => this.#entryAt(location));
+    return this.#deadlineHeap
+      .dueItems((location) => this.#deadlineOf(location) <= time, maxCount)
+      .map((location) => this.#entryAt(location));
   }
 
   get(key: string, hash: number): PackedEntry | undefined {
@@ -207,7 +209,7 @@ export class StringArena {
     const from = this.#blocks[number]!;
     if (from.live >= from.end / 2) return;
     for (let at = 1; at < from.end; at += from.lengthAt(at)) {
-      if (from.endedAt(at) !== 0) continue;
+      if (from.removedInVersion(at) !== 0) continue;
       const to = this.#blockWithSpace(from.lengthAt(at));
       if (to === undefined) return;
       const location = this.#currentBlockNumber * MAX_BLOCK_WORDS + to.copy(from, at);
@@ -225,7 +227,7 @@ function* textsOf(blocks: readonly { readonly block: RecordBlock; readonly end: 
   const text: PackedText = { bytes: Buffer.alloc(0), from: 0, keyLength: 0, valueLength: 0, deadline: -1 };
   for (const { block, end } of blocks)
     for (let at = 1; at < end; at += block.lengthAt(at)) {
-      const ended = block.endedAt(at);
+      const ended = block.removedInVersion(at);
       if (ended !== 0 && ended <= edition) continue;
       block.readInto(at, text);
       yield text;

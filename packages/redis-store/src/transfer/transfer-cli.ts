@@ -1,8 +1,8 @@
 import { exitOnBrokenPipe, exitWithError, ignoreOutputErrors, positionalsLast, readOptions, UsageError } from '../cli-helpers.js';
 import { ACCESS_HELP, ACCESS_OPTIONS, accessFrom, addressFrom, connectToStore, readCaCertificate } from '../operator/connect.js';
 import { readSecret } from '../secrets.js';
-import { Copy } from './copy.js';
 import { CLIENT_OPTIONS, Endpoint } from './endpoint.js';
+import { KeyCopier } from './key-copier.js';
 import { connectToUrl, parseRedisUrl } from './redis-url.js';
 
 const HELP = `Copies all keys from a running Redis into the store, or from the store into a Redis.
@@ -59,7 +59,7 @@ export const runTransfer = async (direction: 'import' | 'export'): Promise<void>
     );
     const [source, target] = direction === 'import' ? [redis, store] : [store, redis];
     ignoreOutputErrors();
-    await new Copy(source, target, {
+    await new KeyCopier(source, target, {
       database: url.database,
       replace: values.replace,
       skipUnsupported: values['skip-unsupported'],

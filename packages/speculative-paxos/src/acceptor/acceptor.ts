@@ -15,24 +15,24 @@ import {
 import { type Command, sizeOf, upgradeFrom } from '../command.js';
 import type {
   AcceptorMessage,
+  BroadcastProbeRequest,
   CatchUpRequest,
   CatchUpResponse,
-  Deliver,
+  DeliverCommand,
+  LogSyncPoll,
+  LogSyncReply,
   OrderedCommand,
-  Outdated,
-  Probe,
-  Request,
+  RelayRequest,
   SpeculativeMessage,
+  StaleViewRejection,
   StartView,
   StartViewChange,
-  Sync,
-  SyncReply,
   ViewChangeReply,
 } from '../messages.js';
 import type { SpeculativePaxosOptions } from '../options.js';
-import { leaderOf, othersOf, type Placement } from '../quorums-and-leader-rotation.js';
+import { leaderOf, othersOf, type Placement } from '../view-quorums.js';
 import type { ViewState } from './acceptor-log.js';
-import { CatchUp } from './catch-up.js';
+import { CatchUpProtocol } from './catch-up-protocol.js';
 import { updateGauges, updateSilenceGauge } from './gauges.js';
 import { type Hash, hashesFrom } from './hash-chained-log.js';
 import { ProgressTracker } from './progress-tracker.js';
@@ -50,7 +50,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   readonly #isValue: boolean;
   readonly #log: SpeculativeLog;
   readonly #replySender: ReplySender;
-  readonly #catchUp: CatchUp;
+  readonly #catchUp: CatchUpProtocol;
   readonly #viewChange: ViewChange;
   readonly #others: readonly Address[];
   /** The leader's record of how far the other acceptors' logs match its own. Set only if this acceptor leads the current view. */
@@ -69,7 +69,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     const { members: acceptors, quorum } = placement;
     this.#log = new SpeculativeLog(context, effects, options, machine, codecs, acceptors.length > 1);
     this.#replySender = new ReplySender(context, effects, this.#log);
-    this.#catchUp = new CatchUp(context, effects, options, this.#log);
+    this.#catchUp = new CatchUpProtocol(context, effects, options, this.#log);
     this.#others = othersOf(placement, context);
     this.#isValue = isReplicatedValue(machine);
     const upgrader = this.#isValue && options.upgrade === 'automatic' ? { proposeUpgrade: () => this.#proposeUpgrade() } : undefined;
@@ -90,12 +90,12 @@ export class Acceptor implements Admitting<AcceptorMessage> {
 
   // ── commands ───────────────────────────────────────────────────────────────────────────────────────────────────────
 
-  request({ command }: Request): void {
+  request({ command }: RelayRequest): void {
     for (const other of this.#others) this.effects.send(other, { kind: 'deliver', command });
     this.deliver({ kind: 'deliver', command });
   }
 
-  deliver({ command }: Deliver): void {
+  deliver({ command }: DeliverCommand): void {
     // A view change may have emptied the log, and no command may precede the initial state.
     if (this.#log.history.length === 0 && command.type !== 'upgrade' && this.#mayExecute) this.#proposeUpgrade();
     const { history, viewState, chosen } = this.#log;
@@ -125,7 +125,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     this.effects.send(proposer, { kind: 'greeted', view: viewState.view, chosen });
   }
 
-  probe({ number }: Probe, proposer: Address): void {
+  probe({ number }: BroadcastProbeRequest, proposer: Address): void {
     this.effects.send(proposer, { kind: 'heard', number });
   }
 
@@ -149,7 +149,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   }
 
   #execute(command: Command): void {
-    this.admission.used();
+    this.admission.onPromiseOrVote();
     this.#log.append(command);
     const { history, viewState } = this.#log;
     const slot = history.length - 1;
@@ -161,13 +161,13 @@ export class Acceptor implements Admitting<AcceptorMessage> {
 
   // ── chosen entries ─────────────────────────────────────────────────────────────────────────────────────────────────
 
-  sync({ view, length, chosen, hash }: Sync, leader: Address): void {
+  sync({ view, length, chosen, hash }: LogSyncPoll, leader: Address): void {
     const { history, viewState } = this.#log;
     if (view < viewState.promised) return this.effects.send(leader, { kind: 'outdated', promised: viewState.promised });
     this.#viewChange.resetElectionTimer();
     if (this.#log.isInstalling) return;
     // If the local log contains the leader's chosen prefix, mark that prefix as chosen. This holds in any view.
-    if (history.hashAt(chosen) === hash) this.#learn(chosen);
+    if (history.hashAt(chosen) === hash) this.#markChosen(chosen);
     const { mayVote } = this.admission;
     // The leader is in a newer view, so request its log. An acceptor that may not vote, as after losing its disk, does not enter that view
     // and only fetches the chosen commands that it lacks.
@@ -180,11 +180,11 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     this.effects.send(leader, { kind: 'synced', view, length: comparedLength, hash: localHash });
     // If the leader still lacks commands that this acceptor already had at the previous poll, send them. The leader cannot notice the gap
     // itself, because its whole log is chosen.
-    if (length < Math.min(this.#lengthAtLastSync, history.length)) this.effects.send(leader, this.#log.enterFrom(length));
+    if (length < Math.min(this.#lengthAtLastSync, history.length)) this.effects.send(leader, this.#log.startViewMessageFrom(length));
     this.#lengthAtLastSync = history.length;
   }
 
-  synced({ view, length, hash }: SyncReply, { node }: Address): void {
+  synced({ view, length, hash }: LogSyncReply, { node }: Address): void {
     if (view !== this.#log.viewState.view) return;
     this.#leadership?.recordReply(node, length, hash, this.context.now());
     this.#updateSilenceGauge();
@@ -200,7 +200,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   }
 
   part(message: StatePart, from: Address): void {
-    this.#handleCatchUp(() => this.#catchUp.part(message, from));
+    this.#handleCatchUp(() => this.#catchUp.onSnapshotPart(message, from));
   }
 
   /**
@@ -215,7 +215,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   }
 
   nextPart(message: NextStatePart, from: Address): void {
-    this.#catchUp.nextPart(message, from);
+    this.#catchUp.sendNextPart(message, from);
   }
 
   checkpointed(): void {
@@ -223,7 +223,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   }
 
   digestTimer(): void {
-    this.#log.digests.timer();
+    this.#log.digests.onIdleTimer();
   }
 
   digestsSynced(): void {}
@@ -243,8 +243,8 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     this.#log.stopWaiting();
   }
 
-  #learn(length: number): void {
-    this.#log.learn(length);
+  #markChosen(length: number): void {
+    this.#log.markChosen(length);
     this.#updateGauges();
   }
 
@@ -252,7 +252,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     const leadership = this.#leadership;
     if (leadership === undefined || leadership.chosen <= this.#log.chosen) return;
     leadership.recordProgress(this.context.now());
-    this.#learn(leadership.chosen);
+    this.#markChosen(leadership.chosen);
     // During shutdown, announce the chosen prefix at once: the other acceptors may be stopping too, and this node may be gone before its
     // next periodic `sync`.
     if (this.#log.isStopping) this.tell();
@@ -277,7 +277,8 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     const { length } = history;
     for (const other of this.#others)
       this.effects.send(other, { kind: 'sync', view: viewState.view, length, chosen, hash: history.hashAt(chosen) as Hash });
-    for (const node of leadership.laggingNodes()) this.effects.send(this.context.address('acceptor', node), this.#log.enterFrom(chosen));
+    for (const node of leadership.laggingNodes())
+      this.effects.send(this.context.address('acceptor', node), this.#log.startViewMessageFrom(chosen));
     const now = this.context.now();
     const mayReturnToNetworkOrder =
       viewState.order === 'leader' &&
@@ -305,7 +306,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     this.#catchUp.request(ahead);
   }
 
-  outdated({ promised }: Outdated, { node }: Address): void {
+  outdated({ promised }: StaleViewRejection, { node }: Address): void {
     this.#viewChange.onOutdated(promised, node);
   }
 
@@ -324,7 +325,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
       // Do not enter the view with a log that would overwrite chosen commands; request the leader's current log instead. Such a message is
       // stale: its view has advanced since, or a later view has chosen other commands.
       if (!this.#log.keepsChosen(first, commands)) return this.#catchUp.request(leader);
-      return this.#enter({ promised: view, view, order, began }, first, commands);
+      return this.#enterView({ promised: view, view, order, began }, first, commands);
     }
     // The message is for the view that this acceptor is already in, so execute its commands only if they extend the local log.
     const hashes = hashesFrom(before, commands);
@@ -335,13 +336,13 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   #startView(viewStart: ViewStart | undefined): void {
     if (viewStart === undefined) return;
     const { place: viewState, first, commands } = viewStart;
-    this.#enter(viewState, first, commands);
-    for (const other of this.#others) this.effects.send(other, this.#log.enterFrom(first));
+    this.#enterView(viewState, first, commands);
+    for (const other of this.#others) this.effects.send(other, this.#log.startViewMessageFrom(first));
   }
 
-  #enter(viewState: ViewState, first: number, commands: readonly Command[]): void {
+  #enterView(viewState: ViewState, first: number, commands: readonly Command[]): void {
     this.#viewChange.onViewEntered();
-    this.admission.used();
+    this.admission.onPromiseOrVote();
     this.#log.replace(viewState, first, commands);
     const { history, chosen } = this.#log;
     if (this.context.tracing)

@@ -1,4 +1,4 @@
-import { leaderOf, type Placement } from '../quorums-and-leader-rotation.js';
+import { leaderOf, type Placement } from '../view-quorums.js';
 import type { SpeculativeLog } from './speculative-log.js';
 
 type Gauges = Record<string, unknown>;

@@ -1,5 +1,5 @@
 import type { AcceptorMatch } from '../events.js';
-import type { Placement } from '../quorums-and-leader-rotation.js';
+import type { Placement } from '../view-quorums.js';
 import type { SpeculativeLog } from './speculative-log.js';
 
 /** The leader's progress tracker: how far each acceptor's log matches its own in the current view. */

@@ -22,7 +22,7 @@ export class ReplySender {
   sendOutcome(slot: number): void {
     const { history, viewState, chosen } = this.log;
     const command = history.at(slot);
-    const outcomes = this.log.answerTo(command);
+    const outcomes = this.log.outcomesToSend(command);
     if (outcomes === undefined) return;
     const byMajority = viewState.order === 'leader' || slot < viewState.began;
     const needs = slot < chosen ? 'nobody else' : byMajority ? 'majority' : 'fast quorum';

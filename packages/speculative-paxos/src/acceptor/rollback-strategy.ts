@@ -6,7 +6,7 @@ export interface RollbackStrategy {
   /** The min log length to which the state can be rolled back. */
   readonly first: number;
   /** Executes the first command in `history` that is not executed yet, so that it can be rolled back later. Throws `ExecutionError`. */
-  step(history: HashChainedLog): void;
+  executeNext(history: HashChainedLog): void;
   /** Rolls back all commands from slot `length` on. `length` must be less than the number executed, and the log before it unchanged. */
   rollBack(length: number, history: HashChainedLog): void;
   /** Records that the first `length` commands are chosen, and will never be rolled back. */

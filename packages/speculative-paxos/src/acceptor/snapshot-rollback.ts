@@ -16,7 +16,7 @@ export class SnapshotRollback implements RollbackStrategy {
     return this.#snapshots[0]?.length ?? this.executor.length;
   }
 
-  step(history: HashChainedLog): void {
+  executeNext(history: HashChainedLog): void {
     const { executor } = this;
     const last = this.#snapshots.at(-1);
     if (last === undefined || executor.length - last.length >= SNAPSHOT_INTERVAL_COMMANDS)

@@ -30,7 +30,7 @@ export class SpeculativeExecution {
   }
 
   /** Returns the outcomes to send to the proposer of an executed command, or undefined if the proposer is not waiting for them. */
-  answerTo(command: Command): readonly CallOutcome[] | undefined {
+  outcomesToSend(command: Command): readonly CallOutcome[] | undefined {
     return command.type === 'upgrade' ? undefined : this.#executor.sessions.answerTo(command);
   }
 
@@ -41,7 +41,7 @@ export class SpeculativeExecution {
 
   /** Executes all remaining commands of the log. Throws `ExecutionError`. */
   executeRemaining(history: HashChainedLog): void {
-    while (this.#executor.length < history.length) this.#rollback.step(history);
+    while (this.#executor.length < history.length) this.#rollback.executeNext(history);
   }
 
   /** Rolls back all commands from slot `length` on, which have been removed from the log. */

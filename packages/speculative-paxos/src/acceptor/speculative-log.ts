@@ -58,7 +58,7 @@ export class SpeculativeLog {
   ) {
     this.digests = new ExecutionDigests(context, effects, { changedReplay: options.changedReplay, comparesWrites: true });
     this.#execution = new SpeculativeExecution(machine, codecs, options.resultBytes, (slot, digest, describe) =>
-      this.digests.executed(slot, this.history.hashAt(slot + 1) as Hash, digest, describe),
+      this.digests.verifyOrRecord(slot, this.history.hashAt(slot + 1) as Hash, digest, describe),
     );
     this.#durableState = recoverState(context.recovered, this.#execution);
     this.#chosen = this.history.first;
@@ -118,8 +118,8 @@ export class SpeculativeLog {
     return this.#execution.outcomesOf(command);
   }
 
-  answerTo(command: Command): readonly CallOutcome[] | undefined {
-    return this.#execution.answerTo(command);
+  outcomesToSend(command: Command): readonly CallOutcome[] | undefined {
+    return this.#execution.outcomesToSend(command);
   }
 
   isStale(command: Command): boolean {
@@ -127,14 +127,14 @@ export class SpeculativeLog {
   }
 
   /** Returns this acceptor's view and its commands from slot `first` on, to send to the candidate leader in a view change. */
-  reportFrom(first: number): Report {
+  viewChangeReportFrom(first: number): Report {
     const { history, viewState, chosen } = this;
     const { view: last, order, began } = viewState;
     return { last, order, began, chosen, before: history.hashAt(first) ?? 0, commands: history.from(first) };
   }
 
   /** Builds the `StartView` message that brings another acceptor into this view or up to date, with this log from slot `first` on. */
-  enterFrom(first: number): StartView {
+  startViewMessageFrom(first: number): StartView {
     const { history, viewState } = this;
     const { view, order, began } = viewState;
     return { kind: 'enter', view, order, began, first, before: history.hashAt(first) as Hash, commands: history.from(first) };
@@ -185,7 +185,7 @@ export class SpeculativeLog {
   }
 
   /** Records that the first `length` commands are chosen. */
-  learn(length: number): void {
+  markChosen(length: number): void {
     if (length <= this.#chosen) return;
     // Emit no `choose` trace event in a single-acceptor group, whose acceptor learns that a command is chosen before the command is
     // durable.
@@ -214,7 +214,7 @@ export class SpeculativeLog {
     if (length <= this.#chosen) return;
     // The local log already contains the snapshot's commands, so only mark them as chosen. Installing the snapshot would discard any later
     // commands, which count as this acceptor's votes.
-    if (this.history.hashAt(length) === hash) return this.learn(length);
+    if (this.history.hashAt(length) === hash) return this.markChosen(length);
     // Installing a received snapshot writes a checkpoint, and only one is written at a time. If one is in progress, drop the snapshot; the
     // peer will send it again.
     if (this.#saving) return;

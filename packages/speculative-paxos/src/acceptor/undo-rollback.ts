@@ -13,7 +13,7 @@ export class UndoRollback implements RollbackStrategy {
     return this.executor.length - this.#undos.length;
   }
 
-  step(history: HashChainedLog): void {
+  executeNext(history: HashChainedLog): void {
     this.#undos.push(this.executor.runSpeculatively(history.at(this.executor.length)));
   }
 
@@ -36,7 +36,7 @@ export class UndoRollback implements RollbackStrategy {
     const { length } = this.executor;
     this.rollBack(chosen);
     const frozen = this.executor.freeze(history.hashAt(chosen) as Hash);
-    while (this.executor.length < length) this.step(history);
+    while (this.executor.length < length) this.executeNext(history);
     return frozen;
   }
 

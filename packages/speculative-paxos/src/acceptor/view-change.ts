@@ -2,7 +2,7 @@ import { type ActorContext, type Address, type Effects, ElectionTimeout, type Vo
 import type { Command } from '../command.js';
 import type { SpeculativeMessage, StartViewChange, ViewChangeReply } from '../messages.js';
 import type { SpeculativePaxosOptions } from '../options.js';
-import { nextViewOf, othersOf, type Placement } from '../quorums-and-leader-rotation.js';
+import { nextViewOf, othersOf, type Placement } from '../view-quorums.js';
 import type { ViewState } from './acceptor-log.js';
 import { Candidacy } from './candidacy.js';
 import type { Hash } from './hash-chained-log.js';
@@ -109,7 +109,7 @@ export class ViewChange {
       // otherwise keep the other acceptors from starting a view change.
       this.resetElectionTimer();
     }
-    this.effects.send(candidate, { kind: 'reported', view, ...this.log.reportFrom(first) });
+    this.effects.send(candidate, { kind: 'reported', view, ...this.log.viewChangeReportFrom(first) });
   }
 
   /** Records a report. Returns the start of the new view once all members have reported. */
@@ -117,7 +117,7 @@ export class ViewChange {
     if (this.#candidacy?.view !== view) return undefined;
     this.#candidacy.reports.set(node, report);
     this.#candidacy.answered.add(node);
-    return this.#candidacy.reports.size === this.placement.members.length ? this.#conclude(this.#candidacy) : undefined;
+    return this.#candidacy.reports.size === this.placement.members.length ? this.#buildNewView(this.#candidacy) : undefined;
   }
 
   /**
@@ -135,7 +135,7 @@ export class ViewChange {
     const { chosen } = this.log;
     this.#campaigningSince ??= this.context.now();
     this.#candidacy = new Candidacy(view, chosen, this.context.now());
-    this.#candidacy.reports.set(this.context.self.node, this.log.reportFrom(chosen));
+    this.#candidacy.reports.set(this.context.self.node, this.log.viewChangeReportFrom(chosen));
     this.#candidacy.answered.add(this.context.self.node);
     this.#timeout.preempted();
     this.resetElectionTimer();
@@ -147,12 +147,12 @@ export class ViewChange {
     const candidacy = this.#candidacy as Candidacy;
     const { view, first, reports, startedAt } = candidacy;
     const hasWaitedEnough = this.#others.length === 0 || this.context.now() - startedAt >= this.options.sync;
-    if (reports.size >= this.placement.majority && hasWaitedEnough) return this.#conclude(candidacy);
+    if (reports.size >= this.placement.majority && hasWaitedEnough) return this.#buildNewView(candidacy);
     for (const other of this.#others) if (!reports.has(other.node)) this.effects.send(other, { kind: 'begin', view, first });
     return undefined;
   }
 
-  #conclude({ view, first, reports }: Candidacy): ViewStart | undefined {
+  #buildNewView({ view, first, reports }: Candidacy): ViewStart | undefined {
     const { viewState, history, chosen } = this.log;
     this.#candidacy = undefined;
     // Abandon this view change if more commands were chosen since it began. A later view may have chosen them, and would supersede the view
@@ -160,7 +160,7 @@ export class ViewChange {
     if (chosen > first) return undefined;
     const { fast, members } = this.placement;
     const commands = pick(first, history.hashAt(first) as Hash, [...reports.values()], fast + reports.size - members.length);
-    const order = this.#nextOrder(viewState.order, reports.size);
+    const order = this.#chooseOrdering(viewState.order, reports.size);
     if (this.context.tracing) this.effects.trace({ event: 'begin', view, order, by: [...reports.keys()], from: first, commands });
     return { place: { promised: view, view, order, began: first + commands.length }, first, commands };
   }
@@ -169,7 +169,7 @@ export class ViewChange {
    * Decides whether the network or the leader orders the new view's commands. The leader does if fewer than a fast quorum have reported, or
    * if ordering by the network failed quickly. Each quick failure doubles the time until the next attempt.
    */
-  #nextOrder(before: Order, reports: number): Order {
+  #chooseOrdering(before: Order, reports: number): Order {
     const { calm } = this.options;
     const viewDurationMs = this.context.now() - this.#enteredAt;
     const failed = before === 'network' && viewDurationMs < 4 * this.#cooldownMs;
@@ -178,7 +178,7 @@ export class ViewChange {
   }
 
   #promise(view: number): void {
-    this.admission.used();
+    this.admission.onPromiseOrVote();
     this.log.promise(view);
     this.#candidacy = undefined;
     if (this.context.tracing) this.effects.trace({ event: 'promise', view });

@@ -1,5 +1,5 @@
 import type { ActorContext, Address, Effects } from '@synod/core/consensus';
-import type { ProbeReply, SpeculativeMessage } from '../messages.js';
+import type { BroadcastProbeReply, SpeculativeMessage } from '../messages.js';
 
 /** The interval between two tests of whether broadcasts reach all acceptors, as a multiple of the timeout for the acceptors' replies. */
 const PROBE_INTERVAL_FACTOR = 5;
@@ -52,7 +52,7 @@ export class BroadcastProbe {
     if (this.#isAnswered) this.#sendProbe();
   }
 
-  onReply({ number }: ProbeReply, node: string): void {
+  onReply({ number }: BroadcastProbeReply, node: string): void {
     if (number !== this.#sequence) return;
     this.#repliedNodes.add(node);
     if (this.#isAnswered) this.#isBroadcastUsable = true;

@@ -1,6 +1,6 @@
 import type { Command } from '../command.js';
 import type { Executed } from '../messages.js';
-import type { Placement } from '../quorums-and-leader-rotation.js';
+import type { Placement } from '../view-quorums.js';
 
 /** A command in flight, and the replies received for it. */
 export class PendingCommand {

@@ -1,19 +1,19 @@
 import {
   type ActorContext,
   type Address,
-  type AskAgain,
   BatchedCalls,
   type Call,
   type CallBatch,
   type Effects,
+  type RetryCall,
   type Role,
   type SubmitCall,
   tracesAt,
 } from '@synod/core/consensus';
 import type { Command } from '../command.js';
-import type { ClockReading, Executed, HelloReply, ProbeReply, ProposerMessage, SpeculativeMessage } from '../messages.js';
+import type { BroadcastProbeReply, ClockReading, Executed, HelloReply, ProposerMessage, SpeculativeMessage } from '../messages.js';
 import type { SpeculativePaxosOptions } from '../options.js';
-import { leaderOf, type Placement } from '../quorums-and-leader-rotation.js';
+import { leaderOf, type Placement } from '../view-quorums.js';
 import { BroadcastProbe } from './broadcast-probe.js';
 import { MedianClock } from './median-clock.js';
 import { PendingCommand } from './pending-command.js';
@@ -65,13 +65,13 @@ export class Proposer implements Role<ProposerMessage> {
     this.#calls.submit(message);
   }
 
-  again(message: AskAgain): void {
-    this.#calls.again(message);
+  again(message: RetryCall): void {
+    this.#calls.retryCall(message);
     this.#scheduleRetryCheck();
   }
 
   tooLate(): void {
-    this.#calls.tooLate();
+    this.#calls.onDeadline();
   }
 
   timeIs({ time }: ClockReading, { node }: Address): void {
@@ -97,13 +97,13 @@ export class Proposer implements Role<ProposerMessage> {
     if (isLost) return this.#startNewIncarnation();
     this.#pending.delete(number);
     // Copy the encoded results before passing them to the callers, because they are views into the received network frame.
-    this.#calls.ended(
+    this.#calls.settleCalls(
       number,
       outcomes.map(({ outcome, value }) => ({ outcome, value: value.slice() })),
     );
   }
 
-  heard(message: ProbeReply, { node }: Address): void {
+  heard(message: BroadcastProbeReply, { node }: Address): void {
     this.#broadcastProbe.onReply(message, node);
     this.#calls.flushSoon();
   }
@@ -165,7 +165,7 @@ export class Proposer implements Role<ProposerMessage> {
    * The calls in flight are reported as lost.
    */
   #startNewIncarnation(): void {
-    for (const { command } of this.#pending.values()) this.#calls.lost(batchOf(command));
+    for (const { command } of this.#pending.values()) this.#calls.abandonBatch(batchOf(command));
     this.#pending.clear();
     this.#incarnation = this.#randomIncarnation();
     this.#startSlot = undefined;

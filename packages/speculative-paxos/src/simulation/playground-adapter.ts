@@ -5,8 +5,8 @@ import type { Command } from '../command.js';
 import type { SpeculativeEvent } from '../events.js';
 import { speculativePaxosInvariants } from '../invariants/index.js';
 import { speculativePaxos } from '../protocol.js';
-import { leaderOf, placementOf, quorumSizes } from '../quorums-and-leader-rotation.js';
 import { phrasesWith, speculativePaxosPhrases } from '../transcript-templates.js';
+import { leaderOf, placementOf, quorumSizes } from '../view-quorums.js';
 
 const textOf = ({ type, payloads }: Command): string => (type === 'command' ? payloads.map(summarizeCommand).join(', ') : type);
 

@@ -1,6 +1,6 @@
 import { type BoundedModel, fingerprint, renameKeys, subsetsOf } from '@synod/core/specification';
 import type { Order } from '../acceptor/log-merge.js';
-import { quorumSizes } from '../quorums-and-leader-rotation.js';
+import { quorumSizes } from '../view-quorums.js';
 import { append, hasPrefix, type Log, prefixOf } from './log.js';
 import type { Replica, ReplicaReport, State, Steps, View } from './specification.js';
 

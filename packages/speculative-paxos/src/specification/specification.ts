@@ -1,6 +1,6 @@
 import type { Specification } from '@synod/core/specification';
 import type { Order } from '../acceptor/log-merge.js';
-import { quorumSizes } from '../quorums-and-leader-rotation.js';
+import { quorumSizes } from '../view-quorums.js';
 import { append, commandsOf, emptyLog, hasPrefix, type Log, longestOf, prefixOf } from './log.js';
 
 export interface Replica {
@@ -228,9 +228,9 @@ export const speculativePaxosSpecification = (members: readonly string[]): Speci
 
     invariants: {
       'one log is chosen': ({ chosen }) => chosen.length === 1,
-      'no replica takes back what it knows to be chosen': ({ replicas }) =>
+      'no replica rolls back a command that it knows to be chosen': ({ replicas }) =>
         Object.values(replicas).every(({ log, known }) => hasPrefix(log, known)),
-      'what nobody sends any more does not happen after what began later': ({ chosen, ended }) =>
+      'an abandoned command is not ordered after a later one': ({ chosen, ended }) =>
         chosen.every((log) => {
           const commands = commandsOf(log);
           return Object.entries(ended).every(([command, begun]) =>

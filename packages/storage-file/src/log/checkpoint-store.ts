@@ -4,8 +4,8 @@ import { type CheckpointHeader, CheckpointReader, CheckpointWriter } from './che
 import { type CheckpointAllocator, isSingleUseIterable } from './checkpoint-space-admission.js';
 import type { DiskSpaceBudget } from './disk-space-budget.js';
 import { corruptCheckpointError, missingFileError } from './errors.js';
-import { checkpointFiles, removeTemporaryFor, TEMPORARY_SUFFIX } from './file-names-and-helpers.js';
 import { saltOf } from './frame.js';
+import { checkpointFiles, removeTemporaryFor, TEMPORARY_SUFFIX } from './log-files.js';
 import type { Manifest, ManifestData } from './manifest.js';
 import { type Steps, wait } from './observable-coroutines.js';
 

@@ -13,9 +13,9 @@ import { defer, type Observable, throwError, timeout } from 'rxjs';
 import { type Checkpoint, CheckpointStore } from './checkpoint-store.js';
 import { allocateOrFail, DiskSpaceBudget } from './disk-space-budget.js';
 import { CLOSE_TIMEOUT_MS, closeTimeoutError, corruptLogError, missingFileError, otherStorageError } from './errors.js';
-import { checkpointFiles, IDENTITY_FILE, MANIFEST_FILE, readWholeFile, removeTemporary, segmentFiles } from './file-names-and-helpers.js';
 import { lockDirectory, missingIdentityError, readIdentity, writeIdentity } from './identity.js';
 import { Lifecycle } from './lifecycle.js';
+import { checkpointFiles, IDENTITY_FILE, MANIFEST_FILE, readWholeFile, removeTemporary, segmentFiles } from './log-files.js';
 import { LogWriter } from './log-writer.js';
 import { Manifest, type ManifestData, type ManifestLocation } from './manifest.js';
 import { type Steps, sequence, start, wait } from './observable-coroutines.js';
@@ -87,7 +87,7 @@ export class FileStorage implements Storage {
           yield* checkpoints.write({ role, covers }, state, log.manifest);
         }),
       );
-      log.release(role, covers);
+      log.releaseCoveredRecords(role, covers);
     });
   }
 
@@ -158,7 +158,7 @@ export class FileStorage implements Storage {
     const manifest = yield* this.#finishRecovery(log, checkpoints, obsoleteFiles, identity, location);
     this.#checkpoints = checkpoints;
     this.#log = new LogWriter(this.#diskSpaceBudget, manifest, generation, options, log);
-    for (const { role, covers } of recovered) this.#log.release(role, covers);
+    for (const { role, covers } of recovered) this.#log.releaseCoveredRecords(role, covers);
     return { generation, position: log.end.position, roles: byRole(recovered, log.records) };
   }
 

@@ -3,7 +3,7 @@ import type { Disk, DiskFile, StorageIdentity } from '@synod/core/storage';
 import { crc32 } from './crc32.js';
 import type { SpaceAllocator } from './disk-space-budget.js';
 import { corruptIdentityError, pathOf } from './errors.js';
-import { IDENTITY_FILE, writeAtomically } from './file-names-and-helpers.js';
+import { IDENTITY_FILE, writeAtomically } from './log-files.js';
 import { type Steps, wait } from './observable-coroutines.js';
 
 /**

@@ -47,11 +47,11 @@ export class Lifecycle {
   }
 
   /** Registers an operation that must finish before the storage closes. */
-  begin(): void {
+  beginOperation(): void {
     this.#running++;
   }
 
-  end(): void {
+  endOperation(): void {
     if (--this.#running === 0 && this.#idle$.observed) this.#idle$.next();
   }
 
@@ -61,7 +61,7 @@ export class Lifecycle {
    */
   run<T>(steps: () => Steps<T>): Observable<T> {
     const lifecycle = this;
-    this.begin();
+    this.beginOperation();
     const result = start(function* () {
       try {
         return yield* steps();
@@ -69,7 +69,7 @@ export class Lifecycle {
         throw lifecycle.fail(error);
       }
     });
-    const end = (): void => this.end();
+    const end = (): void => this.endOperation();
     result.subscribe({ error: end, complete: end });
     return result;
   }

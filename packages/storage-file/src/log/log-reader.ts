@@ -1,9 +1,9 @@
 import { errorFrom, type StorageError } from '@synod/core';
 import type { Disk } from '@synod/core/storage';
 import { corruptLogError, storageFailed } from './errors.js';
-import { segmentFiles } from './file-names-and-helpers.js';
 import { type FrameHeader, forEachRecord, frameBytes, type LogEnd, viewOf } from './frame.js';
 import type { Gap } from './gap-marker.js';
+import { segmentFiles } from './log-files.js';
 import { RecordList, RecoveredRecords } from './record-list.js';
 import type { SealedSegment } from './segment.js';
 import { findFrame, lastNonZero } from './segment-scan.js';
@@ -102,7 +102,7 @@ export class LogReader {
   }
 
   /** Marks the most recently read segment as sealed: the log has moved on to another, so this one is immutable. */
-  seal(image: SegmentImage): void {
+  markSegmentSealed(image: SegmentImage): void {
     const { number } = image;
     this.sealed.push({ number, next: number + 1, lastPositions: this.lastPositions, end: this.end as LogEnd, gap: false });
     this.retainRecords(image, this.disk.readNow ? REREAD_THRESHOLD_FRACTION * image.bytes.length : Number.POSITIVE_INFINITY);
@@ -140,7 +140,7 @@ export class LogReader {
   }
 
   /** Advances the reader past deleted segments, to the position recorded in the gap marker that replaced them. */
-  skip(number: number, { end, next }: Gap): void {
+  skipDeletedSegments(number: number, { end, next }: Gap): void {
     this.end = end;
     this.sealed.push({ number, next, lastPositions: new Map(), end, gap: true });
   }

@@ -99,15 +99,15 @@ export class LogWriter {
    * Records that a checkpoint has replaced the role's records below position `covers`, so that segments with only obsolete records can be
    * deleted.
    */
-  release(role: string, covers: number): void {
-    this.#dropper.release(role, covers);
+  releaseCoveredRecords(role: string, covers: number): void {
+    this.#dropper.releaseCoveredRecords(role, covers);
   }
 
   /** Records in the manifest how far the log has been acknowledged, and closes the files. Call it only when no operation is running. */
   *close(): Steps<void> {
     this.#markTimer?.unsubscribe();
     try {
-      if (!this.lifecycle.failed) yield* this.#mark();
+      if (!this.lifecycle.failed) yield* this.#recordAckPosition();
     } catch (error) {
       // Ignore a manifest write that was abandoned because a copy-on-write file system is full. The next start then finds the end of the
       // log by scanning, as after a crash.
@@ -144,19 +144,19 @@ export class LogWriter {
     active.tail += bytes.length;
     this.#written.frames++;
     this.#written.bytes += bytes.length;
-    this.lifecycle.begin();
+    this.lifecycle.beginOperation();
     const written = (): void => {
       this.manifest.facts.frames = end.sequence;
-      this.#markTimer ??= this.#scheduleMark();
+      this.#markTimer ??= this.#scheduleAckRecord();
       if (this.#rolledSegment) this.#finishRoll(this.#rolledSegment);
       // Do not acknowledge these records if another storage operation failed during the write, because they may depend on that operation.
       if (this.lifecycle.failed) subscriber.error(this.lifecycle.stopReason);
       else subscriber.complete();
-      this.lifecycle.end();
+      this.lifecycle.endOperation();
     };
     const failed = (error: unknown): void => {
       subscriber.error(this.lifecycle.fail(error));
-      this.lifecycle.end();
+      this.lifecycle.endOperation();
     };
     const write = () => active.file.writeDurably(offset, bytes);
     const waitForSpace = (): void => void sequence(() => this.budget.take(write)).subscribe({ error: failed, complete: written });
@@ -198,16 +198,16 @@ export class LogWriter {
   }
 
   /** Starts a timer that records in the manifest how far the log has been acknowledged. All appends until it fires share that timer. */
-  #scheduleMark(): Subscription {
+  #scheduleAckRecord(): Subscription {
     const { scheduler, markDelay } = this.options;
     return scheduler.schedule(() => {
       this.#markTimer = undefined;
-      if (!this.lifecycle.stopReason) this.lifecycle.run(() => this.#mark()).subscribe({ error: () => {} });
+      if (!this.lifecycle.stopReason) this.lifecycle.run(() => this.#recordAckPosition()).subscribe({ error: () => {} });
     }, markDelay);
   }
 
   /** Records in the manifest how far the log has been acknowledged. Appends continue concurrently. */
-  *#mark(): Steps<void> {
+  *#recordAckPosition(): Steps<void> {
     const { frames } = this.manifest.facts;
     if (frames > this.#marked) yield* this.manifest.save();
     this.#marked = frames;

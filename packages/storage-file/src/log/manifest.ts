@@ -2,8 +2,8 @@ import type { Disk, DiskFile } from '@synod/core/storage';
 import { AsyncSubject } from 'rxjs';
 import { crc32 } from './crc32.js';
 import type { SpaceAllocator } from './disk-space-budget.js';
-import { MANIFEST_FILE, readWholeFile, removeTemporaryFor, writeAtomically } from './file-names-and-helpers.js';
 import { saltOf } from './frame.js';
+import { MANIFEST_FILE, readWholeFile, removeTemporaryFor, writeAtomically } from './log-files.js';
 import { type Steps, wait } from './observable-coroutines.js';
 
 /** The manifest of the file storage: the segments, checkpoints and frames that must exist. */

@@ -1,7 +1,7 @@
 import { errorFrom, StorageError } from '@synod/core';
 import type { DataCopy, Disk, PersistedData } from '@synod/core/storage';
-import { IDENTITY_FILE, readWholeFile } from './file-names-and-helpers.js';
 import { FileStorage } from './file-storage.js';
+import { IDENTITY_FILE, readWholeFile } from './log-files.js';
 import { type Steps, sequence, wait } from './observable-coroutines.js';
 
 /** Returns a `DataCopy` that reads a node's data from a read-only disk. */

@@ -2,9 +2,9 @@ import type { Logger } from '@synod/core';
 import type { Disk } from '@synod/core/storage';
 import type { SpaceAllocator } from './disk-space-budget.js';
 import { missingFileError, pathOf } from './errors.js';
-import { readWholeFile, segmentFiles } from './file-names-and-helpers.js';
 import { type LogEnd, saltOf } from './frame.js';
 import { readGap } from './gap-marker.js';
+import { readWholeFile, segmentFiles } from './log-files.js';
 import { LogReader, type ScanStop, type SegmentImage } from './log-reader.js';
 import type { ManifestData } from './manifest.js';
 import { type Steps, wait } from './observable-coroutines.js';
@@ -126,12 +126,12 @@ function* readFrames(
         `frame ${reader.end?.sequence} is incomplete, but the next segment exists`,
       );
     } else if (gap) {
-      if (tail) reader.seal(tail.image);
-      reader.skip(number, gap);
+      if (tail) reader.markSegmentSealed(tail.image);
+      reader.skipDeletedSegments(number, gap);
       tail = undefined;
       expected = gap.next;
     } else if (front || number === 1) {
-      if (tail) reader.seal(tail.image);
+      if (tail) reader.markSegmentSealed(tail.image);
       tail = reader.read(image);
     } else later.push(image);
   }

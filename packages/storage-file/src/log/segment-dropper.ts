@@ -1,8 +1,8 @@
 import type { DiskSpaceBudget } from './disk-space-budget.js';
-import { segmentFiles, writeAtomically } from './file-names-and-helpers.js';
 import { saltOf } from './frame.js';
 import { encodeGap } from './gap-marker.js';
 import type { Lifecycle } from './lifecycle.js';
+import { segmentFiles, writeAtomically } from './log-files.js';
 import type { Manifest, ManifestData } from './manifest.js';
 import type { Steps } from './observable-coroutines.js';
 import type { SealedSegment } from './segment.js';
@@ -28,7 +28,7 @@ export class SegmentDropper {
   }
 
   /** Records that a durable checkpoint replaces the role's records below position `covers`, and drops obsolete segments. */
-  release(role: string, covers: number): void {
+  releaseCoveredRecords(role: string, covers: number): void {
     this.#covers.set(role, covers);
     this.#drop();
   }

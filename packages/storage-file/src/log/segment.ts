@@ -1,8 +1,8 @@
 import type { Disk, DiskFile } from '@synod/core/storage';
 import type { DiskSpaceBudget } from './disk-space-budget.js';
-import { removeTemporaryFor, segmentFiles, TEMPORARY_SUFFIX } from './file-names-and-helpers.js';
 import { type LogEnd, saltOf } from './frame.js';
 import type { Lifecycle } from './lifecycle.js';
+import { removeTemporaryFor, segmentFiles, TEMPORARY_SUFFIX } from './log-files.js';
 import { type Steps, sequence, wait } from './observable-coroutines.js';
 
 /**

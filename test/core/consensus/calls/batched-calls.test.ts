@@ -46,7 +46,7 @@ const node = (isCertain = false) => {
     submit: (...given: Parameters<typeof call>) => calls.submit({ kind: 'submit', call: call(...given) }),
     at: (time: number) => {
       now = time;
-      calls.tooLate();
+      calls.onDeadline();
     },
   };
 };
@@ -66,7 +66,7 @@ describe('calls of a turn', () => {
       [{ first: 3, size: 1 }, ['read']],
     ]);
     expect(calls.floor).toBe(1);
-    calls.ended(1, [done]);
+    calls.settleCalls(1, [done]);
     expect([calls.floor, calls.size]).toEqual([2, 2]);
   });
 
@@ -95,8 +95,8 @@ describe('a command without an outcome at its deadline', () => {
     expect(timers).toEqual([100]);
     at(100);
     expect([settled, timers]).toEqual([[['x', 'unknown']], [100, 200]]);
-    calls.ended(1, [done, done]);
-    for (const name of ['again', 'and again']) calls.again({ kind: 'again', number: 1, call: call(name) });
+    calls.settleCalls(1, [done, done]);
+    for (const name of ['again', 'and again']) calls.retryCall({ kind: 'again', number: 1, call: call(name) });
     expect(settled.slice(1)).toEqual([
       ['y', 'done'],
       ['again', 'done'],
@@ -109,8 +109,8 @@ describe('a command without an outcome at its deadline', () => {
     submit('x');
     calls.flush();
     at(100);
-    for (const name of ['first', 'second']) calls.again({ kind: 'again', number: 1, call: call(name, 300) });
-    calls.ended(1, [done]);
+    for (const name of ['first', 'second']) calls.retryCall({ kind: 'again', number: 1, call: call(name, 300) });
+    calls.settleCalls(1, [done]);
     expect(settled.slice(1)).toEqual([
       ['second', 'unknown'],
       ['first', 'done'],
@@ -126,7 +126,7 @@ describe('a command without an outcome at its deadline', () => {
     expect(settled).toEqual([['x', 'refused']]);
     calls.flush();
     expect(begun.at(-1)).toEqual([{ first: 3, size: 1 }, ['y']]);
-    calls.ended(3, [done]);
+    calls.settleCalls(3, [done]);
     expect([settled.at(-1), calls.size]).toEqual([['y', 'done'], 0]);
   });
 });

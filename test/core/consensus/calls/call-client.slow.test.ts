@@ -2,7 +2,6 @@ import { OverloadedError, RefusedError, StoppedError, UnknownOutcomeError } from
 import {
   type ActorContext,
   AddressBook,
-  type AskAgain,
   BatchedCalls,
   type CallBatch,
   CallClient,
@@ -10,6 +9,7 @@ import {
   type Effect,
   Effects,
   failedOutcome,
+  type RetryCall,
   type SubmitCall,
 } from '@synod/core/consensus';
 import { SeededRandom } from '@synod/core/simulation';
@@ -78,7 +78,7 @@ const runRandomWalk = (seed: number): Readonly<Record<Told, number>> => {
         if (node === 'has stopped') throw new StoppedError('NOT_RUNNING', 'it has stopped');
         if (node === 'is full') throw new OverloadedError('its queue is full');
         queue.push(() =>
-          message.kind === 'again' ? calls.again(message as AskAgain<undefined>) : calls.submit(message as SubmitCall<undefined>),
+          message.kind === 'again' ? calls.retryCall(message as RetryCall<undefined>) : calls.submit(message as SubmitCall<undefined>),
         );
       },
     },
@@ -131,10 +131,10 @@ const runRandomWalk = (seed: number): Readonly<Record<Told, number>> => {
     const isForgotten = batch.is !== 'held' && random.below(6) === 0;
     if (isForgotten) {
       all('forget');
-      if (random.below(2) === 0) calls.lost(batch);
+      if (random.below(2) === 0) calls.abandonBatch(batch);
       else {
         const outcomes = names.map(() => failedOutcome('lost', 'the outcome is unknown'));
-        calls.ended(first, outcomes);
+        calls.settleCalls(first, outcomes);
       }
     } else if (batch.is === 'held') {
       all('send');
@@ -144,12 +144,12 @@ const runRandomWalk = (seed: number): Readonly<Record<Told, number>> => {
       batch.is = random.pick(['executed', 'over'] as const);
       return all(batch.is === 'executed' ? 'execute' : 'end');
     } else if (batch.is === 'executed')
-      calls.ended(
+      calls.settleCalls(
         first,
         names.map((name) => ({ outcome: 'done', value: utf8.encode(`result of ${name}`) })),
       );
     else
-      calls.ended(
+      calls.settleCalls(
         first,
         names.map(() => failedOutcome('refused', 'it was too late')),
       );
@@ -157,7 +157,7 @@ const runRandomWalk = (seed: number): Readonly<Record<Told, number>> => {
   };
   const wait = (): void => {
     now += random.below(30);
-    calls.tooLate();
+    calls.onDeadline();
   };
   const fill = (): void => {
     node = random.below(3) === 0 ? 'is full' : 'takes calls';

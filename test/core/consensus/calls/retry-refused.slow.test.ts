@@ -22,7 +22,7 @@ test.each<[string, () => ProtocolPart<ReplicatedClient<Add, number, string, numb
   expect(earlier.value).toBe(1);
   const { network } = cluster;
   // The other nodes receive the command, but c receives no reply.
-  for (const node of ['a', 'b']) network.narrow([node, 'c'], 0, 'lost');
+  for (const node of ['a', 'b']) network.limitFrames([node, 'c'], 0, 'lost');
   const late = follow(client.submit$({ to: 'x', add: 10 }, { deadline: 1000 }));
   cluster.run(1500);
   expect(late.error).toBeInstanceOf(UnknownOutcomeError);

@@ -1,6 +1,6 @@
 import { colocated, topology } from '@synod/core';
 import { describe, expect, test } from 'vitest';
-import { FOUNDER_GENERATION } from '../../../../packages/core/src/replication/log/membership-types-and-codecs.js';
+import { FOUNDER_GENERATION } from '../../../../packages/core/src/replication/log/membership.js';
 import { ScriptedCluster } from '../scripted-cluster.js';
 
 const formed = (t: ScriptedCluster, nodes = ['A', 'B', 'C']): string[] => nodes.filter((node) => t.gauges(node, 'acceptor').formed);

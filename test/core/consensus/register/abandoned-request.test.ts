@@ -4,7 +4,7 @@ import { calm, quickDisk } from '@synod/core/simulation';
 import { describe, expect, test } from 'vitest';
 import { RegisterCall } from '../../../../packages/core/src/consensus/register/client/register-call.js';
 import { RequestRouter } from '../../../../packages/core/src/consensus/register/client/request-router.js';
-import type { Reply, Request } from '../../../../packages/core/src/consensus/register/messages.js';
+import type { RemoteCallRequest, Reply } from '../../../../packages/core/src/consensus/register/messages.js';
 import { DELETE } from '../../../../packages/core/src/consensus/register/named-changes.js';
 import { placementOf } from '../../../../packages/core/src/consensus/register/placement.js';
 import { follow } from '../../../support/follow.js';
@@ -25,7 +25,7 @@ test('a change with an unknown outcome never takes effect after a read has misse
   cluster.run(500);
 
   // Hold the requests of x until after their deadline.
-  for (const node of cluster.topology.nodes) cluster.network.narrow(['x', node], 0, 'held');
+  for (const node of cluster.topology.nodes) cluster.network.limitFrames(['x', node], 0, 'held');
   const late = follow(at('x').call$('k', 'add', 10, { deadline: 1000 }));
   cluster.run(1500);
   expect(late.error).toBeInstanceOf(UnknownOutcomeError);
@@ -71,7 +71,7 @@ describe('a caller without a proposer', () => {
 
   /** Creates a caller that uses a remote proposer. The test plays the proposer, which reports its clock unless it runs an older version. */
   const calling = () => {
-    const sent: Request[] = [];
+    const sent: RemoteCallRequest[] = [];
     const at = { now: 0 };
     const context = {
       self: addressOf('x', 'caller'),
@@ -81,26 +81,26 @@ describe('a caller without a proposer', () => {
       address: (role: string, node = 'x') => addressOf(node, role),
     };
     const effects = new Effects((effect) => {
-      if (effect.effect === 'send' && effect.message.kind === 'request') sent.push(effect.message as Request);
+      if (effect.effect === 'send' && effect.message.kind === 'request') sent.push(effect.message as RemoteCallRequest);
     });
     const placement = placementOf(topology({ p: ['proposer', 'acceptor'] }));
     const caller = new RequestRouter(context as unknown as ActorContext, effects, placement, { retry: 200, queue: 10 });
     const from = addressOf('p', 'proposer');
-    const last = (): Request => sent.at(-1) as Request;
+    const last = (): RemoteCallRequest => sent.at(-1) as RemoteCallRequest;
     return {
       at,
       sent,
-      call: (deadline: number): Request => {
+      call: (deadline: number): RemoteCallRequest => {
         const work = { change: 'add', query: '', argument: new Uint8Array() };
         caller.submit({ kind: 'submit', calls: [new RegisterCall('k', work, at.now + deadline, { resolve: () => {}, reject: () => {} })] });
         return last();
       },
-      look: (): Request => {
+      look: (): RemoteCallRequest => {
         caller.lookTimer();
         return last();
       },
       /** Rejects the last request as meant for another incarnation of the proposer, and returns the next request. */
-      rejectAsStale: (life = INCARNATION, clock?: number): Request => {
+      rejectAsStale: (life = INCARNATION, clock?: number): RemoteCallRequest => {
         if (clock !== undefined) caller.clockIs({ kind: 'clockIs', life, clock }, from);
         const { caller: number, id } = last();
         caller.reply({ kind: 'reply', caller: number, id, life, status: 'other life', result: new Uint8Array() }, from);

@@ -9,7 +9,7 @@ import {
   storeRegister,
 } from '../../../../packages/core/src/consensus/register/acceptor/acceptor-log.js';
 import { Operation } from '../../../../packages/core/src/consensus/register/operation.js';
-import { Phase1, Phase2 } from '../../../../packages/core/src/consensus/register/proposer/phase-tallies.js';
+import { Phase1Tally, Phase2Tally } from '../../../../packages/core/src/consensus/register/proposer/phase-tallies.js';
 import { decodeState, encodeState, NO_STATE, type RegisterState } from '../../../../packages/core/src/consensus/register/state.js';
 import { RECENT_CHANGES_PER_PROPOSER, VersionAllocator } from '../../../../packages/core/src/consensus/register/version-allocator.js';
 import { byTier } from '../../../support/tier.js';
@@ -24,10 +24,10 @@ const state: fc.Arbitrary<RegisterState> = fc
   .array(fc.tuple(ballot, fc.option(bytes, { nil: undefined })), { maxLength: 30 })
   .map((changes) =>
     changes
-      .map(([at, value]) => ({ version: versions.at(at), value }))
+      .map(([at, value]) => ({ version: versions.versionAt(at), value }))
       .toSorted((one, other) => one.version - other.version)
       .filter(({ version }, i, all) => version !== all[i - 1]?.version)
-      .reduce((made: RegisterState, { version, value }) => versions.changed(made, value, version), NO_STATE),
+      .reduce((made: RegisterState, { version, value }) => versions.stateAfterChange(made, value, version), NO_STATE),
   );
 
 test('a state survives encoding and decoding', () => {
@@ -54,7 +54,7 @@ test('versions are ordered like their ballots', () => {
   fc.assert(
     fc.property(ballot, ballot, (one, other) => {
       const order = one.round - other.round || (one.node < other.node ? -1 : one.node > other.node ? 1 : 0);
-      expect(Math.sign(versions.at(one) - versions.at(other))).toBe(Math.sign(order));
+      expect(Math.sign(versions.versionAt(one) - versions.versionAt(other))).toBe(Math.sign(order));
     }),
   );
 });
@@ -82,12 +82,13 @@ describe('an operation', () => {
         let there = NO_STATE;
         let at = 0;
         for (const { found, others } of rounds) {
-          const decision = own.decide(there, versions.at({ round: ++at, node: 'a' }), versions);
+          const decision = own.stateToPropose(there, versions.versionAt({ round: ++at, node: 'a' }), versions);
           if (decision === undefined) throw new Error('the outcome must be known: this proposer made no other change in between');
           if (found) there = decision.state;
           for (let i = 0; i < others; i++) {
             const other = new Operation({ change: (value) => [...((value ?? []) as string[]), 'other'], query: () => 0 }, codec);
-            there = other.decide(there, versions.at({ round: ++at, node: i % 2 === 0 ? 'b' : 'c' }), versions)?.state as RegisterState;
+            there = other.stateToPropose(there, versions.versionAt({ round: ++at, node: i % 2 === 0 ? 'b' : 'c' }), versions)
+              ?.state as RegisterState;
           }
         }
         const value = there.value === undefined ? [] : (codec.decode(there.value) as string[]);
@@ -106,17 +107,17 @@ describe('phase tallies', () => {
   test('phase 1 continues from the vote at the highest ballot of a quorum, in any order of replies', () => {
     fc.assert(
       fc.property(order, fc.array(ballot, { minLength: 5, maxLength: 5 }), (nodes, ballots) => {
-        const tally = new Phase1({ ...quorum, hasAnswered: (node, counted) => counted.has(node) });
+        const tally = new Phase1Tally({ ...quorum, hasAnswered: (node, counted) => counted.has(node) });
         const answers = nodes.map((node, i) => tally.promise(node, { accepted: ballots[i]!, state: Uint8Array.of(i) }));
         expect(answers.slice(0, 3)).toEqual([undefined, undefined, undefined]);
-        const highest = Math.max(...ballots.slice(0, 4).map((at) => versions.at(at)));
-        expect(versions.at(ballots[answers[3]![0]!]!)).toBe(highest);
+        const highest = Math.max(...ballots.slice(0, 4).map((at) => versions.versionAt(at)));
+        expect(versions.versionAt(ballots[answers[3]![0]!]!)).toBe(highest);
       }),
     );
   });
 
   test('a duplicate reply counts once', () => {
-    const tally = new Phase2(quorum, { round: 2, node: 'a' });
+    const tally = new Phase2Tally(quorum, { round: 2, node: 'a' });
     for (let i = 0; i < 3; i++) tally.accepted('a', { next: { round: 2, node: 'a' } });
     expect(tally.chosen).toBe(false);
   });
@@ -135,7 +136,7 @@ describe('phase tallies', () => {
             ['b', 'd'],
           ],
         })(members);
-        const tally = new Phase2(derived, next);
+        const tally = new Phase2Tally(derived, next);
         for (const [i, node] of nodes.entries()) tally.accepted(node, { next: i < promising ? next : { round: 0, node: '' } });
         expect(tally.prepared).toBe(derived.isPhase1(new Set(nodes.slice(0, promising))));
       }),
@@ -162,7 +163,8 @@ test('a key is erased only if both its promise and its vote are at the ballot of
     fc.property(few, few, few, (promised, accepted, tombstone) => {
       const state = recoverAcceptor({ records: [] });
       storeRegister(state, 'k', { promised, accepted, state: new Uint8Array() });
-      const same = versions.at(promised) === versions.at(tombstone) && versions.at(accepted) === versions.at(tombstone);
+      const same =
+        versions.versionAt(promised) === versions.versionAt(tombstone) && versions.versionAt(accepted) === versions.versionAt(tombstone);
       expect(erase(state, 'k', tombstone, [{ node: 'a', age: 2 }])).toBe(same);
       expect(state.ages.get('a')).toBe(2);
     }),

@@ -15,7 +15,7 @@ test('a retry reports an unknown outcome while the queue is full, and the result
   cluster.run(500);
 
   // b and c vote for the change, but their replies are lost.
-  for (const node of ['b', 'c']) cluster.network.narrow([node, 'a'], 0, 'lost');
+  for (const node of ['b', 'c']) cluster.network.limitFrames([node, 'a'], 0, 'lost');
   const late = follow(a().change$('k', add(10), undefined, { deadline: 1000 }));
   cluster.run(1500);
   expect(late.error).toBeInstanceOf(UnknownOutcomeError);

@@ -13,7 +13,7 @@ import type { Operation } from '../../../../packages/core/src/consensus/register
 import { withDefaults } from '../../../../packages/core/src/consensus/register/options.js';
 import { placementOf } from '../../../../packages/core/src/consensus/register/placement.js';
 import { Proposer } from '../../../../packages/core/src/consensus/register/proposer/proposer.js';
-import type { Membership } from '../../../../packages/core/src/replication/log/membership-types-and-codecs.js';
+import type { Membership } from '../../../../packages/core/src/replication/log/membership.js';
 import { type Link, Wire } from '../wire.js';
 
 const book = new AddressBook();

@@ -27,7 +27,7 @@ const helped = (nodes: readonly string[], rounds: number, silent: readonly strin
       for (const { to, part } of arriving) {
         if (part.ends === 'snapshot') whole.add(to.node);
         const next: NextStatePart = { kind: 'nextPart', snapshot: part.snapshot, part: part.part + 1 };
-        sender.next(next, to);
+        sender.sendNextPart(next, to);
       }
     }
   }

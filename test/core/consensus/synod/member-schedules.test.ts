@@ -10,7 +10,7 @@ import type { AcceptorMessage, Propose } from '../../../../packages/core/src/con
 import { DEFAULTS } from '../../../../packages/core/src/consensus/synod/options.js';
 import { placementOf } from '../../../../packages/core/src/consensus/synod/placement.js';
 import { enrolledProposer } from '../../../../packages/core/src/consensus/synod/proposer/durable-proposer.js';
-import type { Membership } from '../../../../packages/core/src/replication/log/membership-types-and-codecs.js';
+import type { Membership } from '../../../../packages/core/src/replication/log/membership.js';
 import { ScriptedRoles, utf8 } from './scripted-roles.js';
 
 const rolesOf = (acceptors: readonly string[]) =>

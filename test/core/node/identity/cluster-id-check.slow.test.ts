@@ -206,12 +206,12 @@ test('an older node accepts every frame of a newer one, and does not mistake the
   const refuse = (why: string): never => expect.fail(why);
   newer.encode(
     'b',
-    [{ from, to, message: { kind: 'askCluster' } }],
+    [{ from, to, message: { kind: 'topologyRequest' } }],
     1000,
     (frame) => older('b').decode(frame, ({ message }) => taken.push(message), refuse),
     () => {},
   );
-  expect(taken.map(({ kind }) => kind)).toEqual(['tell', 'askCluster']);
+  expect(taken.map(({ kind }) => kind)).toEqual(['gossip', 'topologyRequest']);
   const { places, groups } = taken[0] as Gossip;
   expect([...places.map(isPeerAddress), ...groups]).toEqual([false]);
 });
@@ -239,11 +239,11 @@ test('a member that sends no cluster id is refused once no older release can rea
     clusters.run(10);
     transport.stop();
   };
-  const news = { kind: 'tell', ask: 'nothing', places: [], groups: [] } as Message;
+  const news = { kind: 'gossip', ask: 'nothing', places: [], groups: [] } as Message;
   sendFrom('visitor', news);
   expect(refused()).toBeUndefined();
   // A member that restarts on an empty disk sends this request to join.
-  sendFrom('b', { kind: 'askCluster' });
+  sendFrom('b', { kind: 'topologyRequest' });
   expect(refused()).toBeUndefined();
   sendFrom('b', news);
   expect(refused()).toContain('node b sends no cluster id: it runs an older version of Synod');

@@ -44,12 +44,12 @@ class Handshakes {
   /** Delivers a frame, which stays available for duplicate delivery. */
   deliver(which: number): void {
     const frame = this.#frames[which % Math.max(1, this.#frames.length)];
-    if (frame !== undefined) this.nodes.get(frame.to)?.checkIntroduction(frame.from, frame.introduction);
+    if (frame !== undefined) this.nodes.get(frame.to)?.checkHeader(frame.from, frame.introduction);
   }
 
   #introduction(from: string, to: string): Uint8Array {
     const identity = this.nodes.get(from) as ClusterIdentity;
-    return identity.introductionIn(identity.messageFor(to)) as Uint8Array;
+    return identity.headerIn(identity.headerMessageFor(to)) as Uint8Array;
   }
 
   /** The links whose frames still carry more than the cluster id. */
@@ -64,7 +64,7 @@ class Handshakes {
   settle(): void {
     for (let round = 0; round < 5; round++)
       for (const from of this.nodes.keys())
-        for (const to of this.nodes.keys()) if (from !== to) this.nodes.get(to)?.checkIntroduction(from, this.#introduction(from, to));
+        for (const to of this.nodes.keys()) if (from !== to) this.nodes.get(to)?.checkHeader(from, this.#introduction(from, to));
   }
 }
 

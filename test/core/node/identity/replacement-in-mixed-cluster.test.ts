@@ -9,13 +9,13 @@ test('a node with an empty disk learns the cluster id, although one of three nod
   const b = new ClusterIdentity({ node: 'b', generation: 'b-new', cluster: 'synod' }, members);
   b.tryBootstrap();
   for (let round = 0; round < 5; round++) {
-    for (const node of [b, c]) expect(node.checkIntroduction('a', undefined)).toBeUndefined();
-    c.checkIntroduction('b', b.introductionIn(b.messageFor('c')));
-    b.checkIntroduction('c', c.introductionIn(c.messageFor('b')));
+    for (const node of [b, c]) expect(node.checkHeader('a', undefined)).toBeUndefined();
+    c.checkHeader('b', b.headerIn(b.headerMessageFor('c')));
+    b.checkHeader('c', c.headerIn(c.headerMessageFor('b')));
   }
   expect(b.text).toBe(c.text);
   // Frames from b are accepted.
-  expect(c.checkIntroduction('b', b.introductionIn(b.messageFor('c')))).toBeUndefined();
+  expect(c.checkHeader('b', b.headerIn(b.headerMessageFor('c')))).toBeUndefined();
 });
 
 test('a node with an empty disk trusts a single peer only if the others run a release without cluster ids, and not if they are down', () => {
@@ -24,10 +24,10 @@ test('a node with an empty disk trusts a single peer only if the others run a re
   const c = new ClusterIdentity({ node: 'c', generation: 'c-data', cluster: 'synod' }, members, founding);
   const b = new ClusterIdentity({ node: 'b', generation: 'b-new', cluster: 'synod' }, members);
   b.tryBootstrap();
-  c.checkIntroduction('b', b.introductionIn(b.messageFor('c')));
-  expect(b.checkIntroduction('c', c.introductionIn(c.messageFor('b')))).toBeDefined();
-  b.checkIntroduction('a', undefined);
+  c.checkHeader('b', b.headerIn(b.headerMessageFor('c')));
+  expect(b.checkHeader('c', c.headerIn(c.headerMessageFor('b')))).toBeDefined();
+  b.checkHeader('a', undefined);
   expect(b.text).toBeUndefined();
-  b.checkIntroduction('d', undefined);
+  b.checkHeader('d', undefined);
   expect(b.text).toBe(c.text);
 });

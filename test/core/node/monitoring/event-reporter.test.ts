@@ -9,7 +9,7 @@ test('an unresponsive leader of many groups is logged once, and again if the pro
   reports.events$.subscribe(({ group }) => events.push(String(group)));
   const at = (now: number): void => {
     for (const group of ['one', 'two', 'three'])
-      reports.notice({ event: 'served through another', group, node: 'b', reason: 'leader c does not answer' }, now);
+      reports.emitRoleNotice({ event: 'served through another', group, node: 'b', reason: 'leader c does not answer' }, now);
   };
   at(0);
   at(10_000);

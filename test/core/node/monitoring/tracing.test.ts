@@ -9,7 +9,7 @@ import { follow } from '../../../support/follow.js';
 import { part } from '../../../support/part.js';
 import { VirtualCluster } from '../../../support/virtual-cluster.js';
 
-const TRACER_METHODS = ['rule', 'send', 'deliver', 'drop', 'dropFrame', 'persist', 'durable'] as const;
+const TRACER_METHODS = ['protocolEvent', 'send', 'deliver', 'drop', 'dropFrame', 'persist', 'durable'] as const;
 
 /** Executes one command on three nodes, and returns their trace. */
 const traced = (level: Tracing) => {

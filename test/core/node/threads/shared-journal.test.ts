@@ -12,7 +12,7 @@ test('a checkpoint replaces the earlier records of its writer, however they inte
   const storage = new MemoryStorage();
   await firstValueFrom(storage.open(identity));
   const journal = new SharedJournal(storage, 0);
-  const [one, other] = [journal.writer(), journal.writer()];
+  const [one, other] = [journal.createWriter(), journal.createWriter()];
   await written(one.append([record('g/one', 1), record('g/two', 2)]));
   await written(other.append([record('h/one', 3), record('h/one', 4), record('h/one', 5)]));
   await written(one.append([record('g/one', 6), record('g/one', 7)]));
@@ -44,7 +44,7 @@ test('records written during an append are batched into one append', () => {
   const done: string[] = [];
   for (const name of ['first', 'second', 'third'])
     journal
-      .writer()
+      .createWriter()
       .append([record(name, 1)])
       .subscribe({ complete: () => done.push(name) });
   expect(appends.map(({ records }) => records.map(({ role }) => role))).toEqual([['first']]);

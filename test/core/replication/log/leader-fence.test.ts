@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { encodeCommands } from '../../../../packages/core/src/replication/log/batch-encoding.js';
 import { barrierEntry, type Entry, EntryType, emptyEntry } from '../../../../packages/core/src/replication/log/entry.js';
 import { membersEntry, settledEntry } from '../../../../packages/core/src/replication/log/member-entries.js';
-import { FOUNDER_GENERATION, type Membership } from '../../../../packages/core/src/replication/log/membership-types-and-codecs.js';
+import { FOUNDER_GENERATION, type Membership } from '../../../../packages/core/src/replication/log/membership.js';
 import { Replica } from '../../../../packages/core/src/replication/replica.js';
 import { ListMachine } from '../../consensus/list-machine.js';
 

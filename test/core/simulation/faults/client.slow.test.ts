@@ -14,7 +14,7 @@ test('a client node never receives replies meant for its earlier incarnations', 
     world.runFor(180);
   }
   workload.stop();
-  const probe = workload.ask('x');
+  const probe = workload.invokeOnce('x');
   expect(world.runUntil(() => workload.pending === 0 && world.agrees(ids), 10_000)).toBe(true);
   expect(workload.operations.find(({ id }) => id === probe)?.outcome).toBe('done');
   expect(workload.count('done')).toBeGreaterThan(100);

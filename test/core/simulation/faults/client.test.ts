@@ -70,7 +70,7 @@ describe('clients under timing faults', () => {
 
   test('use the shortest of several deadlines, each of which is lifted separately', () => {
     const { clients } = setUp();
-    const [some, little] = [clients.hurry(100), clients.hurry(10)];
+    const [some, little] = [clients.shortenTimeouts(100), clients.shortenTimeouts(10)];
     expect(clients.deadline).toBe(10);
     some();
     expect(clients.deadline).toBe(10);

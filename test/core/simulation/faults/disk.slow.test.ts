@@ -49,7 +49,7 @@ const serving = (seed: number, size = 3) => {
   const settles = () => {
     made.world.runFor(2500);
     workload.stop();
-    const probes = made.ids.map((id) => workload.ask(id));
+    const probes = made.ids.map((id) => workload.invokeOnce(id));
     expect(made.world.runUntil(() => workload.pending === 0 && made.world.agrees(made.ids), 20_000)).toBe(true);
     expect(workload.operations.filter(({ id, outcome }) => probes.includes(id) && outcome !== 'done')).toEqual([]);
     made.world.conclude();

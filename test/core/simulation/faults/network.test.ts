@@ -202,7 +202,9 @@ describe('a burst', () => {
     const told: string[] = [];
     world.trace.sink = ({ event }) => event !== 'drop' && told.push(event);
     network.conditions = { ...calm, loss: 500 };
-    const ends = [500, 500].map((loss) => network.worsen([['a', 'b']], (than) => ({ ...than, loss: than.loss + Math.floor(loss / 2) })));
+    const ends = [500, 500].map((loss) =>
+      network.degradeLinks([['a', 'b']], (than) => ({ ...than, loss: than.loss + Math.floor(loss / 2) })),
+    );
     for (let i = 0; i < 100; i++) send('a', 'b', `${i}`);
     expect(network.counts.lost).toBe(100);
     ends[0]?.();

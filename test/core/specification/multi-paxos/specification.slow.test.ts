@@ -163,7 +163,7 @@ test('an abandoned command takes effect if execution follows the last barrier in
     },
   };
   const invariant = expectViolation({ ...both, actions: { ...both.actions, execute: followingLastBarrier } }, fourBallots);
-  expect(invariant).toBe('what was given up never happens');
+  expect(invariant).toBe('an abandoned command never takes effect');
 });
 
 test('the small models reach every state that the specification lists as a danger', () => {

@@ -83,11 +83,11 @@ test('the count does not depend on earlier scripts or on cached compilations', (
 
 test('taking and restoring an image uses no fuel', () => {
   const lua = new Interpreter({}, '', FOURTH_EDITION.texts);
-  const image = lua.run(STEPS, () => lua.image());
-  const again = lua.run(STEPS, () => lua.image(), image);
+  const image = lua.run(STEPS, () => lua.snapshotMemory());
+  const again = lua.run(STEPS, () => lua.snapshotMemory(), image);
   expect(again.data.equals(image.data)).toBe(true);
 });
 
 test('SCRIPT LOAD is stopped if compiling takes too long', () => {
-  expect(plain(current.check(`--${'x'.repeat(4 << 20)}`, new Databases()) ?? null)).toMatch(STOPPED);
+  expect(plain(current.checkSyntax(`--${'x'.repeat(4 << 20)}`, new Databases()) ?? null)).toMatch(STOPPED);
 });

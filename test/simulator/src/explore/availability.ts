@@ -23,14 +23,14 @@ export const serves = (
   for (const id of others) if (!world.host(id).up) world.restart(id);
   const narrow = (from: string, to: string): NarrowLink => ({ from, to, frames: 0, beyond: 'lost' });
   const but = how === 'away' ? [] : without.map((id) => (how === 'deaf' ? narrow(ALL, id) : narrow(id, ALL)));
-  connectivity.replace({ do: 'hear', among: [how === 'away' ? others : [...connectivity.nodes]], but });
+  connectivity.replace({ do: 'connect', among: [how === 'away' ? others : [...connectivity.nodes]], but });
   const asked: string[] = [];
   const answers = () => clients.operations.filter(({ id }) => asked.includes(id));
   const isServed = (): boolean => {
     const last = answers().at(-1);
     if (last?.outcome === 'done') return true;
     if (last?.outcome !== 'pending' && world.host(node).up)
-      asked.push(clients.ask(node, undefined, { deadline: CALL_TIMEOUT_MS, retries: 0 }));
+      asked.push(clients.invokeOnce(node, undefined, { deadline: CALL_TIMEOUT_MS, retries: 0 }));
     return false;
   };
   if (world.runUntil(isServed, SERVICE_TIMEOUT_MS, 50)) return true;

@@ -1,7 +1,7 @@
 import type { World } from '@synod/core/simulation';
 import { ALL, type NarrowLink, type Step } from './step.js';
 
-type ConnectivityStep = Extract<Step, { do: 'hear' }>;
+type ConnectivityStep = Extract<Step, { do: 'connect' }>;
 
 /** The connectivity and the link delays in a walk. */
 export class Connectivity {
@@ -10,7 +10,7 @@ export class Connectivity {
   #resetDelays = (): void => {};
 
   constructor(private readonly world: World) {
-    this.#now = { do: 'hear', among: [[...this.nodes]], but: [] };
+    this.#now = { do: 'connect', among: [[...this.nodes]], but: [] };
   }
 
   get nodes(): readonly string[] {
@@ -25,7 +25,7 @@ export class Connectivity {
 
   /** Connects all nodes. */
   connectAll(): void {
-    this.#now = { do: 'hear', among: [[...this.nodes]], but: [] };
+    this.#now = { do: 'connect', among: [[...this.nodes]], but: [] };
   }
 
   /** Gives new nodes the same connectivity as `asked`. */
@@ -41,7 +41,7 @@ export class Connectivity {
       for (const to of this.nodes) {
         if (from === to) continue;
         const isConnected = !silent && among.some((group) => group.includes(from) && group.includes(to));
-        network.narrow([from, to], isConnected ? Number.POSITIVE_INFINITY : 0, 'lost');
+        network.limitFrames([from, to], isConnected ? Number.POSITIVE_INFINITY : 0, 'lost');
       }
     if (!silent) for (const link of but) this.narrow(link);
   }
@@ -50,15 +50,15 @@ export class Connectivity {
     const are = (name: string): readonly string[] => (name === ALL ? this.nodes : [name]);
     for (const sender of are(from))
       for (const receiver of are(to))
-        if (sender !== receiver) this.world.network.narrow([sender, receiver], frames, beyond, { kind, role });
+        if (sender !== receiver) this.world.network.limitFrames([sender, receiver], frames, beyond, { kind, role });
   }
 
-  setDistance({ nodes, ms }: Extract<Step, { do: 'far' }>): void {
+  setDistance({ nodes, ms }: Extract<Step, { do: 'delay' }>): void {
     const { network } = this.world;
     this.#resetDelays();
     const ends = nodes.map((to, i) => {
       const links = this.nodes.filter((from) => from !== to).map((from) => [from, to] as const);
-      return network.worsen(links, (than) => ({ ...than, delay: (random) => than.delay(random) + (i + 1) * ms }));
+      return network.degradeLinks(links, (than) => ({ ...than, delay: (random) => than.delay(random) + (i + 1) * ms }));
     });
     this.#resetDelays = () => {
       for (const end of ends) end();

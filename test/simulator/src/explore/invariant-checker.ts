@@ -58,7 +58,7 @@ export class InvariantChecker {
   /** Called before each step. Some steps invalidate the nodes' knowledge of the time. */
   beforeStep(step: Step): void {
     if (step.do === 'clock') this.#logTime.recordClockFault(step.nodes);
-    else if (step.do === 'lose disk' || step.do === 'put back') this.#logTime.recordClockFault([step.node]);
+    else if (step.do === 'lose disk' || step.do === 'roll back disk') this.#logTime.recordClockFault([step.node]);
     else if (step.do === 'slow') this.#lateHosts.recordSlowdown(step.node, step.ms);
   }
 }

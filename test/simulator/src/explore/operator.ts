@@ -45,7 +45,7 @@ export class Operator {
   restoreNewestDisks(): void {
     for (const [node, newest] of this.#disks) {
       this.world.crash(node, 'kill');
-      this.world.host(node).disk.putRight(newest);
+      this.world.host(node).disk.restoreCurrent(newest);
     }
     this.#disks.clear();
   }
@@ -127,7 +127,7 @@ export class Operator {
     return vote;
   }
 
-  restoreDiskCopy({ node, copy }: Of<'put back'>): boolean {
+  restoreDiskCopy({ node, copy }: Of<'roll back disk'>): boolean {
     const { world } = this;
     const { disk } = world.host(node);
     const old = this.#copies.get(node)?.[copy];

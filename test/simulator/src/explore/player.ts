@@ -14,9 +14,9 @@ import { ALL, type Step } from './step.js';
 /** The time in ms after each step in which the resulting messages are exchanged. It covers many round trips. */
 const SETTLE_MS = 3;
 /** These steps have no effects of their own, so the next step follows immediately. */
-const AT_ONCE: readonly Step['do'][] = ['until', 'take', 'hear'];
+const AT_ONCE: readonly Step['do'][] = ['until', 'receive', 'connect'];
 /** These steps may wait for an effect of the previous step. */
-const WAITING: readonly Step['do'][] = ['until', 'take'];
+const WAITING: readonly Step['do'][] = ['until', 'receive'];
 /** The maximum length in ms of a campaign during which the clocks of the other nodes are stalled. */
 const MAX_CAMPAIGN_MS = 1500;
 /** The maximum time in ms after which a candidate repeats its Prepare. */
@@ -36,7 +36,7 @@ const FEW_DRAWS = 20;
 type Of<Kind extends Step['do']> = Extract<Step, { do: Kind }>;
 
 /** The events that protocols trace when a node starts phase 1. */
-const STANDS_NOW = ['stand'];
+const CAMPAIGN_EVENTS = ['stand'];
 
 /** The maximum length in ms of a step while nodes are running. Otherwise a skipped outage would produce millions of events. */
 const MAX_STEP_MS = 120_000;
@@ -92,7 +92,7 @@ export class Player {
   #perform(step: Step): boolean {
     const world = this.#world;
     switch (step.do) {
-      case 'hear':
+      case 'connect':
         this.#connectivity.replace(step);
         return true;
       case 'release': {
@@ -100,19 +100,19 @@ export class Player {
         for (const link of held) world.network.release(link, step.again);
         return held.length > 0;
       }
-      case 'ask':
-        return this.#ask(step);
-      case 'pass':
+      case 'call':
+        return this.#call(step);
+      case 'wait':
         world.runFor(this.nodes.some((node) => world.host(node).up) ? Math.min(step.ms, MAX_STEP_MS) : step.ms);
         return true;
-      case 'far':
+      case 'delay':
         this.#connectivity.setDistance(step);
         return true;
       case 'until':
         return this.#until(step);
-      case 'take':
-        return this.#take(step);
-      case 'stand':
+      case 'receive':
+        return this.#receive(step);
+      case 'campaign':
         return this.#campaign(step);
       case 'pause':
         if (!world.host(step.node).up) return false;
@@ -139,7 +139,7 @@ export class Player {
         return true;
       }
       case 'replace program':
-        if (this.subject.programs === undefined || !this.#operator.mayCrash || !this.subject.programs.change(world, step.node))
+        if (this.subject.programs === undefined || !this.#operator.mayCrash || !this.subject.programs.switchProgram(world, step.node))
           return false;
         world.crash(step.node, 'kill');
         world.restart(step.node);
@@ -171,11 +171,11 @@ export class Player {
         return this.#operator.loseDisk(step);
       case 'copy disk':
         return this.#operator.copyDisk(step);
-      case 'put back':
+      case 'roll back disk':
         return this.#operator.restoreDiskCopy(step);
       case 'restore':
         return this.#operator.restore(step.nodes, this.executedCommands.ops.length);
-      case 'mend':
+      case 'heal':
         this.#operator.restoreNewestDisks();
         this.#connectivity.connectAll();
         world.heal(CONDITIONS.network);
@@ -195,7 +195,7 @@ export class Player {
     return true;
   }
 
-  #take({ node, messages, within }: Of<'take'>): boolean {
+  #receive({ node, messages, within }: Of<'receive'>): boolean {
     const { scheduler } = this.#world;
     let left = messages;
     const count = ({ event, node: at, from }: TracedEvent): void => {
@@ -205,7 +205,7 @@ export class Player {
     return left <= 0;
   }
 
-  #ask({ node, besides = [], what, times, apart, deadline, others = deadline, again = 0, pause }: Of<'ask'>): boolean {
+  #call({ node, besides = [], what, times, apart, deadline, others = deadline, again = 0, pause }: Of<'call'>): boolean {
     const { clients } = this.scene;
     const { workload } = this.subject;
     const there = [node, ...besides].filter((name) => this.#world.hosts.has(name));
@@ -222,7 +222,7 @@ export class Player {
         if (what !== 'command')
           for (let left = DRAWS; left > 0 && !isWanted(invocation, left); left--) invocation = workload.next(random, name);
         const waits = i % 2 === 0 ? deadline : others;
-        const asked = clients.ask(id, invocation, { deadline: waits, retries: again, ...(pause !== undefined && { pause }) });
+        const asked = clients.invokeOnce(id, invocation, { deadline: waits, retries: again, ...(pause !== undefined && { pause }) });
         if (again === 0) this.checker.noEarlyTimeout.recordCall(asked, waits);
       }
       if (apart > 0) this.#world.runFor(apart);
@@ -238,7 +238,7 @@ export class Player {
     return true;
   }
 
-  #campaign({ node, silence, unheard, late }: Of<'stand'>): boolean {
+  #campaign({ node, silence, isolated, late }: Of<'campaign'>): boolean {
     const world = this.#world;
     if (!world.host(node).up) return false;
     const others = this.nodes.filter((other) => other !== node);
@@ -248,18 +248,18 @@ export class Player {
     let stands = false;
     if (silence > 0) {
       this.#connectivity.link(true);
-      const hasStood = this.#runAndDetectEvent(node, STANDS_NOW, () => world.runFor(silence));
+      const hasStood = this.#runAndDetectEvent(node, CAMPAIGN_EVENTS, () => world.runFor(silence));
       ends = slow();
       // Without a pre-vote, other nodes have campaigned too. The last candidate has the highest ballot, and keeps retrying.
-      stands = hasStood && this.#runAndDetectEvent(node, STANDS_NOW, (isThere) => world.runUntil(isThere, MAX_CAMPAIGN_MS, 5));
+      stands = hasStood && this.#runAndDetectEvent(node, CAMPAIGN_EVENTS, (isThere) => world.runUntil(isThere, MAX_CAMPAIGN_MS, 5));
       this.#connectivity.link();
     } else ends = slow();
-    const stood = (): void => this.#stood(node, unheard, late);
+    const stood = (): void => this.#onElected(node, isolated, late);
     if (late === 'promises' && stands) stood();
     else
       this.#runAndDetectEvent(
         node,
-        late === 'promises' ? STANDS_NOW : LEADS,
+        late === 'promises' ? CAMPAIGN_EVENTS : LEADS,
         (isThere) => world.runUntil(isThere, MAX_CAMPAIGN_MS, 5),
         stood,
       );
@@ -280,9 +280,9 @@ export class Player {
     return isThere;
   }
 
-  #stood(node: string, unheard: boolean, late: Of<'stand'>['late']): void {
+  #onElected(node: string, isolated: boolean, late: Of<'campaign'>['late']): void {
     if (late === 'promises') this.#connectivity.narrow({ from: ALL, to: node, frames: 0, beyond: 'held' });
     else if (late === 'words') this.#connectivity.narrow({ from: node, to: ALL, frames: 0, beyond: 'held' });
-    else if (unheard) this.#connectivity.narrow({ from: node, to: ALL, frames: 0, beyond: 'lost' });
+    else if (isolated) this.#connectivity.narrow({ from: node, to: ALL, frames: 0, beyond: 'lost' });
   }
 }

@@ -41,7 +41,7 @@ export const someOf = (nodes: readonly string[], random: SeededRandom): readonly
 
 const copyFrom = (id: string, copy: DiskCopy): DataCopy => {
   const disk = new SimulatedDisk(id, new SeededRandom(0), undefined, CONDITIONS.disk);
-  disk.putRight(copy);
+  disk.restoreCurrent(copy);
   const whose = { cluster: 'synod', node: id };
   const storage = new FileStorage(disk.mount(new VirtualScheduler().child()), { label: id, ...SMALL_LOG });
   return { label: id, read: () => storage.open({ ...whose, newGeneration: '' }).pipe(map((recovered) => ({ ...recovered, ...whose }))) };

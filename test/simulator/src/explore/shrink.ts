@@ -31,7 +31,7 @@ const without = (schedule: Schedule, node: string): Schedule => {
   const renamed = (name: string): string => (name === last ? node : name);
   const steps = schedule.steps.flatMap((step): Step[] => {
     switch (step.do) {
-      case 'hear':
+      case 'connect':
         return [
           {
             ...step,
@@ -44,10 +44,10 @@ const without = (schedule: Schedule, node: string): Schedule => {
       case 'release':
         return step.from === node || step.to === node ? [] : [{ ...step, from: renamed(step.from), to: renamed(step.to) }];
       case 'clock':
-      case 'far':
+      case 'delay':
       case 'restore':
         return [{ ...step, nodes: step.nodes.filter((name) => name !== node).map(renamed) }];
-      case 'ask': {
+      case 'call': {
         const besides = (step.besides ?? []).filter((name) => name !== node).map(renamed);
         const ask = { ...withoutBesides(step), ...(besides.length > 0 && { besides }) };
         return step.node === node ? [] : [{ ...ask, node: renamed(step.node) } as Step];
@@ -72,8 +72,8 @@ const without = (schedule: Schedule, node: string): Schedule => {
       }
       case 'until':
         return step.node === node ? [] : [{ ...step, ...(step.node !== undefined && { node: renamed(step.node) }) }];
-      case 'pass':
-      case 'mend':
+      case 'wait':
+      case 'heal':
         return [step];
       default:
         return step.node === node ? [] : [{ ...step, node: renamed(step.node) }];
@@ -82,17 +82,17 @@ const without = (schedule: Schedule, node: string): Schedule => {
   return { ...schedule, nodes: schedule.nodes - 1, steps };
 };
 
-const withoutBesides = ({ besides: _, ...step }: Extract<Step, { do: 'ask' }>): Step => step;
+const withoutBesides = ({ besides: _, ...step }: Extract<Step, { do: 'call' }>): Step => step;
 
-const withoutAgain = ({ again: _, pause: _pause, ...step }: Extract<Step, { do: 'ask' }>): Step => step;
+const withoutAgain = ({ again: _, pause: _pause, ...step }: Extract<Step, { do: 'call' }>): Step => step;
 
-const withoutOthers = ({ others: _, ...step }: Extract<Step, { do: 'ask' }>): Step => step;
+const withoutOthers = ({ others: _, ...step }: Extract<Step, { do: 'call' }>): Step => step;
 
 const simplerThan = (step: Step): readonly Step[] => {
   switch (step.do) {
-    case 'hear':
+    case 'connect':
       return step.but.map((_, i) => ({ ...step, but: step.but.toSpliced(i, 1) }));
-    case 'ask':
+    case 'call':
       return [
         ...[1, step.times >> 1].filter((times) => times > 0 && times < step.times).map((times) => ({ ...step, times })),
         ...(step.apart > 0 ? [{ ...step, apart: 0 }] : []),
@@ -100,17 +100,17 @@ const simplerThan = (step: Step): readonly Step[] => {
         ...(step.again ? [withoutAgain(step)] : []),
         ...(step.others ? [withoutOthers(step)] : []),
       ];
-    case 'stand':
-      return [...(step.unheard ? [{ ...step, unheard: false }] : []), ...(step.silence > 0 ? [{ ...step, silence: 0 }] : [])];
-    case 'pass':
+    case 'campaign':
+      return [...(step.isolated ? [{ ...step, isolated: false }] : []), ...(step.silence > 0 ? [{ ...step, silence: 0 }] : [])];
+    case 'wait':
       return step.ms > 1000 ? [{ ...step, ms: 1000 }] : [];
-    case 'take':
+    case 'receive':
       return step.messages > 1 ? [{ ...step, messages: 1 }] : [];
     case 'release':
       return step.again ? [{ ...step, again: false }] : [];
     case 'lose disk':
       return step.gone === undefined ? [] : [{ do: 'lose disk', node: step.node }];
-    case 'far':
+    case 'delay':
     case 'restore':
       return step.nodes.map((_, i) => ({ ...step, nodes: step.nodes.toSpliced(i, 1) }));
     default:

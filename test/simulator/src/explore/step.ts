@@ -22,7 +22,7 @@ export type NarrowLink = z.infer<typeof LINK>;
 
 const STEP = z.discriminatedUnion('do', [
   /** Connects only the nodes within each list. `but` restricts some of these links. */
-  z.strictObject({ do: z.literal('hear'), among: z.array(z.array(NODE)), but: z.array(LINK) }),
+  z.strictObject({ do: z.literal('connect'), among: z.array(z.array(NODE)), but: z.array(LINK) }),
   /** Delivers the frames held on this link. With `again`, they also stay held for another delivery. Either node may be `*`. */
   z.strictObject({ do: z.literal('release'), from: NODE, to: NODE, again: z.boolean() }),
   /**
@@ -31,7 +31,7 @@ const STEP = z.discriminatedUnion('do', [
    * unknown outcome, each after `pause` ms. `others` replaces `deadline` for every second caller.
    */
   z.strictObject({
-    do: z.literal('ask'),
+    do: z.literal('call'),
     node: NODE,
     besides: z.array(NODE).optional(),
     what: z.enum(['command', 'elsewhere', 'other']),
@@ -42,23 +42,23 @@ const STEP = z.discriminatedUnion('do', [
     pause: z.number().positive().optional(),
     others: z.number().positive().optional(),
   }),
-  z.strictObject({ do: z.literal('pass'), ms: z.number().min(0) }),
+  z.strictObject({ do: z.literal('wait'), ms: z.number().min(0) }),
   /** Delays frames to the first of these nodes by `ms`, to the second by twice that, and so on, so that they reply one by one. */
-  z.strictObject({ do: z.literal('far'), nodes: z.array(NODE), ms: z.number().positive() }),
+  z.strictObject({ do: z.literal('delay'), nodes: z.array(NODE), ms: z.number().positive() }),
   /** Waits at most `within` ms for an event, at the given node or at any. The next step starts at that instant. */
   z.strictObject({ do: z.literal('until'), moment: z.string().min(1), node: NODE.optional(), within: z.number().positive() }),
   /** Waits at most `within` ms until a node has received this many messages from other nodes. The next step starts at that instant. */
-  z.strictObject({ do: z.literal('take'), node: NODE, messages: z.int().min(1), within: z.number().positive() }),
+  z.strictObject({ do: z.literal('receive'), node: NODE, messages: z.int().min(1), within: z.number().positive() }),
   /**
    * Forces an election. All links are down for `silence` ms. Then the clocks of the other nodes stall until this node leads, or until a
-   * timeout. With `unheard`, its frames are lost once it leads. `late` holds either its frames once it leads (`words`), or the promises for
-   * it.
+   * timeout. With `isolated`, its frames are lost once it leads. `late` holds either its frames once it leads (`words`), or the promises
+   * for it.
    */
   z.strictObject({
-    do: z.literal('stand'),
+    do: z.literal('campaign'),
     node: NODE,
     silence: z.number().min(0),
-    unheard: z.boolean(),
+    isolated: z.boolean(),
     late: z.enum(['words', 'promises']).optional(),
   }),
   z.strictObject({ do: z.literal('pause'), node: NODE, ms: z.number().positive() }),
@@ -100,11 +100,11 @@ const STEP = z.discriminatedUnion('do', [
   /** Stops a node, copies its disk, and restarts it. */
   z.strictObject({ do: z.literal('copy disk'), node: NODE }),
   /** Restarts a node on a copy of its disk, where 0 is the newest copy. All other nodes have recorded a later incarnation. */
-  z.strictObject({ do: z.literal('put back'), node: NODE, copy: z.int().min(0) }),
+  z.strictObject({ do: z.literal('roll back disk'), node: NODE, copy: z.int().min(0) }),
   /** Restores a new cluster from copies of these disks. */
   z.strictObject({ do: z.literal('restore'), nodes: z.array(NODE) }),
   /** Ends all faults. Every node must then answer, and pending membership changes must complete. */
-  z.strictObject({ do: z.literal('mend') }),
+  z.strictObject({ do: z.literal('heal') }),
 ]);
 
 /** One coarse event in a walk: a fault, a request, or an operator's action. It is plain data. */
@@ -127,16 +127,16 @@ const describeLink = ({ from, to, frames: count, beyond, kind, role }: NarrowLin
   return `frames${ofKind}${ofRole} from ${sender} to ${receiver} are ${beyond}${count === 0 ? '' : ` after ${frames(count)}`}`;
 };
 
-const describeConnectivity = ({ among, but }: Extract<Step, { do: 'hear' }>): string => {
+const describeConnectivity = ({ among, but }: Extract<Step, { do: 'connect' }>): string => {
   const groups = among.filter(({ length }) => length > 1).map((group) => `${list(group)} are connected`);
   const whole = groups.length === 0 ? 'all links are down' : `only ${groups.join('; ')}`;
   return [whole, ...but.map(describeLink)].join('; ');
 };
 
-const describeCampaign = ({ unheard, late }: Extract<Step, { do: 'stand' }>): string => {
+const describeCampaign = ({ isolated, late }: Extract<Step, { do: 'campaign' }>): string => {
   if (late === 'promises') return ', and its promises are held';
   if (late === 'words') return ', and its frames are held once it leads';
-  return unheard ? ', and its frames are lost once it leads' : '';
+  return isolated ? ', and its frames are lost once it leads' : '';
 };
 
 const describeCalls = ({
@@ -149,7 +149,7 @@ const describeCalls = ({
   others,
   again,
   pause,
-}: Extract<Step, { do: 'ask' }>): string => {
+}: Extract<Step, { do: 'call' }>): string => {
   const wish = what === 'other' ? 'read' : 'command';
   const many = times === 1 ? `a ${wish}` : `${times} ${wish}s ${apart === 0 ? 'at once' : `${span(apart)} apart`}`;
   const asked = besides.length === 0 ? `${node} is` : `${list([node, ...besides])} are each`;
@@ -170,21 +170,21 @@ const HOW = { deaf: 'cannot receive', mute: 'cannot send', away: 'can neither se
 /** Describes a step in English. */
 export const describeStep = (step: Step): string => {
   switch (step.do) {
-    case 'hear':
+    case 'connect':
       return describeConnectivity(step);
     case 'release':
       return `the frames held from ${step.from === ALL ? 'any node' : step.from} to ${step.to === ALL ? 'any node' : step.to} arrive${step.again ? ', and stay held' : ''}`;
-    case 'ask':
+    case 'call':
       return describeCalls(step);
-    case 'pass':
+    case 'wait':
       return `${span(step.ms)} pass`;
-    case 'far':
+    case 'delay':
       return `frames to ${list(step.nodes)} take ${step.nodes.map((_, i) => span((i + 1) * step.ms)).join(', ')} longer`;
     case 'until':
       return `time passes until ${step.node ?? 'a node'} does this: ${step.moment}; at most ${span(step.within)}`;
-    case 'take':
-      return `${step.node} takes ${step.messages === 1 ? 'the next message' : `${step.messages} messages`} of others, within ${span(step.within)}`;
-    case 'stand': {
+    case 'receive':
+      return `${step.node} receives ${step.messages === 1 ? 'the next message' : `${step.messages} messages`} of others, within ${span(step.within)}`;
+    case 'campaign': {
       const silence = step.silence > 0 ? `all links are down for ${span(step.silence)}; then ` : '';
       return `${silence}${step.node} campaigns${describeCampaign(step)}`;
     }
@@ -218,11 +218,11 @@ export const describeStep = (step: Step): string => {
       return `${step.node} loses its disk, and starts with an empty one${step.gone === undefined ? '' : ` after ${span(step.gone)}`}`;
     case 'copy disk':
       return `${step.node} dies, its disk is copied, and it starts again`;
-    case 'put back':
+    case 'roll back disk':
       return `${step.node} starts on a copy of its disk, ${step.copy === 0 ? 'the last one' : `${step.copy} before the last one`}`;
     case 'restore':
       return `copies of the disks of ${list(step.nodes)} are restored`;
-    case 'mend':
+    case 'heal':
       return 'all faults end, and every node answers';
   }
 };

@@ -169,7 +169,7 @@ export const walk = (
           }),
         );
     }
-    const end: Step = { do: 'mend' };
+    const end: Step = { do: 'heal' };
     settle(end);
     announce(end);
     player.perform(end);

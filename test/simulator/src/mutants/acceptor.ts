@@ -62,7 +62,7 @@ export const acceptorMutants: readonly Mutant[] = [
   {
     name: 'promise-not-kept',
     file: voting,
-    find: 'promise(ballot) {\n        this.rest(true);\n        this.#raisePromise(ballot);',
+    find: 'promise(ballot) {\n        this.persistIdleCommit(true);\n        this.#raisePromise(ballot);',
     replace: 'promise(ballot) {',
     breaks: 'a Prepare raises the promise',
   },
@@ -99,14 +99,14 @@ export const acceptorMutants: readonly Mutant[] = [
   {
     name: 'accept-before-formed',
     file,
-    find: "if (!this.voting.has('may vote', 'accept', ballot, leader))\n            return this.#onlyLearn(ballot, commit);",
+    find: "if (!this.voting.has('may vote', 'accept', ballot, leader))\n            return this.#learnWithoutVoting(ballot, commit);",
     replace: '',
     breaks: 'an acceptor votes only once all have its generation on record',
   },
   {
     name: 'heard-before-formed',
     file,
-    find: "if (!this.voting.has('may vote', 'heartbeat', ballot, leader))\n            return this.#onlyLearn(ballot, commit);",
+    find: "if (!this.voting.has('may vote', 'heartbeat', ballot, leader))\n            return this.#learnWithoutVoting(ballot, commit);",
     replace: '',
     breaks: 'an acceptor confirms a leader only once all have its generation on record',
   },
@@ -163,7 +163,7 @@ export const acceptorMutants: readonly Mutant[] = [
   {
     name: 'vote-raises-no-promise',
     file: voting,
-    find: 'vote(at, first, entries, commit) {\n        if (!sameBallot(at, this.promised))\n            this.rest(true);\n        this.#raisePromise(ballotOf(at));',
+    find: 'vote(at, first, entries, commit) {\n        if (!sameBallot(at, this.promised))\n            this.persistIdleCommit(true);\n        this.#raisePromise(ballotOf(at));',
     replace: 'vote(at, first, entries, commit) {',
     also: UNPROMISED_HEARD,
     breaks: 'a vote is a promise too',

@@ -14,8 +14,8 @@ export const formationMutants: readonly Mutant[] = [
   {
     name: 'formed-by-the-first-answer',
     file: enrolment,
-    find: "needs === 'either' && this.#agreed.size === acceptors.length",
-    replace: "needs === 'either'",
+    find: "needs !== 'a majority' && this.#agreed.size === acceptors.length",
+    replace: "needs !== 'a majority'",
     breaks: 'a node votes only once every acceptor has its generation on record',
   },
   {

@@ -28,8 +28,8 @@ export const callOutcomeMutants: readonly Mutant[] = [
   {
     name: 'batch-shares-its-fate',
     file: 'packages/core/src/consensus/calls/batched-calls.ts',
-    find: 'return this.#requeue(batch);',
-    replace: 'return this.ended(batch.first, new Array(batch.size).fill(TOO_LATE));',
+    find: 'return this.#requeueOrRefuse(batch);',
+    replace: 'return this.settleCalls(batch.first, new Array(batch.size).fill(TOO_LATE));',
     breaks: 'the timeout of one call does not end other calls in its batch',
     protocol: 'epaxos',
   },
@@ -53,8 +53,9 @@ export const callOutcomeMutants: readonly Mutant[] = [
   {
     name: 'speculative-held-up-by-one-who-hears-nobody',
     file: 'packages/speculative-paxos/src/acceptor/view-change.ts',
-    find: "this.effects.send(candidate, { kind: 'reported', view, ...this.log.reportFrom(first) });",
-    replace: "this.resetElectionTimer();\n        this.effects.send(candidate, { kind: 'reported', view, ...this.log.reportFrom(first) });",
+    find: "this.effects.send(candidate, { kind: 'reported', view, ...this.log.viewChangeReportFrom(first) });",
+    replace:
+      "this.resetElectionTimer();\n        this.effects.send(candidate, { kind: 'reported', view, ...this.log.viewChangeReportFrom(first) });",
     breaks: 'retransmissions from a node that receives nothing do not postpone a view change',
     protocol: 'speculative-paxos',
   },
@@ -68,7 +69,7 @@ export const callOutcomeMutants: readonly Mutant[] = [
   },
   {
     name: 'format-switches-by-itself',
-    file: 'packages/core/src/consensus/multi-paxos/leader/phase-2/barrier.ts',
+    file: 'packages/core/src/consensus/multi-paxos/leader/phase-2/barrier-entry-proposer.ts',
     find: 'if (end === 0 && this.#format < options.format)',
     replace: 'if (this.#format < options.format)',
     breaks: 'a log keeps its format until an upgrade is requested',

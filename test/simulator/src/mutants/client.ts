@@ -67,7 +67,7 @@ export const clientMutants: readonly Mutant[] = [
   {
     name: 'asked-again-under-a-new-number',
     file: session,
-    find: 'const retryResult = this.#inFlightBatches.resume(unknown, call);',
+    find: 'const retryResult = this.#inFlightBatches.attachRetry(unknown, call);',
     replace: 'return this.add([call]);',
     breaks: 'a retry uses the original sequence number',
   },

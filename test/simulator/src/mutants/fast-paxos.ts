@@ -63,7 +63,7 @@ export const fastPaxosMutants: readonly Mutant[] = [
     name: 'fast-highest-vote-picked',
     protocol,
     file: `${log}/fast-leader.ts`,
-    find: 'picks: (electorate) => FastValuePicker.after(electorate),',
+    find: 'picks: (electorate) => FastValuePicker.forPhase1(electorate),',
     replace: '',
     nodes: 4,
     breaks: 'after phase 1 the votes of one step are counted, and not just one of them taken',

@@ -9,7 +9,7 @@ const MEDIAN_OF_ALL: Piece = {
 const EXPIRES_BY_LOG_TIME: Piece = {
   file: 'packages/coordination/src/lock-table.ts',
   find: 'this.#runs.prune(time);',
-  replace: 'for (const held of [...this.#held.values()]) if (held.until <= time) this.#free(held);',
+  replace: 'for (const held of [...this.#held.values()]) if (held.until <= time) this.#freeAndGrantNext(held);',
 };
 
 /*

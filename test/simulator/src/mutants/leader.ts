@@ -19,7 +19,7 @@ import type { Mutant } from './mutant.js';
 const picks = 'packages/core/src/consensus/multi-paxos/leader/phase-1/highest-votes.ts';
 const scout = 'packages/core/src/consensus/multi-paxos/leader/phase-1/phase-1.ts';
 const leading = 'packages/core/src/consensus/multi-paxos/leader/active-leader.ts';
-const barrier = 'packages/core/src/consensus/multi-paxos/leader/phase-2/barrier.ts';
+const barrier = 'packages/core/src/consensus/multi-paxos/leader/phase-2/barrier-entry-proposer.ts';
 const backlog = 'packages/core/src/consensus/multi-paxos/leader/phase-2/backlog.ts';
 const commander = 'packages/core/src/consensus/multi-paxos/leader/phase-2/commander.ts';
 

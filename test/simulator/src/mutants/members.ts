@@ -101,8 +101,8 @@ export const memberMutants: readonly Mutant[] = [
     name: 'floor-where-the-ballot-began',
     protocol,
     file: memberChanges,
-    find: 'activeLeader.reconfigurationFinalizer.trySettle(activeLeader.era, activeLeader.barrier.slot,',
-    replace: 'activeLeader.reconfigurationFinalizer.trySettle(activeLeader.era, activeLeader.first,',
+    find: 'activeLeader.reconfigurationFinalizer.tryFinalize(activeLeader.era, activeLeader.barrier.slot,',
+    replace: 'activeLeader.reconfigurationFinalizer.tryFinalize(activeLeader.era, activeLeader.first,',
     breaks: 'the floor of an era is the barrier of the leader that settles it',
   },
   {

@@ -33,7 +33,7 @@ export const quorumReadMutants: readonly Mutant[] = [
   {
     name: 'quorum-read-before-the-barrier',
     file: queries,
-    find: '!this.#hasBegun(quorumRead.promised)',
+    find: '!this.#hasExecutedBarrier(quorumRead.promised)',
     replace: 'false',
     protocol,
     breaks: 'a read by quorum waits for the barrier of the leader that its acceptors follow',

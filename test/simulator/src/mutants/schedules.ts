@@ -1,26 +1,30 @@
 import type { NarrowLink, Step } from '../explore/step.js';
 import type { Catch } from '../mutation/records.js';
 
-const connect = (groups: string, ...but: NarrowLink[]): Step => ({ do: 'hear', among: groups.split(' ').map((group) => [...group]), but });
+const connect = (groups: string, ...but: NarrowLink[]): Step => ({
+  do: 'connect',
+  among: groups.split(' ').map((group) => [...group]),
+  but,
+});
 const held = (from: string, to: string, kind?: string): NarrowLink => ({ from, to, frames: 0, beyond: 'held', ...(kind && { kind }) });
 const lost = (from: string, to: string, kind?: string): NarrowLink => ({ ...held(from, to, kind), beyond: 'lost' });
 const release = (from: string, to: string): Step => ({ do: 'release', from, to, again: false });
-const pass = (ms: number): Step => ({ do: 'pass', ms });
-const campaign = (node: string, silence = 500): Step => ({ do: 'stand', node, silence, unheard: false });
-const latePromises = (node: string): Step => ({ do: 'stand', node, silence: 500, unheard: false, late: 'promises' });
+const pass = (ms: number): Step => ({ do: 'wait', ms });
+const campaign = (node: string, silence = 500): Step => ({ do: 'campaign', node, silence, isolated: false });
+const latePromises = (node: string): Step => ({ do: 'campaign', node, silence: 500, isolated: false, late: 'promises' });
 const loseDisk = (node: string): Step => ({ do: 'lose disk', node });
 const ask = (nodes: string, times = 1, deadline = 30_000): Step => {
   const [node = '', ...besides] = nodes;
-  return { do: 'ask', node, besides, what: 'command', times, apart: 1, deadline };
+  return { do: 'call', node, besides, what: 'command', times, apart: 1, deadline };
 };
 
 /** The caller retries as soon as it gets an unknown outcome. */
-const askAgain = (node: string, deadline: number): Extract<Step, { do: 'ask' }> => ({
-  ...{ do: 'ask', node, what: 'command', times: 1, apart: 0 },
+const askAgain = (node: string, deadline: number): Extract<Step, { do: 'call' }> => ({
+  ...{ do: 'call', node, what: 'command', times: 1, apart: 0 },
   ...{ deadline, again: 1 },
 });
 
-const read = (node: string): Extract<Step, { do: 'ask' }> => ({ do: 'ask', node, what: 'other', times: 1, apart: 0, deadline: 2000 });
+const read = (node: string): Extract<Step, { do: 'call' }> => ({ do: 'call', node, what: 'other', times: 1, apart: 0, deadline: 2000 });
 const crash = (node: string): Step => ({ do: 'crash', node, how: 'kill' });
 const restart = (nodes: string): Step[] => [...[...nodes].map(crash), ...[...nodes].map((node): Step => ({ do: 'start', node }))];
 const drift = (node: string, rate: number): Step => ({ do: 'drift', node, rate, ms: 1000 });
@@ -80,15 +84,15 @@ const TWO_MAJORITIES: readonly Step[] = [
 ];
 
 /** A command from a single caller. */
-const askOnce = (node: string, deadline = 30_000): Extract<Step, { do: 'ask' }> => ({
-  ...{ do: 'ask', node, what: 'command', times: 1, apart: 0 },
+const askOnce = (node: string, deadline = 30_000): Extract<Step, { do: 'call' }> => ({
+  ...{ do: 'call', node, what: 'command', times: 1, apart: 0 },
   deadline,
 });
 /** Connects the members and the client node `guest`. */
-const connectWith = (guest: string, ...but: NarrowLink[]): Step => ({ do: 'hear', among: [[...'abc', guest]], but });
+const connectWith = (guest: string, ...but: NarrowLink[]): Step => ({ do: 'connect', among: [[...'abc', guest]], but });
 /** Connects these acceptors and the other nodes of a topology with dedicated acceptors. */
 const connectApart = (acceptors: string, ...but: NarrowLink[]): Step => ({
-  do: 'hear',
+  do: 'connect',
   among: [[...acceptors, 'leader-1', 'leader-2', 'learner-1']],
   but,
 });
@@ -137,7 +141,7 @@ const ROWS: readonly Row[] = [
     1,
     [
       ...[campaign('a'), connect('abc', held('*', 'a')), ask('a'), connect('abc')],
-      ...[{ do: 'stand', node: 'a', silence: 500, unheard: true } as const, release('*', 'a')],
+      ...[{ do: 'campaign', node: 'a', silence: 500, isolated: true } as const, release('*', 'a')],
     ],
   ],
   [
@@ -148,7 +152,7 @@ const ROWS: readonly Row[] = [
     1,
     [latePromises('a'), connect('abc'), latePromises('a'), release('*', 'a')],
   ],
-  ['epaxos-fast-path-by-a-majority', 'AsSpecified', 'epaxos', 5, 1, [{ do: 'far', nodes: [...'bcde'], ms: 0.4 }, ask('a')]],
+  ['epaxos-fast-path-by-a-majority', 'AsSpecified', 'epaxos', 5, 1, [{ do: 'delay', nodes: [...'bcde'], ms: 0.4 }, ask('a')]],
   [
     'epaxos-fast-path-after-a-promise',
     'AsSpecified',
@@ -168,7 +172,7 @@ const ROWS: readonly Row[] = [
     'epaxos',
     3,
     1,
-    [{ do: 'ask', node: 'a', what: 'command', times: 1, apart: 0, deadline: 5000 }, until('vote', 500, 'c'), crash('a'), pass(1500)],
+    [{ do: 'call', node: 'a', what: 'command', times: 1, apart: 0, deadline: 5000 }, until('vote', 500, 'c'), crash('a'), pass(1500)],
   ],
   [
     'own-floor',
@@ -191,7 +195,7 @@ const ROWS: readonly Row[] = [
     [
       ...[campaign('a'), ask('abc', 2), pass(1500), connect('be', { from: 'e', to: 'b', frames: 0, beyond: 'lost' }), ask('b', 1, 300)],
       ...[connect('acde'), pass(7000), connect('acd')],
-      { do: 'ask', node: 'c', what: 'other', times: 1, apart: 0, deadline: 2000 },
+      { do: 'call', node: 'c', what: 'other', times: 1, apart: 0, deadline: 2000 },
       ...[connect('cde'), campaign('d')],
     ],
   ],
@@ -349,7 +353,7 @@ const ROWS: readonly Row[] = [
     [
       ...[loseDisk('c'), pass(5000), askOnce('c'), until('execute', 500, 'b')],
       ...([
-        { do: 'take', node: 'c', messages: 1, within: 50 },
+        { do: 'receive', node: 'c', messages: 1, within: 50 },
         { ...read('c'), times: 12 },
       ] as const),
     ],

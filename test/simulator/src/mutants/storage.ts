@@ -124,7 +124,7 @@ export const storageMutants: readonly Mutant[] = [
     name: 'records-released-before-the-checkpoint',
     file: storage,
     find: 'yield* checkpoints.write({ role, covers }, state, log.manifest);',
-    replace: 'log.release(role, covers);\n                yield* checkpoints.write({ role, covers }, state, log.manifest);',
+    replace: 'log.releaseCoveredRecords(role, covers);\n                yield* checkpoints.write({ role, covers }, state, log.manifest);',
     breaks: 'records are dropped when the checkpoint that replaces them is durable',
   },
 ];

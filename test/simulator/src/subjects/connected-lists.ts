@@ -9,11 +9,13 @@ const FALSE_ALARM_INTERVAL_MS = 700;
 const tellLostConnections = (world: World): (() => void) => {
   const random = world.random.split('connections');
   const hosts = [...world.hosts.values()];
-  const endings = hosts.map((host) => host.ended$.subscribe(() => void world.scheduler.schedule(() => world.network.lose(host.id), 1)));
+  const endings = hosts.map((host) =>
+    host.ended$.subscribe(() => void world.scheduler.schedule(() => world.network.reportDisconnected(host.id), 1)),
+  );
   let ended = false;
   const alarm = (): void => {
     if (ended) return;
-    world.network.lose(random.pick(hosts).id);
+    world.network.reportDisconnected(random.pick(hosts).id);
     world.scheduler.schedule(alarm, random.between(1, 2 * FALSE_ALARM_INTERVAL_MS));
   };
   world.scheduler.schedule(alarm, FALSE_ALARM_INTERVAL_MS);

@@ -13,7 +13,7 @@ export const besideChangingLog = (placed: Topology, rule: Quorums) => {
   const settings = { ...small(placed), sessions: { sessions: 10, outstanding: 8 } };
   const logs = new MembershipLogs(() => group(LOG, multiPaxos(settings), state({ initial: { count: 0 }, apply: () => 0, query: () => 0 })));
   return {
-    besides: (life: NodeParts) => [logs.of(life)],
+    besides: (parts: NodeParts) => [logs.of(parts)],
     quorums: rule,
     newcomers: ['x', 'y', 'z'],
     operate: (world: World) => changeMembers(placed.nodes, rule)(world, (host) => logs.clientOn(host)),

@@ -110,11 +110,11 @@ export const upgradedListOn = (placed: Topology): Subject<ListClient & Upgradabl
   const subject = listOn(placed);
   return {
     ...subject,
-    group: (life) =>
+    group: (parts) =>
       group(
         'list',
-        multiPaxos({ ...small(placed), ...(life.life === 1 && { format: 1 }) }),
-        stateMachine(() => new RecordingMachine(life.recorder)),
+        multiPaxos({ ...small(placed), ...(parts.life === 1 && { format: 1 }) }),
+        stateMachine(() => new RecordingMachine(parts.recorder)),
         localReplica(false),
       ),
     coverage: [...(subject.coverage ?? []), commandsOfBothFormats],
@@ -148,8 +148,8 @@ export const operatedListOn = (placed: Topology): Subject<ListClient & AdminClie
   const isOld = ({ id, life }: NodeParts): boolean => life === 1 && placed.nodes.includes(id);
   return {
     ...changingListOn(placed),
-    group: (life) => replicated({ ...settings, ...(isOld(life) && { format: 1 }) }, majority)(life),
-    besides: (life) => [observeUpgrades(life)],
+    group: (parts) => replicated({ ...settings, ...(isOld(parts) && { format: 1 }) }, majority)(parts),
+    besides: (parts) => [observeUpgrades(parts)],
     operate: sendOperatorRequests,
   };
 };

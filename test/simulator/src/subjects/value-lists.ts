@@ -119,7 +119,7 @@ export const valueListOn = (placed: Topology): Subject<ListClient> => {
   const subject = listOn(placed);
   return {
     ...subject,
-    group: (life) => group('list', multiPaxos(small(placed)), ...valueList(life, placed.nodes[0])),
+    group: (parts) => group('list', multiPaxos(small(placed)), ...valueList(parts, placed.nodes[0])),
     workload,
     // That node stops if it needs a third copy in a row.
     mayFail: (error) => (error as Partial<SynodError>).code === 'THREW_ALONE',

@@ -113,11 +113,11 @@ const throwing = (placed: Topology, programs: Programs): Subject<ListClient> => 
   const subject = listOn(placed);
   return {
     ...subject,
-    group: (life) =>
+    group: (parts) =>
       group(
         'list',
         multiPaxos(small(placed)),
-        stateMachine(() => programs.list(life, 1)),
+        stateMachine(() => programs.list(parts, 1)),
         localReplica(false),
       ),
     workload: programs.workload,
@@ -137,15 +137,15 @@ export const versionedListOn = (placed: Topology): Subject<ListClient> => {
   const subject = throwing(placed, programs);
   return {
     ...subject,
-    group: (life) => {
-      const first = stateMachine(() => programs.list(life, 1));
+    group: (parts) => {
+      const first = stateMachine(() => programs.list(parts, 1));
       const next = () =>
-        stateMachine(() => programs.list(life, 2), {
+        stateMachine(() => programs.list(parts, 2), {
           version: 2,
           before: first,
           migrate: (before, now: VersionedList) => now.continueFrom(before),
         });
-      return group('list', multiPaxos(small(placed)), changing.runsNext(life) ? next() : first, localReplica(false));
+      return group('list', multiPaxos(small(placed)), changing.runsNewProgram(parts) ? next() : first, localReplica(false));
     },
     coverage: [
       ...(subject.coverage ?? []),

@@ -1,12 +1,12 @@
 import type { ActorContext } from '../../actor/actor.js';
 import type { Effects } from '../../actor/effect.js';
 import {
-  type AskAgain,
   type Call,
   type CallAnswer,
   type CallOutcome,
   type CallSettled,
   failedOutcome,
+  type RetryCall,
   type SubmitCall,
 } from './call-messages.js';
 
@@ -125,14 +125,14 @@ export class BatchedCalls<Details = unknown, Type extends string = Call['type']>
         this.#queued.push(...calls);
         continue;
       }
-      for (const batch of this.#batches(calls)) this.#startBatch(type, batch);
+      for (const batch of this.#splitIntoBatches(calls)) this.#startBatch(type, batch);
     }
   }
 
   /**
    * Handles a caller's retry of a command that timed out: returns the original command's outcome or waits for it, without running it again.
    */
-  again({ call, number }: AskAgain<Details>): void {
+  retryCall({ call, number }: RetryCall<Details>): void {
     const outcome = this.#unclaimed.get(number);
     const inFlight = this.#inFlight.get(number);
     if (outcome !== undefined) {
@@ -145,7 +145,7 @@ export class BatchedCalls<Details = unknown, Type extends string = Call['type']>
     this.#armTimer(call.deadline);
   }
 
-  tooLate(): void {
+  onDeadline(): void {
     this.#timerDeadline = Number.POSITIVE_INFINITY;
     const isWaiting = (call: Call<Details>): boolean => {
       if (call.deadline <= this.context.now()) return false;
@@ -161,7 +161,7 @@ export class BatchedCalls<Details = unknown, Type extends string = Call['type']>
    * Delivers the outcomes of consecutive calls, numbered from `first`, to their callers. Keeps those of timed-out callers for a later
    * retry.
    */
-  ended(first: number, outcomes: readonly CallOutcome[]): void {
+  settleCalls(first: number, outcomes: readonly CallOutcome[]): void {
     for (const [i, outcome] of outcomes.entries()) {
       const inFlight = this.#inFlight.get(first + i);
       if (inFlight === undefined) continue;
@@ -176,7 +176,7 @@ export class BatchedCalls<Details = unknown, Type extends string = Call['type']>
   }
 
   /** Stops tracking a batch whose outcomes can no longer be determined, and reports an unknown outcome to each waiting caller. */
-  lost({ first, size }: CallBatch): void {
+  abandonBatch({ first, size }: CallBatch): void {
     for (let number = first; number < first + size; number++) {
       const call = this.#inFlight.get(number)?.call;
       this.#inFlight.delete(number);
@@ -197,7 +197,7 @@ export class BatchedCalls<Details = unknown, Type extends string = Call['type']>
     return last;
   }
 
-  *#batches(calls: readonly Call<Details>[]): Iterable<readonly Call<Details>[]> {
+  *#splitIntoBatches(calls: readonly Call<Details>[]): Iterable<readonly Call<Details>[]> {
     const { batch: maxCalls, commandBytes } = this.limits;
     let batch: Call<Details>[] = [];
     let bytes = 0;
@@ -221,22 +221,22 @@ export class BatchedCalls<Details = unknown, Type extends string = Call['type']>
 
   #expireCalls(number: number, inFlight: InFlightCall<Details>, call: Call<Details>): void {
     // A timed-out query changes no state, so it is safe to report that it had no effect even if it is still executed later.
-    if (call.type === 'query') return this.ended(number, [TOO_LATE]);
+    if (call.type === 'query') return this.settleCalls(number, [TOO_LATE]);
     const { batch } = inFlight;
     // Report "no effect" to the caller only if the protocol guarantees that the batch will never execute. Otherwise the outcome is unknown.
     // Spec rule "tell: it never happens only if it was not sent, or is too late"
-    if (this.taker.giveUp?.(batch)) return this.#requeue(batch);
+    if (this.taker.giveUp?.(batch)) return this.#requeueOrRefuse(batch);
     inFlight.call = undefined;
     this.#settle(call, { outcome: 'unknown', number });
   }
 
   /** Handles a batch that will never take effect: refuses the calls that have timed out, and queues the others for a new batch. */
-  #requeue({ first, size }: CallBatch): void {
+  #requeueOrRefuse({ first, size }: CallBatch): void {
     for (let number = first; number < first + size; number++) {
       const call = this.#inFlight.get(number)?.call;
       // Refuse the calls that have timed out, and queue only the others again, so that a call reported as having no effect is never sent.
       // Spec rule "send: nobody was told that it never happens"
-      if (call === undefined || call.deadline <= this.context.now()) this.ended(number, [TOO_LATE]);
+      if (call === undefined || call.deadline <= this.context.now()) this.settleCalls(number, [TOO_LATE]);
       else {
         this.#inFlight.delete(number);
         this.#queued.push(call);

@@ -8,7 +8,7 @@ import { withCallMetrics } from '../call-meter.js';
 import { callDeadline, consistencyOf, positionOf } from '../call-options.js';
 import { StopErrors } from '../stop-errors.js';
 import { encodeWithinLimit, errorOf, outcome$, resolveAs, resolveWith, type Settle } from './call-completion.js';
-import type { AskAgain, Call, CallAnswer, CallSettled, LocalRead, SubmitCall } from './call-messages.js';
+import type { Call, CallAnswer, CallSettled, LocalRead, RetryCall, SubmitCall } from './call-messages.js';
 import { losslessResultOf } from './lossless-outcome.js';
 import { type InDoubtOperation, unknownOutcome } from './unknown-outcome.js';
 
@@ -19,7 +19,7 @@ const EVICTED_CALL_NUMBER = 0;
 
 /** The node interface that a `CallClient` needs. */
 export interface NodePort<Details> extends Pick<ClientPort, 'now' | 'soon' | 'obstacle' | 'failure' | 'meter'> {
-  send(message: SubmitCall<Details> | AskAgain<Details> | LocalRead<Details>): void;
+  send(message: SubmitCall<Details> | RetryCall<Details> | LocalRead<Details>): void;
 }
 
 /** The protocol-specific settings of a `CallClient`. */
@@ -39,7 +39,7 @@ export interface CallRules<Details> {
 
 /** The content of a call, without the caller-specific fields. */
 type CallContent<Details> = Pick<Call<Details>, 'type' | 'details' | 'payload'>;
-type Message<Details> = SubmitCall<Details> | AskAgain<Details> | LocalRead<Details>;
+type Message<Details> = SubmitCall<Details> | RetryCall<Details> | LocalRead<Details>;
 
 /**
  * A client that passes each call individually to the protocol's entry role (the local actor that accepts calls), and turns the answers into

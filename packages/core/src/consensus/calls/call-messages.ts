@@ -55,7 +55,7 @@ const WITHHELD = failedOutcome('withheld', 'executed, but the result is too larg
 export type CallAnswer =
   | CallOutcome
   | { readonly outcome: 'overloaded' }
-  /** The call may have taken effect, or may still do so. A retry passes `number` in `AskAgain` to get the outcome. */
+  /** The call may have taken effect, or may still do so. A retry passes `number` in `RetryCall` to get the outcome. */
   | { readonly outcome: 'unknown'; readonly number: number };
 
 /** A pending call. The client creates it, and gets the same object back with the answer. It never leaves the node. */
@@ -82,7 +82,7 @@ export interface SubmitCall<Details = unknown> {
  * Message from the client to the role that accepts its calls: a retry after an unknown outcome. It asks for the outcome of the call with
  * this number, without executing it again.
  */
-export interface AskAgain<Details = unknown> {
+export interface RetryCall<Details = unknown> {
   readonly kind: 'again';
   readonly call: Call<Details>;
   readonly number: number;

@@ -50,12 +50,16 @@ class OutcomeResolver<Result> {
 
   onUnknownOutcome(reason: string, cause?: Error): UnknownOutcomeError<Result> {
     const { mayBe, settledIn } = this.operation;
-    const error = this.#errorOf({ message: `${withUnavailableReason(reason, this.resolverPort)}; ${mayBe}`, settledIn, cause });
+    const error = this.#unknownOutcomeError({ message: `${withUnavailableReason(reason, this.resolverPort)}; ${mayBe}`, settledIn, cause });
     operationsByError.set(error, this.operation);
     return error;
   }
 
-  #errorOf({ message, settledIn, cause }: Pick<UnknownOutcomeError, 'message' | 'settledIn' | 'cause'>): UnknownOutcomeError<Result> {
+  #unknownOutcomeError({
+    message,
+    settledIn,
+    cause,
+  }: Pick<UnknownOutcomeError, 'message' | 'settledIn' | 'cause'>): UnknownOutcomeError<Result> {
     return new UnknownOutcomeError(message, this.#retry$, { settledIn, ...(cause !== undefined && { cause }) });
   }
 
@@ -73,7 +77,7 @@ class OutcomeResolver<Result> {
   #requestOutcome(options: SubmitOptions | undefined): void {
     try {
       this.operation.ask(
-        { resolve: (value) => this.#finish((settle) => settle.resolve(value)), reject: (error) => this.#failed(error) },
+        { resolve: (value) => this.#storeFinalOutcome((settle) => settle.resolve(value)), reject: (error) => this.#onRetryFailed(error) },
         options,
       );
     } catch (error) {
@@ -88,13 +92,13 @@ class OutcomeResolver<Result> {
     }
   }
 
-  #failed(error: Error): void {
-    if (!(error instanceof UnknownOutcomeError)) return this.#finish((settle) => settle.reject(error));
+  #onRetryFailed(error: Error): void {
+    if (!(error instanceof UnknownOutcomeError)) return this.#storeFinalOutcome((settle) => settle.reject(error));
     this.operation = operationsByError.get(error) ?? this.operation;
-    this.#settleWaiters((settle) => settle.reject(this.#errorOf(error)));
+    this.#settleWaiters((settle) => settle.reject(this.#unknownOutcomeError(error)));
   }
 
-  #finish(settleFinal: (settle: Settle<Result>) => void): void {
+  #storeFinalOutcome(settleFinal: (settle: Settle<Result>) => void): void {
     // Store the final outcome, so that every later retry gets the same answer.
     // Spec rule "tell: what was known is known"
     this.#settleFinal = settleFinal;

@@ -15,9 +15,9 @@ const MAX_RETRY_INTERVAL_MS = 10_000;
 /**
  * How many acceptors must have registered a node's data directory before the node may vote or lead. 'a majority' counts only acceptors that
  * are established voters themselves. 'either' is also satisfied by all acceptors, established or not, as at bootstrap; new acceptors,
- * leaders and proposers use it. (`form` in `../../specification/enrolment/specification.ts`)
+ * leaders and proposers use it; 'all' is its former name. (`form` in `../../specification/enrolment/specification.ts`)
  */
-export type EnrolmentQuorum = 'a majority' | 'either';
+export type EnrolmentQuorum = 'a majority' | 'either' | 'all';
 
 /**
  * Obtains a node's right to vote or lead, and detects lost or rolled-back disks. The node asks the acceptors to record durably which data
@@ -99,7 +99,7 @@ export class Enrolment {
   }
 
   /** Asks the acceptors that have not confirmed this node's data yet to record it, and schedules a retry. */
-  ask(): void {
+  requestFromAcceptors(): void {
     this.#updateGauges();
     if (this.complete && this.#granted) return;
     const done = this.#granted ? this.#admitted : this.#formed;
@@ -110,21 +110,21 @@ export class Enrolment {
   /**
    * Grants the right to vote or lead without waiting for the acceptors, and stops asking them, because their replies are no longer needed.
    */
-  end(): void {
+  grantWithoutReplies(): void {
     this.#granted = true;
     this.effects.stopTimer(this.timer);
     this.#updateGauges();
   }
 
   /** Discards all replies, and asks the acceptors to record a new epoch (a period of the data's history), the last of `epochs`. */
-  begin(epochs: DataEpochs): void {
+  requestNewEpoch(epochs: DataEpochs): void {
     this.epochs = epochs;
     if (this.complete) this.#retryDelayMs = this.retryMs;
     this.#agreed.clear();
     this.#formed.clear();
     this.#admitted.clear();
     this.#contacted.clear();
-    this.ask();
+    this.requestFromAcceptors();
   }
 
   /**
@@ -143,13 +143,13 @@ export class Enrolment {
    * whichever request it answers, because what the acceptor recorded stays true. Throws `StorageError` (`OLD_DATA`) if this node's data is
    * a stale copy.
    */
-  answered(node: string, { generation, recorded, formed: isFormed, admitted, by, changes }: Enrolled): void {
+  onAcceptorReply(node: string, { generation, recorded, formed: isFormed, admitted, by, changes }: Enrolled): void {
     if (!this.acceptors.includes(node) || by !== this.newcomers.get(node)) return;
     const formed = isFormed || by !== undefined;
     // Once the membership has changed, ignore replies from other acceptors that never became voters: they do not know the founding members,
     // and counting them could bootstrap the cluster a second time.
     if (changes !== undefined && !formed && node !== this.context.self.node) return;
-    if (generation !== this.context.generation) return this.#refuse(node, generation);
+    if (generation !== this.context.generation) return this.#refuseVote(node, generation);
     const last = lastEpochOf(this.epochs);
     if (last.epoch > 0) {
       if (!includesEpoch(this.epochs, recorded)) {
@@ -167,7 +167,7 @@ export class Enrolment {
     // Grant the right to vote or lead once this node's data directory is registered with a majority of acceptors that are established
     // voters or, for a new node, with all acceptors.
     // Spec rule "form: all have it on record, or a majority of those that were formed"
-    const all = needs === 'either' && this.#agreed.size === acceptors.length;
+    const all = needs !== 'a majority' && this.#agreed.size === acceptors.length;
     this.#granted ||= all || 2 * this.#formed.size > acceptors.length;
     if (this.complete && this.#granted) this.effects.stopTimer(this.timer);
     this.#updateGauges();
@@ -179,7 +179,7 @@ export class Enrolment {
    */
   #updateGauges(): void {
     const { gauges } = this.context;
-    gauges.unformed = !this.#granted && !this.#refused && this.needs === 'either' && this.#formed.size === 0;
+    gauges.unformed = !this.#granted && !this.#refused && this.needs !== 'a majority' && this.#formed.size === 0;
     const obstacle = this.#blockedReason();
     gauges.obstacle = obstacle?.text;
     gauges.obstacleDiagnosis = obstacle?.diagnosis;
@@ -239,7 +239,7 @@ export class Enrolment {
     this.effects.startTimer(this.timer, delayMs + 2 * lagAllowanceMs(this.context), { kind: 'enrolTimer' });
   }
 
-  #refuse(node: string, generation: string): void {
+  #refuseVote(node: string, generation: string): void {
     if (this.#refused) return;
     this.#refused = true;
     this.#updateGauges();

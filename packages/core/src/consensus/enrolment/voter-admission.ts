@@ -87,7 +87,7 @@ export const NOT_ADMITTED = 'not formed, or a majority has not recorded this inc
  * It is independent of the subject of the votes, so any protocol's acceptor can use it. That acceptor is a role named `acceptor`, which
  * - has `enrolWire` among its messages, and is wrapped by `admitted`, which passes each `AdmissionMessage` to this object;
  * - promises and votes only if `mayVote` is true;
- * - calls `used` whenever it persists a promise or a vote;
+ * - calls `onPromiseOrVote` whenever it persists a promise or a vote;
  * - restores `state` with its own state: from records with `replayAdmission`, from checkpoints with `readAdmission` (written by
  *   `writeAdmission`).
  *
@@ -160,12 +160,12 @@ export class VoterAdmission implements Role<AdmissionMessage> {
    * Asks the acceptors of a configuration that lists this acceptor for the right to vote in it. `era` is the configuration's number.
    * `newcomers` maps its acceptors that joined after bootstrap to the ids of their data directories.
    */
-  listedIn(era: number, acceptors: readonly string[], newcomers: ReadonlyMap<string, string>): void {
+  enrolInConfiguration(era: number, acceptors: readonly string[], newcomers: ReadonlyMap<string, string>): void {
     if (this.#enrolments.has(era)) return;
     const { context, effects, retryMs, state } = this;
     const enrolment = new Enrolment(context, effects, acceptors, 'a majority', retryMs, state.epochs, newcomers, `enrol ${era}`);
     this.#enrolments.set(era, enrolment);
-    enrolment.ask();
+    enrolment.requestFromAcceptors();
   }
 
   /**
@@ -222,7 +222,7 @@ export class VoterAdmission implements Role<AdmissionMessage> {
    * Must be called for each promise or vote. Schedules a new epoch (a period of the data's history), so that backups that lack the promise
    * or vote can be detected.
    */
-  used(): void {
+  onPromiseOrVote(): void {
     if (this.#isEpochTimerRunning) return;
     this.#isEpochTimerRunning = true;
     this.effects.startTimer('epoch', EPOCH_DURATION_MS, { kind: 'epochTimer' });
@@ -285,7 +285,7 @@ export class VoterAdmission implements Role<AdmissionMessage> {
     // membership changes counts for the initial configuration only if this node is still listed as a founder.
     // Spec rule "form: the log has not listed it since"
     const countsForFormation = this.state.formed || answer.changes === undefined || this.members.isFirst?.(answer.changes) === true;
-    for (const [era, enrolment] of this.#enrolments) if (era > 0 || countsForFormation) enrolment.answered(node, answer);
+    for (const [era, enrolment] of this.#enrolments) if (era > 0 || countsForFormation) enrolment.onAcceptorReply(node, answer);
     if (this.#enrolments.get(0)?.refused) this.members.refused();
     const forms = !this.state.formed && this.mayVoteIn(0);
     if (forms) {
@@ -308,7 +308,7 @@ export class VoterAdmission implements Role<AdmissionMessage> {
 
   /** Resends `Enrol` to the acceptors that have not replied. */
   enrolTimer(): void {
-    for (const enrolment of this.#enrolments.values()) enrolment.ask();
+    for (const enrolment of this.#enrolments.values()) enrolment.requestFromAcceptors();
   }
 
   /**
@@ -335,7 +335,7 @@ export class VoterAdmission implements Role<AdmissionMessage> {
   }
 
   #restartEnrolments(): void {
-    for (const enrolment of this.#enrolments.values()) enrolment.begin(this.state.epochs);
+    for (const enrolment of this.#enrolments.values()) enrolment.requestNewEpoch(this.state.epochs);
   }
 
   /**

@@ -19,7 +19,7 @@ export interface PromisedRoundsReply {
 /** The rounds that a proposer has used or seen. */
 export interface KnownRounds {
   used(): number;
-  seen(round: number): void;
+  observeRound(round: number): void;
 }
 
 interface Survey {
@@ -45,7 +45,7 @@ export class ConfigPhaseTracker {
 
   /**
    * `onEntered` is called when the proposer may use ballots in a new reconfiguration phase (term). For registers, its argument is the
-   * highest key-deletion counter (`ProposerAge`) that a replying acceptor requires in this proposer's messages.
+   * highest key-deletion counter (`ProposerFencingCounter`) that a replying acceptor requires in this proposer's messages.
    */
   constructor(
     private readonly context: ActorContext,
@@ -110,7 +110,7 @@ export class ConfigPhaseTracker {
     if (!survey.term.electorate.meetsEveryPhase1(survey.answered)) return;
     this.#survey = undefined;
     this.#entered = survey.term;
-    this.log.seen(Math.max(survey.round, baseRoundOfPhase(survey.term.number)));
+    this.log.observeRound(Math.max(survey.round, baseRoundOfPhase(survey.term.number)));
     if (this.current === undefined) this.checkForNewPhase();
     else this.onEntered(survey.age);
   }

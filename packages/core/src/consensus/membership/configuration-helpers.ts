@@ -1,4 +1,4 @@
-import { type Configuration, FOUNDER_GENERATION, type Member, type Membership } from '../../replication/log/membership-types-and-codecs.js';
+import { type Configuration, FOUNDER_GENERATION, type Member, type Membership } from '../../replication/log/membership.js';
 import { ALL_ROLES, type Topology } from '../../wiring/topology.js';
 
 /** Returns the initial membership of a cluster. */

@@ -1,7 +1,7 @@
 import type { ActorContext } from '../../actor/actor.js';
 import type { Effects } from '../../actor/effect.js';
 import { errorFrom } from '../../errors.js';
-import type { Configuration, Member, Membership } from '../../replication/log/membership-types-and-codecs.js';
+import type { Configuration, Member, Membership } from '../../replication/log/membership.js';
 import type { DependentGroup } from '../../wiring/dependent-group.js';
 import type { Quorums } from '../quorum.js';
 import { membersWithRole } from './configuration-helpers.js';

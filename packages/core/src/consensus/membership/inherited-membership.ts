@@ -1,4 +1,4 @@
-import { FOUNDER_GENERATION, type Membership } from '../../replication/log/membership-types-and-codecs.js';
+import { FOUNDER_GENERATION, type Membership } from '../../replication/log/membership.js';
 import type { Topology } from '../../wiring/topology.js';
 import type { Ballot } from '../ballot.js';
 import type { QuorumSystem } from '../quorum.js';

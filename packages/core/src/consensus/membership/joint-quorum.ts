@@ -1,4 +1,4 @@
-import { type Configuration, FOUNDER_GENERATION } from '../../replication/log/membership-types-and-codecs.js';
+import { type Configuration, FOUNDER_GENERATION } from '../../replication/log/membership.js';
 import { meetsEveryPhase1, type QuorumSystem } from '../quorum.js';
 import { membersWithRole } from './configuration-helpers.js';
 

@@ -1,5 +1,5 @@
 import { errorFrom } from '../../errors.js';
-import { type Configuration, isNewer, type Membership } from '../../replication/log/membership-types-and-codecs.js';
+import { type Configuration, isNewer, type Membership } from '../../replication/log/membership.js';
 import type { Topology } from '../../wiring/topology.js';
 import type { QuorumSystem } from '../quorum.js';
 import type { GroupQuorums } from '../quorums/rule-serialization.js';

@@ -1,5 +1,5 @@
 import type { ActorContext } from '../../actor/actor.js';
-import type { Membership } from '../../replication/log/membership-types-and-codecs.js';
+import type { Membership } from '../../replication/log/membership.js';
 import type { Diagnosed, NoVoteDiagnosis } from '../../text/diagnosis-codes.js';
 
 /**

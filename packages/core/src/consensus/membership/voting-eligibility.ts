@@ -1,5 +1,5 @@
 import type { ActorContext } from '../../actor/actor.js';
-import { type Configuration, FOUNDER_GENERATION, type Member, type Membership } from '../../replication/log/membership-types-and-codecs.js';
+import { type Configuration, FOUNDER_GENERATION, type Member, type Membership } from '../../replication/log/membership.js';
 import type { KnownMembers, VoterAdmission } from '../enrolment/voter-admission.js';
 import { configurationOf, membersWithRole } from './configuration-helpers.js';
 
@@ -87,7 +87,7 @@ export class VotingEligibility implements KnownMembers {
   formed(): void {
     this.#countingEras.clear();
     this.#cachedVotingEra = undefined;
-    this.enter();
+    this.enrolInConfigurations();
   }
 
   /** Adopts `membership` and returns true if it is new. The caller must persist it before the next reply. */
@@ -98,14 +98,14 @@ export class VotingEligibility implements KnownMembers {
   }
 
   /** Registers this acceptor's data directory with the acceptors of each configuration that lists it, to get the right to vote there. */
-  enter(): void {
+  enrolInConfigurations(): void {
     const { newest, before, settled } = this.membership;
     for (const configuration of [newest, before]) {
       if (configuration === undefined || configuration.era === 0 || configuration.era < settled.era) continue;
       if (!this.isIn(configuration)) continue;
       const acceptors = membersWithRole(configuration, 'acceptor');
       const newcomers = acceptors.filter(({ data }) => data !== FOUNDER_GENERATION).map(({ node, data }): [string, string] => [node, data]);
-      this.admission().listedIn(
+      this.admission().enrolInConfiguration(
         configuration.era,
         acceptors.map(({ node }) => node),
         new Map(newcomers),
@@ -114,13 +114,13 @@ export class VotingEligibility implements KnownMembers {
     this.admission().settled(settled.era);
   }
 
-  at(era: number): EraEligibility {
+  eligibilityAt(era: number): EraEligibility {
     if (era === this.#cachedVotingEra) return 'may vote';
     const { settled } = this.membership;
     if (era < settled.era) return 'past';
     if (!this.knownEras.knows(era)) return 'a ballot of an era that is not known here';
     let eras = this.#countingEras.get(era);
-    if (eras === undefined) this.#countingEras.set(era, (eras = this.#erasOf(era)));
+    if (eras === undefined) this.#countingEras.set(era, (eras = this.#erasThatCount(era)));
     if (eras.length === 0) return 'not a member';
     for (const each of eras) if (!this.admission().mayVoteIn(each)) return 'not admitted';
     if (!eras.includes(era)) return 'may promise';
@@ -132,7 +132,7 @@ export class VotingEligibility implements KnownMembers {
    * Returns the numbers of the membership configurations in which this acceptor's answer to a ballot of configuration `era` would count:
    * `era` and, while the change to it is in progress, the previous one, each only if it lists this acceptor.
    */
-  #erasOf(era: number): readonly number[] {
+  #erasThatCount(era: number): readonly number[] {
     return (this.membership.settled.era < era ? [era, era - 1] : [era]).filter((each) => {
       const configuration = configurationOf(this.membership, each);
       return configuration !== undefined && this.isIn(configuration);

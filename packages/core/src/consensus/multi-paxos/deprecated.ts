@@ -1,4 +1,19 @@
-/** The former names of exports. They keep existing programs working. Only `index.ts` imports this file. */
+/** The former names of exports and of their members. They keep released programs working. Only `index.ts` imports this file. */
+
+import { aliasMembers } from '../../member-aliases.js';
+import { DependentGroups } from '../membership/dependent-groups.js';
+import { VotingEligibility } from '../membership/voting-eligibility.js';
+import { VotedLog } from './acceptor/voted-log.js';
+import { VotingState } from './acceptor/voting-state.js';
+import { Commander } from './leader/phase-2/commander.js';
+import { LogVotingEligibility } from './members/log-voting-eligibility.js';
+import { MembershipView } from './members/membership-view.js';
+import { ClientSession } from './proposer/client-session.js';
+import { LeaderHint } from './proposer/leader-hint.js';
+import { GrantedLease } from './reads/granted-lease.js';
+import { CatchUpServer } from './snapshots/catch-up-server.js';
+import { DiskHeadroom } from './snapshots/disk-headroom.js';
+import { LogTruncationPolicy } from './snapshots/log-truncation-policy.js';
 
 export {
   /** @deprecated Use `JointQuorum`. */
@@ -107,14 +122,20 @@ export type {
   LogRecovered as Found,
   /** @deprecated Use `LogTimeEstimateReport`. */
   LogTimeEstimateReport as TimeReckoned,
+  /** @deprecated Use `LogTimeSourceVote`. */
+  LogTimeSourceVote as TimeSource,
   /** @deprecated Use `LongPollTimer`. */
   LongPollTimer as NothingTimer,
   /** @deprecated Use `MemberChangeRequest`. */
   MemberChangeRequest as MembersWish,
+  /** @deprecated Use `MemberChangeSet`. */
+  MemberChangeSet as Changes,
   /** @deprecated Use `MemberChangeStatus`. */
   MemberChangeStatus as MembersAre,
   /** @deprecated Use `MemberChangeUpdate`. */
   MemberChangeUpdate as ChangeTold,
+  /** @deprecated Use `MemberRoles`. */
+  MemberRoles as RolesOf,
   /** @deprecated Use `NodeInfoRequest`. */
   NodeInfoRequest as AskNode,
   /** @deprecated Use `NodeInfoResponse`. */
@@ -131,10 +152,14 @@ export type {
   ProxyReadRequest as ReadFor,
   /** @deprecated Use `QueryResults`. */
   QueryResults as Answers,
+  /** @deprecated Use `ReadIndexRequest`. */
+  ReadIndexRequest as Read,
   /** @deprecated Use `ReadStateFragment`. */
   ReadStateFragment as ReadOn,
   /** @deprecated Use `ResumeFeed`. */
   ResumeFeed as Resume,
+  /** @deprecated Use `RetryUnknownCall`. */
+  RetryUnknownCall as Retry,
   /** @deprecated Use `SaveSnapshotRequest`. */
   SaveSnapshotRequest as SaveBelow,
   /** @deprecated Use `SettleCalls`. */
@@ -170,3 +195,168 @@ export type {
   /** @deprecated Use `RoleExtension`. */
   RoleExtension as Besides,
 } from './protocol-variant.js';
+
+declare module './snapshots/catch-up-server.js' {
+  interface CatchUpServer {
+    /** @deprecated */ allow: this['updateSendWindow'];
+    /** @deprecated */ letGo: this['releaseIdle'];
+    /** @deprecated */ breakOff: this['abortTransfers'];
+    /** @deprecated */ slowDown: this['throttleLeaders'];
+  }
+}
+aliasMembers(CatchUpServer, { allow: 'updateSendWindow', letGo: 'releaseIdle', breakOff: 'abortTransfers', slowDown: 'throttleLeaders' });
+
+declare module './proposer/client-session.js' {
+  interface ClientSession {
+    /** @deprecated */ gatherTimer: this['onLingerTimer'];
+    /** @deprecated */ lateAt: this['onDeadlineMissed'];
+    /** @deprecated */ reignIs: this['onLeaderClock'];
+    /** @deprecated */ busy: this['onLeaderBusy'];
+    /** @deprecated */ noRoom: this['onDiskFull'];
+    /** @deprecated */ sendAgain: this['resendOverdue'];
+  }
+}
+aliasMembers(ClientSession, {
+  gatherTimer: 'onLingerTimer',
+  lateAt: 'onDeadlineMissed',
+  reignIs: 'onLeaderClock',
+  busy: 'onLeaderBusy',
+  noRoom: 'onDiskFull',
+  sendAgain: 'resendOverdue',
+});
+
+declare module './leader/phase-2/commander.js' {
+  interface Commander {
+    /** @deprecated */ sent: this['markResent'];
+  }
+}
+aliasMembers(Commander, { sent: 'markResent' });
+
+declare module '../membership/dependent-groups.js' {
+  interface DependentGroups {
+    /** @deprecated */ tell: this['forwardMembership'];
+    /** @deprecated */ haveTakenStates: this['haveMigrated'];
+    /** @deprecated */ after: this['groupsAfter'];
+    /** @deprecated */ refuse: this['refusalReason'];
+    /** @deprecated */ answered: this['onMigrationReply'];
+  }
+}
+aliasMembers(DependentGroups, {
+  tell: 'forwardMembership',
+  haveTakenStates: 'haveMigrated',
+  after: 'groupsAfter',
+  refuse: 'refusalReason',
+  answered: 'onMigrationReply',
+});
+
+declare module './snapshots/disk-headroom.js' {
+  interface DiskHeadroom {
+    /** @deprecated */ isShort: this['isLow'];
+  }
+}
+aliasMembers(DiskHeadroom, { isShort: 'isLow' });
+
+declare module './reads/granted-lease.js' {
+  interface GrantedLease {
+    /** @deprecated */ bars: this['blocks'];
+  }
+}
+aliasMembers(GrantedLease, { bars: 'blocks' });
+
+declare module './proposer/leader-hint.js' {
+  interface LeaderHint {
+    /** @deprecated */ believed: this['presumedLeader'];
+    /** @deprecated */ patience: this['timeoutMs'];
+    /** @deprecated */ silent: this['unresponsiveLeader'];
+    /** @deprecated */ through: this['relay'];
+    /** @deprecated */ told: this['onHint'];
+    /** @deprecated */ answered: this['recordResponse'];
+    /** @deprecated */ doubt: this['suspectLeader'];
+  }
+}
+aliasMembers(LeaderHint, {
+  believed: 'presumedLeader',
+  patience: 'timeoutMs',
+  silent: 'unresponsiveLeader',
+  through: 'relay',
+  told: 'onHint',
+  answered: 'recordResponse',
+  doubt: 'suspectLeader',
+});
+
+declare module './snapshots/log-truncation-policy.js' {
+  interface LogTruncationPolicy {
+    /** @deprecated */ judgeBy: this['setLearners'];
+    /** @deprecated */ forgetTail: this['truncateTail'];
+  }
+}
+aliasMembers(LogTruncationPolicy, { judgeBy: 'setLearners', forgetTail: 'truncateTail' });
+
+declare module './members/log-voting-eligibility.js' {
+  interface LogVotingEligibility {
+    /** @deprecated */ tell: this['sendMembership'];
+  }
+}
+aliasMembers(LogVotingEligibility, { tell: 'sendMembership' });
+
+declare module './members/membership-view.js' {
+  interface MembershipView {
+    /** @deprecated */ ask: this['sendWithMembership'];
+    /** @deprecated */ checked: this['validatedVoters'];
+    /** @deprecated */ runs: this['runsRole'];
+    /** @deprecated */ began: this['initialFingerprint'];
+    /** @deprecated */ underWay: this['pendingChange'];
+    /** @deprecated */ tellFollowers: this['linkDependentGroups'];
+    /** @deprecated */ spread: this['shareMembership'];
+    /** @deprecated */ cameLater: this['joinedLater'];
+    /** @deprecated */ asked: this['requestTargets'];
+    /** @deprecated */ holders: this['catchUpSources'];
+    /** @deprecated */ seating: this['preferredLeaders'];
+  }
+}
+aliasMembers(MembershipView, {
+  ask: 'sendWithMembership',
+  checked: 'validatedVoters',
+  runs: 'runsRole',
+  began: 'initialFingerprint',
+  underWay: 'pendingChange',
+  tellFollowers: 'linkDependentGroups',
+  spread: 'shareMembership',
+  cameLater: 'joinedLater',
+  asked: 'requestTargets',
+  holders: 'catchUpSources',
+  seating: 'preferredLeaders',
+});
+
+declare module './acceptor/voted-log.js' {
+  interface VotedLog {
+    /** @deprecated */ noveltyOf: this['compareVotes'];
+    /** @deprecated */ piecesFrom: this['chunksFrom'];
+  }
+}
+aliasMembers(VotedLog, { noveltyOf: 'compareVotes', piecesFrom: 'chunksFrom' });
+
+declare module '../membership/voting-eligibility.js' {
+  interface VotingEligibility {
+    /** @deprecated */ at: this['eligibilityAt'];
+    /** @deprecated */ enter: this['enrolInConfigurations'];
+  }
+}
+aliasMembers(VotingEligibility, { at: 'eligibilityAt', enter: 'enrolInConfigurations' });
+
+declare module './acceptor/voting-state.js' {
+  interface VotingState {
+    /** @deprecated */ rest: this['persistIdleCommit'];
+    /** @deprecated */ follow: this['adoptCommit'];
+    /** @deprecated */ saved: this['onSnapshotSaved'];
+    /** @deprecated */ ignore: this['traceIgnored'];
+    /** @deprecated */ show: this['registerGauges'];
+  }
+}
+aliasMembers(VotingState, {
+  rest: 'persistIdleCommit',
+  follow: 'adoptCommit',
+  saved: 'onSnapshotSaved',
+  ignore: 'traceIgnored',
+  show: 'registerGauges',
+});

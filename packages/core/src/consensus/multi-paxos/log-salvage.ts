@@ -5,7 +5,7 @@ import type { CommandFailure } from '../../replication/apply-errors.js';
 import { describeCommandPosition, divergedSnapshotError, replayFailedError } from '../../replication/apply-errors.js';
 import type { SlotDigest } from '../../replication/divergence/digest-log.js';
 import { type Entry, sameEntry } from '../../replication/log/entry.js';
-import type { Membership } from '../../replication/log/membership-types-and-codecs.js';
+import type { Membership } from '../../replication/log/membership.js';
 import { type SkippedCommands, skippedCommandsIn } from '../../replication/log/skipped-commands.js';
 import { decodeSnapshotHeader } from '../../replication/log/snapshot-header.js';
 import type { Replica } from '../../replication/replica.js';
@@ -85,7 +85,7 @@ export class LogSalvage implements Salvage {
     if (checkpoint !== undefined) this.#addSnapshot(node, [...checkpoint], divergedCommandsIn(records));
   }
 
-  receive(node: string, role: string): ((chunk: Uint8Array) => void) | undefined {
+  backupChunkSink(node: string, role: string): ((chunk: Uint8Array) => void) | undefined {
     if (role !== 'learner') return undefined;
     let add: ((chunk: Uint8Array) => void) | undefined;
     return (chunk) => (add ??= this.#beginBackup(node, decodeSnapshotHeader(chunk).next))(chunk);
@@ -108,7 +108,7 @@ export class LogSalvage implements Salvage {
     // and may not be known to be chosen yet.
     let likelyEntries: RecoveredVotes['voted'] | undefined;
     const entryAt = (slot: number): Entry | undefined => {
-      likelyEntries ??= this.#phase1().voted;
+      likelyEntries ??= this.#simulatePhase1().voted;
       return likelyEntries.get(slot);
     };
     for (let before = -1; before < replica.next; ) {
@@ -116,14 +116,14 @@ export class LogSalvage implements Salvage {
       for (const { log } of this.#copies) this.#executeProven(log, entryAt);
     }
     let unproven = 0;
-    let { voted, forgotten: compactedBelow, isQuorum } = this.#phase1();
+    let { voted, forgotten: compactedBelow, isQuorum } = this.#simulatePhase1();
     const next = (): Entry | undefined => (replica.next < compactedBelow ? undefined : voted.get(replica.next));
     for (let entry = next(); entry !== undefined; entry = next()) {
       if (!this.#proven.has(replica.next) && !this.#isChosen(replica.next, entry)) unproven++;
       const { membership } = replica;
-      this.#execute(entry, (slot) => voted.get(slot));
+      this.#executeEntry(entry, (slot) => voted.get(slot));
       // If the entry changed the membership, repeat the simulated phase 1, because other nodes' data copies may now count towards a quorum.
-      if (replica.membership !== membership) ({ voted, forgotten: compactedBelow, isQuorum } = this.#phase1());
+      if (replica.membership !== membership) ({ voted, forgotten: compactedBelow, isQuorum } = this.#simulatePhase1());
     }
     const chosen = Math.max(replica.next, compactedBelow, ...this.#copies.map(({ log }) => log.commit));
     return {
@@ -143,7 +143,7 @@ export class LogSalvage implements Salvage {
    * Executes the next entry of the recovered log, and checks it against the stored digests. `entryAt` looks up later entries, which may
    * cancel its commands. Fails if the state machine throws, since the cluster may have executed that command.
    */
-  #execute(entry: Entry, entryAt: (slot: number) => Entry | undefined): void {
+  #executeEntry(entry: Entry, entryAt: (slot: number) => Entry | undefined): void {
     const { replica } = this;
     const slot = replica.next;
     const mark = replica.skippedBy(entry);
@@ -151,7 +151,7 @@ export class LogSalvage implements Salvage {
       throw divergedSnapshotError(mark, this.#restoredFrom ?? 'one node');
     const skipped = this.#marked.has(slot) ? replica.lookAhead().scan(entryAt) : undefined;
     const outcome = replica.execute(entry, skipped?.length ? new Set(skipped) : undefined);
-    if (outcome?.outcome !== 'threw') return this.#verify(entry, replica.lastDigest);
+    if (outcome?.outcome !== 'threw') return this.#verifyDigest(entry, replica.lastDigest);
     const [{ command, cause, what }] = outcome.threw as [CommandFailure];
     throw replayFailedError(describeCommandPosition(slot, command, what), cause);
   }
@@ -160,7 +160,7 @@ export class LogSalvage implements Salvage {
    * Checks a digest against those of the copies. One match is enough, since the other nodes may have run a wrong program. Throws
    * `ApplyError` (`REPLAY_DIFFERS`).
    */
-  #verify(entry: Entry, digest: SlotDigest): void {
+  #verifyDigest(entry: Entry, digest: SlotDigest): void {
     const verdicts = this.#digests.map((recorded) => recorded.compare(digest));
     const mismatch = verdicts.find((verdict) => verdict === 'results' || verdict === 'writes');
     if (mismatch !== undefined && !verdicts.includes('same'))
@@ -179,17 +179,17 @@ export class LogSalvage implements Salvage {
   }
 
   /** Records a membership found in the data. Only a restore needs it; reading one node's data does not involve the other members. */
-  #learn(membership: Membership | undefined): void {
+  #recordMembership(membership: Membership | undefined): void {
     if (this.purpose === 'restore' && membership !== undefined) this.roster.learn(membership);
   }
 
   /** Returns the result that a new leader would get if these copies answered its phase 1, under the membership known so far. */
-  #phase1(): RecoveredVotes {
-    this.#learn(this.replica.membership);
+  #simulatePhase1(): RecoveredVotes {
+    this.#recordMembership(this.replica.membership);
     const voters = new Set(this.#copies.flatMap((copy) => this.#voterOf(copy) ?? []));
     const electorate = this.#requiredVoters(voters);
     return {
-      voted: this.#voted(electorate, voters),
+      voted: this.#highestVotes(electorate, voters),
       // The highest truncation point. Lower slots are chosen, but votes there may be stale, so only a snapshot can restore those slots.
       forgotten: Math.max(this.roster.membership.settled.floor, ...this.#copies.map(({ log }) => log.truncatedBelow)),
       // The copies are sufficient if they form a phase-1 quorum of every configuration that a new leader would need.
@@ -223,7 +223,7 @@ export class LogSalvage implements Salvage {
         { diagnosis: { code: 'QUORUMS_CHANGED', before: String(admission.quorums), now: this.roster.initialFingerprint } },
       );
     for (const { entry } of log.votes) this.#marked.add(skippedCommandsIn(entry)?.slot ?? -1);
-    this.#learn(membership);
+    this.#recordMembership(membership);
     return { node, generation, isFormed: admission.formed, promised, log };
   }
 
@@ -242,12 +242,12 @@ export class LogSalvage implements Salvage {
   #executeProven(log: VotedLog, entryAt: (slot: number) => Entry | undefined): void {
     for (let more = true; more; ) {
       const decided = log.decidedFrom(this.replica.next);
-      for (const entry of decided.entries) this.#execute(entry, entryAt);
+      for (const entry of decided.entries) this.#executeEntry(entry, entryAt);
       more = decided.more;
     }
   }
 
-  #voted(electorate: JointQuorum, voters: ReadonlySet<string>): ReadonlyMap<number, Entry> {
+  #highestVotes(electorate: JointQuorum, voters: ReadonlySet<string>): ReadonlyMap<number, Entry> {
     const picks = this.picksOf(electorate);
     for (const copy of this.#copies) {
       const voter = this.#voterOf(copy) ?? copy.node;

@@ -27,7 +27,7 @@ import type {
   MemberChangeUpdate,
   ReadChanges,
   ReadStateFragment,
-  Retry,
+  RetryUnknownCall,
   StateFragmentRead,
   Submit,
   SubmitQueries,
@@ -42,7 +42,7 @@ const EMPTY_BYTES = new Uint8Array(0);
 
 /** The services that the client needs from its node, such as a clock and a way to send requests to the local proposer. */
 export interface MultiPaxosClientPort extends Pick<ClientPort, 'now' | 'soon' | 'logs' | 'obstacle' | 'failure' | 'meter'> {
-  send(message: Submit | Retry | SubmitQueries | Upgrade | MemberChangeRequest | ReadStateFragment | ReadChanges): void;
+  send(message: Submit | RetryUnknownCall | SubmitQueries | Upgrade | MemberChangeRequest | ReadStateFragment | ReadChanges): void;
 }
 
 /** The messages from the proposer to the client. */
@@ -113,11 +113,11 @@ export class MultiPaxosClient implements LogClient, GivesState {
   submit$(command: unknown, options?: SubmitOptions): Observable<unknown> {
     const versions = this.#versions;
     if (versions?.blocks(command)) return versions.open$(command, options).pipe(concatMap(() => this.submit$(command, options)));
-    return this.#observable((settle) => this.#calls.submit(command, options, settle));
+    return this.#callAsObservable((settle) => this.#calls.submit(command, options, settle));
   }
 
   query$(query: unknown, options?: QueryOptions): Observable<unknown> {
-    return this.#observable((settle) => this.#calls.query(query, options, settle));
+    return this.#callAsObservable((settle) => this.#calls.query(query, options, settle));
   }
 
   upgrade(options?: SubmitOptions): Promise<number> {
@@ -178,7 +178,7 @@ export class MultiPaxosClient implements LogClient, GivesState {
   }
 
   #activeVersion({ deadline }: SubmitOptions = {}): Observable<number> {
-    const version$ = this.#observable((settle) =>
+    const version$ = this.#callAsObservable((settle) =>
       this.#calls.read(VERSION_QUERY, deadline, 0, settle, VERSION_CODEC),
     ) as Observable<number>;
     return version$.pipe(
@@ -190,7 +190,7 @@ export class MultiPaxosClient implements LogClient, GivesState {
     );
   }
 
-  #observable(begin: (settle: Settle) => Parameters<CallDispatcher['stopWaitingFor']>[0]): Observable<unknown> {
+  #callAsObservable(begin: (settle: Settle) => Parameters<CallDispatcher['stopWaitingFor']>[0]): Observable<unknown> {
     return outcome$((settle) => {
       const call = begin(settle);
       return () => this.#calls.stopWaitingFor(call);

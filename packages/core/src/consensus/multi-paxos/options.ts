@@ -122,7 +122,7 @@ const MAX_KEEP_BYTES = 256 * 1024 * 1024;
 
 /** Merges the settings with the defaults and validates them. Throws `ConfigurationError` (`BAD_OPTION`), naming the option. */
 export const withDefaults = (given: MultiPaxosSettings): MultiPaxosOptions => {
-  const merged = check.merged(given, DEFAULTS);
+  const merged = check.withDefaults(given, DEFAULTS);
   if (merged.election.least < 3 * merged.heartbeat)
     refuse(`election.min is ${merged.election.least} ms; it must be at least three heartbeats, ${3 * merged.heartbeat} ms`);
   if (merged.logBytes < 4 * merged.snapshot.bytes)
@@ -132,7 +132,7 @@ export const withDefaults = (given: MultiPaxosSettings): MultiPaxosOptions => {
   if (merged.format > NEWEST_FORMAT) refuse(`format is ${merged.format}; this version of Synod supports formats 1 to ${NEWEST_FORMAT}`);
   if (merged.keep > MAX_KEEP_BYTES)
     refuse(`keep is ${merged.keep}; at most ${MAX_KEEP_BYTES} bytes are allowed, since each snapshot holds them`);
-  check.ordered(merged.election, 'election');
+  check.checkRange(merged.election, 'election');
   if (merged.reads === 'lease' && !(leaseTime(merged) > merged.heartbeat))
     refuse(
       `clockDrift is ${merged.clockDrift}; it must be far enough below 1 that a lease, which ends after ${merged.election.least} ms by any clock, outlasts a heartbeat, ${merged.heartbeat} ms`,

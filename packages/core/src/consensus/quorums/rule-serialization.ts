@@ -1,4 +1,4 @@
-import type { QuorumRule } from '../../replication/log/membership-types-and-codecs.js';
+import type { QuorumRule } from '../../replication/log/membership.js';
 import type { QuorumSystem, Quorums } from '../quorum.js';
 import { refuse } from './validation-helpers.js';
 

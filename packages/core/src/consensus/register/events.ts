@@ -1,7 +1,7 @@
 import type { TraceEvent } from '../../actor/effect.js';
 import type { Ballot } from '../ballot.js';
 import type { IgnoreEvent } from '../trace-events.js';
-import type { ProposerAge } from './messages.js';
+import type { ProposerFencingCounter } from './messages.js';
 
 /** The trace events of the register roles: the steps of `consensus/trace-events.ts`, for keys instead of slots. States are encoded. */
 export type RegisterEvent = PromiseEvent | VoteEvent | EraseEvent | EndEvent | ProposeEvent | ChooseEvent | FenceEvent | IgnoreEvent;
@@ -29,7 +29,7 @@ export interface VoteEvent extends KeyEvent {
  */
 export interface EraseEvent extends KeyEvent {
   readonly event: 'erase';
-  readonly ages: readonly ProposerAge[];
+  readonly ages: readonly ProposerFencingCounter[];
 }
 
 /** An acceptor stops responding to the ballots of all terms (reconfiguration phases) before `term`, for all keys. */

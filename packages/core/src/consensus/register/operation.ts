@@ -45,8 +45,8 @@ export class Operation {
   /** The outcome of each attempt, keyed by the version that it created, in ascending order. */
   readonly #attempts = new Map<number, Outcome>();
   /**
-   * The proposer's count of garbage-collected keys (`ProposerAge`) when this operation was first proposed. If the count has risen since, a
-   * deletion may have erased the evidence of whether this change was applied.
+   * The proposer's count of garbage-collected keys (`ProposerFencingCounter`) when this operation was first proposed. If the count has
+   * risen since, a deletion may have erased the evidence of whether this change was applied.
    */
   age: number | undefined;
 
@@ -64,23 +64,23 @@ export class Operation {
    * Decides which state to propose after phase 1 found `found`. `version` is the version for a new state, above that of all earlier
    * attempts. Returns undefined if it cannot be determined whether the change was already applied.
    */
-  decide(found: RegisterState, version: number, versionAllocator: VersionAllocator): Decision | undefined {
+  stateToPropose(found: RegisterState, version: number, versionAllocator: VersionAllocator): Decision | undefined {
     const appliedVersion = versionAllocator.find(found, [...this.#attempts.keys()]);
     if (appliedVersion === 'unknown') return undefined;
     if (appliedVersion !== undefined) return { state: found, outcome: this.#attempts.get(appliedVersion) as Outcome };
     try {
-      return this.#attempt(found, version, versionAllocator);
+      return this.#applyChange(found, version, versionAllocator);
     } catch (error) {
       return { state: found, outcome: { status: 'rejected', reason: error instanceof Error ? error.message : String(error) } };
     }
   }
 
-  #attempt(found: RegisterState, version: number, versionAllocator: VersionAllocator): Decision {
+  #applyChange(found: RegisterState, version: number, versionAllocator: VersionAllocator): Decision {
     const result = this.operationFunctions.change(this.#valueOf(found), found.version);
     if (result instanceof Rejected) return { state: found, outcome: { status: 'rejected', reason: result.reason } };
     const value = result === UNCHANGED ? found.value : result === undefined ? undefined : this.codec.encode(result).slice();
     const unchanged = this.#isSame(value, found);
-    const state = unchanged ? found : versionAllocator.changed(found, value, version);
+    const state = unchanged ? found : versionAllocator.stateAfterChange(found, value, version);
     const outcome = { status: 'done', value: this.operationFunctions.query(this.#valueOf(state), state.version) } as const;
     if (!unchanged) this.#attempts.set(version, outcome);
     return { state, outcome };

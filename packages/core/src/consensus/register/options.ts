@@ -45,8 +45,8 @@ const check = new SettingsCheck('register', ['retry', 'backoff.least', 'backoff.
 export const withDefaults = (settings: RegisterSettings): RegisterOptions => {
   // Unknown keys in `backoff` are ignored rather than rejected, for backward compatibility.
   const backoff = Object.entries(settings.backoff ?? {}).filter(([name]) => ['min', 'max', 'least', 'most'].includes(name));
-  const merged = check.merged({ ...settings, backoff: Object.fromEntries(backoff) }, DEFAULTS);
-  check.ordered(merged.backoff, 'backoff');
+  const merged = check.withDefaults({ ...settings, backoff: Object.fromEntries(backoff) }, DEFAULTS);
+  check.checkRange(merged.backoff, 'backoff');
   return merged;
 };
 

@@ -25,7 +25,7 @@ export class VersionAllocator {
   constructor(private readonly phaseInfo: PhaseInfo) {}
 
   /** Returns the version of a change proposed at `ballot`. It is higher than the version of any lower ballot. */
-  at(ballot: Ballot): number {
+  versionAt(ballot: Ballot): number {
     const term = this.phaseInfo.termOf(ballot);
     const { proposers } = this.phaseInfo.in(term) as Pick<ConfigPhase, 'proposers'>;
     return baseRoundOfPhase(term) + (ballot.round - baseRoundOfPhase(term)) * proposers.length + proposers.indexOf(ballot.node);
@@ -35,7 +35,7 @@ export class VersionAllocator {
    * Returns the register state that holds `value` at `version`, with its list of recent changes updated. `version` must exceed all earlier
    * ones.
    */
-  changed({ applied }: RegisterState, value: Uint8Array | undefined, version: number): RegisterState {
+  stateAfterChange({ applied }: RegisterState, value: Uint8Array | undefined, version: number): RegisterState {
     const own = this.#versionsBySameProposer(applied, version) ?? [];
     const oldest = own.length < RECENT_CHANGES_PER_PROPOSER ? undefined : own[0];
     const retained = applied.filter((other) => other !== oldest && !this.#isForgotten(other, version));

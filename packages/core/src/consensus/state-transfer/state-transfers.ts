@@ -55,7 +55,7 @@ export class StateSender {
     transfer.goesOn = false;
   }
 
-  next({ snapshot, part }: NextStatePart, { node }: Address): void {
+  sendNextPart({ snapshot, part }: NextStatePart, { node }: Address): void {
     const transfer = this.#outgoing.get(node);
     if (transfer?.last.snapshot !== snapshot) return;
     // End the transfer if the receiver has the whole snapshot, or if it asks for part 0, which means that it has no record of this
@@ -104,7 +104,7 @@ export class StateReceiver {
   }
 
   /** Handles a part and requests the next one. Returns the snapshot's chunks once it is complete. */
-  part({ snapshot, part, bytes, ends }: StatePart, from: Address): readonly Uint8Array[] | undefined {
+  receivePart({ snapshot, part, bytes, ends }: StatePart, from: Address): readonly Uint8Array[] | undefined {
     const now = this.context.now();
     if (part === 0 && this.#snapshot !== snapshot && (this.#snapshot === undefined || now - this.#lastPartAt > this.timeoutMs)) {
       this.#snapshot = snapshot;
@@ -161,12 +161,12 @@ export class StateTransfers {
     this.#sender.sendSnapshot(to, () => ({ name: this.context.random.uint32(), pieces: snapshot() }));
   }
 
-  nextPart(message: NextStatePart, from: Address): void {
-    this.#sender.next(message, from);
+  sendNextPart(message: NextStatePart, from: Address): void {
+    this.#sender.sendNextPart(message, from);
   }
 
   /** Handles a received part. Returns the snapshot's chunks once it is complete. */
-  part(message: StatePart, from: Address): readonly Uint8Array[] | undefined {
-    return this.#receiver.part(message, from);
+  receivePart(message: StatePart, from: Address): readonly Uint8Array[] | undefined {
+    return this.#receiver.receivePart(message, from);
   }
 }

@@ -10,25 +10,25 @@ export { finishing, ProposerSelector } from './client/proposer-selector.js';
 export { DecisionPoller } from './learner/decision-poller.js';
 export type {
   Accept,
-  Ask,
-  AskTimer,
   BackOffTimer,
+  CallExpiryAndRetryTimer,
+  CallsExpired,
   Chosen,
   ClientMessage,
   Decided,
-  Expired,
-  LeaderIs,
+  LastVoteRequest,
   Learn,
-  LookTimer,
   Nack,
   Prepare,
-  Probe,
-  Probed,
   ProbeTimer,
+  PromisedBallotRequest,
+  PromisedBallotResponse,
   Propose,
+  ProposerRedirect,
   Request,
   RetryTimer,
-  Watch,
+  VoteQueryTimer,
+  WatchDecision,
 } from './messages.js';
 export { checkedCodec, fitted } from './options.js';
 export { BallotAllocator, type BallotMessage, type OwningBallots, owningBallots } from './proposer/ballot-allocator.js';

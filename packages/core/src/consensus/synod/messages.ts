@@ -29,12 +29,12 @@ export interface Accept {
 }
 
 /** Asks an acceptor for its last vote. Sent by a learner that does not know the decision. */
-export interface Ask {
+export interface LastVoteRequest {
   readonly kind: 'ask';
 }
 
 /** Asks an acceptor for its current promise, without changing it. Sent by a proposer before the first ballot of each incarnation. */
-export interface Probe {
+export interface PromisedBallotRequest {
   readonly kind: 'probe';
   readonly nonce: number;
   /**
@@ -59,7 +59,7 @@ export interface Promise1b {
   readonly by?: string | undefined;
 }
 
-/** Phase 2b, to the proposer and to learners; also the answer to `Ask`, with the acceptor's last vote. */
+/** Phase 2b, to the proposer and to learners; also the answer to `LastVoteRequest`, with the acceptor's last vote. */
 export interface Accepted {
   readonly kind: 'accepted';
   readonly ballot: Ballot;
@@ -73,8 +73,8 @@ export interface Nack {
   readonly promised: Ballot;
 }
 
-/** An acceptor's answer to `Probe`, with the highest ballot that it has promised. */
-export interface Probed {
+/** An acceptor's answer to `PromisedBallotRequest`, with the highest ballot that it has promised. */
+export interface PromisedBallotResponse {
   readonly kind: 'probed';
   readonly nonce: number;
   readonly promised: Ballot;
@@ -101,7 +101,7 @@ export interface RetryTimer {
 export interface BackOffTimer {
   readonly kind: 'backOffTimer';
 }
-/** A local timer: a starting proposer asks the acceptors again for their promises (`Probe`). */
+/** A local timer: a starting proposer asks the acceptors again for their promises (`PromisedBallotRequest`). */
 export interface ProbeTimer {
   readonly kind: 'probeTimer';
 }
@@ -115,7 +115,7 @@ export interface Chosen {
 }
 
 /** A redirect from a preempted proposer to the proposer of `node`, which has a higher ballot. */
-export interface LeaderIs {
+export interface ProposerRedirect {
   readonly kind: 'leaderIs';
   readonly node: string;
 }
@@ -133,16 +133,16 @@ export interface Learn {
 }
 
 /** Local, from the client: subscribe to the decision, without a deadline. */
-export interface Watch {
+export interface WatchDecision {
   readonly kind: 'watch';
 }
 
 /** A local timer: query the acceptors for their votes again. */
-export interface AskTimer {
+export interface VoteQueryTimer {
   readonly kind: 'askTimer';
 }
 /** A local timer: check for expired calls, and whether another request to a proposer is due. */
-export interface LookTimer {
+export interface CallExpiryAndRetryTimer {
   readonly kind: 'lookTimer';
 }
 
@@ -155,17 +155,24 @@ export interface Decided {
 }
 
 /** Local: the deadlines of these calls have passed, and no decision is known. */
-export interface Expired {
+export interface CallsExpired {
   readonly kind: 'expired';
   readonly calls: readonly Call[];
 }
 
-export type AcceptorMessage = Prepare | Accept | Ask | Probe | MembershipUpdate | Checkpointed | AdmissionMessage;
+export type AcceptorMessage =
+  | Prepare
+  | Accept
+  | LastVoteRequest
+  | PromisedBallotRequest
+  | MembershipUpdate
+  | Checkpointed
+  | AdmissionMessage;
 export type ProposerMessage =
   | Promise1b
   | Accepted
   | Nack
-  | Probed
+  | PromisedBallotResponse
   | Request
   | Enrolled
   | EnrolTimer
@@ -175,8 +182,17 @@ export type ProposerMessage =
   | MembershipUpdate
   | MigrateStateRequest
   | Checkpointed;
-export type LearnerMessage = Accepted | Chosen | LeaderIs | Propose | Learn | Watch | MembershipUpdate | AskTimer | LookTimer;
+export type LearnerMessage =
+  | Accepted
+  | Chosen
+  | ProposerRedirect
+  | Propose
+  | Learn
+  | WatchDecision
+  | MembershipUpdate
+  | VoteQueryTimer
+  | CallExpiryAndRetryTimer;
 /** Messages that a client receives from the roles of its node. */
-export type ClientMessage = Decided | Expired;
+export type ClientMessage = Decided | CallsExpired;
 
 export type SynodMessage = AcceptorMessage | ProposerMessage | LearnerMessage | ClientMessage | MigrateStateResponse;

@@ -66,8 +66,8 @@ const check = new SettingsCheck('synod', TIMES, ['learning', 'codec']);
  * (`BAD_OPTION`), naming the option.
  */
 export const withDefaults = (settings: Omit<SynodSettings, 'codec' | 'learning'>, validator = check): SynodOptions => {
-  const merged = validator.merged(settings, DEFAULTS);
-  validator.ordered(merged.backOff, 'backoff');
+  const merged = validator.withDefaults(settings, DEFAULTS);
+  validator.checkRange(merged.backOff, 'backoff');
   return merged;
 };
 

@@ -13,16 +13,16 @@ import { DecisionPoller } from './learner/decision-poller.js';
 import type {
   Accept,
   Accepted,
-  Ask,
-  AskTimer,
   BackOffTimer,
   Chosen,
   Decided,
+  LastVoteRequest,
   Nack,
   Prepare,
   Promise1b,
   RetryTimer,
   SynodMessage,
+  VoteQueryTimer,
 } from './messages.js';
 import { DEFAULTS, type SynodOptions } from './options.js';
 import { type Placement, placementOf } from './placement.js';
@@ -47,7 +47,7 @@ const agentPlacement = ({ acceptors, quorums }: Agent): Placement => placementOf
  * (`createNode(…, synod())`), the same rules run with durable storage.
  */
 export const acceptor = (config: Agent, network$: Observable<Envelope>): Observable<Envelope> =>
-  agent<Prepare | Accept | Ask>(
+  agent<Prepare | Accept | LastVoteRequest>(
     'acceptor',
     config,
     (context, effects) => {
@@ -59,7 +59,7 @@ export const acceptor = (config: Agent, network$: Observable<Envelope>): Observa
         accept: (message, from) => {
           if (rules.accept(message, from)) sendVote(effects, { ballot: message.ballot, value: triple.value }, from, learners);
         },
-        ask: (message, from) => rules.ask(message, from),
+        ask: (message, from) => rules.reportLastVote(message, from),
       };
     },
     network$,
@@ -91,17 +91,17 @@ export const proposer = ({ value, ...config }: Agent & { readonly value: unknown
  * at any time, and need not be one of the acceptors.
  */
 export const learner = (config: Agent, network$: Observable<Envelope>): Observable<Envelope> =>
-  agent<Accepted | Chosen | AskTimer>(
+  agent<Accepted | Chosen | VoteQueryTimer>(
     'learner',
     config,
-    (context, effects: Effects<Ask | AskTimer | Decided>) => {
+    (context, effects: Effects<LastVoteRequest | VoteQueryTimer | Decided>) => {
       const onLearned = (value: Uint8Array): void => effects.send(context.address('client'), { kind: 'decided', value });
       const inquiry = new DecisionPoller(context, effects, agentPlacement(config), config.retry ?? DEFAULTS.retry, onLearned);
       return {
         start: () => inquiry.start(),
         accepted: (vote, from) => inquiry.accepted(vote, from),
         chosen: (message) => inquiry.chosen(message),
-        askTimer: () => inquiry.askTimer(),
+        askTimer: () => inquiry.queryAcceptors(),
       };
     },
     network$,

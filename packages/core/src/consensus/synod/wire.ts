@@ -1,6 +1,6 @@
 import { ascii, blob, flag, index, message, newForm, orNone, u32 } from '../../encoding/field-codecs.js';
 import type { WireMessages } from '../../encoding/message-codec.js';
-import { membershipField } from '../../replication/log/membership-types-and-codecs.js';
+import { membershipField } from '../../replication/log/membership.js';
 import { ballotField as ballot } from '../ballot.js';
 import { type Enrol, type Enrolled, enrolWire, settledWire } from '../enrolment/messages.js';
 import type { MembershipUpdate } from '../membership/dependent-groups.js';
@@ -13,41 +13,41 @@ const probed = { nonce: u32, promised: ballot };
 const by = orNone(ascii);
 
 /** Codecs of the messages that an acceptor receives from other nodes. Local messages are omitted, so no frame can deliver one. */
-export const acceptorWire: WireMessages<M.Prepare | M.Accept | M.Ask | M.Probe | Enrol | Enrolled> = {
+export const acceptorWire: WireMessages<M.Prepare | M.Accept | M.LastVoteRequest | M.PromisedBallotRequest | Enrol | Enrolled> = {
   prepare: message<M.Prepare>('prepare', { ballot, nonce: u32 }),
   accept: message<M.Accept>('accept', { ballot, value: blob }),
-  ask: message<M.Ask>('ask', {}),
-  probe: message<Omit<M.Probe, 'term'>>('probe', { nonce: u32 }),
+  ask: message<M.LastVoteRequest>('ask', {}),
+  probe: message<Omit<M.PromisedBallotRequest, 'term'>>('probe', { nonce: u32 }),
   ...enrolWire,
 };
 
 /** Codecs of the messages that a proposer receives from other nodes. */
-export const proposerWire: WireMessages<M.Promise1b | M.Accepted | M.Nack | M.Probed | M.Request | Enrolled> = {
+export const proposerWire: WireMessages<M.Promise1b | M.Accepted | M.Nack | M.PromisedBallotResponse | M.Request | Enrolled> = {
   promise: message<Omit<M.Promise1b, 'by'>>('promise', promise),
   accepted,
   nack: message<M.Nack>('nack', { ballot, promised: ballot }),
-  probed: message<Omit<M.Probed, 'by'>>('probed', probed),
+  probed: message<Omit<M.PromisedBallotResponse, 'by'>>('probed', probed),
   request: message<M.Request>('request', { origin: ascii, proposes: flag, value: blob }),
   enrolled: enrolWire.enrolled,
 };
 
 /** Codecs of the messages that a learner receives from other nodes. */
-export const learnerWire: WireMessages<M.Accepted | M.Chosen | M.LeaderIs> = {
+export const learnerWire: WireMessages<M.Accepted | M.Chosen | M.ProposerRedirect> = {
   accepted,
   chosen: message<M.Chosen>('chosen', { value: blob }),
-  leaderIs: message<M.LeaderIs>('leaderIs', { node: ascii }),
+  leaderIs: message<M.ProposerRedirect>('leaderIs', { node: ascii }),
 };
 
 /** Codecs, by receiving role, of the Synod messages added after the first release. Nodes send them only once the membership has changed. */
 export const laterWire = {
   acceptor: {
     ...settledWire,
-    probe: newForm(message<M.Probe>('probe', { nonce: u32, term: orNone(index) }), 'term'),
+    probe: newForm(message<M.PromisedBallotRequest>('probe', { nonce: u32, term: orNone(index) }), 'term'),
   },
   proposer: {
     ...settledWire,
     promise: newForm(message<M.Promise1b>('promise', { ...promise, by }), 'by'),
-    probed: newForm(message<M.Probed>('probed', { ...probed, by }), 'by'),
+    probed: newForm(message<M.PromisedBallotResponse>('probed', { ...probed, by }), 'by'),
     members: message<MembershipUpdate>('members', { membership: membershipField }),
   },
 };

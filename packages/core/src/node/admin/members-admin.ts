@@ -5,11 +5,11 @@ import type { ChangesMembers, MemberChanges, SubmitOptions } from '../../replica
 import type { NodeIdentity } from '../../wiring/injection-tokens.js';
 import { ALL_ROLES } from '../../wiring/topology.js';
 import type { CatalogChannel } from '../catalog/catalog-channel.js';
-import { type ChangeProgress, fixedMembers, GroupRefusedError } from '../catalog/change-progress-and-errors.js';
+import { type ChangeProgress, fixedMembers, GroupRefusedError } from '../catalog/change-status.js';
 import { type ChangeContext, ClusterMembershipChange } from '../catalog/cluster-membership-change.js';
 import { DelegatedMembershipChanges } from '../catalog/delegated-membership-changes.js';
 import { FIXED_PROTOCOL } from '../catalog/membership-change-planner.js';
-import type { Catalog, CatalogEntry, PlainChanges } from '../catalog/messages.js';
+import type { Catalog, CatalogEntry, SerializedMemberChanges } from '../catalog/messages.js';
 import { fromPlainChanges, toPlainChanges } from '../catalog/serializable-changes.js';
 import type { DirectoryView } from '../directory/messages.js';
 import type { NodeStatus } from '../node-status-type.js';
@@ -85,10 +85,11 @@ export class MembersAdmin implements Members {
     private readonly node: MembersContext,
     channel: CatalogChannel,
   ) {
-    const changeLocally = (group: string, changes: PlainChanges, timeoutMs: number) => this.#changeLocally$(group, changes, timeoutMs);
+    const changeLocally = (group: string, changes: SerializedMemberChanges, timeoutMs: number) =>
+      this.#changeLocally$(group, changes, timeoutMs);
     const view = {
       identity: () => node.identity(),
-      catalog: () => this.#catalog(),
+      catalog: () => this.#localCatalog(),
       members: () => this.list(),
       legacyNodes: () => {
         const directory = node.directoryView();
@@ -98,7 +99,9 @@ export class MembersAdmin implements Members {
     this.#context = { channel, scheduler, view, changeLocally, remote: new DelegatedMembershipChanges(channel, scheduler, changeLocally) };
     channel
       .received$('listGroups')
-      .subscribe(({ node, message: { life, id } }) => channel.respond(node, { kind: 'groupList', life, id, ...this.#catalog() }));
+      .subscribe(({ node, message: { incarnation, id } }) =>
+        channel.respond(node, { kind: 'groupList', incarnation, id, ...this.#localCatalog() }),
+      );
   }
 
   /** Cancels the membership changes that other nodes delegated to this one, because this node has stopped or failed. */
@@ -168,7 +171,7 @@ export class MembersAdmin implements Members {
     });
   }
 
-  #validate(changes: MemberChanges): PlainChanges {
+  #validate(changes: MemberChanges): SerializedMemberChanges {
     try {
       return toPlainChanges(changes);
     } catch (error) {
@@ -177,13 +180,13 @@ export class MembersAdmin implements Members {
     }
   }
 
-  #changeLocally$(name: string, changes: PlainChanges, deadline: number): Observable<string> {
+  #changeLocally$(name: string, changes: SerializedMemberChanges, deadline: number): Observable<string> {
     const log = this.groups.find((each) => each.group.name === name && typeOf(each) === 'log');
     if (log === undefined) throw new Error(`this node has no log named ${name}`);
     return (this.clientOf(log.group) as ChangesMembers).changeMembers$(fromPlainChanges(changes), { deadline });
   }
 
-  #catalog(): Catalog {
+  #localCatalog(): Catalog {
     const identity = this.node.identity();
     const directory = this.node.directoryView();
     const { groups: changed, foreignGroups } = directory ?? EMPTY_DIRECTORY_VIEW;

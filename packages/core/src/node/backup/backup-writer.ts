@@ -62,33 +62,33 @@ const EMPTY_BYTES = new Uint8Array(0);
 export class BackupWriter {
   #checksum = 0;
 
-  header(metadata: BackupMetadata): Uint8Array {
+  encodeHeader(metadata: BackupMetadata): Uint8Array {
     const writer = new ByteWriter(FILE_HEADER_BYTES, true);
     for (const byte of MAGIC) writer.u8(byte);
     writer.u32(VERSION);
     this.#checksum = crc32(writer.bytes, 0, 0, writer.length);
     writer.u32(this.#checksum);
-    return concatBytes([writer.bytes, this.#part('about', encoded(metadataField, metadata))]);
+    return concatBytes([writer.bytes, this.#encodePart('about', encoded(metadataField, metadata))]);
   }
 
-  group(state: GroupState): Uint8Array {
-    return this.#part('group', encoded(groupField, state));
+  encodeGroup(state: GroupState): Uint8Array {
+    return this.#encodePart('group', encoded(groupField, state));
   }
 
   /** Encodes a fragment of state. `ends` is true if it is the last fragment of a chunk. */
-  state(bytes: Uint8Array, ends: boolean): Uint8Array {
-    return this.#part(ends ? 'piece' : 'fragment', bytes);
+  encodeStateFragment(bytes: Uint8Array, ends: boolean): Uint8Array {
+    return this.#encodePart(ends ? 'piece' : 'fragment', bytes);
   }
 
   /**
    * Encodes the final part of a backup. `founding` is the encoded set of founding nodes, which identifies the cluster; omit it if the
    * cluster has no id yet.
    */
-  end(founding: Uint8Array = EMPTY_BYTES): Uint8Array {
-    return this.#part('end', founding);
+  encodeTrailer(founding: Uint8Array = EMPTY_BYTES): Uint8Array {
+    return this.#encodePart('end', founding);
   }
 
-  #part(kind: Kind, payload: Uint8Array): Uint8Array {
+  #encodePart(kind: Kind, payload: Uint8Array): Uint8Array {
     const writer = new ByteWriter(PART_HEADER_BYTES + payload.length, true);
     writer.u8(KINDS.indexOf(kind));
     writer.u32(payload.length);

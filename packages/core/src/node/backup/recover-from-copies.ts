@@ -19,7 +19,7 @@ import { groupsOf } from '../startup/load-deployment.js';
 import { refuseEncrypted } from '../startup/refuse-encrypted-data.js';
 import type { WiredGroup } from '../startup/resolved-group.js';
 import { ACTORS } from '../user-actors/messages.js';
-import { streamOf } from './backup-as-restore-source.js';
+import { streamOf } from './backup-source.js';
 import { refuseHalfRestored } from './restore-mark.js';
 
 /** The cluster and nodes whose data was read. */
@@ -85,7 +85,7 @@ export const recoverFromCopies = async (
       checkCluster({ label, data: origin });
       const opened = await openSalvages({ label, data: origin });
       // Discard the chunks of a group that was not given, which `addTo` then reports.
-      return (group, role) => (opened.has(group) ? opened.get(group)?.receive?.(origin.node, role) : () => {});
+      return (group, role) => (opened.has(group) ? opened.get(group)?.backupChunkSink?.(origin.node, role) : () => {});
     });
     const data = await (streamed ?? lastValueFrom(from(copy.read())));
     refuseEncrypted(data.node, data);

@@ -89,7 +89,7 @@ const restore = async (
   const recovered = await recoverFromCopies(scope, copies, groups, {
     purpose: 'restore',
     identityOf,
-    storage: async () => staging.storageIn((await resolveTarget()).stateDirectory),
+    storage: async () => staging.stagingStorage((await resolveTarget()).stateDirectory),
     onReading: (reading) => onProgress({ reading }),
   });
   const { groups: _, machines, ...origin } = recovered;
@@ -106,7 +106,7 @@ const restore = async (
     for (const [group, state] of staged) {
       await awaitLast(state.sync?.() ?? []);
       state.close();
-      staging.move(group, isRetry);
+      staging.moveIntoPlace(group, isRetry);
     }
   };
   await write(await resolveTarget(), { node: self, cluster: name }, checkpoints, moveFiles, (writing) => onProgress({ writing }));

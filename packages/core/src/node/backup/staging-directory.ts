@@ -15,7 +15,7 @@ export class StagingDirectory {
   #created: { readonly parent: string; readonly outermost: string } | undefined;
 
   /** Returns the storage to show to the state machines. `stateDirectory` is that of the new node's storage, if it has one. */
-  storageIn(stateDirectory: string | undefined): Storage {
+  stagingStorage(stateDirectory: string | undefined): Storage {
     return Object.defineProperty(new MemoryStorage(), 'stateDirectory', { get: () => stateDirectory && this.#create(stateDirectory) });
   }
 
@@ -40,7 +40,7 @@ export class StagingDirectory {
   }
 
   /** Moves the files of a group into place, durably. Any that are there already are kept under another name, unless this `isRetry`. */
-  move(group: string, isRetry: boolean): void {
+  moveIntoPlace(group: string, isRetry: boolean): void {
     const fs = builtin('node:fs');
     const parent = this.#created?.parent as string;
     for (const name of this.#directoriesOf(group)) {

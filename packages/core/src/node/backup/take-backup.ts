@@ -30,20 +30,20 @@ export async function* takeBackup(
     sources.map(({ name, source }) => source.reached(LOG_POSITION_TIMEOUT_MS).catch((error) => rethrowForGroup(name, error))),
   );
   const writer = new BackupWriter();
-  yield writer.header({ ...metadata, groups: sources.map(({ name }) => name) });
+  yield writer.encodeHeader({ ...metadata, groups: sources.map(({ name }) => name) });
   for (const [i, { name, protocol, source }] of sources.entries()) {
     let hasWrittenHeader = false;
     try {
       for await (const { next, logTime, bytes, ends } of source.state(positions[i] as number)) {
-        if (!hasWrittenHeader) yield writer.group({ name, protocol, role: source.stateOf, next, logTime });
+        if (!hasWrittenHeader) yield writer.encodeGroup({ name, protocol, role: source.stateOf, next, logTime });
         hasWrittenHeader = true;
-        yield writer.state(bytes, ends);
+        yield writer.encodeStateFragment(bytes, ends);
       }
     } catch (error) {
       rethrowForGroup(name, error);
     }
   }
-  yield writer.end(bootstrapSet && encodeField(bootstrapSetField, bootstrapSet));
+  yield writer.encodeTrailer(bootstrapSet && encodeField(bootstrapSetField, bootstrapSet));
 }
 
 const rethrowForGroup = (group: string, error: unknown): never => {

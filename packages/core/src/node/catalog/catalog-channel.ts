@@ -9,8 +9,8 @@ import {
   CATALOG,
   type CatalogRequest,
   type CatalogResponse,
-  type ChangeGroup,
-  type GroupChange,
+  type ChangeGroupMembersRequest,
+  type ChangeGroupMembersResponse,
   type GroupList,
   type ListGroups,
 } from './messages.js';
@@ -19,13 +19,13 @@ import {
 const CHANNEL = 'catalog-channel';
 
 /**
- * A node-local message that asks the relay actor to send a catalog request to another node. The relay adds `life`, a random number that
- * identifies this run of the node.
+ * A node-local message that asks the relay actor to send a catalog request to another node. The relay adds `incarnation`, a random number
+ * that identifies this run of the node.
  */
 interface OutboundRequest {
   readonly kind: 'request';
   readonly node: string;
-  readonly message: Omit<ListGroups, 'life'> | Omit<ChangeGroup, 'life'>;
+  readonly message: Omit<ListGroups, 'incarnation'> | Omit<ChangeGroupMembersRequest, 'incarnation'>;
 }
 
 /** A node-local message that asks the relay actor to send a catalog response to another node. */
@@ -48,7 +48,7 @@ type RelayMessage = OutboundRequest | OutboundResponse | CatalogRequest | Catalo
  * The actor that sends and receives messages for `CatalogChannel`, since only actors can exchange messages with other nodes. It drops
  * responses to requests that were sent before this node restarted.
  */
-class Relay implements Role<RelayMessage> {
+class CatalogRelay implements Role<RelayMessage> {
   #incarnation: number | undefined;
 
   constructor(
@@ -60,7 +60,7 @@ class Relay implements Role<RelayMessage> {
 
   request({ node, message }: OutboundRequest): void {
     this.#incarnation ??= this.context.random.uint32();
-    this.effects.send(this.context.address(CATALOG, node), { ...message, life: this.#incarnation });
+    this.effects.send(this.context.address(CATALOG, node), { ...message, incarnation: this.#incarnation });
   }
 
   respond({ node, message }: OutboundResponse): void {
@@ -71,16 +71,16 @@ class Relay implements Role<RelayMessage> {
     this.#forward(message, from);
   }
 
-  changeGroup(message: ChangeGroup, from: Address): void {
+  changeGroup(message: ChangeGroupMembersRequest, from: Address): void {
     this.#forward(message, from);
   }
 
   groupList(message: GroupList, from: Address): void {
-    if (message.life === this.#incarnation) this.#forward(message, from);
+    if (message.incarnation === this.#incarnation) this.#forward(message, from);
   }
 
-  groupChange(message: GroupChange, from: Address): void {
-    if (message.life === this.#incarnation) this.#forward(message, from);
+  groupChange(message: ChangeGroupMembersResponse, from: Address): void {
+    if (message.incarnation === this.#incarnation) this.#forward(message, from);
   }
 
   #forward(message: InboundMessage['message'], { node }: Address): void {
@@ -108,9 +108,9 @@ export class CatalogChannel {
     this.#address = addresses.of(self, NODES, CHANNEL);
   }
 
-  join(system: ActorSystem): void {
+  attachTo(system: ActorSystem): void {
     system.addCaller(this.#address, (message) => this.#received$.next(message as InboundMessage));
-    const actor = react<RelayMessage>((context, effects) => new Relay(context, effects));
+    const actor = react<RelayMessage>((context, effects) => new CatalogRelay(context, effects));
     system.add(this.#relay, actor as Parameters<ActorSystem['add']>[1]);
   }
 

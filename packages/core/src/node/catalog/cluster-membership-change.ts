@@ -18,11 +18,11 @@ import {
 import { CHANGE_TIMEOUT_MS } from '../../consensus/multi-paxos/members/member-change-client.js';
 import { RefusedError } from '../../errors.js';
 import type { CatalogChannel } from './catalog-channel.js';
-import { type ChangeProgress, fixedMembers, GroupRefusedError } from './change-progress-and-errors.js';
+import { type ChangeProgress, fixedMembers, GroupRefusedError } from './change-status.js';
 import { type LocalView, type Survey, survey$ } from './collect-group-lists.js';
 import { type ChangeLocally, type DelegatedMembershipChanges, DelegateFailedError } from './delegated-membership-changes.js';
 import { MembershipChangePlanner, type Step } from './membership-change-planner.js';
-import type { PlainChanges } from './messages.js';
+import type { SerializedMemberChanges } from './messages.js';
 
 /**
  * Max time in ms to wait for a quorum of the members to list their groups. After it, the membership change reports that it is waiting for
@@ -56,7 +56,7 @@ export class ClusterMembershipChange {
   /** `deadline` is the time by which all groups must be done. Without it, each group has its own timeout. */
   constructor(
     private readonly context: ChangeContext,
-    private readonly changes: PlainChanges,
+    private readonly changes: SerializedMemberChanges,
     private readonly deadline: number | undefined,
   ) {
     this.#stepDeadline = deadline ?? context.scheduler.now() + CHANGE_TIMEOUT_MS;
@@ -67,7 +67,7 @@ export class ClusterMembershipChange {
     return defer(() =>
       survey$(channel, scheduler, view, this.changes, Math.min(this.#stepDeadline, scheduler.now() + SURVEY_TIMEOUT_MS)),
     ).pipe(
-      concatMap((survey) => this.#round$(survey)),
+      concatMap((survey) => this.#planAndRun$(survey)),
       repeat({ delay: () => (this.#isDone ? EMPTY : of(0)) }),
       filter(({ group, waitsFor }) => group !== this.#lastWait?.group || waitsFor !== this.#lastWait.waitsFor),
       tap((progress) => {
@@ -76,10 +76,10 @@ export class ClusterMembershipChange {
     );
   }
 
-  #round$({ catalogs, hasQuorum, silent }: Survey): Observable<ChangeProgress> {
+  #planAndRun$({ catalogs, hasQuorum, silent }: Survey): Observable<ChangeProgress> {
     const { view } = this.context;
     const firstGroup = (): string => view.catalog().groups[0]?.name ?? '';
-    if (!hasQuorum) return this.#wait$(firstGroup(), `${silent.join(', ')} must answer first: too few of the voting nodes do`);
+    if (!hasQuorum) return this.#reportWait$(firstGroup(), `${silent.join(', ')} must answer first: too few of the voting nodes do`);
     if (catalogs.size === 0) throw new GroupRefusedError(firstGroup(), oldNodesError());
     const deciders = view.members().filter(({ roles }) => roles.includes('acceptor') || roles.includes('leader'));
     const plan = new MembershipChangePlanner(
@@ -89,7 +89,7 @@ export class ClusterMembershipChange {
       this.changes,
     ).plan();
     if (plan.kind === 'fixed') throw fixedMembers(plan.group, plan.reason, [...this.#doneGroups]);
-    if (plan.kind === 'wait') return this.#wait$(plan.group, plan.reason);
+    if (plan.kind === 'wait') return this.#reportWait$(plan.group, plan.reason);
     const remaining = plan.steps.filter(({ group }) => !this.#doneGroups.has(group));
     // Postpone the tentative steps, which depend on which groups a joining node runs. The other steps wait for the joining nodes to
     // respond, so the next planning round knows their groups.
@@ -97,12 +97,12 @@ export class ClusterMembershipChange {
     const steps = definite.length > 0 ? definite : remaining;
     this.#isDone = steps.length === 0;
     const local = new Set(view.catalog().groups.flatMap(({ name, type, acceptsCalls }) => (type === 'log' && acceptsCalls ? [name] : [])));
-    return concat(...steps.map((step) => this.#step$(step, local.has(step.group)))).pipe(
-      catchError((error) => (error instanceof DelegateFailedError ? this.#pause$() : throwError(() => error))),
+    return concat(...steps.map((step) => this.#changeGroup$(step, local.has(step.group)))).pipe(
+      catchError((error) => (error instanceof DelegateFailedError ? this.#replanDelay$() : throwError(() => error))),
     );
   }
 
-  #step$({ group, changes, delegates, waitsFor }: Step, isLocal: boolean): Observable<ChangeProgress> {
+  #changeGroup$({ group, changes, delegates, waitsFor }: Step, isLocal: boolean): Observable<ChangeProgress> {
     const { scheduler, remote, changeLocally } = this.context;
     const delegate = delegates.toSorted((a, b) => this.#failedDelegates.lastIndexOf(a) - this.#failedDelegates.lastIndexOf(b))[0];
     const change$ = defer(() => {
@@ -134,17 +134,17 @@ export class ClusterMembershipChange {
     );
   }
 
-  #wait$(group: string, waitsFor: string): Observable<ChangeProgress> {
+  #reportWait$(group: string, waitsFor: string): Observable<ChangeProgress> {
     return concat(
       of({ group, waitsFor }),
       defer(() => {
         this.#checkDeadline(group, waitsFor);
-        return this.#pause$();
+        return this.#replanDelay$();
       }),
     );
   }
 
-  #pause$(): Observable<never> {
+  #replanDelay$(): Observable<never> {
     return timer(REPLAN_DELAY_MS, this.context.scheduler).pipe(ignoreElements());
   }
 

@@ -2,7 +2,7 @@ import { defer, filter, map, merge, type Observable, of, type SchedulerLike, tak
 import type { NodeIdentity } from '../../wiring/injection-tokens.js';
 import { isMemberOrJoining } from '../startup/resolved-group.js';
 import type { CatalogChannel } from './catalog-channel.js';
-import type { Catalog, PlainChanges } from './messages.js';
+import type { Catalog, SerializedMemberChanges } from './messages.js';
 import { namedIn } from './serializable-changes.js';
 
 const RETRY_INTERVAL_MS = 200;
@@ -42,7 +42,7 @@ export const survey$ = (
   channel: CatalogChannel,
   scheduler: SchedulerLike,
   view: LocalView,
-  changes: PlainChanges,
+  changes: SerializedMemberChanges,
   deadline: number,
 ): Observable<Survey> =>
   defer(() => {

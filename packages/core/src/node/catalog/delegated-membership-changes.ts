@@ -16,7 +16,7 @@ import {
 } from 'rxjs';
 import { RefusedError } from '../../errors.js';
 import type { CatalogChannel } from './catalog-channel.js';
-import type { ChangeGroup, DelegatedChangeStatus, PlainChanges } from './messages.js';
+import type { ChangeGroupMembersRequest, DelegatedMemberChangeStatus, SerializedMemberChanges } from './messages.js';
 
 const POLL_INTERVAL_MS = 100;
 /**
@@ -34,13 +34,13 @@ const RESULT_TTL_MS = 60_000;
 export class DelegateFailedError extends Error {}
 
 /** Runs a membership change in a group of this node. Emits the reason whenever the change has to wait. */
-export type ChangeLocally = (group: string, changes: PlainChanges, timeoutMs: number) => Observable<string>;
+export type ChangeLocally = (group: string, changes: SerializedMemberChanges, timeoutMs: number) => Observable<string>;
 
 interface Run {
   readonly node: string;
   readonly group: string;
   readonly subscription: Subscription;
-  state: DelegatedChangeStatus;
+  state: DelegatedMemberChangeStatus;
   polledAt: number;
 }
 
@@ -57,10 +57,10 @@ export class DelegatedMembershipChanges {
     private readonly changeLocally: ChangeLocally,
   ) {
     channel.received$('changeGroup').subscribe(({ node, message }) => {
-      const key = `${node}/${message.life}/${message.id}`;
+      const key = `${node}/${message.incarnation}/${message.id}`;
       const run = this.#runs.get(key) ?? this.#start(key, node, message);
       run.polledAt = scheduler.now();
-      channel.respond(node, { kind: 'groupChange', life: message.life, id: message.id, ...run.state });
+      channel.respond(node, { kind: 'groupChange', incarnation: message.incarnation, id: message.id, ...run.state });
     });
   }
 
@@ -68,7 +68,7 @@ export class DelegatedMembershipChanges {
    * Runs a change on `delegate`, and emits the reason whenever it has to wait. Fails with the delegate's `RefusedError`, or with
    * `DelegateFailedError`.
    */
-  change$(delegate: string, group: string, changes: PlainChanges, timeoutMs: number): Observable<string> {
+  change$(delegate: string, group: string, changes: SerializedMemberChanges, timeoutMs: number): Observable<string> {
     const { channel, scheduler } = this;
     return defer(() => {
       const id = channel.nextId();
@@ -101,7 +101,7 @@ export class DelegatedMembershipChanges {
     this.#runs.clear();
   }
 
-  #start(key: string, node: string, request: ChangeGroup): Run {
+  #start(key: string, node: string, request: ChangeGroupMembersRequest): Run {
     const now = this.scheduler.now();
     for (const [otherKey, other] of this.#runs) {
       // Cancel the same node's earlier change of this group, so that it does not block a retry after a timeout.
@@ -130,9 +130,9 @@ export class DelegatedMembershipChanges {
   }
 }
 
-const stateOf = (status: DelegatedChangeStatus['status'], reason = ''): DelegatedChangeStatus => ({ status, code: '', reason });
+const stateOf = (status: DelegatedMemberChangeStatus['status'], reason = ''): DelegatedMemberChangeStatus => ({ status, code: '', reason });
 
-const end = (run: Run, state: DelegatedChangeStatus): void => {
+const end = (run: Run, state: DelegatedMemberChangeStatus): void => {
   if (run.subscription.closed) return;
   run.state = state;
   run.subscription.unsubscribe();

@@ -1,10 +1,10 @@
-import type { Catalog, CatalogEntry, PlainChanges } from './messages.js';
+import type { Catalog, CatalogEntry, SerializedMemberChanges } from './messages.js';
 import { namedIn } from './serializable-changes.js';
 
 /** One step of a cluster-wide membership change: the change to one group that has a log. */
 export interface Step {
   readonly group: string;
-  readonly changes: PlainChanges;
+  readonly changes: SerializedMemberChanges;
   /** The nodes that can be asked to run this group's membership change, most preferred first. */
   readonly delegates: readonly string[];
   /** A human-readable reason, if one is known in advance, why this group's membership change may have to wait. */
@@ -47,7 +47,7 @@ export class MembershipChangePlanner {
     self: string,
     private readonly catalogs: ReadonlyMap<string, Catalog>,
     private readonly deciders: readonly string[],
-    private readonly changes: PlainChanges,
+    private readonly changes: SerializedMemberChanges,
   ) {
     // Leave out a group that only non-members run. Keep it if this node runs it, or if none of its members responded, since they may run
     // it.
@@ -61,12 +61,12 @@ export class MembershipChangePlanner {
 
   plan(): Plan {
     for (const group of this.#groups) {
-      const reason = this.#fixedReason(group);
+      const reason = this.#fixedMembersReason(group);
       if (reason !== undefined && this.#affects(group)) return { kind: 'fixed', group: group.entry.name, reason };
     }
     const obstacle = this.#unreachableGroup() ?? this.#incompleteProgram();
     if (obstacle !== undefined) return { kind: 'wait', ...obstacle };
-    const steps = this.#logs.toSorted((a, b) => this.#rank(a) - this.#rank(b)).map((log) => this.#step(log));
+    const steps = this.#logs.toSorted((a, b) => this.#orderOf(a) - this.#orderOf(b)).map((log) => this.#stepFor(log));
     return { kind: 'steps', steps: steps.filter(({ changes }) => namedIn(changes).length > 0 || changes.quorums !== undefined) };
   }
 
@@ -74,7 +74,7 @@ export class MembershipChangePlanner {
    * Returns a group's rank in the order of membership changes. Groups on a subset of the nodes go first, while the other groups still keep
    * a leaving node reachable. A group that some voters or possible leaders do not run yet goes last, so that it does not delay the rest.
    */
-  #rank(log: ClusterGroup): number {
+  #orderOf(log: ClusterGroup): number {
     if (
       this.#nodesWithout(
         log,
@@ -85,7 +85,7 @@ export class MembershipChangePlanner {
     return this.#members.every((node) => log.entry.members.includes(node)) ? 1 : 0;
   }
 
-  #step(log: ClusterGroup): Step {
+  #stepFor(log: ClusterGroup): Step {
     const { entry, hosts } = log;
     const preference = (node: string): number => (entry.members.includes(node) ? 0 : 2) + (namedIn(this.changes).includes(node) ? 1 : 0);
     const delegates = [...hosts].filter(([, { acceptsCalls }]) => acceptsCalls).map(([node]) => node);
@@ -102,12 +102,12 @@ export class MembershipChangePlanner {
       // reach the groups in the planned order.
       isTentative:
         this.changes.remove.length === 0 &&
-        this.#isSubset(log) &&
+        this.#runsOnSubset(log) &&
         [...this.changes.add, ...this.changes.replace].some((node) => !entry.members.includes(node) && !this.catalogs.has(node)),
     };
   }
 
-  #isSubset({ entry: { members } }: ClusterGroup): boolean {
+  #runsOnSubset({ entry: { members } }: ClusterGroup): boolean {
     return this.#members.some((node) => !members.includes(node) && !this.changes.add.includes(node));
   }
 
@@ -115,10 +115,10 @@ export class MembershipChangePlanner {
    * Adapts the cluster-wide membership change to one group. A group that runs on only some of the nodes does not add a node whose program
    * does not define that group. Nor does it gain a member of other groups that is replaced there.
    */
-  #changesFor(group: ClusterGroup): PlainChanges {
+  #changesFor(group: ClusterGroup): SerializedMemberChanges {
     const { changes } = this;
     const { members } = group.entry;
-    const isSubset = this.#isSubset(group);
+    const isSubset = this.#runsOnSubset(group);
     const isExcluded = (node: string): boolean => isSubset && !members.includes(node) && this.#nodesWithout(group, [node]).length > 0;
     const add = changes.add.filter((node) => !isExcluded(node));
     const replace = changes.replace.filter((node) => members.includes(node) || !(isExcluded(node) || this.#members.includes(node)));
@@ -134,10 +134,10 @@ export class MembershipChangePlanner {
     return add.length + replace.length > 0 || quorums !== undefined || namedIn(changes).some((node) => group.entry.members.includes(node));
   }
 
-  #fixedReason(group: ClusterGroup): string | undefined {
+  #fixedMembersReason(group: ClusterGroup): string | undefined {
     const { type } = group.entry;
     if (type !== 'follower') return type === 'fixed' ? FIXED_PROTOCOL : undefined;
-    const log = this.#logOf(group);
+    const log = this.#membershipSourceOf(group);
     if (log === undefined) return 'it has no log, and does not specify whose members it follows (membersOf)';
     if (log.entry.configuration === undefined || listsFollower(log, group)) return undefined;
     return `it has no log, and can follow group ${log.entry.name} only from the first membership change of that group, which it missed`;
@@ -147,7 +147,7 @@ export class MembershipChangePlanner {
    * For a group that inherits its members (`follower`), returns the group that it inherits them from: the one whose replicated
    * configuration lists it, or else the one that all its nodes are configured to use.
    */
-  #logOf(follower: ClusterGroup): ClusterGroup | undefined {
+  #membershipSourceOf(follower: ClusterGroup): ClusterGroup | undefined {
     const assigned = [...follower.hosts.values()].map(({ log }) => log);
     return (
       this.#logs.find((log) => listsFollower(log, follower)) ?? this.#logs.find(({ entry }) => assigned.every((log) => log === entry.name))
@@ -183,7 +183,7 @@ export class MembershipChangePlanner {
   #incompleteProgram(): Obstacle | undefined {
     for (const group of this.#groups) {
       const { add, replace } = this.#changesFor(group);
-      const log = group.entry.type === 'follower' ? this.#logOf(group) : undefined;
+      const log = group.entry.type === 'follower' ? this.#membershipSourceOf(group) : undefined;
       const leaders = this.deciders.filter((node) => log?.entry.members.includes(node));
       const missingOn = this.#nodesWithout(group, [...new Set([...add, ...replace, ...leaders])]);
       if (missingOn.length > 0) return { group: group.entry.name, reason: notInProgram(missingOn) };

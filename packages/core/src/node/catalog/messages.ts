@@ -1,6 +1,6 @@
 import { ascii, flag, index, list, message, oneOf, orNone, since, structure, text } from '../../encoding/field-codecs.js';
 import type { MessageCodec } from '../../encoding/message-codec.js';
-import { type QuorumRule, ruleField } from '../../replication/log/membership-types-and-codecs.js';
+import { type QuorumRule, ruleField } from '../../replication/log/membership.js';
 
 /**
  * Name of the role that lists a node's groups and runs membership changes for other nodes. It belongs to the built-in group `@nodes`, like
@@ -47,7 +47,7 @@ export interface Catalog {
 }
 
 /** `MemberChanges` in serializable form. */
-export interface PlainChanges {
+export interface SerializedMemberChanges {
   readonly add: readonly string[];
   readonly remove: readonly string[];
   readonly replace: readonly string[];
@@ -59,7 +59,7 @@ export interface PlainChanges {
 /** Fields that match a response to its request: the response echoes both. */
 export interface CorrelationFields {
   /** A random number that the requesting node draws at each start, so that it can drop responses to requests from before a restart. */
-  readonly life: number;
+  readonly incarnation: number;
   readonly id: number;
 }
 
@@ -72,13 +72,13 @@ export interface GroupList extends CorrelationFields, Catalog {
 }
 
 /** Asks a node to change the members of one of its groups. The requester repeats the message until the change ends. */
-export interface ChangeGroup extends CorrelationFields, PlainChanges {
+export interface ChangeGroupMembersRequest extends CorrelationFields, SerializedMemberChanges {
   readonly kind: 'changeGroup';
   readonly group: string;
   readonly timeoutMs: number;
 }
 
-export interface DelegatedChangeStatus {
+export interface DelegatedMemberChangeStatus {
   /**
    * Status of a membership change that this node runs for another node. `failed` means that this node cannot run it, but a different node
    * may.
@@ -89,15 +89,15 @@ export interface DelegatedChangeStatus {
   readonly reason: string;
 }
 
-export interface GroupChange extends CorrelationFields, DelegatedChangeStatus {
+export interface ChangeGroupMembersResponse extends CorrelationFields, DelegatedMemberChangeStatus {
   readonly kind: 'groupChange';
 }
 
-export type CatalogRequest = ListGroups | ChangeGroup;
-export type CatalogResponse = GroupList | GroupChange;
+export type CatalogRequest = ListGroups | ChangeGroupMembersRequest;
+export type CatalogResponse = GroupList | ChangeGroupMembersResponse;
 
 const names = list(ascii, 1);
-const correlated = { life: index, id: index };
+const correlated = { incarnation: index, id: index };
 const placement = { name: ascii, members: names };
 
 const placementsField = list(structure<GroupPlacement>(placement), 5);
@@ -116,21 +116,21 @@ export const catalogWire: Readonly<Record<(CatalogRequest | CatalogResponse)['ki
   groupList: since(4, message<GroupList>('groupList', { ...correlated, groups: list(entry, 9), elsewhere: placementsField })),
   changeGroup: since(
     4,
-    message<ChangeGroup>('changeGroup', {
+    message<ChangeGroupMembersRequest>('changeGroup', {
       ...correlated,
       group: ascii,
       timeoutMs: index,
       add: names,
       remove: names,
       replace: names,
-      roles: list(structure<PlainChanges['roles'][number]>({ node: ascii, roles: names }), 5),
+      roles: list(structure<SerializedMemberChanges['roles'][number]>({ node: ascii, roles: names }), 5),
       quorums: orNone(ruleField),
       force: flag,
     }),
   ),
   groupChange: since(
     4,
-    message<GroupChange>('groupChange', {
+    message<ChangeGroupMembersResponse>('groupChange', {
       ...correlated,
       status: oneOf('waiting', 'done', 'refused', 'failed'),
       code: ascii,

@@ -2,10 +2,10 @@ import { checkChanges } from '../../consensus/multi-paxos/members/member-change-
 import { RULES } from '../../consensus/quorums/built-in-rules.js';
 import { ruleOf } from '../../consensus/quorums/rule-serialization.js';
 import type { MemberChanges, MemberRole } from '../../replication/client-types-and-errors.js';
-import type { PlainChanges } from './messages.js';
+import type { SerializedMemberChanges } from './messages.js';
 
 /** Validates a membership change and converts it to serializable form. Throws `RefusedError` (`BAD_CHANGE`). */
-export const toPlainChanges = (changes: MemberChanges): PlainChanges => {
+export const toPlainChanges = (changes: MemberChanges): SerializedMemberChanges => {
   const { roles = [], ...rest } = checkChanges(changes);
   return { ...rest, roles };
 };
@@ -14,7 +14,7 @@ export const toPlainChanges = (changes: MemberChanges): PlainChanges => {
  * Converts a serialized change back to `MemberChanges`. Throws `ConfigurationError` (`BAD_QUORUMS`) if this release does not know the
  * quorum rule.
  */
-export const fromPlainChanges = ({ add, remove, replace, roles, quorums, force }: PlainChanges): MemberChanges => ({
+export const fromPlainChanges = ({ add, remove, replace, roles, quorums, force }: SerializedMemberChanges): MemberChanges => ({
   add,
   remove,
   replace,
@@ -24,6 +24,6 @@ export const fromPlainChanges = ({ add, remove, replace, roles, quorums, force }
 });
 
 /** Returns every node that a membership change adds, removes, replaces or assigns roles to. */
-export const namedIn = ({ add, remove, replace, roles }: PlainChanges): readonly string[] => [
+export const namedIn = ({ add, remove, replace, roles }: SerializedMemberChanges): readonly string[] => [
   ...new Set([...add, ...remove, ...replace, ...roles.map(({ node }) => node)]),
 ];

@@ -6,7 +6,7 @@ import type { Message } from '../../actor/envelope.js';
 import type { Logger } from '../../actor/logger.js';
 import { react } from '../../actor/role-to-actor.js';
 import { errorFrom } from '../../errors.js';
-import type { Membership } from '../../replication/log/membership-types-and-codecs.js';
+import type { Membership } from '../../replication/log/membership.js';
 import type { Recovered } from '../../storage/storage.js';
 import type { Transport, TransportStatus } from '../../transport/transport.js';
 import { Directory, type DirectoryContext } from './directory.js';
@@ -39,7 +39,7 @@ export class DirectoryTransportBridge {
     system.addCaller(addresses.of(self, NODES, 'node'), (message) => this.#handleOutput(message as DirectoryOutput));
   }
 
-  begin(directoryContext: DirectoryContext, { before, identity }: InitialTopology, recovered: Recovered): void {
+  addDirectoryActor(directoryContext: DirectoryContext, { before, identity }: InitialTopology, recovered: Recovered): void {
     const { group, role } = this.#directory;
     const actor = react<DirectoryMessage>((context, effects) => new Directory(context, effects, directoryContext, before, identity.join));
     this.system.add(this.#directory, actor as Parameters<ActorSystem['add']>[1], recovered.roles.get(`${group}/${role}`));
@@ -54,21 +54,21 @@ export class DirectoryTransportBridge {
   }
 
   /** Notifies the directory that the transport has started. */
-  listening(): void {
-    this.#sendToDirectory({ kind: 'listening', at: this.transport.reachedAt });
+  onTransportStarted(): void {
+    this.#sendToDirectory({ kind: 'transportStarted', at: this.transport.reachedAt });
   }
 
   /** Forwards the transport's connection status for a peer to the directory. */
   onTransportStatus(status: TransportStatus): void {
     const reaches = status.status === 'connected';
     if (reaches || (status.status === 'disconnected' && status.reason !== undefined))
-      this.#sendToDirectory({ kind: 'reaches', node: status.node, reaches });
+      this.#sendToDirectory({ kind: 'reachabilityUpdate', node: status.node, reaches });
   }
 
   /** Handles a role's operator notice, and forwards it to the directory if it reports a membership change. */
   onNotice(group: string, notice: Notice): void {
     if (notice.event === MEMBERS_CHANGED)
-      this.#sendToDirectory({ kind: 'membersTold', group, membership: notice.membership as Membership });
+      this.#sendToDirectory({ kind: 'membershipUpdate', group, membership: notice.membership as Membership });
   }
 
   #sendToDirectory(message: DirectoryMessage & Message): void {

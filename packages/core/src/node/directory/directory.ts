@@ -8,6 +8,7 @@ import { type DirectoryRecord, encodeDirectoryRecord } from './directory-record.
 import { advertisement, ForeignGroups } from './foreign-groups.js';
 import { GroupMemberIndex } from './group-member-index.js';
 import {
+  type AddressProbeResult,
   DIRECTORY,
   type DirectoryMessage,
   type DirectoryOutput,
@@ -17,14 +18,13 @@ import {
   type GossipState,
   type GroupMembers,
   type MembershipUpdate,
-  type ProbeResult,
-  type Reachability,
+  type PeerReachabilityUpdate,
   type TopologyRequest,
   type TopologyResponse,
   type TransportStarted,
 } from './messages.js';
 import { PeerAddresses } from './peer-addresses.js';
-import { Seeds } from './seeds.js';
+import { SeedAddresses } from './seed-addresses.js';
 
 /** Interval in ms between polls of a responsive node. */
 const POLL_INTERVAL_MS = 30_000;
@@ -66,7 +66,7 @@ export class Directory implements Role<DirectoryMessage> {
   readonly #groups: GroupMemberIndex;
   readonly #foreignGroups: ForeignGroups;
   readonly #peerAddresses: PeerAddresses;
-  readonly #seeds: Seeds;
+  readonly #seeds: SeedAddresses;
   readonly #polls = new Map<string, PollState>();
   /** The time of the last gossip request from each client node. Recently active clients are sent address and membership updates. */
   readonly #clients = new Map<string, number>();
@@ -96,7 +96,7 @@ export class Directory implements Role<DirectoryMessage> {
     for (const each of before.groups) this.#groups.learn(each);
     this.#foreignGroups = new ForeignGroups(before.advertised?.filter(({ node }) => this.#groups.has(node)));
     this.#peerAddresses = new PeerAddresses(context, effects, this.#groups, directoryContext.given, before.places);
-    this.#seeds = new Seeds(context, effects, seeds);
+    this.#seeds = new SeedAddresses(context, effects, seeds);
     this.#checkpointer = new EagerCheckpointer(effects, () => encodeDirectoryRecord(this.#record));
   }
 
@@ -107,7 +107,7 @@ export class Directory implements Role<DirectoryMessage> {
     this.#updateGauges();
   }
 
-  listening({ at }: TransportStarted): void {
+  transportStarted({ at }: TransportStarted): void {
     this.#ownAddress = at;
     this.#isListening = true;
     this.#advertiseSelf();
@@ -120,36 +120,36 @@ export class Directory implements Role<DirectoryMessage> {
 
   // ── other nodes ────────────────────────────────────────────────────────────────────────────────────────────────────
 
-  tell({ ask, places, groups }: Gossip, from: Address): void {
+  gossip({ ask, places, groups }: Gossip, from: Address): void {
     const { node } = from;
     if (ask === 'nothing') this.#polls.set(node, { unanswered: 0, due: this.context.now() + POLL_INTERVAL_MS });
-    const learned = this.#learn({ places, groups }, node);
+    const learned = this.#mergeGossip({ places, groups }, node);
     if ((this.#groups.has(node) || this.#peerAddresses.has(node)) && this.#foreignGroups.learn(node, places)) this.#persist();
     if (ask === 'again') this.#peerAddresses.probeAdvertised(node);
     if (ask !== 'nothing') this.#send(node, 'nothing');
     // An unresponsive peer is running again. Only a reply proves that it is reachable, and the next retry may be half a minute away.
     if (this.#polls.has(node) && !this.#isResponsive(node)) this.#send(node, 'answer');
     if (ask !== 'nothing' && !this.#peerAddresses.has(node)) this.#clients.set(node, this.context.now());
-    if (learned) this.#propagate(ask === 'nothing' ? undefined : node);
+    if (learned) this.#persistAndGossip(ask === 'nothing' ? undefined : node);
     else this.#updateGauges();
   }
 
-  askCluster(_: TopologyRequest, from: Address): void {
-    this.effects.send(from, { kind: 'cluster', founders: foundersOf(this.directoryContext.topology), ...this.#gossipState });
+  topologyRequest(_: TopologyRequest, from: Address): void {
+    this.effects.send(from, { kind: 'topologyResponse', founders: foundersOf(this.directoryContext.topology), ...this.#gossipState });
   }
 
   /** Ignores a late reply to a join request; this node already has the information. */
-  cluster(_: TopologyResponse): void {}
+  topologyResponse(_: TopologyResponse): void {}
 
-  membersTold({ group, membership }: MembershipUpdate): void {
-    if (this.#learn({ places: [], groups: [{ group, membership }] }, this.#self)) this.#propagate();
+  membershipUpdate({ group, membership }: MembershipUpdate): void {
+    if (this.#mergeGossip({ places: [], groups: [{ group, membership }] }, this.#self)) this.#persistAndGossip();
   }
 
-  reaches({ node, reaches }: Reachability): void {
+  reachabilityUpdate({ node, reaches }: PeerReachabilityUpdate): void {
     this.#peerAddresses.setReachable(node, reaches);
   }
 
-  probed(result: ProbeResult): void {
+  probed(result: AddressProbeResult): void {
     const isIsolated = !this.#otherMembers.some((node) => this.#isResponsive(node));
     this.#seeds.onProbeResult(result, isIsolated);
     if (!('node' in result) || !this.#peerAddresses.onProbeSuccess(result.node, result.at, this.#isResponsive(result.node))) return;
@@ -157,7 +157,7 @@ export class Directory implements Role<DirectoryMessage> {
     this.#pollDue();
   }
 
-  askTimer(): void {
+  gossipTimer(): void {
     this.#pollDue();
   }
 
@@ -172,7 +172,7 @@ export class Directory implements Role<DirectoryMessage> {
       if (poll === undefined) this.#polls.set(node, (poll = { unanswered: 0, due: now }));
       if (poll.due <= now) {
         if (poll.unanswered >= MAX_UNANSWERED_POLLS && !this.#groups.has(node)) {
-          this.#forget(node);
+          this.#forgetNode(node);
           continue;
         }
         if (poll.unanswered > 0 || this.#peerAddresses.isUnreachable(node)) this.#peerAddresses.probeAdvertised(node);
@@ -185,7 +185,7 @@ export class Directory implements Role<DirectoryMessage> {
     const isResponsive = (node: string): boolean => this.#isResponsive(node);
     if (!this.#otherMembers.every(isResponsive)) next = Math.min(next, this.#seeds.probe(isResponsive));
     this.#updateGauges();
-    this.effects.startTimer('ask', Math.max(UPDATE_BATCH_DELAY_MS, next - now), { kind: 'askTimer' });
+    this.effects.startTimer('ask', Math.max(UPDATE_BATCH_DELAY_MS, next - now), { kind: 'gossipTimer' });
   }
 
   /**
@@ -195,7 +195,7 @@ export class Directory implements Role<DirectoryMessage> {
   #send(node: string, ask: Gossip['ask']): void {
     const { places, groups } = this.#gossipState;
     const own = this.#groups.has(this.#self) && this.#groups.has(node) ? this.#groups.groupsWithout(node) : [];
-    this.effects.send(this.context.address(DIRECTORY, node), { kind: 'tell', ask, places: [...places, advertisement(own)], groups });
+    this.effects.send(this.context.address(DIRECTORY, node), { kind: 'gossip', ask, places: [...places, advertisement(own)], groups });
   }
 
   /** True if `node` answers this node's periodic gossip requests: it is being polled, and at most the latest request is unanswered. */
@@ -217,19 +217,19 @@ export class Directory implements Role<DirectoryMessage> {
   /**
    * Persists the known addresses and memberships after a change, and gossips them to all nodes but `except`, which already has the change.
    */
-  #propagate(except?: string): void {
+  #persistAndGossip(except?: string): void {
     this.#persist();
     this.#updateGauges();
     const now = this.context.now();
     for (const [node, poll] of this.#polls) if (node !== except) poll.due = now;
     for (const node of this.#clients.keys()) if (node !== except) this.#send(node, 'nothing');
-    this.effects.startTimer('ask', UPDATE_BATCH_DELAY_MS, { kind: 'askTimer' });
+    this.effects.startTimer('ask', UPDATE_BATCH_DELAY_MS, { kind: 'gossipTimer' });
   }
 
   // ── updates ────────────────────────────────────────────────────────────────────────────────────────────────────────
 
   /** Merges received addresses and memberships. Returns true if anything was new. */
-  #learn({ places, groups }: GossipState, from: string): boolean {
+  #mergeGossip({ places, groups }: GossipState, from: string): boolean {
     let isNew = false;
     const before = this.#groups.members;
     for (const each of groups) {
@@ -240,7 +240,7 @@ export class Directory implements Role<DirectoryMessage> {
     if (isNew) {
       const isMember = this.#groups.has(this.#self);
       this.#hasLeft = !isMember && (this.#hasLeft || before.has(this.#self));
-      for (const node of before) if (!this.#groups.has(node) && node !== this.#self) this.#forget(node);
+      for (const node of before) if (!this.#groups.has(node) && node !== this.#self) this.#forgetNode(node);
       this.#advertiseSelf();
     }
     for (const address of places) isNew = this.#peerAddresses.learn(address, from) || isNew;
@@ -262,7 +262,7 @@ export class Directory implements Role<DirectoryMessage> {
     if (this.#peerAddresses.advertiseSelf(isAdvertised ? this.#ownAddress : undefined)) this.#persist();
   }
 
-  #forget(node: string): void {
+  #forgetNode(node: string): void {
     this.#polls.delete(node);
     this.#peerAddresses.forget(node);
     this.#foreignGroups.forget(node);

@@ -105,14 +105,14 @@ const requestFromNode$ = (
         frame,
         ({ message }) => {
           const received = message as DirectoryMessage;
-          if (received.kind === 'cluster') subscriber.next(received);
+          if (received.kind === 'topologyResponse') subscriber.next(received);
         },
         // Ignore undecodable messages: other nodes may already send ones that this node cannot understand yet.
         () => {},
       ),
     ),
   );
-  const message: TopologyRequest = { kind: 'askCluster' };
+  const message: TopologyRequest = { kind: 'topologyRequest' };
   const request = { from: addresses.of(self, NODES, DIRECTORY), to: addresses.of(node, NODES, DIRECTORY), message };
   const sendRequest = (): void =>
     codec.encode(

@@ -1,4 +1,4 @@
-import { isNewer, type Membership } from '../../replication/log/membership-types-and-codecs.js';
+import { isNewer, type Membership } from '../../replication/log/membership.js';
 import type { GroupPlacement } from '../catalog/messages.js';
 import type { GroupMembers } from './messages.js';
 

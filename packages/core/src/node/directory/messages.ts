@@ -2,7 +2,7 @@ import type { Checkpointed } from '../../consensus/eager-checkpointer.js';
 import { ascii, index, list, message, oneOf, structure, text } from '../../encoding/field-codecs.js';
 import { hash32 } from '../../encoding/hash32.js';
 import type { WireMessages } from '../../encoding/message-codec.js';
-import { type Membership, membershipField } from '../../replication/log/membership-types-and-codecs.js';
+import { type Membership, membershipField } from '../../replication/log/membership.js';
 import type { GroupWire } from '../../transport/frame-codec.js';
 import { isPlainName } from '../../wiring/name-validation.js';
 import type { Topology } from '../../wiring/topology.js';
@@ -60,7 +60,7 @@ export interface AdvertisedGroups {
 
 /** The gossip message: sent periodically to every other node, and in reply to such a message. */
 export interface Gossip extends GossipState {
-  readonly kind: 'tell';
+  readonly kind: 'gossip';
   /**
    * Whether the recipient should reply with its own gossip. `again` requests a reply after the previous request went unanswered, possibly
    * because the reply went to the sender's old address.
@@ -70,39 +70,42 @@ export interface Gossip extends GossipState {
 
 /** Requests the cluster's initial topology. Sent by a joining node. */
 export interface TopologyRequest {
-  readonly kind: 'askCluster';
+  readonly kind: 'topologyRequest';
 }
 
 /** The reply to `TopologyRequest`. */
 export interface TopologyResponse extends GossipState {
-  readonly kind: 'cluster';
+  readonly kind: 'topologyResponse';
   readonly founders: readonly Founder[];
 }
 
 /** Local: the transport has started. `at` is this node's address, if known. */
 export interface TransportStarted {
-  readonly kind: 'listening';
+  readonly kind: 'transportStarted';
   readonly at: string | undefined;
 }
 
 /** A node-local message to the directory: a group's log has reported a membership change. */
 export interface MembershipUpdate extends GroupMembers {
-  readonly kind: 'membersTold';
+  readonly kind: 'membershipUpdate';
 }
 
-export interface PollTimer {
-  readonly kind: 'askTimer';
+export interface GossipTimer {
+  readonly kind: 'gossipTimer';
 }
 
 /** Local: reports whether the transport can reach a node at its current address. */
-export interface Reachability {
-  readonly kind: 'reaches';
+export interface PeerReachabilityUpdate {
+  readonly kind: 'reachabilityUpdate';
   readonly node: string;
   readonly reaches: boolean;
 }
 
 /** Local: the result of a `probe`, which asks the transport which node is at an address. */
-export type ProbeResult = { readonly kind: 'probed'; readonly at: string } & ({ readonly node: string } | { readonly failure: string });
+export type AddressProbeResult = { readonly kind: 'probed'; readonly at: string } & (
+  | { readonly node: string }
+  | { readonly failure: string }
+);
 
 /** Local messages from the directory to the other components of its node. */
 export type DirectoryOutput =
@@ -117,9 +120,9 @@ export type DirectoryMessage =
   | TopologyResponse
   | TransportStarted
   | MembershipUpdate
-  | Reachability
-  | ProbeResult
-  | PollTimer
+  | PeerReachabilityUpdate
+  | AddressProbeResult
+  | GossipTimer
   | Checkpointed;
 
 const news = {
@@ -130,12 +133,12 @@ const news = {
 export const founders = list(structure<Founder>({ node: ascii, roles: list(ascii, 1) }), 5);
 export const gossipFields = news;
 
-export const gossipWire = message<Gossip>('tell', { ...news, ask: oneOf('nothing', 'answer', 'again') });
+export const gossipWire = message<Gossip>('gossip', { ...news, ask: oneOf('nothing', 'answer', 'again') });
 
 const wire: WireMessages<Gossip | TopologyRequest | TopologyResponse> = {
-  tell: gossipWire,
-  askCluster: { ...message<TopologyRequest>('askCluster', {}), forStrangers: true },
-  cluster: message<TopologyResponse>('cluster', { ...news, founders }),
+  gossip: gossipWire,
+  topologyRequest: { ...message<TopologyRequest>('topologyRequest', {}), forStrangers: true },
+  topologyResponse: message<TopologyResponse>('topologyResponse', { ...news, founders }),
 };
 
 /** The id of the directory's group in frames. It is a constant, so that a node that knows nothing about the cluster can send requests. */

@@ -9,19 +9,19 @@ export const MISSING_GROUPS = 'lacking';
 
 /** Asks another node which of these groups it does not run. */
 export interface MissingGroupsRequest {
-  readonly kind: 'askLacking';
+  readonly kind: 'missingGroupsRequest';
   readonly groups: readonly string[];
 }
 
 /** The reply to `MissingGroupsRequest`: the requested groups that the sender does not run. */
 export interface MissingGroupsResponse {
-  readonly kind: 'lacks';
+  readonly kind: 'missingGroupsResponse';
   readonly groups: readonly string[];
 }
 
 /** A node-local message that reports `groups` as unavailable, so that this node asks `nodes` whether they run these groups at all. */
 export interface GroupsUnavailable {
-  readonly kind: 'obstructed';
+  readonly kind: 'groupsUnavailable';
   readonly groups: readonly string[];
   readonly nodes: readonly string[];
 }
@@ -31,7 +31,7 @@ export type MissingGroupsMessage = MissingGroupsRequest | MissingGroupsResponse 
 const groups = list(ascii, 1);
 
 /** Codecs of the missing-groups messages. Older nodes that do not know these messages drop them. */
-export const missingGroupsWire: Readonly<Record<'askLacking' | 'lacks', MessageCodec>> = {
-  askLacking: since(3, message<MissingGroupsRequest>('askLacking', { groups })),
-  lacks: since(3, message<MissingGroupsResponse>('lacks', { groups })),
+export const missingGroupsWire: Readonly<Record<'missingGroupsRequest' | 'missingGroupsResponse', MessageCodec>> = {
+  missingGroupsRequest: since(3, message<MissingGroupsRequest>('missingGroupsRequest', { groups })),
+  missingGroupsResponse: since(3, message<MissingGroupsResponse>('missingGroupsResponse', { groups })),
 };

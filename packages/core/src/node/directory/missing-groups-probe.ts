@@ -31,19 +31,19 @@ class MissingGroupsProbe implements Role<MissingGroupsMessage> {
 
   start(): void {}
 
-  obstructed({ groups, nodes }: GroupsUnavailable): void {
+  groupsUnavailable({ groups, nodes }: GroupsUnavailable): void {
     this.#unavailable = groups;
     for (const node of this.#missingByNode.keys()) if (!nodes.includes(node)) this.#missingByNode.delete(node);
     if (groups.length > 0)
-      for (const node of nodes) this.effects.send(this.context.address(MISSING_GROUPS, node), { kind: 'askLacking', groups });
+      for (const node of nodes) this.effects.send(this.context.address(MISSING_GROUPS, node), { kind: 'missingGroupsRequest', groups });
     this.#updateGauges();
   }
 
-  askLacking({ groups }: MissingGroupsRequest, from: Address): void {
-    this.effects.send(from, { kind: 'lacks', groups: groups.filter((group) => !this.localGroups.has(group)) });
+  missingGroupsRequest({ groups }: MissingGroupsRequest, from: Address): void {
+    this.effects.send(from, { kind: 'missingGroupsResponse', groups: groups.filter((group) => !this.localGroups.has(group)) });
   }
 
-  lacks({ groups }: MissingGroupsResponse, { node }: Address): void {
+  missingGroupsResponse({ groups }: MissingGroupsResponse, { node }: Address): void {
     this.#missingByNode.set(node, groups);
     this.#updateGauges();
   }
@@ -70,7 +70,7 @@ export const reportUnavailableGroups = (
   groups: readonly string[],
   nodes: readonly string[],
 ): void => {
-  const message: GroupsUnavailable = { kind: 'obstructed', groups, nodes: nodes.filter((node) => node !== address.node) };
+  const message: GroupsUnavailable = { kind: 'groupsUnavailable', groups, nodes: nodes.filter((node) => node !== address.node) };
   system.deliver({ from: address, to: address, message });
 };
 

@@ -9,18 +9,18 @@ export const NODE_METADATA = 'remarks';
 
 /** Requests another node's metadata: the string in its `remark` option. */
 export interface MetadataRequest {
-  readonly kind: 'askRemark';
+  readonly kind: 'metadataRequest';
 }
 
 /** The reply to `MetadataRequest`. */
 export interface MetadataResponse {
-  readonly kind: 'remark';
+  readonly kind: 'metadataResponse';
   readonly text: string;
 }
 
 /** A node-local message that makes the metadata role ask these nodes for their metadata (`remark`) again. */
 export interface RefreshMetadata {
-  readonly kind: 'askNodes';
+  readonly kind: 'refreshMetadata';
   readonly nodes: readonly string[];
 }
 
@@ -29,7 +29,7 @@ export type MetadataMessage = MetadataRequest | MetadataResponse | RefreshMetada
 /**
  * Codecs of the request and reply that fetch a node's metadata string (its `remark` option). Nodes of older releases drop these messages.
  */
-export const metadataWire: Readonly<Record<'askRemark' | 'remark', MessageCodec>> = {
-  askRemark: { ...message<MetadataRequest>('askRemark', {}), since: 2 },
-  remark: { ...message<MetadataResponse>('remark', { text }), since: 2 },
+export const metadataWire: Readonly<Record<'metadataRequest' | 'metadataResponse', MessageCodec>> = {
+  metadataRequest: { ...message<MetadataRequest>('metadataRequest', {}), since: 2 },
+  metadataResponse: { ...message<MetadataResponse>('metadataResponse', { text }), since: 2 },
 };

@@ -31,7 +31,7 @@ export class FailureDetectorHost {
     );
   }
 
-  begin(system: ActorSystem): void {
+  attachTo(system: ActorSystem): void {
     this.#system = system;
     const { addresses, identity } = this;
     const { self, topology } = identity;
@@ -61,11 +61,11 @@ export class FailureDetectorHost {
   requestFastDetection(): void {
     if (this.#failureDetector?.watch() !== 'at once') return;
     const detector = this.addresses.of(this.identity.self, HEARTBEAT_GROUP, FAILURE_DETECTOR);
-    this.#system?.deliver({ from: detector, to: detector, message: { kind: 'beatTimer' } });
+    this.#system?.deliver({ from: detector, to: detector, message: { kind: 'nodeHeartbeatTimer' } });
   }
 
   /** Returns the last heartbeat received from a peer, if any; implements `ActorContext.lastHeartbeat`. */
-  of(node: string): NodeHeartbeat | undefined {
+  lastHeartbeatOf(node: string): NodeHeartbeat | undefined {
     return this.#failureDetector?.pulseOf(node);
   }
 
@@ -73,7 +73,7 @@ export class FailureDetectorHost {
    * Returns each node's last heartbeat as raw data, from which the caller can evaluate liveness later; see
    * `FailureDetector.lastHeartbeatOf`.
    */
-  lastHeartbeats(nodes: readonly string[]): ReadonlyMap<string, readonly [life: number, at: number, stands: number]> {
+  lastHeartbeats(nodes: readonly string[]): ReadonlyMap<string, readonly [incarnation: number, at: number, extensionMs: number]> {
     return new Map(
       nodes.flatMap((node) => {
         const last = this.#failureDetector?.lastHeartbeatOf(node);

@@ -54,7 +54,7 @@ export const aliveUntil = (at: number, extensionMs: number, busySince: number): 
 export class FailureDetector implements Role<HeartbeatMessage | HeartbeatTimer> {
   readonly #peers = new Map<string, PeerState>();
   readonly #incarnation: number;
-  #nextBeatAt = Number.POSITIVE_INFINITY;
+  #nextHeartbeatAt = Number.POSITIVE_INFINITY;
   /** Time in ms by which the heartbeat timer last fired late, including the wait of its message in the node's queue. */
   #timerLagMs = 0;
   /** The current interval in ms between heartbeat timers. */
@@ -81,7 +81,7 @@ export class FailureDetector implements Role<HeartbeatMessage | HeartbeatTimer> 
   }
 
   start(): void {
-    this.beatTimer();
+    this.nodeHeartbeatTimer();
   }
 
   /** Returns the last heartbeat received from a peer, if any; implements `ActorContext.lastHeartbeat`. */
@@ -95,7 +95,7 @@ export class FailureDetector implements Role<HeartbeatMessage | HeartbeatTimer> 
    * Returns a peer's last heartbeat, so that the caller can evaluate liveness later: the id of the peer's current run, the arrival time,
    * and the extra ms for which it stays valid because the peer is idle.
    */
-  lastHeartbeatOf(node: string): readonly [life: number, at: number, stands: number] | undefined {
+  lastHeartbeatOf(node: string): readonly [incarnation: number, at: number, extensionMs: number] | undefined {
     const peer = this.#peer(node);
     return peer?.pulse && [peer.pulse.life, peer.pulse.at, peer.extensionMs];
   }
@@ -128,32 +128,33 @@ export class FailureDetector implements Role<HeartbeatMessage | HeartbeatTimer> 
 
   /** The current delay of the heartbeat timer in ms; see `ActorContext.lag`. */
   get lag(): number {
-    return Math.max(this.#timerLagMs, this.context.now() - this.#nextBeatAt);
+    return Math.max(this.#timerLagMs, this.context.now() - this.#nextHeartbeatAt);
   }
 
-  beat({ life, pause, busy }: HeartbeatMessage, { node }: Address): void {
+  nodeHeartbeat({ incarnation, pause, busy }: HeartbeatMessage, { node }: Address): void {
     const peer = this.#peer(node);
     if (peer === undefined) return;
     const before = peer.pulse;
     const at = this.context.now();
     const aliveUntil = before && this.#aliveUntil(peer, before);
-    peer.pulse = { life, at };
+    peer.pulse = { life: incarnation, at };
     peer.extensionMs = Math.max(0, pause - HEARTBEAT_INTERVAL_MS);
     peer.busy = busy;
     const wasSilent = peer.silent;
     peer.silent = false;
     // The peer has just started or become reachable again, so reply at once to show that this node is alive.
-    if (before === undefined || wasSilent || before.life !== life) this.#send(node, peer, at);
-    if (aliveUntil !== undefined && before?.life !== life && !wasSilent) this.#notifySilent(node, aliveUntil);
+    if (before === undefined || wasSilent || before.life !== incarnation) this.#send(node, peer, at);
+    if (aliveUntil !== undefined && before?.life !== incarnation && !wasSilent) this.#notifySilent(node, aliveUntil);
     // Both nodes are awake now, so send this node's heartbeats early if they are due soon. All nodes thus come to send at the same moment,
     // and their CPUs sleep in between.
-    if (at >= this.#nextBeatAt - this.#intervalMs / 2 || (busy !== 'nobody' && this.#intervalMs > HEARTBEAT_INTERVAL_MS)) this.beatTimer();
+    if (at >= this.#nextHeartbeatAt - this.#intervalMs / 2 || (busy !== 'nobody' && this.#intervalMs > HEARTBEAT_INTERVAL_MS))
+      this.nodeHeartbeatTimer();
     else this.onChange();
   }
 
-  beatTimer(): void {
+  nodeHeartbeatTimer(): void {
     const now = this.context.now();
-    this.#timerLagMs = Math.max(0, now - this.#nextBeatAt);
+    this.#timerLagMs = Math.max(0, now - this.#nextHeartbeatAt);
     // If the timer is very late, this node itself was stalled and may not have read the heartbeats that arrived meanwhile. Suspect no peer
     // in that case.
     const isLate = this.#timerLagMs > HEARTBEAT_INTERVAL_MS;
@@ -169,8 +170,8 @@ export class FailureDetector implements Role<HeartbeatMessage | HeartbeatTimer> 
       if (peer.due <= now) this.#send(node, peer, now);
       if (now - peer.lastUsedAt > EVICT_AFTER_MS) this.#peers.delete(node);
     }
-    this.#nextBeatAt = now + this.#intervalMs;
-    this.effects.startTimer('beat', this.#intervalMs, { kind: 'beatTimer' });
+    this.#nextHeartbeatAt = now + this.#intervalMs;
+    this.effects.startTimer('heartbeat', this.#intervalMs, { kind: 'nodeHeartbeatTimer' });
     this.onChange();
   }
 
@@ -216,8 +217,8 @@ export class FailureDetector implements Role<HeartbeatMessage | HeartbeatTimer> 
     // Make the next heartbeat due half an interval early, so that it is not missed if the heartbeat timer fires early.
     peer.due = now + peer.pause - this.#intervalMs / 2;
     this.effects.send(this.context.address(FAILURE_DETECTOR, node), {
-      kind: 'beat',
-      life: this.#incarnation,
+      kind: 'nodeHeartbeat',
+      incarnation: this.#incarnation,
       pause: this.#intervalMs,
       busy: this.#busyState,
     });

@@ -11,9 +11,9 @@ export type BusyState = 'nobody' | 'another node' | 'this node';
 
 /** A node heartbeat, sent to the other nodes. */
 export interface HeartbeatMessage {
-  readonly kind: 'beat';
+  readonly kind: 'nodeHeartbeat';
   /** The sender's incarnation: a random number chosen at each start. */
-  readonly life: number;
+  readonly incarnation: number;
   /** Max time in ms until the sender's next heartbeat. */
   readonly pause: number;
   readonly busy: BusyState;
@@ -21,7 +21,7 @@ export interface HeartbeatMessage {
 
 /** Local timer: send the next heartbeats, and check for silent peers. */
 export interface HeartbeatTimer {
-  readonly kind: 'beatTimer';
+  readonly kind: 'nodeHeartbeatTimer';
 }
 
 /** Wire definition of the heartbeat group. Nodes of older versions do not know this group, and drop its messages. */
@@ -33,8 +33,12 @@ export const HEARTBEAT_WIRE: GroupWire = {
       name: FAILURE_DETECTOR,
       kinds: [
         [
-          'beat',
-          message<HeartbeatMessage>('beat', { life: u32, pause: u32, busy: oneOf<BusyState>('nobody', 'another node', 'this node') }),
+          'nodeHeartbeat',
+          message<HeartbeatMessage>('nodeHeartbeat', {
+            incarnation: u32,
+            pause: u32,
+            busy: oneOf<BusyState>('nobody', 'another node', 'this node'),
+          }),
         ],
       ],
     },

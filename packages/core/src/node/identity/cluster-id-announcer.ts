@@ -42,9 +42,9 @@ export class ClusterIdAnnouncer implements Role<AnnouncerMessage> {
    * Handles another node's announcement by doing nothing: the information was in the frame's cluster-id header, which has already been
    * processed.
    */
-  introduced(): void {}
+  clusterIdAnnouncement(): void {}
 
-  identityNews(): void {
+  clusterIdUpdate(): void {
     const { bootstrapSet } = this.identity;
     if (bootstrapSet !== undefined && bootstrapSet !== this.#persisted) {
       this.#persisted = bootstrapSet;
@@ -53,10 +53,10 @@ export class ClusterIdAnnouncer implements Role<AnnouncerMessage> {
     }
     const { self } = this.context;
     for (const node of this.identity.takeDueUpdate())
-      if (node !== self.node) this.effects.send(this.context.address(ANNOUNCER, node), { kind: 'introduced' });
+      if (node !== self.node) this.effects.send(this.context.address(ANNOUNCER, node), { kind: 'clusterIdAnnouncement' });
   }
 
-  patienceTimer(): void {
+  clusterIdWaitTimer(): void {
     this.identity.adoptIfUnanimous();
     this.#startReplyTimer();
   }
@@ -67,14 +67,14 @@ export class ClusterIdAnnouncer implements Role<AnnouncerMessage> {
 
   #startReplyTimer(): void {
     if (this.identity.bootstrapSet !== undefined) return;
-    this.effects.startTimer('patience', this.#timeoutMs, { kind: 'patienceTimer' });
+    this.effects.startTimer('clusterIdWait', this.#timeoutMs, { kind: 'clusterIdWaitTimer' });
     this.#timeoutMs = Math.min(2 * this.#timeoutMs, MAX_REPLY_TIMEOUT_MS);
   }
 }
 
 /** Adds the cluster-id announcer to a node. */
 export const addClusterIdAnnouncer = (system: ActorSystem, address: Address, identity: ClusterIdentity): void => {
-  identity.onChange = () => void system.deliver({ from: address, to: address, message: { kind: 'identityNews' } });
+  identity.onChange = () => void system.deliver({ from: address, to: address, message: { kind: 'clusterIdUpdate' } });
   const actor = react<AnnouncerMessage>((context, effects) => new ClusterIdAnnouncer(context, effects, identity));
   system.add(address, actor as Parameters<ActorSystem['add']>[1]);
 };

@@ -157,16 +157,16 @@ export class ClusterIdentity implements ClusterIdHandshake {
     return waiting;
   }
 
-  messageFor(node: string): HandshakeMessage {
+  headerMessageFor(node: string): HandshakeMessage {
     const { compatible, short } = this.#nodesWithoutId.has(node) ? this.#fullHeader : this.#briefHeader;
     return this.#supportsIds.has(node) ? short : compatible;
   }
 
-  introductionIn(handshakeMessage: HandshakeMessage): Uint8Array | undefined {
+  headerIn(handshakeMessage: HandshakeMessage): Uint8Array | undefined {
     return clusterIdHeaderIn(handshakeMessage);
   }
 
-  checkIntroduction(from: string, introduction: Uint8Array | undefined): HandshakeRejection | undefined {
+  checkHeader(from: string, introduction: Uint8Array | undefined): HandshakeRejection | undefined {
     if (introduction === undefined) {
       this.#supportsIds.delete(from);
       if (this.founding === undefined) this.#recordLegacyNode(from);
@@ -182,7 +182,7 @@ export class ClusterIdentity implements ClusterIdHandshake {
       return undefined;
     }
     const header = decodeClusterIdHeader(introduction);
-    return this.founding === undefined ? this.#learn(from, header) : this.#verify(from, header, this.founding);
+    return this.founding === undefined ? this.#learnFromHeader(from, header) : this.#verify(from, header, this.founding);
   }
 
   /**
@@ -220,7 +220,7 @@ export class ClusterIdentity implements ClusterIdHandshake {
 
   // ── before the id is known ─────────────────────────────────────────────────────────────────────────────────────────
 
-  #learn(from: string, header: ClusterIdHeader): HandshakeRejection | undefined {
+  #learnFromHeader(from: string, header: ClusterIdHeader): HandshakeRejection | undefined {
     const { identity, more } = header;
     // A header with only the id is not enough to adopt it. The sender will send the full header once it receives a frame from this node.
     if (more === undefined) return noLocalIdRejection(from);

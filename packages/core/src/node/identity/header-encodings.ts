@@ -22,7 +22,7 @@ export const openingOf = (header: Uint8Array): HandshakeMessage => ({ group: HEA
  */
 export const compatibleOpeningOf = (header: Uint8Array): HandshakeMessage => {
   const at = Array.from(header, (byte) => String.fromCharCode(byte)).join('');
-  const gossip: Gossip = { kind: 'tell', ask: 'nothing', places: [{ node: PSEUDO_NODE, at, moves: 0 }], groups: [] };
+  const gossip: Gossip = { kind: 'gossip', ask: 'nothing', places: [{ node: PSEUDO_NODE, at, moves: 0 }], groups: [] };
   return { group: DIRECTORY_GROUP_ID, bytes: encodeField(gossipWire, gossip) };
 };
 

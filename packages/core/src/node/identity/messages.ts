@@ -9,8 +9,8 @@ export const ANNOUNCER = 'introducer';
  * An empty message whose only purpose is to make this node send a frame, and with it the cluster-id header. Sent to a node that may not
  * know the cluster id, or which nodes this one has met.
  */
-export interface Announcement {
-  readonly kind: 'introduced';
+export interface ClusterIdAnnouncement {
+  readonly kind: 'clusterIdAnnouncement';
 }
 
 /**
@@ -18,16 +18,16 @@ export interface Announcement {
  * peers.
  */
 export interface ClusterIdUpdate {
-  readonly kind: 'identityNews';
+  readonly kind: 'clusterIdUpdate';
 }
 
 /** Timer message of a node that has no cluster id yet: the other nodes have had time to report theirs. */
-export interface ReplyTimer {
-  readonly kind: 'patienceTimer';
+export interface ClusterIdWaitTimer {
+  readonly kind: 'clusterIdWaitTimer';
 }
 
-export type AnnouncerMessage = Announcement | ClusterIdUpdate | ReplyTimer | Checkpointed;
+export type AnnouncerMessage = ClusterIdAnnouncement | ClusterIdUpdate | ClusterIdWaitTimer | Checkpointed;
 
-export const announcerWire: Readonly<Record<'introduced', MessageCodec>> = {
-  introduced: { ...message<Announcement>('introduced', {}), forStrangers: true },
+export const announcerWire: Readonly<Record<'clusterIdAnnouncement', MessageCodec>> = {
+  clusterIdAnnouncement: { ...message<ClusterIdAnnouncement>('clusterIdAnnouncement', {}), forStrangers: true },
 };

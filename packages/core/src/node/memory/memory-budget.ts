@@ -103,13 +103,13 @@ export class MemoryBudget implements Memory {
   #measure(meter: HeapMeter): boolean {
     const usage = meter.sample();
     this.#sampledBytes = usage.heap + usage.external;
-    if (this.#loadOf(usage, this.otherThreads.recent) <= 1) return false;
-    if (this.#isCollectionDue(this.#loadOf(usage), this.#loadOf(meter.live), meter.now())) this.#collect(meter);
-    return this.#loadOf(meter.live) > 1;
+    if (this.#usageFractionOf(usage, this.otherThreads.recent) <= 1) return false;
+    if (this.#isCollectionDue(this.#usageFractionOf(usage), this.#usageFractionOf(meter.live), meter.now())) this.#collectGarbage(meter);
+    return this.#usageFractionOf(meter.live) > 1;
   }
 
   /** Returns usage as a fraction of the tighter limit: the budget, or V8's heap. */
-  #loadOf({ heap, external }: HeapUsage, extraBytes = 0): number {
+  #usageFractionOf({ heap, external }: HeapUsage, extraBytes = 0): number {
     const total = heap + external + this.otherThreads.live + extraBytes;
     return Math.max(total / this.budgetBytes, heap / (MAX_LIVE_HEAP_FRACTION * this.heapLimitBytes));
   }
@@ -122,7 +122,7 @@ export class MemoryBudget implements Memory {
     return this.#hasExecuted && this.#debt.until - now <= (PROMPT_COLLECTION.burst - 1) * this.#debt.cost;
   }
 
-  #collect(meter: HeapMeter): void {
+  #collectGarbage(meter: HeapMeter): void {
     const start = meter.now();
     meter.collect();
     const end = meter.now();

@@ -56,7 +56,7 @@ export class EventReporter {
   }
 
   /** Emits a role's event. If many roles and groups report the same problem at once, it is logged only once. */
-  notice(event: NodeEvent, now: number): void {
+  emitRoleNotice(event: NodeEvent, now: number): void {
     this.#events$.next(event);
     const { reason } = event;
     if (typeof reason !== 'string') return;

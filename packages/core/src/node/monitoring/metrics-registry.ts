@@ -88,7 +88,7 @@ export class MetricsRegistry {
   }
 
   /** Returns the meter for a group's components. */
-  of(group: string): Meter {
+  meterFor(group: string): Meter {
     let metricSet = this.#groups.get(group);
     if (metricSet === undefined) this.#groups.set(group, (metricSet = new MetricSet(group, this.downstream)));
     return metricSet;

@@ -48,7 +48,7 @@ export class FrameRouter {
   ) {}
 
   /** Creates the outbox for messages to other nodes. */
-  outbox(codec: FrameCodec): Outbox {
+  createOutbox(codec: FrameCodec): Outbox {
     return new FrameOutbox(
       this.transport,
       codec,
@@ -75,12 +75,12 @@ export class FrameRouter {
   }
 
   /** Starts tracking the transport's connection status. */
-  watch(): Subscription {
+  watchTransportStatus(): Subscription {
     return this.transport.status$.subscribe((status) => this.#onStatus(status));
   }
 
   /** Returns the time when the connection to `node` was last lost; implements `ActorContext.lostAt`. */
-  lostAt(node: string): number | undefined {
+  connectionLostAt(node: string): number | undefined {
     return this.#lostAt.get(node);
   }
 
@@ -119,7 +119,7 @@ export class FrameRouter {
     const now = this.scheduler.now();
     if (now < this.#nextReplyAt) return;
     this.#nextReplyAt = now + MIN_REPLY_INTERVAL_MS;
-    this.transport.answer?.(codec.introduction(node));
+    this.transport.answer?.(codec.clusterIdFrame(node));
   }
 
   #onStatus(status: TransportStatus): void {

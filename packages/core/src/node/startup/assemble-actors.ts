@@ -13,7 +13,7 @@ import type { InitialTopology } from '../directory/initial-topology.js';
 import { NODES, NODES_WIRE } from '../directory/messages.js';
 import { MISSING_GROUPS } from '../directory/missing-groups-messages.js';
 import { addMissingGroupsProbe } from '../directory/missing-groups-probe.js';
-import { addNodeMetadata } from '../directory/node-metadata.js';
+import { addNodeMetadata } from '../directory/node-metadata-exchange.js';
 import { NODE_METADATA } from '../directory/node-metadata-messages.js';
 import { FailureDetectorHost } from '../failure-detector/failure-detector-host.js';
 import { HEARTBEAT_WIRE } from '../failure-detector/messages.js';
@@ -94,14 +94,14 @@ export const assemble = (
     ),
     storedBootstrapSet(recovered),
   );
-  threads?.assign(identity, wired, addresses, scope);
+  threads?.assignGroups(identity, wired, addresses, scope);
   claimReplicas(
     scope,
     identity,
-    wired.filter((group) => !threads?.runs(group)),
+    wired.filter((group) => !threads?.runsGroup(group)),
   );
   const codec = codecOf(identity, addresses, groups, [NODES_WIRE, HEARTBEAT_WIRE, ACTORS_WIRE], clusterIdentity, threads?.forward);
-  const outbox = new ResendingOutbox(traffic.outbox(codec), clusterIdentity);
+  const outbox = new ResendingOutbox(traffic.createOutbox(codec), clusterIdentity);
   clusterIdentity.onAdopted = () => outbox.sendAgain();
   const scheduler = get(container, SCHEDULER);
   const storage = get(container, STORAGE);
@@ -120,7 +120,7 @@ export const assemble = (
       addresses,
       scheduler,
       journal: threads === undefined ? journal : shared.mainThreadJournal(),
-      meterOf: (group) => counters.of(group),
+      meterOf: (group) => counters.meterFor(group),
       turned: (ms) => counters.duration('turn', ms),
       position: recovered.position,
       outbox: threads?.withHeartbeatGate(outbox) ?? outbox,
@@ -128,9 +128,9 @@ export const assemble = (
       logger,
       wallClock: () => wallClock.now(),
       tracer,
-      pulseOf: (node) => liveness.of(node),
+      pulseOf: (node) => liveness.lastHeartbeatOf(node),
       watchNodes: () => liveness.requestFastDetection(),
-      lostAt: (node) => traffic.lostAt(node),
+      lostAt: (node) => traffic.connectionLostAt(node),
       lag: () => liveness.lag,
       memory: memory.shareAmong(groups.length),
       broadcasts: transport.broadcast !== undefined,
@@ -153,12 +153,12 @@ export const assemble = (
     takesPart: isMemberOrJoining(identity),
     joined: given.identity.join !== undefined,
   };
-  directoryBinding?.begin(directoryContext, initialTopology, recovered);
+  directoryBinding?.addDirectoryActor(directoryContext, initialTopology, recovered);
   // Add the cluster-id announcer only after peer discovery has started, because the announcer needs to know the current members.
   addClusterIdAnnouncer(system, addresses.of(self, NODES, ANNOUNCER), clusterIdentity);
   addNodeMetadata(system, addresses.of(self, NODES, NODE_METADATA), identity.remark ?? '');
   addMissingGroupsProbe(system, addresses.of(self, NODES, MISSING_GROUPS), [...directoryContext.groups.keys()]);
-  liveness.begin(system);
+  liveness.attachTo(system);
   traffic.onConnectionLost((node) => liveness.onConnectionLost(node));
   if (threads !== undefined) {
     const inner = codecOf(identity, addresses, groups, [NODES_WIRE, HEARTBEAT_WIRE], NO_HANDSHAKE);
@@ -183,7 +183,7 @@ export const assemble = (
       outbox.sendAgain();
       threads.sendAgain(node);
     };
-    threads.begin(node, identity, recovered, storage.stateDirectory, memory.budget?.budgetBytes);
+    threads.initializeWorkers(node, identity, recovered, storage.stateDirectory, memory.budget?.budgetBytes);
   }
   for (const { group, protocol, container: inner, actors } of wired)
     for (const role of rolesOn(identity, protocol)) {

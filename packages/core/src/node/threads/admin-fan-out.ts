@@ -11,7 +11,7 @@ interface Options {
 
 /** Returns the node's admin context without the groups that run in worker threads. */
 export const withoutThreads = (node: AdminContext, threads: WorkerPool | undefined): AdminContext =>
-  threads === undefined ? node : { ...node, groups: node.groups.filter((group) => !threads.runs(group)) };
+  threads === undefined ? node : { ...node, groups: node.groups.filter((group) => !threads.runsGroup(group)) };
 
 /**
  * Runs an admin call on the node's groups, whichever thread they run in: `ask$` handles those in the main thread, and each worker handles
@@ -27,7 +27,7 @@ export const askEverywhere$ = <Asked extends Options, Value>(
   defer(() => {
     if (threads === undefined) return ask$(node, options);
     const { groups: own } = withoutThreads(node, threads);
-    const workerGroups = node.groups.filter((group) => threads.runs(group)).map(({ group }) => group.name);
+    const workerGroups = node.groups.filter((group) => threads.runsGroup(group)).map(({ group }) => group.name);
     const named = options.groups?.filter((name) => !workerGroups.includes(name));
     const localResults =
       named?.length === 0 ? [] : [ask$({ ...node, groups: own }, named === undefined ? options : { ...options, groups: named })];

@@ -34,7 +34,7 @@ export class ForwardedReadTracker {
    * Prepares a message for posting to the worker. A local read is registered as pending, and its call is replaced by a cloneable copy;
    * other messages are unchanged.
    */
-  outbound(envelope: Envelope): Envelope {
+  prepareForWorker(envelope: Envelope): Envelope {
     const { kind, call } = envelope.message as Partial<LocalRead>;
     if (kind !== 'look' || typeof call?.settle !== 'function') return envelope;
     const { type, payload, details, deadline } = call;
@@ -53,7 +53,7 @@ export class ForwardedReadTracker {
    * Restores the original call in a worker's answer to a local read; other messages are unchanged. Returns undefined if the read has
    * already timed out.
    */
-  inbound(envelope: Envelope): Envelope | undefined {
+  restoreFromWorker(envelope: Envelope): Envelope | undefined {
     const localRead = (envelope.message as { readonly call?: Partial<CallCopy> }).call?.localRead;
     if (localRead === undefined) return envelope;
     const pending = this.#pending.get(localRead);

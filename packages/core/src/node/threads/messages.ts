@@ -11,14 +11,14 @@ import type { PackedBuffers } from './packed-buffers.js';
 export type PlainAddress = readonly [node: string, group: string, role: string];
 
 /** A message between actors in different threads of one node. It has no wire codec, so it is passed by structured clone. */
-export interface LocalMessage {
+export interface CrossThreadMessage {
   readonly from: PlainAddress;
   readonly to: PlainAddress;
   readonly message: unknown;
 }
 
 /** `NodeIdentity` in cloneable form. */
-export interface PlainIdentity {
+export interface CloneableNodeIdentity {
   readonly self: string;
   readonly cluster: string;
   readonly nodes: readonly { readonly node: string; readonly roles: readonly string[] }[];
@@ -28,14 +28,14 @@ export interface PlainIdentity {
 }
 
 /** A dependency-injection token in a form that can be sent to another thread: a string, or the key of a `Symbol.for` symbol. */
-export interface PlainToken {
+export interface CloneableInjectionToken {
   readonly key: string;
   readonly isSymbol: boolean;
 }
 
 /** Everything that a worker needs to create its actors. */
 export interface WorkerInit {
-  readonly identity: PlainIdentity;
+  readonly identity: CloneableNodeIdentity;
   /**
    * The names of the groups that the worker must run, each with the main thread's summary of its configuration (`signatureOf`), which the
    * worker's must match.
@@ -54,7 +54,7 @@ export interface WorkerInit {
    * Dependency-injection tokens that only the main thread has a binding for. The worker fails if a group needs one, instead of silently
    * using a default.
    */
-  readonly withheld: readonly PlainToken[];
+  readonly withheld: readonly CloneableInjectionToken[];
   /** True if a watchdog monitors the worker. */
   readonly isMonitored: boolean;
   readonly generation: string;
@@ -73,10 +73,10 @@ export interface WorkerInit {
  */
 export interface LivenessView {
   /**
-   * Each node's last heartbeat: the random id of its current run (`life`), the arrival time, and the extra ms for which it stays valid
+   * Each node's last heartbeat: the id of its incarnation, the arrival time, and the extra ms for which it stays valid
    * because the node is idle.
    */
-  readonly pulses: ReadonlyMap<string, readonly [life: number, at: number, stands: number]>;
+  readonly pulses: ReadonlyMap<string, readonly [incarnation: number, at: number, extensionMs: number]>;
   /**
    * Time since which some node of the cluster has had work, so that heartbeats are expected at the fast rate. Undefined if all are idle.
    */
@@ -108,7 +108,7 @@ export interface ToThread {
   /** True once the rest of the node has started up, which signals the worker to start its actors. */
   readonly run?: boolean;
   readonly frames?: PackedBuffers;
-  readonly local?: readonly LocalMessage[];
+  readonly local?: readonly CrossThreadMessage[];
   /** Number of the worker's appends that have become durable since the last batch. */
   readonly durable?: number;
   /** Acknowledges the worker's checkpoint writes: the roles whose checkpoints the main thread has made durable. */
@@ -124,23 +124,23 @@ export interface ToThread {
 }
 
 /** Any error, including a `SynodError`, as plain data that can be posted to another thread. */
-export interface PlainError {
+export interface CloneableError {
   readonly name: string;
   readonly code?: string | undefined;
   readonly message: string;
   readonly stack?: string | undefined;
-  readonly cause?: PlainError | undefined;
+  readonly cause?: CloneableError | undefined;
 }
 
 /** A worker's reply to an `AdminRequest`. */
 export interface AdminResponse {
   readonly id: number;
   readonly value?: unknown;
-  readonly error?: PlainError;
+  readonly error?: CloneableError;
 }
 
 /** The log records that a worker asks the main thread to append in one write. */
-export interface Records {
+export interface RecordsToAppend {
   readonly roles: readonly string[];
   /** For each record, the index of its role in `roles`. */
   readonly of: Uint32Array;
@@ -213,8 +213,8 @@ export interface FromThread {
   /** Acknowledgment: the number of batches received from the main thread since the worker's last batch. */
   readonly heard?: number;
   readonly frames?: { readonly to: readonly string[]; readonly bytes: PackedBuffers };
-  readonly local?: readonly LocalMessage[];
-  readonly records?: readonly Records[];
+  readonly local?: readonly CrossThreadMessage[];
+  readonly records?: readonly RecordsToAppend[];
   /**
    * The log position that each new checkpoint covers, in the worker's own numbering, with an id. The main thread translates it to a
    * position in the node's shared log, and keeps that under the id until the checkpoint arrives (`Journal.sharedPositionOf`).
@@ -236,5 +236,5 @@ export interface FromThread {
   readonly isBusy?: boolean;
   readonly load?: ThreadLoad;
   readonly answers?: readonly AdminResponse[];
-  readonly failure?: PlainError;
+  readonly failure?: CloneableError;
 }

@@ -40,8 +40,8 @@ export class PeerLivenessView {
     }
     const last = this.#view.pulses.get(node);
     if (last === undefined) return undefined;
-    const [life, at, extensionMs] = last;
-    return { life, at: aliveUntil(at, extensionMs, this.#view.busySince ?? this.now()) };
+    const [incarnation, at, extensionMs] = last;
+    return { life: incarnation, at: aliveUntil(at, extensionMs, this.#view.busySince ?? this.now()) };
   }
 
   /** Asks the main thread for fast failure detection, because this worker has work. Rate-limited; implements `ActorContext.watchNodes`. */

@@ -20,7 +20,7 @@ import { SERVICE } from '../background-services.js';
 import { isComposite } from '../composite-part.js';
 import type { ResolvedGroup } from '../startup/resolved-group.js';
 import { USER_ACTOR } from '../user-actors/actor-part.js';
-import type { PlainToken } from './messages.js';
+import type { CloneableInjectionToken } from './messages.js';
 import { type ModuleExports, THREADS } from './port.js';
 
 /**
@@ -53,7 +53,7 @@ export interface Selection {
   /** The names of the groups that workers get by loading the selected module exports. */
   readonly groups: ReadonlySet<string>;
   /** Dependency-injection tokens that are bound only in the main thread, by modules that workers do not load. */
-  readonly withheld: readonly PlainToken[];
+  readonly withheld: readonly CloneableInjectionToken[];
 }
 
 /**
@@ -91,7 +91,7 @@ const selectExports = (exported: ModuleExports, scope: ContainerScope, groups: r
  * Converts a token to cloneable form, unless workers provide it. Classes and unregistered symbols are omitted, because they have no name
  * that another thread could resolve.
  */
-const plainToken = (token: ServiceIdentifier): PlainToken[] => {
+const plainToken = (token: ServiceIdentifier): CloneableInjectionToken[] => {
   if (PROVIDED_IN_WORKERS.includes(token)) return [];
   if (typeof token === 'string') return [{ key: token, isSymbol: false }];
   const key = typeof token === 'symbol' ? Symbol.keyFor(token) : undefined;

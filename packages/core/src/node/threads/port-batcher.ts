@@ -41,7 +41,7 @@ export class PortBatcher<Message extends object> {
     list.push(value);
   }
 
-  transfer(buffer: ArrayBufferLike): void {
+  addTransferable(buffer: ArrayBufferLike): void {
     this.#transferList.push(buffer);
   }
 

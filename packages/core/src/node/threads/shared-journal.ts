@@ -53,7 +53,7 @@ export class SharedJournal {
   }
 
   /** Creates the writer for one thread. It numbers its own records from the position that the shared log had at startup. */
-  writer(): JournalWriter {
+  createWriter(): JournalWriter {
     const { position } = this;
     const ranges: PositionRange[] = [{ own: position, shared: position }];
     let own = position;
@@ -85,7 +85,7 @@ export class SharedJournal {
 
   /** Creates the journal for the actors of the main thread. */
   mainThreadJournal(): Journal {
-    const { append, sharedPositionOf: placeOf } = this.writer();
+    const { append, sharedPositionOf: placeOf } = this.createWriter();
     const { journal } = this;
     return {
       append,

@@ -122,7 +122,7 @@ export class ThreadActors {
       gauges: () => ({}),
       isFull: () => false,
       send: (envelope) => {
-        if (!this.#codec.carries(envelope)) return this.out.local(envelope);
+        if (!this.#codec.canEncode(envelope)) return this.out.local(envelope);
         this.#mainThreadOutbox.push(envelope);
         this.out.scheduleFlush();
       },

@@ -22,7 +22,7 @@ export class WorkerGaugeCache {
   }
 
   update(actor: Address, { gauges, functions }: ActorGauges): void {
-    const stubs = functions.map((name) => [name, () => this.#call(actor, name)]);
+    const stubs = functions.map((name) => [name, () => this.#requestComputed(actor, name)]);
     this.#gauges.set(actor, { ...gauges, ...Object.fromEntries(stubs) });
   }
 
@@ -38,7 +38,7 @@ export class WorkerGaugeCache {
     this.#requested.clear();
   }
 
-  #call(actor: Address, name: string): unknown {
+  #requestComputed(actor: Address, name: string): unknown {
     if (!this.#requested.has(actor)) {
       this.#requested.add(actor);
       this.request(actor);

@@ -52,7 +52,7 @@ export interface ThreadHost {
   readonly journal: SharedJournal;
   readonly counters: MetricsRegistry;
   readonly pulses: FailureDetectorHost;
-  readonly traffic: Pick<FrameRouter, 'lostAt'>;
+  readonly traffic: Pick<FrameRouter, 'connectionLostAt'>;
   /**
    * The workers' frames that were sent before this node knew its cluster id. Peers may have rejected them, so they are resent once it is
    * known.
@@ -74,7 +74,7 @@ export const sendFrame = (
   { codec, transport, counters }: Pick<ThreadHost, 'codec' | 'transport' | 'counters'>,
   { to, frame }: OutboundFrame,
 ): void => {
-  const withHeader = codec.withIntroduction(to, frame);
+  const withHeader = codec.withClusterIdHeader(to, frame);
   if (!(to === EVERY_NODE ? transport.broadcast?.(withHeader) : transport.send(to, withHeader))) counters.count('frames.dropped');
 };
 
@@ -155,14 +155,14 @@ export class WorkerHandle {
 
   /** Sends a message from a role in the main thread to a role in the worker. */
   send(envelope: Envelope): void {
-    const isEncodable = this.#node?.inner.carries(envelope);
+    const isEncodable = this.#node?.inner.canEncode(envelope);
     this.#inbox.addLocal(isEncodable ? envelope : undefined);
     if (isEncodable) void this.#portBatcher.next;
-    else this.#portBatcher.add('local', plainMessage(this.#reads.outbound(envelope)));
+    else this.#portBatcher.add('local', plainMessage(this.#reads.prepareForWorker(envelope)));
   }
 
   /** Forwards an encoded message from another node to a role in the worker. */
-  forward(from: string, message: Uint8Array): void {
+  forwardRemote(from: string, message: Uint8Array): void {
     // While the worker is unresponsive, queue a copy of the message: the original is a view that would keep its whole network frame in
     // memory.
     if (this.#inbox.addRemote(from, this.isStalled ? new Uint8Array(message) : message)) void this.#portBatcher.next;
@@ -188,7 +188,7 @@ export class WorkerHandle {
     const { pulses, journal, traffic } = this.#node;
     const { lag, busySince } = pulses;
     const nodes = [...this.#watched];
-    const lostAt = new Map(nodes.map((node) => [node, traffic.lostAt(node)]));
+    const lostAt = new Map(nodes.map((node) => [node, traffic.connectionLostAt(node)]));
     const livenessView: LivenessView = { pulses: pulses.lastHeartbeats(nodes), busySince, lostAt, lag, freeBytes: journal.freeBytes };
     this.#portBatcher.next.surroundings = livenessView;
   }
@@ -199,7 +199,7 @@ export class WorkerHandle {
   }
 
   /** Sends an admin call to the worker, and emits its answer. */
-  ask$(what: AdminRequest['what'], options: object): Observable<unknown> {
+  adminCall$(what: AdminRequest['what'], options: object): Observable<unknown> {
     return defer(() => this.#requests.ask$(what, options));
   }
 
@@ -294,7 +294,7 @@ export class WorkerHandle {
       }
     }
     for (const each of local) {
-      const envelope = this.#reads.inbound(envelopeOf(addresses, each));
+      const envelope = this.#reads.restoreFromWorker(envelopeOf(addresses, each));
       if (envelope !== undefined) system.deliverLocal(envelope);
     }
   }
@@ -331,6 +331,6 @@ const offsetOf = (clock: WallClock): number => {
 };
 
 const recordSamples = ({ group, kind, name, values }: MetricSamples, counters: MetricsRegistry): void => {
-  const meter = group === undefined ? counters.node : counters.of(group);
+  const meter = group === undefined ? counters.node : counters.meterFor(group);
   for (const value of values) meter[kind](name, value);
 };

@@ -1,6 +1,6 @@
 import { Observable, type SchedulerLike } from 'rxjs';
 import type { Journal, JournalRecord } from '../../actor/durability-gate.js';
-import type { FromThread, Records } from './messages.js';
+import type { FromThread, RecordsToAppend } from './messages.js';
 import { pack } from './packed-buffers.js';
 import type { PortBatcher } from './port-batcher.js';
 
@@ -28,7 +28,7 @@ export class WorkerJournalProxy implements Journal {
       this.#appends.push(() => subscriber.complete());
       const packed = packedRecords(records);
       this.portBatcher.add('records', packed);
-      this.portBatcher.transfer(packed.bytes.bytes.buffer);
+      this.portBatcher.addTransferable(packed.bytes.bytes.buffer);
     });
   }
 
@@ -60,7 +60,7 @@ export class WorkerJournalProxy implements Journal {
           const bytes = pack(arrays);
           const isLast = next.done === true;
           this.portBatcher.add('pieces', { role, place: positionId, bytes, isLast });
-          this.portBatcher.transfer(bytes.bytes.buffer);
+          this.portBatcher.addTransferable(bytes.bytes.buffer);
           if (!isLast) subscriber.add(this.scheduler.schedule(() => this.runAsBulkWork(read), 1));
         } catch (error) {
           subscriber.error(error);
@@ -86,7 +86,7 @@ export class WorkerJournalProxy implements Journal {
   }
 }
 
-const packedRecords = (records: readonly JournalRecord[]): Records => {
+const packedRecords = (records: readonly JournalRecord[]): RecordsToAppend => {
   const roles = new Map<string, number>();
   const of = new Uint32Array(records.length);
   for (const [i, { role }] of records.entries()) {

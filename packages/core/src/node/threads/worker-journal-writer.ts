@@ -1,6 +1,6 @@
 import { from } from 'rxjs';
 import { storageFailure } from '../../actor/durability-gate.js';
-import type { FromThread, Records, ToThread } from './messages.js';
+import type { FromThread, RecordsToAppend, ToThread } from './messages.js';
 import { unpack } from './packed-buffers.js';
 import type { PortBatcher } from './port-batcher.js';
 import type { JournalWriter, SharedJournal } from './shared-journal.js';
@@ -18,7 +18,7 @@ export class WorkerJournalWriter {
     private readonly portBatcher: PortBatcher<ToThread>,
     private readonly onFailure: (error: Error) => void,
   ) {
-    this.#writer = journal.writer();
+    this.#writer = journal.createWriter();
   }
 
   write({ places = [], records = [], pieces = [] }: FromThread): void {
@@ -48,5 +48,5 @@ export class WorkerJournalWriter {
   }
 }
 
-const recordsOf = ({ roles, of, bytes }: Records) =>
+const recordsOf = ({ roles, of, bytes }: RecordsToAppend) =>
   unpack(bytes).map((record, i) => ({ role: roles[of[i] as number] as string, bytes: record }));

@@ -12,14 +12,14 @@ export class MetricsBuffer {
   >();
 
   /** Returns the meter for a group, or for the whole thread if `group` is undefined. */
-  of(group: string | undefined): Meter {
+  meterFor(group: string | undefined): Meter {
     return {
       count: (name, by = 1) => {
-        const values = this.#values(group, 'count', name);
+        const values = this.#samplesFor(group, 'count', name);
         values[0] = (values[0] ?? 0) + by;
       },
-      duration: (name, ms) => void this.#values(group, 'duration', name).push(ms),
-      size: (name, size) => void this.#values(group, 'size', name).push(size),
+      duration: (name, ms) => void this.#samplesFor(group, 'duration', name).push(ms),
+      size: (name, size) => void this.#samplesFor(group, 'size', name).push(size),
     };
   }
 
@@ -29,7 +29,7 @@ export class MetricsBuffer {
     return samples;
   }
 
-  #values(group: string | undefined, kind: MetricSamples['kind'], name: string): number[] {
+  #samplesFor(group: string | undefined, kind: MetricSamples['kind'], name: string): number[] {
     const key = `${kind} ${name} ${group ?? ''}`;
     let found = this.#samples.get(key);
     if (found === undefined) this.#samples.set(key, (found = { group, kind, name, values: [] }));

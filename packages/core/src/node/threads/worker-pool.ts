@@ -108,7 +108,7 @@ export class WorkerPool implements WorkerActors {
   }
 
   /** Assigns groups to worker threads. */
-  assign(identity: NodeIdentity, groups: readonly WiredGroup[], addresses: AddressBook, scope: ContainerScope): void {
+  assignGroups(identity: NodeIdentity, groups: readonly WiredGroup[], addresses: AddressBook, scope: ContainerScope): void {
     const { self } = identity;
     this.#self = self;
     this.#addresses = addresses;
@@ -148,7 +148,13 @@ export class WorkerPool implements WorkerActors {
   }
 
   /** Sends each worker its configuration and recovered data. */
-  begin(node: ThreadHost, identity: NodeIdentity, recovered: Recovered, stateDirectory: string | undefined, budgetBytes?: number): void {
+  initializeWorkers(
+    node: ThreadHost,
+    identity: NodeIdentity,
+    recovered: Recovered,
+    stateDirectory: string | undefined,
+    budgetBytes?: number,
+  ): void {
     const { transport, tracer } = node;
     for (const thread of this.#threads) {
       const workerInit: WorkerInit = {
@@ -161,7 +167,7 @@ export class WorkerPool implements WorkerActors {
         isMonitored: this.#isMonitored,
         generation: recovered.generation,
         position: recovered.position,
-        roles: this.#dataFor(thread, recovered),
+        roles: this.#recoveredDataFor(thread, recovered),
         tracing: tracer.level,
         capabilities: { ...transport.capabilities },
         broadcasts: transport.broadcast !== undefined,
@@ -186,7 +192,7 @@ export class WorkerPool implements WorkerActors {
   /** Hook for the node's frame codec: forwards a received message to the worker that runs its role, if any. */
   readonly forward: ForwardToThread = (from, group, role, message) => {
     const thread = this.#addresses && this.#threadByAddress.get(this.#addresses.of(this.#self, group, role));
-    thread?.forward(from, message);
+    thread?.forwardRemote(from, message);
     return thread !== undefined;
   };
 
@@ -230,7 +236,7 @@ export class WorkerPool implements WorkerActors {
   }
 
   /** True if a worker runs this group. */
-  runs({ group }: ResolvedGroup): boolean {
+  runsGroup({ group }: ResolvedGroup): boolean {
     return [...this.#groups.values()].some((names) => names.has(group.name));
   }
 
@@ -239,7 +245,7 @@ export class WorkerPool implements WorkerActors {
     return [...this.#groups].flatMap(([thread, names]) => {
       const groups = [...names.keys()].filter((name) => options.groups?.includes(name) ?? true);
       if (groups.length === 0) return [];
-      return [thread.ask$(what, options.groups === undefined ? options : { ...options, groups })];
+      return [thread.adminCall$(what, options.groups === undefined ? options : { ...options, groups })];
     });
   }
 
@@ -260,7 +266,7 @@ export class WorkerPool implements WorkerActors {
     );
   }
 
-  #dataFor(thread: WorkerHandle, { roles }: Recovered): ReadonlyMap<string, RecoveredRole> {
+  #recoveredDataFor(thread: WorkerHandle, { roles }: Recovered): ReadonlyMap<string, RecoveredRole> {
     const names = new Set(this.#groups.get(thread)?.keys());
     const found = [...roles].filter(([role]) => names.has(role.slice(0, role.indexOf('/'))));
     return new Map(

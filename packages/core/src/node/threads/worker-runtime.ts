@@ -112,7 +112,7 @@ class WorkerRuntime {
       if (actors === undefined) return;
       if (run) actors.system.start();
       if (message.otherThreads !== undefined) this.#updateMemory(message.otherThreads);
-      const countDropped = (): void => this.#metricsBuffer.of(undefined).count('messages.dropped');
+      const countDropped = (): void => this.#metricsBuffer.meterFor(undefined).count('messages.dropped');
       if (frames !== undefined) for (const frame of unpack(frames)) actors.deliverFrame(frame, countDropped);
       for (const message of local) actors.system.deliverLocal(envelopeOf(actors.addresses, message));
       if (durable !== undefined) this.#journal.onDurable(durable);
@@ -168,7 +168,7 @@ class WorkerRuntime {
       wallClock: () => wallClock.now(),
       tracer,
       memory: this.#memory.shareAmong(groupCount),
-      meterOf: (group: string) => this.#metricsBuffer.of(group),
+      meterOf: (group: string) => this.#metricsBuffer.meterFor(group),
       turned: (ms: number) => this.#onTurn(ms),
       beforeSlowHandler: () => this.#portBatcher.flush(),
       pulseOf: (node: string) => this.#liveness.pulseOf(node),
@@ -202,7 +202,7 @@ class WorkerRuntime {
   }
 
   #onTurn(ms: number): void {
-    this.#metricsBuffer.of(undefined).duration('turn', ms);
+    this.#metricsBuffer.meterFor(undefined).duration('turn', ms);
     if (this.#isReportScheduled) return;
     this.#isReportScheduled = true;
     this.scheduler.schedule(() => {

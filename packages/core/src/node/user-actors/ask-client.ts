@@ -4,7 +4,7 @@ import { callDeadline } from '../../consensus/call-options.js';
 import { brandClass } from '../../duplicate-package-support.js';
 import { ConfigurationError, OverloadedError, RefusedError, SynodError } from '../../errors.js';
 import { isPlainName } from '../../wiring/name-validation.js';
-import { contentOf, type Delivery, deliveryOf, REPLY_PREFIX, type Rejection, type RouterMessage } from './messages.js';
+import { type AskRejection, contentOf, type Delivery, deliveryOf, REPLY_PREFIX, type RouterMessage } from './messages.js';
 
 /** Options that select which node's instance of a user actor receives a message. */
 export interface SendOptions {
@@ -124,7 +124,7 @@ export class AskClient {
   }
 }
 
-const errorOf = ({ reason, detail }: Rejection, target: string): SynodError => {
+const errorOf = ({ reason, detail }: AskRejection, target: string): SynodError => {
   switch (reason) {
     case 'no such actor':
       return new RefusedError('NO_SUCH_ACTOR', `there is no ${target}; pass its part to startNode there`);

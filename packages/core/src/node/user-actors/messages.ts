@@ -24,7 +24,7 @@ export interface Delivery {
 }
 
 /** Fails a pending `ask` request to a user actor, because no reply will come. */
-export interface Rejection {
+export interface AskRejection {
   readonly kind: 'rejection';
   readonly toRole: string;
   readonly reason: 'no such actor' | 'overloaded' | 'failed';
@@ -32,13 +32,13 @@ export interface Rejection {
 }
 
 /** A node-local message that asks the router to send application code's message to a user actor on `node`. */
-export interface Forward {
+export interface ForwardToActor {
   readonly kind: 'forward';
   readonly node: string;
   readonly delivery: Delivery;
 }
 
-export type RouterMessage = Delivery | Rejection;
+export type RouterMessage = Delivery | AskRejection;
 
 /**
  * The wire protocol of user actors. All of them share one role in it, so nodes with different sets of actors still understand each other.
@@ -51,7 +51,11 @@ export const ACTORS_WIRE: GroupWire = {
       name: ROUTER,
       kinds: Object.entries({
         delivery: message<Delivery>('delivery', { fromNode: text, fromRole: text, toRole: text, body: blob }),
-        rejection: message<Rejection>('rejection', { toRole: text, reason: oneOf('no such actor', 'overloaded', 'failed'), detail: text }),
+        rejection: message<AskRejection>('rejection', {
+          toRole: text,
+          reason: oneOf('no such actor', 'overloaded', 'failed'),
+          detail: text,
+        }),
       }),
     },
   ],
@@ -86,7 +90,7 @@ export const contentOf = ({ body }: Delivery): Message => codec.decode(body) as 
  * Returns the message that fails the `ask` request that sent `delivery`. Returns undefined if it did not come from `ask`, so no caller is
  * waiting.
  */
-export const rejectionOf = ({ fromRole }: Delivery, reason: Rejection['reason'], detail = ''): Rejection | undefined =>
+export const rejectionOf = ({ fromRole }: Delivery, reason: AskRejection['reason'], detail = ''): AskRejection | undefined =>
   fromRole.startsWith(REPLY_PREFIX)
     ? { kind: 'rejection', toRole: fromRole, reason, detail: detail.slice(0, MAX_DETAIL_CHARACTERS) }
     : undefined;

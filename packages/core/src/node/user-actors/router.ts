@@ -1,13 +1,13 @@
 import type { Actor } from '../../actor/actor.js';
 import { react } from '../../actor/role-to-actor.js';
-import { ASKER, type Forward, REPLY_PREFIX, ROUTER, type RouterMessage, rejectionOf } from './messages.js';
+import { ASKER, type ForwardToActor, REPLY_PREFIX, ROUTER, type RouterMessage, rejectionOf } from './messages.js';
 
 /**
  * Creates the router actor, which forwards each delivery to the user actor that it names, and each reply to the pending `ask`. `names` are
  * this node's user actors.
  */
 export const router = (names: ReadonlySet<string>): Actor =>
-  react<RouterMessage | Forward>(({ address }, effects) => ({
+  react<RouterMessage | ForwardToActor>(({ address }, effects) => ({
     forward: ({ node, delivery }) => effects.send(address(ROUTER, node), delivery),
     delivery(delivery) {
       const { toRole, fromNode } = delivery;

@@ -11,7 +11,7 @@ import { ConfigurationError } from '../../errors.js';
 import { isPlainName } from '../../wiring/name-validation.js';
 import { ActorJournal, type Compact, type Compacted } from './actor-journal.js';
 import type { ActorDefinition } from './actor-part.js';
-import { ACTORS, contentOf, type Delivery, deliveryOf, REPLY_PREFIX, type Rejection, ROUTER, rejectionOf } from './messages.js';
+import { ACTORS, type AskRejection, contentOf, type Delivery, deliveryOf, REPLY_PREFIX, ROUTER, rejectionOf } from './messages.js';
 
 /** Timer message: the restart backoff has elapsed. */
 interface Restart {
@@ -81,7 +81,7 @@ class Supervisor implements Role<SupervisorMessage> {
     });
     this.#run = run;
     this.#startedAt = context.now();
-    run.start(this.definition.behavior, runContext, (effect) => this.#perform(effect, run, timers));
+    run.start(this.definition.behavior, runContext, (effect) => this.#performEffect(effect, run, timers));
   }
 
   stop(): void {
@@ -91,7 +91,7 @@ class Supervisor implements Role<SupervisorMessage> {
   delivery(delivery: Delivery): void {
     if (this.#run === undefined) {
       if (this.#waiting.length < MAX_WAITING_MESSAGES) this.#waiting.push(delivery);
-      else this.#reject(delivery, 'overloaded');
+      else this.#rejectDelivery(delivery, 'overloaded');
       return;
     }
     const from: Address = { node: delivery.fromNode, group: ACTORS, role: delivery.fromRole };
@@ -124,7 +124,7 @@ class Supervisor implements Role<SupervisorMessage> {
     const { context, definition, effects } = this;
     this.#run = undefined;
     if (definition.supervision === 'fail') return this.output.error(error);
-    if (this.#handling !== undefined) this.#reject(this.#handling, 'failed', error.message);
+    if (this.#handling !== undefined) this.#rejectDelivery(this.#handling, 'failed', error.message);
     if (context.now() - this.#startedAt >= definition.backOff.max) this.#backOff.reset();
     const delay = this.#backOff.next();
     context.logger.warn(`${error.message}; the actor restarts in ${Math.round(delay)} ms`);
@@ -132,7 +132,7 @@ class Supervisor implements Role<SupervisorMessage> {
     effects.startTimer('restart', delay, { kind: 'restart' } satisfies Restart);
   }
 
-  #reject(delivery: Delivery, reason: Rejection['reason'], detail?: string): void {
+  #rejectDelivery(delivery: Delivery, reason: AskRejection['reason'], detail?: string): void {
     const rejection = rejectionOf(delivery, reason, detail);
     if (rejection !== undefined) this.effects.send(this.context.address(ROUTER, delivery.fromNode), rejection);
   }
@@ -140,7 +140,7 @@ class Supervisor implements Role<SupervisorMessage> {
   /**
    * Validates and performs an action (effect) that the user actor emitted. An invalid one throws here, so that it fails only this actor.
    */
-  #perform(effect: Effect, run: ActorRun, timers: Timers): void {
+  #performEffect(effect: Effect, run: ActorRun, timers: Timers): void {
     const durable = (message: Message | undefined): Durable | undefined => message && { kind: 'durable', run, message };
     switch (effect?.effect) {
       case 'send':

@@ -11,7 +11,7 @@ import { decorated } from '../startup/load-deployment.js';
 import { get } from '../startup/resolve-dependencies.js';
 import { type ActorDefinition, actorsIn } from './actor-part.js';
 import { type ActorClient, AskClient } from './ask-client.js';
-import { ACTORS, ASKER, type Delivery, type Forward, ROUTER, type RouterMessage } from './messages.js';
+import { ACTORS, ASKER, type Delivery, type ForwardToActor, ROUTER, type RouterMessage } from './messages.js';
 import { router } from './router.js';
 import { supervised } from './supervisor.js';
 
@@ -76,7 +76,7 @@ export class UserActors {
 
   #send(node: string, delivery: Delivery): void {
     const { addresses, self } = this;
-    const message: Forward = { kind: 'forward', node, delivery };
+    const message: ForwardToActor = { kind: 'forward', node, delivery };
     if (!this.running().deliver({ from: addresses.of(self, ACTORS, ASKER), to: addresses.of(self, ACTORS, ROUTER), message }))
       throw new OverloadedError(`the queue of node ${self} is full`);
   }

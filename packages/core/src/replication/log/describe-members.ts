@@ -1,5 +1,5 @@
 import { type Entry, EntryType } from './entry.js';
-import { decodeMembership, type Member } from './membership-types-and-codecs.js';
+import { decodeMembership, type Member } from './membership.js';
 
 /** Summarizes a membership entry in a few words, such as `d joins` or `b replaced`. */
 export const describeMembers = ({ type, payload }: Pick<Entry, 'type' | 'payload'>): string => {

@@ -1,7 +1,7 @@
 import { type ByteReader, type ByteWriter, MalformedError } from '../../encoding/byte-reader-writer.js';
 import type { Field } from '../../encoding/field-codecs.js';
 import { StorageError } from '../../errors.js';
-import { type Configuration, decodeMembership } from './membership-types-and-codecs.js';
+import { type Configuration, decodeMembership } from './membership.js';
 
 /** The types of log entries. Each slot holds one entry. */
 export const EntryType = {

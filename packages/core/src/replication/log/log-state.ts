@@ -2,7 +2,7 @@ import { ApplyError } from '../apply-errors.js';
 import { type Entry, EntryType, formatOf, GIVEN_UP_FORMAT, isLowerBallot, MEMBERS_FORMAT, NEWEST_FORMAT } from './entry.js';
 import { LeaderFence } from './leader-fence.js';
 import { membershipAfter } from './member-entries.js';
-import type { Membership } from './membership-types-and-codecs.js';
+import type { Membership } from './membership.js';
 import { LookAhead, SkipHistory, type SkippedCommands, skippedCommandsIn } from './skipped-commands.js';
 import { newerFormatMessage, type SnapshotHeader } from './snapshot-header.js';
 

@@ -1,6 +1,6 @@
 import { ByteReader, ByteWriter } from '../../encoding/byte-reader-writer.js';
 import { type Entry, EntryType, memberEntry } from './entry.js';
-import { decodeMembership, encodeMembership, type Membership } from './membership-types-and-codecs.js';
+import { decodeMembership, encodeMembership, type Membership } from './membership.js';
 
 /**
  * Creates the entry that installs `membership`. It takes effect only if it is the successor of the membership recorded earlier in the log.

@@ -1,7 +1,7 @@
 import { ByteReader, ByteWriter, sizeOfAscii, sizeOfBlob } from '../../encoding/byte-reader-writer.js';
 import { StorageError } from '../../errors.js';
 import { MEMBERS_FORMAT, NEWEST_FORMAT } from './entry.js';
-import { decodeMembership, encodeMembership, type Membership } from './membership-types-and-codecs.js';
+import { decodeMembership, encodeMembership, type Membership } from './membership.js';
 
 /** The snapshot header, which precedes the state machine's state. */
 export interface SnapshotHeader {

@@ -12,7 +12,7 @@ const timingFault = (name: string, draw: (random: SeededRandom) => readonly [dea
   begin: (world, random) => {
     if (world.clients.length === 0) return undefined;
     const [deadline, pace] = draw(random);
-    return combineCleanups(world.clients.map((clients) => clients.hurry(deadline, pace)));
+    return combineCleanups(world.clients.map((clients) => clients.shortenTimeouts(deadline, pace)));
   },
 });
 

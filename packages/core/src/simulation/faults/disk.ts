@@ -156,7 +156,7 @@ export const oldCopies: Fault = {
         // it.
         const hasRejoined = isOnRecord(world, id);
         world.crash(id);
-        disk.putRight(hasRejoined ? disk.copy() : newest);
+        disk.restoreCurrent(hasRejoined ? disk.copy() : newest);
         world.restart(id);
       };
     };

@@ -55,7 +55,7 @@ const burst = (name: string, draw: (random: SeededRandom) => (base: NetworkCondi
   begin: (world, random) => {
     const links = random.shuffle(linksOf(world.options.nodes));
     if (links.length === 0) return undefined;
-    return world.network.worsen(random.chance(500) ? links : links.slice(0, random.between(1, links.length)), draw(random));
+    return world.network.degradeLinks(random.chance(500) ? links : links.slice(0, random.between(1, links.length)), draw(random));
   },
 });
 
@@ -96,7 +96,7 @@ export const oldReplays: Fault = {
   name: 'old replay',
   kind: 'network',
   begin: (world, random) => {
-    world.network.remember();
+    world.network.recordForReplay();
     return repeatedly(world, random, between(0, random.pick([5, 50, 200])), () => world.network.replay(random));
   },
 };

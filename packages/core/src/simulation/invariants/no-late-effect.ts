@@ -39,7 +39,7 @@ class NoLateEffect implements Observer {
     const settled = settledTimeOf(operation);
     if (op === 'append' && settled !== undefined) this.#unknownOutcomes.set(arg as string, { at, settledAt: settled });
     // A read that has returned is ordered before every command that has not taken effect yet, so record it as having taken effect.
-    if (op === 'length' && outcome === 'done') this.#precedes(id, invokedAt);
+    if (op === 'length' && outcome === 'done') this.#recordEffect(id, invokedAt);
   }
 
   /**
@@ -56,7 +56,7 @@ class NoLateEffect implements Observer {
         slot,
         `${node} executed ${op}, whose client received "unknown" at ${unknownOutcome.at} ms, after ${before}, which was called at ${calledAt} ms`,
       );
-    this.#precedes(op, this.#calledAt.get(op) ?? Number.NEGATIVE_INFINITY);
+    this.#recordEffect(op, this.#calledAt.get(op) ?? Number.NEGATIVE_INFINITY);
   }
 
   traced(_node: string, event: TraceEvent): void {
@@ -69,7 +69,7 @@ class NoLateEffect implements Observer {
   /**
    * Records that operation `op`, invoked at `calledAt`, has taken effect, so that all commands executed from now on are ordered after it.
    */
-  #precedes(op: string, calledAt: number): void {
+  #recordEffect(op: string, calledAt: number): void {
     if (calledAt > this.#latest.calledAt) this.#latest = { op, calledAt };
   }
 }

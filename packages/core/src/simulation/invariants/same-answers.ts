@@ -23,7 +23,7 @@ export class SameAnswers implements Invariant {
   }
 
   /** Returns the recorder for one incarnation of a replica. Its results are ignored once `isAlive` returns false. */
-  replica(by: string, isAlive: () => boolean): ResultRecorder {
+  recorderForReplica(by: string, isAlive: () => boolean): ResultRecorder {
     let at = -1;
     const seen = new Map<string, number>();
     return {

@@ -61,16 +61,16 @@ export class EventList {
     return event === HEAD ? Number.POSITIVE_INFINITY : this.intervals[this.#operation[event]!]!.ret;
   }
 
-  lift(operation: number): void {
+  unlinkOperation(operation: number): void {
     this.#unlink(this.#call[operation]!);
     this.#unlink(this.#return[operation]!);
   }
 
   /**
    * Puts an operation's call and return back into the list when the search backtracks. Operations must be put back in the reverse order of
-   * their removal by `lift`.
+   * their removal by `unlinkOperation`.
    */
-  unlift(operation: number): void {
+  relinkOperation(operation: number): void {
     this.#relink(this.#return[operation]!);
     this.#relink(this.#call[operation]!);
   }

@@ -163,7 +163,7 @@ export class Search<I extends Invocation, Result> {
       if (move !== undefined) this.#applyMove(frame, move);
       else if (!this.#nextPosition(frame)) this.#backtrack(frame);
     }
-    return { outcome: 'linearizable', order: this.#order() };
+    return { outcome: 'linearizable', order: this.#currentOrder() };
   }
 
   /**
@@ -173,10 +173,10 @@ export class Search<I extends Invocation, Result> {
   #restart(): void {
     this.#wasCutOff = false;
     this.#visitedSet = new VisitedSet();
-    this.#enter(-1, [], { state: this.#stateInterner.of(this.model.initial), taken: this.#unknown.none, detour: [] });
+    this.#pushFrame(-1, [], { state: this.#stateInterner.of(this.model.initial), taken: this.#unknown.none, detour: [] });
   }
 
-  #enter(
+  #pushFrame(
     operation: number,
     detour: readonly HistoryOperation<I, Result>[],
     searchPosition: SearchPosition<HistoryOperation<I, Result>>,
@@ -185,7 +185,7 @@ export class Search<I extends Invocation, Result> {
     const lastRead = this.#readOnly[operation] ? Math.max(before, this.#known[operation]!.call) : before;
     const frame = { operation, lastRead, detour, places: [searchPosition], at: 0, leaves: true, moves: [] };
     this.#stack.push(frame);
-    this.#expand(frame);
+    this.#findMoves(frame);
   }
 
   /**
@@ -195,12 +195,12 @@ export class Search<I extends Invocation, Result> {
   #applyMove(frame: Frame<HistoryOperation<I, Result>>, { operation, state }: Move): void {
     const { taken, detour } = frame.places[frame.at]!;
     this.#linearized.add(operation);
-    if (!this.#visitedSet.enter(this.#linearized.text, state.number, taken, 0)) {
+    if (!this.#visitedSet.markVisited(this.#linearized.text, state.number, taken, 0)) {
       this.#linearized.delete(operation);
       return;
     }
-    this.#events.lift(operation);
-    this.#enter(operation, detour, { state, taken, detour: [] });
+    this.#events.unlinkOperation(operation);
+    this.#pushFrame(operation, detour, { state, taken, detour: [] });
   }
 
   /**
@@ -211,7 +211,7 @@ export class Search<I extends Invocation, Result> {
     if (frame.leaves) this.#addPositions(frame);
     if (frame.at + 1 === frame.places.length) return false;
     frame.at++;
-    this.#expand(frame);
+    this.#findMoves(frame);
     return true;
   }
 
@@ -219,21 +219,24 @@ export class Search<I extends Invocation, Result> {
   #backtrack(frame: Frame<HistoryOperation<I, Result>>): void {
     if (this.#stack.length > this.#depth) {
       this.#depth = this.#stack.length;
-      this.#longestPrefix = { prefix: this.#order(), candidates: this.#events.candidates().map((operation) => this.#known[operation]!) };
+      this.#longestPrefix = {
+        prefix: this.#currentOrder(),
+        candidates: this.#events.candidates().map((operation) => this.#known[operation]!),
+      };
     }
     this.#stack.pop();
     if (frame.operation < 0) return;
-    this.#events.unlift(frame.operation);
+    this.#events.relinkOperation(frame.operation);
     this.#linearized.delete(frame.operation);
   }
 
   /** Fills `frame.moves` with the operations that can be linearized next, because the model returns their observed results. */
-  #expand(frame: Frame<HistoryOperation<I, Result>>): void {
+  #findMoves(frame: Frame<HistoryOperation<I, Result>>): void {
     const { state, taken } = frame.places[frame.at]!;
     frame.moves = [];
     frame.leaves = true;
     for (const operation of this.#events.candidates()) {
-      const { result, state: after } = this.#step(state, this.#invocations[operation]!);
+      const { result, state: after } = this.#applyToModel(state, this.#invocations[operation]!);
       if (canonicalText(result) !== this.#results[operation]) continue;
       if (this.#readOnly[operation]) {
         if (after.number !== state.number) throw changedByReading(this.#invocations[operation]!);
@@ -262,23 +265,23 @@ export class Search<I extends Invocation, Result> {
         this.#wasCutOff = true;
         return;
       }
-      const { state: after } = this.#step(state, invocation);
+      const { state: after } = this.#applyToModel(state, invocation);
       if (after.number === state.number) continue;
       const nextTaken = taken.slice();
       nextTaken[kind] = next + 1;
-      if (this.#visitedSet.enter(this.#linearized.text, after.number, nextTaken, detour.length + 1))
+      if (this.#visitedSet.markVisited(this.#linearized.text, after.number, nextTaken, detour.length + 1))
         frame.places.push({ state: after, taken: nextTaken, detour: [...detour, operation] });
     }
   }
 
-  #step(state: State, invocation: I): { readonly state: State; readonly result: Result } {
+  #applyToModel(state: State, invocation: I): { readonly state: State; readonly result: Result } {
     if (this.budget.used >= this.budget.steps) throw new OutOfSteps();
     this.budget.used++;
     const { state: after, result } = this.model.step(state.value, invocation);
     return { state: this.#stateInterner.of(after), result };
   }
 
-  #order(): HistoryOperation<I, Result>[] {
+  #currentOrder(): HistoryOperation<I, Result>[] {
     return this.#stack.flatMap(({ operation, detour }) => (operation < 0 ? [] : [...detour, this.#known[operation]!]));
   }
 }

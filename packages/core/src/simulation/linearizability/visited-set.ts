@@ -24,7 +24,7 @@ export class VisitedSet {
    * Marks a position of the linearizability search as visited. Returns false if an earlier visit makes searching it unnecessary. Positions
    * are compared as full strings, so no hash collision can skip one.
    */
-  enter(linearized: string, state: number, taken: TakenIndexes, runLength: number): boolean {
+  markVisited(linearized: string, state: number, taken: TakenIndexes, runLength: number): boolean {
     const key = String.fromCharCode(state % 0x10000, Math.floor(state / 0x10000)) + linearized;
     const before = this.#visits.get(key);
     if (before === undefined) {

@@ -88,9 +88,9 @@ export const outcomeSpecification: Specification<State, Steps> = {
 
   invariants: {
     'it happens once at most': ({ happened }) => happened <= 1,
-    'who was told that it is done is right': ({ told, happened }) => !told.includes('done') || happened === 1,
-    'who was told that it never happens is right': ({ told, happened }) => !told.includes('never') || happened === 0,
-    'nobody comes to doubt what was known': ({ told }) => !told.slice(0, -1).some(isKnown),
+    'a command that was reported as done took effect once': ({ told, happened }) => !told.includes('done') || happened === 1,
+    'a command that was reported as refused has no effect': ({ told, happened }) => !told.includes('never') || happened === 0,
+    'a known outcome is final': ({ told }) => !told.slice(0, -1).some(isKnown),
   },
 };
 

@@ -286,8 +286,8 @@ export const lateCommandsSpecification = ({ deadline, election }: Times): Specif
 
   invariants: {
     'two elections after the deadline nothing happens any more': ({ happened = 0 }) => happened <= deadline + 2 * election,
-    'what never happened does not happen': ({ happened, never }) => happened === undefined || !never,
-    'nobody who has just heard of a leader is refused before the deadline': ({ now, reign, sent }) => {
+    'a command that was reported as too late never takes effect': ({ happened, never }) => happened === undefined || !never,
+    'a caller with a fresh leader clock is not refused before its deadline': ({ now, reign, sent }) => {
       const { until, byNew } = sent[reign.ballot] ?? { until: 0, byNew: false };
       return !byNew || now > deadline || reign.age <= until;
     },

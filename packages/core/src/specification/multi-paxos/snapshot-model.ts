@@ -1,5 +1,5 @@
 import type { BoundedModel } from '../model-checker.js';
-import { fingerprint } from '../state-copy-and-hash.js';
+import { fingerprint } from '../state-helpers.js';
 import type { Replica, State, Steps } from './snapshot-specification.js';
 import type { Value } from './specification.js';
 

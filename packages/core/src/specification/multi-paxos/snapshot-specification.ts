@@ -1,6 +1,6 @@
 import { type Ballot, higherBallot, NO_BALLOT } from '../../consensus/ballot.js';
 import type { Specification } from '../specification.js';
-import { fingerprint } from '../state-copy-and-hash.js';
+import { fingerprint } from '../state-helpers.js';
 import { hasEffect, type Value } from './specification.js';
 
 /** The state that results from executing the log up to a slot. A snapshot contains all of it. */
@@ -175,9 +175,9 @@ export const snapshotSpecification = (members: readonly string[], needed: number
         Object.values(replicas).every(({ state, saved }) =>
           [state, saved].every((one) => one === led[one.next] || fingerprint(one) === fingerprint(led[one.next])),
         ),
-      'nobody sees an earlier state than before, unless the replica has started again': ({ replicas }) =>
+      'a replica never serves an earlier state, except after a restart': ({ replicas }) =>
         Object.values(replicas).every(({ state, seen }) => state.next >= seen),
-      'what is forgotten is in a snapshot': ({ replicas, forgotten }) =>
+      'every truncated slot is in a snapshot': ({ replicas, forgotten }) =>
         Object.values(replicas).some(({ saved }) => saved.next >= forgotten),
     },
   };

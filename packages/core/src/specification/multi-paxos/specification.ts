@@ -493,8 +493,8 @@ export const multiPaxosSpecification = (electorate: (era: number) => Electorate)
           const chosen = proposals.filter(({ isChosen }) => isChosen);
           return chosen.every(({ value }) => value.id === chosen[0]?.value.id);
         }),
-      'nobody is answered, and no cluster begun, without what was chosen before': ({ isStale }) => !isStale,
-      'what was given up never happens': ({ effects, never }) => !never.some((id) => effects.includes(id)),
+      'reads and restored clusters include everything chosen before': ({ isStale }) => !isStale,
+      'an abandoned command never takes effect': ({ effects, never }) => !never.some((id) => effects.includes(id)),
     },
 
     dangers: {

@@ -2,7 +2,7 @@ import { type Ballot, ballotName, compareBallots } from '../../consensus/ballot.
 import { configPhaseOf } from '../../consensus/membership/reconfiguration-phase-numbering.js';
 import type { BoundedModel } from '../model-checker.js';
 import { renameKeys } from '../rename-keys.js';
-import { fingerprint } from '../state-copy-and-hash.js';
+import { fingerprint } from '../state-helpers.js';
 import { acceptorOf, EMPTY_VALUE, phase1Value, roundOf, type State, type Steps, type Value } from './specification.js';
 
 /** Bounds of a finite model of one register, for model checking. */

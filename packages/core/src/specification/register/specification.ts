@@ -271,7 +271,7 @@ export const registerSpecification = (electorate: (era: number) => EraQuorums): 
     },
 
     invariants: {
-      'what is chosen was made of what was chosen before': ({ chosen }) =>
+      'each chosen state derives from the previous chosen state': ({ chosen }) =>
         chosen.every(({ value }, i) => i === 0 || derivesFrom(value, chosen[i - 1] as Vote)),
     },
   };

@@ -1,7 +1,7 @@
 import type { Ballot } from '../../consensus/ballot.js';
 import { configPhaseOf } from '../../consensus/membership/reconfiguration-phase-numbering.js';
 import type { BoundedModel } from '../model-checker.js';
-import { fingerprint } from '../state-copy-and-hash.js';
+import { fingerprint } from '../state-helpers.js';
 import { subsetsOf } from '../subsets.js';
 import type { State as ChangingState, Steps as ChangingSteps } from './changing-specification.js';
 import { acceptorOf, type Proposal, type State, type Steps } from './specification.js';

@@ -11,7 +11,7 @@ const fill = async (incarnation: StorageIncarnation, name: string): Promise<void
 
 /** Registers the storage conformance tests for checkpoints. */
 export const checkpointCases = (storageCases: StorageCases): void => {
-  storageCases.rule('replaces the records that a checkpoint covers, and no others', async (fixture) => {
+  storageCases.addTest('replaces the records that a checkpoint covers, and no others', async (fixture) => {
     let incarnation = await fixture.open();
     await fill(incarnation, 'first');
     await incarnation.checkpoint('g/acceptor', 7, 'the state below 7, ', 'in two pieces');
@@ -22,7 +22,7 @@ export const checkpointCases = (storageCases: StorageCases): void => {
     await fixture.reopen();
   });
 
-  storageCases.rule('recovers the newest checkpoint of each role', async (fixture) => {
+  storageCases.addTest('recovers the newest checkpoint of each role', async (fixture) => {
     let incarnation = await fixture.open();
     for (const round of ['first', 'second', 'third']) {
       await fill(incarnation, round);
@@ -34,7 +34,7 @@ export const checkpointCases = (storageCases: StorageCases): void => {
     await fixture.reopen();
   });
 
-  storageCases.rule('returns a checkpoint in the chunks in which it was written', async (fixture) => {
+  storageCases.addTest('returns a checkpoint in the chunks in which it was written', async (fixture) => {
     const incarnation = await fixture.open();
     await fill(incarnation, 'records');
     await incarnation.checkpoint('g/learner', 10, ...Array.from({ length: 300 }, (_, i) => pseudoRandomBytes(1 + i, i)));
@@ -42,7 +42,7 @@ export const checkpointCases = (storageCases: StorageCases): void => {
     await fixture.reopen();
   });
 
-  storageCases.rule('accepts a checkpoint without chunks', async (fixture) => {
+  storageCases.addTest('accepts a checkpoint without chunks', async (fixture) => {
     const incarnation = await fixture.open();
     await fill(incarnation, 'before');
     await incarnation.checkpoint('g/acceptor', 10);
@@ -50,7 +50,7 @@ export const checkpointCases = (storageCases: StorageCases): void => {
     await fixture.reopen();
   });
 
-  storageCases.rule('appends while a checkpoint is being written, and writes checkpoints of two roles concurrently', async (fixture) => {
+  storageCases.addTest('appends while a checkpoint is being written, and writes checkpoints of two roles concurrently', async (fixture) => {
     const incarnation = await fixture.open();
     await fill(incarnation, 'before');
     const large = Array.from({ length: 64 }, (_, i) => pseudoRandomBytes(32_768, i));
@@ -62,7 +62,7 @@ export const checkpointCases = (storageCases: StorageCases): void => {
     await fixture.reopen();
   });
 
-  storageCases.rule(
+  storageCases.addTest(
     'keeps the older checkpoint when reading the state of the next fails, and acknowledges nothing more',
     async (fixture) => {
       const incarnation = await fixture.open();
@@ -82,7 +82,7 @@ export const checkpointCases = (storageCases: StorageCases): void => {
 
   if (!storageCases.subject.capabilities.durable) return;
 
-  storageCases.rule('reclaims the space of records that checkpoints replaced', async (fixture) => {
+  storageCases.addTest('reclaims the space of records that checkpoints replaced', async (fixture) => {
     const incarnation = await fixture.open();
     const rounds = 32;
     for (let i = 0; i < rounds; i++) {
@@ -92,7 +92,7 @@ export const checkpointCases = (storageCases: StorageCases): void => {
     await checkReclaimsHalf(fixture, rounds, 'records that checkpoints replaced');
   });
 
-  storageCases.rule('reclaims the space of older checkpoints', async (fixture) => {
+  storageCases.addTest('reclaims the space of older checkpoints', async (fixture) => {
     const incarnation = await fixture.open();
     await incarnation.append(record('g/acceptor', 'one'));
     const rounds = 12;

@@ -6,7 +6,7 @@ import { record } from './storage-incarnation.js';
 export const crashCases = (storageCases: StorageCases): void => {
   if (!storageCases.subject.capabilities.durable) return;
 
-  storageCases.rule('recovers every acknowledged record after a crash at any moment, and a prefix of the rest', async (fixture) => {
+  storageCases.addTest('recovers every acknowledged record after a crash at any moment, and a prefix of the rest', async (fixture) => {
     const incarnation = await fixture.open();
     const sizes = [10, 700, 3_000];
     for (let i = 0; i < 12; i++)
@@ -18,7 +18,7 @@ export const crashCases = (storageCases: StorageCases): void => {
       );
   });
 
-  storageCases.rule('recovers all, a prefix or none of a batch that a crash interrupted', async (fixture) => {
+  storageCases.addTest('recovers all, a prefix or none of a batch that a crash interrupted', async (fixture) => {
     const incarnation = await fixture.open();
     await incarnation.append(record('g/acceptor', 'before'));
     for (const [count, size] of [
@@ -33,7 +33,7 @@ export const crashCases = (storageCases: StorageCases): void => {
       );
   });
 
-  storageCases.rule('recovers the older checkpoint, and the records above it, when a crash interrupts the next', async (fixture) => {
+  storageCases.addTest('recovers the older checkpoint, and the records above it, when a crash interrupts the next', async (fixture) => {
     const incarnation = await fixture.open();
     for (let round = 0; round < 3; round++) {
       for (let i = 0; i < 4; i++)
@@ -44,7 +44,7 @@ export const crashCases = (storageCases: StorageCases): void => {
     }
   });
 
-  storageCases.rule('can be opened again when a crash interrupted its opening, first or later', async (fixture) => {
+  storageCases.addTest('can be opened again when a crash interrupted its opening, first or later', async (fixture) => {
     await fixture.crashDuring(() => fixture.open());
     for (let i = 0; i < 3; i++) {
       const incarnation = await fixture.reopen();

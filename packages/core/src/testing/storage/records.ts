@@ -7,26 +7,26 @@ const ROLES = ['g/acceptor', 'g/learner', 'h/acceptor'];
 
 /** Registers the storage conformance tests for appending and recovering records. */
 export const recordCases = (storageCases: StorageCases): void => {
-  storageCases.rule('reports the capabilities that its subject declares', async (fixture) => {
+  storageCases.addTest('reports the capabilities that its subject declares', async (fixture) => {
     const { durable } = fixture.place.storage().capabilities;
     check(durable === storageCases.subject.capabilities.durable, `capabilities.durable is ${durable}, but the subject declares otherwise`);
   });
 
-  storageCases.rule('is empty when new: position 0, the generation that it was given, no role', async (fixture) => {
+  storageCases.addTest('is empty when new: position 0, the generation that it was given, no role', async (fixture) => {
     const { recovered } = await fixture.open();
     check(recovered.position === 0, `a new storage has position ${recovered.position}`);
     check(recovered.generation === 'generation 1', `a new storage takes the generation that it is given; it has ${recovered.generation}`);
     check(recovered.roles.size === 0, `a new storage has no roles; it has ${[...recovered.roles.keys()].join(', ')}`);
   });
 
-  storageCases.rule('keeps the generation that it was given first', async (fixture) => {
+  storageCases.addTest('keeps the generation that it was given first', async (fixture) => {
     for (let incarnation = 0; incarnation < 3; incarnation++) {
       const { generation } = (await fixture.reopen()).recovered;
       check(generation === 'generation 1', `incarnation ${incarnation} has ${generation}, but the storage was given generation 1 first`);
     }
   });
 
-  storageCases.rule('recovers the records of every role in append order', async (fixture) => {
+  storageCases.addTest('recovers the records of every role in append order', async (fixture) => {
     const incarnation = await fixture.open();
     for (let i = 0; i < 30; i++)
       await incarnation.append(
@@ -35,7 +35,7 @@ export const recordCases = (storageCases: StorageCases): void => {
     await fixture.reopen();
   });
 
-  storageCases.rule('keeps roles separate, regardless of their names', async (fixture) => {
+  storageCases.addTest('keeps roles separate, regardless of their names', async (fixture) => {
     const incarnation = await fixture.open();
     const roles = ['g/a', 'g/ab', 'g/a/b', 'g', 'g/', '/a', 'G/a', 'g.a', 'g a', 'g%2Fa', 'ünï/cödé', '../escape', '__proto__/constructor'];
     for (let i = 0; i < 3; i++) await incarnation.append(...roles.map((role) => record(role, `${role} has ${i}`)));
@@ -43,18 +43,18 @@ export const recordCases = (storageCases: StorageCases): void => {
     await fixture.reopen();
   });
 
-  storageCases.rule('continues positions across restarts, without a gap', async (fixture) => {
+  storageCases.addTest('continues positions across restarts, without a gap', async (fixture) => {
     for (let incarnation = 0; incarnation < 5; incarnation++) {
       const { append, recovered } = await fixture
         .reopen()
         .then((opened) => ({ append: opened.append.bind(opened), recovered: opened.recovered }));
       check(recovered.position === 3 * incarnation, `after ${3 * incarnation} records the position is ${recovered.position}`);
-      await append(record('g/acceptor', `life ${incarnation}`), record('g/learner', `life ${incarnation}`));
-      await append(record('g/acceptor', `life ${incarnation} again`));
+      await append(record('g/acceptor', `run ${incarnation}`), record('g/learner', `run ${incarnation}`));
+      await append(record('g/acceptor', `run ${incarnation} again`));
     }
   });
 
-  storageCases.rule('accepts an empty batch, which has no position', async (fixture) => {
+  storageCases.addTest('accepts an empty batch, which has no position', async (fixture) => {
     const incarnation = await fixture.open();
     await incarnation.append();
     await incarnation.append(record('g/acceptor', 'one'));
@@ -63,7 +63,7 @@ export const recordCases = (storageCases: StorageCases): void => {
     check(recovered.position === 1, `after one record and two empty batches the position is ${recovered.position}`);
   });
 
-  storageCases.rule('keeps records of one byte up to 1 MiB unchanged, regardless of their contents', async (fixture) => {
+  storageCases.addTest('keeps records of one byte up to 1 MiB unchanged, regardless of their contents', async (fixture) => {
     const incarnation = await fixture.open();
     const sizes = [1, 2, 63, 64, 127, 128, 255, 256, 511, 512, 513, 4_095, 4_096, 4_097, 65_535, 65_536, 1 << 20];
     for (const size of sizes) await incarnation.append(record('g/acceptor', pseudoRandomBytes(size, size)));
@@ -72,7 +72,7 @@ export const recordCases = (storageCases: StorageCases): void => {
     await fixture.reopen();
   });
 
-  storageCases.rule('keeps many small records', async (fixture) => {
+  storageCases.addTest('keeps many small records', async (fixture) => {
     const incarnation = await fixture.open();
     for (let i = 0; i < 20; i++)
       await incarnation.append(...Array.from({ length: 500 }, (_, j) => record(ROLES[j % 3] as string, `batch ${i} record ${j}`)));

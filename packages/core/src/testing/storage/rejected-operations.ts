@@ -6,7 +6,7 @@ import { record, StorageIncarnation } from './storage-incarnation.js';
 
 /** Registers the conformance tests for operations that a storage must reject. */
 export const refusalCases = (storageCases: StorageCases): void => {
-  storageCases.rule('acknowledges nothing before open and after close', async (fixture) => {
+  storageCases.addTest('acknowledges nothing before open and after close', async (fixture) => {
     const unopened = new StorageIncarnation(
       fixture.place.storage(),
       { generation: '', position: 0, roles: new Map() },
@@ -27,16 +27,16 @@ export const refusalCases = (storageCases: StorageCases): void => {
     );
   });
 
-  storageCases.rule('keeps acknowledged records when it is closed during an append', async (fixture) => {
+  storageCases.addTest('keeps acknowledged records when it is closed during an append', async (fixture) => {
     for (let i = 0; i < 5; i++) {
       const incarnation = await fixture.open();
-      const appended = incarnation.append(record('g/acceptor', `life ${i}`), record('g/learner', `life ${i}`)).catch(() => {});
+      const appended = incarnation.append(record('g/acceptor', `run ${i}`), record('g/learner', `run ${i}`)).catch(() => {});
       await Promise.all([appended, fixture.close()]);
     }
     await fixture.open();
   });
 
-  storageCases.rule('refuses a second open, and the first keeps working', async (fixture) => {
+  storageCases.addTest('refuses a second open, and the first keeps working', async (fixture) => {
     const incarnation = await fixture.open();
     await incarnation.append(record('g/acceptor', 'before'));
     const what = 'open of data that is in use';
@@ -48,7 +48,7 @@ export const refusalCases = (storageCases: StorageCases): void => {
     await fixture.reopen();
   });
 
-  storageCases.rule('refuses to open the data of another node or cluster, and leaves it unchanged', async (fixture) => {
+  storageCases.addTest('refuses to open the data of another node or cluster, and leaves it unchanged', async (fixture) => {
     const incarnation = await fixture.open();
     await incarnation.append(record('g/acceptor', 'mine'));
     await fixture.close();
@@ -65,7 +65,7 @@ export const refusalCases = (storageCases: StorageCases): void => {
   if (!storageCases.subject.failing) return;
 
   for (const first of ['append', 'checkpoint'] as const)
-    storageCases.rule(`acknowledges nothing more after an error of ${first}, and loses nothing`, async (fixture) => {
+    storageCases.addTest(`acknowledges nothing more after an error of ${first}, and loses nothing`, async (fixture) => {
       const incarnation = await fixture.open();
       for (let i = 0; i < 3; i++) await incarnation.append(record('g/acceptor', `acknowledged ${i}`));
       await incarnation.checkpoint('g/acceptor', 2, 'acknowledged');
@@ -79,7 +79,7 @@ export const refusalCases = (storageCases: StorageCases): void => {
       else await work();
     });
 
-  storageCases.rule('acknowledges nothing more after a write that failed, though the disk works again', async (fixture) => {
+  storageCases.addTest('acknowledges nothing more after a write that failed, though the disk works again', async (fixture) => {
     const { fail } = fixture.place;
     const repair = fixture.place.mend ?? fixture.place.repair;
     if (fail === undefined || repair === undefined) return;

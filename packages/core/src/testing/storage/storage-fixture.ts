@@ -117,7 +117,7 @@ export class StorageCases {
   ) {}
 
   /** Registers a conformance test, which gets a fixture with an empty data location of its own. */
-  rule(name: string, body: (storageFixture: StorageFixture) => Promise<void>): void {
+  addTest(name: string, body: (storageFixture: StorageFixture) => Promise<void>): void {
     const timeoutMs = this.subject.timeout ?? this.subject.patience ?? DEFAULT_TIMEOUT_MS;
     this.runner.it(
       name,

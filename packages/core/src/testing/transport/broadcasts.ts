@@ -22,7 +22,7 @@ const checkBroadcast = async (
   to: readonly TransportEventRecorder[],
   rule: string,
 ): Promise<void> => {
-  const text = fixture.text(from, 'all');
+  const text = fixture.uniqueText(from, 'all');
   await fixture.waiter.until(
     `${rule}: ${to.map(({ node }) => node).join(' and ')} receive the broadcasts of ${from.node}`,
     () => to.every((probe) => probe.hasReceived(text)),
@@ -41,7 +41,7 @@ const startSubscribers = async (fixture: TransportFixture, ...nodes: readonly st
 export const broadcastCases = (transportCases: TransportCases): void => {
   if (transportCases.subject.broadcasts !== true) return;
 
-  transportCases.rule('delivers a broadcast to every subscribed node, including its sender, and to no other', {}, async (fixture) => {
+  transportCases.addTest('delivers a broadcast to every subscribed node, including its sender, and to no other', {}, async (fixture) => {
     const a = fixture.createProbe('a');
     check(!broadcast(a, 'too early'), 'broadcast before start returned true');
     a.transport.hearBroadcasts?.();
@@ -58,11 +58,11 @@ export const broadcastCases = (transportCases: TransportCases): void => {
     await checkBroadcast(fixture, c, [a], 'a stopped node does not block the others');
   });
 
-  transportCases.rule('delivers the broadcasts of all nodes to each of them in one order, most of the time', {}, async (fixture) => {
+  transportCases.addTest('delivers the broadcasts of all nodes to each of them in one order, most of the time', {}, async (fixture) => {
     const probes = await startSubscribers(fixture, 'a', 'b', 'c');
     const orders: string[][] = [];
     for (let round = 0; round < BROADCAST_ROUNDS; round++) {
-      const texts = probes.map((probe) => fixture.text(probe, 'all'));
+      const texts = probes.map((probe) => fixture.uniqueText(probe, 'all'));
       const receivedBy = ({ received }: TransportEventRecorder): string[] =>
         [...new Set(received.slice(-100).map(textOf))].filter((text) => texts.includes(text));
       const allArrived = (): boolean => probes.every((probe) => receivedBy(probe).length === texts.length);
@@ -81,7 +81,7 @@ export const broadcastCases = (transportCases: TransportCases): void => {
 
   if (transportCases.subject.broker !== true) return;
 
-  transportCases.rule('receives broadcasts again once its broker is back', {}, async (fixture) => {
+  transportCases.addTest('receives broadcasts again once its broker is back', {}, async (fixture) => {
     const probes = await startSubscribers(fixture, 'a', 'b');
     const restart = await brokerOf(fixture).kill();
     await restart();

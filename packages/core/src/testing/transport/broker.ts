@@ -23,7 +23,7 @@ export const brokerCases = (transportCases: TransportCases): void => {
   if (transportCases.subject.broker !== true) return;
   const nodes = ['a', 'b'];
 
-  transportCases.rule('reports that its broker has exited, and resumes once it is back', { nodes }, async (fixture) => {
+  transportCases.addTest('reports that its broker has exited, and resumes once it is back', { nodes }, async (fixture) => {
     const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
     await fixture.checkBothWays(a, b, 'frames arrive');
     const restart = await brokerOf(fixture).kill();
@@ -32,7 +32,7 @@ export const brokerCases = (transportCases: TransportCases): void => {
     await fixture.checkBothWays(a, b, 'once the broker is back frames arrive');
   });
 
-  transportCases.rule('reports that its broker hangs, and resumes once the broker does', { nodes }, async (fixture) => {
+  transportCases.addTest('reports that its broker hangs, and resumes once the broker does', { nodes }, async (fixture) => {
     const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
     await fixture.checkBothWays(a, b, 'frames arrive');
     const resume = await brokerOf(fixture).stall();
@@ -41,7 +41,7 @@ export const brokerCases = (transportCases: TransportCases): void => {
     await fixture.checkBothWays(a, b, 'once the broker resumes frames arrive');
   });
 
-  transportCases.rule('delays its start while its broker is absent, and reports that', { nodes }, async (fixture) => {
+  transportCases.addTest('delays its start while its broker is absent, and reports that', { nodes }, async (fixture) => {
     const restart = await brokerOf(fixture).kill();
     const a = fixture.createProbe('a');
     const started = fixture.start(a);
@@ -53,7 +53,7 @@ export const brokerCases = (transportCases: TransportCases): void => {
     await fixture.checkBothWays(a, await fixture.startNode('b'), 'once the broker is there frames arrive');
   });
 
-  transportCases.rule('stops while its broker hangs', { nodes }, async (fixture) => {
+  transportCases.addTest('stops while its broker hangs', { nodes }, async (fixture) => {
     const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
     await fixture.checkBothWays(a, b, 'frames arrive');
     const resume = await brokerOf(fixture).stall();

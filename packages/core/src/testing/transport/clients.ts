@@ -10,8 +10,8 @@ const checkRequestReply = async (
   node: TransportEventRecorder,
   rule: string,
 ): Promise<void> => {
-  const question = fixture.text(client, node.node);
-  const answer = fixture.text(node, client.node);
+  const question = fixture.uniqueText(client, node.node);
+  const answer = fixture.uniqueText(node, client.node);
   const sendRequest = () => void client.transport.send(node.node, bytesOf(question));
   await fixture.waiter.until(
     `${rule}: ${node.node} receives a frame from the client ${client.node}`,
@@ -33,7 +33,7 @@ export const clientCases = (transportCases: TransportCases): void => {
   if (!transportCases.subject.capabilities.clients) return;
   const nodes = ['a', 'b'];
 
-  transportCases.rule(
+  transportCases.addTest(
     'accepts a client without a port, and delivers replies to it',
     { nodes, clients: ['shop', 'till'] },
     async (fixture) => {
@@ -52,7 +52,7 @@ export const clientCases = (transportCases: TransportCases): void => {
     },
   );
 
-  transportCases.rule(
+  transportCases.addTest(
     'delivers replies to a client from a node that it has not contacted',
     { nodes, clients: ['shop'] },
     async (fixture) => {
@@ -68,14 +68,14 @@ export const clientCases = (transportCases: TransportCases): void => {
     },
   );
 
-  transportCases.rule('accepts a client that started before the nodes', { nodes, clients: ['shop'] }, async (fixture) => {
+  transportCases.addTest('accepts a client that started before the nodes', { nodes, clients: ['shop'] }, async (fixture) => {
     const shop = await fixture.startNode('shop');
     shop.transport.send('a', bytesOf('too early'));
     const a = await fixture.startNode('a');
     await checkRequestReply(fixture, shop, a, 'a client that came first is answered');
   });
 
-  transportCases.rule(
+  transportCases.addTest(
     'lets a client reconnect under its name, and keeps working without it',
     { nodes, clients: ['shop'] },
     async (fixture) => {
@@ -92,7 +92,7 @@ export const clientCases = (transportCases: TransportCases): void => {
     },
   );
 
-  transportCases.rule('lets a client reach a node that starts again', { nodes, clients: ['shop'] }, async (fixture) => {
+  transportCases.addTest('lets a client reach a node that starts again', { nodes, clients: ['shop'] }, async (fixture) => {
     const shop = await fixture.startNode('shop');
     for (let incarnation = 1; incarnation <= 3; incarnation++) {
       const a = await fixture.startNode('a');

@@ -49,7 +49,7 @@ const suppressUnhandledErrors = (): (() => void) => {
 export const deliveryCases = (transportCases: TransportCases): void => {
   const nodes = ['a', 'b'];
 
-  transportCases.rule('reports the capabilities that its subject declares, and a frame size limit', { nodes }, async (fixture) => {
+  transportCases.addTest('reports the capabilities that its subject declares, and a frame size limit', { nodes }, async (fixture) => {
     const { clients = false, tellsPeers = false, maxFrameBytes } = fixture.createProbe('a').transport.capabilities;
     const { capabilities } = transportCases.subject;
     check(clients === (capabilities.clients ?? false), `capabilities.clients is ${clients}, but the subject declares otherwise`);
@@ -63,22 +63,22 @@ export const deliveryCases = (transportCases: TransportCases): void => {
     );
   });
 
-  transportCases.rule('carries frames between two nodes, both ways', { nodes }, async (fixture) => {
+  transportCases.addTest('carries frames between two nodes, both ways', { nodes }, async (fixture) => {
     const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
     for (let i = 0; i < 20; i++) await fixture.checkBothWays(a, b, 'frames arrive');
   });
 
-  transportCases.rule('never delivers frames that a node sends to itself', { nodes }, async (fixture) => {
+  transportCases.addTest('never delivers frames that a node sends to itself', { nodes }, async (fixture) => {
     const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
     for (let i = 0; i < 5; i++) {
-      a.transport.send('a', bytesOf(fixture.text(a, 'a')));
+      a.transport.send('a', bytesOf(fixture.uniqueText(a, 'a')));
       await fixture.checkBothWays(a, b, 'a node that sends to itself and to others still reaches the others');
     }
     const own = a.received.map(textOf).find((text) => text.startsWith('a to'));
     check(own === undefined, `a node must not receive its own frames: a received ${JSON.stringify(own)}, which it sent`);
   });
 
-  transportCases.rule('carries frames of one byte up to its limit, whole and unchanged', { nodes }, async (fixture) => {
+  transportCases.addTest('carries frames of one byte up to its limit, whole and unchanged', { nodes }, async (fixture) => {
     const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
     const maxBytes = a.transport.capabilities.maxFrameBytes;
     const sizes = [1, 2, 64, 127, 128, 129, 255, 256, 257, 4_096, 65_535, 65_536, 65_537, 1_000_000, maxBytes].filter(
@@ -93,7 +93,7 @@ export const deliveryCases = (transportCases: TransportCases): void => {
     );
   });
 
-  transportCases.rule('carries any bytes, and only the frame if it is a view of a larger buffer', { nodes }, async (fixture) => {
+  transportCases.addTest('carries any bytes, and only the frame if it is a view of a larger buffer', { nodes }, async (fixture) => {
     const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
     const every = Uint8Array.from({ length: 1_024 }, (_, i) => (i < 512 ? i : i >> 1));
     const texts = ['\r\n', '\n\n', '\0', '{"json":true}\n', 'GET / HTTP/1.1\r\n\r\n', 'PUB a 5\r\nhello\r\n', 'ünïcödé \u{1F600}'];
@@ -116,7 +116,7 @@ export const deliveryCases = (transportCases: TransportCases): void => {
       );
   });
 
-  transportCases.rule('drops a frame over its limit at once, reports that, and carries the next', { nodes }, async (fixture) => {
+  transportCases.addTest('drops a frame over its limit at once, reports that, and carries the next', { nodes }, async (fixture) => {
     const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
     await fixture.checkBothWays(a, b, 'frames arrive');
     const maxBytes = a.transport.capabilities.maxFrameBytes;
@@ -127,7 +127,7 @@ export const deliveryCases = (transportCases: TransportCases): void => {
     check(over === undefined, `a frame over the limit of ${maxBytes} bytes arrived`);
   });
 
-  transportCases.rule('never changes or reuses a frame that it delivered', { nodes }, async (fixture) => {
+  transportCases.addTest('never changes or reuses a frame that it delivered', { nodes }, async (fixture) => {
     const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
     const delivered: { frame: Uint8Array; copy: Uint8Array }[] = [];
     b.transport.inbound$.subscribe((frame) => delivered.push({ frame, copy: Uint8Array.from(frame) }));
@@ -144,7 +144,7 @@ export const deliveryCases = (transportCases: TransportCases): void => {
     );
   });
 
-  transportCases.rule('keeps working when a subscriber of inbound$ throws', { nodes }, async (fixture) => {
+  transportCases.addTest('keeps working when a subscriber of inbound$ throws', { nodes }, async (fixture) => {
     const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
     const restoreHandler = suppressUnhandledErrors();
     const broken = b.transport.inbound$.subscribe(() => {
@@ -159,7 +159,7 @@ export const deliveryCases = (transportCases: TransportCases): void => {
     }
   });
 
-  transportCases.rule('tolerates a frame for an unknown node, and delivers it to no other', { nodes }, async (fixture) => {
+  transportCases.addTest('tolerates a frame for an unknown node, and delivers it to no other', { nodes }, async (fixture) => {
     const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
     for (const name of ['nobody', 'a-b_C9', 'x'.repeat(64), '__proto__', 'constructor']) {
       try {
@@ -172,7 +172,7 @@ export const deliveryCases = (transportCases: TransportCases): void => {
     check(![a, b].some((probe) => probe.hasReceived('lost')), 'a frame for another name arrived');
   });
 
-  transportCases.rule('connects many nodes in a full mesh', { nodes: [...'abcdefg'] }, async (fixture) => {
+  transportCases.addTest('connects many nodes in a full mesh', { nodes: [...'abcdefg'] }, async (fixture) => {
     const probes = await fixture.startNodes(...'abcdefg');
     await Promise.all(
       probes.flatMap((from) =>

@@ -46,8 +46,8 @@ const checkRequestReply = async (
   node: TransportEventRecorder,
   rule: string,
 ): Promise<void> => {
-  const question = frameOf(newcomer, node, fixture.text(newcomer, node.node));
-  const answer = frameOf(node, newcomer, fixture.text(node, newcomer.node));
+  const question = frameOf(newcomer, node, fixture.uniqueText(newcomer, node.node));
+  const answer = frameOf(node, newcomer, fixture.uniqueText(node, newcomer.node));
   const hasReceived = (probe: TransportEventRecorder, frame: Uint8Array) => probe.received.some((one) => same(one, frame));
   const sendRequest = () => void newcomer.transport.send(node.node, question.slice());
   await fixture.waiter.until(
@@ -74,7 +74,7 @@ export const memberCases = (transportCases: TransportCases): void => {
   const nodes = ['a', 'b'];
   const setting = { cluster: CLUSTER, nodes };
 
-  transportCases.rule('reports its address, and refuses invalid addresses', setting, async (fixture) => {
+  transportCases.addTest('reports its address, and refuses invalid addresses', setting, async (fixture) => {
     const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
     const { length } = bytesOf(addressOf(a));
     check(length > 0 && length <= 1_024, `reachedAt has 1 to 1,024 bytes: it has ${length}`);
@@ -100,9 +100,9 @@ export const memberCases = (transportCases: TransportCases): void => {
     await fixture.checkBothWays(a, b, 'after an address was refused, frames still use the previous one');
   });
 
-  transportCases.rule('answers an unknown node', setting, async (fixture) => {
+  transportCases.addTest('answers an unknown node', setting, async (fixture) => {
     const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
-    const d = fixture.newcomer('d');
+    const d = fixture.createUnconfiguredNode('d');
     await fixture.start(d);
     giveAddresses(d, a, b);
     for (const node of [a, b]) await checkRequestReply(fixture, d, node, 'a newcomer is answered');
@@ -111,17 +111,17 @@ export const memberCases = (transportCases: TransportCases): void => {
     await fixture.checkBothWays(a, b, 'with a newcomer present, nodes reach each other');
   });
 
-  transportCases.rule('accepts addresses before it starts', setting, async (fixture) => {
+  transportCases.addTest('accepts addresses before it starts', setting, async (fixture) => {
     const a = await fixture.startNode('a');
-    const d = fixture.newcomer('d');
+    const d = fixture.createUnconfiguredNode('d');
     giveAddresses(d, a);
     await fixture.start(d);
     await checkRequestReply(fixture, d, a, 'addresses set before the start remain valid after it');
   });
 
-  transportCases.rule('identifies the node at an address, or reports why there is no response', setting, async (fixture) => {
+  transportCases.addTest('identifies the node at an address, or reports why there is no response', setting, async (fixture) => {
     const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
-    const d = fixture.newcomer('d');
+    const d = fixture.createUnconfiguredNode('d');
     const whoIs = (probe: TransportEventRecorder, address: string) => () => requiredMember(probe, 'whoIs')(address);
     check(
       (await fixture.waiter.failure('whoIs before start fails', whoIs(d, addressOf(a)))) instanceof SynodError,
@@ -130,7 +130,7 @@ export const memberCases = (transportCases: TransportCases): void => {
     await fixture.start(d);
     const found = await Promise.all([a, b, a].map((node) => fixture.waiter.result('whoIs emits a name', whoIs(d, addressOf(node)))));
     check(found.join() === 'a,b,a', `whoIs emits the name of the node at the address: for a, b and a it emitted ${found.join()}`);
-    const gone = fixture.newcomer('e');
+    const gone = fixture.createUnconfiguredNode('e');
     await fixture.start(gone);
     const address = addressOf(gone);
     await fixture.stop(gone);
@@ -140,10 +140,10 @@ export const memberCases = (transportCases: TransportCases): void => {
     await checkRequestReply(fixture, d, a, 'after calling whoIs, a newcomer is answered');
   });
 
-  transportCases.rule('reaches nodes that have moved, several at once, with frames in flight', setting, async (fixture) => {
+  transportCases.addTest('reaches nodes that have moved, several at once, with frames in flight', setting, async (fixture) => {
     const a = await fixture.startNode('a');
     for (let incarnation = 1; incarnation <= 3; incarnation++) {
-      const moved = ['b', 'c'].map((node) => fixture.newcomer(node));
+      const moved = ['b', 'c'].map((node) => fixture.createUnconfiguredNode(node));
       for (const probe of moved) await fixture.start(probe);
       for (const { node } of moved) for (let i = 0; i < 200; i++) a.transport.send(node, new Uint8Array(1_000));
       introduce(a, ...moved);
@@ -155,9 +155,9 @@ export const memberCases = (transportCases: TransportCases): void => {
     }
   });
 
-  transportCases.rule('changes nothing when it is given the same address again', setting, async (fixture) => {
+  transportCases.addTest('changes nothing when it is given the same address again', setting, async (fixture) => {
     const a = await fixture.startNode('a');
-    const b = fixture.newcomer('b');
+    const b = fixture.createUnconfiguredNode('b');
     await fixture.start(b);
     introduce(a, b);
     await fixture.checkBothWays(a, b, 'frames arrive');
@@ -171,13 +171,13 @@ export const memberCases = (transportCases: TransportCases): void => {
     );
   });
 
-  transportCases.rule(
+  transportCases.addTest(
     'sends nothing to a node that it forgot, and reports no status for it',
     { ...setting, nodes: ['a', 'c'] },
     async (fixture) => {
       const [a, c] = (await fixture.startNodes('a', 'c')) as [TransportEventRecorder, TransportEventRecorder];
       // Start b without the address of any other node, so that it sends no frames from which a could learn its address again.
-      const b = fixture.newcomer('b');
+      const b = fixture.createUnconfiguredNode('b');
       await fixture.start(b);
       giveAddresses(a, b);
       await fixture.checkReaches(a, b, 'frames arrive');
@@ -197,7 +197,7 @@ export const memberCases = (transportCases: TransportCases): void => {
     },
   );
 
-  transportCases.rule('keeps nothing for a node that it forgot, and answers it when it reconnects', setting, async (fixture) => {
+  transportCases.addTest('keeps nothing for a node that it forgot, and answers it when it reconnects', setting, async (fixture) => {
     const a = await fixture.startNode('a');
     for (let i = 0; i < 20; i++) a.transport.send('b', bytesOf('stale'));
     requiredMember(a, 'forget')('b');

@@ -26,7 +26,7 @@ const counters = () =>
   );
 
 /** Real nodes that run over the network of one test. */
-class Deployment {
+class TestCluster {
   readonly counters = counters();
   readonly #running = new Set<RunningNode>();
 
@@ -70,8 +70,8 @@ export const deploymentCases = (transportCases: TransportCases): void => {
   const cluster = 'conformance';
   const clients = transportCases.subject.capabilities.clients ? ['shop'] : [];
 
-  transportCases.rule('carries a deployment of three nodes, one of which starts again', { cluster, clients }, async (fixture) => {
-    const deployment = new Deployment(fixture, colocated(['a', 'b', 'c']), cluster, transportCases.timeoutMs);
+  transportCases.addTest('carries a deployment of three nodes, one of which starts again', { cluster, clients }, async (fixture) => {
+    const deployment = new TestCluster(fixture, colocated(['a', 'b', 'c']), cluster, transportCases.timeoutMs);
     try {
       const storages = [new MemoryStorage(), new MemoryStorage(), new MemoryStorage()] as const;
       const [a, b, c] = (await Promise.all((['a', 'b', 'c'] as const).map((node, i) => deployment.start(node, storages[i])))) as [
@@ -101,9 +101,9 @@ export const deploymentCases = (transportCases: TransportCases): void => {
     }
   });
 
-  transportCases.rule('isolates a deployment from a node of another deployment', { cluster }, async (fixture) => {
-    const ours = new Deployment(fixture, colocated(['a', 'b']), cluster, transportCases.timeoutMs);
-    const theirs = new Deployment(fixture, colocated(['a', 'b', 'c']), cluster, 500);
+  transportCases.addTest('isolates a deployment from a node of another deployment', { cluster }, async (fixture) => {
+    const ours = new TestCluster(fixture, colocated(['a', 'b']), cluster, transportCases.timeoutMs);
+    const theirs = new TestCluster(fixture, colocated(['a', 'b', 'c']), cluster, 500);
     try {
       const a = await ours.start('a', new MemoryStorage());
       const foreign = await theirs.start('c', new MemoryStorage(), 'another-deployment');

@@ -42,7 +42,7 @@ const errorOf = (fixture: TransportFixture, what: string, call: () => ReturnType
 export const lifecycleCases = (transportCases: TransportCases): void => {
   const nodes = ['a', 'b'];
 
-  transportCases.rule('accepts no frame before start and after stop', { nodes }, async (fixture) => {
+  transportCases.addTest('accepts no frame before start and after stop', { nodes }, async (fixture) => {
     const b = await fixture.startNode('b');
     const a = fixture.createProbe('a');
     checkSendRefused(a, 'b', 'before start');
@@ -58,20 +58,20 @@ export const lifecycleCases = (transportCases: TransportCases): void => {
     check(!b.hasReceived('before start ') && !b.hasReceived('after stop '), 'a frame that send did not accept arrived');
   });
 
-  transportCases.rule('may be started twice: the second start changes nothing', { nodes }, async (fixture) => {
+  transportCases.addTest('may be started twice: the second start changes nothing', { nodes }, async (fixture) => {
     const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
     const error = await errorOf(fixture, 'a second start of a transport ends', () => a.transport.start());
     if (error !== undefined) checkErrorType(SynodError, error, 'a second start that is refused');
     await fixture.checkBothWays(a, b, 'after a second start frames arrive');
   });
 
-  transportCases.rule('may be stopped twice', { nodes }, async (fixture) => {
+  transportCases.addTest('may be stopped twice', { nodes }, async (fixture) => {
     const a = await fixture.startNode('a');
     await Promise.all([fixture.stop(a), fixture.waiter.result('a second stop during the first completes', () => a.transport.stop())]);
     await fixture.waiter.result('a second stop after the first completes', () => a.transport.stop());
   });
 
-  transportCases.rule('may be stopped before it was started, and is never started again', { nodes }, async (fixture) => {
+  transportCases.addTest('may be stopped before it was started, and is never started again', { nodes }, async (fixture) => {
     const unused = fixture.createProbe('a');
     await fixture.stop(unused);
     const used = await fixture.startNode('a');
@@ -87,7 +87,7 @@ export const lifecycleCases = (transportCases: TransportCases): void => {
     await fixture.checkBothWays(a, b, 'the next incarnation is reached');
   });
 
-  transportCases.rule('releases its address if it is stopped while it starts', { nodes }, async (fixture) => {
+  transportCases.addTest('releases its address if it is stopped while it starts', { nodes }, async (fixture) => {
     const first = fixture.createProbe('a');
     const starting = errorOf(fixture, 'start of a transport that is stopped meanwhile ends', () => first.transport.start());
     await fixture.stop(first);
@@ -97,7 +97,7 @@ export const lifecycleCases = (transportCases: TransportCases): void => {
     await fixture.checkBothWays(a, b, 'the next incarnation is reached');
   });
 
-  transportCases.rule(
+  transportCases.addTest(
     'refuses a second node of the same name while the first is up, and the first keeps working',
     { nodes },
     async (fixture) => {
@@ -112,7 +112,7 @@ export const lifecycleCases = (transportCases: TransportCases): void => {
     },
   );
 
-  transportCases.rule('stops under load, and nothing arrives afterwards', { nodes }, async (fixture) => {
+  transportCases.addTest('stops under load, and nothing arrives afterwards', { nodes }, async (fixture) => {
     const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
     await fixture.checkBothWays(a, b, 'frames arrive');
     const stopLoad = load([a, b], [b, a]);
@@ -128,7 +128,7 @@ export const lifecycleCases = (transportCases: TransportCases): void => {
     }
   });
 
-  transportCases.rule('stops at once while frames wait for peers that are absent', {}, async (fixture) => {
+  transportCases.addTest('stops at once while frames wait for peers that are absent', {}, async (fixture) => {
     const a = await fixture.startNode('a');
     for (let i = 0; i < 200; i++) for (const node of ['b', 'c']) a.transport.send(node, new Uint8Array(10_000));
     await fixture.stop(a);

@@ -6,7 +6,7 @@ import type { TransportCases } from './transport-fixture.js';
 export const peerCases = (transportCases: TransportCases): void => {
   const nodes = ['a', 'b'];
 
-  transportCases.rule(
+  transportCases.addTest(
     'starts while its peers are absent, and reaches them once they start',
     { nodes: ['a', 'b', 'c'] },
     async (fixture) => {
@@ -20,7 +20,7 @@ export const peerCases = (transportCases: TransportCases): void => {
     },
   );
 
-  transportCases.rule('reaches every new incarnation of a peer', { nodes }, async (fixture) => {
+  transportCases.addTest('reaches every new incarnation of a peer', { nodes }, async (fixture) => {
     const a = await fixture.startNode('a');
     const incarnations: TransportEventRecorder[] = [];
     for (let incarnation = 1; incarnation <= 4; incarnation++) {
@@ -39,7 +39,7 @@ export const peerCases = (transportCases: TransportCases): void => {
     );
   });
 
-  transportCases.rule(
+  transportCases.addTest(
     'keeps a bounded queue for a peer that reads nothing, and delays no other peer',
     { nodes: ['a', 'b', 'c'] },
     async (fixture) => {
@@ -74,7 +74,7 @@ export const peerCases = (transportCases: TransportCases): void => {
   );
 
   if (transportCases.subject.capabilities.tellsPeers)
-    transportCases.rule('reports when a peer connects and disconnects', { nodes }, async (fixture) => {
+    transportCases.addTest('reports when a peer connects and disconnects', { nodes }, async (fixture) => {
       const a = await fixture.startNode('a');
       for (let incarnation = 1; incarnation <= 2; incarnation++) {
         const b = await fixture.startNode('b');
@@ -95,7 +95,7 @@ export const peerCases = (transportCases: TransportCases): void => {
     });
 
   if (transportCases.subject.strangers)
-    transportCases.rule('keeps working after an unknown sender sent garbage', { nodes }, async (fixture) => {
+    transportCases.addTest('keeps working after an unknown sender sent garbage', { nodes }, async (fixture) => {
       const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
       await fixture.checkBothWays(a, b, 'frames arrive');
       const { network } = fixture;

@@ -27,8 +27,9 @@ export class TransportFixture {
   }
 
   /** Creates a transport for the node as if it ran on a new machine, which knows no other node's address. Does not start it. */
-  newcomer(node: string): TransportEventRecorder {
-    if (this.network.newcomer === undefined) throw new Error('the subject declares `reaches`, but its network has no `newcomer`');
+  createUnconfiguredNode(node: string): TransportEventRecorder {
+    if (this.network.newcomer === undefined)
+      throw new Error('the subject declares `reaches`, but its network has no `createUnconfiguredNode`');
     return this.#probe(node, this.network.newcomer(node));
   }
 
@@ -57,13 +58,13 @@ export class TransportFixture {
   }
 
   /** Returns a payload string that is unique within this test. */
-  text(from: TransportEventRecorder, to: string): string {
+  uniqueText(from: TransportEventRecorder, to: string): string {
     return `${from.node} to ${to}, no. ${this.#sent++}`;
   }
 
   /** Checks that a frame sent by `from` eventually arrives at `to`. */
   async checkReaches(from: TransportEventRecorder, to: TransportEventRecorder, rule: string): Promise<void> {
-    const text = this.text(from, to.node);
+    const text = this.uniqueText(from, to.node);
     await this.waiter.until(
       `${rule}: ${to.node} receives a frame from ${from.node}`,
       () => to.hasReceived(text),
@@ -104,7 +105,7 @@ export class TransportCases {
   }
 
   /** Registers a test that runs on its own network. */
-  rule(name: string, setting: Partial<TransportSetting>, body: (transportFixture: TransportFixture) => Promise<void>): void {
+  addTest(name: string, setting: Partial<TransportSetting>, body: (transportFixture: TransportFixture) => Promise<void>): void {
     const { nodes = ['a', 'b', 'c'], clients = [], cluster = 'conformance' } = setting;
     this.runner.it(
       name,

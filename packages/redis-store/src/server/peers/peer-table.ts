@@ -40,7 +40,7 @@ export class PeerTable {
    * Stops counting the subscribers of nodes that are down or are not members. Returns true if a node has come back and must be asked for
    * its subscriber counts.
    */
-  observe(members: readonly Member[]): boolean {
+  updateLiveness(members: readonly Member[]): boolean {
     let hasReturned = false;
     for (const [node, peer] of this.#peers) {
       if (!members.some((member) => member.node === node && member.answers)) peer.state = 'down';
@@ -53,12 +53,12 @@ export class PeerTable {
   }
 
   /** Forgets the subscriber counts of all other nodes, but keeps their addresses. */
-  invalidate(): void {
+  forgetCounts(): void {
     for (const [node, peer] of this.#peers) this.#peers.set(node, { ...peer, counts: new SubscriptionCounts() });
   }
 
   /** Yields each node that is up, with its counts. */
-  *live(): Iterable<readonly [node: string, counts: SubscriptionCounts]> {
+  *livePeers(): Iterable<readonly [node: string, counts: SubscriptionCounts]> {
     for (const [node, { state, counts }] of this.#peers) if (state === 'up') yield [node, counts];
   }
 

@@ -51,7 +51,7 @@ export class SubscriberCountAnnouncer {
 
   constructor(private readonly options: AnnouncerOptions) {}
 
-  count(kind: Kind, name: string, change: 1 | -1): void {
+  adjustCount(kind: Kind, name: string, change: 1 | -1): void {
     this.#counts.set(kind, name, this.#counts.get(kind, name) + change);
     this.#changed[kind].add(name);
     this.#isDue = true;
@@ -84,7 +84,7 @@ export class SubscriberCountAnnouncer {
    * Called when the local replica has executed a log entry with this process's subscriber counts. If that is the update in flight, marks it
    * as successful.
    */
-  executed({ sequence }: PeerMessageOf<'subscriptions'>): void {
+  onUpdateExecuted({ sequence }: PeerMessageOf<'subscriptions'>): void {
     if (this.#inFlight?.sequence === sequence) this.#inFlight.settle(true);
   }
 
@@ -92,7 +92,7 @@ export class SubscriberCountAnnouncer {
    * Marks the subscriber-count update in flight as failed. Used when the local replica will never execute its log entry, for example after
    * skipping that entry by installing a snapshot.
    */
-  abort(): void {
+  failPendingUpdate(): void {
     this.#inFlight?.settle(false);
   }
 

@@ -32,9 +32,9 @@ const COLLECTION_CODECS: Readonly<Record<CollectionType, CollectionCodec<Collect
     *read(reader) {
       const fields = new HashFields({});
       for (let left = yield* readNumber(reader); left > 0; left--) {
-        yield* reader.need(8);
+        yield* reader.awaitBytes(8);
         const [nameLength, valueLength] = [reader.u32(), reader.u32()];
-        yield* reader.need(nameLength + valueLength);
+        yield* reader.awaitBytes(nameLength + valueLength);
         fields.set(reader.text(nameLength), reader.text(valueLength));
       }
       return fields;

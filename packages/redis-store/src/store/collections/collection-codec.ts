@@ -26,13 +26,13 @@ export const writeString = (writer: ChunkWriter, text: string): void => {
 };
 
 export function* readNumber(reader: ChunkReader): ChunkDecoder<number> {
-  yield* reader.need(8);
+  yield* reader.awaitBytes(8);
   return reader.f64();
 }
 
 export function* readString(reader: ChunkReader): ChunkDecoder<string> {
-  yield* reader.need(4);
+  yield* reader.awaitBytes(4);
   const length = reader.u32();
-  yield* reader.need(length);
+  yield* reader.awaitBytes(length);
   return reader.text(length);
 }

@@ -48,18 +48,18 @@ export class CountedBTree<T> {
   }
 
   insert(index: number, item: T): void {
-    const root = this.#owned(this.#root);
+    const root = this.#writableNode(this.#root);
     const sibling = this.#insertBelow(root, index, item);
     this.#root = sibling === undefined ? root : new Node(this.#edition, root.height + 1, [root, sibling], root.size + sibling.size);
   }
 
   /** Replaces the item at `index`, which must exist. */
   replace(index: number, item: T): void {
-    let node = (this.#root = this.#owned(this.#root));
+    let node = (this.#root = this.#writableNode(this.#root));
     let at = index;
     while (node.height > 0) {
       const position = findChild(node, at);
-      const child = this.#owned(node.parts[position.child] as Node<T>);
+      const child = this.#writableNode(node.parts[position.child] as Node<T>);
       node.parts[position.child] = child;
       node = child;
       at = position.at;
@@ -69,7 +69,7 @@ export class CountedBTree<T> {
 
   /** Removes and returns the item at `index`, which must exist. */
   remove(index: number): T {
-    const root = this.#owned(this.#root);
+    const root = this.#writableNode(this.#root);
     const removed = this.#removeBelow(root, index);
     this.#root = root;
     while (this.#root.height > 0 && this.#root.parts.length === 1) this.#root = this.#root.parts[0] as Node<T>;
@@ -129,7 +129,7 @@ export class CountedBTree<T> {
     return { items: node.parts as T[], first: index - at };
   }
 
-  #owned(node: Node<T>): Node<T> {
+  #writableNode(node: Node<T>): Node<T> {
     return node.edition === this.#edition ? node : new Node(this.#edition, node.height, node.parts.slice(), node.size);
   }
 
@@ -138,7 +138,7 @@ export class CountedBTree<T> {
     if (node.height === 0) insertAt(node.parts, index, item);
     else {
       const { child, at } = findChild(node, index);
-      const childNode = this.#owned(node.parts[child] as Node<T>);
+      const childNode = this.#writableNode(node.parts[child] as Node<T>);
       node.parts[child] = childNode;
       const sibling = this.#insertBelow(childNode, at, item);
       if (sibling !== undefined) node.parts.splice(child + 1, 0, sibling);
@@ -158,7 +158,7 @@ export class CountedBTree<T> {
     const { child, at } = node.height === 0 ? { child: index, at: 0 } : findChild(node, index);
     node.size--;
     if (node.height === 0) return takeAt(node.parts, index) as T;
-    const childNode = this.#owned(node.parts[child] as Node<T>);
+    const childNode = this.#writableNode(node.parts[child] as Node<T>);
     node.parts[child] = childNode;
     const removed = this.#removeBelow(childNode, at);
     if (childNode.parts.length === 0) node.parts.splice(child, 1);

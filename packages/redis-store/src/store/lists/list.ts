@@ -55,20 +55,20 @@ export class List implements Collection {
   insert(index: number, text: string): void {
     const [before, after] = [this.at(index - 1), this.at(index)];
     this.#items.insert(index, text);
-    this.#count(text, 1);
-    this.#link(before, after, -1);
-    this.#link(before, text, 1);
-    this.#link(text, after, 1);
+    this.#updateDigestAndSize(text, 1);
+    this.#hashAdjacentPair(before, after, -1);
+    this.#hashAdjacentPair(before, text, 1);
+    this.#hashAdjacentPair(text, after, 1);
   }
 
   /** Removes and returns the element at `index`, which must exist. */
   remove(index: number): string {
     const text = this.#items.remove(index);
     const [before, after] = [this.at(index - 1), this.at(index)];
-    this.#count(text, -1);
-    this.#link(before, text, -1);
-    this.#link(text, after, -1);
-    this.#link(before, after, 1);
+    this.#updateDigestAndSize(text, -1);
+    this.#hashAdjacentPair(before, text, -1);
+    this.#hashAdjacentPair(text, after, -1);
+    this.#hashAdjacentPair(before, after, 1);
     return text;
   }
 
@@ -93,7 +93,7 @@ export class List implements Collection {
     return list;
   }
 
-  #count(text: string, sign: 1 | -1): void {
+  #updateDigestAndSize(text: string, sign: 1 | -1): void {
     const { a, b } = fingerprint.start(text);
     chargeWrite(text.length);
     this.bytes += sign * text.length;
@@ -104,7 +104,7 @@ export class List implements Collection {
    * Adds the hash of two adjacent elements to the list's content hash, or subtracts it if `sign` is -1. Does nothing at an end of the list,
    * where one of the two is missing.
    */
-  #link(one: string | undefined, other: string | undefined, sign: 1 | -1): void {
+  #hashAdjacentPair(one: string | undefined, other: string | undefined, sign: 1 | -1): void {
     if (one === undefined || other === undefined) return;
     const { a, b } = fingerprint.start(edgesOf(one)).feed(edgesOf(other));
     this.#add(a, b, sign);

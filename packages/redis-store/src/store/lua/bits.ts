@@ -16,7 +16,7 @@ const lowWordOf = (value: number): number => {
 /** True if an argument is a number or a numeric string. Script arguments are strings, which Lua coerces in arithmetic. */
 const isNumber = (lua: Interpreter, state: number, index: number): boolean => {
   const type = lua.api.lua_type(state, index);
-  return type === NUMBER || (type === STRING && /\d/.test(lua.text(state, index)) && !Number.isNaN(Number(lua.text(state, index))));
+  return type === NUMBER || (type === STRING && /\d/.test(lua.stringAt(state, index)) && !Number.isNaN(Number(lua.stringAt(state, index))));
 };
 
 /** The bit operations on 32-bit integers, each with its min number of arguments. */

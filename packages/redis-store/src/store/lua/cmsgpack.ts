@@ -33,11 +33,11 @@ const pack: HostFunction = (lua, state) => {
 
 const packTop = (lua: Interpreter, state: number, depth: number): string => {
   const { api } = lua;
-  lua.spend(1);
-  lua.charge(VALUE_STEPS);
+  lua.spendSteps(1);
+  lua.chargeLibraryWork(VALUE_STEPS);
   switch (api.lua_type(state, -1)) {
     case STRING:
-      return encodeMsgpack(lua.text(state, -1));
+      return encodeMsgpack(lua.stringAt(state, -1));
     case NUMBER:
       return encodeMsgpack(api.lua_tonumber(state, -1));
     case BOOLEAN:
@@ -56,7 +56,7 @@ const packTable = (lua: Interpreter, state: number, depth: number): string => {
   let [count, isList] = [0, true];
   api.lua_pushnil(state);
   while (api.lua_next(state, -2) !== 0) {
-    lua.charge(2);
+    lua.chargeLibraryWork(2);
     api.lua_settop(state, -2);
     const key = lua.numberOr(state, -1, 0);
     isList &&= Number.isInteger(key) && key >= 1 && key <= length;
@@ -87,7 +87,7 @@ const fail = (message: string): never => {
 
 const push = (lua: Interpreter, state: number, value: Value): void => {
   const { api } = lua;
-  lua.spend(1);
+  lua.spendSteps(1);
   if (api.lua_checkstack(state, 4) === 0) throw new LuaError('too many values to unpack');
   if (typeof value === 'string') lua.pushText(state, value);
   else if (typeof value === 'number') api.lua_pushnumber(state, value);
@@ -114,12 +114,12 @@ const push = (lua: Interpreter, state: number, value: Value): void => {
 const unpackFrom = (lua: Interpreter, state: number, limit: number, offset: number): number => {
   const { api } = lua;
   if (api.lua_type(state, 1) !== STRING) throw new LuaError("bad argument #1 to 'unpack' (string expected)");
-  const text = lua.text(state, 1);
+  const text = lua.stringAt(state, 1);
   if (offset < 0 || limit < 0) throw new LuaError(`Invalid request to unpack with offset of ${offset} and limit of ${text.length}.`);
   if (offset > text.length) throw new LuaError(`Start offset ${offset} greater than input length ${text.length}.`);
   const isWhole = limit === 0 && offset === 0;
-  const unpacker = new MsgpackDecoder(text, fail, () => lua.charge(VALUE_STEPS));
-  lua.spend(text.length >> 4);
+  const unpacker = new MsgpackDecoder(text, fail, () => lua.chargeLibraryWork(VALUE_STEPS));
+  lua.spendSteps(text.length >> 4);
   unpacker.at = offset;
   api.lua_settop(state, 0);
   // A partial unpack returns the offset of the next value as its first result. Reserve that stack slot now, and fill it in after decoding.

@@ -22,7 +22,7 @@ const SCRATCH_BYTES = 4 << 10;
 const FUEL_PER_STEP = 8;
 const [HOST_CALL_STEPS, ARGUMENT_STEPS, ERROR_STEPS] = [10, 4, 500];
 
-/** Min length of a Lua string whose JavaScript copy is cached (see `subject`). Shorter ones are copied again on each call. */
+/** Min length of a Lua string whose JavaScript copy is cached (see `cachedStringAt`). Shorter ones are copied again on each call. */
 const MIN_CACHED_BYTES = 256;
 
 /** A function that scripts can call. It takes its arguments from Lua's stack, and returns how many results it has pushed. */
@@ -54,7 +54,10 @@ export interface StringSettings {
    * memory size does not bound this, because many tables can refer to one string.
    */
   readonly most: number;
-  /** True if the work inside Lua's library functions is counted and limited too, and not only Lua instructions (`Interpreter.charge`). */
+  /**
+   * True if the work inside Lua's library functions is counted and limited too, and not only Lua instructions
+   * (`Interpreter.chargeLibraryWork`).
+   */
   readonly isMetered?: boolean;
 }
 
@@ -96,7 +99,7 @@ export class Interpreter {
   #librarySteps = Number.POSITIVE_INFINITY;
   #isAllocating = false;
   /** The long string that was last copied out of Lua for searching or parsing, cached with its address in Lua's memory. */
-  #subject: { readonly start: number; readonly text: string } | undefined;
+  #subject: { readonly start: number; readonly stringAt: string } | undefined;
   /** The step budget with which the current script started. */
   #initialSteps = 0;
   /**
@@ -134,9 +137,9 @@ export class Interpreter {
     this.#names = Object.keys(functions);
     const [call, hook, allocate, refuel] = install(api.__indirect_function_table, {
       call: (state) => this.#call(state),
-      hook: () => this.spend(HOOK_INTERVAL_INSTRUCTIONS),
+      hook: () => this.spendSteps(HOOK_INTERVAL_INSTRUCTIONS),
       allocate: (_data, block, oldSize, newSize) => this.#allocate(block, oldSize, newSize),
-      refuel: () => this.charge(FUEL_PER_CALLBACK / FUEL_PER_STEP),
+      refuel: () => this.chargeLibraryWork(FUEL_PER_CALLBACK / FUEL_PER_STEP),
     });
     this.#dispatcher = call!;
     this.#steps = Number.POSITIVE_INFINITY;
@@ -151,11 +154,11 @@ export class Interpreter {
       api.lua_pushcclosure(this.state, call!, 1);
       api.lua_rawset(this.state, -3);
     }
-    if (api.lua_pcall(this.state, 1, 1, 0) !== 0) throw new Error(`prelude: ${this.text(this.state, -1)}`);
+    if (api.lua_pcall(this.state, 1, 1, 0) !== 0) throw new Error(`prelude: ${this.stringAt(this.state, -1)}`);
     api.lua_sethook(this.state, hook!, LUA_MASKCOUNT, HOOK_INTERVAL_INSTRUCTIONS);
     if (stringSettings.isMetered) startMetering(api.memory.buffer, refuel!);
     this.#initialSteps = this.#steps = this.#librarySteps = 0;
-    this.#initialImage = this.image();
+    this.#initialImage = this.snapshotMemory();
   }
 
   /**
@@ -169,13 +172,13 @@ export class Interpreter {
     this.#isAllocating = false;
     this.#copiedBytes = 0;
     this.ranOutOfMemory = false;
-    this.spend(image.steps);
-    this.charge(image.librarySteps);
+    this.spendSteps(image.steps);
+    this.chargeLibraryWork(image.librarySteps);
     return work(this.state);
   }
 
   /** Takes a snapshot of the current memory. */
-  image(): MemoryImage {
+  snapshotMemory(): MemoryImage {
     const { base: stackBase, end: stackEnd } = this.#stack;
     return {
       data: Buffer.from(this.#bytes.subarray(0, stackEnd)),
@@ -191,7 +194,7 @@ export class Interpreter {
   }
 
   /** Deducts `steps` from the script's work budget, for work that is not done by Lua instructions. */
-  spend(steps: number): void {
+  spendSteps(steps: number): void {
     this.#steps -= steps;
     if (this.#steps < 0 || this.#librarySteps < 0) throw new OutOfSteps();
   }
@@ -200,12 +203,12 @@ export class Interpreter {
    * Charges `steps` of work inside a library function to the script. Such work has a budget of its own, which sandbox versions without
    * `isMetered` do not enforce.
    */
-  charge(steps: number): void {
+  chargeLibraryWork(steps: number): void {
     if (!this.stringSettings.isMetered) return;
     this.#librarySteps -= steps;
     // Check the budget, except during `realloc`: it may already have written above the recorded top of the heap, and after a throw the next
     // script would see those bytes.
-    if (!this.#isAllocating) this.spend(0);
+    if (!this.#isAllocating) this.spendSteps(0);
   }
 
   /** Compiles a chunk, and pushes the function or the error message onto the stack. Returns true on success. */
@@ -220,7 +223,7 @@ export class Interpreter {
   /** Pushes a string onto the stack, one byte per char, as everywhere in the store. */
   pushText(state: number, text: string): void {
     if (this.#scratch > 0 && text.length <= SCRATCH_BYTES) {
-      this.spend(text.length >> 6);
+      this.spendSteps(text.length >> 6);
       this.#bytes.write(text, this.#scratch, 'latin1');
       this.api.lua_pushlstring(state, this.#scratch, text.length);
       return;
@@ -234,7 +237,7 @@ export class Interpreter {
    * Pushes the JavaScript function `name` onto Lua's stack as a closure that captures the value at `index`. The function reads that value
    * at `SECOND_UPVALUE`.
    */
-  bind(state: number, name: string, index: number): void {
+  pushClosure(state: number, name: string, index: number): void {
     this.api.lua_pushnumber(state, this.#names.indexOf(name));
     this.api.lua_pushvalue(state, index);
     this.api.lua_pushcclosure(state, this.#dispatcher, 2);
@@ -249,7 +252,7 @@ export class Interpreter {
   }
 
   /** Returns the string at `index`, or the number there as Lua formats it. */
-  text(state: number, index: number): string {
+  stringAt(state: number, index: number): string {
     const { api } = this;
     if (this.#scratch > 0 && api.lua_type(state, index) === STRING) {
       const start = api.lua_tolstring(state, index, 0);
@@ -270,13 +273,13 @@ export class Interpreter {
    * Returns the Lua string at stack index `index`, and caches it if it is long, so that a script that searches or parses it repeatedly has
    * it copied out of Lua only once.
    */
-  subject(state: number, index: number): string {
+  cachedStringAt(state: number, index: number): string {
     const { api } = this;
     if (!this.stringSettings.isMetered || api.lua_type(state, index) !== STRING || api.lua_objlen(state, index) < MIN_CACHED_BYTES)
-      return this.text(state, index);
+      return this.stringAt(state, index);
     const start = api.lua_tolstring(state, index, 0);
-    if (this.#subject?.start !== start) this.#subject = { start, text: this.text(state, index) };
-    return this.#subject.text;
+    if (this.#subject?.start !== start) this.#subject = { start, stringAt: this.stringAt(state, index) };
+    return this.#subject.stringAt;
   }
 
   /** Returns the number at `index`, or `fallback` if the value is not a number. */
@@ -287,7 +290,7 @@ export class Interpreter {
   #read(start: number, end: number): string {
     this.#copiedBytes += end - start;
     if (this.#copiedBytes > this.stringSettings.most) throw new OutOfSteps();
-    this.charge((end - start) >> 3);
+    this.chargeLibraryWork((end - start) >> 3);
     return this.#bytes.toString('latin1', start, end);
   }
 
@@ -306,7 +309,7 @@ export class Interpreter {
       return 0;
     }
     // When Lua enlarges a memory block, charge the script one step of work per 64 added bytes, for the copying.
-    if (newSize > oldSize) this.spend((newSize - oldSize) >> 6);
+    if (newSize > oldSize) this.spendSteps((newSize - oldSize) >> 6);
     this.#isAllocating = true;
     const moved = this.api.realloc(block, newSize);
     this.#isAllocating = false;
@@ -319,12 +322,12 @@ export class Interpreter {
   #call(state: number): number {
     const { api } = this;
     this.#copiedBytes = 0;
-    this.charge(HOST_CALL_STEPS + ARGUMENT_STEPS * api.lua_gettop(state));
+    this.chargeLibraryWork(HOST_CALL_STEPS + ARGUMENT_STEPS * api.lua_gettop(state));
     try {
       return this.#functions[api.lua_tonumber(state, FIRST_UPVALUE)]!(this, state);
     } catch (error) {
       if (!(error instanceof LuaError)) throw error;
-      this.charge(ERROR_STEPS);
+      this.chargeLibraryWork(ERROR_STEPS);
       if (error.kind === 'reply') {
         api.lua_createtable(state, 0, 1);
         this.pushText(state, 'err');

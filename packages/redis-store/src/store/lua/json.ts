@@ -40,10 +40,10 @@ export const decode: HostFunction = (lua, state) => decodeTo(lua, state, MAX_DEP
 
 const decodeTo = (lua: Interpreter, state: number, depth: number): number => {
   if (lua.api.lua_type(state, 1) !== STRING) throw new LuaError("bad argument #1 to 'decode' (string expected)");
-  const json = lua.text(state, 1);
-  lua.spend(json.length >> 3);
-  lua.charge(json.length);
-  const unescaped = decodeEscapes(json, (steps) => lua.charge(steps));
+  const json = lua.stringAt(state, 1);
+  lua.spendSteps(json.length >> 3);
+  lua.chargeLibraryWork(json.length);
+  const unescaped = decodeEscapes(json, (steps) => lua.chargeLibraryWork(steps));
   let value: unknown;
   try {
     value = JSON.parse(unescaped);
@@ -93,7 +93,7 @@ const encodeBy = (lua: Interpreter, state: number, settings: JsonSettings): numb
  * `settings` is a Lua array that the script can still change.
  */
 export const json: HostFunction = (lua, state) => {
-  lua.bind(state, lua.text(state, 1), 2);
+  lua.pushClosure(state, lua.stringAt(state, 1), 2);
   return 1;
 };
 
@@ -125,8 +125,8 @@ export const write: HostFunction = (lua, state) => {
 /** Encodes the value on top of the stack as JSON. */
 const encodeTop = (lua: Interpreter, state: number, depth: number, settings: JsonSettings): string => {
   const { api } = lua;
-  lua.spend(1);
-  lua.charge(VALUE_STEPS);
+  lua.spendSteps(1);
+  lua.chargeLibraryWork(VALUE_STEPS);
   switch (api.lua_type(state, -1)) {
     case STRING:
       return quotedTop(lua, state);
@@ -141,7 +141,7 @@ const encodeTop = (lua: Interpreter, state: number, depth: number, settings: Jso
       if (depth >= settings.depth || api.lua_checkstack(state, 4) === 0)
         throw new LuaError(`Cannot serialise, excessive depth (${settings.depth + 1})`);
       const json = encodeTable(lua, state, depth + 1, settings);
-      lua.charge(json.length >> 6);
+      lua.chargeLibraryWork(json.length >> 6);
       return json;
     }
     default:
@@ -149,12 +149,13 @@ const encodeTop = (lua: Interpreter, state: number, depth: number, settings: Jso
   }
 };
 
-const quotedTop = (lua: Interpreter, state: number): string => quoteString(lua.text(state, -1), (steps) => lua.charge(steps));
+const quotedTop = (lua: Interpreter, state: number): string =>
+  quoteString(lua.stringAt(state, -1), (steps) => lua.chargeLibraryWork(steps));
 
 const numberIn = (lua: Interpreter, state: number, { digits, odd }: JsonSettings): string => {
   const value = lua.api.lua_tonumber(state, -1);
-  if (digits !== DEFAULTS.digits) lua.charge(FORMAT_STEPS);
-  if (Number.isFinite(value)) return digits === DEFAULTS.digits ? lua.text(state, -1) : numberText(value, digits);
+  if (digits !== DEFAULTS.digits) lua.chargeLibraryWork(FORMAT_STEPS);
+  if (Number.isFinite(value)) return digits === DEFAULTS.digits ? lua.stringAt(state, -1) : numberText(value, digits);
   if (odd === false) throw new LuaError('Cannot serialise number: must not be NaN or Inf');
   return odd === 'null' ? odd : numberText(value);
 };
@@ -191,7 +192,7 @@ const arrayLength = (lua: Interpreter, state: number, { convert, ratio, safe }: 
   let [count, largest] = [0, 0];
   api.lua_pushnil(state);
   while (api.lua_next(state, -2) !== 0) {
-    lua.spend(1);
+    lua.spendSteps(1);
     api.lua_settop(state, -2);
     const key = lua.numberOr(state, -1, 0);
     if (key < 1 || !Number.isInteger(key)) {

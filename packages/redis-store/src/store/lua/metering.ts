@@ -44,7 +44,7 @@ const leb = (value: number): number[] => (value < 0x40 ? [value] : [(value & 0x7
 
 const withLength = (bytes: Uint8Array): Buffer => Buffer.concat([Buffer.from(leb(bytes.length)), bytes]);
 
-class Reader {
+class WasmReader {
   offset = 0;
 
   constructor(readonly bytes: Uint8Array) {}
@@ -57,14 +57,14 @@ class Reader {
     return this.bytes[this.offset++]!;
   }
 
-  leb(): number {
+  leb128(): number {
     const byte = this.byte();
-    return byte < 0x80 ? byte : (byte & 0x7f) + 0x80 * this.leb();
+    return byte < 0x80 ? byte : (byte & 0x7f) + 0x80 * this.leb128();
   }
 
   /** Reads a length-prefixed run of bytes. */
-  sized(): Uint8Array {
-    const length = this.leb();
+  lengthPrefixed(): Uint8Array {
+    const length = this.leb128();
     this.offset += length;
     return this.bytes.subarray(this.offset - length, this.offset);
   }
@@ -87,23 +87,23 @@ const fuelCheck = (callbackType: number): Uint8Array => {
  * Skips the immediate operands of an instruction. Supports WebAssembly 1.0 and sign extension; later instructions such as `memory.fill` do
  * unmetered work, and are refused.
  */
-const skipImmediates = (opcode: number, code: Reader): void => {
+const skipImmediates = (opcode: number, code: WasmReader): void => {
   const isIn = (first: number, last: number): boolean => opcode >= first && opcode <= last;
   let count = 0;
   if (opcode > 0xc4) throw new Error(`cannot meter the WebAssembly instruction 0x${opcode.toString(16)}`);
   if (opcode === F32_CONST || opcode === F64_CONST) code.offset += opcode === F32_CONST ? 4 : 8;
-  else if (opcode === BR_TABLE) count = code.leb() + 1;
+  else if (opcode === BR_TABLE) count = code.leb128() + 1;
   // `call_indirect`, loads and stores have two immediates.
   else if (opcode === CALL_INDIRECT || isIn(0x28, 0x3e)) count = 2;
   // Blocks, branches, `call`, variable accesses, memory size instructions and integer constants have one immediate.
   else if (isIn(BLOCK, IF) || isIn(0x0c, 0x0d) || opcode === 0x10 || isIn(0x20, 0x24) || isIn(0x3f, 0x42)) count = 1;
-  for (; count > 0; count--) code.leb();
+  for (; count > 0; count--) code.leb128();
 };
 
 const meteredFunction = (body: Uint8Array, check: Uint8Array): Buffer => {
-  const code = new Reader(body);
+  const code = new WasmReader(body);
   // Each declaration of locals is a count and a type.
-  for (let numbers = 2 * code.leb(); numbers > 0; numbers--) code.leb();
+  for (let numbers = 2 * code.leb128(); numbers > 0; numbers--) code.leb128();
   const cuts = [code.offset];
   while (!code.isAtEnd) {
     const opcode = code.byte();
@@ -118,19 +118,19 @@ const meteredFunction = (body: Uint8Array, check: Uint8Array): Buffer => {
  * keep their indexes and addresses.
  */
 export const metered = (module: Uint8Array): Uint8Array => {
-  const sections = new Reader(module.subarray(HEADER_BYTES));
+  const sections = new WasmReader(module.subarray(HEADER_BYTES));
   const parts = [module.subarray(0, HEADER_BYTES)];
   let callbackType = 0;
   while (!sections.isAtEnd) {
     const id = sections.byte();
-    let content = sections.sized();
-    const items = new Reader(content);
+    let content = sections.lengthPrefixed();
+    const items = new WasmReader(content);
     if (id === TYPE_SECTION) {
-      callbackType = items.leb();
+      callbackType = items.leb128();
       content = Buffer.concat([Buffer.from(leb(callbackType + 1)), content.subarray(items.offset), Buffer.from(CALLBACK_TYPE)]);
     } else if (id === CODE_SECTION) {
       const check = fuelCheck(callbackType);
-      const bodies = Array.from({ length: items.leb() }, () => withLength(meteredFunction(items.sized(), check)));
+      const bodies = Array.from({ length: items.leb128() }, () => withLength(meteredFunction(items.lengthPrefixed(), check)));
       content = Buffer.concat([Buffer.from(leb(bodies.length)), ...bodies]);
     }
     parts.push(Uint8Array.of(id), withLength(content));

@@ -69,7 +69,7 @@ export class ScriptRunner {
   readonly #compiled = new CompiledScripts();
   /** Cache of commands, by name as scripts spell it. */
   readonly #callable = new Map<string, CallableCommand>();
-  readonly #transpiled = new TranspiledScripts((name, args) => this.#perform(name, args));
+  readonly #transpiled = new TranspiledScripts((name, args) => this.#performCommand(name, args));
 
   constructor(
     private readonly commands: () => ReadonlyMap<string, StoreCommand>,
@@ -159,7 +159,7 @@ export class ScriptRunner {
   }
 
   /** Compiles a script without running it. Returns the error, or undefined if the script is valid. */
-  check(source: string, databases: Databases): Failure | undefined {
+  checkSyntax(source: string, databases: Databases): Failure | undefined {
     const lua = this.#interpreter;
     if (hasLegacyRules()) return lua.run(this.edition.steps, (state) => this.#load(state, source));
     this.#databases = databases;
@@ -191,7 +191,7 @@ export class ScriptRunner {
     const text = source.startsWith('#!') ? source.replace(/^[^\n]*/, '') : source;
     const isLua = text.charCodeAt(0) !== 27 && (text === source || /^#!lua\b/.test(source));
     if (isLua && lua.load(state, text, 'user_script')) return undefined;
-    const reason = isLua ? lua.text(state, -1) : 'it is not in Lua';
+    const reason = isLua ? lua.stringAt(state, -1) : 'it is not in Lua';
     return new Failure(`ERR Error compiling script (new function): ${reason}`);
   }
 
@@ -200,22 +200,22 @@ export class ScriptRunner {
     if (!isCompiled) {
       const failure = this.#load(state, source);
       if (failure !== undefined) return failure;
-      this.#compiled.add(source, lua.image());
+      this.#compiled.add(source, lua.snapshotMemory());
     }
     for (const [name, words] of [['KEYS', keys] as const, ['ARGV', args] as const]) {
       lua.pushText(state, name);
       pushReply(lua, state, words);
       lua.api.lua_rawset(state, GLOBALS_INDEX);
     }
-    if (this.edition.seeded) this.#seed(lua, state);
+    if (this.edition.seeded) this.#seedRandom(lua, state);
     if (lua.api.lua_pcall(state, 0, 1, ERROR_HANDLER_INDEX) === 0) return topAsReply(lua, state);
-    if (lua.api.lua_type(state, -1) === STRING) return new Failure(`ERR ${lua.text(state, -1)}`);
+    if (lua.api.lua_type(state, -1) === STRING) return new Failure(`ERR ${lua.stringAt(state, -1)}`);
     const [error, where] = [field(lua, state, 'err'), field(lua, state, 'where')];
     return new Failure(`${error ?? 'ERR unknown error'} script: ${sha1(source)}, on ${where ?? '?'}.`);
   }
 
   /** Calls `math.randomseed` with a seed derived from the log slot. Leaves the stack unchanged. */
-  #seed(lua: Interpreter, state: number): void {
+  #seedRandom(lua: Interpreter, state: number): void {
     const { api } = lua;
     lua.pushText(state, 'math');
     api.lua_rawget(state, GLOBALS_INDEX);
@@ -248,16 +248,16 @@ export class ScriptRunner {
     for (let i = 1; i <= count; i++) {
       const type = lua.api.lua_type(state, i);
       if (type !== STRING && type !== NUMBER) reply = new Failure('ERR Lua redis lib command arguments must be strings or integers');
-      const word = type === NUMBER ? argumentText(lua.api.lua_tonumber(state, i)) : lua.text(state, i);
+      const word = type === NUMBER ? argumentText(lua.api.lua_tonumber(state, i)) : lua.stringAt(state, i);
       bytes += word.length;
       if (word.length > MAX_VALUE_BYTES) reply = VALUE_TOO_LARGE;
       words.push(word);
     }
-    const spend = (steps: number): void => lua.spend(steps);
-    return chargedCommand(bytes, spend, () => reply ?? this.#perform(words.shift(), words));
+    const spend = (steps: number): void => lua.spendSteps(steps);
+    return chargedCommand(bytes, spend, () => reply ?? this.#performCommand(words.shift(), words));
   }
 
-  #perform(word: string | undefined, args: readonly string[]): Reply {
+  #performCommand(word: string | undefined, args: readonly string[]): Reply {
     if (word === undefined) return new Failure('ERR Please specify at least one argument for this redis lib call');
     const found = this.#callable.get(word) ?? this.#find(word);
     if (found === undefined) return this.#performExtra(word.toUpperCase(), args);
@@ -286,7 +286,7 @@ export class ScriptRunner {
    * error for the rest.
    */
   #performExtra(name: string, args: readonly string[]): Reply {
-    if (name === 'SELECT' && args.length === 1) return this.#select(args[0]!);
+    if (name === 'SELECT' && args.length === 1) return this.#selectDatabase(args[0]!);
     const handler = Object.hasOwn(this.edition.words, name) ? this.edition.words[name] : undefined;
     if (handler !== undefined) return handler(args) ?? WRONG_ARITY;
     if (/^(MULTI|EXEC|DISCARD|WATCH|UNWATCH)$/.test(name)) return NOT_IN_SCRIPTS;
@@ -294,7 +294,7 @@ export class ScriptRunner {
   }
 
   /** Implements SELECT within a script: the script's later commands use the given database. */
-  #select(number: string): Reply {
+  #selectDatabase(number: string): Reply {
     const database = parseDatabase(number);
     if (database instanceof Failure) return database;
     this.#keys = this.#databases.at(database);
@@ -308,15 +308,15 @@ const pushNull: HostFunction = (lua, state) => {
 };
 
 const spend: HostFunction = (lua, state) => {
-  lua.spend(lua.api.lua_tonumber(state, 1));
+  lua.spendSteps(lua.api.lua_tonumber(state, 1));
   return 0;
 };
 
 const sha1hex: HostFunction = (lua, state) => {
   if (lua.api.lua_gettop(state) !== 1) throw new LuaError('ERR wrong number of arguments', 'reply');
-  const text = lua.text(state, 1);
-  lua.spend(text.length >> 3);
-  lua.charge(SHA1_STEPS);
+  const text = lua.stringAt(state, 1);
+  lua.spendSteps(text.length >> 3);
+  lua.chargeLibraryWork(SHA1_STEPS);
   lua.pushText(state, sha1(text));
   return 1;
 };

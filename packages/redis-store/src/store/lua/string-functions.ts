@@ -12,7 +12,7 @@ const [MATCH_STEPS, ESCAPE_STEPS] = [20, 5];
 const textAt = (lua: Interpreter, state: number, index: number, name: string): string => {
   const type = lua.api.lua_type(state, index);
   if (type !== STRING && type !== NUMBER) throw new LuaError(`bad argument #${index} to '${name}' (string expected)`);
-  return index === 1 ? lua.subject(state, index) : lua.text(state, index);
+  return index === 1 ? lua.cachedStringAt(state, index) : lua.stringAt(state, index);
 };
 
 /**
@@ -64,10 +64,10 @@ const finder = (name: 'find' | 'match'): HostFunction =>
       return 1;
     };
     if (name === 'find' && (lua.api.lua_toboolean(state, 4) === 1 || !MAGIC.test(pattern))) {
-      const at = findPlain(text, pattern, start, (steps) => lua.spend(steps));
+      const at = findPlain(text, pattern, start, (steps) => lua.spendSteps(steps));
       return at < 0 ? pushNil() : pushAll(lua, state, [at + 1, at + pattern.length]);
     }
-    const matcher = new PatternMatcher(text, pattern, (steps) => lua.spend(steps));
+    const matcher = new PatternMatcher(text, pattern, (steps) => lua.spendSteps(steps));
     const found = search(matcher, text, pattern, start);
     if (found === undefined) return pushNil();
     const [from, to] = found;
@@ -80,7 +80,7 @@ const finder = (name: 'find' | 'match'): HostFunction =>
  */
 const seek: HostFunction = withPatternErrors((lua, state) => {
   const [text, pattern] = [textAt(lua, state, 1, 'gmatch'), textAt(lua, state, 2, 'gmatch')];
-  const matcher = new PatternMatcher(text, pattern, (steps) => lua.spend(steps));
+  const matcher = new PatternMatcher(text, pattern, (steps) => lua.spendSteps(steps));
   for (let at = lua.api.lua_tonumber(state, 3) - 1; at <= text.length; at++) {
     const end = matcher.matchAt(at, 0);
     if (end >= 0) return pushAll(lua, state, [(end === at ? end + 1 : end) + 1, ...matcher.captures(at, end, true)]);
@@ -95,15 +95,15 @@ const gsub: HostFunction = withPatternErrors((lua, state) => {
     throw new LuaError("bad argument #3 to 'gsub' (string/function/table expected)");
   const maxReplacements = integerAt(lua, state, 4, toInt, Number.POSITIVE_INFINITY);
   const anchored = pattern.startsWith('^');
-  const matcher = new PatternMatcher(text, pattern, (steps) => lua.spend(steps));
+  const matcher = new PatternMatcher(text, pattern, (steps) => lua.spendSteps(steps));
   let [result, count, at] = ['', 0, 0];
   while (count < maxReplacements) {
     const end = matcher.matchAt(at, anchored ? 1 : 0);
     if (end >= 0) {
       count++;
       result += replacement(lua, state, type, text.slice(at, end), matcher.captures(at, end, true));
-      lua.charge(MATCH_STEPS);
-      if (hasLegacyRules()) lua.spend(result.length >> 16);
+      lua.chargeLibraryWork(MATCH_STEPS);
+      if (hasLegacyRules()) lua.spendSteps(result.length >> 16);
     }
     if (end > at) at = end;
     else if (at < text.length) result += text[at++];
@@ -116,12 +116,12 @@ const gsub: HostFunction = withPatternErrors((lua, state) => {
 const replacement = (lua: Interpreter, state: number, type: number, match: string, captures: readonly (string | number)[]): string => {
   const { api } = lua;
   if (type === STRING || type === NUMBER)
-    return lua.text(state, 3).replace(/%([\s\S])?/g, (_, char?: string) => {
-      lua.charge(ESCAPE_STEPS);
+    return lua.stringAt(state, 3).replace(/%([\s\S])?/g, (_, char?: string) => {
+      lua.chargeLibraryWork(ESCAPE_STEPS);
       if (char === undefined || !/[0-9]/.test(char)) return char ?? '';
       const capture = char === '0' ? match : captures[Number(char) - 1];
       if (capture === undefined) throw new LuaError('invalid capture index');
-      lua.charge(String(capture).length >> 1);
+      lua.chargeLibraryWork(String(capture).length >> 1);
       return String(capture);
     });
   api.lua_pushvalue(state, 3);
@@ -133,7 +133,7 @@ const replacement = (lua: Interpreter, state: number, type: number, match: strin
   const found = api.lua_type(state, -1);
   const isKept = api.lua_toboolean(state, -1) === 0;
   if (!isKept && found !== STRING && found !== NUMBER) throw new LuaError('invalid replacement value (no string, number, false or nil)');
-  const text = isKept ? match : lua.text(state, -1);
+  const text = isKept ? match : lua.stringAt(state, -1);
   api.lua_settop(state, type === FUNCTION ? -2 : -3);
   return text;
 };

@@ -24,8 +24,8 @@ const badArgument = (index: number, name: string, problem: string): LuaError =>
 
 const stringAt = (lua: Interpreter, state: number, index: number): string => {
   lua.api.luaL_checklstring(state, index, 0);
-  const text = lua.text(state, index);
-  lua.spend(text.length >> 6);
+  const text = lua.stringAt(state, index);
+  lua.spendSteps(text.length >> 6);
   return text;
 };
 
@@ -34,7 +34,7 @@ function* fieldsOf(lua: Interpreter, state: number, name: string): Generator<Fie
   const [format] = stringAt(lua, state, 1).split('\0', 1);
   let [maxAlignment, isLittleEndian] = [1, true];
   for (const [option] of format!.matchAll(/[ciI!][0-9]+|[\s\S]/g)) {
-    lua.spend(OPTION_STEPS);
+    lua.spendSteps(OPTION_STEPS);
     const letter = option[0]!;
     const count = option.length > 1 ? Number(option.slice(1)) : undefined;
     if (count !== undefined && count >= 2 ** 31) throw new LuaError('integral size overflow');

@@ -66,7 +66,7 @@ export const field = (lua: Interpreter, state: number, name: string): string | u
   const { api } = lua;
   lua.pushText(state, name);
   api.lua_rawget(state, -2);
-  const text = api.lua_type(state, -1) === STRING ? lua.text(state, -1) : undefined;
+  const text = api.lua_type(state, -1) === STRING ? lua.stringAt(state, -1) : undefined;
   api.lua_settop(state, -2);
   return text;
 };
@@ -74,10 +74,10 @@ export const field = (lua: Interpreter, state: number, name: string): string | u
 /** Converts the value on top of the stack to a reply: numbers are truncated to integers, and an array ends before its first nil. */
 export const topAsReply = (lua: Interpreter, state: number, depth = 0): Reply => {
   const { api } = lua;
-  lua.spend(1);
+  lua.spendSteps(1);
   switch (api.lua_type(state, -1)) {
     case STRING:
-      return lua.text(state, -1);
+      return lua.stringAt(state, -1);
     case NUMBER:
       return toInteger(api.lua_tonumber(state, -1));
     case BOOLEAN:

@@ -32,7 +32,7 @@ const convert = ({ api }: Interpreter, state: number, index: number, to: (value:
 const ADAPTER_STEPS = 10;
 
 const callOriginal = (lua: Interpreter, state: number): number => {
-  lua.spend(ADAPTER_STEPS);
+  lua.spendSteps(ADAPTER_STEPS);
   return lua.callInPlace(state, SECOND_UPVALUE);
 };
 
@@ -55,7 +55,7 @@ const rangeAdapter =
     const [from = 1, to = lengthOf(lua, state)] = [convert(lua, state, first, toInt), convert(lua, state, first + 1, toInt)];
     // Charge the script for the index range, but for little more than the table's length: `table.concat` and `unpack` fail early on a much
     // longer range.
-    lua.spend(Math.max(0, Math.min(to - from, lengthOf(lua, state) + MAX_C_STACK_VALUES)));
+    lua.spendSteps(Math.max(0, Math.min(to - from, lengthOf(lua, state) + MAX_C_STACK_VALUES)));
     return callOriginal(lua, state);
   };
 
@@ -64,13 +64,13 @@ const MAX_C_STACK_VALUES = 8000;
 
 const insert: HostFunction = (lua, state) => {
   const position = lua.api.lua_gettop(state) === 3 ? convert(lua, state, 2, toInt) : undefined;
-  if (position !== undefined) lua.spend(Math.max(0, lengthOf(lua, state) - position));
+  if (position !== undefined) lua.spendSteps(Math.max(0, lengthOf(lua, state) - position));
   return callOriginal(lua, state);
 };
 
 const remove: HostFunction = (lua, state) => {
   const position = convert(lua, state, 2, toInt) ?? 0;
-  if (position > 0) lua.spend(Math.max(0, lengthOf(lua, state) - position));
+  if (position > 0) lua.spendSteps(Math.max(0, lengthOf(lua, state) - position));
   return callOriginal(lua, state);
 };
 
@@ -114,12 +114,12 @@ const CONVERSION_STEPS = 50;
 const format: HostFunction = (lua, state) => {
   const { api } = lua;
   if (api.lua_type(state, 1) !== STRING) return callOriginal(lua, state);
-  const template = lua.text(state, 1);
-  lua.spend(template.length >> 3);
+  const template = lua.stringAt(state, 1);
+  lua.spendSteps(template.length >> 3);
   let index = 1;
   const rewritten = template.replace(CONVERSION, (whole, flags: string, width: string, precision: string | undefined, letter: string) => {
     if (whole === '%%') return whole;
-    lua.spend(CONVERSION_STEPS);
+    lua.spendSteps(CONVERSION_STEPS);
     if (++index > api.lua_gettop(state) || RADIXES[letter] === undefined || api.lua_isnumber(state, index) === 0) return whole;
     const digits = precision === undefined ? undefined : Number(precision);
     lua.pushText(state, formatInteger(api.lua_tonumber(state, index), flags, Number(width), digits, letter));
@@ -147,11 +147,11 @@ const parseUnsigned = (text: string, base: number): number | undefined => {
 
 const tonumber: HostFunction = (lua, state) => {
   const { api } = lua;
-  if (api.lua_type(state, 1) === STRING) lua.spend(api.lua_objlen(state, 1) >> 1);
+  if (api.lua_type(state, 1) === STRING) lua.spendSteps(api.lua_objlen(state, 1) >> 1);
   const base = convert(lua, state, 2, toInt) ?? 10;
   const results = callOriginal(lua, state);
   if (base === 10 || api.lua_type(state, -1) !== NUMBER) return results;
-  const value = parseUnsigned(lua.text(state, 1), base);
+  const value = parseUnsigned(lua.stringAt(state, 1), base);
   if (value === undefined) api.lua_pushnil(state);
   else api.lua_pushnumber(state, value);
   return results;
@@ -164,7 +164,7 @@ const RANDOM_STEPS = 20;
 
 const random: HostFunction = (lua, state) => {
   const { api } = lua;
-  lua.spend(RANDOM_STEPS);
+  lua.spendSteps(RANDOM_STEPS);
   randomState = BigInt.asUintN(48, randomState * 0x5deece66dn + 11n);
   const fraction = (Number(randomState >> 17n) % MAX_RANDOM) / MAX_RANDOM;
   const count = api.lua_gettop(state);
@@ -189,7 +189,7 @@ const randomseed: HostFunction = ({ api }, state) => {
  * `original` treat integers as 64-bit, as in Redis.
  */
 const adapt: HostFunction = (lua, state) => {
-  lua.bind(state, lua.text(state, 1), 2);
+  lua.pushClosure(state, lua.stringAt(state, 1), 2);
   return 1;
 };
 

@@ -84,7 +84,7 @@ export class SortedSet implements Collection {
       // the index at different times, but must count the same work.
       for (let rank = 0; rank < this.size; rank++) this.#byMember.set(this.at(rank)!);
     }
-    this.#count(item, 1);
+    this.#updateDigestAndSize(item, 1);
     return previous === undefined;
   }
 
@@ -153,11 +153,11 @@ export class SortedSet implements Collection {
 
   #removeFromOrder(rank: number): ScoredMember {
     const item = this.#order.remove(rank);
-    this.#count(item, -1);
+    this.#updateDigestAndSize(item, -1);
     return item;
   }
 
-  #count({ key, score }: ScoredMember, sign: 1 | -1): void {
+  #updateDigestAndSize({ key, score }: ScoredMember, sign: 1 | -1): void {
     const { a, b } = fingerprint.start(key);
     number[0] = score;
     const bits = avalanche(halves[0]! ^ avalanche(halves[1]!));

@@ -85,7 +85,7 @@ export class ConsumerGroup {
   }
 
   /** Returns the unacknowledged entry at index `rank`, counting in id order. */
-  at(rank: number): PendingEntry | undefined {
+  pendingAt(rank: number): PendingEntry | undefined {
     return this.#pending.at(rank);
   }
 
@@ -104,7 +104,7 @@ export class ConsumerGroup {
     this.removePending(pending.id);
     this.#pending.insert(this.#indexOf(pending.id), pending);
     this.#byConsumer.insert(this.#indexByConsumer(pending.consumer, pending.id), pending);
-    this.#countPending(pending, 1);
+    this.#updatePendingDigest(pending, 1);
     const { seenAt = now, pending: count = 0 } = this.#consumers.get(pending.consumer) ?? {};
     this.setConsumer(pending.consumer, { seenAt, activeAt: now, pending: count + 1 });
   }
@@ -113,7 +113,7 @@ export class ConsumerGroup {
   removePending(id: StreamId): boolean {
     const found = this.find(id);
     if (found === undefined) return false;
-    this.#countPending(this.#pending.remove(this.#indexOf(id)), -1);
+    this.#updatePendingDigest(this.#pending.remove(this.#indexOf(id)), -1);
     this.#byConsumer.remove(this.#indexByConsumer(found.consumer, id));
     const consumer = this.#consumers.get(found.consumer)!;
     this.setConsumer(found.consumer, { ...consumer, pending: consumer.pending - 1 });
@@ -128,8 +128,8 @@ export class ConsumerGroup {
 
   setConsumer(name: string, consumer: Consumer | undefined): void {
     const previous = this.#consumers.set(name, consumer);
-    if (previous !== undefined) this.#countConsumer(name, previous, -1);
-    if (consumer !== undefined) this.#countConsumer(name, consumer, 1);
+    if (previous !== undefined) this.#updateConsumerDigest(name, previous, -1);
+    if (consumer !== undefined) this.#updateConsumerDigest(name, consumer, 1);
   }
 
   /** Returns a copy-on-write copy. This group must not be modified afterwards. */
@@ -152,17 +152,17 @@ export class ConsumerGroup {
     return this.#byConsumer.countWhile((each) => each.consumer < consumer || (each.consumer === consumer && isBefore(each.id, id)));
   }
 
-  #countPending({ id, consumer, at, deliveries }: PendingEntry, sign: 1 | -1): void {
+  #updatePendingDigest({ id, consumer, at, deliveries }: PendingEntry, sign: 1 | -1): void {
     this.logicalBytes += sign * (OVERHEAD_BYTES.streamItem + consumer.length);
-    this.#count(`${idText(id)} ${at} ${deliveries} ${consumer}`, sign);
+    this.#updateDigestAndSize(`${idText(id)} ${at} ${deliveries} ${consumer}`, sign);
   }
 
-  #countConsumer(name: string, { seenAt, activeAt }: Consumer, sign: 1 | -1): void {
+  #updateConsumerDigest(name: string, { seenAt, activeAt }: Consumer, sign: 1 | -1): void {
     this.logicalBytes += sign * (OVERHEAD_BYTES.streamItem + name.length);
-    this.#count(`${seenAt} ${activeAt} ${name}`, sign);
+    this.#updateDigestAndSize(`${seenAt} ${activeAt} ${name}`, sign);
   }
 
-  #count(text: string, sign: 1 | -1): void {
+  #updateDigestAndSize(text: string, sign: 1 | -1): void {
     chargeWrite(text.length);
     const { a, b } = fingerprint.start(text);
     this.#a = (this.#a + sign * avalanche(a)) | 0;

@@ -18,8 +18,8 @@ const pendingSummary = (group: ConsumerGroup): Reply => {
   const withPending = group.consumers().filter(([, { pending }]) => pending > 0);
   return [
     group.size,
-    idText(group.at(0)!.id),
-    idText(group.at(group.size - 1)!.id),
+    idText(group.pendingAt(0)!.id),
+    idText(group.pendingAt(group.size - 1)!.id),
     withPending.map(([name, { pending }]) => [name, String(pending)]),
   ];
 };

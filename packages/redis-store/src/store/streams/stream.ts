@@ -25,7 +25,7 @@ const fingerprint = new Fingerprint();
 
 const toStoredEntry = ({ id, fields }: StreamEntry): StoredEntry => {
   fingerprint.resume(mixId(0, id), lowWord(id.seq));
-  for (const text of fields) fingerprint.feed(text).end();
+  for (const text of fields) fingerprint.feed(text).feedSeparator();
   return { id, fields, a: avalanche(fingerprint.a), b: avalanche(fingerprint.b) };
 };
 
@@ -92,12 +92,12 @@ export class Stream implements Collection {
     this.#entries.insert(this.size, stored);
     this.last = entry.id;
     this.added = plus(this.added, 1);
-    this.#count(stored, 1);
+    this.#updateDigestAndSize(stored, 1);
   }
 
   /** Removes the entry at `index`, which must exist. */
   removeAt(index: number): void {
-    this.#count(this.#entries.remove(index), -1);
+    this.#updateDigestAndSize(this.#entries.remove(index), -1);
   }
 
   at(index: number): StreamEntry | undefined {
@@ -139,8 +139,8 @@ export class Stream implements Collection {
   setGroup(name: string, group: ConsumerGroup | undefined): void {
     this.#groups ??= new NameMap();
     const previous = this.#groups.set(name, group);
-    if (previous !== undefined) this.#countGroup(name, previous, -1);
-    if (group !== undefined) this.#countGroup(name, group, 1);
+    if (previous !== undefined) this.#updateGroupDigest(name, previous, -1);
+    if (group !== undefined) this.#updateGroupDigest(name, group, 1);
   }
 
   /** Replaces an existing group with a copy that `work` has modified. */
@@ -164,14 +164,14 @@ export class Stream implements Collection {
     return stream;
   }
 
-  #countGroup(name: string, group: ConsumerGroup, sign: 1 | -1): void {
+  #updateGroupDigest(name: string, group: ConsumerGroup, sign: 1 | -1): void {
     this.logicalBytes += sign * (OVERHEAD_BYTES.consumerGroup + name.length + group.logicalBytes);
     const { a, b } = fingerprint.start(name);
     this.#a = (this.#a + sign * avalanche(a ^ group.a)) | 0;
     this.#b = (this.#b + sign * avalanche(b ^ group.b)) | 0;
   }
 
-  #count({ fields, a, b }: StoredEntry, sign: 1 | -1): void {
+  #updateDigestAndSize({ fields, a, b }: StoredEntry, sign: 1 | -1): void {
     for (const { length } of fields) {
       chargeWrite(length);
       this.bytes += sign * length;

@@ -9,7 +9,7 @@ import { VotedLog } from '../../../../../packages/core/src/consensus/multi-paxos
 import type { Accept, AcceptorMessage, PreVote } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
 import { barrierEntry } from '../../../../../packages/core/src/replication/log/entry.js';
-import type { Membership } from '../../../../../packages/core/src/replication/log/membership-types-and-codecs.js';
+import type { Membership } from '../../../../../packages/core/src/replication/log/membership.js';
 import { AcceptorBench, promised, votesOf } from '../../acceptor-bench.js';
 import { addressOf, ballotOf, changingTo, entryOf, kindsOf, payloadOf, settledAt } from '../../fixtures.js';
 

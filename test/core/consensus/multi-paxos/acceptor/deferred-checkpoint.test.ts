@@ -8,7 +8,7 @@ import {
 import { DeferredCheckpoint } from '../../../../../packages/core/src/consensus/multi-paxos/acceptor/deferred-checkpoint.js';
 import { MIN_DEFERRED_VOTE_BYTES } from '../../../../../packages/core/src/consensus/multi-paxos/acceptor/voting-state.js';
 import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
-import type { Membership } from '../../../../../packages/core/src/replication/log/membership-types-and-codecs.js';
+import type { Membership } from '../../../../../packages/core/src/replication/log/membership.js';
 import { AcceptorBench } from '../../acceptor-bench.js';
 import { ballotOf, changingTo, entryOf } from '../../fixtures.js';
 

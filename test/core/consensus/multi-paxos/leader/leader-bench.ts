@@ -7,7 +7,7 @@ import type {
   PreVote,
   Progress,
   Promise1b,
-  Read,
+  ReadIndexRequest,
   Request,
 } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { DEFAULTS, type MultiPaxosOptions } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
@@ -23,7 +23,7 @@ export const requestOf = (seq: number, fields: Partial<Request> = {}): Request =
   ...fields,
 });
 
-export const readOf = (id: number, origin = 'p'): Read => ({ kind: 'read', origin, hops: 0, id, queries: [] });
+export const readOf = (id: number, origin = 'p'): ReadIndexRequest => ({ kind: 'read', origin, hops: 0, id, queries: [] });
 
 export const learnerStateOf = (fields: Partial<LearnerState> = {}): LearnerState => ({
   ...{ kind: 'learnerState', next: 10, behind: 0, fetched: 0, time: 0, format: NEWEST_FORMAT, deadline: undefined },

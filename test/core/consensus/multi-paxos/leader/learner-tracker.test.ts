@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { LearnerTracker } from '../../../../../packages/core/src/consensus/multi-paxos/leader/learner-tracker.js';
 import { PeerTable } from '../../../../../packages/core/src/consensus/multi-paxos/leader/peer-table.js';
 import type { LearnerState, Progress } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
-import { FOUNDER_GENERATION } from '../../../../../packages/core/src/replication/log/membership-types-and-codecs.js';
+import { FOUNDER_GENERATION } from '../../../../../packages/core/src/replication/log/membership.js';
 import { rosterOf } from '../../fixtures.js';
 import { RoleBench } from '../../role-bench.js';
 import { learnerStateOf } from './leader-bench.js';

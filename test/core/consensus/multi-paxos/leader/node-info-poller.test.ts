@@ -14,7 +14,7 @@ const pollerOf = () => {
 test('a node is polled every 2.5 s, and every 500 ms while it does not reply', () => {
   const { t, at } = pollerOf();
   const polledAt = (now: number): string[] => {
-    at(now).refresh();
+    at(now).pollStaleNodes();
     return t.receiversOf('askNode');
   };
   expect(polledAt(0)).toEqual(['acceptor@b', 'learner@c']);

@@ -3,7 +3,7 @@ import { type ActorContext, Effects } from '@synod/core/consensus';
 import { describe, expect, test } from 'vitest';
 import { RequestForwarder } from '../../../../../packages/core/src/consensus/multi-paxos/leader/request-forwarder.js';
 import { MembershipView } from '../../../../../packages/core/src/consensus/multi-paxos/members/membership-view.js';
-import type { Read, Request } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
+import type { ReadIndexRequest, Request } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { placementOf } from '../../../../../packages/core/src/consensus/multi-paxos/role-placement.js';
 import { addressOf } from '../../fixtures.js';
 import { clusterOf } from '../../membership-helpers.js';
@@ -18,7 +18,7 @@ const request = (seq: number, hops = 0): Request => ({
   learner: 'p',
   payload: new Uint8Array(1),
 });
-const read = (id: number): Read => ({ kind: 'read', origin: 'p', id, hops: 0, queries: [] });
+const read = (id: number): ReadIndexRequest => ({ kind: 'read', origin: 'p', id, hops: 0, queries: [] });
 
 /** Returns a forwarder on a node that considers `watch.freshLeader` the leader. */
 const forwarding = () => {
@@ -63,26 +63,24 @@ describe('a request to a node that is not the leader', () => {
     const { sent, watch, waits } = forwarding();
     waits.read(read(1));
     for (const seq of [7, 8, 7]) waits.request(request(seq));
-    waits.release();
+    waits.drainToLeader();
     expect([sent, waits.waiting]).toEqual([[], 2]);
     watch.freshLeader = 'c';
-    waits.release();
-    expect(sent.map((one) => (one as [string, Request & Read])[1]).filter(({ kind }) => String(kind) !== 'leaderIs')).toMatchObject([
-      { seq: 7 },
-      { seq: 8 },
-      { id: 1 },
-    ]);
+    waits.drainToLeader();
+    expect(
+      sent.map((one) => (one as [string, Request & ReadIndexRequest])[1]).filter(({ kind }) => String(kind) !== 'leaderIs'),
+    ).toMatchObject([{ seq: 7 }, { seq: 8 }, { id: 1 }]);
     expect(waits.waiting).toBe(0);
   });
 
   test('is handled locally once this node becomes the leader', () => {
     const { sent, waits } = forwarding();
-    const taken: (Request | Read)[] = [];
-    const take = (asked: Request | Read): unknown => taken.push(asked);
+    const taken: (Request | ReadIndexRequest)[] = [];
+    const take = (asked: Request | ReadIndexRequest): unknown => taken.push(asked);
     for (const seq of [7, 8]) waits.request(request(seq));
     waits.read(read(1));
-    waits.release({ request: take, read: take });
-    waits.release({ request: take, read: take });
+    waits.drainToLeader({ request: take, read: take });
+    waits.drainToLeader({ request: take, read: take });
     expect([taken, sent]).toEqual([[request(7), request(8), read(1)], []]);
   });
 });

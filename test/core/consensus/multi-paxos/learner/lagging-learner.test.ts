@@ -6,7 +6,7 @@ import type { SnapshotRequest } from '../../../../../packages/core/src/consensus
 import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
 import { placementOf } from '../../../../../packages/core/src/consensus/multi-paxos/role-placement.js';
 import { majority } from '../../../../../packages/core/src/consensus/quorums/majority.js';
-import { FOUNDER_GENERATION } from '../../../../../packages/core/src/replication/log/membership-types-and-codecs.js';
+import { FOUNDER_GENERATION } from '../../../../../packages/core/src/replication/log/membership.js';
 import { Replica } from '../../../../../packages/core/src/replication/replica.js';
 import { addressOf } from '../../fixtures.js';
 import { ListMachine } from '../../list-machine.js';

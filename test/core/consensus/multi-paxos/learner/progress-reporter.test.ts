@@ -2,7 +2,7 @@ import { type Topology, topology } from '@synod/core';
 import { expect, test, vi } from 'vitest';
 import { ProgressReporter } from '../../../../../packages/core/src/consensus/multi-paxos/learner/progress-reporter.js';
 import { GIVEN_UP_FORMAT, NEWEST_FORMAT } from '../../../../../packages/core/src/replication/log/entry.js';
-import type { Membership } from '../../../../../packages/core/src/replication/log/membership-types-and-codecs.js';
+import type { Membership } from '../../../../../packages/core/src/replication/log/membership.js';
 import type { Replica } from '../../../../../packages/core/src/replication/replica.js';
 import { addressOf, changingTo, rosterOf, settledAt } from '../../fixtures.js';
 import { RoleBench } from '../../role-bench.js';

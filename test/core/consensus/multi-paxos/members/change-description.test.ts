@@ -1,10 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { changeOf } from '../../../../../packages/core/src/consensus/multi-paxos/members/change-description.js';
-import {
-  type Configuration,
-  FOUNDER_GENERATION,
-  type Membership,
-} from '../../../../../packages/core/src/replication/log/membership-types-and-codecs.js';
+import { type Configuration, FOUNDER_GENERATION, type Membership } from '../../../../../packages/core/src/replication/log/membership.js';
 
 describe('the description of a membership change', () => {
   const configuration = (era: number, ...nodes: string[]): Configuration => ({

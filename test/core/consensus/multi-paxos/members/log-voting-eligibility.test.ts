@@ -9,11 +9,7 @@ import { MembershipView } from '../../../../../packages/core/src/consensus/multi
 import { placementOf } from '../../../../../packages/core/src/consensus/multi-paxos/role-placement.js';
 import { majority } from '../../../../../packages/core/src/consensus/quorums/majority.js';
 import type { GroupQuorums } from '../../../../../packages/core/src/consensus/quorums/rule-serialization.js';
-import {
-  FOUNDER_GENERATION,
-  type Membership,
-  type QuorumRule,
-} from '../../../../../packages/core/src/replication/log/membership-types-and-codecs.js';
+import { FOUNDER_GENERATION, type Membership, type QuorumRule } from '../../../../../packages/core/src/replication/log/membership.js';
 import { AcceptorBench } from '../../acceptor-bench.js';
 import { addressOf, kindsOf } from '../../fixtures.js';
 

@@ -8,7 +8,7 @@ import type { Heartbeat, MemberChangeStatus } from '../../../../../packages/core
 import type { MultiPaxosOptions } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
 import { type Entry, EntryType } from '../../../../../packages/core/src/replication/log/entry.js';
 import { membersEntry, membershipAfter, settledEntry } from '../../../../../packages/core/src/replication/log/member-entries.js';
-import type { Membership } from '../../../../../packages/core/src/replication/log/membership-types-and-codecs.js';
+import type { Membership } from '../../../../../packages/core/src/replication/log/membership.js';
 import { clusterOf, eras, expectServes, invite, lastEra, leaders } from '../../membership-helpers.js';
 import { ScriptedCluster } from '../../scripted-cluster.js';
 

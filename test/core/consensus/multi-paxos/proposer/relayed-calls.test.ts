@@ -157,7 +157,7 @@ test('a relay forwards only the new answers of a read to the requesting node', (
     () => 7,
   );
   const query = new Uint8Array(1);
-  const [, second] = reads.callsOf({ kind: 'readFor', id: 5, queries: [query, query] }, addressOf('B', 'proposer'));
+  const [, second] = reads.proxiedCallsOf({ kind: 'readFor', id: 5, queries: [query, query] }, addressOf('B', 'proposer'));
   const outcomes = [1, 2].map((byte) => ({ ok: true, bytes: Uint8Array.of(byte) }) as const) as [Outcome, Outcome];
   reads.settle([undefined, second], { outcomes });
   expect(sent).toEqual([{ kind: 'answers', id: 5, index: 7, first: 1, outcomes: encodeOutcomes([outcomes[1]]) }]);

@@ -2,7 +2,13 @@ import { msgpack, OverloadedError, topology, UnknownOutcomeError } from '@synod/
 import type { Envelope } from '@synod/core/consensus';
 import { describe, expect, test } from 'vitest';
 import { CommandCall } from '../../../../../packages/core/src/consensus/multi-paxos/client/pending-calls.js';
-import type { Reply, Request, Retry, Submit, SubmitQueries } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
+import type {
+  Reply,
+  Request,
+  RetryUnknownCall,
+  Submit,
+  SubmitQueries,
+} from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { MultiPaxosClient } from '../../../../../packages/core/src/consensus/multi-paxos/multi-paxos-client.js';
 import { InFlightBatches } from '../../../../../packages/core/src/consensus/multi-paxos/proposer/in-flight-batches.js';
 import { encodeCommands } from '../../../../../packages/core/src/replication/log/batch-encoding.js';
@@ -114,8 +120,8 @@ describe('a command', () => {
 
   test('stays unknown, and is not reported as refused, if the queue is too full to retry it', async () => {
     let room = true;
-    let last: Submit | Retry | SubmitQueries | undefined;
-    const send = (message: Submit | Retry | SubmitQueries): void => {
+    let last: Submit | RetryUnknownCall | SubmitQueries | undefined;
+    const send = (message: Submit | RetryUnknownCall | SubmitQueries): void => {
       if (!room) throw new OverloadedError('the queue is full');
       last = message;
     };
@@ -166,7 +172,7 @@ describe('a command', () => {
   test('keeps its batch in flight while any caller of that batch still waits', () => {
     const outstanding = new InFlightBatches(100, encodeCommands);
     const [shared, alone] = [outstanding.add([call(), call()]), outstanding.add([call()])];
-    for (const batch of [shared, alone]) outstanding.abandon(batch, 0);
+    for (const batch of [shared, alone]) outstanding.detachCaller(batch, 0);
     expect(outstanding.hasCapacity(1)).toBe(false);
     expect([...outstanding.batches]).toEqual([shared]);
     expect(outstanding.commands).toBe(2);
@@ -177,9 +183,9 @@ describe('a command', () => {
     const calls = [call(), call(), call()];
     const batches = calls.map((one) => outstanding.add([one]));
     const bytes = batches.reduce((sum, { payload }) => sum + payload.length, 0);
-    for (const batch of batches) outstanding.abandon(batch, 0);
+    for (const batch of batches) outstanding.detachCaller(batch, 0);
     expect(outstanding.hasCapacity(bytes)).toBe(true);
-    expect(calls.map((one) => outstanding.resume(one, call()))).toEqual([undefined, ...batches.slice(1)]);
+    expect(calls.map((one) => outstanding.attachRetry(one, call()))).toEqual([undefined, ...batches.slice(1)]);
   });
 
   test('times out at its deadline although other commands keep arriving', () => {

@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import type { DecisionAnnouncer } from '../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/decision-announcer.js';
 import type { Phase2 } from '../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/proposals.js';
-import type { Read } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
+import type { ReadIndexRequest } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import type { MultiPaxosOptions } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
 import { LinearizableReads } from '../../../../../packages/core/src/consensus/multi-paxos/reads/linearizable-reads.js';
 import { ABC_PLACEMENT, Phase2Bench } from '../leader/phase-2-bench.js';
 
-const localRead = (id: number, origin = 'a'): Read => ({ kind: 'read', hops: 0, origin, id, queries: [] });
+const localRead = (id: number, origin = 'a'): ReadIndexRequest => ({ kind: 'read', hops: 0, origin, id, queries: [] });
 
 describe('a leader that receives reads', () => {
   const readsOf = (options: Partial<MultiPaxosOptions> = {}) => {

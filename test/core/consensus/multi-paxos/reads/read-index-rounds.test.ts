@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
-import type { Read } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
+import type { ReadIndexRequest } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { ReadIndexRounds } from '../../../../../packages/core/src/consensus/multi-paxos/reads/read-index-rounds.js';
 
 const two = (nodes: ReadonlySet<string>): boolean => nodes.size >= 2;
 
 describe('a read by index', () => {
-  const read = { id: 1 } as unknown as Read;
+  const read = { id: 1 } as unknown as ReadIndexRequest;
 
   test('is confirmed by a quorum of replies to its heartbeat or a later one, with the highest end that they report', () => {
     const rounds = new ReadIndexRounds(two);

@@ -23,7 +23,7 @@ const loggedUntilSnapshot = ({ budgetMib = 16_000, groups = 1, busy = groups, st
   const logs = Array.from({ length: groups }, () => new LogMemory(context, SNAPSHOT_BYTES, () => stateMib * MIB));
   for (let total = 1; ; total++) {
     const log = logs[total % busy]!;
-    log.executed(MIB);
+    log.addExecutedBytes(MIB);
     if (log.isExceeded(1)) return total;
   }
 };
@@ -41,7 +41,7 @@ test.each([
 
 test('a node without a budget sets no limit', () => {
   const log = new LogMemory({}, SNAPSHOT_BYTES, () => 0);
-  log.executed(1e12);
+  log.addExecutedBytes(1e12);
   expect(log.isExceeded(1)).toBe(false);
 });
 

@@ -37,8 +37,8 @@ describe('a snapshot', () => {
           const fate = fates[i] ?? 'once';
           if (answer === undefined || fate === 'lose') continue;
           if (fate === 'late') late.push(answer);
-          else for (let n = fate === 'twice' ? 2 : 1; n > 0; n--) done = (receiver.take(answer) && answer.last) || done;
-          for (const old of late) if (old.fragment < receiver.expected) expect(receiver.take(old)).toBe(false);
+          else for (let n = fate === 'twice' ? 2 : 1; n > 0; n--) done = (receiver.acceptFragment(answer) && answer.last) || done;
+          for (const old of late) if (old.fragment < receiver.expected) expect(receiver.acceptFragment(old)).toBe(false);
         }
         expect(received.pieces.map(({ length }) => length)).toEqual(cut.map(({ length }) => length));
         expect(Buffer.concat(received.pieces).equals(Buffer.concat(cut))).toBe(true);
@@ -55,7 +55,7 @@ test('a transfer never mixes two snapshots, even if the donor restarts and reuse
   const [before, after] = [new SnapshotSender(new SeededRandom(1)), new SnapshotSender(new SeededRandom(2))];
   const received = receiving();
   const receiver = new SnapshotReceiver('donor', 7, received);
-  const take = (fragment: SnapshotFragment | undefined): boolean => fragment !== undefined && receiver.take(fragment);
+  const take = (fragment: SnapshotFragment | undefined): boolean => fragment !== undefined && receiver.acceptFragment(fragment);
   expect(take(before.fragment('me', 7, 0, 0, cutOf(1)))).toBe(true);
   // A duplicate request for the first fragment reaches the restarted donor.
   expect(take(after.fragment('me', 7, 0, 0, cutOf(2)))).toBe(false);
@@ -70,7 +70,10 @@ test('a transfer ignores a late first fragment of an earlier transfer', () => {
   const received = receiving();
   const receiver = new SnapshotReceiver('donor', 7, received);
   const [earlier, present] = [donor.fragment('me', 6, 0, 0, cutOf(1)), donor.fragment('me', 7, 0, 0, cutOf(2))];
-  expect([receiver.take(earlier as SnapshotFragment), receiver.take(present as SnapshotFragment)]).toEqual([false, true]);
+  expect([receiver.acceptFragment(earlier as SnapshotFragment), receiver.acceptFragment(present as SnapshotFragment)]).toEqual([
+    false,
+    true,
+  ]);
   expect(received.pieces.map(([byte]) => byte)).toEqual([2]);
 });
 

@@ -29,7 +29,7 @@ test('a proposer retains at most one window of abandoned commands', async () => 
     const call = new CommandCall(new Uint8Array(100), 0, { resolve: () => {}, reject: () => {} });
     expect(outstanding.hasCapacity(200)).toBe(true);
     const batch = outstanding.add([call]);
-    outstanding.abandon(batch, 0);
+    outstanding.detachCaller(batch, 0);
     return [new WeakRef(call), new WeakRef(batch)];
   };
   const made = Array.from({ length: 100 }, giveUp).flat();

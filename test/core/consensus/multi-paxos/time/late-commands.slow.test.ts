@@ -157,18 +157,18 @@ describe('a command with an unknown outcome and a settling time (`settledIn`)', 
   test('expires in time under the maximum clock drift, and has a finite deadline even if its caller has none', () => {
     const { clockDrift, election } = withDefaults(options);
     const deadlines = new ProposalDeadlines({ clockDrift, election });
-    expect(deadlines.of(1000)).toBeUndefined();
-    deadlines.record({ ballot: '2.A', time: 5000, format: 7 }, 0);
+    expect(deadlines.toLeaderDeadline(1000)).toBeUndefined();
+    deadlines.recordLeaderClock({ ballot: '2.A', time: 5000, format: 7 }, 0);
     for (const deadline of [1, 1000, 60_000, 3_600_000]) {
-      const { ballot, until } = deadlines.of(deadline) as ProposalDeadline;
+      const { ballot, until } = deadlines.toLeaderDeadline(deadline) as ProposalDeadline;
       expect(ballot).toBe('2.A');
       // The leader's clock runs as slowly as allowed, and the proposer's as fast.
       expect(until - 5000).toBeLessThanOrEqual((deadline * (1 - clockDrift)) / (1 + clockDrift));
     }
-    expect(deadlines.of(Number.POSITIVE_INFINITY)?.until).toBe(Number.MAX_SAFE_INTEGER);
+    expect(deadlines.toLeaderDeadline(Number.POSITIVE_INFINITY)?.until).toBe(Number.MAX_SAFE_INTEGER);
     // A report from an earlier leader is ignored.
-    expect(deadlines.record({ ballot: '1.B', time: 9000, format: 7 }, 10)).toBe(false);
-    expect(deadlines.of(0)?.until).toBe(5000);
+    expect(deadlines.recordLeaderClock({ ballot: '1.B', time: 9000, format: 7 }, 10)).toBe(false);
+    expect(deadlines.toLeaderDeadline(0)?.until).toBe(5000);
   });
 
   test('is retried without a deadline if it was first sent without one, before log time was known', () => {

@@ -7,7 +7,7 @@ import { Acceptor } from '../../../../../packages/core/src/consensus/synod/accep
 import type { AcceptorMessage } from '../../../../../packages/core/src/consensus/synod/messages.js';
 import { DEFAULTS } from '../../../../../packages/core/src/consensus/synod/options.js';
 import { placementOf } from '../../../../../packages/core/src/consensus/synod/placement.js';
-import { FOUNDER_GENERATION, type Membership } from '../../../../../packages/core/src/replication/log/membership-types-and-codecs.js';
+import { FOUNDER_GENERATION, type Membership } from '../../../../../packages/core/src/replication/log/membership.js';
 
 const BOOK = new AddressBook(['a', 'b']);
 const of = (node: string, role = 'acceptor'): Address => BOOK.of(node, 'decree', role);

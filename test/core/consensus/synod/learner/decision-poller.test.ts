@@ -21,7 +21,7 @@ test('a learner backs off while replies contain no new vote, and polls quickly a
   inquiry.start();
   for (let asked = 0; asked < 10; asked++) {
     answers('b', 1);
-    inquiry.askTimer();
+    inquiry.queryAcceptors();
   }
   expect(pauses.at(-1)).toBeGreaterThanOrEqual(5000);
   answers('c', 2);

@@ -15,16 +15,16 @@ export const expiringCommands: Act = (view) => {
   const alone = [node, ...random.shuffle(nodes.filter((other) => other !== node)).slice(0, random.between(0, few))];
   const others = nodes.filter((other) => !alone.includes(other));
   const deadline = random.pick([300, 300, 2000, 2000, 30_000, 60_000]);
-  const asked: Step = { do: 'ask', node, what: 'command', times: random.pick([1, 1, view.few ? 2 : 12]), apart: 0, deadline };
+  const asked: Step = { do: 'call', node, what: 'command', times: random.pick([1, 1, view.few ? 2 : 12]), apart: 0, deadline };
   const wished = view.newcomers !== undefined && random.chance(300) ? members(view, node, 300) : [asked];
   const group = [node, ...some(view, others, Math.floor(nodes.length / 2))];
   return [
-    { do: 'hear', among: [alone.toSorted(), others], but: [] },
+    { do: 'connect', among: [alone.toSorted(), others], but: [] },
     ...wished,
-    { do: 'pass', ms: deadline + random.pick([1, 500, 6000, 6000]) },
+    { do: 'wait', ms: deadline + random.pick([1, 500, 6000, 6000]) },
     ...(random.chance(700) && others.length > 0 ? [ask(view, random.pick(others), random.pick(['command', 'other']))] : []),
-    { do: 'hear', among: [random.chance(500) ? [...nodes] : group.toSorted()], but: [] },
-    ...(random.chance(500) ? [{ do: 'stand', node: leaderCandidate(view, group), silence: 500, unheard: false } as const] : []),
+    { do: 'connect', among: [random.chance(500) ? [...nodes] : group.toSorted()], but: [] },
+    ...(random.chance(500) ? [{ do: 'campaign', node: leaderCandidate(view, group), silence: 500, isolated: false } as const] : []),
   ];
 };
 
@@ -43,13 +43,13 @@ export const full: Act = (view) => {
   const isBefore = newcomers !== undefined && random.chance(700);
   const besides = nodes.filter((other) => other !== node);
   return [
-    { do: 'ask', node, besides, what: 'command', times: 1, apart: 0, deadline: 2000 },
+    { do: 'call', node, besides, what: 'command', times: 1, apart: 0, deadline: 2000 },
     ...(isBefore ? [...unawaitedChange(change), { do: 'until', moment: random.pick(BETWEEN_ERAS), within: 5000 } as const] : []),
-    { do: 'hear', among: [[...nodes]], but: late },
-    { do: 'ask', node, besides, what: 'command', times: 12, apart: 1, deadline: 30_000 },
+    { do: 'connect', among: [[...nodes]], but: late },
+    { do: 'call', node, besides, what: 'command', times: 12, apart: 1, deadline: 30_000 },
     ...(isBefore ? [] : change),
-    { do: 'pass', ms: random.pick([50, 150, 150, 400]) },
-    { do: 'hear', among: [[...nodes]], but: [] },
+    { do: 'wait', ms: random.pick([50, 150, 150, 400]) },
+    { do: 'connect', among: [[...nodes]], but: [] },
     { do: 'release', from: ALL, to: ALL, again: false },
   ];
 };
@@ -66,15 +66,15 @@ export const lostVotes: Act = (view) => {
   const next = [few, ...later].toSorted();
   return [
     command(node, 2000),
-    { do: 'pass', ms: 400 },
-    { do: 'hear', among: [[node, few].toSorted()], but: [{ from: few, to: node, frames: 0, beyond: 'lost' }] },
+    { do: 'wait', ms: 400 },
+    { do: 'connect', among: [[node, few].toSorted()], but: [{ from: few, to: node, frames: 0, beyond: 'lost' }] },
     command(node, deadline),
-    { do: 'hear', among: [[few, ...others].toSorted()], but: [] },
-    { do: 'pass', ms: deadline + 7000 },
-    { do: 'hear', among: [others.toSorted()], but: [] },
+    { do: 'connect', among: [[few, ...others].toSorted()], but: [] },
+    { do: 'wait', ms: deadline + 7000 },
+    { do: 'connect', among: [others.toSorted()], but: [] },
     ask(view, random.pick(others), random.chance(700) ? 'other' : 'command'),
-    { do: 'hear', among: [next], but: [] },
-    { do: 'stand', node: random.pick(next), silence: 500, unheard: false },
+    { do: 'connect', among: [next], but: [] },
+    { do: 'campaign', node: random.pick(next), silence: 500, isolated: false },
   ];
 };
 
@@ -88,11 +88,11 @@ export const arrivalAtDeadline: Act = (view) => {
   return [
     // This opens a session, if the protocol needs one.
     command(node, 2000),
-    { do: 'hear', among: [[...nodes]], but: [{ from: node, to: ALL, frames: 0, beyond: 'held' }] },
-    random.chance(500) ? command(node, deadline) : { do: 'ask', node, what: 'command', times: 1, apart: 0, deadline, again: 1 },
-    ...(isLate ? [{ do: 'pass', ms: deadline - 100 } as const, { do: 'slow', node: leader, ms: 2000 } as const] : []),
-    { do: 'pass', ms: isLate ? random.between(95, 105) : deadline - random.between(0, 20) },
-    { do: 'hear', among: [[...nodes]], but: [] },
+    { do: 'connect', among: [[...nodes]], but: [{ from: node, to: ALL, frames: 0, beyond: 'held' }] },
+    random.chance(500) ? command(node, deadline) : { do: 'call', node, what: 'command', times: 1, apart: 0, deadline, again: 1 },
+    ...(isLate ? [{ do: 'wait', ms: deadline - 100 } as const, { do: 'slow', node: leader, ms: 2000 } as const] : []),
+    { do: 'wait', ms: isLate ? random.between(95, 105) : deadline - random.between(0, 20) },
+    { do: 'connect', among: [[...nodes]], but: [] },
     { do: 'release', from: node, to: ALL, again: false },
   ];
 };
@@ -110,7 +110,7 @@ export const arrivalAfterTimeout: Act = (view) => {
   const node = outside.length > 0 && random.chance(700) ? random.pick(outside) : someNode(view);
   const others = nodes.filter((other) => other !== node);
   const deadline = random.pick([300, 300, 2000]);
-  const all: Step = { do: 'hear', among: [[...nodes]], but: [] };
+  const all: Step = { do: 'connect', among: [[...nodes]], but: [] };
   const looks = ask(view, random.pick(others.length > 0 ? others : [node]), 'other');
   const [leader] = random.shuffle(view.leaders.filter((other) => other !== node));
   const isOrphaned = leader !== undefined && random.chance(400);
@@ -118,20 +118,20 @@ export const arrivalAfterTimeout: Act = (view) => {
     all,
     // The reply includes a reading of the replying node's clock.
     command(node, 2000),
-    { do: 'pass', ms: random.pick([50, 50, 1500]) },
+    { do: 'wait', ms: random.pick([50, 50, 1500]) },
     { ...all, but: [{ from: node, to: ALL, frames: random.pick([0, 0, 0, 1]), beyond: 'held' }] },
     command(node, deadline),
     // There is no leader when the command arrives.
     ...(isOrphaned ? [{ do: 'crash', node: leader, how: 'kill' } as const] : []),
-    { do: 'pass', ms: deadline + (isOrphaned ? 9000 : random.pick(EXPIRY_MS)) },
+    { do: 'wait', ms: deadline + (isOrphaned ? 9000 : random.pick(EXPIRY_MS)) },
     looks,
-    { do: 'pass', ms: 12 },
+    { do: 'wait', ms: 12 },
     ...(view.elects && !isOrphaned && random.chance(400)
-      ? [{ do: 'stand', node: leaderCandidate(view, others), silence: 500, unheard: false } as const]
+      ? [{ do: 'campaign', node: leaderCandidate(view, others), silence: 500, isolated: false } as const]
       : []),
     ...(random.chance(500) ? [all] : []),
     { do: 'release', from: node, to: ALL, again: false },
-    { do: 'pass', ms: random.pick([50, 1500]) },
+    { do: 'wait', ms: random.pick([50, 1500]) },
     looks,
   ];
 };
@@ -143,16 +143,16 @@ export const readDuringReply: Act = (view) => {
   const others = nodes.filter((other) => other !== node);
   const moment = moments.isEmpty ? 'execute' : random.pick(['execute', 'apply', moments.draw(random)]);
   return [
-    ...(random.chance(300) ? [{ do: 'lose disk', node } as const, { do: 'pass', ms: 5000 } as const] : []),
+    ...(random.chance(300) ? [{ do: 'lose disk', node } as const, { do: 'wait', ms: 5000 } as const] : []),
     command(node),
     { do: 'until', moment, node: random.pick(others), within: 500 },
-    { do: 'take', node, messages: random.pick([1, 1, 2, 3]), within: 50 },
-    { do: 'ask', node, what: 'other', times: 12, apart: 0, deadline: 2000 },
+    { do: 'receive', node, messages: random.pick([1, 1, 2, 3]), within: 50 },
+    { do: 'call', node, what: 'other', times: 12, apart: 0, deadline: 2000 },
   ];
 };
 
 /** A node, usually the leader, receives commands while its messages reach few nodes or none. */
-export const unheard: Act = (view) => {
+export const isolated: Act = (view) => {
   const { random, nodes } = view;
   const node = someNode(view);
   const few = some(
@@ -171,17 +171,17 @@ export const refusedRetry: Act = (view) => {
   const { random, nodes } = view;
   const node = someNode(view);
   const others = nodes.filter((other) => other !== node);
-  const all: Step = { do: 'hear', among: [[...nodes]], but: [] };
+  const all: Step = { do: 'connect', among: [[...nodes]], but: [] };
   const pause = random.pick([50, 400]);
   const takesNothing: Step = random.chance(700) ? { do: 'full', node, ms: 2 * pause } : { do: 'stop', node };
   return [
-    ...(random.chance(700) ? [command(node, 2000), { do: 'pass', ms: 50 } as const] : []),
+    ...(random.chance(700) ? [command(node, 2000), { do: 'wait', ms: 50 } as const] : []),
     { ...all, but: [{ from: ALL, to: node, frames: random.pick([0, 0, 0, 1]), beyond: random.pick(['lost', 'held']) }] },
-    { do: 'ask', node, what: 'command', times: random.pick([1, 1, 2]), apart: 0, deadline: 300, again: random.pick([1, 2]), pause },
-    { do: 'pass', ms: 301 },
+    { do: 'call', node, what: 'command', times: random.pick([1, 1, 2]), apart: 0, deadline: 300, again: random.pick([1, 2]), pause },
+    { do: 'wait', ms: 301 },
     takesNothing,
     ...(random.chance(700) ? [all] : []),
-    { do: 'pass', ms: 3 * pause },
+    { do: 'wait', ms: 3 * pause },
     all,
     ask(view, random.pick(others.length > 0 ? others : [node]), 'other'),
   ];

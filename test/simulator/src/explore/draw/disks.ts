@@ -18,11 +18,11 @@ export const copyStaleDisks: Act = (view) => {
   const deaf = nodes
     .filter((node) => !goOn.includes(node))
     .map((to): NarrowLink => ({ from: ALL, to, frames: 0, beyond: 'lost', role: 'learner' }));
-  if (random.chance(500)) learns.push({ do: 'hear', among: [[...nodes]], but: deaf }, { do: 'pass', ms: random.pick([12, 400]) });
+  if (random.chance(500)) learns.push({ do: 'connect', among: [[...nodes]], but: deaf }, { do: 'wait', ms: random.pick([12, 400]) });
   return [
-    { do: 'hear', among: [goOn.toSorted()], but: [] },
+    { do: 'connect', among: [goOn.toSorted()], but: [] },
     ...(alone === undefined ? [] : [ask(view, alone, 'command')]),
-    ...(alone !== undefined || random.chance(500) ? [{ do: 'stand', node: next, silence: 500, unheard: false } as const] : []),
+    ...(alone !== undefined || random.chance(500) ? [{ do: 'campaign', node: next, silence: 500, isolated: false } as const] : []),
     ...(newcomers !== undefined && random.chance(500) ? awaitedChange(members(view, next)) : [ask(view, next, 'command')]),
     ...learns,
     { do: 'restore', nodes: [...nodes] },
@@ -42,15 +42,20 @@ export const replacedNodeReturns: Act = (view) => {
   };
   const replaced: Step[] = [
     { do: 'copy disk', node },
-    { do: 'pass', ms: 400 },
+    { do: 'wait', ms: 400 },
     ...halfHeard(view, node),
     { do: 'lose disk', node },
-    { do: 'pass', ms: random.pick([1, 1, 400]) },
+    { do: 'wait', ms: random.pick([1, 1, 400]) },
     replace,
   ];
-  const goesOn: Step[] = random.chance(300) ? [{ do: 'copy disk', node }, { do: 'pass', ms: 60_000 }, ask(view, someNode(view))] : [];
+  const goesOn: Step[] = random.chance(300) ? [{ do: 'copy disk', node }, { do: 'wait', ms: 60_000 }, ask(view, someNode(view))] : [];
   const copies = random.shuffle([0, 1]).slice(0, random.between(1, 2));
-  return [...replaced, ...(random.chance(600) ? replaced : []), ...goesOn, ...copies.map((copy): Step => ({ do: 'put back', node, copy }))];
+  return [
+    ...replaced,
+    ...(random.chance(600) ? replaced : []),
+    ...goesOn,
+    ...copies.map((copy): Step => ({ do: 'roll back disk', node, copy })),
+  ];
 };
 
 /** A machine is lost. Its replacement is requested before or after the new machine starts, whose clock may be slow. */
@@ -71,7 +76,7 @@ export const loseDisk: Act = (view) => {
     ...halfHeard(view, node),
     { do: 'lose disk', node, ...(!isThere && { gone: random.between(1, 600) }) },
     ...(random.chance(500) ? [{ do: 'slow', node, ms: 2000 } as const] : []),
-    ...(isThere ? [{ do: 'pass', ms: random.pick([1, 400, 1500]) } as const] : []),
+    ...(isThere ? [{ do: 'wait', ms: random.pick([1, 400, 1500]) } as const] : []),
     replace,
   ];
 };
@@ -81,7 +86,7 @@ export const loseDisk: Act = (view) => {
  */
 const halfHeard = ({ random, nodes, kinds }: View, node: string): readonly Step[] => {
   if (kinds.isEmpty || random.chance(600)) return [];
-  return [{ do: 'hear', among: [[...nodes]], but: [{ from: node, to: ALL, frames: 0, beyond: 'lost', kind: kinds.any(random) }] }];
+  return [{ do: 'connect', among: [[...nodes]], but: [{ from: node, to: ALL, frames: 0, beyond: 'lost', kind: kinds.any(random) }] }];
 };
 
 /**
@@ -94,16 +99,16 @@ export const afterCheckpoints: Act = (view) => {
   const others = nodes.filter((other) => other !== node);
   const [asked] = random.shuffle(others);
   if (asked === undefined) return [];
-  const much: Step = { do: 'ask', node: asked, what: 'elsewhere', times: 45, apart: 1, deadline: 30_000 };
+  const much: Step = { do: 'call', node: asked, what: 'elsewhere', times: 45, apart: 1, deadline: 30_000 };
   return [
     ...healAll(view),
     ...nodes.map((each) => command(each)),
-    { do: 'hear', among: [others], but: [] },
+    { do: 'connect', among: [others], but: [] },
     command(asked),
     ...Array.from({ length: 6 }, () => much),
-    { do: 'pass', ms: 400 },
-    ...others.flatMap((other): Step[] => [...restart([other]), { do: 'pass', ms: 400 }]),
-    { do: 'hear', among: [[...nodes]], but: [] },
+    { do: 'wait', ms: 400 },
+    ...others.flatMap((other): Step[] => [...restart([other]), { do: 'wait', ms: 400 }]),
+    { do: 'connect', among: [[...nodes]], but: [] },
     command(node),
   ];
 };
@@ -118,9 +123,9 @@ export const powerCutAfterEvent: Act = (view) => {
   return [
     ask(view, someNode(view)),
     { do: 'until', moment: moments.draw(random), node, within: 1500 },
-    { do: 'pass', ms: 1 },
+    { do: 'wait', ms: 1 },
     { do: 'crash', node, how: 'power cut' },
     { do: 'start', node },
-    { do: 'pass', ms: 400 },
+    { do: 'wait', ms: 400 },
   ];
 };

@@ -6,10 +6,10 @@ import {
   arrivalAtDeadline,
   expiringCommands,
   full,
+  isolated,
   lostVotes,
   readDuringReply,
   refusedRetry,
-  unheard,
 } from './calls.js';
 import { type Act, leaderCandidate, leadersIn, one, someNode, type View, weighted } from './cluster-view.js';
 import { afterCheckpoints, copyStaleDisks, loseDisk, powerCutAfterEvent, replacedNodeReturns } from './disks.js';
@@ -26,10 +26,10 @@ const interrupted: Act = (view) => {
   const { random, nodes, moments } = view;
   const then = weighted<Act>(random, [
     [30, links],
-    [15, unheard],
+    [15, isolated],
     [15, () => [{ do: 'crash', node: someNode(view), how: random.pick(['kill', 'power cut']) }]],
     [10, () => [{ do: 'pause', node: someNode(view), ms: random.pick([500, 3000]) }]],
-    [10, () => [{ do: 'stand', node: leaderCandidate(view, nodes), silence: 0, unheard: random.chance(250) }]],
+    [10, () => [{ do: 'campaign', node: leaderCandidate(view, nodes), silence: 0, isolated: random.chance(250) }]],
     [10, () => requestsFor(view, someNode(view))],
     [view.newcomers ? 5 : 1, () => [{ do: 'restore', nodes: [...nodes] }]],
   ]);
@@ -49,7 +49,7 @@ const DELAY_STEP_MS = 0.4;
 
 /** Draws the initial steps of a walk that starts from scratch. */
 export const firstSteps = ({ random, nodes, focus }: Pick<View, 'random' | 'nodes' | 'focus'>): readonly Step[] =>
-  random.chance(AT_DISTANCES) ? [{ do: 'far', nodes: random.shuffle(nodes.filter((node) => node !== focus)), ms: DELAY_STEP_MS }] : [];
+  random.chance(AT_DISTANCES) ? [{ do: 'delay', nodes: random.shuffle(nodes.filter((node) => node !== focus)), ms: DELAY_STEP_MS }] : [];
 
 /** Draws the next steps. */
 export const drawSteps = (from: View): readonly Step[] => {
@@ -60,7 +60,7 @@ export const drawSteps = (from: View): readonly Step[] => {
   const down = nodes.filter((id) => !world.host(id).up);
   const act = weighted<Act>(random, [
     [30, electAndSubmit],
-    [20, unheard],
+    [20, isolated],
     [10, links],
     [15, () => [ask(view, someNode(view))]],
     [15, () => [pass(view)]],
@@ -106,11 +106,11 @@ export const drawSteps = (from: View): readonly Step[] => {
     [nodes.length > 2 && view.leaders.length > 0 ? 10 : 0, lateLeaseGrants],
     [2, () => [{ do: 'clock', nodes: random.chance(500) ? [...nodes] : [random.pick(nodes)], ms: random.pick([0, 0, 600_000, -600_000]) }]],
     [3, () => [{ do: 'copy disk', node: one(view, nodes) }]],
-    [3, () => [{ do: 'put back', node: one(view, nodes), copy: random.pick([0, 0, 1]) }]],
+    [3, () => [{ do: 'roll back disk', node: one(view, nodes), copy: random.pick([0, 0, 1]) }]],
     [view.newcomers ? 6 : 2, () => [{ do: 'restore', nodes: [...nodes] }]],
     [view.newcomers ? 12 : 0, () => members(view, someNode(view))],
     [view.newcomers ? 10 : 1, loseDisk],
-    [5, () => [{ do: 'mend' }]],
+    [5, () => [{ do: 'heal' }]],
   ]);
-  return act(view).filter((step) => elects || step.do !== 'stand');
+  return act(view).filter((step) => elects || step.do !== 'campaign');
 };

@@ -10,7 +10,7 @@ export const electAndSubmit: Act = (view) => {
   const node = leaderCandidate(view, group);
   const steps: Step[] = [
     linked(view, group, random.pick([0, 0, 1, 1, 2])),
-    { do: 'stand', node, silence: 500, unheard: random.chance(250) },
+    { do: 'campaign', node, silence: 500, isolated: random.chance(250) },
   ];
   if (random.chance(650)) steps.push(...requestsFor(view, random.chance(750) ? node : random.pick(group)));
   return steps;
@@ -25,24 +25,24 @@ export const lostProposals: Act = (view) => {
   const node = leaderCandidate(view, nodes);
   const others = nodes.filter((other) => other !== node);
   const next = leaderCandidate(view, others);
-  const stands = (who: string): Step => ({ do: 'stand', node: who, silence: 500, unheard: false });
+  const stands = (who: string): Step => ({ do: 'campaign', node: who, silence: 500, isolated: false });
   const asked = random.chance(700) ? node : random.pick(others);
   const deadline = random.pick([300, 300, 30_000]);
-  const asks: Step = { do: 'ask', node: asked, what: 'command', times: random.pick([1, few ? 2 : 12]), apart: 0, deadline };
+  const asks: Step = { do: 'call', node: asked, what: 'command', times: random.pick([1, few ? 2 : 12]), apart: 0, deadline };
   const late = { from: asked, to: node, frames: 0, beyond: 'held' } as const;
   return [
     stands(node),
     command(asked, 2000),
-    { do: 'pass', ms: 400 },
-    { do: 'hear', among: [[...nodes]], but: [{ from: node, to: ALL, frames: 0, beyond: 'lost', kind: 'accept' }] },
+    { do: 'wait', ms: 400 },
+    { do: 'connect', among: [[...nodes]], but: [{ from: node, to: ALL, frames: 0, beyond: 'lost', kind: 'accept' }] },
     asks,
     ...(random.chance(500) ? [stands(node), asks] : []),
-    { do: 'hear', among: [others], but: asked === node ? [] : [{ from: asked, to: next, frames: 0, beyond: 'lost', kind: 'request' }] },
+    { do: 'connect', among: [others], but: asked === node ? [] : [{ from: asked, to: next, frames: 0, beyond: 'lost', kind: 'request' }] },
     stands(next),
-    ...(random.chance(700) ? [{ do: 'pass', ms: 12_000 } as const, ask(view, next, 'other')] : []),
-    { do: 'hear', among: [[...nodes]], but: asked === node ? [] : [{ ...late, kind: 'request' }] },
+    ...(random.chance(700) ? [{ do: 'wait', ms: 12_000 } as const, ask(view, next, 'other')] : []),
+    { do: 'connect', among: [[...nodes]], but: asked === node ? [] : [{ ...late, kind: 'request' }] },
     stands(node),
-    ...(asked === node ? [] : [{ do: 'pass', ms: 50 } as const, { do: 'release', from: asked, to: node, again: false } as const]),
+    ...(asked === node ? [] : [{ do: 'wait', ms: 50 } as const, { do: 'release', from: asked, to: node, again: false } as const]),
   ];
 };
 
@@ -54,12 +54,12 @@ export const leaderRestarts: Act = (view) => {
   const [old, node] = random.shuffle(nodes) as [string, string];
   const all = [[...nodes]];
   return [
-    { do: 'stand', node: old, silence: 500, unheard: false },
-    { do: 'hear', among: all, but: [{ from: old, to: node, frames: 0, beyond: 'held' }] },
-    { do: 'pass', ms: random.pick([50, 400]) },
-    { do: 'stand', node, silence: 500, unheard: false },
-    { do: 'hear', among: all, but: [] },
-    ...(random.chance(500) ? [{ do: 'pass', ms: 50 } as const] : []),
+    { do: 'campaign', node: old, silence: 500, isolated: false },
+    { do: 'connect', among: all, but: [{ from: old, to: node, frames: 0, beyond: 'held' }] },
+    { do: 'wait', ms: random.pick([50, 400]) },
+    { do: 'campaign', node, silence: 500, isolated: false },
+    { do: 'connect', among: all, but: [] },
+    ...(random.chance(500) ? [{ do: 'wait', ms: 50 } as const] : []),
     { do: 'crash', node, how: 'kill' },
     { do: 'start', node },
     { do: 'release', from: old, to: node, again: false },
@@ -74,12 +74,12 @@ export const restartedNodeLeads: Act = (view) => {
   if (node === undefined) return [];
   const others = nodes.filter((other) => other !== node && !leaders.includes(other));
   return [
-    { do: 'pass', ms: 12_000 },
+    { do: 'wait', ms: 12_000 },
     { do: 'crash', node, how: 'kill' },
     { do: 'start', node },
-    { do: 'pass', ms: random.pick([1, 50, 400]) },
-    { do: 'hear', among: [[node, ...others].toSorted()], but: [] },
-    { do: 'stand', node, silence: 500, unheard: false },
+    { do: 'wait', ms: random.pick([1, 50, 400]) },
+    { do: 'connect', among: [[node, ...others].toSorted()], but: [] },
+    { do: 'campaign', node, silence: 500, isolated: false },
     ask(view, node, 'command'),
   ];
 };

@@ -28,7 +28,7 @@ export const betweenEras: Act = (view) => {
     ...(random.chance(300) ? [{ do: 'crash', node: someNode(view), how: 'kill' } as const] : []),
     linked(view, group, random.pick([0, 1, 2])),
     ...(random.chance(700)
-      ? [{ do: 'stand', node: leaderCandidate(view, group), silence: random.pick([0, 500]), unheard: false } as const]
+      ? [{ do: 'campaign', node: leaderCandidate(view, group), silence: random.pick([0, 500]), isolated: false } as const]
       : []),
     ask(view, random.pick(group)),
   ];
@@ -48,7 +48,7 @@ export const lateBetweenEras: Act = (view) => {
   const others = nodesAfter(nodes, change).filter((other) => other !== node);
   const deaf: NarrowLink = { from: ALL, to: node, frames: 0, beyond: 'lost', role: 'leader' };
   const heard: Step = random.chance(500)
-    ? { do: 'hear', among: [[...others, node].toSorted()], but: [deaf] }
+    ? { do: 'connect', among: [[...others, node].toSorted()], but: [deaf] }
     : linked(view, [node, ...some(view, others, 1)], 0);
   return [
     ...healAll(view),
@@ -56,7 +56,7 @@ export const lateBetweenEras: Act = (view) => {
     { do: 'until', moment: random.pick(random.chance(800) ? IN_EITHER_ERA : BETWEEN_ERAS), within: 5000 },
     ...unanswered(view, node, view.few ? 300 : 800),
     { do: 'slow', node, ms: 2000 },
-    { do: 'hear', among: [others], but: [] },
+    { do: 'connect', among: [others], but: [] },
     { do: 'until', moment: 'choose settled', within: 5000 },
     heard,
     { do: 'until', moment: random.pick(['take members', 'take members', 'take members', 'apply settled']), node, within: 1500 },
@@ -79,8 +79,8 @@ export const competingChanges: Act = (view) => {
   return [
     ...healAll(view),
     changeRoles(one, first),
-    { do: 'pass', ms: random.between(1, 300) },
+    { do: 'wait', ms: random.between(1, 300) },
     changeRoles(other, second),
-    { do: 'pass', ms: 1500 },
+    { do: 'wait', ms: 1500 },
   ];
 };

@@ -12,11 +12,11 @@ const MISSED = 400;
  */
 export const unanswered = (view: ClusterView, node: string, stands = view.few ? 200 : 500): readonly Step[] => {
   const { random, nodes } = view;
-  const all: Step = { do: 'hear', among: [[...nodes]], but: [] };
+  const all: Step = { do: 'connect', among: [[...nodes]], but: [] };
   if (view.elects && random.chance(stands)) {
     const others = nodes.filter((other) => other !== node);
-    const missed: readonly Step[] = [{ do: 'hear', among: [others], but: [] }, ask(view, random.pick(others), 'command')];
-    return [...(random.chance(MISSED) ? missed : []), all, { do: 'stand', node, silence: 500, unheard: false, late: 'promises' }];
+    const missed: readonly Step[] = [{ do: 'connect', among: [others], but: [] }, ask(view, random.pick(others), 'command')];
+    return [...(random.chance(MISSED) ? missed : []), all, { do: 'campaign', node, silence: 500, isolated: false, late: 'promises' }];
   }
   return [
     { ...all, but: [{ from: ALL, to: node, frames: random.pick([0, 0, 1, 2]), beyond: 'held' }] },
@@ -32,12 +32,12 @@ export const lateReplies: Act = (view) => {
   const goOn = Array.from({ length: random.between(1, 2) }, (): readonly Step[] => {
     const other = leaderCandidate(view, others);
     if (view.newcomers !== undefined && random.chance(600)) return awaitedChange(members(view, other));
-    return [...(random.chance(600) ? [{ do: 'stand', node: other, silence: 0, unheard: false } as const] : []), ask(view, other)];
+    return [...(random.chance(600) ? [{ do: 'campaign', node: other, silence: 0, isolated: false } as const] : []), ask(view, other)];
   }).flat();
-  const all: Step = { do: 'hear', among: [nodesAfter(nodes, goOn)], but: [] };
+  const all: Step = { do: 'connect', among: [nodesAfter(nodes, goOn)], but: [] };
   // Enough commands that the node needs a snapshot to catch up.
   const isFar = !view.few && random.chance(300);
-  const much: Step = { do: 'ask', node: random.pick(others), what: 'command', times: 45, apart: 1, deadline: 30_000 };
+  const much: Step = { do: 'call', node: random.pick(others), what: 'command', times: 45, apart: 1, deadline: 30_000 };
   const little: NarrowLink = { from: ALL, to: node, frames: random.pick([1, 1, 2]), beyond: 'lost' };
   const heard = isFar ? all : random.pick([all, all, linked(view, [node, ...some(view, others, 1)], 0), { ...all, but: [little] }]);
   return [
@@ -45,7 +45,7 @@ export const lateReplies: Act = (view) => {
     ...(random.chance(500) ? [ask(view, random.pick(nodes))] : []),
     ...unanswered(view, node),
     ...(random.chance(700) ? [{ do: 'slow', node, ms: 2000 } as const] : []),
-    { do: 'hear', among: [others], but: [] },
+    { do: 'connect', among: [others], but: [] },
     ...goOn,
     ...(isFar ? [much, much, much] : []),
     heard,
@@ -57,10 +57,10 @@ export const lateReplies: Act = (view) => {
 /** A node reconnects, and the next step occurs while it has received only some of the traffic. */
 const amidNews = ({ random, kinds }: View, node: string): readonly Step[] =>
   weighted<readonly Step[]>(random, [
-    [30, [{ do: 'take', node, messages: random.pick([1, 2, 3, 4, 6, 8]), within: 500 }]],
+    [30, [{ do: 'receive', node, messages: random.pick([1, 2, 3, 4, 6, 8]), within: 500 }]],
     [kinds.isEmpty ? 0 : 30, [{ do: 'until', moment: `take ${kinds.isEmpty ? '' : kinds.draw(random)}`, node, within: 500 }]],
-    [25, [{ do: 'pass', ms: random.between(1, 12) }]],
-    [15, [{ do: 'pass', ms: random.pick([50, 400]) }]],
+    [25, [{ do: 'wait', ms: random.between(1, 12) }]],
+    [15, [{ do: 'wait', ms: random.pick([50, 400]) }]],
     [15, []],
   ]);
 
@@ -70,14 +70,18 @@ export const lateLeaderMessages: Act = (view) => {
   const node = one(view, nodes);
   const [old = node, next = old] = random.shuffle(view.members.filter((other) => other !== node));
   const others = nodes.filter((other) => other !== old);
-  const all: Step = { do: 'hear', among: [[...nodes]], but: [{ from: old, to: node, frames: random.pick([0, 0, 1, 2]), beyond: 'held' }] };
+  const all: Step = {
+    do: 'connect',
+    among: [[...nodes]],
+    but: [{ from: old, to: node, frames: random.pick([0, 0, 1, 2]), beyond: 'held' }],
+  };
   const little = { from: next, to: node, frames: random.pick([0, 1, 1, 2, 4]), beyond: 'lost' } as const;
   return [
     all,
-    { do: 'stand', node: old, silence: 500, unheard: false, ...(random.chance(500) && { late: 'words' }) },
+    { do: 'campaign', node: old, silence: 500, isolated: false, ...(random.chance(500) && { late: 'words' }) },
     ...(random.chance(700) ? [ask(view, random.pick(nodes))] : []),
-    { do: 'hear', among: [others], but: random.chance(600) ? [little] : [] },
-    { do: 'stand', node: next, silence: random.pick([0, 500]), unheard: false },
+    { do: 'connect', among: [others], but: random.chance(600) ? [little] : [] },
+    { do: 'campaign', node: next, silence: random.pick([0, 500]), isolated: false },
     ask(view, random.pick(others)),
     ...(random.chance(500) ? amidNews(view, node) : []),
     { do: 'release', from: old, to: node, again: random.chance(200) },
@@ -96,19 +100,19 @@ export const lateSuccessorMessages: Act = (view) => {
   const few = rest.slice(Math.floor(nodes.length / 2) + 1);
   const others = rest.slice(0, Math.floor(nodes.length / 2) + 1).toSorted();
   const [old, next] = random.shuffle(others) as [string, string];
-  const begun: Step = { do: 'ask', node, what: 'command', times: 2, apart: 1, deadline: 30_000 };
+  const begun: Step = { do: 'call', node, what: 'command', times: 2, apart: 1, deadline: 30_000 };
   return [
-    { do: 'hear', among: [[node, ...few].toSorted()], but: [] },
+    { do: 'connect', among: [[node, ...few].toSorted()], but: [] },
     begun,
-    { do: 'pass', ms: 12 },
+    { do: 'wait', ms: 12 },
     { do: 'slow', node, ms: 3000 },
-    { do: 'hear', among: [others], but: [] },
-    { do: 'stand', node: old, silence: random.pick([0, 500]), unheard: false },
+    { do: 'connect', among: [others], but: [] },
+    { do: 'campaign', node: old, silence: random.pick([0, 500]), isolated: false },
     ask(view, old, 'command'),
-    { do: 'hear', among: [others], but: [{ from: old, to: node, frames: 0, beyond: 'held' }] },
-    { do: 'pass', ms: random.pick([12, 12, 50]) },
-    { do: 'stand', node: next, silence: 500, unheard: false },
-    { do: 'hear', among: random.chance(600) ? [[node, old].toSorted()] : [[...nodes]], but: [] },
+    { do: 'connect', among: [others], but: [{ from: old, to: node, frames: 0, beyond: 'held' }] },
+    { do: 'wait', ms: random.pick([12, 12, 50]) },
+    { do: 'campaign', node: next, silence: 500, isolated: false },
+    { do: 'connect', among: random.chance(600) ? [[node, old].toSorted()] : [[...nodes]], but: [] },
     { do: 'release', from: old, to: node, again: false },
     ...(random.chance(500) ? [begun] : []),
   ];
@@ -122,13 +126,13 @@ export const repeatedRequest: Act = (view) => {
   const { random, nodes, moments } = view;
   const node = leaderCandidate(view, nodes);
   const others = nodes.filter((other) => other !== node);
-  const all: Step = { do: 'hear', among: [[...nodes]], but: [] };
-  const without: Step = { do: 'hear', among: [others], but: [] };
-  const stands: Step = { do: 'stand', node, silence: 500, unheard: random.chance(500) };
+  const all: Step = { do: 'connect', among: [[...nodes]], but: [] };
+  const without: Step = { do: 'connect', among: [others], but: [] };
+  const stands: Step = { do: 'campaign', node, silence: 500, isolated: random.chance(500) };
   const goesOn = weighted<readonly Step[]>(random, [
     [view.elects ? 40 : 0, [stands]],
     [20, [{ do: 'crash', node, how: 'kill' }, { do: 'start', node }, ...(view.elects && random.chance(500) ? [stands] : [])]],
-    [20, [{ do: 'pass', ms: random.pick([50, 400, 1500]) }]],
+    [20, [{ do: 'wait', ms: random.pick([50, 400, 1500]) }]],
     [20, []],
   ]);
   const asksAgain = random.chance(500)
@@ -156,7 +160,7 @@ export const oneKindLate: Act = (view) => {
   const { random, nodes, kinds, moments } = view;
   if (kinds.isEmpty || moments.isEmpty) return [ask(view, someNode(view))];
   const node = someNode(view);
-  const all: Step = { do: 'hear', among: [[...nodes]], but: [] };
+  const all: Step = { do: 'connect', among: [[...nodes]], but: [] };
   const kind = random.chance(500) ? kinds.any(random) : kinds.draw(random);
   const late: NarrowLink = { from: ALL, to: node, frames: random.pick([0, 0, 1]), beyond: 'held', kind };
   const times = random.between(1, 3);
@@ -174,7 +178,7 @@ export const oneKindLate: Act = (view) => {
     ask(view, random.chance(700) ? node : random.pick(nodes)),
     ...(random.chance(400) ? [{ ...all, but: [late, { from: node, to: ALL, frames: 0, beyond: 'lost' } as const] }] : []),
     ...(view.elects && random.chance(400)
-      ? [{ do: 'stand', node: leaderCandidate(view, nodes), silence: 500, unheard: false } as const]
+      ? [{ do: 'campaign', node: leaderCandidate(view, nodes), silence: 500, isolated: false } as const]
       : []),
     ...comes.flat(),
   ];
@@ -188,7 +192,7 @@ export const duplicateDelivery: Act = (view) => {
   const { random, nodes, members: now, newcomers, kinds } = view;
   const node = one(view, nodes);
   const others = now.filter((other) => other !== node);
-  const all: Step = { do: 'hear', among: [[...nodes]], but: [] };
+  const all: Step = { do: 'connect', among: [[...nodes]], but: [] };
   const leaves: readonly Step[] =
     newcomers === undefined
       ? [{ do: 'lose disk', node }]
@@ -197,14 +201,14 @@ export const duplicateDelivery: Act = (view) => {
         : [];
   const kind = kinds.isEmpty || random.chance(500) ? {} : { kind: kinds.any(random) };
   return [
-    ...(random.chance(500) ? [...leaves, { do: 'pass', ms: 1500 } as const, command(node), { do: 'pass', ms: 400 } as const] : []),
+    ...(random.chance(500) ? [...leaves, { do: 'wait', ms: 1500 } as const, command(node), { do: 'wait', ms: 400 } as const] : []),
     { ...all, but: [{ from: node, to: ALL, frames: 0, beyond: 'held', ...kind }] },
     command(node),
     { do: 'release', from: node, to: ALL, again: true },
     all,
     command(node),
     { do: 'release', from: node, to: ALL, again: false },
-    { do: 'pass', ms: 50 },
+    { do: 'wait', ms: 50 },
     ask(view, random.pick(nodes), 'other'),
   ];
 };

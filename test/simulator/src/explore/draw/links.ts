@@ -17,7 +17,7 @@ const narrow = ({ random, kinds }: View, among: readonly string[]): NarrowLink =
 export const linked = (view: View, group: readonly string[], extra: number): Step => {
   const { random, nodes } = view;
   const but = Array.from({ length: extra }, () => narrow(view, random.chance(500) && group.length > 1 ? group : nodes));
-  return { do: 'hear', among: group.length > 1 ? [group.toSorted()] : [], but };
+  return { do: 'connect', among: group.length > 1 ? [group.toSorted()] : [], but };
 };
 
 export const links: Act = (view) => [linked(view, some(view, view.nodes, 1), view.random.pick([0, 1, 1, 2, 3]))];
@@ -30,8 +30,8 @@ export const release: Act = ({ random, world }) => {
 /** Starts and connects all nodes, which membership changes and disk losses usually require. */
 export const healAll = ({ nodes, world }: View): readonly Step[] => [
   ...nodes.filter((node) => !world.host(node).up).map((node): Step => ({ do: 'start', node })),
-  { do: 'hear', among: [[...nodes]], but: [] },
-  { do: 'pass', ms: 400 },
+  { do: 'connect', among: [[...nodes]], but: [] },
+  { do: 'wait', ms: 400 },
 ];
 
 export const restart = (nodes: readonly string[]): readonly Step[] => [

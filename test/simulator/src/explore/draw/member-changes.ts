@@ -1,7 +1,7 @@
 import type { Step } from '../step.js';
 import { type ClusterView, one, some, type View, weighted } from './cluster-view.js';
 
-export const ask = ({ random, nodes, few }: View, node: string, what?: 'command' | 'other'): Extract<Step, { do: 'ask' }> => {
+export const ask = ({ random, nodes, few }: View, node: string, what?: 'command' | 'other'): Extract<Step, { do: 'call' }> => {
   const deadline = random.pick([300, 2000, 5000, 30_000]);
   const times = weighted(random, [
     [60, 1],
@@ -11,7 +11,7 @@ export const ask = ({ random, nodes, few }: View, node: string, what?: 'command'
   ]);
   const besides = random.chance(250) ? nodes.filter((other) => other !== node && random.chance(500)) : [];
   return {
-    do: 'ask',
+    do: 'call',
     node,
     ...(besides.length > 0 && { besides }),
     what: what ?? (random.chance(800) ? 'command' : 'other'),
@@ -24,7 +24,7 @@ export const ask = ({ random, nodes, few }: View, node: string, what?: 'command'
 };
 
 /** A single caller submits a command. */
-export const command = (node: string, deadline = 30_000): Step => ({ do: 'ask', node, what: 'command', times: 1, apart: 0, deadline });
+export const command = (node: string, deadline = 30_000): Step => ({ do: 'call', node, what: 'command', times: 1, apart: 0, deadline });
 
 /** Above this number of events per ms, a cluster never goes idle, and long waits are expensive. */
 const BUSY_EVENTS_PER_MS = 0.2;
@@ -32,7 +32,7 @@ const BUSY_EVENTS_PER_MS = 0.2;
 export const pass = ({ random, world }: View): Step => {
   const rests = world.scheduler.executed < BUSY_EVENTS_PER_MS * world.now();
   return {
-    do: 'pass',
+    do: 'wait',
     ms: weighted(random, [
       [20, 1],
       [10, 12],

@@ -20,9 +20,9 @@ export const serveWithout: Act = (view) => {
   if (asked === undefined || how === 'away') return [serve];
   const link = how === 'deaf' ? { from: ALL, to: asked } : { from: asked, to: ALL };
   return [
-    { do: 'hear', among: [[...nodes]], but: [{ ...link, frames: 0, beyond: 'lost' }] },
+    { do: 'connect', among: [[...nodes]], but: [{ ...link, frames: 0, beyond: 'lost' }] },
     { ...command(asked), times: random.pick([1, 2]), apart: 1 },
-    ...(random.chance(500) ? [{ do: 'pass', ms: random.pick([50, 400, 1500]) } as const] : []),
+    ...(random.chance(500) ? [{ do: 'wait', ms: random.pick([50, 400, 1500]) } as const] : []),
     serve,
   ];
 };
@@ -37,11 +37,11 @@ export const outage: Act = (view) => {
   const first = begins.slice(0, random.between(Math.floor(nodes.length / 2) + 1, nodes.length));
   return [
     command(one(view, nodes)),
-    { do: 'pass', ms: 50 },
+    { do: 'wait', ms: 50 },
     ...nodes.map((node): Step => ({ do: 'crash', node, how: random.pick(['kill', 'power cut']) })),
-    { do: 'pass', ms: random.pick(OUTAGES_MS) },
+    { do: 'wait', ms: random.pick(OUTAGES_MS) },
     ...first.map((node): Step => ({ do: 'start', node })),
-    { do: 'pass', ms: 1500 },
+    { do: 'wait', ms: 1500 },
     ask(view, random.pick(first), 'command'),
   ];
 };
@@ -51,7 +51,7 @@ export const rollingUpgrade: Act = (view) => {
   const { random, nodes } = view;
   return some(view, nodes, 1).flatMap((node): readonly Step[] => {
     const replaced: readonly Step[] = random.chance(500) ? [{ do: 'replace program', node }] : restart([node]);
-    const stands: Step = { do: 'stand', node: leaderCandidate(view, nodes), silence: 500, unheard: false };
+    const stands: Step = { do: 'campaign', node: leaderCandidate(view, nodes), silence: 500, isolated: false };
     return [
       ...replaced,
       ...(random.chance(400) ? [stands] : []),

@@ -10,7 +10,7 @@ export const oneWrongClock: Act = (view) => {
   return [
     { do: 'clock', nodes: [node], ms: random.pick([600_000, 600_000, -600_000]) },
     ...(random.chance(500) ? restart([node]) : []),
-    ...(view.elects && random.chance(400) ? [{ do: 'stand', node, silence: 500, unheard: false } as const] : []),
+    ...(view.elects && random.chance(400) ? [{ do: 'campaign', node, silence: 500, isolated: false } as const] : []),
     ask(view, node, 'command'),
   ];
 };
@@ -19,7 +19,7 @@ export const oneWrongClock: Act = (view) => {
 export const wrongClocks: Act = (view) => [
   { do: 'clock', nodes: [...view.nodes], ms: view.random.pick([600_000, -600_000]) },
   command(someNode(view)),
-  { do: 'pass', ms: view.random.pick([12, 400]) },
+  { do: 'wait', ms: view.random.pick([12, 400]) },
   ...restart(view.nodes),
   ask(view, someNode(view), 'command'),
 ];
@@ -27,7 +27,7 @@ export const wrongClocks: Act = (view) => [
 /** All clocks are corrected. If they were ahead, log time then runs slower than real time. */
 export const correctClocks: Act = (view) => [
   { do: 'clock', nodes: [...view.nodes], ms: 0 },
-  { do: 'pass', ms: 7000 },
+  { do: 'wait', ms: 7000 },
   ask(view, someNode(view)),
 ];
 
@@ -35,12 +35,12 @@ export const correctClocks: Act = (view) => [
 const timeAhead = (view: ClusterView, node: string): readonly Step[] => {
   const { random, nodes } = view;
   const isNew = random.chance(700);
-  const ahead: readonly Step[] = [{ do: 'clock', nodes: [...nodes], ms: 600_000 }, ...restart(nodes), { do: 'pass', ms: 1500 }];
+  const ahead: readonly Step[] = [{ do: 'clock', nodes: [...nodes], ms: 600_000 }, ...restart(nodes), { do: 'wait', ms: 1500 }];
   return [
     ...healAll(view),
     ...(isNew ? ahead : []),
     command(node, 2000),
-    { do: 'pass', ms: 400 },
+    { do: 'wait', ms: 400 },
     { do: 'clock', nodes: [...nodes], ms: 0 },
   ];
 };
@@ -59,15 +59,15 @@ export const timeFallsBack: Act = (view) => {
   const deadline = random.pick([2000, 6000, 6000]);
   return [
     ...timeAhead(view, node),
-    { do: 'hear', among: [others], but: [] },
+    { do: 'connect', among: [others], but: [] },
     command(node, deadline),
-    { do: 'pass', ms: deadline + 7000 },
+    { do: 'wait', ms: deadline + 7000 },
     ...restart(others),
-    { do: 'stand', node: next, silence: 500, unheard: false },
+    { do: 'campaign', node: next, silence: 500, isolated: false },
     // The commands take effect before this read, or never.
     command(next, 2000),
-    { do: 'hear', among: [[...nodes]], but: [] },
-    { do: 'pass', ms: 4000 },
+    { do: 'connect', among: [[...nodes]], but: [] },
+    { do: 'wait', ms: 4000 },
   ];
 };
 
@@ -82,19 +82,19 @@ export const oldRequest: Act = (view) => {
   if (node === undefined) return [];
   return [
     ...timeAhead(view, node),
-    { do: 'stand', node: next, silence: 500, unheard: false },
-    { do: 'hear', among: [[...nodes]], but: [{ from: node, to: ALL, frames: 0, beyond: 'held' }] },
+    { do: 'campaign', node: next, silence: 500, isolated: false },
+    { do: 'connect', among: [[...nodes]], but: [{ from: node, to: ALL, frames: 0, beyond: 'held' }] },
     command(node, 300),
-    { do: 'pass', ms: 301 },
+    { do: 'wait', ms: 301 },
     { do: 'crash', node, how: 'kill' },
-    { do: 'pass', ms: 7000 },
-    { do: 'ask', node: next, what: 'other', times: 1, apart: 0, deadline: 2000 },
-    { do: 'pass', ms: 12 },
+    { do: 'wait', ms: 7000 },
+    { do: 'call', node: next, what: 'other', times: 1, apart: 0, deadline: 2000 },
+    { do: 'wait', ms: 12 },
     ...restart([next]),
-    { do: 'stand', node: next, silence: 500, unheard: false, late: 'promises' },
-    { do: 'hear', among: [[...nodes]], but: [] },
+    { do: 'campaign', node: next, silence: 500, isolated: false, late: 'promises' },
+    { do: 'connect', among: [[...nodes]], but: [] },
     { do: 'release', from: ALL, to: next, again: false },
-    { do: 'pass', ms: 50 },
+    { do: 'wait', ms: 50 },
     { do: 'start', node },
   ];
 };
@@ -111,15 +111,15 @@ export const lateLeaseGrants: Act = (view) => {
   const [next, ...besides] = random.shuffle(others);
   if (next === undefined) return [];
   return [
-    { do: 'hear', among: [[...nodes]], but: [{ from: ALL, to: node, frames: 0, beyond: 'held', ...kind }] },
-    { do: 'pass', ms: random.between(1, 50) },
-    { do: 'hear', among: [others], but: [] },
-    { do: 'pass', ms: random.between(50, 140) },
+    { do: 'connect', among: [[...nodes]], but: [{ from: ALL, to: node, frames: 0, beyond: 'held', ...kind }] },
+    { do: 'wait', ms: random.between(1, 50) },
+    { do: 'connect', among: [others], but: [] },
+    { do: 'wait', ms: random.between(50, 140) },
     { do: 'release', from: ALL, to: node, again: false },
     { do: 'until', moment: 'lead', within: 1500 },
-    { do: 'ask', node: next, besides, what: 'command', times: 1, apart: 0, deadline: 2000 },
-    { do: 'pass', ms: random.pick([1, 5]) },
-    { do: 'ask', node, what: 'other', times: 1, apart: 0, deadline: 300 },
+    { do: 'call', node: next, besides, what: 'command', times: 1, apart: 0, deadline: 2000 },
+    { do: 'wait', ms: random.pick([1, 5]) },
+    { do: 'call', node, what: 'other', times: 1, apart: 0, deadline: 300 },
   ];
 };
 
@@ -138,17 +138,17 @@ export const twoMajorities: Act = (view) => {
     { from: node, to: ALL, frames: 0, beyond: 'lost' } as const,
   ]);
   const lead = (node: string, among: readonly string[]): readonly Step[] => [
-    { do: 'hear', among: [[...among]], but: [] },
-    { do: 'stand', node, silence: 500, unheard: false },
-    { do: 'ask', node, what: 'command', times: 3, apart: 1, deadline: 2000 },
-    { do: 'pass', ms: 50 },
+    { do: 'connect', among: [[...among]], but: [] },
+    { do: 'campaign', node, silence: 500, isolated: false },
+    { do: 'call', node, what: 'command', times: 3, apart: 1, deadline: 2000 },
+    { do: 'wait', ms: 50 },
   ];
   return [
-    { do: 'hear', among: [[leader, ...late]], but: stalled },
+    { do: 'connect', among: [[leader, ...late]], but: stalled },
     command(leader, 2000),
-    { do: 'pass', ms: random.pick([1000, 8000]) },
+    { do: 'wait', ms: random.pick([1000, 8000]) },
     { do: 'release', from: leader, to: ALL, again: false },
-    { do: 'pass', ms: 50 },
+    { do: 'wait', ms: 50 },
     ...lead(second, [leader, ...late]),
     ...lead(third, [late.at(-1) as string, ...away]),
   ];

@@ -3,7 +3,7 @@ import type { TraceEvent } from '../../../actor/effect.js';
 import { ByteReader } from '../../../encoding/byte-reader-writer.js';
 import { index } from '../../../encoding/field-codecs.js';
 import { readEntries } from '../../../replication/log/entry.js';
-import { membershipField } from '../../../replication/log/membership-types-and-codecs.js';
+import { membershipField } from '../../../replication/log/membership.js';
 import { ballotField, formatBallot, readStep } from '../../ballot.js';
 import { noAdmission, replayAdmission } from '../../enrolment/admission-log.js';
 import { lastEpochOf } from '../../enrolment/data-epochs.js';

@@ -1,5 +1,5 @@
 import { AsyncSubject, type Observable } from 'rxjs';
-import type { Membership } from '../../../replication/log/membership-types-and-codecs.js';
+import type { Membership } from '../../../replication/log/membership.js';
 import { type AcceptorState, acceptorCheckpoint, recoverAcceptor } from './acceptor-log.js';
 
 /**
@@ -48,7 +48,7 @@ export class DeferredCheckpoint implements Iterable<Uint8Array> {
     this.#copy.log.truncate(log.truncatedBelow);
   }
 
-  release(): void {
+  stopWaiting(): void {
     this.#released$.complete();
   }
 

@@ -6,7 +6,7 @@ import { exposeGauges } from '../../../actor/expose-computed-gauges.js';
 import { assertionFailed } from '../../../assertion.js';
 import { type Entry, EntryType } from '../../../replication/log/entry.js';
 import { settledIn } from '../../../replication/log/member-entries.js';
-import type { Membership } from '../../../replication/log/membership-types-and-codecs.js';
+import type { Membership } from '../../../replication/log/membership.js';
 import {
   type Ballot,
   ballotOf,
@@ -25,7 +25,7 @@ import { noVoteReason } from '../../membership/no-vote-reason.js';
 import { type ConsensusEvent, tracesEntries } from '../../trace-events.js';
 import { LogVotingEligibility } from '../members/log-voting-eligibility.js';
 import { MembershipView } from '../members/membership-view.js';
-import type { TimeSource } from '../messages/leader.js';
+import type { LogTimeSourceVote } from '../messages/leader.js';
 import type { MultiPaxosMessage } from '../messages.js';
 import type { MultiPaxosOptions } from '../options.js';
 import { GrantedLease } from '../reads/granted-lease.js';
@@ -119,7 +119,7 @@ export class VotingState {
       () => this.admission,
       () => this.#state.admission.formed,
     );
-    const log = { truncatedBelow: () => this.log.truncatedBelow, beginAt: (first: number) => this.#beginAt(first) };
+    const log = { truncatedBelow: () => this.log.truncatedBelow, beginAt: (first: number) => this.#startLogAt(first) };
     this.admission = new VoterAdmission(context, effects, roster, options.retry, this.#state.admission, undefined, log, this.rights);
     if (this.#state.membership !== undefined) this.rights.learn(this.#state.membership);
     this.registerGauges(context.gauges);
@@ -131,7 +131,7 @@ export class VotingState {
   }
 
   /** The vote from whose timestamp this acceptor extrapolates its estimate of the current log time (`logTime`), if it is known. */
-  get timeSource(): TimeSource | undefined {
+  get timeSource(): LogTimeSourceVote | undefined {
     return this.#time.source;
   }
 
@@ -190,7 +190,7 @@ export class VotingState {
       return true;
     }
     if (!isPlausible(ballot, promised, this.rights.membership.newest.era)) {
-      this.ignore(message, 'an implausible leap of rounds');
+      this.traceIgnored(message, 'an implausible leap of rounds');
       return true;
     }
     if (compareBallots(ballot, promised) >= 0) return false;
@@ -201,10 +201,10 @@ export class VotingState {
 
   /** Promises `ballot`, which must not be below the current promise. */
   promise(ballot: Ballot): void {
-    this.rest(true);
+    this.persistIdleCommit(true);
     this.#raisePromise(ballot);
     this.effects.persist(promiseRecord(ballot));
-    this.admission.used();
+    this.admission.onPromiseOrVote();
     if (this.context.tracing) this.effects.trace({ event: 'promise', ballot } satisfies ConsensusEvent);
   }
 
@@ -221,12 +221,12 @@ export class VotingState {
     if (durationMs <= (this.#state.longestLease ?? 0)) return;
     this.#state.longestLease = durationMs;
     this.effects.persist(leaseRecord(durationMs));
-    this.admission.used();
+    this.admission.onPromiseOrVote();
   }
 
   /** Votes for consecutive slots. A vote is also a promise, so the ballot must not be below the current promise. */
   vote(at: Step, first: number, entries: readonly Entry[], commit: number): void {
-    if (!sameBallot(at, this.promised)) this.rest(true);
+    if (!sameBallot(at, this.promised)) this.persistIdleCommit(true);
     this.#raisePromise(ballotOf(at));
     this.log.assertKeepsChosen(first, entries);
     this.#time.observe(ballotOf(at), first, entries);
@@ -243,7 +243,7 @@ export class VotingState {
     for (const entry of entries)
       if (entry.type === EntryType.Settled) this.learnMembers({ ...this.rights.membership, settled: settledIn(entry) });
     this.effects.persist(record);
-    this.admission.used();
+    this.admission.onPromiseOrVote();
     if (tracesEntries(this.context, first, entries))
       this.effects.trace({ event: 'vote', ballot: at, first, entries } satisfies ConsensusEvent);
   }
@@ -252,7 +252,7 @@ export class VotingState {
    * Persists the commit index in a write of its own if no vote has done so for a while. The last votes are then known to be chosen after a
    * restart, or to an offline reader (`readData`). `immediately` skips the delay, for an index that the leader will not repeat.
    */
-  rest(immediately = false): void {
+  persistIdleCommit(immediately = false): void {
     const { commit, commitBallot } = this.log;
     if (commit <= this.#recordedCommit || (!immediately && this.context.now() - this.#votedAt < COMMIT_PERSIST_DELAY_MS)) return;
     // The commit index is stored as an empty votes record, which recovery also treats as a promise of its ballot. So write none for a
@@ -267,7 +267,7 @@ export class VotingState {
    * the promise, it might report slots that it has learned and truncated under this ballot to a leader with a lower one, and it could not
    * confirm that no higher ballot is active.
    */
-  follow(ballot: Ballot, commit: number): void {
+  adoptCommit(ballot: Ballot, commit: number): void {
     if (!sameBallot(ballot, this.promised)) this.promise(ballot);
     this.log.learnCommit(ballot, commit);
   }
@@ -279,7 +279,7 @@ export class VotingState {
   }
 
   /** Notes that this node's learner has all slots below `next` in a durable snapshot. */
-  saved(next: number): void {
+  onSnapshotSaved(next: number): void {
     this.#snapshottedBelow = next;
     this.#truncateAllowed();
   }
@@ -307,7 +307,7 @@ export class VotingState {
     if (this.context.tracing) this.effects.trace({ event: 'truncate', below, ballot } satisfies ConsensusEvent);
   }
 
-  #beginAt(first: number): void {
+  #startLogAt(first: number): void {
     this.log.learnCommit(NO_BALLOT, first);
     this.#truncate(first);
     this.effects.persist(headRecord(this.#state));
@@ -315,7 +315,7 @@ export class VotingState {
 
   /** Starts a checkpoint once the log has grown by the checkpoint's own size, so that the cost stays proportional to the votes. */
   checkpointIfDue(): void {
-    if (this.#deferred !== undefined && this.#shouldRelease(this.#deferred)) this.#deferred.release();
+    if (this.#deferred !== undefined && this.#shouldRelease(this.#deferred)) this.#deferred.stopWaiting();
     if (this.#checkpointing || this.#loggedBytes < this.#checkpointThreshold) return;
     if (this.log.truncatedBelow === 0) return;
     this.#checkpointing = true;
@@ -359,15 +359,15 @@ export class VotingState {
    * is outdated (`refuses` rejects those ballots). Otherwise emits a trace event that the message is ignored.
    */
   has(needed: 'may promise' | 'may vote', message: string, ballot: Ballot, leader: Address): boolean {
-    const right = this.rights.at(eraOf(ballot));
+    const right = this.rights.eligibilityAt(eraOf(ballot));
     if (right === 'past' || right === 'may vote' || right === needed) return true;
     if (right === 'not a member') this.rights.sendMembership(leader);
-    this.ignore(message, right === 'not admitted' ? NOT_ADMITTED : right);
+    this.traceIgnored(message, right === 'not admitted' ? NOT_ADMITTED : right);
     return false;
   }
 
   /** Emits a trace event that this acceptor ignored a message of the kind `message`, and why. */
-  ignore(message: string, reason: string): void {
+  traceIgnored(message: string, reason: string): void {
     if (this.context.tracing) this.effects.trace({ event: 'ignore', message, reason } satisfies ConsensusEvent);
   }
 
@@ -376,7 +376,7 @@ export class VotingState {
     const { log, rights: eligibility, admission, context } = this;
     const noVote = () => {
       const { membership } = eligibility;
-      const counts = eligibility.at(membership.newest.era) !== 'not a member';
+      const counts = eligibility.eligibilityAt(membership.newest.era) !== 'not a member';
       return counts ? admission.noVoteReason : noVoteReason(membership, context, this.promised.round > 0);
     };
     exposeGauges(gauges, {

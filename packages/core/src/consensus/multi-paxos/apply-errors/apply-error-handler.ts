@@ -79,7 +79,7 @@ export class ApplyErrorHandler {
     const { context, roster, replica } = shared;
     this.#replica = replica;
     this.#firstExecutedSlot = replica.next;
-    this.#recoveredEnd = roster.runs(context.self.node, 'acceptor') ? Number.POSITIVE_INFINITY : 0;
+    this.#recoveredEnd = roster.runsRole(context.self.node, 'acceptor') ? Number.POSITIVE_INFINITY : 0;
     for (const { slot, commands } of divergedCommandsIn(context.recovered.records)) {
       if (slot < replica.next) throw executedAloneError({ slot, commands }, 'its data');
       this.#divergedCommands.set(slot, new Set(commands));

@@ -28,7 +28,7 @@ export class SkipMarkWriter {
     // If the leader's node has a learner, accept the request only from it. That learner replies to callers, so only its failure proves that
     // no caller was given a result.
     const own = context.self.node;
-    if (node === own || !roster.runs(own, 'learner')) this.cancelBatch({ slot, commands });
+    if (node === own || !roster.runsRole(own, 'learner')) this.cancelBatch({ slot, commands });
   }
 
   /**

@@ -52,7 +52,7 @@ export class HealthSupervisor implements HealthObserver {
     if (replica.health.isVerified(replica.next)) return effects.send(proposer, reply);
     if (this.#withheld.push({ proposer, reply, end: replica.health.requiredEnd }) > MAX_WITHHELD_REPLIES) this.#withheld.shift();
     // The other learners would otherwise learn of this slot only with the next proposal, which its callers are waiting to make.
-    if (roster.runs(self, 'leader')) effects.send(context.address('leader'), { kind: 'announceCommit' });
+    if (roster.runsRole(self, 'leader')) effects.send(context.address('leader'), { kind: 'announceCommit' });
   }
 
   changed(health: Health, before: Health): void {

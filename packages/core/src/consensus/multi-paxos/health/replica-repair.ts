@@ -27,7 +27,7 @@ export class ReplicaRepair {
 
   constructor(
     private readonly shared: HealthContext,
-    private readonly catchUp: Pick<CatchUpClient, 'isFetching' | 'fetchFrom'>,
+    private readonly catchUp: Pick<CatchUpClient, 'isFetching' | 'fetchSnapshotFrom'>,
   ) {}
 
   /** Human-readable description of the active repair. */
@@ -72,7 +72,7 @@ export class ReplicaRepair {
       if (!isMajority(ahead.size, this.shared.roster)) return;
       this.#damage = undefined;
       health.report({ kind: 'confirmed', cause: 'damaged', slot: this.shared.replica.next, reason, donors: [...ahead] });
-    } else if (this.#donors.includes(node) && !this.catchUp.isFetching) this.catchUp.fetchFrom(node, next);
+    } else if (this.#donors.includes(node) && !this.catchUp.isFetching) this.catchUp.fetchSnapshotFrom(node, next);
   }
 
   /** Returns false if a repair is unconfirmed, or needs a later snapshot than one of all slots below `next`. */

@@ -6,7 +6,7 @@ import type { ConsensusEvent } from '../../trace-events.js';
 import type { MembershipView } from '../members/membership-view.js';
 import { ReconfigurationFinalizer } from '../members/reconfiguration-finalizer.js';
 import { ReconfigurationReporter } from '../members/reconfiguration-reporter.js';
-import type { MultiPaxosMessage, Read, Request } from '../messages.js';
+import type { MultiPaxosMessage, ReadIndexRequest, Request } from '../messages.js';
 import type { MultiPaxosOptions } from '../options.js';
 import type { LeaderContext, LeaderPart, LeaderPartClass } from '../parts.js';
 import { LinearizableReads } from '../reads/linearizable-reads.js';
@@ -22,7 +22,7 @@ import { Quiescence } from './election/quiescence.js';
 import type { PeerTracker } from './peer-tracker.js';
 import { entriesToRepropose, type Phase1Result } from './phase-1/phase-1.js';
 import { Backlog } from './phase-2/backlog.js';
-import { Barrier } from './phase-2/barrier.js';
+import { BarrierEntryProposer } from './phase-2/barrier-entry-proposer.js';
 import { DecisionAnnouncer } from './phase-2/decision-announcer.js';
 import type { Phase2Context } from './phase-2/phase-2-context.js';
 import type { Phase2 } from './phase-2/proposals.js';
@@ -55,7 +55,7 @@ export class ActiveLeader implements LeaderContext {
   readonly backlog: Backlog;
   readonly phase2: Phase2;
   readonly decisions: DecisionAnnouncer;
-  readonly barrier: Barrier;
+  readonly barrier: BarrierEntryProposer;
   readonly reads: LinearizableReads;
   readonly logTime: LeaderLogTime;
   readonly ticks: TickScheduler;
@@ -98,13 +98,13 @@ export class ActiveLeader implements LeaderContext {
       chosen: (first, entries, answer) => this.decisions.chosen(first, entries, answer),
       request: (request) => this.request(request),
       stamp: () => this.logTime.stamp(),
-      tick: (time) => this.#tick(time),
+      tick: (time) => this.#tickEntry(time),
     };
     this.backlog = new Backlog(context.self, effects, options.window);
     this.phase2 = phase2(leader);
     this.decisions = new DecisionAnnouncer(leader, this.phase2, this.backlog);
     this.reconfigurationFinalizer = new ReconfigurationFinalizer(leader);
-    this.barrier = new Barrier(leader, this.phase2, nodeInfo, this.backlog, learner, found, initialState);
+    this.barrier = new BarrierEntryProposer(leader, this.phase2, nodeInfo, this.backlog, learner, found, initialState);
     this.#age = new LeaderDeadlineEnforcer(leader, this.barrier);
     this.reads = new LinearizableReads(leader, this.phase2, this.decisions, confirmation);
     this.#checkQuorum = new CheckQuorum(context.self.node, placement, now);
@@ -114,14 +114,14 @@ export class ActiveLeader implements LeaderContext {
     const last = timeAfter(learner, phase1);
     this.logTime = new LeaderLogTime(context, effects, clocks, last, phase1.time ?? clocks.time);
     this.ticks = new TickScheduler(effects, () => this.logTime.stamp());
-    this.#logTimeResync = new LogTimeResync(context, effects, peerTracker, this.logTime, this.phase2, () => this.#writeTime());
+    this.#logTimeResync = new LogTimeResync(context, effects, peerTracker, this.logTime, this.phase2, () => this.#proposeTimeEntry());
     // Allow truncation only below the commit index, and only once this leader's first entry (barrier) is chosen, which shows that it knows
     // all earlier decisions.
     // Spec rule "forget: the leader knows all that was chosen before it led"
     // Spec rule "forget: the leader knows that all below is chosen"
     truncation.limitTo(() => (this.barrier.isChosen ? this.commit : 0));
     this.#heartbeatLeaders();
-    for (const node of placement.proposers) this.#age.sendTo(node);
+    for (const node of placement.proposers) this.#age.sendClockTo(node);
     this.barrier.proposeAfter(entriesToRepropose(phase1, leader.stamp()), phase1.end);
     this.#heartbeatAcceptors();
     this.barrier.chooseFormat(peerTracker.versions);
@@ -151,17 +151,17 @@ export class ActiveLeader implements LeaderContext {
   // ── commands ───────────────────────────────────────────────────────────────────────────────────────────────────────
 
   request(request: Request): void {
-    this.wake();
+    this.endQuiescence();
     if (!this.#age.isForThisLeader(request)) return;
     const { session, seq, origin } = request;
     if (seq > 0 && this.phase2.isOpen(session, seq)) return;
     const isFull = this.backlog.isFull || this.peerTracker.truncation.bytes > this.options.logBytes;
-    if (isFull || !this.#parts.every((part) => part.acceptsRequest?.(request) ?? true) || !this.backlog.request(request))
+    if (isFull || !this.#parts.every((part) => part.acceptsRequest?.(request) ?? true) || !this.backlog.queueRequest(request))
       this.effects.send(this.context.address('proposer', origin), { kind: 'busy', session, seq });
   }
 
   /** Removes and returns the requests to hand over to the next leader: the queued ones, and proposed ones that its phase 1 may not find. */
-  takeRequests(): readonly Request[] {
+  takeQueuedRequests(): readonly Request[] {
     return [...this.backlog.takeRequests(), ...(this.phase2.undecided ?? [])];
   }
 
@@ -209,14 +209,14 @@ export class ActiveLeader implements LeaderContext {
 
   write(entry: (time: number, firstBallot: string | undefined) => Entry): number | undefined {
     if (this.barrier.isWaiting) return undefined;
-    this.wake();
+    this.endQuiescence();
     const slot = this.phase2.next;
     this.phase2.propose([entry(this.logTime.stamp(), this.barrier.firstBallot)]);
     return slot;
   }
 
   /** Returns this leader's component of the given class, if it has one. */
-  part<Part extends LeaderPart>(kind: LeaderPartClass<Part>): Part | undefined {
+  componentOf<Part extends LeaderPart>(kind: LeaderPartClass<Part>): Part | undefined {
     return this.#parts.find((part) => part instanceof kind) as Part | undefined;
   }
 
@@ -243,15 +243,15 @@ export class ActiveLeader implements LeaderContext {
 
   // ── reads ──────────────────────────────────────────────────────────────────────────────────────────────────────────
 
-  read(read: Read): void {
-    this.wake();
-    this.backlog.read(read);
+  read(read: ReadIndexRequest): void {
+    this.endQuiescence();
+    this.backlog.queueRead(read);
   }
 
   onHeartbeatAck(node: string, round: number, end: number): void {
     if (!this.reads.onHeartbeatAck(node, round, end)) return;
     this.#quiescence.onHeartbeatAck(node, round);
-    this.barrier.heartbeatAnswered(node);
+    this.barrier.onHeartbeatAck(node);
     this.#checkQuorum.markSeen(node, this.context.now());
   }
 
@@ -264,7 +264,7 @@ export class ActiveLeader implements LeaderContext {
   activateVersion(): void {
     const { common } = this.peerTracker.versions;
     if (common === 1 || this.barrier.isWaiting || this.nodesWithoutFormat(VERSIONS_FORMAT, []).length > 0) return;
-    this.wake();
+    this.endQuiescence();
     this.barrier.activateVersion(common);
   }
 
@@ -273,7 +273,7 @@ export class ActiveLeader implements LeaderContext {
    * all nodes must support it.
    */
   switchFormatTo(format: number): void {
-    if (format > this.barrier.format) this.wake();
+    if (format > this.barrier.format) this.endQuiescence();
     this.barrier.switchFormatTo(format);
   }
 
@@ -283,32 +283,32 @@ export class ActiveLeader implements LeaderContext {
    * Sends the heartbeat, and resends unanswered proposals. If the quorum or the local disk has been silent for `timeoutMs` ms, sends
    * nothing and returns which. `mayQuiesce` is true if this group may stop its heartbeats when idle.
    */
-  heartbeatTimer(timeoutMs: number, mayQuiesce: boolean): UnresponsiveDependency | undefined {
+  onHeartbeatTimer(timeoutMs: number, mayQuiesce: boolean): UnresponsiveDependency | undefined {
     const { changes, nodeInfo } = this.peerTracker;
     const waitsFor = changes.waitReason(this);
     this.#reconfigurationReporter.reportIfStalled(waitsFor);
     const now = this.context.now();
-    if (this.#quiescence.isQuiesced) this.#resume();
+    if (this.#quiescence.isQuiesced) this.#leaveQuiescence();
     const silent = this.#checkQuorum.stepDownReason(now, timeoutMs);
     if (silent !== undefined) return silent;
     const alive = this.#checkQuorum.repliedSince(now - timeoutMs);
     for (const part of this.#parts) part.onHeartbeat?.(alive);
     this.barrier.chooseFormat(this.peerTracker.versions);
-    nodeInfo.refresh();
+    nodeInfo.pollStaleNodes();
     if (this.barrier.isChosen) this.#logTimeResync.tick();
     if (!this.#logTimeResync.isBusy) this.logTime.checkSkew();
     const { commit, next } = this.phase2;
     const isDone =
       waitsFor === undefined && !changes.isRetired && !this.#logTimeResync.isBusy && commit === next && this.backlog.requests === 0;
     const isIdle = mayQuiesce && isDone && this.barrier.isChosen && !this.#parts.some((part) => part.isBusy);
-    this.#quiescence.update(isIdle, next, (node) =>
+    this.#quiescence.quiesceIfIdle(isIdle, next, (node) =>
       this.placement.acceptors.includes(node) ? alive.has(node) : nodeInfo.isResponsive(node),
     );
     if (!this.#quiescence.isQuiesced) this.#heartbeat();
     else if (this.context.tracing) this.effects.trace({ event: 'rest', ballot: this.ballot } satisfies ConsensusEvent);
     this.phase2.beat(now, alive, this.barrier.isChosen);
     // Try again to propose the queued requests, which the rate limit on proposals may have held back.
-    if (this.backlog.requests > 0) this.backlog.resume();
+    if (this.backlog.requests > 0) this.backlog.scheduleFlush();
     this.#startHeartbeatTimer();
     return undefined;
   }
@@ -317,9 +317,9 @@ export class ActiveLeader implements LeaderContext {
    * Restarts heartbeats if the leader had stopped them because the group was idle. Called when there is work, or when another node doubts
    * that this one leads.
    */
-  wake(): void {
+  endQuiescence(): void {
     const { isQuiesced } = this.#quiescence;
-    if (isQuiesced) this.#resume();
+    if (isQuiesced) this.#leaveQuiescence();
     this.#quiescence.recordActivity();
     if (!isQuiesced) return;
     if (this.context.tracing) this.effects.trace({ event: 'wake', ballot: this.ballot } satisfies ConsensusEvent);
@@ -329,7 +329,7 @@ export class ActiveLeader implements LeaderContext {
 
   /** Handles a node that has fallen silent. An idle leader restarts its heartbeats if no phase-2 quorum is left alive. */
   nodeSilent(): void {
-    if (this.#quiescence.isQuiesced && !this.placement.quorum.isPhase2(this.#quiescence.liveAcceptors)) this.wake();
+    if (this.#quiescence.isQuiesced && !this.placement.quorum.isPhase2(this.#quiescence.liveAcceptors)) this.endQuiescence();
   }
 
   /**
@@ -337,48 +337,48 @@ export class ActiveLeader implements LeaderContext {
    * truncation point.
    */
   onLearnerProgress(): void {
-    if (this.isQuiesced && this.peerTracker.truncation.below !== this.#sentTruncation) this.wake();
+    if (this.isQuiesced && this.peerTracker.truncation.below !== this.#sentTruncation) this.endQuiescence();
   }
 
   /**
    * Ends the idle period without heartbeats (quiescence). No acceptor was asked for a reply during it, so check-quorum counts all whose
    * nodes are up as having just replied.
    */
-  #resume(): void {
+  #leaveQuiescence(): void {
     const { liveAcceptors } = this.#quiescence;
     const { acceptors, quorum } = this.placement;
     for (const node of quorum.isPhase2(liveAcceptors) ? liveAcceptors : acceptors) this.#checkQuorum.markSeen(node, this.context.now());
     this.#quiescence.resume();
   }
 
-  tickTimer(): void {
+  onTickTimer(): void {
     const time = this.ticks.onTimer();
     if (time === undefined) return;
-    this.wake();
-    this.phase2.propose([this.#tick(time)]);
+    this.endQuiescence();
+    this.phase2.propose([this.#tickEntry(time)]);
   }
 
   /** Makes log time, the timestamp on new entries, jump forward to the nodes' wall clocks, which an operator has confirmed as correct. */
   resyncLogTime(): void {
-    this.wake();
+    this.endQuiescence();
     this.#logTimeResync.start();
   }
 
   /** Proposes a tick, an entry with only a timestamp, so that replicas see the new log time after it jumped forward. */
-  #writeTime(): void {
+  #proposeTimeEntry(): void {
     const time = this.ticks.onTimer() ?? this.logTime.stamp();
-    this.phase2.propose([this.#tick(time)]);
+    this.phase2.propose([this.#tickEntry(time)]);
   }
 
   /**
    * Creates a tick, an entry that only advances log time. It names this leader's ballot, so that acceptors learn its time, and so that
    * replicas ignore that time if a later leader has superseded the tick.
    */
-  #tick(time: number): Entry {
+  #tickEntry(time: number): Entry {
     return { ...emptyEntry(EntryType.Tick, time), firstBallot: this.barrier.firstBallot };
   }
 
-  end(): void {
+  onStepDown(): void {
     for (const timer of ['commit', 'tick', 'heartbeat']) this.effects.stopTimer(timer);
     this.phase2.end();
     this.reads.end();

@@ -100,7 +100,7 @@ export class LeaderState {
     this.#isDormant = !this.#isNeeded;
     if (this.#isDormant) return;
     this.ballots.rounds.start();
-    this.#timer.begin();
+    this.#timer.startAtBoot();
   }
 
   get #isNeeded(): boolean {
@@ -132,11 +132,11 @@ export class LeaderState {
    * deadlines.
    */
   get reign(): Omit<LeaderClock, 'kind'> | undefined {
-    return this.#proposalDeadlines.tenureAt(this.context.now());
+    return this.#proposalDeadlines.timeInOfficeAt(this.context.now());
   }
 
   onLeaderClock(reign: LeaderClock): void {
-    this.#proposalDeadlines.record(reign, this.context.now());
+    this.#proposalDeadlines.recordLeaderClock(reign, this.context.now());
   }
 
   get freshLeader(): string | undefined {
@@ -154,7 +154,7 @@ export class LeaderState {
   }
 
   /** Records that all slots below `commit` are chosen. */
-  chosen(commit: number): void {
+  recordCommit(commit: number): void {
     this.#commit = Math.max(this.#commit, commit);
   }
 
@@ -176,20 +176,20 @@ export class LeaderState {
     // Ignore the heartbeat only if its ballot is below this node's own, or below that of the node it follows. Any other ballot that this
     // node has seen or tried may never have won an election.
     if (following === undefined || compareBallots(ballot, this.#ballot ?? following.ballot ?? NO_BALLOT) < 0) return;
-    this.chosen(commit);
+    this.recordCommit(commit);
     if (following.onLeaderHeartbeat(ballot)) {
       this.#tracePreempted(ballot);
       this.effects.stopTimer('scout');
       this.#current = following;
       this.known.learners.sendCommit(commit);
-      this.#announce(ballot.node);
+      this.#announceLeader(ballot.node);
     }
-    this.forwarding.release();
+    this.forwarding.drainToLeader();
     if (quiesces) following.onLeaderQuiesced();
   }
 
   /** Handles an acceptor's refusal because of a higher ballot, whose owner then gets time to take office. */
-  nack({ ballot, promised }: Nack): void {
+  onNack({ ballot, promised }: Nack): void {
     const ownBallot = this.#ballot;
     this.observeBallot(promised);
     if (ownBallot === undefined || !sameBallot(ballot, ownBallot) || compareBallots(promised, ownBallot) <= 0) return;
@@ -212,7 +212,7 @@ export class LeaderState {
    * Notifies this node's proposer of the leader. If this node is the leader, also notifies the proposers on nodes without a leader role,
    * which would not learn of it otherwise.
    */
-  #announce(leader: string): void {
+  #announceLeader(leader: string): void {
     if (leader !== this.#announced) this.context.meter?.count('leader.changes');
     this.#announced = leader;
     const { proposers, leaders } = this.known.roster;
@@ -227,7 +227,7 @@ export class LeaderState {
   // ── Candidate ──────────────────────────────────────────────────────────────────────────────────────────────────────
 
   /** Campaigns if the followed leader has been silent for too long. Called by the election timer. */
-  electionTimer(): void {
+  onElectionTimer(): void {
     const { follower: following } = this;
     if (following === undefined) return;
     this.#timer.onExpired(this.commit);
@@ -239,14 +239,14 @@ export class LeaderState {
       // If this node still holds a ballot, its phase 1 did not finish within the election timeout, so allow the next attempt more time.
       if (this.#ballot !== undefined) this.#timer.increaseTimeout();
       this.#preVote(following, this.options.election.least);
-      nodeInfo.refresh();
+      nodeInfo.pollStaleNodes();
     }
     // Request the local learner's position now. It arrives before the acceptors' pre-vote replies, in time for phase 1.
     learners.requestLocalState();
   }
 
   /** Accepts a leadership transfer from the leader of `ballot`: campaigns without waiting for an election timeout. */
-  takeOver(ballot: Ballot): void {
+  acceptTransfer(ballot: Ballot): void {
     const { follower: following } = this;
     if (following === undefined || this.#ballot !== undefined || compareBallots(ballot, this.ballots.highest) < 0 || !this.#mayCampaign)
       return;
@@ -264,7 +264,7 @@ export class LeaderState {
   #preVote(following: Follower, silence: number): void {
     const step = this.#activePreVote ?? new PreVoteRound(this.context, this.effects, this.known.roster, this.ballots);
     this.#current = new Candidate(following, step);
-    step.ask(this.#timer.timeoutMs, silence);
+    step.requestVotes(this.#timer.timeoutMs, silence);
   }
 
   get #activePreVote(): PreVoteRound | undefined {
@@ -295,16 +295,16 @@ export class LeaderState {
     context.meter?.count('ballots');
     const phase1 = new Phase1(context, effects, roster, options, ballot, from, this.#strategies.picks);
     this.#current = new Candidate(following, phase1);
-    phase1.prepare();
+    phase1.sendPrepares();
     this.#timer.restart();
   }
 
-  promise(message: Promise1b, node: string): void {
+  onPromise(message: Promise1b, node: string): void {
     const { phase1 } = this;
     if (phase1 === undefined || !sameBallot(message.ballot, phase1.ballot)) return;
     // Phase 1 is making progress, so postpone the next campaign.
     this.#timer.restart();
-    const result = phase1.promise(voterKey(node, message.by), message);
+    const result = phase1.onPromise(voterKey(node, message.by), message);
     if (result === undefined) return;
     this.#timer.recordPhase1Duration(phase1.elapsedMs);
     this.#becomeLeader(message.ballot, result);
@@ -342,8 +342,8 @@ export class LeaderState {
       this.parts,
     );
     this.#current = leading;
-    this.#announce(context.self.node);
-    this.forwarding.release(leading);
+    this.#announceLeader(context.self.node);
+    this.forwarding.drainToLeader(leading);
   }
 
   /**
@@ -354,11 +354,11 @@ export class LeaderState {
     const { activeLeader: leading } = this;
     this.effects.stopTimer('scout');
     if (leading !== undefined) {
-      this.chosen(leading.commit);
+      this.recordCommit(leading.commit);
       const by = preemptedBy === undefined ? {} : { preemptedBy };
       this.effects.notify({ event: 'stepped down', ballot: formatBallot(leading.ballot), reason, ...by });
       this.context.logger.info('stepped down', { group: this.context.self.group, reason });
-      leading.end();
+      leading.onStepDown();
     }
     const following = this.follower ?? this.#newFollower();
     this.#current = following;
@@ -373,7 +373,7 @@ export class LeaderState {
   onMembershipUpdate(): void {
     if (this.#isDormant && this.#isNeeded) {
       this.#isDormant = false;
-      this.#timer.begin();
+      this.#timer.startAtBoot();
     }
     const ballot = this.#ballot;
     // Never lead or campaign in a configuration that a completed reconfiguration has replaced.
@@ -382,11 +382,11 @@ export class LeaderState {
   }
 
   /** Sends heartbeats, and checks whether this node should keep leading. Called by the heartbeat timer. */
-  heartbeatTimer(): void {
+  onHeartbeatTimer(): void {
     const { activeLeader: leading } = this;
     if (leading === undefined) return;
     const { learners, changes } = this.known;
-    const silent = leading.heartbeatTimer(this.#timer.timeoutMs, this.overrides.phase2 === undefined);
+    const silent = leading.onHeartbeatTimer(this.#timer.timeoutMs, this.overrides.phase2 === undefined);
     if (silent !== undefined) {
       // Increase the election timeout before stepping down, because the silent acceptors may only be slow.
       this.#timer.increaseTimeout();
@@ -394,9 +394,9 @@ export class LeaderState {
     } else {
       const stallReason = learners.stallReason(leading);
       if (stallReason !== undefined) this.stepDown(stallReason);
-      else if (changes.isRetired) this.#leadershipTransfer.retire(leading);
+      else if (changes.isRetired) this.#leadershipTransfer.transferAfterRemoval(leading);
       else if (changes.advance(leading)) this.campaignAgain('the roles of the members have changed', leading.era);
-      else if (leading.isQuiesced) this.#leadershipTransfer.rebalance(leading);
+      else if (leading.isQuiesced) this.#leadershipTransfer.transferToPreferred(leading);
       else this.#leadershipTransfer.pollCandidates(leading);
     }
   }
@@ -408,14 +408,14 @@ export class LeaderState {
   onLearnerProgress(): void {
     const { activeLeader: leading } = this;
     leading?.onLearnerProgress();
-    if (leading !== undefined) this.#leadershipTransfer.check(leading);
+    if (leading !== undefined) this.#leadershipTransfer.completeIfReady(leading);
     // Postpone transfers while this node lags: elections for a thousand groups can wait until it has caught up.
-    if (leading?.isQuiesced && (this.context.lag?.() ?? 0) < this.options.heartbeat) this.#leadershipTransfer.rebalance(leading);
+    if (leading?.isQuiesced && (this.context.lag?.() ?? 0) < this.options.heartbeat) this.#leadershipTransfer.transferToPreferred(leading);
   }
 
   /** Transfers leadership once a successor is ready, by default to the node that has executed the most. */
   transferLeadership(request: TransferLeadership): void {
-    this.#leadershipTransfer.request(this.activeLeader, request);
+    this.#leadershipTransfer.startTransfer(this.activeLeader, request);
   }
 
   get transferBlockedReason(): TransferBlockedReason {
@@ -428,7 +428,7 @@ export class LeaderState {
   campaignAgain(reason: string, era = this.activeLeader?.era): void {
     const { activeLeader: leading } = this;
     if (leading === undefined || era === undefined) return;
-    const waiting = leading.takeRequests();
+    const waiting = leading.takeQueuedRequests();
     this.#current = new Candidate(this.stepDown(reason), era);
     // Ask the local learner for its position before campaigning. It has been sent all chosen entries, and phase 1 must start at its next
     // slot.

@@ -1,6 +1,6 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
-import { FOUNDER_GENERATION, type Member } from '../../../replication/log/membership-types-and-codecs.js';
+import { FOUNDER_GENERATION, type Member } from '../../../replication/log/membership.js';
 import type { MembershipView } from '../members/membership-view.js';
 import type { LearnerState, MultiPaxosMessage, Progress } from '../messages.js';
 import type { Peer, PeerTable } from './peer-table.js';
@@ -50,7 +50,7 @@ export class LearnerTracker {
 
   /** True if this node runs a learner, even while the node is not a member. */
   get #hasOwn(): boolean {
-    return this.roster.runs(this.context.self.node, 'learner');
+    return this.roster.runsRole(this.context.self.node, 'learner');
   }
 
   /** Asks the local learner for its state. Returns false if there is none. */

@@ -27,7 +27,7 @@ import type {
   PreVoteResponse,
   Progress,
   Promise1b,
-  Read,
+  ReadIndexRequest,
   ReplicaAwaited,
   Request,
   SwitchFormat,
@@ -85,7 +85,7 @@ export class LogLeader {
 
   /** Returns the leader's component of this class, while this node leads. */
   protected part<Part extends LeaderPart>(kind: LeaderPartClass<Part>): Part | undefined {
-    return this.#activeLeader?.part(kind);
+    return this.#activeLeader?.componentOf(kind);
   }
 
   /** The active leader. Undefined while this node does not lead. */
@@ -115,7 +115,7 @@ export class LogLeader {
 
   /** Ends the idle period without leader heartbeats (quiescence), because another role doubts that there is a leader. */
   wake(): void {
-    (this.#activeLeader ?? this.#state.follower)?.wake();
+    (this.#activeLeader ?? this.#state.follower)?.endQuiescence();
   }
 
   nodeSilent({ node, at }: NodeSilent): void {
@@ -141,7 +141,7 @@ export class LogLeader {
   // ── campaigning: pre-vote and phase 1 ──────────────────────────────────────────────────────────────────────────────
 
   electionTimer(): void {
-    this.#state.electionTimer();
+    this.#state.onElectionTimer();
   }
 
   probed(answer: PreVoteResponse, { node }: Address): void {
@@ -156,7 +156,7 @@ export class LogLeader {
   }
 
   scoutTimer(): void {
-    this.#state.phase1?.prepare();
+    this.#state.phase1?.sendPrepares();
   }
 
   timeReckoned({ time, by, source }: LogTimeEstimateReport, { node }: Address): void {
@@ -164,17 +164,17 @@ export class LogLeader {
   }
 
   promise(message: Promise1b, { node }: Address): void {
-    this.#state.promise(message, node);
+    this.#state.onPromise(message, node);
   }
 
   nack(message: Nack): void {
-    this.#state.nack(message);
+    this.#state.onNack(message);
   }
 
   // ── leading ────────────────────────────────────────────────────────────────────────────────────────────────────────
 
   heartbeatTimer(): void {
-    this.#state.heartbeatTimer();
+    this.#state.onHeartbeatTimer();
   }
 
   handOver(request: TransferLeadership): void {
@@ -186,7 +186,7 @@ export class LogLeader {
   }
 
   takeOver({ ballot }: CampaignNow): void {
-    this.#state.takeOver(ballot);
+    this.#state.acceptTransfer(ballot);
   }
 
   flush(): void {
@@ -223,13 +223,13 @@ export class LogLeader {
    * leader without its own learner does this, and it uses the report of the learner that has executed the most.
    */
   wantsTick({ applied, deadline }: TickRequest): void {
-    if (this.#peerTracker.roster.runs(this.context.self.node, 'learner') || applied < this.#furthest) return;
+    if (this.#peerTracker.roster.runsRole(this.context.self.node, 'learner') || applied < this.#furthest) return;
     this.#furthest = applied;
     this.#activeLeader?.ticks.setDeadline(deadline);
   }
 
   progress(message: Progress, { node }: Address): void {
-    const report = this.#peerTracker.changes.countableProgress(node, message);
+    const report = this.#peerTracker.changes.withoutUntrustedSnapshot(node, message);
     const { commit } = this.#state;
     this.#peerTracker.learners.onProgress(node, report, commit, this.#peerTracker.truncation.isBelowTail(report.applied));
     if (this.#activeLeader !== undefined && report.applied < commit) this.#peerTracker.changes.notifyLaggingNode(node);
@@ -241,13 +241,13 @@ export class LogLeader {
   learnerState(state: LearnerState): void {
     this.#peerTracker.learners.onLocalState(state);
     this.#activeLeader?.switchFormatTo(this.#peerTracker.learners.format);
-    this.#state.chosen(state.next);
+    this.#state.recordCommit(state.next);
     this.#activeLeader?.ticks.setDeadline(state.deadline);
     this.#state.resumeCampaign();
   }
 
   commitTimer(): void {
-    this.#activeLeader?.decisions.commitTimer();
+    this.#activeLeader?.decisions.onCommitTimer();
   }
 
   announceCommit(): void {
@@ -263,7 +263,7 @@ export class LogLeader {
   }
 
   tickTimer(): void {
-    this.#activeLeader?.tickTimer();
+    this.#activeLeader?.onTickTimer();
   }
 
   tellNode(facts: NodeInfoResponse, { node }: Address): void {
@@ -281,19 +281,19 @@ export class LogLeader {
   /** Proposes this node's initial state, unless its own learner may have moved on from it. */
   needsInitialState(_: NeedsInitialState, { node }: Address): void {
     const own = this.context.self.node;
-    if (node !== own && this.roster.runs(own, 'learner')) return;
-    this.#activeLeader?.wake();
+    if (node !== own && this.roster.runsRole(own, 'learner')) return;
+    this.#activeLeader?.endQuiescence();
     this.#activeLeader?.barrier.proposeInitialState();
   }
 
   // ── members ────────────────────────────────────────────────────────────────────────────────────────────────────────
 
   members({ membership }: Members, { role }: Address): void {
-    if (role === 'learner') this.#peerTracker.changes.executed(membership);
+    if (role === 'learner') this.#peerTracker.changes.onMembershipExecuted(membership);
     if (!this.#peerTracker.roster.learn(membership)) return;
     this.#peerTracker.roster.shareMembership(this.context, this.effects);
     this.#state.onMembershipUpdate();
-    if (this.#peerTracker.changes.isListed) this.#state.ballots.rounds.enable();
+    if (this.#peerTracker.changes.isListed) this.#state.ballots.rounds.enableWithoutEnrolment();
   }
 
   /**
@@ -305,13 +305,13 @@ export class LogLeader {
   }
 
   newcomer(newcomer: JoinAnnouncement, from: Address): void {
-    if (this.roster.needs(from.node)) this.#activeLeader?.wake();
+    if (this.roster.needs(from.node)) this.#activeLeader?.endQuiescence();
     this.#peerTracker.changes.onJoinAnnouncement(newcomer, from);
   }
 
   changeMembers(request: ChangeMembers): void {
     if (this.#activeLeader === undefined) return this.#state.forwarding.changeMembers(request);
-    this.#activeLeader.wake();
+    this.#activeLeader.endQuiescence();
     this.#peerTracker.changes.onChangeRequest(request, this.#activeLeader);
   }
 
@@ -321,7 +321,7 @@ export class LogLeader {
     (this.#activeLeader ?? this.#state.forwarding).request(request);
   }
 
-  read(read: Read): void {
+  read(read: ReadIndexRequest): void {
     (this.#activeLeader ?? this.#state.forwarding).read(read);
   }
 

@@ -41,7 +41,7 @@ export class NodeInfoPoller {
     // A reply that was long in transit, for example from a busy node, carries a stale clock reading.
     const isPrompt = at - (peer.unansweredSince ?? Number.NEGATIVE_INFINITY) < SKEW_WARNING_MS / 2;
     peer.unansweredSince = undefined;
-    peer.nodeInfo = { format, clock: clock - at, at, isPrompt, life: this.#incarnationOf(node) };
+    peer.nodeInfo = { format, clock: clock - at, at, isPrompt, incarnation: this.#incarnationOf(node) };
   }
 
   /** Returns true if the node has replied recently. */
@@ -66,7 +66,7 @@ export class NodeInfoPoller {
   }
 
   /** Polls the nodes whose last reply is old, and retries the ones that have not replied, because a reconfiguration waits for them. */
-  refresh(): void {
+  pollStaleNodes(): void {
     const { nodes } = this;
     const openSince = (node: string): number => this.peers.of(node).unansweredSince ?? Number.POSITIVE_INFINITY;
     const open = nodes.filter((node) => Number.isFinite(openSince(node)));
@@ -86,7 +86,7 @@ export class NodeInfoPoller {
   /** Returns the newest format that the node has recently confirmed, or 0. A node that has restarted since may run an older version. */
   #confirmedFormat(node: string): number {
     const info = this.#recentInfo(node);
-    return info !== undefined && info.life === this.#incarnationOf(node) ? info.format : 0;
+    return info !== undefined && info.incarnation === this.#incarnationOf(node) ? info.format : 0;
   }
 
   #incarnationOf(node: string): number | undefined {

@@ -7,7 +7,7 @@ type TimestampedReport<Message, More = unknown> = Omit<Message, 'kind'> & { read
  * run another program.
  */
 interface FromIncarnation {
-  readonly life: number | undefined;
+  readonly incarnation: number | undefined;
 }
 
 /**

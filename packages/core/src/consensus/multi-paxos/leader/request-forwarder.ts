@@ -2,7 +2,7 @@ import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
 import { randomBelow } from '../../../actor/random.js';
 import type { MembershipView } from '../members/membership-view.js';
-import type { ChangeMembers, LeaderClock, MultiPaxosMessage, Read, Request, SwitchFormat } from '../messages.js';
+import type { ChangeMembers, LeaderClock, MultiPaxosMessage, ReadIndexRequest, Request, SwitchFormat } from '../messages.js';
 import { ReadQueue, RequestQueue } from './phase-2/backlog.js';
 
 /** Max number of times that a message is forwarded, so that two nodes which each consider the other the leader cannot bounce it forever. */
@@ -13,7 +13,7 @@ const MAX_HELD_READS = 4096;
 /** Receives proposers' command batches and reads: either the active leader, or the forwarder that passes them on to it. */
 export interface RequestHandler {
   request(request: Request): void;
-  read(read: Read): void;
+  read(read: ReadIndexRequest): void;
 }
 
 /**
@@ -41,7 +41,7 @@ export class RequestForwarder implements RequestHandler {
     if (!this.#tryForward(request)) this.#requests.add(request);
   }
 
-  read(read: Read): void {
+  read(read: ReadIndexRequest): void {
     if (!this.#tryForward(read)) this.#reads.add(read);
   }
 
@@ -54,7 +54,7 @@ export class RequestForwarder implements RequestHandler {
   }
 
   /** Drains the queues once there is a leader. Passes the requests to `requestHandler`, this node's active leader, or else forwards them. */
-  release(requestHandler: RequestHandler = this): void {
+  drainToLeader(requestHandler: RequestHandler = this): void {
     for (const request of this.#requests.takeAll()) requestHandler.request(request);
     for (const read of this.#reads.takeAll()) requestHandler.read(read);
   }
@@ -68,7 +68,7 @@ export class RequestForwarder implements RequestHandler {
   }
 
   /** Forwards the message. Returns false if no leader is known. */
-  #tryForward(message: Request | Read | SwitchFormat | ChangeMembers): boolean {
+  #tryForward(message: Request | ReadIndexRequest | SwitchFormat | ChangeMembers): boolean {
     const knownLeader = this.state.freshLeader;
     const leader = knownLeader ?? this.#fallbackLeader(message.origin);
     if (leader === undefined) return false;

@@ -27,7 +27,7 @@ export class CheckpointScheduler {
     repair.checkDamage();
     const { isTrusted } = replica.health;
     const isDisputed = this.isDisputed() && !this.isInstallUnsaved && !finalSnapshot.isFrozen;
-    finalSnapshot.advance(isTrusted, isDisputed);
+    finalSnapshot.startIfDrained(isTrusted, isDisputed);
     if (!isTrusted || isDisputed || replay.isDiscarding) return;
     if (!replay.isVerifying || finalSnapshot.isFrozen) snapshots.writeIfDue(catchUp.behind > 0);
   }

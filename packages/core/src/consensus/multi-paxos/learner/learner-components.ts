@@ -10,7 +10,7 @@ import { HealthRecord } from '../health/health-record.js';
 import { HealthSupervisor } from '../health/health-supervisor.js';
 import { ReplicaRepair } from '../health/replica-repair.js';
 import { MembershipView } from '../members/membership-view.js';
-import { ReplicaDemand } from '../members/replica-demand.js';
+import { ReplicaRetentionPolicy } from '../members/replica-retention-policy.js';
 import type { MultiPaxosMessage, Reply } from '../messages.js';
 import type { MultiPaxosOptions } from '../options.js';
 import { CrashGuard } from '../quarantine/crash-guard.js';
@@ -19,7 +19,7 @@ import { ReplayCheck } from '../replay/replay-check.js';
 import type { Placement } from '../role-placement.js';
 import { CatchUpClient } from '../snapshots/catch-up-client.js';
 import { CatchUpServer } from '../snapshots/catch-up-server.js';
-import { FinalSnapshot } from '../snapshots/final-snapshot.js';
+import { ShutdownSnapshot } from '../snapshots/shutdown-snapshot.js';
 import { SnapshotWriter, withByteCount } from '../snapshots/snapshot-writer.js';
 import { InitialStateClient } from '../versions/initial-state-client.js';
 import { SwitchSnapshotTrigger } from '../versions/switch-snapshot-trigger.js';
@@ -45,14 +45,14 @@ export class LearnerComponents {
   readonly roster: MembershipView;
   readonly shared: HealthContext;
   readonly record: HealthRecord;
-  readonly demand: ReplicaDemand;
+  readonly demand: ReplicaRetentionPolicy;
   readonly replay: ReplayCheck;
   readonly guard: CrashGuard;
   readonly catchUp: CatchUpClient;
   readonly reports: ProgressReporter;
   readonly queries: QueryExecutor;
   readonly snapshots: SnapshotWriter;
-  readonly finalSnapshot: FinalSnapshot;
+  readonly finalSnapshot: ShutdownSnapshot;
   readonly applyLoop: ApplyLoop;
   readonly donor: CatchUpServer;
   readonly repair: ReplicaRepair;
@@ -82,7 +82,7 @@ export class LearnerComponents {
     const shared = (this.shared = new HealthContext(context, effects, roster, options.retry, replica, () => this.snapshots.isDiskSpaceLow));
     this.record = new HealthRecord(shared);
     this.retained = { [Symbol.iterator]: () => [...this.record.retained, ...this.replay.retained, ...hooks.featureRecords()].values() };
-    this.demand = new ReplicaDemand(context, effects, roster, options.retry, replica, () => {
+    this.demand = new ReplicaRetentionPolicy(context, effects, roster, options.retry, replica, () => {
       this.catchUp.requestFromNextPeer();
       // Report the progress before the pending change is repeated, so that it need not wait for another round.
       effects.startTimer('report', options.retry / 3, { kind: 'reportTimer' });
@@ -107,7 +107,7 @@ export class LearnerComponents {
     const isReadable = (index: number): boolean => !this.initialState.isWaiting && hooks.isReadable(index);
     this.queries = new QueryExecutor(context, effects, replica, options.resultBytes, isReadable);
     this.snapshots = new SnapshotWriter(context, effects, options.snapshot, replica, options.logBytes, restoredBytes);
-    this.finalSnapshot = new FinalSnapshot(context, effects, options.retry, replica, this.snapshots);
+    this.finalSnapshot = new ShutdownSnapshot(context, effects, options.retry, replica, this.snapshots);
     this.applyLoop = new ApplyLoop(shared, options, this.snapshots, this.replay, this.guard, {
       isFrozen: () => this.finalSnapshot.isFrozen || this.demand.isDormant,
       sendResults: hooks.sendResults,

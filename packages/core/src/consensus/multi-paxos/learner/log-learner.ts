@@ -158,7 +158,7 @@ export class LogLearner {
    */
   protected onRepairStart(isWrong: boolean): void {
     if (isWrong) this.parts.donor.abortTransfers();
-    if (isWrong && this.#hasStarted) this.parts.catchUp.abandon();
+    if (isWrong && this.#hasStarted) this.parts.catchUp.abandonSnapshot();
     this.parts.repair.start();
     this.parts.reports.repairing();
   }
@@ -267,7 +267,7 @@ export class LogLearner {
 
   query(query: Query, sender?: Address): void {
     // A dormant replica never advances, so it answers only at a read index that a leader has just confirmed.
-    if (this.parts.demand.isDormant && sender?.role !== 'leader') return this.parts.demand.redirect(query.origin);
+    if (this.parts.demand.isDormant && sender?.role !== 'leader') return this.parts.demand.redirectProposer(query.origin);
     this.#entries.batcher.markAwaited();
     this.parts.repair.checkDamage();
     // If the query must wait, catch up to its read index, unless that came from a quorum read: such an index reflects only votes, which may
@@ -283,7 +283,7 @@ export class LogLearner {
    */
   members({ membership }: Members, { node }: Address): void {
     const isFromLeader = node !== this.context.self.node;
-    this.parts.demand.learn(membership, isFromLeader);
+    this.parts.demand.adoptMembership(membership, isFromLeader);
     if (isFromLeader) this.parts.reports.broadcastProgress(this.parts.snapshots.next);
   }
 
@@ -404,7 +404,7 @@ export class LogLearner {
     this.parts.replay.flush();
     this.parts.guard.flush();
     this.afterExecution();
-    this.parts.queries.answerHeld();
+    this.parts.queries.answerQueued();
     this.parts.reports.reportChanges();
   }
 

@@ -2,7 +2,7 @@ import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
 import { impliesCapability } from '../../../replication/legacy/peer-capabilities.js';
-import type { Membership } from '../../../replication/log/membership-types-and-codecs.js';
+import type { Membership } from '../../../replication/log/membership.js';
 import type { Replica } from '../../../replication/replica.js';
 import { PROGRESS_REPORT_INTERVAL_MS } from '../leader/learner-tracker.js';
 import { changeOf } from '../members/change-description.js';
@@ -65,12 +65,14 @@ export class ProgressReporter {
   /** Sends the local acceptor the slot from which to deliver chosen entries. */
   resumeAcceptor(): void {
     const own = this.context.self.node;
-    if (this.roster.runs(own, 'acceptor')) this.effects.send(this.context.address('acceptor'), { kind: 'resume', next: this.replica.next });
+    if (this.roster.runsRole(own, 'acceptor'))
+      this.effects.send(this.context.address('acceptor'), { kind: 'resume', next: this.replica.next });
   }
 
   /** Notifies the local acceptor that a snapshot covers all slots below `next`, so that it need not retain them for this learner. */
   reportSnapshot(next: number): void {
-    if (this.roster.runs(this.context.self.node, 'acceptor')) this.effects.send(this.context.address('acceptor'), { kind: 'saved', next });
+    if (this.roster.runsRole(this.context.self.node, 'acceptor'))
+      this.effects.send(this.context.address('acceptor'), { kind: 'saved', next });
   }
 
   /** Sends this learner's state to the local leader role. */
@@ -81,7 +83,7 @@ export class ProgressReporter {
     this.#behind = behind;
     this.#format = format;
     const state = { next, behind, fetched, time, format, deadline, ballot, ...(this.#isRepairing && { isRepairing: true as const }) };
-    if (this.roster.runs(this.context.self.node, 'leader'))
+    if (this.roster.runsRole(this.context.self.node, 'leader'))
       this.effects.send(this.context.address('leader'), { kind: 'learnerState', ...state });
   }
 
@@ -98,7 +100,7 @@ export class ProgressReporter {
   repaired(snapshotEnd: number): void {
     this.#isRepairing = false;
     this.reportState();
-    if (this.roster.runs(this.context.self.node, 'leader')) this.effects.send(this.context.address('leader'), { kind: 'repaired' });
+    if (this.roster.runsRole(this.context.self.node, 'leader')) this.effects.send(this.context.address('leader'), { kind: 'repaired' });
     this.#lastReport.applied = -1;
     // Discard the result digests that are not reported yet, because they came from the faulty state that was just replaced.
     this.replica.digestLog.discardAll(this.replica.next);
@@ -122,7 +124,7 @@ export class ProgressReporter {
     for (const node of this.roster.mayLead) {
       const leader = this.context.address('leader', node);
       this.effects.send(leader, { ...progress, answers, writes: answers?.writes });
-      if (!this.roster.runs(node, 'learner')) this.effects.send(leader, { kind: 'wantsTick', applied, deadline: this.#wantedTick });
+      if (!this.roster.runsRole(node, 'learner')) this.effects.send(leader, { kind: 'wantsTick', applied, deadline: this.#wantedTick });
     }
   }
 
@@ -192,7 +194,7 @@ export class ProgressReporter {
     const own = this.context.self.node;
     const update = { kind: 'members', membership } as const;
     for (const role of ['acceptor', 'leader', 'proposer'] as const)
-      if (this.roster.runs(own, role)) this.effects.send(this.context.address(role), update);
+      if (this.roster.runsRole(own, role)) this.effects.send(this.context.address(role), update);
     for (const node of mayLead) if (!learners.includes(node)) this.effects.send(this.context.address('leader', node), update);
     if (acceptors.includes(own)) this.resumeAcceptor();
   }

@@ -21,10 +21,10 @@ export class SnapshotInstaller {
   /** Continues a transfer that a restart has interrupted. */
   resume(): void {
     const { context, catchUp, repair } = this.learner;
-    const fetched = catchUp.resume();
+    const fetched = catchUp.resumeSnapshot();
     if (fetched === undefined) return;
     if (repair.accepts(fetched.next)) this.#install(fetched.state, context.address('learner', fetched.donor));
-    else catchUp.abandon();
+    else catchUp.abandonSnapshot();
   }
 
   offered(next: number, peer: Address): void {
@@ -40,7 +40,7 @@ export class SnapshotInstaller {
     if (!(health.isTrusted || health.needsSnapshot) || finalSnapshot.isFrozen) return;
     const state = catchUp.onFragment(fragment, peer);
     if (state === undefined) return;
-    if (health.needsSnapshot) return repair.accepts(fragment.next) ? this.#install(state, peer) : catchUp.abandon();
+    if (health.needsSnapshot) return repair.accepts(fragment.next) ? this.#install(state, peer) : catchUp.abandonSnapshot();
     // Install the snapshot only if it is ahead of this replica, so that the state never moves backwards.
     // Spec rule "install: it is ahead of what was executed"
     if (fragment.next > replica.next) return this.#install(state, peer);

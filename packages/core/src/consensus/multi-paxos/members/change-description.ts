@@ -1,4 +1,4 @@
-import type { Configuration, Membership } from '../../../replication/log/membership-types-and-codecs.js';
+import type { Configuration, Membership } from '../../../replication/log/membership.js';
 
 /** A membership change as it is reported to operators and to the node. */
 interface MemberChange {

@@ -1,5 +1,5 @@
 import type { ActorContext } from '../../../actor/actor.js';
-import type { Member } from '../../../replication/log/membership-types-and-codecs.js';
+import type { Member } from '../../../replication/log/membership.js';
 import type { PeerTable } from '../leader/peer-table.js';
 
 /** Time in ms after which a joining node's announcement expires, because the node may be gone. */

@@ -1,7 +1,7 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
-import type { Membership } from '../../../replication/log/membership-types-and-codecs.js';
+import type { Membership } from '../../../replication/log/membership.js';
 import type { VoterAdmission } from '../../enrolment/voter-admission.js';
 import { VotingEligibility } from '../../membership/voting-eligibility.js';
 import type { MultiPaxosMessage } from '../messages.js';
@@ -41,7 +41,7 @@ export class LogVotingEligibility extends VotingEligibility {
   }
 
   admitted(): void {
-    if (this.roster.runs(this.context.self.node, 'learner')) this.effects.send(this.context.address('learner'), { kind: 'admitted' });
+    if (this.roster.runsRole(this.context.self.node, 'learner')) this.effects.send(this.context.address('learner'), { kind: 'admitted' });
   }
 
   /** Announces this acceptor to the leaders, unless it is a voting member. */
@@ -60,7 +60,7 @@ export class LogVotingEligibility extends VotingEligibility {
     const { obstacle } = this.roster;
     if (isNew && obstacle !== undefined)
       this.context.logger.warn(`node ${this.context.self.node} no longer votes or leads: ${obstacle}. Run a version that does`);
-    if (this.#isNamed || !this.roster.runs(this.context.self.node, 'learner')) this.announce();
+    if (this.#isNamed || !this.roster.runsRole(this.context.self.node, 'learner')) this.announce();
     return isNew;
   }
 

@@ -1,7 +1,7 @@
 import { Observable, type Subscriber } from 'rxjs';
 import { RefusedError } from '../../../errors.js';
 import type { MemberChanges, MemberRole, SubmitOptions } from '../../../replication/client-types-and-errors.js';
-import type { QuorumRule } from '../../../replication/log/membership-types-and-codecs.js';
+import type { QuorumRule } from '../../../replication/log/membership.js';
 import { isPlainName, PLAIN_NAME } from '../../../wiring/name-validation.js';
 import { callDeadline } from '../../call-options.js';
 import type { Quorums } from '../../quorum.js';

@@ -1,6 +1,6 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import { errorFrom } from '../../../errors.js';
-import type { Configuration, Member } from '../../../replication/log/membership-types-and-codecs.js';
+import type { Configuration, Member } from '../../../replication/log/membership.js';
 import { ALL_ROLES } from '../../../wiring/topology.js';
 import { hasRole, membersWithRole } from '../../membership/configuration-helpers.js';
 import { type Voters, voterKey } from '../../membership/joint-quorum.js';
@@ -51,7 +51,7 @@ export class MemberChangeValidator {
       if (existing !== undefined && (generation ?? existing.data) === existing.data) {
         const votes = membersWithRole({ ...newest, members: [existing] }, 'acceptor').length > 0;
         const isAdded = add.includes(node);
-        if (votes ? canVote(node) : generation !== undefined || (isAdded && !this.roster.runs(node, 'acceptor'))) continue;
+        if (votes ? canVote(node) : generation !== undefined || (isAdded && !this.roster.runsRole(node, 'acceptor'))) continue;
         if (isAdded && votes) return notVotingReason(node);
         if (generation === undefined)
           return `${node} does not answer yet. If its data is lost, start it with an empty data directory; otherwise there is nothing to replace. To replace it with a node of another name, add that node, and remove ${node}`;
@@ -90,7 +90,7 @@ export class MemberChangeValidator {
     const acceptors = membersWithRole(next, 'acceptor');
     let voters: Voters;
     try {
-      voters = this.roster.checked(next);
+      voters = this.roster.validatedVoters(next);
     } catch (error) {
       const { message } = errorFrom(error);
       return refused(
@@ -104,7 +104,7 @@ export class MemberChangeValidator {
     );
     for (const member of newcomers) {
       const { node } = member;
-      if (!this.roster.runs(node, 'learner')) continue;
+      if (!this.roster.runsRole(node, 'learner')) continue;
       const behind = this.learners.lagOf(member);
       // The new member must be within the log tail that acceptors retain. That tail is bounded in bytes as well as in slots, since a few
       // slots may hold a gigabyte.
@@ -167,13 +167,13 @@ const ROLES = ['proposer', 'leader', 'acceptor', 'learner'] as const;
 export const invalidRolesReason = (
   { members }: Configuration,
   { add, replace, remove, roles: requestedRoles = [] }: ChangeMembers,
-  roster: Pick<MembershipView, 'runs'>,
+  roster: Pick<MembershipView, 'runsRole'>,
 ): string | undefined => {
   for (const { node, roles } of requestedRoles) {
     const isMember = members.some((member) => member.node === node) && !remove.includes(node);
     if (!isMember && !add.includes(node) && !replace.includes(node))
       return `cannot assign roles to ${node}: it is not a member. List it in "add" as well`;
-    const runningRoles = ROLES.filter((role) => roster.runs(node, role));
+    const runningRoles = ROLES.filter((role) => roster.runsRole(node, role));
     const missing = ROLES.filter((role) => hasRole({ roles }, role) && !runningRoles.includes(role));
     if (missing.length > 0)
       return `${node} cannot have the role ${missing.join(', ')}: it runs only its initial roles, ${runningRoles.join(', ')}. Start a new node under another name, and add that node`;

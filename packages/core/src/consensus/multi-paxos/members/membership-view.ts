@@ -1,6 +1,6 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
-import { type Configuration, FOUNDER_GENERATION, type Membership } from '../../../replication/log/membership-types-and-codecs.js';
+import { type Configuration, FOUNDER_GENERATION, type Membership } from '../../../replication/log/membership.js';
 import type { DependentGroup } from '../../../wiring/dependent-group.js';
 import type { LocalReplicaPolicy } from '../../../wiring/local-replica.js';
 import type { Topology } from '../../../wiring/topology.js';
@@ -131,14 +131,14 @@ export class MembershipView extends Members implements Placement {
     const { membership } = this;
     const { self } = context;
     for (const role of ['acceptor', 'leader', 'learner', 'proposer'] as const)
-      if (role !== self.role && this.runs(self.node, role)) effects.send(context.address(role), { kind: 'members', membership });
+      if (role !== self.role && this.runsRole(self.node, role)) effects.send(context.address(role), { kind: 'members', membership });
   }
 
   /**
    * Sends a prepare or pre-vote to an acceptor, preceded by the membership. The acceptor cannot respond unless it knows the configuration
    * that the ballot belongs to.
    */
-  ask(
+  sendWithMembership(
     node: string,
     request: Prepare | PreVote,
     context: Pick<ActorContext, 'address'>,
@@ -154,7 +154,7 @@ export class MembershipView extends Members implements Placement {
    * True if the node's process runs `role`, even if the current membership does not assign it that role. Nodes that were not in the initial
    * cluster run all roles.
    */
-  runs(node: string, role: 'acceptor' | 'leader' | 'learner' | 'proposer'): boolean {
+  runsRole(node: string, role: 'acceptor' | 'leader' | 'learner' | 'proposer'): boolean {
     const { acceptors, leaders, learners, proposers } = this.first;
     const isFounder = [acceptors, leaders, learners, proposers].some((nodes) => nodes.includes(node));
     return !isFounder || this.first[`${role}s`].includes(node);
@@ -180,11 +180,6 @@ export class MembershipView extends Members implements Placement {
     return this.isOneOfMany ? preferredLeaders(group, this.mayLead) : [];
   }
 
-  /** @deprecated Use `preferredLeaders`. */
-  seating(group: string): readonly string[] {
-    return this.preferredLeaders(group);
-  }
-
   /** The leaders and learners that a proposer may send requests to. The returned object follows later membership changes. */
   get requestTargets(): Pick<Placement, 'leaders' | 'learners' | 'namesLearner'> {
     const now = () => ({ leaders: this.mayLead, learners: this.learners, namesLearner: this.namesLearner });
@@ -206,7 +201,7 @@ export class MembershipView extends Members implements Placement {
    * ballots above the slots that its local learner has executed, so that learner may hold the only copy.
    */
   get catchUpSources(): Pick<Placement, 'acceptors' | 'learners'> {
-    const leading = this.mayLead.filter((node) => this.runs(node, 'learner'));
+    const leading = this.mayLead.filter((node) => this.runsRole(node, 'learner'));
     return {
       acceptors: this.needed('acceptor', this.acceptors),
       learners: [...new Set([...this.needed('learner', this.learners), ...leading])],
@@ -274,7 +269,7 @@ export class MembershipView extends Members implements Placement {
   }
 
   /** Returns the voters of a configuration. Throws `ConfigurationError` (`BAD_QUORUMS`) if its quorum rule is invalid for its acceptors. */
-  checked(configuration: Configuration): Voters {
+  validatedVoters(configuration: Configuration): Voters {
     const acceptors = membersWithRole(configuration, 'acceptor').map(({ node }) => node);
     return new Voters(configuration, this.quorums?.(acceptors, configuration.quorums) ?? this.quorum);
   }

@@ -2,13 +2,13 @@ import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
 import type { ChangeMembers, MemberChangeRequest, MemberChangeStatus, MemberChangeUpdate, MultiPaxosMessage } from '../messages.js';
 import type { LeaderHint } from '../proposer/leader-hint.js';
-import { OperatorRequest } from '../proposer/operator-request.js';
+import { OperatorRequestTracker } from '../proposer/operator-request-tracker.js';
 
 const NO_RESPONSE = 'no leader has answered';
 
 /** A pending membership change at the proposer that received the operator's request. Passes the leader's responses on to the client. */
 export class PendingMemberChange {
-  readonly request: OperatorRequest<ChangeMembers>;
+  readonly request: OperatorRequestTracker<ChangeMembers>;
   #call = 0;
   #reason = NO_RESPONSE;
 
@@ -19,7 +19,7 @@ export class PendingMemberChange {
     leaderHint: LeaderHint,
     options: { readonly retry: number },
   ) {
-    this.request = new OperatorRequest(context, effects, leaderHint, options.retry, () => this.#notifyClient('late', this.#reason));
+    this.request = new OperatorRequestTracker(context, effects, leaderHint, options.retry, () => this.#notifyClient('late', this.#reason));
   }
 
   /** Human-readable reason why the change is still pending; undefined if none was requested at this node. */

@@ -3,7 +3,7 @@ import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
 import { formatOfMembers } from '../../../replication/log/entry.js';
 import { membersEntry, settledEntry } from '../../../replication/log/member-entries.js';
-import { type Configuration, FOUNDER_GENERATION, type Membership } from '../../../replication/log/membership-types-and-codecs.js';
+import { type Configuration, FOUNDER_GENERATION, type Membership } from '../../../replication/log/membership.js';
 import { ballotName, compareBallots } from '../../ballot.js';
 import { hasRole, membersWithRole } from '../../membership/configuration-helpers.js';
 import { voterKey } from '../../membership/joint-quorum.js';
@@ -83,7 +83,7 @@ export class ReconfigurationCoordinator {
    * member's name, but another data directory than the log lists. Reports of non-voting learners are unchanged: all their snapshots may be
    * needed to complete a membership change, so a new machine may substitute for a lost one.
    */
-  countableProgress(node: string, progress: Progress): Progress {
+  withoutUntrustedSnapshot(node: string, progress: Progress): Progress {
     const { by } = progress;
     const member = this.roster.membership.newest.members.find((one) => one.node === node);
     if (by === undefined || member === undefined || !hasRole(member, 'acceptor')) return progress;
@@ -96,7 +96,7 @@ export class ReconfigurationCoordinator {
    */
   notifyLaggingNode(node: string): void {
     const { membership } = this.roster;
-    if (membership.newest.members.some((member) => member.node === node) || !this.roster.runs(node, 'acceptor')) return;
+    if (membership.newest.members.some((member) => member.node === node) || !this.roster.runsRole(node, 'acceptor')) return;
     this.effects.send(this.context.address('acceptor', node), { kind: 'members', membership });
   }
 
@@ -115,7 +115,7 @@ export class ReconfigurationCoordinator {
       get leaders() {
         return roster.mayLead;
       },
-      learners: learners.includes(node) || !this.roster.runs(node, 'learner') ? learners : [...learners, node],
+      learners: learners.includes(node) || !this.roster.runsRole(node, 'learner') ? learners : [...learners, node],
       get remoteLearners() {
         return remote();
       },
@@ -123,7 +123,7 @@ export class ReconfigurationCoordinator {
   }
 
   /** Records the membership that a learner has reached by executing the log. */
-  executed({ newest, settled }: Membership): void {
+  onMembershipExecuted({ newest, settled }: Membership): void {
     this.#settledEra = Math.max(this.#settledEra, settled.era);
     this.#lastResponse = undefined;
     const { onChangeRequest: changeRequest, next } = this.#written ?? {};
@@ -190,7 +190,7 @@ export class ReconfigurationCoordinator {
   #finalize(activeLeader: ReconfiguringLeader): void {
     // Complete the reconfiguration only once this leader's first entry (barrier) is chosen, and snapshots cover all slots below it.
     // Spec rule "propose: the end of an era once all that was chosen before it is known, and below its floor"
-    const settled = activeLeader.reconfigurationFinalizer.trySettle(activeLeader.era, activeLeader.barrier.slot, (node) =>
+    const settled = activeLeader.reconfigurationFinalizer.tryFinalize(activeLeader.era, activeLeader.barrier.slot, (node) =>
       this.learners.snapshottedBelow(node),
     );
     if (settled !== undefined) activeLeader.write((time) => settledEntry(time, ballotName(activeLeader.ballot), settled));
@@ -211,7 +211,7 @@ export class ReconfigurationCoordinator {
   onProbeReply(answer: PreVoteResponse, node: string, activeLeader: ReconfiguringLeader | undefined): void {
     if (activeLeader === undefined || compareBallots(answer.promised, activeLeader.ballot) > 0) return;
     const probe = this.#voterProbes.onReply(answer, node);
-    if (probe !== undefined && this.#evaluate(probe, activeLeader) === DONE) this.#respond(probe.request, DONE);
+    if (probe !== undefined && this.#evaluateRequest(probe, activeLeader) === DONE) this.#respond(probe.request, DONE);
   }
 
   /** True if `nonce` belongs to the probe that checks whether the acceptors are ready for the new configuration. */
@@ -228,10 +228,10 @@ export class ReconfigurationCoordinator {
     const { membership } = this.roster;
     for (const node of nodesNamedIn(changeRequest))
       for (const role of ['acceptor', 'learner'] as const)
-        if (this.roster.runs(node, role)) this.effects.send(this.context.address(role, node), { kind: 'members', membership });
-    const probe = this.#voterProbes.of(changeRequest);
+        if (this.roster.runsRole(node, role)) this.effects.send(this.context.address(role, node), { kind: 'members', membership });
+    const probe = this.#voterProbes.probeFor(changeRequest);
     this.#voterProbes.send(probe, nodesNamedIn(changeRequest));
-    const next = this.#evaluate(probe, activeLeader);
+    const next = this.#evaluateRequest(probe, activeLeader);
     if (next !== undefined) this.#respond(changeRequest, 'status' in next ? next : this.#propose(next, changeRequest, activeLeader));
   }
 
@@ -249,7 +249,7 @@ export class ReconfigurationCoordinator {
    * Returns the configuration that a request still needs, or else the response to it. Returns undefined while a quorum must confirm that
    * this node leads; if it does not, the missing response makes the proposer try another node.
    */
-  #evaluate(probe: VoterProbe, activeLeader: ReconfiguringLeader): Configuration | MemberChangeResponse | undefined {
+  #evaluateRequest(probe: VoterProbe, activeLeader: ReconfiguringLeader): Configuration | MemberChangeResponse | undefined {
     const { request: changeRequest, since, present } = probe;
     if (!this.roster.canChange) return refused('the members of this group cannot change: its protocol does not support membership changes');
     const format = formatOfMembers(changeRequest);
@@ -311,7 +311,7 @@ export class ReconfigurationCoordinator {
   #waitReasonOf(activeLeader: ReconfiguringLeader): string {
     const { newest } = this.roster.membership;
     if (newest.era > activeLeader.era)
-      return `voting nodes must answer: waiting for ${this.#readiness?.unresponsive((node) => this.nodeInfo.isResponsive(node)).join(', ') || 'them'}`;
+      return `voting nodes must answer: waiting for ${this.#readiness?.unresponsiveAcceptors((node) => this.nodeInfo.isResponsive(node)).join(', ') || 'them'}`;
     const follower = this.roster.followers?.waitsFor(this.roster.membership);
     if (follower !== undefined) return follower;
     const learners = activeLeader.reconfigurationFinalizer.awaitedLearners;

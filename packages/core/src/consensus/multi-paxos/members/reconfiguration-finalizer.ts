@@ -1,4 +1,4 @@
-import type { Membership } from '../../../replication/log/membership-types-and-codecs.js';
+import type { Membership } from '../../../replication/log/membership.js';
 import type { Phase2Context } from '../leader/phase-2/phase-2-context.js';
 
 /** Interval in ms between requests that a learner take a snapshot. */
@@ -29,7 +29,7 @@ export class ReconfigurationFinalizer {
    * Called on each heartbeat once that slot is chosen. `snapshottedBelow` returns the first slot not covered by a learner's durable
    * snapshot.
    */
-  trySettle(era: number, floor: number, snapshottedBelow: (node: string) => number): Membership['settled'] | undefined {
+  tryFinalize(era: number, floor: number, snapshottedBelow: (node: string) => number): Membership['settled'] | undefined {
     if (this.#done) return undefined;
     const { context, effects, placement } = this.leader;
     const { learners, needed } = placement.snapshots;

@@ -1,6 +1,6 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
-import type { Membership } from '../../../replication/log/membership-types-and-codecs.js';
+import type { Membership } from '../../../replication/log/membership.js';
 import type { Voters } from '../../membership/joint-quorum.js';
 import type { MultiPaxosMessage } from '../messages.js';
 
@@ -34,7 +34,7 @@ export class ReconfigurationReadiness {
    * responded, or else all of those. Reachable ones may merely be unable to vote until the unreachable ones have answered their startup
    * check for data loss (enrolment).
    */
-  unresponsive(isResponsive: (node: string) => boolean): readonly string[] {
+  unresponsiveAcceptors(isResponsive: (node: string) => boolean): readonly string[] {
     const { awaitedAcceptors: missing } = this;
     const silent = missing.filter((node) => node !== this.context.self.node && !isResponsive(node));
     return silent.length > 0 ? silent : missing;

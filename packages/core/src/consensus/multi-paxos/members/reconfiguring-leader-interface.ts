@@ -1,6 +1,6 @@
 import type { Entry } from '../../../replication/log/entry.js';
 import type { Ballot } from '../../ballot.js';
-import type { Barrier } from '../leader/phase-2/barrier.js';
+import type { BarrierEntryProposer } from '../leader/phase-2/barrier-entry-proposer.js';
 import type { ReconfigurationFinalizer } from './reconfiguration-finalizer.js';
 
 /** The members of `ActiveLeader` that a reconfiguration uses. They are documented there. */
@@ -10,7 +10,7 @@ export interface ReconfiguringLeader {
   readonly version: number;
   readonly since: number;
   readonly commit: number;
-  readonly barrier: Barrier;
+  readonly barrier: BarrierEntryProposer;
   readonly reconfigurationFinalizer: ReconfigurationFinalizer;
   write(entry: (time: number) => Entry): number | undefined;
   hasReplied(node: string, since: number): boolean;

@@ -32,7 +32,7 @@ export class VoterProbes {
   ) {}
 
   /** Returns the probe of a request, which is the same for all its copies. */
-  of(request: ChangeMembers): VoterProbe {
+  probeFor(request: ChangeMembers): VoterProbe {
     let probe = this.#probes.get(request.id);
     if (probe === undefined) {
       probe = { request, nonce: this.context.random.uint32(), since: this.context.now(), present: new Set() };

@@ -1,9 +1,9 @@
 import { describeMembers } from '../../../replication/log/describe-members.js';
 import { type Entry, EntryType } from '../../../replication/log/entry.js';
-import type { Membership } from '../../../replication/log/membership-types-and-codecs.js';
+import type { Membership } from '../../../replication/log/membership.js';
 import { type Fields, formatSlots, formatValue, type Phrasebook } from '../../../tracing/message-templates.js';
 import { type DataEpoch, type DataEpochs, lastEpochOf } from '../../enrolment/data-epochs.js';
-import type { Changes, MemberChangeStatus, Promise1b, Vote } from '../messages.js';
+import type { MemberChangeSet, MemberChangeStatus, Promise1b, Vote } from '../messages.js';
 
 /** Max number of entries or votes to list individually. */
 const MAX_LISTED_ENTRIES = 3;
@@ -31,7 +31,7 @@ const formatVotes = (votes: readonly Vote[]): string => {
   return `voted ${votes.map(({ slot, ballot, entry }) => `at ${formatValue(ballot)} for slot ${slot} = ${formatEntry(entry)}`).join(', ')}`;
 };
 
-const formatChanges = ({ add, remove, replace, roles = [], quorums }: Changes): string =>
+const formatChanges = ({ add, remove, replace, roles = [], quorums }: MemberChangeSet): string =>
   [
     ...add.map((node) => `add ${node}`),
     ...remove.map((node) => `remove ${node}`),
@@ -110,7 +110,7 @@ export const multiPaxosPhrases: Phrasebook = {
     wake: 'wake the leader',
     members: ({ membership }) => `the members are ${(membership as Membership).newest.members.map(({ node }) => node).join(', ')}`,
     newcomer: 'request to join',
-    changeMembers: (fields) => formatChanges(fields as unknown as Changes),
+    changeMembers: (fields) => formatChanges(fields as unknown as MemberChangeSet),
     membersAre: (fields) => {
       const { status, reason } = fields as unknown as MemberChangeStatus;
       return status === 'done' ? 'the change is done' : `the change is ${status === 'waiting' ? 'not done' : 'refused'}: ${reason}`;

@@ -169,14 +169,14 @@ export class InFlightBatches {
   }
 
   /** Removes a batch that is known never to take effect. Returns its calls that are still waiting, to be resent or failed. */
-  drop(batch: Batch): readonly CommandCall[] {
+  dropWithoutEffect(batch: Batch): readonly CommandCall[] {
     this.remove(batch);
     batch.end.known = 'never happened';
     return batch.callers.filter((call) => call !== undefined);
   }
 
   /** Detaches the caller at `index`, whose outcome was reported as unknown. The caller may retry later. */
-  abandon(batch: Batch, index: number): void {
+  detachCaller(batch: Batch, index: number): void {
     const { seq, callers, end } = batch;
     const call = callers[index] as CommandCall;
     callers[index] = undefined;
@@ -188,7 +188,7 @@ export class InFlightBatches {
    * Handles a retry of the earlier call `unknown`, whose outcome was reported as unknown, by looking up that outcome. If the batch is still
    * outstanding, the new `call` waits for it in place of the earlier one.
    */
-  resume(unknown: CommandCall, call: CommandCall): RetryResult {
+  attachRetry(unknown: CommandCall, call: CommandCall): RetryResult {
     const abandoned = this.#unknown.get(unknown);
     if (abandoned === undefined) return undefined;
     this.#unknown.delete(unknown);

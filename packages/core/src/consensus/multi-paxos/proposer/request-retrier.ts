@@ -37,11 +37,11 @@ export class RequestRetrier {
   ) {}
 
   /** Handles another node's report that `leader` leads. */
-  redirect(leader: string): void {
+  onLeaderRedirect(leader: string): void {
     if (this.leaderHint.onHint(leader)) for (const requests of this.kinds) requests.newLeader();
   }
 
-  /** Handles the retry timer. The caller must call `watch` afterwards. */
+  /** Handles the retry timer. The caller must call `watchPendingRequests` afterwards. */
   onTimer(): void {
     this.#isTimerRunning = false;
     this.#isWatching = false;
@@ -55,7 +55,7 @@ export class RequestRetrier {
   }
 
   /** Starts the retry timer if a request is pending, and requests frequent node heartbeats, so that a failed leader is replaced soon. */
-  watch(): void {
+  watchPendingRequests(): void {
     if (this.#isWatching || !this.#isBusy) return;
     this.#isWatching = true;
     this.context.watchNodes?.();

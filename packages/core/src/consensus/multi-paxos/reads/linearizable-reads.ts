@@ -3,7 +3,7 @@ import type { DecisionAnnouncer } from '../leader/phase-2/decision-announcer.js'
 import type { Phase2Context } from '../leader/phase-2/phase-2-context.js';
 import type { Phase2 } from '../leader/phase-2/proposals.js';
 import type { Confirmation } from '../leader/strategies.js';
-import type { Read } from '../messages.js';
+import type { ReadIndexRequest } from '../messages.js';
 import { LeaderLease } from './leader-lease.js';
 import { type ConfirmedReads, ReadIndexRounds } from './read-index-rounds.js';
 
@@ -32,7 +32,7 @@ export class LinearizableReads {
    * Starts a batch of linearizable reads that arrived together. The leader must already know all entries that earlier leaders may have
    * chosen.
    */
-  begin(reads: readonly Read[]): void {
+  begin(reads: readonly ReadIndexRequest[]): void {
     if (reads.length === 0) return;
     const { commit } = this.phase2;
     const { context, effects, ballot } = this.leader;
@@ -61,11 +61,11 @@ export class LinearizableReads {
   /** Handles a response to heartbeat `round`. Returns false if it is stale or a duplicate. */
   onHeartbeatAck(node: string, round: number, end: number): boolean {
     const confirmed = this.#rounds.onHeartbeatAck(node, round, end);
-    for (const each of confirmed ?? []) this.#confirmed(each);
+    for (const each of confirmed ?? []) this.#onLeadershipConfirmed(each);
     return confirmed !== undefined;
   }
 
-  #confirmed({ reads, round, commit, by, end }: ConfirmedReads): void {
+  #onLeadershipConfirmed({ reads, round, commit, by, end }: ConfirmedReads): void {
     const { context, effects, ballot } = this.leader;
     const index = this.phase2.readIndex(commit, end);
     if (context.tracing) effects.trace({ event: 'read', ballot, round, by: [...by], index } satisfies ConsensusEvent);
@@ -84,7 +84,7 @@ export class LinearizableReads {
     this.#lease.end();
   }
 
-  #serve({ origin, id, queries }: Read, index: number): void {
+  #serve({ origin, id, queries }: ReadIndexRequest, index: number): void {
     const { context, effects, placement } = this.leader;
     if (queries.length === 0) return effects.send(context.address('proposer', origin), { kind: 'readIndex', id, index });
     const { learners } = placement;

@@ -66,15 +66,15 @@ export class PendingReads implements PendingRequests {
 
   /** Starts the queries that local callers submitted together, batching those with the same consistency level. */
   start(calls: readonly QueryCall[]): void {
-    this.#admit(calls, false);
+    this.#admitWithinCapacity(calls, false);
   }
 
   /** Starts queries on behalf of a node that gets no response from the leader. */
   startProxied(calls: readonly QueryCall[]): void {
-    this.#admit(calls, true);
+    this.#admitWithinCapacity(calls, true);
   }
 
-  #admit(calls: readonly QueryCall[], isProxied: boolean): void {
+  #admitWithinCapacity(calls: readonly QueryCall[], isProxied: boolean): void {
     const capacity = this.#rounds.size < MAX_PENDING_ROUNDS ? this.options.queue.commands : 0;
     if (calls.length > capacity)
       this.settle(calls.slice(capacity), { status: 'overloaded', reason: 'too many queries are already queued in the proposer' });
@@ -96,7 +96,7 @@ export class PendingReads implements PendingRequests {
   /**
    * Records that a caller has received a result that reflects all slots below `index`. Later reads at this node must see at least as much.
    */
-  observe(index: number): void {
+  recordObservedIndex(index: number): void {
     this.#observedBelow = Math.max(this.#observedBelow, index);
   }
 
@@ -121,7 +121,7 @@ export class PendingReads implements PendingRequests {
   onQueryResults({ id, index, first, outcomes }: QueryResults): void {
     const round = this.#rounds.get(id);
     if (round === undefined) return;
-    this.observe(index);
+    this.recordObservedIndex(index);
     const answered = readOutcomes(outcomes);
     if (answered === undefined) return;
     const behind: QueryCall[] = [];

@@ -42,12 +42,16 @@ export class QueryExecutor {
     // Hold the query until the replica has executed all slots below the read index. For a quorum read, those include every slot in which
     // the quorum has voted.
     // Spec rule "readByQuorum: they have voted for nothing from that slot on"
-    if (!this.replica.health.isTrusted || index > this.replica.next || (quorumRead !== undefined && !this.#hasBegun(quorumRead.promised))) {
-      this.#hold(query);
+    if (
+      !this.replica.health.isTrusted ||
+      index > this.replica.next ||
+      (quorumRead !== undefined && !this.#hasExecutedBarrier(quorumRead.promised))
+    ) {
+      this.#queueUntilCaughtUp(query);
       return false;
     }
     if (!query.isSequential && !this.isReadable(index)) {
-      this.#hold(query);
+      this.#queueUntilCaughtUp(query);
       return false;
     }
     // Drop a quorum read if the log has since decided on a newer configuration, whose acceptors may have chosen more. The proposer falls
@@ -63,7 +67,7 @@ export class QueryExecutor {
    * True if the replica has executed the first own entry (barrier) of the leader of `ballot` or of a higher ballot. A quorum read waits for
    * this.
    */
-  #hasBegun(ballot: Ballot): boolean {
+  #hasExecutedBarrier(ballot: Ballot): boolean {
     const { barrier } = this.replica;
     // The newest leader whose first entry (barrier) this replica has executed must have a ballot at least as high as `ballot`.
     // Spec rule "readByQuorum: the leader that they follow has its barrier below"
@@ -77,7 +81,7 @@ export class QueryExecutor {
   }
 
   /** Queues a query until the replica has caught up to its read index. Drops it if the queue is full; its proposer resends it. */
-  #hold(query: Query): void {
+  #queueUntilCaughtUp(query: Query): void {
     const bytes = query.queries.reduce((sum, { length }) => sum + length, 0);
     if (this.#waiting.length >= MAX_WAITING_QUERIES || this.#bytes + bytes > MAX_WAITING_BYTES) return;
     this.#waiting.push(query);
@@ -85,7 +89,7 @@ export class QueryExecutor {
   }
 
   /** Answers the queued queries that have become ready. Call after executing entries. */
-  answerHeld(): void {
+  answerQueued(): void {
     if (this.#waiting.length === 0) return;
     const waiting = this.#waiting;
     this.#waiting = [];

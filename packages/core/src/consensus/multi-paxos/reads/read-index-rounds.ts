@@ -1,10 +1,10 @@
-import type { Read } from '../messages.js';
+import type { ReadIndexRequest } from '../messages.js';
 
 interface Round {
   readonly round: number;
   /** The leader's commit index when the reads that this heartbeat confirms arrived. */
   readonly commit: number;
-  readonly reads: readonly Read[];
+  readonly reads: readonly ReadIndexRequest[];
 }
 
 /**
@@ -38,7 +38,7 @@ export class ReadIndexRounds {
    * Returns the sequence number for a new heartbeat, whose replies will confirm for `reads` that this node still leads. The heartbeat must
    * be sent after this call.
    */
-  begin(reads: readonly Read[], commit: number): number {
+  begin(reads: readonly ReadIndexRequest[], commit: number): number {
     const round = ++this.#round;
     if (reads.length > 0) this.#waiting.push({ round, commit, reads });
     return round;

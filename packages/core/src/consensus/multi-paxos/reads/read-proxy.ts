@@ -35,7 +35,7 @@ export class ReadProxy {
     private readonly observedBelow: () => number,
   ) {}
 
-  callsOf({ id, queries }: ProxyReadRequest, requester: Address): readonly QueryCall[] {
+  proxiedCallsOf({ id, queries }: ProxyReadRequest, requester: Address): readonly QueryCall[] {
     const deadline = this.now() + PROXIED_READ_TIMEOUT_MS;
     return queries.map((query, index) => new ProxiedCall(query, deadline, requester, id, index));
   }

@@ -130,7 +130,7 @@ export class CatchUpClient {
   /** Requests more entries from `source`, which answered the previous request. */
   continueFrom(source: Address): void {
     this.#source = source;
-    this.ask(source);
+    this.requestEntries(source);
     this.#armTimer(this.retryMs);
   }
 
@@ -145,11 +145,11 @@ export class CatchUpClient {
     const { learners, acceptors } = this.roster.catchUpSources;
     const peers = [...others('learner', learners), ...others('acceptor', acceptors)];
     const peer = peers[this.#peerRotation++ % peers.length];
-    if (peer !== undefined) this.ask(peer);
-    else if (acceptors.includes(this.context.self.node)) this.ask(this.context.address('acceptor'));
+    if (peer !== undefined) this.requestEntries(peer);
+    else if (acceptors.includes(this.context.self.node)) this.requestEntries(this.context.address('acceptor'));
   }
 
-  ask(peer: Address): void {
+  requestEntries(peer: Address): void {
     if (this.demand.isDormant) return;
     this.#nextAtLastCheck = this.replica.next;
     this.effects.send(peer, { kind: 'catchUp', next: this.missing() });
@@ -172,7 +172,7 @@ export class CatchUpClient {
       return this.requestSoon();
     }
     // Ask the peer that last supplied entries once more before trying the other peers.
-    this.ask(source);
+    this.requestEntries(source);
     this.#armTimer(this.retryMs);
   }
 
@@ -181,11 +181,11 @@ export class CatchUpClient {
     if (next <= this.replica.next || this.#snapshotFetcher.isActive) return;
     if (this.#source !== undefined && this.#source.node !== node) return;
     if (this.#source === undefined && this.replica.next > this.#nextAtLastCheck) return this.requestSoon();
-    this.fetchFrom(node, next);
+    this.fetchSnapshotFrom(node, next);
   }
 
   /** Starts to fetch a snapshot from `node`, which has executed all slots below `next`. */
-  fetchFrom(node: string, next: number): void {
+  fetchSnapshotFrom(node: string, next: number): void {
     this.effects.notify({ event: 'snapshot transfer', from: node, next });
     this.#snapshotFetcher.begin(node);
   }
@@ -195,12 +195,12 @@ export class CatchUpClient {
   }
 
   /** Abandons the snapshot that this learner is fetching, if any, and deletes the fragments received so far. */
-  abandon(): void {
-    this.#snapshotFetcher.drop();
+  abandonSnapshot(): void {
+    this.#snapshotFetcher.discardTransfer();
   }
 
   /** Resumes the snapshot transfer that an earlier incarnation started. Returns the state if all its fragments are already on disk. */
-  resume(): FetchedState | undefined {
+  resumeSnapshot(): FetchedState | undefined {
     return this.#snapshotFetcher.resume();
   }
 
@@ -225,7 +225,7 @@ export class CatchUpClient {
 
   /** Releases the fetched fragments, once this learner's state is in a durable snapshot or is ahead of the fetched one. */
   onStateSaved(): void {
-    if (!this.#snapshotFetcher.isActive) this.#snapshotFetcher.drop();
+    if (!this.#snapshotFetcher.isActive) this.#snapshotFetcher.discardTransfer();
   }
 
   #armTimer(ms: number): void {

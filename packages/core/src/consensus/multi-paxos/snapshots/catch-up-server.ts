@@ -69,7 +69,7 @@ export class CatchUpServer {
     const now = this.context.now();
     if (!this.#sender.updateSendWindow(requester.node, ahead, now))
       return this.effects.send(requester, { kind: 'snapshotSize', transfer: ahead.transfer, bytes: 0 });
-    const next = this.#sender.nextOf(requester.node);
+    const next = this.#sender.snapshotEndSlotFor(requester.node);
     if (next !== undefined) this.tail.retainFor(requester.node, next, now);
     this.#sendSoon();
   }

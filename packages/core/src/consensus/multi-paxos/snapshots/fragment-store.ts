@@ -103,7 +103,7 @@ export class FragmentStore {
   }
 
   /** Deletes the stored fragments of any earlier snapshot, and starts buffering those of a new transfer in memory. */
-  begin(): void {
+  startNewSnapshot(): void {
     this.clear();
     this.#buffered = [];
     this.#bufferedBytes = 0;

@@ -24,7 +24,7 @@ export const withinRetentionBudget = ({ memory }: Context, bytes: number): numbe
   Math.min(bytes, RETENTION_BUDGET_FRACTION * (memory?.budgetBytes ?? Number.POSITIVE_INFINITY));
 
 /** The log that the groups of one thread have executed since their last snapshots. */
-class ThreadTotal {
+class ThreadLogTotal {
   bytes = 0;
   groups = 0;
 }
@@ -34,7 +34,7 @@ class ThreadTotal {
  * shares of idle groups.
  */
 export class LogMemory {
-  readonly #total: ThreadTotal;
+  readonly #total: ThreadLogTotal;
   readonly #shareBytes: number;
   #bytes = 0;
 
@@ -44,12 +44,12 @@ export class LogMemory {
     snapshotBytes: number,
     private readonly stateBytes: () => number,
   ) {
-    this.#total = context.shared?.(ThreadTotal) ?? new ThreadTotal();
+    this.#total = context.shared?.(ThreadLogTotal) ?? new ThreadLogTotal();
     this.#total.groups++;
     this.#shareBytes = logShareBytes(context, snapshotBytes);
   }
 
-  executed(bytes: number): void {
+  addExecutedBytes(bytes: number): void {
     this.#bytes += bytes + SLOT_OVERHEAD_BYTES;
     this.#total.bytes += bytes + SLOT_OVERHEAD_BYTES;
     this.context.memory?.executed();

@@ -29,7 +29,7 @@ export class ProposalThrottle {
     return this.#tokens;
   }
 
-  proposed(bytes: number): void {
+  consumeTokens(bytes: number): void {
     this.#tokens -= bytes;
   }
 }

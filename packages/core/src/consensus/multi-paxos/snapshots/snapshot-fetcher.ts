@@ -98,7 +98,7 @@ export class SnapshotFetcher {
   }
 
   begin(donor: string): void {
-    this.#store.begin();
+    this.#store.startNewSnapshot();
     this.#start(new SnapshotReceiver(donor, this.context.random.uint32(), this.replica.restoring()));
     this.#requestMissing();
   }
@@ -122,7 +122,7 @@ export class SnapshotFetcher {
   /** Handles a fragment. Returns the restored state if the fragment was the last one. */
   onFragment(fragment: SnapshotFragment, donor: string): Restoring | undefined {
     const transfer = this.#transfer;
-    if (transfer?.receiver.donor !== donor || !transfer.receiver.take(fragment)) return undefined;
+    if (transfer?.receiver.donor !== donor || !transfer.receiver.acceptFragment(fragment)) return undefined;
     this.fetched++;
     transfer.lastResponseAt = this.context.now();
     transfer.asked = 0;
@@ -153,7 +153,7 @@ export class SnapshotFetcher {
     if (transfer?.receiver.transfer !== number || transfer.receiver.donor !== donor) return false;
     transfer.size = bytes;
     this.#etaEstimator.sample(bytes - transfer.receiver.bytes, this.context.now());
-    if (bytes === 0) this.drop();
+    if (bytes === 0) this.discardTransfer();
     return bytes === 0;
   }
 
@@ -173,12 +173,12 @@ export class SnapshotFetcher {
     }
     const timeoutMs = Math.max(transfer.patience, Math.min((lastResponseAt - startedAt) * DONOR_TIMEOUT.part, DONOR_TIMEOUT.most));
     if (this.context.now() - lastResponseAt < timeoutMs) this.#requestMissing();
-    else this.drop();
+    else this.discardTransfer();
     return this.isActive;
   }
 
   /** Ends the transfer and releases its fragments, because they are covered by a durable snapshot or another snapshot must be fetched. */
-  drop(): void {
+  discardTransfer(): void {
     this.#transfer = undefined;
     this.#store.clear();
   }
@@ -193,7 +193,7 @@ export class SnapshotFetcher {
       for (const { donor, fragment } of this.#store.recovered()) {
         const { transfer, next, last } = fragment;
         const receiver = fragment.fragment === 0 ? new SnapshotReceiver(donor, transfer, this.replica.restoring()) : found?.receiver;
-        if (receiver?.take(fragment)) found = { receiver, next, last };
+        if (receiver?.acceptFragment(fragment)) found = { receiver, next, last };
       }
       return found;
     } catch (error) {

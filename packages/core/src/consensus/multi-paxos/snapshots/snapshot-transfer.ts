@@ -61,7 +61,7 @@ class FragmentCursor {
    */
   fragment(fragment: number): SnapshotFragment | undefined {
     this.#releaseBelow(fragment);
-    const found = this.#at(fragment);
+    const found = this.#fragmentAt(fragment);
     if (found !== undefined) this.#nextToPush = fragment + 1;
     return found;
   }
@@ -80,12 +80,12 @@ class FragmentCursor {
    * left.
    */
   nextUnrequested(): SnapshotFragment | undefined {
-    const found = this.#nextToPush < this.#end ? this.#at(this.#nextToPush) : undefined;
+    const found = this.#nextToPush < this.#end ? this.#fragmentAt(this.#nextToPush) : undefined;
     if (found !== undefined) this.#nextToPush++;
     return found;
   }
 
-  #at(fragment: number): SnapshotFragment | undefined {
+  #fragmentAt(fragment: number): SnapshotFragment | undefined {
     const read = this.#upcoming;
     if (fragment === this.#first + this.#buffered.length && read !== undefined) {
       this.#upcoming = this.#fragments.next().value;
@@ -171,7 +171,7 @@ export class SnapshotSender {
   }
 
   /** Returns the first slot not included in the snapshot being sent to `node`; undefined if none is being sent. */
-  nextOf(node: string): number | undefined {
+  snapshotEndSlotFor(node: string): number | undefined {
     return this.#cursors.get(node)?.next;
   }
 
@@ -243,7 +243,7 @@ export class SnapshotReceiver {
    * transfer, a delayed copy of the first request can make it take another view for the same `transfer`. Chunks of two views must not be
    * mixed.
    */
-  take(found: SnapshotFragment): boolean {
+  acceptFragment(found: SnapshotFragment): boolean {
     const { transfer, cut, fragment } = found;
     // Accept only the next fragment of the same snapshot, so that fragments of two states are never combined.
     // Spec rule "install: both pieces are of one state"

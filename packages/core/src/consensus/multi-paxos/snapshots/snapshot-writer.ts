@@ -125,8 +125,8 @@ export class SnapshotWriter {
   executed(bytes: number): void {
     this.#slots++;
     this.#bytes += bytes;
-    this.#stateSize.executed(bytes);
-    this.#logMemory.executed(bytes);
+    this.#stateSize.addExecutedBytes(bytes);
+    this.#logMemory.addExecutedBytes(bytes);
   }
 
   /** Records that the learner executed entries that are missing from the local log. */
@@ -174,10 +174,10 @@ export class SnapshotWriter {
    * more than once.
    */
   #serialize(): Generator<Uint8Array> {
-    return this.#metered(withByteCount(this.replica.checkpoint(), (bytes) => this.#stateSize.measure(bytes)));
+    return this.#countingBytes(withByteCount(this.replica.checkpoint(), (bytes) => this.#stateSize.recordSnapshotSize(bytes)));
   }
 
-  *#metered(chunks: Iterable<Uint8Array>): Generator<Uint8Array> {
+  *#countingBytes(chunks: Iterable<Uint8Array>): Generator<Uint8Array> {
     for (const chunk of chunks) {
       this.#bytesWritten += chunk.length;
       yield chunk;

@@ -18,12 +18,12 @@ export class StateSizeEstimator {
     return Math.round(this.lastSize + this.#growthRate * this.#logBytesSinceSnapshot);
   }
 
-  executed(bytes: number): void {
+  addExecutedBytes(bytes: number): void {
     this.#logBytesSinceSnapshot += bytes;
   }
 
   /** Records the size of a new snapshot, and updates the growth rate. */
-  measure(bytes: number): void {
+  recordSnapshotSize(bytes: number): void {
     if (this.#logBytesSinceSnapshot > 0) this.#growthRate = Math.min(1, Math.max(0, bytes - this.lastSize) / this.#logBytesSinceSnapshot);
     this.lastSize = bytes;
     this.#logBytesSinceSnapshot = 0;

@@ -42,7 +42,7 @@ export class BatchDeadlines {
 
   /** Records the log time from a reply received at `at`. */
   recordLogTime(time: number, at: number): void {
-    this.#logTimeDeadlines.record(time, at);
+    this.#logTimeDeadlines.recordLogTime(time, at);
   }
 
   /** Records a leader's report of the time since its election, received at local time `at`. Returns false if a later leader is known. */
@@ -51,14 +51,14 @@ export class BatchDeadlines {
     this.#reportingNodes.add(node);
     this.#legacyNodes.delete(node);
     this.#excludesLegacyNodes ||= impliesCapability(clock.format, 'leaderClockDeadlines');
-    return this.#proposalDeadlines.record(clock, at);
+    return this.#proposalDeadlines.recordLeaderClock(clock, at);
   }
 
   /**
    * Records that `leader` did not respond. Unless it has reported its clock before, it may run an older version, so requests to it may fall
    * back to deadlines in log time.
    */
-  markSilent(leader: string): void {
+  markLeaderSilent(leader: string): void {
     if (!this.#reportingNodes.has(leader)) this.#legacyNodes.add(leader);
   }
 
@@ -74,8 +74,8 @@ export class BatchDeadlines {
    * Returns the request fields for a leader that checks deadlines on its own clock; undefined if it uses log time. After the batch's
    * deadline, the request only asks for the outcome.
    */
-  byLeader(batch: Batch): (TimedPayload & ProposalDeadline) | undefined {
-    const proposalDeadline = this.#proposalDeadlines.of(batch.deadline);
+  fieldsForLeaderClock(batch: Batch): (TimedPayload & ProposalDeadline) | undefined {
+    const proposalDeadline = this.#proposalDeadlines.toLeaderDeadline(batch.deadline);
     const usesLogTime = !this.canExpire(batch) || (this.#legacyNodes.has(batch.sentTo) && !this.#excludesLegacyNodes);
     if (proposalDeadline === undefined || usesLogTime) return undefined;
     const until = batch.last?.ballot === proposalDeadline.ballot ? batch.last.until : 0;
@@ -94,9 +94,9 @@ export class BatchDeadlines {
    * Returns the request fields for receivers that check deadlines against log time. Well after the batch's deadline, `until` is set to 0,
    * so that the request counts as expired even if log time has moved backwards since.
    */
-  byLogTime(batch: Batch): TimedPayload {
+  fieldsForLogTime(batch: Batch): TimedPayload {
     // Fix the batch's deadline in log time at its first transmission. If no log time was known then, the batch never gets such a deadline.
-    batch.until ??= this.#logTimeDeadlines.of(batch.deadline) ?? Number.POSITIVE_INFINITY;
+    batch.until ??= this.#logTimeDeadlines.toLogTimeDeadline(batch.deadline) ?? Number.POSITIVE_INFINITY;
     if (batch.until === Number.POSITIVE_INFINITY) return { payload: batch.payload };
     const isExpired = batch.sentAt >= batch.deadline + this.settledIn / 2;
     return { payload: batch.payload, until: isExpired ? 0 : batch.until };

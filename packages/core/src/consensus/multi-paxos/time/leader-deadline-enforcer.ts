@@ -1,5 +1,5 @@
 import { ballotName } from '../../ballot.js';
-import type { Barrier } from '../leader/phase-2/barrier.js';
+import type { BarrierEntryProposer } from '../leader/phase-2/barrier-entry-proposer.js';
 import type { Phase2Context } from '../leader/phase-2/phase-2-context.js';
 import type { LeaderClock, Request } from '../messages.js';
 
@@ -22,7 +22,7 @@ export class LeaderDeadlineEnforcer {
 
   constructor(
     private readonly leader: Pick<Phase2Context, 'context' | 'effects' | 'ballot'>,
-    private readonly barrier: Pick<Barrier, 'format' | 'firstBallot'>,
+    private readonly barrier: Pick<BarrierEntryProposer, 'format' | 'firstBallot'>,
   ) {
     this.#electedAt = leader.context.now();
   }
@@ -50,7 +50,7 @@ export class LeaderDeadlineEnforcer {
     // Send this leader's ballot and time since election to a proposer that may not know them, and repeat them periodically, because clocks
     // drift.
     if (seq === 0 || !isForThisLeader || this.leader.context.now() >= (this.#sentAt.get(origin) ?? 0) + AGE_RESEND_INTERVAL_MS)
-      this.sendTo(origin);
+      this.sendClockTo(origin);
     return isForThisLeader;
   }
 
@@ -68,11 +68,11 @@ export class LeaderDeadlineEnforcer {
     // An empty payload asks for an earlier batch's outcome. Refuse it in the oldest log format (1), where it would be mistaken for the
     // batch itself.
     if (payload.length === 0) return isExpired && this.barrier.firstBallot !== undefined;
-    if (isExpired) this.sendTo(origin);
+    if (isExpired) this.sendClockTo(origin);
     return !isExpired;
   }
 
-  sendTo(proposer: string): void {
+  sendClockTo(proposer: string): void {
     const { context, effects } = this.leader;
     if (this.#sentAt.size >= MAX_TRACKED_PROPOSERS) this.#sentAt.clear();
     this.#sentAt.set(proposer, context.now());

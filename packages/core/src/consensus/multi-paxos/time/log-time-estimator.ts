@@ -3,7 +3,7 @@ import type { Effects } from '../../../actor/effect.js';
 import { type Entry, EntryType } from '../../../replication/log/entry.js';
 import { type Ballot, ballotName, NO_BALLOT } from '../../ballot.js';
 import { type AcceptorState, timeOffsetRecord, updatePersistsOffset } from '../acceptor/acceptor-log.js';
-import type { TimeSource } from '../messages/leader.js';
+import type { LogTimeSourceVote } from '../messages/leader.js';
 
 /** Min change in ms before an acceptor persists the offset between log time and its wall clock again. */
 const MIN_OFFSET_CHANGE_MS = 250;
@@ -16,7 +16,7 @@ export class LogTimeEstimator {
   /** Log time minus this node's monotonic clock; undefined before this incarnation's first vote. */
   #offset: number | undefined;
   #last = 0;
-  #source: TimeSource | undefined;
+  #source: LogTimeSourceVote | undefined;
 
   constructor(
     private readonly context: Pick<ActorContext, 'now' | 'wallClock'>,
@@ -30,7 +30,7 @@ export class LogTimeEstimator {
    * The ballot and log position of the vote from which the log time estimate (`now`) is derived; undefined if a restart has lost that
    * information.
    */
-  get source(): TimeSource | undefined {
+  get source(): LogTimeSourceVote | undefined {
     return this.#source;
   }
 
@@ -75,13 +75,13 @@ export class LogTimeEstimator {
   }
 }
 
-const NO_SOURCE: TimeSource = { ballot: NO_BALLOT, end: 0 };
+const NO_SOURCE: LogTimeSourceVote = { ballot: NO_BALLOT, end: 0 };
 
 /**
  * Returns the vote on which the log time estimate is based after a restart: the newest vote on disk, if it carried a log time. Earlier
  * votes are not used, because they may have been replaced or truncated.
  */
-const recoveredSource = ({ log, promised }: AcceptorState): TimeSource | undefined => {
+const recoveredSource = ({ log, promised }: AcceptorState): LogTimeSourceVote | undefined => {
   if (log.size === 0 && log.truncatedBelow === 0) return NO_SOURCE;
   const end = log.endAt(promised);
   const entry = log.get(end - 1)?.entry;

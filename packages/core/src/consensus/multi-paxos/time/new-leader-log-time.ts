@@ -1,14 +1,14 @@
 import { ballotName, compareBallots } from '../../ballot.js';
 import { lowerMedian } from '../../log-clock.js';
-import type { TimeSource } from '../messages/leader.js';
+import type { LogTimeSourceVote } from '../messages/leader.js';
 
 /** One acceptor's estimate of log time, and the vote that it is based on, if known. */
 export interface TimeEstimate {
   readonly time: number;
-  readonly source: TimeSource | undefined;
+  readonly source: LogTimeSourceVote | undefined;
 }
 
-const compareSources = (a: TimeSource, b: TimeSource): number => compareBallots(a.ballot, b.ballot) || a.end - b.end;
+const compareSources = (a: LogTimeSourceVote, b: LogTimeSourceVote): number => compareBallots(a.ballot, b.ballot) || a.end - b.end;
 
 /**
  * Returns the log time at which a new leader starts, from the estimates of a phase-1 quorum; undefined if there are none. (`RULES.md` §4.6)

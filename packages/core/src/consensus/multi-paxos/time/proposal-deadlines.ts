@@ -35,8 +35,8 @@ export class ProposalDeadlines {
   }
 
   /** Records a leader's report of the time since its election, received at local time `at`. Returns false if a later leader is known. */
-  record({ ballot, time, format }: LeaderTenure, at: number): boolean {
-    const known = this.tenureAt(at);
+  recordLeaderClock({ ballot, time, format }: LeaderTenure, at: number): boolean {
+    const known = this.timeInOfficeAt(at);
     if (known !== undefined && isLowerBallot(ballot, known.ballot)) return false;
     // Keep the current estimate if the same leader's report shows no later time: the report was delayed, and is a weaker lower bound on its
     // clock.
@@ -48,18 +48,18 @@ export class ProposalDeadlines {
    * Returns a lower bound on how long the leader has led at local time `now`, allowing for clock drift; undefined until a leader has
    * reported its clock.
    */
-  tenureAt(now: number): LeaderTenure | undefined {
+  timeInOfficeAt(now: number): LeaderTenure | undefined {
     if (this.#lastReport === undefined) return undefined;
     const { ballot, time, format, at } = this.#lastReport;
     return { ballot, time: clampTime(time + (now - at) * (1 - 2 * this.#drift)), format };
   }
 
   /** Converts a caller's `deadline` to a ballot and a deadline on the leader's clock. */
-  of(deadline: number): ProposalDeadline | undefined {
+  toLeaderDeadline(deadline: number): ProposalDeadline | undefined {
     // The request expires at the time that the leader's clock will show at the caller's deadline, as estimated from its last report.
     // Spec rule "send: with a last moment that is not after its deadline"
     // Spec rule "send: with a last moment that is not before its deadline"
-    const tenure = this.tenureAt(deadline);
+    const tenure = this.timeInOfficeAt(deadline);
     return tenure && { ballot: tenure.ballot, until: tenure.time };
   }
 }
@@ -71,7 +71,7 @@ export class ProposalDeadlines {
 const GRACE_ELECTION_TIMEOUTS = 1 / 4;
 
 /**
- * Computes proposal deadlines in log time, for leaders that run a version up to commit 3ac3ade5. Newer leaders check deadlines on their own
+ * Computes proposal deadlines in log time, for leaders that run release 0.3 or earlier. Newer leaders check deadlines on their own
  * clock; see `ProposalDeadlines`.
  */
 export class LogTimeDeadlines {
@@ -85,11 +85,11 @@ export class LogTimeDeadlines {
     return this.#lastReport !== undefined;
   }
 
-  record(time: number, at: number): void {
+  recordLogTime(time: number, at: number): void {
     if (time >= (this.#lastReport?.time ?? 0)) this.#lastReport = { time, at };
   }
 
-  of(deadline: number): number | undefined {
+  toLogTimeDeadline(deadline: number): number | undefined {
     if (this.#lastReport === undefined) return undefined;
     const drift = Math.min(this.options.clockDrift, 1);
     const { time, at } = this.#lastReport;

@@ -25,7 +25,7 @@ export class TickScheduler {
     this.#deadline = deadline;
     this.#proposed = false;
     if (deadline === undefined) this.effects.stopTimer('tick');
-    else this.#waitFor(deadline, this.time());
+    else this.#startTimerFor(deadline, this.time());
   }
 
   /**
@@ -37,11 +37,11 @@ export class TickScheduler {
     const time = this.time();
     this.#proposed = time >= this.#deadline;
     if (this.#proposed) return time;
-    this.#waitFor(this.#deadline, time);
+    this.#startTimerFor(this.#deadline, time);
     return undefined;
   }
 
-  #waitFor(deadline: number, time: number): void {
+  #startTimerFor(deadline: number, time: number): void {
     this.effects.startTimer('tick', Math.min(Math.max(1, deadline - time), MAX_TIMER_DELAY_MS), { kind: 'tickTimer' });
   }
 }

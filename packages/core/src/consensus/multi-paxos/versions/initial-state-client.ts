@@ -23,7 +23,7 @@ export class InitialStateClient {
     private readonly effects: Effects<MultiPaxosMessage>,
     private readonly roster: MembershipView,
     private readonly replica: Replica,
-    private readonly catchUpClient: Pick<CatchUpClient, 'commit' | 'isFetching' | 'fetchFrom' | 'lostState'>,
+    private readonly catchUpClient: Pick<CatchUpClient, 'commit' | 'isFetching' | 'fetchSnapshotFrom' | 'lostState'>,
   ) {}
 
   /** True while the replica of a value does not have the state that the log starts with, so that it must not answer linearizable reads. */
@@ -62,7 +62,7 @@ export class InitialStateClient {
     else if (!catchUpClient.isFetching) {
       const peers = this.#peers;
       const peer = peers[this.#attempts++ % peers.length];
-      if (peer !== undefined) catchUpClient.fetchFrom(peer, catchUpClient.commit);
+      if (peer !== undefined) catchUpClient.fetchSnapshotFrom(peer, catchUpClient.commit);
     }
     this.#startTimer();
   }

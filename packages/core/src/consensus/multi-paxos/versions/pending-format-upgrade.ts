@@ -2,11 +2,11 @@ import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
 import type { FormatStatus, MultiPaxosMessage, SwitchFormat, Upgrade, Upgraded } from '../messages.js';
 import type { LeaderHint } from '../proposer/leader-hint.js';
-import { OperatorRequest } from '../proposer/operator-request.js';
+import { OperatorRequestTracker } from '../proposer/operator-request-tracker.js';
 
 /** An operator's pending log format upgrade at a proposer. It ends once the leader reports the newest format. */
 export class PendingFormatUpgrade {
-  readonly request: OperatorRequest<SwitchFormat>;
+  readonly request: OperatorRequestTracker<SwitchFormat>;
   #lastResponse: Upgraded['known'];
 
   /** `options.format` is the newest format that this node may use. `options.retry` is the interval in ms at which the leader is asked. */
@@ -16,7 +16,7 @@ export class PendingFormatUpgrade {
     leaderHint: LeaderHint,
     private readonly options: { readonly format: number; readonly retry: number },
   ) {
-    this.request = new OperatorRequest(context, effects, leaderHint, options.retry, () => this.#finish(false));
+    this.request = new OperatorRequestTracker(context, effects, leaderHint, options.retry, () => this.#finish(false));
   }
 
   /** Starts an upgrade. A second request joins the pending one. */

@@ -18,7 +18,7 @@ export class VersionTracker {
   ) {}
 
   record(node: string, { version, waits }: VersionSupported): void {
-    this.peers.of(node).program = { version, waits, at: this.context.now(), life: this.#incarnationOf(node) };
+    this.peers.of(node).program = { version, waits, at: this.context.now(), incarnation: this.#incarnationOf(node) };
   }
 
   /** The newest state machine version that every learner supports, according to their recent announcements. */
@@ -45,7 +45,7 @@ export class VersionTracker {
     const since = this.context.now() - ANNOUNCEMENT_TTL_MS;
     return this.roster.learners.map((node) => {
       const { program } = this.peers.of(node);
-      return program !== undefined && program.at >= since && program.life === this.#incarnationOf(node) ? program.version : 1;
+      return program !== undefined && program.at >= since && program.incarnation === this.#incarnationOf(node) ? program.version : 1;
     });
   }
 }

@@ -1,12 +1,12 @@
 import type { RecoveredRole } from '../../../actor/actor.js';
 import { ByteReader, ByteWriter } from '../../../encoding/byte-reader-writer.js';
 import { blob, index, structure, text } from '../../../encoding/field-codecs.js';
-import { type Membership, membershipField } from '../../../replication/log/membership-types-and-codecs.js';
+import { type Membership, membershipField } from '../../../replication/log/membership.js';
 import { type Ballot, ballotField, NO_BALLOT, sameBallot } from '../../ballot.js';
 import { type AdmissionState, admissionField, noAdmission, replayAdmission } from '../../enrolment/admission-log.js';
 import { baseRoundOfPhase, firstCountedPhase } from '../../membership/reconfiguration-phase-numbering.js';
 import { recordOf, unknownRecord } from '../../storage-records.js';
-import type { ProposerAge } from '../messages.js';
+import type { ProposerFencingCounter } from '../messages.js';
 import { ages as agesField } from '../wire.js';
 
 /** An acceptor's state for one key. Immutable: updates replace it. */
@@ -55,12 +55,12 @@ export interface KnownMembers {
 const Kind = { Register: 1, Erase: 2, Head: 5, Members: 11 } as const;
 
 const registerField = structure<Register>({ promised: ballotField, accepted: ballotField, state: blob });
-const erasure = structure<{ key: string; ballot: Ballot; ages: readonly ProposerAge[] }>({
+const erasure = structure<{ key: string; ballot: Ballot; ages: readonly ProposerFencingCounter[] }>({
   key: text,
   ballot: ballotField,
   ages: agesField,
 });
-const head = structure<{ round: number; ages: readonly ProposerAge[]; admission: AdmissionState }>({
+const head = structure<{ round: number; ages: readonly ProposerFencingCounter[]; admission: AdmissionState }>({
   round: index,
   ages: agesField,
   admission: admissionField,
@@ -88,13 +88,13 @@ export const registerRecord = (key: string, register: Register): Uint8Array => {
  * Encodes a storage record for garbage-collecting a deleted key. Replaying it removes the key if it still holds the tombstone of `ballot`,
  * and raises the counters (`ages`) by which proposers' messages from before the deletion are rejected.
  */
-export const eraseRecord = (key: string, ballot: Ballot, ages: readonly ProposerAge[]): Uint8Array =>
+export const eraseRecord = (key: string, ballot: Ballot, ages: readonly ProposerFencingCounter[]): Uint8Array =>
   recordOf(Kind.Erase, erasure, { key, ballot, ages });
 
 /**
  * Returns the acceptor's state for a key. A missing key may be a garbage-collected tombstone, so it gets a promise above the rounds of all
- * such tombstones. The proposers' fencing counters (`ProposerAge`) are not enough to reject older ballots: a proposer whose data was lost
- * or replaced by an old copy may reach the same counter again.
+ * such tombstones. The proposers' fencing counters (`ProposerFencingCounter`) are not enough to reject older ballots: a proposer whose data
+ * was lost or replaced by an old copy may reach the same counter again.
  */
 export const registerOf = ({ registers, erased }: AcceptorState, key: string): Register =>
   registers.get(key) ?? { ...NO_REGISTER, promised: { round: erased + 1, node: '' } };
@@ -110,7 +110,7 @@ export const storeRegister = (state: AcceptorState, key: string, register: Regis
  * proposers' messages from before the deletion. A higher promise is kept, or the acceptor could break it by voting at a lower ballot.
  * Returns true if nothing is left of the key.
  */
-export const erase = (state: AcceptorState, key: string, ballot: Ballot, ages: readonly ProposerAge[]): boolean => {
+export const erase = (state: AcceptorState, key: string, ballot: Ballot, ages: readonly ProposerFencingCounter[]): boolean => {
   for (const { node, age } of ages) state.ages.set(node, Math.max(age, state.ages.get(node) ?? 0));
   const { promised, accepted } = state.registers.get(key) ?? NO_REGISTER;
   if (sameBallot(accepted, ballot) && sameBallot(promised, ballot)) {

@@ -9,7 +9,7 @@ import type { MembershipUpdate } from '../../membership/dependent-groups.js';
 import { InheritedMembership } from '../../membership/inherited-membership.js';
 import { baseRoundOfPhase, isPlausible } from '../../membership/reconfiguration-phase-numbering.js';
 import type { RegisterEvent } from '../events.js';
-import type { Accept, AcceptorMessage, Erase, List, Prepare, RegisterMessage, Survey } from '../messages.js';
+import type { Accept, AcceptorMessage, EraseTombstone, HighestRoundRequest, ListKeys, Prepare, RegisterMessage } from '../messages.js';
 import type { RegisterOptions } from '../options.js';
 import type { Placement } from '../placement.js';
 import {
@@ -25,7 +25,7 @@ import {
   storeRegister,
 } from './acceptor-log.js';
 import { BallotEligibility } from './ballot-eligibility.js';
-import { KeyList } from './key-list.js';
+import { VotedKeyListing } from './voted-key-listing.js';
 
 /**
  * The CASPaxos acceptor: keeps a promise and a vote for every key. (Rystsov, CASPaxos §2.2; `RULES.md` §2 and §3) The node holds back its
@@ -36,7 +36,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   readonly admission: VoterAdmission;
   readonly #members: InheritedMembership;
   readonly #ballotEligibility: BallotEligibility;
-  readonly #keyList: KeyList;
+  readonly #keyList: VotedKeyListing;
   /** Approximate total size in bytes of all keys and their registers. */
   #bytes = 0;
   /** Bytes appended to the node's log since the last checkpoint. */
@@ -71,7 +71,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
       this.#ballotEligibility.eligibility,
     );
     this.#ballotEligibility.recover();
-    this.#keyList = new KeyList(context.random, this.#state);
+    this.#keyList = new VotedKeyListing(context.random, this.#state);
     for (const [key, register] of this.#state.registers) this.#bytes += bytesOf(key, register);
     this.#loggedBytes = this.#bytes;
   }
@@ -101,7 +101,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     const register = registerOf(this.#state, key);
     if (sameBallot(register.accepted, ballot)) {
       if (!sameBytes(register.state, state))
-        return this.#ignore('accept', `a second proposal for ${JSON.stringify(key)} at ballot ${formatBallot(ballot)}`);
+        return this.#traceIgnored('accept', `a second proposal for ${JSON.stringify(key)} at ballot ${formatBallot(ballot)}`);
       // This acceptor has already voted for this proposal, so repeat the reply. The vote also promised the proposer's next ballot; confirm
       // that promise only if no higher ballot has been promised since.
       const isNextPromised = sameBallot(register.promised, next);
@@ -118,13 +118,13 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   }
 
   /**
-   * Answers a starting proposer with the highest promised round, and the min fencing counter (`ProposerAge`) that its messages must carry.
-   * An acceptor that may have lost promises must not respond.
+   * Answers a starting proposer with the highest promised round, and the min fencing counter (`ProposerFencingCounter`) that its messages
+   * must carry. An acceptor that may have lost promises must not respond.
    */
-  survey({ nonce, term = 0 }: Survey, proposer: Address): void {
+  survey({ nonce, term = 0 }: HighestRoundRequest, proposer: Address): void {
     if (term < this.#ballotEligibility.minTerm) this.#ballotEligibility.sendMembership(proposer);
     const obstacle = this.#ballotEligibility.refusalReason(term, 'may promise');
-    if (obstacle !== undefined) return this.#ignore('survey', obstacle);
+    if (obstacle !== undefined) return this.#traceIgnored('survey', obstacle);
     const { ages, round } = this.#state;
     this.effects.send(proposer, {
       kind: 'surveyed',
@@ -139,23 +139,23 @@ export class Acceptor implements Admitting<AcceptorMessage> {
    * Returns a page of this acceptor's keys, so that they can be migrated to new acceptors. From then on it refuses the ballots of earlier
    * terms (reconfiguration phases), so that the migration cannot miss a value chosen in the meantime.
    */
-  list({ nonce, term, list, from }: List, proposer: Address): void {
+  list({ nonce, term, list, from }: ListKeys, proposer: Address): void {
     const obstacle = this.#ballotEligibility.refusalReason(term, 'may promise');
-    if (obstacle !== undefined) return this.#ignore('list', obstacle);
-    this.#ballotEligibility.seal(term);
+    if (obstacle !== undefined) return this.#traceIgnored('list', obstacle);
+    this.#ballotEligibility.sealEarlierTerms(term);
     this.effects.send(proposer, { kind: 'listed', nonce, ...this.#keyList.page(term, list, from), by: this.#ballotEligibility.generation });
   }
 
   members({ membership }: MembershipUpdate): void {
-    if (!this.#ballotEligibility.learn(membership)) return;
+    if (!this.#ballotEligibility.learnMembership(membership)) return;
     this.#keyList.clear();
     this.#updateGauges();
   }
 
-  erase({ key, ballot, ages }: Erase, proposer: Address): void {
+  erase({ key, ballot, ages }: EraseTombstone, proposer: Address): void {
     const term = this.#members.termOf(ballot);
     const obstacle = term < this.#ballotEligibility.minTerm ? 'past' : this.#ballotEligibility.refusalReason(term, 'may vote');
-    if (obstacle !== undefined) return this.#ignore('erase', obstacle);
+    if (obstacle !== undefined) return this.#traceIgnored('erase', obstacle);
     const before = this.#state.registers.get(key);
     const gone = erase(this.#state, key, ballot, ages);
     const record = eraseRecord(key, ballot, ages);
@@ -190,7 +190,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     }
     const obstacle = this.#ballotEligibility.refusalReason(term, message === 'accept' ? 'may vote' : 'may promise');
     if (obstacle === undefined) return true;
-    this.#ignore(message, obstacle);
+    this.#traceIgnored(message, obstacle);
     return false;
   }
 
@@ -201,7 +201,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   #rejectIfOutdated(message: string, age: number, proposer: Address): boolean {
     const minAge = this.#state.ages.get(proposer.node) ?? 0;
     if (age >= minAge) return false;
-    this.#ignore(message, `of age ${age}, and ${proposer.node} is ${minAge}`);
+    this.#traceIgnored(message, `of age ${age}, and ${proposer.node} is ${minAge}`);
     this.effects.send(proposer, { kind: 'outdated', age: minAge });
     return true;
   }
@@ -212,7 +212,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
    */
   #rejectIfBadBallot(message: string, key: string, { promised }: Register, ballot: Ballot, nonce: number, proposer: Address): boolean {
     if (!isPlausible(ballot, this.#state.round, this.#members.termOf(ballot))) {
-      this.#ignore(message, 'an implausible leap of rounds');
+      this.#traceIgnored(message, 'an implausible leap of rounds');
       return true;
     }
     if (compareBallots(ballot, promised) >= 0) return false;
@@ -234,7 +234,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     const record = registerRecord(key, register);
     this.#loggedBytes += record.length;
     this.effects.persist(record);
-    this.admission.used();
+    this.admission.onPromiseOrVote();
   }
 
   /** Writes a checkpoint once the log has grown by at least a checkpoint's size, so that the cost stays proportional to the changes. */
@@ -245,7 +245,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     this.effects.checkpoint(acceptorCheckpoint(this.#state), { kind: 'checkpointed' });
   }
 
-  #ignore(message: string, reason: string): void {
+  #traceIgnored(message: string, reason: string): void {
     if (this.context.tracing) this.effects.trace({ event: 'ignore', message, reason } satisfies RegisterEvent);
   }
 

@@ -1,7 +1,7 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
-import type { Membership } from '../../../replication/log/membership-types-and-codecs.js';
+import type { Membership } from '../../../replication/log/membership.js';
 import { NOT_ADMITTED, type VoterAdmission } from '../../enrolment/voter-admission.js';
 import type { InheritedMembership } from '../../membership/inherited-membership.js';
 import { eraOfPhase } from '../../membership/reconfiguration-phase-numbering.js';
@@ -54,7 +54,7 @@ export class BallotEligibility {
   }
 
   /** Records a membership. Returns true if it is new. */
-  learn(membership: Membership): boolean {
+  learnMembership(membership: Membership): boolean {
     const previousGeneration = this.generation;
     if (!this.#eligibility.learn(membership)) return false;
     if (previousGeneration === undefined && this.generation !== undefined) {
@@ -74,7 +74,7 @@ export class BallotEligibility {
   }
 
   /** Durably stops responding to the ballots of all terms (reconfiguration phases) before `term`. */
-  seal(term: number): void {
+  sealEarlierTerms(term: number): void {
     if (term > this.minTerm) this.#persist(term);
   }
 
@@ -83,7 +83,7 @@ export class BallotEligibility {
    * that the answer needs: to vote, or only to promise.
    */
   refusalReason(term: number, counts: Extract<EraEligibility, 'may vote' | 'may promise'>): string | undefined {
-    const eligibility = this.#eligibility.at(eraOfPhase(term));
+    const eligibility = this.#eligibility.eligibilityAt(eraOfPhase(term));
     if (eligibility === 'may vote' || eligibility === counts) return undefined;
     return eligibility === 'not admitted' ? NOT_ADMITTED : eligibility;
   }

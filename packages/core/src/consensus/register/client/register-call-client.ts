@@ -104,7 +104,7 @@ export class RegisterCallClient implements RegisterClient {
   }
 
   call$(key: string, change: string, argument?: unknown, options?: CallOptions): Observable<unknown> {
-    return this.#call$(key, () => this.#named(change.startsWith(BUILT_IN) ? '' : change, argument, options?.query), options);
+    return this.#call$(key, () => this.#namedOperation(change.startsWith(BUILT_IN) ? '' : change, argument, options?.query), options);
   }
 
   read$(key: string, options?: ChangeOptions): Observable<Versioned> {
@@ -172,10 +172,10 @@ export class RegisterCallClient implements RegisterClient {
   }
 
   #builtIn$(key: string, change: string, argument: unknown, options?: ChangeOptions): Observable<Versioned> {
-    return this.#call$(key, () => this.#named(change, argument), options) as Observable<Versioned>;
+    return this.#call$(key, () => this.#namedOperation(change, argument), options) as Observable<Versioned>;
   }
 
-  #named(change: string, argument: unknown, query = ''): NamedFunctions {
+  #namedOperation(change: string, argument: unknown, query = ''): NamedFunctions {
     const bytes = this.#arguments.encode(argument ?? null, this.valueBytes + ARGUMENT_OVERHEAD_BYTES).slice();
     if (bytes.length > this.valueBytes + ARGUMENT_OVERHEAD_BYTES)
       throw new RefusedError('TOO_LARGE', `an argument of ${bytes.length} bytes exceeds the limit of ${this.valueBytes}. Nothing was sent`);

@@ -7,7 +7,7 @@ import type { ConfigPhase, InheritedMembership } from '../../membership/inherite
 import { voterKey } from '../../membership/joint-quorum.js';
 import { baseRoundOfPhase, jointPhaseOf } from '../../membership/reconfiguration-phase-numbering.js';
 import type { Closures } from '../client/register-call.js';
-import type { ListResponse, RegisterMessage, SurveyResponse } from '../messages.js';
+import type { HighestRoundResponse, ListKeysResponse, RegisterMessage } from '../messages.js';
 import { Operation, reject } from '../operation.js';
 import type { Task } from './task.js';
 
@@ -108,7 +108,7 @@ export class KeyMigration {
     this.effects.send(leader, { kind: 'statesTaken', group, era: membership.newest.era, waitsFor: this.#advance() });
   }
 
-  onSurveyReply(node: string, { nonce, by }: SurveyResponse): void {
+  onSurveyReply(node: string, { nonce, by }: HighestRoundResponse): void {
     const migration = this.#migrationState;
     if (migration === undefined || migration.nonce !== nonce || migration.hasStarted) return;
     const { term, ready } = migration;
@@ -119,7 +119,7 @@ export class KeyMigration {
     this.#sendRequests(migration);
   }
 
-  onKeysListed(node: string, { nonce, list, from, keys, all, by }: ListResponse): void {
+  onKeysListed(node: string, { nonce, list, from, keys, all, by }: ListKeysResponse): void {
     const migration = this.#migrationState;
     if (migration === undefined || migration.nonce !== nonce) return;
     const progress = migration.sources.get(node);

@@ -10,7 +10,7 @@ import type { Decision } from '../operation.js';
 import type { RegisterOptions } from '../options.js';
 import { decodeState, encodeState } from '../state.js';
 import type { VersionAllocator } from '../version-allocator.js';
-import { Phase1, Phase2 } from './phase-tallies.js';
+import { Phase1Tally, Phase2Tally } from './phase-tallies.js';
 import type { PreparedBallot, PreparedBallotCache } from './prepared-ballot-cache.js';
 import type { ProposerLog } from './proposer-log.js';
 import type { Task } from './task.js';
@@ -35,7 +35,7 @@ interface PrepareRound {
   readonly term: ConfigPhase;
   readonly ballot: Ballot;
   readonly nonce: number;
-  readonly tally: Phase1;
+  readonly tally: Phase1Tally;
   sentAt: number;
 }
 
@@ -44,7 +44,7 @@ interface AcceptRound {
   readonly term: ConfigPhase;
   readonly ballot: Ballot;
   readonly nonce: number;
-  readonly tally: Phase2;
+  readonly tally: Phase2Tally;
   readonly next: Ballot;
   readonly state: Uint8Array;
   readonly decision: Decision;
@@ -110,13 +110,13 @@ export class KeyQueue {
     if (round === undefined || round.nonce !== accepted.nonce || !sameBallot(round.ballot, accepted.ballot)) return;
     round.tally.accepted(node, accepted);
     if (round === this.#round) {
-      if (this.#task?.unanimous ? round.tally.unanimous : round.tally.chosen) this.#decided(round);
+      if (this.#task?.unanimous ? round.tally.unanimous : round.tally.chosen) this.#onChosen(round);
     } else this.#cacheIfPrepared();
   }
 
   nack({ ballot, nonce, promised }: Nack): void {
     const { log, context, effects, options } = this.shared;
-    log.seen(promised.round);
+    log.observeRound(promised.round);
     const round = this.#round;
     if (round === undefined || this.#backingOff || round.nonce !== nonce || !sameBallot(round.ballot, ballot)) return;
     // Schedule a retry at a higher ballot, but keep counting replies to the current one: a quorum may still accept it despite this Nack.
@@ -156,7 +156,7 @@ export class KeyQueue {
    * Discards the proposer's cached state for this key, whose tombstone is being removed. Changes that were already proposed end with an
    * unknown outcome, because the removal erases the evidence of whether they applied.
    */
-  fence(): void {
+  discardCachedState(): void {
     this.shared.cache.drop(this.key);
     this.#chosen = undefined;
     const fenced = this.#waiting.filter(({ operation }) => operation.proposed);
@@ -212,7 +212,7 @@ export class KeyQueue {
     // The proposer may not use ballots while it enters a new reconfiguration phase. The task is restarted once it has entered that phase.
     if (term === undefined) return;
     const nonce = this.shared.context.random.uint32();
-    const tally = new Phase1(term.electorate, baseRoundOfPhase(firstCountedPhase(term.number)));
+    const tally = new Phase1Tally(term.electorate, baseRoundOfPhase(firstCountedPhase(term.number)));
     this.#send((this.#round = { phase: 1, term, ballot: this.#newBallot(), nonce, tally, sentAt: 0 }));
   }
 
@@ -223,7 +223,7 @@ export class KeyQueue {
     // Check the deadline here too, since timers fire late on a node that was suspended or busy.
     if (task.deadline <= context.now()) return this.#timeOut(task);
     const found = decodeState(bytes);
-    const decision = task.operation.decide(found, versions.at(ballot), versions);
+    const decision = task.operation.stateToPropose(found, versions.versionAt(ballot), versions);
     if (decision === undefined)
       return this.#settle({
         status: 'unknown',
@@ -239,7 +239,9 @@ export class KeyQueue {
       const from = { by: [...by], from: found.version, term: this.shared.term()?.number };
       effects.trace({ event: 'propose', key: this.key, ballot, next, state, ...from } satisfies RegisterEvent);
     }
-    this.#send((this.#round = { phase: 2, term, ballot, nonce, tally: new Phase2(term.quorum, next), next, state, decision, sentAt: 0 }));
+    this.#send(
+      (this.#round = { phase: 2, term, ballot, nonce, tally: new Phase2Tally(term.quorum, next), next, state, decision, sentAt: 0 }),
+    );
   }
 
   #timeOut(task: Task): void {
@@ -248,7 +250,7 @@ export class KeyQueue {
     this.#startNext();
   }
 
-  #decided(round: AcceptRound): void {
+  #onChosen(round: AcceptRound): void {
     const { context, effects } = this.shared;
     const { ballot, state } = round;
     if (context.tracing) effects.trace({ event: 'choose', key: this.key, ballot, state } satisfies RegisterEvent);

@@ -9,7 +9,7 @@ const NO_BYTES = new Uint8Array();
 /**
  * Tallies phase 1 of one ballot: the acceptors that promised it, and the state with the highest vote among them. (`RULES.md` §3.1 and §3.6)
  */
-export class Phase1 {
+export class Phase1Tally {
   readonly #promised = new Set<string>();
   #highest: Ballot = NO_BALLOT;
   #state: Uint8Array = NO_BYTES;
@@ -46,7 +46,7 @@ export class Phase1 {
 }
 
 /** Tallies phase 2 of one ballot: the acceptors that voted, and which of them also promised the next ballot. (`RULES.md` §3.3 and §3.4) */
-export class Phase2 {
+export class Phase2Tally {
   readonly #accepted = new Set<string>();
   /** The names of the acceptors that promised the next ballot. */
   readonly promisedNext = new Set<string>();

@@ -24,7 +24,7 @@ export class ProposerLog {
     private readonly effects: Effects<Checkpointed>,
     { checkpoint = [], records }: RecoveredRole,
   ) {
-    this.#checkpointer = new EagerCheckpointer(effects, () => this.#record());
+    this.#checkpointer = new EagerCheckpointer(effects, () => this.#encodeRecord());
     for (const record of [...checkpoint, ...records]) this.#read(new ByteReader(record));
     this.#highestRound = this.#reservedUpTo;
   }
@@ -51,15 +51,15 @@ export class ProposerLog {
   }
 
   /** Records a round that another node has used, so that only higher rounds are allocated. */
-  seen(round: number): void {
+  observeRound(round: number): void {
     this.#highestRound = Math.max(this.#highestRound, round);
   }
 
   /**
    * Persists a new age (how often this proposer was made to forget a deleted key), and that only rounds above `round` are used from now on.
    */
-  raiseAge(round: number, age = this.#age + 1): void {
-    this.seen(round);
+  raiseFencingCounter(round: number, age = this.#age + 1): void {
+    this.observeRound(round);
     this.#persist(() => {
       this.#reservedUpTo = Math.max(this.#reservedUpTo, this.#highestRound);
       this.#age = Math.max(this.#age, age);
@@ -80,11 +80,11 @@ export class ProposerLog {
 
   #persist(change: () => void): void {
     change();
-    this.effects.persist(this.#record());
+    this.effects.persist(this.#encodeRecord());
     this.#checkpointer.persisted();
   }
 
-  #record(): Uint8Array {
+  #encodeRecord(): Uint8Array {
     let size = 8 + 8 + 4;
     for (const key of this.#deleting) size += text.size(key);
     const writer = new ByteWriter(size);

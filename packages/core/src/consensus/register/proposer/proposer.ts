@@ -11,20 +11,20 @@ import { type Closures, isNamed, type NamedFunctions } from '../client/register-
 import type { RegisterEvent } from '../events.js';
 import type {
   Accepted,
-  EraseResponse,
-  Forget,
-  ForgetResponse,
+  EraseTombstoneResponse,
+  FencedRejection,
+  ForgetDeletedKey,
+  ForgetDeletedKeyResponse,
+  HighestRoundResponse,
   KeyRetryTimer,
-  ListResponse,
+  ListKeysResponse,
   Nack,
-  Operate,
-  Outdated,
   Promised,
   ProposerMessage,
   RegisterMessage,
-  Request,
+  RemoteCallRequest,
+  RunLocalCalls,
   Settlement,
-  SurveyResponse,
 } from '../messages.js';
 import { DELETE } from '../named-changes.js';
 import { Operation } from '../operation.js';
@@ -83,7 +83,7 @@ export class Proposer implements Role<ProposerMessage> {
     this.#members = new InheritedMembership(placement);
     this.#log = new ProposerLog(effects, context.recovered);
     this.#preparedBallotCache = new PreparedBallotCache(options.cachedKeys);
-    this.#remoteRequestHandler = new RemoteRequestHandler(context, effects, (call, settle) => this.#operate(call, settle));
+    this.#remoteRequestHandler = new RemoteRequestHandler(context, effects, (call, settle) => this.#queueOperation(call, settle));
     const sendSurvey = (node: string, nonce: number, term: number | undefined): void =>
       effects.send(context.address('acceptor', node), { kind: 'survey', nonce, term });
     this.#phase = new ConfigPhaseTracker(context, this.#members, this.#log, options.retry, sendSurvey, (age) => this.#onTermEntered(age));
@@ -119,18 +119,18 @@ export class Proposer implements Role<ProposerMessage> {
 
   // ── requests ───────────────────────────────────────────────────────────────────────────────────────────────────────
 
-  operate({ calls }: Operate): void {
+  operate({ calls }: RunLocalCalls): void {
     const client = this.context.address('client');
-    for (const call of calls) this.#operate(call, (settlement) => this.effects.send(client, { kind: 'settled', call, settlement }));
+    for (const call of calls) this.#queueOperation(call, (settlement) => this.effects.send(client, { kind: 'settled', call, settlement }));
   }
 
-  request(request: Request, from: Address): void {
+  request(request: RemoteCallRequest, from: Address): void {
     // A caller without peer discovery has no other way to learn that this node was removed.
     if (this.#isNonMember) this.effects.send(from, { kind: 'members', membership: this.#members.membership });
     this.#remoteRequestHandler.request(request, from);
   }
 
-  #operate({ key, work, deadline, operation }: RequestedCall, settle: (settlement: Settlement) => void): void {
+  #queueOperation({ key, work, deadline, operation }: RequestedCall, settle: (settlement: Settlement) => void): void {
     if (this.#pendingCount >= this.options.queue) {
       const reason = `${this.#pendingCount} changes are already queued in the proposer`;
       // The queue is full. Refuse a new call as overloaded, but report a retry as unknown, since its first attempt may have taken effect.
@@ -183,14 +183,14 @@ export class Proposer implements Role<ProposerMessage> {
 
   // ── responses from acceptors ───────────────────────────────────────────────────────────────────────────────────────
 
-  surveyed(response: SurveyResponse, { node }: Address): void {
+  surveyed(response: HighestRoundResponse, { node }: Address): void {
     this.#phase.onSurveyReply(node, response);
     this.#keyMigration.onSurveyReply(node, response);
   }
 
   /** Called when the proposer may start to use ballots: for the first time since startup, or in a new term (reconfiguration phase). */
   #onTermEntered(age: number): void {
-    if (age > this.#log.age) this.#log.raiseAge(0, age);
+    if (age > this.#log.age) this.#log.raiseFencingCounter(0, age);
     if (this.#ready) {
       this.#preparedBallotCache.clear();
       this.#tombstoneCollector.restart();
@@ -204,7 +204,7 @@ export class Proposer implements Role<ProposerMessage> {
   }
 
   #observeRound(round: number): void {
-    this.#log.seen(round);
+    this.#log.observeRound(round);
     this.#phase.checkForNewPhase();
     this.#schedulePoll();
   }
@@ -223,39 +223,39 @@ export class Proposer implements Role<ProposerMessage> {
     this.#keyQueues.get(nack.key)?.nack(nack);
   }
 
-  outdated({ age }: Outdated): void {
+  outdated({ age }: FencedRejection): void {
     // If this proposer's deletion counter (age) already meets the acceptor's minimum, the rejected message was merely delayed. If it is
     // still needed, it is resent with the current counter.
     if (age <= this.#log.age) return;
     // The acceptor has seen a higher deletion counter from this proposer, so this node runs on a backup from before a key was deleted.
     // Adopt that counter, and drop all cached register states, which could bring the key back.
-    this.#log.raiseAge(0, age);
+    this.#log.raiseFencingCounter(0, age);
     this.#preparedBallotCache.clear();
-    for (const queue of this.#keyQueues.values()) queue.fence();
+    for (const queue of this.#keyQueues.values()) queue.discardCachedState();
   }
 
   // ── deletion ───────────────────────────────────────────────────────────────────────────────────────────────────────
 
-  forget(request: Forget, from: Address): void {
+  forget(request: ForgetDeletedKey, from: Address): void {
     let response = this.#forgetResponses.find(request);
     if (response === undefined) {
       const { key, ballot } = request;
       this.#preparedBallotCache.drop(key);
-      this.#log.raiseAge(ballot.round);
+      this.#log.raiseFencingCounter(ballot.round);
       const { age } = this.#log;
       if (this.context.tracing) this.effects.trace({ event: 'fence', key, ballot, age } satisfies RegisterEvent);
       this.#phase.checkForNewPhase();
-      this.#keyQueues.get(key)?.fence();
+      this.#keyQueues.get(key)?.discardCachedState();
       this.#forgetResponses.add((response = { kind: 'forgotten', key, ballot, age }));
     }
     this.effects.send(from, response);
   }
 
-  forgotten(message: ForgetResponse, { node }: Address): void {
+  forgotten(message: ForgetDeletedKeyResponse, { node }: Address): void {
     this.#tombstoneCollector.onForgetReply(node, message);
   }
 
-  erased(message: EraseResponse, { node }: Address): void {
+  erased(message: EraseTombstoneResponse, { node }: Address): void {
     this.#tombstoneCollector.onEraseReply(node, message);
     this.#updateGauges();
   }
@@ -290,7 +290,7 @@ export class Proposer implements Role<ProposerMessage> {
     this.#keyMigration.onMigrateRequest(message, leader);
   }
 
-  listed(response: ListResponse, { node }: Address): void {
+  listed(response: ListKeysResponse, { node }: Address): void {
     this.#keyMigration.onKeysListed(node, response);
   }
 

@@ -6,7 +6,7 @@ import { msgpack } from '../../../replication/codec.js';
 import { clockNow } from '../../calls/remote-deadline.js';
 import type { RegisterCall } from '../client/register-call.js';
 import { encodeText } from '../key-validation.js';
-import type { RegisterMessage, Reply, Request, Settlement } from '../messages.js';
+import type { RegisterMessage, RemoteCallRequest, Reply, Settlement } from '../messages.js';
 import { READ } from '../named-changes.js';
 import { type CachedResponse, RequestDeduplicator } from './request-deduplicator.js';
 
@@ -34,7 +34,7 @@ export class RemoteRequestHandler {
     this.#incarnation = newIncarnation(context);
   }
 
-  request(request: Request, from: Address): void {
+  request(request: RemoteCallRequest, from: Address): void {
     const { life, patience, key, change, query, argument } = request;
     const now = this.context.now();
     // Run the request only if it names this incarnation (process run) of the proposer. Otherwise reply with the incarnation id, which a
@@ -69,11 +69,11 @@ export class RemoteRequestHandler {
     }
   }
 
-  #sendIncarnation(to: Address, request: Request): void {
+  #sendIncarnation(to: Address, request: RemoteCallRequest): void {
     this.#reply(to, request, { status: 'other life', result: NO_BYTES });
   }
 
-  #reply({ node }: Address, { caller, id, until }: Request, response: Pick<Reply, 'status' | 'result'>): void {
+  #reply({ node }: Address, { caller, id, until }: RemoteCallRequest, response: Pick<Reply, 'status' | 'result'>): void {
     const to = this.context.address('caller', node);
     const life = this.#incarnation;
     // Send this proposer's clock reading before the reply. Callers of older versions, which set no deadline on this clock (`until`), get it

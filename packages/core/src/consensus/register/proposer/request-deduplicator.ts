@@ -1,5 +1,5 @@
 import type { Address } from '../../../actor/address.js';
-import type { Reply, Request } from '../messages.js';
+import type { RemoteCallRequest, Reply } from '../messages.js';
 
 export type CachedResponse = Pick<Reply, 'status' | 'result'>;
 
@@ -23,7 +23,7 @@ export class RequestDeduplicator {
    * Returns true if the request comes from a new caller and the table of callers is full. The proposer may then clear the table only if it
    * also changes its incarnation id, which makes it refuse repeats of the forgotten requests.
    */
-  isFull(from: Address, { caller }: Request): boolean {
+  isFull(from: Address, { caller }: RemoteCallRequest): boolean {
     return this.#sessions.size >= MAX_CALLER_SESSIONS && !this.#sessions.has(keyOf(from, caller));
   }
 
@@ -37,7 +37,7 @@ export class RequestDeduplicator {
    */
   register(
     from: Address,
-    { caller, id, floor, until = Number.POSITIVE_INFINITY }: Request,
+    { caller, id, floor, until = Number.POSITIVE_INFINITY }: RemoteCallRequest,
     now: number,
   ): 'new' | 'too late' | CachedResponse | undefined {
     const key = keyOf(from, caller);
@@ -54,7 +54,7 @@ export class RequestDeduplicator {
     return 'new';
   }
 
-  cacheResponse(from: Address, { caller, id }: Request, cachedResponse: CachedResponse): void {
+  cacheResponse(from: Address, { caller, id }: RemoteCallRequest, cachedResponse: CachedResponse): void {
     const session = this.#sessions.get(keyOf(from, caller));
     if (session?.answers.has(id)) session.answers.set(id, cachedResponse);
   }

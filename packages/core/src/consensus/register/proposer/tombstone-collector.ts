@@ -4,7 +4,7 @@ import { type Ballot, sameBallot } from '../../ballot.js';
 import type { ConfigPhase } from '../../membership/inherited-membership.js';
 import { isJointPhase } from '../../membership/reconfiguration-phase-numbering.js';
 import type { Closures } from '../client/register-call.js';
-import type { EraseResponse, ForgetResponse, RegisterMessage } from '../messages.js';
+import type { EraseTombstoneResponse, ForgetDeletedKeyResponse, RegisterMessage } from '../messages.js';
 import { reject } from '../operation.js';
 import type { ProposerLog } from './proposer-log.js';
 
@@ -89,7 +89,7 @@ export class TombstoneCollector {
     this.#queue.add(key);
   }
 
-  onForgetReply(node: string, { key, ballot, age }: ForgetResponse): void {
+  onForgetReply(node: string, { key, ballot, age }: ForgetDeletedKeyResponse): void {
     const step = this.#deletionStep;
     if (key !== this.#key || step.step !== 'forget' || !sameBallot(step.ballot, ballot)) return;
     step.ages.set(node, age);
@@ -97,7 +97,7 @@ export class TombstoneCollector {
     this.#enterStep({ step: 'erase', ballot, ages: step.ages, gone: new Map() });
   }
 
-  onEraseReply(node: string, { key, ballot, gone }: EraseResponse): void {
+  onEraseReply(node: string, { key, ballot, gone }: EraseTombstoneResponse): void {
     const step = this.#deletionStep;
     if (key !== this.#key || step.step !== 'erase' || !sameBallot(step.ballot, ballot)) return;
     step.gone.set(node, gone);

@@ -1,7 +1,7 @@
 import type { RecoveredRole } from '../../../actor/actor.js';
 import { ByteReader } from '../../../encoding/byte-reader-writer.js';
 import { blob, structure } from '../../../encoding/field-codecs.js';
-import { type Membership, membershipField } from '../../../replication/log/membership-types-and-codecs.js';
+import { type Membership, membershipField } from '../../../replication/log/membership.js';
 import { type Ballot, ballotField, ballotOf, higherBallot, NO_BALLOT, type Step, stepField } from '../../ballot.js';
 import { type AdmissionState, admissionField, noAdmission, replayAdmission } from '../../enrolment/admission-log.js';
 import { recordOf, unknownRecord } from '../../storage-records.js';

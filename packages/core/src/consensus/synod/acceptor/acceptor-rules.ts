@@ -5,7 +5,16 @@ import { assertionFailed } from '../../../assertion.js';
 import { sameBytes } from '../../../encoding/byte-reader-writer.js';
 import { type Ballot, ballotOf, compareBallots, formatBallot, NO_BALLOT, type Step, sameBallot, sameStep } from '../../ballot.js';
 import type { ConsensusEvent } from '../../trace-events.js';
-import type { Accept, Accepted, Ask, Nack, Prepare, Probe, Probed, Promise1b } from '../messages.js';
+import type {
+  Accept,
+  Accepted,
+  LastVoteRequest,
+  Nack,
+  Prepare,
+  Promise1b,
+  PromisedBallotRequest,
+  PromisedBallotResponse,
+} from '../messages.js';
 import { entryOf, SLOT } from '../trace-helpers.js';
 import { type AcceptorState, promiseRecord, voteRecord } from './acceptor-log.js';
 
@@ -34,7 +43,7 @@ export const NO_OP_HOOKS: AcceptorHooks = { refuses: () => undefined, by: undefi
 export class AcceptorRules {
   constructor(
     private readonly context: Pick<ActorContext, 'tracing' | 'gauges'>,
-    private readonly effects: Effects<Promise1b | Accepted | Nack | Probed>,
+    private readonly effects: Effects<Promise1b | Accepted | Nack | PromisedBallotResponse>,
     private readonly state: Triple,
     private readonly hooks: AcceptorHooks = NO_OP_HOOKS,
   ) {}
@@ -64,12 +73,12 @@ export class AcceptorRules {
    * Answers a learner's query with this acceptor's last vote, if any. It does so even while it may not cast new votes, since old ones still
    * count.
    */
-  ask(_request: Ask, learner: Address): void {
+  reportLastVote(_request: LastVoteRequest, learner: Address): void {
     const { voted: ballot, value } = this.state;
     if (!sameBallot(ballot, NO_BALLOT)) this.effects.send(learner, { kind: 'accepted', ballot, value });
   }
 
-  probe({ nonce }: Probe, proposer: Address): void {
+  reportPromise({ nonce }: PromisedBallotRequest, proposer: Address): void {
     this.effects.send(proposer, { kind: 'probed', nonce, promised: this.state.promised, by: this.hooks.by });
   }
 

@@ -5,7 +5,7 @@ import type { Admitting, VoterAdmission } from '../../enrolment/voter-admission.
 import { membersWithRole } from '../../membership/configuration-helpers.js';
 import type { MembershipUpdate } from '../../membership/dependent-groups.js';
 import { InheritedMembership } from '../../membership/inherited-membership.js';
-import type { Accept, Accepted, AcceptorMessage, Ask, Prepare, Probe, SynodMessage } from '../messages.js';
+import type { Accept, Accepted, AcceptorMessage, LastVoteRequest, Prepare, PromisedBallotRequest, SynodMessage } from '../messages.js';
 import type { SynodOptions } from '../options.js';
 import type { Placement } from '../placement.js';
 import { DurableVoter } from './durable-voter.js';
@@ -50,12 +50,12 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     sendVote(this.effects, { ballot: message.ballot, value: this.#voter.state.value }, proposer, this.#learners);
   }
 
-  ask(request: Ask, learner: Address): void {
-    this.#voter.ask(request, learner);
+  ask(request: LastVoteRequest, learner: Address): void {
+    this.#voter.reportLastVote(request, learner);
   }
 
-  probe(request: Probe, proposer: Address): void {
-    this.#voter.probe(request, proposer);
+  probe(request: PromisedBallotRequest, proposer: Address): void {
+    this.#voter.reportPromise(request, proposer);
   }
 
   checkpointed(): void {

@@ -1,7 +1,7 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
-import type { Membership } from '../../../replication/log/membership-types-and-codecs.js';
+import type { Membership } from '../../../replication/log/membership.js';
 import type { Ballot, Step } from '../../ballot.js';
 import { type Checkpointed, EagerCheckpointer } from '../../eager-checkpointer.js';
 import type { AdmissionMessage } from '../../enrolment/messages.js';
@@ -10,7 +10,16 @@ import type { MembershipUpdate } from '../../membership/dependent-groups.js';
 import type { InheritedMembership } from '../../membership/inherited-membership.js';
 import { eraOfPhase, isPlausible } from '../../membership/reconfiguration-phase-numbering.js';
 import { VotingEligibility } from '../../membership/voting-eligibility.js';
-import type { Accept, Accepted, Ask, Nack, Prepare, Probe, Probed, Promise1b } from '../messages.js';
+import type {
+  Accept,
+  Accepted,
+  LastVoteRequest,
+  Nack,
+  Prepare,
+  Promise1b,
+  PromisedBallotRequest,
+  PromisedBallotResponse,
+} from '../messages.js';
 import { type AcceptorState, acceptorCheckpoint, membersRecord, recoverAcceptor } from './acceptor-log.js';
 import { type AcceptorHooks, AcceptorRules } from './acceptor-rules.js';
 
@@ -31,7 +40,7 @@ export class DurableVoter implements AcceptorHooks {
    */
   constructor(
     context: ActorContext,
-    private readonly effects: Effects<Promise1b | Accepted | Nack | Probed | Checkpointed | AdmissionMessage>,
+    private readonly effects: Effects<Promise1b | Accepted | Nack | PromisedBallotResponse | Checkpointed | AdmissionMessage>,
     among: AdmittedAmong,
     retry: number,
     private readonly members?: InheritedMembership,
@@ -64,13 +73,13 @@ export class DurableVoter implements AcceptorHooks {
     return this.#rules.accept(message, proposer);
   }
 
-  ask(request: Ask, learner: Address): void {
-    this.#rules.ask(request, learner);
+  reportLastVote(request: LastVoteRequest, learner: Address): void {
+    this.#rules.reportLastVote(request, learner);
   }
 
-  probe(request: Probe, proposer: Address): void {
+  reportPromise(request: PromisedBallotRequest, proposer: Address): void {
     const reason = this.#termRefusalReason(request.term ?? 0, 'may promise', proposer);
-    if (reason === undefined) this.#rules.probe(request, proposer);
+    if (reason === undefined) this.#rules.reportPromise(request, proposer);
     else this.ignore('probe', reason);
   }
 
@@ -116,7 +125,7 @@ export class DurableVoter implements AcceptorHooks {
   }
 
   used(): void {
-    this.admission.used();
+    this.admission.onPromiseOrVote();
     this.#checkpointer.persisted();
   }
 
@@ -136,7 +145,7 @@ export class DurableVoter implements AcceptorHooks {
     const { membership, settled } = this.members;
     if (term < settled) (this.effects as Effects as Effects<MembershipUpdate>).send(proposer, { kind: 'members', membership });
     if (this.members.in(term) === undefined) return 'a ballot of a term that is not known here';
-    const eligibility = this.#eligibility.at(eraOfPhase(term));
+    const eligibility = this.#eligibility.eligibilityAt(eraOfPhase(term));
     if (eligibility === 'may vote' || eligibility === counts) return undefined;
     return eligibility === 'not admitted' ? NOT_ADMITTED : eligibility;
   }

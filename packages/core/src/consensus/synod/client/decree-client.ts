@@ -7,7 +7,7 @@ import { callDeadline } from '../../call-options.js';
 import { outcome$, resolveWith, type Settle, settleOf } from '../../calls/call-completion.js';
 import { type InDoubtOperation, unknownOutcome } from '../../calls/unknown-outcome.js';
 import { StopErrors, withUnavailableReason } from '../../stop-errors.js';
-import type { ClientMessage, Learn, Propose, Watch } from '../messages.js';
+import type { ClientMessage, Learn, Propose, WatchDecision } from '../messages.js';
 import type { SynodOptions } from '../options.js';
 import { Call } from './call.js';
 
@@ -58,7 +58,7 @@ export interface SynodClient<Value> {
 
 /** The node services that the single-decree client uses: the clock, status and metrics, and sending calls to the local learner. */
 export interface DecreeClientPort extends Pick<ClientPort, 'now' | 'soon' | 'obstacle' | 'failure' | 'meter'> {
-  send(message: Propose | Learn | Watch): void;
+  send(message: Propose | Learn | WatchDecision): void;
 }
 
 interface Watcher {

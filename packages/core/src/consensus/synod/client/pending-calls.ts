@@ -3,7 +3,7 @@ import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
 import type { BackOff } from '../../back-off.js';
 import type { ConsensusEvent } from '../../trace-events.js';
-import type { Decided, Expired, LeaderIs, LookTimer, Request } from '../messages.js';
+import type { CallExpiryAndRetryTimer, CallsExpired, Decided, ProposerRedirect, Request } from '../messages.js';
 import type { Call } from './call.js';
 import type { ProposerSelector } from './proposer-selector.js';
 
@@ -34,7 +34,7 @@ export class PendingCalls {
 
   constructor(
     private readonly context: ActorContext,
-    private readonly effects: Effects<Request | Decided | Expired | LookTimer>,
+    private readonly effects: Effects<Request | Decided | CallsExpired | CallExpiryAndRetryTimer>,
     private readonly decisionSource: DecisionSource,
   ) {
     this.#client = context.address('client');
@@ -50,14 +50,14 @@ export class PendingCalls {
     const isFirst = value !== undefined && proposerAt <= this.context.now() && !this.#hasProposed;
     if (isFirst && this.decisionSource.propose === undefined) this.#nextRequestAt = this.context.now();
     this.#calls.add(call);
-    this.lookTimer();
+    this.expireAndRetry();
   }
 
   /** Handles a redirect from a preempted proposer by asking the proposer that it names. */
-  leaderIs({ node }: LeaderIs): void {
+  onRedirect({ node }: ProposerRedirect): void {
     if (!this.decisionSource.belief.setHint(node)) return;
     this.#nextRequestAt = this.context.now();
-    this.lookTimer();
+    this.expireAndRetry();
   }
 
   /** Completes all pending calls with the decided value. */
@@ -75,7 +75,7 @@ export class PendingCalls {
   }
 
   /** Expires overdue calls, requests a decision if a request is due, and sets the timer for the next deadline or request. */
-  lookTimer(): void {
+  expireAndRetry(): void {
     if (this.#decided !== undefined) return;
     const now = this.context.now();
     const expired = [...this.#calls].filter(({ deadline }) => deadline <= now);

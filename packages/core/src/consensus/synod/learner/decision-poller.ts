@@ -5,7 +5,7 @@ import { BackOff } from '../../back-off.js';
 import type { Step } from '../../ballot.js';
 import type { InheritedMembership } from '../../membership/inherited-membership.js';
 import type { ConsensusEvent } from '../../trace-events.js';
-import type { Accepted, Ask, AskTimer, Chosen } from '../messages.js';
+import type { Accepted, Chosen, LastVoteRequest, VoteQueryTimer } from '../messages.js';
 import type { Placement } from '../placement.js';
 import { entryOf, SLOT } from '../trace-helpers.js';
 import { VoteTally } from './vote-tally.js';
@@ -28,7 +28,7 @@ export class DecisionPoller {
   /** `retry` is the initial delay in ms before an unanswered query is repeated. `onLearned` is called once, with the decided value. */
   constructor(
     private readonly context: ActorContext,
-    private readonly effects: Effects<Ask | AskTimer>,
+    private readonly effects: Effects<LastVoteRequest | VoteQueryTimer>,
     private readonly placement: Pick<Placement, 'acceptors' | 'quorum'>,
     retry: number,
     private readonly onLearned: (value: Uint8Array) => void,
@@ -51,20 +51,20 @@ export class DecisionPoller {
 
   /** Starts querying the acceptors, unless already started. */
   start(): void {
-    if (!this.#isQuerying) this.askTimer();
+    if (!this.#isQuerying) this.queryAcceptors();
   }
 
   /** Resets the backoff and queries the acceptors immediately. */
   queryNow(): void {
     this.#backoff.reset();
-    this.askTimer();
+    this.queryAcceptors();
   }
 
   accepted({ ballot, value }: Accepted, { node }: Address): void {
     if (this.#value !== undefined) return;
     const isNew = !this.#voteTally.has(node, ballot);
     const chosen = this.#voteTally.add(node, ballot, value);
-    if (chosen !== undefined) return this.#learn(chosen, ballot);
+    if (chosen !== undefined) return this.#recordDecision(chosen, ballot);
     // A new vote shows that a ballot is or was active. Query soon in case its other votes are lost, but not immediately, so that votes in
     // flight arrive first. A duplicate vote must not reset the backoff, or inconclusive votes would be polled constantly.
     if (!this.#isQuerying || !isNew) return;
@@ -73,11 +73,11 @@ export class DecisionPoller {
   }
 
   chosen({ value }: Chosen): void {
-    this.#learn(value);
+    this.#recordDecision(value);
   }
 
   /** Queries all acceptors for their last votes, and schedules the next query with backoff. */
-  askTimer(): void {
+  queryAcceptors(): void {
     if (this.#value !== undefined) return;
     this.#isQuerying = true;
     for (const node of this.members?.acceptorsToQuery ?? this.placement.acceptors)
@@ -99,7 +99,7 @@ export class DecisionPoller {
   }
 
   /** Records the decided value. `at` is the ballot and step at which it was chosen, if this learner counted the votes itself. */
-  #learn(value: Uint8Array, at?: Step): void {
+  #recordDecision(value: Uint8Array, at?: Step): void {
     if (this.#value !== undefined) return;
     // Copy the value, because the received bytes are a view into a frame.
     this.#value = value.slice();

@@ -8,7 +8,18 @@ import type { MembershipUpdate } from '../../membership/dependent-groups.js';
 import { type ConfigPhase, InheritedMembership } from '../../membership/inherited-membership.js';
 import { PendingCalls } from '../client/pending-calls.js';
 import { finishing, ProposerSelector } from '../client/proposer-selector.js';
-import type { Accepted, AskTimer, Chosen, LeaderIs, Learn, LearnerMessage, LookTimer, Propose, SynodMessage, Watch } from '../messages.js';
+import type {
+  Accepted,
+  CallExpiryAndRetryTimer,
+  Chosen,
+  Learn,
+  LearnerMessage,
+  Propose,
+  ProposerRedirect,
+  SynodMessage,
+  VoteQueryTimer,
+  WatchDecision,
+} from '../messages.js';
 import type { SynodOptions } from '../options.js';
 import type { Placement } from '../placement.js';
 import { DecisionPoller } from './decision-poller.js';
@@ -85,7 +96,7 @@ export class Learner implements Role<LearnerMessage> {
     this.#callers.add(call);
   }
 
-  watch(_watch: Watch): void {
+  watch(_watch: WatchDecision): void {
     this.#isWatched = true;
     if (this.#decisionPoller.value !== undefined) this.#callers.notifyClient(this.#decisionPoller.value);
     else this.#decisionPoller.start();
@@ -101,20 +112,20 @@ export class Learner implements Role<LearnerMessage> {
     this.#decisionPoller.chosen(message);
   }
 
-  askTimer(_timer: AskTimer): void {
-    this.#decisionPoller.askTimer();
+  askTimer(_timer: VoteQueryTimer): void {
+    this.#decisionPoller.queryAcceptors();
     if (this.#isWatched && this.#decisionPoller.isStalled)
       this.effects.send(this.context.address('proposer', this.#proposerHint.next()), finishing(this.context.self.node));
   }
 
   // ── requests to proposers ──────────────────────────────────────────────────────────────────────────────────────────
 
-  leaderIs(message: LeaderIs): void {
-    this.#callers.leaderIs(message);
+  leaderIs(message: ProposerRedirect): void {
+    this.#callers.onRedirect(message);
   }
 
-  lookTimer(_timer: LookTimer): void {
-    this.#callers.lookTimer();
+  lookTimer(_timer: CallExpiryAndRetryTimer): void {
+    this.#callers.expireAndRetry();
   }
 
   #onLearned(value: Uint8Array): void {

@@ -3,7 +3,7 @@ import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
 import type { Message } from '../../../actor/envelope.js';
 import { extended, type Role } from '../../../actor/role-to-actor.js';
-import type { Membership } from '../../../replication/log/membership-types-and-codecs.js';
+import type { Membership } from '../../../replication/log/membership.js';
 import { type Ballot, higherBallot, NO_BALLOT } from '../../ballot.js';
 import type { Checkpointed } from '../../eager-checkpointer.js';
 import type { Enrol, Enrolled, EnrolTimer } from '../../enrolment/messages.js';
@@ -12,13 +12,13 @@ import type { ConfigPhase, InheritedMembership } from '../../membership/inherite
 import { isPlausible } from '../../membership/reconfiguration-phase-numbering.js';
 import { RoundAllocator } from '../../round-allocator.js';
 import type { ConsensusEvent } from '../../trace-events.js';
-import type { Probe, Probed, ProbeTimer } from '../messages.js';
+import type { ProbeTimer, PromisedBallotRequest, PromisedBallotResponse } from '../messages.js';
 import type { Placement } from '../placement.js';
 import { SLOT } from '../trace-helpers.js';
 import { StartupBallotDelay } from './startup-ballot-delay.js';
 
 /** The messages of `BallotAllocator`, which determine when a proposer may take a ballot. */
-export type BallotMessage = Enrolled | EnrolTimer | Probed | ProbeTimer | Checkpointed;
+export type BallotMessage = Enrolled | EnrolTimer | PromisedBallotResponse | ProbeTimer | Checkpointed;
 
 /**
  * Allocates a proposer's ballots, each higher than all ballots seen and used only once. To rule out reuse after a lost or restored disk, it
@@ -40,7 +40,7 @@ export class BallotAllocator implements Role<BallotMessage> {
    */
   constructor(
     private readonly context: ActorContext,
-    private readonly effects: Effects<Enrol | EnrolTimer | Probe | ProbeTimer | Checkpointed>,
+    private readonly effects: Effects<Enrol | EnrolTimer | PromisedBallotRequest | ProbeTimer | Checkpointed>,
     { acceptors, quorum }: Pick<Placement, 'acceptors' | 'quorum'>,
     private readonly retry: number,
     private readonly onReady: () => void,
@@ -49,7 +49,10 @@ export class BallotAllocator implements Role<BallotMessage> {
     this.#rounds = new RoundAllocator(context, effects, acceptors, retry);
     this.#firstBallot = new StartupBallotDelay(context, effects, quorum, retry);
     if (members?.canChange !== true) return;
-    const log = { used: () => this.#highest.round, seen: (round: number) => this.#raiseHighest({ round, node: context.self.node }) };
+    const log = {
+      used: () => this.#highest.round,
+      observeRound: (round: number) => this.#raiseHighest({ round, node: context.self.node }),
+    };
     const sendProbe = (node: string, nonce: number, term: number | undefined): void =>
       effects.send(context.address('acceptor', node), { kind: 'probe', nonce, term });
     this.#phase = new ConfigPhaseTracker(context, members, log, retry, sendProbe, () => onReady());
@@ -74,7 +77,8 @@ export class BallotAllocator implements Role<BallotMessage> {
     const { self, generation } = this.context;
     // If the membership lists this node with its data directory id, it need not register that id with the acceptors before it takes
     // ballots.
-    if (membership.newest.members.some(({ node, data }) => node === self.node && data === generation)) this.#rounds.enable();
+    if (membership.newest.members.some(({ node, data }) => node === self.node && data === generation))
+      this.#rounds.enableWithoutEnrolment();
     this.#checkTerm();
     return true;
   }
@@ -118,7 +122,7 @@ export class BallotAllocator implements Role<BallotMessage> {
     this.#rounds.enrolTimer();
   }
 
-  probed({ nonce, promised, by }: Probed, { node }: Address): void {
+  probed({ nonce, promised, by }: PromisedBallotResponse, { node }: Address): void {
     if (this.#phase !== undefined) return this.#phase.onSurveyReply(node, { nonce, round: promised.round, by });
     if (!this.#firstBallot.answered(node, nonce)) return;
     this.seen(promised);

@@ -2,7 +2,7 @@ import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
 import type { Ballot, Step } from '../../ballot.js';
 import type { ConsensusEvent } from '../../trace-events.js';
-import type { Chosen, LeaderIs, Request } from '../messages.js';
+import type { Chosen, ProposerRedirect, Request } from '../messages.js';
 import { entryOf, SLOT } from '../trace-helpers.js';
 
 /** Max number of requesting nodes that are notified of the outcome. Any others retry, or query the acceptors. */
@@ -17,7 +17,7 @@ export class PendingRequests {
   /** `requesterRole` is the name of the role that sends requests and receives redirects to another proposer. */
   constructor(
     private readonly context: ActorContext,
-    private readonly effects: Effects<Chosen | LeaderIs>,
+    private readonly effects: Effects<Chosen | ProposerRedirect>,
     private readonly requesterRole: string,
   ) {}
 

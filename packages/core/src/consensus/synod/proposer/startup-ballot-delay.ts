@@ -2,7 +2,7 @@ import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
 import { PromiseSurvey } from '../../promise-survey.js';
 import type { QuorumSystem } from '../../quorum.js';
-import type { Probe, ProbeTimer } from '../messages.js';
+import type { ProbeTimer, PromisedBallotRequest } from '../messages.js';
 
 /**
  * Delays a proposer's first ballot after startup until enough acceptors have reported their promises (`PromiseSurvey`). If the node also
@@ -10,15 +10,15 @@ import type { Probe, ProbeTimer } from '../messages.js';
  * node then starts no futile ballots.
  */
 export class StartupBallotDelay {
-  readonly #survey: PromiseSurvey<Probe>;
+  readonly #survey: PromiseSurvey<PromisedBallotRequest>;
 
   constructor(
     private readonly context: ActorContext,
-    private readonly effects: Effects<Probe | ProbeTimer>,
+    private readonly effects: Effects<PromisedBallotRequest | ProbeTimer>,
     private readonly quorum: QuorumSystem,
     private readonly retryMs: number,
   ) {
-    this.#survey = new PromiseSurvey<Probe>(context, effects, quorum, (nonce) => ({ kind: 'probe', nonce }));
+    this.#survey = new PromiseSurvey<PromisedBallotRequest>(context, effects, quorum, (nonce) => ({ kind: 'probe', nonce }));
   }
 
   /** True if the proposer may take a ballot. */
@@ -31,13 +31,13 @@ export class StartupBallotDelay {
   /** Probes the acceptors that have not replied, and sets the retry timer. */
   sendProbes(): void {
     if (this.mayBeTaken) return;
-    this.#survey.ask();
+    this.#survey.queryAcceptors();
     this.effects.startTimer('probe', this.retryMs, { kind: 'probeTimer' });
   }
 
   /** Records an acceptor's reply to the probe. Returns false if the reply was meant for an earlier incarnation. */
   answered(node: string, nonce: number): boolean {
-    if (!this.#survey.answered(node, nonce)) return false;
+    if (!this.#survey.recordResponse(node, nonce)) return false;
     if (this.mayBeTaken) this.effects.stopTimer('probe');
     return true;
   }

@@ -53,7 +53,7 @@ class Agreement implements Observer {
         this.#truncate(node, event.below);
         break;
       case 'vote':
-        this.history.recast(node, event);
+        this.history.replaceVotes(node, event);
         break;
       case 'choose': {
         const { first, entries } = event;

@@ -61,7 +61,7 @@ export const dependentGroupObserver = (
   make: (members: MembershipTracker, owners: Owners) => TermObserver,
 ): Observer => {
   const members = new MembershipTracker({ topology, quorums: (acceptors) => quorumsOf(acceptors, quorums) });
-  const observer = make(members, new OwnersByTerm(members));
+  const observer = make(members, new AcceptorIdentitiesByTerm(members));
   const own = inGroup(group, observer);
   const { traces = [] } = observer;
   let last = 0;
@@ -94,7 +94,7 @@ export const dependentGroupObserver = (
  * Identifies the acceptors of a group whose membership another group's log decides. A ballot encodes a phase of a membership change (a
  * term), which determines the members at that ballot.
  */
-class OwnersByTerm implements Owners {
+class AcceptorIdentitiesByTerm implements Owners {
   constructor(private readonly members: MembershipTracker) {}
 
   present(node: string): string {

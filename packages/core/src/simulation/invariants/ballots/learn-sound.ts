@@ -45,7 +45,7 @@ class LearnSound implements Observer {
         this.history.truncated(node, event.below);
         break;
       case 'vote':
-        this.history.recast(node, event);
+        this.history.replaceVotes(node, event);
         break;
       case 'apply': {
         const { slot, entry } = event;

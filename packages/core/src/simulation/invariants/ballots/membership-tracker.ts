@@ -6,7 +6,7 @@ import { type Observer, overrideObserver } from '../../../consensus/simulation-o
 import type { ApplyEvent } from '../../../consensus/trace-events.js';
 import { EntryType } from '../../../replication/log/entry.js';
 import { membershipAfter } from '../../../replication/log/member-entries.js';
-import { type Configuration, FOUNDER_GENERATION, type Membership } from '../../../replication/log/membership-types-and-codecs.js';
+import { type Configuration, FOUNDER_GENERATION, type Membership } from '../../../replication/log/membership.js';
 import type { Topology } from '../../../wiring/topology.js';
 import type { Told } from './acceptor-evidence.js';
 import { BY_NAME, type Owners } from './acceptor-identity.js';
@@ -160,7 +160,7 @@ export class MembershipTracker implements Owners {
  * Represents sets of acceptors as bitmasks in a group whose membership changes. The configuration number (era) in a ballot determines which
  * acceptors form its quorums.
  */
-class SetsByEra extends AcceptorSets {
+class AcceptorSetsByEra extends AcceptorSets {
   override readonly owners: Owners;
   override readonly areFixed = false;
   readonly #names: string[] = [];
@@ -217,7 +217,7 @@ export const voteCountingObserver = (
 ): Observer => {
   if (changes === undefined) return make(new AcceptorSets(quorum));
   const members = new MembershipTracker(changes);
-  return following(members, make(new SetsByEra(members)));
+  return following(members, make(new AcceptorSetsByEra(members)));
 };
 
 /**

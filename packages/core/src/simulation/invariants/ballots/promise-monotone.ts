@@ -27,7 +27,7 @@ export const promiseMonotone = (evidence: AcceptorEvidence, changes?: ChangingMe
           const memory = promiseTracker.onRecovered(actor, recovered);
           if (memory === undefined) return;
           regressions.delete(actor.node);
-          const { told, lost } = promiseTracker.of(actor.node);
+          const { told, lost } = promiseTracker.currentPromisesOf(actor.node);
           if (lost || compareBallots(memory.promised, told) >= 0) return;
           const description = `restarted having promised ${formatBallot(memory.promised)}`;
           regressions.set(actor.node, `${actor.node} reported ballot ${formatBallot(told)}, but ${description}`);
@@ -38,7 +38,7 @@ export const promiseMonotone = (evidence: AcceptorEvidence, changes?: ChangingMe
           if (description !== undefined) report(`${description}; yet it ${event}s at ${formatBallot(ballot)}`);
           const reason = promiseTracker.refusalReason(node, ballot);
           if (event === 'promise' && reason !== undefined) report(`${node} promises ${formatBallot(ballot)}, ${reason}`);
-          promiseTracker.raise(node, ballot);
+          promiseTracker.raisePromise(node, ballot);
         },
       };
     }),

@@ -48,14 +48,14 @@ export class PromiseTracker {
   }
 
   /** Returns the promises of the acceptor that runs on the node now, with its current data directory. */
-  of(node: string): BindingPromises {
+  currentPromisesOf(node: string): BindingPromises {
     return this.#promisesOf(this.owners.present(node));
   }
 
   /**
    * Returns the promises of the acceptor that may vote as `node` at `ballot`. A node that lost its disk may count as a different acceptor.
    */
-  at(node: string, ballot: Ballot): BindingPromises {
+  promisesAtBallot(node: string, ballot: Ballot): BindingPromises {
     return this.#promisesOf(this.owners.listed(node, ballot));
   }
 
@@ -75,19 +75,19 @@ export class PromiseTracker {
 
   /** Returns the human-readable reason why the acceptor must not promise or vote at `ballot`, or undefined if it may. */
   refusalReason(node: string, ballot: Ballot): string | undefined {
-    const { promised, told, lost } = this.of(node);
+    const { promised, told, lost } = this.currentPromisesOf(node);
     if (lost) return `though its disk was lost after it had reported ${formatBallot(told)}`;
     return compareBallots(ballot, promised) < 0 ? `after it had promised ${formatBallot(promised)}` : undefined;
   }
 
   /** Records that the acceptor promises or votes at `ballot`. */
-  raise(node: string, ballot: Ballot): void {
-    const promises = this.of(node);
+  raisePromise(node: string, ballot: Ballot): void {
+    const promises = this.currentPromisesOf(node);
     promises.promised = higherBallot(promises.promised, ballot);
   }
 
   wipe(node: string): void {
-    const promises = this.of(node);
+    const promises = this.currentPromisesOf(node);
     promises.wiped = true;
     promises.promised = NO_BALLOT;
     if (compareBallots(promises.told, NO_BALLOT) > 0) promises.lost = true;
@@ -100,7 +100,7 @@ export class PromiseTracker {
   onRecovered({ node, role }: Address, recovered: RecoveredRole): Memory | undefined {
     if (role !== this.evidence.acceptor) return undefined;
     const memory = this.evidence.began(recovered);
-    const promises = this.of(node);
+    const promises = this.currentPromisesOf(node);
     promises.promised = higherBallot(memory.promised, promises.told);
     return memory;
   }

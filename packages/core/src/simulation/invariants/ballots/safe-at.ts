@@ -52,7 +52,7 @@ class SafeAt implements Observer {
 
   recovered(actor: Address, recovered: RecoveredRole): void {
     const memory = this.#promiseTracker.onRecovered(actor, recovered);
-    const promises = this.#promiseTracker.of(actor.node);
+    const promises = this.#promiseTracker.currentPromisesOf(actor.node);
     if (memory === undefined || promises.lost) return;
     // Treat a promise recovered from disk like one that a leader has received: it is durable, so no crash can release the acceptor from it.
     promises.told = higherBallot(promises.told, memory.promised);
@@ -83,10 +83,10 @@ class SafeAt implements Observer {
       if (slot < this.history.below || this.history.find(ballot, slot, entry, digest) !== undefined) continue;
       for (const other of this.history.proposalsIn(slot)) {
         if (other.digest === digest || compareSteps(other.ballot, ballot) >= 0) continue;
-        const possibleVoters = other.votes | this.#freeAt(slot, other);
+        const possibleVoters = other.votes | this.#possibleVotersAt(slot, other);
         if (this.history.acceptors.isPhase2(possibleVoters, other.ballot))
           this.report(
-            `${node} ${event}s ${event === 'vote' ? 'for ' : ''}${describeEntry(entry)} in slot ${slot} at ballot ${formatBallot(ballot)}, where at ballot ${formatBallot(other.ballot)} ${describeEntry(other.entry)} is chosen or may be yet: voted for by ${this.#names(other.votes)}, with ${this.#names(possibleVoters & ~other.votes)} free to`,
+            `${node} ${event}s ${event === 'vote' ? 'for ' : ''}${describeEntry(entry)} in slot ${slot} at ballot ${formatBallot(ballot)}, where at ballot ${formatBallot(other.ballot)} ${describeEntry(other.entry)} is chosen or may be yet: voted for by ${this.#namesOf(other.votes)}, with ${this.#namesOf(possibleVoters & ~other.votes)} free to`,
           );
       }
       this.history.add(node, ballot, slot, entry, digest);
@@ -97,7 +97,7 @@ class SafeAt implements Observer {
    * Returns the bitmask of the acceptors that can still vote for a proposal in `slot`: no higher promise or lost disk prevents it, and they
    * have voted neither in its round (ballot and step) nor in a later one.
    */
-  #freeAt(slot: number, { ballot }: Proposal): number {
+  #possibleVotersAt(slot: number, { ballot }: Proposal): number {
     let voted = 0;
     for (const one of this.history.proposalsIn(slot)) {
       const order = compareSteps(one.ballot, ballot);
@@ -107,13 +107,13 @@ class SafeAt implements Observer {
     let free = 0;
     const { acceptors } = this.history;
     for (const node of acceptors.votersAt(ballot)) {
-      const promises = this.#promiseTracker.at(node, ballot);
+      const promises = this.#promiseTracker.promisesAtBallot(node, ballot);
       if (!promises.lost && compareBallots(promises.told, ballot) <= 0) free |= acceptors.bitOf(node);
     }
     return free & ~voted;
   }
 
-  #names(set: number): string {
+  #namesOf(set: number): string {
     return this.history.acceptors.members(set).join(', ') || 'nobody';
   }
 }

@@ -23,7 +23,7 @@ export const voteGuard = (evidence: AcceptorEvidence, changes?: ChangingMembers)
           const { event, ballot } = traced as PromiseEvent | VoteEvent;
           const reason = promiseTracker.refusalReason(node, ballot);
           if (event === 'vote' && reason !== undefined) report(`${node} votes at ${formatBallot(ballot)}, ${reason}`);
-          promiseTracker.raise(node, ballot);
+          promiseTracker.raisePromise(node, ballot);
         },
       };
     }),

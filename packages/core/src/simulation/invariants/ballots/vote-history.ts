@@ -81,7 +81,7 @@ export class VoteHistory {
    * Records an acceptor's votes, and discards its earlier vote in the same slot and round if no other role received that vote: a crash lost
    * it, so in a Fast Paxos round the acceptor may vote for another value. For checkers that assume one vote per acceptor and round.
    */
-  recast(node: string, event: VoteEvent): void {
+  replaceVotes(node: string, event: VoteEvent): void {
     const voter = this.acceptors.bitOf(node);
     this.vote(node, event, (slot, vote) => {
       for (const other of this.proposalsIn(slot))

@@ -2,7 +2,7 @@ import type { RecoveredRole } from '../../../actor/actor.js';
 import type { Message } from '../../../actor/envelope.js';
 import { recoverAcceptor } from '../../../consensus/multi-paxos/acceptor/acceptor-log.js';
 import type { MultiPaxosMessage } from '../../../consensus/multi-paxos/messages.js';
-import { FOUNDER_GENERATION } from '../../../replication/log/membership-types-and-codecs.js';
+import { FOUNDER_GENERATION } from '../../../replication/log/membership.js';
 import type { AcceptorEvidence, Memory, Told } from '../ballots/acceptor-evidence.js';
 
 /** Cache of the last recovery, because several checkers ask for the same data in turn. */

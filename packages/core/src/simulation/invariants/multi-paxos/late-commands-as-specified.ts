@@ -96,14 +96,14 @@ class LateCommandsAsSpecified implements Observer {
     const event = traced as ConsensusEvent & TracedEvent;
     switch (event.event) {
       case 'lead':
-        return this.#lead(node, event);
+        return this.#onElected(node, event);
       case 'send batch':
       case 'ask outcome':
         return this.#send(node, event);
       case 'propose':
         return this.#propose(node, event);
       case 'choose':
-        return this.#choose(event);
+        return this.#onChosen(event);
       case 'never happened': {
         const { session, seq } = event as NeverEvent;
         this.#reportIfIllegal(node, this.#batches.get(`${session} ${seq}`)?.violationOf('conclude', {}));
@@ -111,7 +111,7 @@ class LateCommandsAsSpecified implements Observer {
     }
   }
 
-  #lead(node: string, { ballot, at }: LeadEvent & TracedEvent): void {
+  #onElected(node: string, { ballot, at }: LeadEvent & TracedEvent): void {
     this.#tenures.set(ballotName(ballot), { node, since: at, steady: this.clocksOf(node).steady, next: 0 });
   }
 
@@ -179,7 +179,7 @@ class LateCommandsAsSpecified implements Observer {
     reign.next = Math.max(reign.next, first + entries.length);
   }
 
-  #choose({ entries }: ChooseEvent): void {
+  #onChosen({ entries }: ChooseEvent): void {
     for (const { type, firstBallot } of entries)
       if (type === EntryType.Barrier && firstBallot !== undefined)
         this.#barrier = Math.max(this.#barrier, this.#ballots.numberOf(firstBallot));

@@ -191,17 +191,17 @@ class LogTimeAsSpecified implements Observer {
       case 'promise':
         return this.#promise(node, event.ballot);
       case 'lead':
-        return this.#lead(node, event);
+        return this.#onElected(node, event);
       case 'propose':
         return this.#propose(node, event);
       case 'vote':
         return this.#vote(node, event);
       case 'choose':
-        return this.#choose(event);
+        return this.#onChosen(event);
     }
   }
 
-  #choose({ ballot, first, entries }: ChooseEvent): void {
+  #onChosen({ ballot, first, entries }: ChooseEvent): void {
     for (const [i, entry] of entries.entries())
       if (!this.#isSuperseded(entry, first + i)) this.#latestChosenTime = Math.max(this.#latestChosenTime, entry.time);
     const at = entries.findLastIndex(({ firstBallot }) => firstBallot === ballotName(ballot));
@@ -265,7 +265,7 @@ class LogTimeAsSpecified implements Observer {
     if (!promises.has(node)) promises.set(node, { log, acceptor: steady, leader: this.clocksOf(ballot.node).steady });
   }
 
-  #lead(node: string, { ballot, by = [] }: LeadEvent): void {
+  #onElected(node: string, { ballot, by = [] }: LeadEvent): void {
     const acceptors = by.map((voter) => voter.split(' ')[0] as string);
     // Ignore this leader if a higher ballot already leads, because nothing can be chosen at its ballot.
     if (compareBallots(ballot, this.#highest) < 0) return;

@@ -3,7 +3,7 @@ import type { Invariant } from '../../../consensus/simulation-observer-types.js'
 import type { ConsensusEvent } from '../../../consensus/trace-events.js';
 import { EntryType } from '../../../replication/log/entry.js';
 import { membershipAfter } from '../../../replication/log/member-entries.js';
-import { FOUNDER_GENERATION } from '../../../replication/log/membership-types-and-codecs.js';
+import { FOUNDER_GENERATION } from '../../../replication/log/membership.js';
 import { type ChangingMembers, following, MembershipTracker } from '../ballots/membership-tracker.js';
 
 /**

@@ -44,7 +44,7 @@ class ReconfigurationKeepsEntries implements Observer {
   traced(node: string, traced: TraceEvent): void {
     const event = traced as ConsensusEvent;
     const generation = this.members.present(node);
-    if (event.event === 'choose') this.#choose(event);
+    if (event.event === 'choose') this.#onChosen(event);
     else if (event.event === 'snapshotted')
       this.#snapshotEnds.set(generation, Math.max(event.next, this.#snapshotEnds.get(generation) ?? 0));
     else if (event.event === 'truncate') {
@@ -55,7 +55,7 @@ class ReconfigurationKeepsEntries implements Observer {
     }
   }
 
-  #choose({ ballot, first, entries }: ChooseEvent): void {
+  #onChosen({ ballot, first, entries }: ChooseEvent): void {
     for (const [i, entry] of entries.entries()) {
       this.#chosen.set(first + i, eraOf(ballot));
       if (entry.type !== EntryType.Settled) continue;

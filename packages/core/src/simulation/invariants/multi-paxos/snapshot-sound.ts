@@ -4,7 +4,7 @@ import type { Applied, Invariant, Observer, Report, Restored } from '../../../co
 import type { ApplyEvent, ConsensusEvent } from '../../../consensus/trace-events.js';
 import { type Entry, EntryType, formatOf, GIVEN_UP_FORMAT } from '../../../replication/log/entry.js';
 import { membershipAfter } from '../../../replication/log/member-entries.js';
-import type { Membership } from '../../../replication/log/membership-types-and-codecs.js';
+import type { Membership } from '../../../replication/log/membership.js';
 import type { SessionSummary } from '../../../replication/log/session-table.js';
 import type { ReplicaMetadata } from '../../../replication/replica.js';
 import { type AppliedState, after, INITIAL_STATE } from '../../../specification/multi-paxos/snapshot-specification.js';

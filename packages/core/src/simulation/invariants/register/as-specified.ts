@@ -8,7 +8,7 @@ import type { ChooseEvent, EraseEvent, FenceEvent, ProposeEvent, RegisterEvent, 
 import type { Accepted, Promised } from '../../../consensus/register/messages.js';
 import { decodeState } from '../../../consensus/register/state.js';
 import type { Invariant, Report } from '../../../consensus/simulation-observer-types.js';
-import { FOUNDER_GENERATION } from '../../../replication/log/membership-types-and-codecs.js';
+import { FOUNDER_GENERATION } from '../../../replication/log/membership.js';
 import {
   acceptorOf,
   EMPTY_VALUE,

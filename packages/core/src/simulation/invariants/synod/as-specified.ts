@@ -9,7 +9,7 @@ import { recoverAcceptor } from '../../../consensus/synod/acceptor/acceptor-log.
 import type { Accepted, Promise1b } from '../../../consensus/synod/messages.js';
 import { describeTraceValue } from '../../../consensus/synod/transcript-templates.js';
 import type { ChooseEvent, ConsensusEvent, ProposeEvent, VoteEvent } from '../../../consensus/trace-events.js';
-import { FOUNDER_GENERATION } from '../../../replication/log/membership-types-and-codecs.js';
+import { FOUNDER_GENERATION } from '../../../replication/log/membership.js';
 import type { Specification } from '../../../specification/specification.js';
 import { changingSynodSpecification, type Quorum, type State, type Steps } from '../../../specification/synod/changing-specification.js';
 import { acceptorOf, type Proposal } from '../../../specification/synod/specification.js';

@@ -35,15 +35,15 @@ export class Budget {
    * Called when a transpiled function starts: charges its own work (`steps`) and stack use (`words`) to the script, not counting its
    * callees. Returns the value to which `stack` must be reset on exit.
    */
-  enter(steps: number, words: number): number {
+  enterFunction(steps: number, words: number): number {
     const before = this.stack;
     this.stack += FRAME_WORDS + words;
     if (this.stack > MAX_STACK_WORDS) bailOut();
-    this.spend(steps);
+    this.spendSteps(steps);
     return before;
   }
 
-  spend(steps: number): void {
+  spendSteps(steps: number): void {
     this.#steps -= steps;
     if (this.#steps < 0) bailOut();
   }
@@ -53,7 +53,7 @@ export class Budget {
    * exempt, because earlier releases did not count this work.
    */
   readonly charge = (steps: number): void => {
-    if (!hasLegacyRules()) this.spend(steps);
+    if (!hasLegacyRules()) this.spendSteps(steps);
   };
 
   /** Steps used by the script so far. */
@@ -63,12 +63,12 @@ export class Budget {
 
   /** Deducts the cost of comparing `chars` characters from the script's work budget. */
   read(chars: number): void {
-    if (chars >= 64) this.spend(chars >> 6);
+    if (chars >= 64) this.spendSteps(chars >> 6);
   }
 
   /** Deducts the cost of copying `values` from the script's budget, and returns them. */
   chargeCopy<T extends readonly unknown[]>(values: T): T {
-    if (values.length >= 8) this.spend(hasLegacyRules() ? values.length >> 3 : values.length);
+    if (values.length >= 8) this.spendSteps(hasLegacyRules() ? values.length >> 3 : values.length);
     return values;
   }
 

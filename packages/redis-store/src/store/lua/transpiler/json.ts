@@ -9,7 +9,7 @@ const MAX_DEPTH = 100;
 
 /** `cjson.decode` for transpiled scripts. */
 export const decodeJson = (json: string, budget: Budget): Value => {
-  budget.spend(json.length >> 3);
+  budget.spendSteps(json.length >> 3);
   budget.allocate(4 * json.length);
   budget.charge(json.length >> 1);
   try {
@@ -37,7 +37,7 @@ const valueFrom = (value: unknown, depth: number): Value => {
 
 /** `cjson.encode` for transpiled scripts. */
 export const encodeJson = (value: Value, budget: Budget, depth = 0): string => {
-  budget.spend(10);
+  budget.spendSteps(10);
   if (typeof value === 'string') {
     const json = quoteString(value, budget.charge);
     budget.allocate(json.length);

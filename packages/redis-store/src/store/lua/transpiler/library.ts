@@ -84,7 +84,7 @@ export const libraryWith = (budget: Budget, call: Callable, pcall: Callable): Li
     assert: (...values) => (values[0] === undefined || values[0] === false ? bailOut() : values),
     // Any error falls back to the interpreter, so `pcall` has nothing to catch.
     pcall: (work, ...args) => {
-      const stack = budget.enter(1, args.length);
+      const stack = budget.enterFunction(1, args.length);
       const callResult: CallResult = typeof work === 'function' ? work(...args) : bailOut();
       budget.stack = stack;
       return Array.isArray(callResult) ? [true, ...callResult] : [true, callResult as Value];
@@ -111,7 +111,7 @@ export const libraryWith = (budget: Budget, call: Callable, pcall: Callable): Li
         const { items } = more.length === 0 ? table(from) : bailOut();
         // Charge `table.concat` per item. If the table has holes that make its length ambiguous, reading `length` also falls back to the
         // Lua interpreter.
-        budget.spend(10 * table(from).length);
+        budget.spendSteps(10 * table(from).length);
         const [parts, separator] = [items.map(text), delimiter === undefined ? '' : text(delimiter)];
         budget.allocate(parts.reduce((sum, part) => sum + part.length + separator.length, 0));
         return parts.join(separator);
@@ -122,7 +122,7 @@ export const libraryWith = (budget: Budget, call: Callable, pcall: Callable): Li
       pcall,
       sha1hex: (...args) => {
         const given = args.length === 1 ? text(args[0]) : bailOut();
-        budget.spend(given.length >> 3);
+        budget.spendSteps(given.length >> 3);
         budget.charge(SHA1_STEPS);
         return sha1(given);
       },
@@ -144,7 +144,7 @@ export const libraryWith = (budget: Budget, call: Callable, pcall: Callable): Li
     cmsgpack: {
       unpack: (packed) => {
         const unpacker = new MsgpackDecoder(typeof packed === 'string' ? packed : bailOut(), bailOut, () => budget.charge(2));
-        budget.spend((packed as string).length >> 2);
+        budget.spendSteps((packed as string).length >> 2);
         budget.allocate(8 * (packed as string).length);
         const values: Value[] = [];
         while (!unpacker.isAtEnd) values.push(unpacker.next());

@@ -18,7 +18,7 @@ export const stringLibrary = (budget: Budget): Readonly<Record<string, Value>> =
   };
   const withMatcher = <T>(subject: string, pattern: string, work: (matcher: PatternMatcher) => T): T => {
     try {
-      return work(new PatternMatcher(subject, pattern, (steps) => budget.spend(steps)));
+      return work(new PatternMatcher(subject, pattern, (steps) => budget.spendSteps(steps)));
     } catch (error) {
       // Fall back to the interpreter, which reports the line of the error.
       if (error instanceof PatternError) bailOut();
@@ -31,7 +31,7 @@ export const stringLibrary = (budget: Budget): Readonly<Record<string, Value>> =
       const [subject, pattern, first] = [text(from), text(by), positionArg(init, 1)];
       const start = Math.min(subject.length, Math.max(0, first < 0 ? subject.length + first : first - 1));
       if (isFind && isPlain !== undefined && isPlain !== false) {
-        const at = findPlain(subject, pattern, start, (steps) => budget.spend(steps));
+        const at = findPlain(subject, pattern, start, (steps) => budget.spendSteps(steps));
         return at < 0 ? undefined : [at + 1, at + pattern.length];
       }
       return withMatcher(subject, pattern, (matcher) => {

@@ -27,20 +27,20 @@ export class SymbolTable {
   usesImplicitArg = false;
 
   /** Opens a variable scope for a Lua function, or for the script itself. `takesRest` is true if the function accepts varargs (`...`). */
-  enter(takesRest: boolean): void {
+  enterFunction(takesRest: boolean): void {
     this.#functions.push({ blocks: [new Map()], takesRest, upvalues: new Set(), locals: 0, places: 0 });
   }
 
   /** Closes the scope of a function, and returns the names of its temporaries. */
-  leave(): readonly string[] {
+  leaveFunction(): readonly string[] {
     return Array.from({ length: this.#functions.pop()!.places }, (_, i) => `$${i}`);
   }
 
-  open(): void {
+  openBlock(): void {
     this.#current.blocks.push(new Map());
   }
 
-  close(): void {
+  closeBlock(): void {
     const func = this.#current;
     func.locals -= func.blocks.pop()!.size;
   }
@@ -81,7 +81,7 @@ export class SymbolTable {
   }
 
   /** Translates one statement with `read`, tracking the locals that it refers to. */
-  statement(read: () => string): string {
+  trackStatement(read: () => string): string {
     const outerReferenced = this.#referenced;
     this.#referenced = [];
     const statement = read();

@@ -82,7 +82,7 @@ export class Table {
     const { items } = this;
     // Charge the script for simulating Lua's key order. Every call repeats that work, and its cost grows with the table's items, fields and
     // preallocated hash slots.
-    budget.spend(items.length + this.preallocated + 50 * (this.#fields?.size ?? 0));
+    budget.spendSteps(items.length + this.preallocated + 50 * (this.#fields?.size ?? 0));
     const names = this.#fields === undefined ? [] : [...this.#fields.keys()];
     if (this.#hasGaps || (names.length > 0 && items.length > 0) || (this.#hasNilSlot && names.length + items.length > 1)) bailOut();
     // Fall back if Lua may have put array items in hash slots preallocated for fields, where their order depends on their hashes.

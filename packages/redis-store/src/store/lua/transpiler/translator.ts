@@ -55,7 +55,7 @@ export class Translator {
 
   #script(): string {
     const names = this.#symbolTable;
-    names.enter(false);
+    names.enterFunction(false);
     const [keys, args] = ['KEYS', 'ARGV'].map((name) => names.declare(name));
     const body = this.#function(() => {
       const block = this.#block();
@@ -82,7 +82,7 @@ ${used}return (${keys}, ${args}) => {${body}};`;
   #function(read: () => string): string {
     const first = this.tokenReader.at;
     const [block, steps] = this.#withOwnSteps(read, { isInLoop: false });
-    const temporaries = this.#symbolTable.leave();
+    const temporaries = this.#symbolTable.leaveFunction();
     const declarations = temporaries.length === 0 ? '' : `let ${temporaries.join(', ')};`;
     // Estimate the function's stack use from its number of tokens, since no token needs more than a word or two.
     const words = `${this.tokenReader.at - first} + arguments.length`;
@@ -114,9 +114,9 @@ ${used}return (${keys}, ${args}) => {${body}};`;
 
   /** Translates the statements up to the keyword that ends the block, in a scope of their own. */
   #block(): string {
-    this.#symbolTable.open();
+    this.#symbolTable.openBlock();
     const block = this.#statements();
-    this.#symbolTable.close();
+    this.#symbolTable.closeBlock();
     return block;
   }
 
@@ -124,7 +124,7 @@ ${used}return (${keys}, ${args}) => {${body}};`;
     let text = '';
     while (!this.tokenReader.isAtEndOfBlock) {
       const isLast = this.tokenReader.is('return') || this.tokenReader.is('break');
-      text += `${this.#nested(() => this.#symbolTable.statement(() => this.#statement()))}\n`;
+      text += `${this.#nested(() => this.#symbolTable.trackStatement(() => this.#statement()))}\n`;
       this.tokenReader.skip(';');
       if (isLast && !this.tokenReader.isAtEndOfBlock) fail();
     }
@@ -190,13 +190,13 @@ ${used}return (${keys}, ${args}) => {${body}};`;
   /** Translates `repeat … until`. The condition is within the scope of the block. */
   #repeat(): string {
     this.tokenReader.advance();
-    this.#symbolTable.open();
+    this.#symbolTable.openBlock();
     const block = this.#loop(() => {
       const text = this.#statements();
       this.tokenReader.expect('until');
       return `${text}if (${test(this.#expression())}) break;`;
     });
-    this.#symbolTable.close();
+    this.#symbolTable.closeBlock();
     return `for (;;) {${block}}`;
   }
 
@@ -221,10 +221,10 @@ ${used}return (${keys}, ${args}) => {${body}};`;
     const [at, last, step, checked] = ['at', 'last', 'step', 'checked'].map((each) => this.#symbolTable.uniqueName(each));
     const [from, to, by = '1'] = bounds.map((each) => `count(${value(each)})`);
     const condition = bounds.length === 2 ? `${at} <= ${last}` : `${step} > 0 ? ${at} <= ${last} : ${last} <= ${at}`;
-    this.#symbolTable.open();
+    this.#symbolTable.openBlock();
     const local = this.#symbolTable.declare(name);
     const block = this.#loop(() => this.#body('do'));
-    this.#symbolTable.close();
+    this.#symbolTable.closeBlock();
     return `for (let ${at} = ${from}, ${last} = ${to}, ${step} = ${by}, ${checked} = checkStart(${at}, ${step}); ${condition}; ${at} += ${step}) {let ${local} = ${at}; ${block}}`;
   }
 
@@ -236,10 +236,10 @@ ${used}return (${keys}, ${args}) => {${body}};`;
     this.tokenReader.expect(')');
     if (names.length > 2) fail();
     const [table, at] = ['table', 'at'].map((each) => this.#symbolTable.uniqueName(each));
-    this.#symbolTable.open();
+    this.#symbolTable.openBlock();
     const [key, item = this.#symbolTable.uniqueName('item')] = names.map((name) => this.#symbolTable.declare(name));
     const block = this.#loop(() => this.#body('do'));
-    this.#symbolTable.close();
+    this.#symbolTable.closeBlock();
     const begin = `const ${table} = tableIn(${over});`;
     return iterator === 'pairs'
       ? `{${begin} for (const ${at} of keysOf(${table})) {let ${key} = ${at}, ${item} = ${table}.get(${at}); if (${item} === undefined) continue; ${block}}}`
@@ -250,10 +250,10 @@ ${used}return (${keys}, ${args}) => {${body}};`;
   #genericFor(names: readonly string[]): string {
     const by = list(this.#expressions());
     const [next, state, last, found] = ['next', 'state', 'last', 'found'].map((each) => this.#symbolTable.uniqueName(each));
-    this.#symbolTable.open();
+    this.#symbolTable.openBlock();
     const locals = names.map((name) => this.#symbolTable.declare(name));
     const block = this.#loop(() => this.#body('do'));
-    this.#symbolTable.close();
+    this.#symbolTable.closeBlock();
     return (
       `{let [${next}, ${state}, ${last}] = [${by}]; for (;;) {const ${found} = many(${next}(${state}, ${last})); ${last} = ${found}[0]; ` +
       `if (${last} === undefined) break; let ${locals.map((local, i) => `${local} = ${found}[${i}]`).join(', ')}; ${block}}}`
@@ -384,7 +384,7 @@ ${used}return (${keys}, ${args}) => {${body}};`;
       if (!takesRest) parameters.push(this.tokenReader.name());
     }
     this.tokenReader.expect(')');
-    this.#symbolTable.enter(takesRest);
+    this.#symbolTable.enterFunction(takesRest);
     const locals = parameters.map((name) => this.#symbolTable.declare(name));
     const body = this.#function(() => {
       const block = this.#block();

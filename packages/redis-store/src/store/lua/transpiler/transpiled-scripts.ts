@@ -30,7 +30,7 @@ export class TranspiledScripts {
   /** LRU cache of translations by source, with the most recently used last; undefined for scripts that only the interpreter can run. */
   readonly #translated = new Map<string, TranspiledScript | undefined>();
   #size = 0;
-  readonly #spend = (steps: number): void => this.#budget.spend(steps);
+  readonly #spend = (steps: number): void => this.#budget.spendSteps(steps);
 
   /** `perform` executes a Redis command that a script calls, and itself charges the command's cost to the script's work budget. */
   constructor(private readonly perform: (name: string | undefined, args: readonly string[]) => Reply) {
@@ -99,7 +99,7 @@ export class TranspiledScripts {
   #replyFrom(value: Value, depth: number): Reply {
     // Charge the script for every value that is converted, because a small result can refer to the same table many times and expand into a
     // huge reply.
-    this.#budget.spend(10);
+    this.#budget.spendSteps(10);
     if (typeof value === 'string') return value;
     if (typeof value === 'number') return toInteger(value);
     if (typeof value === 'boolean') return value ? 1 : null;

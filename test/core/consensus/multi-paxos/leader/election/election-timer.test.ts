@@ -13,7 +13,7 @@ const timerOf = (...preferred: string[]) => {
 test('the first campaign is staggered by the rank among the preferred leaders', () => {
   const delays = [[], ['a', 'b'], ['b', 'a'], ['b', 'c', 'a']].map((preferred) => {
     const { t, timer } = timerOf(...preferred);
-    timer.begin();
+    timer.startAtBoot();
     return t.timers.election;
   });
   expect(delays).toEqual([100, 100, 600, 1100]);

@@ -72,7 +72,7 @@ describe('a quiescent leader', () => {
   });
 
   test.each<[string, (follower: Follower) => unknown]>([
-    ['a wake-up', (follower) => follower.wake()],
+    ['a wake-up', (follower) => follower.endQuiescence()],
     ['a heartbeat', (follower) => follower.onLeaderHeartbeat(ballotOf('1.b'))],
     ['a preemption', (follower) => follower.yieldTo(ballotOf('2.c'))],
   ])('gets a full timeout from %s on', (_, wake) => {
@@ -98,7 +98,7 @@ describe('a quiescent leader', () => {
 
   test('is the only kind whose timeout a wake-up restarts', () => {
     const { at } = following();
-    at(300).wake();
+    at(300).endQuiescence();
     expect(at(400).onElectionTimeout()).toBe(true);
   });
 });
@@ -108,6 +108,6 @@ test('a follower whose timer has expired treats the next leader as connected and
   follower.onLeaderQuiesced();
   expect(at(1000).onElectionTimeout()).toBe(true);
   expect(follower.nodeSilent('b', 0)).toBe(false);
-  follower.wake();
+  follower.endQuiescence();
   expect(t.timers.election).toBe(100);
 });

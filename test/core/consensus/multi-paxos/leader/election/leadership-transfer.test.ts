@@ -131,7 +131,7 @@ test('a retiring leader passes leadership to the furthest other node that the el
       peers,
       () => preferred,
       () => {},
-    ).retire(leading);
+    ).transferAfterRemoval(leading);
     return [t.receiversOf('takeOver'), t.take('leaderIs')[0]?.node];
   };
   expect([retire(), retire('a', 'b'), retire('a')]).toEqual([

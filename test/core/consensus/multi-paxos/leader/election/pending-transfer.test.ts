@@ -22,8 +22,8 @@ describe('the target of a leadership transfer is caught up', () => {
     const leading = { commit: 10 };
     const transfer = new PendingTransfer(leading, asked, 0);
     leading.commit = 500;
-    transfer.advanceGoal(600);
-    transfer.advanceGoal(1200);
+    transfer.raiseCatchUpTarget(600);
+    transfer.raiseCatchUpTarget(1200);
     expect(transfer.isCaughtUp({ applied: 10, at: 1200 }, 1200)).toBe(false);
     expect(transfer.isCaughtUp({ applied: 500, at: 1200 }, 1200)).toBe(true);
   });
@@ -34,7 +34,7 @@ test('the goal of a transfer rises only every 500 ms, to the commit index of the
   const transfer = new PendingTransfer(leading, { kind: 'handOver', to: 'b', within: 4000, otherwise: 'stay' }, 0);
   leading.commit = 20;
   const isEnoughAt = (now: number): boolean => {
-    transfer.advanceGoal(now);
+    transfer.raiseCatchUpTarget(now);
     return transfer.isCaughtUp({ applied: 10, at: 0 }, now);
   };
   expect([0, 499, 500, 999, 1000].map(isEnoughAt)).toEqual([true, true, true, true, false]);

@@ -11,7 +11,7 @@ const probing = () => {
   const roster = rosterOf();
   const ballots = new BallotAllocator(t.context, t.effects, roster, DEFAULTS);
   const round = new PreVoteRound(t.context, t.effects, roster, ballots);
-  round.ask(400, 99.5);
+  round.requestVotes(400, 99.5);
   return { t, roster, ballots, round };
 };
 
@@ -19,7 +19,7 @@ test('a pre-vote probes again only the acceptors that do not support it, and rou
   const { t, round } = probing();
   expect(t.take('probe')).toMatchObject(['a', 'b', 'c'].map((node) => ({ to: `acceptor@${node}`, silence: 100, era: undefined })));
   expect([round.onReply('a', true), round.onReply('b', false)]).toEqual([false, false]);
-  round.ask(400, 100);
+  round.requestVotes(400, 100);
   expect(t.receiversOf('probe')).toEqual(['acceptor@b', 'acceptor@c']);
 });
 

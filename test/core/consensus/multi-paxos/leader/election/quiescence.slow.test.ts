@@ -53,7 +53,7 @@ describe('an idle group', () => {
     let sent: number[] = [];
     for (const self of cluster.topology.nodes) {
       cluster.start(self).trace$.subscribe(({ event, message }) => {
-        if (event === 'send' && (message as Message).kind === 'beat') sent.push(cluster.scheduler.now());
+        if (event === 'send' && (message as Message).kind === 'nodeHeartbeat') sent.push(cluster.scheduler.now());
       });
       cluster.run(33);
     }

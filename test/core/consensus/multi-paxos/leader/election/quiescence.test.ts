@@ -11,7 +11,7 @@ const quiescenceOf = (placed = colocated(['a', 'b', 'c'])) => {
   const quiescence = new Quiescence(t.context, placementOf(placed), DEFAULTS);
   const idleAt = (now: number, responsive = 'abc', next = 0): Quiescence => {
     t.now = now;
-    quiescence.update(true, next, (node) => responsive.includes(node));
+    quiescence.quiesceIfIdle(true, next, (node) => responsive.includes(node));
     return quiescence;
   };
   const acknowledge = (nodes: string, round: number): void => {

@@ -41,7 +41,7 @@ describe('a scout', () => {
       const phase1 = new Scout(ballotOf('5.a'), 7, 0, majority(['a', 'b', 'c', 'd', 'e']));
       const [result] = order
         .map((i) => answers[i] as (typeof answers)[number])
-        .map(([node, ballot, value]) => phase1.promise(node, promise({ votes: [vote(0, ballot, value)] })))
+        .map(([node, ballot, value]) => phase1.onPromise(node, promise({ votes: [vote(0, ballot, value)] })))
         .filter((found) => found !== undefined);
       expect([...(result?.votes ?? [])].map(([slot, entry]) => [slot, payloadOf(entry)])).toEqual([[0, 'y']]);
     }
@@ -49,58 +49,58 @@ describe('a scout', () => {
 
   test('waits for every chunk of a promise, in whatever order they come', () => {
     const phase1 = scout();
-    phase1.promise('a', promise({}));
-    expect(phase1.promise('b', promise({ chunk: 2, chunks: 3, votes: [vote(2, '1.a', 'z')] }))).toBeUndefined();
-    expect(phase1.promise('b', promise({ chunk: 0, chunks: 3, votes: [vote(0, '1.a', 'x')] }))).toBeUndefined();
-    expect(phase1.promise('b', promise({ chunk: 0, chunks: 3, votes: [vote(0, '1.a', 'x')] }))).toBeUndefined();
-    expect(phase1.promise('b', promise({ chunk: 1, chunks: 3, votes: [vote(1, '1.a', 'y')] }))?.end).toBe(3);
+    phase1.onPromise('a', promise({}));
+    expect(phase1.onPromise('b', promise({ chunk: 2, chunks: 3, votes: [vote(2, '1.a', 'z')] }))).toBeUndefined();
+    expect(phase1.onPromise('b', promise({ chunk: 0, chunks: 3, votes: [vote(0, '1.a', 'x')] }))).toBeUndefined();
+    expect(phase1.onPromise('b', promise({ chunk: 0, chunks: 3, votes: [vote(0, '1.a', 'x')] }))).toBeUndefined();
+    expect(phase1.onPromise('b', promise({ chunk: 1, chunks: 3, votes: [vote(1, '1.a', 'y')] }))?.end).toBe(3);
   });
 
   test('does not combine chunks from two incarnations of an acceptor, which may have split their votes differently', () => {
     const phase1 = scout();
-    phase1.promise('a', promise({}));
+    phase1.onPromise('a', promise({}));
     // Slots 2 and 3 are in neither chunk.
-    expect(phase1.promise('b', promise({ life: 1, truncated: 2, chunk: 1, chunks: 2, votes: [vote(4, '1.a', 'v')] }))).toBeUndefined();
-    expect(phase1.promise('b', promise({ life: 2, truncated: 0, chunk: 0, chunks: 2, votes: [vote(1, '1.a', 'w')] }))).toBeUndefined();
+    expect(phase1.onPromise('b', promise({ life: 1, truncated: 2, chunk: 1, chunks: 2, votes: [vote(4, '1.a', 'v')] }))).toBeUndefined();
+    expect(phase1.onPromise('b', promise({ life: 2, truncated: 0, chunk: 0, chunks: 2, votes: [vote(1, '1.a', 'w')] }))).toBeUndefined();
     expect(phase1.promisers.has('b')).toBe(false);
   });
 
   test('starts at the highest truncation point, and never below the locally executed slots', () => {
     const behind = scout(3);
-    behind.promise('a', promise({ truncated: 10, chosen: 10, votes: [vote(10, '1.a', 'x')] }));
-    expect(behind.promise('b', promise({ chosen: 2 }))).toMatchObject({ first: 10, end: 11 });
+    behind.onPromise('a', promise({ truncated: 10, chosen: 10, votes: [vote(10, '1.a', 'x')] }));
+    expect(behind.onPromise('b', promise({ chosen: 2 }))).toMatchObject({ first: 10, end: 11 });
     const ahead = scout(20);
-    ahead.promise('a', promise({ chosen: 5 }));
-    expect(ahead.promise('b', promise({}))).toMatchObject({ first: 20, end: 20 });
+    ahead.onPromise('a', promise({ chosen: 5 }));
+    expect(ahead.onPromise('b', promise({}))).toMatchObject({ first: 20, end: 20 });
   });
 
   test('ignores votes in slots that another acceptor has truncated, because the chosen vote may be among the truncated ones', () => {
     const phase1 = scout();
-    phase1.promise('a', promise({ truncated: 10, chosen: 10 }));
-    const result = phase1.promise('b', promise({ votes: [vote(9, '1.a', 'never chosen')] }));
+    phase1.onPromise('a', promise({ truncated: 10, chosen: 10 }));
+    const result = phase1.onPromise('b', promise({ votes: [vote(9, '1.a', 'never chosen')] }));
     expect(result).toMatchObject({ first: 10, end: 10 });
     expect(result?.votes.size).toBe(0);
   });
 
   test('ignores promises to another phase 1, and starts at the floor of the settled era', () => {
     const phase1 = scout();
-    phase1.promise('a', promise({}));
-    expect(phase1.promise('b', promise({ nonce: 8 }))).toBeUndefined();
+    phase1.onPromise('a', promise({}));
+    expect(phase1.onPromise('b', promise({ nonce: 8 }))).toBeUndefined();
     phase1.raiseFloor(6);
     phase1.raiseFloor(4);
-    expect(phase1.promise('b', promise({ truncated: 3, chosen: 3 }))).toMatchObject({ first: 6, end: 6 });
+    expect(phase1.onPromise('b', promise({ truncated: 3, chosen: 3 }))).toMatchObject({ first: 6, end: 6 });
   });
 
   test('ignores acceptors that are not members', () => {
     const phase1 = scout();
-    phase1.promise('a', promise({}));
-    expect(phase1.promise('stranger', promise({}))).toBeUndefined();
+    phase1.onPromise('a', promise({}));
+    expect(phase1.onPromise('stranger', promise({}))).toBeUndefined();
   });
 
   test('proposes the recovered entries again in their slots, and fills gaps with no-ops', () => {
     const phase1 = scout(3);
-    phase1.promise('a', promise({ votes: [vote(4, '1.a', 'x')] }));
-    const result = phase1.promise('b', promise({ votes: [vote(6, '1.a', 'y')] }));
+    phase1.onPromise('a', promise({ votes: [vote(4, '1.a', 'x')] }));
+    const result = phase1.onPromise('b', promise({ votes: [vote(6, '1.a', 'y')] }));
     const again = entriesToRepropose(result as Phase1Result, 7);
     expect(again.map((entry) => (entry.type === EntryType.Noop ? 'no-op' : payloadOf(entry)))).toEqual(['no-op', 'x', 'no-op', 'y']);
   });
@@ -118,10 +118,10 @@ test('phase 1 resends Prepare to the acceptors that have not promised, with a bo
     0,
     () => new HighestVotes(),
   );
-  phase1.prepare();
+  phase1.sendPrepares();
   expect(leader.sent).toEqual(['prepare → a', 'prepare → b', 'prepare → c']);
-  phase1.promise('b', { nonce: 7, life: 1, chunk: 0, chunks: 1, chosen: 0, truncated: 0, votes: [] } as unknown as Promise1b);
-  for (let times = 0; times < 6; times++) phase1.prepare();
+  phase1.onPromise('b', { nonce: 7, life: 1, chunk: 0, chunks: 1, chosen: 0, truncated: 0, votes: [] } as unknown as Promise1b);
+  for (let times = 0; times < 6; times++) phase1.sendPrepares();
   expect(leader.sent.slice(0, 2)).toEqual(['prepare → a', 'prepare → c']);
   expect(leader.timers).toEqual([100, 200, 400, 800, 1600, 2000, 2000]);
 });
@@ -149,10 +149,10 @@ describe('a new leader', () => {
     const ballot = { round: beginOf(1) + 1, node: 'a' };
     const succeeds = (nodes: string): boolean => {
       const phase1 = new Phase1(t.context, t.effects, roster, DEFAULTS, ballot, 0, () => new HighestVotes());
-      phase1.prepare();
+      phase1.sendPrepares();
       const [{ nonce }] = t.take('prepare') as [Sent<'prepare'>];
       const promise = { kind: 'promise', ballot, nonce, life: 1, chunk: 0, chunks: 1, chosen: 0, truncated: 0, votes: [] } as const;
-      return [...nodes].some((node) => phase1.promise(node, promise) !== undefined);
+      return [...nodes].some((node) => phase1.onPromise(node, promise) !== undefined);
     };
     expect(['ab', 'de', 'bcd'].map(succeeds)).toEqual([false, false, true]);
   });

@@ -5,7 +5,7 @@ import {
   ReadQueue,
   RequestQueue,
 } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/backlog.js';
-import type { Read } from '../../../../../../packages/core/src/consensus/multi-paxos/messages.js';
+import type { ReadIndexRequest } from '../../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { DEFAULTS } from '../../../../../../packages/core/src/consensus/multi-paxos/options.js';
 import { sizeOfEntry } from '../../../../../../packages/core/src/replication/log/entry.js';
 import { addressOf } from '../../../fixtures.js';
@@ -13,7 +13,7 @@ import { RoleBench } from '../../../role-bench.js';
 import { requestOf } from '../leader-bench.js';
 import { batchRequest, entryOfBytes, Phase2Bench } from '../phase-2-bench.js';
 
-const localRead = (id: number, origin = 'a'): Read => ({ kind: 'read', hops: 0, origin, id, queries: [] });
+const localRead = (id: number, origin = 'a'): ReadIndexRequest => ({ kind: 'read', hops: 0, origin, id, queries: [] });
 
 describe('the backlog of a leader', () => {
   test('limits the bytes of queued requests', () => {
@@ -42,13 +42,13 @@ describe('the backlog of a leader', () => {
   test('schedules one flush per turn, and none while it is empty', () => {
     const leader = new Phase2Bench('a');
     const backlog = new Backlog(addressOf('a', 'leader'), leader.effects, DEFAULTS.window);
-    backlog.resume();
+    backlog.scheduleFlush();
     expect(leader.sent).toEqual([]);
-    backlog.request(batchRequest(1));
-    backlog.read(localRead(1));
+    backlog.queueRequest(batchRequest(1));
+    backlog.queueRead(localRead(1));
     expect(leader.sent).toEqual(['flush → a']);
     backlog.onFlushStarted();
-    backlog.resume();
+    backlog.scheduleFlush();
     expect(leader.sent).toEqual(['flush → a']);
   });
 
@@ -56,7 +56,7 @@ describe('the backlog of a leader', () => {
     const size = sizeOfEntry(batchRequest(1));
     const taken = (bytes: number, openBytes = 0): number => {
       const backlog = new Backlog(addressOf('a', 'leader'), new Phase2Bench('a').effects, { slots: 10, bytes });
-      for (const seq of [1, 2, 3]) backlog.request(batchRequest(seq));
+      for (const seq of [1, 2, 3]) backlog.queueRequest(batchRequest(seq));
       return backlog.takeFitting({ openSlots: 0, openBytes }, 0).length;
     };
     expect([taken(2 * size), taken(1), taken(1, 1)]).toEqual([2, 1, 0]);
@@ -64,7 +64,7 @@ describe('the backlog of a leader', () => {
 
   test('is throttled for one second to the rate that a learner requested', () => {
     const backlog = new Backlog(addressOf('a', 'leader'), new Phase2Bench('a').effects, DEFAULTS.window);
-    for (let seq = 1; seq <= 40; seq++) backlog.request(batchRequest(seq));
+    for (let seq = 1; seq <= 40; seq++) backlog.queueRequest(batchRequest(seq));
     const taken = (now: number): number => backlog.takeFitting({ openSlots: 0, openBytes: 0 }, now).length;
     // Ten requests per second.
     backlog.throttle.setLimit(10 * sizeOfEntry(batchRequest(1)), 1000);
@@ -84,6 +84,6 @@ test('a request queue counts the bytes of each distinct request, until it is rem
 test('a backlog releases no more requests than the window has free slots', () => {
   const t = new RoleBench('leader');
   const backlog = new Backlog(t.context.self, t.effects, { slots: 3, bytes: 1000 });
-  for (const seq of [1, 2, 3]) backlog.request(requestOf(seq));
+  for (const seq of [1, 2, 3]) backlog.queueRequest(requestOf(seq));
   expect(backlog.takeFitting({ openSlots: 1, openBytes: 0 }, 0).map(({ seq }) => seq)).toEqual([1, 2]);
 });

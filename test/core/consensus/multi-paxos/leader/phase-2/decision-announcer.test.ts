@@ -14,7 +14,7 @@ describe('a leader announces chosen entries', () => {
   const decisionsOf = (node: string, placement = ABC_PLACEMENT) => {
     const leader = new Phase2Bench(node, placement);
     const phase2 = { commit: 5, carried: 0, proposedAt: Number.NEGATIVE_INFINITY };
-    return { leader, phase2, decisions: new DecisionAnnouncer(leader.context, phase2 as Phase2, { resume: () => {} } as Backlog) };
+    return { leader, phase2, decisions: new DecisionAnnouncer(leader.context, phase2 as Phase2, { scheduleFlush: () => {} } as Backlog) };
   };
 
   test('once to each learner without a local acceptor, and to its own learner', () => {
@@ -39,7 +39,7 @@ describe('a leader announces chosen entries', () => {
       leader.sent;
       decisions.announce();
       const atOnce = leader.sent.length;
-      if (atOnce === 0) decisions.commitTimer();
+      if (atOnce === 0) decisions.onCommitTimer();
       return [atOnce, leader.sent.length];
     };
     expect([heartbeats(5, 3), heartbeats(3, 5), heartbeats(3, 4)]).toEqual([
@@ -52,7 +52,7 @@ describe('a leader announces chosen entries', () => {
     for (let times = 0; times < 2; times++) decisions.chosen(0, [entryOf('x')]);
     expect(leader.timers).toHaveLength(1);
     leader.sent;
-    decisions.commitTimer();
+    decisions.onCommitTimer();
     expect(leader.sent).toHaveLength(3);
   });
 });
@@ -72,7 +72,7 @@ const effectsAfter = (kind: string, ms: number): readonly string[] => {
     truncation: { below: 0 },
     first: 0,
   } as unknown as Phase2Context;
-  new DecisionAnnouncer(leader, { commit: 1, carried: 0 } as Phase2, { resume: () => {} } as Backlog).chosen(0, []);
+  new DecisionAnnouncer(leader, { commit: 1, carried: 0 } as Phase2, { scheduleFlush: () => {} } as Backlog).chosen(0, []);
   return effects.map((effect) => (effect.effect === 'send' ? `${effect.message.kind} to ${effect.to.node}` : effect.effect));
 };
 

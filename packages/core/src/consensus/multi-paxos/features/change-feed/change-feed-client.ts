@@ -115,7 +115,7 @@ export class ChangeFeedClient {
       let wantsState = from === 'state';
       const migration = new MigrationReporter(from, this.changeFeedPort, (atLeast) => this.#fetchState(reading, log, atLeast));
       for (;;) {
-        if (migration.isPending) yield* migration.reportAt(commandBoundary);
+        if (migration.isPending) yield* migration.yieldStateAt(commandBoundary);
         const found = wantsState ? 'forgotten' : await this.#fetchPage(reading, commandBoundary.slot);
         if (found === undefined || reading.isOver) return;
         if (found === 'forgotten') {
@@ -132,7 +132,7 @@ export class ChangeFeedClient {
         if (!isChecked && found.end < commandBoundary.slot) isChecked = await this.#hasReachedSlot(commandBoundary.slot);
         for (const batch of decodeBatches(found.bytes)) {
           const index = batch.slot === commandBoundary.slot ? commandBoundary.index : 0;
-          if (migration.isPending) yield* migration.reportAt({ slot: batch.slot, index });
+          if (migration.isPending) yield* migration.yieldStateAt({ slot: batch.slot, index });
           if (reading.isOver) return;
           migration.read(isMigrationMarker(batch));
           yield* this.#changesIn(batch, log, index, migration.isPending);

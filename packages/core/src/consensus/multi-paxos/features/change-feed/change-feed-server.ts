@@ -40,14 +40,14 @@ export class ChangeFeedServer implements Role<ChangePageRequest | MoreExecuted |
     if (!this.#mustWait(request) || this.#waiting.size >= MAX_WAITING_READERS) return this.#sendPage(request, sender);
     this.#waiting.set(key, { sender, request, since: this.context.now() });
     if (this.#waiting.size > 1) return;
-    this.#watch();
+    this.#awaitNextBatch();
     this.effects.startTimer('nothing', LONG_POLL_TIMEOUT_MS, { kind: 'nothingTimer' });
   }
 
   moreExecuted(): void {
     this.#answerDuePolls(({ request }) => !this.#mustWait(request));
     // Readers that are ahead of this learner are still waiting, so subscribe to the next executed batch too.
-    if (this.#waiting.size > 0) this.#watch();
+    if (this.#waiting.size > 0) this.#awaitNextBatch();
   }
 
   nothingTimer(): void {
@@ -61,7 +61,7 @@ export class ChangeFeedServer implements Role<ChangePageRequest | MoreExecuted |
     return slot >= first && slot > last;
   }
 
-  #watch(): void {
+  #awaitNextBatch(): void {
     this.replica.changes.onNextBatch(() => this.effects.send(this.context.self, { kind: 'moreExecuted' }));
   }
 

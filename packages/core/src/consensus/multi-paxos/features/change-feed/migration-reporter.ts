@@ -43,15 +43,15 @@ export class MigrationReporter {
   }
 
   /** Yields the state if it includes exactly the commands that the reader has received, which are the ones before `next`. */
-  async *reportAt(next: CommandBoundary): AsyncGenerator<ChangedState, void, undefined> {
-    const state = (this.#state ??= await this.#fetch(next.index > 0 ? next.slot + 1 : next.slot));
+  async *yieldStateAt(next: CommandBoundary): AsyncGenerator<ChangedState, void, undefined> {
+    const state = (this.#state ??= await this.#fetchState(next.index > 0 ? next.slot + 1 : next.slot));
     if (state === undefined || state.index >= next.slot) return;
     this.stateDelivered();
     yield { ...state, migrated: true };
   }
 
   /** Returns undefined if the state is unavailable, in which case the feed continues with commands. */
-  async #fetch(atLeast: number): Promise<ChangedState | undefined> {
+  async #fetchState(atLeast: number): Promise<ChangedState | undefined> {
     if (this.clock.now() < this.#retryAt) return undefined;
     try {
       return await this.fetchState(atLeast);

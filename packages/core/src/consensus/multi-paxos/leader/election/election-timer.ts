@@ -56,7 +56,7 @@ export class ElectionTimer {
    * Starts the election timer at node startup, with a short delay of about two heartbeats. An existing leader makes contact within that
    * time, so this node need not campaign.
    */
-  begin(): void {
+  startAtBoot(): void {
     // Delay the campaign by this node's rank among the preferred leaders. Otherwise the node that starts last would win, because it is the
     // first to learn that all nodes are up.
     const staggerMs = this.options.election.least * this.#rank;
@@ -69,7 +69,7 @@ export class ElectionTimer {
   }
 
   /** Restarts the election timer to fire one timeout after the leader's last contact, which was `silence` ms ago. */
-  extend(silence: number): void {
+  restartFromLastContact(silence: number): void {
     this.expireIn(this.timeout.jittered() + this.#lag - silence);
   }
 
@@ -77,7 +77,7 @@ export class ElectionTimer {
    * Sets the election timer to a short delay, to repeat the pre-vote, which disrupts no other node. The delay is long enough for this node
    * to read the replies.
    */
-  repeatSoon(): void {
+  schedulePreVoteRetry(): void {
     const { heartbeat } = this.options;
     this.expireIn(2 * (heartbeat + lagAllowanceMs(this.context)) + randomBelow(this.context.random, heartbeat));
   }

@@ -45,7 +45,7 @@ export class Follower {
 
   /** Records that the leader of `ballot` is alive. Returns true if it was not the known leader until now. */
   onLeaderHeartbeat(ballot: Ballot): boolean {
-    this.wake();
+    this.endQuiescence();
     this.#isDisconnected = false;
     const lastSeenAt = this.context.now();
     if (this.#watched?.leads && sameBallot(this.#watched.ballot, ballot)) {
@@ -71,7 +71,7 @@ export class Follower {
    * Ends the idle period in which the leader sent no heartbeats of its own. Restarts the election timer, and from now on no longer accepts
    * node-level heartbeats as proof that the leader is alive.
    */
-  wake(): void {
+  endQuiescence(): void {
     if (!this.#isQuiesced) return;
     this.#isQuiesced = false;
     if (this.#watched !== undefined) this.#watched.lastSeenAt = this.context.now();
@@ -107,7 +107,7 @@ export class Follower {
    * start a duel.
    */
   yieldTo(ballot: Ballot): void {
-    this.wake();
+    this.endQuiescence();
     this.#isDisconnected = false;
     this.#watched = { ballot, leads: false, lastSeenAt: this.context.now() };
   }
@@ -121,12 +121,12 @@ export class Follower {
     const silence = this.#silenceMs();
     // The timeout includes this node's lag, because the leader's message may be waiting in the local queue.
     if (!this.#isDisconnected && silence < this.timer.timeoutMs) {
-      this.timer.extend(silence);
+      this.timer.restartFromLastContact(silence);
       return false;
     }
     this.#watched = undefined;
     this.#isDisconnected = false;
-    this.timer.repeatSoon();
+    this.timer.schedulePreVoteRetry();
     return true;
   }
 

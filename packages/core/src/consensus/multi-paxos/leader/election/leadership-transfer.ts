@@ -38,7 +38,7 @@ export class LeadershipTransfer {
    * Starts a transfer, at an operator's request or because this node is about to stop. This node keeps leading until the successor has
    * caught up, because the group would be unavailable in the meantime.
    */
-  request(leading: ActiveLeader | undefined, transferRequest: TransferLeadership): void {
+  startTransfer(leading: ActiveLeader | undefined, transferRequest: TransferLeadership): void {
     this.#end('another leadership transfer was requested');
     if (leading === undefined) return void this.#blockedReasons.set(transferRequest, ELECTED_AGAIN);
     this.#pending = new PendingTransfer(leading, transferRequest, this.context.now());
@@ -55,8 +55,8 @@ export class LeadershipTransfer {
   pollCandidates(leading: ActiveLeader): void {
     if (this.#pending === undefined) return;
     // Keep the leader's heartbeats running: an idle leader would stop them, and with them this polling of the successors.
-    leading.wake();
-    this.check(leading);
+    leading.endQuiescence();
+    this.completeIfReady(leading);
     if (this.#pending === undefined) return;
     for (const node of this.#candidates(this.#pending.request.to))
       this.effects.send(this.context.address('learner', node), { kind: 'howFar' });
@@ -66,14 +66,14 @@ export class LeadershipTransfer {
    * Completes the pending leadership transfer if a successor is ready, or ends it at its timeout or if no candidate is left. Called when a
    * learner reports progress, and as time passes.
    */
-  check(leading: ActiveLeader): void {
+  completeIfReady(leading: ActiveLeader): void {
     const pending = this.#pending;
     if (pending === undefined) return;
     if (pending.leading !== leading) return this.#end(ELECTED_AGAIN);
     const { to, otherwise } = pending.request;
     const now = this.context.now();
     const candidates = this.#candidates(to);
-    pending.advanceGoal(now);
+    pending.raiseCatchUpTarget(now);
     const isExpired = pending.isExpired(now) || candidates.length === 0;
     const caughtUp = candidates.filter(
       (node) => this.#hasNoLearner(node) || pending.isCaughtUp(this.peerTracker.learners.reportOf(node), now),
@@ -86,7 +86,7 @@ export class LeadershipTransfer {
   }
 
   /** Hands over leadership once the membership change that removed this node is complete. */
-  retire(leading: ActiveLeader): void {
+  transferAfterRemoval(leading: ActiveLeader): void {
     const successor = this.#mostAdvancedSuccessor;
     this.#transferTo(successor, leading, 'this node is no longer a member');
     // Redirect the local proposer, because no other node notifies a non-member.
@@ -94,13 +94,13 @@ export class LeadershipTransfer {
   }
 
   /** Transfers leadership to the preferred node while the group is idle, so that leaders are spread over the nodes. */
-  rebalance(leading: ActiveLeader): void {
+  transferToPreferred(leading: ActiveLeader): void {
     const next = this.#preferredSuccessor(leading.commit);
     if (next !== undefined) this.#transferTo(next, leading, `it is the turn of ${next}`);
   }
 
   #transferTo(successor: string | undefined, leading: ActiveLeader, reason: string): void {
-    const waiting = leading.takeRequests();
+    const waiting = leading.takeQueuedRequests();
     this.stepDown(reason);
     if (successor === undefined) return;
     const next = this.context.address('leader', successor);
@@ -134,7 +134,7 @@ export class LeadershipTransfer {
 
   /** Returns true if the node need not catch up, because it has no learner. */
   #hasNoLearner(node: string): boolean {
-    return !this.peerTracker.roster.runs(node, 'learner');
+    return !this.peerTracker.roster.runsRole(node, 'learner');
   }
 
   #mostAdvancedOf([first, ...more]: readonly string[]): string | undefined {

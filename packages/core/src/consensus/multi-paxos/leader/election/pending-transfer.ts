@@ -31,7 +31,7 @@ export class PendingTransfer {
   }
 
   /** Moves the slot that a successor must reach up to a recent commit index, at most once per `MAX_SUCCESSOR_LAG_MS`. */
-  advanceGoal(now: number): void {
+  raiseCatchUpTarget(now: number): void {
     if (now - this.#nextGoal.at < MAX_SUCCESSOR_LAG_MS) return;
     this.#goal = this.#nextGoal.commit;
     this.#nextGoal = { commit: this.leading.commit, at: now };

@@ -35,7 +35,7 @@ export class PreVoteRound {
    * arrival, however long it was in transit: otherwise no leader could be elected on a slow network. `silence` is the time in ms without a
    * leader that an acceptor requires before it supports this node.
    */
-  ask(replyTtlMs: number, silence: number): void {
+  requestVotes(replyTtlMs: number, silence: number): void {
     this.#replyTtlMs = replyTtlMs;
     this.#silenceMs = silence;
     this.#era = this.ballots.era;
@@ -44,7 +44,7 @@ export class PreVoteRound {
     // Round up the time for which an acceptor must have had no leader contact, because the message encodes it as whole ms.
     const probe = { kind: 'probe', nonce: this.#nonce, silence: Math.ceil(silence), era: this.#era || undefined } as const;
     for (const node of this.#jointQuorum.nodes)
-      if (!this.#jointQuorum.hasAnswered(node, supporters)) this.roster.ask(node, probe, this.context, this.effects);
+      if (!this.#jointQuorum.hasAnswered(node, supporters)) this.roster.sendWithMembership(node, probe, this.context, this.effects);
   }
 
   /** Returns true if a reply with `nonce` belongs to this pre-vote. */
@@ -67,7 +67,7 @@ export class PreVoteRound {
     if (supports) this.#support.set(voter, this.context.now());
     else this.#support.delete(voter);
     // Repeat the pre-vote if this node now campaigns in another membership configuration (era), whose quorums have other acceptors.
-    if (this.ballots.era !== this.#era) this.ask(this.#replyTtlMs, this.#silenceMs);
+    if (this.ballots.era !== this.#era) this.requestVotes(this.#replyTtlMs, this.#silenceMs);
     const { reportedVoters, hasTaken } = this.ballots;
     return this.#jointQuorum.isPhase1(this.#supporters()) && (hasTaken || this.#jointQuorum.meetsEveryPhase1(reportedVoters));
   }

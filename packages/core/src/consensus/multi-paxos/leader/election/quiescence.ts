@@ -85,7 +85,7 @@ export class Quiescence {
    * Decides whether the leader stops its heartbeats because the group is idle. Called before each heartbeat, which is skipped in that case.
    * `next` is the slot after the last proposal, and `isResponsive` returns whether a node has replied recently.
    */
-  update(isIdle: boolean, next: number, isResponsive: (node: string) => boolean): void {
+  quiesceIfIdle(isIdle: boolean, next: number, isResponsive: (node: string) => boolean): void {
     if (!isIdle || next !== this.#next) this.recordActivity();
     this.#next = next;
     const { context, options, placement } = this;

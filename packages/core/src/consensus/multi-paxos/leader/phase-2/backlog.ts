@@ -1,7 +1,7 @@
 import type { Address } from '../../../../actor/address.js';
 import type { Effects } from '../../../../actor/effect.js';
 import { sizeOfEntry } from '../../../../replication/log/entry.js';
-import type { MultiPaxosMessage, Read, Request } from '../../messages.js';
+import type { MultiPaxosMessage, ReadIndexRequest, Request } from '../../messages.js';
 import type { MultiPaxosOptions } from '../../options.js';
 import { ProposalThrottle } from '../../snapshots/proposal-throttle.js';
 import { batchKey } from './batch-key.js';
@@ -63,21 +63,21 @@ const keyOf = ({ origin, session, seq }: Request): string => (seq === 0 ? origin
 
 /** Bounded FIFO queue of reads, without duplicates. Reads that do not fit are dropped, because their proposers retry. */
 export class ReadQueue {
-  readonly #reads = new Map<string, Read>();
+  readonly #reads = new Map<string, ReadIndexRequest>();
 
-  /** `maxSize` is the max number of `Read` messages that the queue holds. */
+  /** `maxSize` is the max number of `ReadIndexRequest` messages that the queue holds. */
   constructor(private readonly maxSize: number) {}
 
   get size(): number {
     return this.#reads.size;
   }
 
-  add(read: Read): void {
+  add(read: ReadIndexRequest): void {
     if (this.#reads.size < this.maxSize) this.#reads.set(`${read.origin}:${read.id}`, read);
   }
 
   /** Removes and returns all reads. */
-  takeAll(): readonly Read[] {
+  takeAll(): readonly ReadIndexRequest[] {
     if (this.#reads.size === 0) return [];
     const all = [...this.#reads.values()];
     this.#reads.clear();
@@ -119,12 +119,12 @@ export class Backlog {
   }
 
   /** Queues a request. Returns false if the queue is full. */
-  request(request: Request): boolean {
+  queueRequest(request: Request): boolean {
     this.#flushLater();
     return this.#requests.add(request);
   }
 
-  read(read: Read): void {
+  queueRead(read: ReadIndexRequest): void {
     this.#reads.add(read);
     this.#flushLater();
   }
@@ -133,7 +133,7 @@ export class Backlog {
    * Schedules another flush of the waiting requests and reads, because earlier proposals, or the leader's first entry, may have been
    * chosen.
    */
-  resume(): void {
+  scheduleFlush(): void {
     if (this.#requests.size > 0 || this.#reads.size > 0) this.#flushLater();
   }
 
@@ -157,7 +157,7 @@ export class Backlog {
       taken.push(request);
       bytes += size;
       budgetBytes -= size;
-      this.throttle.proposed(size);
+      this.throttle.consumeTokens(size);
     }
     return taken;
   }
@@ -166,7 +166,7 @@ export class Backlog {
     return this.#requests.takeAll();
   }
 
-  takeReads(): readonly Read[] {
+  takeReads(): readonly ReadIndexRequest[] {
     return this.#reads.takeAll();
   }
 

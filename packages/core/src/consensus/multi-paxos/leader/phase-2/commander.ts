@@ -73,7 +73,7 @@ export class Commander {
     if (slot < this.#commit || this.#open.get(slot)?.chosen) return [];
     this.#remove(slot);
     this.#put(slot, { entry, votes: new Set(), chosen: true, sentAt: 0 });
-    return this.#advance();
+    return this.#advanceCommit();
   }
 
   /** Returns true if the slot has a value, either chosen or proposed. */
@@ -101,7 +101,7 @@ export class Commander {
       // Spec rule "choose: a phase-2 quorum has voted for it, or an acceptor that follows this leader has let go of it"
       proposal.chosen = this.quorum.isPhase2(proposal.votes);
     }
-    return this.#advance();
+    return this.#advanceCommit();
   }
 
   /**
@@ -126,7 +126,7 @@ export class Commander {
   }
 
   /** Records that these open slots were resent at `now`. */
-  sent(first: number, count: number, now: number): void {
+  markResent(first: number, count: number, now: number): void {
     for (let slot = first; slot < first + count; slot++) (this.#open.get(slot) as Proposal).sentAt = now;
   }
 
@@ -138,7 +138,7 @@ export class Commander {
     this.#requests.add(batchKey(entry.session, entry.seq));
   }
 
-  #advance(): readonly Entry[] {
+  #advanceCommit(): readonly Entry[] {
     const chosen: Entry[] = [];
     for (let proposal = this.#open.get(this.#commit); proposal?.chosen; proposal = this.#open.get(this.#commit)) {
       chosen.push(proposal.entry);

@@ -46,7 +46,7 @@ export class DecisionAnnouncer {
       if (node !== context.self.node) effects.send(context.address('learner', node), { kind: 'decided', first, entries, answer: false });
     if (learner !== undefined && this.#slowHandlers?.isSlow(learner, 'decided')) this.announce();
     else this.#announceLater();
-    this.backlog.resume();
+    this.backlog.scheduleFlush();
   }
 
   /**
@@ -68,7 +68,7 @@ export class DecisionAnnouncer {
       });
   }
 
-  commitTimer(): void {
+  onCommitTimer(): void {
     const { commit, carried, proposedAt } = this.phase2;
     this.#isTimerRunning = false;
     if (Math.max(this.#announced, carried) === commit) return;

@@ -116,7 +116,7 @@ export class Proposals implements Phase2 {
       // sending them, so that retransmission sends them gradually.
       if (this.commander.openBytes > BURST_BYTES && entries.length > options.window.slots) {
         this.#spare?.flush();
-        this.commander.sent(first, chunk.length, Number.NEGATIVE_INFINITY);
+        this.commander.markResent(first, chunk.length, Number.NEGATIVE_INFINITY);
       } else if (this.#spare === undefined) this.send(placement.acceptors, first, chunk);
       else this.send(this.#spare.selectRecipients(first, chunk, now, isFirst), first, chunk);
     }
@@ -170,7 +170,7 @@ export class Proposals implements Phase2 {
         this.send([node], range.first, range.entries);
         sent.push(range);
       }
-    for (const { first, entries } of sent) this.commander.sent(first, entries.length, now);
+    for (const { first, entries } of sent) this.commander.markResent(first, entries.length, now);
   }
 
   isReadQuorum(nodes: ReadonlySet<string>): boolean {

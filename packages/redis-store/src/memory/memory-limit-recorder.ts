@@ -5,11 +5,11 @@ import type { DataSize } from '../store/memory/memory-limits.js';
 import { memoryLimitCall } from '../store/peer-message.js';
 import type { StoreMemory } from './store-memory.js';
 
-/** Interval in ms between calls of `LimitRecorder.check`. */
+/** Interval in ms between calls of `MemoryLimitRecorder.recordIfChanged`. */
 export const RECORD_INTERVAL_MS = 250;
 
 /** Keeps this node's memory limit recorded in the log while it is a member with a replica, and drops the limits of former members. */
-export class LimitRecorder {
+export class MemoryLimitRecorder {
   /** The recorded limits that the last submitted record corrects, so that a lagging replica does not cause it to be repeated. */
   #corrected: ReadonlyMap<string, DataSize> | undefined;
 
@@ -18,7 +18,7 @@ export class LimitRecorder {
     private readonly memory: Pick<StoreMemory, 'dataLimit' | 'replica'>,
   ) {}
 
-  check(): void {
+  recordIfChanged(): void {
     const { backend, memory } = this;
     const { node, groups } = backend.status();
     const { format = 1, leader, catchingUp } = groups[backend.group] ?? { roles: [] };

@@ -1,6 +1,6 @@
 import type { ActorContext } from '../../actor/actor.js';
 import type { Effects } from '../../actor/effect.js';
-import type { DirectoryOutput, ProbeResult } from './messages.js';
+import type { AddressProbeResult, DirectoryOutput } from './messages.js';
 
 /** Interval in ms between probes of the seed addresses. */
 const SEED_PROBE_INTERVAL_MS = 2_000;
@@ -9,7 +9,7 @@ const SEED_PROBE_INTERVAL_MS = 2_000;
  * Seed addresses, from the `join` option. A node that has data uses them only when members do not answer at their stored addresses, for
  * example after the cluster was restarted on another transport.
  */
-export class Seeds {
+export class SeedAddresses {
   /** The node that last answered at each address. */
   readonly #nodes = new Map<string, string>();
   readonly #warned = new Set<string>();
@@ -37,7 +37,7 @@ export class Seeds {
   }
 
   /** Records the result of a probe. `isIsolated` is true if no other member answers, in which case a failure is logged as a warning. */
-  onProbeResult(result: ProbeResult, isIsolated: boolean): void {
+  onProbeResult(result: AddressProbeResult, isIsolated: boolean): void {
     const { at } = result;
     if (!this.addresses.includes(at)) return;
     if ('node' in result) this.#nodes.set(at, result.node);

@@ -30,9 +30,9 @@ const MIN_MEMORY_BYTES = 1 << 20;
 const MIN_SAVE_INTERVAL_MS = 120_000;
 
 /** The recorder of each node, so that the node's admin server can find it. */
-const recorders = new WeakMap<Node, Recorder>();
+const recorders = new WeakMap<Node, FlightRecorder>();
 
-export const recorderOf = (node: Node): Recorder | undefined => recorders.get(node);
+export const recorderOf = (node: Node): FlightRecorder | undefined => recorders.get(node);
 
 /**
  * A node part that adds a flight recorder: it retains the last minutes of the node's trace in bounded memory. Throws `ConfigurationError`
@@ -43,7 +43,7 @@ export const recorder = ({ directory, memory = DEFAULT_MEMORY_BYTES, payloads = 
     throw new ConfigurationError('BAD_OPTION', `recorder: memory is ${memory}; it must be ${MIN_MEMORY_BYTES} bytes or more`);
   const recording = service((node, logger) => {
     const files = directory === undefined ? undefined : new TraceFiles(directory, node.id);
-    const instance = new Recorder(node, logger, new TraceBuffer(memory, payloads), files);
+    const instance = new FlightRecorder(node, logger, new TraceBuffer(memory, payloads), files);
     recorders.set(node, instance);
     return { start: async () => instance.start(), stop: () => instance.stop() };
   });
@@ -65,7 +65,7 @@ const toTextEvent = (self: string, nodeEvent: NodeEvent): TracedEvent & NodeText
 };
 
 /** A node's flight recorder: buffers its trace in memory, and writes it to a file at an incident. */
-export class Recorder {
+export class FlightRecorder {
   readonly #startedAt = Date.now();
   readonly #incidentDetector = new IncidentDetector((why) => void this.#write(why));
   readonly #stopped = new AbortController();

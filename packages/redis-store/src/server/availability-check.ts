@@ -23,7 +23,7 @@ const isCutOff = ({ leader, obstacle }: GroupStatus): boolean => leader === unde
  * Health check that decides whether this node serves Redis clients. The node's status is not enough: a node that has just started or
  * reconnected does not know how far it lags. So linearizable reads probe the whole path, from the leader to the local replica.
  */
-export class Availability {
+export class AvailabilityCheck {
   /** Number of probes (empty linearizable reads) that must still be answered quickly before the node serves clients. */
   #probesNeeded: number;
   #checks = 0;

@@ -10,7 +10,7 @@ const FIELDS_PER_CALL = 1_000;
 const WORD_OVERHEAD_BYTES = 16;
 
 /** Decides which keys of a source server the target supports. */
-export class Compatibility {
+export class TargetCompatibility {
   private constructor(
     private readonly source: Endpoint,
     private readonly capabilities: Readonly<
@@ -18,10 +18,10 @@ export class Compatibility {
     >,
   ) {}
 
-  static async of(source: Endpoint, target: Endpoint): Promise<Compatibility> {
+  static async of(source: Endpoint, target: Endpoint): Promise<TargetCompatibility> {
     const info = await target.info();
     const absentKey = `redis-store-probe-${Math.random()}`;
-    return new Compatibility(source, {
+    return new TargetCompatibility(source, {
       isStore: info.has('synod_node'),
       hasCollections: (await target.tryCall('LLEN', absentKey)) !== undefined,
       hasWideIds: !info.has('synod_node') || Number(info.get('synod_format')) >= RULES_2_FORMAT,

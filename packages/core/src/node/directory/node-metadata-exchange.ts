@@ -17,7 +17,7 @@ export type MetadataByNode = ReadonlyMap<string, string>;
 const NONE: MetadataByNode = new Map();
 
 /** Exchanges node metadata: serves this node's `remark` string to other nodes, and caches their latest replies. */
-class NodeMetadata implements Role<MetadataMessage> {
+class NodeMetadataExchange implements Role<MetadataMessage> {
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MetadataMessage>,
@@ -26,15 +26,15 @@ class NodeMetadata implements Role<MetadataMessage> {
 
   start(): void {}
 
-  askNodes({ nodes }: RefreshMetadata): void {
-    for (const node of nodes) this.effects.send(this.context.address(NODE_METADATA, node), { kind: 'askRemark' });
+  refreshMetadata({ nodes }: RefreshMetadata): void {
+    for (const node of nodes) this.effects.send(this.context.address(NODE_METADATA, node), { kind: 'metadataRequest' });
   }
 
-  askRemark(_: MetadataRequest, from: Address): void {
-    this.effects.send(from, { kind: 'remark', text: this.ownRemark });
+  metadataRequest(_: MetadataRequest, from: Address): void {
+    this.effects.send(from, { kind: 'metadataResponse', text: this.ownRemark });
   }
 
-  remark({ text }: MetadataResponse, { node }: Address): void {
+  metadataResponse({ text }: MetadataResponse, { node }: Address): void {
     this.context.gauges.heard = new Map([...metadataIn(this.context.gauges), [node, text]]);
   }
 }
@@ -46,7 +46,7 @@ const metadataIn = (gauges: Readonly<Record<string, unknown>>): MetadataByNode =
  * option).
  */
 export const addNodeMetadata = (system: ActorSystem, address: Address, ownRemark: string): void => {
-  const actor = react<MetadataMessage>((context, effects) => new NodeMetadata(context, effects, ownRemark));
+  const actor = react<MetadataMessage>((context, effects) => new NodeMetadataExchange(context, effects, ownRemark));
   system.add(address, actor as Parameters<ActorSystem['add']>[1]);
 };
 
@@ -55,7 +55,7 @@ export const addNodeMetadata = (system: ActorSystem, address: Address, ownRemark
  * later calls.
  */
 export const pollNodeMetadata = (system: ActorSystem, address: Address, nodes: readonly string[]): MetadataByNode => {
-  const message: RefreshMetadata = { kind: 'askNodes', nodes: nodes.filter((node) => node !== address.node) };
+  const message: RefreshMetadata = { kind: 'refreshMetadata', nodes: nodes.filter((node) => node !== address.node) };
   system.deliver({ from: address, to: address, message });
   return metadataIn(system.gauges(address));
 };

@@ -12,7 +12,7 @@ export const slicesOf = async (db: Database, { number, pieces }: CheckpointHead)
 };
 
 /** Compacts deleted key ranges to reclaim their disk space, which LevelDB by itself may do late or never. */
-export class Compaction {
+export class RangeCompactor {
   /**
    * Deleted key ranges that await compaction, as a map from start key to end key. A later range with the same start replaces the earlier
    * one.
@@ -25,7 +25,7 @@ export class Compaction {
    */
   constructor(private readonly compact: (range: Range) => Promise<void>) {}
 
-  async free(ranges: readonly Range[]): Promise<void> {
+  async queueRanges(ranges: readonly Range[]): Promise<void> {
     for (const { gte, lt } of ranges) this.#pendingRanges.set(gte, lt);
     if (this.#running) return;
     this.#running = true;

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { NodeInfoPoller } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/node-info-poller.js';
 import { Backlog } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/backlog.js';
-import { Barrier } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/barrier.js';
+import { BarrierEntryProposer } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/barrier-entry-proposer.js';
 import type { Phase2Context } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/phase-2-context.js';
 import type { Phase2 } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/proposals.js';
 import type { LearnerState } from '../../../../../../packages/core/src/consensus/multi-paxos/messages.js';
@@ -25,7 +25,7 @@ test('a leader can recover more entries than a function call accepts as argument
   const learner = { format: 1 } as LearnerState;
   const found = new Array<Entry>(200_000).fill(entryOf('x'));
   const parts = [leader as unknown as Phase2Context, phase2 as Phase2, {} as NodeInfoPoller, {} as Backlog] as const;
-  new Barrier(...parts, learner, found).proposeAfter(found, found.length);
+  new BarrierEntryProposer(...parts, learner, found).proposeAfter(found, found.length);
   expect(proposed.map(({ length }) => length)).toEqual([200_001]);
 });
 
@@ -41,7 +41,7 @@ describe('the barrier of a leader', () => {
       commonFormat: () => common,
       isResponsive: () => true,
     } as unknown as NodeInfoPoller;
-    const barrier = new Barrier(
+    const barrier = new BarrierEntryProposer(
       leader.context,
       phase2,
       nodeInfo,

@@ -1,7 +1,7 @@
 import { type Change, type ChangedState, type LogClient, RefusedError, type ReplicatedClient, UnknownOutcomeError } from '@synod/core';
 import { pause } from './abort-signals.js';
 import { DualClockTimestamp } from './dual-clock-timestamp.js';
-import type { ExpireCommand, ExpireResult } from './lease-queue.js';
+import type { ExpireCommand, ExpireResult } from './leases-by-duration.js';
 import type { Held, Next, QueueCommand, QueueResult } from './lock-commands.js';
 
 /** The client of a lock group. `changes` is optional, because protocols without a log have no change feed. */
@@ -50,7 +50,7 @@ const CHANGE_FEED_LINGER_MS = 5_000;
 const MAX_EARLY_GRANTS = 10_000;
 
 /** Manages the wait-queue tickets of one client's callers: renews them, and detects when they are granted the lock. */
-export class TicketManager {
+export class WaitTicketManager {
   readonly #waiting = new Map<number, PendingTicket>();
   /**
    * Lock grants by ticket number, which the change feed reported before the caller had received that number. Kept until the caller starts
@@ -88,7 +88,7 @@ export class TicketManager {
   }
 
   /** Stops tracking and renewing a ticket (a place in a lock's wait queue), because its caller no longer waits for the lock. */
-  drop(ticketNumber: number): void {
+  dropTicket(ticketNumber: number): void {
     this.#waiting.delete(ticketNumber);
     this.#earlyGrants.delete(ticketNumber);
   }
@@ -162,7 +162,7 @@ export class TicketManager {
       const held = await this.client.query(lock, { consistency: 'sequential', deadline: this.attemptTimeoutMs }).catch(() => undefined);
       // A null answer means that the lock is free and so has no wait queue: report its tickets as gone. Undefined means that the query
       // failed, which gives no information.
-      if (held === null) return this.#resolveMatching({ is: 'gone' }, (ticket) => ticket.lock === lock);
+      if (held === null) return this.#resolveMatchingTickets({ is: 'gone' }, (ticket) => ticket.lock === lock);
       firstLeaseExpiry = Math.min(firstLeaseExpiry, held?.until ?? Number.POSITIVE_INFINITY);
       // If the lock was granted to a ticket on which a local caller still waits, notify that caller. A caller that already knows of its
       // grant no longer waits.
@@ -192,14 +192,14 @@ export class TicketManager {
     if ('next' in result && result.next !== undefined) this.#onGranted(result.next);
     const { lock, run: done } = command;
     if (done !== undefined)
-      this.#resolveMatching({ is: 'done' }, (ticket) => ticket.lock === lock && ticket.run !== undefined && ticket.run <= done);
+      this.#resolveMatchingTickets({ is: 'done' }, (ticket) => ticket.lock === lock && ticket.run !== undefined && ticket.run <= done);
   }
 
   #onGranted({ holder, place, token }: Next): void {
     if (holder === this.holder) this.#resolveTicket(place, { is: 'granted', token });
   }
 
-  #resolveMatching(ticketOutcome: TicketOutcome, matches: (ticket: Ticket) => boolean): void {
+  #resolveMatchingTickets(ticketOutcome: TicketOutcome, matches: (ticket: Ticket) => boolean): void {
     for (const ticket of this.#waiting.values()) if (matches(ticket)) this.#resolveTicket(ticket.number, ticketOutcome);
   }
 

@@ -1,9 +1,9 @@
 import { oneLine } from '@synod/core/text';
 import { DATABASE_COUNT } from '../store/limits.js';
-import { Compatibility } from './compatibility.js';
 import { type Endpoint, isTooLarge, type Value } from './endpoint.js';
 import { commandsFor, differenceOf, readKey } from './key-data.js';
 import { forEachInWindow, type WindowLimits } from './sliding-window.js';
+import { TargetCompatibility } from './target-compatibility.js';
 
 export interface CopyOptions {
   /** The only database to copy. Default: all. */
@@ -46,7 +46,7 @@ function* withSizes<T>(items: Iterable<T>, sizeOf: (item: T) => number): Iterabl
 }
 
 /** Copies keys between two servers in three passes: it checks everything without writing, copies, and compares. */
-export class Copy {
+export class KeyCopier {
   /** The source server's keys that are to be copied, by database number, each with its approximate size in bytes. */
   readonly #keys = new Map<number, Map<string, number>>();
   /** The keys that the target does not support, by database. */
@@ -61,12 +61,12 @@ export class Copy {
   /** Runs the copy. Rejects with `CopyError`, or with a connection error. */
   async run(): Promise<void> {
     const { source, target, options } = this;
-    await this.#check();
+    await this.#checkBeforeCopy();
     if (options.dryRun) return options.log(`${pluralize(this.#total, 'key')} can be copied; nothing was written`);
     await this.#forEachKey('copied', (_database, key) => this.#copyKey(key)).catch((error: Error) => {
       throw new CopyError('INCOMPLETE', `the copy is incomplete (${error.message}): remove the cause, then repeat it with --replace`);
     });
-    await this.#compare();
+    await this.#verifyCopy();
     options.log(`done: ${pluralize(this.#total, 'key')} of ${source.name} compared equal in ${target.name}`);
   }
 
@@ -74,7 +74,7 @@ export class Copy {
     return [...this.#keys.values()].reduce((sum, { size }) => sum + size, 0);
   }
 
-  async #check(): Promise<void> {
+  async #checkBeforeCopy(): Promise<void> {
     const { source, target, options } = this;
     for (const each of [source, target])
       if ((await each.info()).get('cluster_enabled') === '1')
@@ -94,7 +94,7 @@ export class Copy {
       else if (keys.size > 0) refuse(`db ${database} with ${pluralize(keys.size, 'key')}, because the target has no such database`);
     }
     for (const database of this.#keys.keys()) this.#skipped.set(database, new Set());
-    const compatibility = await Compatibility.of(source, target);
+    const compatibility = await TargetCompatibility.of(source, target);
     await this.#forEachKey('checked', async (database, key) => {
       const data = await readKey(source, key);
       const reason = data && (await compatibility.unsupportedReason(key, data));
@@ -160,7 +160,7 @@ export class Copy {
     await forEachInWindow(commands, WINDOW, async (command) => void (await this.target.send(command)));
   }
 
-  async #compare(): Promise<void> {
+  async #verifyCopy(): Promise<void> {
     const { source, target, options } = this;
     // Keys that were added to the source meanwhile also count as differences.
     for (const [database, keys] of this.#keys)

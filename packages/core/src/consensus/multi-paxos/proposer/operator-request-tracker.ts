@@ -11,7 +11,7 @@ type OperatorMessage = ChangeMembers | SwitchFormat;
  * One kind of operator request at a proposer. The leader responds to each copy with the current progress, so the request is repeated until
  * its owner finds a response final. `RequestRetrier` drives it, like commands and reads.
  */
-export class OperatorRequest<Message extends OperatorMessage> implements PendingRequests {
+export class OperatorRequestTracker<Message extends OperatorMessage> implements PendingRequests {
   #pending: { readonly message: Message; readonly deadline: number } | undefined;
   #sentAt = 0;
   /** Number of copies sent since the last response. */

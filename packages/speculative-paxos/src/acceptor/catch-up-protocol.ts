@@ -6,7 +6,7 @@ import { hashesFrom } from './hash-chained-log.js';
 import type { SpeculativeLog } from './speculative-log.js';
 
 /** Catch-up for lagging acceptors: sends the chosen commands that they lack, or a snapshot if these commands have been truncated. */
-export class CatchUp {
+export class CatchUpProtocol {
   readonly #transfers: StateTransfers;
 
   constructor(
@@ -33,7 +33,7 @@ export class CatchUp {
       const commands = history.from(first).slice(0, chosen - first);
       return this.effects.send(requester, { kind: 'facts', first, before, commands: prefixThatFits(commands, this.options.windowBytes) });
     }
-    if (isLeader) this.effects.send(requester, this.log.enterFrom(first));
+    if (isLeader) this.effects.send(requester, this.log.startViewMessageFrom(first));
   }
 
   onResponse({ first, before, commands }: CatchUpResponse, from: Address): void {
@@ -44,17 +44,17 @@ export class CatchUp {
     // arrive twice.
     if (end <= this.log.chosen) return;
     if (history.hashAt(end) !== hashesFrom(before, commands).at(-1)) this.log.replace(viewState, first, commands);
-    this.log.learn(end);
+    this.log.markChosen(end);
     this.request(from);
   }
 
-  part(message: StatePart, from: Address): void {
-    const pieces = this.#transfers.part(message, from);
+  onSnapshotPart(message: StatePart, from: Address): void {
+    const pieces = this.#transfers.receivePart(message, from);
     if (pieces !== undefined) this.log.installIfAhead(pieces);
   }
 
-  nextPart(message: NextStatePart, from: Address): void {
-    this.#transfers.nextPart(message, from);
+  sendNextPart(message: NextStatePart, from: Address): void {
+    this.#transfers.sendNextPart(message, from);
   }
 }
 

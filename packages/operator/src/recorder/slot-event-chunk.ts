@@ -36,7 +36,7 @@ interface FastChoose {
  * node traces. Their fields are known, so they are packed into an array of numbers. For each log entry, only its identifying fields and
  * payload length are stored.
  */
-export class SlotChunk implements TraceChunk {
+export class SlotEventChunk implements TraceChunk {
   readonly size = 8 * CAPACITY_NUMBERS;
   readonly #numbers = new Float64Array(CAPACITY_NUMBERS);
   /** The group names and node names (of ballots) in this chunk. Packed events refer to them by index. */

@@ -25,16 +25,16 @@ import type { World } from './world.js';
 export interface Subject<Client> {
   readonly topology: Topology;
   /** Creates the group for one incarnation of a node. */
-  readonly group: (life: NodeParts) => Group<Client>;
+  readonly group: (parts: NodeParts) => Group<Client>;
   /**
    * Creates further groups to run on each node besides the one under test. Only the simulated operator (`operate`) uses them, not the
    * clients, and their state machines are not compared across replicas.
    */
-  readonly besides?: (life: NodeParts) => readonly ContainerModule[];
+  readonly besides?: (parts: NodeParts) => readonly ContainerModule[];
   /** The number of worker threads across which each node divides its groups. By default, all run on one thread. */
   readonly threads?: number;
-  /** Creates the storage for one incarnation of a node. It must use `life.disk` to survive a crash. */
-  readonly storage: (life: NodeParts) => ContainerModule;
+  /** Creates the storage for one incarnation of a node. It must use `parts.disk` to survive a crash. */
+  readonly storage: (parts: NodeParts) => ContainerModule;
   readonly workload: Workload<Client>;
   /** Human-readable descriptions of the protocol's messages, for transcripts. */
   readonly phrasebook?: Phrasebook;
@@ -110,7 +110,7 @@ export type SimulationOptions<Client> = Subject<Client> & History;
 
 /** Like `SimulationOptions`, but `group` may also return `replicated({ … })`, `durableActors({ … })` or a user actor instead of a group. */
 export type PartSimulationOptions<Client> = Omit<SimulationOptions<Client>, 'group'> & {
-  readonly group: (life: NodeParts) => GroupLike<Client> | ActorWithClient<Client> | CompositePart<Client>;
+  readonly group: (parts: NodeParts) => GroupLike<Client> | ActorWithClient<Client> | CompositePart<Client>;
 };
 
 /**

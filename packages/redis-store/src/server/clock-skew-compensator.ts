@@ -19,7 +19,7 @@ const MIN_SKEW_MS = 2_000;
  * never goes back. Until the two converge, absolute expiry times from clients are shifted by the offset; otherwise they would already have
  * passed.
  */
-export class ClockSkew {
+export class ClockSkewCompensator {
   /** How far the replicated clock (log time) is ahead of this machine's clock, in ms; 0 if there is no significant skew. */
   #offsetMs = 0;
   #measuredAt = Number.NEGATIVE_INFINITY;

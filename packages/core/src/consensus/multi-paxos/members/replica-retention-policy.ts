@@ -1,6 +1,6 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
-import { FOUNDER_GENERATION, type Member, type Membership } from '../../../replication/log/membership-types-and-codecs.js';
+import { FOUNDER_GENERATION, type Member, type Membership } from '../../../replication/log/membership.js';
 import type { Replica } from '../../../replication/replica.js';
 import type { MultiPaxosMessage } from '../messages.js';
 import { ANNOUNCEMENT_TTL_MS } from './joining-nodes.js';
@@ -15,7 +15,7 @@ const MIN_INVITATION_RETRIES = 4;
  * Decides whether a learner keeps a replica: on a member, on a node that an operator is adding, and wherever the group's
  * `LocalReplicaPolicy` requires one. On other nodes the learner is *dormant*: it fetches, executes and reports nothing. (`RULES.md` §4.5)
  */
-export class ReplicaDemand {
+export class ReplicaRetentionPolicy {
   /** The last invitation. It expires at time `until`, or with the first configuration after `version`. */
   #invitation: { readonly until: number; readonly version: number } | undefined;
   /** The leader on this node has decided all slots below this one. It needs them executed even if it has been removed. */
@@ -52,12 +52,12 @@ export class ReplicaDemand {
   }
 
   /** Adopts a membership. A leader on another node sends one only to the nodes that a pending change names, which invites them. */
-  learn(membership: Membership, isFromLeader: boolean): void {
+  adoptMembership(membership: Membership, isFromLeader: boolean): void {
     const wasDormant = this.isDormant;
     this.roster.learn(membership);
     if (isFromLeader) {
       this.#inviteUntil(this.roster.membership.newest.version);
-      this.#announce();
+      this.#announceToLeaders();
     }
     if (wasDormant && !this.isDormant) this.onStart();
   }
@@ -88,11 +88,11 @@ export class ReplicaDemand {
   /** Keeps the leader sending entries to a non-member that keeps a replica by policy. Call periodically. */
   renew(): void {
     this.#directReads();
-    if (this.#isKeptByPolicy) this.#announce();
+    if (this.#isKeptByPolicy) this.#announceToLeaders();
   }
 
   /** Sends the membership to the proposer on `node`, which has taken this dormant learner for a member. */
-  redirect(node: string): void {
+  redirectProposer(node: string): void {
     this.#directReads();
     this.effects.send(this.context.address('proposer', node), { kind: 'members', membership: this.roster.membership });
   }
@@ -112,7 +112,7 @@ export class ReplicaDemand {
 
   /** Directs this node's reads to this replica for as long as the policy keeps it. */
   #directReads(): void {
-    if (this.#readsLocally === this.#isKeptByPolicy || !this.roster.runs(this.context.self.node, 'proposer')) return;
+    if (this.#readsLocally === this.#isKeptByPolicy || !this.roster.runsRole(this.context.self.node, 'proposer')) return;
     this.#readsLocally = !this.#readsLocally;
     this.effects.send(this.context.address('proposer'), { kind: 'readLocally', isEnabled: this.#readsLocally });
   }
@@ -122,9 +122,9 @@ export class ReplicaDemand {
   }
 
   /** Makes the local acceptor announce this node to the leaders. On a node that the membership names, the acceptor does so by itself. */
-  #announce(): void {
+  #announceToLeaders(): void {
     const { node } = this.context.self;
-    if (!this.roster.members.includes(node) && this.roster.runs(node, 'acceptor'))
+    if (!this.roster.members.includes(node) && this.roster.runsRole(node, 'acceptor'))
       this.effects.send(this.context.address('acceptor'), { kind: 'newcomerTimer' });
   }
 }

@@ -21,7 +21,7 @@ export const accessOf = (batch: readonly StoreTask[]): StoreTask['access'] =>
   batch.some(({ access }) => access === 'write') ? 'write' : batch[0]!.access;
 
 /** A batch of pipelined commands that can be sent to the store together, in arrival order. */
-export class Batch {
+export class CommandBatch {
   readonly tasks: StoreTask[] = [];
   #access: StoreTask['access'] | undefined;
   #bytes = 0;

@@ -12,7 +12,7 @@ const FULL_DISK_TIMEOUT_MS = 1000;
  * that makes progress. Then it stops executing and writes a snapshot, so that the next start, possibly of a different program, replays
  * nothing.
  */
-export class FinalSnapshot {
+export class ShutdownSnapshot {
   #phase: 'running' | 'draining' | 'writing' | 'abandoned' = 'running';
   /** All slots below this one are known to be chosen. */
   #chosenEnd = 0;
@@ -62,10 +62,10 @@ export class FinalSnapshot {
 
   /**
    * Starts the final snapshot once the stopping learner has executed its remaining slots. Call after executing entries. If the state may
-   * have diverged (`isTrusted` is false), the snapshot is abandoned instead. While the state `isDisputed`, the snapshot waits until the stop
-   * stalls, and is then abandoned.
+   * have diverged (`isTrusted` is false), the snapshot is abandoned instead. While the state `isDisputed`, the snapshot waits until the
+   * stop stalls, and is then abandoned.
    */
-  advance(isTrusted: boolean, isDisputed: boolean): void {
+  startIfDrained(isTrusted: boolean, isDisputed: boolean): void {
     if (this.#phase !== 'draining') return;
     if (!isTrusted || (isDisputed && this.#isStalled)) this.#phase = 'abandoned';
     else if (!isDisputed && this.replica.next >= Math.max(this.#chosenEnd, this.#votedEnd)) {

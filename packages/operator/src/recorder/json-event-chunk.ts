@@ -10,7 +10,7 @@ const LINE_OVERHEAD_BYTES = 64;
 const MAX_PAYLOAD_BYTES = 1024;
 
 /** A chunk that stores events as JSON strings. Used for the rare ones: elections, membership changes and node events. */
-export class TextChunk implements TraceChunk {
+export class JsonEventChunk implements TraceChunk {
   readonly #lines: Line[] = [];
   #size = 0;
 

@@ -9,7 +9,7 @@ import type { TracedEvent } from '@synod/core/tracing';
 import { recorder } from '@synod/operator';
 import { Subject } from 'rxjs';
 import { expect, onTestFinished, test } from 'vitest';
-import { Recorder } from '../../../packages/operator/src/recorder/recorder.js';
+import { FlightRecorder } from '../../../packages/operator/src/recorder/flight-recorder.js';
 import { TraceBuffer } from '../../../packages/operator/src/recorder/trace-buffer.js';
 import { TraceFiles } from '../../../packages/operator/src/recorder/trace-files.js';
 import { tracesIn } from '../../../packages/playground/src/traces/parse-traces.js';
@@ -87,8 +87,8 @@ test('a recorder without enough memory is refused', () => {
 const fakeNode = () => {
   const [trace$, events$, failure$] = [new Subject<TracedEvent>(), new Subject<NodeEvent>(), new Subject<Error>()];
   const node = { id: 'a', trace$, events$, failure$, status: () => ({ state: 'running', groups: {} }) } as unknown as Node;
-  const newRecorder = (directory: string, logger: Logger = silentLogger): Recorder =>
-    new Recorder(node, logger, new TraceBuffer(MB, false), new TraceFiles(directory, node.id));
+  const newRecorder = (directory: string, logger: Logger = silentLogger): FlightRecorder =>
+    new FlightRecorder(node, logger, new TraceBuffer(MB, false), new TraceFiles(directory, node.id));
   return { trace$, events$, failure$, newRecorder };
 };
 

@@ -1,8 +1,8 @@
 import { createServer, type RequestListener, request } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
-import { Feed } from '../../../packages/operator/src/live/feed.js';
 import { fetchStatusText } from '../../../packages/operator/src/live/fetch-peer-status.js';
+import { StatusFeed } from '../../../packages/operator/src/live/status-feed.js';
 import type { HistoryMessage, NodeMessage, NodesMessage } from '../../../packages/playground/src/live/feed-messages.js';
 import { freePorts } from '../../../packages/redis-store/src/cluster/reserve-ports.js';
 import { threeNodes } from '../nodes.js';
@@ -111,14 +111,14 @@ const serve = async (answer: RequestListener): Promise<number> => {
 /** A feed of only node a, which counts its status samples. */
 const countingFeed = async () => {
   const asked = { times: 0 };
-  const feed = new Feed({ self: 'a', status: () => ({ times: ++asked.times }), others: [] });
+  const feed = new StatusFeed({ self: 'a', status: () => ({ times: ++asked.times }), others: [] });
   onTestFinished(() => feed.close());
   let left = (): void => {};
   const isLeft = new Promise<void>((resolve) => {
     left = resolve;
   });
   const port = await serve((_, response) => {
-    feed.watch(response);
+    feed.addViewer(response);
     response.once('close', left);
   });
   return { asked, url: `http://127.0.0.1:${port}`, isLeft };
@@ -167,13 +167,13 @@ test('repeated status requests do not leak event listeners', async () => {
 });
 
 test('viewers receive keep-alives between status samples', async () => {
-  const port = await serve((_, response) => feed.watch(response));
+  const port = await serve((_, response) => feed.addViewer(response));
   // A slow status makes the feed lengthen its sampling interval.
   const status = () => {
     for (const end = performance.now() + 50; performance.now() < end; );
     return {};
   };
-  const feed = new Feed({ self: 'a', status, others: [] });
+  const feed = new StatusFeed({ self: 'a', status, others: [] });
   onTestFinished(() => feed.close());
   const viewer = await Viewer.at(`http://127.0.0.1:${port}`);
   await viewer.receives((message): message is NodeMessage => Object.keys(message).length === 0);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { cacheFingerprints, copyOf, fingerprint } from '../../../packages/core/src/specification/state-copy-and-hash.js';
+import { cacheFingerprints, copyOf, fingerprint } from '../../../packages/core/src/specification/state-helpers.js';
 
 test('values of different types, signs and magnitudes have different fingerprints', () => {
   const scalars = [undefined, null, false, true, 0, 1, -1, 7, 0.5, 2 ** 32, 2 ** 36 + 1, Infinity, -Infinity, '', '0', 'ab', 'ba'];

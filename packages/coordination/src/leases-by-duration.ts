@@ -39,7 +39,7 @@ export interface ExpireResult {
  * The running leases, grouped by duration. Leases of one duration expire in the order in which they started, so one range per duration
  * summarizes them, however many locks there are.
  */
-export class LeaseQueue<Item extends Lease> {
+export class LeasesByDuration<Item extends Lease> {
   readonly #byLength = new Map<number, { newest: number; readonly items: Map<number, Item> }>();
 
   get summary(): LeaseSummary {

@@ -11,7 +11,9 @@ import { type AnnouncerOptions, SubscriberCountAnnouncer } from './subscriber-co
 /** Time in ms that CLIENT LIST waits for the other nodes to send their clients. A node that answers later is omitted. */
 const LIST_TIMEOUT_MS = 2_000;
 
-/** What `ClusterView` needs from this node's Redis server in order to share its subscriber counts and client list with other nodes. */
+/**
+ * What `PeerServerExchange` needs from this node's Redis server in order to share its subscriber counts and client list with other nodes.
+ */
 export interface LocalServer extends Pick<AnnouncerOptions, 'isEnabled' | 'format' | 'address'> {
   /** Returns the CLIENT LIST output of this node. */
   listClients(args: readonly string[]): string;
@@ -23,7 +25,7 @@ export interface LocalServer extends Pick<AnnouncerOptions, 'isEnabled' | 'forma
 }
 
 /** Exchanges subscriber counts, addresses and client lists with the Redis servers of the other nodes. */
-export class ClusterView {
+export class PeerServerExchange {
   readonly node: string;
   readonly peers = new PeerTable();
   readonly announcer: SubscriberCountAnnouncer;
@@ -63,19 +65,19 @@ export class ClusterView {
    */
   refresh(): void {
     const members = withoutDigest(() => this.backend.members.list());
-    if (this.peers.observe(members)) this.announcer.repeatAll(true);
+    if (this.peers.updateLiveness(members)) this.announcer.repeatAll(true);
     this.announcer.flush();
     if (this.#isCurrent && this.server.isEnabled()) this.#reportDownNodes(members);
   }
 
   close(): void {
     this.#subscription.unsubscribe();
-    this.announcer.abort();
+    this.announcer.failPendingUpdate();
   }
 
   /** Returns the CLIENT LIST output of all other nodes that answer in time. */
   listClients(args: readonly string[]): Promise<string> {
-    const missing = new Set(Array.from(this.peers.live(), ([node]) => node));
+    const missing = new Set(Array.from(this.peers.livePeers(), ([node]) => node));
     if (missing.size === 0) return Promise.resolve('');
     const id = randomUUID();
     let text = '';
@@ -109,7 +111,7 @@ export class ClusterView {
     else if (message.type === 'down') {
       if (message.run === this.announcer.run) this.announcer.repeatAll(false);
     } else if (message.type === 'clients') this.#listRequests.get(message.id)?.(message);
-    else if (this.#isCurrent && message.node !== this.node) setImmediate(() => this.#answer(message));
+    else if (this.#isCurrent && message.node !== this.node) setImmediate(() => this.#sendClientList(message));
   }
 
   #receiveCounts(message: PeerMessageOf<'subscriptions'>): void {
@@ -118,7 +120,7 @@ export class ClusterView {
       // send the current ones again.
       if (message.run !== this.announcer.run) return this.announcer.repeatAll(false);
       this.#isCurrent = true;
-      this.announcer.executed(message);
+      this.announcer.onUpdateExecuted(message);
       return;
     }
     const isComplete = this.peers.update(message);
@@ -127,7 +129,7 @@ export class ClusterView {
     if (this.#isCurrent) this.announcer.flush();
   }
 
-  #answer({ id, payload }: PeerMessageOf<'list clients'>): void {
+  #sendClientList({ id, payload }: PeerMessageOf<'list clients'>): void {
     const text = this.server.listClients(payload);
     const lines = text.slice(0, text.lastIndexOf('\n', MAX_VALUE_BYTES) + 1);
     // Ignore a failure to send this node's client list: the node that asked for it times out and omits these clients.
@@ -141,8 +143,8 @@ export class ClusterView {
   #onGap(): void {
     this.#isCurrent = false;
     this.server.onGap();
-    this.peers.invalidate();
+    this.peers.forgetCounts();
     this.announcer.repeatAll(true);
-    this.announcer.abort();
+    this.announcer.failPendingUpdate();
   }
 }

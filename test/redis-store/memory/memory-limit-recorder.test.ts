@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { LimitRecorder } from '../../../packages/redis-store/src/memory/limit-recorder.js';
+import { MemoryLimitRecorder } from '../../../packages/redis-store/src/memory/memory-limit-recorder.js';
 import { RULES_3_FORMAT } from '../../../packages/redis-store/src/store/log-format-versions.js';
 import { backendOf, LocalClient, STATUS } from '../support/local-client.js';
 import { databasesOf } from './databases-of.js';
@@ -11,7 +11,7 @@ const cluster = () => {
   const state = { format: RULES_3_FORMAT, members: ['a', 'b'] };
   const backend = backendOf(client);
   const recorderOf = (node: string, bytes: number): (() => Promise<void>) => {
-    const recorder = new LimitRecorder(
+    const recorder = new MemoryLimitRecorder(
       {
         ...backend,
         status: () => ({ ...STATUS, node, groups: { kv: { roles: [], leader: 'a', format: state.format } } }),
@@ -20,7 +20,7 @@ const cluster = () => {
       { dataLimit: { totalBytes: bytes, heapBytes: bytes }, replica: () => databases },
     );
     return () => {
-      recorder.check();
+      recorder.recordIfChanged();
       return new Promise((resolve) => setImmediate(resolve));
     };
   };

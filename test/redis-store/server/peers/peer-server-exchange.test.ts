@@ -1,7 +1,7 @@
 import type { GroupStatus } from '@synod/core';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { parseConfig } from '../../../../packages/redis-store/src/config.js';
-import { Availability } from '../../../../packages/redis-store/src/server/availability.js';
+import { AvailabilityCheck } from '../../../../packages/redis-store/src/server/availability-check.js';
 import {
   encodePeerMessage,
   ObservedMachine,
@@ -46,8 +46,8 @@ test('the counts of a node are void while it is down, and after it has restarted
   const table = new PeerTable();
   const announce = (run: string, sequence: number, ...payload: readonly string[]) =>
     table.update({ type: 'subscriptions', node: 'b', run, sequence, sync: sequence === 1, payload });
-  const observe = (answers: boolean) => table.observe([{ node: 'b', roles: [], answers }]);
-  const counts = () => Array.from(table.live(), ([, each]) => each.receivers('news', new GlobMatcher()));
+  const observe = (answers: boolean) => table.updateLiveness([{ node: 'b', roles: [], answers }]);
+  const counts = () => Array.from(table.livePeers(), ([, each]) => each.receivers('news', new GlobMatcher()));
   announce('first', 3, 'channels', 'news', '2');
   announce('first', 2, 'channels', 'news', '9');
   expect(counts()).toEqual([2]);
@@ -84,7 +84,7 @@ test('a subscriber whose pattern is too slow is disconnected, and the others get
   const pubsub = new PubSub();
   const lines = [`*${'a'.repeat(10_000)}b`, 'a*'].map((pattern, id) => {
     const line = { end: vi.fn(), destroy: vi.fn(), push: vi.fn(), evict: vi.fn(), bufferedBytes: () => ({ received: 0, unsent: 0 }) };
-    void pubsub.change(new Session(id, '', '', 'default', line), 'subscribe', 'patterns', [pattern]);
+    void pubsub.changeSubscriptions(new Session(id, '', '', 'default', line), 'subscribe', 'patterns', [pattern]);
     return line;
   });
   pubsub.deliver('a'.repeat(1 << 20), 'hello');
@@ -108,11 +108,11 @@ test('a message touches only the subscribers of its channel', () => {
     const session = new Proxy(new Session(id, '', '', 'default', line), {
       get: (target, key) => touched.add(id) && Reflect.get(target, key),
     });
-    pubsub.change(session, 'subscribe', 'channels', [`user:${id}`]);
+    pubsub.changeSubscriptions(session, 'subscribe', 'channels', [`user:${id}`]);
   }
   touched.clear();
   pubsub.deliver('user:7', 'hello');
-  expect([pubsub.receivers('user:7'), [...touched]]).toEqual([1, [7]]);
+  expect([pubsub.countReceivers('user:7'), [...touched]]).toEqual([1, [7]]);
 });
 
 test('a node is not ready until reads are fast, although its status no longer shows that it is behind', async () => {
@@ -121,7 +121,11 @@ test('a node is not ready until reads are fast, although its status no longer sh
   onTestFinished(() => clock.mockRestore());
   const store = new LocalClient();
   const kv: GroupStatus = { roles: ['learner'], leader: 'b' };
-  const availability = new Availability({ ...backendOf(store), peers: new PeerChannel(), status: () => ({ ...STATUS, groups: { kv } }) });
+  const availability = new AvailabilityCheck({
+    ...backendOf(store),
+    peers: new PeerChannel(),
+    status: () => ({ ...STATUS, groups: { kv } }),
+  });
   const probe = async (ms: number, times: number): Promise<boolean> => {
     store.before = () => {
       now += ms;

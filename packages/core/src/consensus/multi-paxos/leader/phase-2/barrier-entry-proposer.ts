@@ -23,7 +23,7 @@ import type { Phase2 } from './proposals.js';
  * A new leader's first own entry (etcd's empty entry), placed after everything that earlier leaders may have chosen. Once it is chosen, the
  * leader knows all earlier decisions and may serve reads. From format 2 on, it also sets the log's format for the slots that follow.
  */
-export class Barrier {
+export class BarrierEntryProposer {
   /** The slot of this leader's first own entry (the barrier); `Infinity` until one is assigned. */
   #slot = Number.POSITIVE_INFINITY;
   /** The format of the entries that this leader proposes. */
@@ -156,7 +156,7 @@ export class Barrier {
     return true;
   }
 
-  heartbeatAnswered(node: string): void {
+  onHeartbeatAck(node: string): void {
     this.#firstFormat?.heartbeatAnswered(node);
   }
 
@@ -164,7 +164,7 @@ export class Barrier {
     this.#firstFormat = undefined;
     this.#isDeferred = false;
     this.phase2.propose(entries);
-    this.backlog.resume();
+    this.backlog.scheduleFlush();
   }
 
   #entry(): Entry {

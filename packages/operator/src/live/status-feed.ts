@@ -1,7 +1,7 @@
 import { setMaxListeners } from 'node:events';
 import type { ServerResponse } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { errorBodyOf, line, text } from '../http/requests-and-replies.js';
+import { errorBodyOf, line, text } from '../http/http-helpers.js';
 import { fetchStatusText, type PeerAdminAddress } from './fetch-peer-status.js';
 
 /**
@@ -34,7 +34,7 @@ export interface FeedOptions {
  * `GET /live`: streams the status of this node and its peers once a second, as server-sent events. All viewers share one polling loop,
  * which stops when there are none.
  */
-export class Feed {
+export class StatusFeed {
   readonly #viewers = new Set<ServerResponse>();
   /** The latest message about each node, replayed to new viewers. */
   readonly #latest = new Map<string, string>();
@@ -43,7 +43,7 @@ export class Feed {
 
   constructor(private readonly options: FeedOptions) {}
 
-  watch(response: ServerResponse): void {
+  addViewer(response: ServerResponse): void {
     if (this.#viewers.size >= MAX_VIEWERS)
       return text(response, 503, `the limit of ${MAX_VIEWERS} viewers is reached; connect to another node`);
     response.writeHead(200, { 'content-type': 'text/event-stream', 'cache-control': 'no-store' });
@@ -77,11 +77,11 @@ export class Feed {
     const keepAliveTimer = setInterval(() => this.#send(ALIVE), MIN_SAMPLE_INTERVAL_MS);
     signal.addEventListener('abort', () => clearInterval(keepAliveTimer));
     const { self, hour, others } = this.options;
-    void this.#repeat(signal, () => this.#publishOwnStatus());
-    if (hour !== undefined) void this.#repeat(signal, () => this.#publishHistory(self, line(hour())), HISTORY_POLL_INTERVAL_MS);
+    void this.#pollPeriodically(signal, () => this.#publishOwnStatus());
+    if (hour !== undefined) void this.#pollPeriodically(signal, () => this.#publishHistory(self, line(hour())), HISTORY_POLL_INTERVAL_MS);
     for (const peer of others) {
-      void this.#repeat(signal, () => this.#publishPeerStatus(peer, fetchStatusText(peer, signal), signal));
-      void this.#repeat(signal, () => this.#publishPeerHistory(peer, signal), HISTORY_POLL_INTERVAL_MS);
+      void this.#pollPeriodically(signal, () => this.#publishPeerStatus(peer, fetchStatusText(peer, signal), signal));
+      void this.#pollPeriodically(signal, () => this.#publishPeerHistory(peer, signal), HISTORY_POLL_INTERVAL_MS);
     }
   }
 
@@ -89,7 +89,7 @@ export class Feed {
    * Calls `poll` periodically until aborted. If it throws, as when the node cannot produce its status, all viewers are disconnected, and
    * will reconnect.
    */
-  async #repeat(signal: AbortSignal, poll: () => void | Promise<void>, minIntervalMs = 0): Promise<void> {
+  async #pollPeriodically(signal: AbortSignal, poll: () => void | Promise<void>, minIntervalMs = 0): Promise<void> {
     try {
       while (!signal.aborted) {
         await poll();
