@@ -81,6 +81,12 @@ export const SCRIPTS: Readonly<Record<string, readonly (readonly string[])[]>> =
   ],
 };
 
+/** Adds a join before each transaction's second statement, which moves the rest of it to a child process. */
+export const offloaded = (script: readonly (readonly string[])[]): readonly (readonly string[])[] =>
+  script.map(([first = '', ...rest]) => (rest.length === 0 ? [first] : [first, JOIN_SQL, ...rest]));
+
+const JOIN_SQL = "SELECT count(*), x'00' FROM json_each('[1, 2]') a, json_each('[1, 2]') b";
+
 const CONTENTS_SQL =
   "SELECT name FROM pragma_table_list WHERE schema = 'main' AND type = 'table' AND name NOT GLOB '_synod*' AND name NOT GLOB 'sqlite_*' ORDER BY name";
 

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { fileStorage } from '@synod/storage-file';
 import { beforeAll, expect, test } from 'vitest';
 import { directory } from '../support/machine.js';
-import { runInSqlite, runInSynod, SCRIPTS } from './differential-scripts.js';
+import { offloaded, runInSqlite, runInSynod, SCRIPTS } from './differential-scripts.js';
 import { buildDriver } from './driver.js';
 
 beforeAll(buildDriver);
@@ -14,4 +14,10 @@ test.each(Object.entries(SCRIPTS))('a database in memory behaves like plain SQLi
 test.each(Object.entries(SCRIPTS))('a database on disk behaves like plain SQLite: %s', async (_, script) => {
   const folder = await directory();
   expect(await runInSynod(script, (node) => fileStorage({ directory: join(folder, node) }))).toEqual(await runInSqlite(script));
+});
+
+test.each(Object.entries(SCRIPTS))('a transaction in a child process behaves like plain SQLite: %s', async (_, script) => {
+  const folder = await directory();
+  const outcomes = await runInSynod(offloaded(script), (node) => fileStorage({ directory: join(folder, node) }));
+  expect(outcomes).toEqual(await runInSqlite(offloaded(script)));
 });

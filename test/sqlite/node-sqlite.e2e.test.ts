@@ -53,11 +53,11 @@ test('both drivers compute the same checksums', async () => {
 
 test('a database on node:sqlite behaves like plain SQLite', async () => {
   const outcomes = (await runWithoutAddon(`
-    const { SCRIPTS, runInSqlite, runInSynod } = await import(${urlOf('differential-scripts.ts')});
+    const { offloaded, SCRIPTS, runInSqlite, runInSynod } = await import(${urlOf('differential-scripts.ts')});
     const outcomes = [];
-    for (const script of Object.values(SCRIPTS)) outcomes.push([await runInSynod(script), await runInSqlite(script)]);
+    for (const script of [...Object.values(SCRIPTS), offloaded(SCRIPTS.pragmas)]) outcomes.push([await runInSynod(script), await runInSqlite(script)]);
     console.log(JSON.stringify(outcomes));`)) as readonly (readonly [unknown, unknown])[];
-  expect(outcomes).toHaveLength(Object.keys(SCRIPTS).length);
+  expect(outcomes).toHaveLength(Object.keys(SCRIPTS).length + 1);
   for (const [replicated, plain] of outcomes) expect(replicated).toEqual(plain);
 });
 

@@ -4,7 +4,7 @@ import type { Database } from '../../packages/sqlite/dist/database.js';
 import { DirectoryStore } from '../../packages/sqlite/dist/directory-store.js';
 import { connect, sqliteVersion } from '../../packages/sqlite/dist/load-driver.js';
 import { statementMachine } from '../../packages/sqlite/dist/sqlite-machine.js';
-import { BARRIER, type Entry, packTransactions } from '../../packages/sqlite/dist/statements/entry.js';
+import { BARRIER, packTransactions, type SqlLogEntry } from '../../packages/sqlite/dist/statements/entry.js';
 import { LocalReplica } from '../../packages/sqlite/dist/statements/local-replica.js';
 import { encodeArguments } from '../../packages/sqlite/dist/statements/values.js';
 import { directory } from '../support/machine.js';
@@ -74,7 +74,7 @@ test.each(['leader', 'follower'] as const)(
 );
 
 test('after a lack of space in a slot or a commit, a machine has the results and rows of one that had none', async () => {
-  const entryOf = (base: number, sql: string): Entry => ({
+  const entryOf = (base: number, sql: string): SqlLogEntry => ({
     ...{ writer: 'a 1', seq: base, base, next: 'release', leaseMs: 1000, isolation: null, sqlite: sqliteVersion() },
     ...packTransactions([[0, new Uint8Array(16), false, [[sql, encodeArguments()]]]]),
   });

@@ -5,14 +5,15 @@ import { logStorage } from '@synod/storage-file/log';
 import { catchError, Observable, switchMap, throwError } from 'rxjs';
 import { beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { Database } from '../../packages/sqlite/dist/database.js';
+import { DatabaseCopier } from '../../packages/sqlite/dist/database-copier.js';
 import { connect } from '../../packages/sqlite/dist/load-driver.js';
 import { BARRIER } from '../../packages/sqlite/dist/statements/entry.js';
 import { LocalReplica } from '../../packages/sqlite/dist/statements/local-replica.js';
 import type { StatementLog } from '../../packages/sqlite/dist/statements/statement-client.js';
 import type { Session } from '../../packages/sqlite/dist/statements/transaction-job.js';
+import { TransactionScheduler } from '../../packages/sqlite/dist/statements/transaction-scheduler.js';
 import { encodeArguments, type RawResult } from '../../packages/sqlite/dist/statements/values.js';
-import { LEASE_MS } from '../../packages/sqlite/dist/statements/write-lease-state.js';
-import { Writer } from '../../packages/sqlite/dist/statements/writer.js';
+import { LEASE_MS } from '../../packages/sqlite/dist/statements/write-turn-state.js';
 import { seeds } from '../support/tier.js';
 import { buildDriver } from './driver.js';
 
@@ -20,8 +21,8 @@ beforeAll(buildDriver);
 
 // The simulator compares the bytes of snapshots, and those of a database also depend on when each node committed.
 beforeAll(() => {
-  const { serialize } = Database.prototype;
-  const canonical = vi.spyOn(Database.prototype, 'serialize').mockImplementation(function (this: Database) {
+  const { serialize } = DatabaseCopier.prototype;
+  const canonical = vi.spyOn(DatabaseCopier.prototype, 'serialize').mockImplementation(function (this: DatabaseCopier) {
     const copy = connect(serialize.call(this));
     copy.exec('DELETE FROM _synod_results; VACUUM');
     const bytes = copy.serialize();
@@ -45,7 +46,7 @@ const readAll = (session: Session): string => {
   return KEYS.map((key) => run(session, 'SELECT value FROM cells WHERE key = ?', key)[0]?.[0] ?? '').join();
 };
 
-const writers = new WeakMap<LocalReplica, Writer>();
+const writers = new WeakMap<LocalReplica, TransactionScheduler>();
 
 /** Every transaction reads both cells and writes one, so lost updates and write skew both show. */
 const workload: Workload<StatementLog> = {
@@ -55,7 +56,7 @@ const workload: Workload<StatementLog> = {
     log.query$(BARRIER, { consistency: 'local', deadline }).pipe(
       switchMap((id) => {
         const replica = LocalReplica.find(id) as LocalReplica;
-        const writer = writers.get(replica) ?? new Writer(log, replica, { maxBytes: 100_000, hasNamedWrites: false });
+        const writer = writers.get(replica) ?? new TransactionScheduler(log, replica, { maxBytes: 100_000, hasNamedWrites: false });
         writers.set(replica, writer);
         return new Observable((subscriber) => {
           const start = (session: Session): void => {
@@ -71,7 +72,7 @@ const workload: Workload<StatementLog> = {
             if (op === '0') finish();
             else replica.services.scheduler.schedule(finish, Number(op));
           };
-          const limits = { isolation: null, deadlineMs: deadline, timeoutMs: 5000, statementTimeoutMs: 5000, leaseMs: LEASE_MS };
+          const limits = { isolation: null, deadlineMs: deadline, timeoutMs: 5000, uncontendedTimeoutMs: 5000, leaseMs: LEASE_MS };
           writer.enqueue({
             ...limits,
             isRepeatable: op === '0',

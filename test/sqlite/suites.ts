@@ -8,10 +8,10 @@ import type { EncodedReply, Reply } from '../../packages/sqlite/dist/encoded-rep
 import type { DatabaseDefinition, NamedCall } from '../../packages/sqlite/dist/legacy/call-types.js';
 import { NamedWriteMachine } from '../../packages/sqlite/dist/legacy/named-write-machine.js';
 import { MemoryDatabaseStore } from '../../packages/sqlite/dist/memory-database-store.js';
-import type { Entry } from '../../packages/sqlite/dist/statements/entry.js';
+import type { SqlLogEntry } from '../../packages/sqlite/dist/statements/entry.js';
 
 type Machine = NamedWriteMachine;
-type Place = StateMachinePlace<NamedCall | Entry, EncodedReply | Reply, NamedCall | null, unknown>;
+type Place = StateMachinePlace<NamedCall | SqlLogEntry, EncodedReply | Reply, NamedCall | null, unknown>;
 
 const RULES: readonly [DatabaseDefinition] = [
   {
@@ -109,7 +109,7 @@ class RealPlace implements Place {
   }
 }
 
-const subject = { commands: COMMANDS as readonly (NamedCall | Entry)[], queries: [['all']] as readonly (NamedCall | null)[] };
+const subject = { commands: COMMANDS as readonly (NamedCall | SqlLogEntry)[], queries: [['all']] as readonly (NamedCall | null)[] };
 
 /** Registers the state machine conformance suite for databases on disk and in memory, with the installed driver. */
 export const databaseSuites = (runner: TestRunner): void => {

@@ -83,7 +83,7 @@ test('the WAL is reset although each checkpoint finds a reader one commit behind
     const before = walBytes();
     await sleep(db.progress.next / 2);
     reader.exec('COMMIT');
-    while (db.isLentToCheckpointer) await sleep(1);
+    while (db.checkpointerLock.isLent) await sleep(1);
     isShorter = walBytes() < before;
   }
   expect(isShorter).toBe(true);
@@ -102,7 +102,7 @@ test.each(['write', 'transfer'])('a %s waits while the checkpointer thread holds
   await isLent;
   if (what === 'write') write();
   const pages = source.pagesOf(db);
-  expect(db.isLentToCheckpointer).toBe(false);
+  expect(db.checkpointerLock.isLent).toBe(false);
   const rows = db.progress.next;
   write(2);
   const incoming = new DirectoryStore(join(folder, 'other')).receiveSnapshot();
@@ -117,7 +117,7 @@ test('the WAL is reset under continuous writes', async () => {
   while (times < 2 && db.progress.next < 500) {
     // Slow down gradually, so that even a slow disk catches up.
     await sleep(db.progress.next / 2);
-    if (db.isLentToCheckpointer) continue;
+    if (db.checkpointerLock.isLent) continue;
     if (walBytes() < before) times++;
     write();
     before = walBytes();

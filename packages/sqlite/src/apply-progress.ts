@@ -106,7 +106,7 @@ export class ApplyProgress {
   }
 
   /** Returns how many calls of the log slot being applied have been executed so far. */
-  countIn(slot: number): number {
+  executedCallsIn(slot: number): number {
     const last = this.#slotResults.at(-1);
     return last?.[0] === slot ? last[1].length : 0;
   }
@@ -126,7 +126,7 @@ export class ApplyProgress {
 
   /** Forgets the calls of the slot being applied, which will be executed again. The second argument has the values before that slot. */
   rewind(slot: number, { next, replayPosition }: Pick<ApplyProgress, 'next' | 'replayPosition'>): void {
-    if (this.countIn(slot) > 0) this.#slotResults.pop();
+    if (this.executedCallsIn(slot) > 0) this.#slotResults.pop();
     this.#next = next;
     this.replayPosition = replayPosition;
   }

@@ -1,42 +1,23 @@
-import { statfsSync } from 'node:fs';
-import { digestText, extendDigest } from '@synod/core/consensus';
+import { extendDigest } from '@synod/core/consensus';
 import { ApplyProgress } from './apply-progress.js';
+import { CheckpointerLock } from './checkpointer-lock.js';
+import { DatabaseCopier } from './database-copier.js';
 import { localEnvironment, type SqlEnvironment } from './deterministic-functions.js';
 import type { Connection, Statement } from './driver-types.js';
 import { createGuardTriggers } from './guard-triggers.js';
 import { connect } from './load-driver.js';
-import { Metadata } from './metadata.js';
-import { type PageOverlay, progressPages } from './progress-pages.js';
-import { isShortage, sqliteError } from './result-codes.js';
-import { readSchema } from './schema-catalog.js';
-import { schemaDigest } from './schema-digest.js';
+import { createInternalTables, MetadataTable } from './metadata-table.js';
+import { isShortage } from './result-codes.js';
 import { StatementRunner } from './statement-runner.js';
 import { CommittedReader } from './statements/committed-reader.js';
-import { type Entry, unpackTransactions } from './statements/entry.js';
-import { Executor } from './statements/executor.js';
-import { INITIAL_TURN, type TurnState } from './statements/write-lease-state.js';
+import { type SqlLogEntry, unpackTransactions } from './statements/entry.js';
+import { StatementExecutor } from './statements/statement-executor.js';
+import { INITIAL_TURN, type WriteTurnState } from './statements/write-turn-state.js';
 import type { WalResetGate } from './wal-reset-gate.js';
-
-export const INTERNAL_TABLES_SQL = `
-  CREATE TABLE _synod (id INTEGER PRIMARY KEY CHECK (id = 0), next INTEGER NOT NULL, version INTEGER NOT NULL, knows INTEGER NOT NULL, digest INTEGER NOT NULL, made INTEGER NOT NULL, come INTEGER NOT NULL);
-  CREATE TABLE _synod_results (first INTEGER PRIMARY KEY, results BLOB NOT NULL);
-  INSERT INTO _synod VALUES (0, 0, 1, 0, 0, 0, 0);`;
-
-const createInternalTables = (db: Connection): void => {
-  db.exec(`BEGIN IMMEDIATE; ${INTERNAL_TABLES_SQL}`);
-  db.prepare('UPDATE _synod SET digest = ?, made = ?').run(schemaDigest(readSchema(db)), digestText(''));
-  db.exec('COMMIT');
-};
-
-/** The effect of the uncommitted entries from slot `committedNext` on. While a draft is open, they have changed nothing but the write turn. */
-export interface PendingProgress {
-  readonly committedNext: number;
-  readonly turn: TurnState;
-}
 
 /** The state before the slot that is being applied. `entries` counts the uncommitted entries of earlier slots. */
 interface SlotStart {
-  readonly turn: TurnState;
+  readonly turn: WriteTurnState;
   readonly digest: number;
   readonly next: number;
   readonly replayPosition: number;
@@ -52,9 +33,11 @@ export class Database {
   readonly progress: ApplyProgress;
   readonly runner: StatementRunner;
   /** Runs statements on the connection that writes. */
-  readonly executor: Executor;
+  readonly executor: StatementExecutor;
   /** Runs reads outside transactions. */
   readonly reader: CommittedReader;
+  readonly copier: DatabaseCopier = new DatabaseCopier(this);
+  readonly pageBytes: number;
   /** The path of the database file, or undefined if the database is in memory. */
   readonly path: string | undefined;
   /** The schema version, which only a database that was created for named writes can have above 1. */
@@ -64,19 +47,15 @@ export class Database {
    * The replicated state of the write turn: which node holds the lease to write, and which nodes wait for it. It is stored with the next
    * commit.
    */
-  turn: TurnState;
+  turn: WriteTurnState;
 
   /**
    * The log entries that have written since the last commit, kept so that they can be redone after a rollback. Undefined if there are other
    * uncommitted writes, which a rollback would lose.
    */
-  uncommittedEntries: Entry[] | undefined = [];
+  uncommittedEntries: SqlLogEntry[] | undefined = [];
 
-  /**
-   * A lock flag that is 1 while the WAL checkpoint thread has exclusive use of the database. That thread resets it to 0 and notifies
-   * waiters.
-   */
-  readonly lent = new Int32Array(new SharedArrayBuffer(4));
+  readonly checkpointerLock = new CheckpointerLock();
 
   /** The error that kept executed commands from being written for good, if any. The database must then execute nothing more. */
   failure: unknown;
@@ -90,8 +69,8 @@ export class Database {
   /** Present if the database is a file. */
   walResetGate: WalResetGate | undefined;
 
-  /** Called after each commit. */
-  onCommit: () => void = () => {};
+  /** Called after each commit, with the `uncommittedEntries` before it. */
+  onCommit: (entries: readonly SqlLogEntry[] | undefined) => void = () => {};
 
   /** Called before the database is closed. */
   beforeClose: () => void = () => {};
@@ -99,21 +78,18 @@ export class Database {
   /** Called after the database is closed. */
   afterClose: () => void = () => {};
 
-  protected readonly connection: Connection;
-  protected readonly metadata: Metadata;
+  readonly connection: Connection;
+  protected readonly metadata: MetadataTable;
   readonly #statements: Readonly<Record<'begin' | 'commit' | 'pages', Statement>>;
-  readonly #pageBytes: number;
   #inTransaction = false;
   /** True if the shared transaction was rolled back for lack of space, so that the next one must redo `uncommittedEntries`. */
   #mustRedo = false;
   /** True if a slot has failed for lack of space. Only its success, and no commit, then ends the shortage. */
   #hasSlotFailed = false;
   #slotStart: SlotStart | undefined;
-  #storedTurn: TurnState;
+  #storedTurn: WriteTurnState;
   #foreignKeysOff = false;
   #bytes: number | undefined;
-  /** The committed contents of an in-memory database, kept from a snapshot that rolled a draft back until the next write. */
-  #image: { readonly base: number; readonly bytes: Uint8Array } | undefined;
   #commitWaiters: { resolve(): void; reject(error: unknown): void }[] = [];
 
   /** `create` sets up a new database. Rethrows SQLite's errors. */
@@ -131,9 +107,9 @@ export class Database {
       if (db.prepare("SELECT 1 FROM sqlite_schema WHERE name = '_synod'").get() === undefined) create(db);
       else createGuardTriggers(db, this.runner.schema);
       const { version, digest } = db.prepare('SELECT * FROM _synod').get() as Readonly<Record<'version' | 'digest', number>>;
-      this.metadata = new Metadata(db);
+      this.metadata = new MetadataTable(db);
       if (this.metadata.get('format') !== undefined) this.runner.useFormat8();
-      this.turn = this.#storedTurn = this.metadata.get<TurnState>('turn') ?? INITIAL_TURN;
+      this.turn = this.#storedTurn = this.metadata.get<WriteTurnState>('turn') ?? INITIAL_TURN;
       this.progress = new ApplyProgress(db);
       this.runner.digest = digest;
       this.version = version;
@@ -142,8 +118,8 @@ export class Database {
         commit: db.prepare('COMMIT'),
         pages: db.prepare('PRAGMA page_count').pluck(),
       };
-      this.#pageBytes = db.pragma('page_size', { simple: true }) as number;
-      this.executor = new Executor(this.runner);
+      this.pageBytes = db.pragma('page_size', { simple: true }) as number;
+      this.executor = new StatementExecutor(this.runner);
       this.reader = new CommittedReader(this);
     } catch (error) {
       db.close();
@@ -168,7 +144,7 @@ export class Database {
    * The size of the database in bytes. It is measured at most once per commit, because the Paxos learner reads it several times per slot.
    */
   get bytes(): number {
-    this.#bytes ??= (this.#statements.pages.get() as number) * this.#pageBytes;
+    this.#bytes ??= (this.#statements.pages.get() as number) * this.pageBytes;
     return this.#bytes;
   }
 
@@ -189,7 +165,7 @@ export class Database {
    * Rolls back any draft, then throws if the database has failed. An unnoticed rollback of the shared transaction by SQLite is a failure:
    * the lost commands were already acknowledged, and later ones would be committed without them.
    */
-  protected claimConnection(): void {
+  protected rollBackDraftAndCheck(): void {
     try {
       this.runner.drafts.close();
     } catch (error) {
@@ -201,21 +177,21 @@ export class Database {
   }
 
   /** Commits, and leaves the connection without a transaction or a draft. */
-  protected makeIdle(): void {
-    this.claimConnection();
+  endTransaction(): void {
+    this.rollBackDraftAndCheck();
     this.commit();
-    this.#waitForCheckpointer();
+    this.checkpointerLock.wait();
     this.#bytes = undefined;
   }
 
-  openDraft(owner: object, withoutForeignKeys: boolean): void {
-    this.makeIdle();
+  beginDraft(owner: object, withoutForeignKeys: boolean): void {
+    this.endTransaction();
     this.runner.drafts.open(owner, withoutForeignKeys);
   }
 
   /** If the draft holds exactly the changes of the log entry with this id, turns it into the shared transaction, and returns true. */
-  adoptDraft(entry: string): boolean {
-    const draft = this.runner.drafts.adopt(entry);
+  promoteDraftOf(entry: string): boolean {
+    const draft = this.runner.drafts.takeChangesOf(entry);
     if (draft === undefined) return false;
     this.runner.digest = draft.checksums.reduce(extendDigest, this.runner.digest);
     this.#inTransaction = true;
@@ -225,23 +201,23 @@ export class Database {
 
   /** Starts the shared transaction unless it is open. */
   begin(): void {
-    this.claimConnection();
+    this.rollBackDraftAndCheck();
     if (this.#inTransaction) return;
-    this.#waitForCheckpointer();
+    this.checkpointerLock.wait();
     this.#statements.begin.run();
     this.#inTransaction = true;
     if (this.#mustRedo) this.#redo(this.uncommittedEntries ?? []);
   }
 
   /** Rolls back the shared transaction, and starts another with the writes of `entries`. The digest stays as it is. */
-  restartTransaction(entries: readonly Entry[]): void {
+  restartTransaction(entries: readonly SqlLogEntry[]): void {
     this.#rollBack();
     this.#statements.begin.run();
     this.#inTransaction = true;
     this.#redo(entries);
   }
 
-  #redo(entries: readonly Entry[]): void {
+  #redo(entries: readonly SqlLogEntry[]): void {
     const { digest } = this.runner;
     try {
       for (const transaction of entries.flatMap(unpackTransactions)) this.executor.replay(transaction);
@@ -254,7 +230,7 @@ export class Database {
   #rollBack(): void {
     this.#inTransaction = false;
     if (this.connection.inTransaction) this.connection.exec('ROLLBACK');
-    this.runner.deferKeys(false);
+    this.runner.deferForeignKeys(false);
     this.runner.schemaRolledBack();
   }
 
@@ -263,26 +239,9 @@ export class Database {
    * it before the first command of a slot.
    */
   disableForeignKeys(): void {
-    this.makeIdle();
+    this.endTransaction();
     this.connection.pragma('foreign_keys = OFF');
     this.#foreignKeysOff = true;
-  }
-
-  /** Runs VACUUM. This commits first, so call it before the first command of a slot. It may run again after a crash, which is harmless. */
-  vacuum(): void {
-    this.makeIdle();
-    this.connection.exec('VACUUM');
-  }
-
-  /** Throws if VACUUM would lack space. It builds the same temporary copy but discards it, because VACUUM itself may renumber rows. */
-  tryVacuum(): void {
-    this.makeIdle();
-    this.connection.exec("VACUUM INTO ''");
-    if (this.path === undefined) return;
-    const { bavail, bsize } = statfsSync(this.path);
-    const walBytes = this.bytes - (this.connection.pragma('freelist_count', { simple: true }) as number) * this.#pageBytes;
-    if (walBytes > bavail * bsize)
-      throw sqliteError('FULL', `VACUUM needs ${walBytes} bytes next to the database, and the disk has ${bavail * bsize}. Free up space`);
   }
 
   /** Switches to the rules of log format 8 from the next command on. */
@@ -302,7 +261,7 @@ export class Database {
   /** Call it before each command. At the first one of a slot, it ends the transaction if that must not span slots. */
   beforeCommand(slot: number): void {
     const { progress } = this;
-    if (progress.countIn(slot) > 0) return;
+    if (progress.executedCallsIn(slot) > 0) return;
     if (this.#foreignKeysOff || this.#mustRedo) this.commit();
     const entries = this.uncommittedEntries?.length ?? 0;
     this.#slotStart = {
@@ -377,6 +336,7 @@ export class Database {
     this.#storedTurn = this.turn;
     this.#inTransaction = false;
     this.progress.onCommit();
+    const entries = this.uncommittedEntries;
     this.uncommittedEntries = [];
     if (this.#slotStart !== undefined) this.#slotStart.entries = 0;
     this.#bytes = undefined;
@@ -384,9 +344,9 @@ export class Database {
     if (!this.#hasSlotFailed) this.shortage = undefined;
     if (this.#foreignKeysOff) this.connection.pragma('foreign_keys = ON');
     this.#foreignKeysOff = false;
-    if (this.#image?.base !== this.base) this.#image = undefined;
+    this.copier.onCommit();
     this.reader.onCommit();
-    this.onCommit();
+    this.onCommit(entries);
     for (const { resolve } of this.#commitWaiters.splice(0)) resolve();
   }
 
@@ -407,89 +367,25 @@ export class Database {
   }
 
   /** Commits, and calls `next`. On a full disk, both happen later. Rejects if the database is closed first. */
-  onceCommitted(next: () => Promise<void>): Promise<void> {
+  commitAndThen(next: () => Promise<void>): Promise<void> {
     if (this.tryCommit()) return next();
     return new Promise((resolve, reject) => this.#commitWaiters.push({ resolve: () => resolve(next()), reject }));
   }
 
-  /** Present while a draft is open. A checkpoint then stores this instead of committing, which would roll the draft back. */
-  get pendingProgress(): PendingProgress | undefined {
-    return this.#hasDraft ? { committedNext: this.progress.committedNext, turn: this.turn } : undefined;
-  }
-
-  /** Advances a newly opened database to the slot `next` of a checkpoint, if it lacks only the checkpoint's pending progress. */
-  applyPendingProgress({ committedNext, turn }: PendingProgress, next: number): void {
-    if (this.progress.next !== committedNext || committedNext >= next) return;
-    this.begin();
-    this.turn = turn;
-    this.progress.markApplied(next - 1);
-    this.tryCommit();
-  }
-
-  get #hasDraft(): boolean {
-    return this.runner.drafts.isOpen && this.failure === undefined;
-  }
-
   /** Commits and lends the database to the WAL checkpoint thread. Writes block until that thread returns it. */
   lendToCheckpointer(): void {
-    this.claimConnection();
-    this.commit();
-    Atomics.store(this.lent, 0, 1);
+    this.endTransaction();
+    this.checkpointerLock.lend();
   }
 
-  get isLentToCheckpointer(): boolean {
-    return Atomics.load(this.lent, 0) === 1;
-  }
-
-  /** Blocks until the WAL checkpoint thread has returned the database. */
-  #waitForCheckpointer(): void {
-    Atomics.wait(this.lent, 0, 1);
-  }
-
-  /** Enables or disables SQLite's automatic WAL checkpoints, which run at some commits. */
-  set autoCheckpoint(isEnabled: boolean) {
-    this.connection.pragma(`wal_autocheckpoint = ${isEnabled ? 1000 : 0}`);
-  }
-
-  /**
-   * Prepares the database to be copied to another node: commits, and records which commands are still to be replayed. While a draft is
-   * open, only entries without writes are uncommitted. This then keeps the draft, and returns the pages that the commit would change.
-   */
-  prepareForCopy(): PageOverlay {
-    const overlay = this.#hasDraft ? this.#progressPages() : undefined;
-    if (overlay !== undefined) return overlay;
-    this.claimConnection();
-    this.commit();
-    this.#waitForCheckpointer();
-    if (!this.progress.isPositionStored) this.progress.writePosition();
-    return new Map();
-  }
-
-  #progressPages(): PageOverlay | undefined {
-    return progressPages(this.connection, this.#pageBytes, (scratch) => {
-      scratch.prepare('UPDATE _synod SET next = ?, come = ?').run(this.progress.next, this.progress.position);
-      new Metadata(scratch).set('turn', this.turn);
-    });
-  }
-
-  /** Returns the committed bytes of an in-memory database. Of the calls between two writes, only the first rolls a draft back. */
-  serialize(): Uint8Array {
-    const [image, hasDraft] = [this.#image, this.#hasDraft];
-    const overlay = hasDraft && image?.base === this.base ? this.#progressPages() : undefined;
-    if (image !== undefined && overlay !== undefined) {
-      const bytes = Buffer.from(image.bytes);
-      for (const [page, contents] of overlay) bytes.set(contents, (page - 1) * this.#pageBytes);
-      return bytes;
-    }
-    this.claimConnection();
-    this.prepareForCopy();
-    const bytes = this.connection.serialize();
-    if (hasDraft) this.#image = { base: this.base, bytes };
-    return bytes;
+  /** Lets another process write to the file without committing. The next write here calls `reclaim`, which must end that process. */
+  lendWriteLock(reclaim: () => void): void {
+    this.endTransaction();
+    if (this.path !== undefined) this.runner.drafts.lendWriteLock(reclaim);
   }
 
   close(): void {
-    this.#waitForCheckpointer();
+    this.checkpointerLock.wait();
     for (const { reject } of this.#commitWaiters.splice(0)) reject(this.failure ?? this.shortage);
     this.reader.close();
     this.beforeClose();

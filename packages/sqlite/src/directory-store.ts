@@ -48,9 +48,9 @@ export class DirectoryStore implements DatabaseStore {
   readonly onDisk = {
     checkpoint: (db: Database): Uint8Array => {
       const files = this.#files.get(db) as DatabaseFileHandles;
-      const { pendingProgress } = db;
+      const { pendingProgress } = db.copier;
       const makeDurable = (): Promise<void> => files.sync();
-      const synced = pendingProgress === undefined ? db.onceCommitted(makeDurable) : makeDurable();
+      const synced = pendingProgress === undefined ? db.commitAndThen(makeDurable) : makeDurable();
       this.#synced = Promise.all([this.#synced, synced]).then(() => {});
       this.#synced.catch(() => {});
       // Check that the database file was not deleted or replaced, because the log will be truncated up to this checkpoint.
@@ -97,7 +97,7 @@ export class DirectoryStore implements DatabaseStore {
   }
 
   pagesOf(db: Database): Iterable<Uint8Array> {
-    const overlay = db.prepareForCopy();
+    const overlay = db.copier.prepareFile();
     const pages: PageStream = new PageStream(this.#files.get(db) as DatabaseFileHandles, overlay, () => this.#pageStreams.delete(pages));
     this.#pageStreams.add(pages);
     return pages;
@@ -160,7 +160,7 @@ export class DirectoryStore implements DatabaseStore {
       );
     }
     const [pendingProgress] = /\{.*/s.exec(checkpoint) ?? [];
-    if (pendingProgress !== undefined) db.applyPendingProgress(JSON.parse(pendingProgress), checkpointSlot);
+    if (pendingProgress !== undefined) db.copier.applyPendingProgress(JSON.parse(pendingProgress), checkpointSlot);
     const { next, firstStoredSlot } = db.progress;
     db.progress.replayPosition = checkpointSlot;
     if (next >= checkpointSlot && firstStoredSlot <= checkpointSlot && db.version >= version) {

@@ -5,7 +5,7 @@ import { StatementCache } from './statement-cache.js';
 interface Host {
   readonly schemaEpoch: number;
   readonly isSchemaStateless: boolean;
-  deferKeys(isOn: boolean): void;
+  deferForeignKeys(isOn: boolean): void;
   prepareSchemaRollback(): void;
   /** Notifies the connection's owner that schema changes were rolled back. */
   schemaRolledBack(): void;
@@ -26,7 +26,7 @@ export class DraftSavepoints {
   #open: { readonly owner: object; readonly areKeysOff: boolean; readonly schemaEpoch: number } | undefined;
   /** The state at each savepoint, outermost first. */
   #marks: { readonly checksums: number; schemaEpoch: number }[] = [];
-  /** The id of the submitted log entry that contains exactly the open draft's tentative changes, once `seal` has been called. */
+  /** The id of the submitted log entry that contains exactly the open draft's tentative changes, once `keepForEntry` has been called. */
   #sealedEntry: string | undefined;
   /** Ends the process to which the open draft has lent SQLite's write lock. */
   #reclaim: (() => void) | undefined;
@@ -57,20 +57,20 @@ export class DraftSavepoints {
   }
 
   /**
-   * Records that the log entry with this id contains exactly the uncommitted speculative changes, so that `adopt` can keep them instead of
+   * Records that the log entry with this id contains exactly the uncommitted speculative changes, so that `takeChangesOf` can keep them instead of
    * replaying the entry. No changes may follow. Returns false if a replay could give a different result.
    */
-  seal(owner: object, entry: string): boolean {
+  keepForEntry(owner: object, entry: string): boolean {
     if (!this.isOpenFor(owner) || !this.host.isSchemaStateless) return false;
     this.#sealedEntry = entry;
     return true;
   }
 
   /**
-   * Keeps the uncommitted speculative changes instead of replaying this log entry, if `seal` tied them to it. They ran on the state to which
+   * Keeps the uncommitted speculative changes instead of replaying this log entry, if `keepForEntry` tied them to it. They ran on the state to which
    * the entry applies, because any other write would have rolled them back.
    */
-  adopt(entry: string): AdoptedDraft | undefined {
+  takeChangesOf(entry: string): AdoptedDraft | undefined {
     if (this.#open === undefined || this.#sealedEntry !== entry || !this.db.inTransaction) return undefined;
     const { areKeysOff } = this.#open;
     this.#open = this.#sealedEntry = undefined;
@@ -78,7 +78,7 @@ export class DraftSavepoints {
   }
 
   /** Sets a savepoint, and returns its depth. */
-  mark(): number {
+  setSavepoint(): number {
     const depth = this.#marks.length;
     this.#run(`SAVEPOINT s${depth}`);
     this.#marks.push({ checksums: this.checksums.length, schemaEpoch: this.host.schemaEpoch });
@@ -92,7 +92,7 @@ export class DraftSavepoints {
   }
 
   /** Rolls back to a savepoint, which stays set. */
-  undo(depth: number): void {
+  rollBackTo(depth: number): void {
     const mark = this.#marks[depth] as { readonly checksums: number; schemaEpoch: number };
     const hasSchemaChanged = this.host.schemaEpoch !== mark.schemaEpoch;
     if (hasSchemaChanged) this.host.prepareSchemaRollback();
@@ -107,7 +107,7 @@ export class DraftSavepoints {
    * Rolls the draft back, so that another process can take SQLite's write lock. The draft still counts as open, which postpones commits.
    * `close` calls `reclaim`, which must end that process.
    */
-  lend(reclaim: () => void): void {
+  lendWriteLock(reclaim: () => void): void {
     this.close();
     this.#open = { owner: reclaim, areKeysOff: false, schemaEpoch: this.host.schemaEpoch };
     this.#reclaim = reclaim;
@@ -121,7 +121,7 @@ export class DraftSavepoints {
     this.#sealedEntry = this.#reclaim = undefined;
     if (this.db.inTransaction) this.#run('ROLLBACK');
     this.#open = undefined;
-    this.host.deferKeys(false);
+    this.host.deferForeignKeys(false);
     if (open.areKeysOff) this.db.pragma('foreign_keys = ON');
     if (this.host.schemaEpoch !== open.schemaEpoch) this.host.schemaRolledBack();
   }

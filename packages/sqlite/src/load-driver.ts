@@ -22,6 +22,11 @@ export const connect = (at: string | Uint8Array, options?: { readonly readonly: 
 /** Returns the module specifier with which a worker thread can `require` the same driver. */
 export const driverModule = (): string => (loadedDriver ??= load()).module;
 
+/** Selects the driver by the `driverModule()` of another process. */
+export const useDriverModule = (module: string): void => {
+  loadedDriver = module === 'node:sqlite' ? { driver: nodeSqlite() as Driver, module } : load(module);
+};
+
 let version: string | undefined;
 
 /** Returns the SQLite version, such as `3.53.1`. */
@@ -38,13 +43,13 @@ export const sqliteVersion = (): string => {
  * Loads `better-sqlite3` if it is installed, because it is faster and its SQLite version does not depend on the Node version. Falls back to
  * `node:sqlite`.
  */
-const load = (): LoadedDriver => {
+const load = (module?: string): LoadedDriver => {
   try {
     const require = createRequire(import.meta.url);
-    const better = require('better-sqlite3') as Driver;
+    const better = (module === undefined ? require('better-sqlite3') : require(module)) as Driver;
     // The native binary is loaded on first use. It is missing if packages were installed without running their install scripts.
     new better(':memory:').close();
-    return { driver: better, module: require.resolve('better-sqlite3') };
+    return { driver: better, module: module ?? require.resolve('better-sqlite3') };
   } catch (cause) {
     const builtIn = nodeSqlite();
     if (builtIn !== undefined) return { driver: builtIn, module: 'node:sqlite' };

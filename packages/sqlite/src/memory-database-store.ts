@@ -13,7 +13,7 @@ export class MemoryDatabaseStore implements DatabaseStore {
   }
 
   pagesOf(db: Database): Iterable<Uint8Array> {
-    const all = db.serialize();
+    const all = db.copier.serialize();
     return (function* () {
       for (let at = 0; at < all.length; at += CHUNK_BYTES) yield all.subarray(at, at + CHUNK_BYTES);
     })();
@@ -21,7 +21,7 @@ export class MemoryDatabaseStore implements DatabaseStore {
 
   /** Opens a connection to a copy of the database, because an in-memory database has no WAL with which a reader could keep a snapshot. */
   readerOf(db: Database): Connection {
-    return connect(db.serialize());
+    return connect(db.copier.serialize());
   }
 
   receiveSnapshot(): SnapshotReceiver {

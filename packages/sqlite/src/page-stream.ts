@@ -1,8 +1,8 @@
 import { readSync } from 'node:fs';
+import type { PageOverlay } from './database-copier.js';
 import type { DatabaseFileHandles } from './database-file-handles.js';
 import type { Connection } from './driver-types.js';
 import { connect } from './load-driver.js';
-import type { PageOverlay } from './progress-pages.js';
 import { ReadAhead } from './read-ahead.js';
 
 const CHUNK_BYTES = 64 * 1024;

@@ -50,44 +50,21 @@ export const withRecursionLimit = (sql: string): string => {
   return insertions.sort(([a], [b]) => b - a).reduce((text, [at, inserted]) => text.slice(0, at) + inserted + text.slice(at), sql);
 };
 
-export const recursionError = (limit = `${MAX_RECURSION_STEPS} steps`): TransactionError =>
+export const recursionError = (): TransactionError =>
   sqliteError(
     'INTERRUPT',
-    `a recursive query took more than ${limit}. If the rows form a cycle, use UNION instead of UNION ALL, or limit the depth`,
+    `a recursive query took more than ${MAX_RECURSION_STEPS} steps. If the rows form a cycle, use UNION instead of UNION ALL, or limit the depth`,
   );
-
-/** Number of steps between two readings of the clock. */
-const CLOCK_INTERVAL_STEPS = 64;
 
 /** Limits recursive queries by defining `_synod_step()` on a connection. */
 export class RecursionLimit {
   /** Steps left for the current statement. Reset it before each statement. */
   remaining = MAX_RECURSION_STEPS;
-  #maxMs = Number.POSITIVE_INFINITY;
-  #startedAt: number | undefined;
 
   constructor(db: Connection) {
     db.function('_synod_step', {}, () => {
       if (--this.remaining < 0) throw recursionError();
-      if (this.remaining % CLOCK_INTERVAL_STEPS !== 0) return 1;
-      this.#startedAt ??= performance.now();
-      if (performance.now() - this.#startedAt > this.#maxMs) throw recursionError(`${this.#maxMs} ms`);
       return 1;
     });
-  }
-
-  /**
-   * Runs a statement with the limit on steps, and one on time: steps that extend a string get ever slower. Use it only for a statement that
-   * is not in the log yet, because the time differs between nodes.
-   */
-  within<T>(maxMs: number, run: () => T): T {
-    this.remaining = MAX_RECURSION_STEPS;
-    this.#maxMs = maxMs;
-    this.#startedAt = undefined;
-    try {
-      return run();
-    } finally {
-      this.#maxMs = Number.POSITIVE_INFINITY;
-    }
   }
 }

@@ -1,57 +1,10 @@
 import { TransactionError } from './transaction-error.js';
 
 /** Names of SQLite's primary result codes, indexed by number. (https://www.sqlite.org/rescode.html) */
-const PRIMARY = [
-  ...[
-    'OK',
-    'ERROR',
-    'INTERNAL',
-    'PERM',
-    'ABORT',
-    'BUSY',
-    'LOCKED',
-    'NOMEM',
-    'READONLY',
-    'INTERRUPT',
-    'IOERR',
-    'CORRUPT',
-    'NOTFOUND',
-    'FULL',
-  ],
-  ...[
-    'CANTOPEN',
-    'PROTOCOL',
-    'EMPTY',
-    'SCHEMA',
-    'TOOBIG',
-    'CONSTRAINT',
-    'MISMATCH',
-    'MISUSE',
-    'NOLFS',
-    'AUTH',
-    'FORMAT',
-    'RANGE',
-    'NOTADB',
-  ],
-];
+const PRIMARY = `OK ERROR INTERNAL PERM ABORT BUSY LOCKED NOMEM READONLY INTERRUPT IOERR CORRUPT NOTFOUND FULL
+  CANTOPEN PROTOCOL EMPTY SCHEMA TOOBIG CONSTRAINT MISMATCH MISUSE NOLFS AUTH FORMAT RANGE NOTADB`.split(/\s+/);
 /** Suffixes of the `SQLITE_CONSTRAINT_*` error codes that callers see, indexed by the second byte of the numeric code. */
-const CONSTRAINTS = [
-  ...[
-    '',
-    'CHECK',
-    'COMMITHOOK',
-    'FOREIGNKEY',
-    'FUNCTION',
-    'NOTNULL',
-    'PRIMARYKEY',
-    'TRIGGER',
-    'UNIQUE',
-    'VTAB',
-    'ROWID',
-    'PINNED',
-    'DATATYPE',
-  ],
-];
+const CONSTRAINTS = ['', ...'CHECK COMMITHOOK FOREIGNKEY FUNCTION NOTNULL PRIMARYKEY TRIGGER UNIQUE VTAB ROWID PINNED DATATYPE'.split(' ')];
 
 /** Other extended result codes that this package needs to distinguish. */
 const EXTENDED: Readonly<Record<number, string>> = {

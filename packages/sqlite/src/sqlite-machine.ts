@@ -18,9 +18,9 @@ import type { DatabaseStore, Opener } from './database-store.js';
 import { EncodedReply, type Reply, replyCodec } from './encoded-reply.js';
 import { sqliteVersion } from './load-driver.js';
 import { applyEntry } from './statements/apply-entry.js';
-import { BARRIER, type Entry } from './statements/entry.js';
+import { BARRIER, type SqlLogEntry } from './statements/entry.js';
 import { LocalReplica, type NodeServices } from './statements/local-replica.js';
-import { TurnMonitor } from './turn-monitor.js';
+import { WriteTurnMonitor } from './write-turn-monitor.js';
 
 /**
  * Time in ms for which consecutive log entries of SQL statements share one SQLite transaction, because a commit costs as much as several
@@ -32,7 +32,7 @@ const COMMIT_INTERVAL_MS = 10;
 const RETRY_PAUSE = { times: 10, minMs: 1000, maxMs: 60_000 };
 
 /** A SQLite database as a replicated state machine. A command is a batch of SQL transactions. */
-export class SqliteMachine<Db extends Database = Database, Command extends object = Entry, Query = typeof BARRIER>
+export class SqliteMachine<Db extends Database = Database, Command extends object = SqlLogEntry, Query = typeof BARRIER>
   implements StateMachine<Command, EncodedReply | Reply, Query, unknown>, MachineVersions
 {
   readonly codecs: { readonly command: Codec<Command>; readonly result: typeof replyCodec };
@@ -48,7 +48,7 @@ export class SqliteMachine<Db extends Database = Database, Command extends objec
   #commitTimer: Subscription | undefined;
   readonly #scheduler: SchedulerLike;
   readonly #localReplica: LocalReplica | undefined;
-  readonly #turnMonitor: TurnMonitor | undefined;
+  readonly #turnMonitor: WriteTurnMonitor | undefined;
   /** While the database lacks space, the time of the next attempt. */
   #retryAt: number | undefined;
 
@@ -62,8 +62,8 @@ export class SqliteMachine<Db extends Database = Database, Command extends objec
   ) {
     this.codecs = { command, result: replyCodec };
     this.#scheduler = services?.scheduler ?? asyncScheduler;
-    this.#localReplica = services && new LocalReplica(services, () => this.#trustedDatabase);
-    this.#turnMonitor = services && new TurnMonitor(() => services.scheduler.now());
+    this.#localReplica = services && new LocalReplica(services, () => this.#trustedDatabase, warn);
+    this.#turnMonitor = services && new WriteTurnMonitor(() => services.scheduler.now());
     this.repair = new DatabaseRepair(
       store,
       () => this.#db,
@@ -76,7 +76,7 @@ export class SqliteMachine<Db extends Database = Database, Command extends objec
       checkpoint: () => [onDisk.checkpoint(this.database)],
       sync: () => onDisk.sync(),
       saved: () => onDisk.saved(this.database),
-      isBusy: () => this.#db?.isLentToCheckpointer === true || this.#pauseMs > 0,
+      isBusy: () => this.#db?.checkpointerLock.isLent === true || this.#pauseMs > 0,
       stalled: () => this.#stallReason,
       discard: () => this.#db?.discard(),
       isRelocatable: () => true,
@@ -118,7 +118,7 @@ export class SqliteMachine<Db extends Database = Database, Command extends objec
   }
 
   /** Runs an attempt to write. If it lacks space, pauses the replica. Logs the start and the end of such a stall. */
-  #attempt<T>(write: () => T): T {
+  #writeOrPause<T>(write: () => T): T {
     const startedAt = this.#scheduler.now();
     try {
       const result = write();
@@ -155,7 +155,7 @@ export class SqliteMachine<Db extends Database = Database, Command extends objec
   }
 
   validate(command: Command): void {
-    if (typeof (command as Partial<Entry> | undefined)?.writer !== 'string')
+    if (typeof (command as Partial<SqlLogEntry> | undefined)?.writer !== 'string')
       throw new TypeError('submit statements through node.of(database), not through its group');
   }
 
@@ -167,7 +167,7 @@ export class SqliteMachine<Db extends Database = Database, Command extends objec
       if (storedResult !== undefined) return new EncodedReply(storedResult);
       throw new StorageError('STATE_LOST', `the database is at slot ${db.progress.next}, and has no stored results for slot ${at.index}`);
     }
-    const result = this.#attempt(() => {
+    const result = this.#writeOrPause(() => {
       db.beforeCommand(at.index);
       return this.execute(db, command, at);
     });
@@ -188,7 +188,7 @@ export class SqliteMachine<Db extends Database = Database, Command extends objec
     }
     db.useFormat8();
     try {
-      return applyEntry(db, command as Entry, at, this.warn);
+      return applyEntry(db, command as SqlLogEntry, at, this.warn);
     } catch (error) {
       this.repair.replayFailed(error);
       throw error;
@@ -222,7 +222,7 @@ export class SqliteMachine<Db extends Database = Database, Command extends objec
   /** Commits, and returns false if that fails. The next command then gets the error, so that the node waits or stops in an orderly way. */
   protected commitInBackground(): boolean {
     try {
-      if (!this.#isClosed) this.#attempt(() => this.#db?.commit());
+      if (!this.#isClosed) this.#writeOrPause(() => this.#db?.commit());
       return true;
     } catch {
       return false;
@@ -277,7 +277,7 @@ export class SqliteMachine<Db extends Database = Database, Command extends objec
     this.commitInBackground();
     this.#isClosed = true;
     this.#commitTimer?.unsubscribe();
-    this.#localReplica?.readers.close();
+    this.#localReplica?.processes.close();
     this.repair.reset();
     this.#db?.close();
   }

@@ -5,7 +5,7 @@ import { digestOf } from './digest.js';
 import { DraftSavepoints } from './draft-savepoints.js';
 import type { Connection, Statement } from './driver-types.js';
 import { withGuardTriggers } from './guard-triggers.js';
-import { RecursionLimit } from './recursion-limit.js';
+import { MAX_RECURSION_STEPS, RecursionLimit } from './recursion-limit.js';
 import { isLocalCorruption } from './result-codes.js';
 import { RowChecksum } from './row-checksum.js';
 import { changedObjects, readSchema, reloadSchema, type Schema } from './schema-catalog.js';
@@ -78,13 +78,13 @@ export class StatementRunner {
     this.#isFormat8 = true;
   }
 
-  /** Runs one SQL statement with its time and randomness. Recursion is limited unless `maxMs` is undefined, as in a replay. */
-  run<T>(environment: SqlEnvironment, maxMs: number | undefined, run: () => T): T {
-    this.recursion.remaining = Number.POSITIVE_INFINITY;
+  /** Runs one SQL statement with its time and randomness. A replay must not limit recursion. */
+  run<T>(environment: SqlEnvironment, limitsRecursion: boolean, run: () => T): T {
+    this.recursion.remaining = limitsRecursion ? MAX_RECURSION_STEPS : Number.POSITIVE_INFINITY;
     this.#sqlEnvironment = environment;
     this.rowChecksum.startStatement('untyped');
     try {
-      return maxMs === undefined ? run() : this.recursion.within(maxMs, run);
+      return run();
     } catch (error) {
       if (isLocalCorruption(error)) this.onCorruption(error);
       throw error;
@@ -173,7 +173,7 @@ export class StatementRunner {
     this.#resetLastInsertStatement.run();
   }
 
-  deferKeys(isOn: boolean): void {
+  deferForeignKeys(isOn: boolean): void {
     if (isOn !== this.#defersKeys) this.connection.exec(`PRAGMA defer_foreign_keys = ${Number(isOn)}`);
     this.#defersKeys = isOn;
   }

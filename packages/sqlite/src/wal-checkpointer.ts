@@ -96,7 +96,7 @@ export class WalCheckpointer {
     private readonly file: DatabaseFileHandles,
     private readonly db: Database,
   ) {
-    db.autoCheckpoint = false;
+    db.connection.pragma('wal_autocheckpoint = 0');
   }
 
   /** Called after each commit. Starts a checkpoint if enough frames are pending. */
@@ -115,7 +115,7 @@ export class WalCheckpointer {
   /** Starts a checkpoint unless one is running, however few frames are pending. */
   checkpointNow(): void {
     if (this.#isFinalPassDue) this.#startFinalPass();
-    else if (!this.#isCheckpointing && !this.#isStopped && !this.db.isLentToCheckpointer) this.#startPass(this.file.frames);
+    else if (!this.#isCheckpointing && !this.#isStopped && !this.db.checkpointerLock.isLent) this.#startPass(this.file.frames);
   }
 
   /** Stops the worker, and calls `onClosed` once the worker has no files open. */
@@ -175,7 +175,7 @@ export class WalCheckpointer {
   }
 
   #startWorker(): Worker {
-    const workerData = { module: driverModule(), path: this.file.path, file: this.file.file, lent: this.db.lent };
+    const workerData = { module: driverModule(), path: this.file.path, file: this.file.file, lent: this.db.checkpointerLock.flag };
     const worker = new Worker(WORKER_SOURCE, { eval: true, workerData, execArgv: [] });
     worker.unref();
     worker.on('message', (checkpointReply: CheckpointReply) => this.#onReply(checkpointReply));
@@ -186,8 +186,8 @@ export class WalCheckpointer {
 
   #fallBackToAutoCheckpoint(): void {
     this.#worker = undefined;
-    Atomics.store(this.db.lent, 0, 0);
-    if (!this.#isStopped) this.db.autoCheckpoint = true;
+    Atomics.store(this.db.checkpointerLock.flag, 0, 0);
+    if (!this.#isStopped) this.db.connection.pragma('wal_autocheckpoint = 1000');
     this.#isStopped = true;
   }
 }

@@ -17,7 +17,7 @@ export class WalResetGate {
   constructor(private readonly wal: { readonly walFrames: number; checkpointNow(): void }) {}
 
   /** Resolves when a snapshot may be opened, and at the latest after `maxMs`. */
-  async pass(maxMs: number): Promise<void> {
+  async waitUntilOpen(maxMs: number): Promise<void> {
     const frames = this.wal.walFrames;
     if (frames < LONG_WAL_FRAMES) this.#limit = LONG_WAL_FRAMES;
     if (frames < this.#limit) return;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { planOf } from '../../../packages/sqlite/dist/statements/classify-statement.js';
+import { classifyStatement } from '../../../packages/sqlite/dist/statements/classify-statement.js';
 
 test.each([
   ["/* first */ SELECT 'delete'", { kind: 'read' }],
@@ -22,7 +22,7 @@ test.each([
   ['PRAGMA legacy_alter_table = ON', { kind: 'legacy alter', isOn: true }],
   ['RELEASE sp0', { kind: 'release', name: 'sp0' }],
 ])('%s is planned as %o', (sql, plan) => {
-  expect(planOf(sql)).toEqual(plan);
+  expect(classifyStatement(sql)).toEqual(plan);
 });
 
 test.each([
@@ -41,5 +41,5 @@ test.each([
   'INSERT OR ROLLBACK INTO items VALUES (1)',
   "SELECT '\ud800'",
 ])('%j is refused', (sql) => {
-  expect(() => planOf(sql)).toThrow(expect.objectContaining({ code: 'SQLITE_MISUSE' }));
+  expect(() => classifyStatement(sql)).toThrow(expect.objectContaining({ code: 'SQLITE_MISUSE' }));
 });

@@ -7,7 +7,6 @@ import type { Connection, Statement } from '../../../packages/sqlite/dist/driver
 import { connect } from '../../../packages/sqlite/dist/load-driver.js';
 import { MemoryDatabaseStore } from '../../../packages/sqlite/dist/memory-database-store.js';
 import { applyEntry } from '../../../packages/sqlite/dist/statements/apply-entry.js';
-import { ReaderPool } from '../../../packages/sqlite/dist/statements/reader-pool.js';
 import { directory } from '../../support/machine.js';
 import { startVirtual, virtualClients } from '../cluster.js';
 import { buildDriver } from '../driver.js';
@@ -81,7 +80,7 @@ test('after a crash, a checkpoint taken during a transaction restores the positi
   const db = store.create((at) => new Database(at));
   onTestFinished(() => db.close());
   renew(db, 0);
-  db.openDraft(store, false);
+  db.beginDraft(store, false);
   renew(db, 1);
   const checkpoint = store.onDisk.checkpoint(db);
   await store.onDisk.sync();
@@ -100,7 +99,7 @@ test.each([true, false])('a snapshot during a transaction is complete, and lacks
   onTestFinished(() => db.close());
   renew(db, 0);
   for (const slot of [1, 2]) {
-    db.openDraft(store, false);
+    db.beginDraft(store, false);
     db.runner.connection.exec('CREATE TABLE uncommitted (x)');
     renew(db, slot);
     const receiver = new MemoryDatabaseStore().receiveSnapshot();
@@ -139,45 +138,4 @@ test('the number of statements that a schema change prepares does not grow with 
   };
   const [, second, , fourth] = [await preparedFor(0), await preparedFor(10), await preparedFor(20), await preparedFor(30)];
   expect(fourth).toBe(second);
-});
-
-test.each([
-  [{}, 60_000],
-  [{ deadline: 80_000 }, 80_000],
-])('with the options %j, a dry run outlasts the default timeout, and is stopped after %i ms', async (options, limitMs) => {
-  const { cluster, clients } = await virtualClients(shop, { onDisk: true });
-  const [db] = clients;
-  await db.batch([
-    'CREATE TABLE t (x)',
-    'WITH n(x) AS (SELECT 1 UNION ALL SELECT x + 1 FROM n WHERE x < 5000) INSERT INTO t SELECT x FROM n',
-  ]);
-  const onError = vi.fn();
-  const ended = db.execute('INSERT INTO t SELECT count(*) FROM t a, t b, t c WHERE a.x + b.x > c.x', [], options).catch(onError);
-  await cluster.sleep(limitMs - 1000);
-  expect(onError).not.toHaveBeenCalled();
-  await ended;
-  expect(onError.mock.calls).toMatchObject([[{ code: 'SQLITE_ABORT', message: expect.stringContaining(`after ${limitMs} ms`) }]]);
-});
-
-test.each([
-  ['the same text', () => 0, 1],
-  ['different texts', (i: number) => i, 8],
-])('dry runs repeat each write a bounded number of times, for statements with %s', async (_, variantOf, dryRuns) => {
-  const [db] = (await virtualClients(shop, { onDisk: true })).clients;
-  await db.batch([
-    'CREATE TABLE t (x)',
-    'CREATE TABLE log (x)',
-    'WITH n(x) AS (SELECT 1 UNION ALL SELECT x + 1 FROM n WHERE x < 5000) INSERT INTO t SELECT x FROM n',
-  ]);
-  const run = vi.spyOn(driverPrototypes().statement, 'run');
-  // A real child process would not keep up with virtual time.
-  const dryRun = vi.spyOn(ReaderPool.prototype, 'dryRun').mockReturnValue({ ended: Promise.resolve(true), cancel: () => {} });
-  const writes = 30;
-  const tx = await db.begin();
-  for (let i = 0; i < writes; i++)
-    await tx.execute(`INSERT INTO log SELECT ? FROM t a CROSS JOIN t b WHERE a.x = ${variantOf(i) + 1} AND +b.x = a.x`, [`write ${i}`]);
-  expect(dryRun).toHaveBeenCalledTimes(dryRuns);
-  expect(run.mock.calls.filter(([value]) => value === 'write 0')).toHaveLength(dryRuns);
-  await tx.commit();
-  expect((await db.execute('SELECT count(*) FROM log')).values).toEqual([[writes]]);
 });

@@ -1,39 +1,37 @@
 import { expect, test } from 'vitest';
+import type { BatchOffloader } from '../../../packages/sqlite/dist/statements/batch-offloader.js';
 import type { LocalReplica } from '../../../packages/sqlite/dist/statements/local-replica.js';
-import type { SpeculativeTransactions } from '../../../packages/sqlite/dist/statements/speculative-transactions.js';
+import { newTransactionState } from '../../../packages/sqlite/dist/statements/open-transaction.js';
 import { TransactionSession } from '../../../packages/sqlite/dist/statements/transaction-session.js';
 import { emptyResult } from '../../../packages/sqlite/dist/statements/values.js';
 
-test('a dry run has the whole timeout, and neither it nor the replay after it counts towards that of the transaction', async () => {
-  const [earlierMs, statementMs, timeoutMs] = [700, 200, 1000];
-  let now = earlierMs;
-  let errorInDryRun: Error | undefined;
-  let isRolledBack = false;
-  const replay = (): void => {
-    if (isRolledBack) now += earlierMs;
-    isRolledBack = false;
+test('the time of statements in a child process adds up, has its own limits, and excludes the start of the process', async () => {
+  let now = 700;
+  /** After each statement, whether the transaction has timed out with and without waiting writers. */
+  const timeouts: boolean[][] = [];
+  const run: BatchOffloader['run'] = async (_state, _step, beforeStep) => {
+    now += 10_000;
+    expect(session.timeoutErrorAt(now, true)).toBeUndefined();
+    beforeStep();
+    now += 800;
+    timeouts.push([true, false].map((isContended) => session.timeoutErrorAt(now, isContended) !== undefined));
+    return emptyResult();
   };
-  const draft: Partial<SpeculativeTransactions> = {
-    execute: (_, hasPassedDryRun) => {
-      if (!hasPassedDryRun) return undefined;
-      replay();
-      now += statementMs;
-      return emptyResult();
-    },
-    startDryRun: () => {
-      isRolledBack = true;
-      now += earlierMs + statementMs;
-      errorInDryRun = session.timeoutErrorAt(now);
-      return { ended: Promise.resolve(true), cancel: () => {} };
-    },
-    endDryRun: replay,
-  };
-  const replica = { services: { scheduler: { now: () => now } } } as LocalReplica;
-  const limits = { timeoutMs, statementTimeoutMs: timeoutMs };
-  const session: TransactionSession = new TransactionSession(replica, draft as SpeculativeTransactions, 0, limits, () => {});
+  const session: TransactionSession = new TransactionSession(
+    { services: { scheduler: { now: () => now } } } as LocalReplica,
+    { isOffloaded: true, run, batch: { begin: () => {} } } as unknown as BatchOffloader,
+    newTransactionState(0, new Uint8Array(), false),
+    0,
+    { timeoutMs: 1000, uncontendedTimeoutMs: 2000 },
+    () => {},
+  );
 
-  await session.execute({ sql: 'a long statement', values: new Uint8Array(), bigints: false });
-  const timeoutAt = now + timeoutMs - earlierMs - statementMs;
-  expect([errorInDryRun, session.timeoutErrorAt(timeoutAt)]).toEqual([undefined, undefined]);
-  expect(session.timeoutErrorAt(timeoutAt + 1)).toMatchObject({ code: 'SQLITE_ABORT' });
+  for (let i = 0; i < 3; i++) await session.execute({ sql: 'a join', values: new Uint8Array(), bigints: false });
+  expect(timeouts).toEqual([
+    [false, false],
+    [true, false],
+    [true, true],
+  ]);
+  expect(session.timeoutErrorAt(now + 300, true)).toBeUndefined();
+  expect(session.timeoutErrorAt(now + 301, false)).toMatchObject({ code: 'SQLITE_ABORT' });
 });

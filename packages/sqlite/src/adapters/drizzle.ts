@@ -56,7 +56,7 @@ export const drizzleClient = <Client = never>(db: SqlClient | SqlTransaction, mi
     migrate,
     transaction: () => {
       const scope = new TransactionScope(db);
-      return scope.enterAfter(begin(scope), 2);
+      return scope.enterWhenAwaited(begin(scope), 2);
     },
   } as Client;
 };

@@ -49,7 +49,7 @@ class Connection {
       this.tx = tx;
     });
     // Kysely calls this through `beginTransaction` and a wrapper of the driver, which awaits it in newer versions.
-    return this.#scope?.enterAfter(started, 4, true) ?? started;
+    return this.#scope?.enterWhenAwaited(started, 4, true) ?? started;
   }
 
   async end(how: 'commit' | 'rollback'): Promise<void> {
@@ -60,7 +60,7 @@ class Connection {
     await tx?.[how]();
   }
 
-  async control(sql: string): Promise<void> {
+  async runSavepointStatement(sql: string): Promise<void> {
     if (this.tx === undefined) throw sqliteError('MISUSE', `this statement needs a transaction: ${sql}`);
     await this.tx.execute(sql);
   }
@@ -75,11 +75,12 @@ const driverOf = (db: SqlClient, options: SqlTransactionOptions) => ({
     (connection as Connection).begin({ ...options, readOnly: accessMode === 'read only' }),
   commitTransaction: (connection: object): Promise<void> => (connection as Connection).end('commit'),
   rollbackTransaction: (connection: object): Promise<void> => (connection as Connection).end('rollback'),
-  savepoint: (connection: object, name: string): Promise<void> => (connection as Connection).control(`SAVEPOINT ${quoteIdentifier(name)}`),
+  savepoint: (connection: object, name: string): Promise<void> =>
+    (connection as Connection).runSavepointStatement(`SAVEPOINT ${quoteIdentifier(name)}`),
   rollbackToSavepoint: (connection: object, name: string): Promise<void> =>
-    (connection as Connection).control(`ROLLBACK TO ${quoteIdentifier(name)}`),
+    (connection as Connection).runSavepointStatement(`ROLLBACK TO ${quoteIdentifier(name)}`),
   releaseSavepoint: (connection: object, name: string): Promise<void> =>
-    (connection as Connection).control(`RELEASE ${quoteIdentifier(name)}`),
+    (connection as Connection).runSavepointStatement(`RELEASE ${quoteIdentifier(name)}`),
 });
 
 /**

@@ -1,6 +1,6 @@
 import { msgpack } from '@synod/core';
 import type { ImportProgress } from '../statements/api.js';
-import { planOf } from '../statements/classify-statement.js';
+import { classifyStatement } from '../statements/classify-statement.js';
 import { importFile } from '../statements/import-file.js';
 import { type ImportRequest, importTargetOf } from '../statements/import-target.js';
 import type { StatementClient } from '../statements/statement-client.js';
@@ -59,7 +59,7 @@ export class DatabaseAdmin {
   /** Runs the statements as one transaction. A single read runs in a reader process, unless the database is in memory. */
   async execute(statements: readonly string[], foreignKeys: boolean): Promise<readonly AdminResult[]> {
     const [sql = ''] = statements;
-    const kind = statements.length === 1 ? planOf(sql).kind : undefined;
+    const kind = statements.length === 1 ? classifyStatement(sql).kind : undefined;
     if (kind === 'read')
       return adminResults([
         await this.client.readTruncated(sql, { maxBytes: MAX_RESULT_BYTES, rowBytes: 0, valueBytes: VALUE_OVERHEAD_BYTES }),

@@ -1,7 +1,7 @@
 import { digestText } from '@synod/core/consensus';
 import { usesCounters } from '../connection-state-usage.js';
 import type { Statement } from '../driver-types.js';
-import { Placeholders } from '../placeholders.js';
+import { ParameterBinder } from '../parameter-binder.js';
 import { isSchemaChange } from '../sql-text.js';
 import type { CallChecksum } from './call-checksum.js';
 import type { Db } from './call-types.js';
@@ -10,7 +10,7 @@ type Rows = 'objects' | 'raw' | 'pluck';
 
 /** A driver's prepared statement, cached by the database for all calls that use the same SQL. */
 export class CachedStatement {
-  readonly placeholders: Placeholders;
+  readonly placeholders: ParameterBinder;
   readonly digest: number;
   readonly readonly: boolean;
   readonly reader: boolean;
@@ -25,7 +25,7 @@ export class CachedStatement {
     /** Present from log format 9 on. */
     readonly checksum?: CallChecksum,
   ) {
-    this.placeholders = new Placeholders(sql);
+    this.placeholders = new ParameterBinder(sql);
     this.digest = digestText(sql);
     this.reader = statement.reader;
     this.changesSchema = isSchemaChange(sql);
@@ -35,7 +35,7 @@ export class CachedStatement {
   }
 
   /** Returns the driver's statement, configured for this row format and integer type. */
-  as(rows: Rows, hasBigInts: boolean): Statement {
+  withRowFormat(rows: Rows, hasBigInts: boolean): Statement {
     const { statement } = this;
     if (this.reader && rows !== this.#rowFormat) {
       if (rows === 'objects') statement.raw(false).pluck(false);
@@ -159,7 +159,7 @@ class CallStatement implements Statement {
     const values = prepared.placeholders.fill(args);
     const { access } = requireActiveCall(this.sql);
     try {
-      const run = (): unknown => prepared.as(this.#rowFormat, this.#hasBigInts)[how](...values);
+      const run = (): unknown => prepared.withRowFormat(this.#rowFormat, this.#hasBigInts)[how](...values);
       const result = prepared.changesSchema ? access.changing?.(this.sql, run) : run();
       if (this.readonly) return result;
       // Report 0 changed rows for a schema change. Drivers would report an earlier statement's count, or that of SQLite's internal rows.

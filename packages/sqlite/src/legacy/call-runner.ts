@@ -82,7 +82,7 @@ export class CallRunner {
   redoEarlierCalls(): void {
     this.redo.redoEarlierCalls((statement, values) => {
       this.db.runner.recursion.remaining = Number.POSITIVE_INFINITY;
-      statement.as('raw', false)[statement.reader ? 'all' : 'run'](...values);
+      statement.withRowFormat('raw', false)[statement.reader ? 'all' : 'run'](...values);
     });
   }
 }

@@ -1,7 +1,8 @@
 import { extendDigest } from '@synod/core/consensus';
-import { Database, INTERNAL_TABLES_SQL } from '../database.js';
+import { Database } from '../database.js';
 import type { SqlEnvironment } from '../deterministic-functions.js';
 import type { Statement } from '../driver-types.js';
+import { INTERNAL_TABLES_SQL } from '../metadata-table.js';
 import { readSchema } from '../schema-catalog.js';
 import { schemaDigest } from '../schema-digest.js';
 import { withAccess } from './cached-statement.js';
@@ -54,18 +55,18 @@ export class NamedWriteDatabase extends Database {
   useFormat9(isOn: boolean): void {
     this.calls.isFormat9 = isOn;
     if (!isOn || this.progress.next > 0) return;
-    this.claimConnection();
+    this.rollBackDraftAndCheck();
     this.runner.digest = initialChecksum(this.connection);
   }
 
   /** Runs one of the application's read functions. */
   read<T>(run: (db: Db) => T): T {
     if (this.shortage !== undefined) this.commitWrites();
-    this.claimConnection();
+    this.rollBackDraftAndCheck();
     try {
       return withAccess(this.calls.readAccess, run);
     } finally {
-      this.claimConnection();
+      this.rollBackDraftAndCheck();
     }
   }
 
@@ -104,7 +105,7 @@ export class NamedWriteDatabase extends Database {
    * failure of the database itself, such as a full disk, is thrown even if `run` caught it.
    */
   call(slot: number, run: (db: Db) => Uint8Array, onError: (error: unknown) => Uint8Array): Uint8Array {
-    this.claimConnection();
+    this.rollBackDraftAndCheck();
     try {
       return this.#execute(slot, run, onError);
     } catch (error) {
@@ -130,12 +131,12 @@ export class NamedWriteDatabase extends Database {
     try {
       result = withAccess(calls.writeAccess, run);
     } catch (error) {
-      this.claimConnection();
+      this.rollBackDraftAndCheck();
       result = onError(error);
       if (!redo.isCallEmpty) this.#undoCall(hasSavepoint, runner.schemaEpoch > schemaEpoch);
       runner.digest = digest;
     }
-    this.claimConnection();
+    this.rollBackDraftAndCheck();
     if (hasSavepoint) this.#statements.release.run();
     this.#updateDefinitions();
     this.progress.recordResult(slot, result);
@@ -192,7 +193,7 @@ export class NamedWriteDatabase extends Database {
 
   #runMigration(sql: readonly string[], end: () => 'COMMIT' | 'ROLLBACK'): void {
     const { runner } = this;
-    this.makeIdle();
+    this.endTransaction();
     runner.resetLastInsert();
     try {
       runner.rowChecksum.unwatchTables(sql.join());

@@ -6,10 +6,10 @@ import { type EncodedReply, encodeReply, type Reply } from '../encoded-reply.js'
 import { MemoryDatabaseStore } from '../memory-database-store.js';
 import { isLocalFailure, sqliteError } from '../result-codes.js';
 import { SqliteMachine } from '../sqlite-machine.js';
-import { BARRIER, type Entry } from '../statements/entry.js';
+import { BARRIER, type SqlLogEntry } from '../statements/entry.js';
 import type { NodeServices } from '../statements/local-replica.js';
 import { callCodec, provesFormat8 } from './call-codec.js';
-import type { CallSamples } from './call-samples.js';
+import type { CallSampleStore } from './call-sample-store.js';
 import type { DatabaseDefinition, Db, NamedCall } from './call-types.js';
 import { disablesForeignKeys, INITIAL_SCHEMA_ENVIRONMENT } from './migration.js';
 import { NamedWriteDatabase } from './named-write-database.js';
@@ -29,7 +29,7 @@ const MAX_TRIAL_COPY_BYTES = 64 * 1024 * 1024;
 
 const isIterator = (value: unknown): boolean => typeof (value as Partial<Iterator<unknown>> | null | undefined)?.next === 'function';
 
-type Command = NamedCall | Entry;
+type Command = NamedCall | SqlLogEntry;
 
 const isNamed = (command: Command): command is NamedCall => Array.isArray(command);
 
@@ -54,7 +54,7 @@ export class NamedWriteMachine extends SqliteMachine<NamedWriteDatabase, Command
     store: DatabaseStore,
     warn: (message: string) => void,
     services?: NodeServices,
-    private readonly samples?: CallSamples,
+    private readonly samples?: CallSampleStore,
   ) {
     super((at) => new NamedWriteDatabase(at, rules[0].migrate, () => this.#sqlEnvironment), store, warn, services, callCodec());
     this.verification = {
@@ -172,7 +172,7 @@ export class NamedWriteMachine extends SqliteMachine<NamedWriteDatabase, Command
   protected override execute(db: NamedWriteDatabase, call: Command, at: At): Uint8Array {
     if (!isNamed(call)) return super.execute(db, call, at);
     if (this.#isFormat9 || provesFormat8(call)) db.useFormat8();
-    const context = contextOf(at, db.progress.countIn(at.index));
+    const context = contextOf(at, db.progress.executedCallsIn(at.index));
     this.#sqlEnvironment = context;
     // Commit in a microtask, before the caller continues. If the write function's code is changed after a crash, the restarted node must
     // find this call's result in the file instead of executing the call differently.

@@ -14,7 +14,7 @@ import { ContainerModule } from 'inversify';
 import type { EncodedReply, Reply } from '../encoded-reply.js';
 import { machinePart } from '../state-machine-module.js';
 import { TransactionError } from '../transaction-error.js';
-import { CallSamples } from './call-samples.js';
+import { CallSampleStore } from './call-sample-store.js';
 import type { DatabaseDefinition, Db, NamedCall, Read, Write } from './call-types.js';
 import { checkOptions } from './check-options.js';
 import { NamedWriteMachine } from './named-write-machine.js';
@@ -144,7 +144,7 @@ export const sqlite = <W, R>(
     // Store sample calls only if the database has a directory. An encrypted database has none, so their plaintext arguments never reach
     // the disk.
     const samples = directory
-      ? new CallSamples(`${directory}/samples.msgpack`, settings.changedReplay === 'accept' ? [] : rules)
+      ? new CallSampleStore(`${directory}/samples.msgpack`, settings.changedReplay === 'accept' ? [] : rules)
       : undefined;
     return new NamedWriteMachine(rules, store, warn, services, samples);
   });

@@ -7,7 +7,7 @@ import { nonPortableSyntaxOf, refuseNonPortable } from './portable-sql.js';
  * The kind of a SQL statement, which decides where it runs. It follows from the keywords, because SQLite applies some pragmas as soon as
  * they are prepared. The tables and functions that the statement uses are checked later, from its bytecode.
  */
-export type Plan =
+export type StatementKind =
   | { readonly kind: 'read' | 'write' | 'vacuum' | 'optimize' | 'nothing' | 'keys off' }
   | { readonly kind: 'defer keys' | 'legacy alter'; readonly isOn: boolean }
   | { readonly kind: 'savepoint' | 'release' | 'rollback to'; readonly name: string };
@@ -27,7 +27,7 @@ const refuse = (reason: string, sql: string): never => {
   throw sqliteError('MISUSE', `${reason}: ${sql}`);
 };
 
-const planPragma = (text: string): Plan => {
+const planPragma = (text: string): StatementKind => {
   const [, pragmaName = '', argument] = PRAGMA.exec(text) ?? [];
   const name = pragmaName.toLowerCase();
   const value = argument?.replace(/['"]/g, '').toLowerCase();
@@ -42,13 +42,13 @@ const planPragma = (text: string): Plan => {
   return refuse('this pragma would change one node only, so remove it', text);
 };
 
-const planWrite = (sql: string): Plan => {
+const planWrite = (sql: string): StatementKind => {
   if (usesRollback(sql)) refuse('ROLLBACK would also roll back the transactions of other callers. Use ABORT instead', sql);
   refuseNonPortable(nonPortableSyntaxOf(sql), sql);
   return { kind: 'write' };
 };
 
-const plan = (sql: string): Plan => {
+const plan = (sql: string): StatementKind => {
   if (isEmpty(sql)) return { kind: 'nothing' };
   const text = stripComments(sql)
     .replace(/^[\s;]+/, '')
@@ -72,13 +72,13 @@ const plan = (sql: string): Plan => {
   throw sqliteError('ERROR', `syntax error at the start of: ${sql}`);
 };
 
-const plans = new StatementCache<Plan>();
+const plans = new StatementCache<StatementKind>();
 
 /**
  * Classifies a statement and caches the result. Throws `TransactionError` (`SQLITE_MISUSE`, `SQLITE_ERROR`) for a statement that cannot be
  * replicated.
  */
-export const planOf = (sql: string): Plan => {
+export const classifyStatement = (sql: string): StatementKind => {
   if (typeof sql !== 'string') throw sqliteError('MISUSE', `the SQL is ${typeof sql}; pass a string`);
   return plans.get(sql, plan);
 };

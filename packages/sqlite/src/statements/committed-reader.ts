@@ -1,16 +1,14 @@
+import type { DatabaseCopier } from '../database-copier.js';
 import type { Connection } from '../driver-types.js';
 import { connect } from '../load-driver.js';
-import { RecursionLimit } from '../recursion-limit.js';
-import { errorCodeOf, isLocalCorruption, sqliteError } from '../result-codes.js';
+import { MAX_RECURSION_STEPS, RecursionLimit } from '../recursion-limit.js';
+import { isLocalCorruption, sqliteError } from '../result-codes.js';
 import { StatementCache } from '../statement-cache.js';
 import type { StatementRunner } from '../statement-runner.js';
-import { CompiledStatement, type Request } from './compiled-statement.js';
-import type { CheckedStatement, Executor } from './executor.js';
+import { CompiledStatement, type StatementRequest } from './compiled-statement.js';
 import { COUNTERS_ADVICE } from './statement-checks.js';
+import type { CheckedStatement, StatementExecutor } from './statement-executor.js';
 import type { RawResult } from './values.js';
-
-/** Time in ms after which a recursive read leaves the event loop, and starts again in a reader process. */
-const MAX_RECURSION_MS = 500;
 
 /** A copy of an in-memory database takes about as long as one statement per this many bytes, and at least as long as `minStatements`. */
 const COPY_COST = { bytesPerStatement: 16 * 1024, minStatements: 64 };
@@ -19,17 +17,17 @@ const COPY_COST = { bytesPerStatement: 16 * 1024, minStatements: 64 };
 interface Host {
   readonly path: string | undefined;
   readonly runner: StatementRunner;
-  readonly executor: Executor;
+  readonly executor: StatementExecutor;
+  readonly copier: DatabaseCopier;
   readonly base: number;
   readonly bytes: number;
   readonly committedEpoch: number;
   readonly failure: unknown;
   commitWrites(): void;
-  serialize(): Uint8Array;
   fail(error: unknown): void;
 }
 
-type Reads = Pick<Executor, 'read'> & { check(request: Request, kind: 'read'): CheckedStatement };
+type Reads = Pick<StatementExecutor, 'read'> & { check(request: StatementRequest, kind: 'read'): CheckedStatement };
 
 /** A connection that only reads. It has SQLite's own functions, because no other node repeats its statements. */
 class ReadConnection implements Reads {
@@ -46,14 +44,15 @@ class ReadConnection implements Reads {
 
   readonly #prepare = (sql: string): CompiledStatement => new CompiledStatement(this.db, sql);
 
-  check(request: Request): CheckedStatement {
+  check(request: StatementRequest): CheckedStatement {
     const compiled = this.#compiled.get(request.sql, this.#prepare);
     const bound = compiled.bind(request);
     return { request, compiled, bound, traits: compiled.check('read', bound) };
   }
 
-  read({ request, compiled, bound }: CheckedStatement, maxMs: number): RawResult {
-    return this.#recursion.within(maxMs, () => compiled.run(bound, request.bigints, 'read'));
+  read({ request, compiled, bound }: CheckedStatement): RawResult {
+    this.#recursion.remaining = MAX_RECURSION_STEPS;
+    return compiled.run(bound, request.bigints, 'read');
   }
 }
 
@@ -68,21 +67,17 @@ export class CommittedReader {
 
   constructor(private readonly db: Host) {}
 
-  /**
-   * Runs the reads on one state. If one of them may run long, returns undefined: such reads belong in a process that can be
-   * killed.
-   */
-  read(requests: readonly Request[]): RawResult[] | undefined {
+  /** Runs the reads on one state. Returns undefined instead if one has nested loops, unless `mayNestLoops` allows them. */
+  read(requests: readonly StatementRequest[], mayNestLoops: () => boolean): RawResult[] | undefined {
     const { db } = this;
     try {
       const reads = db.path === undefined ? this.#inMemory() : this.#onDisk(db.path);
       const statements = requests.map((request) => reads.check(request, 'read'));
       for (const { traits, request } of statements)
         if (traits.needsEarlierWrite) throw sqliteError('MISUSE', `${COUNTERS_ADVICE}: ${request.sql}`);
-      if (statements.some(({ traits }) => traits.loops?.mayRunLong(db.path === undefined))) return undefined;
-      return statements.map((statement) => reads.read(statement, MAX_RECURSION_MS));
+      if (statements.some(({ traits }) => traits.hasNestedLoops) && !mayNestLoops()) return undefined;
+      return statements.map((statement) => reads.read(statement));
     } catch (error) {
-      if (errorCodeOf(error) === 'SQLITE_INTERRUPT') return undefined;
       if (isLocalCorruption(error)) db.fail(error);
       throw error;
     }
@@ -107,7 +102,7 @@ export class CommittedReader {
     drafts.close();
     if (this.#rolledBack.statements < COPY_COST.minStatements + db.bytes / COPY_COST.bytesPerStatement) return db.executor;
     this.close();
-    this.#connection = new ReadConnection(connect(db.serialize()), db.base);
+    this.#connection = new ReadConnection(connect(db.copier.serialize()), db.base);
     this.#connection.db.pragma('temp_store = MEMORY');
     return this.#connection;
   }

@@ -1,5 +1,5 @@
 import type { Connection, DriverStatement } from '../driver-types.js';
-import { Placeholders } from '../placeholders.js';
+import { ParameterBinder } from '../parameter-binder.js';
 import { withRecursionLimit } from '../recursion-limit.js';
 import { isSchemaChange, verbOf } from '../sql-text.js';
 import { preparedBytes } from '../statement-cache.js';
@@ -11,7 +11,7 @@ import { decodeArguments, type RawResult } from './values.js';
 const LARGE_STATEMENT_BYTES = 128 * 1024;
 
 /** A statement with its encoded arguments. */
-export interface Request {
+export interface StatementRequest {
   readonly sql: string;
   readonly values: Uint8Array;
   readonly bigints: boolean;
@@ -28,7 +28,7 @@ export class CompiledStatement {
   readonly ballast: Buffer | undefined;
   readonly #limitedSql: string;
   readonly #statement: DriverStatement;
-  readonly #placeholders: Placeholders;
+  readonly #placeholders: ParameterBinder;
   readonly #columns: readonly string[];
   #hasBigInts = false;
   #traits: StatementTraits | undefined;
@@ -43,7 +43,7 @@ export class CompiledStatement {
     const statement = db.prepare(this.#limitedSql);
     if (statement.reader) statement.raw();
     this.#statement = statement;
-    this.#placeholders = new Placeholders(sql);
+    this.#placeholders = new ParameterBinder(sql);
     this.#columns = Object.freeze(statement.reader ? statement.columns().map(({ name }) => name) : []);
     this.ballast = preparedBytes(sql) < LARGE_STATEMENT_BYTES ? undefined : Buffer.allocUnsafeSlow(preparedBytes(sql));
   }
@@ -56,7 +56,7 @@ export class CompiledStatement {
     return this.#traits !== undefined;
   }
 
-  bind({ values }: Request): readonly unknown[] {
+  bind({ values }: StatementRequest): readonly unknown[] {
     return this.#placeholders.fill(decodeArguments(values));
   }
 

@@ -2,7 +2,7 @@ import { extendDigest } from '@synod/core/consensus';
 import type { Database } from '../database.js';
 import { sqliteVersion } from '../load-driver.js';
 import { errorCodeOf, isLocalFailure } from '../result-codes.js';
-import { type Entry, unpackTransactions } from './entry.js';
+import { type SqlLogEntry, unpackTransactions } from './entry.js';
 
 /** A transaction that succeeded on the node that first ran it, but failed on this replica. `index` is its position in the log entry. */
 export interface SkippedTransaction {
@@ -14,12 +14,12 @@ export interface SkippedTransaction {
  * True if `error` shows that this replica's data differs from that of the node that first ran the entry. If the two run different SQLite
  * versions, only a constraint violation shows that, because other errors may come from SQL that this version lacks.
  */
-const provesDivergence = ({ sqlite }: Entry, error: unknown): boolean => {
+const provesDivergence = ({ sqlite }: SqlLogEntry, error: unknown): boolean => {
   if (sqlite === undefined) return false;
   return errorCodeOf(error).startsWith(sqlite === sqliteVersion() ? 'SQLITE_' : 'SQLITE_CONSTRAINT');
 };
 
-const without = (entry: Entry, skipped: readonly SkippedTransaction[], end = entry.transactions.length): Entry => ({
+const without = (entry: SqlLogEntry, skipped: readonly SkippedTransaction[], end = entry.transactions.length): SqlLogEntry => ({
   ...entry,
   transactions: entry.transactions.slice(0, end).filter((_, i) => skipped.every(({ index }) => index !== i)),
 });
@@ -31,7 +31,7 @@ const without = (entry: Entry, skipped: readonly SkippedTransaction[], end = ent
  * so the replica skips the transaction and changes its digest. Divergence detection then repairs the side that is in the minority. Any other
  * failure throws.
  */
-export const replayEntry = (db: Database, entry: Entry): readonly SkippedTransaction[] => {
+export const replayEntry = (db: Database, entry: SqlLogEntry): readonly SkippedTransaction[] => {
   const { executor, runner, uncommittedEntries } = db;
   const skipped: SkippedTransaction[] = [];
   for (const [index, transaction] of unpackTransactions(entry).entries()) {

@@ -1,4 +1,4 @@
-import type { TurnRequest } from './write-lease-state.js';
+import type { EntryHeader } from './write-turn-state.js';
 
 /**
  * A statement as stored in the log. `values` are encoded once and decoded for every execution, so the first execution binds exactly the
@@ -24,7 +24,7 @@ export type Isolation = 'foreign keys off' | 'vacuum';
  * A log command with a batch of transactions that one node has already run speculatively. It takes effect only if no other write has been
  * applied since they ran, which replicas check with the write count `base`.
  */
-export interface Entry extends TurnRequest {
+export interface SqlLogEntry extends EntryHeader {
   /** The distinct SQL texts. Statements refer to them by index. */
   readonly texts: readonly string[];
   readonly transactions: readonly LoggedTransaction<number>[];
@@ -53,7 +53,7 @@ export interface EntryResult {
 export const BARRIER = null;
 
 /** Packs transactions for a log entry: each distinct SQL text is stored once, and statements refer to it by index. */
-export const packTransactions = (all: readonly LoggedTransaction[]): Pick<Entry, 'texts' | 'transactions'> => {
+export const packTransactions = (all: readonly LoggedTransaction[]): Pick<SqlLogEntry, 'texts' | 'transactions'> => {
   const indexes = new Map<string, number>();
   const indexOf = (sql: string): number => {
     if (!indexes.has(sql)) indexes.set(sql, indexes.size);
@@ -70,7 +70,7 @@ export const packTransactions = (all: readonly LoggedTransaction[]): Pick<Entry,
   return { texts: [...indexes.keys()], transactions };
 };
 
-export const unpackTransactions = ({ texts, transactions }: Entry): readonly LoggedTransaction[] =>
+export const unpackTransactions = ({ texts, transactions }: SqlLogEntry): readonly LoggedTransaction[] =>
   transactions.map(([time, seed, defersKeys, statements]) => [
     time,
     seed,

@@ -5,7 +5,7 @@ import { localEnvironment } from '../deterministic-functions.js';
 import type { Connection } from '../driver-types.js';
 import { sqliteError } from '../result-codes.js';
 import { quoteIdentifier, stripComments, stripCommentsAndQuoted } from '../sql-text.js';
-import { planOf } from './classify-statement.js';
+import { classifyStatement } from './classify-statement.js';
 import { IMPORT_MARKER_TABLE, type ImportStep } from './import-target.js';
 import { type StagingTable, stagingTableFor } from './staging-table.js';
 import { compileUsesOf } from './statement-checks.js';
@@ -63,12 +63,8 @@ const tryDefinitions = (source: Pick<ImportSource, 'definitionsOf'>): void => {
   const create = (definition: Definition): void => {
     const { sql } = definition;
     try {
-      planOf(sql);
-      db.executor.write(
-        db.executor.check({ sql, values: encodeArguments(), bigints: false }, 'write'),
-        Number.POSITIVE_INFINITY,
-        localEnvironment(),
-      );
+      classifyStatement(sql);
+      db.executor.write(db.executor.check({ sql, values: encodeArguments(), bigints: false }, 'write'), localEnvironment());
     } catch (error) {
       refuseObject(definition, error as Error);
     }

@@ -2,8 +2,8 @@ import { randomUUID } from 'node:crypto';
 import type { Random, WallClock } from '@synod/core';
 import type { SchedulerLike } from 'rxjs';
 import type { Database } from '../database.js';
-import { ReaderPool } from './reader-pool.js';
-import type { WriterId } from './write-lease-state.js';
+import { SqlProcessPool } from './sql-process-pool.js';
+import type { WriterId } from './write-turn-state.js';
 
 /** The id, scheduler, clock and RNG of the node that hosts a replica, for use by that node's SQL client. */
 export interface NodeServices {
@@ -23,7 +23,7 @@ const collected = new FinalizationRegistry<WriterId>((id) => replicas.delete(id)
  */
 export class LocalReplica {
   readonly id: WriterId;
-  readonly readers = new ReaderPool();
+  readonly processes: SqlProcessPool;
   /** The timestamp that the log assigned to the last applied command. */
   time = 0;
   /** Called whenever the cluster-wide write lock (the write turn) may have changed hands, for example while a slot is being applied. */
@@ -33,7 +33,9 @@ export class LocalReplica {
   constructor(
     readonly services: NodeServices,
     readonly database: () => Database,
+    warn: (message: string) => void,
   ) {
+    this.processes = new SqlProcessPool(services.scheduler, warn);
     this.id = `${services.node} ${randomUUID().slice(-12)}`;
     replicas.set(this.id, new WeakRef(this));
     collected.register(this, this.id);

@@ -2,7 +2,7 @@ import type { Connection } from '../driver-types.js';
 import { connect } from '../load-driver.js';
 import { isLocalFailure, sqliteError } from '../result-codes.js';
 import { namesBeforeParenthesis, stripComments, stripCommentsAndQuoted } from '../sql-text.js';
-import type { Bytecode } from './bytecode.js';
+import type { StatementBytecode } from './statement-bytecode.js';
 
 /** The functions of SQLite 3.50, the oldest supported version, that both drivers have and whose results depend only on the data. */
 const PORTABLE_FUNCTIONS = new Set(
@@ -63,7 +63,7 @@ export const nonPortableSyntaxOf = (sql: string): string | undefined => {
 };
 
 /** Returns a function or built-in table that another node's SQLite may lack or evaluate differently. `includes` selects among the names. */
-export const nonPortablePartIn = (code: Bytecode, includes: (name: string) => boolean = () => true): string | undefined => {
+export const nonPortablePartIn = (code: StatementBytecode, includes: (name: string) => boolean = () => true): string | undefined => {
   const called = [...code.functions].find((name) => nonPortableFunctions().has(name) && includes(name));
   if (called !== undefined) return `${called}()`;
   const table = code.findBuiltInTable(LOCAL_TABLES);

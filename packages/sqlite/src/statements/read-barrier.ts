@@ -1,10 +1,10 @@
 import type { LogClient, QueryOptions } from '@synod/core';
-import { BARRIER, type Entry } from './entry.js';
+import { BARRIER, type SqlLogEntry } from './entry.js';
 import { LocalReplica } from './local-replica.js';
 
 /** Resolves with this node's replica once it is as up to date as `consistency` requires. Undefined if the node has none in this thread. */
 export const awaitLocalReplica = async (
-  log: Pick<LogClient<Entry, unknown, typeof BARRIER, unknown>, 'query'>,
+  log: Pick<LogClient<SqlLogEntry, unknown, typeof BARRIER, unknown>, 'query'>,
   node: string,
   options: QueryOptions,
 ): Promise<LocalReplica | undefined> => {

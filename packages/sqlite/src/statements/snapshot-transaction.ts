@@ -1,7 +1,7 @@
 import { sqliteError } from '../result-codes.js';
-import type { Request } from './compiled-statement.js';
-import type { Snapshot } from './reader-pool.js';
+import type { StatementRequest } from './compiled-statement.js';
 import type { ResultLimit } from './result-limit.js';
+import type { Snapshot } from './sql-process-pool.js';
 import { endedError } from './transaction-job.js';
 import type { RawResult } from './values.js';
 
@@ -34,7 +34,7 @@ export class SnapshotTransaction {
     }, timeoutMs);
   }
 
-  async read(request: Request, truncateAt?: ResultLimit): Promise<RawResult> {
+  async read(request: StatementRequest, truncateAt?: ResultLimit): Promise<RawResult> {
     if (this.#closedBy !== undefined) throw this.#closedBy();
     this.#pendingReads++;
     try {

@@ -16,7 +16,7 @@ import { statementMachine } from '../sqlite-machine.js';
 import { machinePart } from '../state-machine-module.js';
 import type { SqlClient } from './api.js';
 import { StatementClient, type StatementLog } from './statement-client.js';
-import type { WriterOptions } from './writer.js';
+import type { SchedulerOptions } from './transaction-scheduler.js';
 
 /** Default max size in bytes of one log command. It equals the protocol's default for the `commandBytes` setting. */
 const COMMAND_BYTES = 1024 * 1024;
@@ -41,7 +41,7 @@ export type SqliteDatabaseOptions =
 /** A replicated database that runs SQL statements. Add it to a node as a part, and pass it to `node.of` to get its client. */
 export class SqliteDatabase extends ContainerModule implements OffersClient<SqlClient> {
   readonly #clients = new WeakMap<Node, StatementClient>();
-  readonly #options: WriterOptions;
+  readonly #options: SchedulerOptions;
 
   constructor(
     /** The consensus group that replicates this database, for group-wide operations such as `upgrade` or `restoreNode`. */

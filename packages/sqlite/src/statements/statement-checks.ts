@@ -4,9 +4,9 @@ import { termsAt } from '../guard-triggers.js';
 import { errorCodeOf, isLocalFailure, sqliteError } from '../result-codes.js';
 import { changedObjects, type Schema, type SchemaObject } from '../schema-catalog.js';
 import { blankCommentsAndQuoted, quoteIdentifier, stripComments, verbOf } from '../sql-text.js';
-import { Bytecode } from './bytecode.js';
-import { LoopEstimate } from './loop-estimate.js';
+import { hasNestedLoops } from './nested-loops.js';
 import { nonPortableCallIn, nonPortablePartIn, refuseNonPortable } from './portable-sql.js';
+import { StatementBytecode } from './statement-bytecode.js';
 
 /*
  * The checks that a statement passes on the caller's node before it first runs. They ask SQLite which tables and functions it uses. A replay
@@ -25,10 +25,10 @@ export interface StatementTraits {
   readonly needsEarlierWrite: boolean;
   /** The codes of the errors on which SQLite would keep the statement's earlier changes. */
   readonly failCodes: ReadonlySet<string>;
-  readonly loops?: LoopEstimate;
+  readonly hasNestedLoops: boolean;
 }
 
-const NO_TRAITS: StatementTraits = { usesCounters: false, needsEarlierWrite: false, failCodes: new Set() };
+const NO_TRAITS: StatementTraits = { usesCounters: false, needsEarlierWrite: false, failCodes: new Set(), hasNestedLoops: false };
 
 const refuse = (reason: string, sql: string): never => {
   throw sqliteError('MISUSE', `${reason}: ${sql}`);
@@ -52,7 +52,7 @@ export const checkStatement = (
 ): StatementTraits => {
   const verb = verbOf(sql);
   if (verb === 'pragma' || verb === 'explain') return NO_TRAITS;
-  const code = new Bytecode(db, limitedSql, values);
+  const code = new StatementBytecode(db, limitedSql, values);
   const { functions } = code;
   if (functions.has('total_changes')) refuse('total_changes() differs between nodes, so add up rowsAffected instead', sql);
   if (kind === 'write') checkWrite(db, code, verb, sql);
@@ -64,11 +64,11 @@ export const checkStatement = (
     usesCounters: hasCounter(functions),
     needsEarlierWrite: hasCounter(code.ownFunctions) && (kind === 'read' || /(last_insert_rowid|changes)\W*\(/i.test(beforeReturning)),
     failCodes: code.failCodes,
-    loops: new LoopEstimate(db, code.programs),
+    hasNestedLoops: hasNestedLoops(code.programs),
   };
 };
 
-const checkWrite = (db: Connection, code: Bytecode, verb: string, sql: string): void => {
+const checkWrite = (db: Connection, code: StatementBytecode, verb: string, sql: string): void => {
   if (code.changesOnlyTemporary) refuse('a temporary object would be gone after a restart, so create an ordinary one', sql);
   // These statements maintain internal tables by themselves, and read none for the caller.
   if (/^(drop|alter|analyze|reindex)$/.test(verb)) return;
@@ -99,9 +99,9 @@ const orSqlError = <T>(compile: () => T): T | Error => {
 };
 
 /** Compiles the uses of an object. Some may fail, because a definition can refer to a table that is created later. */
-export const compileUsesOf = (object: SchemaObject): readonly (Bytecode | Error)[] => {
+export const compileUsesOf = (object: SchemaObject): readonly (StatementBytecode | Error)[] => {
   const uses = orSqlError(() => usesOf(object));
-  return uses instanceof Error ? [uses] : uses.map((sql) => orSqlError(() => new Bytecode(object.db, sql)));
+  return uses instanceof Error ? [uses] : uses.map((sql) => orSqlError(() => new StatementBytecode(object.db, sql)));
 };
 
 /**
@@ -138,7 +138,8 @@ const checkDefinition = (object: SchemaObject, sql: string): void => {
   }
   // Do not blame this statement for what the table's other triggers or columns use.
   const isMentioned = (part: string): boolean => sql.toLowerCase().includes(part);
-  for (const code of compileUsesOf(object)) if (code instanceof Bytecode) refuseNonPortable(nonPortablePartIn(code, isMentioned), sql);
+  for (const code of compileUsesOf(object))
+    if (code instanceof StatementBytecode) refuseNonPortable(nonPortablePartIn(code, isMentioned), sql);
 };
 
 /** Checks the objects that the statement `sql` has just created, changed or dropped. */

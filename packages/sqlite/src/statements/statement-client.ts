@@ -11,21 +11,21 @@ import type {
   SqlTransaction,
   SqlTransactionOptions,
 } from './api.js';
-import { planOf } from './classify-statement.js';
-import type { Request } from './compiled-statement.js';
+import { classifyStatement } from './classify-statement.js';
+import type { StatementRequest } from './compiled-statement.js';
 import { withTransactionErrors } from './convert-driver-errors.js';
-import type { BARRIER, Entry } from './entry.js';
+import type { BARRIER, SqlLogEntry } from './entry.js';
 import { importFile } from './import-file.js';
 import { importTargetOf } from './import-target.js';
 import type { LocalReplica } from './local-replica.js';
 import { awaitLocalReplica } from './read-barrier.js';
 import type { ResultLimit } from './result-limit.js';
 import { SnapshotTransaction } from './snapshot-transaction.js';
-import { endedError, type Job, strayWriteError } from './transaction-job.js';
+import { endedError, strayWriteError, type TransactionJob } from './transaction-job.js';
+import { type SchedulerOptions, TransactionScheduler } from './transaction-scheduler.js';
 import { TransactionScope } from './transaction-scope.js';
 import { asTransactionError, emptyResult, encodeArguments, type RawResult, type SqlArguments, type SqlResult, withRows } from './values.js';
-import { LEASE_MS, nodeOf } from './write-lease-state.js';
-import { Writer, type WriterOptions } from './writer.js';
+import { LEASE_MS, nodeOf } from './write-turn-state.js';
 
 const DEFAULT_DEADLINE_MS = 15_000;
 const DEFAULT_TIMEOUT_MS = 5000;
@@ -38,9 +38,9 @@ const MAX_DELAY_MS = 2 ** 31 - 1;
 /** Sentinel rejection value that marks an explicit `rollback()`. */
 const ROLLED_BACK = Symbol('rolled back');
 
-export type StatementLog = LogClient<Entry, unknown, typeof BARRIER, unknown>;
+export type StatementLog = LogClient<SqlLogEntry, unknown, typeof BARRIER, unknown>;
 
-const requestOf = (sql: string, args: SqlArguments | undefined, { bigints }: SqlStatementOptions = {}): Request => ({
+const requestOf = (sql: string, args: SqlArguments | undefined, { bigints }: SqlStatementOptions = {}): StatementRequest => ({
   sql,
   values: encodeArguments(args),
   bigints: bigints === true,
@@ -51,7 +51,7 @@ const checkedMs = (name: string, value: number): number => {
   throw sqliteError('MISUSE', `${name} is ${String(value)}; pass a positive number of ms, up to ${MAX_DELAY_MS}`);
 };
 
-type Limits = Pick<Job, 'isolation' | 'isImport' | 'deadlineMs' | 'timeoutMs' | 'statementTimeoutMs' | 'leaseMs'>;
+type Limits = Pick<TransactionJob, 'isolation' | 'isImport' | 'deadlineMs' | 'timeoutMs' | 'uncontendedTimeoutMs' | 'leaseMs'>;
 
 const limitsOf = (options: SqlTransactionOptions): Limits => {
   const {
@@ -64,13 +64,13 @@ const limitsOf = (options: SqlTransactionOptions): Limits => {
   // With a long timeout, lease the write lock for the whole timeout: a long statement blocks the event loop, which prevents lease renewals.
   const leaseMs = timeoutMs > DEFAULT_TIMEOUT_MS && !readOnly ? timeoutMs : LEASE_MS;
   const deadlineMs = checkedMs('deadline', deadline);
-  // The default timeout is meant for a caller that leaves its transaction open, and is too short for a large statement.
-  const statementTimeoutMs = options.timeout ?? Math.max(LONG_TIMEOUT_MS, deadlineMs);
-  return { isolation: foreignKeys ? null : 'foreign keys off', deadlineMs, timeoutMs, statementTimeoutMs, leaseMs };
+  // The default timeout protects other writers. While none is waiting, a large statement may take longer.
+  const uncontendedTimeoutMs = options.timeout ?? Math.max(LONG_TIMEOUT_MS, deadlineMs);
+  return { isolation: foreignKeys ? null : 'foreign keys off', deadlineMs, timeoutMs, uncontendedTimeoutMs, leaseMs };
 };
 
 const requireRead = (sql: string): void => {
-  if (planOf(sql).kind !== 'read') throw sqliteError('MISUSE', `a read-only transaction cannot run: ${sql}`);
+  if (classifyStatement(sql).kind !== 'read') throw sqliteError('MISUSE', `a read-only transaction cannot run: ${sql}`);
 };
 
 /** Controls an open transaction. `outcome` is the promise of its result, which rejects early if the transaction times out. */
@@ -81,20 +81,20 @@ interface TransactionHandle {
   readonly outcome: Promise<unknown>;
 }
 
-/** Implements `SqlClient`: the promise-based API over one node's `Writer` and replica. */
+/** Implements `SqlClient`: the promise-based API over one node's `TransactionScheduler` and replica. */
 export class StatementClient implements SqlClient {
-  #writer: Writer | undefined;
+  #writer: TransactionScheduler | undefined;
 
   constructor(
     private readonly node: string,
     private readonly log: StatementLog,
-    private readonly options: WriterOptions,
+    private readonly options: SchedulerOptions,
     /** Returns the log format of the database's group, as far as this node knows. */
     readonly logFormat: () => number,
   ) {}
 
   async execute<Row>(sql: string, args?: SqlArguments, options: SqlExecuteOptions = {}): Promise<SqlResult<Row>> {
-    const plan = planOf(sql);
+    const plan = classifyStatement(sql);
     const { kind } = plan;
     const request = requestOf(sql, args, options);
     if (kind === 'read') return withRows((await this.#read([request], options))[0] as RawResult);
@@ -109,7 +109,7 @@ export class StatementClient implements SqlClient {
 
   async batch(statements: readonly (string | SqlStatement)[], options: SqlTransactionOptions = {}): Promise<SqlResult[]> {
     const requests = statements.map((one) => (typeof one === 'string' ? requestOf(one, undefined) : requestOf(one.sql, one.args, one)));
-    const onlyReads = requests.map(({ sql }) => planOf(sql)).every(({ kind }) => kind === 'read');
+    const onlyReads = requests.map(({ sql }) => classifyStatement(sql)).every(({ kind }) => kind === 'read');
     const results = await (onlyReads ? this.#read(requests, options) : this.#write(requests, limitsOf(options)));
     return results.map((result) => withRows(result));
   }
@@ -122,7 +122,7 @@ export class StatementClient implements SqlClient {
     const { execute, commit, rollback, outcome } = await this.#begin(options, isImport);
     const scope = options.readOnly === true ? undefined : new TransactionScope(this);
     const result = (async () => {
-      if (scope !== undefined) await scope.enterAfter(Promise.resolve(), 1);
+      if (scope !== undefined) await scope.enterWhenAwaited(Promise.resolve(), 1);
       // This `await` keeps the function in async stack traces, where the scope looks for it.
       return await run({ execute });
     })();
@@ -171,38 +171,39 @@ export class StatementClient implements SqlClient {
 
   /** Runs an operator's read in a reader process if the database is a file, and there stops reading at the limit. */
   async readTruncated(sql: string, limit: ResultLimit): Promise<RawResult> {
-    const { replica } = await this.#barrier({});
+    const { replica } = await this.#awaitReplica({});
     if (replica.database().path === undefined) return this.execute(sql, [], { bigints: true });
     return (await readInProcess(replica, [requestOf(sql, [], { bigints: true })], LONG_TIMEOUT_MS, limit))[0] as RawResult;
   }
 
   async status(): Promise<SqlStatus> {
-    const { replica } = await this.#barrier({ consistency: 'local' });
+    const { replica } = await this.#awaitReplica({ consistency: 'local' });
     const { holder, queue } = replica.database().turn;
     return { holder: holder === null ? undefined : nodeOf(holder), waiting: queue.map(nodeOf) };
   }
 
   /** Resolves once the local replica is as up to date as `consistency` requires. */
-  async #barrier({ consistency = 'linearizable', deadline = DEFAULT_DEADLINE_MS }: QueryOptions): Promise<Writer> {
+  async #awaitReplica({ consistency = 'linearizable', deadline = DEFAULT_DEADLINE_MS }: QueryOptions): Promise<TransactionScheduler> {
     const replica = await awaitLocalReplica(this.log, this.node, { consistency, deadline });
     if (replica === undefined)
       throw new ConfigurationError(
         'BAD_OPTION',
         `statements run on the replica of their caller, and node ${this.node} has none in this thread. Call a node that is a learner, and do not export the database from the module of threads(…)`,
       );
-    this.#writer ??= new Writer(this.log, replica, this.options);
+    this.#writer ??= new TransactionScheduler(this.log, replica, this.options);
     return this.#writer;
   }
 
-  #attach(deadline: number): Promise<Writer> {
-    return this.#barrier({ consistency: 'local', deadline });
+  #createScheduler(deadline: number): Promise<TransactionScheduler> {
+    return this.#awaitReplica({ consistency: 'local', deadline });
   }
 
-  async #read(requests: readonly Request[], options: QueryOptions): Promise<RawResult[]> {
-    const { replica } = await this.#barrier(options);
-    const { reader } = replica.database();
+  async #read(requests: readonly StatementRequest[], options: QueryOptions): Promise<RawResult[]> {
+    const { replica } = await this.#awaitReplica(options);
+    const db = replica.database();
     try {
-      return reader.read(requests) ?? readInProcess(replica, requests, Math.min(options.deadline ?? LONG_TIMEOUT_MS, MAX_DELAY_MS));
+      const results = db.reader.read(requests, () => replica.processes.mustReadOnEventLoop(db));
+      return results ?? readInProcess(replica, requests, Math.min(options.deadline ?? LONG_TIMEOUT_MS, MAX_DELAY_MS));
     } catch (error) {
       throw asTransactionError(error);
     }
@@ -212,18 +213,18 @@ export class StatementClient implements SqlClient {
    * Queues a job, and returns `answer`. If the job comes from inside one of this client's transactions and that transaction awaits it, each
    * would wait for the other, so the job is refused. A job that the transaction does not await runs after it.
    */
-  #enqueue<T>(writer: Writer, job: Job, answer: Promise<T>): Promise<T> {
+  #enqueue<T>(writer: TransactionScheduler, job: TransactionJob, answer: Promise<T>): Promise<T> {
     const scope = TransactionScope.enclosing(this);
     writer.enqueue(job);
     return scope === undefined ? answer : refuseIfAwaited(scope, writer, job, answer);
   }
 
-  #write(requests: readonly Request[], limits: Limits): Promise<RawResult[]> {
+  #write(requests: readonly StatementRequest[], limits: Limits): Promise<RawResult[]> {
     const writer = this.#writer;
-    if (writer === undefined) return this.#attach(limits.deadlineMs).then(() => this.#write(requests, limits));
-    let job!: Job;
+    if (writer === undefined) return this.#createScheduler(limits.deadlineMs).then(() => this.#write(requests, limits));
+    let job!: TransactionJob;
     const results = new Promise<RawResult[]>((resolve, reject) => {
-      job = jobOf(limits, true, runAll(requests), resolve as Job['resolve'], reject);
+      job = jobOf(limits, true, runAll(requests), resolve as TransactionJob['resolve'], reject);
     });
     return this.#enqueue(writer, job, results);
   }
@@ -232,15 +233,15 @@ export class StatementClient implements SqlClient {
     const limits = { ...limitsOf(options), isImport };
     const { readOnly = false } = options;
     if (readOnly) {
-      const { replica } = await this.#barrier({ deadline: limits.deadlineMs });
+      const { replica } = await this.#awaitReplica({ deadline: limits.deadlineMs });
       // Read from a WAL snapshot if the database is a file. An in-memory one has no WAL, so its read-only transactions take the write lock.
       if (replica.database().path !== undefined) return handleOf(await openSnapshot(replica, limits.deadlineMs, limits.timeoutMs));
     }
-    const writer = this.#writer ?? (await this.#attach(limits.deadlineMs));
-    let job!: Job;
+    const writer = this.#writer ?? (await this.#createScheduler(limits.deadlineMs));
+    let job!: TransactionJob;
     const started = new Promise<TransactionHandle>((onStarted, onFailed) => {
       const outcome: Promise<unknown> = new Promise((resolve, reject) => {
-        const start: Job['start'] = (session) => {
+        const start: TransactionJob['start'] = (session) => {
           const execute: TransactionHandle['execute'] = async (sql, args, statementOptions) => {
             if (readOnly) requireRead(sql);
             const result = session.execute(requestOf(sql, args, statementOptions));
@@ -257,22 +258,33 @@ export class StatementClient implements SqlClient {
 }
 
 /** Checks whether the transaction awaits this call: at once, and then at growing intervals, because it may await the call later. */
-const refuseIfAwaited = async <T>(scope: TransactionScope, writer: Writer, job: Job, answer: Promise<T>): Promise<T> => {
+const refuseIfAwaited = async <T>(
+  scope: TransactionScope,
+  writer: TransactionScheduler,
+  job: TransactionJob,
+  answer: Promise<T>,
+): Promise<T> => {
   const answered = Promise.allSettled([answer]);
   for (let delayMs = 0; ; delayMs = 4 * delayMs || STRAY_RECHECK_MS) {
     const isAnswered = (await firstValueFrom(race(answered, timer(delayMs, writer.replica.services.scheduler)))) !== 0;
     if (isAnswered || !scope.isOpen) return answer;
-    if (scope.awaitsCaller()) writer.withdraw(job, strayWriteError());
+    if (scope.isAwaitingCurrentFunction()) writer.withdraw(job, strayWriteError());
   }
 };
 
 /**
- * Creates a `Job`, a transaction for the writer's queue. It copies the fields one by one, because an object spread costs as much as a small
+ * Creates a `TransactionJob`, a transaction for the writer's queue. It copies the fields one by one, because an object spread costs as much as a small
  * SQL statement.
  */
-const jobOf = (limits: Limits, isRepeatable: boolean, start: Job['start'], resolve: Job['resolve'], reject: Job['reject']): Job => {
-  const { isolation, isImport = false, deadlineMs, timeoutMs, statementTimeoutMs, leaseMs } = limits;
-  return { isolation, isImport, deadlineMs, timeoutMs, statementTimeoutMs, leaseMs, isRepeatable, start, resolve, reject };
+const jobOf = (
+  limits: Limits,
+  isRepeatable: boolean,
+  start: TransactionJob['start'],
+  resolve: TransactionJob['resolve'],
+  reject: TransactionJob['reject'],
+): TransactionJob => {
+  const { isolation, isImport = false, deadlineMs, timeoutMs, uncontendedTimeoutMs, leaseMs } = limits;
+  return { isolation, isImport, deadlineMs, timeoutMs, uncontendedTimeoutMs, leaseMs, isRepeatable, start, resolve, reject };
 };
 
 /**
@@ -280,14 +292,14 @@ const jobOf = (limits: Limits, isRepeatable: boolean, start: Job['start'], resol
  * write conflict.
  */
 const runAll =
-  (requests: readonly Request[]): Job['start'] =>
+  (requests: readonly StatementRequest[]): TransactionJob['start'] =>
   (session) => {
     const results: RawResult[] = [];
     const rollback = (error: unknown): void => session.rollback(error);
     const runRest = (): void => {
       try {
         while (results.length < requests.length) {
-          const result = session.execute(requests[results.length] as Request);
+          const result = session.execute(requests[results.length] as StatementRequest);
           if (result instanceof Promise) return void result.then((value) => results.push(value)).then(runRest, rollback);
           results.push(result);
         }
@@ -300,11 +312,13 @@ const runAll =
   };
 
 const openSnapshot = (replica: LocalReplica, deadlineMs: number, timeoutMs: number): Promise<SnapshotTransaction> =>
-  withTransactionErrors(async () => new SnapshotTransaction(await replica.readers.open(replica.database(), deadlineMs), timeoutMs));
+  withTransactionErrors(
+    async () => new SnapshotTransaction(await replica.processes.openSnapshot(replica.database(), deadlineMs), timeoutMs),
+  );
 
 const readInProcess = async (
   replica: LocalReplica,
-  requests: readonly Request[],
+  requests: readonly StatementRequest[],
   timeoutMs: number,
   truncateAt?: ResultLimit,
 ): Promise<RawResult[]> => {

@@ -1,11 +1,12 @@
 import { RefusedError, type SubmitOptions, UnknownOutcomeError } from '@synod/core';
 import { AsyncSubject, catchError, map, mergeMap, type SchedulerLike, throwError, timeout, timer } from 'rxjs';
 import { sqliteError } from '../result-codes.js';
-import type { Request } from './compiled-statement.js';
+import type { StatementRequest } from './compiled-statement.js';
 import type { EntryResult, Isolation } from './entry.js';
-import { type FinishedTransaction, writeConflictError } from './speculative-transactions.js';
+import type { TransactionState } from './open-transaction.js';
+import { writeConflictError } from './speculative-transactions.js';
 import type { RawResult } from './values.js';
-import { nodeOf, type WriterId } from './write-lease-state.js';
+import { nodeOf, type WriterId } from './write-turn-state.js';
 
 /**
  * Delay in ms before rejecting a retry of a transaction that succeeded on one replica and failed on another. Without the delay, a caller's
@@ -15,8 +16,8 @@ const DISPUTED_RETRY_DELAY_MS = 1000;
 
 /** A running transaction. The first call of `commit` or `rollback` ends it. */
 export interface Session {
-  /** Returns a promise only if the statement, or an earlier one, needs a dry run. */
-  execute(request: Request): RawResult | Promise<RawResult>;
+  /** Returns a promise only if the statement, or an earlier one, runs in a child process. */
+  execute(request: StatementRequest): RawResult | Promise<RawResult>;
   /** Commits locally. The caller's request (the job) resolves with `value` once the replicated log has accepted the transaction. */
   commit(value: unknown): void;
   /**
@@ -27,7 +28,7 @@ export interface Session {
 }
 
 /** A transaction that is queued to run. It uses callbacks instead of promises, so that the simulator can run it. */
-export interface Job {
+export interface TransactionJob {
   /** True if the transaction can be retried automatically after a write conflict: `start` needs no caller, and may be called again. */
   readonly isRepeatable: boolean;
   readonly isolation: Isolation | null;
@@ -37,8 +38,8 @@ export interface Job {
   readonly deadlineMs: number;
   /** Max time in ms that the transaction may stay open. */
   readonly timeoutMs: number;
-  /** Replaces `timeoutMs` during a dry run, and limits a recursive query. */
-  readonly statementTimeoutMs: number;
+  /** Replaces `timeoutMs` for the statements in a child process, as long as no other writer is waiting. */
+  readonly uncontendedTimeoutMs: number;
   /** Length in ms of the lease on the cluster-wide write lock (the write turn) that this node must hold before the transaction starts. */
   readonly leaseMs: number;
   start(session: Session): void;
@@ -47,7 +48,7 @@ export interface Job {
 }
 
 export interface WaitingJob {
-  readonly job: Job;
+  readonly job: TransactionJob;
   readonly expiresAt: number;
   readonly leaseMs: number;
 }
@@ -57,11 +58,12 @@ export interface WaitingJob {
  * current state.
  */
 export interface EndedJob extends WaitingJob {
-  job: Job;
+  job: TransactionJob;
   /** The time at which its caller stops waiting for the commit. Infinite once it has stopped. */
   commitBy: number;
   readonly outcome: { readonly value: unknown } | { readonly error: unknown };
-  readonly finished: FinishedTransaction | undefined;
+  /** Present if the transaction has committed statements to log. */
+  readonly finished: TransactionState | undefined;
   readonly durationMs: number;
 }
 
@@ -132,7 +134,7 @@ export const commitError = (ended: EndedJob, written: number, error: unknown): u
  * Creates the error for a transaction that timed out waiting for the cluster-wide write lock (the write turn). `holder` is the writer that
  * holds the lock, if that is the known cause.
  */
-export const deadlineError = ({ deadlineMs }: Job, holder: WriterId | null): Error =>
+export const deadlineError = ({ deadlineMs }: TransactionJob, holder: WriterId | null): Error =>
   holder === null
     ? new RefusedError('UNAVAILABLE', `the cluster did not grant the turn to write within ${deadlineMs} ms; nothing was written`)
     : sqliteError(

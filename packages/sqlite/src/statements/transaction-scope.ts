@@ -66,7 +66,7 @@ export class TransactionScope {
   }
 
   /** True if the transaction is known to await the running async function, as opposed to having only started it. */
-  awaitsCaller(): boolean {
+  isAwaitingCurrentFunction(): boolean {
     const beginning = this.#beginning;
     return beginning !== undefined && callSites(MAX_AWAIT_DEPTH).some((site) => isAwaitAfter(site, beginning));
   }
@@ -80,9 +80,9 @@ export class TransactionScope {
    * it. The scope closes if `started` rejects. `depth` is the number of stack frames up to the function that will await the application's
    * callback, where 1 is the caller.
    */
-  enterAfter<T>(started: Promise<T>, depth: number, isWrapped = false): Promise<T> {
+  enterWhenAwaited<T>(started: Promise<T>, depth: number, isWrapped = false): Promise<T> {
     this.#beginning = callSites(depth + 1)[depth];
-    // Chain the handler, because a second reaction to `started` would hide its caller from an outer transaction's `awaitsCaller`.
+    // Chain the handler, because a second reaction to `started` would hide its caller from an outer transaction's `isAwaitingCurrentFunction`.
     const entrance = started.catch((error: unknown) => {
       this.close();
       throw error;

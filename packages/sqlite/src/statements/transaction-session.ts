@@ -1,67 +1,88 @@
-import { firstValueFrom, timer } from 'rxjs';
 import { sqliteError } from '../result-codes.js';
-import type { Request } from './compiled-statement.js';
+import type { BatchOffloader } from './batch-offloader.js';
+import type { TransactionStep } from './child-replica.js';
+import type { StatementRequest } from './compiled-statement.js';
 import type { LocalReplica } from './local-replica.js';
-import type { SpeculativeTransactions } from './speculative-transactions.js';
-import { type EndedJob, endedError, type Job, type Session, timeoutError } from './transaction-job.js';
-import { asTransactionError, type RawResult } from './values.js';
+import type { TransactionState } from './open-transaction.js';
+import { type EndedJob, endedError, type Session, type TransactionJob, timeoutError } from './transaction-job.js';
+import { asTransactionError, emptyResult, type RawResult } from './values.js';
 
-/** Interval in ms at which a dry run checks whether the earlier transactions of its batch have been applied. */
-const POLL_MS = 1;
+/** Max time in ms for a child process to start and open the database. */
+const PROCESS_START_TIMEOUT_MS = 60_000;
 
-/**
- * Runs the statements of one transaction in order. Most run at once. One that may run long first has a dry run in a child process, which is
- * killed after `statementTimeoutMs`, and later statements queue behind it.
- */
+/** Runs the steps of one transaction in order, on the event loop or in a child process, and keeps track of its time limits. */
 export class TransactionSession implements Session {
+  /** When the transaction times out. Time spent on a child process postpones that, because it is limited separately. */
   #timeoutAt: number;
+  #offloadedMs = 0;
+  /** The step that is in a child process or waits for one, and since when. */
+  #offloaded: { readonly step: TransactionStep; readonly since: number; readonly isRunning: boolean } | undefined;
   #closedBy: (() => unknown) | undefined;
   /** Settles after the last queued step. */
   #queue: Promise<void> | undefined;
-  #dryRun: { readonly sql: string; cancel(): void } | undefined;
 
-  /** `onEnd` commits or rolls back. */
+  /** `onEnd` is called once the transaction has committed locally or rolled back. */
   constructor(
     private readonly replica: LocalReplica,
-    private readonly draft: SpeculativeTransactions,
+    private readonly offloader: BatchOffloader,
+    private readonly state: TransactionState,
     readonly startedAt: number,
-    private readonly limits: Pick<Job, 'timeoutMs' | 'statementTimeoutMs'>,
+    private readonly limits: Pick<TransactionJob, 'timeoutMs' | 'uncontendedTimeoutMs'>,
     private readonly onEnd: (outcome: EndedJob['outcome']) => void,
   ) {
     this.#timeoutAt = startedAt + limits.timeoutMs;
+    offloader.batch.begin(state);
   }
 
-  execute(request: Request): RawResult | Promise<RawResult> {
-    return this.#inOrder(() => this.#run(request, false) ?? this.#runAfterDryRun(request));
+  execute(request: StatementRequest): RawResult | Promise<RawResult> {
+    return this.#inOrder(() => this.#run(request));
   }
 
   commit(value: unknown): void {
-    void this.#inOrder(() => this.#end({ value }));
+    const rollback = (error: unknown): void => this.rollback(error);
+    void this.#inOrder(() => {
+      try {
+        const result = this.#run('commit', () => this.#end({ value }));
+        return result instanceof Promise ? result.catch(rollback) : undefined;
+      } catch (error) {
+        return rollback(error);
+      }
+    });
   }
 
   rollback(error: unknown): void {
+    if (this.#closedBy !== undefined) return;
+    try {
+      this.offloader.rollback();
+    } catch (rollbackError) {
+      return this.#end({ error: asTransactionError(rollbackError) });
+    }
     this.#end({ error });
   }
 
-  /** Returns the error with which to abort the transaction, if it has timed out. */
-  timeoutErrorAt(now: number): Error | undefined {
-    if (now <= this.#timeoutAt) return undefined;
-    if (this.#dryRun === undefined) return timeoutError(this.limits.timeoutMs);
-    const advice = 'Check its joins, add an index, or pass a longer timeout';
+  /** Returns the error with which to abort the transaction, if it has timed out. `isContended` is true if other writers are waiting. */
+  timeoutErrorAt(now: number, isContended: boolean): Error | undefined {
+    if (this.#offloaded === undefined) return now > this.#timeoutAt ? timeoutError(this.limits.timeoutMs) : undefined;
+    const { step, since, isRunning } = this.#offloaded;
+    if (!isRunning)
+      return now - since > PROCESS_START_TIMEOUT_MS
+        ? sqliteError('ABORT', 'no child process started in time, and nothing was written. Check the load and memory of this machine')
+        : undefined;
+    const limitMs = isContended ? this.limits.timeoutMs : this.limits.uncontendedTimeoutMs;
+    if (this.#offloadedMs + now - since <= limitMs) return undefined;
+    const sql = step === 'commit' ? 'COMMIT' : step.sql;
     return sqliteError(
       'ABORT',
-      `a statement was stopped after ${this.limits.statementTimeoutMs} ms, and nothing was written. ${advice}: ${this.#dryRun.sql}`,
+      `the transaction was stopped after its statements had run for ${limitMs} ms, and nothing was written. Check the joins, add an index, or pass a longer timeout: ${sql}`,
     );
   }
 
-  /** Stops any dry run. Further statements fail with the result of `createError`. */
+  /** Makes further statements fail with the result of `createError`. */
   close(createError: () => unknown): void {
     this.#closedBy = createError;
-    this.#dryRun?.cancel();
   }
 
   #end(outcome: EndedJob['outcome']): void {
-    if (this.#closedBy !== undefined) return;
     this.close(endedError);
     this.onEnd(outcome);
   }
@@ -77,38 +98,46 @@ export class TransactionSession implements Session {
     return result;
   }
 
-  #whileOpen<T>(work: () => T): T {
+  #requireOpen(): void {
     if (this.#closedBy !== undefined) throw this.#closedBy();
+  }
+
+  #run(step: TransactionStep, onCommit?: () => void): RawResult | Promise<RawResult> {
+    this.#requireOpen();
+    const { batch, isOffloaded } = this.offloader;
+    if (isOffloaded) return this.#runOffloaded(step, onCommit);
     try {
-      return work();
+      if (step !== 'commit') return batch.execute(step, this.replica.processes.mustTransactOnEventLoop) ?? this.#runOffloaded(step);
+      batch.commit();
     } catch (error) {
       throw asTransactionError(error);
     }
+    onCommit?.();
+    return emptyResult();
   }
 
-  #run(request: Request, hasPassedDryRun: boolean): RawResult | undefined {
-    return this.#whileOpen(() => this.draft.execute(request, hasPassedDryRun));
-  }
-
-  async #runAfterDryRun(request: Request): Promise<RawResult> {
-    const { draft, replica } = this;
-    const { scheduler } = replica.services;
-    // Pause the transaction's timeout, so that each statement counts towards it only once. The dry run has its own.
-    const remainingMs = this.#timeoutAt - scheduler.now();
-    this.#timeoutAt = scheduler.now() + this.limits.statementTimeoutMs;
+  async #runOffloaded(step: TransactionStep, onCommit?: () => void): Promise<RawResult> {
+    const { scheduler } = this.replica.services;
+    const calledAt = scheduler.now();
+    let result: RawResult | undefined;
+    this.#offloaded = { step, since: calledAt, isRunning: false };
     try {
-      // Applying an earlier transaction would cancel the dry run, because both need SQLite's write lock.
-      while (this.#whileOpen(() => draft.hasEarlierTransactions)) await firstValueFrom(timer(POLL_MS, scheduler));
-      for (let hasPassed = false; !hasPassed; ) {
-        const { ended, cancel } = this.#whileOpen(() => draft.startDryRun(request, replica.readers));
-        this.#dryRun = { sql: request.sql, cancel };
-        hasPassed = await ended;
-      }
-      this.#whileOpen(() => draft.endDryRun());
+      result = await this.offloader.run(this.state, step, () => {
+        this.#requireOpen();
+        this.#offloaded = { step, since: scheduler.now(), isRunning: true };
+      });
+    } catch (error) {
+      this.#requireOpen();
+      throw asTransactionError(error);
     } finally {
-      this.#dryRun = undefined;
-      this.#timeoutAt = scheduler.now() + remainingMs;
+      if (this.#offloaded.isRunning && result !== undefined) this.#offloadedMs += scheduler.now() - this.#offloaded.since;
+      this.#timeoutAt += scheduler.now() - calledAt;
+      this.#offloaded = undefined;
     }
-    return this.#run(request, true) as RawResult;
+    if (result === undefined) return this.#run(step, onCommit);
+    this.#requireOpen();
+    if (step === 'commit') this.offloader.batch.markCommitted();
+    onCommit?.();
+    return result;
   }
 }

@@ -22,7 +22,7 @@ const functionsIn = (instructions: readonly Instruction[]): ReadonlySet<string> 
  * such report that both drivers offer. Never pass a pragma, which may take effect when it is compiled. Explaining a write sets
  * `changes()` to 0.
  */
-export class Bytecode {
+export class StatementBytecode {
   readonly #all: readonly Instruction[];
 
   constructor(
@@ -100,7 +100,9 @@ export class Bytecode {
     const modules = this.db.prepare('SELECT name FROM pragma_module_list EXCEPT SELECT lower(name) FROM main.sqlite_schema').pluck().all();
     return (modules as string[])
       .filter((name) => pattern.test(name))
-      .find((name) => new Bytecode(this.db, `SELECT * FROM ${quoteIdentifier(name)}`).#virtualTables.some((at) => opened.includes(at)));
+      .find((name) =>
+        new StatementBytecode(this.db, `SELECT * FROM ${quoteIdentifier(name)}`).#virtualTables.some((at) => opened.includes(at)),
+      );
   }
 
   get #virtualTables(): readonly (string | null)[] {

@@ -1,4 +1,18 @@
+import { digestText } from '@synod/core/consensus';
 import type { Connection, Statement } from './driver-types.js';
+import { readSchema } from './schema-catalog.js';
+import { schemaDigest } from './schema-digest.js';
+
+export const INTERNAL_TABLES_SQL = `
+  CREATE TABLE _synod (id INTEGER PRIMARY KEY CHECK (id = 0), next INTEGER NOT NULL, version INTEGER NOT NULL, knows INTEGER NOT NULL, digest INTEGER NOT NULL, made INTEGER NOT NULL, come INTEGER NOT NULL);
+  CREATE TABLE _synod_results (first INTEGER PRIMARY KEY, results BLOB NOT NULL);
+  INSERT INTO _synod VALUES (0, 0, 1, 0, 0, 0, 0);`;
+
+export const createInternalTables = (db: Connection): void => {
+  db.exec(`BEGIN IMMEDIATE; ${INTERNAL_TABLES_SQL}`);
+  db.prepare('UPDATE _synod SET digest = ?, made = ?').run(schemaDigest(readSchema(db)), digestText(''));
+  db.exec('COMMIT');
+};
 
 type Key = 'format' | 'failedVersion' | 'turn';
 
@@ -6,7 +20,7 @@ type Key = 'format' | 'failedVersion' | 'turn';
  * A replicated key-value table for this package's own bookkeeping. Database files from earlier releases lack it; the first `set` creates
  * it.
  */
-export class Metadata {
+export class MetadataTable {
   #exists: boolean;
   #replace: Statement | undefined;
 

@@ -19,7 +19,7 @@ export const nodeOf = (writer: WriterId): string => writer.slice(0, writer.lastI
 /**
  * Replicated state of the write turn, a lease that lets one node write at a time: its holder, its expiry, and the queue of waiting nodes.
  */
-export interface TurnState {
+export interface WriteTurnState {
   /** Number of log entries of SQL statements applied so far, including rejected ones. */
   readonly entries: number;
   /**
@@ -37,9 +37,17 @@ export interface TurnState {
   readonly queue: readonly WriterId[];
 }
 
-export const INITIAL_TURN: TurnState = { entries: 0, writes: 0, lastWrite: '', holder: null, leaseMs: LEASE_MS, expiresAt: 0, queue: [] };
+export const INITIAL_TURN: WriteTurnState = {
+  entries: 0,
+  writes: 0,
+  lastWrite: '',
+  holder: null,
+  leaseMs: LEASE_MS,
+  expiresAt: 0,
+  queue: [],
+};
 
-export interface TurnRequest {
+export interface EntryHeader {
   readonly writer: WriterId;
   readonly seq: number;
   /**
@@ -54,7 +62,7 @@ export interface TurnRequest {
   readonly leaseMs: number;
 }
 
-export const entryId = ({ writer, seq }: Pick<TurnRequest, 'writer' | 'seq'>): string => `${writer} ${seq}`;
+export const entryId = ({ writer, seq }: Pick<EntryHeader, 'writer' | 'seq'>): string => `${writer} ${seq}`;
 
 /**
  * Applies a log entry to the state of the write lock (the turn), and decides whether its transactions are accepted. They are if no other
@@ -62,10 +70,10 @@ export const entryId = ({ writer, seq }: Pick<TurnRequest, 'writer' | 'seq'>): s
  * this point.
  */
 export const advanceTurn = (
-  state: TurnState,
-  request: TurnRequest,
+  state: WriteTurnState,
+  request: EntryHeader,
   { base, time, hasWrites }: { readonly base: number | undefined; readonly time: number; readonly hasWrites: boolean },
-): { readonly state: TurnState; readonly isAccepted: boolean } => {
+): { readonly state: WriteTurnState; readonly isAccepted: boolean } => {
   const { writer, next } = request;
   const isEarlierIncarnation = (other: WriterId): boolean => other !== writer && nodeOf(other) === nodeOf(writer);
   const queue = state.queue.filter((other) => !isEarlierIncarnation(other));

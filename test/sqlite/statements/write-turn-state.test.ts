@@ -3,11 +3,11 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   advanceTurn,
+  type EntryHeader,
   INITIAL_TURN,
   LEASE_MS,
-  type TurnRequest,
-  type TurnState,
-} from '../../../packages/sqlite/dist/statements/write-lease-state.js';
+  type WriteTurnState,
+} from '../../../packages/sqlite/dist/statements/write-turn-state.js';
 import { FIRST_SEED } from '../../support/tier.js';
 import { turnSpecification, turnWorld } from '../turn-specification.js';
 
@@ -21,7 +21,7 @@ test.each(rulesOf(turnSpecification).filter(([action]) => action !== 'run'))('th
   expect(explore(without(turnSpecification, action, rule), world).violation).toBeDefined();
 });
 
-const send = (state: TurnState, writer: string, time: number, given: Partial<TurnRequest> = {}) =>
+const send = (state: WriteTurnState, writer: string, time: number, given: Partial<EntryHeader> = {}) =>
   advanceTurn(
     state,
     { writer, seq: 0, base: null, next: 'keep', leaseMs: LEASE_MS, ...given },

@@ -1,18 +1,18 @@
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { connect } from '../../../packages/sqlite/dist/load-driver.js';
 import { RecursionLimit, withRecursionLimit } from '../../../packages/sqlite/dist/recursion-limit.js';
-import { Bytecode } from '../../../packages/sqlite/dist/statements/bytecode.js';
-import { LoopEstimate } from '../../../packages/sqlite/dist/statements/loop-estimate.js';
+import { hasNestedLoops } from '../../../packages/sqlite/dist/statements/nested-loops.js';
+import { StatementBytecode } from '../../../packages/sqlite/dist/statements/statement-bytecode.js';
 import { buildDriver } from '../driver.js';
 
 beforeAll(buildDriver);
 
-const SERIES = 'WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 10000)';
+const SERIES = 'WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 10)';
 const SCHEMA = `
   CREATE TABLE t (id INTEGER PRIMARY KEY, indexed, other);
   CREATE INDEX by_indexed ON t (indexed);
-  ${SERIES} INSERT INTO t SELECT i, i, i FROM n;
-  CREATE TABLE small AS SELECT * FROM t LIMIT 3;
+  CREATE TABLE users (id INTEGER PRIMARY KEY AUTOINCREMENT, email UNIQUE, name);
+  CREATE TABLE posts (id INTEGER PRIMARY KEY, author REFERENCES users);
   CREATE TABLE plain (x);
   CREATE TABLE joining (x);
   CREATE TRIGGER joins AFTER INSERT ON joining BEGIN SELECT count(*) FROM t a, t b; END;
@@ -21,12 +21,12 @@ const SCHEMA = `
   CREATE VIEW pairs AS SELECT a.id FROM t a, t b;
   CREATE VIEW endless AS WITH n(i) AS (SELECT 1 UNION ALL SELECT i FROM n) SELECT i FROM n`;
 
-const mayRunLong = (sql: string, trustsIndexes = false): boolean => {
+const nestsLoops = (sql: string): boolean => {
   const db = connect(':memory:');
   onTestFinished(() => void db.close());
   new RecursionLimit(db);
   db.exec(SCHEMA);
-  return new LoopEstimate(db, new Bytecode(db, withRecursionLimit(sql)).programs).mayRunLong(trustsIndexes);
+  return hasNestedLoops(new StatementBytecode(db, withRecursionLimit(sql)).programs);
 };
 
 test.each([
@@ -48,25 +48,29 @@ test.each([
   'DELETE FROM t WHERE EXISTS (SELECT 1 FROM t b WHERE b.other + t.other < 0)',
   'INSERT INTO joining VALUES (1)',
   'INSERT INTO scanning SELECT id FROM t',
-])('may run long: %s', (sql) => expect(mayRunLong(sql, true)).toBe(true));
+  'SELECT count(*) FROM t a JOIN t b ON b.indexed = a.other WHERE a.indexed = 1',
+  'SELECT count(*) FROM t a RIGHT JOIN t b ON a.other < b.other',
+  'SELECT count(*) FROM t a, t b WHERE b.indexed = a.other OR b.id = a.other',
+  'SELECT other, (SELECT count(*) FROM t b WHERE b.other < a.other) FROM t a GROUP BY other',
+  'SELECT (SELECT count(*) FROM t b WHERE b.other < n) FROM (SELECT count(*) OVER () n FROM t)',
+  'SELECT sum(other) OVER (ROWS BETWEEN UNBOUNDED PRECEDING AND UNBOUNDED FOLLOWING EXCLUDE CURRENT ROW) FROM t',
+  'DELETE FROM users WHERE name IS NULL',
+  `${SERIES} INSERT INTO plain SELECT i FROM n`,
+])('nested loops: %s', (sql) => expect(nestsLoops(sql)).toBe(true));
 
 test.each([
   'SELECT * FROM t ORDER BY other LIMIT 5',
-  'SELECT other, count(*) FROM t GROUP BY other',
-  'SELECT count(*) FROM small a, small b, small c',
+  'SELECT DISTINCT indexed FROM t',
+  'SELECT other, count(*) FROM t GROUP BY other ORDER BY 2',
   'SELECT * FROM t a JOIN t b ON b.id = a.other',
-  'SELECT * FROM t a JOIN t b ON b.indexed = a.other LIMIT 5',
-  'SELECT * FROM t a JOIN t b ON b.indexed = a.other WHERE a.indexed = 1',
-  'SELECT * FROM t WHERE other IN (SELECT other + 1 FROM t) AND indexed IN (1, 2)',
-  "SELECT * FROM json_each('[]') JOIN t ON indexed = value",
-  'WITH tree(id) AS (SELECT 1 UNION SELECT t.id FROM tree JOIN t ON indexed = +tree.id) SELECT * FROM tree',
-  `${SERIES} INSERT INTO plain SELECT i FROM n`,
+  'SELECT * FROM t JOIN users ON email = other',
+  'SELECT * FROM users JOIN posts ON author = users.id WHERE users.id = 1',
+  'SELECT * FROM t WHERE other IN (SELECT other + 1 FROM t) AND id IN (1, 2)',
   'INSERT INTO scanning VALUES (1)',
+  'INSERT INTO posts VALUES (1, 1), (2, 1)',
+  "INSERT INTO users VALUES (1, 'a', 'b') ON CONFLICT (email) DO UPDATE SET name = excluded.name",
+  "REPLACE INTO users VALUES (1, 'a', 'b')",
+  'DELETE FROM users WHERE id = 1',
   'UPDATE t SET indexed = indexed + 1',
-  'CREATE INDEX by_other ON t (other)',
-])('runs at once: %s', (sql) => expect(mayRunLong(sql)).toBe(false));
-
-test('an index lookup for each row of a scan may run long, unless indexes are trusted', () => {
-  const sql = 'SELECT count(*) FROM t a JOIN t b ON b.indexed = a.other';
-  expect([mayRunLong(sql), mayRunLong(sql, true)]).toEqual([true, false]);
-});
+  'CREATE UNIQUE INDEX by_other ON t (other)',
+])('no nested loops: %s', (sql) => expect(nestsLoops(sql)).toBe(false));

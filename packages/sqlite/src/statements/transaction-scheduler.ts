@@ -1,15 +1,27 @@
 import { isCallError, type LogClient, OverloadedError, RefusedError } from '@synod/core';
 import type { Subscription } from 'rxjs';
 import { sqliteVersion } from '../load-driver.js';
+import { BatchOffloader } from './batch-offloader.js';
 import { convertDriverError } from './convert-driver-errors.js';
-import { type Entry, type EntryResult, packTransactions } from './entry.js';
+import { type EntryResult, packTransactions, type SqlLogEntry } from './entry.js';
 import type { LocalReplica } from './local-replica.js';
-import { type FinishedTransaction, SpeculativeTransactions, writeConflictError } from './speculative-transactions.js';
+import { newTransactionState, type TransactionState, toLoggedTransaction } from './open-transaction.js';
+import { SpeculativeTransactions, writeConflictError } from './speculative-transactions.js';
 import { generateSeed } from './transaction-environment.js';
-import { commitError, deadlineError, disputedError, type EndedJob, expire, type Job, settle, type WaitingJob } from './transaction-job.js';
+import {
+  commitError,
+  deadlineError,
+  disputedError,
+  type EndedJob,
+  expire,
+  settle,
+  type TransactionJob,
+  type WaitingJob,
+} from './transaction-job.js';
 import { TransactionSession } from './transaction-session.js';
+import { checkSpaceForVacuum } from './vacuum.js';
 import { asTransactionError } from './values.js';
-import { entryId, LEASE_MS } from './write-lease-state.js';
+import { entryId, LEASE_MS } from './write-turn-state.js';
 
 /** Batch limits. No further transaction joins a batch once it reaches this age in ms, transaction count or size in bytes. */
 const MAX_BATCH = { ms: 20, transactions: 512, bytes: 64 * 1024 };
@@ -35,7 +47,7 @@ const NEXT_ROUND_MS = 0.001;
  */
 const CONTROL_DEADLINE_MS = 5000;
 
-export interface WriterOptions {
+export interface SchedulerOptions {
   /** Max size in bytes of one transaction. */
   readonly maxBytes: number;
   readonly hasNamedWrites: boolean;
@@ -50,11 +62,11 @@ interface RunningJob {
  * Runs one node's transactions in order while the node holds the write turn (the lease that lets one node write at a time), and submits
  * them to the log in batches. Only one log entry is in flight at a time.
  */
-export class Writer {
+export class TransactionScheduler {
   #waiting: WaitingJob[] = [];
   #runningJob: RunningJob | undefined;
   #ended: EndedJob[] = [];
-  #draft: SpeculativeTransactions | undefined;
+  #offloader: BatchOffloader | undefined;
   #batch = { startedAt: 0, bytes: 0 };
   #seq = 0;
   #isInFlight = false;
@@ -73,14 +85,14 @@ export class Writer {
   #timer: { readonly at: number; readonly subscription: Subscription } | undefined;
 
   constructor(
-    private readonly log: Pick<LogClient<Entry, unknown>, 'submit$' | 'upgrade'>,
+    private readonly log: Pick<LogClient<SqlLogEntry, unknown>, 'submit$' | 'upgrade'>,
     readonly replica: LocalReplica,
-    private readonly options: WriterOptions,
+    private readonly options: SchedulerOptions,
   ) {
     replica.onChange = () => this.#scheduleStep(NEXT_ROUND_MS);
   }
 
-  enqueue(job: Job): void {
+  enqueue(job: TransactionJob): void {
     if (this.#waiting.length >= MAX_WAITING_TRANSACTIONS)
       return job.reject(new OverloadedError('too many transactions are waiting on this node'));
     const now = this.#now;
@@ -89,11 +101,15 @@ export class Writer {
   }
 
   /** Rejects a job with `error`, unless it has left the queue. */
-  withdraw(job: Job, error: unknown): void {
+  withdraw(job: TransactionJob, error: unknown): void {
     const index = this.#waiting.findIndex((waiting) => waiting.job === job);
     if (index < 0) return;
     this.#waiting.splice(index, 1);
     job.reject(error);
+  }
+
+  get #draft(): SpeculativeTransactions | undefined {
+    return this.#offloader?.batch;
   }
 
   get #now(): number {
@@ -129,7 +145,7 @@ export class Writer {
   }
 
   get #isReady(): boolean {
-    if (this.#isInFlight || (this.#hasFailed && this.#now - this.#sentAt < TICK_MS)) return false;
+    if (this.#isInFlight || this.#offloader?.isRecalling || (this.#hasFailed && this.#now - this.#sentAt < TICK_MS)) return false;
     if (this.replica.database().turn.entries >= this.#lastReply.entries) return true;
     if (this.#now - this.#lastReply.at < CONTROL_DEADLINE_MS) return false;
     this.#draft?.invalidate();
@@ -137,9 +153,13 @@ export class Writer {
     return true;
   }
 
+  get #isContended(): boolean {
+    return this.#waiting.length > 0 || this.replica.database().turn.queue.some((writer) => writer !== this.replica.id);
+  }
+
   #checkDeadlines(): void {
     const now = this.#now;
-    const timeoutError = this.#runningJob?.session.timeoutErrorAt(now);
+    const timeoutError = this.#runningJob?.session.timeoutErrorAt(now, this.#isContended);
     if (timeoutError !== undefined) this.#abort(timeoutError);
     for (const jobs of [this.#expiringEarly, this.#ended])
       for (const ended of jobs) if (ended.commitBy <= now) expire(ended, this.replica.services.scheduler);
@@ -191,7 +211,7 @@ export class Writer {
   #prepareDraft(): boolean {
     const db = this.replica.database();
     db.commit();
-    return !db.isLentToCheckpointer;
+    return !db.checkpointerLock.isLent;
   }
 
   #start(waiting: WaitingJob): void {
@@ -200,45 +220,28 @@ export class Writer {
     const startedAt = this.#now;
     try {
       // VACUUM cannot be a draft, but must not enter the log before it has succeeded once.
-      if (job.isolation === 'vacuum') this.replica.database().tryVacuum();
+      if (job.isolation === 'vacuum') checkSpaceForVacuum(this.replica.database());
     } catch (error) {
       return job.reject(asTransactionError(error));
     }
     if (this.#ended.length === 0) {
-      this.#draft = new SpeculativeTransactions(this.replica.database, {
-        ...this.options,
-        areKeysOff: job.isolation === 'foreign keys off',
-        isImport: job.isImport === true,
-      });
+      const options = { ...this.options, areKeysOff: job.isolation === 'foreign keys off', isImport: job.isImport === true };
+      this.#offloader?.kill();
+      this.#offloader = new BatchOffloader(this.replica, new SpeculativeTransactions(this.replica.database, options));
       this.#batch = { startedAt, bytes: 0 };
     }
-    const draft = this.#draft as SpeculativeTransactions;
-    const end = (requestedOutcome: EndedJob['outcome']): void => {
-      let outcome = requestedOutcome;
-      let finished: FinishedTransaction | undefined;
-      try {
-        if ('value' in requestedOutcome) finished = draft.commit();
-        else draft.rollback();
-      } catch (error) {
-        outcome = { error: asTransactionError(error) };
-      }
+    const offloader = this.#offloader as BatchOffloader;
+    const state = newTransactionState(Math.floor(Math.max(clock.now(), this.replica.time)), generateSeed(random), job.isRepeatable);
+    const session = new TransactionSession(this.replica, offloader, state, startedAt, job, (outcome) => {
+      const finished = 'value' in outcome && state.statements.length > 0 ? state : undefined;
+      const [{ expiresAt, leaseMs }, endedAt] = [waiting, this.#now];
       this.#runningJob = undefined;
-      const endedAt = this.#now;
-      this.#ended.push({
-        job,
-        commitBy: endedAt + job.deadlineMs,
-        expiresAt: waiting.expiresAt,
-        leaseMs: waiting.leaseMs,
-        outcome,
-        finished,
-        durationMs: endedAt - startedAt,
-      });
+      this.#ended.push({ job, commitBy: endedAt + job.deadlineMs, expiresAt, leaseMs, outcome, finished, durationMs: endedAt - startedAt });
       this.#batch.bytes += finished?.bytes ?? 0;
       this.#step(false);
-    };
-    const session = new TransactionSession(this.replica, draft, startedAt, job, end);
+    });
     this.#runningJob = { waiting, session };
-    draft.begin(Math.floor(Math.max(clock.now(), this.replica.time)), generateSeed(random), job.isRepeatable, job.statementTimeoutMs);
+    if (!offloader.isOffloaded) offloader.batch.resume();
     job.start(session);
   }
 
@@ -249,7 +252,7 @@ export class Writer {
     this.#runningJob = undefined;
     running.session.close(() => error);
     running.waiting.job.reject(error);
-    this.#draft?.rollback();
+    this.#offloader?.rollback();
   }
 
   /**
@@ -263,6 +266,11 @@ export class Writer {
       this.#dropDraft();
       return this.#scheduleStep(NEXT_ROUND_MS);
     }
+    if (this.#ended.length > 0 && this.#offloader?.isOffloaded) {
+      // Let no further transaction join the batch.
+      this.#batch.startedAt = Number.NEGATIVE_INFINITY;
+      return this.#offloader.recall(() => this.#step(false));
+    }
     let bytes = 0;
     const maxBytes = Math.min(2 * MAX_BATCH.bytes, this.options.maxBytes);
     const excess = this.#ended.findIndex(({ finished }, i) => (bytes += finished?.bytes ?? 0) > maxBytes && i > 0);
@@ -272,16 +280,16 @@ export class Writer {
     // transaction would need an extra round trip to acquire the lock.
     const expectsMore =
       this.#waiting.length > 0 || this.replica.database().turn.queue.length > 0 || batch.some(({ job }) => !job.isRepeatable);
-    if (!continues) draft.seal(entryId({ writer: this.replica.id, seq: this.#seq + 1 }));
+    if (!continues) draft.keepDraftFor(entryId({ writer: this.replica.id, seq: this.#seq + 1 }));
     this.#send(batch, base, continues ? 'keep' : expectsMore ? 'requeue' : 'release', this.#runningJob?.waiting.leaseMs ?? LEASE_MS);
   }
 
-  #send(batch: readonly EndedJob[], base: number | null, next: Entry['next'], leaseMs: number): void {
+  #send(batch: readonly EndedJob[], base: number | null, next: SqlLogEntry['next'], leaseMs: number): void {
     const writes = batch.filter(({ finished }) => finished !== undefined);
-    const logged = writes.map(({ finished }) => (finished as FinishedTransaction).logged);
+    const logged = writes.map(({ finished }) => toLoggedTransaction(finished as TransactionState));
     const first = batch[0]?.job.isolation ?? null;
     const isolation = logged.length > 0 || first === 'vacuum' ? first : null;
-    const entry: Entry = {
+    const entry: SqlLogEntry = {
       writer: this.replica.id,
       seq: ++this.#seq,
       base,
@@ -363,8 +371,9 @@ export class Writer {
     running?.session.close(writeConflictError);
     if (running !== undefined) this.#retry([{ ...running.waiting, durationMs: this.#now - running.session.startedAt }]);
     this.#retry(this.#ended.splice(0));
-    this.#draft?.suspend();
-    this.#draft = undefined;
+    this.#offloader?.kill();
+    this.#draft?.rollBackDraft();
+    this.#offloader = undefined;
   }
 
   /**
@@ -382,9 +391,10 @@ export class Writer {
   #rejectAll(error: unknown): void {
     for (const { job } of [...this.#ended.splice(0), ...this.#waiting.splice(0)]) job.reject(error);
     this.#draft?.invalidate();
+    this.#offloader?.kill();
     try {
       this.#abort(error);
-      this.#draft?.suspend();
+      this.#draft?.rollBackDraft();
     } catch {
       // Ignore a failed rollback, which means that the database is closed or has failed. The transaction's caller already has its error.
     }

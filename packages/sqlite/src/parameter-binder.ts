@@ -22,7 +22,7 @@ const adviceFor = (value: unknown): string => {
 };
 
 /** The positional and named parameters of a statement. As in `better-sqlite3`, a numbered parameter uses its number as its name. */
-export class Placeholders {
+export class ParameterBinder {
   readonly #count: number;
   readonly #names: readonly string[];
 

@@ -1,16 +1,16 @@
 import type { WriteTurnStatus } from '@synod/core';
-import { nodeOf, type TurnState } from './statements/write-lease-state.js';
+import { nodeOf, type WriteTurnState } from './statements/write-turn-state.js';
 
 /**
  * Measures on the local clock how long a node has held the cluster-wide write lock (the write turn) without writing, for status reports.
  */
-export class TurnMonitor {
-  #last: { readonly turn: TurnState; readonly heldSince: number; readonly expiresAt: number } | undefined;
+export class WriteTurnMonitor {
+  #last: { readonly turn: WriteTurnState; readonly heldSince: number; readonly expiresAt: number } | undefined;
 
   constructor(private readonly now: () => number) {}
 
   /** Updates the measurement; call it after each applied command. `time` is the command's timestamp in the log. */
-  onApplied(turn: TurnState, time: number): void {
+  onApplied(turn: WriteTurnState, time: number): void {
     const last = this.#last;
     if (turn === last?.turn) return;
     const now = this.now();

@@ -32,7 +32,7 @@ const encodeSample = (sample: Sample): Uint8Array | undefined => {
  * A file keeps one successful call of each write function, and the next program tries these calls before it runs. This is an early warning:
  * replicas that differ are detected with or without it.
  */
-export class CallSamples {
+export class CallSampleStore {
   #samples: Map<string, Uint8Array> | undefined;
   /** The names of the write functions for which this process has sampled a call, each with the database version that was active. */
   readonly #sampled = new Map<string, number>();
@@ -68,7 +68,7 @@ export class CallSamples {
       const run = version === db.version && Object.hasOwn(write, name) ? write[name] : undefined;
       if (run === undefined) continue;
       const { digest } = db.runner;
-      db.openDraft(this, false);
+      db.beginDraft(this, false);
       try {
         const context = contextOf({ index: db.progress.next, time: Date.now() }, 0);
         withAccess(db.calls.writeAccess, (tables) => run(tables, argument as never, context));

@@ -5,7 +5,7 @@ import { memoized } from '../schema-catalog.js';
 import { hasDeferredKey } from '../sql-text.js';
 import { StatementCache } from '../statement-cache.js';
 import type { StatementRunner } from '../statement-runner.js';
-import { CompiledStatement, type Request } from './compiled-statement.js';
+import { CompiledStatement, type StatementRequest } from './compiled-statement.js';
 import type { LoggedTransaction } from './entry.js';
 import { SWAP_SQL, swapContents } from './staging-table.js';
 import { checkSchemaChange, type StatementTraits } from './statement-checks.js';
@@ -17,7 +17,7 @@ export const DEFAULT_SETTINGS = { legacy_alter_table: 0, analysis_limit: 0 } as 
 
 /** A statement that has passed its checks, with its arguments. */
 export interface CheckedStatement {
-  readonly request: Request;
+  readonly request: StatementRequest;
   readonly compiled: CompiledStatement;
   readonly bound: readonly unknown[];
   readonly traits: StatementTraits;
@@ -26,7 +26,7 @@ export interface CheckedStatement {
 const isDeferredTable = memoized(({ type, sql }) => type === 'table' && hasDeferredKey(sql));
 
 /** Prepares and runs statements on the connection that writes. For statements that write, the caller must have opened a transaction. */
-export class Executor {
+export class StatementExecutor {
   /** Cleared on schema changes, because a node that starts later could not prepare a statement for a dropped table. */
   readonly #compiled = new StatementCache<CompiledStatement>();
   #deferredTables: readonly string[] | undefined;
@@ -38,44 +38,42 @@ export class Executor {
    * Prepares a caller's statement. Throws if it is invalid or cannot be replicated. Calls `beforeExplain` if checking or running it
    * involves an `EXPLAIN`, which may reset `changes()`.
    */
-  check(request: Request, kind: 'read' | 'write', beforeExplain?: () => void): CheckedStatement {
+  check(request: StatementRequest, kind: 'read' | 'write', beforeExplain?: () => void): CheckedStatement {
     const compiled = this.#compile(request.sql);
     if (!compiled.isChecked || compiled.isSchemaChange || compiled.verb === 'explain') beforeExplain?.();
     const bound = compiled.bind(request);
     return { request, compiled, bound, traits: compiled.check(kind, bound) };
   }
 
-  /** `maxMs` limits a recursive query. */
-  read({ request, compiled, bound }: CheckedStatement, maxMs: number, time = Date.now()): RawResult {
+  read({ request, compiled, bound }: CheckedStatement, time = Date.now()): RawResult {
     const environment = { time, random: Math.random, isLocal: true };
-    return this.runner.run(environment, maxMs, () => compiled.run(bound, request.bigints, 'read'));
+    return this.runner.run(environment, true, () => compiled.run(bound, request.bigints, 'read'));
   }
 
-  write({ request, compiled, bound }: CheckedStatement, maxMs: number, environment: SqlEnvironment): RawResult {
-    return this.#write(request, compiled, bound, environment, maxMs);
+  write({ request, compiled, bound }: CheckedStatement, environment: SqlEnvironment): RawResult {
+    return this.#write(request, compiled, bound, environment, 'write');
   }
 
   /** Runs a write without checks or limits, because it has succeeded before or comes from this package. */
-  replayStatement(request: Request, environment: SqlEnvironment): void {
+  replayStatement(request: StatementRequest, environment: SqlEnvironment): void {
     if (request.sql === SWAP_SQL) {
       this.runner.schemaChanged();
       return swapContents(this.runner.connection, decodeArguments(request.values));
     }
     const compiled = this.#compile(request.sql);
-    this.#write(request, compiled, compiled.bind(request), environment, undefined);
+    this.#write(request, compiled, compiled.bind(request), environment, 'replay');
   }
 
   #write(
-    { sql, bigints }: Request,
+    { sql, bigints }: StatementRequest,
     compiled: CompiledStatement,
     bound: readonly unknown[],
     environment: SqlEnvironment,
-    maxMs: number | undefined,
+    kind: 'write' | 'replay',
   ): RawResult {
-    const kind = maxMs === undefined ? 'replay' : 'write';
     const { runner } = this;
     const run = (): RawResult => compiled.run(bound, bigints, kind);
-    return runner.run(environment, maxMs, () => {
+    return runner.run(environment, kind === 'write', () => {
       const result = compiled.isSchemaChange
         ? runner.changeSchema(sql, run, kind === 'write' ? (before, after) => checkSchemaChange(sql, before, after) : undefined)
         : run();
@@ -96,7 +94,7 @@ export class Executor {
     if (!isSchemaStateless || statements.some(([sql]) => mayExposeCounters(sql))) runner.resetLastInsert();
     // Defer foreign key checks during the replay; the first execution already passed them. Ending the deferral afterwards clears SQLite's
     // violation count, which could otherwise fail the commit that several log entries share.
-    if (defersKeys) runner.deferKeys(true);
+    if (defersKeys) runner.deferForeignKeys(true);
     let nth = 0;
     try {
       for (const [sql, values] of statements) {
@@ -107,7 +105,7 @@ export class Executor {
       this.resetSettings();
       throw error;
     }
-    if (defersKeys) runner.deferKeys(false);
+    if (defersKeys) runner.deferForeignKeys(false);
   }
 
   resetSettings(): void {

@@ -1,0 +1,117 @@
+import { firstValueFrom, timer } from 'rxjs';
+import { isLocalCorruption } from '../result-codes.js';
+import type { TransactionStep } from './child-replica.js';
+import type { LocalReplica } from './local-replica.js';
+import type { TransactionState } from './open-transaction.js';
+import { type SpeculativeTransactions, writeConflictError } from './speculative-transactions.js';
+import { type SqlProcess, withBuffers } from './sql-process.js';
+import { asTransactionError, type RawResult } from './values.js';
+import { LEASE_MS } from './write-turn-state.js';
+
+/** Max time in ms that the finished transactions of a batch wait for a statement of the next one, which then starts again. */
+const RECALL_TIMEOUT_MS = LEASE_MS / 2;
+/** Interval in ms at which a statement checks whether the replica has applied the entry in flight. */
+const POLL_MS = 1;
+/** Rejects the step of a process that was killed only to free SQLite's write lock. */
+const INTERRUPTED = new Error('interrupted');
+
+/**
+ * Moves a batch to a child process at its first statement with nested loops, so that killing the process can end that statement. SQLite
+ * allows one writer, so the later statements of the batch run there too. The node keeps the state of the transactions, and replays them when
+ * it applies their log entry.
+ */
+export class BatchOffloader {
+  #process: SqlProcess | undefined;
+  /** The transaction that is open in the process. */
+  #state: TransactionState | undefined;
+  #isStepPending = false;
+  #recall: Promise<void> | undefined;
+
+  constructor(
+    private readonly replica: LocalReplica,
+    readonly batch: SpeculativeTransactions,
+  ) {}
+
+  get isOffloaded(): boolean {
+    return this.#process !== undefined;
+  }
+
+  get isRecalling(): boolean {
+    return this.#recall !== undefined;
+  }
+
+  /**
+   * Runs a step of the open transaction in the process. Resolves with undefined if the batch has returned to the node, and the step had no
+   * effect. `beforeStep` is called once the process is ready, and cancels the step by throwing.
+   */
+  async run(state: TransactionState, step: TransactionStep, beforeStep: () => void): Promise<RawResult | undefined> {
+    if (this.#recall !== undefined) return this.#recall.then(() => undefined);
+    const { batch, replica } = this;
+    const process = this.#process ?? (await replica.processes.takeReplica(replica.database()));
+    try {
+      // Applying the entry needs the write lock, and would end the process.
+      while (batch.hasEntryInFlight) await firstValueFrom(timer(POLL_MS, replica.services.scheduler));
+      beforeStep();
+      if (batch.base === undefined) throw writeConflictError();
+      if (this.#process === undefined) this.#moveTo(process);
+    } catch (error) {
+      if (process !== this.#process) replica.processes.release(process);
+      throw error;
+    }
+    if (this.#state !== state) process.notifyReplica('beginTransaction', (this.#state = state));
+    this.#isStepPending = true;
+    try {
+      const reply = await process.callReplica('runStep', step);
+      Object.assign(state, reply.state).statements.length = reply.keptStatements;
+      state.statements.push(...reply.newStatements);
+      if (!reply.isBatchValid) batch.invalidate();
+      if (!('code' in reply.outcome)) return withBuffers(reply.outcome);
+      if (isLocalCorruption(reply.outcome)) replica.database().fail(asTransactionError(reply.outcome));
+      throw asTransactionError(reply.outcome);
+    } catch (error) {
+      if (process.hasEnded && process === this.#process) this.kill();
+      if (error !== INTERRUPTED) throw error;
+      return undefined;
+    } finally {
+      if (!process.hasEnded) this.#isStepPending = false;
+    }
+  }
+
+  /** Rolls back the open transaction, wherever it runs, and ends its pending statement. */
+  rollback(): void {
+    if (this.#isStepPending) this.kill();
+    else if (this.#state !== undefined && this.#recall === undefined) this.#process?.notifyReplica('rollBackTransaction');
+    this.batch.rollback();
+  }
+
+  /** Makes the process roll the batch back, so that the replica can apply it, and then calls `onRecalled`. */
+  recall(onRecalled: () => void): void {
+    const process = this.#process as SqlProcess;
+    const timeout = this.replica.services.scheduler.schedule(() => this.kill(), RECALL_TIMEOUT_MS);
+    const finish = (): void => {
+      timeout.unsubscribe();
+      this.#process = this.#state = this.#recall = undefined;
+      this.replica.processes.release(process);
+      onRecalled();
+    };
+    this.#recall = process.callReplica('rollBackBatch').then(finish, () => {
+      this.kill();
+      finish();
+    });
+  }
+
+  /** Ends the process, if the batch is in one. */
+  kill(): void {
+    this.#process?.kill(INTERRUPTED);
+    this.#process = this.#state = undefined;
+    this.#isStepPending = false;
+  }
+
+  #moveTo(process: SqlProcess): void {
+    const db = this.replica.database();
+    db.lendWriteLock(() => process === this.#process && this.kill());
+    this.replica.processes.updateReplica(process, db);
+    process.notifyReplica('beginBatch', this.batch.options, this.batch.finished);
+    this.#process = process;
+  }
+}

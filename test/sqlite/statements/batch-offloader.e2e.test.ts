@@ -1,0 +1,116 @@
+import { colocated, MemoryNetwork, memoryStorage, memoryTransport, startNode } from '@synod/core';
+import { sqliteDatabase } from '@synod/sqlite';
+import { fileStorage } from '@synod/storage-file';
+import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { DatabaseCopier } from '../../../packages/sqlite/dist/database-copier.js';
+import { SqlProcess } from '../../../packages/sqlite/dist/statements/sql-process.js';
+import { StatementExecutor } from '../../../packages/sqlite/dist/statements/statement-executor.js';
+import { directory } from '../../support/machine.js';
+import { LONG_DEADLINE } from '../../support/single-node.js';
+import { LONG_TRANSACTION } from '../cluster.js';
+import { buildDriver } from '../driver.js';
+
+beforeAll(buildDriver);
+
+const shop = sqliteDatabase();
+const FILL = 'WITH n(x) AS (SELECT 1 UNION ALL SELECT x + 1 FROM n WHERE x < 5000) INSERT INTO t SELECT x FROM n';
+/** A read that would take hours. */
+const ENDLESS = 'SELECT count(*) FROM t a, t b, t c WHERE a.x + b.x > c.x';
+/** A write that has nested loops, and ends quickly. */
+const FEW_PAIRS = 'INSERT INTO log SELECT a.x FROM t a CROSS JOIN t b WHERE a.x = ? AND +b.x = a.x RETURNING x';
+const SHORT = { ...LONG_DEADLINE, timeout: 300 };
+const ABORTED = { code: 'SQLITE_ABORT' };
+
+describe.each(['on disk', 'in memory'])('%s', (where) => {
+  const start = async () => {
+    const storage = where === 'on disk' ? fileStorage({ directory: await directory() }) : memoryStorage();
+    const node = await startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), storage, shop);
+    onTestFinished(() => node.stop());
+    onTestFinished(() => void vi.restoreAllMocks());
+    const db = node.of(shop);
+    await db.batch(['CREATE TABLE t (x)', 'CREATE TABLE log (x)'], LONG_TRANSACTION);
+    const logged = async () => (await db.execute('SELECT x FROM log', [], LONG_DEADLINE)).values.flat();
+    return { node, db, logged };
+  };
+
+  test('endless statements end at their timeout, and the writes before and after them commit', async () => {
+    const { db, logged } = await start();
+    await db.batch([FILL, `CREATE TRIGGER joins AFTER DELETE ON t BEGIN ${ENDLESS}; END`], LONG_TRANSACTION);
+    const slowingRecursion = "WITH n(path) AS (SELECT '' UNION ALL SELECT path || '/directory' FROM n) SELECT count(*) FROM n";
+    await Promise.all([
+      db.execute('INSERT INTO log VALUES (1)', [], LONG_TRANSACTION),
+      expect(db.execute('DELETE FROM t WHERE x = 1', [], SHORT)).rejects.toMatchObject(ABORTED),
+      expect(db.batch(['INSERT INTO log VALUES (0)', slowingRecursion], SHORT)).rejects.toMatchObject(ABORTED),
+      db.execute('INSERT INTO log VALUES (2)', [], LONG_TRANSACTION),
+    ]);
+    await expect(db.execute(ENDLESS, [], { deadline: 300, consistency: 'local' })).rejects.toMatchObject({
+      code: expect.stringMatching(/ABORT|UNAVAILABLE/),
+    });
+    expect((await logged()).sort()).toEqual([1, 2]);
+  });
+
+  test('an endless statement does not delay the earlier transactions of its batch or reads, and a rollback ends it', async () => {
+    const { db, logged } = await start();
+    await db.execute(FILL, [], LONG_TRANSACTION);
+    const earlier = db.execute(FEW_PAIRS, [1], LONG_TRANSACTION);
+    const tx = await db.begin(LONG_TRANSACTION);
+    // The text has ended several times before, and only its argument makes it endless.
+    const sql = 'INSERT INTO log SELECT count(*) FROM t a CROSS JOIN t b CROSS JOIN t c WHERE a.x < ? AND a.x + b.x > c.x';
+    const finished = Promise.all(Array.from({ length: 10 }, () => tx.execute(sql, [0])));
+    const ended = expect(tx.execute(sql, [5000])).rejects.toMatchObject({ code: 'SQLITE_MISUSE' });
+    await Promise.all([earlier, finished]);
+    expect(await logged()).toEqual([1]);
+    await tx.rollback();
+    await ended;
+    await db.execute('INSERT INTO log VALUES (2)', [], LONG_TRANSACTION);
+    expect(await logged()).toEqual([1, 2]);
+  });
+
+  test('concurrent transactions take effect once, with the values that they returned, and see each other', async () => {
+    const { db, logged } = await start();
+    await db.execute('INSERT INTO t VALUES (1)', [], LONG_TRANSACTION);
+    const append = (i: number) =>
+      db.transaction(async (tx) => {
+        const { values } = await tx.execute('INSERT INTO log VALUES (hex(randomblob(8)) || datetime()) RETURNING x');
+        const count = await tx.execute(`SELECT count(*) FROM log${i % 3 === 0 ? '' : ', t'}`);
+        if (i % 4 === 0) throw new Error('rolled back');
+        return [count.values[0]?.[0], values[0]?.[0]];
+      }, LONG_TRANSACTION);
+    const outcomes = await Promise.all(Array.from({ length: 40 }, (_, i) => append(i).catch(({ message }) => message)));
+    const committed = outcomes.filter((outcome) => outcome !== 'rolled back');
+    expect(committed).toHaveLength(30);
+    expect(committed).toEqual((await logged()).map((x, i) => [i + 1, x]));
+  });
+
+  test('executions are linear in the statements, and the database is not copied for each', async () => {
+    const { db, logged } = await start();
+    await db.execute(FILL, [], LONG_TRANSACTION);
+    const pairs = async () => (await db.execute('SELECT count(*) FROM log a, log b', [], LONG_DEADLINE)).values[0]?.[0];
+    const calls = vi.spyOn(SqlProcess.prototype, 'notifyReplica');
+    const replays = vi.spyOn(StatementExecutor.prototype, 'replayStatement');
+    const copies = vi.spyOn(DatabaseCopier.prototype, 'serialize');
+    const writes = 50;
+    await db.transaction(async (tx) => {
+      for (let x = 1; x <= writes; x++) await tx.execute(`${FEW_PAIRS} -- ${x}`, [x]);
+    }, LONG_TRANSACTION);
+    expect(await pairs()).toBe(writes ** 2);
+    expect(calls.mock.calls.filter(([method]) => method === 'beginTransaction')).toHaveLength(1);
+    expect(replays).toHaveBeenCalledTimes(writes);
+    await db.execute('DELETE FROM log WHERE x > 2', [], LONG_TRANSACTION);
+    expect([await pairs(), await logged()]).toEqual([4, [1, 2]]);
+    expect(copies).not.toHaveBeenCalled();
+    await db.execute('VACUUM', [], LONG_TRANSACTION);
+    await db.execute('INSERT INTO log VALUES (3)', [], LONG_TRANSACTION);
+    expect(await pairs()).toBe(9);
+  });
+
+  test.runIf(where === 'on disk')('without a timeout, an endless write yields the write turn after 5 s', async () => {
+    const { db, logged } = await start();
+    await db.execute(FILL, [], LONG_TRANSACTION);
+    await Promise.all([
+      expect(db.execute(`INSERT INTO log ${ENDLESS}`, [], LONG_DEADLINE)).rejects.toThrow(' 5000 ms'),
+      db.execute('INSERT INTO log VALUES (1)', [], LONG_TRANSACTION),
+    ]);
+    expect(await logged()).toEqual([1]);
+  });
+});
