@@ -8,7 +8,9 @@ import type { WriteTurnState } from './statements/write-turn-state.js';
 /** Pages that replace those of a database in a snapshot, by page number. */
 export type PageOverlay = ReadonlyMap<number, Uint8Array>;
 
-/** The effect of the uncommitted entries from slot `committedNext` on. While a draft is open, they have changed nothing but the write turn. */
+/**
+ * The effect of the uncommitted entries from slot `committedNext` on. While a draft is open, they have changed nothing but the write turn.
+ */
 interface PendingProgress {
   readonly committedNext: number;
   readonly turn: WriteTurnState;

@@ -57,8 +57,8 @@ export class DraftSavepoints {
   }
 
   /**
-   * Records that the log entry with this id contains exactly the uncommitted speculative changes, so that `takeChangesOf` can keep them instead of
-   * replaying the entry. No changes may follow. Returns false if a replay could give a different result.
+   * Records that the log entry with this id contains exactly the uncommitted speculative changes, so that `takeChangesOf` can keep them
+   * instead of replaying the entry. No changes may follow. Returns false if a replay could give a different result.
    */
   keepForEntry(owner: object, entry: string): boolean {
     if (!this.isOpenFor(owner) || !this.host.isSchemaStateless) return false;
@@ -67,8 +67,8 @@ export class DraftSavepoints {
   }
 
   /**
-   * Keeps the uncommitted speculative changes instead of replaying this log entry, if `keepForEntry` tied them to it. They ran on the state to which
-   * the entry applies, because any other write would have rolled them back.
+   * Keeps the uncommitted speculative changes instead of replaying this log entry, if `keepForEntry` tied them to it. They ran on the state
+   * to which the entry applies, because any other write would have rolled them back.
    */
   takeChangesOf(entry: string): AdoptedDraft | undefined {
     if (this.#open === undefined || this.#sealedEntry !== entry || !this.db.inTransaction) return undefined;

@@ -203,6 +203,11 @@ export class SqliteMachine<Db extends Database = Database, Command extends objec
     return this.repair.isSetAside ? '' : (this.#db?.digest ?? '');
   }
 
+  /** Waiting transactions start when the replica has applied the grant of the write turn, so the learner must not delay that. */
+  isObserved(): boolean {
+    return true;
+  }
+
   writeTurn(): WriteTurnStatus | undefined {
     return this.#turnMonitor?.status;
   }

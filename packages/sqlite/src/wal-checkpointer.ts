@@ -20,7 +20,10 @@ type Frames = DatabaseFileHandles['frames'];
 const pendingFrames = ({ count, checkpointed }: Frames): number => count - checkpointed;
 
 type Task = 'copy' | 'restart' | 'close';
-/** The checkpoint worker's reply: `copied` once a pass has copied WAL frames into the database file, `full` if they did not fit, or an error. */
+/**
+ * The checkpoint worker's reply: `copied` once a pass has copied WAL frames into the database file, `full` if they did not fit, or an
+ * error.
+ */
 type CheckpointReply = 'copied' | 'full' | { readonly message: string; readonly code: unknown };
 
 /**

@@ -1,9 +1,7 @@
 import type { WriteTurnStatus } from '@synod/core';
 import { nodeOf, type WriteTurnState } from './statements/write-turn-state.js';
 
-/**
- * Measures on the local clock how long a node has held the cluster-wide write lock (the write turn) without writing, for status reports.
- */
+/** Measures on the local clock how long a node has held the write turn without writing, for status reports. */
 export class WriteTurnMonitor {
   #last: { readonly turn: WriteTurnState; readonly heldSince: number; readonly expiresAt: number } | undefined;
 
@@ -18,7 +16,7 @@ export class WriteTurnMonitor {
     this.#last = { turn, heldSince: continues ? last.heldSince : now, expiresAt: now + turn.expiresAt - time };
   }
 
-  /** The holder of the write lock and the waiting nodes, or undefined if the lock is free or its lease has expired. */
+  /** The holder of the write turn and the waiting nodes, or undefined if the turn is free or its lease has expired. */
   get status(): WriteTurnStatus | undefined {
     if (this.#last === undefined) return undefined;
     const { turn, heldSince, expiresAt } = this.#last;

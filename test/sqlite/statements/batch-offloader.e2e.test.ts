@@ -94,7 +94,7 @@ describe.each(['on disk', 'in memory'])('%s', (where) => {
       for (let x = 1; x <= writes; x++) await tx.execute(`${FEW_PAIRS} -- ${x}`, [x]);
     }, LONG_TRANSACTION);
     expect(await pairs()).toBe(writes ** 2);
-    expect(calls.mock.calls.filter(([method]) => method === 'beginTransaction')).toHaveLength(1);
+    expect(calls.mock.calls.filter(([method]) => method === 'beginBatch')).toHaveLength(1);
     expect(replays).toHaveBeenCalledTimes(writes);
     await db.execute('DELETE FROM log WHERE x > 2', [], LONG_TRANSACTION);
     expect([await pairs(), await logged()]).toEqual([4, [1, 2]]);
@@ -102,6 +102,21 @@ describe.each(['on disk', 'in memory'])('%s', (where) => {
     await db.execute('VACUUM', [], LONG_TRANSACTION);
     await db.execute('INSERT INTO log VALUES (3)', [], LONG_TRANSACTION);
     expect(await pairs()).toBe(9);
+  });
+
+  test('a deferred foreign key is checked in the child process', async () => {
+    const { db } = await start();
+    await db.execute('CREATE TABLE nodes (id PRIMARY KEY, parent REFERENCES nodes DEFERRABLE INITIALLY DEFERRED)', [], LONG_TRANSACTION);
+    const insert = (id: number, parent: number) =>
+      db.batch(['SELECT 1 FROM t a, t b', `INSERT INTO nodes VALUES (${id}, ${parent})`], LONG_TRANSACTION).then(
+        () => 'committed',
+        ({ code }) => code,
+      );
+    expect(await Promise.all([insert(1, 1), insert(2, 9), insert(2, 1)])).toEqual([
+      'committed',
+      'SQLITE_CONSTRAINT_FOREIGNKEY',
+      'committed',
+    ]);
   });
 
   test.runIf(where === 'on disk')('without a timeout, an endless write yields the write turn after 5 s', async () => {

@@ -1,9 +1,9 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { colocated, MemoryNetwork, memoryTransport, startNode } from '@synod/core';
+import { colocated, logger, MemoryNetwork, memoryTransport, type Part, startNode } from '@synod/core';
 import { type ManualSqlTransaction, type SqlClient, sqliteDatabase } from '@synod/sqlite';
 import { fileStorage } from '@synod/storage-file';
-import { beforeAll, expect, onTestFinished, test } from 'vitest';
+import { beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { directory } from '../../support/machine.js';
 import { LONG_DEADLINE } from '../../support/single-node.js';
 import { LONG_TRANSACTION } from '../cluster.js';
@@ -17,9 +17,9 @@ const FILL = 'CREATE TABLE t AS WITH n(x) AS (SELECT 1 UNION ALL SELECT x + 1 FR
 const ENDLESS = 'SELECT count(*) FROM t a, t b, t c WHERE a.x + b.x > c.x';
 const READ_ONLY = { ...LONG_TRANSACTION, readOnly: true };
 
-const start = async () => {
+const start = async (...parts: Part[]) => {
   const storage = fileStorage({ directory: await directory() });
-  const node = await startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), storage, shop);
+  const node = await startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), storage, shop, ...parts);
   onTestFinished(() => node.stop());
   await node.of(shop).execute(FILL, [], LONG_DEADLINE);
   return { node, db: node.of(shop) };
@@ -65,6 +65,18 @@ test('many snapshots can be open, each with its own state, and the timeout of an
   const minima = await Promise.all(snapshots.map(async (tx) => (await tx.execute('SELECT min(x) FROM t')).values[0]?.[0]));
   expect(minima).toEqual(snapshots.map((_, i) => i + 2));
   await Promise.all(snapshots.map((tx) => tx.commit()));
+});
+
+test('an executable that embeds Node runs nested loops without child processes, and warns once', async () => {
+  const { execPath } = process;
+  onTestFinished(() => void Object.assign(process, { execPath }));
+  process.execPath = '/opt/shop';
+  const warn = vi.fn();
+  const { db } = await start(logger({ debug: () => {}, info: () => {}, warn, error: warn }));
+  await db.execute('DELETE FROM t WHERE x > 2', [], LONG_DEADLINE);
+  await db.execute('INSERT INTO t SELECT a.x FROM t a, t b', [], LONG_DEADLINE);
+  expect((await db.execute('SELECT count(*) FROM t a, t b', [], LONG_DEADLINE)).values).toEqual([[36]]);
+  expect(warn.mock.calls.filter(([message]) => String(message).includes('nested loops'))).toHaveLength(1);
 });
 
 test('a result beyond the memory of the process fails, and the node carries on', async () => {

@@ -30,9 +30,9 @@ const clientOf = (target: SqlClient | SqlTransaction): SqlClient => {
 };
 
 /**
- * Adapts the database to the client interface that `drizzle-orm/libsql` takes: `drizzle({ client: drizzleClient(node.of(shop)) })`. It has only the
- * methods that Drizzle calls. `timeout` is the max total time in ms for all pending migrations, 60,000 by default. Given a transaction,
- * such as a read-only one, it runs single queries in that transaction.
+ * Adapts the database to the client interface that `drizzle-orm/libsql` takes: `drizzle({ client: drizzleClient(node.of(shop)) })`. It has
+ * only the methods that Drizzle calls. `timeout` is the max total time in ms for all pending migrations, 60,000 by default. Given a
+ * transaction, such as a read-only one, it runs single queries in that transaction.
  */
 export const drizzleClient = <Client = never>(db: SqlClient | SqlTransaction, migrations: { readonly timeout?: number } = {}): Client => {
   const migrate = async (statements: readonly SqlStatement[]) => {

@@ -71,8 +71,8 @@ export class NamedWriteDatabase extends Database {
   }
 
   /**
-   * The checksum for write verification. It includes the schema in every log format, because a new node replays the log onto the `schema` of
-   * its own program, where an edited constraint can delete rows that no trigger sees.
+   * The checksum for write verification. It includes the schema in every log format, because a new node replays the log onto the `schema`
+   * of its own program, where an edited constraint can delete rows that no trigger sees.
    */
   get checksum(): number {
     return extendDigest(extendDigest(0, this.runner.digest), this.#definitions.digest);

@@ -19,8 +19,8 @@ export interface SqlStatement extends SqlStatementOptions {
 }
 
 /**
- * Options of a transaction. `deadline` (default 15,000 ms) limits the wait for the cluster-wide write lock (the write turn). It then
- * separately limits the wait for the commit.
+ * Options of a transaction. `deadline` (default 15,000 ms) limits the wait for the write turn. It then separately limits the wait for the
+ * commit.
  */
 export interface SqlTransactionOptions extends SubmitOptions {
   /**
@@ -58,7 +58,7 @@ export interface ImportProgress {
   readonly totalRows: number;
 }
 
-/** The state of the cluster-wide write lock (the write turn): which node holds it, and which nodes are waiting for it. */
+/** The state of the write turn: which node holds it, and which nodes are waiting for it. */
 export interface SqlStatus {
   readonly holder: string | undefined;
   readonly waiting: readonly string[];
@@ -79,6 +79,6 @@ export interface SqlClient {
   begin(options?: SqlTransactionOptions): Promise<ManualSqlTransaction>;
   /** Copies an SQLite file into this database, which must be empty. Call it on one node, before the application uses the database. */
   importFile(path: string, options?: { readonly onProgress?: (progress: ImportProgress) => void }): Promise<void>;
-  /** Returns which node holds the cluster-wide write lock and which nodes wait for it, according to this node's replica. */
+  /** Returns which node holds the write turn and which nodes wait for it, according to this node's replica. */
   status(): Promise<SqlStatus>;
 }

@@ -17,7 +17,8 @@ const write = (db: Database, entry: SqlLogEntry, isFirstInSlot: boolean): readon
   }
   if (entry.isolation === 'vacuum') vacuum(db);
   if (entry.isolation === 'foreign keys off') db.disableForeignKeys();
-  // Commit other pending writes first. If the replay fails, all uncommitted writes are rolled back, and only those of entries can be redone.
+  // Commit other pending writes first. If the replay fails, all uncommitted writes are rolled back, and only those of entries can be
+  // redone.
   if (db.uncommittedEntries === undefined && isFirstInSlot) db.commit();
   db.begin();
   return replayEntry(db, entry);
@@ -27,8 +28,8 @@ const write = (db: Database, entry: SqlLogEntry, isFirstInSlot: boolean): readon
 export const applyEntry = (db: Database, entry: SqlLogEntry, { index, time }: At, warn: (message: string) => void): Uint8Array =>
   db.applyEntry(index, () => {
     const isFirstInSlot = db.progress.executedCallsIn(index) === 0;
-    // A VACUUM or foreign-keys-off entry needs its own SQLite transaction, but the commands of one slot must commit together. So reject such
-    // an entry unless it is the first in its slot, and reject any entry while foreign keys are off.
+    // A VACUUM or foreign-keys-off entry needs its own SQLite transaction, but the commands of one slot must commit together. So reject
+    // such an entry unless it is the first in its slot, and reject any entry while foreign keys are off.
     const isBlocked = db.foreignKeysOff || (entry.isolation !== null && !isFirstInSlot);
     const hasWrites = entry.transactions.length > 0 || entry.isolation !== null;
     const { state, isAccepted } = advanceTurn(db.turn, entry, { base: isBlocked ? undefined : db.base, time, hasWrites });

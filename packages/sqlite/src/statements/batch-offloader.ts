@@ -17,8 +17,8 @@ const INTERRUPTED = new Error('interrupted');
 
 /**
  * Moves a batch to a child process at its first statement with nested loops, so that killing the process can end that statement. SQLite
- * allows one writer, so the later statements of the batch run there too. The node keeps the state of the transactions, and replays them when
- * it applies their log entry.
+ * allows one writer, so the later statements of the batch run there too. The node keeps the state of the transactions, and replays them
+ * when it applies their log entry.
  */
 export class BatchOffloader {
   #process: SqlProcess | undefined;
@@ -58,13 +58,14 @@ export class BatchOffloader {
       if (process !== this.#process) replica.processes.release(process);
       throw error;
     }
-    if (this.#state !== state) process.notifyReplica('beginTransaction', (this.#state = state));
+    const newState = this.#state === state ? undefined : (this.#state = state);
     this.#isStepPending = true;
     try {
-      const reply = await process.callReplica('runStep', step);
+      const reply = await process.callReplica('runStep', step, newState);
       Object.assign(state, reply.state).statements.length = reply.keptStatements;
       state.statements.push(...reply.newStatements);
       if (!reply.isBatchValid) batch.invalidate();
+      if (step === 'commit' && !('code' in reply.outcome)) this.#state = undefined;
       if (!('code' in reply.outcome)) return withBuffers(reply.outcome);
       if (isLocalCorruption(reply.outcome)) replica.database().fail(asTransactionError(reply.outcome));
       throw asTransactionError(reply.outcome);
@@ -77,10 +78,18 @@ export class BatchOffloader {
     }
   }
 
+  /** Commits the open transaction without waiting for the process, unless it must check foreign keys. Returns false if it must. */
+  commitAtOnce({ hasDeferredAll, sawDeferredKey }: TransactionState): boolean {
+    if (this.batch.options.areKeysOff || hasDeferredAll || sawDeferredKey) return false;
+    this.#endInProcess('commit');
+    this.batch.markCommitted();
+    return true;
+  }
+
   /** Rolls back the open transaction, wherever it runs, and ends its pending statement. */
   rollback(): void {
     if (this.#isStepPending) this.kill();
-    else if (this.#state !== undefined && this.#recall === undefined) this.#process?.notifyReplica('rollBackTransaction');
+    else this.#endInProcess('rollback');
     this.batch.rollback();
   }
 
@@ -105,6 +114,11 @@ export class BatchOffloader {
     this.#process?.kill(INTERRUPTED);
     this.#process = this.#state = undefined;
     this.#isStepPending = false;
+  }
+
+  #endInProcess(how: 'commit' | 'rollback'): void {
+    if (this.#state !== undefined && this.#recall === undefined) this.#process?.notifyReplica('endTransaction', how);
+    this.#state = undefined;
   }
 
   #moveTo(process: SqlProcess): void {

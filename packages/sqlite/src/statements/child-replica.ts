@@ -7,7 +7,7 @@ import { RESULT_LIMIT } from './result-limit.js';
 import { SpeculativeTransactions } from './speculative-transactions.js';
 import { asTransactionError, emptyResult, type RawResult } from './values.js';
 
-/** The URL from which a child process imports this module. Undefined in an application's bundle, which would start the application again. */
+/** The URL from which a child process imports this module. Undefined in a bundle, whose import would start the application again. */
 export const CHILD_REPLICA_URL = /\/child-replica\.js$/.test(import.meta.url ?? '') ? import.meta.url : undefined;
 
 export type TransactionStep = StatementRequest | 'commit';
@@ -56,11 +56,9 @@ export class ChildReplica {
     this.#batch = new SpeculativeTransactions(() => this.#db, options, finished);
   }
 
-  beginTransaction(state: TransactionState): void {
-    this.#batch.begin((this.#state = state));
-  }
-
-  runStep(step: TransactionStep): StepReply {
+  /** `newState` begins a transaction. */
+  runStep(step: TransactionStep, newState?: TransactionState): StepReply {
+    if (newState !== undefined) this.#batch.begin((this.#state = newState));
     const before = this.#state.statements.length;
     let outcome: StepReply['outcome'] = emptyResult();
     try {
@@ -75,8 +73,8 @@ export class ChildReplica {
     return { outcome, state, keptStatements, newStatements: statements.slice(before), isBatchValid: this.#batch.base !== undefined };
   }
 
-  rollBackTransaction(): void {
-    this.#batch.rollback();
+  endTransaction(how: 'commit' | 'rollback'): void {
+    this.#batch[how]();
   }
 
   /** Releases SQLite's write lock. */

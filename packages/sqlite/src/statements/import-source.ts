@@ -55,7 +55,9 @@ const hasExternalContent = ({ type, sql }: Definition): boolean => type === 'vir
 /** Matches the errors of a view or trigger that could run in the program that wrote the file. */
 const NEEDS_OTHER_SQLITE = /should this be a string literal|no such (function|collation)/;
 
-/** Creates the definitions in an empty database, and refuses the first that the import could not create or the application could not use. */
+/**
+ * Creates the definitions in an empty database, and refuses the first that the import could not create or the application could not use.
+ */
 const tryDefinitions = (source: Pick<ImportSource, 'definitionsOf'>): void => {
   const db = new Database(':memory:');
   const refuseObject = ({ type, name }: Definition, { message }: Error): never =>

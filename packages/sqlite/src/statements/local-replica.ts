@@ -26,7 +26,7 @@ export class LocalReplica {
   readonly processes: SqlProcessPool;
   /** The timestamp that the log assigned to the last applied command. */
   time = 0;
-  /** Called whenever the cluster-wide write lock (the write turn) may have changed hands, for example while a slot is being applied. */
+  /** Called whenever the write turn may have changed hands, for example while a slot is being applied. */
   onChange: () => void = () => {};
 
   /** `database` returns the replica's current database, and throws `StoppedError` once the node has stopped. */

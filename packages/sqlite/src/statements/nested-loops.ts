@@ -36,8 +36,8 @@ const nestsLoops = (program: Program, triggersHaveLoops: boolean): boolean => {
 
 /**
  * True if a statement recurses or runs a loop inside another, given its own program followed by those of its triggers. Any other statement
- * makes a fixed number of passes over its rows, so it ends. This one may not, and neither driver can interrupt it, so it must first run in a
- * process that can be killed.
+ * makes a fixed number of passes over its rows, so it ends. This one may not, and neither driver can interrupt it, so it must first run in
+ * a process that can be killed.
  */
 export const hasNestedLoops = (programs: readonly Program[]): boolean => {
   // The bytecode does not show which trigger an instruction calls, so assume that it can be any.

@@ -72,8 +72,8 @@ export const nonPortablePartIn = (code: StatementBytecode, includes: (name: stri
 
 /**
  * Returns a function that another node's SQLite may lack, even if its call is not in the bytecode, as in an unused column or the body of a
- * trigger or view. That node could not prepare the statement or its uses. SQLite's parser distinguishes a function from a table or type of the
- * same name, because it accepts a unary plus only before an expression.
+ * trigger or view. That node could not prepare the statement or its uses. SQLite's parser distinguishes a function from a table or type of
+ * the same name, because it accepts a unary plus only before an expression.
  */
 export const nonPortableCallIn = (db: Connection, sql: string): string | undefined => {
   const text = stripComments(sql);

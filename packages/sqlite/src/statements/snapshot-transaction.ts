@@ -1,9 +1,31 @@
+import { ParameterBinder } from '../parameter-binder.js';
+import { withRecursionLimit } from '../recursion-limit.js';
 import { sqliteError } from '../result-codes.js';
 import type { StatementRequest } from './compiled-statement.js';
-import type { ResultLimit } from './result-limit.js';
-import type { Snapshot } from './sql-process-pool.js';
+import { RESULT_LIMIT, type ResultLimit, resultTooLargeError } from './result-limit.js';
+import { type SqlProcess, withBuffers } from './sql-process.js';
 import { endedError } from './transaction-job.js';
-import type { RawResult } from './values.js';
+import { asTransactionError, decodeArguments, emptyResult, type RawResult } from './values.js';
+
+export const readTimeoutError = (timeoutMs: number): Error =>
+  sqliteError(
+    'ABORT',
+    `the read took more than ${timeoutMs} ms, and was stopped. Add an index, or run it in a read-only transaction with a longer timeout`,
+  );
+
+/** Returns the arguments of a child process's `read` task. */
+export const readTaskOf = ({ sql, values, bigints }: StatementRequest, limit = RESULT_LIMIT): readonly unknown[] => [
+  withRecursionLimit(sql),
+  new ParameterBinder(sql).fill(decodeArguments(values)),
+  bigints,
+  limit,
+];
+
+export const resultOf = (reply: unknown, truncateAt?: ResultLimit): RawResult => {
+  const { isComplete, ...rows } = reply as Pick<RawResult, 'columns' | 'values'> & { readonly isComplete: boolean };
+  if (!isComplete && truncateAt === undefined) throw resultTooLargeError();
+  return withBuffers({ ...emptyResult(), ...rows });
+};
 
 /** A read-only transaction on a snapshot. Its timeout also ends any read that is still running, even after the transaction has returned. */
 export class SnapshotTransaction {
@@ -15,32 +37,37 @@ export class SnapshotTransaction {
   #closedBy: (() => unknown) | undefined;
   #pendingReads = 0;
 
+  /** `child` has opened the snapshot. `release` is called once it is free again. */
   constructor(
-    private readonly snapshot: Snapshot,
+    private readonly child: SqlProcess,
     timeoutMs: number,
+    private readonly release: () => void,
   ) {
     this.outcome = new Promise((resolve, reject) => {
       this.#resolve = resolve;
       this.#reject = reject;
     });
-    // Suppress the unhandled rejection of a transaction that times out. The application sees the timeout on its next call to the transaction.
+    // Suppress the unhandled rejection of a transaction that times out. The application sees the timeout on its next call to the
+    // transaction.
     this.outcome.catch(() => {});
     this.#timer = setTimeout(() => {
-      const advice = 'Add an index, or run it in a read-only transaction with a longer timeout';
-      const error = sqliteError('ABORT', `the read took more than ${timeoutMs} ms, and was stopped. ${advice}`);
-      this.#closedBy ??= () => error;
-      snapshot.abort(error);
+      const error = readTimeoutError(timeoutMs);
+      if (this.#pendingReads > 0) child.kill(error);
+      this.#close(() => error);
       this.#reject(error);
     }, timeoutMs);
   }
 
-  async read(request: StatementRequest, truncateAt?: ResultLimit): Promise<RawResult> {
+  async read(request: StatementRequest): Promise<RawResult> {
     if (this.#closedBy !== undefined) throw this.#closedBy();
     this.#pendingReads++;
     try {
-      return await this.snapshot.read(request, truncateAt);
+      return resultOf(await this.child.request('read', ...readTaskOf(request)));
+    } catch (error) {
+      throw asTransactionError(error);
     } finally {
-      if (--this.#pendingReads === 0 && this.#closedBy !== undefined) clearTimeout(this.#timer);
+      this.#pendingReads--;
+      this.#releaseIfDone();
     }
   }
 
@@ -54,9 +81,17 @@ export class SnapshotTransaction {
     this.#reject(error);
   };
 
-  #close(): void {
-    this.#closedBy ??= endedError;
-    this.snapshot.close();
-    if (this.#pendingReads === 0) clearTimeout(this.#timer);
+  #close(createError: () => unknown = endedError): void {
+    if (this.#closedBy !== undefined) return;
+    this.#closedBy = createError;
+    this.#releaseIfDone();
+  }
+
+  #releaseIfDone(): void {
+    if (this.#closedBy === undefined || this.#pendingReads > 0) return;
+    clearTimeout(this.#timer);
+    // Ignore errors, since a process that has ended has no snapshot left to close.
+    this.child.request('close').catch(() => {});
+    this.release();
   }
 }

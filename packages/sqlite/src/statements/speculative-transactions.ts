@@ -93,8 +93,8 @@ export class SpeculativeTransactions {
 
   /** Call it once all transactions are in the log entry `id`. Where that is safe, it keeps the draft, to spare the replica a replay. */
   keepDraftFor(id: string): void {
-    // Only a replay clears SQLite's count of deferred foreign key violations, which could otherwise fail the commit that several log entries
-    // share.
+    // Only a replay clears SQLite's count of deferred foreign key violations, which could otherwise fail the commit that several log
+    // entries share.
     const canKeep = this.finished.length > 0 && this.finished.every(([, , defersKeys]) => !defersKeys);
     if (!canKeep || !this.database().runner.drafts.keepForEntry(this, id)) this.rollBackDraft();
   }

@@ -1,15 +1,14 @@
 import { StoppedError } from '@synod/core';
 import type { SchedulerLike } from 'rxjs';
 import type { Database } from '../database.js';
-import { ParameterBinder } from '../parameter-binder.js';
-import { withRecursionLimit } from '../recursion-limit.js';
 import { sqliteError } from '../result-codes.js';
 import { CHILD_REPLICA_URL } from './child-replica.js';
 import type { StatementRequest } from './compiled-statement.js';
 import type { SqlLogEntry } from './entry.js';
-import { RESULT_LIMIT, type ResultLimit, resultTooLargeError } from './result-limit.js';
+import type { ResultLimit } from './result-limit.js';
+import { readTaskOf, readTimeoutError, resultOf, SnapshotTransaction } from './snapshot-transaction.js';
 import { canStartProcess, SqlProcess, withBuffers } from './sql-process.js';
-import { asTransactionError, decodeArguments, emptyResult, type RawResult } from './values.js';
+import type { RawResult } from './values.js';
 
 /**
  * Numbers of processes of one replica. Up to `eager` start on demand, and up to `busy` for snapshots that keep waiting. Further ones start
@@ -20,16 +19,8 @@ const PROCESSES = { eager: 2, busy: 16, max: 64 };
 const TICK_MS = 100;
 /** Time in ms after which an unused process ends. */
 const IDLE_MS = 60_000;
-
-/** A snapshot of a database, in a child process. */
-export interface Snapshot {
-  /** Runs a query. With `truncateAt`, it returns the rows up to the first that exceeds that limit, instead of failing at `RESULT_LIMIT`. */
-  read(request: StatementRequest, truncateAt?: ResultLimit): Promise<RawResult>;
-  /** Releases the snapshot after its pending reads. */
-  close(): void;
-  /** Releases the snapshot at once, and ends its pending reads, which reject with `error`. */
-  abort(error: Error): void;
-}
+/** Time in ms that a read with a shorter timeout may wait for a process. */
+const MIN_WAIT_MS = 15_000;
 
 /** A snapshot that waits for a process. */
 interface Waiter {
@@ -95,27 +86,26 @@ export class SqlProcessPool {
     return !this.#isRealTime;
   }
 
-  /** Opens a snapshot with all writes that the database has applied. Rejects with `SQLITE_BUSY` after `deadlineMs`. */
-  async openSnapshot(db: Database, deadlineMs: number): Promise<Snapshot> {
-    const end = performance.now() + deadlineMs;
-    db.commitWrites();
-    await db.walResetGate?.waitUntilOpen(deadlineMs / 2);
-    const busyError = (): Error => sqliteError('BUSY', `no reader process was free within ${deadlineMs} ms. Read again later`);
-    const child = this.#isClosed ? undefined : await this.#acquire(end - deadlineMs / 2, end);
-    if (child === undefined) throw this.#isClosed ? stoppedError() : busyError();
-    const snapshot = this.#snapshotIn(child, db.path === undefined);
-    let timer: NodeJS.Timeout | undefined;
+  /** Opens a snapshot of a file, with all writes that the database has applied. Rejects with `SQLITE_BUSY` after `deadlineMs`. */
+  async openSnapshot(db: Database, deadlineMs: number, timeoutMs: number): Promise<SnapshotTransaction> {
+    const child = await this.#acquire(db, deadlineMs, (idle) => idle.request('open', db.path, versionOf(db)));
+    return new SnapshotTransaction(child, timeoutMs, () => this.release(child));
+  }
+
+  /** Runs reads on one state. With `truncateAt`, a result from a file ends at that limit, instead of failing at `RESULT_LIMIT`. */
+  async read(db: Database, requests: readonly StatementRequest[], timeoutMs: number, truncateAt?: ResultLimit): Promise<RawResult[]> {
+    const child = await this.#acquire(db, Math.max(timeoutMs, MIN_WAIT_MS), async (idle) => {
+      if (db.path === undefined) await this.#openReplica(idle, db);
+      else if (!idle.hasReplied) await idle.request('close');
+    });
+    const timer = setTimeout(() => child.kill(readTimeoutError(timeoutMs)), timeoutMs);
     try {
-      await new Promise((resolve, reject) => {
-        timer = setTimeout(() => reject(busyError()), Math.max(0, end - performance.now()));
-        (db.path === undefined ? this.#openReplica(child, db) : child.request('open', db.path, versionOf(db))).then(resolve, reject);
-      });
-      return snapshot;
-    } catch (error) {
-      snapshot.close();
-      throw error;
+      if (db.path === undefined) return ((await child.callReplica('read', requests)) as RawResult[]).map(withBuffers);
+      const reads = requests.map((request) => readTaskOf(request, truncateAt));
+      return ((await child.request('readAll', db.path, versionOf(db), reads)) as unknown[]).map((reply) => resultOf(reply, truncateAt));
     } finally {
       clearTimeout(timer);
+      this.release(child);
     }
   }
 
@@ -171,12 +161,34 @@ export class SqlProcessPool {
     }
   }
 
-  #acquire(overdueAt: number, expiresAt: number): Promise<SqlProcess | undefined> {
-    return new Promise((resolve) => {
-      this.#waiters.add({ since: performance.now(), overdueAt, expiresAt, resolve });
+  /** Waits for a process, and then for `prepare`. */
+  async #acquire(db: Database, deadlineMs: number, prepare: (child: SqlProcess) => Promise<unknown>): Promise<SqlProcess> {
+    const expiresAt = performance.now() + deadlineMs;
+    const busyError = (): Error => sqliteError('BUSY', `no reader process was free within ${deadlineMs} ms. Read again later`);
+    db.commitWrites();
+    await db.walResetGate?.waitUntilOpen(deadlineMs / 2);
+    if (this.#isClosed) throw stoppedError();
+    const child = await new Promise<SqlProcess | undefined>((resolve) => {
+      this.#waiters.add({ since: performance.now(), overdueAt: expiresAt - deadlineMs / 2, expiresAt, resolve });
       this.#dispatch();
       if (this.#waiters.size > 0) this.#ticker ??= setInterval(() => this.#checkWaiters(), TICK_MS);
     });
+    if (child === undefined) throw this.#isClosed ? stoppedError() : busyError();
+    let timer: NodeJS.Timeout | undefined;
+    try {
+      await new Promise((resolve, reject) => {
+        timer = setTimeout(() => reject(busyError()), Math.max(0, expiresAt - performance.now()));
+        prepare(child).then(resolve, reject);
+      });
+      return child;
+    } catch (error) {
+      // Keep a process that is only slow to start, so that a retry can use it.
+      child.request('close').catch(() => {});
+      this.release(child);
+      throw error;
+    } finally {
+      clearTimeout(timer);
+    }
   }
 
   /** Gives free processes to the waiting snapshots, in order of arrival. */
@@ -223,45 +235,4 @@ export class SqlProcessPool {
     clearTimeout(this.#idle.get(child));
     this.#idle.delete(child);
   }
-
-  #snapshotIn(child: SqlProcess, isInMemory: boolean): Snapshot {
-    let pendingReads = 0;
-    let isClosed = false;
-    const close = (): void => {
-      if (isClosed) return;
-      isClosed = true;
-      // Ignore errors, since a process that has ended has no snapshot left to close.
-      const closed = child.request('close').catch(() => {});
-      if (pendingReads === 0) this.release(child);
-      else void closed.then(() => this.release(child));
-    };
-    return {
-      read: async (request, truncateAt) => {
-        pendingReads++;
-        try {
-          return withBuffers(await (isInMemory ? readCopy(child, request) : readFile(child, request, truncateAt)));
-        } catch (error) {
-          throw asTransactionError(error);
-        } finally {
-          pendingReads--;
-        }
-      },
-      close,
-      abort: (error) => {
-        if (pendingReads > 0) child.kill(error);
-        close();
-      },
-    };
-  }
 }
-
-const readCopy = async (child: SqlProcess, request: StatementRequest): Promise<RawResult> =>
-  (await child.callReplica('read', [request]))?.[0] as RawResult;
-
-const readFile = async (child: SqlProcess, { sql, values, bigints }: StatementRequest, truncateAt?: ResultLimit): Promise<RawResult> => {
-  const bound = new ParameterBinder(sql).fill(decodeArguments(values));
-  const reply = await child.request('read', withRecursionLimit(sql), bound, bigints, truncateAt ?? RESULT_LIMIT);
-  const { isComplete, ...rows } = reply as Pick<RawResult, 'columns' | 'values'> & { readonly isComplete: boolean };
-  if (!isComplete && truncateAt === undefined) throw resultTooLargeError();
-  return { ...emptyResult(), ...rows };
-};

@@ -70,10 +70,16 @@ const childSource = (): string => `
     close: () => {
       if (db?.inTransaction ?? db?.isTransaction) db.exec('ROLLBACK');
     },
+    readAll: (path, epoch, reads) => {
+      try {
+        tasks.open(path, epoch);
+        return reads.map((read) => tasks.read(...read));
+      } finally {
+        tasks.close();
+      }
+    },
     replica: async (method, ...args) => {
-      // Deno allows no dynamic import in an evaluated script.
-      const load = (url) => (process.versions.deno ? require(require('node:url').fileURLToPath(url)) : import(url));
-      replica ??= new (await load(${JSON.stringify(CHILD_REPLICA_URL)})).ChildReplica(${JSON.stringify(driverModule())}, ${RESULT_LIMIT.maxBytes});
+      replica ??= new (await import(${JSON.stringify(CHILD_REPLICA_URL)})).ChildReplica(${JSON.stringify(driverModule())}, ${RESULT_LIMIT.maxBytes});
       return replica[method](...args);
     },
   };
@@ -98,10 +104,15 @@ interface Runtime {
   kill(): void;
 }
 
+const deno = (globalThis as { Deno?: { permissions: { querySync(permission: object): { state: string } } } }).Deno;
+
 const startProcess = (): Runtime => {
   // The application's options could open a debugger port or load its agents, but Yarn Plug'n'Play needs them to find the driver.
   const { NODE_OPTIONS, ...otherVariables } = process.env;
-  const child = spawn(process.execPath, ['--no-warnings', '-e', childSource()], {
+  // Deno allows a dynamic import only in a module.
+  const source = `import { createRequire } from 'node:module'; const require = createRequire(process.execPath); ${childSource()}`;
+  const args = deno !== undefined ? ['eval', source] : ['--no-warnings', '--input-type=module', '-e', source];
+  const child = spawn(process.execPath, args, {
     env: 'pnp' in process.versions ? { ...otherVariables, NODE_OPTIONS } : otherVariables,
     stdio: ['pipe', 'ignore', 'ignore', 'ipc'],
     serialization: 'advanced',
@@ -130,11 +141,12 @@ const startThread = (): Runtime => {
   };
 };
 
-/** False in a program that embeds its runtime, where the executable would start the program again, and under Node's permission model. */
+/** False in a program that embeds its runtime, where the executable would start the program again, and without the permission. */
 export const canStartProcess = (): boolean =>
   /^(node(js)?|bun|deno)[-\d.]*(\.exe)?$/.test(basename(process.execPath)) &&
   (process.getBuiltinModule?.('node:sea') as { isSea?(): boolean } | undefined)?.isSea?.() !== true &&
-  process.permission?.has('child') !== false;
+  process.permission?.has('child') !== false &&
+  (deno?.permissions.querySync({ name: 'run' }).state ?? 'granted') === 'granted';
 
 const asBuffer = (value: unknown): unknown =>
   value instanceof Uint8Array ? Buffer.from(value.buffer, value.byteOffset, value.length) : value;

@@ -40,8 +40,8 @@ export const COUNTERS_ADVICE =
 const hasCounter = (functions: ReadonlySet<string>): boolean => functions.has('last_insert_rowid') || functions.has('changes');
 
 /**
- * Throws `TransactionError` (`SQLITE_MISUSE`) if the statement cannot run as this kind, and SQLite's error if it is invalid. `limitedSql` is
- * the text that runs, with the limit on recursion.
+ * Throws `TransactionError` (`SQLITE_MISUSE`) if the statement cannot run as this kind, and SQLite's error if it is invalid. `limitedSql`
+ * is the text that runs, with the limit on recursion.
  */
 export const checkStatement = (
   db: Connection,

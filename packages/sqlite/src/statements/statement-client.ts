@@ -17,10 +17,9 @@ import { withTransactionErrors } from './convert-driver-errors.js';
 import type { BARRIER, SqlLogEntry } from './entry.js';
 import { importFile } from './import-file.js';
 import { importTargetOf } from './import-target.js';
-import type { LocalReplica } from './local-replica.js';
 import { awaitLocalReplica } from './read-barrier.js';
 import type { ResultLimit } from './result-limit.js';
-import { SnapshotTransaction } from './snapshot-transaction.js';
+import type { SnapshotTransaction } from './snapshot-transaction.js';
 import { endedError, strayWriteError, type TransactionJob } from './transaction-job.js';
 import { type SchedulerOptions, TransactionScheduler } from './transaction-scheduler.js';
 import { TransactionScope } from './transaction-scope.js';
@@ -61,7 +60,7 @@ const limitsOf = (options: SqlTransactionOptions): Limits => {
     timeout = foreignKeys && !readOnly ? DEFAULT_TIMEOUT_MS : LONG_TIMEOUT_MS,
   } = options;
   const timeoutMs = checkedMs('timeout', timeout);
-  // With a long timeout, lease the write lock for the whole timeout: a long statement blocks the event loop, which prevents lease renewals.
+  // With a long timeout, lease the write turn for the whole timeout: a long statement blocks the event loop, which prevents lease renewals.
   const leaseMs = timeoutMs > DEFAULT_TIMEOUT_MS && !readOnly ? timeoutMs : LEASE_MS;
   const deadlineMs = checkedMs('deadline', deadline);
   // The default timeout protects other writers. While none is waiting, a large statement may take longer.
@@ -173,7 +172,8 @@ export class StatementClient implements SqlClient {
   async readTruncated(sql: string, limit: ResultLimit): Promise<RawResult> {
     const { replica } = await this.#awaitReplica({});
     if (replica.database().path === undefined) return this.execute(sql, [], { bigints: true });
-    return (await readInProcess(replica, [requestOf(sql, [], { bigints: true })], LONG_TIMEOUT_MS, limit))[0] as RawResult;
+    const read = () => replica.processes.read(replica.database(), [requestOf(sql, [], { bigints: true })], LONG_TIMEOUT_MS, limit);
+    return (await read().catch((error) => Promise.reject(asTransactionError(error))))[0] as RawResult;
   }
 
   async status(): Promise<SqlStatus> {
@@ -203,7 +203,7 @@ export class StatementClient implements SqlClient {
     const db = replica.database();
     try {
       const results = db.reader.read(requests, () => replica.processes.mustReadOnEventLoop(db));
-      return results ?? readInProcess(replica, requests, Math.min(options.deadline ?? LONG_TIMEOUT_MS, MAX_DELAY_MS));
+      return results ?? (await replica.processes.read(db, requests, Math.min(options.deadline ?? LONG_TIMEOUT_MS, MAX_DELAY_MS)));
     } catch (error) {
       throw asTransactionError(error);
     }
@@ -234,8 +234,10 @@ export class StatementClient implements SqlClient {
     const { readOnly = false } = options;
     if (readOnly) {
       const { replica } = await this.#awaitReplica({ deadline: limits.deadlineMs });
-      // Read from a WAL snapshot if the database is a file. An in-memory one has no WAL, so its read-only transactions take the write lock.
-      if (replica.database().path !== undefined) return handleOf(await openSnapshot(replica, limits.deadlineMs, limits.timeoutMs));
+      // Read from a WAL snapshot if the database is a file. An in-memory one has no WAL, so its read-only transactions take the write turn.
+      const db = replica.database();
+      if (db.path !== undefined)
+        return handleOf(await withTransactionErrors(() => replica.processes.openSnapshot(db, limits.deadlineMs, limits.timeoutMs)));
     }
     const writer = this.#writer ?? (await this.#createScheduler(limits.deadlineMs));
     let job!: TransactionJob;
@@ -272,10 +274,7 @@ const refuseIfAwaited = async <T>(
   }
 };
 
-/**
- * Creates a `TransactionJob`, a transaction for the writer's queue. It copies the fields one by one, because an object spread costs as much as a small
- * SQL statement.
- */
+/** Copies the fields one by one, because an object spread costs as much as a small SQL statement. */
 const jobOf = (
   limits: Limits,
   isRepeatable: boolean,
@@ -310,21 +309,6 @@ const runAll =
     };
     runRest();
   };
-
-const openSnapshot = (replica: LocalReplica, deadlineMs: number, timeoutMs: number): Promise<SnapshotTransaction> =>
-  withTransactionErrors(
-    async () => new SnapshotTransaction(await replica.processes.openSnapshot(replica.database(), deadlineMs), timeoutMs),
-  );
-
-const readInProcess = async (
-  replica: LocalReplica,
-  requests: readonly StatementRequest[],
-  timeoutMs: number,
-  truncateAt?: ResultLimit,
-): Promise<RawResult[]> => {
-  const tx = await openSnapshot(replica, Math.max(timeoutMs, DEFAULT_DEADLINE_MS), timeoutMs);
-  return Promise.all(requests.map((request) => tx.read(request, truncateAt))).finally(() => tx.commit(undefined));
-};
 
 const handleOf = (tx: SnapshotTransaction): TransactionHandle => ({
   execute: async (sql, args, options) => {

@@ -34,13 +34,13 @@ export interface TransactionJob {
   readonly isolation: Isolation | null;
   /** True for a step of an import. It skips the foreign key check, because the source file was checked as a whole. */
   readonly isImport?: boolean;
-  /** Max time in ms to wait for the cluster-wide write lock (the write turn), and then separately for the commit. */
+  /** Max time in ms to wait for the write turn, and then separately for the commit. */
   readonly deadlineMs: number;
   /** Max time in ms that the transaction may stay open. */
   readonly timeoutMs: number;
   /** Replaces `timeoutMs` for the statements in a child process, as long as no other writer is waiting. */
   readonly uncontendedTimeoutMs: number;
-  /** Length in ms of the lease on the cluster-wide write lock (the write turn) that this node must hold before the transaction starts. */
+  /** Length in ms of the lease on the write turn that this node must hold before the transaction starts. */
   readonly leaseMs: number;
   start(session: Session): void;
   resolve(value: unknown): void;
@@ -131,8 +131,8 @@ export const commitError = (ended: EndedJob, written: number, error: unknown): u
 };
 
 /**
- * Creates the error for a transaction that timed out waiting for the cluster-wide write lock (the write turn). `holder` is the writer that
- * holds the lock, if that is the known cause.
+ * Creates the error for a transaction that timed out waiting for the write turn. `holder` is the writer that holds the turn, if that is the
+ * known cause.
  */
 export const deadlineError = ({ deadlineMs }: TransactionJob, holder: WriterId | null): Error =>
   holder === null

@@ -26,9 +26,7 @@ import { entryId, LEASE_MS } from './write-turn-state.js';
 /** Batch limits. No further transaction joins a batch once it reaches this age in ms, transaction count or size in bytes. */
 const MAX_BATCH = { ms: 20, transactions: 512, bytes: 64 * 1024 };
 const MAX_WAITING_TRANSACTIONS = 65_536;
-/**
- * Interval in ms at which the holder of the cluster-wide write lock renews its lease, and at which a waiting node requests the lock again.
- */
+/** Interval in ms at which the holder of the write turn renews its lease, and at which a waiting node requests the turn again. */
 const RENEW_MS = LEASE_MS / 4;
 /** Interval in ms between deadline checks. */
 const TICK_MS = 50;
@@ -42,7 +40,7 @@ const FLUSH_MS = 2;
  */
 const NEXT_ROUND_MS = 0.001;
 /**
- * Deadline in ms for a log entry that carries no transactions, and only manages the write lock. Also the max wait for the local replica to
+ * Deadline in ms for a log entry that carries no transactions, and only manages the write turn. Also the max wait for the local replica to
  * apply an acknowledged entry.
  */
 const CONTROL_DEADLINE_MS = 5000;
@@ -257,7 +255,7 @@ export class TransactionScheduler {
 
   /**
    * Submits as many locally finished transactions as fit into one log entry. If there are none, the entry only renews the lease on the
-   * write lock for the transaction that is still running.
+   * write turn for the transaction that is still running.
    */
   #sendBatch(): void {
     const draft = this.#draft as SpeculativeTransactions;
@@ -276,8 +274,8 @@ export class TransactionScheduler {
     const excess = this.#ended.findIndex(({ finished }, i) => (bytes += finished?.bytes ?? 0) > maxBytes && i > 0);
     const batch = this.#ended.splice(0, excess < 0 ? this.#ended.length : excess);
     const continues = this.#runningJob !== undefined || this.#ended.length > 0;
-    // Decide whether to queue for the write lock again after this batch. Callers tend to submit again right away, and an interactive
-    // transaction would need an extra round trip to acquire the lock.
+    // Decide whether to queue for the write turn again after this batch. Callers tend to submit again right away, and an interactive
+    // transaction would need an extra round trip to acquire the turn.
     const expectsMore =
       this.#waiting.length > 0 || this.replica.database().turn.queue.length > 0 || batch.some(({ job }) => !job.isRepeatable);
     if (!continues) draft.keepDraftFor(entryId({ writer: this.replica.id, seq: this.#seq + 1 }));
@@ -378,7 +376,7 @@ export class TransactionScheduler {
 
   /**
    * Handles transactions that lost a write conflict: requeues those that can run again, and rejects the rest. Each retry asks to lease the
-   * write lock for at least four times as long as its last run took.
+   * write turn for at least four times as long as its last run took.
    */
   #retry(failedJobs: readonly (WaitingJob & Pick<EndedJob, 'durationMs'>)[]): void {
     const repeated = failedJobs

@@ -82,7 +82,8 @@ export class TransactionScope {
    */
   enterWhenAwaited<T>(started: Promise<T>, depth: number, isWrapped = false): Promise<T> {
     this.#beginning = callSites(depth + 1)[depth];
-    // Chain the handler, because a second reaction to `started` would hide its caller from an outer transaction's `isAwaitingCurrentFunction`.
+    // Chain the handler, because a second reaction to `started` would hide its caller from an outer transaction's
+    // `isAwaitingCurrentFunction`.
     const entrance = started.catch((error: unknown) => {
       this.close();
       throw error;

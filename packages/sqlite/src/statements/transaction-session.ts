@@ -39,14 +39,16 @@ export class TransactionSession implements Session {
   }
 
   commit(value: unknown): void {
+    const end = (): void => void (this.#closedBy === undefined && this.#end({ value }));
     const rollback = (error: unknown): void => this.rollback(error);
     void this.#inOrder(() => {
       try {
-        const result = this.#run('commit', () => this.#end({ value }));
-        return result instanceof Promise ? result.catch(rollback) : undefined;
+        const result = this.#run('commit');
+        if (result instanceof Promise) return result.then(end, rollback);
       } catch (error) {
         return rollback(error);
       }
+      return end();
     });
   }
 
@@ -102,21 +104,20 @@ export class TransactionSession implements Session {
     if (this.#closedBy !== undefined) throw this.#closedBy();
   }
 
-  #run(step: TransactionStep, onCommit?: () => void): RawResult | Promise<RawResult> {
+  #run(step: TransactionStep): RawResult | Promise<RawResult> {
     this.#requireOpen();
     const { batch, isOffloaded } = this.offloader;
-    if (isOffloaded) return this.#runOffloaded(step, onCommit);
+    if (isOffloaded) return step === 'commit' && this.offloader.commitAtOnce(this.state) ? emptyResult() : this.#runOffloaded(step);
     try {
       if (step !== 'commit') return batch.execute(step, this.replica.processes.mustTransactOnEventLoop) ?? this.#runOffloaded(step);
       batch.commit();
+      return emptyResult();
     } catch (error) {
       throw asTransactionError(error);
     }
-    onCommit?.();
-    return emptyResult();
   }
 
-  async #runOffloaded(step: TransactionStep, onCommit?: () => void): Promise<RawResult> {
+  async #runOffloaded(step: TransactionStep): Promise<RawResult> {
     const { scheduler } = this.replica.services;
     const calledAt = scheduler.now();
     let result: RawResult | undefined;
@@ -134,10 +135,9 @@ export class TransactionSession implements Session {
       this.#timeoutAt += scheduler.now() - calledAt;
       this.#offloaded = undefined;
     }
-    if (result === undefined) return this.#run(step, onCommit);
+    if (result === undefined) return this.#run(step);
     this.#requireOpen();
     if (step === 'commit') this.offloader.batch.markCommitted();
-    onCommit?.();
     return result;
   }
 }

@@ -6,8 +6,8 @@
  */
 
 /**
- * Default length of the lease on the cluster-wide write lock (the turn), in ms on the log's clock. When it expires, an inactive holder
- * loses the lock to a waiting node.
+ * Default length of the lease on the write turn, in ms on the log's clock. When it expires, an inactive holder loses the turn to a waiting
+ * node.
  */
 export const LEASE_MS = 1000;
 
@@ -31,9 +31,9 @@ export interface WriteTurnState {
   readonly lastWrite: string;
   readonly holder: WriterId | null;
   readonly leaseMs: number;
-  /** The time at which the lease on the write lock expires, in ms on the clock that timestamps log commands. */
+  /** The time at which the lease on the write turn expires, in ms on the clock that timestamps log commands. */
   readonly expiresAt: number;
-  /** Writers waiting for the write lock. Empty if there is no holder. */
+  /** Writers waiting for the write turn. Empty if there is no holder. */
   readonly queue: readonly WriterId[];
 }
 
@@ -52,11 +52,11 @@ export interface EntryHeader {
   readonly seq: number;
   /**
    * The number of writes that the writer's replica had applied when it ran the transactions. Null if the entry only requests, renews or
-   * releases the write lock.
+   * releases the write turn.
    */
   readonly base: number | null;
   /**
-   * What the writer does with the write lock: `keep` acquires or renews it, `requeue` passes it on and waits again, `release` gives it up.
+   * What the writer does with the write turn: `keep` acquires or renews it, `requeue` passes it on and waits again, `release` gives it up.
    */
   readonly next: 'keep' | 'requeue' | 'release';
   readonly leaseMs: number;
@@ -65,9 +65,8 @@ export interface EntryHeader {
 export const entryId = ({ writer, seq }: Pick<EntryHeader, 'writer' | 'seq'>): string => `${writer} ${seq}`;
 
 /**
- * Applies a log entry to the state of the write lock (the turn), and decides whether its transactions are accepted. They are if no other
- * node holds the lock and the entry ran on `base`, the replica's current write count. `base` is undefined if no entry can be accepted at
- * this point.
+ * Applies a log entry to the state of the write turn, and decides whether its transactions are accepted. They are if no other node holds
+ * the turn and the entry ran on `base`, the replica's current write count. `base` is undefined if no entry can be accepted at this point.
  */
 export const advanceTurn = (
   state: WriteTurnState,
@@ -85,7 +84,7 @@ export const advanceTurn = (
   };
   if (holder !== null && holder !== writer && (time >= expiresAt || isEarlierIncarnation(holder))) grant(queue.shift());
   const hasTurn = holder === null || holder === writer;
-  // Accept the entry only if no other writer holds the lock, and no write has been applied since its transactions ran.
+  // Accept the entry only if no other writer holds the turn, and no write has been applied since its transactions ran.
   // Spec rule "accept: its base is the present one"
   const isAccepted = hasTurn && request.base === base;
   const mustRetry = request.base !== null && !isAccepted;
