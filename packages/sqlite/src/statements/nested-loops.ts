@@ -36,7 +36,7 @@ const nestsLoops = (program: Program, triggersHaveLoops: boolean): boolean => {
 
 /**
  * True if a statement recurses or runs a loop inside another, given its own program followed by those of its triggers. Any other statement
- * makes a fixed number of passes over its rows, so it ends. This one may not, and neither driver can interrupt it, so it must first run in
+ * makes a fixed number of scans of its rows, so it ends. This one may not, and neither driver can interrupt it, so it must first run in
  * a process that can be killed.
  */
 export const hasNestedLoops = (programs: readonly Program[]): boolean => {
