@@ -119,13 +119,14 @@ describe.each(['on disk', 'in memory'])('%s', (where) => {
     ]);
   });
 
-  test.runIf(where === 'on disk')('without a timeout, an endless write yields the write turn after 5 s', async () => {
-    const { db, logged } = await start();
-    await db.execute(FILL, [], LONG_TRANSACTION);
-    await Promise.all([
-      expect(db.execute(`INSERT INTO log ${ENDLESS}`, [], LONG_DEADLINE)).rejects.toThrow(' 5000 ms'),
-      db.execute('INSERT INTO log VALUES (1)', [], LONG_TRANSACTION),
-    ]);
-    expect(await logged()).toEqual([1]);
-  });
+  if (where === 'on disk')
+    test('without a timeout, an endless write yields the write turn after 5 s', async () => {
+      const { db, logged } = await start();
+      await db.execute(FILL, [], LONG_TRANSACTION);
+      await Promise.all([
+        expect(db.execute(`INSERT INTO log ${ENDLESS}`, [], LONG_DEADLINE)).rejects.toThrow(' 5000 ms'),
+        db.execute('INSERT INTO log VALUES (1)', [], LONG_TRANSACTION),
+      ]);
+      expect(await logged()).toEqual([1]);
+    });
 });
