@@ -16,7 +16,7 @@ import type { AtomicRegisterOptions } from './options.js';
 /** Stores the newest value that it received. The durability gate holds each reply back until the value is on disk. */
 export class Acceptor implements Admitting<AcceptorMessage> {
   readonly #memory: Memory;
-  readonly #kept: EagerCheckpointer;
+  readonly #checkpointer: EagerCheckpointer;
   readonly admission: VoterAdmission;
 
   constructor(
@@ -26,12 +26,12 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     { retry }: Pick<AtomicRegisterOptions, 'retry'>,
   ) {
     this.#memory = recovered(context.recovered);
-    this.#kept = new EagerCheckpointer(effects, () => checkpointOf(this.#memory));
-    this.admission = new VoterAdmission(context, effects, among, retry, this.#memory.admission, this.#kept);
+    this.#checkpointer = new EagerCheckpointer(effects, () => checkpointOf(this.#memory));
+    this.admission = new VoterAdmission(context, effects, among, retry, this.#memory.admission, this.#checkpointer);
   }
 
   start(): void {
-    this.#show();
+    this.#updateGauges();
   }
 
   query({ operation }: Query, coordinator: Address): void {
@@ -48,18 +48,18 @@ export class Acceptor implements Admitting<AcceptorMessage> {
       this.#memory.held = { tag, value: value.slice() };
       this.effects.persist(storedRecord(this.#memory.held));
       this.admission.onPromiseOrVote();
-      this.#kept.persisted();
-      this.#show();
+      this.#checkpointer.persisted();
+      this.#updateGauges();
     }
     if (this.context.tracing) this.effects.trace({ event: newer ? 'keep' : 'overtaken', tag });
     this.effects.send(coordinator, { kind: 'stored', operation });
   }
 
   checkpointed(): void {
-    this.#kept.checkpointed();
+    this.#checkpointer.checkpointed();
   }
 
-  #show(): void {
+  #updateGauges(): void {
     this.context.gauges.tag = formatBallot(this.#memory.held.tag);
   }
 }
