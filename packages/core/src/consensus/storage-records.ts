@@ -1,4 +1,4 @@
-import { ByteWriter } from '../encoding/byte-reader-writer.js';
+import { ByteReader, ByteWriter } from '../encoding/byte-reader-writer.js';
 import type { Field } from '../encoding/field-codecs.js';
 import { StorageError } from '../errors.js';
 
@@ -9,6 +9,20 @@ export const recordOf = <T>(kind: number, field: Field<T>, value: T): Uint8Array
   field.write(value, writer);
   return writer.bytes;
 };
+
+/** Decodes the records of one kind. It skips the others, or throws their `errorOf`. Throws `MalformedError`. */
+export const recordsIn = <T>(
+  records: Iterable<Uint8Array> | undefined,
+  kind: number,
+  field: Field<T>,
+  errorOf?: (kind: number) => Error,
+): T[] =>
+  Array.from(records ?? []).flatMap((record) => {
+    const reader = new ByteReader(record);
+    const found = reader.u8();
+    if (found !== kind && errorOf !== undefined) throw errorOf(found);
+    return found === kind ? [field.read(reader)] : [];
+  });
 
 /**
  * Creates the `StorageError` (`UNKNOWN_FORMAT`) for an acceptor that finds a record of an unknown kind. `prereleaseKinds` lists the kinds

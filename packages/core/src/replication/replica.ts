@@ -132,6 +132,11 @@ export class Replica extends MachineHost {
     }
   }
 
+  /** Returns the number of commands in a batch that can be decoded. */
+  countCommands(payload: Uint8Array): number {
+    return this.batches.commands.decodeAll(payload).length;
+  }
+
   /**
    * Executes the next batch on a copy of the state, leaving out the commands in `skipped`, and returns the indexes of the other commands
    * that throw. Returns undefined if the state cannot be copied. Errors during copying propagate.
@@ -363,7 +368,7 @@ export class Replica extends MachineHost {
       this.#sessions.restore(head.sessions);
       this.changes.restore(head.next, head.changes);
       this.initial.restore(head.initial);
-      this.digestLog.restored();
+      this.digestLog.restored(head.next);
       this.restoreLog(head);
       this.health.report({ kind: 'loaded' });
     };

@@ -49,7 +49,9 @@ test('a node whose state diverges while its results match stops, and the others 
   await submit(nodes[2], now, 'transfer');
   await expect(failure).resolves.toMatchObject({
     code: 'ANSWERED_ALONE',
-    message: expect.stringMatching(/diverged from a and b at .* and is stopping.*needs a new state machine version/),
+    message: expect.stringMatching(
+      /diverged from a and b at .* and is stopping. The states differ first at value.owners: it is { t: "ada" } here, and {} at a.*needs a new state machine version/,
+    ),
   });
   expect(await submit(nodes[0], old, 'claim')).toBe('claim');
   await cluster.sleep(COMPARISON_MS);
@@ -254,6 +256,36 @@ test.each([
   await nodes[0]?.of(right).pay(1);
   await cluster.sleep(COMPARISON_MS);
   expect(nodes.map((node) => node.status().state)).toEqual(['running', 'running', expected]);
+});
+
+test('a node that executes a slot wrongly after a restart stops, although it never received the digests of that slot', async () => {
+  const right = orders(markPaid);
+  const { nodes, cluster } = await deployed(right, right, right);
+  await cluster.sleep(COMPARISON_MS);
+  cluster.crash('c');
+  await cluster.sleep(COMPARISON_MS);
+  await nodes[0]?.of(right).pay(0);
+  await cluster.sleep(COMPARISON_MS);
+  const late = await cluster.startAsync('c', { parts: [orders((all, id) => markPaid(all, 1 - id))] });
+  const failure = firstValueFrom(late.failure$);
+  await cluster.sleep(12 * COMPARISON_MS);
+  expect([...nodes.slice(0, 2), late].map((node) => node.status().state)).toEqual(['running', 'running', 'failed']);
+  await expect(failure).resolves.toMatchObject({ code: 'ANSWERED_ALONE' });
+});
+
+test('a difference in writes that a cooldown hides is found although its node restarts meanwhile', async () => {
+  const right = orders(markPaid);
+  const changed = orders((all, id) => void (id === 0 && all.splice(0, 1, { paid: true })));
+  const { nodes, cluster } = await deployed(right, right, changed);
+  for (const id of [0, 1]) {
+    await nodes[0]?.of(right).pay(id);
+    await cluster.sleep(COMPARISON_MS);
+  }
+  await nodes[2]?.stop();
+  cluster.crash('c');
+  const restarted = await cluster.startAsync('c', { parts: [changed] });
+  await cluster.sleep(1_200_000);
+  expect([...nodes.slice(0, 2), restarted].map((node) => node.status().state)).toEqual(['running', 'running', 'failed']);
 });
 
 test('a custom state machine whose results differ on one node keeps running if its snapshots match', async () => {

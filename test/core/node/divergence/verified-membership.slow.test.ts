@@ -1,7 +1,7 @@
 import { colocated, type Node } from '@synod/core';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { ContentAudit } from '../../../../packages/core/src/consensus/multi-paxos/features/divergence/content-audit.js';
 import { DivergenceDetector } from '../../../../packages/core/src/consensus/multi-paxos/features/divergence/divergence-detector.js';
+import { DivergenceHandler } from '../../../../packages/core/src/consensus/multi-paxos/features/divergence/divergence-handler.js';
 import { CatchUpServer } from '../../../../packages/core/src/consensus/multi-paxos/snapshots/catch-up-server.js';
 import { follow } from '../../../support/follow.js';
 import { seeds } from '../../../support/tier.js';
@@ -51,11 +51,15 @@ describe.each(seeds(8))('a new majority with a changed program undoes no acknowl
 });
 
 describe('two overruled nodes do not outvote the only one with the acknowledged writes', () => {
-  test.each(['digests', 'content hashes'])('with their %s', (evidence) => {
+  test.each([
+    ['digests', 10],
+    ['content hashes', 10],
+    ['content hashes', 9],
+  ])('with their %s in format %i', (evidence, format) => {
     onTestFinished(() => void vi.restoreAllMocks());
-    const settings = evidence === 'digests' ? {} : { compareInterval: 1000 };
+    const settings = evidence === 'digests' ? {} : { compareInterval: 1000, format };
     if (evidence !== 'digests') vi.spyOn(DivergenceDetector.prototype, 'onDigests').mockImplementation(() => {});
-    const received = vi.spyOn(ContentAudit.prototype, 'received');
+    const received = vi.spyOn(DivergenceHandler.prototype, 'onHash');
     const deployment = new Deployment(1, colocated([...IDS, 'd', 'e']), () => ORIGINAL, [], settings);
     const { world } = deployment;
     for (let i = 0; i < 2; i++) {
@@ -71,10 +75,12 @@ describe('two overruled nodes do not outvote the only one with the acknowledged 
     if (evidence !== 'digests') {
       // The hashes that both nodes sent before their repairs arrive late.
       const [latest] = received.mock.calls.findLast(([, node]) => node === 'a') ?? expect.unreachable();
-      for (const audit of new Set(received.mock.contexts as ContentAudit[]))
-        for (const node of ['b', 'c']) audit.received({ ...latest, digest: 'wrong' }, node);
+      for (const audit of new Set(received.mock.contexts as DivergenceHandler[]))
+        for (const node of ['b', 'c']) audit.onHash({ ...latest, digest: 'wrong' }, node);
     }
-    expect(IDS.map((id) => deployment.node(id).status().groups.list?.health?.state)).toEqual(['serving', 'repairing', 'repairing']);
+    const [atA, ...others] = IDS.map((id) => deployment.node(id).status().groups.list?.health?.state);
+    // The repair that starts first may leave the other node without a quorum, so that it only waits.
+    expect([atA, others.includes('repairing')]).toEqual(['serving', true]);
     stalled.mockRestore();
     expect(deployment.missing()).toEqual([[], [], []]);
   });

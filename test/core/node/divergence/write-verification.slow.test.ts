@@ -58,11 +58,11 @@ describe('a program that skips writes is deployed without a new version', () => 
     return { deployment, leader, behind, middle };
   };
 
-  test('if all three replicas then differ, one that has the acknowledged write repairs the others', () => {
+  test('if all three replicas then differ, those that have the acknowledged write prevail', () => {
     const { deployment, leader } = disagreeingFollowers();
     deployment.deploy(SKIPPING, [leader]);
     expect(deployment.missing()).toEqual([[], [], []]);
-    expect(deployment.logged).toContainEqual(expect.stringContaining('a, b, c all diverged from each other'));
+    expect(deployment.logged).toContainEqual(expect.stringContaining('serves again'));
   });
 
   test('a replica that ran the changed program gains no precedence by being restarted again', () => {
@@ -136,6 +136,7 @@ describe('verification keeps the group available', () => {
     deployment.submit('b');
     deployment.runUntilAcknowledged(1);
     expect(deployment.missing()).toHaveLength(2);
+    expect(deployment.logged).toContainEqual(expect.stringContaining('a, b, c all diverged from each other'));
     expect(deployment.logged).toContainEqual(expect.stringContaining('are no longer verified'));
     expect(deployment.failures).toEqual([]);
   });

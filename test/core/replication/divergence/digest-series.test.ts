@@ -12,12 +12,12 @@ test('a digest that arrives late is inserted in order, or replaces the one at it
   series.set(4, 'c');
   series.set(2, 'd');
   expect(series.entries().join(' ')).toBe('2,d 4,c 6,b');
-  expect([series.at(5), series.latest(5), series.latest(1), series.end]).toEqual([undefined, 'c', undefined, 7]);
+  expect([series.at(5), series.range(3, 8, '-').join(''), series.end]).toEqual([undefined, '-c-b-', 7]);
 });
 
 test('only positions that both series have can differ', () => {
   const [one, other] = [seriesOf({ 1: 'x', 2: 'a', 4: 'b', 7: 'c' }), seriesOf({ 1: 'y', 3: 'z', 4: 'b', 7: 'd', 8: 'e' })];
-  expect([0, 2, 8].map((from) => one.firstDifference(other, from))).toEqual([1, 7, undefined]);
+  expect([0, 2, 8].map((from) => one.firstDifference(other, from))).toEqual([1, 7, Infinity]);
 });
 
 test('a full series drops a quarter at once, so that the cost of a digest does not grow with the capacity', () => {

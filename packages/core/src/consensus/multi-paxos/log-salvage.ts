@@ -15,12 +15,11 @@ import { noAdmission } from '../enrolment/admission-log.js';
 import { type JointQuorum, voterKey } from '../membership/joint-quorum.js';
 import { acceptorCheckpoint, recoverAcceptor } from './acceptor/acceptor-log.js';
 import { VotedLog } from './acceptor/voted-log.js';
-import { divergedCommandsIn } from './apply-errors/apply-error-handler.js';
+import { divergedCommandsIn } from './health/health-record.js';
 import type { Picks } from './leader/phase-1/highest-votes.js';
 import type { MembershipView } from './members/membership-view.js';
 import type { MultiPaxosOptions } from './options.js';
-import { copyReplayDivergedError, describeMismatch } from './replay/replay-errors.js';
-import { SlotDigests } from './replay/slot-digests.js';
+import { describeMismatch, replayDivergedError, SlotDigests } from './replay/slot-digests.js';
 
 /** The acceptor state recovered from one node's disk. */
 interface RecoveredAcceptor {
@@ -164,7 +163,7 @@ export class LogSalvage implements Salvage {
     const verdicts = this.#digests.map((recorded) => recorded.compare(digest));
     const mismatch = verdicts.find((verdict) => verdict === 'results' || verdict === 'writes');
     if (mismatch !== undefined && !verdicts.includes('same'))
-      throw copyReplayDivergedError(describeMismatch(this.replica, entry, mismatch));
+      throw replayDivergedError(describeMismatch(this.replica, entry, mismatch), 'copy');
     for (const [i, verdict] of verdicts.entries()) if (verdict !== 'same' && verdict !== 'unknown') this.#digests[i]?.dropFrom(digest.slot);
   }
 

@@ -1,6 +1,7 @@
 import { digestBytes, extendDigest } from '../../encoding/digest.js';
 import type { StateMachine } from '../state-machine.js';
 import { digestOf, unwrapManagedState } from '../versioned-machine.js';
+import { DigestSeries } from './digest-series.js';
 import type { ContentScan } from './state-repair.js';
 
 /** The digest of one executed slot. The replay check and the comparison of replicas both use it. */
@@ -33,6 +34,14 @@ export interface Digest {
   readonly digest: string;
 }
 
+/** A scan that hashes a whole state. */
+export interface StateScan extends ContentScan {
+  /** The snapshot of a small replicated value, once the scan is complete. */
+  readonly value?: readonly Uint8Array[];
+}
+
+/** Max size in bytes of a `StateScan.value`, which must fit in one message. */
+const MAX_VALUE_BYTES = 256 * 1024;
 /** Max number of slots in a report. If there are more, only the newest are reported. */
 const MAX_REPORTED_SLOTS = 4096;
 /** Interval in slots between the digests in a node's status. Two nodes that are at most this far apart have one in common. */
@@ -40,8 +49,9 @@ const SAMPLE_INTERVAL_SLOTS = 1024;
 
 /** A replica's recent digests, for its reports to other replicas and for its status. */
 export class DigestLog {
-  /** The digests of the results and of the writes, alternating, from slot `#first` on. */
-  #digests: number[] = [];
+  readonly #results = new DigestSeries<number>(2 * MAX_REPORTED_SLOTS);
+  readonly #writes = new DigestSeries<number>(2 * MAX_REPORTED_SLOTS);
+  /** The first slot that a report may include. */
   #first = 0;
   #firstUnreported = 0;
   #samples: readonly Digest[] = [];
@@ -58,9 +68,8 @@ export class DigestLog {
 
   /** `writes` is undefined if the writes are not compared. */
   executed(slot: number, results: number, writes: number | undefined): void {
-    if (slot - this.#first >= 2 * MAX_REPORTED_SLOTS) this.#dropBelow(slot - MAX_REPORTED_SLOTS);
-    this.#advanceTo(slot);
-    this.#digests.push(results, writes === undefined ? 0 : writes || 1);
+    this.#results.set(slot, results);
+    if (writes !== undefined) this.#writes.set(slot, writes || 1);
     if (results !== 0 && this.#sinceSample !== undefined)
       this.#sinceSample = extendDigest(this.#sinceSample, writes ? extendDigest(results, writes) : results);
   }
@@ -71,20 +80,19 @@ export class DigestLog {
     return digest ? [...this.#samples, { at: next, digest }] : this.#samples;
   }
 
-  /** Discards the samples, because a snapshot has replaced the state. */
-  restored(): void {
+  /** Discards the samples, because a snapshot of the slots below `next` has replaced the state. */
+  restored(next: number): void {
+    if (next - this.#results.end > MAX_REPORTED_SLOTS) this.discard(next);
     this.#samples = [];
     this.#sinceSample = undefined;
   }
 
   /** Returns the digests of the slots below `next` that have not been reported. */
   takeReport(next: number): ResultDigests {
-    this.#advanceTo(next);
     const first = Math.min(next, Math.max(this.#first, this.#firstUnreported, next - MAX_REPORTED_SLOTS));
-    const both = this.#digests.slice(2 * (first - this.#first));
-    const [digests, writes] = [both.filter((_, i) => i % 2 === 0), both.filter((_, i) => i % 2 === 1)];
     this.#firstUnreported = next;
-    return { first, digests, ...(writes.some(Boolean) && { writes }), state: digestOf(this.machine) ?? '' };
+    const writes = this.#writes.end > first ? this.#writes.range(first, next, 0) : undefined;
+    return { first, digests: this.#results.range(first, next, 0), ...(writes && { writes }), state: digestOf(this.machine) ?? '' };
   }
 
   /** Includes the slots that were already reported in the next report. */
@@ -92,48 +100,36 @@ export class DigestLog {
     this.#firstUnreported = 0;
   }
 
-  /** Excludes the slots that were already reported from all later reports. */
-  discardReported(): void {
-    this.#dropBelow(this.#firstUnreported);
+  /** Excludes the slots below `next`, by default the reported ones, from all later reports. */
+  discard(next = this.#firstUnreported): void {
+    this.#first = Math.max(this.#first, next);
   }
 
-  /** Excludes all slots below `next` from later reports. */
-  discardAll(next: number): void {
-    this.#first = this.#firstUnreported = next;
-    this.#digests = [];
-  }
-
-  /** Starts hashing the whole state as it is now. Returns undefined while the machine's own digest is unknown. */
-  scanState(): ContentScan | undefined {
-    const digest = this.machine.digest?.();
+  /** Starts hashing the whole state as it is now. Returns undefined while an on-disk state is ahead of the log. */
+  scanState(): StateScan | undefined {
+    const { machine } = this;
+    if (machine.repair !== undefined) return machine.repair.scan();
+    const digest = machine.digest?.();
     if (digest !== undefined) return digest === '' ? undefined : { step: () => digest, close: () => {} };
-    const chunks = this.machine.snapshot()[Symbol.iterator]();
-    let hash = 0;
+    const contents = unwrapManagedState(machine)?.contents?.();
+    const chunks = (contents ?? machine.snapshot())[Symbol.iterator]();
+    const value: Uint8Array[] = [];
+    let [hash, bytes] = [0, 0];
     const step = (): string | undefined => {
       const chunk = chunks.next();
       if (chunk.done) return hash.toString(16);
       hash = extendDigest(hash, digestBytes(chunk.value));
+      bytes += chunk.value.length;
+      if (contents !== undefined && bytes <= MAX_VALUE_BYTES) value.push(chunk.value);
+      else value.length = 0;
       return undefined;
     };
-    return { step, close: () => void chunks.return?.() };
+    return { step, close: () => void chunks.return?.(), value };
   }
 
   /** True if equal states always have equal hashes. A custom machine may write different snapshots of the same state. */
   get isStateHashCanonical(): boolean {
     const managed = unwrapManagedState(this.machine);
-    return this.machine.digest !== undefined || (managed?.isTracked === true && !managed.isWrapped);
-  }
-
-  #dropBelow(slot: number): void {
-    const slots = Math.min(Math.max(0, slot - this.#first), this.#digests.length / 2);
-    this.#digests = this.#digests.slice(2 * slots);
-    this.#first += slots;
-  }
-
-  /** Moves the end of the log to `slot`. A short run of slots that a snapshot has replaced gets unknown digests. */
-  #advanceTo(slot: number): void {
-    const missing = slot - this.#first - this.#digests.length / 2;
-    if (missing < 0 || missing > MAX_REPORTED_SLOTS) return this.discardAll(slot);
-    for (let i = 0; i < missing; i++) this.#digests.push(0, 0);
+    return (this.machine.repair ?? this.machine.digest) !== undefined || (managed?.isTracked === true && !managed.isWrapped);
   }
 }

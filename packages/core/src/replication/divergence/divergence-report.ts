@@ -1,4 +1,7 @@
 import { ApplyError } from '../apply-errors.js';
+import { describeValue } from '../describe-value.js';
+import { childrenOf } from '../values/property-paths.js';
+import { valueIn } from '../values/snapshot.js';
 
 const CAUSES =
   'The usual causes are programs with different logic; a command that uses a clock, randomness, or other input that differs between nodes; and a query that modifies the state';
@@ -6,6 +9,29 @@ const CAUSES =
 /** Names the slots from `from` to `to`, and their `commands` if these are known. */
 export const formatSlots = (from: number, to: number, commands = ''): string =>
   `${from === to ? `slot ${to}` : `slots ${from} to ${to}`}${commands && ` (${commands})`}`;
+
+/** Returns a sentence, with a leading space, about the first difference between two snapshots of a value. Returns '' if it finds none. */
+export const describeDifference = (
+  own: readonly Uint8Array[] | undefined,
+  other: readonly Uint8Array[] | undefined,
+  node: string,
+): string => {
+  const pending = own && other ? [{ path: 'value', here: valueIn(own), there: valueIn(other) }] : [];
+  const visited = new Set<unknown>();
+  for (let next = pending.pop(); next !== undefined; next = pending.pop()) {
+    const { path, here, there } = next;
+    if (Object.is(here, there) || visited.has(here)) continue;
+    const [ours, theirs] = [partsOf(here), partsOf(there)];
+    if (ours.size > 0 && theirs.size > 0) visited.add(here);
+    else if (typeof here !== 'object' || describeValue(here) !== describeValue(there))
+      return ` The states differ first at ${path}: it is ${describeValue(here)} here, and ${describeValue(there)} at ${node}.`;
+    for (const step of [...new Set([...ours.keys(), ...theirs.keys()])].reverse())
+      pending.push({ path: path + step, here: ours.get(step), there: theirs.get(step) });
+  }
+  return '';
+};
+
+const partsOf = (value: unknown): ReadonlyMap<string, unknown> => new Map(childrenOf(value instanceof Set ? [...value] : value));
 
 export const resultsDivergedMessage = (nodes: string, where: string): string =>
   `${nodes} returned different results in ${where}, or wrote in different ways. A majority has the same state, so no node stops. Either their programs compute the result differently, or it depends on a clock, randomness, or other input that differs between nodes. In "apply", use the time that is passed in`;

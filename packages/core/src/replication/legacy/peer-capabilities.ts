@@ -22,6 +22,8 @@ const FIRST_FORMAT = {
   stateComparison: 7,
   /** A value can be upgraded to tracked writes under a protocol without log formats. */
   trackedValues: 8,
+  /** A learner answers a `checksumRequest`. */
+  checksumRequests: 10,
 } as const;
 
 export type PeerCapability = keyof typeof FIRST_FORMAT;

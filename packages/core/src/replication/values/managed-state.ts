@@ -62,6 +62,8 @@ export interface ManagedState<State> {
   beginSlot(): SlotTransaction | undefined;
   /** Returns true if `error` is what a command outside a slot transaction threw last, and that command was rolled back. */
   hasRolledBack(error: unknown): boolean;
+  /** Returns a snapshot that is equal for equal values, however they were written. Undefined unless the value is the whole state. */
+  contents?(): Iterable<Uint8Array> | undefined;
   /** Returns a deep copy of the state. */
   copy(): State;
   /**

@@ -173,6 +173,13 @@ const shallowCopyOf = (raw: object): Contents | Image => {
   return typeof kind === 'string' ? imageOf(raw as Leaf) : contentsOf(raw, kind);
 };
 
+/** Rebuilds a value from all chunks of its snapshot. Throws `MalformedError`. */
+export const valueIn = ([, ...chunks]: readonly Uint8Array[]): unknown => {
+  const reader = new SnapshotReader();
+  for (const chunk of chunks) reader.add(chunk);
+  return reader.finish();
+};
+
 interface PartialContainer {
   readonly raw: object;
   readonly shape: Shape;

@@ -200,6 +200,11 @@ export class ValueState<State> implements ManagedState<State> {
     return compatibleSnapshot(state.root, this.#isEntries) ?? state.snapshot();
   }
 
+  contents(): Iterable<Uint8Array> | undefined {
+    const state = this.#current();
+    return state instanceof TrackedValue && !this.isWrapped ? state.snapshot() : undefined;
+  }
+
   restoring(): Restoring {
     let reader: SnapshotReader | undefined;
     let mapKind: ReturnType<typeof mapKindIn>;

@@ -52,9 +52,9 @@ describe('a batch that throws on a majority', () => {
   ])('loses %s', (_, [atB = [], atC = []], skipped) => {
     const t = new RoleBench('learner');
     const shared = new HealthContext(t.context, t.effects, rosterOf(), 300, replicaOf(), () => false);
-    const batch = { cause: 'threw', slot: 2, reason: '', where: '', threw: [{ command: 0, cause: 'overflow' }] } as const;
-    const poll = new MajorityPoll(shared, batch, false, () => 3);
-    poll.start();
+    const batch = { cause: 'threw', slot: 2, reason: '', where: '', size: 3, threw: [{ command: 0, cause: 'overflow' }] } as const;
+    const poll = new MajorityPoll(shared, batch, false);
+    poll.send();
     poll.onThrowReport({ kind: 'throwsAt', slot: 2, commands: atB, found: false }, 'b');
     expect(t.take('passOver')).toEqual([]);
     poll.onThrowReport({ kind: 'throwsAt', slot: 2, commands: atC, found: false }, 'c');

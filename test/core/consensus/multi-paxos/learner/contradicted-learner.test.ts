@@ -116,11 +116,9 @@ describe('a learner that others contradict', () => {
     const { learner, sent } = bench;
     learner.chosen({ kind: 'chosen', first: 0, entries: [begun('1.a'), opened, command('x')], commit: 3 });
     learner.contradicted({ kind: 'contradicted', others: ['b', 'c'], most: 'answered otherwise', from: 2, to: 2 });
-    learner.doubtTimer();
     const request = sent.find(({ kind }) => kind === 'cancelBatch') as CancelBatch;
     if (isMarked) learner.chosen({ kind: 'chosen', first: 3, entries: [skippedCommandsEntry(0, '1.a', request)], commit: 4 });
     for (let step = 0; step < 3; step++) learner.scanTimer();
-    learner.doubtTimer();
     const hashes = (): StateDigest[] => sent.filter(({ kind }) => kind === 'stateDigest') as StateDigest[];
     return { ...bench, clock, hashes, own: hashes()[0] as StateDigest };
   };
@@ -128,26 +126,25 @@ describe('a learner that others contradict', () => {
   test("waits at the mark, repeats its request, and continues once a majority has its state's hash", () => {
     const { learner, gauges, clock, hashes, own } = disputed();
     clock.now += DEFAULTS.retry;
-    learner.doubtTimer();
+    learner.comparisonTimer();
     expect([gauges.health, hashes().at(-1)]).toMatchObject([{ state: 'checking' }, { at: 4, wantsReply: true }]);
     learner.stateDigest({ ...own, wantsReply: true }, b);
     expect(hashes().at(-1)).toEqual(own);
-    learner.doubtTimer();
     expect(gauges.health).toEqual({ state: 'serving' });
   });
 
   test('stops if a majority has another hash', () => {
     const { learner, own } = disputed();
     learner.digestsDiscarded();
-    for (const peer of [b, c]) learner.stateDigest({ ...own, digest: 'other' }, peer);
-    expect(() => learner.doubtTimer()).toThrow(expect.objectContaining({ code: 'ANSWERED_ALONE' }));
+    learner.stateDigest({ ...own, digest: 'other' }, b);
+    expect(() => learner.stateDigest({ ...own, digest: 'other' }, c)).toThrow(expect.objectContaining({ code: 'ANSWERED_ALONE' }));
   });
 
   test('stops on the evidence of the digests if the log never gets a mark', () => {
     const { learner, gauges, clock } = disputed(false);
     expect(gauges.health).toEqual({ state: 'serving' });
     clock.now = 10_000;
-    learner.doubtTimer();
+    learner.comparisonTimer();
     expect(() => learner.digestsDiscarded()).toThrow(/diverged from b and c at slot 2/);
   });
 });

@@ -1,6 +1,6 @@
 import { type Address, colocated, msgpack, StorageError, type Topology, topology } from '@synod/core';
 import { describe, expect, test, vi } from 'vitest';
-import { divergedCommandsIn } from '../../../../../packages/core/src/consensus/multi-paxos/apply-errors/apply-error-handler.js';
+import { divergedCommandsIn } from '../../../../../packages/core/src/consensus/multi-paxos/health/health-record.js';
 import { PROGRESS_REPORT_INTERVAL_MS } from '../../../../../packages/core/src/consensus/multi-paxos/leader/learner-tracker.js';
 import type { MultiPaxosMessage, Progress, Reply } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { DEFAULTS, type MultiPaxosOptions } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
@@ -119,9 +119,7 @@ describe('a learner whose log has skip entries for a command', () => {
     learner.chosen({ kind: 'chosen', first: 5, entries: [without('2.b')], commit: 6 });
     learner.saveBelow({ kind: 'saveBelow', below: 5 }, addressOf('b', 'leader'));
     expect([gauges.applied, snapshots.begun]).toEqual([5, 0]);
-    expect(() => learner.wentAstray({ kind: 'wentAstray', slot: 2, commands: [0] })).toThrow(
-      expect.objectContaining({ code: 'EXECUTED_ALONE' }),
-    );
+    expect(() => learner.progressRecorded()).toThrow(expect.objectContaining({ code: 'EXECUTED_ALONE' }));
   });
 });
 

@@ -14,7 +14,7 @@ const reportsOf = (placed?: Topology) => {
   const replica = {
     ...{ next: 5, time: 9, format: NEWEST_FORMAT, barrier: '1.b' },
     ...{ deadline: undefined as number | undefined, membership: undefined as Membership | undefined },
-    digestLog: { takeReport: vi.fn(() => 'digests'), discardAll: vi.fn() },
+    digestLog: { takeReport: vi.fn(() => 'digests'), discard: vi.fn() },
   };
   const catchUp = { behind: 0, fetchedFragments: 0 };
   const reports = new ProgressReporter(t.context, t.effects, rosterOf(placed), replica as unknown as Replica, catchUp);
@@ -108,5 +108,5 @@ test('a repair is reported at its start and end, and its pending result digests 
   reports.repaired(0);
   expect(t.take('learnerState').map(({ isRepairing }) => isRepairing)).toEqual([true, undefined]);
   expect([t.receiversOf('repaired'), t.take('progress')[0]?.answers]).toEqual([['leader@a'], 'digests']);
-  expect(replica.digestLog.discardAll).toHaveBeenCalledOnce();
+  expect(replica.digestLog.discard).toHaveBeenCalledOnce();
 });

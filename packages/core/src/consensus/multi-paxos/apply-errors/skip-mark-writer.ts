@@ -6,23 +6,13 @@ import type { LeaderContext } from '../parts.js';
 
 /** The leader's side of `ApplyErrorHandler`: writes the log entry (mark) that cancels the commands at which the state machine throws. */
 export class SkipMarkWriter {
-  /**
-   * The slot of the last skip mark (an entry that cancels commands) that this leader wrote. Learners repeat their request until they see
-   * the mark, so no other is written until this slot is chosen.
-   */
+  /** The slots of the last mark and no-op that this leader wrote. Learners repeat their requests, which are ignored until these are chosen. */
   #lastMarkSlot = -1;
-  /**
-   * The slot of the last no-op with which this leader filled the log for a waiting learner. Later requests add none until that slot is
-   * chosen.
-   */
   #lastNoopSlot = -1;
 
   constructor(private readonly leader: Pick<LeaderContext, 'context' | 'roster' | 'options' | 'commit' | 'write'>) {}
 
-  /**
-   * Handles a learner's request to cancel the commands at which the state machine throws, by writing a skip mark to the log. The log may
-   * get a duplicate mark, but not before the first is chosen.
-   */
+  /** Handles a learner's request to cancel the commands at which the state machine throws. */
   onSkipRequest({ slot, commands }: SkipCommandsRequest, { node }: Address): void {
     const { context, roster } = this.leader;
     // If the leader's node has a learner, accept the request only from it. That learner replies to callers, so only its failure proves that
@@ -31,10 +21,7 @@ export class SkipMarkWriter {
     if (node === own || !roster.runsRole(own, 'learner')) this.cancelBatch({ slot, commands });
   }
 
-  /**
-   * Writes a skip mark, the log entry that cancels these commands of the batch in `slot`. Does nothing while the previous mark is not
-   * chosen yet.
-   */
+  /** Writes the mark that cancels these commands of the batch in `slot`. The log may get duplicates. */
   cancelBatch({ slot, commands }: Omit<CancelBatch, 'kind'>): void {
     if (this.#lastMarkSlot >= this.leader.commit) return;
     this.#lastMarkSlot =

@@ -22,10 +22,9 @@ export class DigestTable<Digest> {
 
   /** Returns the first position from `from` on at which another learner contradicts `node`. */
   firstDispute(node: string, from: number): number | undefined {
-    const own = this.of(node);
-    const first = Math.min(
-      ...this.roster.learners.map((other) => (other === node ? Infinity : (own.firstDifference(this.of(other), from) ?? Infinity))),
-    );
+    const [own, { learners }] = [this.of(node), this.roster];
+    if (own.end <= from || !learners.includes(node)) return undefined;
+    const first = Math.min(...learners.map((other) => (other === node ? Infinity : own.firstDifference(this.of(other), from))));
     return first < Infinity ? first : undefined;
   }
 

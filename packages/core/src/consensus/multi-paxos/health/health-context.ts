@@ -4,15 +4,23 @@ import type { Replica } from '../../../replication/replica.js';
 import type { MembershipView } from '../members/membership-view.js';
 import type { MultiPaxosMessage } from '../messages.js';
 
-/** Notifies the operator that replicas differ. */
-export const reportDifference = ({ context, effects }: Pick<HealthContext, 'context' | 'effects'>, reason: string): void => {
-  effects.notify({ event: 'replicas differ', reason });
-  context.logger.error(reason);
+/** Notifies the operator that replicas differ. Each `topic` is reported once, because repeats presumably have the same cause. */
+export type ReportDifference = (reason: string, topic?: string) => void;
+
+export const differenceReporter = (context: ActorContext, effects: Effects<MultiPaxosMessage>): ReportDifference => {
+  const reported = new Set<string | undefined>();
+  return (reason, topic) => {
+    if (topic !== undefined && reported.has(topic)) return;
+    reported.add(topic);
+    effects.notify({ event: 'replicas differ', reason });
+    context.logger.error(reason);
+  };
 };
 
 /** The objects that all detectors of one learner share, and their connection to the other learners. */
 export class HealthContext {
   readonly self: string;
+  readonly reportDifference: ReportDifference;
   /** When each other learner last failed to answer a poll in time. */
   readonly timedOutAt = new Map<string, number>();
 
@@ -27,6 +35,7 @@ export class HealthContext {
     readonly isDiskLow: () => boolean,
   ) {
     this.self = context.self.node;
+    this.reportDifference = differenceReporter(context, effects);
   }
 
   /** The other learners. */

@@ -1,7 +1,7 @@
-import { ByteReader } from '../../../encoding/byte-reader-writer.js';
 import { ascii, index, list, oneOf, structure, u32 } from '../../../encoding/field-codecs.js';
 import type { RepairSource } from '../../../replication/health/health-transition.js';
-import { recordOf } from '../../storage-records.js';
+import { type SkippedCommands, skippedCommandsField } from '../../../replication/log/skipped-commands.js';
+import { recordOf, recordsIn, unknownRecord } from '../../storage-records.js';
 import type { HealthContext } from './health-context.js';
 
 /** The crash guard's note of what the learner is executing. */
@@ -21,8 +21,8 @@ export interface Attempt {
 export const IDLE: Attempt = { stage: 'idle', slot: 0, attempts: 0 };
 const NO_REPAIR: RepairSource = { next: 0, donors: [] };
 
-/** The first bytes that distinguish the two parts from the learner's other auxiliary (`setAside`) storage records. */
-const [ATTEMPT_TAG, REPAIR_TAG] = [3, 4];
+/** The first bytes that distinguish the three parts from the learner's other storage records. */
+const [DIVERGED_TAG, ATTEMPT_TAG, REPAIR_TAG] = [1, 3, 4];
 const attemptField = structure<Attempt>({
   stage: oneOf('idle', 'replaying', 'attempting', 'promised', 'threw'),
   slot: index,
@@ -30,21 +30,21 @@ const attemptField = structure<Attempt>({
 });
 const repairField = structure<RepairSource>({ next: index, donors: list(ascii, 1) });
 
-/** The part of a replica's health that its next start needs. Its two parts are written separately, and the last of each wins. */
+/** Decodes a learner's records of the commands that it executed and other replicas skipped. Throws `StorageError` and `MalformedError`. */
+export const divergedCommandsIn = (records: Iterable<Uint8Array>): readonly SkippedCommands[] =>
+  recordsIn(records, DIVERGED_TAG, skippedCommandsField, unknownRecord);
+
+/** The part of a replica's health that its next start needs. Its parts are written separately, and the last attempt and repair win. */
 export class HealthRecord {
-  attempt = IDLE;
+  attempt: Attempt;
   /** Present while the state on disk is known to be wrong. */
   repair: RepairSource | undefined;
   #pendingWrites = 0;
 
   /** Throws `MalformedError`. */
   constructor(private readonly shared: Pick<HealthContext, 'context' | 'effects'>) {
-    for (const record of shared.context.recovered.aside ?? []) {
-      const reader = new ByteReader(record);
-      const tag = reader.u8();
-      if (tag === ATTEMPT_TAG) this.attempt = attemptField.read(reader);
-      if (tag === REPAIR_TAG) this.repair = repairField.read(reader);
-    }
+    this.attempt = recordsIn(shared.context.recovered.aside, ATTEMPT_TAG, attemptField).at(-1) ?? IDLE;
+    this.repair = recordsIn(shared.context.recovered.aside, REPAIR_TAG, repairField).at(-1);
     if (this.repair?.donors.length === 0) this.repair = undefined;
   }
 
@@ -64,6 +64,12 @@ export class HealthRecord {
 
   writeRepair(repair: RepairSource | undefined): void {
     this.#write(recordOf(REPAIR_TAG, repairField, (this.repair = repair) ?? NO_REPAIR));
+  }
+
+  /** Records commands that this replica has executed although the log cancels them. */
+  writeDiverged({ slot, commands }: SkippedCommands): void {
+    this.#pendingWrites++;
+    this.shared.effects.persist(recordOf(DIVERGED_TAG, skippedCommandsField, { slot, commands }), { kind: 'progressRecorded' });
   }
 
   /** Called when a write is durable. */

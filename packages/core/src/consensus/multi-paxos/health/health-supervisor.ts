@@ -5,18 +5,11 @@ import type { HealthObserver } from '../../../replication/health/replica-health.
 import type { Reply } from '../messages.js';
 import type { CrashGuard } from '../quarantine/crash-guard.js';
 import type { ReplayCheck } from '../replay/replay-check.js';
-import { type HealthContext, reportDifference } from './health-context.js';
+import type { HealthContext } from './health-context.js';
 import type { HealthRecord } from './health-record.js';
 
 /** Max number of withheld replies. Beyond that the oldest is dropped, and its proposer retries. */
 const MAX_WITHHELD_REPLIES = 4096;
-
-/** The reactions of the learner that owns the supervisor. */
-export interface SupervisorHost {
-  distrusted(): void;
-  /** Called when the replica starts to need another replica's snapshot. `isWrong` is false if its own state is only behind. */
-  needsSnapshot(isWrong: boolean): void;
-}
 
 /**
  * Carries out the transitions of a replica's health: withholds unverified replies, writes the durable record, notifies the operator, and
@@ -26,12 +19,13 @@ export class HealthSupervisor implements HealthObserver {
   /** The replies that wait until the slots below `end` are verified. */
   #withheld: { readonly proposer: Address; readonly reply: Reply; readonly end: number }[] = [];
 
+  /** `host.needsSnapshot` is called when the replica starts to need a peer's snapshot. `isWrong` is false if its state is only behind. */
   constructor(
     private readonly shared: HealthContext,
     private readonly record: HealthRecord,
     private readonly guard: Pick<CrashGuard, 'abandonAttempt'>,
     private readonly replay: Pick<ReplayCheck, 'discardFrom' | 'isDiscarding'>,
-    private readonly host: SupervisorHost,
+    private readonly host: { distrusted(): void; needsSnapshot(isWrong: boolean): void },
   ) {
     shared.replica.health.observer = this;
   }
@@ -98,7 +92,7 @@ export class HealthSupervisor implements HealthObserver {
     const { logger } = this.shared.context;
     if (isResumed) logger.warn(`${status.reason}. It is fetching ${snapshot}`);
     else if (status.cause === 'threw') logger.warn(`${status.reason} It stops serving until it has ${snapshot}`);
-    else reportDifference(this.shared, `${status.reason}. It stops serving, sets its state aside and fetches ${snapshot}`);
+    else this.shared.reportDifference(`${status.reason}. It stops serving, sets its state aside and fetches ${snapshot}`);
   }
 }
 

@@ -14,8 +14,8 @@ export interface Vote {
   /** The voters grouped by digest, largest group first. */
   readonly groups: readonly (readonly string[])[];
   readonly majority: readonly string[] | undefined;
-  /** True if all learners have voted, so that no later report can create a majority. */
-  readonly isComplete: boolean;
+  /** True if there is a majority, or if all learners have voted, so that no later report can create one. */
+  readonly isDecided: boolean;
 }
 
 /** Counts the learners' digests. `digestOf` returns undefined for a learner that has reported none. */
@@ -24,7 +24,7 @@ export const vote = (roster: Pick<MembershipView, 'learners'>, digestOf: (node: 
   const groups = Array.from(new Set(voters.map(digestOf)), (digest) => voters.filter((node) => digestOf(node) === digest));
   groups.sort((a, b) => b.length - a.length);
   const majority = groups.find(({ length }) => isMajority(length, roster));
-  return { voters, groups, majority, isComplete: voters.length === roster.learners.length };
+  return { voters, groups, majority, isDecided: majority !== undefined || voters.length === roster.learners.length };
 };
 
 /**

@@ -3,25 +3,18 @@ import { ApplyError } from '../../../replication/apply-errors.js';
 import type { CatchUpClient } from '../snapshots/catch-up-client.js';
 import type { HealthContext } from './health-context.js';
 import { isMajority } from './majority.js';
+import { Poll } from './poll.js';
 
 /** Max time in ms that a damaged replica waits for a majority to confirm that they executed the slot at which it failed. */
 const CONFIRMATION_TIMEOUT_MS = 10_000;
-
-/** Damage that the state machine has reported, kept until a majority of replicas confirms that only this node is affected. */
-interface Damage {
-  readonly error: unknown;
-  readonly reason: string;
-  readonly since: number;
-  /** The other learners that have executed every slot that this learner has attempted, and so are not damaged in the same way. */
-  readonly ahead: Set<string>;
-}
 
 /**
  * Fetches the snapshot that a replica needs according to its health. It uses only catch-up messages, so nodes of every version can supply
  * the snapshot. (`RULES.md` §13)
  */
 export class ReplicaRepair {
-  #damage: Damage | undefined;
+  /** Damage that the state machine has reported, until a majority has executed every slot that this learner attempted, and so is intact. */
+  #damage: { readonly error: unknown; readonly reason: string; readonly poll: Poll<'intact'> } | undefined;
   /** Number of snapshot requests made for a repair so far. Used to ask the learners that can supply the snapshot in turn. */
   #round = 0;
 
@@ -55,7 +48,7 @@ export class ReplicaRepair {
     const reason = `the state of this node is damaged (${damage.message})`;
     health.report({ kind: 'suspected', cause: 'damaged', slot: next, reason });
     const stop = error ?? new ApplyError('STATE_NOT_KEPT', `the state of this node is damaged: ${damage.message}`, { cause: damage });
-    if (health.needsSnapshot) this.#damage = { error: stop, reason, since: this.shared.context.now(), ahead: new Set() };
+    if (health.needsSnapshot) this.#damage = { error: stop, reason, poll: new Poll(this.shared) };
     return true;
   }
 
@@ -67,12 +60,12 @@ export class ReplicaRepair {
     const { health } = this.shared.replica;
     if (!health.needsSnapshot || role !== 'learner' || next < this.#minNext) return;
     if (this.#damage !== undefined) {
-      const { ahead, reason } = this.#damage;
-      if (this.shared.peers.includes(node)) ahead.add(node);
-      if (!isMajority(ahead.size, this.shared.roster)) return;
+      const { poll, reason } = this.#damage;
+      const donors = poll.set(node, 'intact').peersWith('intact');
+      if (!isMajority(donors.length, this.shared.roster)) return;
       this.#damage = undefined;
-      health.report({ kind: 'confirmed', cause: 'damaged', slot: this.shared.replica.next, reason, donors: [...ahead] });
-    } else if (this.#donors.includes(node) && !this.catchUp.isFetching) this.catchUp.fetchSnapshotFrom(node, next);
+      health.report({ kind: 'confirmed', cause: 'damaged', slot: this.shared.replica.next, reason, donors });
+    } else if (this.#donors.includes(node) && !this.catchUp.isFetching) this.catchUp.fetchFrom(node, next);
   }
 
   /** Returns false if a repair is unconfirmed, or needs a later snapshot than one of all slots below `next`. */
@@ -85,7 +78,8 @@ export class ReplicaRepair {
   poll(): void {
     if (!this.shared.replica.health.needsSnapshot) return;
     const damage = this.#damage;
-    if (damage !== undefined && this.shared.context.now() - damage.since >= CONFIRMATION_TIMEOUT_MS) return this.#failUnconfirmed(damage);
+    if (damage !== undefined && damage.poll.ageMs >= CONFIRMATION_TIMEOUT_MS)
+      return this.#failUnconfirmed(damage.poll.peersWith('intact'), damage.reason, damage.error);
     const donors = this.#donors;
     const targets = damage === undefined ? donors.slice(this.#round++ % donors.length).slice(0, 1) : this.shared.peers;
     if (!this.catchUp.isFetching) this.shared.sendToLearners({ kind: 'catchUp', next: this.#minNext - 1 }, targets);
@@ -100,8 +94,8 @@ export class ReplicaRepair {
     );
   }
 
-  #failUnconfirmed({ error, reason, ahead }: Damage): void {
-    const found = ahead.size === 0 ? 'no other replica' : `only ${[...ahead].join(' and ')}`;
+  #failUnconfirmed(intact: readonly string[], reason: string, error: unknown): void {
+    const found = intact.length === 0 ? 'no other replica' : `only ${intact.join(' and ')}`;
     this.shared.context.logger.error(
       `this node cannot be repaired, because ${found} confirmed executing slot ${this.#minNext - 1}, which is not a majority. If other nodes are down, start them and then this one. If a majority fails at this slot, a restart does not help: keep the data of all nodes, and restore a backup`,
     );

@@ -183,7 +183,7 @@ export class ApplyLoop {
     if (skipped === 'wait' || !health.isServing) return false;
     if (isBatch && skipped === undefined && !this.guard.admits()) return false;
     const mark = this.replica.skippedBy(entry);
-    if (mark !== undefined && !this.throws.checkMark(mark)) return false;
+    if (mark !== undefined && !this.throws.agreesWithMark(mark)) return false;
     let outcome: ReturnType<Replica['execute']>;
     try {
       outcome = this.replica.execute(entry, skipped);
@@ -196,7 +196,7 @@ export class ApplyLoop {
     if (outcome?.outcome === 'threw') {
       this.guard.onBatchReturned(slot);
       // Do not report the throw while the crash guard's on-disk record still blames this batch. The batch runs again once that is cleared.
-      if (skipped !== undefined || !this.guard.isBlocking) this.throws.onBatchThrew(outcome.threw, skipped);
+      if (skipped !== undefined || !this.guard.isBlocking) this.throws.onBatchThrew(entry, outcome.threw, skipped);
       return false;
     }
     this.replay.executed(entry, this.replica.lastDigest);

@@ -81,8 +81,8 @@ export class LearnerComponents {
     if (replica.membership !== undefined) roster.learn(replica.membership);
     const shared = (this.shared = new HealthContext(context, effects, roster, options.retry, replica, () => this.snapshots.isDiskSpaceLow));
     this.record = new HealthRecord(shared);
-    this.retained = { [Symbol.iterator]: () => [...this.record.retained, ...this.replay.retained, ...hooks.featureRecords()].values() };
-    this.demand = new ReplicaRetentionPolicy(context, effects, roster, options.retry, replica, () => {
+    this.retained = { [Symbol.iterator]: () => [...this.record.retained, ...this.replay.retained(), ...hooks.featureRecords()].values() };
+    this.demand = new ReplicaDemand(context, effects, roster, options.retry, replica, () => {
       this.catchUp.requestFromNextPeer();
       // Report the progress before the pending change is repeated, so that it need not wait for another round.
       effects.startTimer('report', options.retry / 3, { kind: 'reportTimer' });

@@ -14,7 +14,6 @@ import type {
   Chosen,
   ComparisonStateRequest,
   Decided,
-  DivergenceRecorded,
   FragmentDurable,
   LeaderChose,
   LogRecovered,
@@ -172,7 +171,7 @@ export class LogLearner {
 
   /** Handles the local acceptor's report of the log that it recovered at startup. */
   found(found: LogRecovered): void {
-    this.parts.applyLoop.throws.onLogRecovered(found);
+    for (const [slot, by] of found.marked) this.parts.applyLoop.throws.onSkipMark(slot, by);
     this.parts.guard.onLogRecovered(found.end);
     this.parts.versionAnnouncer.found(found.end);
   }
@@ -252,15 +251,11 @@ export class LogLearner {
   }
 
   hasExecuted(message: BatchExecuted, { node }: Address): void {
-    this.parts.applyLoop.throws.hasExecuted(message, node);
+    this.parts.applyLoop.throws.onPeerExecuted(message, node);
   }
 
   throwsTimer(): void {
     this.parts.applyLoop.throws.resend();
-  }
-
-  wentAstray(skipped: DivergenceRecorded): void {
-    this.parts.applyLoop.throws.onDivergenceRecorded(skipped);
   }
 
   // ── queries and reports ────────────────────────────────────────────────────────────────────────────────────────────
@@ -298,11 +293,22 @@ export class LogLearner {
     this.checkpoints.writeIfDue();
   }
 
+  /** Handles the confirmation that a write of the health record is durable. */
   progressRecorded(): void {
     this.parts.record.onDurable();
     const mayProceed = this.parts.guard.onRecordDurable();
     this.parts.supervisor.stopIfFailed();
     if (mayProceed) this.proceed();
+  }
+
+  /** @deprecated Use `progressRecorded`, which confirms the record of a repair too. */
+  repairRecorded(): void {
+    this.progressRecorded();
+  }
+
+  /** @deprecated Use `progressRecorded`, which confirms the record of cancelled commands too. */
+  wentAstray(_?: unknown): void {
+    this.progressRecorded();
   }
 
   digestsDiscarded(): void {
@@ -373,10 +379,12 @@ export class LogLearner {
     if (!isSuspect) this.parts.donor.send(request, sender);
   }
 
-  snapshotAhead(ahead: SnapshotWindow, sender: Address): void {
-    this.parts.donor.updateSendWindow(ahead, sender);
+  /** Handles the flow-control window of a learner that is fetching this one's snapshot. */
+  snapshotAhead(window: SnapshotWindow, sender: Address): void {
+    this.parts.donor.updateSendWindow(window, sender);
   }
 
+  /** Sends the next snapshot fragment that a receiver's window allows. */
   sendAhead(): void {
     this.parts.donor.sendAhead();
   }

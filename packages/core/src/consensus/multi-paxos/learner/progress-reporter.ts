@@ -103,7 +103,7 @@ export class ProgressReporter {
     if (this.roster.runsRole(this.context.self.node, 'leader')) this.effects.send(this.context.address('leader'), { kind: 'repaired' });
     this.#lastReport.applied = -1;
     // Discard the result digests that are not reported yet, because they came from the faulty state that was just replaced.
-    this.replica.digestLog.discardAll(this.replica.next);
+    this.replica.digestLog.discard(this.replica.next);
     this.broadcastProgress(snapshotEnd);
   }
 

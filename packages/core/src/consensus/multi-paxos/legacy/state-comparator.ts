@@ -1,56 +1,86 @@
 import type { Difference } from '../../../replication/legacy/first-difference.js';
+import { rulesOfFormat } from '../../../replication/legacy/format-rules.js';
 import { impliesCapability } from '../../../replication/legacy/peer-capabilities.js';
 import type { Entry } from '../../../replication/log/entry.js';
 import type { Replica } from '../../../replication/replica.js';
 import { MAX_EAGER_COPY_BYTES } from '../../../replication/rollback-log.js';
-import type { StateComparison } from '../features/divergence/divergence-handler.js';
+import type { DivergenceHandler, StateVerdict } from '../features/divergence/divergence-handler.js';
 import type { HealthContext } from '../health/health-context.js';
 import { majorityOf } from '../health/majority.js';
-import type { SnapshotFragment } from '../messages.js';
+import type { DigestMismatch, SnapshotFragment } from '../messages.js';
 import type { RecentLog } from '../parts.js';
 import { PeerStateFetcher } from './peer-state-fetcher.js';
 
 /** Max time in ms to wait for the states of other nodes. */
 const STATE_FETCH_TIMEOUT_MS = 2000;
 
-const IMPOSSIBLE: StateComparison = { poll: () => ({ is: 'unknown' }), needsExecution: () => false };
+/** Poll interval in ms during a comparison. By the first poll, this node's earlier messages have been sent. */
+const POLL_INTERVAL_MS = 5;
 
-/**
- * Starts the comparison of states in log formats 1 to 9, whose nodes may run releases that hash no state: it fetches the states of `others`,
- * if they are small. Returns undefined in a later format.
- */
-export const legacyStateComparison = (shared: HealthContext, log: RecentLog, others: readonly string[]): StateComparison | undefined => {
-  const { context, effects, roster, replica } = shared;
-  const { another, rules } = replica;
-  if (rules.comparesWrites) return undefined;
-  const own = copyOf(replica);
-  if (own === undefined || another === undefined) return IMPOSSIBLE;
-  const kind = impliesCapability(replica.format, 'stateComparison') ? 'stateToCompare' : 'snapshotRequest';
-  const states = others.map((node) => new PeerStateFetcher(context, effects, node, another(), kind));
-  const comparator = new StateComparator(own, states, majorityOf(roster), (slot) => log.entryAt(slot));
-  const since = context.now();
-  comparator.requestFragments();
-  // Only a format whose snapshots preserve the whole state proves a difference. Other nodes may run a release whose snapshots do not.
-  const verdicts = {
-    'the same': 'majority',
-    'no state in common': 'split',
-    'another state': rules.hasExactSnapshots ? 'minority' : 'unknown',
-    'cannot be told': 'unknown',
-  } as const;
-  return {
-    poll({ most }) {
-      const verdict = comparator.poll();
-      const { found, majority } = comparator;
-      const isKnown = verdict !== undefined || (most === 'hold another state' && found !== undefined);
-      if (!isKnown && context.now() - since < STATE_FETCH_TIMEOUT_MS) return void comparator.requestFragments();
-      const difference =
-        found && ` The states differ first at value${found.path}: it is ${found.one} here, and ${found.other} at ${found.node}.`;
-      return { is: verdicts[verdict ?? 'cannot be told'], majority, difference };
-    },
-    needsExecution: () => false,
-    received: (fragment, node) => comparator.received(fragment, node),
-  };
-};
+/** Settles a dispute in log formats 1 to 9, whose nodes may run releases that hash no state: fetches the others' states, if they are small. */
+export class LegacyStateComparison {
+  /** `comparator` is undefined if the states cannot be compared. */
+  #current: { dispute: DigestMismatch; readonly comparator: StateComparator | undefined; readonly since: number } | undefined;
+
+  constructor(
+    private readonly shared: HealthContext,
+    private readonly log: RecentLog,
+    private readonly handler: Pick<DivergenceHandler, 'suspendIfOutvoted' | 'conclude'>,
+  ) {}
+
+  /** Starts a comparison, or updates the running one. Returns false in a later format. */
+  compare(dispute: DigestMismatch): boolean {
+    if (rulesOfFormat(this.shared.replica.format).comparesWrites) return false;
+    if (dispute.most === 'differed earlier') return true;
+    this.#current ??= { dispute, comparator: this.#fetch(dispute.others), since: this.shared.context.now() };
+    if (dispute.most !== 'differ') this.#current.dispute = dispute;
+    this.#wait(this.#current.dispute);
+    return true;
+  }
+
+  cancel(): void {
+    this.#current = undefined;
+  }
+
+  received(fragment: SnapshotFragment, node: string): void {
+    this.#current?.comparator?.received(fragment, node);
+  }
+
+  /** Timer handler. */
+  poll(): void {
+    if (this.#current === undefined) return;
+    const { dispute, comparator, since } = this.#current;
+    const verdict = comparator === undefined ? 'unknown' : comparator.poll();
+    const { found, majority } = comparator ?? {};
+    const isKnown = verdict !== undefined || (dispute.most === 'hold another state' && found !== undefined);
+    if (!isKnown && this.shared.context.now() - since < STATE_FETCH_TIMEOUT_MS) {
+      comparator?.requestFragments();
+      return this.#wait(dispute);
+    }
+    this.#current = undefined;
+    // Only a format whose snapshots preserve the whole state proves a difference. Other nodes may run a release whose snapshots do not.
+    const isProven = verdict !== 'minority' || rulesOfFormat(this.shared.replica.format).hasExactSnapshots;
+    const difference =
+      found && ` The states differ first at value${found.path}: it is ${found.one} here, and ${found.other} at ${found.node}.`;
+    this.handler.conclude((isProven && verdict) || 'unknown', dispute, majority, difference);
+  }
+
+  #wait(dispute: DigestMismatch): void {
+    this.handler.suspendIfOutvoted(dispute);
+    this.shared.effects.startTimer('doubt', POLL_INTERVAL_MS, { kind: 'doubtTimer' });
+  }
+
+  #fetch(others: readonly string[]): StateComparator | undefined {
+    const { context, effects, roster, replica } = this.shared;
+    const [own, { another }] = [copyOf(replica), replica];
+    if (own === undefined || another === undefined) return undefined;
+    const kind = impliesCapability(replica.format, 'stateComparison') ? 'stateToCompare' : 'snapshotRequest';
+    const states = others.map((node) => new PeerStateFetcher(context, effects, node, another(), kind));
+    const comparator = new StateComparator(own, states, majorityOf(roster), (slot) => this.log.entryAt(slot));
+    comparator.requestFragments();
+    return comparator;
+  }
+}
 
 /** Returns a copy of a replica with a small state, or undefined if it is large or the state machine cannot read its own snapshot. */
 const copyOf = (replica: Replica): Replica | undefined => {
@@ -63,12 +93,6 @@ const copyOf = (replica: Replica): Replica | undefined => {
     return undefined;
   }
 };
-
-/**
- * The result of comparing states: a majority of learners has this learner's state, a majority has another one, or no state has a majority.
- * The last value means that some states cannot be compared, and the rest are too few to decide.
- */
-type MajorityVerdict = 'the same' | 'another state' | 'no state in common' | 'cannot be told';
 
 /** A difference between this node's state and that of `node`. */
 interface StateDifference extends Difference {
@@ -92,7 +116,7 @@ class StateComparator {
   #readable: readonly PeerStateFetcher[];
   #stateDifference: StateDifference | undefined;
   #majority: readonly string[] | undefined;
-  #cached: { readonly slot: number; readonly states: number; readonly verdict: MajorityVerdict | undefined } | undefined;
+  #cached: { readonly slot: number; readonly states: number; readonly verdict: StateVerdict | undefined } | undefined;
 
   /**
    * `own` is a copy of this node's state, `others` fetch the states to compare it with, and `majoritySize` learners are a majority.
@@ -131,8 +155,8 @@ class StateComparator {
    * Compares the states fetched so far with this node's. Returns whether the majority shares this node's state, or undefined if not known
    * yet.
    */
-  poll(): MajorityVerdict | undefined {
-    if (this.#readable.length === 0) return 'cannot be told';
+  poll(): StateVerdict | undefined {
+    if (this.#readable.length === 0) return 'unknown';
     const complete = this.#readable.filter(({ isComplete }) => isComplete);
     const slot = Math.max(this.own.next, ...complete.map(({ replica }) => replica.next));
     if (!this.#advanceTo(this.own, slot)) return undefined;
@@ -142,17 +166,17 @@ class StateComparator {
     return this.#cached.verdict;
   }
 
-  #compare(advanced: readonly PeerStateFetcher[]): MajorityVerdict | undefined {
+  #compare(advanced: readonly PeerStateFetcher[]): StateVerdict | undefined {
     const [own, ...groups] = this.#groupByState(advanced);
     groups.sort((a, b) => b.nodes.length - a.nodes.length);
     this.#stateDifference = groups.find(({ found }) => found !== undefined)?.found;
     const isMajority = ({ nodes }: SameStateGroup): boolean => nodes.length >= this.majoritySize;
-    if (isMajority(own)) return 'the same';
+    if (isMajority(own)) return 'majority';
     this.#majority = groups.find(isMajority)?.nodes;
-    if (this.#majority !== undefined) return 'another state';
+    if (this.#majority !== undefined) return 'minority';
     if (advanced.length < this.#readable.length) return undefined;
     const compared = groups.reduce((sum, { nodes }) => sum + nodes.length, own.nodes.length - 1);
-    return compared === this.others.length ? 'no state in common' : 'cannot be told';
+    return compared === this.others.length ? 'split' : 'unknown';
   }
 
   /** Groups the learners by state. The first group is this node's, and includes it. A state that cannot be compared is in no group. */

@@ -1,6 +1,7 @@
 import { replayFailedError, threwAloneError } from '../../../replication/apply-errors.js';
-import { type ThrowingBatch, ThrowPoll } from '../apply-errors/throw-poll.js';
-import type { ThrowRules } from '../apply-errors/throw-rules.js';
+import { rulesOfFormat } from '../../../replication/legacy/format-rules.js';
+import type { Replica } from '../../../replication/replica.js';
+import { MajorityPoll, type ThrowingBatch } from '../apply-errors/majority-poll.js';
 import type { HealthContext } from '../health/health-context.js';
 import { IDLE } from '../health/health-record.js';
 import type { ThrowReport } from '../messages.js';
@@ -22,55 +23,56 @@ const UPGRADE_ADVICE =
  * If too few nodes count, but none is known to have executed the batch, the batch is quarantined: only an operator knows whether the
  * program has changed.
  */
-class ThrowAgreement extends ThrowPoll {
+class ThrowAgreement extends MajorityPoll {
+  override readonly advice = UPGRADE_ADVICE;
+  override readonly mayRepair = false;
   /** The latest report of each node: true if it throws at the same commands, and so counts towards the quorum needed to skip them. */
   readonly #agrees = new Map<string, boolean>();
   /** True if another node has executed the batch, or throws at different commands of it. */
   #isDisputed = false;
 
-  /** `recoveredEnd` is the end of the log that this node found at startup. */
   constructor(
     shared: HealthContext,
     batch: ThrowingBatch,
-    recoveredEnd: number,
     private readonly guard: CrashGuard,
   ) {
-    super(shared, batch, batch.slot < recoveredEnd && !threwBefore(guard, batch.slot));
+    super(shared, batch, batch.slot < recoveredEnd(shared, guard) && !threwBefore(guard, batch.slot));
   }
 
-  start(): void {
+  #start(): void {
     // Record durably that this node has never executed the batch.
-    if (!this.mayHaveExecuted && !this.shared.isDiskLow()) this.guard.write({ stage: 'threw', slot: this.batch.slot, attempts: 0 });
-    this.#count(this.shared.self, this.commands, this.mayHaveExecuted);
-    this.#broadcast();
+    if (!this.ownReport.found && !this.shared.isDiskLow()) this.guard.write({ stage: 'threw', slot: this.batch.slot, attempts: 0 });
+    this.#count(this.shared.self, this.ownReport);
   }
 
-  onThrowReport({ commands, found }: ThrowReport, node: string): void {
+  override onThrowReport(report: ThrowReport, node: string): void {
     const before = this.#mayRequestMark;
-    this.#count(node, commands, found);
+    this.#count(node, report);
     if (!before && this.#mayRequestMark) this.#broadcast();
   }
 
-  hasExecuted(node: string, hasReplied: boolean): void {
+  override onExecuted(node: string, hasReplied: boolean): void {
     this.#isDisputed = true;
-    this.answered.add(node);
+    this.set(node, { found: true });
     this.#exclude(node, hasReplied);
   }
 
-  resend(): void {
+  override send(): void {
+    if (!this.#agrees.has(this.shared.self)) this.#start();
     for (const [node, agrees] of this.#agrees) if (agrees && node !== this.shared.self) this.#agrees.delete(node);
     this.#broadcast();
   }
 
   #broadcast(): void {
     if (!this.shared.replica.health.isTrusted) return;
-    this.report();
-    if (this.#mayRequestMark) this.request(this.commands);
+    const { slot, commands } = this.ownReport;
+    this.shared.sendToLearners(this.ownReport);
+    if (this.#mayRequestMark) this.shared.sendToLeaders({ kind: 'passOver', slot, commands });
   }
 
-  #count(node: string, commands: readonly number[], found: boolean): void {
-    this.answered.add(node);
-    const isSame = this.commands.join() === commands.join();
+  #count(node: string, { commands, found }: ThrowReport): void {
+    this.set(node, { found });
+    const isSame = this.ownReport.commands.join() === commands.join();
     if (!isSame) this.#isDisputed = true;
     if (isSame && !found) this.#agrees.set(node, true);
     else this.#exclude(node, false);
@@ -81,16 +83,16 @@ class ThrowAgreement extends ThrowPoll {
    * results, it stops this node or quarantines the batch.
    */
   #exclude(node: string, hasReplied: boolean): void {
-    const { roster, replica } = this.shared;
+    const { roster } = this.shared;
     this.#agrees.set(node, false);
     if (!hasReplied && roster.quorum.isPhase1(new Set(roster.acceptors.filter((each) => this.#agrees.get(each) !== false)))) return;
-    if (!this.#isDisputed && this.guard.quarantineThrowing(this.commands)) return;
+    // A stored digest shows that this node has executed the batch before.
+    if (!this.#isDisputed && this.batch.slot >= this.guard.replay.end) return this.guard.quarantine(this.batch);
     // Callers may already have the batch's results. Withdraw the record that the batch threw here before stopping, so that after a restart
     // this node does not count towards the quorum for skipping it.
     const { stage, slot } = this.guard.record.attempt;
     if (stage === 'threw' && slot === this.batch.slot) this.guard.write(IDLE);
-    const error = (this.mayHaveExecuted ? replayFailedError : threwAloneError)(this.batch.where, this.batch.threw[0].cause);
-    replica.health.report({ kind: 'fatal', ...this.batch, error });
+    this.fail(this.ownReport.found ? replayFailedError : threwAloneError);
   }
 
   /** True if enough nodes throw, and any reachable node that executed the batch has had time to report it. */
@@ -104,22 +106,14 @@ class ThrowAgreement extends ThrowPoll {
 const threwBefore = ({ recovered, replay }: CrashGuard, slot: number): boolean =>
   recovered.stage === 'threw' && recovered.slot === slot && slot >= replay.end;
 
-/**
- * Returns the rules for throws in the replica's log format, or undefined if the current ones apply. The log that this node found at startup
- * ends at `recoveredEnd`, and the slots below `installedEnd` came from a snapshot.
- */
-export const legacyThrowRules = (
-  shared: HealthContext,
-  guard: CrashGuard,
-  recoveredEnd: number,
-  installedEnd: number,
-): ThrowRules | undefined =>
-  shared.replica.rules.throwsAreResults
-    ? undefined
-    : {
-        advice: UPGRADE_ADVICE,
-        donors: [],
-        // The report that a batch was executed stops its receiver, so it must not rest on a snapshot.
-        firstReportableSlot: installedEnd,
-        pollFor: (batch) => new ThrowAgreement(shared, batch, recoveredEnd, guard),
-      };
+/** Returns the end of the log that this node found at startup. Infinite until the local acceptor reports it, since peers may be ready sooner. */
+const recoveredEnd = ({ roster, self }: HealthContext, { votedEnd }: CrashGuard): number =>
+  votedEnd ?? (roster.runs(self, 'acceptor') ? Number.POSITIVE_INFINITY : 0);
+
+/** Returns the poll about a batch that throws in the replica's log format, or undefined if the current rules apply. */
+export const legacyThrowPoll = (shared: HealthContext, batch: ThrowingBatch, guard: CrashGuard): MajorityPoll | undefined =>
+  rulesOfFormat(shared.replica.format).throwsAreResults ? undefined : new ThrowAgreement(shared, batch, guard);
+
+/** Returns false if the report that `slot` was executed would stop its receiver, and rests only on a snapshot. */
+export const mayReportExecuted = ({ format, health }: Replica, slot: number): boolean =>
+  rulesOfFormat(format).throwsAreResults || slot >= health.current.loadedEnd;

@@ -1,3 +1,4 @@
+import type { ThrowingBatch } from '../apply-errors/majority-poll.js';
 import type { HealthContext } from '../health/health-context.js';
 import { type Attempt, type HealthRecord, IDLE } from '../health/health-record.js';
 import type { ReplayCheck } from '../replay/replay-check.js';
@@ -18,8 +19,6 @@ const MAX_ATTEMPTS_AFTER_FAILED_REPLAY = 1024;
 const ATTEMPTS_BEFORE_QUARANTINE = 2;
 /** Number of failed attempts after which a quarantine is no longer retried automatically. */
 const MAX_ATTEMPTS_PER_BATCH = 3;
-/** Time in ms that an operator has to skip a provisionally quarantined batch before the node retries it. */
-const RETRY_AFTER_MS = 60_000;
 
 const REPLAYING: Attempt = { ...IDLE, stage: 'replaying' };
 
@@ -31,17 +30,16 @@ const REPLAYING: Attempt = { ...IDLE, stage: 'replaying' };
  */
 export class CrashGuard {
   readonly #lock: AttemptLock;
-  #retryAt: number;
   /** The attempt that the previous run left on disk. */
   readonly recovered: Attempt;
-  /** The slot whose batch may have crashed this node, or threw. Execution stops there until the batch is retried or skipped. */
+  /** The slot whose batch may have crashed this node. Execution stops there until the batch is retried or skipped. */
   #suspect: number | undefined;
-  /** The positions of the commands that throw, if an exception caused the quarantine. */
-  #throwing: readonly number[] | undefined;
+  /** The batch that is quarantined because it throws, which only log formats below 10 do. */
+  throwing: ThrowingBatch | undefined;
   /** The slot of the batch, suspected of crashing the node, that this run is trying to execute again. */
   #retried: number | undefined;
-  /** The slot after the last vote that the local acceptor recovered at startup. */
-  #votedEnd = 0;
+  /** The slot after the last vote that the local acceptor recovered at startup, once it has reported that. */
+  votedEnd: number | undefined;
   /** The end of the startup replay: all slots below it were voted for or chosen before startup. Later batches run unrecorded. */
   #replayEnd = 0;
   #hasCaughtUpBefore = false;
@@ -60,11 +58,10 @@ export class CrashGuard {
   constructor(
     private readonly shared: HealthContext,
     readonly record: HealthRecord,
-    readonly replay: Pick<ReplayCheck, 'end' | 'hasDigest' | 'wasCancelled' | 'flush' | 'sync'>,
+    readonly replay: ReplayCheck,
   ) {
     const { context, replica } = shared;
     this.#lock = context.shared?.(AttemptLock) ?? new AttemptLock();
-    this.#retryAt = context.now() + RETRY_AFTER_MS;
     this.recovered = record.attempt;
     const { stage, slot, attempts } = this.recovered;
     if (slot < Math.max(replica.next, replay.end)) return;
@@ -81,25 +78,14 @@ export class CrashGuard {
     return this.#suspect === this.shared.replica.next ? this.#suspect : undefined;
   }
 
-  /** The positions of the commands that throw in the quarantined batch; undefined if the node died or hung in it. */
-  get throwingCommands(): readonly number[] | undefined {
-    return this.#throwing;
-  }
-
-  /** Time in ms until the node automatically retries the quarantined batch; undefined if it will not. */
-  get retryInMs(): number | undefined {
-    const isProvisional = this.#mayRetry && this.record.attempt.stage !== 'promised';
-    return isProvisional ? Math.max(0, this.#retryAt - this.shared.context.now()) : undefined;
+  /** True if the quarantined batch has attempts left. */
+  get mayRetry(): boolean {
+    return this.quarantinedSlot !== undefined && this.throwing === undefined && this.recovered.attempts < MAX_ATTEMPTS_PER_BATCH;
   }
 
   /** True if execution is blocked until a skip mark, the entry that cancels commands of the next batch, is found later in the log. */
   get awaitsMark(): boolean {
     return this.quarantinedSlot !== undefined || this.replay.wasCancelled(this.shared.replica.next);
-  }
-
-  /** True if this learner's promise not to retry the quarantined batch is durable. */
-  get hasPromised(): boolean {
-    return this.record.attempt.stage === 'promised' && !this.record.isWriting;
   }
 
   /**
@@ -112,7 +98,7 @@ export class CrashGuard {
 
   /** Extends the startup replay to `end`, where the votes that the local acceptor recovered end. */
   onLogRecovered(end: number): void {
-    this.#votedEnd = end;
+    this.votedEnd = end;
     this.#replayEnd = Math.max(this.#replayEnd, end);
   }
 
@@ -151,7 +137,7 @@ export class CrashGuard {
   /** Records that the state machine returned or threw from the batch in `slot`. */
   onBatchReturned(slot: number): void {
     if (slot < (this.#suspect ?? this.#retried ?? 0) || slot + 1 < this.replay.end) return;
-    this.#suspect = this.#throwing = undefined;
+    this.#suspect = this.throwing = undefined;
     const { stage } = this.record.attempt;
     if (stage === 'idle' || stage === 'threw') return;
     this.#hasSurvived = true;
@@ -165,16 +151,10 @@ export class CrashGuard {
     if (this.#attempt === 'open' && !this.shared.isDiskLow()) this.#endAttempt();
   }
 
-  /**
-   * Quarantines the batch in the next slot for an operator to handle, because the commands at the positions `commands` throw. Returns false
-   * instead if a stored digest shows that this node has executed the batch before.
-   */
-  quarantineThrowing(commands: readonly number[]): boolean {
-    if (this.shared.replica.next < this.replay.end) return false;
+  /** Quarantines the next batch for an operator to handle, because it throws. */
+  quarantine(batch: ThrowingBatch): void {
     if (this.quarantinedSlot === undefined) this.shared.wake();
-    this.#suspect = this.shared.replica.next;
-    this.#throwing = commands;
-    return true;
+    [this.#suspect, this.throwing] = [batch.slot, batch];
   }
 
   /** Updates the record after some slots were executed. After a crash, the stored digests show how far execution got. */
@@ -197,27 +177,13 @@ export class CrashGuard {
     return false;
   }
 
-  promise(): void {
-    const slot = this.quarantinedSlot;
-    // Spec rule "pledge: it has quarantined the batch"
-    if (slot !== undefined && this.record.attempt.stage !== 'promised') this.write({ ...this.record.attempt, stage: 'promised', slot });
-  }
-
-  /** Postpones the automatic retry, because an operator or another replica is busy with the batch, and a hang would delay the skip. */
-  postponeRetry(): void {
-    this.#retryAt = this.shared.context.now() + RETRY_AFTER_MS;
-  }
-
-  /** Retries the quarantined batch if no operator has skipped it in time. */
-  retryIfDue(): void {
-    if (this.retryInMs === 0) this.#retry();
-  }
-
-  /** Called when another replica has executed the quarantined batch, so that this node may have died for another reason. */
-  executedElsewhere(): void {
-    if (this.#mayRetry) this.#retry();
-    else if (this.quarantinedSlot !== undefined && this.record.attempt.stage === 'promised')
-      this.write({ ...this.record.attempt, stage: 'attempting' });
+  /** Ends the quarantine, and executes its batch again. */
+  retry(): void {
+    this.#retried = this.shared.replica.next;
+    this.#suspect = undefined;
+    this.#replayEnd = Math.max(this.#replayEnd, this.#retried + 1);
+    this.shared.wake();
+    this.shared.replica.health.report({ kind: 'cleared', cause: 'crashed' });
   }
 
   /** Called on an orderly stop, so that the next start retries a quarantined batch, possibly with a fixed program. */
@@ -231,24 +197,13 @@ export class CrashGuard {
     return this.recovered.stage !== 'idle' && this.recovered.stage !== 'threw';
   }
 
-  get #mayRetry(): boolean {
-    return this.quarantinedSlot !== undefined && this.#throwing === undefined && this.recovered.attempts < MAX_ATTEMPTS_PER_BATCH;
-  }
-
   /**
    * True if `slot` gets its own on-disk record before its batch is replayed, so that a crash can be traced to it. Fewer slots get one
    * unless the previous replay crashed, because an ordinary replay follows every `kill -9`.
    */
   #recordsSlot(slot: number): boolean {
     if (this.#hasFailedReplay) return slot === this.#retried || this.#lock.attempts < MAX_ATTEMPTS_AFTER_FAILED_REPLAY;
-    return slot < this.#votedEnd && this.#lock.attempts < MAX_ATTEMPTS_AFTER_CRASH;
-  }
-
-  #retry(): void {
-    this.#retried = this.shared.replica.next;
-    this.#suspect = undefined;
-    this.#replayEnd = Math.max(this.#replayEnd, this.#retried + 1);
-    this.shared.wake();
+    return slot < (this.votedEnd ?? 0) && this.#lock.attempts < MAX_ATTEMPTS_AFTER_CRASH;
   }
 
   #endAttempt(): void {

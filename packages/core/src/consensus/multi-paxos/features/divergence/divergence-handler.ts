@@ -1,110 +1,180 @@
 import {
   allDivergedMessage,
+  describeDifference,
   divergenceError,
   formatSlots,
   resultsDivergedMessage,
 } from '../../../../replication/divergence/divergence-report.js';
 import type { Finding } from '../../../../replication/health/health-transition.js';
-import { type HealthContext, reportDifference } from '../../health/health-context.js';
-import type { DigestMismatch, SnapshotFragment } from '../../messages.js';
+import type { Entry } from '../../../../replication/log/entry.js';
+import { skippedCommandsIn } from '../../../../replication/log/skipped-commands.js';
+import { DigestTable } from '../../health/digest-table.js';
+import type { HealthContext } from '../../health/health-context.js';
+import type { DigestMismatch, StateDigest } from '../../messages.js';
 import type { RecentLog } from '../../parts.js';
+import type { StateHasher } from './state-hasher.js';
 
-/** Poll interval in ms during a comparison. By the first poll, this node's earlier messages have been sent. */
-const POLL_INTERVAL_MS = 5;
+/** Asks the leader for the entry at which all replicas hash their state. It is an empty verdict on slot 0, which never holds a batch. */
+const MARK_REQUEST = { kind: 'cancelBatch', slot: 0, commands: [] } as const;
+/** Time in ms without progress after which a comparison ends undecided. */
+const TIMEOUT_MS = 10_000;
+/** Number of hashes retained per learner, which bounds how many scans one learner may be ahead of another. */
+const MAX_HASHES_PER_LEARNER = 16;
+/** Max delay in ms that `setTimeout` supports. */
+const MAX_TIMER_MS = 2 ** 31 - 1;
 
-/** The outcome of comparing this replica's state with the others'. */
-export interface StateVerdict {
-  /** This replica has the `majority`'s state, or another (`minority`). `split` means that no state has a majority. */
-  readonly is: 'majority' | 'minority' | 'split' | 'unknown';
-  /** The other learners that share a state, if they are a majority. */
-  readonly majority?: readonly string[] | undefined;
-  /** A sentence about the first difference, with a leading space. */
-  readonly difference?: string | undefined;
-}
+/** The outcome of a comparison: this replica has the `majority`'s state, or another (`minority`), or no state has a majority (`split`). */
+export type StateVerdict = 'majority' | 'minority' | 'split' | 'unknown';
 
-/** A running comparison of states. */
-export interface StateComparison {
-  /** Returns undefined until there is a verdict. */
-  poll(dispute: DigestMismatch): StateVerdict | undefined;
-  /** Returns true while the comparison needs this replica to execute more of the log. */
-  needsExecution(): boolean;
-  received?(fragment: SnapshotFragment, node: string): void;
-}
+const isOutvoted = (dispute?: DigestMismatch): boolean => dispute?.most === 'answered otherwise' || dispute?.most === 'hold another state';
 
 /**
- * Finds out whether a replica whose digests are contradicted has diverged. The states decide, because results may contain a clock reading,
- * and different writes may lead to the same state. Only if the states cannot be compared do the digests decide.
+ * Finds out whether a replica has diverged: all learners hash their states at a slot that the log marks. The hashes decide a dispute about
+ * digests, because results may contain a clock reading, and different writes may lead to the same state. Only if they cannot be compared
+ * do the digests decide. (`RULES.md` §13)
  */
 export class DivergenceHandler {
-  #current: { dispute: DigestMismatch; readonly comparison: StateComparison } | undefined;
-  /** The verdicts that were logged. Each is logged once, because repeats presumably have the same cause. */
-  readonly #reported = new Set<boolean>();
+  readonly hashes: DigestTable<string>;
+  /** The snapshots of a small replicated value at the last marks, from which an error names the first difference. */
+  readonly #values: DigestTable<readonly Uint8Array[]>;
+  #dispute: DigestMismatch | undefined;
+  /** The running comparison. `at` is the position after its mark, or 0 until that is executed. `next` is the replica's last known position. */
+  #comparison: { readonly at: number; readonly next: number; readonly progressedAt: number } | undefined;
 
+  /** `admitVote` calls `count` if these voters may outvote this replica. */
   constructor(
     private readonly shared: HealthContext,
     private readonly log: RecentLog,
-    private readonly compare: (dispute: DigestMismatch) => StateComparison,
-  ) {}
-
-  /** Abandons the comparison, because this replica's state is being replaced. */
-  cancel(): void {
-    this.#current = undefined;
+    private readonly hasher: StateHasher,
+    private readonly auditMs: number,
+    private readonly admitVote: (voters: readonly string[], count: () => void) => void,
+  ) {
+    this.hashes = new DigestTable(shared.roster, MAX_HASHES_PER_LEARNER);
+    this.#values = new DigestTable(shared.roster, 2);
   }
 
-  contradicted(dispute: DigestMismatch): void {
-    if (dispute.most === 'hold the same') return this.#report(dispute, { is: 'majority' });
-    this.#current ??= { dispute, comparison: this.compare(dispute) };
-    if (dispute.most !== 'differ') this.#current.dispute = dispute;
-    this.#wait(this.#current.dispute, this.#current.comparison);
+  /** Abandons the comparison and the hashes, because this replica's state is replaced. */
+  reset(): void {
+    this.#dispute = this.#comparison = undefined;
+    this.hashes.of(this.shared.self).dropFrom(0);
+    this.hasher.cancel();
   }
 
-  snapshotFragment(fragment: SnapshotFragment, node: string): void {
-    this.#current?.comparison.received?.(fragment, node);
+  /** Starts a comparison at a new mark, to settle `dispute` or as a periodic audit. */
+  compare(dispute?: DigestMismatch): void {
+    // The digests in the reports were already those of the states, and a repair needs no explanation of the difference.
+    if (dispute?.most === 'hold another state' && this.shared.replica.repair) return this.conclude('minority', dispute);
+    const isUrgent = dispute !== undefined && dispute.most !== 'differed earlier';
+    if (isOutvoted(this.#dispute) || (this.#dispute !== undefined && !isUrgent)) return;
+    this.#dispute = dispute;
+    this.#noteProgress(0);
+    this.onTimer();
   }
 
-  /** Timer handler. */
-  poll(): void {
-    if (this.#current === undefined) return;
-    const { dispute, comparison } = this.#current;
-    const { replica } = this.shared;
-    const verdict = comparison.poll(dispute);
-    if (verdict === undefined) return this.#wait(dispute, comparison);
-    this.#current = undefined;
-    if (verdict.is === 'minority' || (verdict.is === 'unknown' && dispute.most !== 'differ')) {
-      const { majority: donors = dispute.others, difference = '' } = verdict;
-      const error = replica.repair ? undefined : divergenceError(donors, this.#slotsOf(dispute), difference);
-      return replica.health.report({ kind: 'confirmed', ...this.#findingOf(dispute, donors), donors, error });
+  /** Restarts the interval after which a state machine with `repair` is audited, to find differences in data that no command touches. */
+  scheduleAudit(): void {
+    if (this.shared.replica.repair) this.shared.effects.startTimer('audit', Math.min(this.auditMs, MAX_TIMER_MS), { kind: 'auditTimer' });
+  }
+
+  /** Call after each slot. */
+  hashIfMarked(entry: Entry): void {
+    if (skippedCommandsIn(entry)?.slot !== MARK_REQUEST.slot) return;
+    const { effects, replica, retryMs, self } = this.shared;
+    const at = replica.next;
+    this.hasher.hash((digest, value) => {
+      this.shared.sendToLearners({ kind: 'stateDigest', at, digest, value, wantsReply: false });
+      this.onHash({ at, digest, value }, self);
+    });
+    this.#noteProgress(at);
+    effects.startTimer('comparison', retryMs, { kind: 'comparisonTimer' });
+    if (this.#dispute !== undefined) this.suspendIfOutvoted(this.#dispute);
+    this.scheduleAudit();
+  }
+
+  #noteProgress(at: number): void {
+    this.#comparison = { at, next: this.shared.replica.next, progressedAt: this.shared.context.now() };
+  }
+
+  /** Timer handler: repeats the request for the mark or for the peers' hashes, until the comparison times out. */
+  onTimer(): void {
+    if (this.#comparison === undefined) return;
+    const { context, effects, replica, retryMs } = this.shared;
+    const { at, next, progressedAt } = this.#comparison;
+    if (at === 0 ? replica.next > next : this.hasher.isBusy) this.#noteProgress(at);
+    else if (context.now() - progressedAt >= TIMEOUT_MS) return this.#end('unknown');
+    if (at === 0) this.shared.sendToLeaders(MARK_REQUEST);
+    else this.#sendHash(at, true);
+    effects.startTimer('comparison', retryMs, { kind: 'comparisonTimer' });
+  }
+
+  /** Counts a learner's hash of its state. */
+  onHash(
+    { at, digest, value = [], wantsReply }: Pick<StateDigest, 'at' | 'digest'> & Partial<Omit<StateDigest, 'kind'>>,
+    node: string,
+  ): void {
+    const { self, replica } = this.shared;
+    this.hashes.of(node).set(at, digest);
+    if (value.length > 0) this.#values.of(node).set(at, value);
+    if (wantsReply) this.#sendHash(at, false, [node]);
+    const { voters, groups, majority, isDecided } = this.hashes.vote(at);
+    if (!isDecided || !voters.includes(self)) return;
+    const verdict = majority?.includes(self)
+      ? 'majority'
+      : !replica.digestLog.isStateHashCanonical
+        ? 'unknown'
+        : majority
+          ? 'minority'
+          : 'split';
+    const [other = self] = groups.find((nodes) => !nodes.includes(self)) ?? [];
+    const difference = verdict === 'majority' ? '' : describeDifference(this.#values.of(self).at(at), this.#values.of(other).at(at), other);
+    const dispute = this.#dispute ?? { kind: 'contradicted', from: at - 1, to: at - 1, others: [], most: 'differed earlier' };
+    if (verdict === 'minority') return this.admitVote(majority ?? [], () => this.conclude(verdict, dispute, majority, difference));
+    if (at === this.#comparison?.at) this.#end(verdict, difference);
+    const reason = `the contents of ${voters.join(', ')} differ at slot ${at}, and no majority agrees, so no node is repaired. Take a backup from each, and restore the correct one`;
+    if (verdict === 'split' && replica.repair) this.shared.reportDifference(reason, 'contents');
+  }
+
+  #sendHash(at: number, wantsReply: boolean, nodes?: readonly string[]): void {
+    const digest = this.hashes.of(this.shared.self).at(at);
+    const value = wantsReply ? [] : (this.#values.of(this.shared.self).at(at) ?? []);
+    if (digest !== undefined) this.shared.sendToLearners({ kind: 'stateDigest', at, digest, value, wantsReply }, nodes);
+  }
+
+  #end(verdict: StateVerdict, difference?: string): void {
+    const dispute = this.#dispute;
+    this.#dispute = this.#comparison = undefined;
+    if (dispute !== undefined && dispute.most !== 'differed earlier') this.conclude(verdict, dispute, dispute.others, difference);
+  }
+
+  /** Stops serving until the states are compared, if a majority contradicts this replica. */
+  suspendIfOutvoted(dispute: DigestMismatch): void {
+    const { health } = this.shared.replica;
+    if (isOutvoted(dispute) && health.isTrusted) health.report({ kind: 'suspected', ...this.#outvotedFinding(dispute, dispute.others) });
+  }
+
+  /** Acts on a comparison of states. `donors` are the majority, and `difference` is a sentence about the first difference. */
+  conclude(verdict: StateVerdict, dispute: DigestMismatch, donors = dispute.others, difference = ''): void {
+    const { self, replica } = this.shared;
+    const where = formatSlots(dispute.from, dispute.to, this.log.describe(dispute.from, dispute.to));
+    if (verdict === 'minority' || (verdict === 'unknown' && isOutvoted(dispute))) {
+      const error = replica.repair ? undefined : divergenceError(donors, where, difference);
+      return replica.health.report({ kind: 'confirmed', ...this.#outvotedFinding(dispute, donors), donors, error });
     }
-    this.#report(dispute, verdict);
+    replica.digestLog.discard();
+    const nodes = [self, ...dispute.others].sort().join(', ');
+    if (verdict === 'majority') this.shared.reportDifference(resultsDivergedMessage(nodes, where), 'results');
+    else this.shared.reportDifference(allDivergedMessage(nodes, where, difference), 'states');
+    if (dispute.most === 'hold the same') return;
     this.shared.sendToLeaders({ kind: 'goesOn' });
     replica.health.report({ kind: 'cleared', cause: 'outvoted' });
     this.shared.wake();
   }
 
-  #wait(dispute: DigestMismatch, comparison: StateComparison): void {
-    const { effects, replica } = this.shared;
-    if (dispute.most !== 'differ' && !comparison.needsExecution() && replica.health.isTrusted)
-      replica.health.report({ kind: 'suspected', ...this.#findingOf(dispute, dispute.others) });
-    effects.startTimer('doubt', POLL_INTERVAL_MS, { kind: 'doubtTimer' });
-  }
-
-  /** Logs a difference that does not stop this replica. */
-  #report(dispute: DigestMismatch, { is, difference = '' }: StateVerdict): void {
-    const { self, replica } = this.shared;
-    replica.digestLog.discardReported();
-    const isHarmless = is === 'majority';
-    if (this.#reported.has(isHarmless)) return;
-    this.#reported.add(isHarmless);
-    const [nodes, where] = [[self, ...dispute.others].sort().join(', '), this.#slotsOf(dispute)];
-    reportDifference(this.shared, isHarmless ? resultsDivergedMessage(nodes, where) : allDivergedMessage(nodes, where, difference));
-  }
-
-  #findingOf(dispute: DigestMismatch, others: readonly string[]): Finding {
-    const reason = `this node executed ${this.#slotsOf(dispute)} differently from ${others.join(' and ')}`;
-    return { cause: 'outvoted', slot: dispute.from, reason };
-  }
-
-  #slotsOf({ from, to }: DigestMismatch): string {
-    return formatSlots(from, to, this.log.describe(from, to));
+  #outvotedFinding({ from, to, most }: DigestMismatch, others: readonly string[]): Finding {
+    const reason =
+      most === 'differed earlier'
+        ? `the contents of this node diverged from those of ${others.join(' and ')} at slot ${to}`
+        : `this node executed ${formatSlots(from, to, this.log.describe(from, to))} differently from ${others.join(' and ')}`;
+    return { cause: 'outvoted', slot: from, reason };
   }
 }

@@ -1,78 +1,55 @@
-import type { Entry } from '../../../../replication/log/entry.js';
-import { skippedCommandsIn } from '../../../../replication/log/skipped-commands.js';
-import { DigestTable } from '../../health/digest-table.js';
+import type { StateScan } from '../../../../replication/divergence/digest-log.js';
 import type { HealthContext } from '../../health/health-context.js';
-import type { StateDigest } from '../../messages.js';
-import type { StateComparison, StateVerdict } from './divergence-handler.js';
-import type { ScanRunner } from './scan-runner.js';
 
-/** Asks the leader for the entry at which all replicas hash their state. It is an empty verdict on slot 0, which never holds a batch. */
-const MARK_REQUEST = { kind: 'cancelBatch', slot: 0, commands: [] } as const;
-/** Time in ms without progress after which a comparison ends undecided. */
-const TIMEOUT_MS = 10_000;
-const MAX_HASHES_PER_LEARNER = 16;
+/** Pause in ms between two steps of a scan, so that the node can do its other work. */
+const STEP_PAUSE_MS = 2;
+/** Max number of unfinished scans, each of which keeps an old state alive. Beyond that, the oldest is abandoned. */
+const MAX_SCANS = 4;
 
-/** Compares the replicas' states, at any size, by hashing them at a slot that the log marks. (`RULES.md` §13) */
+type OnHash = (digest: string, value: readonly Uint8Array[]) => void;
+
+/** Hashes a replica's whole state, in small steps and newest first. */
 export class StateHasher {
-  readonly #hashes: DigestTable<string>;
-  /** The slot after the last mark. */
-  #markedEnd = 0;
+  readonly #scans: { readonly scan: StateScan; readonly onHash: OnHash }[] = [];
 
+  /** `checkDamage` returns true if the state machine reports damage, which explains a failed scan. */
   constructor(
     private readonly shared: HealthContext,
-    private readonly scans: ScanRunner,
-  ) {
-    this.#hashes = new DigestTable(shared.roster, MAX_HASHES_PER_LEARNER);
+    private readonly checkDamage: () => boolean,
+  ) {}
+
+  get isBusy(): boolean {
+    return this.#scans.length > 0;
   }
 
-  /** Call after each slot. */
-  executed(entry: Entry): void {
-    if (skippedCommandsIn(entry)?.slot !== MARK_REQUEST.slot) return;
-    const { self, replica } = this.shared;
-    const at = (this.#markedEnd = replica.next);
-    const onDigest = (digest: string): void => {
-      this.#hashes.of(self).set(at, digest);
-      this.#send(at, false);
-    };
-    this.scans.run(() => replica.digestLog.scanState(), onDigest);
+  /** Starts hashing the state as it is now. */
+  hash(onHash: OnHash): void {
+    const scan = this.#attempt(() => this.shared.replica.digestLog.scanState());
+    if (scan && this.#scans.push({ scan, onHash }) > MAX_SCANS) this.#scans.shift()?.scan.close();
+    if (scan) this.shared.effects.startTimer('scan', STEP_PAUSE_MS, { kind: 'scanTimer' });
   }
 
-  received({ at, digest, wantsReply }: StateDigest, node: string): void {
-    this.#hashes.of(node).set(at, digest);
-    if (wantsReply) this.#send(at, false, [node]);
+  /** Timer handler. */
+  step(): void {
+    const running = this.#scans.at(-1);
+    const digest = running && this.#attempt(() => running.scan.step());
+    if (digest !== undefined) this.#scans.pop()?.scan.close();
+    if (this.isBusy) this.shared.effects.startTimer('scan', STEP_PAUSE_MS, { kind: 'scanTimer' });
+    if (typeof digest === 'string') running?.onHash(digest, running.scan.value ?? []);
   }
 
-  /** Starts a comparison at the next mark. */
-  compare(): StateComparison {
-    const { context, replica, retryMs } = this.shared;
-    const earlierEnd = this.#markedEnd;
-    let [at, next, progressedAt, sentAt] = [0, replica.next, context.now(), Number.NEGATIVE_INFINITY];
-    const poll: StateComparison['poll'] = ({ most }) => {
-      // The digests in the reports were already those of the states.
-      if (most === 'hold another state') return { is: 'minority' };
-      const now = context.now();
-      if (at === 0 ? replica.next > next : this.scans.isBusy) [next, progressedAt] = [replica.next, now];
-      if (at === 0 && this.#markedEnd > earlierEnd) at = this.#markedEnd;
-      const verdict = this.#verdictAt(at) ?? (now - progressedAt < TIMEOUT_MS ? undefined : { is: 'unknown' });
-      if (verdict !== undefined || now - sentAt < retryMs) return verdict;
-      sentAt = now;
-      if (at === 0) this.shared.sendToLeaders(MARK_REQUEST);
-      else this.#send(at, true);
-      return undefined;
-    };
-    return { poll, needsExecution: () => at === 0 };
+  /** Abandons all scans, because the state is replaced. */
+  cancel(): void {
+    for (const { scan } of this.#scans.splice(0)) scan.close();
   }
 
-  #verdictAt(at: number): StateVerdict | undefined {
-    const { self, replica } = this.shared;
-    const { voters, majority, isComplete } = this.#hashes.vote(at);
-    if (!voters.includes(self) || (majority === undefined && !isComplete)) return undefined;
-    if (majority?.includes(self)) return { is: 'majority' };
-    return { is: !replica.digestLog.isStateHashCanonical ? 'unknown' : majority ? 'minority' : 'split', majority };
-  }
-
-  #send(at: number, wantsReply: boolean, nodes?: readonly string[]): void {
-    const digest = this.#hashes.of(this.shared.self).at(at);
-    if (digest !== undefined) this.shared.sendToLearners({ kind: 'stateDigest', at, digest, wantsReply }, nodes);
+  /** Returns false if the state machine throws. */
+  #attempt<Result>(work: () => Result): Result | false {
+    try {
+      return work();
+    } catch (error) {
+      if (!this.checkDamage()) this.shared.context.logger.warn(`this node cannot read its contents to compare them: ${String(error)}`);
+      return false;
+    }
   }
 }

@@ -1,89 +1,79 @@
-import { ByteReader } from '../../../../encoding/byte-reader-writer.js';
 import { flag, index, structure } from '../../../../encoding/field-codecs.js';
-import { recordOf } from '../../../storage-records.js';
+import { DigestSeries } from '../../../../replication/divergence/digest-series.js';
+import { recordOf, recordsIn } from '../../../storage-records.js';
 import { checksumChanges } from '../../messages/learner.js';
 import type { ChecksumAt } from '../../messages.js';
-import { ChecksumHistory } from './checksum-history.js';
 
-/** Extends the stored history up to position `end`. With `isComplete`, it replaces the stored history. */
-interface ChecksumRecord {
-  readonly isComplete: boolean;
-  readonly changes: readonly ChecksumAt[];
-  readonly end: number;
-  readonly verifiedEnd: number;
-}
+/** Max number of checksums that are kept per learner, which keeps a record or message near 48 KiB. */
+export const MAX_CHECKSUMS = 4096;
 
 /** The first byte of the record, which distinguishes it from the learner's other auxiliary (`setAside`) storage records. */
 const CHECKSUM_RECORD_TAG = 5;
-const recordField = structure<ChecksumRecord>({ isComplete: flag, changes: checksumChanges, end: index, verifiedEnd: index });
+/** A record extends the stored checksums up to position `end`. With `isComplete`, it replaces them. */
+const recordField = structure<{ isComplete: boolean; changes: readonly ChecksumAt[]; end: number; verifiedEnd: number }>({
+  isComplete: flag,
+  changes: checksumChanges,
+  end: index,
+  verifiedEnd: index,
+});
+
+/** Adds the checksums of a record or report to a series. Each applies until the next one, and the last up to position `end`. */
+export const addChanges = (series: DigestSeries<number>, changes: readonly ChecksumAt[], end: number): void => {
+  for (const [i, { next, checksum }] of changes.entries()) {
+    const until = changes[i + 1]?.next ?? end + 1;
+    for (let at = Math.max(next, end - MAX_CHECKSUMS); at < until; at++) series.set(at, checksum);
+  }
+};
 
 /**
  * This replica's checksums since its last verified position, and their storage records. They outlive restarts and snapshots, because they
  * are the only evidence of which replica holds the writes that were acknowledged last.
  */
-export class ChecksumLog {
-  history = new ChecksumHistory();
-  /** The highest position at which a quorum is known to have recorded this replica's checksum. */
-  verifiedEnd: number;
-  /** The last position in a record. Undefined if the stored history is absent or obsolete, so the next record must be complete. */
-  #writtenEnd: number | undefined;
+export class ChecksumLog extends DigestSeries<number> {
+  /** The position after the last one in a record. 0 if the stored checksums are absent or obsolete, so the next record must be complete. */
+  #writtenEnd = 0;
 
   /**
-   * `snapshotEnd` is the position of the recovered snapshot. Without any record, it stems from an older release or from a restore, and counts
-   * as verified. Throws `MalformedError`.
+   * `verifiedEnd` is the highest position at which a quorum has recorded this replica's checksum. Pass the position of the recovered
+   * snapshot: without any record, it stems from an older release or from a restore, and counts as verified. Throws `MalformedError`.
    */
-  constructor(recovered: Iterable<Uint8Array> | undefined, snapshotEnd: number) {
-    this.verifiedEnd = snapshotEnd;
-    for (const bytes of recovered ?? []) {
-      const reader = new ByteReader(bytes);
-      if (reader.u8() !== CHECKSUM_RECORD_TAG) continue;
-      const { isComplete, changes, end, verifiedEnd } = recordField.read(reader);
-      if (isComplete) this.history = new ChecksumHistory();
-      for (const change of changes) this.history.set(change);
-      const { last } = this.history;
-      if (last !== undefined) this.history.set({ next: end, checksum: last.checksum });
-      this.verifiedEnd = verifiedEnd;
-      this.#writtenEnd = last && end;
+  constructor(
+    public verifiedEnd = 0,
+    recovered?: Iterable<Uint8Array>,
+  ) {
+    super(MAX_CHECKSUMS);
+    for (const { isComplete, changes, end, verifiedEnd } of recordsIn(recovered, CHECKSUM_RECORD_TAG, recordField)) {
+      if (isComplete) this.dropFrom(0);
+      addChanges(this, [...this.changes(this.end - 1), ...changes], end);
+      [this.verifiedEnd, this.#writtenEnd] = [verifiedEnd, this.end];
     }
-    this.history.dropBelow(this.verifiedEnd);
+    this.dropBelow(this.verifiedEnd);
   }
 
-  /** Adds the checksum after a slot. Returns false if a replay contradicts the history, which then starts over at that position. */
-  add(point: ChecksumAt): boolean {
-    if (point.next > (this.history.last?.next ?? -1)) this.history.set(point);
-    if ((this.history.at(point.next) ?? point.checksum) === point.checksum) return true;
-    this.clear();
-    this.history.set(point);
-    return false;
+  /** Returns the checksums at the positions from `from` up to, but excluding, `end`. */
+  changes(from: number, end = this.end): ChecksumAt[] {
+    return this.entries(from, end).map(([next, checksum]) => ({ next, checksum }));
   }
 
   verified(end: number): void {
     this.verifiedEnd = end;
-    // Keep the changes that no record holds yet. The other learners may have verified them without this one.
-    this.history.dropBelow(Math.min(end, this.#writtenEnd ?? end));
-  }
-
-  clear(): void {
-    this.history = new ChecksumHistory();
-    this.verifiedEnd = 0;
-    this.#writtenEnd = undefined;
+    // Keep the checksums that no record holds yet. The other learners may have verified them without this one.
+    this.dropBelow(Math.min(end, this.#writtenEnd || end));
   }
 
   /** Returns a record of the checksums that no earlier record holds. */
   takeRecord(): Uint8Array {
-    const record = this.#recordAfter(this.#writtenEnd);
-    this.#writtenEnd = this.history.last?.next;
-    return record;
+    return this.#recordOf(this.#writtenEnd, (this.#writtenEnd = this.end));
   }
 
-  /** The records that must be kept when `clearAside` deletes the learner's auxiliary storage records. */
-  get records(): readonly Uint8Array[] {
-    return [this.#recordAfter(undefined, this.#writtenEnd ?? 0)];
+  /** The record that must be kept when `clearAside` deletes the learner's auxiliary storage records. */
+  get retained(): Uint8Array {
+    return this.#recordOf(0, this.#writtenEnd);
   }
 
-  #recordAfter(from: number | undefined, end = this.history.last?.next ?? 0): Uint8Array {
-    const changes = this.history.between(from ?? -1, end);
-    const verifiedEnd = Math.min(this.verifiedEnd, end);
-    return recordOf(CHECKSUM_RECORD_TAG, recordField, { isComplete: from === undefined, changes, end, verifiedEnd });
+  #recordOf(from: number, until: number): Uint8Array {
+    const end = Math.max(0, until - 1);
+    const record = { isComplete: from === 0, changes: this.changes(from, until), end, verifiedEnd: Math.min(this.verifiedEnd, end) };
+    return recordOf(CHECKSUM_RECORD_TAG, recordField, record);
   }
 }

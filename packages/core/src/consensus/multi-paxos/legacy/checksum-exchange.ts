@@ -1,0 +1,40 @@
+import { impliesCapability } from '../../../replication/legacy/peer-capabilities.js';
+import type { HealthContext } from '../health/health-context.js';
+import type { MultiPaxosMessage, SnapshotSize, SnapshotWindow } from '../messages.js';
+
+/**
+ * The request for a `ChecksumReport` below log format 10. Releases without verification drop unknown messages, which would look like a node
+ * that is down. It is therefore a message that they know: an empty flow-control window of no snapshot transfer, which they reject with
+ * `SnapshotSize`.
+ */
+const LEGACY_REQUEST: SnapshotWindow = { kind: 'snapshotAhead', transfer: 0, from: 1, end: 0 };
+
+export const isLegacyRequest = ({ transfer, end }: SnapshotWindow): boolean => transfer === 0 && end === 0;
+
+/** Adapts write verification to the peers of older releases. */
+export class ChecksumExchange {
+  /** The learners that run a release without verification. */
+  readonly #unverifying = new Set<string>();
+
+  constructor(private readonly shared: HealthContext) {}
+
+  get request(): MultiPaxosMessage {
+    return impliesCapability(this.shared.replica.format, 'checksumRequests') ? { kind: 'checksumRequest' } : LEGACY_REQUEST;
+  }
+
+  /** True while a member runs a release without verification, which may answer callers by itself. */
+  get cannotVerify(): boolean {
+    return this.#unverifying.size > 0 && this.shared.peers.some((node) => this.#unverifying.has(node));
+  }
+
+  /** Returns true if the message rejects a request for a report. */
+  onSnapshotSize({ transfer, bytes }: SnapshotSize, node: string): boolean {
+    if (transfer !== 0 || bytes !== 0) return false;
+    this.#unverifying.add(node);
+    return true;
+  }
+
+  onReport(node: string): void {
+    this.#unverifying.delete(node);
+  }
+}
