@@ -52,7 +52,7 @@ class Totals implements StateMachine<number, null, null, string> {
   }
 }
 
-const start = (ids = ['a', 'b', 'c']) => {
+const start = (ids = ['a', 'b', 'c'], format = 10) => {
   const cluster = colocated(ids);
   const machines = new Map<string, Totals>();
   const biased = new Set<string>();
@@ -65,7 +65,7 @@ const start = (ids = ['a', 'b', 'c']) => {
         if (!machines.has(id)) machines.set(id, machine);
         return machine;
       };
-      const settings = { compareInterval: COMPARE_INTERVAL_MS, snapshot: { slots: 1 } };
+      const settings = { compareInterval: COMPARE_INTERVAL_MS, snapshot: { slots: 1 }, format };
       return [id, group('totals', multiPaxos(settings), stateMachine(create))];
     }),
   );
@@ -117,15 +117,15 @@ test.each(['a', 'b', 'c'])('replica %s is repaired when its writes differ, and t
   expect(failures).toEqual([]);
 });
 
-test('a difference that no command touches is repaired in an idle log', () => {
-  const { world, machineOf, contents } = start();
+test.each([9, 10])('a difference that no command touches is repaired in an idle log of format %i', (format) => {
+  const { world, machineOf, contents } = start(undefined, format);
   machineOf('c').untouched = 7;
   world.runFor(4 * COMPARE_INTERVAL_MS);
   expect(contents()).toEqual(['1 0', '1 0', '1 0']);
 });
 
-test('a difference that no command touches is repaired in a busy log', () => {
-  const { world, machineOf, submit, contents } = start();
+test.each([9, 10])('a difference that no command touches is repaired in a busy log of format %i', (format) => {
+  const { world, machineOf, submit, contents } = start(undefined, format);
   machineOf('c').untouched = 7;
   for (let i = 0; i < 20; i++) {
     submit();

@@ -46,7 +46,7 @@ export class BatchExecutor implements Executor {
     for (;;) {
       const attempt = Attempt.of(this.parts, payload, excluded, encodesEach);
       if (attempt === undefined) return { results: UNDECODABLE_RESULTS, digested: UNDECODABLE_RESULTS };
-      const slot = unwrapManagedState(machine)?.beginSlot();
+      const slot = unwrapManagedState(machine)?.beginSlot(at.index);
       let results: Uint8Array | CommandFailure;
       try {
         results = attempt.run(at, slot);
@@ -104,7 +104,7 @@ export class BatchExecutor implements Executor {
 
   replay(payload: Uint8Array, { at, passedOver }: MachineCall): void {
     const excluded = new Map(Array.from(passedOver ?? [], (command) => [command, THREW]));
-    const slot = unwrapManagedState(this.parts.machine)?.beginSlot();
+    const slot = unwrapManagedState(this.parts.machine)?.beginSlot(at.index);
     // A command of a value whose result cannot be encoded was undone, so it must fail again.
     const attempt = Attempt.of(this.parts, payload, excluded, slot !== undefined) as Attempt;
     try {

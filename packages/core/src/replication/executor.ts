@@ -48,6 +48,8 @@ export interface Executor {
   query(bytes: Uint8Array): Outcome;
   /** Returns a snapshot of the state machine. With `since`, it holds an earlier state, and `since` encodes the calls made after it. */
   snapshot(): { readonly chunks: Iterable<Uint8Array>; readonly since?: Uint8Array };
+  /** Call before a log's first batch, or when `format` replaces this executor's before any batch. Only for logs that record no initial state. */
+  prepareInitial?(format?: number): void;
   /** Completes the restore of a snapshot that has `since`. Throws `MalformedError`. */
   replaySince?(since: Uint8Array): void;
 }

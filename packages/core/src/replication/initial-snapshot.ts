@@ -1,5 +1,5 @@
 import { ConfigurationError, StorageError } from '../errors.js';
-import { rulesOfFormat } from './legacy/format-rules.js';
+import { impliesCapability } from './legacy/peer-capabilities.js';
 import { type Entry, EntryType, NEWEST_FORMAT } from './log/entry.js';
 import { type InitialSnapshot, initialPartOf } from './log/initial-state-assembler.js';
 import type { StateMachine } from './state-machine.js';
@@ -29,7 +29,7 @@ export class DeletedVersionError extends StorageError {
 /** Throws `ConfigurationError` (`BAD_VERSION`) if the value has no version 1, in which every log of at most this `format` starts. */
 export const checkFormatLimit = (machine: StateMachine, format: number): void => {
   const [oldest = 1] = machine.versions?.known ?? [];
-  if (oldest === 1 || rulesOfFormat(format).recordsInitialState || unwrapManagedState(machine) === undefined) return;
+  if (oldest === 1 || impliesCapability(format, 'recordedInitialState') || unwrapManagedState(machine) === undefined) return;
   throw new ConfigurationError(
     'BAD_VERSION',
     `this program starts at version ${oldest} of your state machine, which needs log format 10, but the option "format" is ${format}. Remove that option, or put the earlier versions back into the chain of "before"`,

@@ -3,24 +3,24 @@ import { digestBytes } from '../encoding/digest.js';
 import type { CommandFailure } from './apply-errors.js';
 import { lengthPrefixed } from './codec.js';
 import { describeBatch, describeCommand } from './describe-commands.js';
-import { type Digest, DigestLog, type SlotDigest } from './divergence/digest-log.js';
+import { type Digest, DigestLog, type ResultDigests, type SlotDigest } from './divergence/digest-log.js';
 import type { BatchOutcome, CommandBatches, Executor, ExecutorParts } from './executor.js';
 import { ReplicaHealth } from './health/replica-health.js';
 import { checkLogStart } from './initial-snapshot.js';
 import { executorFor, executorOfCall, startsCurrentRules } from './legacy/executor-selection.js';
-import { type FormatRules, rulesOfFormat } from './legacy/format-rules.js';
+import { comparedWrites, logTimeOf } from './legacy/format-rules.js';
 import { impliesCapability } from './legacy/peer-capabilities.js';
 import { compareStates, type StateDifference } from './legacy/state-comparison.js';
 import { type Outcome, replicatedSizeOf } from './log/batch-encoding.js';
 import { ChangeLog } from './log/change-log.js';
-import { type Entry, EntryType, isSuperseded, versionOf } from './log/entry.js';
+import { type Entry, EntryType, versionOf } from './log/entry.js';
 import { migrationMarker } from './log/executed-batch-codec.js';
 import { InitialStateAssembler } from './log/initial-state-assembler.js';
 import type { Membership } from './log/membership.js';
 import { DEFAULT_SESSION_LIMITS, type SessionLimits, type SessionSummary, SessionTable } from './log/session-table.js';
 import { decodeSnapshotHeader, encodeSnapshotHeader } from './log/snapshot-header.js';
 import { MachineHost } from './machine-host.js';
-import { RollbackLog } from './rollback-log.js';
+import { MAX_EAGER_COPY_BYTES, RollbackLog } from './rollback-log.js';
 import type { RolledBackBatch, SlotOutcome } from './slot-outcome.js';
 import type { Restoring, StateMachine, StateMachineCodecs } from './state-machine.js';
 import { answerVersionQuery } from './versioned-machine.js';
@@ -56,7 +56,8 @@ export class Replica extends MachineHost {
   readonly #parts: ExecutorParts;
   readonly #history: RollbackLog;
   #executor: Executor;
-  #rules = rulesOfFormat(this.format);
+  /** The sum of the write digests of the slots executed since `takeWriteDigest`. */
+  #executedWrites = 0;
   /** The outcome of the batch in the slot that is being executed. */
   #batch: BatchOutcome | undefined;
   #lastDigest: SlotDigest | undefined;
@@ -86,9 +87,35 @@ export class Replica extends MachineHost {
     return !this.health.isTrusted;
   }
 
-  /** The execution rules of the log's current format. */
-  get rules(): FormatRules {
-    return this.#rules;
+  /** @deprecated Queries are no longer recorded, so the list is empty. */
+  get queries(): readonly string[] {
+    return [];
+  }
+
+  /** @deprecated Use `digestLog.takeReport`. */
+  takeResultDigests(): ResultDigests {
+    return this.digestLog.takeReport(this.next);
+  }
+
+  /** @deprecated Use `lastDigest.writes`. Returns the digest of the writes since the previous call. */
+  takeWriteDigest(): number | undefined {
+    const [pending, executed] = [this.#takeWriteDigest(), this.#executedWrites];
+    this.#executedWrites = 0;
+    return pending === undefined ? undefined : (pending + executed) >>> 0;
+  }
+
+  /** @deprecated Restore a `snapshot` into `another()` instead. Returns a function that rebuilds the state from its last copy. */
+  prepareReplay(): (() => Replica) | undefined {
+    const [{ another, format }, { base }] = [this, this.#history];
+    if (another === undefined || base === undefined) return undefined;
+    const calls = [...base.calls];
+    return () => {
+      const other = another();
+      other.machine.restore(base.copy.map((chunk) => chunk.slice()));
+      other.#history.setFormat(format);
+      for (const call of calls) other.#history.replay(call);
+      return other;
+    };
   }
 
   /** The digest of the last slot that `execute` completed. */
@@ -187,7 +214,8 @@ export class Replica extends MachineHost {
     const maxResultBytes = Math.min(this.resultBytes, MAX_U32);
     this.#lastDigest = { slot, results, resultBytes: digested?.length ?? 0, maxResultBytes, writes, isPartial };
     const comparedResults = compared === undefined ? results : digestBytes(compared) || 1;
-    this.digestLog.executed(slot, comparedResults, this.#rules.comparesWrites ? reported : undefined);
+    this.digestLog.executed(slot, comparedResults, comparedWrites(reported, this.format));
+    this.#executedWrites = (this.#executedWrites + (reported ?? 0)) | 0;
   }
 
   #executeEntry(entry: Entry, skipped: ReadonlySet<number> | undefined): SlotOutcome | RolledBackBatch | undefined {
@@ -198,7 +226,7 @@ export class Replica extends MachineHost {
       this.#executor.prepare();
     }
     const previousTime = this.time;
-    this.#advanceTime(index, this.#rules.ignoresSupersededTime && isSuperseded(entry, this.ballot) ? previousTime : entry.time);
+    this.#advanceTime(index, logTimeOf(entry, this.ballot, this.format));
     this.advanceTo(index + 1, this.time);
     switch (entry.type) {
       case EntryType.Open:
@@ -206,7 +234,7 @@ export class Replica extends MachineHost {
         return { outcome: 'opened', session: this.#sessions.open(nonceOf(entry.payload), index) };
       case EntryType.Batch: {
         if (skipped !== undefined) this.passed.add(index);
-        if (!this.#rules.recordsInitialState && this.#sessions.isUnused) this.#history.prepareInitial();
+        if (this.#executor.prepareInitial !== undefined && this.#sessions.isUnused) this.#executor.prepareInitial();
         const admission = this.#sessions.admit(entry.session, entry.seq, entry.floor);
         // Detect a retry before checking lateness, so that a batch that was already executed is never reported as having had no effect.
         // Spec rule "end: it has not happened"
@@ -254,7 +282,7 @@ export class Replica extends MachineHost {
 
   /** Executes an entry that may change the leader, the members, the format or the version, or hold a part of the initial state. */
   #executeControlEntry(entry: Entry, index: number): void {
-    const { recordsInitialState } = this.#rules;
+    const previous = this.#executor;
     const needsInitial = this.initial.isIncomplete || (!this.hasFormat && this.#sessions.size === 0);
     this.follow(entry, index);
     this.#setFormat(this.format);
@@ -263,7 +291,7 @@ export class Replica extends MachineHost {
     if (chunks !== undefined) {
       this.#history.restore(chunks);
       this.#setFormat(this.format);
-    } else if (!recordsInitialState && this.#rules.recordsInitialState && this.#sessions.isUnused) this.#history.prepareInitial();
+    } else if (this.#sessions.isUnused) previous.prepareInitial?.(this.format);
     this.#activateVersion(versionOf(entry) ?? 1, index);
   }
 
@@ -280,6 +308,11 @@ export class Replica extends MachineHost {
   /** True if taking a snapshot costs negligible time. */
   get isSmall(): boolean {
     return this.#history.isSmall;
+  }
+
+  /** True if copying the state in memory costs negligible time. An on-disk state of any size is saved quickly, and so `isSmall`. */
+  get isCheapToCopy(): boolean {
+    return this.isSmall && (this.bytesOnDisk ?? 0) <= MAX_EAGER_COPY_BYTES;
   }
 
   /** Returns a snapshot of the state after slot `next - 1`. Later slots do not affect it. */
@@ -377,7 +410,6 @@ export class Replica extends MachineHost {
   #setFormat(format: number): void {
     this.#history.setFormat(format);
     this.#executor = executorFor(format, this.#parts);
-    this.#rules = rulesOfFormat(format);
   }
 
   /**

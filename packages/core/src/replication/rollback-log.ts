@@ -1,4 +1,4 @@
-import { rulesOfFormat } from './legacy/format-rules.js';
+import { needsLegacyState } from './legacy/format-rules.js';
 import type { MachineCall } from './machine-call.js';
 import type { Restoring, StateMachine } from './state-machine.js';
 import { checkState, unwrapManagedState } from './versioned-machine.js';
@@ -73,7 +73,7 @@ export class RollbackLog implements Pick<StateMachine, 'snapshot' | 'restore'> {
 
   /** Switches to the log format that applies from this point on. */
   setFormat(format: number): void {
-    const isNowTracked = !rulesOfFormat(this.#format).tracksWrites && rulesOfFormat(format).tracksWrites;
+    const isNowTracked = needsLegacyState(this.#format) && !needsLegacyState(format);
     this.#format = format;
     this.#applyFormat();
     const managed = unwrapManagedState(this.machine);

@@ -69,52 +69,75 @@ test('an object has the same digest however a command finds it', () => {
   expect(new Set(ways.map((way) => digestOf(WRITES[way] as Write, 1))).size).toBe(1);
 });
 
-test('format 9 keeps the digests that its logs have stored, which omit the path', () => {
+test('format 9 keeps the digests that its logs have stored, which omit the object', () => {
   const [first, second] = ([0, 1] as const).map((i) => digestOf(WRITES['an array item'] as Write, i, undefined, 9));
   expect(first).toBe(second);
 });
 
-test('the check for a reducer, which a restored replica repeats, does not affect the digest', () => {
-  const [live, restored] = [false, true].map((isRestored) => {
-    const part = state({
-      initial: [new Date(1), new Date(2)],
-      apply: (dates, command: string) => {
-        if (command === 'list') return [];
-        dates.unshift(new Date(0));
-        return command === 'touch' && dates[2]?.setTime(5);
-      },
-      read: () => null,
-    });
-    const [driver, log] = [new ReplicaDriver(CURRENT, part), new LogBuilder(CURRENT)];
-    for (const entry of [log.barrier(10), log.open(), log.batch(['add'])]) driver.execute(entry);
-    const executor = isRestored ? new ReplicaDriver(CURRENT, part) : driver;
-    if (isRestored) executor.replica.restore(driver.snapshot());
-    executor.execute(log.batch(['list', 'touch']));
-    return executor.replica.lastDigest.writes;
+interface Node {
+  n: number;
+  at: Date;
+}
+type Graph = { queue: Node[]; done: Node[]; current: Node; alias?: Node };
+
+/** Commands that move, share and replace equal objects. */
+const STEPS: Readonly<Record<string, (value: Graph) => unknown>> = {
+  push: ({ queue }) => queue.push({ n: 0, at: new Date(0) }),
+  retire: (value) => [value.done.push(value.current), (value.current = { n: 0, at: new Date(0) })],
+  share: (value) => (value.alias = value.queue[1] as Node),
+  rotate: ({ queue }) => queue.push(queue.shift() as Node),
+  reject: ({ queue }) => [queue.push({ n: 9, at: new Date(0) }), expect.unreachable()],
+  touch: (value) => {
+    const [first, { alias }] = [value.queue[1], value];
+    value.queue.reverse();
+    JSON.stringify(reader.isOn && value);
+    for (const node of [first, alias, value.done[0]]) node?.at.setTime(++node.n);
+  },
+  first: ({ done }) => (done.at(-1) as Node).n++,
+  second: ({ done }) => (done.at(-2) as Node).n++,
+};
+const reader = { isOn: false };
+
+/** Executes the batches, and returns the write digest of each, followed by the last snapshot. A number is a barrier of that format. */
+const historyOf = (slots: readonly (readonly string[] | number)[], { reads = false, restores = false } = {}) => {
+  const initial: Graph = { queue: [], done: [], current: { n: 0, at: new Date(0) } };
+  const part = state({ initial, apply: (value, step: string) => void STEPS[step]?.(value), read: () => null });
+  const log = new LogBuilder(CURRENT);
+  let driver = new ReplicaDriver(CURRENT, part);
+  reader.isOn = reads;
+  const digests = slots.map((slot, i) => {
+    driver.execute(typeof slot === 'number' ? log.barrier(slot) : log.batch(slot));
+    const { writes } = driver.replica.lastDigest;
+    if (i === 0) driver.execute(log.open());
+    const snapshot = driver.snapshot();
+    if (restores) (driver = new ReplicaDriver(CURRENT, part)).replica.restore(snapshot);
+    return writes;
   });
-  expect(restored).toBe(live);
+  return [...digests, driver.snapshot()];
+};
+
+test.each([
+  ['a new log', [10]],
+  ['an upgraded log', [9, ['push', 'push', 'share', 'retire'], ['rotate'], 10]],
+])('in %s, the digests of shared and moved objects depend neither on reads nor on snapshots', (_, start) => {
+  const slots = [
+    ...start,
+    ['push', 'push', 'reject', 'push', 'share'],
+    ['touch'],
+    ['retire', 'rotate', 'touch'],
+    ['rotate', 'share'],
+    ['touch'],
+  ];
+  const expected = historyOf(slots);
+  expect(historyOf(slots, { reads: true })).toEqual(expected);
+  expect(historyOf(slots, { restores: true })).toEqual(expected);
 });
 
-test('a warning, which a restored replica repeats, does not affect the digest', () => {
-  class Money {
-    cents = 0;
-    add(): void {}
-  }
-  const [live, restored] = [false, true].map((isRestored) => {
-    const part = state({
-      initial: { addresses: [{ city: 'Oslo' }], customer: { address: {} }, orders: [] as object[] },
-      apply: (value, order: object) => {
-        value.customer.address = value.addresses[0]!;
-        value.orders.push(Object.assign(order, { total: new Money(), address: value.addresses[0], customer: value.customer }));
-      },
-      read: () => null,
-    });
-    const [driver, log] = [new ReplicaDriver(CURRENT, part), new LogBuilder(CURRENT)];
-    for (const entry of [log.barrier(10), log.open(), log.batch([{}])]) driver.execute(entry);
-    const executor = isRestored ? new ReplicaDriver(CURRENT, part) : driver;
-    if (isRestored) executor.replica.restore(driver.snapshot());
-    expect(executor.execute(log.batch([{}])).threw).toEqual([]);
-    return executor.replica.lastDigest.writes;
-  });
-  expect(restored).toBe(live);
+test.each([
+  ['in one slot', [10, ['retire', 'retire', 'retire']]],
+  ['in different slots', [10, ['retire'], ['retire'], ['retire']]],
+  ['before an upgrade', [9, ['retire', 'retire', 'retire'], 10]],
+])('the digest distinguishes equal objects that were created under the same key %s', (_, start) => {
+  const [first, second] = ['first', 'second'].map((step) => historyOf([...start, [step]], { restores: true }).at(-2));
+  expect(first).not.toBe(second);
 });

@@ -44,7 +44,7 @@ const textOf = ({ map, record, list, bytes, count }: Value): string =>
 
 const executeSlot = (commands: readonly Command[], end: 'commit' | 'rollback') => {
   const tracked = new TrackedValue(new Adopter().adopt(initial()), {});
-  tracked.begin({ marksPendingChanges: true, digestsPaths: true });
+  tracked.begin(1);
   for (const each of commands) {
     tracked.savepoint();
     tracked.run((value) => apply(value, each));

@@ -138,7 +138,7 @@ test('a snapshot has the value of its beginning, whichever commands and rollback
           const next = pieces.next();
           if (next.done !== true) read.push(next.value);
         }
-        value.begin({ marksPendingChanges: true, digestsPaths: true });
+        value.begin(1);
         value.run((root) => execute(root as object, { ...command, throws: false }));
         // A read inside the slot, as a wrapper of the machine may make, sees the slot's writes and reverts only its own.
         const before = textOf(value);

@@ -1,40 +1,31 @@
-import { EXACT_FORMAT, NEWEST_FORMAT, THROWN_RESULT_FORMAT, TRACKED_FORMAT } from '../log/entry.js';
+import { type Entry, EXACT_FORMAT, isSuperseded, THROWN_RESULT_FORMAT, TRACKED_FORMAT } from '../log/entry.js';
+import type { ManagedState } from '../values/managed-state.js';
 
-/** The ways in which execution differs between log formats. All are true in the newest format. */
-export interface FormatRules {
-  /** From format 7: the state equals what a snapshot of it would restore, so states can be compared through snapshots. */
-  readonly hasExactSnapshots: boolean;
-  /** From format 8: the writes to a replicated value are tracked in an undo log. */
-  readonly tracksWrites: boolean;
-  /** From format 8: the entries of a deposed leader do not advance log time. */
-  readonly ignoresSupersededTime: boolean;
-  /** From format 10: a command's error is its result. */
-  readonly throwsAreResults: boolean;
-  /** From format 10: replicas compare their writes too, and settle a difference by hashing their states at a slot that the log marks. */
-  readonly comparesWrites: boolean;
-  /** From format 10: a new log records the initial state of a value, and a snapshot can be restored without `initial`. */
-  readonly recordsInitialState: boolean;
-  /** From format 10: `v8.serialize` refuses a `Map` or `Set` that has uncommitted deletions, instead of returning its old contents. */
-  readonly marksPendingChanges: boolean;
-  /** From format 10: the digest of a write covers the path to the written object. */
-  readonly digestsPaths: boolean;
-}
+/*
+ * The ways in which execution differs between log formats. Only `legacy/` folders compare execution formats. Other code follows the newest
+ * rules, and passes through the functions below wherever an older format departs from them.
+ */
 
-const rulesAt = (format: number): FormatRules => ({
-  hasExactSnapshots: format >= EXACT_FORMAT,
-  tracksWrites: format >= TRACKED_FORMAT,
-  ignoresSupersededTime: format >= TRACKED_FORMAT,
-  throwsAreResults: format >= THROWN_RESULT_FORMAT,
-  comparesWrites: format >= THROWN_RESULT_FORMAT,
-  recordsInitialState: format >= THROWN_RESULT_FORMAT,
-  marksPendingChanges: format >= THROWN_RESULT_FORMAT,
-  digestsPaths: format >= THROWN_RESULT_FORMAT,
-});
+/** Returns true for the formats that `legacy/` executes. In these, throws need an agreement, and replicas compare no writes and hash no state. */
+export const isLegacyFormat = (format: number): boolean => format < THROWN_RESULT_FORMAT;
 
-const RULES = Array.from({ length: NEWEST_FORMAT + 1 }, (_, format) => rulesAt(format));
+/** Returns true if a state equals what a snapshot of it would restore, so that states can be compared through snapshots. */
+export const hasExactSnapshots = (format: number): boolean => format >= EXACT_FORMAT;
 
-/** Returns the execution rules of a log format. Code outside `legacy/` asks this function instead of comparing formats. */
-export const rulesOfFormat = (format: number): FormatRules => RULES[format] ?? rulesAt(format);
+/** Returns true if a value is held as a `LegacyState`, without an undo log. */
+export const needsLegacyState = (format: number | undefined): boolean => format !== undefined && format < TRACKED_FORMAT;
+
+/** Call when a value switches to a format. From format 7 on, a `LegacyState` is normalized after commands. */
+export const startLegacyRules = (state: ManagedState<unknown>, format: number): void => {
+  if (hasExactSnapshots(format)) state.legacy?.track();
+};
+
+/** Returns the time to which an entry advances log time. Below format 8, even the entries of a deposed leader do. */
+export const logTimeOf = (entry: Entry, ballot: string | undefined, format: number): number =>
+  format >= TRACKED_FORMAT && isSuperseded(entry, ballot) ? 0 : entry.time;
+
+/** Returns the digest of writes as replicas compare it. Below format 10, they do not. */
+export const comparedWrites = (digest: number | undefined, format = 1): number | undefined => (isLegacyFormat(format) ? undefined : digest);
 
 /** The formats whose rules a value follows under a protocol without log formats, before and after its upgrade. */
 export const FORMATLESS = { before: EXACT_FORMAT, upgraded: TRACKED_FORMAT } as const;

@@ -19,6 +19,7 @@ import { hasOwnState } from '../values/wrapper-registry.js';
 import { unwrapManagedState } from '../versioned-machine.js';
 import { decodeCalls, encodeCalls } from './call-encoding.js';
 import type { ExecutionRules } from './execution-rules.js';
+import { isLegacyFormat } from './format-rules.js';
 
 /**
  * How often the state is copied when snapshots consist of the last copy plus the commands since, as for large values in log format 7. It is
@@ -68,6 +69,10 @@ export class LegacyExecutor implements Executor {
     // normalization again.
     history.pin(undefined);
     managed?.resumeNormalizing();
+  }
+
+  prepareInitial(nextFormat?: number): void {
+    if (nextFormat === undefined || !isLegacyFormat(nextFormat)) this.parts.history.prepareInitial();
   }
 
   replay(payload: Uint8Array, { at, passedOver }: MachineCall): void {

@@ -24,6 +24,8 @@ const FIRST_FORMAT = {
   trackedValues: 8,
   /** A learner answers a `checksumRequest`. */
   checksumRequests: 10,
+  /** A replica takes the initial state of a value from the log, and restores a snapshot without `initial`. */
+  recordedInitialState: 10,
 } as const;
 
 export type PeerCapability = keyof typeof FIRST_FORMAT;

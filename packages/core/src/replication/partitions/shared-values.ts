@@ -28,6 +28,8 @@ export class SharedValues implements ManagedState<ByPartition> {
   #transactions: Map<number, SlotTransaction> | undefined;
   /** The transactions that the running command has touched. Undefined unless the slot has savepoints. */
   #sinceSavepoint: SlotTransaction[] | undefined;
+  /** The log position of the open slot. */
+  #slot: number | undefined;
   readonly #first: ManagedState<unknown>;
   /** True if all partitions record their writes in an undo log. Cached, because it changes only with the log format. */
   #isTracked: boolean | undefined;
@@ -83,8 +85,9 @@ export class SharedValues implements ManagedState<ByPartition> {
     return this.states.map((state) => state.prepareInitial()).includes(true);
   }
 
-  beginSlot(): SlotTransaction | undefined {
+  beginSlot(slot?: number): SlotTransaction | undefined {
     if (!this.isTracked) return undefined;
+    this.#slot = slot;
     const transactions = new Map<number, SlotTransaction>();
     this.#transactions = transactions;
     // The partitions' transactions must end in reverse order, because each one wraps the global `structuredClone` until it ends.
@@ -107,7 +110,7 @@ export class SharedValues implements ManagedState<ByPartition> {
   /** Adds the partition at `index` to the open slot's transaction, if there is one. Call it before the partition is modified. */
   enlist(index: number): void {
     if (this.#transactions === undefined) return;
-    const transaction = this.#transactions.get(index) ?? (this.states[index] as ManagedState<unknown>).beginSlot();
+    const transaction = this.#transactions.get(index) ?? (this.states[index] as ManagedState<unknown>).beginSlot(this.#slot);
     if (transaction === undefined) return;
     this.#transactions.set(index, transaction);
     if (this.#sinceSavepoint?.includes(transaction) !== false) return;

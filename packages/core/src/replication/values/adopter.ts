@@ -1,6 +1,6 @@
 import { append, type Contents, classify, contentsOf, ownedEmptyOf, ownedLeaf, Shape } from './container-contents.js';
 import { digestOfImage, imageOf, type Leaf, leafOf, typeOfLeaf } from './leaf-view.js';
-import { ABSENT, digestOf, digestOfWrite, extendPath } from './mutation-digest.js';
+import { ABSENT, digestOf, digestOfWrite, locationOf } from './mutation-digest.js';
 import { isForeign, isObject, OwnedObject, rawOf } from './owned-object.js';
 import { kindOf, NotPlainError } from './plain-data.js';
 import { stepTo } from './property-paths.js';
@@ -36,8 +36,7 @@ interface PendingCopy {
   readonly copy: object;
   readonly contents: Contents;
   readonly depth: number;
-  /** The digest of the path to the copy. */
-  readonly path: number;
+  readonly id: number;
 }
 
 /**
@@ -49,28 +48,28 @@ export class Adopter {
    * A checksum of everything copied so far: the sum of `digestOfWrite` over all entries. Replicas compare such sums to detect divergence.
    */
   digest = 0;
-  readonly #copies = new Map<object, { readonly copy: unknown; readonly path: number }>();
+  readonly #copies = new Map<object, unknown>();
   readonly #pendingCopies: PendingCopy[] = [];
 
-  /** With `digestsPaths`, `digest` covers where each part is stored, and which existing objects the copies refer to. */
+  /** With `assignsIds`, each copy gets an id that follows from its location, and `digest` covers the ids. */
   constructor(
     private readonly policy: AdoptionPolicy = {},
-    private readonly digestsPaths = false,
+    private readonly assignsIds = false,
   ) {}
 
   /**
-   * Returns a deep copy of `value` whose objects belong to the replicated value, to be stored at `path`. Throws `NotPlainError` if the
+   * Returns a deep copy of `value` whose objects belong to the replicated value. Its root gets this `id`. Throws `NotPlainError` if the
    * policy refuses it, or if it is nested endlessly.
    */
-  adopt(value: unknown, path = 0): unknown {
-    const root = this.#visit(value, 0, path);
+  adopt(value: unknown, id = 0): unknown {
+    const root = this.#visit(value, 0, id);
     for (let next = this.#pendingCopies.pop(); next !== undefined; next = this.#pendingCopies.pop()) {
       const { shape, keys, values } = next.contents;
       for (let i = 0; i < values.length; i++) {
-        const key = keys === undefined ? i : this.#visit(keys[i], next.depth, isObject(keys[i]) ? extendPath(next.path, ~i) : 0);
-        const partPath = this.digestsPaths ? extendPath(next.path, isObject(key) ? i : digestOf(key)) : 0;
-        const part = this.#visit(values[i], next.depth, partPath);
-        this.#record(this.digestsPaths ? partPath : key, part);
+        const key = keys === undefined ? i : this.#visit(keys[i], next.depth, isObject(keys[i]) ? locationOf(next.id, ~i) : 0);
+        const partId = this.assignsIds ? locationOf(next.id, isObject(key) ? i : digestOf(key)) : 0;
+        const part = this.#visit(values[i], next.depth, partId);
+        this.#record(this.assignsIds ? partId : key, part);
         append(next.copy, shape, key, part);
       }
     }
@@ -81,28 +80,28 @@ export class Adopter {
     this.digest = (this.digest + digestOfWrite(key, ABSENT, value)) | 0;
   }
 
-  #visit(input: unknown, depth: number, path: number): unknown {
+  #visit(input: unknown, depth: number, id: number): unknown {
     if (!isObject(input)) return isForeign(input) ? this.#drop(input, ` is a ${typeof input}`) : input;
     const value = rawOf(input) as object;
-    const existing = OwnedObject.has(value) ? { copy: value, path: OwnedObject.pathOf(value) } : this.#copies.get(value);
-    if (existing?.copy !== undefined) {
-      if (isObject(existing.copy)) OwnedObject.share(existing.copy);
-      if (this.digestsPaths) this.#record(path, existing.path);
-      return existing.copy;
+    const existing = OwnedObject.has(value) ? value : this.#copies.get(value);
+    if (existing !== undefined) {
+      if (isObject(existing)) OwnedObject.share(existing);
+      if (this.assignsIds) this.#record(id, OwnedObject.idOf(existing));
+      return existing;
     }
     if (this.policy.locate !== undefined) checkDepth(depth + 1);
-    const copy = this.#copy(value, depth + 1, path);
-    this.#copies.set(value, { copy, path });
+    const copy = this.#copy(value, depth + 1, id);
+    this.#copies.set(value, copy);
     return copy;
   }
 
-  #copy(value: object, depth: number, path: number): unknown {
+  #copy(value: object, depth: number, id: number): unknown {
     const kind = classify(value);
     if (kind === 'leaf') {
       if (!ArrayBuffer.isView(value)) this.#reportLosses(value, kind);
       const image = imageOf(value as Leaf);
-      this.#record(this.digestsPaths ? path : undefined, digestOfImage(image));
-      return ownedLeaf(leafOf(typeOfLeaf(value as Leaf), image));
+      this.#record(this.assignsIds ? id : undefined, digestOfImage(image));
+      return this.#identified(ownedLeaf(leafOf(typeOfLeaf(value as Leaf), image)), id);
     }
     if (kind === 'instance' || kind === 'opaque') {
       const toJSON: unknown = Reflect.get(value, 'toJSON');
@@ -111,14 +110,19 @@ export class Adopter {
       this.policy.onInstance?.(value);
       if (typeof toJSON === 'function') {
         checkDepth(depth);
-        return this.#visit(toJSON.call(value), depth, path);
+        return this.#visit(toJSON.call(value), depth, id);
       }
     }
     const shape = typeof kind === 'string' ? Shape.Record : kind;
     const contents = shape <= Shape.Dictionary ? this.#fieldsOf(value, shape, depth) : contentsOf(value, shape);
     this.#reportLosses(value, contents.shape);
-    const copy = ownedEmptyOf(shape);
-    this.#pendingCopies.push({ copy, contents, depth, path });
+    const copy = this.#identified(ownedEmptyOf(shape), id);
+    this.#pendingCopies.push({ copy, contents, depth, id });
+    return copy;
+  }
+
+  #identified(copy: object, id: number): object {
+    if (this.assignsIds) OwnedObject.setId(copy, id);
     return copy;
   }
 

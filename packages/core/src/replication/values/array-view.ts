@@ -2,7 +2,7 @@ import { ABSENT } from './mutation-digest.js';
 import { expose, isForeign, OwnedObject, rawOf } from './owned-object.js';
 import { NotPlainError } from './plain-data.js';
 import { fillWhenPrinted, INSPECT, ProxyView } from './proxy-view.js';
-import { type Adopt, beginWrite, type Container, exposeAt } from './transaction.js';
+import { type Adopt, beginWrite, type Container } from './transaction.js';
 import { ValueIterator } from './value-iterator.js';
 
 class Placeholder extends Array<unknown> {
@@ -45,7 +45,7 @@ export class ArrayView extends ProxyView<unknown[]> implements Container {
   protected read(key: string | symbol): unknown {
     const value = this.raw[key as never] as unknown;
     if (typeof value === 'function') return FAST_METHODS.get(value) ?? value;
-    return typeof value === 'object' ? exposeAt(this, Number(String(key)), value) : value;
+    return expose(value);
   }
 
   protected write(key: string, value: unknown): void {
@@ -141,7 +141,7 @@ class ItemIterator extends ValueIterator {
 
   next(): IteratorResult<unknown> {
     const { view } = this;
-    if (this.#index < view.raw.length) return { done: false, value: exposeAt(view, this.#index, view.raw[this.#index++]) };
+    if (this.#index < view.raw.length) return { done: false, value: expose(view.raw[this.#index++]) };
     this.#index = Number.POSITIVE_INFINITY;
     return { done: true, value: undefined };
   }
@@ -161,17 +161,13 @@ const accelerate = (name: string, fast: (view: ArrayView, args: unknown[], nativ
   });
 };
 
-/** Exposes consecutive items of an array, the first of which has the index `start`. */
-const exposeFrom = (view: ArrayView, start: number, items: readonly unknown[]): unknown[] =>
-  items.map((item, i) => exposeAt(view, start + i, item));
-
-/** Converts an argument of `slice` or `splice` to an index within the array. */
+/** Converts an argument of `splice` to an index within the array. */
 const startIndex = ({ raw: { length } }: ArrayView, from: number): number =>
   from < 0 ? Math.max(length + from, 0) : Math.min(from, length);
 const integerOf = (argument: unknown): number => Math.trunc(Number(argument)) || 0;
 const identity = (result: unknown): unknown => result;
 
-/** The methods with a callback, and how each exposes its result. The paths of the items were recorded for the callback. */
+/** The methods with a callback, and how each exposes its result. */
 const WITH_CALLBACK = {
   forEach: identity,
   map: identity,
@@ -187,25 +183,22 @@ for (const [name, finish] of Object.entries(WITH_CALLBACK))
   accelerate(name, (view, [callback, self], native) => {
     if (typeof callback !== 'function') return native.call(view.raw, callback);
     const proxy = view.expose();
-    return finish(native.call(view.raw, (item: unknown, i: number) => callback.call(self, exposeAt(view, i, item), i, proxy)));
+    return finish(native.call(view.raw, (item: unknown, i: number) => callback.call(self, expose(item), i, proxy)));
   });
 for (const name of ['indexOf', 'lastIndexOf', 'includes']) accelerate(name, ({ raw }, args, native) => native.apply(raw, args.map(rawOf)));
 accelerate('values', (view) => new ItemIterator(view));
-accelerate('slice', (view, [from, end]) => {
-  const start = startIndex(view, integerOf(from));
-  return exposeFrom(view, start, view.raw.slice(start, end as number));
-});
+accelerate('slice', ({ raw }, args, native) => (native.apply(raw, args) as unknown[]).map(expose));
 accelerate('reduce', (view, args, native) => {
   const [callback, first] = args;
   const proxy = view.expose();
   if (typeof callback !== 'function' || args.length < 2) return native.apply(proxy, args);
-  return view.raw.reduce((sum, item, i) => callback(sum, exposeAt(view, i, item), i, proxy), first);
+  return view.raw.reduce((sum, item, i) => callback(sum, expose(item), i, proxy), first);
 });
 accelerate('push', (view, items) => {
   for (const item of items) view.setItem(view.raw.length, rawOf(item));
   return view.raw.length;
 });
-accelerate('shift', (view) => exposeAt(view, 0, view.splice(0, 1, [])[0]));
+accelerate('shift', (view) => expose(view.splice(0, 1, [])[0]));
 accelerate('unshift', (view, items) => {
   view.splice(0, 0, items.map(rawOf));
   return view.raw.length;
@@ -214,10 +207,10 @@ accelerate('splice', (view, args) => {
   const { length } = view.raw;
   const [from = 0, count = args.length === 1 ? length : 0] = args.slice(0, 2).map(integerOf);
   const start = startIndex(view, from);
-  return exposeFrom(view, start, view.splice(start, Math.max(count, 0), args.slice(2).map(rawOf)));
+  return view.splice(start, Math.max(count, 0), args.slice(2).map(rawOf)).map(expose);
 });
 accelerate('sort', (view, args, native) => {
-  const sorted = native.apply(exposeFrom(view, 0, view.raw), args) as unknown[];
+  const sorted = native.apply(view.raw.map(expose), args) as unknown[];
   for (let i = 0; i < sorted.length; i++) view.setItem(i, i in sorted ? rawOf(sorted[i]) : ABSENT);
   return view.expose();
 });

@@ -1,7 +1,6 @@
 import { MAP, SET } from './native-container-operations.js';
-import { isObject, OwnedObject, rawOf, type Tracker } from './owned-object.js';
+import { expose, OwnedObject, rawOf, type Tracker } from './owned-object.js';
 import { INSPECT } from './proxy-view.js';
-import { exposeAt } from './transaction.js';
 import { CollectionTable } from './transactional-container.js';
 import { ValueIterator } from './value-iterator.js';
 
@@ -15,15 +14,12 @@ type Callback = (value: unknown, key: unknown, collection: object) => void;
 class TableIterator extends ValueIterator {
   #pairs: Iterator<Pair>;
   #isPastRaw = false;
-  #position = 0;
-  readonly #view: Tracker;
 
   constructor(
     private readonly table: CollectionTable,
-    private readonly pick: (view: Tracker, pair: Pair, position: number) => unknown,
+    private readonly pick: (pair: Pair) => unknown,
   ) {
     super();
-    this.#view = viewOf(table.raw);
     this.#pairs = table.storage.entries(table.raw);
   }
 
@@ -31,8 +27,7 @@ class TableIterator extends ValueIterator {
     for (;;) {
       const step = this.#pairs.next();
       if (step.done !== true) {
-        if (this.#isPastRaw || !this.table.skips(step.value[0]))
-          return { done: false, value: this.pick(this.#view, step.value, this.#position++) };
+        if (this.#isPastRaw || !this.table.skips(step.value[0])) return { done: false, value: this.pick(step.value) };
         continue;
       }
       const appended = this.#isPastRaw ? undefined : this.table.overlay?.appended;
@@ -44,11 +39,9 @@ class TableIterator extends ValueIterator {
 }
 
 const tableOf = (collection: object): CollectionTable => OwnedObject.table(collection) as CollectionTable;
-const viewOf = (collection: object): Tracker => OwnedObject.tracker(collection) as Tracker;
-// In a path, the position of an entry stands for its key if that is an object.
-const pickKey = (view: Tracker, pair: Pair, position: number): unknown => exposeAt(view, ~position, pair[0]);
-const pickValue = (view: Tracker, pair: Pair, position: number): unknown => exposeAt(view, isObject(pair[0]) ? position : pair[0], pair[1]);
-const pickBoth = (view: Tracker, pair: Pair, position: number): Pair => [pickKey(view, pair, position), pickValue(view, pair, position)];
+const pickKey = (pair: Pair): unknown => expose(pair[0]);
+const pickValue = (pair: Pair): unknown => expose(pair[1]);
+const pickBoth = (pair: Pair): Pair => [expose(pair[0]), expose(pair[1])];
 /** Returns a key as the collection stores it: without its tracking proxy, and with -0 normalized to 0 as `Map` and `Set` do. */
 const keyOf = (key: unknown): unknown => (key === 0 ? 0 : rawOf(key));
 
@@ -85,8 +78,7 @@ const MAP_METHODS = {
     return new Map(this);
   },
   get(this: object, key: unknown): unknown {
-    const raw = rawOf(key);
-    return exposeAt(viewOf(this), raw, tableOf(this).get(raw));
+    return expose(tableOf(this).get(rawOf(key)));
   },
   set(this: object, key: unknown, value: unknown): object {
     tableOf(this).set(keyOf(key), rawOf(value));
@@ -147,7 +139,6 @@ const SET_DESCRIPTORS = descriptorsOf(Set.prototype, SET_METHODS);
  * shadow the native ones.
  */
 export class CollectionView implements Tracker {
-  path = 0;
   readonly table: CollectionTable;
 
   constructor(raw: AnyMap | Set<unknown>) {

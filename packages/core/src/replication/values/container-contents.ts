@@ -2,7 +2,7 @@ import { ArrayView } from './array-view.js';
 import { CollectionView } from './collection-view.js';
 import { type Leaf, LeafView } from './leaf-view.js';
 import { MAP, RECORD, SET } from './native-container-operations.js';
-import { OwnedObject, type TrackerFactory } from './owned-object.js';
+import { isObject, OwnedObject, type TrackerFactory } from './owned-object.js';
 import { kindOf } from './plain-data.js';
 import { RecordView, recordKeys } from './record-view.js';
 
@@ -83,6 +83,22 @@ export const contentsOf = (raw: object, shape: Shape): Contents => {
       const keys = recordKeys(raw, table);
       return { shape, keys, values: keys.map((key) => (table === undefined ? RECORD.get(raw, key) : table.get(key))) };
     }
+  }
+};
+
+/** Gives all objects of a replicated value new ids, from 1 for the root on, which depend only on its contents. */
+export const numberObjects = (root: unknown): void => {
+  const shared = new Set<object>();
+  let id = 0;
+  for (const pending = isObject(root) ? [root] : []; pending.length > 0; ) {
+    const raw = pending.pop() as object;
+    if (shared.has(raw)) continue;
+    if (OwnedObject.mayBeShared(raw)) shared.add(raw);
+    OwnedObject.setId(raw, ++id);
+    const kind = classify(raw);
+    if (typeof kind === 'string') continue;
+    const { keys = [], values } = contentsOf(raw, kind);
+    for (const parts of [keys, values]) for (const part of parts) if (isObject(part)) pending.push(part);
   }
 };
 

@@ -2,7 +2,7 @@ import { sameBytes } from '../../encoding/byte-reader-writer.js';
 import { digestBytes } from '../../encoding/digest.js';
 import { areNative, native } from '../../encoding/native-bytes.js';
 import { digestOfWrite } from './mutation-digest.js';
-import type { Tracker } from './owned-object.js';
+import { OwnedObject, type Tracker } from './owned-object.js';
 import { kindOf } from './plain-data.js';
 import { activeTransaction, type BeforeImage, type Transaction } from './transaction.js';
 
@@ -48,7 +48,6 @@ export const leafOf = (type: string, image: Image): Leaf => {
  * accesses it.
  */
 export class LeafView implements Tracker {
-  path = 0;
   /** The transaction that has already saved this value's contents for rollback, if any. */
   #savedIn: Transaction | undefined;
   /** The savepoint of that transaction after which the contents were last saved. */
@@ -74,7 +73,7 @@ export class LeafView implements Tracker {
 
   #save(transaction: Transaction): void {
     const [outer, outerSavedAt] = [this.#savedIn, this.#savedAt];
-    const before = new LeafImage(this.leaf, transaction.rules.digestsPaths ? this.path : undefined);
+    const before = new LeafImage(this.leaf, transaction.slot === undefined ? undefined : OwnedObject.idOf(this.leaf));
     this.#savedIn = transaction;
     this.#savedAt = transaction.savepoints;
     transaction.preserve(this.leaf);
@@ -95,7 +94,7 @@ class LeafImage implements BeforeImage {
 
   constructor(
     private readonly leaf: Leaf,
-    private readonly path?: number,
+    private readonly id?: number,
   ) {
     this.#image = imageOf(leaf);
   }
@@ -103,7 +102,7 @@ class LeafImage implements BeforeImage {
   changeDigest(): number | undefined {
     const [before, now] = [this.#image, liveImageOf(this.leaf)];
     const isSame = typeof before === 'number' ? Object.is(before, now) : sameBytes(before, now as Uint8Array);
-    return isSame ? undefined : digestOfWrite(this.path, undefined, digestOfImage(now));
+    return isSame ? undefined : digestOfWrite(this.id, undefined, digestOfImage(now));
   }
 
   restore(): void {

@@ -57,9 +57,9 @@ export interface ManagedState<State> {
   prepareInitial(): boolean;
   /**
    * Starts a transaction for one slot, or returns undefined unless `isTracked`. Outside a slot transaction, each command is its own
-   * transaction.
+   * transaction. `slot` is its log position, from which new objects get their ids. The executor of older formats omits it.
    */
-  beginSlot(): SlotTransaction | undefined;
+  beginSlot(slot?: number): SlotTransaction | undefined;
   /** Returns true if `error` is what a command outside a slot transaction threw last, and that command was rolled back. */
   hasRolledBack(error: unknown): boolean;
   /** Returns a snapshot that is equal for equal values, however they were written. Undefined unless the value is the whole state. */

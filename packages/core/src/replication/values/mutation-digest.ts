@@ -37,8 +37,8 @@ const mix = (digest: number, element: number): number => {
   return mixed ^ (mixed >>> 15);
 };
 
-/** Returns the digest of a path: the path `parent`, extended by a key whose digest is `keyDigest`. */
-export const extendPath = (parent: number, keyDigest: number): number => {
+/** Returns the digest of a location: the key with the digest `keyDigest`, in the object with the id `parent`. */
+export const locationOf = (parent: number, keyDigest: number): number => {
   const start = Math.imul(parent ^ 0x2545_f491, 0x85eb_ca6b);
   const mixed = Math.imul(start ^ (start >>> 13) ^ keyDigest, 0x9e37_79b1);
   return mixed ^ (mixed >>> 15);

@@ -11,8 +11,6 @@ export interface TableReader {
 
 /** Intercepts access to one object of a replicated value. */
 export interface Tracker {
-  /** The digest of the path by which the running command reached the object. It identifies the object to other replicas. */
-  path: number;
   /** Returns the object that commands and queries get in place of the underlying one, so that their writes are tracked. */
   expose(): object;
   /** Read access to a plain object, `Map` or `Set` that reflects the deletions which are deferred until commit. */
@@ -41,6 +39,8 @@ export class OwnedObject extends Identity {
   /** The `Tracker` that intercepts access to this object or, until the first access, the function that creates it. */
   #tracker: Tracker | TrackerFactory;
   #mayBeShared = false;
+  /** Identifies the object in write digests. It is replicated state: the log determines it, snapshots keep it, and no read changes it. */
+  #id = 0;
 
   constructor(raw: object, factory: TrackerFactory) {
     super(raw);
@@ -61,9 +61,13 @@ export class OwnedObject extends Identity {
     return typeof tracker === 'function' ? (value.#tracker = tracker(value as never)) : tracker;
   }
 
-  /** Returns the digest of the path by which the running command reached an object, or undefined if it is not part of the value. */
-  static pathOf(value: unknown): number | undefined {
-    return isObject(value) ? OwnedObject.tracker(value)?.path : undefined;
+  /** Returns the id of an object, or undefined if it is not part of a replicated value. */
+  static idOf(value: unknown): number | undefined {
+    return typeof value === 'object' && value !== null && #id in value ? value.#id : undefined;
+  }
+
+  static setId(value: unknown, id: number): void {
+    if (isObject(value) && #id in value) value.#id = id;
   }
 
   static table(value: object): TableReader | undefined {

@@ -40,7 +40,6 @@ const empty = (placeholder: object): void => {
  * raw object. When the command ends, the object gets a new proxy, so it is mutable again, as it would be after a restart.
  */
 export abstract class ProxyView<Raw extends object> implements ProxyHandler<object>, Tracker {
-  path = 0;
   /**
    * The empty object that is the current proxy's target. A trap that receives any other target is working on a real copy of the object
    * (mirror), made by freezing, sealing or `defineProperty`.

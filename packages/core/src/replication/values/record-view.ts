@@ -1,7 +1,7 @@
 import { RECORD } from './native-container-operations.js';
-import type { TableReader } from './owned-object.js';
+import { expose, type TableReader } from './owned-object.js';
 import { fillWhenPrinted, INSPECT, ProxyView } from './proxy-view.js';
-import { activeTransaction, exposeAt } from './transaction.js';
+import { activeTransaction } from './transaction.js';
 import { Table } from './transactional-container.js';
 
 class Placeholder {
@@ -31,8 +31,8 @@ export class RecordView extends ProxyView<Record<string | symbol, unknown>> {
 
   protected read(key: string | symbol): unknown {
     const { table } = this;
-    if (table?.overlay === undefined) return exposeAt(this, key, this.raw[key]);
-    return table.has(key) ? exposeAt(this, key, table.get(key)) : Object.getPrototypeOf(this.raw)?.[key];
+    if (table?.overlay === undefined) return expose(this.raw[key]);
+    return table.has(key) ? expose(table.get(key)) : Object.getPrototypeOf(this.raw)?.[key];
   }
 
   protected write(key: string, raw: unknown): void {
@@ -41,7 +41,7 @@ export class RecordView extends ProxyView<Record<string | symbol, unknown>> {
     if (typeof raw === 'number' && transaction?.isLastLogged(this.raw, key) && transaction.snapshots.length === 0) {
       const old = this.raw[key];
       if (typeof old === 'number' && (old < raw || old > raw) && this.table?.overlay === undefined) {
-        transaction.recordAtLastLogged(this.path, old, raw);
+        transaction.recordAtLastLogged(old, raw);
         this.raw[key] = raw;
         return;
       }

@@ -26,7 +26,7 @@ export class ReducerWarning {
 
   /**
    * Call after each command. Warns if `apply` returned what looks like the next state and left the state unchanged. Cheap once a command
-   * has changed the state. Only some replicas run this check, so it bypasses the tracking proxies, which would affect the write digest.
+   * has changed the state.
    */
   check(state: unknown, command: unknown, result: unknown): void {
     if (this.#isDone || !looksLikeNextState(rawOf(state), command, rawOf(result))) return;

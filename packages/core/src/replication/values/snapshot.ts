@@ -9,7 +9,7 @@ import type { OpenSnapshot } from './transaction.js';
 /*
  * The snapshot of a value in format 8 is the header, followed by a depth-first stream of tokens that may be split into chunks anywhere. A
  * chunk is the MessagePack array [tags, operands]. A container is `Open`, its alternating keys and values, and `Close`. Objects are
- * numbered in order of appearance.
+ * numbered in order of appearance. If the value has object ids (log format 10), a third element lists those of the chunk's objects.
  */
 
 /** The first chunk of a snapshot. No MessagePack value starts with 0xc1, so it cannot be confused with an earlier format. */
@@ -42,7 +42,7 @@ const TOKEN_BYTES = 6;
  */
 const MIN_REMEMBERED_ITEMS = 256;
 
-const codec = msgpack<readonly [tags: Uint8Array, operands: readonly unknown[]]>();
+const codec = msgpack<readonly [tags: Uint8Array, operands: readonly unknown[], ids?: readonly number[]]>();
 
 /** From log format 10 on, the header of a value whose root is a map records how commands see that map. */
 const MAP_HEADERS = {
@@ -88,11 +88,13 @@ export class SnapshotWriter implements OpenSnapshot {
   readonly #stack: Frame[] = [];
   #tags: number[] = [];
   #operands: unknown[] = [];
+  #ids: number[] = [];
   #bytes = 0;
 
   constructor(
     private readonly root: unknown,
     private readonly chunkBytes = CHUNK_BYTES,
+    private readonly hasIds = false,
   ) {}
 
   preserve(raw: object): void {
@@ -125,8 +127,9 @@ export class SnapshotWriter implements OpenSnapshot {
         this.#tags.push(Tag.Close);
       }
     }
-    const chunk = codec.encode([Uint8Array.from(this.#tags), this.#operands]);
-    [this.#tags, this.#operands, this.#bytes] = [[], [], 0];
+    const tags = Uint8Array.from(this.#tags);
+    const chunk = codec.encode(this.hasIds ? [tags, this.#operands, this.#ids] : [tags, this.#operands]);
+    [this.#tags, this.#operands, this.#ids, this.#bytes] = [[], [], [], 0];
     return chunk;
   }
 
@@ -155,6 +158,10 @@ export class SnapshotWriter implements OpenSnapshot {
       this.#numbers.set(raw, this.#objects);
     }
     this.#objects++;
+    if (this.hasIds) {
+      this.#ids.push(OwnedObject.idOf(raw) as number);
+      this.#bytes += TOKEN_BYTES;
+    }
     const contents = this.#preserved.get(raw) ?? shallowCopyOf(raw);
     if (typeof contents === 'number' || contents instanceof Uint8Array) {
       this.#token(Tag.Leaf, typeOfLeaf(raw as Leaf));
@@ -194,7 +201,8 @@ export class SnapshotReader {
   #root: { readonly value: unknown } | undefined;
 
   add(chunk: Uint8Array): void {
-    const [tags, operands] = codec.decode(chunk);
+    const [tags, operands, ids = []] = codec.decode(chunk);
+    const first = this.#objects.length;
     let next = 0;
     for (const tag of tags) {
       if (tag === Tag.Primitive) this.#attach(operands[next++]);
@@ -207,6 +215,7 @@ export class SnapshotReader {
       else if (tag === Tag.IllFormedString) this.#attach(decodeUtf16(operands[next++] as Uint8Array));
       else throw new MalformedError(`the snapshot of a value has the unknown tag ${tag}`);
     }
+    for (let i = 0; i < ids.length; i++) OwnedObject.setId(this.#objects[first + i], ids[i] as number);
   }
 
   finish(): unknown {

@@ -1,7 +1,9 @@
 import { Adopter, type AdoptionPolicy } from './adopter.js';
+import { numberObjects } from './container-contents.js';
 import { detach } from './copy-out.js';
+import { expose, OwnedObject } from './owned-object.js';
 import { SnapshotWriter } from './snapshot.js';
-import { exposeRoot, Transaction, type TransactionRules } from './transaction.js';
+import { Transaction } from './transaction.js';
 
 const NO_SNAPSHOTS: readonly SnapshotWriter[] = [];
 
@@ -65,11 +67,18 @@ export class TrackedValue {
     });
     this.#root = root;
     this.#writeDigest = 0;
+    if (this.#slot?.slot !== undefined && !this.#hasIds) numberObjects(root);
   }
 
-  /** Starts a slot transaction. Follow it with any number of `run` calls, and then `commit` or `rollback`. */
-  begin(rules?: TransactionRules): void {
-    this.#slot = new Transaction(this.#openSnapshots(), rules);
+  /** False for a value that is initial, migrated or from an older log format, until its next slot. */
+  get #hasIds(): boolean {
+    return OwnedObject.idOf(this.#root) !== 0;
+  }
+
+  /** Starts a transaction for the slot at this log position. Follow it with any number of `run` calls, and then `commit` or `rollback`. */
+  begin(slot?: number): void {
+    if (slot !== undefined && !this.#hasIds) numberObjects(this.#root);
+    this.#slot = new Transaction(this.#openSnapshots(), slot);
     this.#outerClone = wrapClone();
   }
 
@@ -107,7 +116,7 @@ export class TrackedValue {
     const slot = this.#slot as Transaction;
     const outer = slot.enter();
     try {
-      const result = command(exposeRoot(this.#root));
+      const result = command(expose(this.#root));
       if (slot.hasStored()) this.#adopt(slot, this.policy);
       return detach(result);
     } catch (error) {
@@ -121,8 +130,8 @@ export class TrackedValue {
   }
 
   #adopt(slot: Transaction, policy: AdoptionPolicy): void {
-    const adopter = new Adopter(policy, slot.rules.digestsPaths);
-    slot.adoptStored((value, path) => adopter.adopt(value, path));
+    const adopter = new Adopter(policy, slot.slot !== undefined);
+    slot.adoptStored((value, id) => adopter.adopt(value, id));
     slot.digest = (slot.digest + adopter.digest) | 0;
   }
 
@@ -132,7 +141,7 @@ export class TrackedValue {
     const outer = transaction.enter();
     const outerClone = wrapClone();
     try {
-      const answer = detach(query(exposeRoot(this.#root)));
+      const answer = detach(query(expose(this.#root)));
       if (transaction.hasChanges) onWrite();
       return answer;
     } finally {
@@ -148,9 +157,9 @@ export class TrackedValue {
     return digest;
   }
 
-  /** Returns a point-in-time snapshot of the value, however late its chunks are read. */
-  snapshot(chunkBytes?: number): Iterable<Uint8Array> {
-    const writer = new SnapshotWriter(this.#root, chunkBytes);
+  /** Returns a point-in-time snapshot of the value, however late its chunks are read. Only one `withIds` can be executed on. */
+  snapshot(chunkBytes?: number, withIds = Boolean(OwnedObject.idOf(this.#root))): Iterable<Uint8Array> {
+    const writer = new SnapshotWriter(this.#root, chunkBytes, withIds);
     this.#snapshots.push(new WeakRef(writer));
     const open = this.#openSnapshots();
     if (this.#slot !== undefined) this.#slot.snapshots = open;

@@ -1,18 +1,8 @@
-import { digestOf, digestOfWriteAt, extendPath } from './mutation-digest.js';
-import { isForeign, isObject, OwnedObject, type Tracker } from './owned-object.js';
+import { digestOf, digestOfWriteAt, locationOf } from './mutation-digest.js';
+import { isForeign, isObject, OwnedObject } from './owned-object.js';
 
 /** Validates a value that a command stored under `key`, and returns a copy whose objects belong to the replicated value. */
 export type Adopt = (value: unknown, key: unknown) => unknown;
-
-/** The behaviours of a transaction that depend on the log format (`FormatRules`). */
-export interface TransactionRules {
-  /** True if a `Map` or `Set` gets a marker while it lacks some of the transaction's changes (`CollectionTable`). */
-  readonly marksPendingChanges: boolean;
-  /** True if the digest of a write covers the path to the written object. */
-  readonly digestsPaths: boolean;
-}
-
-const BASIC_RULES: TransactionRules = { marksPendingChanges: false, digestsPaths: false };
 
 /**
  * A record, array, `Map` or `Set` of a replicated value. Outside objects that a command stores in it are replaced by tracked copies when
@@ -47,35 +37,8 @@ let active: Transaction | undefined;
 /** Returns the transaction of the running command or read. A single variable suffices, because both are synchronous. */
 export const activeTransaction = (): Transaction | undefined => active;
 
-/** Runs diagnostic code that reads the value during a command. It records no paths, because other replicas may not run it. */
-export const withoutTransaction = <Result>(read: () => Result): Result => {
-  const outer = active;
-  active = undefined;
-  try {
-    return read();
-  } finally {
-    active = outer;
-  }
-};
-
-/** Returns the digest of a key or value, in which an object of the replicated value is identified by its path. */
-const identityOf = (part: unknown): number => (typeof part === 'object' ? OwnedObject.pathOf(part) : undefined) ?? digestOf(part);
-
-/** Like `expose`, for the part under `key` of the object that `parent` tracks. Records the path by which a command has reached that part. */
-export const exposeAt = (parent: Tracker, key: unknown, part: unknown): unknown => {
-  const tracker = typeof part === 'object' && part !== null ? OwnedObject.tracker(part) : undefined;
-  if (tracker === undefined) return part;
-  if (active?.rules.digestsPaths) tracker.path = extendPath(parent.path, typeof key === 'object' ? identityOf(key) : digestOf(key));
-  return tracker.expose();
-};
-
-/** Like `exposeAt`, for the root of the value, at which every path starts. */
-export const exposeRoot = (root: unknown): unknown => {
-  const tracker = typeof root === 'object' && root !== null ? OwnedObject.tracker(root) : undefined;
-  if (tracker === undefined) return root;
-  tracker.path = 0;
-  return tracker.expose();
-};
+/** Returns the digest of a key, in which an object of the replicated value is represented by its id. */
+const identityOf = (key: unknown): number => (typeof key === 'object' ? OwnedObject.idOf(key) : undefined) ?? digestOf(key);
 
 /**
  * Registers a write to an object of a replicated value, and returns the active transaction; call it before the write. Throws if no command
@@ -110,16 +73,20 @@ export class Transaction {
   #lastLoggedKeyDigest: number | undefined;
   /** Number of savepoints so far, which identifies the running command. */
   savepoints = 0;
-  /** The undo log, the digest and the lengths of `#onCommit` and `#images` at the last savepoint. */
+  /** Number of commands that have stored outside values, and were not undone. */
+  #adoptions = 0;
+  /** The undo log, the digest, `#adoptions` and the lengths of `#onCommit` and `#images` at the last savepoint. */
   #savedUndoLog: UndoRecord | undefined;
   #savedDigest = 0;
+  #savedAdoptions = 0;
   #savedCommitActions = 0;
   #savedImages = 0;
   #commandUndoLog: UndoRecord | undefined;
 
   constructor(
     public snapshots: readonly OpenSnapshot[],
-    readonly rules = BASIC_RULES,
+    /** The log position of the slot. Without it, digests omit which object was written, as the logs of earlier releases require. */
+    readonly slot?: number,
   ) {}
 
   /** Makes this the transaction that records all writes. Returns the previously active transaction, which must be passed to `leave`. */
@@ -158,6 +125,7 @@ export class Transaction {
     this.savepoints++;
     this.#savedUndoLog = this.#undoLog;
     this.#savedDigest = this.digest;
+    this.#savedAdoptions = this.#adoptions;
     this.#savedCommitActions = this.#onCommit?.length ?? 0;
     this.#savedImages = this.#images?.length ?? 0;
     this.#commandUndoLog = this.#lastLoggedIn = undefined;
@@ -169,6 +137,7 @@ export class Transaction {
     undoUpTo(this.#undoLog, this.#savedUndoLog);
     this.#undoLog = this.#savedUndoLog;
     this.digest = this.#savedDigest;
+    this.#adoptions = this.#savedAdoptions;
     this.#onCommit?.splice(this.#savedCommitActions);
     this.#images?.splice(this.#savedImages);
     this.savepoint();
@@ -199,16 +168,18 @@ export class Transaction {
 
   /** Adds a write to the object `raw` to the transaction's digest, which replicas compare to detect divergence. */
   record(raw: object, key: unknown, old: unknown, value: unknown): void {
-    let target = typeof key === 'object' && this.rules.digestsPaths ? identityOf(key) : digestOf(key);
-    if (this.rules.digestsPaths) target = extendPath((OwnedObject.tracker(raw) as Tracker).path, target);
-    const written = typeof value === 'object' && this.rules.digestsPaths ? (OwnedObject.pathOf(value) ?? value) : value;
-    this.digest = (this.digest + digestOfWriteAt(target, old, written)) | 0;
+    const written = typeof value === 'object' && this.slot !== undefined ? (OwnedObject.idOf(value) ?? value) : value;
+    this.digest = (this.digest + digestOfWriteAt(this.#digestOfTarget(raw, key), old, written)) | 0;
   }
 
-  /** Like `record`, for the key of the last `setLastLogged` call, in the object at `path`. */
-  recordAtLastLogged(path: number, old: number, value: number): void {
-    const key = (this.#lastLoggedKeyDigest ??= digestOf(this.#lastLoggedKey));
-    this.digest = (this.digest + digestOfWriteAt(this.rules.digestsPaths ? extendPath(path, key) : key, old, value)) | 0;
+  /** Like `record`, for the object and key of the last `setLastLogged` call. */
+  recordAtLastLogged(old: number, value: number): void {
+    const target = (this.#lastLoggedKeyDigest ??= this.#digestOfTarget(this.#lastLoggedIn, this.#lastLoggedKey));
+    this.digest = (this.digest + digestOfWriteAt(target, old, value)) | 0;
+  }
+
+  #digestOfTarget(raw: object | undefined, key: unknown): number {
+    return this.slot === undefined ? digestOf(key) : locationOf(OwnedObject.idOf(raw) ?? 0, identityOf(key));
   }
 
   /**
@@ -233,10 +204,11 @@ export class Transaction {
     return this.#stored !== undefined && (container === undefined || this.#stored.has(container));
   }
 
-  /** Calls `adopt` for each stored outside value, with the digest of the path under which it is stored. */
-  adoptStored(adopt: (value: unknown, path: number) => unknown): void {
+  /** Calls `adopt` for each stored outside value, with an id that follows from where it is stored, and by which command of which slot. */
+  adoptStored(adopt: (value: unknown, id: number) => unknown): void {
+    const command = locationOf(this.slot ?? 0, this.#adoptions++);
     for (const [container, keys] of this.#stored ?? [])
-      container.adopt(keys, (value, key) => adopt(value, extendPath(identityOf(container.raw), identityOf(key))));
+      container.adopt(keys, (value, key) => adopt(value, locationOf(command, this.#digestOfTarget(container.raw, key))));
   }
 
   /** True if this transaction changed the state, either by a tracked write or by mutating a date or binary value in place. */

@@ -89,7 +89,7 @@ export class Table<Native extends Storage = Storage> implements Container {
       if (!this.has(key)) continue;
       const value = this.get(key);
       if (!isForeign(value)) continue;
-      // A new object that serves as a key has no path yet, so its position identifies it.
+      // A new object that serves as a key has no id yet, so its position identifies it.
       const copy = adopt(value, isForeign(key) ? i : key);
       if (overlay?.appended.has(key)) overlay.appended.set(key, copy);
       else storage.set(raw, key, copy);
@@ -165,7 +165,7 @@ export class CollectionTable extends Table<CollectionStorage> {
   /** Adds `PENDING_CHANGES` as a key whose deletion is deferred, which hides it from commands and removes it on commit. */
   #mark(overlay: Overlay): void {
     const { raw, storage } = this;
-    if (!overlay.owner.rules.marksPendingChanges || storage.has(raw, PENDING_CHANGES)) return;
+    if (overlay.owner.slot === undefined || storage.has(raw, PENDING_CHANGES)) return;
     storage.set(raw, PENDING_CHANGES, undefined);
     overlay.owner.onRollback(() => storage.delete(raw, PENDING_CHANGES));
     overlay.deferDeletion(PENDING_CHANGES);

@@ -7,7 +7,6 @@ import type { At, StateMachine, StateMachineCodecs } from '../state-machine.js';
 import { Entries } from './entries.js';
 import { CustomCodecState, type ManagedState, type SingleValue, type WarnOnce } from './managed-state.js';
 import { ReducerWarning } from './reducer-warning.js';
-import { withoutTransaction } from './transaction.js';
 import { type StateOrigin, ValueState } from './value-state.js';
 import { valueSnapshot } from './wrapper-registry.js';
 
@@ -84,7 +83,7 @@ export const valueMachine = <State, Command, Result, Query, Answer>(
     warn(
       kind === 'initial' || kind.startsWith('query ')
         ? message
-        : `${message}. The last command was ${withoutTransaction(() => describeValue(latestCommand, MAX_DESCRIPTION_CHARACTERS))}`,
+        : `${message}. The last command was ${describeValue(latestCommand, MAX_DESCRIPTION_CHARACTERS)}`,
     );
   };
   const managed: SingleValue<State> =

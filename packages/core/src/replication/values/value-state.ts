@@ -1,9 +1,10 @@
 import { digestBytes, extendDigest } from '../../encoding/digest.js';
 import { resetContexts } from '../command-context.js';
 import { compatibleSnapshot } from '../legacy/compatible-snapshot.js';
-import { FORMATLESS, rulesOfFormat } from '../legacy/format-rules.js';
+import { comparedWrites, FORMATLESS, needsLegacyState, startLegacyRules } from '../legacy/format-rules.js';
 import { InitialCopier } from '../legacy/initial-copier.js';
 import type { LegacyState } from '../legacy/legacy-state.js';
+import { impliesCapability } from '../legacy/peer-capabilities.js';
 import type { Restoring } from '../state-machine.js';
 import { Adopter } from './adopter.js';
 import { detach } from './copy-out.js';
@@ -82,13 +83,13 @@ export class ValueState<State> implements ManagedState<State> {
       const { root, digest } = this.#adoptMigrated(initial);
       const isTracked = before.format !== undefined && this.isTracked;
       this.#state = isTracked
-        ? this.#trackedOf(root, rulesOfFormat(this.format ?? 1).comparesWrites ? digest : 0)
+        ? this.#trackedOf(root, comparedWrites(digest, this.format))
         : this.#copier.stateOf(this.#copier.copyFor(this.format, initial), 'as it is');
     }
   }
 
   get isTracked(): boolean {
-    return this.format === undefined || rulesOfFormat(this.format).tracksWrites;
+    return !needsLegacyState(this.format);
   }
 
   get legacy(): LegacyState<State> | undefined {
@@ -107,7 +108,7 @@ export class ValueState<State> implements ManagedState<State> {
 
   setFormat(format: number): void {
     this.format = format;
-    if (rulesOfFormat(format).hasExactSnapshots) this.legacy?.track();
+    startLegacyRules(this, format);
   }
 
   useLegacyRules(): void {
@@ -133,10 +134,10 @@ export class ValueState<State> implements ManagedState<State> {
     return true;
   }
 
-  beginSlot(): SlotTransaction | undefined {
+  beginSlot(slot?: number): SlotTransaction | undefined {
     const state = this.#current();
     if (!(state instanceof TrackedValue)) return undefined;
-    state.begin(rulesOfFormat(this.format ?? 1));
+    state.begin(slot);
     return new ValueSlot(state, this.#resetContexts);
   }
 
@@ -162,7 +163,7 @@ export class ValueState<State> implements ManagedState<State> {
     if (!(state instanceof TrackedValue)) return command(state.value);
     const run = this.#isEntries ? this.#onExposed(command) : (command as (root: unknown) => Result);
     if (state.isInSlot) return state.run(run) as Result;
-    state.begin(rulesOfFormat(this.format ?? 1));
+    state.begin();
     try {
       const result = state.run(run);
       state.commit();
@@ -194,7 +195,7 @@ export class ValueState<State> implements ManagedState<State> {
 
   snapshot(): Iterable<Uint8Array> {
     const state = this.#current();
-    if (state instanceof TrackedValue && state.root instanceof Map && rulesOfFormat(this.format ?? 1).recordsInitialState)
+    if (state instanceof TrackedValue && state.root instanceof Map && impliesCapability(this.format ?? 1, 'recordedInitialState'))
       return withMapKind(state.snapshot(), this.#isEntries ? 'entries' : 'Map');
     if (!(state instanceof TrackedValue) || this.format !== undefined) return state.snapshot();
     return compatibleSnapshot(state.root, this.#isEntries) ?? state.snapshot();
@@ -202,7 +203,7 @@ export class ValueState<State> implements ManagedState<State> {
 
   contents(): Iterable<Uint8Array> | undefined {
     const state = this.#current();
-    return state instanceof TrackedValue && !this.isWrapped ? state.snapshot() : undefined;
+    return state instanceof TrackedValue && !this.isWrapped ? state.snapshot(undefined, false) : undefined;
   }
 
   restoring(): Restoring {
@@ -258,7 +259,7 @@ export class ValueState<State> implements ManagedState<State> {
 
   /** Returns the state, first converting it to or from the write-tracking form if the log's format requires the other form. */
   #current(): LegacyState<State> | TrackedValue {
-    if (this.#unconverted !== undefined && this.format !== undefined && !rulesOfFormat(this.format).recordsInitialState) {
+    if (this.#unconverted !== undefined && this.format !== undefined && !impliesCapability(this.format, 'recordedInitialState')) {
       this.#state = this.#copier.stateOf(this.#unconverted.initial, 'own');
       this.#unconverted = undefined;
     }

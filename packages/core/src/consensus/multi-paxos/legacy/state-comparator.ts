@@ -1,9 +1,8 @@
 import type { Difference } from '../../../replication/legacy/first-difference.js';
-import { rulesOfFormat } from '../../../replication/legacy/format-rules.js';
+import { hasExactSnapshots, isLegacyFormat } from '../../../replication/legacy/format-rules.js';
 import { impliesCapability } from '../../../replication/legacy/peer-capabilities.js';
 import type { Entry } from '../../../replication/log/entry.js';
 import type { Replica } from '../../../replication/replica.js';
-import { MAX_EAGER_COPY_BYTES } from '../../../replication/rollback-log.js';
 import type { DivergenceHandler, StateVerdict } from '../features/divergence/divergence-handler.js';
 import type { HealthContext } from '../health/health-context.js';
 import { majorityOf } from '../health/majority.js';
@@ -30,7 +29,7 @@ export class LegacyStateComparison {
 
   /** Starts a comparison, or updates the running one. Returns false in a later format. */
   compare(dispute: DigestMismatch): boolean {
-    if (rulesOfFormat(this.shared.replica.format).comparesWrites) return false;
+    if (!isLegacyFormat(this.shared.replica.format)) return false;
     if (dispute.most === 'differed earlier') return true;
     this.#current ??= { dispute, comparator: this.#fetch(dispute.others), since: this.shared.context.now() };
     if (dispute.most !== 'differ') this.#current.dispute = dispute;
@@ -59,7 +58,7 @@ export class LegacyStateComparison {
     }
     this.#current = undefined;
     // Only a format whose snapshots preserve the whole state proves a difference. Other nodes may run a release whose snapshots do not.
-    const isProven = verdict !== 'minority' || rulesOfFormat(this.shared.replica.format).hasExactSnapshots;
+    const isProven = verdict !== 'minority' || hasExactSnapshots(this.shared.replica.format);
     const difference =
       found && ` The states differ first at value${found.path}: it is ${found.one} here, and ${found.other} at ${found.node}.`;
     this.handler.conclude((isProven && verdict) || 'unknown', dispute, majority, difference);
@@ -84,7 +83,7 @@ export class LegacyStateComparison {
 
 /** Returns a copy of a replica with a small state, or undefined if it is large or the state machine cannot read its own snapshot. */
 const copyOf = (replica: Replica): Replica | undefined => {
-  if (!replica.isSmall || (replica.bytesOnDisk ?? 0) > MAX_EAGER_COPY_BYTES) return undefined;
+  if (!replica.isCheapToCopy) return undefined;
   try {
     const copy = replica.another?.();
     copy?.restore(Array.from(replica.snapshotOfLiveState(), (chunk) => chunk.slice()));

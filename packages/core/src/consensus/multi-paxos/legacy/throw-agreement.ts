@@ -1,5 +1,5 @@
 import { replayFailedError, threwAloneError } from '../../../replication/apply-errors.js';
-import { rulesOfFormat } from '../../../replication/legacy/format-rules.js';
+import { isLegacyFormat } from '../../../replication/legacy/format-rules.js';
 import type { Replica } from '../../../replication/replica.js';
 import { MajorityPoll, type ThrowingBatch } from '../apply-errors/majority-poll.js';
 import type { HealthContext } from '../health/health-context.js';
@@ -112,8 +112,8 @@ const recoveredEnd = ({ roster, self }: HealthContext, { votedEnd }: CrashGuard)
 
 /** Returns the poll about a batch that throws in the replica's log format, or undefined if the current rules apply. */
 export const legacyThrowPoll = (shared: HealthContext, batch: ThrowingBatch, guard: CrashGuard): MajorityPoll | undefined =>
-  rulesOfFormat(shared.replica.format).throwsAreResults ? undefined : new ThrowAgreement(shared, batch, guard);
+  isLegacyFormat(shared.replica.format) ? new ThrowAgreement(shared, batch, guard) : undefined;
 
 /** Returns false if the report that `slot` was executed would stop its receiver, and rests only on a snapshot. */
 export const mayReportExecuted = ({ format, health }: Replica, slot: number): boolean =>
-  rulesOfFormat(format).throwsAreResults || slot >= health.current.loadedEnd;
+  !isLegacyFormat(format) || slot >= health.current.loadedEnd;

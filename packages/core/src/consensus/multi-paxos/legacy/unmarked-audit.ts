@@ -1,4 +1,4 @@
-import { rulesOfFormat } from '../../../replication/legacy/format-rules.js';
+import { isLegacyFormat } from '../../../replication/legacy/format-rules.js';
 import type { DivergenceHandler } from '../features/divergence/divergence-handler.js';
 import type { StateHasher } from '../features/divergence/state-hasher.js';
 import type { HealthContext } from '../health/health-context.js';
@@ -46,7 +46,7 @@ export class UnmarkedAudit {
   }
 
   get #hasMarks(): boolean {
-    return rulesOfFormat(this.shared.replica.format).comparesWrites;
+    return !isLegacyFormat(this.shared.replica.format);
   }
 
   #hash(isIdle: boolean): void {

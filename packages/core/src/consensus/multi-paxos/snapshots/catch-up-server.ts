@@ -1,6 +1,7 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
+import { impliesCapability } from '../../../replication/legacy/peer-capabilities.js';
 import type { Entry } from '../../../replication/log/entry.js';
 import { initialPartOf } from '../../../replication/log/initial-state-assembler.js';
 import type { Replica } from '../../../replication/replica.js';
@@ -47,8 +48,8 @@ export class CatchUpServer {
 
   /** True if the log was upgraded, and a replay from its `first` entry would start from the requester's own `initial`. */
   #dependsOnInitial(first: Entry | undefined): boolean {
-    const { replica } = this;
-    return first !== undefined && replica.rules.recordsInitialState && initialPartOf(first) === undefined && replica.isValue;
+    const { format, isValue } = this.replica;
+    return first !== undefined && impliesCapability(format, 'recordedInitialState') && initialPartOf(first) === undefined && isValue;
   }
 
   /** Sends the requested snapshot fragment. `read` creates a point-in-time view of the state. */

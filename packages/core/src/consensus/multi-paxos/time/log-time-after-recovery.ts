@@ -1,4 +1,4 @@
-import { rulesOfFormat } from '../../../replication/legacy/format-rules.js';
+import { logTimeOf } from '../../../replication/legacy/format-rules.js';
 import { EntryType, formatOf, isLowerBallot, isSuperseded } from '../../../replication/log/entry.js';
 import type { Phase1Result } from '../leader/phase-1/phase-1.js';
 import type { LearnerState } from '../messages/leader.js';
@@ -14,9 +14,8 @@ export const timeAfter = (learner: LearnerState, phase1: Phase1Result): number =
   for (const [, entry] of [...phase1.votes].sort(([a], [b]) => a - b)) {
     // Ignore the timestamp of a deposed leader's entry that follows a newer leader's first entry, if the replicas ignore it.
     // Spec rule "lead: superseded entries carry no log time"
-    const isSkipped = isSuperseded(entry, ballot);
-    if (!isSkipped || !rulesOfFormat(format).ignoresSupersededTime) time = Math.max(time, entry.time);
-    if (isSkipped || entry.type !== EntryType.Barrier) continue;
+    time = Math.max(time, logTimeOf(entry, ballot, format));
+    if (isSuperseded(entry, ballot) || entry.type !== EntryType.Barrier) continue;
     format = Math.max(format, formatOf(entry) ?? 1);
     ballot = entry.firstBallot;
   }

@@ -1,3 +1,4 @@
+import { impliesCapability } from '../../../replication/legacy/peer-capabilities.js';
 import type { Replica } from '../../../replication/replica.js';
 import type { SnapshotWriter } from '../snapshots/snapshot-writer.js';
 
@@ -16,14 +17,14 @@ export class SwitchSnapshotTrigger {
     private readonly snapshots: Pick<SnapshotWriter, 'next' | 'request'>,
   ) {
     this.#version = replica.version;
-    this.#recordsInitialState = replica.rules.recordsInitialState;
+    this.#recordsInitialState = impliesCapability(replica.format, 'recordedInitialState');
   }
 
   /** Call after executing entries. */
   executed(): void {
     const { replica } = this;
     const { version, initial } = replica;
-    const { recordsInitialState } = replica.rules;
+    const recordsInitialState = impliesCapability(replica.format, 'recordedInitialState');
     if ((version === this.#version && recordsInitialState === this.#recordsInitialState) || initial.isIncomplete) return;
     const isUpgraded = recordsInitialState && !this.#recordsInitialState && initial.version === undefined;
     const hasSwitched = version > Math.max(this.#version, initial.version ?? 1);

@@ -1,4 +1,4 @@
-import { rulesOfFormat } from '../../../../replication/legacy/format-rules.js';
+import { impliesCapability } from '../../../../replication/legacy/peer-capabilities.js';
 import {
   barrierEntry,
   type Entry,
@@ -146,7 +146,8 @@ export class BarrierEntryProposer {
    * must not have executed a command.
    */
   proposeInitialState(): boolean {
-    const initial = rulesOfFormat(this.#format).recordsInitialState && this.#initialStateEnd === 0 ? this.initialState() : undefined;
+    const initial =
+      impliesCapability(this.#format, 'recordedInitialState') && this.#initialStateEnd === 0 ? this.initialState() : undefined;
     if (initial === undefined) return false;
     const { ballot, options } = this.leader;
     const barrier = barrierEntry(this.leader.stamp(), ballotName(ballot), this.#format, this.#version);
