@@ -44,7 +44,7 @@ export class BatchExecutor implements Executor {
     let encodesEach = false;
     // A replicated value needs one attempt. A machine without an undo log starts over after each command that throws.
     for (;;) {
-      const attempt = Attempt.of(this.parts, payload, excluded, encodesEach);
+      const attempt = BatchAttempt.of(this.parts, payload, excluded, encodesEach);
       if (attempt === undefined) return { results: UNDECODABLE_RESULTS, digested: UNDECODABLE_RESULTS };
       const slot = unwrapManagedState(machine)?.beginSlot(at.index);
       let results: Uint8Array | CommandFailure;
@@ -73,7 +73,7 @@ export class BatchExecutor implements Executor {
     }
   }
 
-  #outcomeOf(digested: Uint8Array, at: At, { errors, threw }: Attempt, skipped: ReadonlySet<number> | undefined): BatchOutcome {
+  #outcomeOf(digested: Uint8Array, at: At, { errors, threw }: BatchAttempt, skipped: ReadonlySet<number> | undefined): BatchOutcome {
     if (errors.length === 0 && skipped === undefined) return { results: digested, digested };
     const failures = this.#rolledBack?.slot === at.index ? this.#rolledBack.failures : [];
     const causes = new Map(failures.map(({ command, cause }) => [command, cause]));
@@ -106,7 +106,7 @@ export class BatchExecutor implements Executor {
     const excluded = new Map(Array.from(passedOver ?? [], (command) => [command, THREW]));
     const slot = unwrapManagedState(this.parts.machine)?.beginSlot(at.index);
     // A command of a value whose result cannot be encoded was undone, so it must fail again.
-    const attempt = Attempt.of(this.parts, payload, excluded, slot !== undefined) as Attempt;
+    const attempt = BatchAttempt.of(this.parts, payload, excluded, slot !== undefined) as BatchAttempt;
     try {
       const failure = attempt.applyAll(at, slot) ?? attempt.undecided[0];
       if (failure !== undefined) throw failure.cause;
@@ -129,7 +129,7 @@ export class BatchExecutor implements Executor {
 }
 
 /** One attempt to execute the commands of a batch. */
-class Attempt implements CommandSource {
+class BatchAttempt implements CommandSource {
   /** The commands that have no effect, with their outcomes. */
   refusals: ReadonlyMap<number, Outcome>;
   /** The commands whose error is their result, and these errors as encoded for the callers. */
@@ -143,14 +143,19 @@ class Attempt implements CommandSource {
   #restoreStackTraces: (() => void) | undefined;
 
   /** Returns undefined if the batch cannot be decoded. */
-  static of(parts: ExecutorParts, payload: Uint8Array, excluded: ReadonlyMap<number, Outcome>, encodesEach: boolean): Attempt | undefined {
+  static of(
+    parts: ExecutorParts,
+    payload: Uint8Array,
+    excluded: ReadonlyMap<number, Outcome>,
+    encodesEach: boolean,
+  ): BatchAttempt | undefined {
     let commands: readonly unknown[];
     try {
       commands = parts.batches.commands.decodeAll(payload);
     } catch {
       return undefined;
     }
-    return new Attempt(parts, payload, commands, excluded, encodesEach);
+    return new BatchAttempt(parts, payload, commands, excluded, encodesEach);
   }
 
   private constructor(

@@ -1,4 +1,3 @@
-import { concatBytes } from '../encoding/concat-bytes.js';
 import { RefusedError } from '../errors.js';
 import { formatThrown } from './apply-errors.js';
 import { detach } from './values/copy-out.js';
@@ -18,7 +17,6 @@ const MAX_MESSAGE_CHARACTERS = 4096;
 
 const codec = VALUE_CODECS.now.command;
 const [encoder, decoder] = [new TextEncoder(), new TextDecoder()];
-const SEPARATOR = Uint8Array.of(0);
 
 type Properties = Record<string, unknown>;
 
@@ -32,12 +30,16 @@ export const suspendStackTraces = (): (() => void) => {
 
 /** Encodes the error that a command threw at the position `where`. Call it before the rollback, because the error may refer to the state. */
 export const encodeThrown = (where: string, thrown: unknown): Uint8Array => {
-  const message = encoder.encode(`the state machine threw at ${where}, so this command has no effect: ${formatThrown(thrown)}`);
+  const message = `the state machine threw at ${where}, so this command has no effect: ${formatThrown(thrown)}`;
   try {
-    return concatBytes([message, SEPARATOR, encodeProperties(propertiesOf(thrown))]);
+    const properties = encodeProperties(propertiesOf(thrown));
+    // The zeros reserve the space for the separator and the properties, which saves an allocation.
+    const bytes = encoder.encode(message + '\0'.repeat(1 + properties.length));
+    bytes.set(properties, bytes.length - properties.length);
+    return bytes;
   } catch {
     // A getter of the error has thrown.
-    return message;
+    return encoder.encode(message);
   }
 };
 

@@ -3,7 +3,7 @@ import type { Mutant } from './mutant.js';
 /*
  * These guards have no mutant, because no simulated history violates an invariant without them:
  * - Which learner replies (`replyBelow`): the outcome is the same at every learner.
- * - `next >= replica.next` in `catchUp`, `next <= replica.next` in `offered`, and `evictBelow`: they save work.
+ * - `next >= replica.next` in `catchUp`, `next <= replica.next` in `onOffer`, and `evictBelow`: they save work.
  * - The transfer number: a late fragment would have to come from the same donor, and have exactly the expected index. The snapshot transfer
  *   tests in test/simulation cover it.
  * - The cut number: the donor would have to restart during a transfer, and then receive an old request (1 in 23,000 histories).

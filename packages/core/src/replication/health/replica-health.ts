@@ -5,13 +5,13 @@ import { type Evidence, HEALTHY, type Health, isTrusted, isVerified, needsSnapsh
 export interface HealthObserver {
   now(): number;
   /** Throws if the node must stop at once. */
-  changed(health: Health, before: Health): void;
+  onHealthChanged(health: Health, before: Health): void;
 }
 
 /** The observer of a replica that belongs to no role, such as a copy. */
 const UNOBSERVED: HealthObserver = {
   now: () => 0,
-  changed: ({ status, error }) => {
+  onHealthChanged: ({ status, error }) => {
     if (status.state === 'failed') throw error;
   },
 };
@@ -54,6 +54,6 @@ export class ReplicaHealth {
     // These are fields rather than getters, because every slot reads them.
     const isServing = current.status.state === 'serving';
     Object.assign(this, { current, isServing, isTrusted: isTrusted(current), needsSnapshot: needsSnapshot(current) });
-    this.observer.changed(current, before);
+    this.observer.onHealthChanged(current, before);
   }
 }

@@ -17,9 +17,9 @@ const ABSENT = Symbol('nothing');
  * else differs, because it is rarely the root cause.
  */
 export const firstDifference = (one: unknown, other: unknown): Difference | undefined =>
-  new Comparison('in any order').of(one, other, '') ?? new Comparison('in this order').of(one, other, '');
+  new DeepComparison('in any order').of(one, other, '') ?? new DeepComparison('in this order').of(one, other, '');
 
-class Comparison {
+class DeepComparison {
   /** The pairs that have been or are being compared. Tracked because a value may be cyclic. */
   readonly #visited = new Map<object, Set<object>>();
 

@@ -162,12 +162,18 @@ export const withThrownErrors = (
     if (fits) size += EXTENSION_HEADER_BYTES + length;
     return fits;
   });
-  const writer = new ByteWriter(size);
-  for (const [command, error] of fitting) writeExtension(writer, OutcomeCode.Error, command, error);
   const bytes = new Uint8Array(results.length + size);
-  bytes.set(results);
-  bytes.set(writer.bytes, results.length);
   const view = new DataView(bytes.buffer);
+  bytes.set(results);
+  let at = results.length;
+  // The layout is that of `writeExtension`, without its buffer for each error.
+  for (const [command, error] of fitting) {
+    bytes[at] = OutcomeCode.Error;
+    view.setUint32(at + 1, 4 + error.length);
+    view.setUint32(at + 5, command);
+    bytes.set(error, at + EXTENSION_HEADER_BYTES);
+    at += EXTENSION_HEADER_BYTES + error.length;
+  }
   view.setUint32(1, view.getUint32(1) + fitting.length);
   return bytes;
 };

@@ -5,9 +5,9 @@ import { fillWhenPrinted, INSPECT, ProxyView } from './proxy-view.js';
 import { type Adopt, beginWrite, type Container } from './transaction.js';
 import { ValueIterator } from './value-iterator.js';
 
-class Placeholder extends Array<unknown> {
+class ArrayProxyTarget extends Array<unknown> {
   static {
-    fillWhenPrinted(Placeholder.prototype, (placeholder) => placeholder.#view.expose());
+    fillWhenPrinted(ArrayProxyTarget.prototype, (placeholder) => placeholder.#view.expose());
   }
 
   readonly #view: ArrayView;
@@ -39,7 +39,7 @@ const indexOf = (key: string): number => {
 /** Proxy handler that tracks the writes to an array in a replicated value. */
 export class ArrayView extends ProxyView<unknown[]> implements Container {
   protected createPlaceholder(): object {
-    return new Placeholder(this);
+    return new ArrayProxyTarget(this);
   }
 
   protected read(key: string | symbol): unknown {

@@ -66,14 +66,14 @@ export class LeafView implements Tracker {
   }
 
   #saveForCommand(transaction: Transaction): void {
-    const before = new LeafImage(this.leaf);
+    const before = new LeafBeforeImage(this.leaf);
     this.#savedAt = transaction.savepoints;
     transaction.onCommandRollback(() => before.restore());
   }
 
   #save(transaction: Transaction): void {
     const [outer, outerSavedAt] = [this.#savedIn, this.#savedAt];
-    const before = new LeafImage(this.leaf, transaction.slot === undefined ? undefined : OwnedObject.idOf(this.leaf));
+    const before = new LeafBeforeImage(this.leaf, transaction.slot === undefined ? undefined : OwnedObject.idOf(this.leaf));
     this.#savedIn = transaction;
     this.#savedAt = transaction.savepoints;
     transaction.preserve(this.leaf);
@@ -89,7 +89,7 @@ export class LeafView implements Tracker {
   }
 }
 
-class LeafImage implements BeforeImage {
+class LeafBeforeImage implements BeforeImage {
   readonly #image: Image;
 
   constructor(

@@ -79,8 +79,8 @@ export interface ManagedState<State> {
  * snapshots.
  */
 export interface SingleValue<State> extends ManagedState<State> {
-  /** Calls `command` with the state, which it may mutate, and returns its result. */
-  runCommand<Result>(command: (state: State) => Result): Result;
+  /** Calls `command` with the state, which it may mutate, and returns its result. `onRollback` gets an error outside a slot. */
+  runCommand<Result>(command: (state: State) => Result, onRollback?: (error: unknown) => void): Result;
   /** Runs a read, which leaves the state unchanged. `name` identifies the read in the report if it tries to write. */
   runQuery<Answer>(query: (state: State) => Answer, name: () => string): Answer;
   /** True if any command is known to have written to the state. */

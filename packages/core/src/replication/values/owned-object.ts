@@ -24,7 +24,8 @@ export const RAW = Symbol('raw');
 
 export const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
 
-class Identity {
+/** Returns its argument from `new`, so that a subclass adds its private fields to an existing object. */
+class PrivateFieldTarget {
   constructor(target: object) {
     // biome-ignore lint/correctness/noConstructorReturn: the subclass then adds its private fields to `target`.
     return target;
@@ -35,7 +36,7 @@ class Identity {
  * Marks the objects that belong to a replicated value. Private fields are invisible to programs and, unlike a `WeakMap` with millions of
  * keys, never pause the process to rehash.
  */
-export class OwnedObject extends Identity {
+export class OwnedObject extends PrivateFieldTarget {
   /** The `Tracker` that intercepts access to this object or, until the first access, the function that creates it. */
   #tracker: Tracker | TrackerFactory;
   #mayBeShared = false;

@@ -4,9 +4,9 @@ import { fillWhenPrinted, INSPECT, ProxyView } from './proxy-view.js';
 import { activeTransaction } from './transaction.js';
 import { Table } from './transactional-container.js';
 
-class Placeholder {
+class RecordProxyTarget {
   static {
-    fillWhenPrinted(Placeholder.prototype, (placeholder) => placeholder.#view.expose());
+    fillWhenPrinted(RecordProxyTarget.prototype, (placeholder) => placeholder.#view.expose());
   }
 
   readonly #view: RecordView;
@@ -26,7 +26,7 @@ export class RecordView extends ProxyView<Record<string | symbol, unknown>> {
   table: Table | undefined;
 
   protected createPlaceholder(): object {
-    return new Placeholder(this);
+    return new RecordProxyTarget(this);
   }
 
   protected read(key: string | symbol): unknown {

@@ -115,17 +115,21 @@ export class TrackedValue {
   run(command: (value: unknown) => unknown): unknown {
     const slot = this.#slot as Transaction;
     const outer = slot.enter();
+    // There is no `catch`, because throwing an error again costs V8 as much as throwing it first.
+    let isAdopted = false;
     try {
       const result = command(expose(this.#root));
       if (slot.hasStored()) this.#adopt(slot, this.policy);
+      isAdopted = true;
       return detach(result);
-    } catch (error) {
-      // Replace the outside objects that the command stored with tracked copies, even though it threw. A user's wrapper around the state
-      // machine may catch the error and let the slot commit.
-      if (slot.hasStored()) this.#adopt(slot, {});
-      throw error;
     } finally {
-      slot.leave(outer);
+      try {
+        // Replace the outside objects that the command stored with tracked copies, even though it threw. A user's wrapper around the state
+        // machine may catch the error and let the slot commit.
+        if (!isAdopted && slot.hasStored()) this.#adopt(slot, {});
+      } finally {
+        slot.leave(outer);
+      }
     }
   }
 

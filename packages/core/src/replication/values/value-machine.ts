@@ -107,19 +107,17 @@ export const valueMachine = <State, Command, Result, Query, Answer>(
     if (!managed.hasChanged) reducerWarning.check(state, command, result);
     return result;
   };
+  let latestUndo: typeof nextUndo;
+  const onRollback = (error: unknown): void => {
+    if (latestUndo !== undefined) latestUndo.isNeeded = false;
+    warnOnce(`threw ${formatThrown(error)}`, `a command threw and had no effect: ${formatThrown(error).slice(0, -1)}`);
+  };
   const execute = (command: Command, at: At): Result => {
     latestCommand = command;
     if (latestAt !== at) latestAt = at;
-    const requested = nextUndo;
+    latestUndo = nextUndo;
     nextUndo = undefined;
-    try {
-      return managed.runCommand(applyLatest);
-    } catch (error) {
-      if (!managed.hasRolledBack(error)) throw error;
-      if (requested !== undefined) requested.isNeeded = false;
-      warnOnce(`threw ${formatThrown(error)}`, `a command threw and had no effect: ${formatThrown(error).slice(0, -1)}`);
-      throw error;
-    }
+    return managed.runCommand(applyLatest, onRollback);
   };
   const undoOf = (create: NonNullable<typeof undo>, command: Command): (() => void) => {
     const request = { isNeeded: true };

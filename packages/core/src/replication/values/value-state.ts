@@ -138,7 +138,7 @@ export class ValueState<State> implements ManagedState<State> {
     const state = this.#current();
     if (!(state instanceof TrackedValue)) return undefined;
     state.begin(slot);
-    return new ValueSlot(state, this.#resetContexts);
+    return new ValueSlotTransaction(state, this.#resetContexts);
   }
 
   hasRolledBack(error: unknown): boolean {
@@ -147,15 +147,15 @@ export class ValueState<State> implements ManagedState<State> {
 
   readonly #resetContexts = (state: TrackedValue): void => resetContexts(this.#toCommandState(expose(state.root)));
 
-  runCommand<Result>(command: (state: State) => Result): Result {
+  runCommand<Result>(command: (state: State) => Result, onRollback?: (error: unknown) => void): Result {
     const state = this.#state;
     // Fast path for all commands of a slot, which is small enough for V8 to inline.
     if (state instanceof TrackedValue && state.isInSlot && !this.#isPristine && !this.#isEntries && this.isTracked)
       return state.run(command as (root: unknown) => Result) as Result;
-    return this.#runCommand(command);
+    return this.#runCommand(command, onRollback);
   }
 
-  #runCommand<Result>(command: (state: State) => Result): Result {
+  #runCommand<Result>(command: (state: State) => Result, onRollback: ((error: unknown) => void) | undefined): Result {
     const state = this.#current();
     if (this.#isPristine && this.#isFormatless) this.#copier.warnIfFormatless();
     this.#isPristine = false;
@@ -171,6 +171,7 @@ export class ValueState<State> implements ManagedState<State> {
     } catch (error) {
       state.rollback();
       this.#rolledBack = { error };
+      onRollback?.(error);
       throw error;
     }
   }
@@ -335,7 +336,7 @@ export class ValueState<State> implements ManagedState<State> {
 }
 
 /** The open transaction of a slot on a tracked value. */
-class ValueSlot implements SlotTransaction {
+class ValueSlotTransaction implements SlotTransaction {
   constructor(
     private readonly state: TrackedValue,
     private readonly onRollback: (state: TrackedValue) => void,

@@ -118,8 +118,8 @@ export class ApplyErrorHandler {
   }
 
   /** Timer handler during a repair: stops the node if no replica can execute the next batch. */
-  checkDonors(): void {
-    this.#donorPoll?.checkDonors();
+  failIfAllPeersThrow(): void {
+    this.#donorPoll?.failIfAllPeersThrow();
   }
 
   /** Timer handler: repeats the request for a verdict. */

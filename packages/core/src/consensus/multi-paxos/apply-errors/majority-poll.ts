@@ -67,7 +67,7 @@ export class MajorityPoll extends Poll<Pick<ThrowReport, 'found'> & Partial<Thro
   }
 
   /** Call periodically if the batch throws despite its verdict. Stops the node if all peers throw too, because no snapshot will come. */
-  checkDonors(): void {
+  failIfAllPeersThrow(): void {
     if (this.ageMs >= DONOR_TIMEOUT_MS && this.shared.replica.health.isTrusted) {
       this.shared.sendToLearners({ ...this.ownReport, found: true });
       if (this.#doAllThrow) this.fail(threwEverywhereError);

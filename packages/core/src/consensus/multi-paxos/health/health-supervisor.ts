@@ -40,7 +40,7 @@ export class HealthSupervisor implements HealthObserver {
   }
 
   /** Sends the results of the slot just executed, or withholds them until the slot is verified. */
-  reply(proposer: Address, reply: Reply): void {
+  sendOrWithholdReply(proposer: Address, reply: Reply): void {
     const { context, effects, roster, replica, self } = this.shared;
     // Spec rule "reply: the slot is verified"
     if (replica.health.isVerified(replica.next)) return effects.send(proposer, reply);
@@ -49,7 +49,7 @@ export class HealthSupervisor implements HealthObserver {
     if (roster.runsRole(self, 'leader')) effects.send(context.address('leader'), { kind: 'announceCommit' });
   }
 
-  changed(health: Health, before: Health): void {
+  onHealthChanged(health: Health, before: Health): void {
     const { effects, replica } = this.shared;
     const { status, record } = health;
     const isResumed = record !== before.record && record === this.record.repair;

@@ -181,7 +181,7 @@ export class ApplyLoop {
     // A verdict that was just found may have ended a suspicion or quarantine.
     // Spec rule "apply: the replica is serving"
     if (skipped === 'wait' || !health.isServing) return false;
-    if (isBatch && skipped === undefined && !this.guard.admits()) return false;
+    if (isBatch && skipped === undefined && !this.guard.mayExecuteNextBatch()) return false;
     const mark = this.replica.skippedBy(entry);
     if (mark !== undefined && !this.throws.agreesWithMark(mark)) return false;
     let outcome: ReturnType<Replica['execute']>;

@@ -122,7 +122,7 @@ export class LogLearner {
 
   /** Sends the results of a batch, once the replica's health allows it. */
   protected sendResults(proposer: Address, reply: Reply): void {
-    this.parts.supervisor.reply(proposer, reply);
+    this.parts.supervisor.sendOrWithholdReply(proposer, reply);
   }
 
   /** Returns false if a linearizable query must wait although the slots below its read index are executed. */
@@ -207,11 +207,11 @@ export class LogLearner {
   }
 
   snapshotOffer({ next }: SnapshotOffer, peer: Address): void {
-    this.#installer.offered(next, peer);
+    this.#installer.onOffer(next, peer);
   }
 
   snapshotFragment(fragment: SnapshotFragment, peer: Address): void {
-    this.#installer.received(fragment, peer);
+    this.#installer.onFragment(fragment, peer);
   }
 
   snapshotSize(message: SnapshotSize, peer: Address): void {
@@ -224,7 +224,7 @@ export class LogLearner {
 
   repairTimer(): void {
     this.parts.repair.poll();
-    this.parts.applyLoop.throws.checkDonors();
+    this.parts.applyLoop.throws.failIfAllPeersThrow();
   }
 
   catchUpTimer(): void {

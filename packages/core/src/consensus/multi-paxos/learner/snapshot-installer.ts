@@ -27,13 +27,13 @@ export class SnapshotInstaller {
     else catchUp.abandonSnapshot();
   }
 
-  offered(next: number, peer: Address): void {
+  onOffer(next: number, peer: Address): void {
     const { replica, catchUp, repair, finalSnapshot } = this.learner;
     repair.peerReached(next, peer);
     if (replica.health.isTrusted && !replica.health.needsSnapshot && !finalSnapshot.isFrozen) catchUp.onSnapshotOffer(next, peer);
   }
 
-  received(fragment: SnapshotFragment, peer: Address): void {
+  onFragment(fragment: SnapshotFragment, peer: Address): void {
     const { replica, catchUp, repair, finalSnapshot } = this.learner;
     const { health } = replica;
     repair.checkDamage();

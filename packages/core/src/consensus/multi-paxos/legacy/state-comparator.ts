@@ -41,8 +41,8 @@ export class LegacyStateComparison {
     this.#current = undefined;
   }
 
-  received(fragment: SnapshotFragment, node: string): void {
-    this.#current?.comparator?.received(fragment, node);
+  onFragment(fragment: SnapshotFragment, node: string): void {
+    this.#current?.comparator?.onFragment(fragment, node);
   }
 
   /** Timer handler. */
@@ -145,9 +145,9 @@ class StateComparator {
     for (const other of this.#readable) other.requestNext();
   }
 
-  received(fragment: SnapshotFragment, node: string): void {
+  onFragment(fragment: SnapshotFragment, node: string): void {
     const sender = this.#readable.find((other) => other.node === node);
-    if (sender !== undefined) this.#try(sender, () => sender.received(fragment));
+    if (sender !== undefined) this.#excludeOnError(sender, () => sender.onFragment(fragment));
   }
 
   /**
@@ -159,7 +159,7 @@ class StateComparator {
     const complete = this.#readable.filter(({ isComplete }) => isComplete);
     const slot = Math.max(this.own.next, ...complete.map(({ replica }) => replica.next));
     if (!this.#advanceTo(this.own, slot)) return undefined;
-    const advanced = complete.filter((other) => this.#try(other, () => this.#advanceTo(other.replica, slot)) === true);
+    const advanced = complete.filter((other) => this.#excludeOnError(other, () => this.#advanceTo(other.replica, slot)) === true);
     if (this.#cached?.slot !== slot || this.#cached.states !== advanced.length)
       this.#cached = { slot, states: advanced.length, verdict: this.#compare(advanced) };
     return this.#cached.verdict;
@@ -204,7 +204,7 @@ class StateComparator {
    * Runs `work`, in which application code reads another learner's `state`. Another program version may have written that state, so an
    * exception only excludes it from the comparison.
    */
-  #try<Result>(state: PeerStateFetcher, work: () => Result): Result | undefined {
+  #excludeOnError<Result>(state: PeerStateFetcher, work: () => Result): Result | undefined {
     try {
       return work();
     } catch {

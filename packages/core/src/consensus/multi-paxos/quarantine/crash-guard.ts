@@ -109,7 +109,7 @@ export class CrashGuard {
   }
 
   /** True if the batch in the next slot may run now. Otherwise the learner is woken when it may. */
-  admits(): boolean {
+  mayExecuteNextBatch(): boolean {
     const slot = this.shared.replica.next;
     // The stored digest shows that a later entry (a skip mark) cancels commands of this batch. Wait for that entry, although this node has
     // no vote for it.
@@ -126,7 +126,7 @@ export class CrashGuard {
       return true;
     if (this.#attempt === 'open') return !this.record.isWriting && this.record.attempt.slot === slot;
     if (this.#recordsSlot(slot)) {
-      if (this.#hasFailedReplay && this.#isQuiet()) return false;
+      if (this.#hasFailedReplay && this.#isInQuietPeriod()) return false;
       this.#lock.acquire(this.shared.context.self);
       this.#attempt = 'open';
       this.write({ stage: 'attempting', slot, attempts: slot === this.#retried ? this.recovered.attempts + 1 : 1 });
@@ -211,7 +211,7 @@ export class CrashGuard {
     this.write(REPLAYING);
   }
 
-  #isQuiet(): boolean {
+  #isInQuietPeriod(): boolean {
     const now = this.shared.context.now();
     this.#quietUntil ??= now + Math.round(QUIET_PERIOD_MS * (1 + this.shared.context.random.uint32() / 2 ** 32));
     if (now >= this.#quietUntil) return false;

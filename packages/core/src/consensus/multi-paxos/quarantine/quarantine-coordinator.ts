@@ -51,15 +51,15 @@ export class QuarantineCoordinator {
   /** Detects the start or end of a quarantine. Call after executing entries. */
   update(): void {
     const { quarantinedSlot: slot, throwing } = this.guard;
-    if (this.#quarantine !== undefined && this.#quarantine.batch.slot !== slot) this.#end(this.#quarantine.batch);
+    if (this.#quarantine !== undefined && this.#quarantine.batch.slot !== slot) this.#endQuarantine(this.#quarantine.batch);
     const entry = slot === undefined || this.#quarantine !== undefined ? undefined : this.log.entryAt(slot);
     if (slot === undefined) return;
-    if (entry !== undefined) this.#begin(slot, entry);
+    if (entry !== undefined) this.#beginQuarantine(slot, entry);
     if (this.#quarantine !== undefined && this.guard.quarantinedSlot !== undefined)
       this.shared.replica.health.report({ kind: 'halted', cause: throwing?.cause ?? 'crashed', slot, reason: this.#quarantine.reason });
   }
 
-  #begin(slot: number, { payload }: Entry): void {
+  #beginQuarantine(slot: number, { payload }: Entry): void {
     const { context, effects, replica } = this.shared;
     const [commands, each] = [replica.describe(payload), replica.describeEach(payload)];
     const threw = this.guard.throwing && formatThrown(this.guard.throwing.threw[0].cause);
@@ -79,7 +79,7 @@ export class QuarantineCoordinator {
   poll(): void {
     if (this.#quarantine === undefined) return;
     const { slot } = this.#quarantine.batch;
-    this.#advance();
+    this.#advanceSkip();
     if (this.#skip === undefined && this.#retryInMs === 0) this.guard.retry();
     const { phase, commands = [] } = this.#skip ?? {};
     if (phase === 'marking') this.shared.sendToLeaders({ kind: 'cancelBatch', slot, commands });
@@ -88,11 +88,11 @@ export class QuarantineCoordinator {
   }
 
   onStatusRequest({ slot, promise }: BatchStatusRequest, node: string): void {
-    if (promise) this.#promise(slot);
+    if (promise) this.#promiseNotToRetry(slot);
     this.shared.sendToLearners({ kind: 'stanceIs', slot, stance: this.#ownBatchStatus(slot) }, [node]);
   }
 
-  #promise(slot: number): void {
+  #promiseNotToRetry(slot: number): void {
     const { quarantinedSlot, record } = this.guard;
     // Spec rule "pledge: it has quarantined the batch"
     if (slot === quarantinedSlot && record.attempt.stage !== 'promised') this.guard.write({ ...record.attempt, stage: 'promised', slot });
@@ -101,7 +101,7 @@ export class QuarantineCoordinator {
   onStatusResponse({ slot, stance }: BatchStatusResponse, node: string): void {
     if (slot !== this.#quarantine?.batch.slot || this.#skip?.phase === 'marking') return;
     this.#poll.set(node, stance);
-    if (this.#advance()) this.poll();
+    if (this.#advanceSkip()) this.poll();
     if (stance === 'running') this.#lastActivity = this.shared.context.now();
     if (stance !== 'executed') return;
     // This node may have died for another reason, and the batch can no longer be skipped.
@@ -135,7 +135,7 @@ export class QuarantineCoordinator {
   }
 
   /** Advances a skip as far as the other replicas' responses allow. Returns true if it entered a new phase. */
-  #advance(): boolean {
+  #advanceSkip(): boolean {
     const skip = this.#skip;
     if (skip === undefined || skip.phase === 'marking') return false;
     const refuse = (outcome: SkipOutcome['outcome'], reason: string): false => {
@@ -167,7 +167,7 @@ export class QuarantineCoordinator {
     if (typeof cancelled === 'string')
       return refuse('bad commands', `the rest of the batch cannot be tried on a copy of the state: ${cancelled} Skip the whole slot`);
     this.#skip = { ...skip, phase: 'promising', commands: cancelled, answered: [...this.#poll.keys()] };
-    this.#promise(skip.slot);
+    this.#promiseNotToRetry(skip.slot);
     return true;
   }
 
@@ -191,7 +191,7 @@ export class QuarantineCoordinator {
     }
   }
 
-  #end({ slot, commands }: Pick<QuarantinedBatch, 'slot' | 'commands'>): void {
+  #endQuarantine({ slot, commands }: Pick<QuarantinedBatch, 'slot' | 'commands'>): void {
     const isSkipped = slot < this.shared.replica.next && this.shared.replica.passed.has(slot);
     if (isSkipped) this.shared.context.logger.warn(`slot ${slot} (${commands}) was skipped: the cancelled commands have no effect`);
     if (this.#skip !== undefined)

@@ -52,7 +52,7 @@ export class ReplayCheck extends SlotDigests {
     if (digest.slot < this.end) {
       const verdict = this.compare(digest);
       if (verdict === 'same' || verdict === 'unknown') return;
-      if (verdict !== 'superseded' && !this.#accepts(digest.slot, describeMismatch(this.shared.replica, entry, verdict))) return;
+      if (verdict !== 'superseded' && !this.#reportMismatch(digest.slot, describeMismatch(this.shared.replica, entry, verdict))) return;
       this.discardFrom(digest.slot);
     }
     if (digest.results === 0 && !digest.writes) return;
@@ -61,7 +61,7 @@ export class ReplayCheck extends SlotDigests {
   }
 
   /** Reports a differing replay. Returns false if that fails the replica. */
-  #accepts(slot: number, mismatch: string): boolean {
+  #reportMismatch(slot: number, mismatch: string): boolean {
     const { context, effects, replica } = this.shared;
     if (this.changedReplay !== 'accept') {
       replica.discardUncommitted();

@@ -41,13 +41,12 @@ export class DivergenceHandler {
   /** The running comparison. `at` is the position after its mark, or 0 until that is executed. `next` is the replica's last known position. */
   #comparison: { readonly at: number; readonly next: number; readonly progressedAt: number } | undefined;
 
-  /** `admitVote` calls `count` if these voters may outvote this replica. */
   constructor(
     private readonly shared: HealthContext,
     private readonly log: RecentLog,
     private readonly hasher: StateHasher,
     private readonly auditMs: number,
-    private readonly admitVote: (voters: readonly string[], count: () => void) => void,
+    private readonly mayBeOutvotedBy: (voters: readonly string[], at: number) => boolean,
   ) {
     this.hashes = new DigestTable(shared.roster, MAX_HASHES_PER_LEARNER);
     this.#values = new DigestTable(shared.roster, 2);
@@ -101,7 +100,7 @@ export class DivergenceHandler {
     const { context, effects, replica, retryMs } = this.shared;
     const { at, next, progressedAt } = this.#comparison;
     if (at === 0 ? replica.next > next : this.hasher.isBusy) this.#noteProgress(at);
-    else if (context.now() - progressedAt >= TIMEOUT_MS) return this.#end('unknown');
+    else if (context.now() - progressedAt >= TIMEOUT_MS) return this.#endComparison('unknown');
     if (at === 0) this.shared.sendToLeaders(MARK_REQUEST);
     else this.#sendHash(at, true);
     effects.startTimer('comparison', retryMs, { kind: 'comparisonTimer' });
@@ -128,8 +127,8 @@ export class DivergenceHandler {
     const [other = self] = groups.find((nodes) => !nodes.includes(self)) ?? [];
     const difference = verdict === 'majority' ? '' : describeDifference(this.#values.of(self).at(at), this.#values.of(other).at(at), other);
     const dispute = this.#dispute ?? { kind: 'contradicted', from: at - 1, to: at - 1, others: [], most: 'differed earlier' };
-    if (verdict === 'minority') return this.admitVote(majority ?? [], () => this.conclude(verdict, dispute, majority, difference));
-    if (at === this.#comparison?.at) this.#end(verdict, difference);
+    if (verdict !== 'minority' && at === this.#comparison?.at) this.#endComparison(verdict, difference);
+    if (verdict === 'minority' && this.mayBeOutvotedBy(majority ?? [], at)) this.conclude(verdict, dispute, majority, difference);
     const reason = `the contents of ${voters.join(', ')} differ at slot ${at}, and no majority agrees, so no node is repaired. Take a backup from each, and restore the correct one`;
     if (verdict === 'split' && replica.repair) this.shared.reportDifference(reason, 'contents');
   }
@@ -140,7 +139,7 @@ export class DivergenceHandler {
     if (digest !== undefined) this.shared.sendToLearners({ kind: 'stateDigest', at, digest, value, wantsReply }, nodes);
   }
 
-  #end(verdict: StateVerdict, difference?: string): void {
+  #endComparison(verdict: StateVerdict, difference?: string): void {
     const dispute = this.#dispute;
     this.#dispute = this.#comparison = undefined;
     if (dispute !== undefined && dispute.most !== 'differed earlier') this.conclude(verdict, dispute, dispute.others, difference);

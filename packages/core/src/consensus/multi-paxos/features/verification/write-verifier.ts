@@ -47,8 +47,6 @@ export class WriteVerifier {
   readonly #reports = new Map<string, ChecksumReport>();
   readonly #startedAt: number;
   readonly #health: ReplicaHealth;
-  /** Another detector's vote against this replica. It counts once the voters hold the verified writes up to position `needs`. */
-  #vote: { readonly voters: readonly string[]; readonly needs: number; readonly count: () => void } | undefined;
   /** The latest durable position of this replica, as reported to the peers. */
   #recorded: ChecksumAt | undefined;
   /** The position whose record is being written, if any. */
@@ -89,7 +87,7 @@ export class WriteVerifier {
     this.log = new ChecksumLog();
     this.#checksums = new DigestTable(this.shared.roster, MAX_CHECKSUMS);
     for (const node of this.#reports.keys()) if (!this.shared.peers.includes(node)) this.#reports.delete(node);
-    this.#vote = this.#recorded = this.#syncing = undefined;
+    this.#recorded = this.#syncing = undefined;
     this.#standing = standing;
     this.#reportVerified();
     this.shared.sendToLearners(this.#report);
@@ -145,28 +143,27 @@ export class WriteVerifier {
   update(): void {
     if (!this.#health.isTrusted) return;
     const { context, effects, roster, replica, self } = this.shared;
-    this.#record();
+    this.#persistChecksums();
     const peers = this.#peers;
     const quorum = this.#quorumOf(peers);
     const ends = [...peers.map(({ agreedEnd }) => agreedEnd), ...(roster.learners.includes(self) ? [this.#recorded?.next ?? 0] : [])];
     // Spec rule "verify: a majority has recorded the same digest"
     const agreedEnd = ends.sort((a, b) => b - a)[quorum - 1] ?? 0;
     const overruling = this.host.exchange.cannotVerify ? [] : this.#overrulingPeers(agreedEnd);
-    if (overruling.length > 0) return this.#repair(overruling, false);
-    if (agreedEnd > this.log.verifiedEnd) this.#advance(agreedEnd);
+    if (overruling.length > 0) return this.#repairFrom(overruling, false);
+    if (agreedEnd > this.log.verifiedEnd) this.#advanceVerifiedEnd(agreedEnd);
     const differing = peers.filter(({ differsAt }) => differsAt !== undefined);
     if (differing.length > ends.length - quorum || differing.some(({ standing }) => standing === 'waived')) this.#breakTie(peers);
-    else this.#setStanding('verifiable');
+    else this.#announceStanding('verifiable');
     this.#reportVerified();
     this.#waitingSince = this.#health.isVerified(replica.next) ? undefined : (this.#waitingSince ?? context.now());
-    this.#decideVote();
     if (this.#isTimerRunning || (this.#waitingSince === undefined && !this.#isOutnumbered)) return;
     this.#isTimerRunning = true;
     effects.startTimer('verification', this.shared.retryMs, { kind: 'verificationTimer' });
   }
 
   /** Makes the current position durable and reports it, if it includes slots that need verification. (rule 1) */
-  #record(): void {
+  #persistChecksums(): void {
     const [last] = this.log.changes(this.log.end - 1);
     if (last === undefined || last.next === this.#recorded?.next || this.#syncing !== undefined || this.host.isUnsaved()) return;
     const { next = 0, checksum } = this.#recorded ?? {};
@@ -190,7 +187,7 @@ export class WriteVerifier {
     return availableMajority(roster, down, behind);
   }
 
-  #advance(verifiedEnd: number): void {
+  #advanceVerifiedEnd(verifiedEnd: number): void {
     const isFirstOfCopy = this.log.verifiedEnd === 0 && this.#health.current.loadedEnd > 0 && !this.host.isUnsaved();
     this.log.verified(verifiedEnd);
     [this.#hasVerified, this.#waitingSince] = [true, undefined];
@@ -219,24 +216,24 @@ export class WriteVerifier {
 
   /** Once all learners are outnumbered, and know each other's checksums, the highest verified position wins. (rules 5 and 7) */
   #breakTie(peers: readonly Peer[]): void {
-    if (this.#standing === 'waived' || peers.some(({ standing }) => standing === 'waived')) return this.#waive();
-    this.#setStanding(peers.every(({ standing }) => standing === 'outnumbered' || standing === 'ranked') ? 'ranked' : 'outnumbered');
+    if (this.#standing === 'waived' || peers.some(({ standing }) => standing === 'waived')) return this.#waiveVerification();
+    this.#announceStanding(peers.every(({ standing }) => standing === 'outnumbered' || standing === 'ranked') ? 'ranked' : 'outnumbered');
     if (!peers.every(({ standing }) => standing === 'ranked')) return;
     const ranking = [...peers, { node: this.shared.self, verifiedEnd: this.log.verifiedEnd, differsAt: undefined }];
     const [winner] = ranking.sort((a, b) => (b.verifiedEnd ?? 0) - (a.verifiedEnd ?? 0) || (a.node < b.node ? -1 : 1));
     if (winner?.differsAt === undefined) return;
-    if (this.#hasLostTieBreak && isOutOfRepairs(this.#health.current, this.shared.context.now())) this.#waive();
-    else this.#repair([winner.node], true);
+    if (this.#hasLostTieBreak && isOutOfRepairs(this.#health.current, this.shared.context.now())) this.#waiveVerification();
+    else this.#repairFrom([winner.node], true);
   }
 
-  #setStanding(standing: Standing): void {
+  #announceStanding(standing: Standing): void {
     if (standing === this.#standing) return;
     this.#standing = standing;
     this.shared.sendToLearners(this.#report);
     if (standing === 'outnumbered') this.shared.sendToLearners(this.host.exchange.request);
   }
 
-  #repair(donors: readonly string[], isTieBreak: boolean): void {
+  #repairFrom(donors: readonly string[], isTieBreak: boolean): void {
     this.#hasLostTieBreak = isTieBreak;
     const reason = isTieBreak
       ? `${this.shared.roster.learners.toSorted().join(', ')} all diverged from each other at ${this.#disputedSlots}, so a command was changed, or uses a clock or randomness. This node may lack acknowledged writes`
@@ -244,32 +241,24 @@ export class WriteVerifier {
     this.#health.report({ kind: 'confirmed', cause: 'outvoted', slot: this.log.verifiedEnd, reason, donors });
   }
 
-  #waive(): void {
+  #waiveVerification(): void {
     if (this.#standing === 'waived') return;
-    this.#setStanding('waived');
+    this.#announceStanding('waived');
     const reason = `${this.shared.roster.learners.toSorted().join(', ')} wrote different data in ${this.#disputedSlots}, and no majority agrees. All keep running, but acknowledged writes are no longer verified. Check that all nodes run the same program, and that its commands are deterministic`;
     this.shared.reportDifference(reason, 'waived');
   }
 
   /**
-   * Calls `count` for another detector's vote against this replica, once all `voters` are known to hold the writes that it has verified.
-   * Any other vote may be stale, and would replace acknowledged writes. It is dropped, and the checksums decide. (rule 9)
+   * Returns true if another detector's vote against this replica at position `at` counts, because all `voters` hold the writes that it had
+   * verified there. Any other vote may be stale, and would replace acknowledged writes, so the checksums decide instead. (rule 9)
    */
-  admitVote(voters: readonly string[], count: () => void): void {
-    if (this.#isWaived) return count();
-    const vote = (this.#vote = { voters, needs: Math.min(this.log.verifiedEnd, this.#health.requiredEnd), count });
-    this.#decideVote();
-    if (this.#vote === vote) this.shared.sendToLearners(this.host.exchange.request);
-  }
-
-  #decideVote(): void {
-    if (this.#vote === undefined) return;
-    const { voters, needs, count } = this.#vote;
-    const peers = voters.map((node) => this.#compareWith(node));
-    const isStale = this.#isOutnumbered || peers.some(({ standing }) => standing === 'repairing');
-    if (!isStale && peers.some(({ agreedEnd, verifiedEnd = 0 }) => Math.max(agreedEnd, verifiedEnd) < needs)) return;
-    this.#vote = undefined;
-    if (!isStale) count();
+  mayBeOutvotedBy(voters: readonly string[], at: number): boolean {
+    const needed = Math.min(at, this.log.verifiedEnd, this.#health.requiredEnd);
+    const holdsWrites = ({ standing, agreedEnd, verifiedEnd = 0 }: Peer) =>
+      standing !== 'repairing' && Math.max(agreedEnd, verifiedEnd) >= needed;
+    if (this.#isWaived || (!this.#isOutnumbered && voters.every((node) => holdsWrites(this.#compareWith(node))))) return true;
+    this.shared.sendToLearners(this.host.exchange.request);
+    return false;
   }
 
   /**
@@ -282,7 +271,7 @@ export class WriteVerifier {
   }
 
   /** Returns false if `node` must not catch up from this replica's snapshot, because a majority may have acknowledged other writes. */
-  mayDonate(node: string): boolean {
+  maySendSnapshotTo(node: string): boolean {
     if (this.#health.isVerified(this.shared.replica.next) || this.#reports.get(node)?.standing === 'repairing') return true;
     const { verifiedEnd } = this.log;
     const isUnverifiedCopy = this.log.at(verifiedEnd) === undefined && this.#health.current.loadedEnd > verifiedEnd;
