@@ -20,7 +20,7 @@ const executionOf = (commandMs = 0) => {
   const replica = replicaOf(machine);
   const snapshots = { executed: vi.fn(), size: 0 };
   const replay = { executed: vi.fn(), hasDigest: () => false };
-  const guard = { awaitsMark: false, isBlocking: false, admits: () => true, onBatchReturned: vi.fn(), replay };
+  const guard = { awaitsMark: false, isBlocking: false, mayExecuteNextBatch: () => true, onBatchReturned: vi.fn(), replay };
   const host = { isFrozen: () => false, sendResults: vi.fn(), executed: vi.fn(), recoversFrom: () => false };
   const shared = new HealthContext(t.context, t.effects, rosterOf(), DEFAULTS.retry, replica, () => false);
   const execution = new ApplyLoop(shared, DEFAULTS, snapshots, replay, guard as never, host);
@@ -74,7 +74,7 @@ test.each<[string, (bench: ReturnType<typeof executionOf>, isOn: boolean) => unk
       replica.health.report(isOn ? { kind: 'suspected', cause: 'outvoted', slot: 0, reason: '' } : { kind: 'cleared', cause: 'outvoted' }),
   ],
   ['the crash guard blocks', ({ guard }, isBlocking) => Object.assign(guard, { isBlocking })],
-  ['the crash guard does not admit the batch', ({ guard }, isOn) => Object.assign(guard, { admits: () => !isOn })],
+  ['the crash guard does not admit the batch', ({ guard }, isOn) => Object.assign(guard, { mayExecuteNextBatch: () => !isOn })],
   ['the final snapshot is being written', ({ host }, isOn) => Object.assign(host, { isFrozen: () => isOn })],
   ['the state machine is busy', ({ replica }, isOn) => vi.spyOn(replica, 'isBusy', 'get').mockReturnValue(isOn)],
 ])('a batch stays buffered while %s', (reason, set) => {

@@ -140,6 +140,16 @@ describe('a learner that others contradict', () => {
     expect(() => learner.stateDigest({ ...own, digest: 'other' }, c)).toThrow(expect.objectContaining({ code: 'ANSWERED_ALONE' }));
   });
 
+  test('serves again if the hashes are late, and stops once they show that its state differs', () => {
+    const { learner, gauges, clock, machine, own } = disputed();
+    Object.assign(machine, { digest: () => own.digest });
+    clock.now = 10_000;
+    learner.comparisonTimer();
+    expect(gauges.health).toEqual({ state: 'serving' });
+    learner.stateDigest({ ...own, digest: 'other' }, b);
+    expect(() => learner.stateDigest({ ...own, digest: 'other' }, c)).toThrow(expect.objectContaining({ code: 'ANSWERED_ALONE' }));
+  });
+
   test('stops on the evidence of the digests if the log never gets a mark', () => {
     const { learner, gauges, clock } = disputed(false);
     expect(gauges.health).toEqual({ state: 'serving' });

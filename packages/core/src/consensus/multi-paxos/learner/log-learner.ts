@@ -131,7 +131,7 @@ export class LogLearner {
   }
 
   /** Called after each executed slot. */
-  protected afterSlot(_entry: Entry): void {}
+  protected afterSlot(_entry?: Entry): void {}
 
   /** Called after a snapshot from another learner has replaced the state. */
   protected afterInstall(): void {
@@ -155,7 +155,7 @@ export class LogLearner {
    * Called when this replica starts to replace its state with a copy from another node. `isWrong` is true if the state is damaged or has
    * diverged.
    */
-  protected onRepairStart(isWrong: boolean): void {
+  protected onRepairStart(isWrong = true): void {
     if (isWrong) this.parts.donor.abortTransfers();
     if (isWrong && this.#hasStarted) this.parts.catchUp.abandonSnapshot();
     this.parts.repair.start();

@@ -17,9 +17,9 @@ const STATE_FETCH_TIMEOUT_MS = 2000;
 const POLL_INTERVAL_MS = 5;
 
 /** Settles a dispute in log formats 1 to 9, whose nodes may run releases that hash no state: fetches the others' states, if they are small. */
-export class LegacyStateComparison {
+export class StateComparator {
   /** `comparator` is undefined if the states cannot be compared. */
-  #current: { dispute: DigestMismatch; readonly comparator: StateComparator | undefined; readonly since: number } | undefined;
+  #current: { dispute: DigestMismatch; readonly comparator: FetchedStates | undefined; readonly since: number } | undefined;
 
   constructor(
     private readonly shared: HealthContext,
@@ -69,13 +69,13 @@ export class LegacyStateComparison {
     this.shared.effects.startTimer('doubt', POLL_INTERVAL_MS, { kind: 'doubtTimer' });
   }
 
-  #fetch(others: readonly string[]): StateComparator | undefined {
+  #fetch(others: readonly string[]): FetchedStates | undefined {
     const { context, effects, roster, replica } = this.shared;
     const [own, { another }] = [copyOf(replica), replica];
     if (own === undefined || another === undefined) return undefined;
     const kind = impliesCapability(replica.format, 'stateComparison') ? 'stateToCompare' : 'snapshotRequest';
     const states = others.map((node) => new PeerStateFetcher(context, effects, node, another(), kind));
-    const comparator = new StateComparator(own, states, majorityOf(roster), (slot) => this.log.entryAt(slot));
+    const comparator = new FetchedStates(own, states, majorityOf(roster), (slot) => this.log.entryAt(slot));
     comparator.requestFragments();
     return comparator;
   }
@@ -110,7 +110,7 @@ interface SameStateGroup {
  * Compares this learner's state with other learners' states, to decide which has diverged. It works on copies, and first replays the log on
  * them up to the slot of the furthest one, so the learners need not be at the same slot.
  */
-class StateComparator {
+class FetchedStates {
   /** The fetched states that have not failed to decode. */
   #readable: readonly PeerStateFetcher[];
   #stateDifference: StateDifference | undefined;

@@ -100,10 +100,22 @@ export class DivergenceHandler {
     const { context, effects, replica, retryMs } = this.shared;
     const { at, next, progressedAt } = this.#comparison;
     if (at === 0 ? replica.next > next : this.hasher.isBusy) this.#noteProgress(at);
-    else if (context.now() - progressedAt >= TIMEOUT_MS) return this.#endComparison('unknown');
+    else if (context.now() - progressedAt >= TIMEOUT_MS) return this.#onTimeout(at);
     if (at === 0) this.shared.sendToLeaders(MARK_REQUEST);
     else this.#sendHash(at, true);
     effects.startTimer('comparison', retryMs, { kind: 'comparisonTimer' });
+  }
+
+  /** Late hashes still count, and the detector asks for another mark. Without them, only digests that no hash could refute decide. */
+  #onTimeout(at: number): void {
+    const { self, replica } = this.shared;
+    const own = this.hashes.of(self).at(at);
+    const isContradicted = this.#dispute?.others.some((node) => (this.hashes.of(node).at(at) ?? own) !== own);
+    if (isContradicted || this.#dispute?.most !== 'answered otherwise' || !replica.digestLog.isStateHashCanonical)
+      return this.#endComparison('unknown');
+    this.#dispute = this.#comparison = undefined;
+    replica.health.report({ kind: 'cleared', cause: 'outvoted' });
+    this.shared.wake();
   }
 
   /** Counts a learner's hash of its state. */
