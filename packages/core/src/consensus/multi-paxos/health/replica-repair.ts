@@ -65,7 +65,7 @@ export class ReplicaRepair {
       if (!isMajority(donors.length, this.shared.roster)) return;
       this.#damage = undefined;
       health.report({ kind: 'confirmed', cause: 'damaged', slot: this.shared.replica.next, reason, donors });
-    } else if (this.#donors.includes(node) && !this.catchUp.isFetching) this.catchUp.fetchFrom(node, next);
+    } else if (this.#donors.includes(node) && !this.catchUp.isFetching) this.catchUp.fetchSnapshotFrom(node, next);
   }
 
   /** Returns false if a repair is unconfirmed, or needs a later snapshot than one of all slots below `next`. */

@@ -82,7 +82,7 @@ export class LearnerComponents {
     const shared = (this.shared = new HealthContext(context, effects, roster, options.retry, replica, () => this.snapshots.isDiskSpaceLow));
     this.record = new HealthRecord(shared);
     this.retained = { [Symbol.iterator]: () => [...this.record.retained, ...this.replay.retained(), ...hooks.featureRecords()].values() };
-    this.demand = new ReplicaDemand(context, effects, roster, options.retry, replica, () => {
+    this.demand = new ReplicaRetentionPolicy(context, effects, roster, options.retry, replica, () => {
       this.catchUp.requestFromNextPeer();
       // Report the progress before the pending change is repeated, so that it need not wait for another round.
       effects.startTimer('report', options.retry / 3, { kind: 'reportTimer' });

@@ -44,7 +44,7 @@ export class PeerStateFetcher {
 
   /** Adds a fragment. Throws the state machine's error if it cannot read the state. */
   onFragment(fragment: SnapshotFragment): void {
-    if (this.#isComplete || !this.#receiver.take(fragment)) return;
+    if (this.#isComplete || !this.#receiver.acceptFragment(fragment)) return;
     if (fragment.last) {
       this.#receiver.into.finish();
       this.#isComplete = true;

@@ -108,7 +108,7 @@ const threwBefore = ({ recovered, replay }: CrashGuard, slot: number): boolean =
 
 /** Returns the end of the log that this node found at startup. Infinite until the local acceptor reports it, since peers may be ready sooner. */
 const recoveredEnd = ({ roster, self }: HealthContext, { votedEnd }: CrashGuard): number =>
-  votedEnd ?? (roster.runs(self, 'acceptor') ? Number.POSITIVE_INFINITY : 0);
+  votedEnd ?? (roster.runsRole(self, 'acceptor') ? Number.POSITIVE_INFINITY : 0);
 
 /** Returns the poll about a batch that throws in the replica's log format, or undefined if the current rules apply. */
 export const legacyThrowPoll = (shared: HealthContext, batch: ThrowingBatch, guard: CrashGuard): MajorityPoll | undefined =>
