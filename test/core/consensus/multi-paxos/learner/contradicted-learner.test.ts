@@ -143,6 +143,7 @@ describe('a learner that others contradict', () => {
   test('serves again if the hashes are late, and stops once they show that its state differs', () => {
     const { learner, gauges, clock, machine, own } = disputed();
     Object.assign(machine, { digest: () => own.digest });
+    learner.digestsDiscarded();
     clock.now = 10_000;
     learner.comparisonTimer();
     expect(gauges.health).toEqual({ state: 'serving' });
