@@ -37,9 +37,6 @@ let active: Transaction | undefined;
 /** Returns the transaction of the running command or read. A single variable suffices, because both are synchronous. */
 export const activeTransaction = (): Transaction | undefined => active;
 
-/** Returns the digest of a key, in which an object of the replicated value is represented by its id. */
-const identityOf = (key: unknown): number => (typeof key === 'object' ? OwnedObject.idOf(key) : undefined) ?? digestOf(key);
-
 /**
  * Registers a write to an object of a replicated value, and returns the active transaction; call it before the write. Throws if no command
  * or read is running.
@@ -179,7 +176,8 @@ export class Transaction {
   }
 
   #digestOfTarget(raw: object | undefined, key: unknown): number {
-    return this.slot === undefined ? digestOf(key) : locationOf(OwnedObject.idOf(raw) ?? 0, identityOf(key));
+    if (this.slot === undefined) return digestOf(key);
+    return locationOf(OwnedObject.idOf(raw) ?? 0, (typeof key === 'object' ? OwnedObject.idOf(key) : undefined) ?? digestOf(key));
   }
 
   /**
