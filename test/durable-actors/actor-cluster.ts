@@ -1,14 +1,14 @@
 import { type Actor, type ActorContext, decorate, type Envelope, type Part } from '@synod/core';
 import type { ActorClasses, DurableActors, DurableActorsClient } from '@synod/durable-actors';
 import { filter, merge, Subject } from 'rxjs';
-import { type Item, packetCodec } from '../../packages/durable-actors/src/runtime/packets.js';
+import { type PacketItem, packetCodec } from '../../packages/durable-actors/src/runtime/packets.js';
 import { VirtualCluster, type VirtualClusterOptions } from '../support/virtual-cluster.js';
 
 /** A packet between the durable actors of two nodes. */
 export interface Intercepted {
   readonly from: string;
   readonly to: string;
-  readonly items: readonly Item[];
+  readonly items: readonly PacketItem[];
   /** Delivers the packet, or a duplicate of it, to the current incarnation of its node. */
   deliver(): void;
 }

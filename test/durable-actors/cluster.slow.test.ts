@@ -367,6 +367,19 @@ describe('the deadline', () => {
     expect(await account.deposit(1)).toBe(2);
   });
 
+  test.each([20, 250])('of %i ms is met exactly', async (deadline) => {
+    const { cluster, hooks, on } = start();
+    hooks.outside = () => never;
+    await on('a')('x').deposit(1);
+    const startedAt = cluster.scheduler.now();
+    let elapsedMs = 0;
+    on('a')
+      .call$('x', 'charge', [], { deadline })
+      .subscribe({ error: () => (elapsedMs = cluster.scheduler.now() - startedAt) });
+    await cluster.sleep(1000);
+    expect(elapsedMs).toBeCloseTo(deadline);
+  });
+
   test('refuses a call that no node has received', async () => {
     const { cluster, on } = start();
     cluster.crash('a', 'b', 'c').start('client');
@@ -400,7 +413,23 @@ test('a node that is short of memory refuses growth, and still reads and deletes
   isShort = true;
   await expect(on('a')('x').deposit(1)).rejects.toMatchObject({ code: 'OVERLOADED' });
   expect(await on('a')('x').balance()).toBe(1);
-  await on('a').delete('x');
+  // The deletion shares its command with some of the refused writes.
+  const outcomes = await Promise.allSettled([...KEYS.map((key) => on('a')(key).deposit(1)), on('a').delete('x')]);
+  expect(outcomes).toMatchObject([...KEYS.map(() => ({ reason: { code: 'OVERLOADED' } })), { status: 'fulfilled' }]);
+  expect(await on('a').state('x')).toBeUndefined();
+});
+
+test('concurrent turns on one node share a log command', async () => {
+  const { on, cluster } = start();
+  const keys = Array.from({ length: 90 }, (_, i) => `k${i}`);
+  const commands = () =>
+    cluster.running
+      .flatMap((id) => cluster.node(id).measures().counts)
+      .reduce((sum, { name, value }) => sum + (name === 'commands.done' ? value : 0), 0);
+  await Promise.all(keys.map((key) => on('a')(key).deposit(1)));
+  const before = commands();
+  await Promise.all(keys.map((key) => on('a')(key).deposit(1)));
+  expect(commands() - before).toBe(3);
 });
 
 test('the calls that wait on a node are bounded by its memory budget', async () => {

@@ -1,7 +1,8 @@
 import { explore, rulesOf, without } from '@synod/core/specification';
-import { commitModel, commitSpecification } from '@synod/durable-actors/specification';
 import { expect, test } from 'vitest';
 import { byTier } from '../support/tier.js';
+import { commitModel } from './specification/commit-model.js';
+import { commitSpecification } from './specification/commit-specification.js';
 
 const specification = commitSpecification(2, 2);
 const model = commitModel({ turns: 3, loads: byTier(2, 3) });

@@ -1,28 +1,27 @@
 import { RefusedError } from '@synod/core';
 import { expect, test } from 'vitest';
-import { failure, success } from '../../packages/durable-actors/src/outcome.js';
+import { encodeFailure, encodeSuccess } from '../../packages/durable-actors/src/outcome.js';
 import { ActorStore } from '../../packages/durable-actors/src/store/actor-store.js';
-import type { Commit, Posting } from '../../packages/durable-actors/src/store/commands.js';
-import { MAX_DEAD_LETTERS } from '../../packages/durable-actors/src/store/mailboxes.js';
+import type { Commit, Operation, OutgoingMessage } from '../../packages/durable-actors/src/store/commands.js';
+import { MAX_DEAD_LETTERS } from '../../packages/durable-actors/src/store/message-queues.js';
 
 const ACTOR = 'A/x';
-const FAILED = failure(new RefusedError('NOT_NOW', 'not now'));
+const FAILED = encodeFailure(new RefusedError('NOT_NOW', 'not now'));
 
 const commandCodec = new ActorStore().codecs.command;
 const recordIn = (store: ActorStore) => store.tables.actors.get(ACTOR);
 
-/** Applies a commit, through its codec. By default it is based on the current token, and has no effects. */
-const commit = (store: ActorStore, changes: Partial<Commit>, time = 0) => {
-  const command: Commit = {
-    ...{ kind: 'commit', actor: ACTOR, base: recordIn(store), writer: 1, outcome: success('') },
-    ...{ deletes: false, state: undefined, cancels: [], postings: [], call: undefined, message: undefined, retryInMs: undefined },
-    ...{ maxInboxMessages: 100_000, maxStoredBytes: 2 ** 40 },
-    ...changes,
-  } as Commit;
-  return store.apply(commandCodec.decode(commandCodec.encode(command)), { index: 0, time })[0];
+/** Applies operations as one command, through its codec, and returns their results. */
+const apply = (store: ActorStore, operations: Operation[], time = 0) => {
+  const command = { maxInboxMessages: 100_000, maxStoredBytes: 2 ** 40, operations };
+  return store.apply(commandCodec.decode(commandCodec.encode(command)), { index: 0, time })[2];
 };
 
-const posting = (id: string, delayMs?: number, key = id): Posting => ({ id, key, actor: ACTOR, method: 'm', args: '', delayMs });
+/** Applies a commit. By default it is based on the current token, and has no effects. */
+const commit = (store: ActorStore, changes: Partial<Commit>, time = 0) =>
+  apply(store, [{ kind: 'commit', actor: ACTOR, base: recordIn(store), writer: 1, outcome: encodeSuccess(''), ...changes }], time)[0];
+
+const message = (id: string, delayMs?: number, key = id): OutgoingMessage => ({ id, key, actor: ACTOR, method: 'm', args: '', delayMs });
 const textOf = (chunks: Iterable<Uint8Array>): string => Buffer.concat([...chunks]).toString();
 
 test('a pipelined commit fails if its predecessor lost to another owner with the same revision', () => {
@@ -31,6 +30,13 @@ test('a pipelined commit fails if its predecessor lost to another owner with the
   expect(commit(store, { base, writer: 2, state: 'b' })).toBe('done');
   expect(commit(store, { base, writer: 1, state: 'a' })).toBe('conflict');
   expect(commit(store, { base: { writer: 1, revision: base.revision + 1 }, writer: 1, state: 'aa' })).toBe('conflict');
+});
+
+test('the commits of one command succeed or fail separately', () => {
+  const store = new ActorStore();
+  const first: Commit = { kind: 'commit', actor: ACTOR, base: recordIn(store), writer: 1, outcome: encodeSuccess(''), state: 'a' };
+  const commits = [first, { ...first, writer: 2, state: 'b' }, { ...first, base: { writer: 1, revision: 1 }, state: 'c' }];
+  expect([apply(store, commits), recordIn(store).state]).toEqual([['done', 'conflict', 'done'], 'c']);
 });
 
 test('a commit that saw the actor absent fails after it was created and deleted, even once its tombstone is gone', () => {
@@ -46,21 +52,21 @@ test('a commit that saw the actor absent fails after it was created and deleted,
 
 test('a commit fails if its timer was replaced after it fired, or if its message is out of order', () => {
   const store = new ActorStore();
-  commit(store, { state: '', postings: [posting('old', 0, 'name'), posting('1'), posting('2')] });
+  commit(store, { state: '', outgoing: [message('old', 0, 'name'), message('1'), message('2')] });
   store.advance(0);
-  commit(store, { postings: [posting('new', 0, 'name')] });
+  commit(store, { outgoing: [message('new', 0, 'name')] });
   store.advance(0);
-  const verdicts = [posting('old', 0, 'name'), posting('new', 0, 'name'), ...['2', '1', '1', '2'].map((id) => posting(id))].map((message) =>
-    commit(store, { message }),
+  const results = [message('old', 0, 'name'), message('new', 0, 'name'), ...['2', '1', '1', '2'].map((id) => message(id))].map((each) =>
+    commit(store, { message: each }),
   );
-  expect(verdicts).toEqual(['conflict', 'done', 'conflict', 'done', 'conflict', 'done']);
+  expect(results).toEqual(['conflict', 'done', 'conflict', 'done', 'conflict', 'done']);
 });
 
 test('a message stays in its inbox while the list of dead letters is full', () => {
   const store = new ActorStore();
   for (let i = 0; i <= MAX_DEAD_LETTERS; i++) {
-    commit(store, { state: '', postings: [posting(`${i}`)] });
-    commit(store, { message: posting(`${i}`), outcome: FAILED });
+    commit(store, { state: '', outgoing: [message(`${i}`)] });
+    commit(store, { message: message(`${i}`), outcome: FAILED });
   }
   expect(store.query(['stats'])).toMatchObject({ deadLetters: MAX_DEAD_LETTERS, messages: 1 });
   expect(store.deadline()).toBe(60_000);
@@ -68,20 +74,20 @@ test('a message stays in its inbox while the list of dead letters is full', () =
 
 test('timers that are due together fire in steps, and replaced ones do not fire', () => {
   const store = new ActorStore();
-  for (let i = 0; i < 9000; i++) commit(store, { state: '', postings: [posting(`${i}`, 10 - Math.floor(i / 3000), `${i % 3000}`)] });
+  for (let i = 0; i < 9000; i++) commit(store, { state: '', outgoing: [message(`${i}`, 10 - Math.floor(i / 3000), `${i % 3000}`)] });
   store.advance(10);
   expect(store.query(['stats'])).toMatchObject({ messages: 2000, timers: 1000 });
   store.advance(10);
-  expect([store.tables.mailboxes.inboxes.size, store.deadline()]).toEqual([3000, undefined]);
+  expect([store.tables.queues.inboxes.size, store.deadline()]).toEqual([3000, undefined]);
 });
 
 const filled = (): ActorStore => {
   const store = new ActorStore();
-  commit(store, { state: 's', call: { id: 'c', expiresAt: 5000 }, postings: [posting('1'), posting('2'), posting('3'), posting('t', 70)] });
-  commit(store, { message: posting('1'), outcome: FAILED });
-  commit(store, { message: posting('2'), outcome: FAILED, retryInMs: 50 });
+  commit(store, { state: 's', call: { id: 'c', expiresAt: 5000 }, outgoing: [message('1'), message('2'), message('3'), message('t', 70)] });
+  commit(store, { message: message('1'), outcome: FAILED });
+  commit(store, { message: message('2'), outcome: FAILED, retryInMs: 50 });
   commit(store, { actor: 'A/gone', base: { writer: 0, revision: 0 }, deletes: true });
-  store.apply({ kind: 'rerunCall', call: { id: 'd', expiresAt: 5000 }, host: 'h' }, { index: 0, time: 1 });
+  apply(store, [{ kind: 'recordCallRerun', call: { id: 'd', expiresAt: 5000 }, processId: 'h' }], 1);
   return store;
 };
 
@@ -90,13 +96,13 @@ test('a snapshot holds the state of its moment, and a restored store continues a
   const snapshot = store.snapshot();
   const proceed = (each: ActorStore) => {
     each.advance(100);
-    const verdicts = [commit(each, { call: { id: 'c', expiresAt: 5000 } }, 100), commit(each, { message: posting('2') }, 700_000)];
-    return [verdicts, each.query(['stats']), [...each.tables.mailboxes.deliverable(ACTOR)], textOf(each.snapshot())];
+    const results = [commit(each, { call: { id: 'c', expiresAt: 5000 } }, 100), commit(each, { message: message('2') }, 700_000)];
+    return [results, each.query(['stats']), [...each.tables.queues.listDeliverable(ACTOR)], textOf(each.snapshot())];
   };
   const expected = proceed(store);
   copy.restore(snapshot);
   expect(proceed(copy)).toEqual(expected);
-  expect(expected[0]).toEqual(['settled', 'done']);
+  expect(expected[0]).toEqual([{ outcome: 'r' }, 'done']);
 });
 
 test('format 1 does not change, and a newer format is refused', async () => {
@@ -104,11 +110,11 @@ test('format 1 does not change, and a newer format is refused', async () => {
   await expect(lines.join('')).toMatchFileSnapshot('format-1.txt');
 
   const command =
-    '1{"kind":"commit","actor":"A/x","base":{"writer":0,"revision":0},"writer":3,"deletes":false,"state":"0:{}","cancels":[],' +
-    '"postings":[{"key":":t","id":"p","actor":"A/x","method":"m","args":"[]","delayMs":4}],"outcome":"r","call":{"id":"c","expiresAt":5},' +
-    '"maxInboxMessages":7,"maxStoredBytes":800}';
+    '1{"maxInboxMessages":7,"maxStoredBytes":800,"operations":[{"kind":"commit","actor":"A/x","base":{"writer":0,"revision":0},"writer":3,' +
+    '"state":"0:{}","outgoing":[{"key":":t","id":"p","actor":"A/x","method":"m","args":"[]","delayMs":4}],"outcome":"r",' +
+    '"call":{"id":"c","expiresAt":5}}]}';
   const store = new ActorStore();
-  expect(store.apply(commandCodec.decode(Buffer.from(command)), { index: 0, time: 1 })).toEqual(['done', 1, 1]);
+  expect(store.apply(commandCodec.decode(Buffer.from(command)), { index: 0, time: 1 })).toEqual([1, 1, ['done']]);
   expect([recordIn(store), store.deadline()]).toEqual([{ actor: ACTOR, writer: 3, revision: 1, state: '0:{}' }, 5]);
   expect(() => store.restore([Buffer.from('2[]')])).toThrow(expect.objectContaining({ code: 'NEWER_FORMAT' }));
 });

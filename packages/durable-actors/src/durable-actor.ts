@@ -50,7 +50,7 @@ export interface TurnContext {
   deleteSelf(): void;
 }
 
-export const notInTurn = (): never => {
+export const throwNotInTurn = (): never => {
   throw new RefusedError(
     'NOT_IN_TURN',
     'an actor can use its turn only while its method runs. Await the work in the method, and call actors through node.of(…) or testActors(…)',
@@ -63,7 +63,7 @@ let constructing: TurnContext | string = '';
  * Runs `create`, so that the actor that it constructs belongs to `turn`, starting with its field initializers. An instance that only
  * provides the initial state has a key instead of a turn.
  */
-export const constructIn = <Actor>(turn: TurnContext | string, create: () => Actor): Actor => {
+export const constructInTurn = <Actor>(turn: TurnContext | string, create: () => Actor): Actor => {
   const outer = constructing;
   constructing = turn;
   try {
@@ -92,7 +92,7 @@ export abstract class DurableActor {
   readonly #context = constructing;
 
   get #turn(): TurnContext {
-    return typeof this.#context === 'string' ? notInTurn() : this.#context;
+    return typeof this.#context === 'string' ? throwNotInTurn() : this.#context;
   }
 
   /** The key by which this actor is addressed. */

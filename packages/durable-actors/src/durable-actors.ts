@@ -23,14 +23,14 @@ import { EMPTY, Observable } from 'rxjs';
 import { clientOf } from './client.js';
 import type { DurableActorsClient } from './client-types.js';
 import { createActor, prepareActors } from './injection.js';
-import { type ActorClasses, type DurableActorsOptions, type Settings, settingsOf } from './options.js';
+import { type ActorClasses, type DurableActorsOptions, type ResolvedOptions, resolveOptions } from './options.js';
 import { ActorRuntime } from './runtime/actor-runtime.js';
-import { type Cluster, type Environment, MAX_PENDING_BYTES } from './runtime/environment.js';
+import { type ClusterView, type Environment, MAX_PENDING_BYTES } from './runtime/environment.js';
 import { ActorStore } from './store/actor-store.js';
 import { MAX_VALUE_BYTES } from './values.js';
 
 /** The components of one node. They are created at different stages of its start, in the order of these fields. */
-interface Wiring {
+interface NodeComponents {
   container?: ResolutionContext;
   replica?: ActorStore | undefined;
   log?: Environment['log'];
@@ -39,7 +39,7 @@ interface Wiring {
   runtime?: ActorRuntime;
 }
 
-interface PacketMessage {
+interface EncodedPacketMessage {
   readonly kind: 'packet';
   readonly bytes: Uint8Array;
 }
@@ -55,18 +55,18 @@ const MAX_ACTOR_NAME_CHARACTERS = 64;
 export class DurableActors<Actors extends ActorClasses> extends ContainerModule implements CompositePart<DurableActorsClient<Actors>> {
   readonly innerGroup: Group<unknown>;
   readonly companions: ContainerModule;
-  readonly #settings: Settings;
-  readonly #wirings = new WeakMap<Node, Wiring>();
+  readonly #resolvedOptions: ResolvedOptions;
+  readonly #components = new WeakMap<Node, NodeComponents>();
   readonly #clients = new WeakMap<Node, DurableActorsClient<Actors>>();
 
   constructor(readonly options: DurableActorsOptions<Actors>) {
-    const settings = settingsOf(options);
-    const token: ServiceIdentifier<Wiring> = Symbol(`durable actors ${settings.name}`);
-    const store = group(settings.name, multiPaxos(options.log), storePart(token));
+    const resolved = resolveOptions(options);
+    const token: ServiceIdentifier<NodeComponents> = Symbol(`durable actors ${resolved.name}`);
+    const store = group(resolved.name, multiPaxos(options.log), storePart(token));
     const companions = new ContainerModule((container) => {
-      const wiring: Wiring = {};
-      container.bind(token).toConstantValue(wiring);
-      loadRuntime(container, settings, wiring, (node) => this.#wirings.set(node, wiring));
+      const components: NodeComponents = {};
+      container.bind(token).toConstantValue(components);
+      loadRuntime(container, resolved, components, (node) => this.#components.set(node, components));
     });
     super((container) => {
       store.load(container);
@@ -74,7 +74,7 @@ export class DurableActors<Actors extends ActorClasses> extends ContainerModule 
     });
     this.innerGroup = store;
     this.companions = companions;
-    this.#settings = settings;
+    this.#resolvedOptions = resolved;
   }
 
   /** Same as `node.of(this)`. Throws `ConfigurationError` (`UNKNOWN_GROUP`) if the node does not have this part. */
@@ -82,9 +82,9 @@ export class DurableActors<Actors extends ActorClasses> extends ContainerModule 
     let client = this.#clients.get(node);
     if (client !== undefined) return client;
     // Throws if the node does not have the group.
-    if (!this.#wirings.has(node)) node.of(this.innerGroup);
-    client = clientOf<Actors>(this.#settings, () => {
-      const runtime = this.#wirings.get(node)?.runtime;
+    if (!this.#components.has(node)) node.of(this.innerGroup);
+    client = clientOf<Actors>(this.#resolvedOptions, () => {
+      const runtime = this.#components.get(node)?.runtime;
       if (runtime === undefined) throw new StoppedError('NOT_RUNNING', `node ${node.id} is not running; nothing was sent`);
       return runtime;
     });
@@ -101,23 +101,23 @@ export const durableActors = <Actors extends ActorClasses>(options: DurableActor
   new DurableActors(options);
 
 /** Creates the group's state machine, and passes its replica and its client to the runtime of the same node, if there is one. */
-const storePart = (token: ServiceIdentifier<Wiring>): ContainerModule =>
+const storePart = (token: ServiceIdentifier<NodeComponents>): ContainerModule =>
   new StateMachinePart((container) => {
     let newest: ActorStore | undefined;
     container.onActivation(STATE_MACHINE, (context, machine) => {
-      const wiring = context.get(token, { optional: true });
-      if (wiring !== undefined) wiring.replica = newest;
+      const components = context.get(token, { optional: true });
+      if (components !== undefined) components.replica = newest;
       return machine;
     });
     container.onActivation(PROTOCOL, (context, protocol) => {
-      const wiring = context.get(token, { optional: true });
-      if (wiring === undefined) return protocol;
+      const components = context.get(token, { optional: true });
+      if (components === undefined) return protocol;
       const client = (port: ClientPort): unknown => {
-        wiring.meter = port.meter;
-        return (wiring.log = protocol.client(port) as Environment['log']);
+        components.meter = port.meter;
+        return (components.log = protocol.client(port) as Environment['log']);
       };
       const status = (gauges: Gauges): object => {
-        const durableActors = wiring.runtime?.status;
+        const durableActors = components.runtime?.status;
         return { ...protocol.status(gauges), ...(durableActors && { durableActors }) };
       };
       return Object.create(protocol, { client: { value: client, enumerable: true }, status: { value: status, enumerable: true } });
@@ -127,11 +127,16 @@ const storePart = (token: ServiceIdentifier<Wiring>): ContainerModule =>
   });
 
 /** Adds the runtime to a node, as a user actor that exchanges its packets, and a service that prepares and drains it. */
-const loadRuntime = (container: ContainerModuleLoadOptions, settings: Settings, wiring: Wiring, onNode: (node: Node) => void): void => {
-  const { name, kinds } = settings;
+const loadRuntime = (
+  container: ContainerModuleLoadOptions,
+  resolved: ResolvedOptions,
+  components: NodeComponents,
+  onNode: (node: Node) => void,
+): void => {
+  const { name, classes } = resolved;
 
   container.bind(SERVICE).toDynamicValue((context) => (node): Service => {
-    Object.assign(wiring, { container: context, node });
+    Object.assign(components, { container: context, node });
     onNode(node);
     const start = () => {
       const { self, topology, joins } = context.get(NODE_IDENTITY);
@@ -141,14 +146,14 @@ const loadRuntime = (container: ContainerModuleLoadOptions, settings: Settings, 
           'BAD_TOPOLOGY',
           `no node can run the durable actors ${name}. Give a node the roles learner and proposer`,
         );
-      return joins || hosts.includes(self) ? prepareActors(kinds.values(), context) : EMPTY;
+      return joins || hosts.includes(self) ? prepareActors(classes.values(), context) : EMPTY;
     };
-    return { start, leave: () => wiring.runtime?.leave$() ?? EMPTY, stop: () => EMPTY };
+    return { start, leave: () => components.runtime?.leave$() ?? EMPTY, stop: () => EMPTY };
   });
 
   const link = `durable-${name}`.slice(0, MAX_ACTOR_NAME_CHARACTERS);
-  const environmentOf = (context: NodeActorContext, send: Cluster['send']): Environment => {
-    const { container: services, node, log } = wiring as Required<Wiring>;
+  const environmentOf = (context: NodeActorContext, send: ClusterView['send']): Environment => {
+    const { container: services, node, log } = components as Required<NodeComponents>;
     const self = context.self.node;
     const isHost = (): boolean => {
       const { roles = [], members = services.get(NODE_IDENTITY).topology.nodes } = node.status().groups[name] ?? {};
@@ -157,16 +162,17 @@ const loadRuntime = (container: ContainerModuleLoadOptions, settings: Settings, 
     };
     return {
       self,
+      options: resolved,
       scheduler: context.scheduler,
       random: context.random,
       logger: context.logger,
-      meter: wiring.meter,
+      meter: components.meter,
       log,
-      replica: wiring.replica ?? new ActorStore(),
+      replica: components.replica ?? new ActorStore(),
       maxValueBytes: Math.min(MAX_VALUE_BYTES, Math.floor(services.get(LIMITS).maxFrameBytes / VALUES_PER_FRAME)),
       maxPendingBytes: Math.min(MAX_PENDING_BYTES, PENDING_BUDGET_FRACTION * (context.memory?.budgetBytes ?? Number.POSITIVE_INFINITY)),
       wallClock: () => context.wallClock(),
-      create: (kind) => createActor(kind, services),
+      createActor: (actorClass) => createActor(actorClass, services),
       cluster: {
         members: () => node.members.list().map((member) => member.node),
         isHost,
@@ -178,15 +184,15 @@ const loadRuntime = (container: ContainerModuleLoadOptions, settings: Settings, 
     };
   };
 
-  actor<PacketMessage>({
+  actor<EncodedPacketMessage>({
     name: link,
     behavior: (mailbox$, context) =>
       new Observable((effects) => {
-        const send: Cluster['send'] = (peer, bytes) =>
+        const send: ClusterView['send'] = (peer, bytes) =>
           effects.next({ effect: 'send', to: context.address(link, peer), message: { kind: 'packet', bytes } });
-        const runtime = new ActorRuntime(environmentOf(context, send), settings);
-        wiring.runtime = runtime;
-        effects.add(mailbox$.subscribe(({ from, message }) => runtime.receive(from.node, message.bytes)));
+        const runtime = new ActorRuntime(environmentOf(context, send));
+        components.runtime = runtime;
+        effects.add(mailbox$.subscribe(({ from, message }) => runtime.receivePacket(from.node, message.bytes)));
         return () => runtime.stop();
       }),
   }).load(container);

@@ -1,32 +1,32 @@
 import { errorFrom } from '@synod/core';
 import type { Newable, ResolutionContext } from 'inversify';
 import { EMPTY, type ObservableInput } from 'rxjs';
-import type { ActorKind } from './actor-kind.js';
 import type { DurableActor } from './durable-actor.js';
-import { encode, MAX_VALUE_BYTES } from './values.js';
+import type { RegisteredClass } from './registered-class.js';
+import { encodeValue, MAX_VALUE_BYTES } from './values.js';
 
 type Resolver = Pick<ResolutionContext, 'get' | 'getAsync'>;
 
 const AUTOBIND = { autobind: true };
 
 /** Creates an actor through a container, which injects its services. The application may bind the class, but need not. */
-export const createActor = (kind: ActorKind, container: Resolver): DurableActor =>
-  container.get(kind.type as Newable<DurableActor>, AUTOBIND);
+export const createActor = (actorClass: RegisteredClass, container: Resolver): DurableActor =>
+  container.get(actorClass.type as Newable<DurableActor>, AUTOBIND);
 
-const check = (kind: ActorKind, container: Resolver): void => {
-  const instance = createActor(kind, container);
-  encode('state', kind.stateOf(instance), MAX_VALUE_BYTES);
-  if (createActor(kind, container) === instance) throw new Error('it is a singleton, and each turn needs a new instance');
+const check = (actorClass: RegisteredClass, container: Resolver): void => {
+  const instance = createActor(actorClass, container);
+  encodeValue('state', actorClass.stateOf(instance), MAX_VALUE_BYTES);
+  if (createActor(actorClass, container) === instance) throw new Error('it is a singleton, and each turn needs a new instance');
 };
 
 /**
  * Creates an instance of each class, so that a missing service or an invalid initial state fails the start of the node instead of a turn.
  * Needs a promise only if a service is async. Fails with `ConfigurationError` (`BAD_ACTOR`).
  */
-export const prepareActors = (kinds: Iterable<ActorKind>, container: Resolver): ObservableInput<unknown> => {
-  const unprepared = [...kinds].filter((kind) => {
+export const prepareActors = (classes: Iterable<RegisteredClass>, container: Resolver): ObservableInput<unknown> => {
+  const unprepared = [...classes].filter((actorClass) => {
     try {
-      check(kind, container);
+      check(actorClass, container);
       return false;
     } catch {
       return true;
@@ -34,13 +34,13 @@ export const prepareActors = (kinds: Iterable<ActorKind>, container: Resolver): 
   });
   if (unprepared.length === 0) return EMPTY;
   return Promise.all(
-    unprepared.map(async (kind) => {
+    unprepared.map(async (actorClass) => {
       try {
-        await container.getAsync(kind.type as Newable<DurableActor>, AUTOBIND);
-        check(kind, container);
+        await container.getAsync(actorClass.type as Newable<DurableActor>, AUTOBIND);
+        check(actorClass, container);
       } catch (cause) {
         const remedy = 'Check its initial state, and that its services are bound; async services must be singletons';
-        throw kind.invalid(`cannot be created: ${errorFrom(cause).message}. ${remedy}`, cause);
+        throw actorClass.definitionError(`cannot be created: ${errorFrom(cause).message}. ${remedy}`, cause);
       }
     }),
   );

@@ -1,6 +1,6 @@
 import { ConfigurationError, type MultiPaxosSettings } from '@synod/core';
-import { ActorKind } from './actor-kind.js';
 import type { ActorClass } from './durable-actor.js';
+import { RegisteredClass } from './registered-class.js';
 
 /** Actor classes by their stored names. */
 export type ActorClasses = Readonly<Record<string, ActorClass>>;
@@ -41,15 +41,15 @@ const MAX_TIMEOUT_MS = 2 ** 31 - 1;
 const RESERVED_NAMES = ['deadLetters', 'stats', 'then'];
 
 /** Validated options, with their defaults. */
-export interface Settings extends Readonly<typeof DEFAULTS> {
+export interface ResolvedOptions extends Readonly<typeof DEFAULTS> {
   readonly name: string;
-  readonly kinds: ReadonlyMap<string, ActorKind>;
+  readonly classes: ReadonlyMap<string, RegisteredClass>;
 }
 
 const badOption = (problem: string): ConfigurationError => new ConfigurationError('BAD_OPTION', `durableActors: ${problem}`);
 
 /** Throws `ConfigurationError` (`BAD_OPTION`, `BAD_ACTOR`). */
-export const settingsOf = (options: DurableActorsOptions): Settings => {
+export const resolveOptions = (options: DurableActorsOptions): ResolvedOptions => {
   const { actors, name = 'actors', log: _, ...given }: Partial<DurableActorsOptions> = options ?? {};
   const numbers: Record<string, number> = { ...DEFAULTS };
   for (const [option, value] of Object.entries(given)) {
@@ -63,13 +63,13 @@ export const settingsOf = (options: DurableActorsOptions): Settings => {
   }
   if (typeof actors !== 'object' || actors === null || Array.isArray(actors) || Object.keys(actors).length === 0)
     throw badOption('actors names no class. Pass an object such as { Order, Account }');
-  const kinds = new Map<string, ActorKind>();
+  const classes = new Map<string, RegisteredClass>();
   for (const [key, type] of Object.entries(actors)) {
     if (!/^[A-Za-z]\w{0,63}$/.test(key) || RESERVED_NAMES.includes(key))
       throw badOption(`an actor is named ${JSON.stringify(key)}. Use an identifier other than ${RESERVED_NAMES.join(', ')}`);
-    const twin = [...kinds.values()].find((kind) => kind.type === type);
+    const twin = [...classes.values()].find((actorClass) => actorClass.type === type);
     if (twin !== undefined) throw badOption(`${twin.name} and ${key} are the same class, so send could not choose. Make one a subclass`);
-    kinds.set(key, new ActorKind(key, type));
+    classes.set(key, new RegisteredClass(key, type));
   }
-  return { ...(numbers as typeof DEFAULTS), name, kinds };
+  return { ...(numbers as typeof DEFAULTS), name, classes };
 };

@@ -3,38 +3,38 @@ import { RefusedError } from '@synod/core';
 import { losslessData } from '@synod/core/consensus';
 import { encodedSize } from './format.js';
 
-/** A state, a result or a list of arguments. It is JSON if that preserves it, empty if undefined, or else `LOSSLESS` followed by base64. */
-export type Encoded = string;
+/** A state, a result or a list of arguments. It is JSON if that preserves it, empty if undefined, or else `LOSSLESS_PREFIX` followed by base64. */
+export type EncodedValue = string;
 
 /** Max encoded size of an actor's state, of the arguments of a call or message, and of a result. */
 export const MAX_VALUE_BYTES = 128 * 1024;
 /** Size at which encoding is abandoned, so that a huge sparse array cannot block the node. Below it, errors report the exact size. */
 const MAX_ENCODED_BYTES = 64 * 1024 * 1024;
 const MAX_JSON_DEPTH = 64;
-const LOSSLESS = '~';
+const LOSSLESS_PREFIX = '~';
 
 const CODECS = { state: losslessData('state'), arguments: losslessData('arguments'), result: losslessData('result') };
 
 /** Encodes plain data. Throws `RefusedError`: `NOT_PLAIN_DATA` with the path, or `TOO_LARGE` with the size. */
-export const encode = (subject: keyof typeof CODECS, value: unknown, maxBytes = Number.POSITIVE_INFINITY): Encoded => {
+export const encodeValue = (subject: keyof typeof CODECS, value: unknown, maxBytes = Number.POSITIVE_INFINITY): EncodedValue => {
   if (value === undefined) return '';
-  if (jsonSize(value, 0) <= MAX_ENCODED_BYTES) return checkSize(subject, JSON.stringify(value), maxBytes);
+  if (minJsonSize(value, 0) <= MAX_ENCODED_BYTES) return checkSize(subject, JSON.stringify(value), maxBytes);
   const bytes = CODECS[subject].encode(value, MAX_ENCODED_BYTES);
-  const problem = findBehaviour(value);
-  if (problem === undefined) return checkSize(subject, LOSSLESS + Buffer.from(bytes).toString('base64'), maxBytes);
+  const problem = findFunctionOrInstance(value);
+  if (problem === undefined) return checkSize(subject, LOSSLESS_PREFIX + Buffer.from(bytes).toString('base64'), maxBytes);
   throw new RefusedError('NOT_PLAIN_DATA', `${subject}${problem}, which cannot be stored. Use plain objects, arrays, Map, Set and Date`);
 };
 
-export const checkSize = (subject: string, encoded: Encoded, maxBytes: number): Encoded => {
+export const checkSize = (subject: string, encoded: EncodedValue, maxBytes: number): EncodedValue => {
   // A character of JSON or base64 needs at most three bytes, so most values need no exact count.
   if (3 * encoded.length + 2 <= maxBytes || encodedSize(encoded) <= maxBytes) return encoded;
   const problem = `${subject} of ${encodedSize(encoded)} bytes, but the limit is ${maxBytes}`;
   throw new RefusedError('TOO_LARGE', `${problem}. Spread the data over more actors`);
 };
 
-export const decode = (encoded: Encoded): unknown => {
+export const decodeValue = (encoded: EncodedValue): unknown => {
   if (encoded === '') return undefined;
-  return encoded[0] === LOSSLESS ? CODECS.state.decode(Buffer.from(encoded.slice(1), 'base64')) : JSON.parse(encoded);
+  return encoded[0] === LOSSLESS_PREFIX ? CODECS.state.decode(Buffer.from(encoded.slice(1), 'base64')) : JSON.parse(encoded);
 };
 
 export const isPlainObject = (value: unknown): value is Record<string, unknown> => {
@@ -43,29 +43,29 @@ export const isPlainObject = (value: unknown): value is Record<string, unknown> 
 };
 
 /** Returns a lower bound on the size of a value as JSON, or Infinity if JSON would alter it. Stops counting above `MAX_ENCODED_BYTES`. */
-const jsonSize = (value: unknown, depth: number): number => {
+const minJsonSize = (value: unknown, depth: number): number => {
   if (typeof value === 'string') return 1 + value.length;
   if (value === null || typeof value === 'boolean' || (Number.isFinite(value) && !Object.is(value, -0))) return 1;
   let size = depth < MAX_JSON_DEPTH ? 1 : Number.POSITIVE_INFINITY;
-  if (Array.isArray(value)) for (let i = 0; i < value.length && size <= MAX_ENCODED_BYTES; i++) size += jsonSize(value[i], depth + 1);
+  if (Array.isArray(value)) for (let i = 0; i < value.length && size <= MAX_ENCODED_BYTES; i++) size += minJsonSize(value[i], depth + 1);
   else if (!isPlainObject(value) || !(value instanceof Object)) return Number.POSITIVE_INFINITY;
   else
     for (const key in value) {
       if (size > MAX_ENCODED_BYTES || key === '__proto__') return Number.POSITIVE_INFINITY;
-      size += key.length + jsonSize(value[key], depth + 1);
+      size += key.length + minJsonSize(value[key], depth + 1);
     }
   return size;
 };
 
 /** Describes the first function or class instance in an acyclic value, with its path. The codec would silently drop their behaviour. */
-const findBehaviour = (value: unknown): string | undefined => {
+const findFunctionOrInstance = (value: unknown): string | undefined => {
   if (typeof value === 'function') return ' is a function';
   if (typeof value !== 'object' || value === null) return undefined;
-  if (value instanceof Map || value instanceof Set) return findBehaviour([...value]);
+  if (value instanceof Map || value instanceof Set) return findFunctionOrInstance([...value]);
   if (value instanceof Date || value instanceof ArrayBuffer || ArrayBuffer.isView(value)) return undefined;
   if (!Array.isArray(value) && !isPlainObject(value)) return ` is an instance of ${value.constructor?.name || 'a class'}`;
   for (const [key, item] of Object.entries(value)) {
-    const problem = findBehaviour(item);
+    const problem = findFunctionOrInstance(item);
     if (problem !== undefined) return (Array.isArray(value) ? `[${key}]` : `.${key}`) + problem;
   }
   return undefined;

@@ -10,10 +10,10 @@ import {
   rulesOf,
   snapshotSpecification,
 } from '@synod/core/specification';
-import { commitSpecification } from '@synod/durable-actors/specification';
 import { expect, test } from 'vitest';
 import { healthSpecification } from '../../../packages/core/src/specification/multi-paxos/health-specification.js';
 import { skipSpecification } from '../../../packages/core/src/specification/multi-paxos/skip-specification.js';
+import { commitSpecification } from '../../durable-actors/specification/commit-specification.js';
 
 const PACKAGES = fileURLToPath(new URL('../../../packages/', import.meta.url));
 

@@ -1,42 +1,40 @@
-import { OverloadedError, RefusedError, randomHex, StoppedError, type SubmitOptions, UnknownOutcomeError } from '@synod/core';
+import { OverloadedError, RefusedError, StoppedError, type SubmitOptions, UnknownOutcomeError } from '@synod/core';
 import { callDeadline } from '@synod/core/consensus';
-import { Observable, type Subscription } from 'rxjs';
+import { Observable } from 'rxjs';
 import type { ActorId } from '../actor-id.js';
-import { errorOf, isSuccess, type Outcome, resultOf } from '../outcome.js';
+import { decodeError, decodeResult, type EncodedOutcome, isSuccess } from '../outcome.js';
 import { MAX_CALL_LIFETIME_MS } from '../store/actor-store.js';
-import { decode, type Encoded } from '../values.js';
-import type { Environment } from './environment.js';
-import type { HostDirectory } from './host-directory.js';
-import { CALLER_ID_CHARACTERS, type Reply, type Request } from './packets.js';
-import type { StoreClient } from './store-client.js';
+import type { EncodedValue } from '../values.js';
+import type { CallReply, CallRequest } from './packets.js';
+import { type RuntimeContext, TICK_MS } from './runtime-context.js';
 
 /** Receives the end of a call. */
-export interface Settle {
+export interface CallResolver {
   resolve(value: unknown): void;
   reject(error: Error): void;
 }
 
-interface Call {
+interface PendingCall {
   readonly id: string;
   readonly actor: ActorId;
   readonly method: string;
-  readonly args: Encoded;
+  readonly args: EncodedValue;
   /** The time for which the method may still run, if its turn starts just before the deadline. */
   readonly runMs: number;
   /** The callers. There are several if `retry` is called again while it is pending. */
-  settles: readonly Settle[];
+  resolvers: readonly CallResolver[];
   /** The time at which the caller stops waiting, on the scheduler's clock. */
   deadline: number;
   expiresAt: number;
   /** True once an attempt has ended without a definite result. All later attempts are retries. */
   isInDoubt: boolean;
   /** The attempt that awaits a reply. */
-  sent: { readonly host: string; readonly request: Request; ticks: number } | undefined;
+  sent: { readonly host: string; readonly request: CallRequest; ticks: number } | undefined;
   /** The hosts whose code cannot handle the call. */
   skipped: readonly string[] | undefined;
   /** The reason why the last attempt was declined. */
-  reason: Outcome | undefined;
-  outcome: Outcome | undefined;
+  reason: EncodedOutcome | undefined;
+  outcome: EncodedOutcome | undefined;
 }
 
 /** The approximate memory that a pending call needs besides its key and arguments. */
@@ -47,48 +45,41 @@ const MAX_TIMEOUT_MS = MAX_CALL_LIFETIME_MS / 2;
 const MAX_RUN_MS = MAX_CALL_LIFETIME_MS / 4;
 /** The interval at which an unanswered attempt is sent again, in case it or its reply was lost. */
 const RESEND_TICKS = 5;
+const NO_HOST = 'no node could run the actor in time; nothing happened. Check that a majority of the nodes is running';
 
-export const sizeOfCall = ({ actor, args }: Pick<Request, 'actor' | 'args'>): number => CALL_OVERHEAD_BYTES + actor.length + args.length;
-
-/** The part of the runtime that `CallRouter` uses. */
-interface RouterRuntime {
-  readonly environment: Environment;
-  readonly store: StoreClient;
-  readonly directory: HostDirectory;
-  incarnationOf(host: string): string | undefined;
-  send(node: string, request: Request): void;
-  wake(): void;
-}
+export const sizeOfCall = ({ actor, args }: Pick<CallRequest, 'actor' | 'args'>): number =>
+  CALL_OVERHEAD_BYTES + actor.length + args.length;
 
 /** The caller's side of calls: sends each to its actor's owner, and retries it until it has an outcome or its deadline passes. */
 export class CallRouter {
-  /** Call ids are random, because a counter would repeat after a restore from a backup. */
-  readonly #callerId: string;
-  readonly #pending = new Map<string, Call>();
+  readonly #pending = new Map<string, PendingCall>();
   #pendingBytes = 0;
   #calls = 0;
   #attempts = 0;
-  #timer: Subscription | undefined;
-  #timerDeadline = Number.POSITIVE_INFINITY;
   #isStopped = false;
 
-  constructor(private readonly runtime: RouterRuntime) {
-    this.#callerId = randomHex(runtime.environment.random, CALLER_ID_CHARACTERS / 2);
-  }
+  constructor(private readonly context: RuntimeContext) {}
 
   get isIdle(): boolean {
     return this.#pending.size === 0;
   }
 
   /** Starts a call of a method that may run for `runMs`. Throws if it cannot be started. */
-  call(actor: ActorId, method: string, args: Encoded, runMs: number, options: SubmitOptions | undefined, settle: Settle): void {
-    const call: Call = {
-      id: this.#callerId + (this.#calls++).toString(36),
+  startCall(
+    actor: ActorId,
+    method: string,
+    args: EncodedValue,
+    runMs: number,
+    options: SubmitOptions | undefined,
+    resolver: CallResolver,
+  ): void {
+    const call: PendingCall = {
+      id: this.context.directory.processId + (this.#calls++).toString(36),
       actor,
       method,
       args,
       runMs: Math.min(runMs, MAX_RUN_MS),
-      settles: [],
+      resolvers: [],
       deadline: 0,
       expiresAt: 0,
       isInDoubt: false,
@@ -97,19 +88,19 @@ export class CallRouter {
       reason: undefined,
       outcome: undefined,
     };
-    if (this.#pendingBytes + sizeOfCall(call) > this.runtime.environment.maxPendingBytes)
+    if (this.#pendingBytes + sizeOfCall(call) > this.context.maxPendingBytes)
       throw new OverloadedError(`${this.#pending.size} calls are waiting for actors`);
-    this.#await(call, options, settle);
+    this.#waitForOutcome(call, options, resolver);
   }
 
-  received({ id, attempt, status, outcome }: Reply): void {
+  onReply({ id, attempt, status, outcome }: CallReply): void {
     const call = this.#pending.get(id);
     if (call === undefined) return;
-    if (status === 'logged') return this.#settle(call, outcome as Outcome);
+    if (status === 'logged') return this.#settleWithOutcome(call, outcome as EncodedOutcome);
     // Any other reply is about one attempt, and a later attempt may have a different outcome.
     // Spec rule "reply: the caller has not retried"
     if (call.sent?.request.attempt !== attempt) return;
-    if (status === 'unlogged') return this.#settle(call, outcome as Outcome);
+    if (status === 'unlogged') return this.#settleWithOutcome(call, outcome as EncodedOutcome);
     const { host } = call.sent;
     const isFirstDoubt = status === 'unknown' && !call.isInDoubt;
     call.sent = undefined;
@@ -118,56 +109,57 @@ export class CallRouter {
     if (status === 'unsupported') call.skipped = [...(call.skipped ?? []), host];
     // A conflict returns here, because this node may have chosen the wrong owner, which could lose every commit against the right one.
     // In all other cases, the next tick tries again.
-    if (isFirstDoubt || status === 'unsupported' || status === 'conflict') this.#attempt(call);
+    if (isFirstDoubt || status === 'unsupported' || status === 'conflict') this.#sendAttempt(call);
   }
 
   /** Sends the calls that have no live host, after the hosts have changed. */
   reroute(): void {
     for (const call of this.#pending.values()) {
-      if (call.sent !== undefined && !this.runtime.directory.isDown(call.sent.host)) continue;
+      if (call.sent !== undefined && !this.context.directory.isDown(call.sent.host)) continue;
       call.isInDoubt ||= call.sent !== undefined;
       call.sent = undefined;
-      this.#attempt(call);
+      this.#sendAttempt(call);
     }
   }
 
   tick(): void {
+    const now = this.context.scheduler.now();
     for (const call of this.#pending.values()) {
       const { sent } = call;
+      this.#expireIfDueSoon(call, now);
       if (sent === undefined) call.skipped = undefined;
-      else if (++sent.ticks % RESEND_TICKS === 0) this.runtime.send(sent.host, sent.request);
+      else if (++sent.ticks % RESEND_TICKS === 0) this.context.send(sent.host, sent.request);
     }
     this.reroute();
   }
 
   stop(): void {
     this.#isStopped = true;
-    this.#timer?.unsubscribe();
-    for (const call of [...this.#pending.values()]) this.#giveUp(call, 'this node stopped', () => this.#stoppedError());
+    for (const call of [...this.#pending.values()]) this.#rejectWithoutOutcome(call, 'this node stopped', () => this.#stoppedError());
   }
 
-  #await(call: Call, options: SubmitOptions | undefined, settle: Settle): void {
+  #waitForOutcome(call: PendingCall, options: SubmitOptions | undefined, resolver: CallResolver): void {
     if (this.#isStopped) throw this.#stoppedError();
-    const now = this.runtime.environment.scheduler.now();
+    const now = this.context.scheduler.now();
     call.deadline = Math.min(callDeadline(now, options?.deadline), now + MAX_TIMEOUT_MS);
-    call.settles = [...call.settles, settle];
-    this.#armTimer(call.deadline, now);
+    call.resolvers = [...call.resolvers, resolver];
+    this.#expireIfDueSoon(call, now);
     if (this.#pending.has(call.id)) return;
-    this.runtime.wake();
+    this.context.keepTicking();
     this.#pending.set(call.id, call);
     this.#pendingBytes += sizeOfCall(call);
-    this.#attempt(call, now);
+    this.#sendAttempt(call, now);
   }
 
-  #attempt(call: Call, now = this.runtime.environment.scheduler.now()): void {
+  #sendAttempt(call: PendingCall, now = this.context.scheduler.now()): void {
     const { id, actor, method, args, isInDoubt } = call;
-    const host = this.runtime.directory.ownerOf(actor, call.skipped);
-    const incarnation = host && this.runtime.incarnationOf(host);
+    const host = this.context.directory.ownerOf(actor, call.skipped);
+    const incarnation = host && this.context.directory.incarnationOf(host);
     if (host === undefined || incarnation === undefined) return;
     const timeoutMs = Math.max(0, Math.ceil(call.deadline - now));
     // The deadline in log time must not move while an attempt may commit, or the store could forget the outcome before a retry arrives.
-    if (!isInDoubt) call.expiresAt = this.runtime.store.time + timeoutMs + call.runMs + RETRY_WINDOW_MS;
-    const request: Request = {
+    if (!isInDoubt) call.expiresAt = this.context.store.logTime + timeoutMs + call.runMs + RETRY_WINDOW_MS;
+    const request: CallRequest = {
       kind: 'request',
       id,
       expiresAt: call.expiresAt,
@@ -179,69 +171,58 @@ export class CallRouter {
       timeoutMs,
     };
     call.sent = { host, request, ticks: 0 };
-    this.runtime.send(host, request);
+    this.context.send(host, request);
   }
 
-  #armTimer(deadline: number, now: number): void {
-    if (deadline >= this.#timerDeadline) return;
-    this.#timerDeadline = deadline;
-    this.#timer?.unsubscribe();
-    this.#timer = this.runtime.environment.scheduler.schedule(() => this.#timeOut(), Math.max(1, deadline - now));
-  }
-
-  #timeOut(): void {
-    const now = this.runtime.environment.scheduler.now();
-    const late: Call[] = [];
-    let next = Number.POSITIVE_INFINITY;
-    for (const call of this.#pending.values())
-      if (call.deadline <= now) late.push(call);
-      else next = Math.min(next, call.deadline);
-    this.#timerDeadline = Number.POSITIVE_INFINITY;
-    this.#armTimer(next, now);
-    const unavailable = (): Error =>
-      new RefusedError(
-        'UNAVAILABLE',
-        'no node could run the actor in time; nothing happened. Check that a majority of the nodes is running',
-      );
-    for (const call of late)
-      this.#giveUp(call, 'the deadline passed', () => (call.reason === undefined ? unavailable() : errorOf(call.reason)));
+  /** Sets a timer for a deadline that precedes the next tick. Most calls end long before that, and never need one. */
+  #expireIfDueSoon(call: PendingCall, now: number): void {
+    const { deadline } = call;
+    if (deadline > now + TICK_MS) return;
+    const refusal = (): Error => (call.reason === undefined ? new RefusedError('UNAVAILABLE', NO_HOST) : decodeError(call.reason));
+    this.context.scheduler.schedule(
+      () => call.deadline === deadline && this.#rejectWithoutOutcome(call, 'the deadline passed', refusal),
+      Math.max(1, deadline - now),
+    );
   }
 
   /** Rejects a call without an outcome. It is refused only if no attempt can have committed. */
-  #giveUp(call: Call, why: string, refusal: () => Error): void {
+  #rejectWithoutOutcome(call: PendingCall, why: string, refusal: () => Error): void {
+    if (call.resolvers.length === 0) return;
     call.isInDoubt ||= call.sent !== undefined;
     const retry$ = (options?: SubmitOptions): Observable<unknown> =>
-      outcome$((settle) => (call.outcome === undefined ? this.#await(call, options, settle) : deliver(call.outcome, settle)));
+      callAsObservable((resolver) =>
+        call.outcome === undefined ? this.#waitForOutcome(call, options, resolver) : passOutcome(call.outcome, resolver),
+      );
     const error = call.isInDoubt
       ? new UnknownOutcomeError(`${why} before ${call.actor} answered; the call may have happened. Call retry() to find out`, retry$)
       : refusal();
-    for (const settle of this.#remove(call)) settle.reject(error);
+    for (const resolver of this.#remove(call)) resolver.reject(error);
   }
 
-  #settle(call: Call, outcome: Outcome): void {
+  #settleWithOutcome(call: PendingCall, outcome: EncodedOutcome): void {
     call.outcome = outcome;
-    for (const settle of this.#remove(call)) deliver(outcome, settle);
+    for (const resolver of this.#remove(call)) passOutcome(outcome, resolver);
   }
 
   /** Stops tracking a call, and returns its callers. */
-  #remove(call: Call): readonly Settle[] {
-    const { settles } = call;
+  #remove(call: PendingCall): readonly CallResolver[] {
+    const { resolvers } = call;
     if (this.#pending.delete(call.id)) this.#pendingBytes -= sizeOfCall(call);
     call.sent = undefined;
-    call.settles = [];
-    return settles;
+    call.resolvers = [];
+    return resolvers;
   }
 
   #stoppedError(): Error {
-    return new StoppedError('STOPPED', `node ${this.runtime.environment.self} has stopped; nothing was sent. Use another node`);
+    return new StoppedError('STOPPED', `node ${this.context.self} has stopped; nothing was sent. Use another node`);
   }
 }
 
-const deliver = (outcome: Outcome, settle: Settle): void =>
-  isSuccess(outcome) ? settle.resolve(decode(resultOf(outcome))) : settle.reject(errorOf(outcome));
+const passOutcome = (outcome: EncodedOutcome, resolver: CallResolver): void =>
+  isSuccess(outcome) ? resolver.resolve(decodeResult(outcome)) : resolver.reject(decodeError(outcome));
 
 /** Returns an Observable that starts a call on subscription. */
-export const outcome$ = (start: (settle: Settle) => void): Observable<unknown> =>
+export const callAsObservable = (start: (resolver: CallResolver) => void): Observable<unknown> =>
   new Observable((subscriber) =>
     start({
       resolve(value) {

@@ -1,11 +1,12 @@
+import { randomHex } from '@synod/core';
 import { digestText, extendDigest } from '@synod/core/consensus';
 import type { ActorId } from '../actor-id.js';
 import type { Environment } from './environment.js';
-import type { Header } from './packets.js';
+import { CALLER_ID_CHARACTERS, type PacketHeader, type PacketItem } from './packets.js';
 
 interface Peer {
   /** The status from the peer's last packet. */
-  header: Header | undefined;
+  header: PacketHeader | undefined;
   lastPacketAt: number;
   /** The time of the last packet or heartbeat that a check has seen. */
   lastSeenAt: number;
@@ -19,38 +20,43 @@ const DOWN_AFTER_TICKS = 6;
 /** The interval at which a peer is pinged while it is down or not serving. */
 const RARE_PING_TICKS = 5;
 /** Max time for which a node that begins to serve with pending messages or timers waits for its peers to do the same. */
-const SETTLING_MS = 1000;
+const PEER_WAIT_MS = 1000;
+
+const hasSameNodes = (a: readonly string[], b: readonly string[]): boolean => a.length === b.length && a.every((node) => b.includes(node));
 
 /**
  * Tracks which nodes run actors, and assigns each actor to one of them by rendezvous hashing. Members rely on the node's failure detector.
  * Client nodes receive no heartbeats, so they ping. Nodes may disagree, which costs reruns but not safety.
  */
 export class HostDirectory {
+  /** Identifies this process in call ids and in the records of reruns. It is random, because a counter would repeat after a restore. */
+  readonly processId: string;
+  /** This node's `PacketHeader.incarnation`. */
+  incarnation: string;
+  /** True while this node accepts work: it is a host, it has reached the log, and it is not stopping. */
+  isServing = false;
   /** The live hosts, sorted. A node that has not answered yet is included, so that its actors do not start elsewhere. */
   hosts: readonly string[] = [];
   #digests: readonly number[] = [];
   readonly #peers = new Map<string, Peer>();
   #members: readonly string[] = [];
   /** The hosts according to the last serving peer. A client node learns of new members this way. */
-  #reported: readonly string[] = [];
-  #isServing = false;
-  #settledAt = Number.NEGATIVE_INFINITY;
+  #reportedHosts: readonly string[] = [];
+  #waitsForPeersUntil = Number.NEGATIVE_INFINITY;
   #ticks = 0;
 
   /** `onChange` is called when the hosts have changed, or the incarnation of one. */
   constructor(
     private readonly environment: Environment,
-    private readonly ping: (node: string) => void,
+    private readonly send: (node: string, item: PacketItem) => void,
     private readonly onChange: () => void,
-  ) {}
-
-  get peers(): Iterable<string> {
-    return this.#peers.keys();
+  ) {
+    this.processId = this.incarnation = randomHex(environment.random, CALLER_ID_CHARACTERS / 2);
   }
 
   /** True while peers may be about to serve. Nodes that start together would otherwise each own every actor for a moment. */
-  get isSettling(): boolean {
-    if (this.environment.scheduler.now() >= this.#settledAt) return false;
+  get isWaitingForPeers(): boolean {
+    if (this.environment.scheduler.now() >= this.#waitsForPeersUntil) return false;
     return [...this.#peers.values()].some(({ header, isDown }) => !isDown && header?.isServing === false);
   }
 
@@ -69,7 +75,7 @@ export class HostDirectory {
   }
 
   incarnationOf(node: string): string | undefined {
-    return this.#peers.get(node)?.header?.incarnation;
+    return node === this.environment.self ? this.incarnation : this.#peers.get(node)?.header?.incarnation;
   }
 
   isDown(node: string): boolean {
@@ -77,22 +83,23 @@ export class HostDirectory {
   }
 
   setServing(isServing: boolean): void {
-    this.#isServing = isServing;
+    this.isServing = isServing;
     const { scheduler, replica } = this.environment;
-    const { inboxes, timers } = replica.tables.mailboxes;
-    if (isServing && inboxes.size + timers.size > 0) this.#settledAt = scheduler.now() + SETTLING_MS;
-    this.#update();
+    const { inboxes, timers } = replica.tables.queues;
+    if (isServing && inboxes.size + timers.size > 0) this.#waitsForPeersUntil = scheduler.now() + PEER_WAIT_MS;
+    this.#updateHosts();
+    for (const peer of this.#peers.keys()) this.send(peer, { kind: 'pong' });
   }
 
   refreshMembers(): void {
     this.#members = this.environment.cluster.members();
     this.#updatePeers();
-    this.#update();
+    this.#updateHosts();
   }
 
-  received(node: string, header: Header): void {
-    if (header.isServing && String(header.hosts) !== String(this.#reported)) {
-      this.#reported = header.hosts;
+  onPacketHeader(node: string, header: PacketHeader): void {
+    if (header.isServing && !hasSameNodes(header.hosts, this.#reportedHosts)) {
+      this.#reportedHosts = header.hosts;
       this.#updatePeers();
     }
     const peer = this.#peers.get(node);
@@ -101,31 +108,32 @@ export class HostDirectory {
     peer.header = header;
     peer.lastPacketAt = this.environment.scheduler.now();
     peer.silentTicks = 0;
-    this.#update(isNew);
+    this.#updateHosts(isNew);
   }
 
   tick(): void {
     const isRare = ++this.#ticks % RARE_PING_TICKS === 0;
     for (const peer of this.#peers.values()) peer.silentTicks++;
-    this.#update();
+    this.#updateHosts();
     for (const [node, { header, silentTicks, isDown }] of this.#peers)
-      if (isDown || header?.isServing === false ? isRare : header === undefined || silentTicks >= PING_AFTER_TICKS) this.ping(node);
+      if (isDown || header?.isServing === false ? isRare : header === undefined || silentTicks >= PING_AFTER_TICKS)
+        this.send(node, { kind: 'ping' });
   }
 
   #updatePeers(): void {
-    const nodes = new Set([...this.#members, ...this.#reported]);
+    const nodes = new Set([...this.#members, ...this.#reportedHosts]);
     nodes.delete(this.environment.self);
     for (const node of this.#peers.keys()) if (!nodes.delete(node)) this.#peers.delete(node);
     for (const node of nodes) {
       const never = Number.NEGATIVE_INFINITY;
       this.#peers.set(node, { header: undefined, lastPacketAt: never, lastSeenAt: never, silentTicks: 0, isDown: false });
-      this.ping(node);
+      this.send(node, { kind: 'ping' });
     }
   }
 
-  #update(hasChanged = false): void {
+  #updateHosts(hasChanged = false): void {
     const { cluster, self } = this.environment;
-    const hosts = this.#isServing ? [self] : [];
+    const hosts = this.isServing ? [self] : [];
     for (const [node, peer] of this.#peers) {
       // Heartbeats count only once the peer has answered, because its program may not have these actors at all.
       const seenAt = Math.max(peer.lastPacketAt, (peer.header && cluster.lastHeartbeatAt(node)) ?? Number.NEGATIVE_INFINITY);
@@ -133,7 +141,7 @@ export class HostDirectory {
       peer.isDown = peer.silentTicks >= DOWN_AFTER_TICKS || (cluster.lostAt(node) ?? seenAt) > seenAt;
       if (!peer.isDown && peer.header?.isServing !== false) hosts.push(node);
     }
-    if (!hasChanged && hosts.length === this.hosts.length && hosts.every((host) => this.hosts.includes(host))) return;
+    if (!hasChanged && hasSameNodes(hosts, this.hosts)) return;
     this.hosts = hosts.sort();
     this.#digests = hosts.map(digestText);
     this.onChange();

@@ -1,16 +1,14 @@
 import type { ActorId } from '../actor-id.js';
-import { formatCodec } from '../format.js';
-import type { Outcome } from '../outcome.js';
+import { maxJsonBytes, versionedJsonCodec } from '../format.js';
+import type { EncodedOutcome } from '../outcome.js';
 import type { CallId } from '../store/commands.js';
-import type { Encoded } from '../values.js';
+import type { EncodedValue } from '../values.js';
 
 /** The length of the random prefix that all call ids of one caller share. */
 export const CALLER_ID_CHARACTERS = 16;
-/** The approximate size of an item without its actor, arguments and outcome. */
-const ITEM_OVERHEAD_BYTES = 300;
 
 /** One attempt of a call. */
-export interface Request extends CallId {
+export interface CallRequest extends CallId {
   readonly kind: 'request';
   /** Numbers the attempts of all calls of one caller, in the order in which they were first sent. */
   readonly attempt: number;
@@ -21,7 +19,7 @@ export interface Request extends CallId {
   readonly incarnation: string | undefined;
   readonly actor: ActorId;
   readonly method: string;
-  readonly args: Encoded;
+  readonly args: EncodedValue;
   /** The time for which the caller still waits. */
   readonly timeoutMs: number;
 }
@@ -35,28 +33,26 @@ export interface Request extends CallId {
  * - `unsupported`: like `declined`, because the host's code cannot handle the call;
  * - `unknown`: this attempt may have committed, or still may.
  */
-export interface Reply {
+export interface CallReply {
   readonly kind: 'reply';
   readonly id: string;
   readonly attempt: number;
   readonly status: 'logged' | 'unlogged' | 'declined' | 'conflict' | 'unsupported' | 'unknown';
-  readonly outcome: Outcome | undefined;
+  readonly outcome: EncodedOutcome | undefined;
 }
 
 /** Asks a host to deliver an actor's messages, because the code on the `skipped` hosts cannot. */
-interface Handoff {
+interface InboxHandoff {
   readonly kind: 'handoff';
   readonly actor: ActorId;
   readonly skipped: readonly string[];
 }
 
 /** A `ping` asks for a `pong`. Only the headers of their packets matter. */
-export type Probe = { readonly kind: 'ping' } | { readonly kind: 'pong' };
-
-export type Item = Request | Reply | Handoff | Probe;
+export type PacketItem = CallRequest | CallReply | InboxHandoff | { readonly kind: 'ping' } | { readonly kind: 'pong' };
 
 /** The sender's status, which every packet carries. */
-export interface Header {
+export interface PacketHeader {
   /** A random id that changes whenever the host forgets which first attempts it has seen. */
   readonly incarnation: string;
   readonly isServing: boolean;
@@ -67,25 +63,14 @@ export interface Header {
 }
 
 export interface Packet {
-  readonly header: Header;
-  readonly items: readonly Item[];
+  readonly header: PacketHeader;
+  readonly items: readonly PacketItem[];
 }
 
-export const packetCodec = formatCodec<Packet>();
+export const packetCodec = versionedJsonCodec<Packet>();
 
-/** Splits items into packets of at most `maxBytes`. */
-export function* packetsOf(header: Header, items: readonly Item[], maxBytes: number): Generator<Uint8Array> {
-  let first = 0;
-  let bytes = 0;
-  for (let i = 0; i < items.length; i++) {
-    const { actor = '', args = '', outcome = '' } = items[i] as Partial<Request> & { readonly outcome?: Outcome };
-    // In JSON, a character needs at most six bytes. An item whose estimate exceeds `maxBytes` gets a packet of its own.
-    const size = ITEM_OVERHEAD_BYTES + 6 * (actor.length + args.length + outcome.length);
-    if (i > first && bytes + size > maxBytes) {
-      yield packetCodec.encode({ header, items: items.slice(first, i) });
-      [first, bytes] = [i, 0];
-    }
-    bytes += size;
-  }
-  yield packetCodec.encode({ header, items: items.slice(first) });
-}
+/** Returns an upper bound on the encoded size of an item. */
+export const sizeOfItem = (item: PacketItem): number => {
+  if (item.kind === 'request') return maxJsonBytes(item.actor.length + item.method.length + item.args.length);
+  return maxJsonBytes(item.kind === 'reply' ? (item.outcome?.length ?? 0) : item.kind === 'handoff' ? item.actor.length : 0);
+};

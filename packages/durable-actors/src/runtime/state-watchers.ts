@@ -15,57 +15,51 @@ import {
 } from 'rxjs';
 import type { ActorId } from '../actor-id.js';
 import type { ActorRecord } from '../store/actor-table.js';
-import type { Environment } from './environment.js';
-import { CATCH_UP_POLL_MS, type StoreClient } from './store-client.js';
+import type { RuntimeContext } from './runtime-context.js';
+import { CATCH_UP_POLL_MS } from './store-client.js';
 
 /** The interval at which a node without a current replica checks a watched actor. */
 const POLL_INTERVAL_MS = 200;
+const LATER_READ = { consistency: 'sequential' } as const;
 const TRANSIENT_CODES: readonly string[] = ['UNAVAILABLE', 'OVERLOADED', 'STOPPED', 'NOT_RUNNING'];
-
-/** The part of the runtime that `StateWatchers` uses. */
-interface WatcherRuntime {
-  readonly environment: Environment;
-  readonly store: StoreClient;
-  readonly stopped$: Observable<void>;
-  readonly isServing: boolean;
-}
 
 /** Streams the committed state of actors. A host follows its own replica, and any other node polls. */
 export class StateWatchers {
   readonly #waiting = new Map<ActorId, Set<Subscriber<void>>>();
 
-  constructor(private readonly runtime: WatcherRuntime) {}
+  constructor(
+    private readonly context: RuntimeContext,
+    private readonly stopped$: Observable<void>,
+  ) {}
 
   /** Emits an actor's record now, and whenever its state has changed. It never goes back, but may skip states. */
   watch$(actor: ActorId): Observable<ActorRecord> {
-    const { store, environment, stopped$ } = this.runtime;
-    const poll$ = timer(POLL_INTERVAL_MS, environment.scheduler);
+    const { store, scheduler, directory } = this.context;
+    const poll$ = timer(POLL_INTERVAL_MS, scheduler);
     let last: ActorRecord | undefined;
     const read$ = defer(() =>
-      last === undefined
-        ? store.query$(['actor', actor, null])
-        : store.query$(['actor', actor, { writer: last.writer, revision: last.revision }], { consistency: 'sequential' }),
+      store.query$(['actor', actor, last ? { writer: last.writer, revision: last.revision } : null], last && LATER_READ),
     );
     return read$.pipe(
       retry({ delay: (error) => (isCallError(error) && TRANSIENT_CODES.includes(error.code) ? poll$ : throwError(() => error)) }),
       filter((record): record is ActorRecord => record !== null),
       tap((record) => (last = record)),
-      repeat({ delay: () => (this.runtime.isServing ? this.#change$(last as ActorRecord) : poll$) }),
+      repeat({ delay: () => (directory.isServing ? this.#nextChange$(last as ActorRecord) : poll$) }),
       distinctUntilKeyChanged('state'),
-      takeUntil(stopped$),
+      takeUntil(this.stopped$),
     );
   }
 
   /** Makes the watchers of an actor, or of all actors, read again. */
-  changed(actor?: ActorId): void {
+  notifyChange(actor?: ActorId): void {
     if (this.#waiting.size === 0) return;
     for (const watchers of actor === undefined ? this.#waiting.values() : [this.#waiting.get(actor) ?? []])
       for (const watcher of watchers) watcher.next();
   }
 
   /** Emits once the local replica may have a newer record. */
-  #change$(seen: ActorRecord): Observable<unknown> {
-    const { replica, scheduler } = this.runtime.environment;
+  #nextChange$(seen: ActorRecord): Observable<unknown> {
+    const { replica, scheduler } = this.context;
     const { actor } = seen;
     if (!replica.tables.actors.isCurrent(actor, seen)) return timer(CATCH_UP_POLL_MS, scheduler);
     return new Observable<void>((watcher) => {

@@ -1,104 +1,148 @@
-import type { QueryOptions } from '@synod/core';
+import { OverloadedError, type QueryOptions, type SubmitOptions } from '@synod/core';
 import { concatMap, first, firstValueFrom, interval, type Observable, of, take } from 'rxjs';
 import { type ActorId, keyOf } from '../actor-id.js';
-import type { ActorKind } from '../actor-kind.js';
-import { constructIn } from '../durable-actor.js';
+import { batchesOf } from '../batches.js';
+import { constructInTurn } from '../durable-actor.js';
+import type { RegisteredClass } from '../registered-class.js';
 import type { ActorRecord } from '../store/actor-table.js';
-import type { Command, Verdict } from '../store/commands.js';
+import { type CommandResult, isAllowedWhenFull, type Operation, type OperationResult } from '../store/commands.js';
 import type { Answer, Query } from '../store/queries.js';
 import type { Environment } from './environment.js';
 
-const SYNC_TIMEOUT_MS = 2000;
+const READ_BARRIER_TIMEOUT_MS = 2000;
+/** Delaying a read barrier pays off only if this many turns have recently waited for one at the same time. */
+const MIN_READERS_TO_LINGER = 16;
+const MAX_READ_LINGER_MS = 4;
 /** The interval at which a replica that lags behind another one is checked again. */
 export const CATCH_UP_POLL_MS = 10;
 
-/** The part of the runtime that `StoreClient` uses. */
-interface StoreClientRuntime {
-  readonly environment: Environment;
-  flushSoon(): void;
-  checkHealth(): void;
-  setHealthy(isHealthy: boolean): void;
+interface QueuedOperation {
+  readonly operation: Operation;
+  readonly bytes: number;
+  /** `position` is the store's position after the operation, or 0 after an error. */
+  onEnd(result: OperationResult | Error, position: number): void;
 }
 
-/** Typed access to the replicated store, and an estimate of its log time. */
+/** Typed access to the replicated store, and an estimate of its log time. The operations of one flush share a log command. */
 export class StoreClient {
   /** The difference between log time and this machine's wall clock, when last observed. */
   #offsetMs = 0;
-  #syncs: ((isCurrent: boolean) => void)[] = [];
+  #operations: QueuedOperation[] = [];
+  #readBarriers: ((isCurrent: boolean) => void)[] = [];
+  #readers = 0;
+  /** A decaying maximum of `#readers`, the number of callbacks that wait for a read barrier. */
+  #recentReaders = 0;
+  #lastBarrierMs = 0;
+  #isCheckingHealth = false;
 
-  constructor(private readonly runtime: StoreClientRuntime) {}
+  /** `onHealth` receives whether a read has reached a quorum and found the local replica current. */
+  constructor(
+    private readonly environment: Environment,
+    private readonly scheduleFlush: () => void,
+    private readonly onHealth: (isHealthy: boolean) => void,
+  ) {}
 
   /** The estimated log time. A wrong estimate can make a call expire early, but cannot make it run twice. */
-  get time(): number {
-    return Math.max(0, Math.round(this.runtime.environment.wallClock() + this.#offsetMs));
+  get logTime(): number {
+    return Math.max(0, Math.round(this.environment.wallClock() + this.#offsetMs));
   }
 
-  set time(time: number) {
-    this.#offsetMs = time - this.runtime.environment.wallClock();
+  set logTime(time: number) {
+    this.#offsetMs = time - this.environment.wallClock();
   }
 
-  submit(command: Command, onEnd: (end: Verdict | Error) => void): void {
-    this.runtime.environment.log.submit$(command).subscribe({
-      next: (verdict) => {
-        this.time = verdict[1];
-        onEnd(verdict);
+  /** Submits an operation in the next flush. `bytes` is an upper bound on its encoded size. */
+  queueOperation(operation: Operation, bytes: number, onEnd: QueuedOperation['onEnd']): void {
+    this.#operations.push({ operation, bytes, onEnd });
+    this.scheduleFlush();
+  }
+
+  /** Calls `onEnd(true)` once the local replica has applied everything that was committed before now, or `onEnd(false)` on a timeout. */
+  queueReadBarrier(onEnd: (isCurrent: boolean) => void): void {
+    this.#readers++;
+    if (this.#readBarriers.push(onEnd) > 1) return;
+    // A busy node collects reads for as long as its last barrier took. Each reply would otherwise start a small batch of its own.
+    const lingerMs = this.#recentReaders < MIN_READERS_TO_LINGER ? 0 : Math.min(MAX_READ_LINGER_MS, Math.floor(this.#lastBarrierMs));
+    this.environment.scheduler.schedule(() => this.#startReadBarrier(this.#readBarriers.splice(0)), lingerMs);
+  }
+
+  checkHealth(): void {
+    if (this.#isCheckingHealth) return;
+    this.#isCheckingHealth = true;
+    this.queueReadBarrier(() => (this.#isCheckingHealth = false));
+  }
+
+  flush(): void {
+    if (this.#operations.length === 0) return;
+    for (const batch of batchesOf(this.#operations.splice(0), ({ bytes }) => bytes, this.environment.maxValueBytes))
+      this.#submitBatch(batch);
+  }
+
+  submit$(operations: readonly Operation[], options?: SubmitOptions): Observable<CommandResult> {
+    const { maxInboxMessages, maxStoredBytes } = this.environment.options;
+    return this.environment.log.submit$({ maxInboxMessages, maxStoredBytes, operations }, options);
+  }
+
+  query$<Q extends Query>(query: Q, options?: QueryOptions): Observable<Answer<Q[0]>> {
+    return this.environment.log.query$(query, options) as Observable<Answer<Q[0]>>;
+  }
+
+  /** Reads an actor's committed state. */
+  async readState(actorClass: RegisteredClass, actor: ActorId, options?: QueryOptions): Promise<unknown> {
+    return this.decodeState(actorClass, (await firstValueFrom(this.query$(['actor', actor, null], options))) as ActorRecord);
+  }
+
+  /** Returns the state in a record, as the actor's next turn would see it. */
+  decodeState(actorClass: RegisteredClass, { actor, state }: ActorRecord): unknown {
+    if (state === undefined) return undefined;
+    const refusal = actorClass.checkStateVersion(state);
+    if (refusal !== undefined) throw refusal;
+    const instance = constructInTurn(keyOf(actor), () => {
+      try {
+        return this.environment.createActor(actorClass);
+      } catch {
+        // A node that runs no actors need not have their services.
+        return new actorClass.type();
+      }
+    });
+    return actorClass.hydrate(state, actorClass.stateOf(instance)).state;
+  }
+
+  #submitBatch(batch: readonly QueuedOperation[]): void {
+    this.submit$(batch.map(({ operation }) => operation)).subscribe({
+      next: ([time, position, results]) => {
+        this.logTime = time;
+        for (let i = 0; i < batch.length; i++) batch[i]?.onEnd(results[i] as OperationResult, position);
       },
       error: (error) => {
-        this.runtime.checkHealth();
-        onEnd(error);
+        // A node that is short of memory refuses the whole command, although it would accept some of its operations.
+        const allowed = error instanceof OverloadedError ? batch.filter(({ operation }) => isAllowedWhenFull(operation)) : [];
+        const resubmitted = new Set(allowed.length < batch.length ? allowed : []);
+        this.checkHealth();
+        for (const queued of batch) if (!resubmitted.has(queued)) queued.onEnd(error, 0);
+        if (resubmitted.size > 0) this.#submitBatch(allowed);
       },
     });
   }
 
-  query$<Q extends Query>(query: Q, options?: QueryOptions): Observable<Answer<Q[0]>> {
-    return this.runtime.environment.log.query$(query, options) as Observable<Answer<Q[0]>>;
-  }
-
-  /** Calls `onEnd(true)` once the local replica has applied everything that was committed before now, or `onEnd(false)` on a timeout. */
-  sync(onEnd: (isCurrent: boolean) => void): void {
-    this.#syncs.push(onEnd);
-    this.runtime.flushSoon();
-  }
-
-  /** Starts one linearizable read for all calls of `sync` since the last flush. */
-  flush(): void {
-    if (this.#syncs.length === 0) return;
-    const { replica, scheduler } = this.runtime.environment;
-    const syncs = this.#syncs.splice(0);
+  #startReadBarrier(callbacks: readonly ((isCurrent: boolean) => void)[]): void {
+    const { replica, scheduler } = this.environment;
+    const startedAt = scheduler.now();
+    this.#recentReaders = Math.max(this.#readers, 0.9 * this.#recentReaders);
     const end = (isCurrent: boolean): void => {
-      this.runtime.setHealthy(isCurrent);
-      for (const onEnd of syncs) onEnd(isCurrent);
+      this.#lastBarrierMs = scheduler.now() - startedAt;
+      this.#readers -= callbacks.length;
+      this.onHealth(isCurrent);
+      for (const onEnd of callbacks) onEnd(isCurrent);
     };
     // Another node's replica may have answered the read.
     const caughtUp$ = (position: number): Observable<unknown> => {
       const hasCaughtUp = (): boolean => replica.tables.position >= position;
-      return hasCaughtUp()
-        ? of(0)
-        : interval(CATCH_UP_POLL_MS, scheduler).pipe(take(SYNC_TIMEOUT_MS / CATCH_UP_POLL_MS), first(hasCaughtUp));
+      if (hasCaughtUp()) return of(0);
+      return interval(CATCH_UP_POLL_MS, scheduler).pipe(take(READ_BARRIER_TIMEOUT_MS / CATCH_UP_POLL_MS), first(hasCaughtUp));
     };
-    this.query$(['position'], { deadline: SYNC_TIMEOUT_MS })
+    this.query$(['position'], { deadline: READ_BARRIER_TIMEOUT_MS })
       .pipe(concatMap(caughtUp$))
       .subscribe({ next: () => end(true), error: () => end(false) });
-  }
-
-  /** Reads an actor's committed state. */
-  async readState(kind: ActorKind, actor: ActorId, options?: QueryOptions): Promise<unknown> {
-    return this.stateIn(kind, (await firstValueFrom(this.query$(['actor', actor, null], options))) as ActorRecord);
-  }
-
-  /** Returns the state in a record, as the actor's next turn would see it. */
-  stateIn(kind: ActorKind, { actor, state }: ActorRecord): unknown {
-    if (state === undefined) return undefined;
-    const refusal = kind.checkVersion(state);
-    if (refusal !== undefined) throw refusal;
-    const instance = constructIn(keyOf(actor), () => {
-      try {
-        return this.runtime.environment.create(kind);
-      } catch {
-        // A node that runs no actors need not have their services.
-        return new kind.type();
-      }
-    });
-    return kind.hydrate(state, kind.stateOf(instance)).state;
   }
 }

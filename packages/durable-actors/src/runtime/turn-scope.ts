@@ -2,22 +2,22 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { RefusedError } from '@synod/core';
 
 const storage = new AsyncLocalStorage<TurnScope | undefined>();
-let synchronous: TurnScope | undefined;
+let runningScope: TurnScope | undefined;
 /** The number of open scopes that follow their method across `await`. */
-let followed = 0;
+let trackingScopes = 0;
 
 /** Marks the code that runs on behalf of a method, so that the client can refuse calls that would escape its turn. */
 export class TurnScope {
   #isOpen = true;
 
   /** Following a method across `await` slows down all promises of the process, so synchronous methods do without it. */
-  constructor(private readonly follows: boolean) {
-    if (follows) followed++;
+  constructor(private readonly tracksAwaits: boolean) {
+    if (tracksAwaits) trackingScopes++;
   }
 
   /** Throws `RefusedError` (`CALL_IN_TURN`) if a method is the caller. */
-  static refuseCall(): void {
-    const scope = synchronous ?? storage.getStore();
+  static assertOutside(): void {
+    const scope = runningScope ?? storage.getStore();
     if (scope === undefined || !scope.#isOpen) return;
     throw new RefusedError(
       'CALL_IN_TURN',
@@ -26,23 +26,23 @@ export class TurnScope {
   }
 
   /** Runs work that a method has requested from the node, so that the node's own timers and callbacks do not inherit the scope. */
-  static outside<Result>(work: () => Result): Result {
+  static runOutside<Result>(work: () => Result): Result {
     return storage.getStore() === undefined ? work() : storage.run(undefined, work);
   }
 
   run<Result>(work: () => Result): Result {
-    const outer = synchronous;
-    synchronous = this;
+    const outer = runningScope;
+    runningScope = this;
     try {
-      return this.follows ? storage.run(this, work) : work();
+      return this.tracksAwaits ? storage.run(this, work) : work();
     } finally {
-      synchronous = outer;
+      runningScope = outer;
     }
   }
 
   /** Called when the method has really ended, which may be long after its turn was abandoned. */
   close(wasAsync: boolean): void {
     this.#isOpen = false;
-    if (this.follows && --followed === 0 && !wasAsync) storage.disable();
+    if (this.tracksAwaits && --trackingScopes === 0 && !wasAsync) storage.disable();
   }
 }

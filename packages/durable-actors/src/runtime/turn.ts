@@ -2,15 +2,20 @@ import { createHash } from 'node:crypto';
 import { ConfigurationError, RefusedError } from '@synod/core';
 import { isObservable, type Subscription } from 'rxjs';
 import { type ActorId, keyOf } from '../actor-id.js';
-import { type ActorKind, type ActorMethod, checkKey, DELETE, type HydratedState, type StoredState } from '../actor-kind.js';
-import { type ActorClass, constructIn, type DurableActor, notInTurn, type TurnContext } from '../durable-actor.js';
+import { type ActorClass, constructInTurn, type DurableActor, type TurnContext, throwNotInTurn } from '../durable-actor.js';
 import { encodedSize } from '../format.js';
-import type { Settings } from '../options.js';
-import { failure, methodError, type Outcome, success } from '../outcome.js';
-import type { Posting, TurnEffects } from '../store/commands.js';
-import { decode, type Encoded, encode } from '../values.js';
-import type { Environment } from './environment.js';
-import type { StoreClient } from './store-client.js';
+import { type EncodedOutcome, encodeFailure, encodeSuccess, toMethodError } from '../outcome.js';
+import {
+  type ActorMethod,
+  checkKey,
+  DELETE_METHOD,
+  type HydratedState,
+  type RegisteredClass,
+  type StoredState,
+} from '../registered-class.js';
+import type { TurnEffects } from '../store/commands.js';
+import { decodeValue, type EncodedValue, encodeValue } from '../values.js';
+import type { RuntimeContext } from './runtime-context.js';
 import { TurnScope } from './turn-scope.js';
 
 /** A method to run: the content of a call, message or timer. */
@@ -18,29 +23,21 @@ interface Invocation {
   readonly id: string;
   readonly actor: ActorId;
   readonly method: string;
-  readonly args: Encoded;
-}
-
-/** The part of the runtime that a turn uses. */
-export interface TurnRuntime {
-  readonly environment: Environment;
-  readonly settings: Settings;
-  readonly store: StoreClient;
-  readonly host: { readonly asyncMethods: Map<ActorMethod, boolean> };
+  readonly args: EncodedValue;
 }
 
 /** How a turn ended. */
 export interface TurnResult {
-  readonly outcome: Outcome;
+  readonly outcome: EncodedOutcome;
   /** Undefined if the turn changed nothing. */
   readonly effects: TurnEffects | undefined;
   readonly error?: RefusedError;
 }
 
 /** Max size of all messages and timers of a turn, as a multiple of the max size of one value. The commit must fit into one frame. */
-const MAX_POSTED_VALUES = 4;
+const MAX_OUTGOING_VALUES = 4;
 /** An upper bound on the bytes that a message adds to a commit, apart from its recipient, name, method and arguments. */
-const POSTING_OVERHEAD_BYTES = 140;
+const MESSAGE_OVERHEAD_BYTES = 140;
 const MAX_DELAY_MS = 1000 * 365 * 86_400_000;
 const ID_CHARACTERS = 24;
 
@@ -55,18 +52,16 @@ export class Turn implements TurnContext {
   readonly key: string;
   readonly id: string;
   #phase: 'constructing' | 'running' | 'ended' = 'constructing';
-  #postings: Posting[] = [];
-  readonly #cancels: string[] = [];
-  #deletes = false;
-  #postedCount = 0;
-  #postedBytes = 0;
+  readonly #effects: TurnEffects = { deletes: undefined, state: undefined, cancels: undefined, outgoing: undefined };
+  #outgoingCount = 0;
+  #effectBytes = 0;
   #abort: AbortController | undefined;
   /** The timeout, and the subscription to the method's Observable. */
-  #waiting: Subscription | undefined;
+  #subscriptions: Subscription | undefined;
 
   constructor(
-    private readonly runtime: TurnRuntime,
-    private readonly kind: ActorKind,
+    private readonly context: RuntimeContext,
+    private readonly actorClass: RegisteredClass,
     private readonly invocation: Invocation,
     private readonly stored: StoredState | undefined,
     private readonly onEnd: (result: TurnResult) => void,
@@ -77,35 +72,35 @@ export class Turn implements TurnContext {
 
   /** Without a caller, the method's result is ignored. */
   run(method: ActorMethod, hasCaller: boolean): void {
-    const { kind, invocation } = this;
+    const { actorClass, invocation } = this;
     let instance: DurableActor;
     let declared: Record<string, unknown>;
     let before: HydratedState;
     try {
-      instance = constructIn(this, () => this.runtime.environment.create(kind));
-      declared = kind.stateOf(instance);
+      instance = constructInTurn(this, () => this.context.createActor(actorClass));
+      declared = actorClass.stateOf(instance);
       // A deletion needs no state, so it also works if a migration throws.
-      before = kind.hydrate(invocation.method === DELETE ? undefined : this.stored, declared);
+      before = actorClass.hydrate(invocation.method === DELETE_METHOD ? undefined : this.stored, declared);
       (instance as { state?: unknown }).state = before.state;
     } catch (thrown) {
-      return this.#fail(methodError(thrown));
+      return this.#endWithError(toMethodError(thrown));
     }
 
     this.#phase = 'running';
-    const { asyncMethods } = this.runtime.host;
+    const { asyncMethods } = this.context;
     const scope = new TurnScope(asyncMethods.get(method) !== false);
     let isAsync = false;
     const onReturn = (value: unknown): void => {
       scope.close(isAsync);
-      this.#succeed(hasCaller ? value : undefined, instance, declared, before);
+      this.#endWithResult(hasCaller ? value : undefined, instance, declared, before);
     };
     const onThrow = (thrown: unknown): void => {
       scope.close(isAsync);
-      this.#fail(methodError(thrown));
+      this.#endWithError(toMethodError(thrown));
     };
     let returned: unknown;
     try {
-      returned = scope.run(() => method.run.apply(instance, decode(invocation.args) as unknown[]));
+      returned = scope.run(() => method.run.apply(instance, decodeValue(invocation.args) as unknown[]));
       isAsync = isThenable(returned) || isObservable(returned);
     } catch (thrown) {
       return onThrow(thrown);
@@ -113,10 +108,10 @@ export class Turn implements TurnContext {
     if (!asyncMethods.get(method)) asyncMethods.set(method, isAsync);
     if (!isAsync) return onReturn(returned);
 
-    const { environment, settings } = this.runtime;
-    const problem = `${kind.name}.${method.name} did not finish within ${settings.turnTimeout} ms. Pass this.signal to slow work, or raise turnTimeout`;
-    const waiting = environment.scheduler.schedule(() => this.abandon(new RefusedError('TURN_TIMEOUT', problem)), settings.turnTimeout);
-    this.#waiting = waiting;
+    const { scheduler, options } = this.context;
+    const problem = `${actorClass.name}.${method.name} did not finish within ${options.turnTimeout} ms. Pass this.signal to slow work, or raise turnTimeout`;
+    const waiting = scheduler.schedule(() => this.abandon(new RefusedError('TURN_TIMEOUT', problem)), options.turnTimeout);
+    this.#subscriptions = waiting;
     if (!isObservable(returned)) return void Promise.resolve(returned).then(onReturn, onThrow);
     const source$ = returned;
     let last: unknown;
@@ -127,7 +122,7 @@ export class Turn implements TurnContext {
   /** Fails the turn while its method is still running. Whatever the method does later has no effect. */
   abandon(reason: RefusedError): void {
     if (this.#phase === 'ended') return;
-    this.#fail(reason);
+    this.#endWithError(reason);
     (this.#abort ??= new AbortController()).abort(reason);
   }
 
@@ -138,38 +133,40 @@ export class Turn implements TurnContext {
   }
 
   send(type: ActorClass, key: string): object {
-    const kind = this.#kindOf(type);
-    const actor = kind.id(key);
-    return kind.stub((method, args) => this.#post(actor, method, args));
+    const actorClass = this.#registeredClassOf(type);
+    const actor = actorClass.actorId(key);
+    return actorClass.createStub((method, args) => this.#addOutgoingMessage(actor, method, args));
   }
 
   after(delayMs: number, name: string | undefined): object {
     if (typeof delayMs !== 'number' || !(delayMs <= MAX_DELAY_MS))
       throw new ConfigurationError('BAD_OPTION', `the delay of a timer is ${String(delayMs)}. Pass a finite number of ms`);
     const key = name === undefined ? undefined : timerKey(name);
-    return this.kind.stub((method, args) => this.#post(this.invocation.actor, method, args, Math.max(0, Math.ceil(delayMs)), key));
+    return this.actorClass.createStub((method, args) =>
+      this.#addOutgoingMessage(this.invocation.actor, method, args, Math.max(0, Math.ceil(delayMs)), key),
+    );
   }
 
   cancelTimer(name: string): void {
     const key = timerKey(name);
-    this.#reserve(POSTING_OVERHEAD_BYTES + encodedSize(key));
-    this.#postings = this.#postings.filter((posting) => posting.key !== key);
-    this.#cancels.push(key);
+    this.#reserveEffectBytes(MESSAGE_OVERHEAD_BYTES + encodedSize(key));
+    this.#effects.outgoing = this.#effects.outgoing?.filter((message) => message.key !== key);
+    (this.#effects.cancels ??= []).push(key);
   }
 
   stateOf(type: ActorClass, key: string): Promise<unknown> {
-    const kind = this.#kindOf(type);
-    return TurnScope.outside(() => this.runtime.store.readState(kind, kind.id(key)));
+    const actorClass = this.#registeredClassOf(type);
+    return TurnScope.runOutside(() => this.context.store.readState(actorClass, actorClass.actorId(key)));
   }
 
   deleteSelf(): void {
-    this.#reserve(0);
-    this.#postings = this.#postings.filter(({ delayMs }) => delayMs === undefined);
-    this.#deletes = true;
+    this.#reserveEffectBytes(0);
+    this.#effects.outgoing = this.#effects.outgoing?.filter(({ delayMs }) => delayMs === undefined);
+    this.#effects.deletes = true;
   }
 
-  #kindOf(type: ActorClass): ActorKind {
-    for (const kind of this.runtime.settings.kinds.values()) if (kind.type === type) return kind;
+  #registeredClassOf(type: ActorClass): RegisteredClass {
+    for (const actorClass of this.context.options.classes.values()) if (actorClass.type === type) return actorClass;
     if (typeof type !== 'function')
       throw new ConfigurationError(
         'BAD_ACTOR',
@@ -178,52 +175,51 @@ export class Turn implements TurnContext {
     throw new ConfigurationError('BAD_ACTOR', `${type.name} is not one of these durable actors. Add the class to the option actors`);
   }
 
-  #post(actor: ActorId, method: string, values: unknown[], delayMs?: number, key?: string): void {
-    const args = encode('arguments', values, this.runtime.environment.maxValueBytes);
-    this.#reserve(POSTING_OVERHEAD_BYTES + encodedSize(actor + method + (key ?? '') + args));
+  #addOutgoingMessage(actor: ActorId, method: string, values: unknown[], delayMs?: number, key?: string): void {
+    const args = encodeValue('arguments', values, this.context.maxValueBytes);
+    this.#reserveEffectBytes(MESSAGE_OVERHEAD_BYTES + encodedSize(actor + method + (key ?? '') + args));
     // A rerun derives the same id, even after a restore from a backup, so outside services can recognize the message's turn.
-    const origin = JSON.stringify([this.id, this.#postedCount++, actor, method]);
+    const origin = JSON.stringify([this.id, this.#outgoingCount++, actor, method]);
     const id = createHash('sha256').update(origin).digest('hex').slice(0, ID_CHARACTERS);
-    this.#postings.push({ key: key ?? id, id, actor, method, args, delayMs });
+    (this.#effects.outgoing ??= []).push({ key: key ?? id, id, actor, method, args, delayMs });
   }
 
   /** Checks that the turn may have another effect of this size. */
-  #reserve(bytes: number): void {
-    if (this.#phase !== 'running') notInTurn();
-    const maxBytes = MAX_POSTED_VALUES * this.runtime.environment.maxValueBytes;
-    if (this.#postedBytes + bytes > maxBytes)
+  #reserveEffectBytes(bytes: number): void {
+    if (this.#phase !== 'running') throwNotInTurn();
+    const maxBytes = MAX_OUTGOING_VALUES * this.context.maxValueBytes;
+    if (this.#effectBytes + bytes > maxBytes)
       throw new RefusedError('TOO_LARGE', `the messages and timers of one turn are limited to ${maxBytes} bytes. Continue in another turn`);
-    this.#postedBytes += bytes;
+    this.#effectBytes += bytes;
   }
 
   // ── the end of the turn ────────────────────────────────────────────────────────────────────────────────────────────
 
-  #succeed(value: unknown, instance: DurableActor, declared: Record<string, unknown>, before: HydratedState): void {
+  #endWithResult(value: unknown, instance: DurableActor, declared: Record<string, unknown>, before: HydratedState): void {
     if (this.#phase === 'ended') return;
-    const { maxValueBytes } = this.runtime.environment;
+    const { maxValueBytes } = this.context;
+    const effects = this.#effects;
     let result: TurnResult;
     try {
-      const outcome = success(encode('result', value, maxValueBytes));
-      const encoded = this.#deletes ? undefined : this.kind.encodeState(instance, declared);
-      if (encoded === before.encoded && this.#cancels.length + this.#postings.length === 0) result = { outcome, effects: undefined };
-      else {
-        const stored = encoded && this.kind.dehydrate(encoded, before.foreign, maxValueBytes);
-        const state = stored === this.stored ? undefined : stored;
-        result = { outcome, effects: { deletes: this.#deletes, state, cancels: this.#cancels, postings: this.#postings } };
-      }
+      const outcome = encodeSuccess(encodeValue('result', value, maxValueBytes));
+      const encoded = effects.deletes ? undefined : this.actorClass.encodeState(instance, declared);
+      const hasEffects = encoded !== before.encoded || effects.cancels !== undefined || Boolean(effects.outgoing?.length);
+      const stored = hasEffects && encoded ? this.actorClass.dehydrate(encoded, before.unknownFields, maxValueBytes) : undefined;
+      if (stored !== this.stored) effects.state = stored;
+      result = { outcome, effects: hasEffects ? effects : undefined };
     } catch (thrown) {
-      return this.#fail(thrown instanceof RefusedError ? thrown : methodError(thrown));
+      return this.#endWithError(thrown instanceof RefusedError ? thrown : toMethodError(thrown));
     }
     this.#end(result);
   }
 
-  #fail(error: RefusedError): void {
-    if (this.#phase !== 'ended') this.#end({ outcome: failure(error), effects: undefined, error });
+  #endWithError(error: RefusedError): void {
+    if (this.#phase !== 'ended') this.#end({ outcome: encodeFailure(error), effects: undefined, error });
   }
 
   #end(result: TurnResult): void {
     this.#phase = 'ended';
-    this.#waiting?.unsubscribe();
+    this.#subscriptions?.unsubscribe();
     this.onEnd(result);
   }
 }

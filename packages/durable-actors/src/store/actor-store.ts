@@ -1,20 +1,29 @@
 import { type At, RefusedError, type Restoring, type StateMachine } from '@synod/core';
 import type { ActorId } from '../actor-id.js';
-import { formatCodec } from '../format.js';
-import { failure, isSuccess, type Outcome } from '../outcome.js';
+import { versionedJsonCodec } from '../format.js';
+import { type EncodedOutcome, encodeFailure, isSuccess } from '../outcome.js';
 import { sizeOfActor } from './actor-table.js';
-import type { CallId, Command, Commit, RerunCall, RerunMessage, Verdict } from './commands.js';
+import {
+  type CallId,
+  type Command,
+  type CommandResult,
+  type Commit,
+  isAllowedWhenFull,
+  type MessageId,
+  type Operation,
+  type OperationResult,
+} from './commands.js';
 import { sizeOfMessage } from './message-table.js';
-import { type Answer, answer, type Query } from './queries.js';
+import { type Answer, type Query, runQuery } from './queries.js';
 import { emptyTables, restoreChunk, snapshotOf } from './snapshot.js';
 
 /** Receives hints from the local replica while it executes the log. It must only take note of them. */
 export interface StoreObserver {
-  committed(actor: ActorId): void;
+  onCommit(commit: Commit): void;
   /** The actor's inbox may have a new message to deliver. */
-  deliverable(actor: ActorId): void;
+  onInboxChange(actor: ActorId): void;
   /** A snapshot has replaced the whole state. */
-  restored(): void;
+  onSnapshotRestore(): void;
 }
 
 /** Max time for which a call's outcome is kept. A caller that asks for more has a wrong clock. */
@@ -24,65 +33,45 @@ export const MAX_RERUNS = 3;
 /** Min time that the last rerun of a message gets to finish. Nodes that disagree about the owner may all start one at the same moment. */
 const RERUN_GRACE_MS = 5000;
 
-/** A verdict without its time and position. */
-type Decision = 'done' | 'conflict' | 'expired' | { readonly settled: Outcome };
-
-const tooManyReruns = (): Outcome =>
-  failure(
-    new RefusedError(
-      'TOO_MANY_RERUNS',
-      `${MAX_RERUNS} processes ran this turn again and none finished it. Check whether the method loops forever or crashes its process`,
-    ),
-  );
+const TOO_MANY_RERUNS = encodeFailure(
+  new RefusedError(
+    'TOO_MANY_RERUNS',
+    `${MAX_RERUNS} processes ran this turn again and none finished it. Check whether the method loops forever or crashes its process`,
+  ),
+);
 
 /** The state machine behind durable actors. It runs no application code and never throws: it validates and stores the effects of turns. */
-export class ActorStore implements StateMachine<Command, Verdict, Query, Answer> {
-  readonly codecs = { command: formatCodec<Command>(), query: formatCodec<Query>(), answer: formatCodec<Answer>() };
+export class ActorStore implements StateMachine<Command, CommandResult, Query, Answer> {
+  readonly codecs = { command: versionedJsonCodec<Command>(), query: versionedJsonCodec<Query>(), answer: versionedJsonCodec<Answer>() };
   readonly resultsAreOwn = true;
   observer: StoreObserver | undefined;
-  readonly #onDeliverable = (actor: ActorId): void => this.observer?.deliverable(actor);
+  readonly #onInboxChange = (actor: ActorId): void => this.observer?.onInboxChange(actor);
   /** The replicated state. Only this class may change it. */
-  tables = emptyTables(this.#onDeliverable);
+  tables = emptyTables(this.#onInboxChange);
 
-  apply(command: Command, { time }: At): Verdict {
+  apply(command: Command, { time }: At): CommandResult {
     const { tables } = this;
     tables.time = time;
     tables.calls.expire(time);
-    tables.actors.purge(time);
-    const decision = this.#decide(command, time);
-    const position = ++tables.position;
-    return typeof decision === 'string' ? [decision, time, position] : ['settled', time, position, decision.settled];
+    tables.actors.purgeTombstones(time, command.operations.length);
+    return [time, ++tables.position, command.operations.map((operation) => this.#applyOperation(operation, command, time))];
   }
 
-  #decide(command: Command, time: number): Decision {
-    switch (command.kind) {
-      case 'commit':
-        return (command.call && this.#checkCall(command.call, time)) ?? this.#commit(command, time);
-      case 'rerunCall':
-        return this.#checkCall(command.call, time) ?? this.#rerunCall(command);
-      case 'rerunMessage':
-        return this.#rerunMessage(command, time);
-      case 'resolveDeadLetter':
-        return this.tables.mailboxes.resolveDeadLetter(command.id, command.retries, time) ? 'done' : 'conflict';
-    }
-  }
-
-  /** When memory is short, actors can still be deleted, and their inboxes can still drain. */
-  removes(command: Command): boolean {
-    return command.kind !== 'commit' || (command.postings.length === 0 && (command.state === undefined || command.message !== undefined));
+  removes({ operations }: Command): boolean {
+    return operations.every(isAllowedWhenFull);
   }
 
   query(query: Query): Answer {
-    return answer(this.tables, query);
+    return runQuery(this.tables, query);
   }
 
   deadline(): number | undefined {
-    return this.tables.mailboxes.next()?.dueAt;
+    return this.tables.queues.peekNextDue()?.dueAt;
   }
 
   advance(time: number): void {
     this.tables.time = time;
-    this.tables.mailboxes.fire(time);
+    this.tables.queues.fireDueTimers(time);
   }
 
   snapshot(): Iterable<Uint8Array> {
@@ -90,12 +79,12 @@ export class ActorStore implements StateMachine<Command, Verdict, Query, Answer>
   }
 
   restoring(): Restoring {
-    const tables = emptyTables(this.#onDeliverable);
+    const tables = emptyTables(this.#onInboxChange);
     return {
       add: (chunk) => restoreChunk(tables, chunk),
       finish: () => {
         this.tables = tables;
-        this.observer?.restored();
+        this.observer?.onSnapshotRestore();
       },
     };
   }
@@ -106,91 +95,99 @@ export class ActorStore implements StateMachine<Command, Verdict, Query, Answer>
     restoring.finish();
   }
 
-  /** Returns the decision for a call that must not run again. */
-  #checkCall(call: CallId, time: number): Decision | undefined {
+  #applyOperation(operation: Operation, command: Command, time: number): OperationResult {
+    switch (operation.kind) {
+      case 'commit':
+        return (operation.call && this.#rejectFinishedCall(operation.call, time)) ?? this.#commit(operation, command, time);
+      case 'recordCallRerun':
+        return this.#rejectFinishedCall(operation.call, time) ?? this.#recordCallRerun(operation.call, operation.processId);
+      case 'recordMessageRerun':
+        return this.#recordMessageRerun(operation.actor, operation.message, operation.processId, time);
+      case 'removeDeadLetter':
+        return this.tables.queues.removeDeadLetter(operation.id, operation.requeues, time) ? 'done' : 'conflict';
+    }
+  }
+
+  /** Returns the result for a call that must not run again, because it has an outcome or has expired. */
+  #rejectFinishedCall(call: CallId, time: number): OperationResult | undefined {
     const record = this.tables.calls.get(call);
     // Spec rule "commit: the call has no recorded outcome"
-    if (typeof record === 'string') return { settled: record };
+    if (typeof record === 'string') return { outcome: record };
     // Spec rule "commit: the call has not expired"
     return time > call.expiresAt || call.expiresAt > time + MAX_CALL_LIFETIME_MS ? 'expired' : undefined;
   }
 
-  #commit(commit: Commit, time: number): Decision {
-    const { actors, calls, mailboxes } = this.tables;
+  #commit(commit: Commit, command: Command, time: number): OperationResult {
+    const { actors, calls, queues } = this.tables;
     const { actor, base, writer, call } = commit;
     // Spec rule "commit: the revision is current"
     // Spec rule "commit: the writer is current"
     if (!actors.isCurrent(actor, base)) return 'conflict';
-    const message = commit.message && mailboxes.find(actor, commit.message);
+    const message = commit.message && queues.findDueMessage(actor, commit.message);
     // A timer may have been cancelled or replaced after it fired.
-    if (commit.message !== undefined && (message === undefined || !mailboxes.isFirstOfSender(message))) return 'conflict';
+    if (commit.message !== undefined && (message === undefined || !queues.isFirstOfSender(message))) return 'conflict';
 
     const stored = actors.get(actor).state;
     const state = commit.state ?? (commit.deletes ? undefined : stored);
-    const refusal = this.#checkLimits(
-      commit,
-      sizeOfActor(actor, state) - sizeOfActor(actor, stored) - (message ? sizeOfMessage(message) : 0),
-    );
-    const outcome = refusal === undefined ? commit.outcome : failure(refusal);
+    const growth = sizeOfActor(actor, state) - sizeOfActor(actor, stored) - (message ? sizeOfMessage(message) : 0);
+    const refusal = this.#checkLimits(commit, command, growth);
+    const outcome: EncodedOutcome = refusal === undefined ? commit.outcome : encodeFailure(refusal);
     if (call !== undefined) calls.set(call, outcome);
-    if (message !== undefined && isSuccess(outcome)) mailboxes.consume(message);
-    else if (message !== undefined) mailboxes.fail({ ...message, reruns: [] }, outcome, commit.retryInMs, time);
-    if (refusal !== undefined) return { settled: outcome };
+    if (message !== undefined && isSuccess(outcome)) queues.consume(message);
+    else if (message !== undefined) queues.retryOrDeadLetter({ ...message, reruns: [] }, outcome, commit.retryInMs, time);
+    if (refusal !== undefined) return { outcome };
 
     actors.write({ actor, writer, revision: base.revision + 1, state }, time);
-    if (commit.deletes) mailboxes.cancelAll(actor);
-    for (const key of commit.cancels) mailboxes.cancel(actor, key);
-    for (const posting of commit.postings) mailboxes.post(actor, posting, time);
-    this.observer?.committed(actor);
+    if (commit.deletes) queues.cancelAllTimers(actor);
+    if (commit.cancels) for (const key of commit.cancels) queues.cancelTimer(actor, key);
+    if (commit.outgoing) for (const outgoing of commit.outgoing) queues.enqueue(actor, outgoing, time);
+    this.observer?.onCommit(commit);
     return 'done';
   }
 
   /** `growth` is the number of bytes that the commit adds, apart from its messages and timers. */
-  #checkLimits({ actor: sender, message, postings, maxInboxMessages, maxStoredBytes }: Commit, growth: number): RefusedError | undefined {
-    const { actors, mailboxes } = this.tables;
+  #checkLimits({ actor: sender, message, outgoing = [] }: Commit, limits: Command, growth: number): RefusedError | undefined {
+    const { actors, queues } = this.tables;
+    const { maxInboxMessages, maxStoredBytes } = limits;
     let added = growth;
     let inboxSizes: Map<ActorId, number> | undefined;
-    for (const posting of postings) {
-      const { actor, key, delayMs } = posting;
-      const replaced = mailboxes.timers.of(actor).get(key);
-      added += sizeOfMessage(posting) - (replaced ? sizeOfMessage(replaced) : 0);
+    for (const each of outgoing) {
+      const { actor, key, delayMs } = each;
+      const replaced = queues.timers.forActor(actor).get(key);
+      added += sizeOfMessage(each) - (replaced ? sizeOfMessage(replaced) : 0);
       if (delayMs !== undefined) continue;
       inboxSizes ??= new Map();
       const consumed = message !== undefined && actor === sender ? 1 : 0;
-      const size = (inboxSizes.get(actor) ?? mailboxes.inboxes.of(actor).size - consumed) + 1;
+      const size = (inboxSizes.get(actor) ?? queues.inboxes.forActor(actor).size - consumed) + 1;
       inboxSizes.set(actor, size);
       if (size > maxInboxMessages)
         return new RefusedError('INBOX_FULL', `the inbox of ${actor} is limited to ${maxInboxMessages} messages. Try again later`);
     }
-    if (added <= 0 || actors.bytes + mailboxes.bytes + added <= maxStoredBytes) return undefined;
+    if (added <= 0 || actors.bytes + queues.bytes + added <= maxStoredBytes) return undefined;
     return new RefusedError('STORE_FULL', `the actors are limited to ${maxStoredBytes} bytes. Delete actors, or raise maxStoredBytes`);
   }
 
-  #rerunCall({ call, host }: RerunCall): Decision {
+  #recordCallRerun(call: CallId, processId: string): OperationResult {
     const { calls } = this.tables;
-    const record = withRerun((calls.get(call) as readonly string[] | undefined) ?? [], host) ?? tooManyReruns();
-    calls.set(call, record);
-    return typeof record === 'string' ? { settled: record } : 'done';
+    const reruns = withRerun((calls.get(call) as readonly string[] | undefined) ?? [], processId);
+    calls.set(call, reruns ?? TOO_MANY_RERUNS);
+    return reruns === undefined ? { outcome: TOO_MANY_RERUNS } : 'done';
   }
 
-  #rerunMessage({ actor, message: id, host }: RerunMessage, time: number): Decision {
-    const { mailboxes } = this.tables;
-    const message = mailboxes.find(actor, id);
+  #recordMessageRerun(actor: ActorId, id: MessageId, processId: string, time: number): OperationResult {
+    const { queues } = this.tables;
+    const message = queues.findDueMessage(actor, id);
     if (message === undefined) return 'conflict';
-    const reruns = withRerun(message.reruns, host);
-    if (reruns !== undefined) {
-      mailboxes.inboxes.set({ ...message, reruns, dueAt: time });
-      return 'done';
-    }
-    if (time < message.dueAt + RERUN_GRACE_MS) return 'conflict';
-    const outcome = tooManyReruns();
-    mailboxes.fail(message, outcome, undefined, time);
-    return { settled: outcome };
+    const reruns = withRerun(message.reruns, processId);
+    if (reruns !== undefined) queues.inboxes.set({ ...message, reruns, dueAt: time });
+    else if (time < message.dueAt + RERUN_GRACE_MS) return 'conflict';
+    else queues.retryOrDeadLetter(message, TOO_MANY_RERUNS, undefined, time);
+    return reruns === undefined ? { outcome: TOO_MANY_RERUNS } : 'done';
   }
 }
 
 /** Adds a process to a turn's reruns. Returns undefined if that exceeds the limit. A process that asks again has evidently survived. */
-const withRerun = (reruns: readonly string[], host: string): readonly string[] | undefined => {
-  if (reruns.includes(host)) return reruns;
-  return reruns.length < MAX_RERUNS ? [...reruns, host] : undefined;
+const withRerun = (reruns: readonly string[], processId: string): readonly string[] | undefined => {
+  if (reruns.includes(processId)) return reruns;
+  return reruns.length < MAX_RERUNS ? [...reruns, processId] : undefined;
 };

@@ -1,24 +1,24 @@
 import { digestText } from '@synod/core/consensus';
 import type { ActorId } from '../actor-id.js';
-import type { StoredState } from '../actor-kind.js';
-import type { Token } from './commands.js';
+import type { StoredState } from '../registered-class.js';
+import type { VersionToken } from './commands.js';
 
 /** An actor as stored. It is immutable, so that snapshots can share it. */
-export interface ActorRecord extends Token {
+export interface ActorRecord extends VersionToken {
   readonly actor: ActorId;
   /** Undefined for a tombstone. */
   readonly state: StoredState | undefined;
 }
 
 /** The scheduled removal of a tombstone. */
-export interface Purge extends Token {
+export interface TombstoneExpiry extends VersionToken {
   readonly actor: ActorId;
   readonly dueAt: number;
 }
 
 const SHARDS = 1024;
 const TOMBSTONE_TTL_MS = 600_000;
-const MAX_PURGES_PER_COMMAND = 100;
+const MAX_PURGES_PER_OPERATION = 100;
 /** The approximate memory that an actor needs besides its id and state. */
 const ACTOR_OVERHEAD_BYTES = 160;
 
@@ -35,7 +35,7 @@ export class ActorTable {
   /** The number of tombstones ever purged. Tombstones are numbered, and are purged in that order. */
   purged = 0;
   readonly #shards = new Array<Map<ActorId, ActorRecord> | undefined>(SHARDS).fill(undefined);
-  readonly purges = new Map<number, Purge>();
+  readonly purges = new Map<number, TombstoneExpiry>();
 
   /** Returns an actor's record. The revision of an absent actor is the number of the next tombstone. */
   get(actor: ActorId): ActorRecord {
@@ -43,7 +43,7 @@ export class ActorTable {
   }
 
   /** Returns true if the actor has not changed since it had `token`. */
-  isCurrent(actor: ActorId, token: Token): boolean {
+  isCurrent(actor: ActorId, token: VersionToken): boolean {
     const record = this.#find(actor);
     if (record !== undefined) return record.writer === token.writer && record.revision === token.revision;
     // If a later tombstone is gone, the actor may have been created and deleted since it was seen to be absent.
@@ -54,7 +54,7 @@ export class ActorTable {
   write(record: ActorRecord, time: number): void {
     this.put(record);
     const { actor, writer, revision, state } = record;
-    if (state === undefined) this.schedulePurge({ actor, writer, revision, dueAt: time + TOMBSTONE_TTL_MS });
+    if (state === undefined) this.addTombstoneExpiry({ actor, writer, revision, dueAt: time + TOMBSTONE_TTL_MS });
   }
 
   put(record: ActorRecord): void {
@@ -67,12 +67,12 @@ export class ActorTable {
     shard.set(actor, { actor: before?.actor ?? actor, writer: record.writer, revision: record.revision, state });
   }
 
-  schedulePurge(purge: Purge): void {
+  addTombstoneExpiry(purge: TombstoneExpiry): void {
     this.purges.set(this.purged + this.purges.size, purge);
   }
 
-  purge(time: number): void {
-    for (let i = 0; i < MAX_PURGES_PER_COMMAND; i++) {
+  purgeTombstones(time: number, operations: number): void {
+    for (let i = 0; i < MAX_PURGES_PER_OPERATION * operations; i++) {
       const purge = this.purges.get(this.purged);
       if (purge === undefined || purge.dueAt > time) return;
       if (this.isCurrent(purge.actor, purge)) this.#shards[shardOf(purge.actor)]?.delete(purge.actor);
@@ -80,10 +80,10 @@ export class ActorTable {
     }
   }
 
-  /** Lists the actors of a kind that follow `after`, in an order that does not depend on when they were created. */
-  *list(kind: string, after: ActorId | null): Iterable<ActorId> {
+  /** Lists the actors of a class that follow `after`, in an order that does not depend on when they were created. */
+  *listIds(className: string, after: ActorId | null): Iterable<ActorId> {
     // The empty key comes first, because callers may start paging with it.
-    const empty = `${kind}/`;
+    const empty = `${className}/`;
     if (after === null && this.#find(empty)?.state !== undefined) yield empty;
     const isStart = after === null || after === empty;
     const first = isStart ? 0 : shardOf(after);
@@ -95,7 +95,7 @@ export class ActorTable {
     }
   }
 
-  records(): ActorRecord[] {
+  allRecords(): ActorRecord[] {
     const records: ActorRecord[] = [];
     for (const shard of this.#shards) for (const record of shard?.values() ?? []) records.push(record);
     return records;

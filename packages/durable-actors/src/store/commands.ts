@@ -1,13 +1,13 @@
 import type { ActorId } from '../actor-id.js';
-import type { StoredState } from '../actor-kind.js';
-import type { Outcome } from '../outcome.js';
-import type { Encoded } from '../values.js';
+import type { EncodedOutcome } from '../outcome.js';
+import type { StoredState } from '../registered-class.js';
+import type { EncodedValue } from '../values.js';
 
 /**
- * Identifies the commit that last changed an actor. The revision alone would not: if two owners both propose 5→6, the loser's pipelined 6→7
- * would succeed on the winner's state.
+ * Identifies the commit that last changed an actor, for compare-and-set. The revision alone would not: if two owners both propose 5→6, the
+ * loser's pipelined 6→7 would succeed on the winner's state.
  */
-export interface Token {
+export interface VersionToken {
   /** A random number that the owner draws whenever it reads the actor from its replica, or 0 if the actor does not exist. */
   readonly writer: number;
   readonly revision: number;
@@ -29,72 +29,63 @@ export interface MessageId {
 }
 
 /** A message or timer that a turn creates. */
-export interface Posting extends MessageId {
+export interface OutgoingMessage extends MessageId {
   /** The recipient. */
   readonly actor: ActorId;
   readonly method: string;
-  readonly args: Encoded;
+  readonly args: EncodedValue;
   /** Undefined for a message. */
   readonly delayMs: number | undefined;
 }
 
-/** The changes that one turn makes. They are applied in the order of these fields. */
+/** The changes that one turn makes. They are applied in the order of these fields. Undefined fields take no space in the log. */
 export interface TurnEffects {
   /** True if the turn removes the actor's state and timers. */
-  readonly deletes: boolean;
-  /** The new state, if the turn writes one. */
-  readonly state: StoredState | undefined;
+  deletes?: true | undefined;
+  state?: StoredState | undefined;
   /** The keys of the timers to cancel. */
-  readonly cancels: readonly string[];
-  readonly postings: readonly Posting[];
+  cancels?: string[] | undefined;
+  outgoing?: OutgoingMessage[] | undefined;
 }
 
 /** Applies everything that one turn did, or nothing. It has either a `call` or a `message`. */
-export interface Commit extends TurnEffects {
+export interface Commit extends Readonly<TurnEffects> {
   readonly kind: 'commit';
   readonly actor: ActorId;
   /** The token of the state on which the turn ran. */
-  readonly base: Token;
+  readonly base: VersionToken;
   readonly writer: number;
-  readonly outcome: Outcome;
-  readonly call: CallId | undefined;
-  readonly message: MessageId | undefined;
+  readonly outcome: EncodedOutcome;
+  readonly call?: CallId | undefined;
+  readonly message?: MessageId | undefined;
   /** If the turn fails, the delay before the message's next attempt. Undefined if the message then becomes a dead letter. */
-  readonly retryInMs: number | undefined;
-  /** The owner's limits. Every commit carries them, so that all replicas decide alike whatever their own options are. */
-  readonly maxInboxMessages: number;
-  readonly maxStoredBytes: number;
+  readonly retryInMs?: number | undefined;
 }
 
-/** Records that the process `host` is about to run a call that another process may have started, and may have hung in. */
-export interface RerunCall {
-  readonly kind: 'rerunCall';
-  readonly call: CallId;
-  readonly host: string;
-}
-
-/** Like `RerunCall`, for a message or timer. */
-export interface RerunMessage {
-  readonly kind: 'rerunMessage';
-  readonly actor: ActorId;
-  readonly message: MessageId;
-  readonly host: string;
-}
-
-/** Removes a dead letter, and returns it to its inbox if `retries` is true. */
-interface ResolveDeadLetter {
-  readonly kind: 'resolveDeadLetter';
-  readonly id: string;
-  readonly retries: boolean;
-}
-
-export type Command = Commit | RerunCall | RerunMessage | ResolveDeadLetter;
+/** One atomic change of the store. */
+export type Operation =
+  | Commit
+  // These record that a process is about to run a turn that another process may have started, and may have hung in.
+  | { readonly kind: 'recordCallRerun'; readonly call: CallId; readonly processId: string }
+  | { readonly kind: 'recordMessageRerun'; readonly actor: ActorId; readonly message: MessageId; readonly processId: string }
+  | { readonly kind: 'removeDeadLetter'; readonly id: string; readonly requeues: boolean };
 
 /**
- * The result of a command, with the log time and the store's position after it:
- * - `done`: it took effect;
- * - `conflict`: it did not, because the actor, message or dead letter has changed;
- * - `expired`: it did not, because the call's deadline has passed;
- * - `settled`: it did not, because the call or message has the given outcome instead.
+ * `done` means that an operation took effect. Otherwise it did not, because the actor, message or dead letter has changed (`conflict`),
+ * because the call's deadline has passed (`expired`), or because the call or message has the given outcome instead.
  */
-export type Verdict = readonly [status: 'done' | 'conflict' | 'expired' | 'settled', time: number, position: number, outcome?: Outcome];
+export type OperationResult = 'done' | 'conflict' | 'expired' | { readonly outcome: EncodedOutcome };
+
+/** Independent operations from one node, with that node's limits, so that all replicas decide alike whatever their own options are. */
+export interface Command {
+  readonly maxInboxMessages: number;
+  readonly maxStoredBytes: number;
+  readonly operations: readonly Operation[];
+}
+
+/** The log time of a command, the store's position after it, and the result of each operation. */
+export type CommandResult = readonly [time: number, position: number, results: readonly OperationResult[]];
+
+/** Returns true if an operation is accepted while memory is short, so that actors can still be deleted and inboxes can still drain. */
+export const isAllowedWhenFull = (operation: Operation): boolean =>
+  operation.kind !== 'commit' || (!operation.outgoing?.length && (operation.state === undefined || operation.message !== undefined));

@@ -1,6 +1,6 @@
 import type { ActorId } from '../actor-id.js';
-import type { Outcome } from '../outcome.js';
-import type { Encoded } from '../values.js';
+import type { EncodedOutcome } from '../outcome.js';
+import type { EncodedValue } from '../values.js';
 import type { MessageId } from './commands.js';
 
 /** A message, timer or dead letter as stored. It is immutable, so that snapshots can share it. */
@@ -9,14 +9,14 @@ export interface Message extends MessageId {
   /** Undefined for a timer. */
   readonly sender: ActorId | undefined;
   readonly method: string;
-  readonly args: Encoded;
+  readonly args: EncodedValue;
   /** The log time from which it can be delivered, or at which it was last rerun. For a dead letter, the time of its last failure. */
   readonly dueAt: number;
   /** False for a timer that has not fired, and for a message that waits for its next attempt. */
   readonly isDue: boolean;
   readonly failures: number;
   /** Empty until an attempt has failed. */
-  readonly lastFailure: Outcome;
+  readonly lastFailure: EncodedOutcome;
   /** The processes that have started a rerun of the current attempt. */
   readonly reruns: readonly string[];
 }
@@ -35,11 +35,11 @@ export class MessageTable {
   bytes = 0;
   readonly #byActor = new Map<ActorId, Map<string, Message>>();
 
-  of(actor: ActorId): ReadonlyMap<string, Message> {
+  forActor(actor: ActorId): ReadonlyMap<string, Message> {
     return this.#byActor.get(actor) ?? NO_MESSAGES;
   }
 
-  actors(): Iterator<ActorId> {
+  recipients(): Iterator<ActorId> {
     return this.#byActor.keys();
   }
 
@@ -47,14 +47,14 @@ export class MessageTable {
   set(message: Message): void {
     const { actor, key } = message;
     const messages = this.#byActor.get(actor) ?? new Map<string, Message>();
-    this.#count(messages.get(key), -1);
-    this.#count(message, 1);
+    this.#updateTotals(messages.get(key), -1);
+    this.#updateTotals(message, 1);
     this.#byActor.set(actor, messages.set(key, message));
   }
 
   delete(actor: ActorId, key: string): void {
     const messages = this.#byActor.get(actor);
-    this.#count(messages?.get(key), -1);
+    this.#updateTotals(messages?.get(key), -1);
     if (messages?.delete(key) && messages.size === 0) this.#byActor.delete(actor);
   }
 
@@ -64,7 +64,7 @@ export class MessageTable {
     return all;
   }
 
-  #count(message: Message | undefined, sign: 1 | -1): void {
+  #updateTotals(message: Message | undefined, sign: 1 | -1): void {
     if (message === undefined) return;
     this.size += sign;
     this.bytes += sign * sizeOfMessage(message);

@@ -1,73 +1,75 @@
 import type { ActorId } from '../actor-id.js';
-import { formatCodec, withFormat } from '../format.js';
-import { type ActorRecord, ActorTable, type Purge } from './actor-table.js';
-import { type CallBucket, CallTable } from './call-table.js';
-import { Mailboxes } from './mailboxes.js';
-import type { Message } from './message-table.js';
+import { batchesOf } from '../batches.js';
+import { versionedJsonCodec } from '../format.js';
+import type { StoredState } from '../registered-class.js';
+import { ActorTable, type TombstoneExpiry } from './actor-table.js';
+import { CallOutcomeTable, type CallRecord } from './call-outcome-table.js';
+import { MessageQueues } from './message-queues.js';
+import { type Message, sizeOfMessage } from './message-table.js';
 
 /** The whole replicated state. */
-export interface Tables {
+export interface StoreTables {
   /** The log time of the last change. */
   time: number;
-  /** The number of commands applied so far. A host compares it with verdicts and reads, to find out whether its replica is current. */
+  /** The number of commands applied so far. A host compares it with the results of commands and reads, to find out whether its replica is current. */
   position: number;
   readonly actors: ActorTable;
-  readonly calls: CallTable;
-  readonly mailboxes: Mailboxes;
+  readonly calls: CallOutcomeTable;
+  readonly queues: MessageQueues;
 }
 
-export const emptyTables = (onDeliverable: (actor: ActorId) => void): Tables => ({
+export const emptyTables = (onInboxChange: (actor: ActorId) => void): StoreTables => ({
   time: 0,
   position: 0,
   actors: new ActorTable(),
-  calls: new CallTable(),
-  mailboxes: new Mailboxes(onDeliverable),
+  calls: new CallOutcomeTable(),
+  queues: new MessageQueues(onInboxChange),
 });
 
-/** A section of a snapshot, or a chunk of one. */
-type Section =
-  | readonly ['header', Iterable<readonly [time: number, position: number, purged: number]>]
-  | readonly ['actors', Iterable<ActorRecord>]
-  | readonly ['purges', Iterable<Purge>]
-  | readonly ['calls', CallBucket, expiresAt: number]
-  | readonly ['inboxes' | 'timers' | 'deadLetters', Iterable<Message>];
+/** A chunk of a snapshot. The rows of a table fill as many chunks as they need. */
+type SnapshotChunk =
+  | readonly ['header', [time: number, position: number, purged: number]]
+  | readonly ['actors', ActorRow[]]
+  | readonly ['purges', TombstoneExpiry[]]
+  | readonly ['calls', [id: string, CallRecord][], expiresAt: number]
+  | readonly ['inboxes' | 'timers' | 'deadLetters', Message[]];
+
+type ActorRow = readonly [actor: ActorId, writer: number, revision: number, state: StoredState | null];
 
 const CHUNK_CHARACTERS = 64 * 1024;
+/** The approximate size of a row without its strings. */
+const ROW_CHARACTERS = 32;
+const codec = versionedJsonCodec<SnapshotChunk>();
 
-function* chunksOf(sections: readonly Section[]): Generator<Uint8Array> {
-  for (const [name, rows, expiresAt = 0] of sections) {
-    let json = '';
-    const chunk = (): Uint8Array => withFormat(`["${name}",[${json}],${expiresAt}]`);
-    for (const row of rows) {
-      json += (json && ',') + JSON.stringify(row);
-      if (json.length < CHUNK_CHARACTERS) continue;
-      yield chunk();
-      json = '';
-    }
-    if (json !== '') yield chunk();
-  }
-}
+const split = <Row>(rows: Row[], sizeOf: (row: Row) => number): Iterable<Row[]> =>
+  batchesOf(rows, (row) => ROW_CHARACTERS + sizeOf(row), CHUNK_CHARACTERS);
 
 /** Captures the tables now, and encodes them as the chunks are pulled. */
-export const snapshotOf = ({ time, position, actors, calls, mailboxes }: Tables): Iterable<Uint8Array> =>
-  chunksOf([
-    ['header', [[time, position, actors.purged]]],
-    ['actors', actors.records()],
-    ['purges', [...actors.purges.values()]],
-    ...[...calls.buckets].map(([expiresAt, bucket]): Section => ['calls', [...bucket], expiresAt]),
-    ['inboxes', mailboxes.inboxes.all()],
-    ['timers', mailboxes.timers.all()],
-    ['deadLetters', [...mailboxes.deadLetters.values()]],
-  ]);
+export const snapshotOf = ({ time, position, actors, calls, queues }: StoreTables): Iterable<Uint8Array> => {
+  const [records, purged, purges] = [actors.allRecords(), actors.purged, [...actors.purges.values()]];
+  const buckets = [...calls.buckets].map(([expiresAt, bucket]) => ({ expiresAt, bucket: [...bucket] }));
+  const messages = { inboxes: queues.inboxes.all(), timers: queues.timers.all(), deadLetters: [...queues.deadLetters.values()] };
+  return (function* () {
+    yield codec.encode(['header', [time, position, purged]]);
+    for (const rows of split(records, ({ actor, state = '' }) => actor.length + state.length))
+      yield codec.encode(['actors', rows.map(({ actor, writer, revision, state = null }) => [actor, writer, revision, state])]);
+    for (const rows of split(purges, ({ actor }) => actor.length)) yield codec.encode(['purges', rows]);
+    for (const { expiresAt, bucket } of buckets)
+      for (const rows of split(bucket, ([, record]) => record.length)) yield codec.encode(['calls', rows, expiresAt]);
+    for (const name of ['inboxes', 'timers', 'deadLetters'] as const)
+      for (const rows of split(messages[name], (row) => sizeOfMessage(row) + row.lastFailure.length)) yield codec.encode([name, rows]);
+  })();
+};
 
 /** Adds the next chunk of a snapshot to tables that began empty. */
-export const restoreChunk = (tables: Tables, bytes: Uint8Array): void => {
-  const { actors, calls, mailboxes } = tables;
-  const [name, rows, expiresAt] = formatCodec<Section>().decode(bytes);
-  if (name === 'header') for (const row of rows) [tables.time, tables.position, actors.purged] = row;
-  else if (name === 'actors') for (const row of rows) actors.put(row);
-  else if (name === 'purges') for (const row of rows) actors.schedulePurge(row);
+export const restoreChunk = (tables: StoreTables, bytes: Uint8Array): void => {
+  const { actors, calls, queues } = tables;
+  const [name, rows, expiresAt] = codec.decode(bytes);
+  if (name === 'header') [tables.time, tables.position, actors.purged] = rows;
+  else if (name === 'actors')
+    for (const [actor, writer, revision, state] of rows) actors.put({ actor, writer, revision, state: state ?? undefined });
+  else if (name === 'purges') for (const row of rows) actors.addTombstoneExpiry(row);
   else if (name === 'calls') for (const [id, record] of rows) calls.set({ id, expiresAt }, record);
-  else if (name === 'deadLetters') for (const row of rows) mailboxes.addDeadLetter(row);
-  else for (const row of rows) mailboxes.add(mailboxes[name], row);
+  else if (name === 'deadLetters') for (const row of rows) queues.addDeadLetter(row);
+  else for (const row of rows) queues.add(queues[name], row);
 };

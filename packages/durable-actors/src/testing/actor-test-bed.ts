@@ -7,9 +7,9 @@ import { clientOf } from '../client.js';
 import type { DurableActorsClient } from '../client-types.js';
 import type { DurableActors } from '../durable-actors.js';
 import { createActor, prepareActors } from '../injection.js';
-import { type ActorClasses, settingsOf } from '../options.js';
+import { type ActorClasses, resolveOptions } from '../options.js';
 import { ActorRuntime } from '../runtime/actor-runtime.js';
-import { type Cluster, type Environment, MAX_PENDING_BYTES } from '../runtime/environment.js';
+import { type ClusterView, type Environment, MAX_PENDING_BYTES } from '../runtime/environment.js';
 import { ActorStore } from '../store/actor-store.js';
 import { MAX_VALUE_BYTES } from '../values.js';
 
@@ -27,7 +27,7 @@ export interface AdvanceOptions {
   readonly waitForTurns?: boolean;
 }
 
-const SINGLE_NODE: Cluster = {
+const SINGLE_NODE: ClusterView = {
   members: () => [],
   isHost: () => true,
   send: () => {},
@@ -61,16 +61,17 @@ const start = async <Actors extends ActorClasses>(
   startedAt: number,
 ): Promise<ActorTestBed<Actors>> => {
   const { services, logger = silentLogger } = options;
-  const settings = settingsOf(part.options);
+  const resolved = resolveOptions(part.options);
   const container = new Container(services instanceof Container ? { parent: services } : {});
   if (services instanceof ContainerModule) await container.loadAsync(services);
-  await lastValueFrom(from(prepareActors(settings.kinds.values(), container)), { defaultValue: undefined });
+  await lastValueFrom(from(prepareActors(resolved.classes.values(), container)), { defaultValue: undefined });
 
   const clock = new VirtualClock();
   const now = (): number => startedAt + Math.floor(clock.now());
   const soon$ = <Result>(work: () => Result) => defer(() => Promise.resolve().then(work));
   const environment: Environment = {
     self: 'test',
+    options: resolved,
     scheduler: clock,
     random: systemRandom(),
     logger,
@@ -84,9 +85,9 @@ const start = async <Actors extends ActorClasses>(
     maxValueBytes: MAX_VALUE_BYTES,
     maxPendingBytes: MAX_PENDING_BYTES,
     wallClock: now,
-    create: (kind) => createActor(kind, container),
+    createActor: (actorClass) => createActor(actorClass, container),
   };
-  const runtime = new ActorRuntime(environment, settings);
+  const runtime = new ActorRuntime(environment);
 
   const advance = async (ms = 0, { waitForTurns = true }: AdvanceOptions = {}): Promise<void> => {
     if (!Number.isFinite(ms) || ms < 0) throw new ConfigurationError('BAD_OPTION', `advance was given ${String(ms)}. Pass a number of ms`);
@@ -102,7 +103,7 @@ const start = async <Actors extends ActorClasses>(
   };
   await advance();
   return {
-    actors: clientOf(settings, () => runtime),
+    actors: clientOf(resolved, () => runtime),
     now,
     advance,
     deploy: (next) => {

@@ -14,16 +14,17 @@ const HELP = `Benchmarks durable actors: node test/bench/dist/actors/main.js MOD
 
   speed         calls per second, on three nodes
   failover      the longest call while each of three nodes is killed in turn
-  size          memory per idle actor and per timer, and restart time, on one node
+  size          memory per idle actor, idle CPU and restart time, on one node
+  timers        the same for pending timers
 
   --seconds N   the duration of each load. Default: 6
-  --actors N    the number of actors for "size". Default: 1,000,000`;
+  --count N     the number of actors for "size", or of timers. Default: 1,000,000`;
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
-  options: { seconds: { type: 'string', default: '6' }, actors: { type: 'string', default: '1000000' }, help: { type: 'boolean' } },
+  options: { seconds: { type: 'string', default: '6' }, count: { type: 'string', default: '1000000' }, help: { type: 'boolean' } },
 });
-const [seconds, actors] = [Number(values.seconds), Number(values.actors)];
+const [seconds, count] = [Number(values.seconds), Number(values.count)];
 
 class NodeProcess {
   readonly #child: ChildProcess;
@@ -82,7 +83,25 @@ const LOADS = [
 ] as const;
 
 /** Longer than a call's outcome is kept. */
-const EXPIRY_MS = 42_000;
+const EXPIRY_MS = 27_000;
+
+/** Fills one node, waits until it has dropped the outcomes of the calls, and measures it. Then kills it and measures the restart. */
+const measureSize = async (nodes: NodeProcess[], subject: string, fill: 'createActors' | 'setTimers'): Promise<void> => {
+  const node = nodes[0] as NodeProcess;
+  const before = await node.ask('liveBytes');
+  await node.ask(fill, count);
+  await sleep(EXPIRY_MS - seconds * 1000);
+  const cpuBefore = await cpuSecondsOf(nodes);
+  await sleep(seconds * 1000);
+  console.log(`idle: ${((100 * ((await cpuSecondsOf(nodes)) - cpuBefore)) / seconds).toFixed(1)}% of a core`);
+  // Outcomes expire with the next command.
+  await node.ask('createActors', 1);
+  const after = await node.ask('liveBytes');
+  const [heap, buffers] = (['heapUsed', 'external'] as const).map((kind) => Math.round((after[kind] - before[kind]) / count));
+  console.log(`per ${subject}: ${heap} bytes of heap and ${buffers} of buffers; ${Math.round(after.rss / 2 ** 20)} MiB resident in all`);
+  const ms = await restart(nodes, 0);
+  console.log(`first call ${(ms / 1000).toFixed(1)} s after a restart, with ${(await cpuSecondsOf(nodes)).toFixed(1)} s of CPU`);
+};
 
 const MODES: Readonly<Record<string, (nodes: NodeProcess[]) => Promise<void>>> = {
   async speed(nodes) {
@@ -104,40 +123,20 @@ const MODES: Readonly<Record<string, (nodes: NodeProcess[]) => Promise<void>>> =
     }
   },
 
-  async size(nodes) {
-    const node = (): NodeProcess => nodes[0] as NodeProcess;
-    for (const [subject, method] of [
-      ['idle actor', 'hit'],
-      ['timer', 'hitTomorrow'],
-    ] as const) {
-      const before = await node().ask('liveBytes');
-      await node().ask('fill', method, actors);
-      await sleep(EXPIRY_MS);
-      await node().ask('fill', 'hit', 1);
-      const after = await node().ask('liveBytes');
-      const [heap, buffers] = [after.heapUsed - before.heapUsed, after.external - before.external].map((bytes) =>
-        Math.round(bytes / actors),
-      );
-      const cpuBefore = await cpuSecondsOf(nodes);
-      await sleep(seconds * 1000);
-      const idleShare = (100 * ((await cpuSecondsOf(nodes)) - cpuBefore)) / seconds;
-      console.log(`per ${subject}, ${heap} bytes of heap and ${buffers} of buffers; ${idleShare.toFixed(1)}% of a core while idle`);
-      const ms = await restart(nodes, 0);
-      console.log(`first call ${(ms / 1000).toFixed(1)} s after a restart, with ${(await cpuSecondsOf(nodes)).toFixed(1)} s of CPU`);
-    }
-  },
+  size: (nodes) => measureSize(nodes, 'idle actor', 'createActors'),
+  timers: (nodes) => measureSize(nodes, 'timer', 'setTimers'),
 };
 
 const [mode = ''] = positionals;
 const run = MODES[mode];
-if (run === undefined || values.help || !(seconds > 0 && actors > 0)) {
+if (run === undefined || values.help || !(seconds > 0 && count > 0)) {
   console.log(HELP);
   process.exit(values.help ? 0 : 2);
 }
 const folder = await mkdtemp(join(tmpdir(), 'synod-bench-actors-'));
 process.on('exit', () => rmSync(folder, { recursive: true, force: true, maxRetries: 5 }));
 const peers: Record<string, string> = {};
-for (const id of mode === 'size' ? ['a'] : ['a', 'b', 'c']) peers[id] = await freeAddress();
+for (const id of mode === 'size' || mode === 'timers' ? ['a'] : ['a', 'b', 'c']) peers[id] = await freeAddress();
 const nodes = Object.keys(peers).map((self) => new NodeProcess({ self, peers, directory: join(folder, self) }));
 await Promise.all(nodes.map((node) => node.ask('ready')));
 await run(nodes);

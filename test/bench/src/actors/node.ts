@@ -20,12 +20,14 @@ class Account extends DurableActor {
   read() {
     return this.state;
   }
-  hitTomorrow() {
-    this.after(86_400_000).hit();
+  setTimers(count: number) {
+    for (let i = 0; i < count; i++) this.after(86_400_000).hit();
   }
 }
 
-type Method = 'hit' | 'read' | 'hitTomorrow';
+const TIMERS_PER_ACTOR = 1000;
+
+type Method = 'hit' | 'read';
 
 const { self, peers, directory } = JSON.parse(process.argv[2] as string) as NodeSettings;
 const bank = durableActors({ actors: { Account } });
@@ -56,12 +58,20 @@ const requests = {
     return { calls, longestMs };
   },
 
-  /** Calls each of the first `keys` actors once. */
-  async fill(method: Method, keys: number) {
+  /** Creates actors, with one call each. */
+  async createActors(count: number) {
     let next = 0;
     await concurrently(1000, async () => {
-      while (next < keys) await call(next++, method, 30_000);
+      while (next < count) await call(next++, 'hit');
     });
+  },
+
+  async setTimers(count: number) {
+    for (let done = 0; done < count; done += TIMERS_PER_ACTOR)
+      await node
+        .of(bank)
+        .Account(`k${done}`, { deadline: 15_000 })
+        .setTimers(Math.min(TIMERS_PER_ACTOR, count - done));
   },
 
   async usage() {
@@ -72,8 +82,8 @@ const requests = {
   async liveBytes() {
     // Buffers are freed after the collection that finds them.
     for (let i = 0; i < 3; i++) await nextEventLoopTurn(globalThis.gc?.());
-    const { heapUsed, external } = process.memoryUsage();
-    return { heapUsed, external };
+    const { heapUsed, external, rss } = process.memoryUsage();
+    return { heapUsed, external, rss };
   },
 };
 

@@ -1,7 +1,7 @@
 import TinyQueue from 'tinyqueue';
 import type { ActorId } from '../actor-id.js';
-import type { Outcome } from '../outcome.js';
-import type { MessageId, Posting } from './commands.js';
+import type { EncodedOutcome } from '../outcome.js';
+import type { MessageId, OutgoingMessage } from './commands.js';
 import { type Message, MessageTable, sizeOfMessage } from './message-table.js';
 
 export const MAX_DEAD_LETTERS = 10_000;
@@ -18,7 +18,7 @@ const NO_RERUNS: readonly string[] = [];
 const byDueTime = (a: Message, b: Message): number => a.dueAt - b.dueAt || (a.id < b.id ? -1 : Number(a.id > b.id));
 
 /** The inboxes, pending timers and dead letters of all actors. A timer that fires moves to its actor's inbox. */
-export class Mailboxes {
+export class MessageQueues {
   readonly inboxes = new MessageTable();
   readonly timers = new MessageTable();
   readonly deadLetters = new Map<string, Message>();
@@ -26,34 +26,34 @@ export class Mailboxes {
   /** The pending timers and the messages that wait for a retry. Cancelled entries stay until they reach the top. */
   #heap = new TinyQueue<Message>([], byDueTime);
 
-  /** `onDeliverable` is called when an inbox may have a new message to deliver. */
-  constructor(private readonly onDeliverable: (actor: ActorId) => void) {}
+  /** `onInboxChange` is called when an inbox may have a new message to deliver. */
+  constructor(private readonly onInboxChange: (actor: ActorId) => void) {}
 
   get bytes(): number {
     return this.inboxes.bytes + this.timers.bytes + this.#deadLetterBytes;
   }
 
-  find(actor: ActorId, { key, id }: MessageId): Message | undefined {
-    const message = this.inboxes.of(actor).get(key);
+  findDueMessage(actor: ActorId, { key, id }: MessageId): Message | undefined {
+    const message = this.inboxes.forActor(actor).get(key);
     return message?.id === id && message.isDue ? message : undefined;
   }
 
   /** Returns true if no earlier message of the same sender is in the inbox. */
   isFirstOfSender(message: Message): boolean {
     if (message.sender === undefined) return true;
-    for (const other of this.inboxes.of(message.actor).values()) if (other.sender === message.sender) return other === message;
+    for (const other of this.inboxes.forActor(message.actor).values()) if (other.sender === message.sender) return other === message;
     return false;
   }
 
   /** Lists the messages that can be delivered now. One that waits for a retry holds back the later messages of its sender. */
-  *deliverable(actor: ActorId): Generator<Message> {
+  *listDeliverable(actor: ActorId): Generator<Message> {
     const heldBack = new Set<ActorId | undefined>();
-    for (const message of this.inboxes.of(actor).values())
+    for (const message of this.inboxes.forActor(actor).values())
       if (!message.isDue) heldBack.add(message.sender);
       else if (message.sender === undefined || !heldBack.has(message.sender)) yield message;
   }
 
-  post(sender: ActorId, { key, id, actor, method, args, delayMs }: Posting, time: number): void {
+  enqueue(sender: ActorId, { key, id, actor, method, args, delayMs }: OutgoingMessage, time: number): void {
     const isDue = delayMs === undefined;
     const message: Message = {
       key,
@@ -69,39 +69,39 @@ export class Mailboxes {
       reruns: NO_RERUNS,
     };
     if (isDue) return this.add(this.inboxes, message);
-    this.cancel(actor, key);
+    this.cancelTimer(actor, key);
     this.add(this.timers, message);
   }
 
   add(table: MessageTable, message: Message): void {
     table.set(message);
-    if (message.isDue) return this.onDeliverable(message.actor);
+    if (message.isDue) return this.onInboxChange(message.actor);
     this.#heap.push(message);
     if (this.#heap.length > 2 * (this.timers.size + this.inboxes.size) + MIN_GARBAGE_TO_REBUILD)
       this.#heap = new TinyQueue(
-        this.#heap.data.filter((entry) => this.#isWaiting(entry)),
+        this.#heap.data.filter((entry) => this.#isStillScheduled(entry)),
         byDueTime,
       );
   }
 
   /** Cancels a timer, even if it has fired and waits in the inbox. */
-  cancel(actor: ActorId, key: string): void {
+  cancelTimer(actor: ActorId, key: string): void {
     this.timers.delete(actor, key);
     this.inboxes.delete(actor, key);
   }
 
-  cancelAll(actor: ActorId): void {
-    for (const { key, sender } of [...this.timers.of(actor).values(), ...this.inboxes.of(actor).values()])
-      if (sender === undefined) this.cancel(actor, key);
+  cancelAllTimers(actor: ActorId): void {
+    for (const { key, sender } of [...this.timers.forActor(actor).values(), ...this.inboxes.forActor(actor).values()])
+      if (sender === undefined) this.cancelTimer(actor, key);
   }
 
   consume({ actor, key }: Message): void {
     this.inboxes.delete(actor, key);
-    if (this.inboxes.of(actor).size > 0) this.onDeliverable(actor);
+    if (this.inboxes.forActor(actor).size > 0) this.onInboxChange(actor);
   }
 
   /** Schedules the next attempt of a message, or makes it a dead letter if `retryInMs` is undefined. Never drops it. */
-  fail(message: Message, lastFailure: Outcome, retryInMs: number | undefined, time: number): void {
+  retryOrDeadLetter(message: Message, lastFailure: EncodedOutcome, retryInMs: number | undefined, time: number): void {
     const failed = { ...message, failures: message.failures + 1, lastFailure, isDue: false };
     if (retryInMs === undefined && this.deadLetters.size < MAX_DEAD_LETTERS) {
       this.consume(message);
@@ -114,37 +114,37 @@ export class Mailboxes {
     this.#deadLetterBytes += sizeOfMessage(letter);
   }
 
-  /** Removes a dead letter, and appends it to its inbox if `retries` is true. Returns false if there is no such letter. */
-  resolveDeadLetter(id: string, retries: boolean, time: number): boolean {
+  /** Removes a dead letter, and appends it to its inbox if `requeues` is true. Returns false if there is no such letter. */
+  removeDeadLetter(id: string, requeues: boolean, time: number): boolean {
     const letter = this.deadLetters.get(id);
     if (letter === undefined) return false;
     this.deadLetters.delete(id);
     this.#deadLetterBytes -= sizeOfMessage(letter);
     // A timer gives up its name, which a newer timer may have by now.
-    if (retries) this.add(this.inboxes, { ...letter, key: id, dueAt: time, isDue: true, failures: 0, reruns: NO_RERUNS });
+    if (requeues) this.add(this.inboxes, { ...letter, key: id, dueAt: time, isDue: true, failures: 0, reruns: NO_RERUNS });
     return true;
   }
 
   /** Returns the timer or retry that is due next. */
-  next(): Message | undefined {
+  peekNextDue(): Message | undefined {
     for (let top = this.#heap.peek(); top !== undefined; top = this.#heap.peek()) {
-      if (this.#isWaiting(top)) return top;
+      if (this.#isStillScheduled(top)) return top;
       this.#heap.pop();
     }
     return undefined;
   }
 
-  fire(time: number): void {
+  fireDueTimers(time: number): void {
     for (let i = 0; i < MAX_FIRED_PER_STEP; i++) {
-      const message = this.next();
+      const message = this.peekNextDue();
       if (message === undefined || message.dueAt > time) return;
       this.timers.delete(message.actor, message.key);
       this.add(this.inboxes, { ...message, isDue: true });
     }
   }
 
-  #isWaiting(message: Message): boolean {
+  #isStillScheduled(message: Message): boolean {
     const { actor, key } = message;
-    return this.timers.of(actor).get(key) === message || this.inboxes.of(actor).get(key) === message;
+    return this.timers.forActor(actor).get(key) === message || this.inboxes.forActor(actor).get(key) === message;
   }
 }

@@ -1,7 +1,7 @@
 import { ConfigurationError, RefusedError } from '@synod/core';
 import type { ActorId } from './actor-id.js';
 import { type ActorClass, DurableActor, type Migration } from './durable-actor.js';
-import { checkSize, decode, type Encoded, encode, isPlainObject } from './values.js';
+import { checkSize, decodeValue, type EncodedValue, encodeValue, isPlainObject } from './values.js';
 
 /** A method that callers and messages can invoke. */
 export interface ActorMethod {
@@ -18,13 +18,13 @@ export interface HydratedState {
   /** The fields that the class declares. They share no object with any other state. */
   readonly state: object;
   /** The encoding of `state`, from before a turn changed it. */
-  readonly encoded: Encoded;
+  readonly encoded: EncodedValue;
   /** The stored fields that the class does not declare. They belong to newer code, and are written back unchanged. */
-  readonly foreign: object | undefined;
+  readonly unknownFields: object | undefined;
 }
 
 /** The name under which a client requests a deletion. No method can have it. */
-export const DELETE = '';
+export const DELETE_METHOD = '';
 /** Max length of a key or timer name. */
 const MAX_KEY_CHARACTERS = 8192;
 
@@ -43,7 +43,7 @@ const hasSameKeys = (a: object, b: object): boolean => {
 };
 
 /** An actor class under its stored name: its callable methods, and the conversion of its state to and from the stored form. */
-export class ActorKind {
+export class RegisteredClass {
   readonly methods = new Map<string, ActorMethod>();
   readonly #migrations: readonly Migration[];
   readonly #stubPrototype: Record<string, unknown> = Object.create(null);
@@ -53,34 +53,35 @@ export class ActorKind {
     readonly name: string,
     readonly type: ActorClass,
   ) {
-    if (!(type?.prototype instanceof DurableActor)) throw this.invalid('is not a class that extends DurableActor. Pass the class itself');
+    if (!(type?.prototype instanceof DurableActor))
+      throw this.definitionError('is not a class that extends DurableActor. Pass the class itself');
     const { migrations = [] } = type;
     if (!Array.isArray(migrations) || migrations.some((each) => typeof each !== 'function'))
-      throw this.invalid('has invalid migrations. Declare an array of functions');
+      throw this.definitionError('has invalid migrations. Declare an array of functions');
     this.#migrations = migrations;
     for (let prototype = type.prototype; prototype !== DurableActor.prototype; prototype = Object.getPrototypeOf(prototype))
       for (const [method, { value }] of Object.entries(Object.getOwnPropertyDescriptors(prototype)))
         if (typeof value === 'function' && method !== 'constructor' && !this.methods.has(method)) this.#addMethod(method, value);
-    this.methods.set(DELETE, { name: 'delete', run: Reflect.get(DurableActor.prototype, 'deleteSelf'), isDeclaredAsync: false });
+    this.methods.set(DELETE_METHOD, { name: 'delete', run: Reflect.get(DurableActor.prototype, 'deleteSelf'), isDeclaredAsync: false });
   }
 
-  invalid(problem: string, cause?: unknown): ConfigurationError {
+  definitionError(problem: string, cause?: unknown): ConfigurationError {
     return new ConfigurationError('BAD_ACTOR', `actor ${this.name} ${problem}`, { cause });
   }
 
-  id(key: string): ActorId {
+  actorId(key: string): ActorId {
     return `${this.name}/${checkKey('the key of an actor', key)}`;
   }
 
   /** Returns an object that has exactly the actor's methods, each of which calls `invoke`. */
-  stub(invoke: Invoke): object {
+  createStub(invoke: Invoke): object {
     const stub = Object.create(this.#stubPrototype);
     stub[TARGET] = invoke;
     return stub;
   }
 
   /** Returns an error if newer code has migrated the stored state, so that this class must not touch it. */
-  checkVersion(stored: StoredState | undefined): RefusedError | undefined {
+  checkStateVersion(stored: StoredState | undefined): RefusedError | undefined {
     if (stored === undefined || Number.parseInt(stored, 10) <= this.#migrations.length) return undefined;
     return new RefusedError('NEWER_VERSION', `a newer ${this.name} class has migrated this actor's state. Deploy that class`);
   }
@@ -98,19 +99,23 @@ export class ActorKind {
   hydrate(stored: StoredState | undefined, initial: Record<string, unknown>): HydratedState {
     const version = stored === undefined ? this.#migrations.length : Number.parseInt(stored, 10);
     const storedFields = stored?.slice(stored.indexOf(':') + 1) ?? '{}';
-    const fields = this.#migrate(decode(storedFields), version);
+    const fields = this.#migrate(decodeValue(storedFields), version);
     if (version === this.#migrations.length && hasSameKeys(fields, initial))
-      return { state: fields, encoded: storedFields, foreign: undefined };
+      return { state: fields, encoded: storedFields, unknownFields: undefined };
     const own = { ...initial };
-    const foreign: Record<string, unknown> = {};
-    for (const [field, value] of Object.entries(fields)) (Object.hasOwn(initial, field) ? own : foreign)[field] = value;
-    const encoded = encode('state', own);
-    return { state: decode(encoded) as object, encoded, foreign: Object.keys(foreign).length > 0 ? foreign : undefined };
+    const unknownFields: Record<string, unknown> = {};
+    for (const [field, value] of Object.entries(fields)) (Object.hasOwn(initial, field) ? own : unknownFields)[field] = value;
+    const encoded = encodeValue('state', own);
+    return {
+      state: decodeValue(encoded) as object,
+      encoded,
+      unknownFields: Object.keys(unknownFields).length > 0 ? unknownFields : undefined,
+    };
   }
 
   /** Returns the stored form of a state. */
-  dehydrate(encoded: Encoded, foreign: object | undefined, maxBytes: number): StoredState {
-    const fields = foreign === undefined ? encoded : encode('state', { ...(decode(encoded) as object), ...foreign });
+  dehydrate(encoded: EncodedValue, unknownFields: object | undefined, maxBytes: number): StoredState {
+    const fields = unknownFields === undefined ? encoded : encodeValue('state', { ...(decodeValue(encoded) as object), ...unknownFields });
     return `${this.#migrations.length}:${checkSize('state', fields, maxBytes)}`;
   }
 
@@ -118,11 +123,11 @@ export class ActorKind {
    * Encodes the state that a turn has left. It gets exactly the declared fields: an undeclared one could not be distinguished from a field
    * of newer code, and a deleted one would return with its default.
    */
-  encodeState(instance: DurableActor, declared: Record<string, unknown>): Encoded {
+  encodeState(instance: DurableActor, declared: Record<string, unknown>): EncodedValue {
     const state = this.stateOf(instance);
-    if (hasSameKeys(state, declared)) return encode('state', state);
+    if (hasSameKeys(state, declared)) return encodeValue('state', state);
     const field = Object.keys(state).find((each) => !Object.hasOwn(declared, each));
-    if (field === undefined) return encode('state', Object.fromEntries(Object.keys(declared).map((each) => [each, state[each]])));
+    if (field === undefined) return encodeValue('state', Object.fromEntries(Object.keys(declared).map((each) => [each, state[each]])));
     throw new RefusedError(
       'UNDECLARED_FIELD',
       `state.${field} is not in the initial state of ${this.name}. Add it there, if only as undefined`,
@@ -143,7 +148,8 @@ export class ActorKind {
   }
 
   #addMethod(name: string, run: ActorMethod['run']): void {
-    if (name === 'then' || name === DELETE) throw this.invalid(`has a method named "${name}", which cannot be called. Rename it`);
+    if (name === 'then' || name === DELETE_METHOD)
+      throw this.definitionError(`has a method named "${name}", which cannot be called. Rename it`);
     this.methods.set(name, { name, run, isDeclaredAsync: Reflect.get(run, Symbol.toStringTag) === 'AsyncFunction' });
     this.#stubPrototype[name] = function (this: { [TARGET]: Invoke }, ...args: unknown[]) {
       return this[TARGET](name, args);

@@ -1,11 +1,8 @@
-import type { Outcome } from '../outcome.js';
+import type { EncodedOutcome } from '../outcome.js';
 import type { CallId } from './commands.js';
 
 /** The store's record of a call: its outcome, or else the processes that have started a rerun of it. */
-type CallRecord = Outcome | readonly string[];
-
-/** The records of the calls that expire together, by id. */
-export type CallBucket = Iterable<readonly [id: string, CallRecord]>;
+export type CallRecord = EncodedOutcome | readonly string[];
 
 const BUCKET_MS = 1000;
 
@@ -13,7 +10,7 @@ const BUCKET_MS = 1000;
 const bucketOf = (expiresAt: number): number => Math.ceil(expiresAt / BUCKET_MS) * BUCKET_MS;
 
 /** The records that deduplicate calls. They are grouped by deadline, so that they expire a whole group at a time. */
-export class CallTable {
+export class CallOutcomeTable {
   readonly buckets = new Map<number, Map<string, CallRecord>>();
   #firstBucket = Number.POSITIVE_INFINITY;
 

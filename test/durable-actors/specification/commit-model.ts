@@ -2,7 +2,7 @@ import type { BoundedModel } from '@synod/core/specification';
 import type { Effect, State, Steps } from './commit-specification.js';
 
 /** The bounds of a search. */
-export interface CommitBounds {
+interface CommitBounds {
   readonly turns: number;
   readonly loads: number;
 }
