@@ -40,9 +40,9 @@ export class ActorCluster<Actors extends ActorClasses> extends VirtualCluster {
   /** Runs `work` while a node believes that it owns every actor. */
   async whileAlone(id: string, work: () => Promise<unknown>): Promise<void> {
     this.blind.add(id);
-    // An idle node notices nothing, so keep it busy until it has given up on the others.
+    // An idle node notices nothing, so wake it, and wait until it has given up on the others.
     const [collection] = Object.values(this.actors(id)) as { delete(key: string): Promise<void> }[];
-    await Promise.all(Array.from({ length: 10 }, (_, i) => collection?.delete(`probe ${i}`)));
+    await Promise.all([collection?.delete('probe'), this.sleep(1000)]);
     await work();
     this.blind.delete(id);
   }

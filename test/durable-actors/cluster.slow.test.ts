@@ -269,6 +269,13 @@ test('a caller that has retried ignores the unlogged reply to its first attempt'
   expect(await withdrawing).toBe(0);
 });
 
+test('a member learns the outcome of its call from its replica, without a reply from the owner', async () => {
+  const { cluster, on, placeOf } = start();
+  const { other } = await placeOf('x');
+  cluster.intercept = (packet) => !has(packet, 'reply');
+  expect(await on(other)('x', { deadline: 400 }).deposit(5)).toBe(5);
+});
+
 test('a slow method runs once, although its request is sent again', async () => {
   const { cluster, runs, hooks, on, placeOf } = start();
   hooks.outside = () => cluster.sleep(4000);
@@ -305,10 +312,12 @@ test('an async method does not start on the stale replica of an isolated owner',
 describe('the deadline', () => {
   const loseReplies = async () => {
     const started = start();
-    const { owner, other } = await started.placeOf('x');
+    const { owner } = await started.placeOf('x');
+    started.cluster.start('client');
+    await started.on('client')('x').balance();
     started.cluster.intercept = (packet) => !has(packet, 'reply');
     const error = await started
-      .on(other)('x', { deadline: 1000 })
+      .on('client')('x', { deadline: 1000 })
       .deposit(5)
       .catch((thrown) => thrown);
     expect(error).toBeInstanceOf(UnknownOutcomeError);

@@ -25,7 +25,7 @@ import type { DurableActorsClient } from './client-types.js';
 import { createActor, prepareActors } from './injection.js';
 import { type ActorClasses, type DurableActorsOptions, type ResolvedOptions, resolveOptions } from './options.js';
 import { ActorRuntime } from './runtime/actor-runtime.js';
-import { type ClusterView, type Environment, MAX_PENDING_BYTES } from './runtime/environment.js';
+import { type Environment, MAX_PENDING_BYTES } from './runtime/environment.js';
 import { ActorStore } from './store/actor-store.js';
 import { MAX_VALUE_BYTES } from './values.js';
 
@@ -152,13 +152,13 @@ const loadRuntime = (
   });
 
   const link = `durable-${name}`.slice(0, MAX_ACTOR_NAME_CHARACTERS);
-  const environmentOf = (context: NodeActorContext, send: ClusterView['send']): Environment => {
+  const environmentOf = (context: NodeActorContext, sendPacket: Environment['sendPacket']): Environment => {
     const { container: services, node, log } = components as Required<NodeComponents>;
     const self = context.self.node;
-    const isHost = (): boolean => {
-      const { roles = [], members = services.get(NODE_IDENTITY).topology.nodes } = node.status().groups[name] ?? {};
-      const assigned = node.members.list().find((member) => member.node === self)?.roles ?? [];
-      return members.includes(self) && HOST_ROLES.every((role) => roles.includes(role) && assigned.includes(role));
+    const hasHostRoles = (roles: readonly string[] = []): boolean => HOST_ROLES.every((role) => roles.includes(role));
+    const isInGroup = (): boolean => {
+      const { roles, members = services.get(NODE_IDENTITY).topology.nodes } = node.status().groups[name] ?? {};
+      return members.includes(self) && hasHostRoles(roles);
     };
     return {
       self,
@@ -171,16 +171,18 @@ const loadRuntime = (
       replica: components.replica ?? new ActorStore(),
       maxValueBytes: Math.min(MAX_VALUE_BYTES, Math.floor(services.get(LIMITS).maxFrameBytes / VALUES_PER_FRAME)),
       maxPendingBytes: Math.min(MAX_PENDING_BYTES, PENDING_BUDGET_FRACTION * (context.memory?.budgetBytes ?? Number.POSITIVE_INFINITY)),
-      wallClock: () => context.wallClock(),
       createActor: (actorClass) => createActor(actorClass, services),
-      cluster: {
-        members: () => node.members.list().map((member) => member.node),
-        isHost,
-        send,
-        lastHeartbeatAt: (peer) => context.lastHeartbeat?.(peer)?.at,
-        lostAt: (peer) => context.lostAt?.(peer),
-        watchNodes: () => context.watchNodes?.(),
+      wallClock: () => context.wallClock(),
+      lastHeartbeat: (peer) => context.lastHeartbeat?.(peer),
+      lostAt: (peer) => context.lostAt?.(peer),
+      watchNodes: () => context.watchNodes?.(),
+      readMembership(wasHost) {
+        const members = node.members.list();
+        // Building the node's status takes a millisecond, so a host checks only that it keeps its roles.
+        const isHost = hasHostRoles(members.find((member) => member.node === self)?.roles) && (wasHost || isInGroup());
+        return { members: members.map((member) => member.node), isHost };
       },
+      sendPacket,
     };
   };
 
@@ -188,9 +190,9 @@ const loadRuntime = (
     name: link,
     behavior: (mailbox$, context) =>
       new Observable((effects) => {
-        const send: ClusterView['send'] = (peer, bytes) =>
+        const sendPacket: Environment['sendPacket'] = (peer, bytes) =>
           effects.next({ effect: 'send', to: context.address(link, peer), message: { kind: 'packet', bytes } });
-        const runtime = new ActorRuntime(environmentOf(context, send));
+        const runtime = new ActorRuntime(environmentOf(context, sendPacket));
         components.runtime = runtime;
         effects.add(mailbox$.subscribe(({ from, message }) => runtime.receivePacket(from.node, message.bytes)));
         return () => runtime.stop();

@@ -5,7 +5,7 @@ import { maxJsonBytes } from '../format.js';
 import { type EncodedOutcome, encodeFailure } from '../outcome.js';
 import type { ActorMethod, RegisteredClass, StoredState } from '../registered-class.js';
 import { MAX_RERUNS } from '../store/actor-store.js';
-import type { Commit, OperationResult, VersionToken } from '../store/commands.js';
+import type { Commit, Operation, OperationResult, VersionToken } from '../store/commands.js';
 import type { Message } from '../store/message-table.js';
 import type { CallReply, CallRequest } from './packets.js';
 import type { RuntimeContext } from './runtime-context.js';
@@ -118,15 +118,12 @@ export class Activation {
     const incompatibility = this.#checkCodeCanRun(method, replica.tables.actors.get(this.actor).state);
     if (incompatibility !== undefined) return call.reply('unsupported', encodeFailure(incompatibility));
     this.context.countMetric('actors.reruns');
-    store.queueOperation(
-      { kind: 'recordCallRerun', call: { id, expiresAt }, processId: directory.processId },
-      maxJsonBytes(0),
-      (result) => {
-        if (result !== 'done') return replyWithResult(call, result);
-        this.#queue.push(call);
-        this.host.schedule(this);
-      },
-    );
+    const rerun: Operation = { kind: 'recordCallRerun', call: { id, expiresAt }, processId: directory.processId };
+    store.queueOperation(rerun, maxJsonBytes(0), (result) => {
+      if (result !== 'done') return replyWithResult(call, result);
+      this.#queue.push(call);
+      this.host.schedule(this);
+    });
   }
 
   /** Delivers the messages of the inbox, after the calls that are waiting. */
@@ -147,11 +144,11 @@ export class Activation {
 
   /** Starts all the work that can start now. */
   startTurns(): void {
-    while (!this.#isBlocked && this.#queue.length + this.#messages.length > 0 && this.#startNext());
+    while (!this.#isBlocked && this.#queue.length + this.#messages.length > 0 && this.#startNextTurn());
   }
 
   /** Returns false if the next work must wait for a commit. */
-  #startNext(): boolean {
+  #startNextTurn(): boolean {
     const isReplicaCurrent = this.#isReplicaCurrent;
     if (isReplicaCurrent) this.#reloadIfChanged();
     const speculative = this.#speculative;
@@ -169,7 +166,7 @@ export class Activation {
     if (incompatibility === undefined && !isPure && !this.#isStateRecent) return this.#waitForReadBarrier();
     if (incompatibility === undefined && !isCall(work) && this.#mustRecordRerun(work)) return this.#recordMessageRerun(work);
     (isCall(work) ? this.#queue : this.#messages).shift();
-    if (incompatibility !== undefined) this.#passToOtherHost(speculative, work, incompatibility);
+    if (incompatibility !== undefined) this.#passToCompatibleHost(speculative, work, incompatibility);
     else if (isCall(work) && work.deadline < this.context.scheduler.now()) work.reply('unknown');
     else this.#runTurn(speculative, work, method);
     return true;
@@ -188,8 +185,8 @@ export class Activation {
   #readInbox(): true {
     this.#queue.shift();
     this.#isInboxQueued = false;
-    this.#messages =
-      batchesOf(this.context.replica.tables.queues.listDeliverable(this.actor), () => 1, MAX_MESSAGES_PER_READ).next().value ?? [];
+    const deliverable = this.context.replica.tables.queues.listDeliverable(this.actor);
+    this.#messages = batchesOf(deliverable, () => 1, MAX_MESSAGES_PER_READ).next().value ?? [];
     return true;
   }
 
@@ -202,7 +199,7 @@ export class Activation {
         [this.#messages, this.#isInboxQueued] = [[], false];
         for (const work of this.#queue.splice(0)) if (work !== INBOX) work.reply('declined');
       }
-      this.#resume();
+      this.#stopWaiting();
     });
     return true;
   }
@@ -225,36 +222,31 @@ export class Activation {
       store.queueOperation({ kind: 'recordMessageRerun', actor, message: { key, id }, processId }, bytes, (result) => {
         if (result !== 'done') this.#messages = [];
         else if (this.#messages[0] === message) this.#messages[0] = { ...message, reruns: [processId] };
-        this.#resume();
+        this.#stopWaiting();
       });
     }
     return true;
   }
 
   /** Passes on work that this node's code cannot handle. A message that no host can handle fails, and is eventually a dead letter. */
-  #passToOtherHost(speculative: SpeculativeState, work: CallOrMessage, error: RefusedError): void {
+  #passToCompatibleHost(speculative: SpeculativeState, work: CallOrMessage, error: RefusedError): void {
     if (isCall(work)) return work.reply('unsupported', encodeFailure(error));
     this.#messages = [];
     const skipped = [...this.#skipped, this.context.self];
     const next = this.context.directory.ownerOf(this.actor, skipped);
     this.#skipped = [];
-    if (next === undefined) this.#finishTurn(speculative, work, { outcome: encodeFailure(error), effects: undefined, error });
+    if (next === undefined) this.#finishTurn(speculative, work, { outcome: encodeFailure(error), error });
     else this.context.send(next, { kind: 'handoff', actor: this.actor, skipped });
   }
 
   #runTurn(speculative: SpeculativeState, work: CallOrMessage, method: ActorMethod): void {
-    const turn = new Turn(
-      this.context,
-      this.#class as RegisteredClass,
-      isCall(work) ? work.request : work,
-      speculative.stored,
-      (result) => {
-        if (this.#turn !== turn) return;
-        this.#turn = undefined;
-        this.#finishTurn(speculative, work, result);
-        if (this.context.asyncMethods.get(method)) this.host.schedule(this);
-      },
-    );
+    const invocation = isCall(work) ? work.request : work;
+    const turn = new Turn(this.context, this.#class as RegisteredClass, invocation, speculative.stored, (result) => {
+      if (this.#turn !== turn) return;
+      this.#turn = undefined;
+      this.#finishTurn(speculative, work, result);
+      if (this.context.asyncMethods.get(method)) this.host.schedule(this);
+    });
     this.#turn = turn;
     turn.run(method, isCall(work));
   }
@@ -267,7 +259,7 @@ export class Activation {
     else this.#replyAfterReadBarrier(speculative, work, result.outcome);
   }
 
-  #commit(speculative: SpeculativeState, work: CallOrMessage, { outcome, effects = {}, error }: TurnResult): void {
+  #commit(speculative: SpeculativeState, work: CallOrMessage, { outcome, effects = {}, effectBytes = 0, error }: TurnResult): void {
     const { store, options, scheduler } = this.context;
     const { deletes, state, cancels, outgoing } = effects;
     const message = isCall(work) ? undefined : work;
@@ -294,7 +286,7 @@ export class Activation {
           : sender !== message.sender || error === undefined,
       );
 
-    const bytes = sizeOfCommit(commit);
+    const bytes = effectBytes + maxJsonBytes(this.actor.length + (state?.length ?? 0) + outcome.length + (message?.key.length ?? 0));
     const readers: SpeculativeState['readers'] = [];
     speculative.token = { writer: speculative.writer, revision: speculative.token.revision + 1 };
     speculative.stored = state ?? (deletes ? undefined : speculative.stored);
@@ -344,17 +336,11 @@ export class Activation {
     logger.warn(`method ${method} of ${JSON.stringify(this.actor)} failed: ${(cause instanceof Error && cause.stack) || message}`);
   }
 
-  #resume(): void {
+  #stopWaiting(): void {
     this.#isWaiting = false;
     this.host.schedule(this);
   }
 }
-
-const sizeOfCommit = ({ actor, state = '', outcome, message, cancels, outgoing }: Commit): number =>
-  maxJsonBytes(actor.length + state.length + outcome.length + (message?.key.length ?? 0)) +
-  (cancels?.reduce((sum, key) => sum + maxJsonBytes(key.length), 0) ?? 0) +
-  (outgoing?.reduce((sum, each) => sum + maxJsonBytes(each.actor.length + each.key.length + each.method.length + each.args.length), 0) ??
-    0);
 
 /** Answers a call from the result of its operation. `outcome` is the outcome that the operation would record. */
 const replyWithResult = (call: QueuedCall, result: OperationResult | Error, outcome?: EncodedOutcome): void => {

@@ -62,7 +62,10 @@ export class ActorRuntime {
     this.watchers = new StateWatchers(this.context, this.#stopped$);
     this.#host = new ActorHost(this.context);
     environment.replica.observer = {
-      onCommit: ({ actor }) => this.watchers.notifyChange(actor),
+      onCommit: ({ actor, call, outcome }) => {
+        this.watchers.notifyChange(actor);
+        if (call !== undefined) this.router.onLocalCommit(call.id, outcome);
+      },
       onInboxChange: (actor) => this.#host.onInboxChange(actor),
       onSnapshotRestore: () => {
         this.#host.onOwnershipChange();
@@ -144,14 +147,14 @@ export class ActorRuntime {
 
   /** Runs the turns that can start, and sends all that is queued. Methods thus never run inside a callback of the log. */
   #flush(): void {
-    const { self, cluster, directory, store, maxValueBytes } = this.context;
+    const { self, sendPacket, directory, store, maxValueBytes } = this.context;
     if (this.#phase === 'stopped') return;
     const outbox = this.#outbox;
     this.#outbox = new Map();
     const header = { incarnation: directory.incarnation, isServing: directory.isServing, time: store.logTime, hosts: directory.hosts };
     for (const [node, queued] of outbox)
       if (node !== self)
-        for (const items of batchesOf(queued, sizeOfItem, maxValueBytes)) cluster.send(node, packetCodec.encode({ header, items }));
+        for (const items of batchesOf(queued, sizeOfItem, maxValueBytes)) sendPacket(node, packetCodec.encode({ header, items }));
     for (const item of outbox.get(self) ?? []) this.#handleItem(self, item);
     this.#host.flush();
     this.#isFlushScheduled = false;
@@ -167,7 +170,7 @@ export class ActorRuntime {
   }
 
   #scheduleTick(): void {
-    const { scheduler, cluster, directory } = this.context;
+    const { scheduler, directory } = this.context;
     this.#ticker = scheduler.schedule(() => {
       directory.tick();
       this.router.tick();
@@ -177,17 +180,18 @@ export class ActorRuntime {
       this.#ticker = undefined;
       if (this.#idleTicks < LINGER_TICKS && this.#phase !== 'stopped') this.#scheduleTick();
     }, TICK_MS);
-    cluster.watchNodes();
+    this.context.watchNodes?.();
     this.#refreshMembership();
   }
 
   /** Follows changes of the membership, and starts serving once this node can. */
   #refreshMembership(): void {
-    const { scheduler, cluster, directory, store } = this.context;
+    const { scheduler, directory, store } = this.context;
     if (scheduler.now() - this.#refreshedAt >= MEMBERS_REFRESH_MS) {
       this.#refreshedAt = scheduler.now();
-      this.#isHost = cluster.isHost();
-      directory.refreshMembers();
+      const { members, isHost } = this.context.readMembership(this.#isHost);
+      this.#isHost = isHost;
+      directory.setMembers(members);
     }
     if (!this.#isHost) this.#setHealthy(false);
     else if (!directory.isServing && this.#phase === 'running') store.checkHealth();

@@ -112,6 +112,11 @@ export class CallRouter {
     if (isFirstDoubt || status === 'unsupported' || status === 'conflict') this.#sendAttempt(call);
   }
 
+  /** Takes an outcome from this node's replica. On the log's leader, that saves the round trip to the owner. */
+  onLocalCommit(id: string, outcome: EncodedOutcome): void {
+    if (this.#pending.has(id)) this.context.send(this.context.self, { kind: 'reply', id, attempt: 0, status: 'logged', outcome });
+  }
+
   /** Sends the calls that have no live host, after the hosts have changed. */
   reroute(): void {
     for (const call of this.#pending.values()) {

@@ -91,8 +91,8 @@ export class HostDirectory {
     for (const peer of this.#peers.keys()) this.send(peer, { kind: 'pong' });
   }
 
-  refreshMembers(): void {
-    this.#members = this.environment.cluster.members();
+  setMembers(members: readonly string[]): void {
+    this.#members = members;
     this.#updatePeers();
     this.#updateHosts();
   }
@@ -132,13 +132,13 @@ export class HostDirectory {
   }
 
   #updateHosts(hasChanged = false): void {
-    const { cluster, self } = this.environment;
-    const hosts = this.isServing ? [self] : [];
+    const { environment } = this;
+    const hosts = this.isServing ? [environment.self] : [];
     for (const [node, peer] of this.#peers) {
       // Heartbeats count only once the peer has answered, because its program may not have these actors at all.
-      const seenAt = Math.max(peer.lastPacketAt, (peer.header && cluster.lastHeartbeatAt(node)) ?? Number.NEGATIVE_INFINITY);
+      const seenAt = Math.max(peer.lastPacketAt, (peer.header && environment.lastHeartbeat?.(node)?.at) ?? Number.NEGATIVE_INFINITY);
       if (seenAt > peer.lastSeenAt) [peer.lastSeenAt, peer.silentTicks] = [seenAt, 0];
-      peer.isDown = peer.silentTicks >= DOWN_AFTER_TICKS || (cluster.lostAt(node) ?? seenAt) > seenAt;
+      peer.isDown = peer.silentTicks >= DOWN_AFTER_TICKS || (environment.lostAt?.(node) ?? seenAt) > seenAt;
       if (!peer.isDown && peer.header?.isServing !== false) hosts.push(node);
     }
     if (!hasChanged && hasSameNodes(hosts, this.hosts)) return;

@@ -30,7 +30,9 @@ interface Invocation {
 export interface TurnResult {
   readonly outcome: EncodedOutcome;
   /** Undefined if the turn changed nothing. */
-  readonly effects: TurnEffects | undefined;
+  readonly effects?: TurnEffects | undefined;
+  /** An upper bound on the encoded size of the messages, timers and cancellations in `effects`. */
+  readonly effectBytes?: number;
   readonly error?: RefusedError;
 }
 
@@ -206,7 +208,7 @@ export class Turn implements TurnContext {
       const hasEffects = encoded !== before.encoded || effects.cancels !== undefined || Boolean(effects.outgoing?.length);
       const stored = hasEffects && encoded ? this.actorClass.dehydrate(encoded, before.unknownFields, maxValueBytes) : undefined;
       if (stored !== this.stored) effects.state = stored;
-      result = { outcome, effects: hasEffects ? effects : undefined };
+      result = { outcome, effects: hasEffects ? effects : undefined, effectBytes: this.#effectBytes };
     } catch (thrown) {
       return this.#endWithError(thrown instanceof RefusedError ? thrown : toMethodError(thrown));
     }
@@ -214,7 +216,7 @@ export class Turn implements TurnContext {
   }
 
   #endWithError(error: RefusedError): void {
-    if (this.#phase !== 'ended') this.#end({ outcome: encodeFailure(error), effects: undefined, error });
+    if (this.#phase !== 'ended') this.#end({ outcome: encodeFailure(error), error });
   }
 
   #end(result: TurnResult): void {

@@ -9,7 +9,7 @@ import type { DurableActors } from '../durable-actors.js';
 import { createActor, prepareActors } from '../injection.js';
 import { type ActorClasses, resolveOptions } from '../options.js';
 import { ActorRuntime } from '../runtime/actor-runtime.js';
-import { type ClusterView, type Environment, MAX_PENDING_BYTES } from '../runtime/environment.js';
+import { type Environment, MAX_PENDING_BYTES } from '../runtime/environment.js';
 import { ActorStore } from '../store/actor-store.js';
 import { MAX_VALUE_BYTES } from '../values.js';
 
@@ -26,15 +26,6 @@ export interface AdvanceOptions {
   /** With false, time also passes while methods are running, so that they can time out. Default: true. */
   readonly waitForTurns?: boolean;
 }
-
-const SINGLE_NODE: ClusterView = {
-  members: () => [],
-  isHost: () => true,
-  send: () => {},
-  lastHeartbeatAt: () => undefined,
-  lostAt: () => undefined,
-  watchNodes: () => {},
-};
 
 /** The real runtime and store of durable actors, without a log or a network. Time passes only in `advance`. It holds no open handle. */
 export interface ActorTestBed<Actors extends ActorClasses> {
@@ -81,7 +72,8 @@ const start = async <Actors extends ActorClasses>(
       query$: (query) => soon$(() => store.query(query)),
     },
     replica: store,
-    cluster: SINGLE_NODE,
+    readMembership: () => ({ members: [], isHost: true }),
+    sendPacket: () => {},
     maxValueBytes: MAX_VALUE_BYTES,
     maxPendingBytes: MAX_PENDING_BYTES,
     wallClock: now,
