@@ -269,6 +269,17 @@ test('a caller that has retried ignores the unlogged reply to its first attempt'
   expect(await withdrawing).toBe(0);
 });
 
+test('reads that a busy node delays to batch them still see every earlier write', async () => {
+  const { on } = start({}, { network: { ...calm, delay: between(1, 3) } });
+  const read = () => Promise.all(Array.from({ length: 40 }, () => on('a')('x').balance()));
+  for (let balance = 1; balance <= 4; balance++) {
+    const overlapping = read();
+    await on('b')('x').deposit(1);
+    expect(new Set(await read())).toEqual(new Set([balance]));
+    await overlapping;
+  }
+});
+
 test('a member learns the outcome of its call from its replica, without a reply from the owner', async () => {
   const { cluster, on, placeOf } = start();
   const { other } = await placeOf('x');

@@ -9,7 +9,7 @@ import type { ActorRuntime } from './runtime/actor-runtime.js';
 import { type CallResolver, callAsObservable } from './runtime/call-router.js';
 import type { StoreClient } from './runtime/store-client.js';
 import { TurnScope } from './runtime/turn-scope.js';
-import type { Message } from './store/message-table.js';
+import type { StoredMessage } from './store/message-table.js';
 import { decodeValue, encodeValue } from './values.js';
 
 /** Returns the node's runtime. Throws `StoppedError` if the node has not started. */
@@ -69,7 +69,7 @@ const queryStore = <Answer>(getRuntime: GetRuntime, query$: (store: StoreClient)
 
 const addressOf = (actor: ActorId): DeadLetter['to'] => ({ actor: classNameOf(actor), key: keyOf(actor) });
 
-const deadLetterOf = ({ id, actor, sender, method, args, failures, lastFailure, dueAt }: Message): DeadLetter => {
+const deadLetterOf = ({ id, actor, sender, method, args, failures, lastFailure, dueAt }: StoredMessage): DeadLetter => {
   const { code, message } = decodeError(lastFailure);
   return {
     id,

@@ -22,7 +22,7 @@ import { ContainerModule, type ContainerModuleLoadOptions, type ResolutionContex
 import { EMPTY, Observable } from 'rxjs';
 import { clientOf } from './client.js';
 import type { DurableActorsClient } from './client-types.js';
-import { createActor, prepareActors } from './injection.js';
+import { createActor, validateActorClasses } from './injection.js';
 import { type ActorClasses, type DurableActorsOptions, type ResolvedOptions, resolveOptions } from './options.js';
 import { ActorRuntime } from './runtime/actor-runtime.js';
 import { type Environment, MAX_PENDING_BYTES } from './runtime/environment.js';
@@ -62,7 +62,7 @@ export class DurableActors<Actors extends ActorClasses> extends ContainerModule 
   constructor(readonly options: DurableActorsOptions<Actors>) {
     const resolved = resolveOptions(options);
     const token: ServiceIdentifier<NodeComponents> = Symbol(`durable actors ${resolved.name}`);
-    const store = group(resolved.name, multiPaxos(options.log), storePart(token));
+    const store = group(resolved.name, multiPaxos(options.log), storeMachinePart(token));
     const companions = new ContainerModule((container) => {
       const components: NodeComponents = {};
       container.bind(token).toConstantValue(components);
@@ -101,7 +101,7 @@ export const durableActors = <Actors extends ActorClasses>(options: DurableActor
   new DurableActors(options);
 
 /** Creates the group's state machine, and passes its replica and its client to the runtime of the same node, if there is one. */
-const storePart = (token: ServiceIdentifier<NodeComponents>): ContainerModule =>
+const storeMachinePart = (token: ServiceIdentifier<NodeComponents>): ContainerModule =>
   new StateMachinePart((container) => {
     let newest: ActorStore | undefined;
     container.onActivation(STATE_MACHINE, (context, machine) => {
@@ -146,12 +146,12 @@ const loadRuntime = (
           'BAD_TOPOLOGY',
           `no node can run the durable actors ${name}. Give a node the roles learner and proposer`,
         );
-      return joins || hosts.includes(self) ? prepareActors(classes.values(), context) : EMPTY;
+      return joins || hosts.includes(self) ? validateActorClasses(classes.values(), context) : EMPTY;
     };
-    return { start, leave: () => components.runtime?.leave$() ?? EMPTY, stop: () => EMPTY };
+    return { start, leave: () => components.runtime?.drain$() ?? EMPTY, stop: () => EMPTY };
   });
 
-  const link = `durable-${name}`.slice(0, MAX_ACTOR_NAME_CHARACTERS);
+  const packetActorName = `durable-${name}`.slice(0, MAX_ACTOR_NAME_CHARACTERS);
   const environmentOf = (context: NodeActorContext, sendPacket: Environment['sendPacket']): Environment => {
     const { container: services, node, log } = components as Required<NodeComponents>;
     const self = context.self.node;
@@ -187,11 +187,11 @@ const loadRuntime = (
   };
 
   actor<EncodedPacketMessage>({
-    name: link,
+    name: packetActorName,
     behavior: (mailbox$, context) =>
       new Observable((effects) => {
         const sendPacket: Environment['sendPacket'] = (peer, bytes) =>
-          effects.next({ effect: 'send', to: context.address(link, peer), message: { kind: 'packet', bytes } });
+          effects.next({ effect: 'send', to: context.address(packetActorName, peer), message: { kind: 'packet', bytes } });
         const runtime = new ActorRuntime(environmentOf(context, sendPacket));
         components.runtime = runtime;
         effects.add(mailbox$.subscribe(({ from, message }) => runtime.receivePacket(from.node, message.bytes)));

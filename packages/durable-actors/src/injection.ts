@@ -13,9 +13,9 @@ const AUTOBIND = { autobind: true };
 export const createActor = (actorClass: RegisteredClass, container: Resolver): DurableActor =>
   container.get(actorClass.type as Newable<DurableActor>, AUTOBIND);
 
-const check = (actorClass: RegisteredClass, container: Resolver): void => {
+const checkInstantiation = (actorClass: RegisteredClass, container: Resolver): void => {
   const instance = createActor(actorClass, container);
-  encodeValue('state', actorClass.stateOf(instance), MAX_VALUE_BYTES);
+  encodeValue('state', actorClass.getStateField(instance), MAX_VALUE_BYTES);
   if (createActor(actorClass, container) === instance) throw new Error('it is a singleton, and each turn needs a new instance');
 };
 
@@ -23,10 +23,10 @@ const check = (actorClass: RegisteredClass, container: Resolver): void => {
  * Creates an instance of each class, so that a missing service or an invalid initial state fails the start of the node instead of a turn.
  * Needs a promise only if a service is async. Fails with `ConfigurationError` (`BAD_ACTOR`).
  */
-export const prepareActors = (classes: Iterable<RegisteredClass>, container: Resolver): ObservableInput<unknown> => {
+export const validateActorClasses = (classes: Iterable<RegisteredClass>, container: Resolver): ObservableInput<unknown> => {
   const unprepared = [...classes].filter((actorClass) => {
     try {
-      check(actorClass, container);
+      checkInstantiation(actorClass, container);
       return false;
     } catch {
       return true;
@@ -37,7 +37,7 @@ export const prepareActors = (classes: Iterable<RegisteredClass>, container: Res
     unprepared.map(async (actorClass) => {
       try {
         await container.getAsync(actorClass.type as Newable<DurableActor>, AUTOBIND);
-        check(actorClass, container);
+        checkInstantiation(actorClass, container);
       } catch (cause) {
         const remedy = 'Check its initial state, and that its services are bound; async services must be singletons';
         throw actorClass.definitionError(`cannot be created: ${errorFrom(cause).message}. ${remedy}`, cause);

@@ -14,7 +14,7 @@ export interface ActorMethod {
 export type StoredState = string;
 
 /** An actor's state as one version of its class sees it. */
-export interface HydratedState {
+export interface LoadedState {
   /** The fields that the class declares. They share no object with any other state. */
   readonly state: object;
   /** The encoding of `state`, from before a turn changed it. */
@@ -28,8 +28,8 @@ export const DELETE_METHOD = '';
 /** Max length of a key or timer name. */
 const MAX_KEY_CHARACTERS = 8192;
 
-const TARGET = Symbol('target');
-type Invoke = (method: string, args: unknown[]) => unknown;
+const INVOKE_KEY = Symbol('target');
+type InvokeMethod = (method: string, args: unknown[]) => unknown;
 
 export const checkKey = (subject: string, key: unknown): string => {
   if (typeof key !== 'string') throw new RefusedError('BAD_KEY', `${subject} is of type ${typeof key}. Pass a string`);
@@ -74,9 +74,9 @@ export class RegisteredClass {
   }
 
   /** Returns an object that has exactly the actor's methods, each of which calls `invoke`. */
-  createStub(invoke: Invoke): object {
+  createStub(invoke: InvokeMethod): object {
     const stub = Object.create(this.#stubPrototype);
-    stub[TARGET] = invoke;
+    stub[INVOKE_KEY] = invoke;
     return stub;
   }
 
@@ -86,7 +86,7 @@ export class RegisteredClass {
     return new RefusedError('NEWER_VERSION', `a newer ${this.name} class has migrated this actor's state. Deploy that class`);
   }
 
-  stateOf(instance: DurableActor): Record<string, unknown> {
+  getStateField(instance: DurableActor): Record<string, unknown> {
     const { state = {} } = instance as { state?: unknown };
     if (isPlainObject(state)) return state;
     throw new RefusedError(
@@ -96,7 +96,7 @@ export class RegisteredClass {
   }
 
   /** Migrates a stored state, and adds the fields that it lacks from `initial`. */
-  hydrate(stored: StoredState | undefined, initial: Record<string, unknown>): HydratedState {
+  loadState(stored: StoredState | undefined, initial: Record<string, unknown>): LoadedState {
     const version = stored === undefined ? this.#migrations.length : Number.parseInt(stored, 10);
     const storedFields = stored?.slice(stored.indexOf(':') + 1) ?? '{}';
     const fields = this.#migrate(decodeValue(storedFields), version);
@@ -114,7 +114,7 @@ export class RegisteredClass {
   }
 
   /** Returns the stored form of a state. */
-  dehydrate(encoded: EncodedValue, unknownFields: object | undefined, maxBytes: number): StoredState {
+  toStoredState(encoded: EncodedValue, unknownFields: object | undefined, maxBytes: number): StoredState {
     const fields = unknownFields === undefined ? encoded : encodeValue('state', { ...(decodeValue(encoded) as object), ...unknownFields });
     return `${this.#migrations.length}:${checkSize('state', fields, maxBytes)}`;
   }
@@ -124,7 +124,7 @@ export class RegisteredClass {
    * of newer code, and a deleted one would return with its default.
    */
   encodeState(instance: DurableActor, declared: Record<string, unknown>): EncodedValue {
-    const state = this.stateOf(instance);
+    const state = this.getStateField(instance);
     if (hasSameKeys(state, declared)) return encodeValue('state', state);
     const field = Object.keys(state).find((each) => !Object.hasOwn(declared, each));
     if (field === undefined) return encodeValue('state', Object.fromEntries(Object.keys(declared).map((each) => [each, state[each]])));
@@ -151,8 +151,8 @@ export class RegisteredClass {
     if (name === 'then' || name === DELETE_METHOD)
       throw this.definitionError(`has a method named "${name}", which cannot be called. Rename it`);
     this.methods.set(name, { name, run, isDeclaredAsync: Reflect.get(run, Symbol.toStringTag) === 'AsyncFunction' });
-    this.#stubPrototype[name] = function (this: { [TARGET]: Invoke }, ...args: unknown[]) {
-      return this[TARGET](name, args);
+    this.#stubPrototype[name] = function (this: { [INVOKE_KEY]: InvokeMethod }, ...args: unknown[]) {
+      return this[INVOKE_KEY](name, args);
     };
   }
 }

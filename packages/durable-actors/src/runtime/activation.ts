@@ -6,7 +6,7 @@ import { type EncodedOutcome, encodeFailure } from '../outcome.js';
 import type { ActorMethod, RegisteredClass, StoredState } from '../registered-class.js';
 import { MAX_RERUNS } from '../store/actor-store.js';
 import type { Commit, Operation, OperationResult, VersionToken } from '../store/commands.js';
-import type { Message } from '../store/message-table.js';
+import type { StoredMessage } from '../store/message-table.js';
 import type { CallReply, CallRequest } from './packets.js';
 import type { RuntimeContext } from './runtime-context.js';
 import { Turn, type TurnResult } from './turn.js';
@@ -22,10 +22,10 @@ export interface QueuedCall {
 /** The `ActorHost` that owns an activation. */
 interface ActivationOwner {
   readonly ownerSince: number;
-  schedule(activation: Activation): void;
+  scheduleActivation(activation: Activation): void;
 }
 
-type CallOrMessage = QueuedCall | Message;
+type CallOrMessage = QueuedCall | StoredMessage;
 
 /** The actor as this host believes it to be, including the turns whose commits are in flight. */
 interface SpeculativeState {
@@ -37,7 +37,7 @@ interface SpeculativeState {
 }
 
 /** The position in the queue of calls at which the inbox is read. */
-const INBOX = 'inbox';
+const INBOX_MARKER = 'inbox';
 const MAX_MESSAGES_PER_READ = 100;
 /** Max size of an actor's commits in flight, as bounded by `maxJsonBytes`, at which its next turn still starts. */
 const MAX_PIPELINED_BYTES = 4 * 1024 * 1024;
@@ -56,9 +56,9 @@ export class Activation {
   callBytes = 0;
   /** Undefined if this node's code does not have the actor's class. */
   readonly #class: RegisteredClass | undefined;
-  readonly #queue: (QueuedCall | typeof INBOX)[] = [];
+  readonly #queue: (QueuedCall | typeof INBOX_MARKER)[] = [];
   /** Messages that were read from the inbox. They run before the queue. Those that are dropped from here are read again later. */
-  #messages: Message[] = [];
+  #messages: StoredMessage[] = [];
   /** The hosts whose code cannot handle the inbox. */
   #skipped: readonly string[] = [];
   #isInboxQueued = false;
@@ -68,8 +68,8 @@ export class Activation {
   #isWaiting = false;
   /** True once the log has shown that the speculative state is recent, which the local replica alone cannot. */
   #isStateRecent = false;
-  /** The position of the last command result. The replica is of no use until it has reached that position. */
-  #position = 0;
+  /** The replica is of no use until it has applied this many commands, which include the last commit. */
+  #requiredCommands = 0;
   #commitBytes = 0;
   #pausedUntil = Number.NEGATIVE_INFINITY;
 
@@ -96,7 +96,7 @@ export class Activation {
   }
 
   get #isReplicaCurrent(): boolean {
-    return this.#commitBytes === 0 && this.context.replica.tables.position >= this.#position;
+    return this.#commitBytes === 0 && this.context.replica.tables.appliedCommands >= this.#requiredCommands;
   }
 
   get #isPaused(): boolean {
@@ -122,7 +122,7 @@ export class Activation {
     store.queueOperation(rerun, maxJsonBytes(0), (result) => {
       if (result !== 'done') return replyWithResult(call, result);
       this.#queue.push(call);
-      this.host.schedule(this);
+      this.host.scheduleActivation(this);
     });
   }
 
@@ -130,7 +130,7 @@ export class Activation {
   queueInboxRead(skipped: readonly string[]): void {
     if (this.#isPaused) return;
     if (skipped.length > this.#skipped.length) this.#skipped = skipped;
-    if (!this.#isInboxQueued) this.#queue.push(INBOX);
+    if (!this.#isInboxQueued) this.#queue.push(INBOX_MARKER);
     this.#isInboxQueued = true;
   }
 
@@ -154,7 +154,7 @@ export class Activation {
     const speculative = this.#speculative;
     const work = this.#messages[0] ?? this.#queue[0];
     if (work === undefined) return false;
-    if (speculative === undefined || work === INBOX)
+    if (speculative === undefined || work === INBOX_MARKER)
       return isReplicaCurrent ? this.#readInbox() : this.#commitBytes === 0 && this.#waitForReadBarrier();
 
     const name = isCall(work) ? work.request.method : work.method;
@@ -194,10 +194,10 @@ export class Activation {
     this.#isWaiting = true;
     this.context.store.queueReadBarrier((isCurrent) => {
       this.#isStateRecent = isCurrent;
-      if (isCurrent) this.#position = 0;
+      if (isCurrent) this.#requiredCommands = 0;
       else {
         [this.#messages, this.#isInboxQueued] = [[], false];
-        for (const work of this.#queue.splice(0)) if (work !== INBOX) work.reply('declined');
+        for (const work of this.#queue.splice(0)) if (work !== INBOX_MARKER) work.reply('declined');
       }
       this.#stopWaiting();
     });
@@ -205,11 +205,11 @@ export class Activation {
   }
 
   /** Returns true if the message may have hung another process, and the log does not yet record that this one runs it. */
-  #mustRecordRerun({ dueAt, reruns }: Message): boolean {
+  #mustRecordRerun({ dueAt, reruns }: StoredMessage): boolean {
     return (dueAt <= this.host.ownerSince || reruns.length > 0) && !reruns.includes(this.context.directory.processId);
   }
 
-  #recordMessageRerun(message: Message): true {
+  #recordMessageRerun(message: StoredMessage): true {
     const { store, options } = this.context;
     const { processId } = this.context.directory;
     const { actor, key, id, reruns, dueAt } = message;
@@ -245,7 +245,7 @@ export class Activation {
       if (this.#turn !== turn) return;
       this.#turn = undefined;
       this.#finishTurn(speculative, work, result);
-      if (this.context.asyncMethods.get(method)) this.host.schedule(this);
+      if (this.context.asyncMethods.get(method)) this.host.scheduleActivation(this);
     });
     this.#turn = turn;
     turn.run(method, isCall(work));
@@ -292,18 +292,18 @@ export class Activation {
     speculative.stored = state ?? (deletes ? undefined : speculative.stored);
     speculative.readers = readers;
     this.#commitBytes += bytes;
-    store.queueOperation(commit, bytes, (result, position) => {
+    store.queueOperation(commit, bytes, (result, appliedCommands) => {
       const isDone = result === 'done';
       this.#commitBytes -= bytes;
       this.#isStateRecent = isDone;
-      this.#position = Math.max(this.#position, position);
+      this.#requiredCommands = Math.max(this.#requiredCommands, appliedCommands);
       if (result instanceof Error && message !== undefined) this.#pausedUntil = scheduler.now() + PAUSE_AFTER_REFUSAL_MS;
       if (isDone || result === 'conflict') this.context.countMetric(isDone ? 'actors.writes' : 'actors.conflicts');
       if (!isDone) [this.#speculative, this.#messages] = [undefined, []];
       if (speculative.readers === readers) speculative.readers = undefined;
       if (isCall(work)) replyWithResult(work, result, outcome);
       for (const reader of readers) reader(isDone);
-      this.host.schedule(this);
+      this.host.scheduleActivation(this);
     });
   }
 
@@ -338,7 +338,7 @@ export class Activation {
 
   #stopWaiting(): void {
     this.#isWaiting = false;
-    this.host.schedule(this);
+    this.host.scheduleActivation(this);
   }
 }
 
@@ -346,7 +346,7 @@ export class Activation {
 const replyWithResult = (call: QueuedCall, result: OperationResult | Error, outcome?: EncodedOutcome): void => {
   if (result === 'done') call.reply('logged', outcome);
   else if (result === 'conflict') call.reply('conflict');
-  else if (result === 'expired') call.reply('declined', encodeFailure(new RefusedError('UNAVAILABLE', EXPIRED)));
+  else if (result === 'expired') call.reply('declined', encodeFailure(new RefusedError('UNAVAILABLE', EXPIRED_MESSAGE)));
   else if (result instanceof RefusedError) {
     // A refusal is the outcome of a first attempt, unless it only means that the command timed out, which may be long before the call does.
     const isFinal = call.request.incarnation !== undefined && result.code !== 'UNAVAILABLE';
@@ -355,4 +355,4 @@ const replyWithResult = (call: QueuedCall, result: OperationResult | Error, outc
   else call.reply('logged', result.outcome);
 };
 
-const EXPIRED = 'the call expired in log time before it could commit; nothing happened. Check the clocks of the nodes';
+const EXPIRED_MESSAGE = 'the call expired in log time before it could commit; nothing happened. Check the clocks of the nodes';

@@ -7,7 +7,7 @@ import { CALLER_ID_CHARACTERS, type CallRequest } from './packets.js';
 import type { RuntimeContext } from './runtime-context.js';
 
 /** The share of `maxPendingBytes` that one actor may use, so that a slow actor leaves capacity for the others. */
-const ACTOR_SHARE = 1 / 8;
+const MAX_PENDING_FRACTION_PER_ACTOR = 1 / 8;
 /** The number of activations at which no more inboxes are read. */
 const MAX_ACTIVATIONS = 10_000;
 const MAX_INBOXES_PER_TICK = 5000;
@@ -55,7 +55,10 @@ export class ActorHost {
 
     const activation = this.#activate(actor);
     const bytes = sizeOfCall(request);
-    if (this.#callBytes + bytes > context.maxPendingBytes || activation.callBytes + bytes > ACTOR_SHARE * context.maxPendingBytes) {
+    if (
+      this.#callBytes + bytes > context.maxPendingBytes ||
+      activation.callBytes + bytes > MAX_PENDING_FRACTION_PER_ACTOR * context.maxPendingBytes
+    ) {
       const overloaded = new OverloadedError(`too many calls are waiting for ${actor} on node ${context.self}`);
       return send(isRetry ? 'declined' : 'unlogged', encodeFailure(overloaded));
     }
@@ -66,7 +69,7 @@ export class ActorHost {
       this.#calls.delete(id);
       this.#callBytes -= bytes;
       activation.callBytes -= bytes;
-      this.schedule(activation);
+      this.scheduleActivation(activation);
       send(status, outcome);
     };
     activation.queueCall({ request, deadline: context.scheduler.now() + request.timeoutMs, reply });
@@ -122,7 +125,7 @@ export class ActorHost {
   }
 
   /** Lets an activation start its next turns in the next flush. */
-  schedule(activation: Activation): void {
+  scheduleActivation(activation: Activation): void {
     this.#runnable.add(activation);
     this.context.scheduleFlush();
   }
@@ -156,7 +159,7 @@ export class ActorHost {
   #activate(actor: ActorId): Activation {
     let activation = this.activations.get(actor);
     if (activation === undefined) this.activations.set(actor, (activation = new Activation(this.context, this, actor)));
-    this.schedule(activation);
+    this.scheduleActivation(activation);
     this.context.keepTicking();
     return activation;
   }

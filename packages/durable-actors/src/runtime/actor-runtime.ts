@@ -23,8 +23,8 @@ export interface DurableActorsStatus extends StoreStats {
 const LINGER_TICKS = 15;
 const MEMBERS_REFRESH_MS = 1000;
 /** Max time for which a stopping node waits for its running turns. */
-const LEAVE_TIMEOUT_MS = 5000;
-const LEAVE_POLL_MS = 10;
+const DRAIN_TIMEOUT_MS = 5000;
+const DRAIN_POLL_MS = 10;
 
 /** The durable actors of one node. Connects its callers (`CallRouter`) and its actors (`ActorHost`) to those of the other nodes. */
 export class ActorRuntime {
@@ -86,14 +86,14 @@ export class ActorRuntime {
   }
 
   /** Stops accepting work, and completes when the running turns have ended. They would otherwise run again on another node. */
-  leave$(): Observable<never> {
+  drain$(): Observable<never> {
     if (this.#phase !== 'running') return EMPTY;
     const { scheduler } = this.context;
     this.#phase = 'leaving';
     this.#setHealthy(false);
-    return timer(0, LEAVE_POLL_MS, scheduler).pipe(
+    return timer(0, DRAIN_POLL_MS, scheduler).pipe(
       takeWhile(() => this.isBusy),
-      takeUntil(timer(LEAVE_TIMEOUT_MS, scheduler)),
+      takeUntil(timer(DRAIN_TIMEOUT_MS, scheduler)),
       ignoreElements(),
     );
   }
@@ -206,6 +206,6 @@ export class ActorRuntime {
 
   #onHostsChange(): void {
     this.#host.onOwnershipChange();
-    this.router.reroute();
+    this.router.rerouteCalls();
   }
 }

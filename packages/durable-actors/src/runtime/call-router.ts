@@ -45,7 +45,7 @@ const MAX_TIMEOUT_MS = MAX_CALL_LIFETIME_MS / 2;
 const MAX_RUN_MS = MAX_CALL_LIFETIME_MS / 4;
 /** The interval at which an unanswered attempt is sent again, in case it or its reply was lost. */
 const RESEND_TICKS = 5;
-const NO_HOST = 'no node could run the actor in time; nothing happened. Check that a majority of the nodes is running';
+const NO_HOST_MESSAGE = 'no node could run the actor in time; nothing happened. Check that a majority of the nodes is running';
 
 export const sizeOfCall = ({ actor, args }: Pick<CallRequest, 'actor' | 'args'>): number =>
   CALL_OVERHEAD_BYTES + actor.length + args.length;
@@ -118,7 +118,7 @@ export class CallRouter {
   }
 
   /** Sends the calls that have no live host, after the hosts have changed. */
-  reroute(): void {
+  rerouteCalls(): void {
     for (const call of this.#pending.values()) {
       if (call.sent !== undefined && !this.context.directory.isDown(call.sent.host)) continue;
       call.isInDoubt ||= call.sent !== undefined;
@@ -135,7 +135,7 @@ export class CallRouter {
       if (sent === undefined) call.skipped = undefined;
       else if (++sent.ticks % RESEND_TICKS === 0) this.context.send(sent.host, sent.request);
     }
-    this.reroute();
+    this.rerouteCalls();
   }
 
   stop(): void {
@@ -183,7 +183,7 @@ export class CallRouter {
   #expireIfDueSoon(call: PendingCall, now: number): void {
     const { deadline } = call;
     if (deadline > now + TICK_MS) return;
-    const refusal = (): Error => (call.reason === undefined ? new RefusedError('UNAVAILABLE', NO_HOST) : decodeError(call.reason));
+    const refusal = (): Error => (call.reason === undefined ? new RefusedError('UNAVAILABLE', NO_HOST_MESSAGE) : decodeError(call.reason));
     this.context.scheduler.schedule(
       () => call.deadline === deadline && this.#rejectWithoutOutcome(call, 'the deadline passed', refusal),
       Math.max(1, deadline - now),

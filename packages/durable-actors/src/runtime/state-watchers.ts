@@ -20,7 +20,7 @@ import { CATCH_UP_POLL_MS } from './store-client.js';
 
 /** The interval at which a node without a current replica checks a watched actor. */
 const POLL_INTERVAL_MS = 200;
-const LATER_READ = { consistency: 'sequential' } as const;
+const SEQUENTIAL_READ = { consistency: 'sequential' } as const;
 const TRANSIENT_CODES: readonly string[] = ['UNAVAILABLE', 'OVERLOADED', 'STOPPED', 'NOT_RUNNING'];
 
 /** Streams the committed state of actors. A host follows its own replica, and any other node polls. */
@@ -38,7 +38,7 @@ export class StateWatchers {
     const poll$ = timer(POLL_INTERVAL_MS, scheduler);
     let last: ActorRecord | undefined;
     const read$ = defer(() =>
-      store.query$(['actor', actor, last ? { writer: last.writer, revision: last.revision } : null], last && LATER_READ),
+      store.query$(['actor', actor, last ? { writer: last.writer, revision: last.revision } : null], last && SEQUENTIAL_READ),
     );
     return read$.pipe(
       retry({ delay: (error) => (isCallError(error) && TRANSIENT_CODES.includes(error.code) ? poll$ : throwError(() => error)) }),

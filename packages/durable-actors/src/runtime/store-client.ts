@@ -19,8 +19,8 @@ export const CATCH_UP_POLL_MS = 10;
 interface QueuedOperation {
   readonly operation: Operation;
   readonly bytes: number;
-  /** `position` is the store's position after the operation, or 0 after an error. */
-  onEnd(result: OperationResult | Error, position: number): void;
+  /** `appliedCommands` counts the commands up to the operation's own, or is 0 after an error. */
+  onEnd(result: OperationResult | Error, appliedCommands: number): void;
 }
 
 /** Typed access to the replicated store, and an estimate of its log time. The operations of one flush share a log command. */
@@ -105,14 +105,14 @@ export class StoreClient {
         return new actorClass.type();
       }
     });
-    return actorClass.hydrate(state, actorClass.stateOf(instance)).state;
+    return actorClass.loadState(state, actorClass.getStateField(instance)).state;
   }
 
   #submitBatch(batch: readonly QueuedOperation[]): void {
     this.submit$(batch.map(({ operation }) => operation)).subscribe({
-      next: ([time, position, results]) => {
+      next: ([time, appliedCommands, results]) => {
         this.logTime = time;
-        for (let i = 0; i < batch.length; i++) batch[i]?.onEnd(results[i] as OperationResult, position);
+        for (let i = 0; i < batch.length; i++) batch[i]?.onEnd(results[i] as OperationResult, appliedCommands);
       },
       error: (error) => {
         // A node that is short of memory refuses the whole command, although it would accept some of its operations.
@@ -136,12 +136,12 @@ export class StoreClient {
       for (const onEnd of callbacks) onEnd(isCurrent);
     };
     // Another node's replica may have answered the read.
-    const caughtUp$ = (position: number): Observable<unknown> => {
-      const hasCaughtUp = (): boolean => replica.tables.position >= position;
+    const caughtUp$ = (appliedCommands: number): Observable<unknown> => {
+      const hasCaughtUp = (): boolean => replica.tables.appliedCommands >= appliedCommands;
       if (hasCaughtUp()) return of(0);
       return interval(CATCH_UP_POLL_MS, scheduler).pipe(take(READ_BARRIER_TIMEOUT_MS / CATCH_UP_POLL_MS), first(hasCaughtUp));
     };
-    this.query$(['position'], { deadline: READ_BARRIER_TIMEOUT_MS })
+    this.query$(['appliedCommands'], { deadline: READ_BARRIER_TIMEOUT_MS })
       .pipe(concatMap(caughtUp$))
       .subscribe({ next: () => end(true), error: () => end(false) });
   }

@@ -9,7 +9,7 @@ import {
   type ActorMethod,
   checkKey,
   DELETE_METHOD,
-  type HydratedState,
+  type LoadedState,
   type RegisteredClass,
   type StoredState,
 } from '../registered-class.js';
@@ -41,7 +41,7 @@ const MAX_OUTGOING_VALUES = 4;
 /** An upper bound on the bytes that a message adds to a commit, apart from its recipient, name, method and arguments. */
 const MESSAGE_OVERHEAD_BYTES = 140;
 const MAX_DELAY_MS = 1000 * 365 * 86_400_000;
-const ID_CHARACTERS = 24;
+const MESSAGE_ID_CHARACTERS = 24;
 
 /** The prefix distinguishes a name from an id. */
 const timerKey = (name: string): string => `:${checkKey('the name of a timer', name)}`;
@@ -77,12 +77,12 @@ export class Turn implements TurnContext {
     const { actorClass, invocation } = this;
     let instance: DurableActor;
     let declared: Record<string, unknown>;
-    let before: HydratedState;
+    let before: LoadedState;
     try {
       instance = constructInTurn(this, () => this.context.createActor(actorClass));
-      declared = actorClass.stateOf(instance);
+      declared = actorClass.getStateField(instance);
       // A deletion needs no state, so it also works if a migration throws.
-      before = actorClass.hydrate(invocation.method === DELETE_METHOD ? undefined : this.stored, declared);
+      before = actorClass.loadState(invocation.method === DELETE_METHOD ? undefined : this.stored, declared);
       (instance as { state?: unknown }).state = before.state;
     } catch (thrown) {
       return this.#endWithError(toMethodError(thrown));
@@ -182,7 +182,7 @@ export class Turn implements TurnContext {
     this.#reserveEffectBytes(MESSAGE_OVERHEAD_BYTES + encodedSize(actor + method + (key ?? '') + args));
     // A rerun derives the same id, even after a restore from a backup, so outside services can recognize the message's turn.
     const origin = JSON.stringify([this.id, this.#outgoingCount++, actor, method]);
-    const id = createHash('sha256').update(origin).digest('hex').slice(0, ID_CHARACTERS);
+    const id = createHash('sha256').update(origin).digest('hex').slice(0, MESSAGE_ID_CHARACTERS);
     (this.#effects.outgoing ??= []).push({ key: key ?? id, id, actor, method, args, delayMs });
   }
 
@@ -197,7 +197,7 @@ export class Turn implements TurnContext {
 
   // ── the end of the turn ────────────────────────────────────────────────────────────────────────────────────────────
 
-  #endWithResult(value: unknown, instance: DurableActor, declared: Record<string, unknown>, before: HydratedState): void {
+  #endWithResult(value: unknown, instance: DurableActor, declared: Record<string, unknown>, before: LoadedState): void {
     if (this.#phase === 'ended') return;
     const { maxValueBytes } = this.context;
     const effects = this.#effects;
@@ -206,7 +206,7 @@ export class Turn implements TurnContext {
       const outcome = encodeSuccess(encodeValue('result', value, maxValueBytes));
       const encoded = effects.deletes ? undefined : this.actorClass.encodeState(instance, declared);
       const hasEffects = encoded !== before.encoded || effects.cancels !== undefined || Boolean(effects.outgoing?.length);
-      const stored = hasEffects && encoded ? this.actorClass.dehydrate(encoded, before.unknownFields, maxValueBytes) : undefined;
+      const stored = hasEffects && encoded ? this.actorClass.toStoredState(encoded, before.unknownFields, maxValueBytes) : undefined;
       if (stored !== this.stored) effects.state = stored;
       result = { outcome, effects: hasEffects ? effects : undefined, effectBytes: this.#effectBytes };
     } catch (thrown) {

@@ -54,7 +54,7 @@ export class ActorStore implements StateMachine<Command, CommandResult, Query, A
     tables.time = time;
     tables.calls.expire(time);
     tables.actors.purgeTombstones(time, command.operations.length);
-    return [time, ++tables.position, command.operations.map((operation) => this.#applyOperation(operation, command, time))];
+    return [time, ++tables.appliedCommands, command.operations.map((operation) => this.#applyOperation(operation, command, time))];
   }
 
   removes({ operations }: Command): boolean {
@@ -133,11 +133,11 @@ export class ActorStore implements StateMachine<Command, CommandResult, Query, A
     const refusal = this.#checkLimits(commit, command, growth);
     const outcome: EncodedOutcome = refusal === undefined ? commit.outcome : encodeFailure(refusal);
     if (call !== undefined) calls.set(call, outcome);
-    if (message !== undefined && isSuccess(outcome)) queues.consume(message);
+    if (message !== undefined && isSuccess(outcome)) queues.removeFromInbox(message);
     else if (message !== undefined) queues.retryOrDeadLetter({ ...message, reruns: [] }, outcome, commit.retryInMs, time);
     if (refusal !== undefined) return { outcome };
 
-    actors.write({ actor, writer, revision: base.revision + 1, state }, time);
+    actors.writeCommitted({ actor, writer, revision: base.revision + 1, state }, time);
     if (commit.deletes) queues.cancelAllTimers(actor);
     if (commit.cancels) for (const key of commit.cancels) queues.cancelTimer(actor, key);
     if (commit.outgoing) for (const outgoing of commit.outgoing) queues.enqueue(actor, outgoing, time);

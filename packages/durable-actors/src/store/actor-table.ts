@@ -16,7 +16,7 @@ export interface TombstoneExpiry extends VersionToken {
   readonly dueAt: number;
 }
 
-const SHARDS = 1024;
+const SHARD_COUNT = 1024;
 const TOMBSTONE_TTL_MS = 600_000;
 const MAX_PURGES_PER_OPERATION = 100;
 /** The approximate memory that an actor needs besides its id and state. */
@@ -25,7 +25,7 @@ const ACTOR_OVERHEAD_BYTES = 160;
 export const sizeOfActor = (actor: ActorId, state: StoredState | undefined): number =>
   state === undefined ? 0 : ACTOR_OVERHEAD_BYTES + actor.length + state.length;
 
-const shardOf = (actor: ActorId): number => digestText(actor) % SHARDS;
+const shardOf = (actor: ActorId): number => digestText(actor) % SHARD_COUNT;
 
 /** The state and token of every actor. The table is sharded by hash, so that listing a page of keys sorts only a few of them. */
 export class ActorTable {
@@ -34,7 +34,7 @@ export class ActorTable {
   bytes = 0;
   /** The number of tombstones ever purged. Tombstones are numbered, and are purged in that order. */
   purged = 0;
-  readonly #shards = new Array<Map<ActorId, ActorRecord> | undefined>(SHARDS).fill(undefined);
+  readonly #shards = new Array<Map<ActorId, ActorRecord> | undefined>(SHARD_COUNT).fill(undefined);
   readonly purges = new Map<number, TombstoneExpiry>();
 
   /** Returns an actor's record. The revision of an absent actor is the number of the next tombstone. */
@@ -51,13 +51,14 @@ export class ActorTable {
     return token.writer === 0 && token.revision >= this.purged;
   }
 
-  write(record: ActorRecord, time: number): void {
-    this.put(record);
+  /** Stores a record, and schedules its removal if it is a tombstone. */
+  writeCommitted(record: ActorRecord, time: number): void {
+    this.putRecord(record);
     const { actor, writer, revision, state } = record;
     if (state === undefined) this.addTombstoneExpiry({ actor, writer, revision, dueAt: time + TOMBSTONE_TTL_MS });
   }
 
-  put(record: ActorRecord): void {
+  putRecord(record: ActorRecord): void {
     const { actor, state } = record;
     const shard = (this.#shards[shardOf(actor)] ??= new Map());
     const before = shard.get(actor);
@@ -87,7 +88,7 @@ export class ActorTable {
     if (after === null && this.#find(empty)?.state !== undefined) yield empty;
     const isStart = after === null || after === empty;
     const first = isStart ? 0 : shardOf(after);
-    for (let index = first; index < SHARDS; index++) {
+    for (let index = first; index < SHARD_COUNT; index++) {
       const actors: ActorId[] = [];
       for (const { actor, state } of this.#shards[index]?.values() ?? [])
         if (state !== undefined && actor.startsWith(empty) && actor !== empty) actors.push(actor);

@@ -83,8 +83,8 @@ export interface Command {
   readonly operations: readonly Operation[];
 }
 
-/** The log time of a command, the store's position after it, and the result of each operation. */
-export type CommandResult = readonly [time: number, position: number, results: readonly OperationResult[]];
+/** The log time of a command, the number of commands applied up to it, and the result of each operation. */
+export type CommandResult = readonly [time: number, appliedCommands: number, results: readonly OperationResult[]];
 
 /** Returns true if an operation is accepted while memory is short, so that actors can still be deleted and inboxes can still drain. */
 export const isAllowedWhenFull = (operation: Operation): boolean =>

@@ -4,7 +4,7 @@ import type { EncodedValue } from '../values.js';
 import type { MessageId } from './commands.js';
 
 /** A message, timer or dead letter as stored. It is immutable, so that snapshots can share it. */
-export interface Message extends MessageId {
+export interface StoredMessage extends MessageId {
   readonly actor: ActorId;
   /** Undefined for a timer. */
   readonly sender: ActorId | undefined;
@@ -24,18 +24,18 @@ export interface Message extends MessageId {
 /** The approximate memory that a message needs besides its strings. */
 const MESSAGE_OVERHEAD_BYTES = 500;
 
-export const sizeOfMessage = ({ actor, key, method, args }: Pick<Message, 'actor' | 'key' | 'method' | 'args'>): number =>
+export const sizeOfMessage = ({ actor, key, method, args }: Pick<StoredMessage, 'actor' | 'key' | 'method' | 'args'>): number =>
   MESSAGE_OVERHEAD_BYTES + actor.length + key.length + method.length + args.length;
 
-const NO_MESSAGES: ReadonlyMap<string, Message> = new Map();
+const NO_MESSAGES: ReadonlyMap<string, StoredMessage> = new Map();
 
 /** Messages by recipient and key, in order of arrival. */
 export class MessageTable {
   size = 0;
   bytes = 0;
-  readonly #byActor = new Map<ActorId, Map<string, Message>>();
+  readonly #byActor = new Map<ActorId, Map<string, StoredMessage>>();
 
-  forActor(actor: ActorId): ReadonlyMap<string, Message> {
+  forActor(actor: ActorId): ReadonlyMap<string, StoredMessage> {
     return this.#byActor.get(actor) ?? NO_MESSAGES;
   }
 
@@ -44,9 +44,9 @@ export class MessageTable {
   }
 
   /** Adds a message, or replaces the one with the same key in its position. */
-  set(message: Message): void {
+  set(message: StoredMessage): void {
     const { actor, key } = message;
-    const messages = this.#byActor.get(actor) ?? new Map<string, Message>();
+    const messages = this.#byActor.get(actor) ?? new Map<string, StoredMessage>();
     this.#updateTotals(messages.get(key), -1);
     this.#updateTotals(message, 1);
     this.#byActor.set(actor, messages.set(key, message));
@@ -58,13 +58,13 @@ export class MessageTable {
     if (messages?.delete(key) && messages.size === 0) this.#byActor.delete(actor);
   }
 
-  all(): Message[] {
-    const all: Message[] = [];
+  all(): StoredMessage[] {
+    const all: StoredMessage[] = [];
     for (const messages of this.#byActor.values()) for (const message of messages.values()) all.push(message);
     return all;
   }
 
-  #updateTotals(message: Message | undefined, sign: 1 | -1): void {
+  #updateTotals(message: StoredMessage | undefined, sign: 1 | -1): void {
     if (message === undefined) return;
     this.size += sign;
     this.bytes += sign * sizeOfMessage(message);

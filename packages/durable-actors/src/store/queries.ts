@@ -2,7 +2,7 @@ import type { ActorId } from '../actor-id.js';
 import { batchesOf } from '../batches.js';
 import type { ActorRecord } from './actor-table.js';
 import type { VersionToken } from './commands.js';
-import { type Message, sizeOfMessage } from './message-table.js';
+import { type StoredMessage, sizeOfMessage } from './message-table.js';
 import type { StoreTables } from './snapshot.js';
 
 /** The totals of a group of durable actors. */
@@ -33,7 +33,7 @@ export const statsOf = ({ actors, queues }: StoreTables): StoreStats => ({
 });
 
 const QUERIES = {
-  position: ({ position }: StoreTables): number => position,
+  appliedCommands: ({ appliedCommands }: StoreTables): number => appliedCommands,
 
   /** Returns an actor, or null if it still has the token `seen`. */
   actor: ({ actors }: StoreTables, actor: ActorId, seen: VersionToken | null): ActorRecord | null =>
@@ -42,7 +42,7 @@ const QUERIES = {
   keys: ({ actors }: StoreTables, className: string, after: ActorId | null, limit: number): ActorId[] =>
     pageOf(actors.listIds(className, after), limit, ({ length }) => length),
 
-  deadLetters: ({ queues }: StoreTables, after: string, limit: number): Message[] => {
+  deadLetters: ({ queues }: StoreTables, after: string, limit: number): StoredMessage[] => {
     const letters = [...queues.deadLetters.values()].filter(({ id }) => id > after).sort((a, b) => (a.id < b.id ? -1 : 1));
     return pageOf(letters, limit, (letter) => sizeOfMessage(letter) + letter.lastFailure.length);
   },

@@ -5,14 +5,14 @@ import type { StoredState } from '../registered-class.js';
 import { ActorTable, type TombstoneExpiry } from './actor-table.js';
 import { CallOutcomeTable, type CallRecord } from './call-outcome-table.js';
 import { MessageQueues } from './message-queues.js';
-import { type Message, sizeOfMessage } from './message-table.js';
+import { type StoredMessage, sizeOfMessage } from './message-table.js';
 
 /** The whole replicated state. */
 export interface StoreTables {
   /** The log time of the last change. */
   time: number;
-  /** The number of commands applied so far. A host compares it with the results of commands and reads, to find out whether its replica is current. */
-  position: number;
+  /** A host compares this count with the results of commands and reads, to find out whether its replica is current. */
+  appliedCommands: number;
   readonly actors: ActorTable;
   readonly calls: CallOutcomeTable;
   readonly queues: MessageQueues;
@@ -20,7 +20,7 @@ export interface StoreTables {
 
 export const emptyTables = (onInboxChange: (actor: ActorId) => void): StoreTables => ({
   time: 0,
-  position: 0,
+  appliedCommands: 0,
   actors: new ActorTable(),
   calls: new CallOutcomeTable(),
   queues: new MessageQueues(onInboxChange),
@@ -28,11 +28,11 @@ export const emptyTables = (onInboxChange: (actor: ActorId) => void): StoreTable
 
 /** A chunk of a snapshot. The rows of a table fill as many chunks as they need. */
 type SnapshotChunk =
-  | readonly ['header', [time: number, position: number, purged: number]]
+  | readonly ['header', [time: number, appliedCommands: number, purged: number]]
   | readonly ['actors', ActorRow[]]
   | readonly ['purges', TombstoneExpiry[]]
   | readonly ['calls', [id: string, CallRecord][], expiresAt: number]
-  | readonly ['inboxes' | 'timers' | 'deadLetters', Message[]];
+  | readonly ['inboxes' | 'timers' | 'deadLetters', StoredMessage[]];
 
 type ActorRow = readonly [actor: ActorId, writer: number, revision: number, state: StoredState | null];
 
@@ -41,23 +41,23 @@ const CHUNK_CHARACTERS = 64 * 1024;
 const ROW_CHARACTERS = 32;
 const codec = versionedJsonCodec<SnapshotChunk>();
 
-const split = <Row>(rows: Row[], sizeOf: (row: Row) => number): Iterable<Row[]> =>
+const chunkRows = <Row>(rows: Row[], sizeOf: (row: Row) => number): Iterable<Row[]> =>
   batchesOf(rows, (row) => ROW_CHARACTERS + sizeOf(row), CHUNK_CHARACTERS);
 
 /** Captures the tables now, and encodes them as the chunks are pulled. */
-export const snapshotOf = ({ time, position, actors, calls, queues }: StoreTables): Iterable<Uint8Array> => {
+export const snapshotOf = ({ time, appliedCommands, actors, calls, queues }: StoreTables): Iterable<Uint8Array> => {
   const [records, purged, purges] = [actors.allRecords(), actors.purged, [...actors.purges.values()]];
   const buckets = [...calls.buckets].map(([expiresAt, bucket]) => ({ expiresAt, bucket: [...bucket] }));
   const messages = { inboxes: queues.inboxes.all(), timers: queues.timers.all(), deadLetters: [...queues.deadLetters.values()] };
   return (function* () {
-    yield codec.encode(['header', [time, position, purged]]);
-    for (const rows of split(records, ({ actor, state = '' }) => actor.length + state.length))
+    yield codec.encode(['header', [time, appliedCommands, purged]]);
+    for (const rows of chunkRows(records, ({ actor, state = '' }) => actor.length + state.length))
       yield codec.encode(['actors', rows.map(({ actor, writer, revision, state = null }) => [actor, writer, revision, state])]);
-    for (const rows of split(purges, ({ actor }) => actor.length)) yield codec.encode(['purges', rows]);
+    for (const rows of chunkRows(purges, ({ actor }) => actor.length)) yield codec.encode(['purges', rows]);
     for (const { expiresAt, bucket } of buckets)
-      for (const rows of split(bucket, ([, record]) => record.length)) yield codec.encode(['calls', rows, expiresAt]);
+      for (const rows of chunkRows(bucket, ([, record]) => record.length)) yield codec.encode(['calls', rows, expiresAt]);
     for (const name of ['inboxes', 'timers', 'deadLetters'] as const)
-      for (const rows of split(messages[name], (row) => sizeOfMessage(row) + row.lastFailure.length)) yield codec.encode([name, rows]);
+      for (const rows of chunkRows(messages[name], (row) => sizeOfMessage(row) + row.lastFailure.length)) yield codec.encode([name, rows]);
   })();
 };
 
@@ -65,11 +65,11 @@ export const snapshotOf = ({ time, position, actors, calls, queues }: StoreTable
 export const restoreChunk = (tables: StoreTables, bytes: Uint8Array): void => {
   const { actors, calls, queues } = tables;
   const [name, rows, expiresAt] = codec.decode(bytes);
-  if (name === 'header') [tables.time, tables.position, actors.purged] = rows;
+  if (name === 'header') [tables.time, tables.appliedCommands, actors.purged] = rows;
   else if (name === 'actors')
-    for (const [actor, writer, revision, state] of rows) actors.put({ actor, writer, revision, state: state ?? undefined });
+    for (const [actor, writer, revision, state] of rows) actors.putRecord({ actor, writer, revision, state: state ?? undefined });
   else if (name === 'purges') for (const row of rows) actors.addTombstoneExpiry(row);
   else if (name === 'calls') for (const [id, record] of rows) calls.set({ id, expiresAt }, record);
   else if (name === 'deadLetters') for (const row of rows) queues.addDeadLetter(row);
-  else for (const row of rows) queues.add(queues[name], row);
+  else for (const row of rows) queues.insertMessage(queues[name], row);
 };

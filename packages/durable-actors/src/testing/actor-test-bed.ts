@@ -6,7 +6,7 @@ import { asapScheduler, defer, from, lastValueFrom, type SchedulerAction, type S
 import { clientOf } from '../client.js';
 import type { DurableActorsClient } from '../client-types.js';
 import type { DurableActors } from '../durable-actors.js';
-import { createActor, prepareActors } from '../injection.js';
+import { createActor, validateActorClasses } from '../injection.js';
 import { type ActorClasses, resolveOptions } from '../options.js';
 import { ActorRuntime } from '../runtime/actor-runtime.js';
 import { type Environment, MAX_PENDING_BYTES } from '../runtime/environment.js';
@@ -55,7 +55,7 @@ const start = async <Actors extends ActorClasses>(
   const resolved = resolveOptions(part.options);
   const container = new Container(services instanceof Container ? { parent: services } : {});
   if (services instanceof ContainerModule) await container.loadAsync(services);
-  await lastValueFrom(from(prepareActors(resolved.classes.values(), container)), { defaultValue: undefined });
+  await lastValueFrom(from(validateActorClasses(resolved.classes.values(), container)), { defaultValue: undefined });
 
   const clock = new VirtualClock();
   const now = (): number => startedAt + Math.floor(clock.now());
