@@ -110,11 +110,12 @@ test('format 1 does not change, and a newer format is refused', async () => {
   await expect(lines.join('')).toMatchFileSnapshot('format-1.txt');
 
   const command =
-    '1{"maxInboxMessages":7,"maxStoredBytes":800,"operations":[{"kind":"commit","actor":"A/x","base":{"writer":0,"revision":0},"writer":3,' +
+    '1[7,800,[{"kind":"commit","actor":"A/x","base":{"writer":0,"revision":0},"writer":3,' +
     '"state":"0:{}","outgoing":[{"key":":t","id":"p","actor":"A/x","method":"m","args":"[]","delayMs":4}],"outcome":"r",' +
-    '"call":{"id":"c","expiresAt":5}}]}';
+    '"call":{"id":"c","expiresAt":5}},["A/x",3,1,4,"0:[]","r1","d",5]]]';
   const store = new ActorStore();
-  expect(store.apply(commandCodec.decode(Buffer.from(command)), { index: 0, time: 1 })).toEqual([1, 1, ['done']]);
-  expect([recordIn(store), store.deadline()]).toEqual([{ actor: ACTOR, writer: 3, revision: 1, state: '0:{}' }, 5]);
+  expect(store.apply(commandCodec.decode(Buffer.from(command)), { index: 0, time: 1 })).toEqual([1, 1, ['done', 'done']]);
+  expect([recordIn(store), store.deadline()]).toEqual([{ actor: ACTOR, writer: 4, revision: 2, state: '0:[]' }, 5]);
+  expect(store.tables.calls.get({ id: 'd', expiresAt: 5 })).toBe('r1');
   expect(() => store.restore([Buffer.from('2[]')])).toThrow(expect.objectContaining({ code: 'NEWER_FORMAT' }));
 });

@@ -45,6 +45,8 @@ const MAX_TIMEOUT_MS = MAX_CALL_LIFETIME_MS / 2;
 const MAX_RUN_MS = MAX_CALL_LIFETIME_MS / 4;
 /** The interval at which an unanswered attempt is sent again, in case it or its reply was lost. */
 const RESEND_TICKS = 5;
+/** With more pending calls, handling each outcome twice costs more than the earlier one gains. */
+const MAX_CALLS_FOR_LOCAL_OUTCOMES = 16;
 const NO_HOST_MESSAGE = 'no node could run the actor in time; nothing happened. Check that a majority of the nodes is running';
 
 export const sizeOfCall = ({ actor, args }: Pick<CallRequest, 'actor' | 'args'>): number =>
@@ -114,7 +116,8 @@ export class CallRouter {
 
   /** Takes an outcome from this node's replica. On the log's leader, that saves the round trip to the owner. */
   onLocalCommit(id: string, outcome: EncodedOutcome): void {
-    if (this.#pending.has(id)) this.context.send(this.context.self, { kind: 'reply', id, attempt: 0, status: 'logged', outcome });
+    if (this.#pending.size > MAX_CALLS_FOR_LOCAL_OUTCOMES || !this.#pending.has(id)) return;
+    this.context.send(this.context.self, { kind: 'reply', id, attempt: 0, status: 'logged', outcome });
   }
 
   /** Sends the calls that have no live host, after the hosts have changed. */

@@ -1,5 +1,5 @@
 import { OverloadedError, type QueryOptions, type SubmitOptions } from '@synod/core';
-import { concatMap, first, firstValueFrom, interval, type Observable, of, take } from 'rxjs';
+import { concatMap, first, firstValueFrom, interval, type Observable, of, type Subscription, take } from 'rxjs';
 import { type ActorId, keyOf } from '../actor-id.js';
 import { batchesOf } from '../batches.js';
 import { constructInTurn } from '../durable-actor.js';
@@ -10,9 +10,11 @@ import type { Answer, Query } from '../store/queries.js';
 import type { Environment } from './environment.js';
 
 const READ_BARRIER_TIMEOUT_MS = 2000;
-/** Delaying a read barrier pays off only if this many turns have recently waited for one at the same time. */
-const MIN_READERS_TO_LINGER = 16;
-const MAX_READ_LINGER_MS = 4;
+/** Holding requests back pays off only if this many have recently been pending at the same time. */
+const MIN_REQUESTS_TO_LINGER = 16;
+/** The fraction of the recently pending requests at which a batch is sent without further delay. */
+const FULL_BATCH_FRACTION = 0.8;
+const MAX_LINGER_MS = 5;
 /** The interval at which a replica that lags behind another one is checked again. */
 export const CATCH_UP_POLL_MS = 10;
 
@@ -29,10 +31,12 @@ export class StoreClient {
   #offsetMs = 0;
   #operations: QueuedOperation[] = [];
   #readBarriers: ((isCurrent: boolean) => void)[] = [];
-  #readers = 0;
-  /** A decaying maximum of `#readers`, the number of callbacks that wait for a read barrier. */
-  #recentReaders = 0;
-  #lastBarrierMs = 0;
+  /** The number of operations and read barriers that have been sent and have not ended. */
+  #inFlight = 0;
+  /** A decaying maximum of the number that are queued or in flight. */
+  #recentlyPending = 0;
+  #roundTripMs = 0;
+  #lingerTimer: Subscription | undefined;
   #isCheckingHealth = false;
 
   /** `onHealth` receives whether a read has reached a quorum and found the local replica current. */
@@ -59,11 +63,8 @@ export class StoreClient {
 
   /** Calls `onEnd(true)` once the local replica has applied everything that was committed before now, or `onEnd(false)` on a timeout. */
   queueReadBarrier(onEnd: (isCurrent: boolean) => void): void {
-    this.#readers++;
-    if (this.#readBarriers.push(onEnd) > 1) return;
-    // A busy node collects reads for as long as its last barrier took. Each reply would otherwise start a small batch of its own.
-    const lingerMs = this.#recentReaders < MIN_READERS_TO_LINGER ? 0 : Math.min(MAX_READ_LINGER_MS, Math.floor(this.#lastBarrierMs));
-    this.environment.scheduler.schedule(() => this.#startReadBarrier(this.#readBarriers.splice(0)), lingerMs);
+    this.#readBarriers.push(onEnd);
+    this.scheduleFlush();
   }
 
   checkHealth(): void {
@@ -72,10 +73,24 @@ export class StoreClient {
     this.queueReadBarrier(() => (this.#isCheckingHealth = false));
   }
 
-  flush(): void {
-    if (this.#operations.length === 0) return;
-    for (const batch of batchesOf(this.#operations.splice(0), ({ bytes }) => bytes, this.environment.maxValueBytes))
-      this.#submitBatch(batch);
+  /**
+   * Sends the queued operations and read barriers. Under load, it first collects more for up to one round trip. Each reply would otherwise
+   * cause a smaller batch, until the cost of frames and syncs dominates.
+   */
+  flush(mayLinger = true): void {
+    const { scheduler, maxValueBytes } = this.environment;
+    const queued = this.#operations.length + this.#readBarriers.length;
+    if (queued === 0) return;
+    const lingerMs = this.#recentlyPending < MIN_REQUESTS_TO_LINGER ? 0 : Math.min(MAX_LINGER_MS, Math.floor(this.#roundTripMs));
+    if (mayLinger && lingerMs > 0 && queued < FULL_BATCH_FRACTION * this.#recentlyPending) {
+      this.#lingerTimer ??= scheduler.schedule(() => this.flush(false), lingerMs);
+      return;
+    }
+    this.#lingerTimer?.unsubscribe();
+    this.#lingerTimer = undefined;
+    this.#recentlyPending = Math.max(queued + this.#inFlight, 0.9 * this.#recentlyPending);
+    for (const batch of batchesOf(this.#operations.splice(0), ({ bytes }) => bytes, maxValueBytes)) this.#submitBatch(batch);
+    if (this.#readBarriers.length > 0) this.#startReadBarrier(this.#readBarriers.splice(0));
   }
 
   submit$(operations: readonly Operation[], options?: SubmitOptions): Observable<CommandResult> {
@@ -108,13 +123,27 @@ export class StoreClient {
     return actorClass.loadState(state, actorClass.getStateField(instance)).state;
   }
 
+  /** Counts requests as in flight, until the returned function is called. */
+  #startRoundTrip(requests: number): () => void {
+    const { scheduler } = this.environment;
+    const startedAt = scheduler.now();
+    this.#inFlight += requests;
+    return () => {
+      this.#inFlight -= requests;
+      this.#roundTripMs = scheduler.now() - startedAt;
+    };
+  }
+
   #submitBatch(batch: readonly QueuedOperation[]): void {
+    const endRoundTrip = this.#startRoundTrip(batch.length);
     this.submit$(batch.map(({ operation }) => operation)).subscribe({
       next: ([time, appliedCommands, results]) => {
+        endRoundTrip();
         this.logTime = time;
         for (let i = 0; i < batch.length; i++) batch[i]?.onEnd(results[i] as OperationResult, appliedCommands);
       },
       error: (error) => {
+        endRoundTrip();
         // A node that is short of memory refuses the whole command, although it would accept some of its operations.
         const allowed = error instanceof OverloadedError ? batch.filter(({ operation }) => isAllowedWhenFull(operation)) : [];
         const resubmitted = new Set(allowed.length < batch.length ? allowed : []);
@@ -127,11 +156,9 @@ export class StoreClient {
 
   #startReadBarrier(callbacks: readonly ((isCurrent: boolean) => void)[]): void {
     const { replica, scheduler } = this.environment;
-    const startedAt = scheduler.now();
-    this.#recentReaders = Math.max(this.#readers, 0.9 * this.#recentReaders);
+    const endRoundTrip = this.#startRoundTrip(callbacks.length);
     const end = (isCurrent: boolean): void => {
-      this.#lastBarrierMs = scheduler.now() - startedAt;
-      this.#readers -= callbacks.length;
+      endRoundTrip();
       this.onHealth(isCurrent);
       for (const onEnd of callbacks) onEnd(isCurrent);
     };

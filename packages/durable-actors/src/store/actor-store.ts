@@ -3,6 +3,7 @@ import type { ActorId } from '../actor-id.js';
 import { versionedJsonCodec } from '../format.js';
 import { type EncodedOutcome, encodeFailure, isSuccess } from '../outcome.js';
 import { sizeOfActor } from './actor-table.js';
+import { commandCodec } from './command-codec.js';
 import {
   type CallId,
   type Command,
@@ -42,7 +43,7 @@ const TOO_MANY_RERUNS = encodeFailure(
 
 /** The state machine behind durable actors. It runs no application code and never throws: it validates and stores the effects of turns. */
 export class ActorStore implements StateMachine<Command, CommandResult, Query, Answer> {
-  readonly codecs = { command: versionedJsonCodec<Command>(), query: versionedJsonCodec<Query>(), answer: versionedJsonCodec<Answer>() };
+  readonly codecs = { command: commandCodec, query: versionedJsonCodec<Query>(), answer: versionedJsonCodec<Answer>() };
   readonly resultsAreOwn = true;
   observer: StoreObserver | undefined;
   readonly #onInboxChange = (actor: ActorId): void => this.observer?.onInboxChange(actor);
