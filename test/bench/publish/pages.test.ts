@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { writePages } from '../src/publish/pages.js';
-import { CALLERS, FAILURES, PLAIN_SQLITE, type Point, REPLICATED, type Results, STORE } from '../src/publish/results.js';
+import { CALLERS, FAILURES, mediansOf, PLAIN_SQLITE, type Point, REPLICATED, type Results, STORE } from '../src/publish/results.js';
 
 const PAGE = 'docs/benchmarks.md';
 
@@ -51,4 +51,14 @@ test('a run of one section keeps the other blocks', () => {
   const [before, after] = [publish(partial), publish({ ...partial, networks: RESULTS.networks ?? [] })];
   expect(blocksOf(after(PAGE)).filter((block) => !before(PAGE).includes(block))).toEqual([expect.stringContaining('<!-- networks -->')]);
   expect(after('README.md')).toBe(before('README.md'));
+});
+
+test('the rounds of a load are merged into the median of each figure', () => {
+  const rounds = [9, 1, 2].flatMap((n) =>
+    [false, true].map((isRead) => ({ system: STORE, callers: 1, isRead, perSecond: isRead ? 10 * n : n, p50ms: 10 - n, p99ms: 20 })),
+  );
+  expect(mediansOf(rounds)).toEqual([
+    { system: STORE, callers: 1, isRead: false, perSecond: 2, p50ms: 8, p99ms: 20 },
+    { system: STORE, callers: 1, isRead: true, perSecond: 20, p50ms: 8, p99ms: 20 },
+  ]);
 });

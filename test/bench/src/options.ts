@@ -17,7 +17,7 @@ each batch to two other processes over ZeroMQ, syncs it in all three, and replie
 
 Modes:
   --publish                measure everything in docs/benchmarks.md, and rewrite its tables, its charts and the README's figures.
-                           Takes about five minutes, and exits with 1 if a measurement fails
+                           Takes about six minutes, and exits with 1 if a measurement fails
   --overview               one line each for a cold and a warm client, 1 MB values, and 100 groups
   --counts                 count work and compare it with budgets; exits with 1 if one is exceeded. Needs Linux, but no idle machine
   --connections 1,50,500   SET, then GET, over this many connections to the leader, compared with other servers. If the first number is
@@ -40,10 +40,10 @@ Modes:
 
 Options (a list is comma-separated, and its items are measured in turn):
   --clients LIST           commands in flight. Default: 1,16,64,256,1024
-  --seconds N              the duration of each measurement. Default: 4, or 1.5 with --publish
+  --seconds N              the duration of each measurement. Default: 4, or 0.5 with --publish
   --warmup N               seconds of load before a measurement. Default: 5, 8 with --publish, or 20 with --scale.
                            With --queue, each second stands for 2,500 jobs
-  --pairs N                rounds of measurements, whose median is reported. Default: 1. Use 5 for figures that you quote
+  --pairs N                rounds of measurements, whose median is reported. Default: 1, or 5 with --publish
   --bytes N                the size of a value. Default: 64
   --reads N                the fraction of commands that read, from 0 to 1. The bare loop only writes. Default: 0
   --protocol LIST          multi-paxos (default), fast-paxos, epaxos, or multi-paxos-leases, whose leader answers reads locally
@@ -81,7 +81,7 @@ export const OPTIONS = {
   recorder: { type: 'boolean', default: false },
   seconds: { type: 'string' },
   warmup: { type: 'string' },
-  pairs: { type: 'string', default: '1' },
+  pairs: { type: 'string' },
   bytes: { type: 'string', default: '64' },
   reads: { type: 'string', default: '0' },
   protocol: { type: 'string', default: 'multi-paxos' },
@@ -191,9 +191,9 @@ export const parseBenchOptions = (given: GivenOptions): BenchOptions => {
     times: wholeNumberFrom('times', given.times, 1, 1_000_000),
     distance: given.distance === undefined ? undefined : numberFrom('distance', given.distance, 0, 1000),
     scale: given.scale === undefined ? undefined : counts('scale', given.scale),
-    seconds: numberFrom('seconds', given.seconds ?? (given.publish ? '1.5' : '4'), 0.1, 3600),
+    seconds: numberFrom('seconds', given.seconds ?? (given.publish ? '0.5' : '4'), 0.1, 3600),
     warmup: numberFrom('warmup', given.warmup ?? (given.scale !== undefined ? '20' : given.publish ? '8' : '5'), 0, 600),
-    pairs: wholeNumberFrom('pairs', given.pairs, 1, 100),
+    pairs: wholeNumberFrom('pairs', given.pairs ?? (given.publish ? '5' : '1'), 1, 100),
     bytes: wholeNumberFrom('bytes', given.bytes, 0, 1 << 20),
     reads: numberFrom('reads', given.reads, 0, 1),
     protocols,

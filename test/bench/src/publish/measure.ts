@@ -5,7 +5,7 @@ import { VERSION } from '../../../../packages/core/dist/version.js';
 import { UsageError } from '../../../../packages/redis-store/dist/cli-helpers.js';
 import type { BenchOptions } from '../options.js';
 import { writePages } from './pages.js';
-import type { Point, Results, SectionName } from './results.js';
+import { mediansOf, type Point, type Results, type SectionName } from './results.js';
 import { type Run, SECTIONS } from './sections.js';
 
 /** The results so far, which let `--only` repeat some sections and keep the others. */
@@ -19,9 +19,10 @@ const savedResults = (): Partial<Results> => {
   return saved.version === RELEASE ? saved : {};
 };
 
-const methodOf = ({ bytes, seconds, warmup }: BenchOptions): string =>
+const methodOf = ({ bytes, seconds, warmup, pairs }: BenchOptions): string =>
   `Measured for Synod ${RELEASE} on Node.js ${process.versions.node} and ${type()}, with ${availableParallelism()} cores (${cpus()[0]?.model}).\n` +
-  `Values have ${bytes} bytes. A cluster warms up for up to ${warmup} s, and each load then runs once, for up to ${seconds} s.`;
+  `Values have ${bytes} bytes. A cluster warms up for up to ${warmup} s, and the loads then take turns of ${seconds} s.\n` +
+  `The first two sections show the median of ${pairs} rounds, and the third shows one longer round.`;
 
 /** Measures sections of the benchmarks page, and rewrites the pages after each. Returns false if a measurement failed. */
 export const publish = async (sections: readonly SectionName[], options: BenchOptions): Promise<boolean> => {
@@ -50,7 +51,7 @@ export const publish = async (sections: readonly SectionName[], options: BenchOp
       },
     };
     await SECTIONS[section](run);
-    results = { ...results, [section]: points };
+    results = { ...results, [section]: section === 'failover' ? points : mediansOf(points) };
     writeFileSync(SAVED_RESULTS, JSON.stringify(results));
     writePages('.', results);
   }

@@ -1,3 +1,5 @@
+import { median } from '../report.js';
+
 export const SECTION_NAMES = ['products', 'rivals', 'networks', 'failover'] as const;
 export type SectionName = (typeof SECTION_NAMES)[number];
 
@@ -23,6 +25,19 @@ export interface Point {
   readonly p99ms: number;
   readonly longestMs?: number;
 }
+
+/** Merges the rounds of each load into one point, which has the median of each figure. */
+export const mediansOf = (points: readonly Point[]): readonly Point[] => {
+  const loads = new Map<string, Point[]>();
+  for (const point of points) {
+    const load = JSON.stringify([point.system, point.callers, point.isRead, point.delayMs]);
+    loads.set(load, [...(loads.get(load) ?? []), point]);
+  }
+  return [...loads.values()].map((rounds) => {
+    const of = (figure: 'perSecond' | 'p50ms' | 'p99ms'): number => median(rounds.map((round) => round[figure]));
+    return { ...rounds[0]!, perSecond: of('perSecond'), p50ms: of('p50ms'), p99ms: of('p99ms') };
+  });
+};
 
 export interface Results extends Partial<Record<SectionName, readonly Point[]>> {
   /** The version of Synod that was measured. */

@@ -22,9 +22,10 @@ import {
 } from './results.js';
 
 /** The services of one run. */
-export interface Run extends Pick<BenchOptions, 'seconds' | 'warmup' | 'bytes'> {
+export interface Run extends Pick<BenchOptions, 'seconds' | 'warmup' | 'pairs' | 'bytes'> {
   /** Creates an empty data directory. */
   newDirectory(): string;
+  /** Records one round of a load. The page shows the median of its rounds. */
   record(point: Point): void;
   /** Runs `work`. If it fails, reports the error and resolves, so that the other systems are still measured. */
   attempt(name: string, work: () => Promise<unknown>): Promise<void>;
@@ -35,6 +36,8 @@ const WARM_UP_CALLERS = 4;
 /** The part of `seconds` for which each load runs before it is measured. */
 const RAMP_UP = 0.2;
 const FAILOVER_TRIALS = 3;
+/** A load that runs only once runs for this multiple of `seconds`. */
+const SINGLE_ROUND_FACTOR = 2;
 
 const DEFAULT: Deployment = { application: 'multiPaxos', transport: 'tcp' };
 
@@ -88,15 +91,16 @@ export const SECTIONS: Readonly<Record<SectionName, (run: Run) => Promise<void>>
     await run.attempt(PLAIN_SQLITE, async () => {
       buildDriver();
       const plain = await WorkerProcess.start({ role: 'sqlite alone', directory: run.newDirectory(), bytes: run.bytes });
-      const measured = await measure(plain, loadOf(run, 1, run.seconds)).finally(() => plain.stop());
+      const measured = await measure(plain, loadOf(run, 1, run.seconds * SINGLE_ROUND_FACTOR)).finally(() => plain.stop());
       run.record({ system: PLAIN_SQLITE, callers: 1, ...figuresOf(measured) });
     });
     for (const [system, deployment] of Object.entries(PRODUCTS))
       await withCluster(run, system, deployment, async (cluster) => {
         const leader = async () => cluster.node((await cluster.roles()).leader);
         await (await leader()).run(loadOf(run, WARM_UP_CALLERS, run.warmup));
-        for (const callers of CALLERS)
-          run.record({ system, callers, ...figuresOf(await measure(await leader(), loadOf(run, callers, run.seconds))) });
+        for (let round = 0; round < run.pairs; round++)
+          for (const callers of CALLERS)
+            run.record({ system, callers, ...figuresOf(await measure(await leader(), loadOf(run, callers, run.seconds))) });
       });
   },
 
@@ -115,13 +119,14 @@ export const SECTIONS: Readonly<Record<SectionName, (run: Run) => Promise<void>>
     // Only the client of a rival is JavaScript, so it warms up sooner.
     for (const [system, contender] of contenders)
       await run.attempt(system, () => contender.run(loadOf(run, WARM_UP_CALLERS, system === STORE ? run.warmup : run.warmup / 4)));
-    for (const isRead of [false, true])
-      for (const callers of isRead ? READERS : CALLERS)
-        for (const [system, contender] of contenders)
-          await run.attempt(system, async () => {
-            const { opsPerSecond, p50ms, p99ms } = await measure(contender, loadOf(run, callers, run.seconds, isRead));
-            run.record({ system, callers, isRead, perSecond: opsPerSecond, p50ms, p99ms });
-          });
+    for (let round = 0; round < run.pairs; round++)
+      for (const isRead of [false, true])
+        for (const callers of isRead ? READERS : CALLERS)
+          for (const [system, contender] of contenders)
+            await run.attempt(system, async () => {
+              const { opsPerSecond, p50ms, p99ms } = await measure(contender, loadOf(run, callers, run.seconds, isRead));
+              run.record({ system, callers, isRead, perSecond: opsPerSecond, p50ms, p99ms });
+            });
     await Promise.all([...contenders.values()].map((contender) => contender.stop()));
   },
 
@@ -133,7 +138,7 @@ export const SECTIONS: Readonly<Record<SectionName, (run: Run) => Promise<void>>
         for (const delayMs of DELAYS_MS) {
           await cluster.setDelay(delayMs);
           for (const callers of [1, NETWORK_CALLERS]) {
-            const measured = await measure(await follower(), loadOf(run, callers, run.seconds * 0.6));
+            const measured = await measure(await follower(), loadOf(run, callers, run.seconds * SINGLE_ROUND_FACTOR));
             run.record({ system, callers, delayMs, ...figuresOf(measured) });
           }
         }
@@ -150,8 +155,8 @@ export const SECTIONS: Readonly<Record<SectionName, (run: Run) => Promise<void>>
           const { leader, follower } = await cluster.roles();
           // The load outlasts the outage, because it waits for the call in flight.
           const [measured] = await Promise.all([
-            cluster.node(follower).run(loadOf(run, 1, run.seconds * 0.6)),
-            sleep(run.seconds * 300).then(() => cluster.node(leader).signal(signal)),
+            cluster.node(follower).run(loadOf(run, 1, run.seconds * SINGLE_ROUND_FACTOR)),
+            sleep(run.seconds * 1000).then(() => cluster.node(leader).signal(signal)),
           ]);
           run.record({ system, callers: 1, ...figuresOf(measured) });
           await cluster.node(leader).stop();
