@@ -1,7 +1,10 @@
 import { group, multiPaxos, type StateMachine, stateMachine } from '@synod/core';
 import { always, calm } from '@synod/core/simulation';
 import { describe, expect, test } from 'vitest';
+import { ExecutionBatcher } from '../../../../../packages/core/src/consensus/multi-paxos/learner/execution-batcher.js';
+import { type Entry, EntryType } from '../../../../../packages/core/src/replication/log/entry.js';
 import { VirtualCluster } from '../../../../support/virtual-cluster.js';
+import { entryOf } from '../../fixtures.js';
 
 const STREAM_COMMANDS = 140;
 
@@ -123,5 +126,54 @@ describe('during a sustained stream of lone commands,', () => {
       expect(durations.filter((ms) => ms > 2).length).toBeLessThanOrEqual(1);
       expect(Math.max(...durations)).toBeLessThan(7);
     }
+  });
+});
+
+describe('a batcher in a sustained stream', () => {
+  type Arguments = ConstructorParameters<typeof ExecutionBatcher>;
+
+  /** Returns a batcher on node a that has just deferred one slot. Executing a batch takes `batchMs`. */
+  const streaming = (batchMs = 0) => {
+    const clock = { now: 0 };
+    const replica = { next: 0, format: 10, changes: {}, verification: undefined as unknown };
+    const batcher = new ExecutionBatcher(
+      { self: { node: 'a' }, now: () => clock.now } as Arguments[0],
+      { startTimer: () => {} } as unknown as Arguments[1],
+      { mayLead: [] },
+      replica as Arguments[3],
+      {
+        execute: (first, entries) => {
+          replica.next = first + entries.length;
+          clock.now += batchMs;
+        },
+        check: () => {},
+      },
+    );
+    while (!batcher.defers(replica.next, [entryOf('x')])) replica.next++;
+    return { batcher, clock, replica };
+  };
+
+  test.each<[string, number, Partial<Entry>, boolean]>([
+    ['the next command', 1, {}, true],
+    ['a command after a gap', 2, {}, false],
+    ['a command whose reply this learner sends', 1, { learner: 'a' }, false],
+    ['a large command', 1, { payload: new Uint8Array(1024) }, false],
+    ['an entry of the protocol', 1, { type: EntryType.Settled }, false],
+  ])('is offered %s', (_, offset, fields, isDeferred) => {
+    const { batcher, replica } = streaming();
+    expect(batcher.defers(replica.next + offset, [{ ...entryOf('x'), ...fields }])).toBe(isDeferred);
+  });
+
+  test('defers nothing under write verification', () => {
+    const { batcher, replica } = streaming();
+    replica.verification = {};
+    expect(batcher.defers(replica.next + 1, [entryOf('x')])).toBe(false);
+  });
+
+  test('pauses after a slow batch, for 50 times its duration', () => {
+    const { batcher, clock, replica } = streaming(2);
+    batcher.flush();
+    while (!batcher.defers(replica.next, [entryOf('x')])) clock.now++;
+    expect(clock.now).toBe(100);
   });
 });

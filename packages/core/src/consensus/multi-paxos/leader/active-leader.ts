@@ -99,6 +99,7 @@ export class ActiveLeader implements LeaderContext {
       request: (request) => this.request(request),
       stamp: () => this.logTime.stamp(),
       tick: (time) => this.#tickEntry(time),
+      format: () => this.barrier.format,
     };
     this.backlog = new Backlog(context.self, effects, options.window);
     this.phase2 = phase2(leader);

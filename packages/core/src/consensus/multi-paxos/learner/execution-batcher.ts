@@ -1,5 +1,6 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
+import { impliesCapability } from '../../../replication/legacy/peer-capabilities.js';
 import { type Entry, EntryType } from '../../../replication/log/entry.js';
 import type { Replica } from '../../../replication/replica.js';
 import { AWAITED_REPORT_INTERVAL_MS, MIN_DEFERRED_PROPOSAL_BYTES } from '../leader/phase-2/spare-acceptors.js';
@@ -46,7 +47,7 @@ export class ExecutionBatcher {
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
     private readonly roster: Pick<MembershipView, 'mayLead'>,
-    private readonly replica: Pick<Replica, 'next' | 'changes' | 'verification' | 'isObserved'>,
+    private readonly replica: Pick<Replica, 'next' | 'format' | 'changes' | 'verification' | 'isObserved'>,
     private readonly host: ExecutionBatcherHost,
   ) {}
 
@@ -113,7 +114,7 @@ export class ExecutionBatcher {
   }
 
   #reportAwaited(now: number): void {
-    if (now - this.#reportedAt < AWAITED_REPORT_INTERVAL_MS) return;
+    if (now - this.#reportedAt < AWAITED_REPORT_INTERVAL_MS || !impliesCapability(this.replica.format, 'awaitedReports')) return;
     this.#reportedAt = now;
     for (const node of this.roster.mayLead)
       if (node !== this.context.self.node) this.effects.send(this.context.address('leader', node), { kind: 'replicaAwaited' });

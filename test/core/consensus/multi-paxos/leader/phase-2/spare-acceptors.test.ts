@@ -21,9 +21,10 @@ const busy = (nodes: string[] = ['A', 'B', 'C']): ScriptedCluster => {
 type Sent = readonly [nodes: readonly string[], first: number, entries: number];
 
 /** Returns the spare acceptors of a leader on `node`, where A, B and C vote. `votes` names the voters of every unchosen slot. */
-const spareOf = (node: string, sent: Sent[] = [], votes: string | undefined = undefined): SpareAcceptors => {
+const spareOf = (node: string, sent: Sent[] = [], votes: string | undefined = undefined, format = 10): SpareAcceptors => {
   const leader = {
     context: { self: { node }, now: () => 0 },
+    format: () => format,
     effects: { startTimer: () => {}, stopTimer: () => {} },
     placement: placementOf(colocated(['A', 'B', 'C'])),
   } as unknown as Phase2Context;
@@ -180,6 +181,12 @@ describe('a spare acceptor, which no quorum needs,', () => {
     expect([propose(131), sent]).toEqual(['AC', []]);
     spare.onReplicaAwaited('B');
     expect([propose(132), sent]).toEqual(['ABC', [[['B'], 129, 3]]]);
+  });
+
+  test('receives every lone proposal at once in a log whose older nodes would not report a waiting read', () => {
+    const spare = spareOf('A', [], 'AB', 9);
+    spare.reselectIfDue(0, new Set('ABC'));
+    for (let slot = 0; slot < 200; slot++) expect(spare.selectRecipients(slot, [entryOf('x')], 0, true)).toHaveLength(3);
   });
 
   test('is not promoted for voting on a proposal that it received without delay', () => {

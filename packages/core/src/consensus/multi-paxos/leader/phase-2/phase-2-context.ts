@@ -31,4 +31,6 @@ export interface Phase2Context {
    * context.
    */
   tick?(time: number): Entry;
+  /** Returns the log format in which this leader proposes. Optional for the same reason. */
+  format?(): number;
 }

@@ -1,3 +1,4 @@
+import { impliesCapability } from '../../../../replication/legacy/peer-capabilities.js';
 import { type Entry, sizeOfEntry } from '../../../../replication/log/entry.js';
 import { MESSAGE_CHUNK_BYTES } from '../../message-size-limits.js';
 import { StreamDetector } from '../../stream-detector.js';
@@ -53,7 +54,7 @@ export class SpareAcceptors {
   readonly #awaitedUntil = new Map<string, number>();
 
   constructor(
-    private readonly leader: Pick<Phase2Context, 'context' | 'effects' | 'placement'>,
+    private readonly leader: Pick<Phase2Context, 'context' | 'effects' | 'placement' | 'format'>,
     /** Sends the held-back proposals to the acceptors outside the selected quorum. */
     private readonly send: Send,
     /** Returns the acceptors that have voted in a slot so far, or undefined if it is chosen. */
@@ -88,7 +89,7 @@ export class SpareAcceptors {
 
   /** Records a lone proposal in `slot`, and returns true if it may be held back for the spares. */
   #mayHoldLone(slot: number, now: number): boolean {
-    if (!this.#loneStream.record(now, 1)) return false;
+    if (!this.#loneStream.record(now, 1) || !impliesCapability(this.leader.format?.() ?? 1, 'awaitedReports')) return false;
     if (this.#isMeasured) return this.#spare.every((node) => now >= (this.#awaitedUntil.get(node) ?? now));
     this.#isMeasured = true;
     this.#fastestVoters = this.votesIn(slot);
