@@ -17,8 +17,11 @@ const loadRelease = async (commit: string): Promise<typeof CURRENT> => {
   return Object.assign({}, ...(await Promise.all(packages)));
 };
 
-test('a node verifies writes while its peers run a release that sends no checksums', async () => {
-  const [released, place, ports] = [await loadRelease('d4863737'), await directory(), await freePorts(IDS.length)];
+test.each([
+  ['sends no checksums', 'd4863737'],
+  ['verifies writes too', '10b70c20'],
+])('a node with verification answers while its peers run a release that %s', async (_, commit) => {
+  const [released, place, ports] = [await loadRelease(commit), await directory(), await freePorts(IDS.length)];
   const peers = Object.fromEntries(IDS.map((id, i) => [id, `127.0.0.1:${ports[i]}`]));
   const start = async (self: string, synod: typeof CURRENT) => {
     const list = synod.group(

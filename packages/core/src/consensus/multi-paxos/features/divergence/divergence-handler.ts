@@ -72,7 +72,10 @@ export class DivergenceHandler {
 
   /** Restarts the interval after which a state machine with `repair` is audited, to find differences in data that no command touches. */
   scheduleAudit(): void {
-    if (this.shared.replica.repair) this.shared.effects.startTimer('audit', Math.min(this.auditMs, MAX_TIMER_MS), { kind: 'auditTimer' });
+    const { effects, replica, roster, retryMs, self } = this.shared;
+    // The learners' timers are staggered, so that the first one's mark restarts the others.
+    const delayMs = this.auditMs + Math.max(0, roster.learners.indexOf(self)) * retryMs;
+    if (replica.repair) effects.startTimer('audit', Math.min(delayMs, MAX_TIMER_MS), { kind: 'auditTimer' });
   }
 
   /** Call after each slot. */

@@ -57,13 +57,14 @@ export class ChecksumLog extends DigestSeries<number> {
 
   verified(end: number): void {
     this.verifiedEnd = end;
-    // Keep the checksums that no record holds yet. The other learners may have verified them without this one.
-    this.dropBelow(Math.min(end, this.#writtenEnd || end));
+    // Keep the last recorded checksum and the later ones. The other learners may have verified those without this one.
+    this.dropBelow(this.#writtenEnd > 0 ? Math.min(end, this.#writtenEnd - 1) : end);
   }
 
   /** Returns a record of the checksums that no earlier record holds. */
   takeRecord(): Uint8Array {
-    return this.#recordOf(this.#writtenEnd, (this.#writtenEnd = this.end));
+    const hasGap = this.at(this.#writtenEnd - 1) === undefined;
+    return this.#recordOf(hasGap ? 0 : this.#writtenEnd, (this.#writtenEnd = this.end));
   }
 
   /** The record that must be kept when `clearAside` deletes the learner's auxiliary storage records. */
