@@ -81,7 +81,8 @@ export class StoreClient {
     const { scheduler, maxValueBytes } = this.environment;
     const queued = this.#operations.length + this.#readBarriers.length;
     if (queued === 0) return;
-    const lingerMs = this.#recentlyPending < MIN_REQUESTS_TO_LINGER ? 0 : Math.min(MAX_LINGER_MS, Math.floor(this.#roundTripMs));
+    const isBusy = this.#recentlyPending >= MIN_REQUESTS_TO_LINGER && queued + this.#inFlight > 1;
+    const lingerMs = isBusy ? Math.min(MAX_LINGER_MS, Math.floor(this.#roundTripMs)) : 0;
     if (mayLinger && lingerMs > 0 && queued < FULL_BATCH_FRACTION * this.#recentlyPending) {
       this.#lingerTimer ??= scheduler.schedule(() => this.flush(false), lingerMs);
       return;
