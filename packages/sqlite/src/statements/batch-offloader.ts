@@ -10,6 +10,8 @@ import { LEASE_MS } from './write-turn-state.js';
 
 /** Max time in ms that the finished transactions of a batch wait for a statement of the next one, which then starts again. */
 const RECALL_TIMEOUT_MS = LEASE_MS / 2;
+/** The limit in ms for a process without a statement. It is only late, and starting another would take longer. */
+const IDLE_RECALL_TIMEOUT_MS = 10_000;
 /** Interval in ms at which a statement checks whether the replica has applied the entry in flight. */
 const POLL_MS = 1;
 /** Rejects the step of a process that was killed only to free SQLite's write lock. */
@@ -96,7 +98,8 @@ export class BatchOffloader {
   /** Makes the process roll the batch back, so that the replica can apply it, and then calls `onRecalled`. */
   recall(onRecalled: () => void): void {
     const process = this.#process as SqlProcess;
-    const timeout = this.replica.services.scheduler.schedule(() => this.kill(), RECALL_TIMEOUT_MS);
+    const timeoutMs = this.#isStepPending ? RECALL_TIMEOUT_MS : IDLE_RECALL_TIMEOUT_MS;
+    const timeout = this.replica.services.scheduler.schedule(() => this.kill(), timeoutMs);
     const finish = (): void => {
       timeout.unsubscribe();
       this.#process = this.#state = this.#recall = undefined;
