@@ -50,8 +50,11 @@ const stampVersion = (module) => {
 
 const isPackage = (folder) => folder.startsWith('packages/');
 
-/** Compiles the projects in `folders` and those they reference, or all projects if the list is empty. Returns the compiler's exit code. */
-export const compile = (folders) => {
+/**
+ * Compiles the projects in `folders` and those they reference, or all projects if the list is empty. `flags` are for the compiler. Returns
+ * its exit code.
+ */
+export const compile = (folders, flags = []) => {
   const { references } = JSON.parse(readFileSync(join(root, 'tsconfig.json'), 'utf8'));
   // Nothing outside packages/ is a dependency of a package.
   const onlyPackages = folders.length > 0 && folders.every(isPackage);
@@ -61,7 +64,7 @@ export const compile = (folders) => {
     for (const name of ['dist', 'tsconfig.tsbuildinfo']) rmSync(join(project, name), { recursive: true, force: true });
   }
   const tsc = join(dirname(createRequire(import.meta.url).resolve('typescript/package.json')), 'bin/tsc');
-  const { status } = spawnSync(process.execPath, [tsc, '-b', ...folders], { cwd: root, stdio: 'inherit' });
+  const { status } = spawnSync(process.execPath, [tsc, '-b', ...flags, ...folders], { cwd: root, stdio: 'inherit' });
   const version = join(root, 'packages/core/dist/version.js');
   if (status === 0 && existsSync(version)) stampVersion(version);
   return status ?? 1;

@@ -30,6 +30,7 @@ if (!existsSync(join(modules, '.modules.yaml'))) {
 const { buildPackages } = await import('./distribution/packages.js');
 const { writeAllInOne } = await import('./distribution/all-in-one.js');
 
-const packages = await buildPackages();
+// Checking the types would double the time that the user waits for the compiler.
+const packages = await buildPackages(['--noCheck']);
 rmSync(join(root, 'dist'), { recursive: true, force: true });
 writeAllInOne(packages, join(root, 'dist'));

@@ -27,9 +27,10 @@ export const bundlePackages = async () => {
   );
 };
 
-/** Compiles the published packages, which is quick if they are up to date, and bundles them. */
-export const buildPackages = async () => {
-  if (compile(packageNames().map((name) => `packages/${name}`)) !== 0) process.exit(1);
+/** Compiles the published packages, which is quick if they are up to date, and bundles them. `flags` are for the compiler. */
+export const buildPackages = async (flags) => {
+  const folders = packageNames().map((name) => `packages/${name}`);
+  if (compile(folders, flags) !== 0) process.exit(1);
   await makeLivePage(join(root, 'packages/operator/page/live.html'));
   return bundlePackages();
 };
