@@ -1,26 +1,9 @@
+import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { DIRECTED_TESTS } from '../simulator/src/mutants/directed-tests.js';
 import { MUTANTS } from '../simulator/src/mutants/index.js';
 import { editsOf } from '../simulator/src/mutation/edits.js';
 import { REFRESH_COMMAND, readRecords } from '../simulator/src/mutation/records.js';
-
-/** Planted bugs for which no catching history has been found yet, so CI does not test them. This list may only shrink. */
-const WITHOUT_RECORD: readonly string[] = [
-  'slots-counted-again',
-  'older-snapshot-installed',
-  'silent-donor-kept',
-  'snapshot-of-what-comes-later',
-  'counted-by-name',
-  'new-log-taken-for-free',
-  'round-again',
-  'endless-change',
-  'move-without-electors',
-  'callers-sent-to-and-fro',
-  'segment-dropped-with-its-last-record',
-  'fast-picked-by-the-newest-quorums',
-  'speculative-counts-any-view',
-  'speculative-unrecorded-vote',
-  'speculative-writes-while-installing',
-];
 
 const names = MUTANTS.map(({ name }) => name);
 
@@ -33,9 +16,14 @@ test('the search text of every planted bug occurs exactly once in the compiled c
   for (const mutant of MUTANTS) expect(() => editsOf(mutant)).not.toThrow();
 });
 
-test('every planted bug has a recorded history that catches it, except for the listed ones', () => {
+test('every planted bug has a recorded history that catches it, or else a directed test', () => {
   const records = readRecords();
   const missing = names.filter((name) => !records.has(name));
-  expect(missing, `run "${REFRESH_COMMAND}"`).toEqual(WITHOUT_RECORD);
+  expect(missing, `run "${REFRESH_COMMAND}"`).toEqual(DIRECTED_TESTS.map(({ mutant }) => mutant));
   expect([...records.keys()].filter((name) => !names.includes(name))).toEqual([]);
+});
+
+test('every directed test exists under the title that directed-tests.ts quotes', () => {
+  const sourceOf = (file: string): string => readFileSync(new URL(`../${file}`, import.meta.url), 'utf8');
+  expect(DIRECTED_TESTS.filter(({ file, title }) => !sourceOf(file).includes(title))).toEqual([]);
 });

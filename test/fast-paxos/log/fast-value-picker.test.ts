@@ -1,4 +1,6 @@
 import { type Entry, EntryType, type Step } from '@synod/core/consensus';
+import type { JointQuorum } from '@synod/core/multi-paxos';
+import { fastQuorumsOf } from '@synod/fast-paxos';
 import { expect, test } from 'vitest';
 import { emptyEntry } from '../../../packages/core/src/replication/log/entry.js';
 import { FastValuePicker } from '../../../packages/fast-paxos/src/log/fast-value-picker.js';
@@ -28,4 +30,16 @@ test('only the last vote of an acceptor counts, in whichever order its votes are
 test('the votes of an acceptor whose reply is incomplete do not count', () => {
   expect(picked('ab', ['a', at(1), x], ['c', at(2), y])).toEqual([x]);
   expect(picked('ab', ['c', at(2), y])).toEqual([]);
+});
+
+test('a fast step is judged by the acceptors of its own era', () => {
+  const eras = ['abcd', 'aef'].map((members) => ({
+    quorum: fastQuorumsOf([...members]),
+    among: (nodes: ReadonlySet<string>) => new Set([...members].filter((node) => nodes.has(node))),
+    keyOf: (node: string) => node,
+  }));
+  const picks = FastValuePicker.after({ all: eras.toReversed(), of: (era: number) => eras[era] } as unknown as JointQuorum);
+  for (const [node, entry] of Object.entries({ a: y, b: x, c: x })) picks.add(node, { slot: 7, ballot: at(1, -1), entry });
+  // b, c and d may have chosen x. The acceptors of the next era know only y.
+  expect([...picks.made(new Set('abce')).values()]).toEqual([x]);
 });

@@ -203,7 +203,6 @@ export const fastPaxosMutants: readonly Mutant[] = [
     file: `${log}/fast-value-picker.ts`,
     find: 'electorate.of(era)',
     replace: 'electorate.all[0]',
-    also: leastPopular,
     nodes: 4,
     breaks: 'what may be chosen at a fast step is judged by the acceptors of its era, and by their quorums',
   },

@@ -574,6 +574,18 @@ const ROWS: readonly Row[] = [
       ...[pass(600), connect('ac'), release('a', 'c')],
     ],
   ],
+  // c helps to choose another first command in the next view. Then it loses its disk, and receives the command of a in the first view.
+  [
+    'speculative-unrecorded-vote',
+    'ChosenSame',
+    'speculative-paxos',
+    3,
+    1,
+    [
+      ...[connect('abc', held('a', 'c', 'deliver'), lost('a', '*', 'sync')), askOnce('a'), connect('bc'), askOnce('c'), pass(1000)],
+      ...[loseDisk('c'), connect('ac', lost('c', 'a', 'outdated')), release('a', 'c'), pass(300)],
+    ],
+  ],
 ];
 
 /** Scripted schedules for the mutants that random histories rarely catch. */

@@ -2,11 +2,15 @@ import { availableParallelism } from 'node:os';
 import { isDeepStrictEqual } from 'node:util';
 import { subjectOf } from '../campaign.js';
 import { log } from '../log.js';
-import { MUTANTS } from '../mutants/index.js';
+import { DIRECTED_TESTS } from '../mutants/directed-tests.js';
+import { MUTANTS as ALL_MUTANTS } from '../mutants/index.js';
 import type { SimulateOptions } from '../options.js';
 import { type Catch, readRecords, writeRecord } from './records.js';
 import { searchFor } from './search.js';
 import { TrialRunner } from './trial-runner.js';
+
+/** The mutants that an invariant must catch. */
+const MUTANTS = ALL_MUTANTS.filter(({ name }) => !DIRECTED_TESTS.some(({ mutant }) => mutant === name));
 
 /** The invariants that the simulator checks for every protocol. */
 export const BUILT_IN = ['NoFailure', 'EventualProgress'];

@@ -158,7 +158,8 @@ describe('a change of members', () => {
     expect(t.outcome(written)).toBe(2);
     t.wipe('B').mute('A,B→C', 'caughtUp', 'snapshotOffer').mute('*→A', 'promise');
     t.changeMembers('A', { replace: ['B'] });
-    while (lastEra(t, 'B', 'promise') !== 1) t.runFor(5);
+    for (let ms = 0; lastEra(t, 'B', 'promise') !== 1 && ms < 10_000; ms += 5) t.runFor(5);
+    expect(lastEra(t, 'B', 'promise')).toBe(1);
     t.crash('A');
     t.runFor(10_000);
     expect(leaders(t, 'B', 'C')).toEqual([]);
