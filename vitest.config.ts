@@ -24,6 +24,7 @@ const MINUTE_MS = 60_000;
 const QUICK_TIMEOUT_MS = 4 * MINUTE_MS;
 const LONG_TIMEOUT_MS = byTier(10, 120) * MINUTE_MS;
 const LONG_RUN = { exclude: GENERATED, testTimeout: LONG_TIMEOUT_MS, hookTimeout: LONG_TIMEOUT_MS };
+const E2E_PRELOADS = ['load-bundled-modules.cjs', 'tune-v8.cjs'].map((name) => `--require "${source(`test/support/${name}`)}"`);
 
 /**
  * With `--mode built`, which `npm test` and `npm run test:long` use, Node loads the build output directly. Vitest needs seconds to transform
@@ -87,16 +88,9 @@ export default defineConfig(({ mode }) => ({
         test: {
           ...LONG_RUN,
           name: 'e2e',
-          // Last, because a failed simulation explains a bug sooner and better than a failed process.
-          sequence: { groupOrder: 1 },
           include: [E2E],
-          env: { NODE_OPTIONS: `${process.env.NODE_OPTIONS ?? ''} --require "${source('test/support/load-bundled-modules.cjs')}"` },
-          globalSetup: [
-            'test/support/nats-setup.ts',
-            'test/support/programs-setup.ts',
-            'test/support/servers-setup.ts',
-            'test/support/build-once-setup.ts',
-          ],
+          env: { NODE_OPTIONS: [process.env.NODE_OPTIONS ?? '', ...E2E_PRELOADS].join(' ') },
+          globalSetup: ['test/support/programs-setup.ts', 'test/support/servers-setup.ts', 'test/support/build-once-setup.ts'],
         },
       },
     ],

@@ -2,9 +2,11 @@ import { execFile } from 'node:child_process';
 import { mkdir, mkdtemp, realpath, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 
 const run = promisify(execFile);
+const TUNE_V8 = fileURLToPath(new URL('../support/tune-v8.cjs', import.meta.url));
 
 /** A user's project, in a folder outside this repository whose name contains a space. */
 export class Project {
@@ -36,7 +38,8 @@ export class Project {
   }
 
   async install(...args: readonly string[]): Promise<void> {
-    await run('npm', ['install', '--no-audit', '--no-fund', '--prefer-offline', ...args], { cwd: this.folder, env: this.environment() });
+    const env = { ...this.environment(), NODE_OPTIONS: `--require "${TUNE_V8}"` };
+    await run('npm', ['install', '--no-audit', '--no-fund', '--prefer-offline', ...args], { cwd: this.folder, env });
   }
 
   remove(): Promise<void> {

@@ -106,8 +106,12 @@ describe('under every fault, in all cluster sizes', () => {
   });
 });
 
-test.each([1, 2, 3, 4, 5, 7])('the seed determines the history on %i nodes', async (size) => {
-  const hash = async (seed: number) => (await runCampaign('multi-paxos', 1, 2000, { seed, sizes: [size] })).totals.hash;
+test.each([1, 2, 3, 4, 5, 7])('histories on %i nodes hold every invariant, and the seed determines them', async (size) => {
+  const hash = async (seed: number) => {
+    const { totals, failures } = await runCampaign('multi-paxos', 1, 2000, { seed, sizes: [size] });
+    expect(failures).toEqual([]);
+    return totals.hash;
+  };
   const [one, two, other] = [await hash(9), await hash(9), await hash(10)];
   expect(one).toBe(two);
   expect(one).not.toBe(other);

@@ -5,7 +5,9 @@ import { isExecutable } from '../../packages/redis-store/src/cluster/find-progra
 
 /** Serializes the processes of a test run, because `apt-get update` fails if another one is running. */
 const LOCK = join(tmpdir(), 'synod-tests-apt-get.lock');
-const INSTALL = 'apt-get -q update && apt-get -q -o DPkg::Lock::Timeout=120 install --yes --no-install-recommends "$0"';
+const INSTALL = 'apt-get -q -o DPkg::Lock::Timeout=120 install --yes --no-install-recommends "$0"';
+/** Updating takes longer than most installations, so it happens only if the package lists are missing or outdated. */
+const INSTALL_OR_UPDATE = `${INSTALL} || { apt-get -q update && ${INSTALL}; }`;
 
 const canInstall = (): boolean => process.getuid?.() === 0 && isExecutable('/usr/bin/apt-get');
 
@@ -19,7 +21,7 @@ export const installServer = (name: string): void => {
   if (!canInstall()) return;
   process.stderr.write(`installing ${name}, which tests need: apt-get install ${name}\n`);
   try {
-    execFileSync('flock', [LOCK, 'sh', '-c', INSTALL, name], {
+    execFileSync('flock', [LOCK, 'sh', '-c', INSTALL_OR_UPDATE, name], {
       stdio: ['ignore', 'ignore', 'pipe'],
       env: { ...process.env, DEBIAN_FRONTEND: 'noninteractive' },
       timeout: 300_000,

@@ -23,11 +23,23 @@ const originalLocations: Plugin = {
   },
 };
 
+/** Takes RxJS from its ES modules, of which a bundle keeps only the parts in use. Its CommonJS build would be evaluated whole. */
+export const rxjsModules: Plugin = {
+  name: 'rxjs-modules',
+  resolveId: {
+    filter: { id: /^rxjs(\/operators)?$/ },
+    handler: (id, importer) =>
+      createRequire(importer as string)
+        .resolve(id)
+        .replace('/dist/cjs/', '/dist/esm5/'),
+  },
+};
+
 /** Bundles built programs into `directory`. `programs` maps the name of each bundle, without `.js`, to the path of its entry module. */
 export const bundlePrograms = async (programs: Readonly<Record<string, string>>, directory: string): Promise<void> => {
-  const bundle = await rolldown({ input: programs, platform: 'node', plugins: [originalLocations], logLevel: 'warn' });
+  const bundle = await rolldown({ input: programs, platform: 'node', plugins: [originalLocations, rxjsModules], logLevel: 'warn' });
   // A program that starts another looks for it one folder up.
-  await bundle.write({ dir: directory, chunkFileNames: 'chunks/[name].js' });
+  await bundle.write({ dir: directory, chunkFileNames: 'chunks/[name].js', comments: false });
   await bundle.close();
   writeFileSync(join(directory, 'package.json'), '{ "type": "module" }');
 };

@@ -1,24 +1,47 @@
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
-/** Files that run for more than a minute, as `.ci/run` lists them. */
+/** The files that run longest, as `.ci/run` lists them. */
 const LONGEST_FILES = [
   'sqlite/changed-replay.slow',
   'simulation/campaign.slow',
   'core/specification/multi-paxos/specification.slow',
   'core/node/divergence/write-verification.slow',
+  'fast-paxos/specification/specification.slow',
+  'core/specification/synod/specification.slow',
+  'simulation/elections.slow',
   'packaging/installing.e2e',
   'simulation/mutants.e2e',
   'durability/power-failure.e2e',
+  'released/mixed-versions.e2e',
+  'browser/playground.e2e',
+  'bench/bench.e2e',
   'matrix/matrix.e2e',
+  'browser/regions.e2e',
+  'docs/code.e2e',
+  'redis-store/changing-members.e2e',
+  'browser/live.e2e',
+  'docs/website.e2e',
   'examples/demo.e2e',
-  'examples/job-queue.e2e',
+  'browser/welcome.e2e',
+  'deploy/image.e2e',
+  'packaging/package-managers.e2e',
+  'conformance/swapping.e2e',
+  'simulation/command.e2e',
+  'packaging/node-versions.e2e',
+  'conformance/storages.e2e',
+  'conformance/transports.e2e',
   'examples/simulation.e2e',
+  'examples/job-queue.e2e',
   'examples/topologies.e2e',
-  'redis-store/bee-queue.e2e',
 ].map((name) => `/test/${name}.test.ts`);
 
 /** On a new machine, the first of these files compiles SQLite's driver. The others would hold their workers while they wait for it. */
 const NEEDS_DRIVER = /\/test\/sqlite\/.*\.slow\.test\.ts$/;
+
+/** The e2e files come last, because a failed simulation explains a bug sooner and better than a failed process. */
+const PROJECTS = ['quick', 'slow', 'e2e'];
+
+const projectRankOf = ({ project }: TestSpecification): number => PROJECTS.indexOf(project.name);
 
 const rankOf = ({ moduleId }: TestSpecification): number => {
   const index = LONGEST_FILES.findIndex((path) => moduleId.endsWith(path));
@@ -31,6 +54,6 @@ const rankOf = ({ moduleId }: TestSpecification): number => {
  */
 export class LongestFirstSequencer extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    return (await super.sort(files)).sort((a, b) => a.project.name.localeCompare(b.project.name) || rankOf(a) - rankOf(b));
+    return (await super.sort(files)).sort((a, b) => projectRankOf(a) - projectRankOf(b) || rankOf(a) - rankOf(b));
   }
 }

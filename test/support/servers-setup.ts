@@ -1,8 +1,9 @@
-import { findProgram } from '../../packages/redis-store/src/cluster/find-program.js';
+import { findNatsServer, findProgram } from '../../packages/redis-store/src/cluster/find-program.js';
 import { installServer } from './apt-get.js';
 
 /** Global setup: installs the servers and tools that tests start. */
 export const setup = (): void => {
+  if (findNatsServer() === undefined) installServer('nats-server');
   if (findProgram('redis-server') === undefined) installServer('redis-server');
   if (findProgram('ps') === undefined) installServer('procps');
   // The benchmark runs without etcd, but its etcd client would then be untested.
