@@ -98,12 +98,11 @@ test('a visitor runs the quickstart in the page, edits it, and starts the first 
   const { page, problems } = await open('');
   const written = page.getByRole('region', { name: 'example program' }).getByRole('status');
   await page.getByRole('button', { name: 'run' }).click();
-  await page.getByRole('button', { name: 'run' }).waitFor();
-  expect(await written.textContent()).toBe('a adds 2: 2\nb adds 3: 5\nc reads : 5');
+  await expect.poll(() => written.textContent()).toBe('a adds 2: 2\nb adds 3: 5\nc reads : 5');
   await page.getByLabel('client code').fill("console.log(await c.of(counters).add(40)); throw new Error('enough');");
   await page.getByRole('button', { name: 'run' }).click();
+  await expect.poll(() => written.textContent()).toBe('40\nError: enough');
   await page.getByRole('button', { name: 'run' }).waitFor();
-  expect(await written.textContent()).toBe('40\nError: enough');
   await page.getByRole('link', { name: 'learn how it works' }).click();
   await page.getByRole('button', { name: /^node a:/ }).waitFor();
   expect(problems).toEqual([]);

@@ -3,6 +3,7 @@ import { NATS_FRAME_BYTES } from '../../packages/redis-store/src/node-components
 import { WriteLoad } from '../redis-store/support/write-load.js';
 import { runningNatsServer } from '../support/nats-server.js';
 import { ProcessCluster } from '../support/process-cluster.js';
+import { byTier } from '../support/tier.js';
 import { ReleasedBuild } from './released-build.js';
 
 const RELEASES = ['524464f', '8803312', '3ac3ade5', 'd4863737', '10b70c20'] as const;
@@ -19,7 +20,7 @@ const RANDOM_RESULT = {
 const RANDOM_SCRIPT = "redis.call('SET', 'drawn', tostring(math.random())) return redis.call('GET', 'drawn')";
 const WRITERS = 3;
 /** How many writes must succeed before and after each step. */
-const WRITES = 10;
+const WRITES = byTier(10, 100);
 
 /** Starts three nodes of a release. `upgradedConfig` has keys that only the current version knows. */
 const startRelease = async (release: Release, config: object, upgradedConfig: object = {}) => {
