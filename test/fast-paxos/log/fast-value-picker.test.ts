@@ -38,7 +38,7 @@ test('a fast step is judged by the acceptors of its own era', () => {
     among: (nodes: ReadonlySet<string>) => new Set([...members].filter((node) => nodes.has(node))),
     keyOf: (node: string) => node,
   }));
-  const picks = FastValuePicker.after({ all: eras.toReversed(), of: (era: number) => eras[era] } as unknown as JointQuorum);
+  const picks = FastValuePicker.forPhase1({ all: eras.toReversed(), of: (era: number) => eras[era] } as unknown as JointQuorum);
   for (const [node, entry] of Object.entries({ a: y, b: x, c: x })) picks.add(node, { slot: 7, ballot: at(1, -1), entry });
   // b, c and d may have chosen x. The acceptors of the next era know only y.
   expect([...picks.made(new Set('abce')).values()]).toEqual([x]);
