@@ -3,10 +3,10 @@ import {
   type Ballot,
   ballotField,
   type Checkpointed,
-  type Enrol,
-  type Enrolled,
+  type DataDirectoryRecorded,
   enrolWire,
   fields,
+  type RecordDataDirectory,
   type WireMessages,
 } from '@synod/core/consensus';
 import type { Call, Outcome } from './call.js';
@@ -71,7 +71,7 @@ const tagged = { tag: ballotField, value: fields.blob };
 const operation = fields.ascii;
 
 /** The messages that each role accepts from other nodes. Local messages are not listed, so no frame can carry one. */
-export const acceptorWire: WireMessages<Query | Store | Enrol | Enrolled> = {
+export const acceptorWire: WireMessages<Query | Store | RecordDataDirectory | DataDirectoryRecorded> = {
   query: fields.message<Query>('query', { operation }),
   store: fields.message<Store>('store', { operation, ...tagged }),
   ...enrolWire,

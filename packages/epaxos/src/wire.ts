@@ -1,4 +1,12 @@
-import { type Enrol, type Enrolled, enrolWire, fields, outcomesField, stateTransferWire, type WireMessages } from '@synod/core/consensus';
+import {
+  type DataDirectoryRecorded,
+  enrolWire,
+  fields,
+  outcomesField,
+  type RecordDataDirectory,
+  stateTransferWire,
+  type WireMessages,
+} from '@synod/core/consensus';
 import { classesField, commandField } from './command.js';
 import {
   type Accept,
@@ -34,7 +42,7 @@ const proposal = { ...instanceAndBallot, command: commandField, dependencies: pr
  * node.
  */
 export const acceptorWire: WireMessages<
-  PreAccept | Accept | Commit | Prepare | DependencyQuery | ProgressGossip | MoreDecisions | Enrol | Enrolled
+  PreAccept | Accept | Commit | Prepare | DependencyQuery | ProgressGossip | MoreDecisions | RecordDataDirectory | DataDirectoryRecorded
 > = {
   preAccept: fields.message<PreAccept>('preAccept', proposal),
   accept: fields.message<Accept>('accept', proposal),

@@ -1,10 +1,10 @@
 import {
-  type Enrol,
-  type Enrolled,
+  type DataDirectoryRecorded,
   enrolWire,
   fields,
   type NextStatePart,
   outcomesField,
+  type RecordDataDirectory,
   type StatePart,
   type SupportedFormat,
   stateTransferWire,
@@ -58,8 +58,8 @@ export const acceptorWire: WireMessages<
   | LogTruncated
   | StatePart
   | NextStatePart
-  | Enrol
-  | Enrolled
+  | RecordDataDirectory
+  | DataDirectoryRecorded
 > = {
   request: fields.message<RelayRequest>('request', { command: commandField }),
   deliver: fields.message<DeliverCommand>('deliver', { command: commandField }),

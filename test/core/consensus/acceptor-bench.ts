@@ -11,7 +11,7 @@ import {
 } from '@synod/core/consensus';
 import { EMPTY, from } from 'rxjs';
 import { lastEpochOf } from '../../../packages/core/src/consensus/enrolment/data-epochs.js';
-import type { Enrol } from '../../../packages/core/src/consensus/enrolment/messages.js';
+import type { RecordDataDirectory } from '../../../packages/core/src/consensus/enrolment/messages.js';
 import { admitted } from '../../../packages/core/src/consensus/enrolment/voter-admission.js';
 import { Acceptor } from '../../../packages/core/src/consensus/multi-paxos/acceptor/acceptor.js';
 import { VotingState } from '../../../packages/core/src/consensus/multi-paxos/acceptor/voting-state.js';
@@ -93,7 +93,7 @@ export class AcceptorBench {
 
   /** Confirms the acceptor's enrolment on behalf of all acceptors. `sent` holds the messages that it sent at startup. */
   admit(sent: readonly MultiPaxosMessage[] = this.sent.map(({ message }) => message)): void {
-    const asked = sent.findLast(({ kind }) => kind === 'enrol') as Enrol;
+    const asked = sent.findLast(({ kind }) => kind === 'enrol') as RecordDataDirectory;
     const { settled } = this;
     const answer = {
       kind: 'enrolled',

@@ -67,6 +67,14 @@ export {
   LastSeen as Contact,
 } from './election/last-seen.js';
 export type {
+  /** @deprecated Use `DataDirectoryRecorded`. */
+  DataDirectoryRecorded as Enrolled,
+  /** @deprecated Use `NextDataEpochTimer`. */
+  NextDataEpochTimer as EpochTimer,
+  /** @deprecated Use `RecordDataDirectory`. */
+  RecordDataDirectory as Enrol,
+} from './enrolment/messages.js';
+export type {
   /** @deprecated Use `TruncatedLog`. */
   TruncatedLog as SettledLog,
 } from './enrolment/voter-admission.js';

@@ -88,7 +88,14 @@ export {
   writeAdmission,
 } from './enrolment/admission-log.js';
 export { Enrolment } from './enrolment/enrolment.js';
-export { type AdmissionMessage, type Enrol, type Enrolled, type EnrolTimer, type EpochTimer, enrolWire } from './enrolment/messages.js';
+export {
+  type AdmissionMessage,
+  type DataDirectoryRecorded,
+  type EnrolTimer,
+  enrolWire,
+  type NextDataEpochTimer,
+  type RecordDataDirectory,
+} from './enrolment/messages.js';
 export { type SupportedFormat, supportedFormatWire, type Upgrader, UpgradingAdmission } from './enrolment/upgrading-admission.js';
 export {
   type AdmittedAmong,

@@ -3,7 +3,7 @@ import type { Address } from '../actor/address.js';
 import type { Effects } from '../actor/effect.js';
 import type { Checkpointed } from './eager-checkpointer.js';
 import { Enrolment } from './enrolment/enrolment.js';
-import type { Enrol, Enrolled, EnrolTimer } from './enrolment/messages.js';
+import type { DataDirectoryRecorded, EnrolTimer, RecordDataDirectory } from './enrolment/messages.js';
 import { RoundLog } from './round-log.js';
 
 /**
@@ -16,7 +16,12 @@ export class RoundAllocator {
   readonly #enrolment: Enrolment;
 
   /** `retry` is the time in ms before an unanswered request is resent. */
-  constructor(context: ActorContext, effects: Effects<Enrol | EnrolTimer | Checkpointed>, acceptors: readonly string[], retry: number) {
+  constructor(
+    context: ActorContext,
+    effects: Effects<RecordDataDirectory | EnrolTimer | Checkpointed>,
+    acceptors: readonly string[],
+    retry: number,
+  ) {
     this.#log = new RoundLog(effects, context.recovered);
     this.#enrolment = new Enrolment(context, effects, acceptors, 'either', retry);
   }
@@ -53,7 +58,7 @@ export class RoundAllocator {
     return this.#log.reserveRound(seen);
   }
 
-  enrolled(response: Enrolled, { node }: Address): void {
+  enrolled(response: DataDirectoryRecorded, { node }: Address): void {
     if (this.canAllocate) return;
     this.#enrolment.onAcceptorReply(node, response);
     if (this.#enrolment.granted) this.#log.initialize();

@@ -1,9 +1,9 @@
 import {
   ballotField as ballot,
-  type Enrol,
-  type Enrolled,
+  type DataDirectoryRecorded,
   enrolWire,
   fields,
+  type RecordDataDirectory,
   stepField as step,
   type WireMessages,
 } from '@synod/core/consensus';
@@ -19,7 +19,15 @@ const accepted = message<M.Accepted>('accepted', { ballot: step, value: blob });
 
 /** Codecs for the messages that each role accepts from other nodes. Local messages are not listed, so no frame can contain one. */
 export const acceptorWire: WireMessages<
-  synod.Prepare | synod.Accept | M.Any | M.Proposal | M.Accepted | synod.LastVoteRequest | synod.PromisedBallotRequest | Enrol | Enrolled
+  | synod.Prepare
+  | synod.Accept
+  | M.Any
+  | M.Proposal
+  | M.Accepted
+  | synod.LastVoteRequest
+  | synod.PromisedBallotRequest
+  | RecordDataDirectory
+  | DataDirectoryRecorded
 > = {
   prepare,
   accept,
@@ -32,7 +40,7 @@ export const acceptorWire: WireMessages<
 };
 
 export const coordinatorWire: WireMessages<
-  M.Promise1b | M.Accepted | synod.Nack | synod.PromisedBallotResponse | synod.Request | Enrolled
+  M.Promise1b | M.Accepted | synod.Nack | synod.PromisedBallotResponse | synod.Request | DataDirectoryRecorded
 > = {
   promise: message<M.Promise1b>('promise', { ballot, nonce: u32, voted: step, value: blob }),
   accepted,

@@ -1,7 +1,7 @@
 import { majority, msgpack, type Quorums, silentLogger, topology } from '@synod/core';
 import { type ActorContext, type Address, AddressBook, type Effect, Effects, type Message } from '@synod/core/consensus';
 import { lastEpochOf } from '../../../../packages/core/src/consensus/enrolment/data-epochs.js';
-import type { Enrol } from '../../../../packages/core/src/consensus/enrolment/messages.js';
+import type { RecordDataDirectory } from '../../../../packages/core/src/consensus/enrolment/messages.js';
 import { admitted } from '../../../../packages/core/src/consensus/enrolment/voter-admission.js';
 import { genesis } from '../../../../packages/core/src/consensus/membership/configuration-helpers.js';
 import type { MigrateStateResponse } from '../../../../packages/core/src/consensus/membership/dependent-groups.js';
@@ -69,7 +69,7 @@ export class ScriptedRegisters {
     actor.role = acceptor;
     // An acceptor that joins later does not enrol until it is a member.
     if (!this.acceptors.includes(node)) return;
-    const [asked] = this.wire.take(`${node}→*`, ['enrol']).map(({ message }) => message as Enrol);
+    const [asked] = this.wire.take(`${node}→*`, ['enrol']).map(({ message }) => message as RecordDataDirectory);
     this.wire.take(`${node}→*`);
     if (asked === undefined) throw new Error(`${node} did not ask to be enrolled`);
     const answer = { kind: 'enrolled', generation: 'first', recorded: lastEpochOf(asked.epochs), formed: true } as const;

@@ -39,7 +39,7 @@ export const noAdmission = (): AdmissionState => ({ epochs: NO_EPOCHS, enrolled:
 /**
  * The first byte of each persisted record that changes the `AdmissionState`. An acceptor's other records, such as votes, use other values.
  */
-const Kind = { Enrolled: 3, Formed: 4, Epoch: 7, OnlyLast: 8 } as const;
+const Kind = { DataDirectoryRecorded: 3, Formed: 4, Epoch: 7, OnlyLast: 8 } as const;
 
 interface NamedNode extends NodeRecord {
   readonly node: string;
@@ -52,7 +52,8 @@ const nodeOf = ({ node, generation, epoch }: NamedNode): [string, NodeRecord] =>
  * Encodes the record of which data another node, or this one, runs on: the id of its data directory (generation) and its latest
  * `DataEpoch`.
  */
-export const enrolledRecord = (node: string, record: NodeRecord): Uint8Array => recordOf(Kind.Enrolled, namedNode, { node, ...record });
+export const enrolledRecord = (node: string, record: NodeRecord): Uint8Array =>
+  recordOf(Kind.DataDirectoryRecorded, namedNode, { node, ...record });
 
 /**
  * Encodes the record that this acceptor has started a new epoch, a period of its data's history that is used to detect a rolled-back disk.
@@ -74,7 +75,7 @@ export const formedRecord = (quorums: string): Uint8Array => recordOf(Kind.Forme
  */
 export const replayAdmission = (state: AdmissionState, kind: number, reader: ByteReader): boolean => {
   switch (kind) {
-    case Kind.Enrolled:
+    case Kind.DataDirectoryRecorded:
       state.enrolled.set(...nodeOf(namedNode.read(reader)));
       return true;
     case Kind.Epoch:

@@ -4,10 +4,10 @@ import { StorageError } from '../../errors.js';
 import type { Diagnosed, ObstacleDiagnosis } from '../../text/diagnosis-codes.js';
 import { lagAllowanceMs } from '../lag-timeout-extension.js';
 import { type DataEpoch, type DataEpochs, includesEpoch, lastEpochOf, NO_EPOCHS } from './data-epochs.js';
-import type { Enrol, Enrolled, EnrolTimer } from './messages.js';
+import type { DataDirectoryRecorded, EnrolTimer, RecordDataDirectory } from './messages.js';
 
 /**
- * Max backoff in ms for resending this node's registration request (`Enrol`) to acceptors that have not confirmed it, after enough others
+ * Max backoff in ms for resending this node's registration request (`RecordDataDirectory`) to acceptors that have not confirmed it, after enough others
  * have already granted the right to vote.
  */
 const MAX_RETRY_INTERVAL_MS = 10_000;
@@ -48,7 +48,7 @@ export class Enrolment {
    */
   readonly #admitted = new Set<string>();
   /**
-   * The acceptors that have sent this node a registration request (`Enrol`) since this registration began. An acceptor's first request
+   * The acceptors that have sent this node a registration request (`RecordDataDirectory`) since this registration began. An acceptor's first request
    * shows that it is up, so this node resends its own request to that acceptor immediately.
    */
   readonly #contacted = new Set<string>();
@@ -62,7 +62,7 @@ export class Enrolment {
    */
   constructor(
     private readonly context: ActorContext,
-    private readonly effects: Effects<Enrol | EnrolTimer>,
+    private readonly effects: Effects<RecordDataDirectory | EnrolTimer>,
     private readonly acceptors: readonly string[],
     private readonly needs: EnrolmentQuorum,
     private readonly retryMs: number,
@@ -139,11 +139,11 @@ export class Enrolment {
   }
 
   /**
-   * Handles an acceptor's reply to `Enrol`, and grants or refuses the right to vote or lead. A reply counts however late it is and
+   * Handles an acceptor's reply to `RecordDataDirectory`, and grants or refuses the right to vote or lead. A reply counts however late it is and
    * whichever request it answers, because what the acceptor recorded stays true. Throws `StorageError` (`OLD_DATA`) if this node's data is
    * a stale copy.
    */
-  onAcceptorReply(node: string, { generation, recorded, formed: isFormed, admitted, by, changes }: Enrolled): void {
+  onAcceptorReply(node: string, { generation, recorded, formed: isFormed, admitted, by, changes }: DataDirectoryRecorded): void {
     if (!this.acceptors.includes(node) || by !== this.newcomers.get(node)) return;
     const formed = isFormed || by !== undefined;
     // Once the membership has changed, ignore replies from other acceptors that never became voters: they do not know the founding members,

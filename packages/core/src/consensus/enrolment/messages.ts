@@ -11,17 +11,17 @@ import { type DataEpoch, type DataEpochs, epochField, epochsField } from './data
  * Asks an acceptor to record which data the sender runs on: its data directory id (generation) and, if the sender is an acceptor, its last
  * `DataEpoch`. Acceptors and roles that own ballots send it, so that a lost or rolled-back disk is detected.
  */
-export interface Enrol {
+export interface RecordDataDirectory {
   readonly kind: 'enrol';
   readonly generation: string;
   readonly epochs: DataEpochs;
 }
 
 /**
- * Reply to `Enrol`: the data directory id (generation) and `DataEpoch` that the acceptor has on record for the requester. If they conflict
+ * Reply to `RecordDataDirectory`: the data directory id (generation) and `DataEpoch` that the acceptor has on record for the requester. If they conflict
  * with the requester's own, its data was lost or is a stale copy.
  */
-export interface Enrolled {
+export interface DataDirectoryRecorded {
   readonly kind: 'enrolled';
   readonly generation: string;
   readonly recorded: DataEpoch;
@@ -48,7 +48,7 @@ export interface Enrolled {
   readonly changes?: number | undefined;
 }
 
-/** Local timer: resend `Enrol` to the acceptors that have not replied. */
+/** Local timer: resend `RecordDataDirectory` to the acceptors that have not replied. */
 export interface EnrolTimer {
   readonly kind: 'enrolTimer';
 }
@@ -56,17 +56,17 @@ export interface EnrolTimer {
 /**
  * Local timer: start a new epoch (a period of the data's history), so that a backup without the recent promises and votes can be detected.
  */
-export interface EpochTimer {
+export interface NextDataEpochTimer {
   readonly kind: 'epochTimer';
 }
 
 /** The messages and timers by which an acceptor determines which nodes may vote, including itself. */
-export type AdmissionMessage = Enrol | Enrolled | EnrolTimer | EpochTimer;
+export type AdmissionMessage = RecordDataDirectory | DataDirectoryRecorded | EnrolTimer | NextDataEpochTimer;
 
 /** Codecs of the messages by which a node registers its data directory with the acceptors, to get the right to vote or lead. */
-export const enrolWire: WireMessages<Enrol | Enrolled> = {
-  enrol: message<Enrol>('enrol', { generation: ascii, epochs: epochsField }),
-  enrolled: message<Omit<Enrolled, 'settled' | 'by' | 'changes'>>('enrolled', {
+export const enrolWire: WireMessages<RecordDataDirectory | DataDirectoryRecorded> = {
+  enrol: message<RecordDataDirectory>('enrol', { generation: ascii, epochs: epochsField }),
+  enrolled: message<Omit<DataDirectoryRecorded, 'settled' | 'by' | 'changes'>>('enrolled', {
     generation: ascii,
     recorded: epochField,
     formed: flag,
@@ -75,11 +75,11 @@ export const enrolWire: WireMessages<Enrol | Enrolled> = {
 };
 
 /**
- * Codec for the extended registration reply (`Enrolled`), which an acceptor sends once its log is truncated or the membership has changed.
+ * Codec for the extended registration reply (`DataDirectoryRecorded`), which an acceptor sends once its log is truncated or the membership has changed.
  */
 export const settledWire = {
   enrolled: newForm(
-    message<Enrolled>('enrolled', {
+    message<DataDirectoryRecorded>('enrolled', {
       generation: ascii,
       recorded: epochField,
       formed: flag,

@@ -5,12 +5,12 @@ import { index, message, since } from '../../encoding/field-codecs.js';
 import type { WireMessages } from '../../encoding/message-codec.js';
 import { formatAnnouncing, impliesCapability } from '../../replication/legacy/peer-capabilities.js';
 import type { AdmissionState } from './admission-log.js';
-import type { AdmissionMessage, Enrol, Enrolled } from './messages.js';
+import type { AdmissionMessage, DataDirectoryRecorded, RecordDataDirectory } from './messages.js';
 import { type AdmittedAmong, VoterAdmission } from './voter-admission.js';
 
 /**
  * Announces the newest data format that the sending acceptor can execute. Sent directly before each reply to another acceptor's request to
- * register its data (`Enrol`).
+ * register its data (`RecordDataDirectory`).
  */
 export interface SupportedFormat {
   readonly kind: 'supportedFormat';
@@ -28,7 +28,7 @@ export const supportedFormatWire: WireMessages<SupportedFormat> = {
 /** The acceptor's hook for proposing a data format upgrade: a command that switches every replica's state machine to the newer format. */
 export interface Upgrader {
   /**
-   * Called after each `Enrolled` reply from a member. Proposes the data format upgrade if all members support it (`mayUpgrade`) and it has
+   * Called after each `DataDirectoryRecorded` reply from a member. Proposes the data format upgrade if all members support it (`mayUpgrade`) and it has
    * not happened yet.
    */
   proposeUpgrade(): void;
@@ -38,7 +38,7 @@ export interface Upgrader {
  * Extends `VoterAdmission`, which decides whether an acceptor may vote, to detect when all members can execute data format 8, so that the
  * upgrade can be proposed. It serves protocols with fixed members whose log records no format version.
  *
- * Members announce their support with each reply to `Enrol`, which is retried until all have replied. The nodes of a new group need replies
+ * Members announce their support with each reply to `RecordDataDirectory`, which is retried until all have replied. The nodes of a new group need replies
  * from all members anyway, so they propose the upgrade before they vote for any command.
  */
 export class UpgradingAdmission extends VoterAdmission {
@@ -72,12 +72,12 @@ export class UpgradingAdmission extends VoterAdmission {
     if (impliesCapability(format, 'trackedValues')) this.#supporters.add(node);
   }
 
-  override enrol(request: Enrol, sender: Address): void {
+  override enrol(request: RecordDataDirectory, sender: Address): void {
     if (this.upgrader !== undefined) this.#effects.send(sender, { kind: 'supportedFormat', format: formatAnnouncing('trackedValues') });
     super.enrol(request, sender);
   }
 
-  override enrolled(answer: Enrolled, from: Address): void {
+  override enrolled(answer: DataDirectoryRecorded, from: Address): void {
     super.enrolled(answer, from);
     this.upgrader?.proposeUpgrade();
   }

@@ -12,7 +12,7 @@ import type { RecordEvent } from '../trace-events.js';
 import { type AdmissionState, enrolledRecord, epochRecord, formedRecord, trimEpochsRecord } from './admission-log.js';
 import { appendEpoch, includesEpoch, isFull, lastEpochOf, trimEpochs } from './data-epochs.js';
 import { Enrolment } from './enrolment.js';
-import type { AdmissionMessage, Enrol, Enrolled } from './messages.js';
+import type { AdmissionMessage, DataDirectoryRecorded, RecordDataDirectory } from './messages.js';
 
 /**
  * Time in ms from an acceptor's first promise or vote in an epoch (a period of its data's history) until it starts the next epoch. A
@@ -229,7 +229,7 @@ export class VoterAdmission implements Role<AdmissionMessage> {
   }
 
   /**
-   * Handles an `Enrol` request. Even an acceptor that may not vote yet replies, because all acceptors may be starting at once.
+   * Handles an `RecordDataDirectory` request. Even an acceptor that may not vote yet replies, because all acceptors may be starting at once.
    *
    * If the sender's epochs reach the recorded epoch's number but do not contain it, its node has run on two copies of its data. That does
    * not show which copy is stale: a delayed request from the newest data while a stale copy is recorded here looks the same as one from a
@@ -241,7 +241,7 @@ export class VoterAdmission implements Role<AdmissionMessage> {
    * may have recorded that epoch while its data was lost, and have the data back now; or there were enough epochs for the oldest to be
    * dropped.
    */
-  enrol({ generation, epochs }: Enrol, sender: Address): void {
+  enrol({ generation, epochs }: RecordDataDirectory, sender: Address): void {
     const { enrolled } = this.state;
     const epoch = lastEpochOf(epochs);
     let record = enrolled.get(sender.node);
@@ -276,8 +276,8 @@ export class VoterAdmission implements Role<AdmissionMessage> {
     if (record !== before) this.checkpointer?.persisted();
   }
 
-  /** Handles an acceptor's reply to `Enrol`. Throws `StorageError` (`OLD_DATA`) if this node's data is a stale copy. */
-  enrolled(answer: Enrolled, { node }: Address): void {
+  /** Handles an acceptor's reply to `RecordDataDirectory`. Throws `StorageError` (`OLD_DATA`) if this node's data is a stale copy. */
+  enrolled(answer: DataDirectoryRecorded, { node }: Address): void {
     const before = this.#isComplete;
     const { mayVote } = this;
     this.#logStart = Math.max(this.#logStart, answer.settled ?? 0);
@@ -306,7 +306,7 @@ export class VoterAdmission implements Role<AdmissionMessage> {
     if (!mayVote && this.mayVote) this.members.admitted?.();
   }
 
-  /** Resends `Enrol` to the acceptors that have not replied. */
+  /** Resends `RecordDataDirectory` to the acceptors that have not replied. */
   enrolTimer(): void {
     for (const enrolment of this.#enrolments.values()) enrolment.requestFromAcceptors();
   }

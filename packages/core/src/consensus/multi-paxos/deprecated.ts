@@ -1,6 +1,7 @@
 /** The former names of exports and of their members. They keep released programs working. Only `index.ts` imports this file. */
 
 import { aliasMembers } from '../../member-aliases.js';
+import { Replica } from '../../replication/replica.js';
 import { DependentGroups } from '../membership/dependent-groups.js';
 import { VotingEligibility } from '../membership/voting-eligibility.js';
 import { VotedLog } from './acceptor/voted-log.js';
@@ -140,6 +141,8 @@ export type {
   NodeInfoRequest as AskNode,
   /** @deprecated Use `NodeInfoResponse`. */
   NodeInfoResponse as TellNode,
+  /** @deprecated Use `OtherLeaderCommit`. */
+  OtherLeaderCommit as LeaderChose,
   /** @deprecated Use `PreVote`. */
   PreVote as Probe,
   /** @deprecated Use `PreVoteResponse`. */
@@ -152,12 +155,14 @@ export type {
   ProxyReadRequest as ReadFor,
   /** @deprecated Use `QueryResults`. */
   QueryResults as Answers,
+  /** @deprecated Use `QuorumReadConfirmation`. */
+  QuorumReadConfirmation as ToldByQuorum,
   /** @deprecated Use `ReadIndexRequest`. */
   ReadIndexRequest as Read,
   /** @deprecated Use `ReadStateFragment`. */
   ReadStateFragment as ReadOn,
-  /** @deprecated Use `ResumeFeed`. */
-  ResumeFeed as Resume,
+  /** @deprecated Use `ResumeLearnerFeed`. */
+  ResumeLearnerFeed as Resume,
   /** @deprecated Use `RetryUnknownCall`. */
   RetryUnknownCall as Retry,
   /** @deprecated Use `SaveSnapshotRequest`. */
@@ -186,6 +191,8 @@ export type {
   TickRequest as WantsTick,
   /** @deprecated Use `VersionSupported`. */
   VersionSupported as CanExecute,
+  /** @deprecated Use `VotedEndAtShutdown`. */
+  VotedEndAtShutdown as VotedEnd,
   /** @deprecated Use `VotedTimeRequest`. */
   VotedTimeRequest as AskTime,
   /** @deprecated Use `VotedTimeResponse`. */
@@ -359,4 +366,29 @@ aliasMembers(VotingState, {
   saved: 'onSnapshotSaved',
   ignore: 'traceIgnored',
   show: 'registerGauges',
+});
+
+declare module '../../replication/replica.js' {
+  interface Replica {
+    /** @deprecated */ likenessTo: this['compareWith'];
+    /** @deprecated */ remembered: this['metadata'];
+    /** @deprecated */ isToldTime: this['acceptsLogTime'];
+    /** @deprecated */ asItIs: this['snapshotOfLiveState'];
+    /** @deprecated */ syncing: this['checkpointSync'];
+    /** @deprecated */ saved: this['onCheckpointDurable'];
+    /** @deprecated */ forgetMembers: this['clearMembership'];
+    /** @deprecated */ passedOverBy: this['skippedBy'];
+    /** @deprecated */ hasBegun: this['hasExecutedBarrier'];
+  }
+}
+aliasMembers(Replica, {
+  likenessTo: 'compareWith',
+  remembered: 'metadata',
+  isToldTime: 'acceptsLogTime',
+  asItIs: 'snapshotOfLiveState',
+  syncing: 'checkpointSync',
+  saved: 'onCheckpointDurable',
+  forgetMembers: 'clearMembership',
+  passedOverBy: 'skippedBy',
+  hasBegun: 'hasExecutedBarrier',
 });

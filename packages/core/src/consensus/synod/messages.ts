@@ -1,6 +1,6 @@
 import type { Ballot } from '../ballot.js';
 import type { Checkpointed } from '../eager-checkpointer.js';
-import type { AdmissionMessage, Enrolled, EnrolTimer } from '../enrolment/messages.js';
+import type { AdmissionMessage, DataDirectoryRecorded, EnrolTimer } from '../enrolment/messages.js';
 import type { MembershipUpdate, MigrateStateRequest, MigrateStateResponse } from '../membership/dependent-groups.js';
 import type { Call } from './client/call.js';
 
@@ -174,7 +174,7 @@ export type ProposerMessage =
   | Nack
   | PromisedBallotResponse
   | Request
-  | Enrolled
+  | DataDirectoryRecorded
   | EnrolTimer
   | RetryTimer
   | BackOffTimer

@@ -2,7 +2,7 @@ import { ascii, blob, flag, index, message, newForm, orNone, u32 } from '../../e
 import type { WireMessages } from '../../encoding/message-codec.js';
 import { membershipField } from '../../replication/log/membership.js';
 import { ballotField as ballot } from '../ballot.js';
-import { type Enrol, type Enrolled, enrolWire, settledWire } from '../enrolment/messages.js';
+import { type DataDirectoryRecorded, enrolWire, type RecordDataDirectory, settledWire } from '../enrolment/messages.js';
 import type { MembershipUpdate } from '../membership/dependent-groups.js';
 import type * as M from './messages.js';
 
@@ -13,7 +13,9 @@ const probed = { nonce: u32, promised: ballot };
 const by = orNone(ascii);
 
 /** Codecs of the messages that an acceptor receives from other nodes. Local messages are omitted, so no frame can deliver one. */
-export const acceptorWire: WireMessages<M.Prepare | M.Accept | M.LastVoteRequest | M.PromisedBallotRequest | Enrol | Enrolled> = {
+export const acceptorWire: WireMessages<
+  M.Prepare | M.Accept | M.LastVoteRequest | M.PromisedBallotRequest | RecordDataDirectory | DataDirectoryRecorded
+> = {
   prepare: message<M.Prepare>('prepare', { ballot, nonce: u32 }),
   accept: message<M.Accept>('accept', { ballot, value: blob }),
   ask: message<M.LastVoteRequest>('ask', {}),
@@ -22,14 +24,15 @@ export const acceptorWire: WireMessages<M.Prepare | M.Accept | M.LastVoteRequest
 };
 
 /** Codecs of the messages that a proposer receives from other nodes. */
-export const proposerWire: WireMessages<M.Promise1b | M.Accepted | M.Nack | M.PromisedBallotResponse | M.Request | Enrolled> = {
-  promise: message<Omit<M.Promise1b, 'by'>>('promise', promise),
-  accepted,
-  nack: message<M.Nack>('nack', { ballot, promised: ballot }),
-  probed: message<Omit<M.PromisedBallotResponse, 'by'>>('probed', probed),
-  request: message<M.Request>('request', { origin: ascii, proposes: flag, value: blob }),
-  enrolled: enrolWire.enrolled,
-};
+export const proposerWire: WireMessages<M.Promise1b | M.Accepted | M.Nack | M.PromisedBallotResponse | M.Request | DataDirectoryRecorded> =
+  {
+    promise: message<Omit<M.Promise1b, 'by'>>('promise', promise),
+    accepted,
+    nack: message<M.Nack>('nack', { ballot, promised: ballot }),
+    probed: message<Omit<M.PromisedBallotResponse, 'by'>>('probed', probed),
+    request: message<M.Request>('request', { origin: ascii, proposes: flag, value: blob }),
+    enrolled: enrolWire.enrolled,
+  };
 
 /** Codecs of the messages that a learner receives from other nodes. */
 export const learnerWire: WireMessages<M.Accepted | M.Chosen | M.ProposerRedirect> = {

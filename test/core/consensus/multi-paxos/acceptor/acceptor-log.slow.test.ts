@@ -6,7 +6,7 @@ import {
   lastEpochOf,
   NO_EPOCHS,
 } from '../../../../../packages/core/src/consensus/enrolment/data-epochs.js';
-import type { Enrol } from '../../../../../packages/core/src/consensus/enrolment/messages.js';
+import type { RecordDataDirectory } from '../../../../../packages/core/src/consensus/enrolment/messages.js';
 import { recoverAcceptor } from '../../../../../packages/core/src/consensus/multi-paxos/acceptor/acceptor-log.js';
 import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
 import { byTier, FIRST_SEED } from '../../../../support/tier.js';
@@ -106,7 +106,7 @@ describe('the persisted state of an acceptor', () => {
 
   test('keeps its epochs from the last one that every acceptor has recorded, also in a checkpoint', () => {
     const acceptor = new AcceptorBench('a1', ['a1', 'a2'], 'without a learner', options);
-    const epochs = (): DataEpochs => (acceptor.start().find(({ kind }) => kind === 'enrol') as Enrol).epochs;
+    const epochs = (): DataEpochs => (acceptor.start().find(({ kind }) => kind === 'enrol') as RecordDataDirectory).epochs;
     const answer = (recorded: DataEpoch, ...nodes: string[]): void => {
       for (const node of nodes)
         acceptor.receive({ kind: 'enrolled', generation: 'first', recorded, formed: true, admitted: true }, addressOf(node, 'acceptor'));
@@ -156,7 +156,7 @@ describe('the persisted state of an acceptor', () => {
   test('counts as recorded everywhere only once every acceptor that recorded it is admitted itself', () => {
     const acceptor = new AcceptorBench('a1', ['a1', 'a2', 'a3']);
     acceptor.start();
-    const { epochs } = acceptor.start().find(({ kind }) => kind === 'enrol') as Enrol;
+    const { epochs } = acceptor.start().find(({ kind }) => kind === 'enrol') as RecordDataDirectory;
     const answer = { kind: 'enrolled', generation: 'first', recorded: lastEpochOf(epochs), formed: true } as const;
     const isRecordedAfter = (node: string, admitted: boolean): unknown => {
       acceptor.receive({ ...answer, admitted }, addressOf(node, 'acceptor'));
@@ -172,7 +172,7 @@ describe('the persisted state of an acceptor', () => {
   test('stays in its last epoch once the list of epochs is full, and is still admitted', () => {
     const acceptor = new AcceptorBench('a1', ['a1', 'a2', 'a3']);
     for (let starts = 0; starts < 1100; starts++) acceptor.start();
-    const { epochs } = acceptor.start().find(({ kind }) => kind === 'enrol') as Enrol;
+    const { epochs } = acceptor.start().find(({ kind }) => kind === 'enrol') as RecordDataDirectory;
     expect(epochs.nonces.length).toBe(1024);
     for (const node of ['a1', 'a2'])
       acceptor.receive(

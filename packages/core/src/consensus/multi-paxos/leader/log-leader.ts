@@ -3,7 +3,7 @@ import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
 import type { NodeLost, NodeSilent, ResyncLogTime, TransferLeadership } from '../../../wiring/protocol.js';
 import type { Ballot } from '../../ballot.js';
-import type { Enrolled } from '../../enrolment/messages.js';
+import type { DataDirectoryRecorded } from '../../enrolment/messages.js';
 import type { MigrateStateResponse } from '../../membership/dependent-groups.js';
 import { voterKey } from '../../membership/joint-quorum.js';
 import { MembershipView } from '../members/membership-view.js';
@@ -95,7 +95,7 @@ export class LogLeader {
 
   // ── own rounds ─────────────────────────────────────────────────────────────────────────────────────────────────────
 
-  enrolled(answer: Enrolled, acceptor: Address): void {
+  enrolled(answer: DataDirectoryRecorded, acceptor: Address): void {
     this.#state.ballots.rounds.enrolled(answer, acceptor);
   }
 

@@ -15,10 +15,10 @@ import type {
   ComparisonStateRequest,
   Decided,
   FragmentDurable,
-  LeaderChose,
   LogRecovered,
   Members,
   MultiPaxosMessage,
+  OtherLeaderCommit,
   ProgressRequest,
   Query,
   Reply,
@@ -29,7 +29,7 @@ import type {
   SnapshotSize,
   SnapshotWindow,
   ThrowReport,
-  VotedEnd,
+  VotedEndAtShutdown,
 } from '../messages.js';
 import type { Placement } from '../role-placement.js';
 import { CheckpointScheduler } from './checkpoint-scheduler.js';
@@ -195,7 +195,7 @@ export class LogLearner {
   }
 
   /** Handles a commit index that the local leader role received from another leader. */
-  leaderChose({ commit }: LeaderChose): void {
+  leaderChose({ commit }: OtherLeaderCommit): void {
     this.#entries.batcher.flush();
     this.parts.catchUp.learnLeaderCommit(commit);
     this.parts.catchUp.requestSoon();
@@ -288,7 +288,7 @@ export class LogLearner {
   }
 
   /** Handles the local acceptor's report of where its votes end, during shutdown. */
-  votedEnd({ end }: VotedEnd): void {
+  votedEnd({ end }: VotedEndAtShutdown): void {
     this.parts.finalSnapshot.onVotedEnd(end);
     this.checkpoints.writeIfDue();
   }

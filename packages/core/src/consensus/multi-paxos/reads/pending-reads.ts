@@ -3,7 +3,7 @@ import type { Effects } from '../../../actor/effect.js';
 import { MalformedError } from '../../../encoding/byte-reader-writer.js';
 import { decodeOutcomes, type Outcome } from '../../../replication/log/batch-encoding.js';
 import type { QueryCall } from '../client/pending-calls.js';
-import type { LogEndResponse, MultiPaxosMessage, QueryResults, SettleCalls, ToldByQuorum } from '../messages.js';
+import type { LogEndResponse, MultiPaxosMessage, QueryResults, QuorumReadConfirmation, SettleCalls } from '../messages.js';
 import type { MultiPaxosOptions } from '../options.js';
 import type { LeaderHint } from '../proposer/leader-hint.js';
 import type { PendingRequests } from '../proposer/request-retrier.js';
@@ -214,7 +214,7 @@ export class PendingReads implements PendingRequests {
     this.effects.send(this.context.address('proposer', relay), { kind: 'readFor', id, queries: proxiedQueries });
   }
 
-  #query(id: number, { calls, isLinearizable }: Round, index: number, told?: ToldByQuorum): void {
+  #query(id: number, { calls, isLinearizable }: Round, index: number, told?: QuorumReadConfirmation): void {
     const queries = calls.map(({ bytes }) => bytes);
     const query = { kind: 'query', origin: this.context.self.node, id, index, queries, told, isSequential: !isLinearizable } as const;
     // A quorum read must go to the local learner, because the details of its quorum (`told`) are not encoded on the wire.

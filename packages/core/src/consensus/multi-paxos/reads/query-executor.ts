@@ -6,7 +6,7 @@ import type { Replica } from '../../../replication/replica.js';
 import { outcomeWithin, sizeOfOutcome } from '../../../replication/values/lossless-results.js';
 import { type Ballot, ballotName, ballotNamed } from '../../ballot.js';
 import type { ConsensusEvent } from '../../trace-events.js';
-import type { MultiPaxosMessage, Query, ToldByQuorum } from '../messages.js';
+import type { MultiPaxosMessage, Query, QuorumReadConfirmation } from '../messages.js';
 
 /**
  * Max number of query messages that may wait for the log; `MAX_WAITING_BYTES` bounds their size. Excess queries are dropped, and proposers resend
@@ -74,7 +74,7 @@ export class QueryExecutor {
     return barrier === undefined || !isLowerBallot(barrier, ballotName(ballot));
   }
 
-  #trace(round: number, { by, era }: ToldByQuorum): void {
+  #trace(round: number, { by, era }: QuorumReadConfirmation): void {
     const { next, barrier } = this.replica;
     const leader = barrier === undefined ? undefined : ballotNamed(barrier);
     this.effects.trace({ event: 'read by quorum', round, by: [...by], next, era, leader } satisfies ConsensusEvent);

@@ -4,7 +4,7 @@ import { type Ballot, higherBallot, NO_BALLOT } from '../../ballot.js';
 import type { QuorumSystem } from '../../quorum.js';
 import type { ConsensusEvent } from '../../trace-events.js';
 import type { MembershipView } from '../members/membership-view.js';
-import type { LogEndResponse, MultiPaxosMessage, ToldByQuorum } from '../messages.js';
+import type { LogEndResponse, MultiPaxosMessage, QuorumReadConfirmation } from '../messages.js';
 
 /** The part of `MembershipView` that a proposer needs for reads. */
 export type KnownMembers = Pick<MembershipView, 'acceptors' | 'learners' | 'membership' | 'quorum'>;
@@ -14,7 +14,7 @@ export type KnownMembers = Pick<MembershipView, 'acceptors' | 'learners' | 'memb
  * earlier has a vote in that quorum, so a learner that has executed all slots below the highest reported slot misses nothing. (`RULES.md`
  * §4.3 d; Charapko, Ailijiang and Demirbas, Linearizable Quorum Reads in Paxos, 2019)
  */
-export class QuorumRead implements ToldByQuorum {
+export class QuorumRead implements QuorumReadConfirmation {
   readonly by = new Set<string>();
   promised: Ballot = NO_BALLOT;
   /** One past the highest slot in which any acceptor that has responded has voted. It becomes the read index. */

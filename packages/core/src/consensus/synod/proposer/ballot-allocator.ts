@@ -6,7 +6,7 @@ import { extended, type Role } from '../../../actor/role-to-actor.js';
 import type { Membership } from '../../../replication/log/membership.js';
 import { type Ballot, higherBallot, NO_BALLOT } from '../../ballot.js';
 import type { Checkpointed } from '../../eager-checkpointer.js';
-import type { Enrol, Enrolled, EnrolTimer } from '../../enrolment/messages.js';
+import type { DataDirectoryRecorded, EnrolTimer, RecordDataDirectory } from '../../enrolment/messages.js';
 import { ConfigPhaseTracker } from '../../membership/config-phase-tracker.js';
 import type { ConfigPhase, InheritedMembership } from '../../membership/inherited-membership.js';
 import { isPlausible } from '../../membership/reconfiguration-phase-numbering.js';
@@ -18,7 +18,7 @@ import { SLOT } from '../trace-helpers.js';
 import { StartupBallotDelay } from './startup-ballot-delay.js';
 
 /** The messages of `BallotAllocator`, which determine when a proposer may take a ballot. */
-export type BallotMessage = Enrolled | EnrolTimer | PromisedBallotResponse | ProbeTimer | Checkpointed;
+export type BallotMessage = DataDirectoryRecorded | EnrolTimer | PromisedBallotResponse | ProbeTimer | Checkpointed;
 
 /**
  * Allocates a proposer's ballots, each higher than all ballots seen and used only once. To rule out reuse after a lost or restored disk, it
@@ -40,7 +40,7 @@ export class BallotAllocator implements Role<BallotMessage> {
    */
   constructor(
     private readonly context: ActorContext,
-    private readonly effects: Effects<Enrol | EnrolTimer | PromisedBallotRequest | ProbeTimer | Checkpointed>,
+    private readonly effects: Effects<RecordDataDirectory | EnrolTimer | PromisedBallotRequest | ProbeTimer | Checkpointed>,
     { acceptors, quorum }: Pick<Placement, 'acceptors' | 'quorum'>,
     private readonly retry: number,
     private readonly onReady: () => void,
@@ -112,7 +112,7 @@ export class BallotAllocator implements Role<BallotMessage> {
     this.#checkTerm();
   }
 
-  enrolled(response: Enrolled, acceptor: Address): void {
+  enrolled(response: DataDirectoryRecorded, acceptor: Address): void {
     const couldTake = this.mayTake;
     this.#rounds.enrolled(response, acceptor);
     if (!couldTake && this.mayTake) this.onReady();

@@ -1,0 +1,26 @@
+import { fileURLToPath } from 'node:url';
+import { LastSeen } from '@synod/core/consensus';
+import { expect, test } from 'vitest';
+import { ReleasedBuild } from './released-build.js';
+
+const { publicMembersOf } = (await import(new URL('./public-members.js', import.meta.url).href)) as {
+  publicMembersOf(root: string): readonly string[];
+};
+
+/** Members of Multi-Paxos's internals that releases before 0.5 had, and whose mechanisms are gone. This list may only shrink. */
+const REMOVED: Readonly<Record<string, readonly string[]>> = {};
+
+const current = new Set(publicMembersOf(fileURLToPath(new URL('../../', import.meta.url))));
+
+test.each(['524464f', '8803312', '3ac3ade5', 'd4863737', '10b70c20'])('every export of %s still has its members', (commit) => {
+  const released = publicMembersOf(fileURLToPath(ReleasedBuild.of(commit).url('.')));
+  expect(released).toContain('core Node.status');
+  const missing = released.filter((line) => !current.has(line)).map((line) => line.split(' ')[1]);
+  expect([...new Set(missing)].sort()).toEqual(REMOVED[commit] ?? []);
+});
+
+test('a renamed member works under its former name', () => {
+  const lastSeen = new LastSeen(['a', 'b'], 0);
+  lastSeen.heard('b', 10);
+  expect([...lastSeen.since(5)]).toEqual(['b']);
+});
