@@ -370,6 +370,9 @@ aliasMembers(VotingState, {
 
 declare module '../../replication/replica.js' {
   interface Replica {
+    /** @deprecated */ takeAnswers: this['takeResultDigests'];
+    /** @deprecated */ repeated: this['prepareReplay'];
+    /** @deprecated */ isCopied: this['isCheapToCopy'];
     /** @deprecated */ likenessTo: this['compareWith'];
     /** @deprecated */ remembered: this['metadata'];
     /** @deprecated */ isToldTime: this['acceptsLogTime'];
@@ -382,6 +385,9 @@ declare module '../../replication/replica.js' {
   }
 }
 aliasMembers(Replica, {
+  takeAnswers: 'takeResultDigests',
+  repeated: 'prepareReplay',
+  isCopied: 'isCheapToCopy',
   likenessTo: 'compareWith',
   remembered: 'metadata',
   isToldTime: 'acceptsLogTime',
