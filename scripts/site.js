@@ -27,6 +27,13 @@ export const texts = {
   load: (id) => (id.endsWith('?raw') ? `export default ${JSON.stringify(readFileSync(id.slice(0, -4), 'utf8'))}` : undefined),
 };
 
+/** The only side effect of these modules is to define deprecated members. Pages use none, so they need not load every class that has one. */
+const withoutDeprecatedMembers = {
+  name: 'without-deprecated-members',
+  transform: (code, id) =>
+    /\/packages\/(core|storage-file)\/.*\/(index|deprecated)\.[jt]s$/.test(id) ? { code, map: null, moduleSideEffects: false } : undefined,
+};
+
 /** Puts one protocol in the place of all. `i`: which of `STAGES`. */
 const onlyStage = (i) => {
   const all = join(folder, 'stages.js');
@@ -41,7 +48,7 @@ const bundle = async (input, ...plugins) => {
     configFile: false,
     root: folder,
     logLevel: 'error',
-    plugins: [texts, ...plugins],
+    plugins: [texts, withoutDeprecatedMembers, ...plugins],
     // rxjs has a smaller form under the first of them.
     resolve: { conditions: ['es2015', 'module', 'browser', 'production'] },
     oxc: { jsx: { runtime: 'automatic', importSource: 'preact', development: false } },
