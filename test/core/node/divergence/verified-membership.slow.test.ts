@@ -78,9 +78,7 @@ describe('two overruled nodes do not outvote the only one with the acknowledged 
       for (const audit of new Set(received.mock.contexts as DivergenceHandler[]))
         for (const node of ['b', 'c']) audit.onHash({ ...latest, digest: 'wrong' }, node);
     }
-    const [atA, ...others] = IDS.map((id) => deployment.node(id).status().groups.list?.health?.state);
-    // The repair that starts first may leave the other node without a quorum, so that it only waits.
-    expect([atA, others.includes('repairing')]).toEqual(['serving', true]);
+    expect(IDS.map((id) => deployment.node(id).status().groups.list?.health?.state)).toEqual(['serving', 'repairing', 'repairing']);
     stalled.mockRestore();
     expect(deployment.missing()).toEqual([[], [], []]);
   });

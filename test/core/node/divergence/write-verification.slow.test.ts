@@ -59,10 +59,11 @@ describe('a program that skips writes is deployed without a new version', () => 
   };
 
   test('if all three replicas then differ, those that have the acknowledged write prevail', () => {
-    const { deployment, leader } = disagreeingFollowers();
+    const { deployment, leader, middle } = disagreeingFollowers();
     deployment.deploy(SKIPPING, [leader]);
     expect(deployment.missing()).toEqual([[], [], []]);
-    expect(deployment.logged).toContainEqual(expect.stringContaining('serves again'));
+    const firstRepair = deployment.logged.find((line) => line.includes('sets its state aside'));
+    expect(firstRepair).toContain(`differently from ${[leader, middle].sort().join(' and ')}.`);
   });
 
   test('a replica that ran the changed program gains no precedence by being restarted again', () => {
