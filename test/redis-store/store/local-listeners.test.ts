@@ -1,15 +1,16 @@
 import { expect, test } from 'vitest';
 import { KeyValueMachine } from '../../../packages/redis-store/src/store/key-value-machine.js';
 import { LocalListeners } from '../../../packages/redis-store/src/store/local-listeners.js';
+import { RawClient } from '../support/raw-client.js';
+import { startServer } from '../support/server.js';
 
-test('a replica is observed while a client of its node is blocked or subscribed', () => {
+test('a replica is observed while any client is connected, because even PUBLISH takes its reply from it', async () => {
   const listeners = new LocalListeners();
   const machine = new KeyValueMachine(listeners);
-  const waiter = { share: undefined, wake: () => {} };
-  listeners.awaited.add(['jobs'], waiter);
-  expect(machine.isObserved()).toBe(true);
-  listeners.awaited.delete(['jobs'], waiter);
+  const port = await startServer({}, undefined, { listeners });
   expect(machine.isObserved()).toBe(false);
-  listeners.hasSubscribers = () => true;
+  const client = await RawClient.to(port);
+  client.send('PING\r\n');
+  await client.expect('+PONG\r\n');
   expect(machine.isObserved()).toBe(true);
 });

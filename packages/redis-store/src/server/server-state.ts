@@ -70,7 +70,7 @@ export class ServerState {
     if (this.cluster !== undefined) this.#lastId = randomInt(1, 2 ** 20) * 2 ** 32;
     this.pubsub = new PubSub(this.cluster);
     backend.listeners?.hearers.add((channel, message) => this.pubsub.deliver(channel, message));
-    if (backend.listeners !== undefined) backend.listeners.hasSubscribers = () => this.pubsub.sessions.size > 0;
+    if (backend.listeners !== undefined) backend.listeners.hasClients = () => this.sessions.size > 0;
     const { heldBytes = clientBytesWithin(backend.memory) } = settings;
     this.memoryLimit = new ClientMemoryLimit(() => Array.from(this.sessions, ({ connection }) => connection), heldBytes);
     // Input is decoded as latin1, one char per byte, and clients send UTF-8. Convert the configured credentials to the same form.

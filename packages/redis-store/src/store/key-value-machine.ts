@@ -29,8 +29,7 @@ export class KeyValueMachine extends StoreMachine {
   }
 
   isObserved(): boolean {
-    const { audience } = this.databases;
-    return audience.awaited.size > 0 || audience.hasSubscribers();
+    return this.databases.audience.hasClients();
   }
 
   deadline(): number | undefined {

@@ -8,6 +8,6 @@ export class LocalListeners {
   /** The clients that are blocked on keys. */
   readonly awaited = new BlockedClients();
   readonly hearers = new Set<MessageListener>();
-  /** Returns true if a client of this node has subscribed to a channel or pattern. */
-  hasSubscribers = (): boolean => false;
+  /** Returns true if a client is connected to this node. It may block, subscribe, or publish, which counts subscribers in this replica. */
+  hasClients = (): boolean => false;
 }
