@@ -60,6 +60,10 @@ const bank = (node: string, runs: Run[], outside: (run: Run) => unknown, options
     annotate(note: string) {
       this.state.note = note;
     }
+    echo(text: string) {
+      this.state.balance++;
+      return text;
+    }
     owner() {
       return node;
     }
@@ -450,6 +454,28 @@ test('concurrent turns on one node share a log command', async () => {
   const before = commands();
   await Promise.all(keys.map((key) => on('a')(key).deposit(1)));
   expect(commands() - before).toBe(3);
+});
+
+test('concurrent turns are split to fit commandBytes, and only a turn that exceeds it alone fails', async () => {
+  const { on } = start({ log: { commandBytes: 2048 } });
+  const account = on('a')('x');
+  const deposits = Array.from({ length: 40 }, () => account.deposit(1));
+  await expect(account.annotate('n'.repeat(3000))).rejects.toMatchObject({ code: 'TOO_LARGE' });
+  expect(await Promise.all(deposits)).toEqual(deposits.map((_, i) => i + 1));
+});
+
+test('retried calls get their recorded outcomes, although these exceed resultBytes together', async () => {
+  const { cluster, on, placeOf } = start({ log: { resultBytes: 150_000 } });
+  const { owner } = await placeOf('x');
+  cluster.start('client');
+  await on('client')('x').balance();
+  cluster.intercept = (packet) => !has(packet, 'reply');
+  const text = 'n'.repeat(40_000);
+  const calls = Promise.all(Array.from({ length: 5 }, () => on('client')('x').echo(text)));
+  await cluster.sleep(200);
+  cluster.crash(owner).intercept = () => true;
+  expect((await calls).map((result) => result === text)).toEqual([true, true, true, true, true]);
+  expect(await on('client')('x').balance()).toBe(5);
 });
 
 test('the calls that wait on a node are bounded by its memory budget', async () => {

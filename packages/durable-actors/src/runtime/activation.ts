@@ -119,7 +119,9 @@ export class Activation {
     if (incompatibility !== undefined) return call.reply('unsupported', encodeFailure(incompatibility));
     this.context.countMetric('actors.reruns');
     const rerun: Operation = { kind: 'recordCallRerun', call: { id, expiresAt }, processId: directory.processId };
-    store.queueOperation(rerun, maxJsonBytes(0), (result) => {
+    // The result may be the call's outcome. Too many large ones in one command would exceed `resultBytes` on every retry.
+    const record = replica.tables.calls.get(call.request);
+    store.queueOperation(rerun, maxJsonBytes(typeof record === 'string' ? record.length : 0), (result) => {
       if (result !== 'done') return replyWithResult(call, result);
       this.#queue.push(call);
       this.host.scheduleActivation(this);

@@ -1,4 +1,4 @@
-import { OverloadedError, type QueryOptions, type SubmitOptions } from '@synod/core';
+import { OverloadedError, type QueryOptions, RefusedError, type SubmitOptions } from '@synod/core';
 import { concatMap, first, firstValueFrom, interval, type Observable, of, type Subscription, take } from 'rxjs';
 import { type ActorId, keyOf } from '../actor-id.js';
 import { batchesOf } from '../batches.js';
@@ -55,7 +55,7 @@ export class StoreClient {
     this.#offsetMs = time - this.environment.wallClock();
   }
 
-  /** Submits an operation in the next flush. `bytes` is an upper bound on its encoded size. */
+  /** Submits an operation in the next flush. `bytes` is an upper bound on its encoded size, or on that of its result. */
   queueOperation(operation: Operation, bytes: number, onEnd: QueuedOperation['onEnd']): void {
     this.#operations.push({ operation, bytes, onEnd });
     this.scheduleFlush();
@@ -145,6 +145,11 @@ export class StoreClient {
       },
       error: (error) => {
         endRoundTrip();
+        // The command exceeds the log's `commandBytes`, and was not sent.
+        if (error instanceof RefusedError && error.code === 'TOO_LARGE' && batch.length > 1) {
+          this.#submitBatch(batch.slice(0, batch.length >> 1));
+          return this.#submitBatch(batch.slice(batch.length >> 1));
+        }
         // A node that is short of memory refuses the whole command, although it would accept some of its operations.
         const allowed = error instanceof OverloadedError ? batch.filter(({ operation }) => isAllowedWhenFull(operation)) : [];
         const resubmitted = new Set(allowed.length < batch.length ? allowed : []);
