@@ -81,6 +81,17 @@ test('timers that are due together fire in steps, and replaced ones do not fire'
   expect([store.tables.queues.inboxes.size, store.deadline()]).toEqual([3000, undefined]);
 });
 
+test('a replica executes without delay while it has messages, timers or watchers', () => {
+  const store = new ActorStore();
+  const isObservedAfter = (changes: Partial<Commit>) => commit(store, changes) === 'done' && store.isObserved();
+  expect(isObservedAfter({ state: '' })).toBe(false);
+  expect(isObservedAfter({ outgoing: [message('1')] })).toBe(true);
+  expect(isObservedAfter({ message: message('1'), outgoing: [message('t', 70)] })).toBe(true);
+  expect(isObservedAfter({ cancels: ['t'] })).toBe(false);
+  store.observer = { onCommit() {}, onInboxChange() {}, onSnapshotRestore() {}, hasWatchers: () => true };
+  expect(store.isObserved()).toBe(true);
+});
+
 const filled = (): ActorStore => {
   const store = new ActorStore();
   commit(store, { state: 's', call: { id: 'c', expiresAt: 5000 }, outgoing: [message('1'), message('2'), message('3'), message('t', 70)] });

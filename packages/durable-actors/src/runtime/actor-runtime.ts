@@ -71,6 +71,7 @@ export class ActorRuntime {
         this.#host.onOwnershipChange();
         this.watchers.notifyChange();
       },
+      hasWatchers: () => this.watchers.isWaiting,
     };
     environment.scheduler.schedule(() => this.#keepTicking());
   }

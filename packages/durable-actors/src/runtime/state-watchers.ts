@@ -32,6 +32,11 @@ export class StateWatchers {
     private readonly stopped$: Observable<void>,
   ) {}
 
+  /** True while a stream waits for the local replica. */
+  get isWaiting(): boolean {
+    return this.#waiting.size > 0;
+  }
+
   /** Emits an actor's record now, and whenever its state has changed. It never goes back, but may skip states. */
   watch$(actor: ActorId): Observable<ActorRecord> {
     const { store, scheduler, directory } = this.context;

@@ -25,6 +25,8 @@ export interface StoreObserver {
   onInboxChange(actor: ActorId): void;
   /** A snapshot has replaced the whole state. */
   onSnapshotRestore(): void;
+  /** Returns true while a stream of an actor's state waits for `onCommit`. */
+  hasWatchers(): boolean;
 }
 
 /** Max time for which a call's outcome is kept. A caller that asks for more has a wrong clock. */
@@ -60,6 +62,12 @@ export class ActorStore implements StateMachine<Command, CommandResult, Query, A
 
   removes({ operations }: Command): boolean {
     return operations.every(isAllowedWhenFull);
+  }
+
+  /** Owners find messages and due timers in their own replicas, which therefore must not defer execution. */
+  isObserved(): boolean {
+    const { inboxes, timers } = this.tables.queues;
+    return inboxes.size + timers.size > 0 || this.observer?.hasWatchers() === true;
   }
 
   query(query: Query): Answer {
