@@ -6,10 +6,12 @@ import type { TransactionState } from './open-transaction.js';
 import { type SpeculativeTransactions, writeConflictError } from './speculative-transactions.js';
 import { type SqlProcess, withBuffers } from './sql-process.js';
 import { asTransactionError, type RawResult } from './values.js';
-import { LEASE_MS } from './write-turn-state.js';
 
-/** Max time in ms that the finished transactions of a batch wait for a statement of the next one, which then starts again. */
-const RECALL_TIMEOUT_MS = LEASE_MS / 2;
+/**
+ * Time in ms that the finished transactions of a batch wait for a statement of the next one, which then starts again in another process.
+ * Within these limits they wait as long as a process takes to start, so that a busy machine does not keep killing and starting processes.
+ */
+const RECALL_TIMEOUT_MS = { min: 500, max: 5000 };
 /** The limit in ms for a process without a statement. It is only late, and starting another would take longer. */
 const IDLE_RECALL_TIMEOUT_MS = 10_000;
 /** Interval in ms at which a statement checks whether the replica has applied the entry in flight. */
@@ -98,7 +100,8 @@ export class BatchOffloader {
   /** Makes the process roll the batch back, so that the replica can apply it, and then calls `onRecalled`. */
   recall(onRecalled: () => void): void {
     const process = this.#process as SqlProcess;
-    const timeoutMs = this.#isStepPending ? RECALL_TIMEOUT_MS : IDLE_RECALL_TIMEOUT_MS;
+    const { min, max } = RECALL_TIMEOUT_MS;
+    const timeoutMs = this.#isStepPending ? Math.min(max, Math.max(min, this.replica.processes.replicaStartMs)) : IDLE_RECALL_TIMEOUT_MS;
     const timeout = this.replica.services.scheduler.schedule(() => this.kill(), timeoutMs);
     const finish = (): void => {
       timeout.unsubscribe();

@@ -58,6 +58,8 @@ export class SqlProcessPool {
   #isClosed = false;
   #isRealTime: boolean | undefined;
   #hasChildReplicas: boolean | undefined;
+  /** Time in ms that the last process for transactions took to start. */
+  replicaStartMs = 0;
 
   /** `warn` logs a warning for the operator. */
   constructor(
@@ -113,7 +115,9 @@ export class SqlProcessPool {
   async takeReplica(db: Database): Promise<SqlProcess> {
     if (this.#isClosed) throw stoppedError();
     const child = this.#takeOrStart([...this.#idle.keys()].findLast((idle) => this.#replicas.has(idle)));
+    const [isNew, takenAt] = [!this.#replicas.has(child), performance.now()];
     await this.#openReplica(child, db);
+    if (isNew) this.replicaStartMs = performance.now() - takenAt;
     return child;
   }
 

@@ -38,7 +38,7 @@ export interface TransactionJob {
   readonly deadlineMs: number;
   /** Max time in ms that the transaction may stay open. */
   readonly timeoutMs: number;
-  /** Replaces `timeoutMs` for the statements in a child process, as long as no other writer is waiting. */
+  /** Replaces `timeoutMs` for the statements in a child process, as long as other writers can wait. */
   readonly uncontendedTimeoutMs: number;
   /** Length in ms of the lease on the write turn that this node must hold before the transaction starts. */
   readonly leaseMs: number;

@@ -28,6 +28,8 @@ const MAX_BATCH = { ms: 20, transactions: 512, bytes: 64 * 1024 };
 const MAX_WAITING_TRANSACTIONS = 65_536;
 /** Interval in ms at which the holder of the write turn renews its lease, and at which a waiting node requests the turn again. */
 const RENEW_MS = LEASE_MS / 4;
+/** The fraction of a deadline after which a long statement yields the write turn. The rest is left for the waiting writers. */
+const YIELD_FRACTION = 2 / 3;
 /** Interval in ms between deadline checks. */
 const TICK_MS = 50;
 /** Interval in ms at which the writer checks whether the WAL checkpoint thread has returned the database. */
@@ -143,7 +145,7 @@ export class TransactionScheduler {
   }
 
   get #isReady(): boolean {
-    if (this.#isInFlight || this.#offloader?.isRecalling || (this.#hasFailed && this.#now - this.#sentAt < TICK_MS)) return false;
+    if (this.#isInFlight || (this.#hasFailed && this.#now - this.#sentAt < TICK_MS)) return false;
     if (this.replica.database().turn.entries >= this.#lastReply.entries) return true;
     if (this.#now - this.#lastReply.at < CONTROL_DEADLINE_MS) return false;
     this.#draft?.invalidate();
@@ -151,13 +153,16 @@ export class TransactionScheduler {
     return true;
   }
 
-  get #isContended(): boolean {
+  /** True if a waiting writer is near its deadline. Those of other nodes are unknown, so the running job's own deadline counts too. */
+  #isContended({ waiting, session }: RunningJob, now: number): boolean {
+    if (this.#waiting.some(({ job, expiresAt }) => expiresAt - now < (1 - YIELD_FRACTION) * job.deadlineMs)) return true;
+    if (now - session.startedAt < YIELD_FRACTION * waiting.job.deadlineMs) return false;
     return this.#waiting.length > 0 || this.replica.database().turn.queue.some((writer) => writer !== this.replica.id);
   }
 
   #checkDeadlines(): void {
     const now = this.#now;
-    const timeoutError = this.#runningJob?.session.timeoutErrorAt(now, this.#isContended);
+    const timeoutError = this.#runningJob?.session.timeoutErrorAt(now, this.#isContended(this.#runningJob, now));
     if (timeoutError !== undefined) this.#abort(timeoutError);
     for (const jobs of [this.#expiringEarly, this.#ended])
       for (const ended of jobs) if (ended.commitBy <= now) expire(ended, this.replica.services.scheduler);
@@ -267,7 +272,13 @@ export class TransactionScheduler {
     if (this.#ended.length > 0 && this.#offloader?.isOffloaded) {
       // Let no further transaction join the batch.
       this.#batch.startedAt = Number.NEGATIVE_INFINITY;
-      return this.#offloader.recall(() => this.#step(false));
+      if (!this.#offloader.isRecalling) this.#offloader.recall(() => this.#step(false));
+      else if (this.#now - this.#sentAt >= RENEW_MS) {
+        // A late process must not cost the batch its write turn.
+        const leaseMs = Math.max(this.#runningJob?.waiting.leaseMs ?? 0, ...this.#ended.map((ended) => ended.leaseMs));
+        this.#send([], base, 'keep', leaseMs);
+      }
+      return;
     }
     let bytes = 0;
     const maxBytes = Math.min(2 * MAX_BATCH.bytes, this.options.maxBytes);

@@ -62,7 +62,7 @@ export class TransactionSession implements Session {
     this.#end({ error });
   }
 
-  /** Returns the error with which to abort the transaction, if it has timed out. `isContended` is true if other writers are waiting. */
+  /** Returns the error with which to abort the transaction, if it has timed out. `isContended` is true if other writers need the turn. */
   timeoutErrorAt(now: number, isContended: boolean): Error | undefined {
     if (this.#offloaded === undefined) return now > this.#timeoutAt ? timeoutError(this.limits.timeoutMs) : undefined;
     const { step, since, isRunning } = this.#offloaded;
@@ -75,7 +75,7 @@ export class TransactionSession implements Session {
     const sql = step === 'commit' ? 'COMMIT' : step.sql;
     return sqliteError(
       'ABORT',
-      `the transaction was stopped after its statements had run for ${limitMs} ms, and nothing was written. Check the joins, add an index, or pass a longer timeout: ${sql}`,
+      `the transaction was stopped after its statements had run for over ${limitMs} ms, and nothing was written. Check the joins, add an index, or pass a longer timeout: ${sql}`,
     );
   }
 
