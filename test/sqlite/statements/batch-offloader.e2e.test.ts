@@ -2,6 +2,7 @@ import { colocated, MemoryNetwork, memoryStorage, memoryTransport, startNode } f
 import { sqliteDatabase } from '@synod/sqlite';
 import { fileStorage } from '@synod/storage-file';
 import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { Database } from '../../../packages/sqlite/dist/database.js';
 import { DatabaseCopier } from '../../../packages/sqlite/dist/database-copier.js';
 import { SqlProcess } from '../../../packages/sqlite/dist/statements/sql-process.js';
 import { StatementExecutor } from '../../../packages/sqlite/dist/statements/statement-executor.js';
@@ -119,14 +120,49 @@ describe.each(['on disk', 'in memory'])('%s', (where) => {
     ]);
   });
 
+  if (where === 'in memory')
+    test('stopping the node ends an endless read', async () => {
+      const { node, db } = await start();
+      await db.execute(FILL, [], LONG_TRANSACTION);
+      const calls = vi.spyOn(SqlProcess.prototype, 'callReplica');
+      const stopped = expect(db.execute(ENDLESS, [], LONG_DEADLINE)).rejects.toMatchObject({ code: 'STOPPED' });
+      await vi.waitUntil(() => calls.mock.calls.length > 0, LONG_DEADLINE.deadline);
+      await node.stop();
+      await stopped;
+    });
+
   if (where === 'on disk')
-    test('without a timeout, an endless write yields the write turn after 5 s', async () => {
+    test('without a timeout, an endless write yields the write turn after two thirds of its deadline', async () => {
       const { db, logged } = await start();
       await db.execute(FILL, [], LONG_TRANSACTION);
+      const startedAt = Date.now();
       await Promise.all([
-        expect(db.execute(`INSERT INTO log ${ENDLESS}`, [], LONG_DEADLINE)).rejects.toThrow(' 5000 ms'),
+        expect(db.execute(`INSERT INTO log ${ENDLESS}`, [], { deadline: 12_000 })).rejects.toThrow(' 5000 ms'),
         db.execute('INSERT INTO log VALUES (1)', [], LONG_TRANSACTION),
       ]);
+      expect(Date.now() - startedAt).toBeGreaterThanOrEqual(8000);
+      expect(await logged()).toEqual([1]);
+    });
+
+  if (where === 'in memory')
+    test('the node renews the write turn while a child process is late to release its batch', async () => {
+      const { db, logged } = await start();
+      await db.execute('INSERT INTO t VALUES (1)', [], LONG_TRANSACTION);
+      const applied = vi.spyOn(Database.prototype, 'applyEntry');
+      const { request } = SqlProcess.prototype;
+      const requests = vi.spyOn(SqlProcess.prototype, 'request');
+      const renewed = new Promise((resolve) =>
+        requests.mockImplementation(async function (this: SqlProcess, ...task) {
+          if (task[1] === 'rollBackBatch') {
+            applied.mockClear();
+            const renewals = vi.waitUntil(() => applied.mock.calls.length >= 2, LONG_DEADLINE.deadline);
+            resolve(renewals);
+            await renewals;
+          }
+          return request.apply(this, task);
+        }),
+      );
+      await Promise.all([db.execute(FEW_PAIRS, [1], LONG_TRANSACTION), renewed]);
       expect(await logged()).toEqual([1]);
     });
 });

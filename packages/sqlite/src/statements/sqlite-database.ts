@@ -70,6 +70,8 @@ export class SqliteDatabase extends ContainerModule implements OffersClient<SqlC
     const logFormat = (): number => Number(node.status().groups[this.group.name]?.format ?? 1);
     client = new StatementClient(node.id, node.of(this.group) as StatementLog, this.#options, logFormat);
     this.#clients.set(node, client);
+    // This completes when the node stops. An in-memory replica is not closed then, and would leave its child processes running.
+    node.failure$.subscribe({ complete: () => client.endProcesses() });
     return client;
   }
 }

@@ -63,7 +63,7 @@ const limitsOf = (options: SqlTransactionOptions): Limits => {
   // With a long timeout, lease the write turn for the whole timeout: a long statement blocks the event loop, which prevents lease renewals.
   const leaseMs = timeoutMs > DEFAULT_TIMEOUT_MS && !readOnly ? timeoutMs : LEASE_MS;
   const deadlineMs = checkedMs('deadline', deadline);
-  // The default timeout protects other writers. While none is waiting, a large statement may take longer.
+  // The default timeout protects other writers. While they can wait, a large statement may take longer.
   const uncontendedTimeoutMs = options.timeout ?? Math.max(LONG_TIMEOUT_MS, deadlineMs);
   return { isolation: foreignKeys ? null : 'foreign keys off', deadlineMs, timeoutMs, uncontendedTimeoutMs, leaseMs };
 };
@@ -180,6 +180,10 @@ export class StatementClient implements SqlClient {
     const { replica } = await this.#awaitReplica({ consistency: 'local' });
     const { holder, queue } = replica.database().turn;
     return { holder: holder === null ? undefined : nodeOf(holder), waiting: queue.map(nodeOf) };
+  }
+
+  endProcesses(): void {
+    this.#writer?.replica.processes.close();
   }
 
   /** Resolves once the local replica is as up to date as `consistency` requires. */
