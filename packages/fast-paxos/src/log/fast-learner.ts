@@ -69,14 +69,14 @@ export class FastLearner implements Role<FastLearnerMessage | CatchUpTimer | Cho
         this.learner.chosen({ kind: 'chosen', first: slot, entries: [tally.chosen.value], commit: 0 });
     }
     this.#notifyProposer(first + entries.length);
-    this.#afterProgress();
+    this.#dropTalliesAndResumeFeed();
   }
 
   /** Handles chosen entries from this node's acceptor. */
   chosen(message: Chosen): void {
     this.#acceptorFeedsFrom = Math.max(this.#acceptorFeedsFrom, message.first + message.entries.length);
     this.learner.chosen(message);
-    this.#afterProgress();
+    this.#dropTalliesAndResumeFeed();
   }
 
   /**
@@ -117,7 +117,7 @@ export class FastLearner implements Role<FastLearnerMessage | CatchUpTimer | Cho
    * Discards the vote tallies of executed slots, however their entries arrived, and asks this node's acceptor to resume passing on decided
    * entries after these slots.
    */
-  #afterProgress(): void {
+  #dropTalliesAndResumeFeed(): void {
     const { next } = this.replica;
     this.#dropTalliesBelow(next);
     this.context.gauges.counting = this.#tallies.size;

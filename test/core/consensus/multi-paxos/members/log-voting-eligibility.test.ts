@@ -75,7 +75,7 @@ describe('the voting eligibility of an acceptor in a cluster founded by a, b and
       if (effect.effect === 'startTimer') sent.push('timer');
     });
     const began = colocated(['a', 'b', 'c']);
-    const admission = { listedIn: () => {}, settled: () => {}, mayVoteIn: () => true } as unknown as VoterAdmission;
+    const admission = { enrolInConfiguration: () => {}, settled: () => {}, mayVoteIn: () => true } as unknown as VoterAdmission;
     const roster = new MembershipView(placementOf(began), began, quorums === 'of the same nodes' ? undefined : quorums);
     const rights = new LogVotingEligibility(
       context,
