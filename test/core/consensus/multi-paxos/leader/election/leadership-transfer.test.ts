@@ -124,7 +124,7 @@ test('a retiring leader passes leadership to the furthest other node that the el
     const t = new RoleBench('leader');
     const learners = { executedBy: (node: string) => ({ a: 9, b: 5, c: 7 })[node] };
     const peers = { roster: rosterOf(), learners } as unknown as PeerTracker;
-    const leading = { takeRequests: () => [], ballot: ballotOf('1.a') } as unknown as ActiveLeader;
+    const leading = { takeQueuedRequests: () => [], ballot: ballotOf('1.a') } as unknown as ActiveLeader;
     new LeadershipTransfer(
       t.context,
       t.effects,
