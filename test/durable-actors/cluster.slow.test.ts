@@ -60,6 +60,13 @@ const bank = (node: string, runs: Run[], outside: (run: Run) => unknown, options
     annotate(note: string) {
       this.state.note = note;
     }
+    fillNote(length: number) {
+      this.state.note = 'n'.repeat(length);
+    }
+    fillNoteAndDeposit(key: string, length: number) {
+      this.send(Account, key).fillNote(length);
+      this.send(Account, key).deposit(1);
+    }
     echo(text: string) {
       this.state.balance++;
       return text;
@@ -462,6 +469,14 @@ test('concurrent turns are split to fit commandBytes, and only a turn that excee
   const deposits = Array.from({ length: 40 }, () => account.deposit(1));
   await expect(account.annotate('n'.repeat(3000))).rejects.toMatchObject({ code: 'TOO_LARGE' });
   expect(await Promise.all(deposits)).toEqual(deposits.map((_, i) => i + 1));
+});
+
+test('a message whose commit exceeds commandBytes becomes a dead letter, which releases the later ones', async () => {
+  const { cluster, on } = start({ maxAttempts: 2, log: { commandBytes: 2048 } });
+  await on('a')('x').fillNoteAndDeposit('y', 3000);
+  await cluster.sleep(10_000);
+  expect(await cluster.actors('a').deadLetters.list()).toMatchObject([{ method: 'fillNote', error: { code: 'TOO_LARGE' } }]);
+  expect(await on('a').state('y')).toEqual({ balance: 1, note: '' });
 });
 
 test('retried calls get their recorded outcomes, although these exceed resultBytes together', async () => {

@@ -45,6 +45,7 @@ const MAX_PIPELINED_BYTES = 4 * 1024 * 1024;
 const PAUSE_AFTER_REFUSAL_MS = 1000;
 
 const isCall = (work: CallOrMessage): work is QueuedCall => 'request' in work;
+const isTooLarge = (result: unknown): result is RefusedError => result instanceof RefusedError && result.code === 'TOO_LARGE';
 
 /**
  * One busy actor on one host. Reads the actor from the local replica, runs its turns one at a time, commits their effects by
@@ -175,13 +176,18 @@ export class Activation {
   }
 
   #reloadIfChanged(): void {
-    const { replica, random } = this.context;
+    const { replica } = this.context;
     if (this.#speculative !== undefined && replica.tables.actors.isCurrent(this.actor, this.#speculative.token)) return;
     const { writer, revision, state } = replica.tables.actors.get(this.actor);
-    // A random integer from 1 to 2^52.
-    const ownWriter = (random.uint32() >>> 12) * 2 ** 32 + random.uint32() + 1;
-    this.#speculative = { writer: ownWriter, token: { writer, revision }, stored: state, readers: undefined };
+    this.#speculative = this.#newSpeculativeState({ writer, revision }, state);
     this.#messages = [];
+  }
+
+  #newSpeculativeState(token: VersionToken, stored: StoredState | undefined): SpeculativeState {
+    const { random } = this.context;
+    // A random integer from 1 to 2^52.
+    const writer = (random.uint32() >>> 12) * 2 ** 32 + random.uint32() + 1;
+    return { writer, token, stored, readers: undefined };
   }
 
   #readInbox(): true {
@@ -304,6 +310,9 @@ export class Activation {
       if (!isDone) [this.#speculative, this.#messages] = [undefined, []];
       if (speculative.readers === readers) speculative.readers = undefined;
       if (isCall(work)) replyWithResult(work, result, outcome);
+      // The commit exceeds `commandBytes`, so the attempt fails. The new writer keeps the turns that ran on its effects from committing.
+      else if (isTooLarge(result) && !isTooLarge(error))
+        this.#finishTurn(this.#newSpeculativeState(commit.base, undefined), work, { outcome: encodeFailure(result), error: result });
       for (const reader of readers) reader(isDone);
       this.host.scheduleActivation(this);
     });
