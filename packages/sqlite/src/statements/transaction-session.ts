@@ -121,18 +121,21 @@ export class TransactionSession implements Session {
     const { scheduler } = this.replica.services;
     const calledAt = scheduler.now();
     let result: RawResult | undefined;
+    let mustRepeat = false;
     this.#offloaded = { step, since: calledAt, isRunning: false };
     try {
       result = await this.offloader.run(this.state, step, () => {
         this.#requireOpen();
         this.#offloaded = { step, since: scheduler.now(), isRunning: true };
       });
+      mustRepeat = result === undefined;
     } catch (error) {
       this.#requireOpen();
       throw asTransactionError(error);
     } finally {
-      if (this.#offloaded.isRunning && result !== undefined) this.#offloadedMs += scheduler.now() - this.#offloaded.since;
-      this.#timeoutAt += scheduler.now() - calledAt;
+      // A failed step counts towards one of the two limits, or a caller that catches errors could keep the write turn forever.
+      if (this.#offloaded.isRunning && !mustRepeat) this.#offloadedMs += scheduler.now() - this.#offloaded.since;
+      if (this.#offloaded.isRunning || mustRepeat) this.#timeoutAt += scheduler.now() - calledAt;
       this.#offloaded = undefined;
     }
     if (result === undefined) return this.#run(step);
