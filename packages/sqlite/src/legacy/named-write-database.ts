@@ -62,6 +62,8 @@ export class NamedWriteDatabase extends Database {
   /** Runs one of the application's read functions. */
   read<T>(run: (db: Db) => T): T {
     if (this.shortage !== undefined) this.commitWrites();
+    // A rollback would kill the child process and restart its statement, which frequent reads would then keep from ever finishing.
+    if (this.runner.drafts.isLent && this.failure === undefined) return withAccess(this.calls.readAccess, run);
     this.rollBackDraftAndCheck();
     try {
       return withAccess(this.calls.readAccess, run);
