@@ -1,9 +1,12 @@
 import { execFile } from 'node:child_process';
+import fs from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
 import { promisify } from 'node:util';
 import { colocated, logger, MemoryNetwork, memoryTransport, type Part, startNode } from '@synod/core';
 import { type ManualSqlTransaction, type SqlClient, sqliteDatabase } from '@synod/sqlite';
 import { fileStorage } from '@synod/storage-file';
 import { beforeAll, expect, onTestFinished, test, vi } from 'vitest';
+import { SqlProcess } from '../../../packages/sqlite/dist/statements/sql-process.js';
 import { directory } from '../../support/machine.js';
 import { LONG_DEADLINE } from '../../support/single-node.js';
 import { LONG_TRANSACTION } from '../cluster.js';
@@ -104,4 +107,18 @@ test('a result beyond the memory of the process fails, and the node carries on',
     { cwd: new URL('.', import.meta.url) },
   );
   expect(JSON.parse(stdout)).toEqual(['SQLITE_NOMEM', 'SQLITE_NOMEM', 'SQLITE_NOMEM', 'SQLITE_TOOBIG', 5000]);
+});
+
+test('a write with nested loops runs on the event loop if a bundle refers to a source file that is missing', async () => {
+  const { existsSync } = fs;
+  vi.spyOn(fs, 'existsSync').mockImplementation((path) => !String(path).endsWith('/child-replica.js') && existsSync(path));
+  syncBuiltinESMExports();
+  onTestFinished(() => {
+    vi.restoreAllMocks();
+    syncBuiltinESMExports();
+  });
+  const calls = vi.spyOn(SqlProcess.prototype, 'callReplica');
+  const { db } = await start();
+  expect((await db.execute('SELECT count(*) FROM t', [], LONG_DEADLINE)).values).toEqual([[5000]]);
+  expect(calls).not.toHaveBeenCalled();
 });

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { StoppedError } from '@synod/core';
 import type { SchedulerLike } from 'rxjs';
 import type { Database } from '../database.js';
@@ -40,6 +41,9 @@ const runsInRealTime = (scheduler: SchedulerLike): boolean => {
   return scheduler.now() !== before;
 };
 
+/** Webpack replaces a module's URL with that of its source file, which need not exist where the bundle runs. */
+const canImport = (url: string | undefined): boolean => url !== undefined && (!url.startsWith('file:') || existsSync(new URL(url)));
+
 /** A child's connection to a file is valid until the schema changes, and its copy of an in-memory database until the next write. */
 const versionOf = (db: Database): number => (db.path === undefined ? db.base : db.committedEpoch);
 
@@ -71,7 +75,7 @@ export class SqlProcessPool {
   readonly mustTransactOnEventLoop = (): boolean => {
     if (this.#isSimulated) return true;
     if (this.#hasChildReplicas !== undefined) return !this.#hasChildReplicas;
-    this.#hasChildReplicas = CHILD_REPLICA_URL !== undefined && canStartProcess();
+    this.#hasChildReplicas = canStartProcess() && canImport(CHILD_REPLICA_URL);
     if (!this.#hasChildReplicas)
       this.warn(
         'statements with nested loops run on the event loop, where no timeout can stop them, because no child process can load Synod. Keep Synod out of your bundle or executable, and allow child processes',
