@@ -25,7 +25,7 @@ export interface SqlStatement extends SqlStatementOptions {
 export interface SqlTransactionOptions extends SubmitOptions {
   /**
    * Max time in ms that the transaction may stay open. Default: 5,000, or 60,000 with `readOnly` or `foreignKeys: false`. Its time in a
-   * child process is limited separately, to the same value. By default, that is 60,000 or a longer `deadline` while no other writer waits.
+   * child process is limited separately, to the same value. By default, that is 60,000 or a longer `deadline` while other writers can wait.
    */
   readonly timeout?: number;
   /** If false, foreign key actions are disabled and the keys are checked only at the end. A migration that rebuilds a table needs this. */
