@@ -86,7 +86,7 @@ ${used}return (${keys}, ${args}) => {${body}};`;
     const declarations = temporaries.length === 0 ? '' : `let ${temporaries.join(', ')};`;
     // Estimate the function's stack use from its number of tokens, since no token needs more than a word or two.
     const words = `${this.tokenReader.at - first} + arguments.length`;
-    return `const stack = budget.enter(${steps}, ${words});${declarations}\n${block}budget.stack = stack; return NOTHING;`;
+    return `const stack = budget.enterFunction(${steps}, ${words});${declarations}\n${block}budget.stack = stack; return NOTHING;`;
   }
 
   /**
@@ -179,7 +179,7 @@ ${used}return (${keys}, ${args}) => {${body}};`;
   /** Translates a loop body, prefixed with code that deducts the cost of each iteration from the script's work budget. */
   #loop(read: () => string): string {
     const [block, steps] = this.#withOwnSteps(read, { isInLoop: true });
-    return `budget.spend(${steps});\n${block}`;
+    return `budget.spendSteps(${steps});\n${block}`;
   }
 
   #while(): string {
