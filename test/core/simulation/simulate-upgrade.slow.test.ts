@@ -27,6 +27,17 @@ describe('simulateUpgrade', () => {
     });
   });
 
+  test('passes a new version of a value whose commands store and change objects', async () => {
+    type Orders = { orders: { amount: number }[] };
+    const order = ({ orders }: Orders, amount: number): number => {
+      for (const earlier of orders.slice(-2)) earlier.amount++;
+      return orders.push({ amount });
+    };
+    const first = replicated({ initial: { orders: [] } as Orders, commands: { add: order } });
+    const second = first.next({ commands: { add: (value, amount: number) => order(value, 2 * amount) } });
+    expect(await simulateUpgrade(first, second, SETTING)).toEqual({ verdict: 'passed', seed: 3 });
+  });
+
   test('detects a change without a new version, and reports the command and both results', async () => {
     const now = replicated({ initial: { total: 0 }, commands: { add: twice } });
     expect(await simulateUpgrade(old, now, SETTING)).toMatchObject({

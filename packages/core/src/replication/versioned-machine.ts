@@ -281,7 +281,9 @@ export class VersionedMachine implements StateMachine, MachineVersions {
     let target: { readonly version: number; readonly machine: StateMachine; readonly state: Restoring } | undefined;
     const begin = (version: number): NonNullable<typeof target> => {
       checkKnown(this, 'the log', version);
-      const machine = this.#directories?.open(version) ?? this.#createAt(version);
+      // A new machine would run the rest of the slot outside its transaction, with other digests than on the other replicas.
+      const staysInSlot = version === this.#activeVersion && this.managedState?.isInSlot === true;
+      const machine = staysInSlot ? this.#machine : (this.#directories?.open(version) ?? this.#createAt(version));
       const chunks: Uint8Array[] = [];
       const state = machine.restoring?.() ?? { add: (chunk) => chunks.push(chunk), finish: () => machine.restore(chunks) };
       return { version, machine, state };

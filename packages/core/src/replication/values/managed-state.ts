@@ -60,6 +60,8 @@ export interface ManagedState<State> {
    * transaction. `slot` is its log position, from which new objects get their ids. The executor of older formats omits it.
    */
   beginSlot(slot?: number): SlotTransaction | undefined;
+  /** True while a transaction of `beginSlot` is open. */
+  readonly isInSlot?: boolean;
   /** Returns true if `error` is what a command outside a slot transaction threw last, and that command was rolled back. */
   hasRolledBack(error: unknown): boolean;
   /** Returns a snapshot that is equal for equal values, however they were written. Undefined unless the value is the whole state. */

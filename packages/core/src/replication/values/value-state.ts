@@ -106,6 +106,10 @@ export class ValueState<State> implements ManagedState<State> {
     return this.#state instanceof TrackedValue && this.#state.hasChanged;
   }
 
+  get isInSlot(): boolean {
+    return this.#state instanceof TrackedValue && this.#state.isInSlot;
+  }
+
   setFormat(format: number): void {
     this.format = format;
     startLegacyRules(this, format);
