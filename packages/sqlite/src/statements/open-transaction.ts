@@ -243,7 +243,7 @@ export class OpenTransaction {
     }
   }
 
-  /** What `PRAGMA optimize` analyzes depends on the connection, so the log gets the resulting statements. */
+  /** The tables that `PRAGMA optimize` analyzes depend on the connection, so the log gets the resulting statements. */
   #runPragmaOptimize(): void {
     const planned = this.db.runner.connection.prepare(OPTIMIZE_PLAN_SQL).pluck().all() as string[];
     const statements = planned.filter((sql) => !sql.includes('"."_synod'));
