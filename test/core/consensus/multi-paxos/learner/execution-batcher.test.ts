@@ -1,4 +1,4 @@
-import { group, multiPaxos, type StateMachine, stateMachine } from '@synod/core';
+import { group, multiPaxos, type StateMachine, stateMachine, type Tracing, tracing } from '@synod/core';
 import { always, calm } from '@synod/core/simulation';
 import { describe, expect, test } from 'vitest';
 import { ExecutionBatcher } from '../../../../../packages/core/src/consensus/multi-paxos/learner/execution-batcher.js';
@@ -7,15 +7,16 @@ import { VirtualCluster } from '../../../../support/virtual-cluster.js';
 import { entryOf } from '../../fixtures.js';
 
 const STREAM_COMMANDS = 140;
+const MINUTE_MS = 60_000;
 
 /** Three nodes with a counter. The leader has a lone caller, whose commands take about 1.5 ms. */
-const start = () => {
+const start = (options: { readonly retry?: number } = {}, level: Tracing = 'off') => {
   const counts = new Map<string, number>();
   const observed = new Set<string>();
   const counterAt = (id: string) =>
     group(
       'counter',
-      multiPaxos(),
+      multiPaxos(options),
       stateMachine(
         (): StateMachine<number, number, null, number> => ({
           apply: (by) => counts.set(id, (counts.get(id) ?? 0) + by).get(id) as number,
@@ -28,7 +29,7 @@ const start = () => {
     );
   const groups = new Map(['a', 'b', 'c'].map((id) => [id, counterAt(id)]));
   const cluster = new VirtualCluster({
-    parts: (id) => [groups.get(id)!],
+    parts: (id) => [groups.get(id)!, tracing(level)],
     network: { ...calm, delay: always(0.1) },
     disk: { read: always(0.02), write: always(0.02), sync: always(0.2), name: always(0.02) },
   }).startAll();
@@ -72,6 +73,33 @@ describe('during a sustained stream of lone commands,', () => {
     expect(followers.map(lagOf)).toEqual([0, 0]);
   });
 
+  test('batching resumes right after a pause', async () => {
+    const { cluster, stream } = start();
+    await stream(2 * STREAM_COMMANDS);
+    cluster.run(1000);
+    const before = cluster.network.counts.sent;
+    await stream(50);
+    expect((cluster.network.counts.sent - before) / 50).toBeLessThan(2.6);
+  });
+
+  test.each([300, 60])('a spare never fetches the delayed slots, with a retry interval of %i ms', async (retry) => {
+    const { cluster, leader, followers, clientAt, stream } = start({ retry }, 'messages');
+    await stream();
+    const kinds = new Set<string | undefined>();
+    for (const id of followers)
+      cluster.node(id).trace$.subscribe(({ message }) => kinds.add((message as { kind: string } | undefined)?.kind));
+    let maxLag = 0;
+    for (let i = 0; i < 100; i++) {
+      maxLag = Math.max(maxLag, ...(await stream(1)));
+      // A read at the leader announces the commit index to the spare too.
+      await cluster.settle(clientAt(leader).query(null));
+      cluster.run(2);
+    }
+    expect(maxLag).toBeGreaterThan(2);
+    expect(kinds).toContain('accept');
+    expect(kinds).not.toContain('catchUp');
+  });
+
   test.each([0, 1])('reads at follower %i take as long as without a stream, from the second one on', async (at) => {
     const { followers, clientAt, stream, timed } = start();
     const read = () => timed(clientAt(followers[at]!).query(null));
@@ -86,6 +114,12 @@ describe('during a sustained stream of lone commands,', () => {
       await fresh.stream(commands);
       expect(await readInStream()).toBeLessThanOrEqual(usualMs);
     }
+    for (const pauseMs of [2000, 4900, 5100, MINUTE_MS])
+      for (const commands of [3, 2 * STREAM_COMMANDS]) {
+        await fresh.cluster.settle(fresh.cluster.sleep(pauseMs));
+        await fresh.stream(commands);
+        expect(await readInStream(), `${commands} commands after ${pauseMs} ms`).toBeLessThanOrEqual(usualMs);
+      }
   });
 
   test.each([0, 1])('follower %i keeps up while its state machine is observed', async (at) => {
@@ -102,7 +136,7 @@ describe('during a sustained stream of lone commands,', () => {
     await stream();
     const subscription = clientAt(followers[at]!).changes$().subscribe();
     // The feed starts with a read, which alone makes the replica keep up for a while.
-    await cluster.settle(cluster.sleep(11_000));
+    for (let i = 0; i < 11; i++) await cluster.settle(cluster.sleep(MINUTE_MS));
     await stream();
     expect((await stream(20))[at]).toBe(1);
     subscription.unsubscribe();

@@ -12,8 +12,8 @@ import { StreamDetector } from '../stream-detector.js';
 const MIN_STREAM_MESSAGES = 104;
 const MAX_BATCH_SLOTS = 16;
 const MAX_DELAY_MS = 10;
-/** Time in ms for which a replica counts as awaited after something has waited for it. */
-const AWAITED_MS = 10_000;
+/** Time in ms for which a replica counts as awaited after something has waited for it. It is long, so that even rare reads stay fast. */
+const AWAITED_MS = 600_000;
 /** A batch that runs longer than this, in ms, delays the node's next vote by more than batching saves. */
 const SLOW_BATCH_MS = 1;
 /** After a slow batch, slots are executed one by one for this multiple of its duration. */

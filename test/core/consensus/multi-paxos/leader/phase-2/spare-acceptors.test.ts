@@ -25,6 +25,7 @@ const spareOf = (node: string, sent: Sent[] = [], votes: string | undefined = un
   const leader = {
     context: { self: { node }, now: () => 0 },
     format: () => format,
+    options: { retry: 300 },
     effects: { startTimer: () => {}, stopTimer: () => {} },
     placement: placementOf(colocated(['A', 'B', 'C'])),
   } as unknown as Phase2Context;

@@ -1,7 +1,7 @@
 import { impliesCapability } from '../../../../replication/legacy/peer-capabilities.js';
 import { type Entry, sizeOfEntry } from '../../../../replication/log/entry.js';
 import { MESSAGE_CHUNK_BYTES } from '../../message-size-limits.js';
-import { StreamDetector } from '../../stream-detector.js';
+import { MAX_STREAM_PAUSE_MS, StreamDetector } from '../../stream-detector.js';
 import type { Phase2Context } from './phase-2-context.js';
 
 /** Time in ms for which proposals are held back and batched for the spare acceptors, those not needed for a quorum. */
@@ -13,8 +13,14 @@ const SPARE_LINGER_MS = 5;
 export const MIN_DEFERRED_PROPOSAL_BYTES = 1024;
 /** The number of lone proposals in close succession after which they are held back too. */
 const MIN_STREAM_PROPOSALS = 128;
-/** Interval in ms at which a learner repeats `ReplicaAwaited` during a stream. A report is valid for four intervals. */
+/** Lone proposals restart the linger time until this many are held back. */
+const MAX_LINGER_RESTARTS = 8;
+/** They restart it for at most this fraction of the option `retry`, so that a spare gets them before its learner starts to fetch them. */
+const MAX_LINGER_RETRY_FRACTION = 1 / 12;
+/** Interval in ms at which a learner repeats `ReplicaAwaited` during a stream. */
 export const AWAITED_REPORT_INTERVAL_MS = 250;
+/** Time in ms for which such a report is valid. It outlasts a pause, in which the learner does not repeat it. */
+const AWAITED_REPORT_TTL_MS = MAX_STREAM_PAUSE_MS + 4 * AWAITED_REPORT_INTERVAL_MS;
 /** Interval in ms after which acceptors that were too slow are tried again. */
 const SLOW_ACCEPTOR_RETRY_MS = 1000;
 
@@ -40,6 +46,9 @@ export class SpareAcceptors {
   #held: Entry[] = [];
   #first = 0;
   #heldBytes = 0;
+  #heldSince = 0;
+  /** The first held-back slot that may still be unchosen. */
+  #firstOpen = 0;
   /** When the acceptors outside the selected quorum (the spares) were last sent all proposals. */
   #flushedAt = Number.NEGATIVE_INFINITY;
   /**
@@ -54,7 +63,7 @@ export class SpareAcceptors {
   readonly #awaitedUntil = new Map<string, number>();
 
   constructor(
-    private readonly leader: Pick<Phase2Context, 'context' | 'effects' | 'placement' | 'format'>,
+    private readonly leader: Pick<Phase2Context, 'context' | 'effects' | 'placement' | 'options' | 'format'>,
     /** Sends the held-back proposals to the acceptors outside the selected quorum. */
     private readonly send: Send,
     /** Returns the acceptors that have voted in a slot so far, or undefined if it is chosen. */
@@ -77,7 +86,12 @@ export class SpareAcceptors {
     }
     if (this.#held.length === 0) {
       this.#first = first;
-      this.leader.effects.startTimer('spare', SPARE_LINGER_MS, { kind: 'spareTimer' });
+      this.#heldSince = now;
+    }
+    // All proposals before a lone one are chosen, so only this one can need a spare's vote, and the linger time may start again.
+    if (this.#held.length === 0 || isLone) {
+      this.#firstOpen = first;
+      if (this.#mayRestartLinger(now)) this.leader.effects.startTimer('spare', SPARE_LINGER_MS, { kind: 'spareTimer' });
     }
     for (const entry of entries) {
       this.#held.push(entry);
@@ -85,6 +99,10 @@ export class SpareAcceptors {
     }
     if (this.#heldBytes >= MESSAGE_CHUNK_BYTES) this.flush();
     return this.#quorum;
+  }
+
+  #mayRestartLinger(now: number): boolean {
+    return this.#held.length < MAX_LINGER_RESTARTS && now - this.#heldSince <= MAX_LINGER_RETRY_FRACTION * this.leader.options.retry;
   }
 
   /** Records a lone proposal in `slot`, and returns true if it may be held back for the spares. */
@@ -98,17 +116,17 @@ export class SpareAcceptors {
 
   /** Handles a report that something on `node` waits for its replica, which must therefore not lag behind a lone caller. */
   onReplicaAwaited(node: string): void {
-    this.#awaitedUntil.set(node, this.leader.context.now() + 4 * AWAITED_REPORT_INTERVAL_MS);
+    this.#awaitedUntil.set(node, this.leader.context.now() + AWAITED_REPORT_TTL_MS);
     if (this.#spare.includes(node)) this.flush();
   }
 
   /**
    * Timer handler: sends the held-back proposals to the remaining acceptors, and notes if the selected quorum was too slow to decide the
-   * first of them.
+   * first open one.
    */
   onTimer(): void {
     if (this.#held.length === 0) return;
-    this.#fastestVoters = this.votesIn(this.#first);
+    this.#fastestVoters = this.votesIn(this.#firstOpen);
     this.flush();
   }
 
