@@ -37,8 +37,8 @@ export class RecordView extends ProxyView<Record<string | symbol, unknown>> {
 
   protected write(key: string, raw: unknown): void {
     const transaction = activeTransaction();
-    // Fast path for a number that a slot updates repeatedly: the undo log already restores it, and nothing must be copied.
-    if (typeof raw === 'number' && transaction?.isLastLogged(this.raw, key) && transaction.snapshots.length === 0) {
+    // Fast path for a number that a slot updates repeatedly: the key exists, its digest is known, and nothing must be copied.
+    if (typeof raw === 'number' && transaction?.isLastOverwritten(this.raw, key) && transaction.snapshots.length === 0) {
       const old = this.raw[key];
       if (typeof old === 'number' && (old < raw || old > raw) && this.table?.overlay === undefined) {
         transaction.recordAtLastLogged(old, raw);

@@ -68,6 +68,8 @@ export class Transaction {
   #lastLoggedIn: object | undefined;
   #lastLoggedKey: unknown;
   #lastLoggedKeyDigest: number | undefined;
+  /** The value of `savepoints` when that key was logged. */
+  #lastLoggedAt = 0;
   /** Number of savepoints so far, which identifies the running command. */
   savepoints = 0;
   /** Number of commands that have stored outside values, and were not undone. */
@@ -125,7 +127,7 @@ export class Transaction {
     this.#savedAdoptions = this.#adoptions;
     this.#savedCommitActions = this.#onCommit?.length ?? 0;
     this.#savedImages = this.#images?.length ?? 0;
-    this.#commandUndoLog = this.#lastLoggedIn = undefined;
+    this.#commandUndoLog = undefined;
   }
 
   /** Undoes the writes since the last savepoint. The transaction continues. */
@@ -142,6 +144,11 @@ export class Transaction {
 
   /** Returns true if this key was the last one overwritten since the last savepoint, so the undo log already restores it. */
   isLastLogged(raw: object, key: unknown): boolean {
+    return this.#lastLoggedAt === this.savepoints && this.isLastOverwritten(raw, key);
+  }
+
+  /** Returns true if this key was the last one overwritten, by the running command or an earlier one. */
+  isLastOverwritten(raw: object, key: unknown): boolean {
     return raw === this.#lastLoggedIn && key === this.#lastLoggedKey;
   }
 
@@ -149,6 +156,7 @@ export class Transaction {
     this.#lastLoggedIn = raw;
     this.#lastLoggedKey = key;
     this.#lastLoggedKeyDigest = undefined;
+    this.#lastLoggedAt = this.savepoints;
   }
 
   onCommit(action: () => void): void {
@@ -169,10 +177,20 @@ export class Transaction {
     this.digest = (this.digest + digestOfWriteAt(this.#digestOfTarget(raw, key), old, written)) | 0;
   }
 
-  /** Like `record`, for the object and key of the last `setLastLogged` call. */
+  /** Adds a write to the digest and the undo log. It must overwrite a number in a record, at the key of the last `setLastLogged` call. */
   recordAtLastLogged(old: number, value: number): void {
+    if (this.#lastLoggedAt !== this.savepoints) this.#logAgain(old);
     const target = (this.#lastLoggedKeyDigest ??= this.#digestOfTarget(this.#lastLoggedIn, this.#lastLoggedKey));
     this.digest = (this.digest + digestOfWriteAt(target, old, value)) | 0;
+  }
+
+  #logAgain(old: number): void {
+    const raw = this.#lastLoggedIn as Record<string, unknown>;
+    const key = this.#lastLoggedKey as string;
+    this.onRollback(() => {
+      raw[key] = old;
+    });
+    this.#lastLoggedAt = this.savepoints;
   }
 
   #digestOfTarget(raw: object | undefined, key: unknown): number {
