@@ -18,7 +18,7 @@ import { recorder, systemdWatchdog } from '@synod/operator';
 import { ContainerModule } from 'inversify';
 import { ConfigError, type ConsensusSettings, dataDirectoryOf, type KvConfig, type NodeConfig } from './config.js';
 import { maxmemoryOf } from './memory/maxmemory.js';
-import { MemoryLimitRecorder, RECORD_INTERVAL_MS } from './memory/memory-limit-recorder.js';
+import { MemoryLimitRecorder } from './memory/memory-limit-recorder.js';
 import { StoreMemory } from './memory/store-memory.js';
 import { clientTransportOf, egalitarian, type LogConsensusSettings, protocolOf, storageIn, transportOf } from './node-components.js';
 import { remarkOf } from './peer-password-check.js';
@@ -123,9 +123,7 @@ const withMemory = (store: StoreNode, memory: StoreMemory): StoreNode => {
   const { peers, node } = store;
   if (peers !== undefined) {
     memory.replica = () => peers.replica();
-    const recorder = new MemoryLimitRecorder(store, memory);
-    const timer = setInterval(() => recorder.recordIfChanged(), RECORD_INTERVAL_MS).unref();
-    node.events$.subscribe({ complete: () => clearInterval(timer) });
+    node.events$.subscribe({ complete: new MemoryLimitRecorder(store, memory).start() });
   }
   return { ...store, memory };
 };

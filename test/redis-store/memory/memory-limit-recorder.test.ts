@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { MemoryLimitRecorder } from '../../../packages/redis-store/src/memory/memory-limit-recorder.js';
 import { RULES_3_FORMAT } from '../../../packages/redis-store/src/store/log-format-versions.js';
 import { backendOf, LocalClient, STATUS } from '../support/local-client.js';
@@ -10,8 +10,8 @@ const cluster = () => {
   const databases = databasesOf(client.replica);
   const state = { format: RULES_3_FORMAT, members: ['a', 'b'] };
   const backend = backendOf(client);
-  const recorderOf = (node: string, bytes: number): (() => Promise<void>) => {
-    const recorder = new MemoryLimitRecorder(
+  const create = (node: string, bytes: number) =>
+    new MemoryLimitRecorder(
       {
         ...backend,
         status: () => ({ ...STATUS, node, groups: { kv: { roles: [], leader: 'a', format: state.format } } }),
@@ -19,13 +19,15 @@ const cluster = () => {
       },
       { dataLimit: { totalBytes: bytes, heapBytes: bytes }, replica: () => databases },
     );
+  const recorderOf = (node: string, bytes: number): (() => Promise<void>) => {
+    const recorder = create(node, bytes);
     return () => {
       recorder.recordIfChanged();
       return new Promise((resolve) => setImmediate(resolve));
     };
   };
   const recorded = () => Object.fromEntries([...databases.memoryLimits.byNode].map(([node, { totalBytes }]) => [node, totalBytes]));
-  return { client, state, recorderOf, recorded };
+  return { client, state, create, recorderOf, recorded };
 };
 
 test('each member records its limit once, and again after it has changed', async () => {
@@ -42,6 +44,27 @@ test('the limit of a removed member is dropped', async () => {
   state.members = ['a'];
   for (const check of [a, b]) await check();
   expect(recorded()).toEqual({ a: 2 });
+});
+
+test('checks are frequent until the limit is recorded, then rare, and end when they are stopped', async () => {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const { state, create, recorded } = cluster();
+  const recorder = create('a', 1);
+  const check = vi.spyOn(recorder, 'recordIfChanged');
+  const checksIn = async (ms: number): Promise<number> => {
+    check.mockClear();
+    await vi.advanceTimersByTimeAsync(ms);
+    return check.mock.calls.length;
+  };
+  state.format = RULES_3_FORMAT - 1;
+  const stop = recorder.start();
+  expect(await checksIn(1000)).toBe(4);
+  state.format = RULES_3_FORMAT;
+  await checksIn(1000);
+  expect([recorded(), await checksIn(30_000)]).toEqual([{ a: 1 }, 10]);
+  stop();
+  expect(await checksIn(30_000)).toBe(0);
 });
 
 test('nothing is recorded while older releases may execute the log', async () => {

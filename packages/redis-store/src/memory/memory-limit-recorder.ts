@@ -5,8 +5,10 @@ import type { DataSize } from '../store/memory/memory-limits.js';
 import { memoryLimitCall } from '../store/peer-message.js';
 import type { StoreMemory } from './store-memory.js';
 
-/** Interval in ms between calls of `MemoryLimitRecorder.recordIfChanged`. */
-export const RECORD_INTERVAL_MS = 250;
+/** Interval in ms between checks while the log lacks this node's limit. */
+const RETRY_INTERVAL_MS = 250;
+/** Interval in ms between checks while the recorded limits are current. Each check builds the node's status. */
+const RECHECK_INTERVAL_MS = 3000;
 
 /** Keeps this node's memory limit recorded in the log while it is a member with a replica, and drops the limits of former members. */
 export class MemoryLimitRecorder {
@@ -18,20 +20,32 @@ export class MemoryLimitRecorder {
     private readonly memory: Pick<StoreMemory, 'dataLimit' | 'replica'>,
   ) {}
 
-  recordIfChanged(): void {
+  /** Calls `recordIfChanged` periodically. Returns a function that stops the calls. */
+  start(): () => void {
+    const check = (): void => {
+      timer = setTimeout(check, this.recordIfChanged() ? RECHECK_INTERVAL_MS : RETRY_INTERVAL_MS).unref();
+    };
+    let timer = setTimeout(check, RETRY_INTERVAL_MS).unref();
+    return () => clearTimeout(timer);
+  }
+
+  /** Submits a record if one is needed and possible. Returns true if the recorded limits are current. */
+  recordIfChanged(): boolean {
     const { backend, memory } = this;
+    const recorded = memory.replica()?.memoryLimits.byNode;
+    if (recorded === undefined || recorded === this.#corrected) return false;
     const { node, groups } = backend.status();
     const { format = 1, leader, catchingUp } = groups[backend.group] ?? { roles: [] };
-    const recorded = memory.replica()?.memoryLimits.byNode;
-    if (recorded === undefined || recorded === this.#corrected) return;
-    if (Number(format) < RULES_3_FORMAT || leader === undefined || catchingUp !== undefined) return;
+    if (Number(format) < RULES_3_FORMAT || leader === undefined || catchingUp !== undefined) return false;
     const replicas = withoutDigest(() => backend.members.list()).flatMap((member) => (member.roles.includes('learner') ? member.node : []));
     const [wanted, own] = [memory.dataLimit, recorded.get(node)];
     const isCurrent = own?.totalBytes === wanted.totalBytes && own.heapBytes === wanted.heapBytes;
-    if (!replicas.includes(node) || (isCurrent && [...recorded.keys()].every((each) => replicas.includes(each)))) return;
+    if (!replicas.includes(node)) return false;
+    if (isCurrent && [...recorded.keys()].every((each) => replicas.includes(each))) return true;
     this.#corrected = recorded;
     backend.client.submit([memoryLimitCall(node, wanted, replicas)]).catch(() => {
       this.#corrected = undefined;
     });
+    return false;
   }
 }
