@@ -16,6 +16,8 @@ export class Databases {
   #seed = 0;
   readonly #versionGenerator = new VersionGenerator();
   readonly #all: (Keyspace | undefined)[] = new Array(DATABASE_COUNT).fill(undefined);
+  /** The keyspaces of `#all`, in no particular order. */
+  readonly #allocated: Keyspace[] = [];
 
   readonly overdue: OverdueKeyPolicy = { action: 'ignore' };
   readonly tally = new KeyspaceStats();
@@ -60,19 +62,19 @@ export class Databases {
   }
 
   get dataSize(): DataSize {
-    let [totalBytes, heapBytes] = [0, 0];
-    for (const keys of this.#all) {
-      if (keys === undefined) continue;
-      totalBytes += keys.dataSize.totalBytes;
-      heapBytes += keys.dataSize.heapBytes;
+    let totalBytes = 0;
+    let heapBytes = 0;
+    for (const { dataSize } of this.#allocated) {
+      totalBytes += dataSize.totalBytes;
+      heapBytes += dataSize.heapBytes;
     }
     return { totalBytes, heapBytes };
   }
 
   get nextDeadline(): number | undefined {
     let next: number | undefined;
-    for (const keys of this.#all) {
-      const at = keys?.nextDeadline;
+    for (const keys of this.#allocated) {
+      const at = keys.nextDeadline;
       if (at !== undefined && (next === undefined || at < next)) next = at;
     }
     return next;
@@ -80,7 +82,7 @@ export class Databases {
 
   /** Total bytes of the values that the next read of `digest` has to hash. */
   get unhashedBytes(): number {
-    return this.#all.reduce((bytes, keys) => bytes + (keys?.unhashedBytes ?? 0), 0);
+    return this.#allocated.reduce((bytes, keys) => bytes + keys.unhashedBytes, 0);
   }
 
   /**
@@ -167,7 +169,7 @@ export class Databases {
     const allocatable = allocationLimit();
     const record = (to: (() => void)[] | undefined): void => {
       this.#undo = to;
-      for (const keys of this.#all) keys?.recordTo(to);
+      for (const keys of this.#allocated) keys.recordTo(to);
     };
     record(undo);
     try {
@@ -185,13 +187,14 @@ export class Databases {
   /** Sets the clock by which the keys of all databases expire to `time`, even backwards. Unlike `advance`, it removes no expired keys. */
   setTime(time: number): void {
     this.#time = time;
-    for (const keys of this.#all) keys?.setTime(time);
+    for (const keys of this.#allocated) keys.setTime(time);
   }
 
   #newKeyspace(): Keyspace {
     const keys = new Keyspace(this.#versionGenerator, this.overdue, this.tally, (key) => this.audience.awaited.wakeKey(key));
     keys.setTime(this.#time);
     keys.recordTo(this.#undo);
+    this.#allocated.push(keys);
     return keys;
   }
 }

@@ -88,7 +88,8 @@ export class EntryTable {
 
   /** The earliest expiry time of any key; undefined if no key expires. */
   get nextDeadline(): number | undefined {
-    const [one, other] = [this.#stringArena.nextDeadline, this.#deadlineHeap.first?.deadline];
+    const one = this.#stringArena.nextDeadline;
+    const other = this.#deadlineHeap.first?.deadline;
     return one === undefined || other === undefined ? (one ?? other) : Math.min(one, other);
   }
 

@@ -119,7 +119,9 @@ export class StringArena {
   take(key: string, hash: number): PackedEntry | undefined {
     const location = this.#index.find(hash, key);
     if (location === 0) return undefined;
-    const [number, block, at] = [blockNumberOf(location), this.#block(location), wordOffsetOf(location)];
+    const number = blockNumberOf(location);
+    const block = this.#block(location);
+    const at = wordOffsetOf(location);
     this.#index.remove(hash, location);
     if (block.deadlineAt(at) >= 0) this.#deadlineHeap.remove(location);
     block.endRecord(at, this.#edition);

@@ -24,16 +24,17 @@ export const get = (keys: Keyspace, [key]: readonly string[]): Reply => keys.str
 const setCommandFor =
   (edition: 'released' | 'current') =>
   (keys: Keyspace, args: readonly string[]): Reply => {
-    const [key, value] = args;
+    const key = args[0]!;
+    const value = args[1]!;
     const options = parseSetOptions(args, 2, keys.time, edition);
     if (options instanceof Failure) return options;
-    if (value!.length > MAX_VALUE_BYTES) return VALUE_TOO_LARGE;
+    if (value.length > MAX_VALUE_BYTES) return VALUE_TOO_LARGE;
     const { condition, expiry, answer } = options;
     // A value that is compared or returned must be a string, but a value of any type may be replaced.
     const mustBeString = answer === 'previous value' || typeof condition === 'object';
-    const previous = mustBeString ? keys.string(key!) : condition === 'always' && expiry !== 'keep' ? undefined : keys.get(key!);
+    const previous = mustBeString ? keys.string(key) : condition === 'always' && expiry !== 'keep' ? undefined : keys.get(key);
     const done = conditionHolds(condition, previous);
-    if (done) keys.set(key!, value!, expiry === 'keep' ? previous?.deadline : expiry);
+    if (done) keys.set(key, value, expiry === 'keep' ? previous?.deadline : expiry);
     if (answer === 'previous value') return (previous as StringEntry | undefined)?.value.slice() ?? null;
     return done ? OK : null;
   };

@@ -9,7 +9,7 @@ import { RULES_2_FORMAT } from '../../store/log-format-versions.js';
 import { PEER_MESSAGE } from '../../store/peer-message.js';
 import type { Origin } from '../../store/replicated-subscriber-counts.js';
 import type { Reply } from '../../store/reply.js';
-import type { Requests } from '../../store/request-types.js';
+import type { Request, Requests } from '../../store/request-types.js';
 
 const header = z.discriminatedUnion('type', [
   /** Announces subscriber counts. Payload: kind, name and number of subscribers, for each channel and pattern whose count has changed. */
@@ -54,7 +54,7 @@ export const encodePeerMessage = ({ payload, ...fields }: PeerMessage, format: n
 ];
 
 /** Decodes a peer message. Returns undefined for ordinary commands, and for message types of later releases. */
-const decodePeerMessage = ([request]: Requests): PeerMessage | undefined => {
+const decodePeerMessage = (request: Request | undefined): PeerMessage | undefined => {
   if (request === undefined || !('command' in request) || (request.command.op !== CARRIER.op && request.command !== PEER_MESSAGE))
     return undefined;
   const [subcommand, fields = '', ...payload] = request.args;
@@ -103,7 +103,7 @@ export class ObservedMachine extends KeyValueMachine {
     // over the callback. Point it back at this instance, so that the channel does not keep a temporary one.
     this.channel.replica = this.#replica;
     const replies = super.apply(requests, at);
-    const message = decodePeerMessage(requests);
+    const message = decodePeerMessage(requests[0]);
     if (message !== undefined) this.channel.messages$.next(message);
     return replies;
   }
