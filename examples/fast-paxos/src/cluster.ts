@@ -18,6 +18,9 @@ import { farAway } from './far-away.js';
 
 type Counters = Group<ReplicatedClient<number, number>>;
 
+/** On an overloaded machine, a command may take longer than the default deadline of 5 s. */
+const LONG_DEADLINE = { deadline: 60_000 };
+
 const counter = state({
   initial: { total: 0 },
   apply: (sum, add: number) => (sum.total += add),
@@ -40,18 +43,18 @@ export class Cluster {
     const start = (self: string) =>
       startNode({ self, cluster }, memoryTransport(network), memoryStorage(), farAway(oneWay), tracing('rules'), counters);
     const nodes = await Promise.all(cluster.nodes.map(start));
-    await nodes[0]!.of(counters).submit(0);
+    await nodes[0]!.of(counters).submit(0, LONG_DEADLINE);
     const leads = (node: RunningNode): boolean => node.status().groups.counters?.phase === 'active';
     const [leader] = nodes.filter(leads) as [RunningNode];
     const others = nodes.filter((node) => node !== leader) as [RunningNode, RunningNode];
-    for (const node of others) await node.of(counters).submit(0);
+    for (const node of others) await node.of(counters).submit(0, LONG_DEADLINE);
     return new Cluster(counters, leader, others);
   }
 
   /** Submits a command, and resolves with its latency in ms. */
   async timed(node: RunningNode): Promise<number> {
     const begun = performance.now();
-    await node.of(this.counters).submit(1);
+    await node.of(this.counters).submit(1, LONG_DEADLINE);
     return performance.now() - begun;
   }
 

@@ -21,6 +21,9 @@ const counter = state({
 });
 const counters = group('counters', multiPaxos(), counter);
 
+/** On an overloaded machine, a call may take longer than the default deadline of 5 s. */
+const LONG_DEADLINE = { deadline: 60_000 };
+
 const network = new MemoryNetwork();
 const nodes = new Map<string, RunningNode>();
 
@@ -48,13 +51,13 @@ let asked = await startNode({ self: 'a', cluster: colocated(['a']) }, memoryTran
 nodes.set('a', asked);
 
 // A client increments the counter throughout, and would notice any refusal or unknown outcome.
-let added = await asked.of(counters).submit({ add: 1 });
+let added = await asked.of(counters).submit({ add: 1 }, LONG_DEADLINE);
 let longest = 0;
 let growing = true;
 const adding = (async () => {
   while (growing) {
     const since = performance.now();
-    await asked.of(counters).submit({ add: 1 });
+    await asked.of(counters).submit({ add: 1 }, LONG_DEADLINE);
     longest = Math.max(longest, performance.now() - since);
     added++;
   }
@@ -69,5 +72,5 @@ for (const [old, next] of [...'abcde'].map((old, i) => [old, 'vwxyz'[i]] as cons
 
 growing = false;
 await adding;
-console.log(`${added} were added, and the new nodes count ${await asked.of(counters).query('total')}`);
+console.log(`${added} were added, and the new nodes count ${await asked.of(counters).query('total', LONG_DEADLINE)}`);
 for (const node of nodes.values()) await node.stop();

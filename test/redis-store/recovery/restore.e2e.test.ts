@@ -7,6 +7,7 @@ import { beforeEach, expect, test } from 'vitest';
 import { type Requests, STORE_COMMANDS } from '../../../packages/redis-store/src/index.js';
 import { storeGroup } from '../../../packages/redis-store/src/start-store-node.js';
 import { ProcessCluster } from '../../support/process-cluster.js';
+import { LONG_DEADLINE } from '../../support/single-node.js';
 
 let cluster: ProcessCluster;
 
@@ -44,7 +45,7 @@ test('a backup of a running store bootstraps a new cluster, and can be read as R
   const parts = [memoryTransport(new MemoryNetwork()), memoryStorage(new MemoryStorage()), store];
   const node = await startNode({ self: 'a', cluster: colocated(['a']), name: 'shop' }, ...parts);
   const set: Requests = [{ command: STORE_COMMANDS.get('SET')!, args: ['order', 'paid'], database: 0 }];
-  await node.of(store).submit(set);
+  await node.of(store).submit(set, LONG_DEADLINE);
   const file = join(cluster.directory, 'shop.backup');
   await writeFile(file, node.backup());
   await node.stop();
