@@ -54,7 +54,7 @@ test.each(transports)(
     process.exitCode = process.getActiveResourcesInfo().filter((resource) => resource === 'Timeout').length;
     console.log('stopped');
   `);
-    await program.said('stopped');
+    await program.printed('stopped');
     expect(await program.exited).toBe(0);
   },
 );

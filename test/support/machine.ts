@@ -26,7 +26,7 @@ export const directory = async (): Promise<string> => {
 export interface Program {
   readonly process: ChildProcess;
   /** Resolves when the program has printed the line. */
-  said(line: string): Promise<void>;
+  printed(line: string): Promise<void>;
   readonly exited: Promise<number | null>;
 }
 
@@ -51,10 +51,10 @@ export const run = (program: string, ...flags: readonly string[]): Program => {
   return {
     process: child,
     exited,
-    said: async (line) => {
+    printed: async (line) => {
       await firstValueFrom(
         lines$.pipe(
-          filter((said) => said === line),
+          filter((printed) => printed === line),
           timeout(WAIT_TIMEOUT_MS),
         ),
       );

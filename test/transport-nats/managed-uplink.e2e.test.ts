@@ -104,7 +104,7 @@ test('a node that was suspended until the server disconnected it reconnects', as
     b.status$.subscribe(({ status }) => console.log(status));
     await b.start();
   `);
-  await b.said('listening');
+  await b.printed('listening');
   b.process.kill('SIGSTOP');
   for (let i = 0; i < 1_000; i++) {
     a.transport.send('b', Buffer.alloc(32 * 1024));

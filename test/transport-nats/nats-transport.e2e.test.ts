@@ -176,7 +176,7 @@ test('a killed process leaves its id free', async () => {
   const second = run(nodeProgram(server.url, 'two'));
   await received(b, 'two');
   b.transport.send('a', bytes('you are back'));
-  await second.said('you are back');
+  await second.printed('you are back');
 });
 
 test('a suspended process does not keep its id forever', async () => {

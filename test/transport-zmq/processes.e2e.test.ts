@@ -36,11 +36,11 @@ test('a process survives if a peer is killed while its event loop is blocked', a
     ),
   );
   const killed = run(program('b', { bind: peers.b, peers }, floods('a')));
-  await busy.said('busy');
+  await busy.printed('busy');
   killed.process.kill('SIGKILL');
   await killed.exited;
   await started('b', { bind: peers.b, peers });
-  await busy.said('reconnected');
+  await busy.printed('reconnected');
 });
 
 test('a node survives if the older of two clients with the same name is killed', async () => {
@@ -52,7 +52,7 @@ test('a node survives if the older of two clients with the same name is killed',
   const older = run(
     program('shop', { ...client, heartbeat: 60_000 }, `node.inbound$.subscribe(() => console.log('answered')); ${floods('a')}`),
   );
-  await older.said('answered');
+  await older.printed('answered');
   const newer = await started('shop', client);
   await resendUntil(() => newer.transport.send('a', bytes('hello')), received(newer, 'hello'));
   older.process.kill('SIGKILL');
@@ -75,10 +75,10 @@ test('a client process that is killed and restarted gets replies again', async (
     shop.send('a', Buffer.from('${text}'));
   `;
   const first = run(clientProgram('one'));
-  await first.said('echo of one');
+  await first.printed('echo of one');
   first.process.kill('SIGKILL');
   await first.exited;
-  await run(clientProgram('two')).said('echo of two');
+  await run(clientProgram('two')).printed('echo of two');
 });
 
 test('a stale socket file of a process that was killed does not keep a node from starting', async () => {
@@ -91,7 +91,7 @@ test('a stale socket file of a process that was killed does not keep a node from
     console.log('bound');
     setInterval(() => {}, 1000);
   `);
-  await program.said('bound');
+  await program.printed('bound');
   program.process.kill('SIGKILL');
   await program.exited;
   await started('a', { bind, peers: { b: `ipc://${join(at, 'b.sock')}` } }, ['a', 'b']);
@@ -110,7 +110,7 @@ const neverReads = (endpoint: string): string => `
 test('a suspended peer is disconnected after a few missed heartbeats, and does not block other peers', async () => {
   const peers = await freePeers();
   const program = run(neverReads(peers.b));
-  await program.said('bound');
+  await program.printed('bound');
   const a = await started('a', { bind: peers.a, peers, heartbeat: 100 });
   const c = await started('c', { bind: peers.c, peers });
   await Promise.all([connected(a, 'b'), connected(a, 'c')]);
