@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { basename, delimiter, join, relative } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { copyBuildOutput, ROOT } from '../packaging/checkout.js';
+import { withRegistryAccess } from '../support/registry-access.js';
 import { FOLDER, image } from './support/files.js';
 
 const IGNORED = readFileSync(join(FOLDER, 'Dockerfile.dockerignore'), 'utf8').trim().split('\n');
@@ -30,7 +31,7 @@ test('the build steps of the image produce a program that runs without the rest 
   const directory = mkdtempSync(join(tmpdir(), 'synod-image-'));
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
   const env = {
-    ...process.env,
+    ...withRegistryAccess(() => ({ ...process.env })),
     npm_config_prefix: join(directory, 'usr'),
     PATH: join(directory, 'usr/bin') + delimiter + process.env.PATH,
   };

@@ -137,8 +137,7 @@ describe('commands on the pages', () => {
   const usages = new Map<string, Promise<{ readonly stdout: string }>>();
   const usageOf = (args: readonly string[]): Promise<{ readonly stdout: string }> => {
     const key = JSON.stringify(args);
-    const usage =
-      usages.get(key) ?? run('node', [...args, '--help'], { cwd: ROOT, env: { ...process.env, NODE_EXTRA_CA_CERTS: undefined } });
+    const usage = usages.get(key) ?? run('node', [...args, '--help'], { cwd: ROOT });
     usages.set(key, usage);
     return usage;
   };

@@ -9,7 +9,7 @@ import { WAIT_TIMEOUT_MS } from '../support/probe.js';
 const started = (program: string, env: Readonly<Record<string, string>>): ChildProcess => {
   const file = new URL(`hosts/${program}`, import.meta.url);
   const child = spawn(process.execPath, [file.pathname], {
-    env: { ...process.env, NODE_EXTRA_CA_CERTS: undefined, ...env },
+    env: { ...process.env, ...env },
     stdio: ['ignore', 'inherit', 'inherit'],
   });
   onTestFinished(async () => {

@@ -50,7 +50,6 @@ test('every command of the manual succeeds on a store in the situation that it i
     writeFileSync(join(bin, name), `#!/bin/sh\nexec "${process.execPath}" "${path(program)}" "$@"\n`, { mode: 0o755 });
   const env = {
     ...process.env,
-    NODE_EXTRA_CA_CERTS: undefined,
     PATH: `${bin}:${process.env.PATH}`,
     SYNOD_AT: ports
       .slice(0, 3)

@@ -3,6 +3,7 @@ import { createRequire } from 'node:module';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { type Plugin, rolldown } from 'rolldown';
 import { rxjsModules } from '../support/bundle.js';
+import { codeCache } from '../support/code-cache.js';
 import { offsetIn, SYNC_SITES, sourcePath } from './sync-sites.js';
 
 /** This package finds its native addon next to its own files. */
@@ -55,7 +56,8 @@ const productPlugin: Plugin = {
  */
 export const bundleProgram = async (directory: string): Promise<string> => {
   const input = fileURLToPath(new URL('program.ts', import.meta.url));
-  const bundle = await rolldown({ input, platform: 'node', plugins: [productPlugin, rxjsModules], tsconfig: false, logLevel: 'warn' });
+  const plugins = [productPlugin, rxjsModules, codeCache({ directory: `${directory}/scripts`, hasPrograms: true })];
+  const bundle = await rolldown({ input, platform: 'node', plugins, tsconfig: false, logLevel: 'warn' });
   await bundle.write({ dir: directory, entryFileNames: '[name].mjs', chunkFileNames: '[name].mjs', comments: false });
   await bundle.close();
   return `${directory}/program.mjs`;

@@ -6,8 +6,7 @@ import { Program } from '../support/program.js';
 export const startExample = (path: string, ...args: readonly string[]): Program => {
   const [name, ...file] = path.split('/');
   const main = fileURLToPath(new URL(`../../examples/${name}/dist/${file.join('/') || 'main.js'}`, import.meta.url));
-  // With extra CA certificates, Node parses its whole trust store at each start. The examples connect only to loopback.
-  const program = new Program([process.execPath, main, ...args], { NODE_EXTRA_CA_CERTS: undefined, FORCE_COLOR: undefined });
+  const program = new Program([process.execPath, main, ...args], { FORCE_COLOR: undefined });
   // On SIGTERM, an example stops its child processes and removes their data.
   onTestFinished(async () => void (await program.kill('SIGTERM')));
   return program;

@@ -1,5 +1,5 @@
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
-import { buildDriver } from '../bench/src/sqlite/build-driver.js';
+import { buildDriver } from '../sqlite/driver.js';
 import { directory } from '../support/machine.js';
 import { Cluster } from './cluster.js';
 import { ALL_COMBINATIONS, pairsOf, ROWS, type Row, refusalOf, titleOf } from './rows.js';

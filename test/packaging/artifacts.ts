@@ -5,9 +5,10 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { buildOnce } from '../support/build-once.js';
+import { withRegistryAccess } from '../support/registry-access.js';
 import { copyBuildOutput, copySources, ROOT } from './checkout.js';
 
-const run = promisify(execFile);
+const npm = (args: readonly string[], cwd: string) => withRegistryAccess(() => promisify(execFile)('npm', args, { cwd }));
 
 export interface Tarballs {
   /** The path of the all-in-one package, as `npm run pack` prints it. */
@@ -23,7 +24,7 @@ export const packedTarballs = async (): Promise<Tarballs> => {
   const clone = await buildOnce('packed', async (cwd) => {
     copySources(cwd);
     copyBuildOutput(cwd, readdirSync(join(ROOT, 'packages')));
-    await writeFile(join(cwd, 'pack.log'), (await run('npm', ['run', 'pack'], { cwd })).stdout);
+    await writeFile(join(cwd, 'pack.log'), (await npm(['run', 'pack'], cwd)).stdout);
   });
   const [, synod] = /npm install (.+\.tgz)/.exec(await readFile(join(clone, 'pack.log'), 'utf8')) ?? [];
   if (synod === undefined) throw new Error('npm run pack printed no install command');
@@ -38,7 +39,7 @@ export const packedTarballs = async (): Promise<Tarballs> => {
 export const installedPackage = async (specifier: string): Promise<string> => {
   const options = ['--no-audit', '--no-fund', '--prefer-offline', '--ignore-scripts'];
   const directory = await buildOnce(specifier.replace(/[^\w.]+/g, '-'), (cwd) =>
-    run('npm', ['install', '--prefix', cwd, ...options, `installed@npm:${specifier}`], { cwd }),
+    npm(['install', '--prefix', cwd, ...options, `installed@npm:${specifier}`], cwd),
   );
   return join(directory, 'node_modules/installed');
 };

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { withRegistryAccess } from '../support/registry-access.js';
 
 const run = promisify(execFile);
 const TUNE_V8 = fileURLToPath(new URL('../support/tune-v8.cjs', import.meta.url));
@@ -33,12 +34,13 @@ export class Project {
 
   /** Runs another program, such as a package manager, and returns its stdout and stderr. */
   async execute(program: string, ...args: readonly string[]): Promise<string> {
-    const { stdout, stderr } = await run(program, args, { cwd: this.folder, env: this.environment(), timeout: 400_000 });
+    const env = withRegistryAccess(() => this.environment());
+    const { stdout, stderr } = await run(program, args, { cwd: this.folder, env, timeout: 400_000 });
     return stdout + stderr;
   }
 
   async install(...args: readonly string[]): Promise<void> {
-    const env = { ...this.environment(), NODE_OPTIONS: `--require "${TUNE_V8}"` };
+    const env = { ...withRegistryAccess(() => this.environment()), NODE_OPTIONS: `--require "${TUNE_V8}"` };
     await run('npm', ['install', '--no-audit', '--no-fund', '--prefer-offline', ...args], { cwd: this.folder, env });
   }
 

@@ -22,7 +22,7 @@ export const readmeProgram = async (): Promise<string> => {
 export const totalsOver = async (transport: 'zmq' | 'nats', project: Project, file: string): Promise<number[]> => {
   const TOTAL = /total: (\d+)\n/;
   // pnpm sets NODE_PATH, through which the programs would find the checkout's modules.
-  const environment = { NODE_PATH: '', NODE_EXTRA_CA_CERTS: undefined, NO_COLOR: '1', FORCE_COLOR: undefined };
+  const environment = { NODE_PATH: '', NO_COLOR: '1', FORCE_COLOR: undefined };
   const nodes = NODES.map((self) => new Program([process.execPath, file, self, transport], environment, project.folder));
   try {
     await Promise.all(nodes.map((node) => node.prints(TOTAL)));

@@ -5,6 +5,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { cachedDirectory } from '../bench/src/cache.js';
 import { buildOnce } from '../support/build-once.js';
 import { bundlePrograms } from '../support/bundle.js';
+import { withRegistryAccess } from '../support/registry-access.js';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 const PROJECTS = ['examples/kv', 'examples/lock-service'];
@@ -23,7 +24,8 @@ export class ReleasedBuild {
       execFileSync('tar', ['-xf', archive], { cwd });
       const projects = PROJECTS.filter((project) => existsSync(join(cwd, project)));
       const filters = projects.map((project) => `--filter={${project}}...`);
-      execFileSync('npm', ['run', '--silent', 'setup', '--', '--ignore-scripts', '--filter=.', ...filters], { cwd, stdio: 'pipe' });
+      const setup = ['run', '--silent', 'setup', '--', '--ignore-scripts', '--filter=.', ...filters];
+      withRegistryAccess(() => execFileSync('npm', setup, { cwd, stdio: 'pipe' }));
       execFileSync(process.execPath, ['node_modules/typescript/bin/tsc', '-b', '--noCheck', ...projects], { cwd });
     });
     return new ReleasedBuild(directory);

@@ -1,8 +1,9 @@
-import { writeFileSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { type Plugin, rolldown } from 'rolldown';
+import { codeCache } from './code-cache.js';
 
 /** Packages with native addons, which they find relative to their own files. */
 const NATIVE = /^(classic-level|fs-native-extensions|zeromq)$/;
@@ -37,7 +38,10 @@ export const rxjsModules: Plugin = {
 
 /** Bundles built programs into `directory`. `programs` maps the name of each bundle, without `.js`, to the path of its entry module. */
 export const bundlePrograms = async (programs: Readonly<Record<string, string>>, directory: string): Promise<void> => {
-  const bundle = await rolldown({ input: programs, platform: 'node', plugins: [originalLocations, rxjsModules], logLevel: 'warn' });
+  const scripts = join(directory, 'scripts');
+  rmSync(scripts, { recursive: true, force: true });
+  const plugins = [originalLocations, rxjsModules, codeCache({ directory: scripts, hasPrograms: true })];
+  const bundle = await rolldown({ input: programs, platform: 'node', plugins, logLevel: 'warn', checks: { pluginTimings: false } });
   // A program that starts another looks for it one folder up.
   await bundle.write({ dir: directory, chunkFileNames: 'chunks/[name].js', comments: false });
   await bundle.close();

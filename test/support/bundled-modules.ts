@@ -4,14 +4,19 @@
  * `load-bundled-modules.cjs` makes Node load the substitutes. Every import keeps its URL, so a process has one instance of each module.
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { isBuiltin } from 'node:module';
 import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { build } from 'rolldown';
 import { transformSync } from 'rolldown/utils';
+import { codeCache } from './code-cache.js';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 const PACKAGES = join(ROOT, 'packages');
 const FOLDER = join(ROOT, 'test/dist/modules');
+
+/** Tests replace functions of Node's own modules, which a cached script would not see. */
+const CODE_CACHE = codeCache({ directory: join(FOLDER, 'scripts'), excludes: ({ imports }) => imports.some(isBuiltin) });
 
 interface Manifest {
   readonly private?: boolean;
@@ -66,7 +71,7 @@ const bundlePackages = async (): Promise<void> => {
     treeshake: false,
     preserveEntrySignatures: 'allow-extension',
     logLevel: 'silent',
-    plugins: [{ name: 'original-locations', load }],
+    plugins: [{ name: 'original-locations', load }, CODE_CACHE],
     write: false,
     output: {
       chunkFileNames: '[name].js',
@@ -90,7 +95,8 @@ const bundlePackages = async (): Promise<void> => {
 
 const bundleLibrary = (path: string): Promise<unknown> => {
   const input = realpathSync(join(ROOT, 'node_modules', path));
-  return build({ input, platform: 'node', logLevel: 'silent', output: { file: substituteOf(input), keepNames: true, comments: false } });
+  const output = { file: substituteOf(input), keepNames: true, comments: false };
+  return build({ input, platform: 'node', logLevel: 'silent', plugins: [CODE_CACHE], output });
 };
 
 export const bundleModules = async (): Promise<void> => {

@@ -207,8 +207,7 @@ export class ProcessCluster {
 
   /** Runs any command, until the cluster is closed at the latest. */
   spawn(command: readonly string[], environment: NodeJS.ProcessEnv = {}, directory?: string): Program {
-    // With extra CA certificates, Node parses its whole trust store at each start. These programs connect only to loopback.
-    const program = new Program(command, { NODE_EXTRA_CA_CERTS: undefined, ...environment }, directory);
+    const program = new Program(command, environment, directory);
     this.#programs.push(program);
     return program;
   }

@@ -4,6 +4,7 @@ import { cpSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { cachedDirectory } from '../../bench/src/cache.js';
+import { withRegistryAccess } from '../../support/registry-access.js';
 
 /** Third-party Redis libraries from the npm registry. Older major versions have an alias. */
 const PACKAGES = [
@@ -18,10 +19,8 @@ export const addClientLibraries = (directory: string): void => {
   const key = createHash('sha256').update(PACKAGES.join()).digest('hex').slice(0, 12);
   const installed = cachedDirectory(`redis-libraries-${key}`, (cwd) => {
     writeFileSync(join(cwd, 'package.json'), '{ "private": true }');
-    execFileSync('npm', ['install', '--no-audit', '--no-fund', '--prefer-offline', '--ignore-scripts', ...PACKAGES], {
-      cwd,
-      stdio: 'pipe',
-    });
+    const install = ['install', '--no-audit', '--no-fund', '--prefer-offline', '--ignore-scripts', ...PACKAGES];
+    withRegistryAccess(() => execFileSync('npm', install, { cwd, stdio: 'pipe' }));
   });
   symlinkSync(join(installed, 'node_modules'), join(directory, 'node_modules'));
   cpSync(fileURLToPath(new URL('../client-libraries', import.meta.url)), directory, { recursive: true });

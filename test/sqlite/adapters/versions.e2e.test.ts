@@ -9,6 +9,7 @@ import type { Migrator } from 'kysely/migration';
 import { beforeAll, expect, test } from 'vitest';
 import { cachedDirectory } from '../../bench/src/cache.js';
 import { directory } from '../../support/machine.js';
+import { withRegistryAccess } from '../../support/registry-access.js';
 import { virtualClients } from '../cluster.js';
 import { buildDriver } from '../driver.js';
 
@@ -22,7 +23,8 @@ beforeAll(() => {
   const specifiers = Object.entries(PACKAGES).map(([alias, name]) => `${alias}@npm:${name}`);
   const installed = cachedDirectory(Object.values(PACKAGES).join('+'), (cwd) => {
     const flags = ['--no-audit', '--no-fund', '--ignore-scripts', '--legacy-peer-deps'];
-    execFileSync('npm', ['install', '--prefix', cwd, ...flags, ...specifiers, '@libsql/client@0.15'], { cwd, stdio: 'pipe' });
+    const install = ['install', '--prefix', cwd, ...flags, ...specifiers, '@libsql/client@0.15'];
+    withRegistryAccess(() => execFileSync('npm', install, { cwd, stdio: 'pipe' }));
   });
   load = createRequire(join(installed, 'package.json'));
 });
