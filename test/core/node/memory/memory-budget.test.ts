@@ -90,6 +90,12 @@ test('fast growth is detected within an eighth of the budget', () => {
   expect(heap.objects).toBeLessThanOrEqual(113);
 });
 
+test("fast growth is detected below 80% of V8's heap, where repeated collections would abort the process", () => {
+  const { heap, isFull } = budgetOf100({ objects: 74, garbage: 2, heapLimitBytes: 100 * MIB });
+  while (!isFull()) heap.objects++;
+  expect(heap.objects).toBeLessThan(80);
+});
+
 describe('while memory is full', () => {
   test('a deletion is noticed at once', () => {
     const { heap, budget, isFull } = budgetOf100({ objects: 105 });

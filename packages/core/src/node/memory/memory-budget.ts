@@ -12,6 +12,8 @@ const MIN_BUDGET_BYTES = 64 * 1024 * 1024;
 const MAX_LIVE_HEAP_FRACTION = 0.75;
 /** Max fraction of the limit by which usage may grow beyond it before a garbage collection shows how much of that is live. */
 const MAX_OVERSHOOT_FRACTION = 1 / 8;
+/** The same for V8's heap, where the excess may all be live, and must stay below the fatal 0.8. */
+const MAX_HEAP_OVERSHOOT_FRACTION = 1 / 32;
 /** Time in ms for which a measurement is cached. */
 const MEASUREMENT_TTL_MS = 1;
 /** While usage is above the limit, garbage is collected after `pauses` times the last collection's duration, but at most every `minMs`. */
@@ -104,19 +106,25 @@ export class MemoryBudget implements Memory {
     const usage = meter.sample();
     this.#sampledBytes = usage.heap + usage.external;
     if (this.#usageFractionOf(usage, this.otherThreads.recent) <= 1) return false;
-    if (this.#isCollectionDue(this.#usageFractionOf(usage), this.#usageFractionOf(meter.live), meter.now())) this.#collectGarbage(meter);
+    if (this.#isCollectionDue(usage, meter.live, meter.now())) this.#collectGarbage(meter);
     return this.#usageFractionOf(meter.live) > 1;
   }
 
   /** Returns usage as a fraction of the tighter limit: the budget, or V8's heap. */
   #usageFractionOf({ heap, external }: HeapUsage, extraBytes = 0): number {
     const total = heap + external + this.otherThreads.live + extraBytes;
-    return Math.max(total / this.budgetBytes, heap / (MAX_LIVE_HEAP_FRACTION * this.heapLimitBytes));
+    return Math.max(total / this.budgetBytes, this.#heapFractionOf(heap));
+  }
+
+  #heapFractionOf(heapBytes: number): number {
+    return heapBytes / (MAX_LIVE_HEAP_FRACTION * this.heapLimitBytes);
   }
 
   /** Called only while usage, including garbage, is above the limit. Below it, V8 alone decides when to collect. */
-  #isCollectionDue(load: number, liveLoad: number, now: number): boolean {
-    if (load > Math.max(1, liveLoad) + MAX_OVERSHOOT_FRACTION || now >= this.#periodicCollectionAt) return true;
+  #isCollectionDue(usage: HeapUsage, live: HeapUsage, now: number): boolean {
+    if (this.#heapFractionOf(usage.heap) > Math.max(1, this.#heapFractionOf(live.heap)) + MAX_HEAP_OVERSHOOT_FRACTION) return true;
+    const liveLoad = this.#usageFractionOf(live);
+    if (this.#usageFractionOf(usage) > Math.max(1, liveLoad) + MAX_OVERSHOOT_FRACTION || now >= this.#periodicCollectionAt) return true;
     // V8's own collections run concurrently and leave garbage behind, so they do not suffice to refuse commands.
     if (!this.#isFull) return liveLoad > 1;
     return this.#hasExecuted && this.#debt.until - now <= (PROMPT_COLLECTION.burst - 1) * this.#debt.cost;
