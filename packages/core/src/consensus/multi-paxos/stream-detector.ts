@@ -1,5 +1,5 @@
 /** Max time in ms per slot between two messages of a stream. At lower rates, batching saves less than its timers cost. */
-const MAX_GAP_MS = 5;
+const MAX_GAP_MS = 10;
 /** A pause longer than this, in ms, ends a stream. */
 export const MAX_STREAM_PAUSE_MS = 5000;
 const MAX_SCORE = 256;
@@ -11,6 +11,8 @@ const MAX_STEP = 16;
  * of a longer gap takes one away. The step is limited, so that a stream survives garbage collections and the pauses between bursts.
  */
 export class StreamDetector {
+  /** The time in ms between the last two messages. */
+  gapMs = 0;
   #score = 0;
   #lastAt = Number.NEGATIVE_INFINITY;
 
@@ -20,6 +22,7 @@ export class StreamDetector {
   record(now: number, slots: number): boolean {
     const gapMs = now - this.#lastAt;
     const isClose = gapMs <= MAX_GAP_MS * slots;
+    this.gapMs = gapMs;
     this.#lastAt = now;
     if (isClose) this.#score = Math.min(this.#score + Math.min(slots, MAX_STEP), MAX_SCORE);
     else this.#score = gapMs > MAX_STREAM_PAUSE_MS ? 0 : Math.max(this.#score - Math.min(gapMs, MAX_STEP), 0);

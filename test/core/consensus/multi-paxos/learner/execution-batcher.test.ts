@@ -10,7 +10,7 @@ const STREAM_COMMANDS = 140;
 const MINUTE_MS = 60_000;
 
 /** Three nodes with a counter. The leader has a lone caller, whose commands take about 1.5 ms. */
-const start = (options: { readonly retry?: number } = {}, level: Tracing = 'off') => {
+const start = (options: { readonly retry?: number } = {}, level: Tracing = 'off', syncMs = 0.2) => {
   const counts = new Map<string, number>();
   const observed = new Set<string>();
   const counterAt = (id: string) =>
@@ -31,7 +31,7 @@ const start = (options: { readonly retry?: number } = {}, level: Tracing = 'off'
   const cluster = new VirtualCluster({
     parts: (id) => [groups.get(id)!, tracing(level)],
     network: { ...calm, delay: always(0.1) },
-    disk: { read: always(0.02), write: always(0.02), sync: always(0.2), name: always(0.02) },
+    disk: { read: always(0.02), write: always(0.02), sync: always(syncMs), name: always(0.02) },
   }).startAll();
   const leader = cluster.leader();
   const clientAt = (id: string) => cluster.node(id).of(groups.get(id)!);
@@ -69,8 +69,24 @@ describe('during a sustained stream of lone commands,', () => {
     await stream();
     expect(await framesOf(50)).toBeLessThan(3);
     for (const lag of await stream(20)) expect(lag).toBeGreaterThan(2);
-    cluster.run(20);
+    cluster.run(50);
     expect(followers.map(lagOf)).toEqual([0, 0]);
+  });
+
+  test('a spare gets fewer frames on slow disks too, and a silent acceptor then delays one command by twice the usual time', async () => {
+    for (const at of [0, 1]) {
+      const { cluster, leader, followers, clientAt, stream, timed } = start({}, 'off', 6);
+      await stream();
+      const before = cluster.network.counts.sent;
+      await stream(50);
+      expect((cluster.network.counts.sent - before) / 50).toBeLessThan(3.7);
+      const usualMs = await timed(clientAt(leader).submit(1));
+      cluster.isolate(followers[at]!);
+      const durations: number[] = [];
+      for (let i = 0; i < 20; i++) durations.push(await timed(clientAt(leader).submit(1)));
+      expect(Math.max(...durations)).toBeLessThan(3.5 * usualMs);
+      expect(durations.filter((ms) => ms > 2 * usualMs).length).toBeLessThanOrEqual(1);
+    }
   });
 
   test('batching resumes right after a pause', async () => {
@@ -146,7 +162,7 @@ describe('during a sustained stream of lone commands,', () => {
     const { cluster, leader, followers, counts, lagOf, stream } = start();
     await stream();
     while (Math.min(...followers.map(lagOf)) < 3) await stream(1);
-    cluster.crash(leader).run(10);
+    cluster.crash(leader).run(40);
     expect(Math.max(...followers.map((id) => counts.get(id)!))).toBe(counts.get(leader)! - 1);
   });
 

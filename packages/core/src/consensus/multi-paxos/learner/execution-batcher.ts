@@ -11,7 +11,7 @@ import { StreamDetector } from '../stream-detector.js';
 /** Fewer than the leader needs before it delays proposals to spare acceptors, so that a `ReplicaAwaited` report arrives in time. */
 const MIN_STREAM_MESSAGES = 104;
 const MAX_BATCH_SLOTS = 16;
-const MAX_DELAY_MS = 10;
+const MAX_DELAY_MS = 40;
 /** Time in ms for which a replica counts as awaited after something has waited for it. It is long, so that even rare reads stay fast. */
 const AWAITED_MS = 600_000;
 /** A batch that runs longer than this, in ms, delays the node's next vote by more than batching saves. */

@@ -15,8 +15,11 @@ export const MIN_DEFERRED_PROPOSAL_BYTES = 1024;
 const MIN_STREAM_PROPOSALS = 128;
 /** Lone proposals restart the linger time until this many are held back. */
 const MAX_LINGER_RESTARTS = 8;
-/** They restart it for at most this fraction of the option `retry`, so that a spare gets them before its learner starts to fetch them. */
-const MAX_LINGER_RETRY_FRACTION = 1 / 12;
+/**
+ * Limits their linger time, and the period in which they restart it, to this fraction of the option `retry`. A spare then gets them before
+ * its learner starts to fetch them.
+ */
+const MAX_LINGER_RETRY_FRACTION = 1 / 15;
 /** Interval in ms at which a learner repeats `ReplicaAwaited` during a stream. */
 export const AWAITED_REPORT_INTERVAL_MS = 250;
 /** Time in ms for which such a report is valid. It outlasts a pause, in which the learner does not repeat it. */
@@ -80,7 +83,8 @@ export class SpareAcceptors {
     const isLone = isFirst && entries.length === 1 && sizeOfEntry(entries[0] as Entry) < MIN_DEFERRED_PROPOSAL_BYTES;
     const goesToAll = isLone && !this.#mayHoldLone(first, now);
     if (goesToAll) this.flush();
-    if (this.#held.length === 0 && (goesToAll || this.#spare.length === 0 || now - this.#flushedAt >= SPARE_LINGER_MS)) {
+    const lingerMs = isLone && !goesToAll ? this.#loneLingerMs : SPARE_LINGER_MS;
+    if (this.#held.length === 0 && (goesToAll || this.#spare.length === 0 || now - this.#flushedAt >= lingerMs)) {
       this.#flushedAt = now;
       return this.leader.placement.acceptors;
     }
@@ -91,7 +95,7 @@ export class SpareAcceptors {
     // All proposals before a lone one are chosen, so only this one can need a spare's vote, and the linger time may start again.
     if (this.#held.length === 0 || isLone) {
       this.#firstOpen = first;
-      if (this.#mayRestartLinger(now)) this.leader.effects.startTimer('spare', SPARE_LINGER_MS, { kind: 'spareTimer' });
+      if (this.#mayRestartLinger(now)) this.leader.effects.startTimer('spare', lingerMs, { kind: 'spareTimer' });
     }
     for (const entry of entries) {
       this.#held.push(entry);
@@ -99,6 +103,11 @@ export class SpareAcceptors {
     }
     if (this.#heldBytes >= MESSAGE_CHUNK_BYTES) this.flush();
     return this.#quorum;
+  }
+
+  /** Twice the time that the last lone command took, so that the timer fires only if the quorum is unusually slow. */
+  get #loneLingerMs(): number {
+    return Math.max(SPARE_LINGER_MS, Math.min(2 * this.#loneStream.gapMs, MAX_LINGER_RETRY_FRACTION * this.leader.options.retry));
   }
 
   #mayRestartLinger(now: number): boolean {
