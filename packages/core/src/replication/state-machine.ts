@@ -172,7 +172,7 @@ export interface StateMachine<Command = unknown, Result = unknown, Query = unkno
   writeTurn?(): WriteTurnStatus | undefined;
   /**
    * Returns true while code on this node waits for `apply` to notify it, as a pub/sub subscriber does. Otherwise a follower may execute a
-   * sustained stream of commands a few ms later, in batches. Must be cheap.
+   * sustained stream of commands tens of ms later, in batches. Must be cheap.
    */
   isObserved?(): boolean;
   /** Returns a 32-bit digest of the state changes since the previous call, and resets it. */

@@ -228,6 +228,7 @@ export class LogLearner {
   }
 
   catchUpTimer(): void {
+    this.#entries.batcher.flush();
     this.parts.catchUp.onTimer();
   }
 

@@ -184,6 +184,14 @@ describe('a spare acceptor, which no quorum needs,', () => {
     expect([propose(132), sent]).toEqual(['ABC', [[['B'], 129, 3]]]);
   });
 
+  test('receives a lone proposal of a stream at once if its learner must reply', () => {
+    const spare = spareOf('A', [], 'AB');
+    spare.reselectIfDue(0, new Set('ABC'));
+    for (let slot = 0; slot < 200; slot++) spare.selectRecipients(slot, [entryOf('x')], 0, true);
+    const recipients = ['B', 'C'].map((learner, i) => spare.selectRecipients(200 + i, [{ ...entryOf('x'), learner }], 0, true).join(''));
+    expect(recipients).toEqual(['AB', 'ABC']);
+  });
+
   test('receives every lone proposal at once in a log whose older nodes would not report a waiting read', () => {
     const spare = spareOf('A', [], 'AB', 9);
     spare.reselectIfDue(0, new Set('ABC'));

@@ -81,7 +81,7 @@ export class SpareAcceptors {
    */
   selectRecipients(first: number, entries: readonly Entry[], now: number, isFirst: boolean): readonly string[] {
     const isLone = isFirst && entries.length === 1 && sizeOfEntry(entries[0] as Entry) < MIN_DEFERRED_PROPOSAL_BYTES;
-    const goesToAll = isLone && !this.#mayHoldLone(first, now);
+    const goesToAll = isLone && !this.#mayHoldLone(first, entries[0] as Entry, now);
     if (goesToAll) this.flush();
     const lingerMs = isLone && !goesToAll ? this.#loneLingerMs : SPARE_LINGER_MS;
     if (this.#held.length === 0 && (goesToAll || this.#spare.length === 0 || now - this.#flushedAt >= lingerMs)) {
@@ -115,9 +115,10 @@ export class SpareAcceptors {
   }
 
   /** Records a lone proposal in `slot`, and returns true if it may be held back for the spares. */
-  #mayHoldLone(slot: number, now: number): boolean {
+  #mayHoldLone(slot: number, { learner }: Entry, now: number): boolean {
     if (!this.#loneStream.record(now, 1) || !impliesCapability(this.leader.format?.() ?? 1, 'awaitedReports')) return false;
-    if (this.#isMeasured) return this.#spare.every((node) => now >= (this.#awaitedUntil.get(node) ?? now));
+    // The caller waits for the replica of the node that the entry names as `learner`.
+    if (this.#isMeasured) return this.#spare.every((node) => node !== learner && now >= (this.#awaitedUntil.get(node) ?? now));
     this.#isMeasured = true;
     this.#fastestVoters = this.votesIn(slot);
     return false;
