@@ -44,13 +44,18 @@ test.each(deployments())('three nodes deployed with $name serve, and keep servin
   for (const path of first.node.probes ?? []) expect((await ask(first.node, path))?.status).toBe(200);
   for (const healthcheck of first.node.healthchecks ?? []) expect(await run(first.node, healthcheck).ending()).toEqual([0, '']);
 
-  // The status names no leader during an election.
-  const leader = await vi.waitUntil(async () => {
-    const { groups } = (await (await ask(first.node, '/status'))!.json()) as { groups: { kv: { leader?: string } } };
-    return groups.kv.leader;
-  }, WAIT_TIMEOUT_MS);
-  const leading = nodes.find(({ node }) => node.variables.SYNOD_NODE === leader)!;
-  const [one, other] = nodes.filter((each) => each !== leading).map(({ node }) => clientOf(node)) as [Redis, Redis];
+  /** Returns the current leader, and new clients of the two other nodes. */
+  const findRoles = async () => {
+    // The status names no leader during an election.
+    const leader = await vi.waitUntil(async () => {
+      const { groups } = (await (await ask(first.node, '/status'))!.json()) as { groups: { kv: { leader?: string } } };
+      return groups.kv.leader;
+    }, WAIT_TIMEOUT_MS);
+    const leading = nodes.find(({ node }) => node.variables.SYNOD_NODE === leader)!;
+    const [one, other] = nodes.filter((each) => each !== leading).map(({ node }) => clientOf(node)) as [Redis, Redis];
+    return { leading, one, other };
+  };
+  let { leading, one, other } = await findRoles();
   let written = 0;
   const write = async (): Promise<void> => expect(await one.incr('count')).toBe(++written);
   await write();
@@ -65,10 +70,16 @@ test.each(deployments())('three nodes deployed with $name serve, and keep servin
     expect(readdirSync(backups)).toEqual([expect.stringMatching(/^shop-.*\.backup$/)]);
   }
 
-  if (leading.node.beforeStop) {
+  while (leading.node.beforeStop) {
     const before = run(leading.node, leading.node.beforeStop);
     while (before.child.exitCode === null) await write();
-    expect(await before.ending()).toEqual([0, expect.stringMatching(/^[\w-]+ leads group kv now\n$/)]);
+    const [code, output] = await before.ending();
+    expect(code, output).toBe(0);
+    if (/^[\w-]+ leads group kv now\n$/.test(output)) break;
+    // An election has moved the leadership since it was looked up, so repeat the step at the new leader.
+    expect(output).toContain('leads no group');
+    for (const client of [one, other]) client.disconnect();
+    ({ leading, one, other } = await findRoles());
   }
   leading.running.child.kill('SIGTERM');
   while (leading.running.child.exitCode === null) await write();
