@@ -36,7 +36,7 @@ const LONGEST_FILES = [
 ].map((name) => `/test/${name}.test.ts`);
 
 /** On a new machine, the first of these files compiles SQLite's driver. The others would hold their workers while they wait for it. */
-const NEEDS_DRIVER = /\/test\/sqlite\/.*\.slow\.test\.ts$/;
+const NEEDS_DRIVER = /\/test\/(operator\/command\/)?sqlite\/.*\.slow\.test\.ts$/;
 
 /** The e2e files come last, because a failed simulation explains a bug sooner and better than a failed process. */
 const PROJECTS = ['quick', 'slow', 'e2e'];

@@ -11,7 +11,7 @@ const LOG = 'core/consensus/multi-paxos';
 
 const ROWS: readonly (readonly [mutant: string, file: string, title: string])[] = [
   ['slots-counted-again', `${LOG}/snapshots/log-truncation-policy.test.ts`, 'counts a slot once'],
-  ['older-snapshot-installed', `${LOG}/learner/lagging-learner.test.ts`, 'if a fetched snapshot is older than its state'],
+  ['older-snapshot-installed', `${LOG}/snapshots/catch-up-client.test.ts`, 'if a fetched snapshot is older than its state'],
   ['silent-donor-kept', 'simulation/snapshot-transfer.slow.test.ts', 'switches to another donor'],
   ['snapshot-of-what-comes-later', 'core/replication/replica-snapshot.test.ts', 'later slots do not change'],
   ['counted-by-name', `${LOG}/members/members.slow.test.ts`, 'does not count as its predecessor'],

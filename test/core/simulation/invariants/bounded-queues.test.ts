@@ -1,0 +1,12 @@
+import { boundedQueues } from '@synod/core/simulation';
+import { describe, expect, test } from 'vitest';
+import { watch } from './watched-replicas.js';
+
+describe('BoundedQueues', () => {
+  test('is violated by a status sample in which a queue exceeds its limit', () => {
+    const { violations, observer } = watch(boundedQueues(10));
+    observer.sampled?.('a', { queue: 10, groups: {} });
+    observer.sampled?.('b', { queue: 11, groups: {} });
+    expect(violations).toEqual(['11 messages are queued at b; the limit is 10']);
+  });
+});
