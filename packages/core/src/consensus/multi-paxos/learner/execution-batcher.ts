@@ -9,7 +9,7 @@ import type { MultiPaxosMessage } from '../messages.js';
 import { StreamDetector } from '../stream-detector.js';
 
 /** Fewer than the leader needs before it delays proposals to spare acceptors, so that a `ReplicaAwaited` report arrives in time. */
-const MIN_STREAM_MESSAGES = 104;
+const MIN_STREAM_SLOTS = 104;
 const MAX_BATCH_SLOTS = 16;
 const MAX_DELAY_MS = 40;
 /** Time in ms for which a replica counts as awaited after something has waited for it. It is long, so that even rare reads stay fast. */
@@ -32,7 +32,7 @@ interface ExecutionBatcherHost {
  * executes several slots at a time. The leader's learner, which replies, executes each slot at once and batches only its checks.
  */
 export class ExecutionBatcher {
-  readonly #stream = new StreamDetector(MIN_STREAM_MESSAGES);
+  readonly #stream = new StreamDetector(MIN_STREAM_SLOTS);
   /** The chosen entries whose execution is deferred, from slot `#first` on. */
   #deferred: Entry[] = [];
   #first = 0;
