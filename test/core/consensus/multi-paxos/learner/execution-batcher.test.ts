@@ -8,6 +8,9 @@ import { entryOf } from '../../fixtures.js';
 
 const STREAM_COMMANDS = 140;
 const MINUTE_MS = 60_000;
+const ROUND_TRIP_MS = 0.2;
+/** A write, a sync, and one tick of the virtual clock. */
+const DURABLE_WRITE_MS = 0.221;
 
 /** Three nodes with a counter. The leader has a lone caller, whose commands take about 1.5 ms. */
 const start = (options: { readonly retry?: number } = {}, level: Tracing = 'off', syncMs = 0.2) => {
@@ -30,7 +33,7 @@ const start = (options: { readonly retry?: number } = {}, level: Tracing = 'off'
   const groups = new Map(['a', 'b', 'c'].map((id) => [id, counterAt(id)]));
   const cluster = new VirtualCluster({
     parts: (id) => [groups.get(id)!, tracing(level)],
-    network: { ...calm, delay: always(0.1) },
+    network: { ...calm, delay: always(ROUND_TRIP_MS / 2) },
     disk: { read: always(0.02), write: always(0.02), sync: always(syncMs), name: always(0.02) },
   }).startAll();
   const leader = cluster.leader();
@@ -116,7 +119,7 @@ describe('during a sustained stream of lone commands,', () => {
     expect(kinds).not.toContain('catchUp');
   });
 
-  test.each([0, 1])('reads at follower %i take as long as without a stream, from the second one on', async (at) => {
+  test.each([0, 1])('reads at follower %i take as long as without a stream', async (at) => {
     const { followers, clientAt, stream, timed } = start();
     const read = () => timed(clientAt(followers[at]!).query(null));
     await stream(3);
@@ -124,8 +127,8 @@ describe('during a sustained stream of lone commands,', () => {
     const fresh = start();
     const readInStream = () => fresh.timed(fresh.clientAt(fresh.followers[at]!).query(null));
     await fresh.stream();
-    // The first read at a spare waits for one more round trip and one sync, but for no timer.
-    expect(await readInStream()).toBeLessThan(usualMs + 0.5);
+    // The first read at a spare may wait for its disk, but concurrently with the confirmation of the leader.
+    expect(await readInStream()).toBeLessThanOrEqual(Math.max(usualMs, ROUND_TRIP_MS + DURABLE_WRITE_MS));
     for (const commands of [1, 7, 2 * STREAM_COMMANDS]) {
       await fresh.stream(commands);
       expect(await readInStream()).toBeLessThanOrEqual(usualMs);

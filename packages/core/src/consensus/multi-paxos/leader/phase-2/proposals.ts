@@ -48,7 +48,7 @@ export interface Phase2 {
   readonly undecided?: readonly Request[];
   /** Timer handler: sends the proposals that were held back for the spare acceptors, those not needed for a quorum. */
   spareTimer?(): void;
-  /** Handles a report that something on `node` waits for its replica, so that proposals should not be held back for it. */
+  /** Records that something on `node` waits for its replica, so that proposals should not be held back for it. */
   onReplicaAwaited?(node: string): void;
   /** Called when the leader steps down. */
   end(): void;

@@ -62,7 +62,7 @@ export class SpareAcceptors {
   readonly #loneStream = new StreamDetector(MIN_STREAM_PROPOSALS);
   /** True if a lone proposal has measured which quorum is the fastest, since the last periodic selection. */
   #isMeasured = false;
-  /** For each node, until when something waits for its replica. */
+  /** For each acceptor's node, until when something waits for its replica. */
   readonly #awaitedUntil = new Map<string, number>();
 
   constructor(
@@ -124,10 +124,12 @@ export class SpareAcceptors {
     return false;
   }
 
-  /** Handles a report that something on `node` waits for its replica, which must therefore not lag behind a lone caller. */
+  /** Records that something on `node`, such as a read, waits for its replica, which must therefore not lag behind a lone caller. */
   onReplicaAwaited(node: string): void {
-    this.#awaitedUntil.set(node, this.leader.context.now() + AWAITED_REPORT_TTL_MS);
-    if (this.#spare.includes(node)) this.flush();
+    if (!this.leader.placement.acceptors.includes(node)) return;
+    const now = this.leader.context.now();
+    this.#awaitedUntil.set(node, now + AWAITED_REPORT_TTL_MS);
+    if (this.#spare.includes(node) && this.#loneStream.isSustained(now)) this.flush();
   }
 
   /**
