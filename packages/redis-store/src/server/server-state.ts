@@ -133,10 +133,11 @@ export class ServerState {
     const blockedClients = this.backend.listeners?.awaited;
     const wasStalled = availability.isStalled;
     availability.check(this.isSentinelMaster || pubsub.sessions.size > 0 || (blockedClients?.size ?? 0) > 0);
-    const lostReplica = this.#hadReplica && !availability.hasReplica;
-    this.#hadReplica = availability.hasReplica;
+    const { hasReplica } = availability;
+    const lostReplica = this.#hadReplica && !hasReplica;
+    this.#hadReplica = hasReplica;
     // Record whether this node has a replica that can wake clients blocked in commands such as BLPOP. Without one, they must poll.
-    if (blockedClients !== undefined) blockedClients.isFed = this.#hadReplica;
+    if (blockedClients !== undefined) blockedClients.isFed = hasReplica;
     if (!availability.isStalled) this.cluster?.refresh();
     void this.failover.announceLostNodes();
     if (!availability.isStalled && !lostReplica) return;
