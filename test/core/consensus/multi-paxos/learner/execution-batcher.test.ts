@@ -103,16 +103,17 @@ describe('during a sustained stream of lone commands,', () => {
 
   test.each([300, 60])('a spare never fetches the delayed slots, with a retry interval of %i ms', async (retry) => {
     const { cluster, leader, followers, clientAt, stream } = start({ retry }, 'messages');
-    await stream();
+    await stream(2 * STREAM_COMMANDS);
     const kinds = new Set<string | undefined>();
     for (const id of followers)
       cluster.node(id).trace$.subscribe(({ message }) => kinds.add((message as { kind: string } | undefined)?.kind));
     let maxLag = 0;
-    for (let i = 0; i < 100; i++) {
+    // After a pause, the spare receives a single delayed slot, which its learner defers although it knows that it lags.
+    for (const pauseMs of [...Array(30).fill(2), 20, 2, 20, 2, 2, 20, 2, 2, 2, 20]) {
       maxLag = Math.max(maxLag, ...(await stream(1)));
       // A read at the leader announces the commit index to the spare too.
       await cluster.settle(clientAt(leader).query(null));
-      cluster.run(2);
+      cluster.run(pauseMs);
     }
     expect(maxLag).toBeGreaterThan(2);
     expect(kinds).toContain('accept');
