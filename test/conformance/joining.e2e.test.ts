@@ -5,6 +5,7 @@ import { filter, firstValueFrom } from 'rxjs';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { cluster, counters } from '../support/counters.js';
 import { directory } from '../support/machine.js';
+import { RealTimeNodes } from '../support/real-time-nodes.js';
 import { LONG_DEADLINE } from '../support/single-node.js';
 import { type Address, overNats, overTcp, overZeroMq, type TransportSetup } from './joining.js';
 
@@ -21,13 +22,9 @@ const startCluster = async (open: () => Promise<TransportSetup>) => {
   const transport = await open();
   const data = await directory();
   const addresses = await transport.addresses(INITIAL_NODES);
-  const running = new Map<string, RunningNode>();
-  onTestFinished(async () => void (await Promise.all([...running.values()].map((node) => node.stop()))));
-  const start = async (options: NodeOptions | JoinOptions, over: ContainerModule, disk = options.self): Promise<RunningNode> => {
-    const node = await startNode(options, over, fileStorage({ directory: `${data}/${disk}` }), counters);
-    running.set(options.self, node);
-    return node;
-  };
+  const nodes = new RealTimeNodes({ parts: () => [counters] });
+  const start = (options: NodeOptions | JoinOptions, over: ContainerModule, disk = options.self): Promise<RunningNode> =>
+    nodes.start(options, over, fileStorage({ directory: `${data}/${disk}` }));
   const member = (self: string, at = addresses): Promise<RunningNode> => start({ self, cluster }, transport.member(self, at));
   const [a] = (await Promise.all(INITIAL_NODES.map((self) => member(self)))) as [RunningNode];
   expect(await a.of(counters).submit({ add: 1 }, LONG_DEADLINE)).toBe(1);
@@ -36,12 +33,9 @@ const startCluster = async (open: () => Promise<TransportSetup>) => {
     addresses,
     member,
     at: (self: string): Address => addresses[self] as Address,
-    node: (self: string): RunningNode => running.get(self) as RunningNode,
+    node: (self: string) => nodes.node(self),
     join: (self: string, by: string, disk?: string) => start({ self, join: [by] }, transport.newcomer(), disk),
-    stop: async (...selves: string[]): Promise<void> => {
-      await Promise.all(selves.map((self) => running.get(self)?.stop()));
-      for (const self of selves) running.delete(self);
-    },
+    stop: (...selves: string[]) => nodes.stop(...selves),
   };
 };
 

@@ -3,27 +3,21 @@ import type { Coordination } from '@synod/coordination';
 import {
   actor,
   clock,
-  colocated,
   type Group,
-  type JoinOptions,
   type LogClient,
   logger,
-  MemoryNetwork,
   MemoryStorage,
   memoryStorage,
   memoryTransport,
   meter,
-  type NodeOptions,
   type Part,
   type Partitioned,
   type PartitionedClient,
   type QueryOptions,
   type RegisterClient,
-  type RunningNode,
   random,
   type SubmitOptions,
   service,
-  startNode,
   tracing,
 } from '@synod/core';
 import type { ActorClass, DurableActor, DurableActors } from '@synod/durable-actors';
@@ -34,6 +28,7 @@ import { fileStorage } from '@synod/storage-file';
 import { levelStorage } from '@synod/storage-level';
 import { threads } from '@synod/threads';
 import { map } from 'rxjs';
+import { RealTimeNodes } from '../support/real-time-nodes.js';
 import { exportOf } from '../support/thread-module.js';
 import type { Row } from './rows.js';
 
@@ -78,22 +73,19 @@ export class Observed {
 }
 
 /** The nodes of one row, in this process. Each has every kind of part that a node accepts. */
-export class Cluster {
-  readonly nodes = new Map<string, RunningNode>();
+export class Cluster extends RealTimeNodes {
   readonly observed = new Map<string, Observed>();
-  readonly founders: readonly string[];
   version: 1 | 2 = 1;
   /** The total that the ledger must have. */
   total = 0;
   #payments = 0;
-  readonly #network = new MemoryNetwork();
   readonly #memories = new Map<string, MemoryStorage>();
 
   constructor(
     readonly row: Row,
     private readonly directory: string,
   ) {
-    this.founders = [...'abcde'.slice(0, row.nodes)];
+    super({ ids: [...'abcde'.slice(0, row.nodes)], parts: (id, network) => [memoryTransport(network), ...this.#partsOf(id)] });
   }
 
   get ledger(): Ledger {
@@ -105,13 +97,9 @@ export class Cluster {
     return this.row.groups === 'one' ? [] : [GROUPS.orders, GROUPS.locks, GROUPS.shop, GROUPS.actors];
   }
 
-  node(name: string): RunningNode {
-    return this.nodes.get(name) as RunningNode;
-  }
-
   /** In a row with threads, b is the only founder that has them: a cluster may mix both kinds, and each worker costs a load of all modules. */
   hasThreads(name: string): boolean {
-    return this.row.threads && (name === 'b' || !this.founders.includes(name));
+    return this.row.threads && (name === 'b' || !this.ids.includes(name));
   }
 
   storageOf(name: string): Part {
@@ -122,14 +110,12 @@ export class Cluster {
     return this.row.encryption ? encrypted(plain[this.row.storage](), KEYS) : plain[this.row.storage]();
   }
 
-  async start(self: string, options: NodeOptions | JoinOptions = { self, cluster: colocated(this.founders) }): Promise<RunningNode> {
+  #partsOf(self: string): readonly Part[] {
     const observed = new Observed();
     this.observed.set(self, observed);
     const log = (line: string): void => void observed.log.push(line);
     const note = (event: string) => async (): Promise<unknown> => observed.service.push(event);
-    const node = await startNode(
-      options,
-      memoryTransport(this.#network),
+    return [
       this.storageOf(self),
       this.ledger,
       ...this.otherLogs,
@@ -145,25 +131,7 @@ export class Cluster {
       service(() => ({ start: note('start'), leave: note('leave'), stop: note('stop') })),
       operator({ listen: '127.0.0.1:0', listening: (url) => (observed.operatorUrl = url) }),
       recorder(),
-    );
-    this.nodes.set(self, node);
-    return node;
-  }
-
-  /** Waits for every start before it throws, so that `stopAll` finds all nodes that did start. */
-  async startAll(): Promise<void> {
-    for (const result of await Promise.allSettled(this.founders.map((name) => this.start(name))))
-      if (result.status === 'rejected') throw result.reason;
-  }
-
-  async stop(name: string): Promise<void> {
-    const node = this.node(name);
-    this.nodes.delete(name);
-    await node.stop();
-  }
-
-  async stopAll(): Promise<void> {
-    await Promise.all([...this.nodes.keys()].map((name) => this.stop(name)));
+    ];
   }
 
   /** Pays 1 through a node, and resolves with the new total. */

@@ -1,4 +1,4 @@
-import { beforeAll, expect, onTestFinished, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { buildDriver } from '../sqlite/driver.js';
 import { directory } from '../support/machine.js';
 import { Cluster } from './cluster.js';
@@ -7,11 +7,7 @@ import { SUITE } from './suite.js';
 
 beforeAll(buildDriver);
 
-const clusterOf = async (row: Row): Promise<Cluster> => {
-  const cluster = new Cluster(row, await directory());
-  onTestFinished(() => cluster.stopAll());
-  return cluster;
-};
+const clusterOf = async (row: Row): Promise<Cluster> => new Cluster(row, await directory());
 
 const titled = (rows: readonly Row[]) => rows.map((row) => [titleOf(row), row] as const);
 

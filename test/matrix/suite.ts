@@ -14,7 +14,7 @@ const hasAllFeatures = ({ row }: Cluster): boolean => row.protocol === 'multiPax
 const ledgerStatus = (cluster: Cluster, name: string) => cluster.node(name).status().groups.ledger;
 
 const expectTotalEverywhere = async (cluster: Cluster): Promise<void> => {
-  const names = [...cluster.nodes.keys()];
+  const names = [...cluster.running.keys()];
   expect(await Promise.all(names.map((name) => cluster.read(name)))).toEqual(names.map(() => cluster.total));
   for (const name of names) await eventually(async () => expect(await cluster.read(name, { consistency: 'local' })).toBe(cluster.total));
 };
@@ -29,8 +29,8 @@ const expectOtherLogs = async (cluster: Cluster, name: string): Promise<void> =>
 };
 
 const calls: Step = async (cluster) => {
-  const totals = await Promise.all(cluster.founders.map((name) => cluster.pay(name)));
-  expect(totals.toSorted()).toEqual(cluster.founders.map((_, i) => i + 1));
+  const totals = await Promise.all(cluster.ids.map((name) => cluster.pay(name)));
+  expect(totals.toSorted()).toEqual(cluster.ids.map((_, i) => i + 1));
   if (cluster.row.groups === 'one') return;
   const node = cluster.node('a');
   expect(await node.of(GROUPS.orders).submit('ada', { id: 0, amount: 5 }, LONG_DEADLINE)).toBe(5);
@@ -93,7 +93,7 @@ const versions: Step = async (cluster) => {
   cluster.version = 2;
   if (hasAllFeatures(cluster)) {
     await cluster.startAll();
-    for (const name of cluster.founders) await eventually(() => expect(ledgerStatus(cluster, name)?.version).toBe(2));
+    for (const name of cluster.ids) await eventually(() => expect(ledgerStatus(cluster, name)?.version).toBe(2));
     cluster.total *= 100;
   } else {
     await expect(cluster.start('a')).rejects.toMatchObject({
@@ -111,10 +111,10 @@ const versions: Step = async (cluster) => {
 const membership: Step = async (cluster) => {
   const change = () => cluster.node('a').members.change({ add: ['new'], remove: ['c'] }, LONG_DEADLINE);
   if (!hasAllFeatures(cluster)) return expect(change()).rejects.toMatchObject({ code: 'FIXED_MEMBERS' });
-  await cluster.start('new', { self: 'new', join: ['a', 'b'] });
+  await cluster.start({ self: 'new', join: ['a', 'b'] });
   await change();
   await cluster.stop('c');
-  await eventually(() => expect(ledgerStatus(cluster, 'new')?.members?.toSorted()).toEqual([...cluster.nodes.keys()].toSorted()));
+  await eventually(() => expect(ledgerStatus(cluster, 'new')?.members?.toSorted()).toEqual([...cluster.running.keys()].toSorted()));
   expect(await cluster.pay('new')).toBe(cluster.total);
   await expectTotalEverywhere(cluster);
   await expectOtherLogs(cluster, 'new');
@@ -137,13 +137,13 @@ const backupAndRestore: Step = async (cluster) => {
   const options = { self: 'restored', name: 'restored', cluster: colocated(['restored']) };
   const copy = backupCopy('backup', () => (encryption ? decryptedStream(chunks, KEYS) : chunks));
   await restoreNode(options, [copy], cluster.storageOf('restored'), ...groups);
-  await cluster.start('restored', options);
+  await cluster.start(options);
   expect(await cluster.pay('restored')).toBe(cluster.total);
   await expectOtherLogs(cluster, 'restored');
 };
 
 const shutdown: Step = async (cluster) => {
-  const nodes = [...cluster.nodes];
+  const nodes = [...cluster.running];
   await cluster.stopAll();
   for (const [name, node] of nodes) {
     expect(node.status().state).toBe('stopped');

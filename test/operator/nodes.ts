@@ -1,18 +1,7 @@
-import {
-  colocated,
-  group,
-  MemoryNetwork,
-  MemoryStorage,
-  memoryStorage,
-  memoryTransport,
-  multiPaxos,
-  type RunningNode,
-  startNode,
-  state,
-} from '@synod/core';
+import { group, MemoryStorage, memoryStorage, memoryTransport, multiPaxos, type RunningNode, state } from '@synod/core';
 import { type OperatorOptions, operator } from '@synod/operator';
 import type { ContainerModule } from 'inversify';
-import { onTestFinished } from 'vitest';
+import { RealTimeNodes } from '../support/real-time-nodes.js';
 
 export const counter = state({
   initial: { total: 0 },
@@ -22,8 +11,6 @@ export const counter = state({
   },
   query: ({ total }) => total,
 });
-
-const NODES = ['a', 'b', 'c'];
 
 /** Replaces the default components of the nodes. */
 export interface Surroundings {
@@ -37,35 +24,28 @@ export interface Surroundings {
 
 /** Three nodes in this process, each with an admin server. */
 export const threeNodes = async (options: OperatorOptions = {}, { transport, storage, besides, places }: Surroundings = {}) => {
-  const network = new MemoryNetwork();
   const counters = group('counters', multiPaxos(), counter);
   const urls = new Map<string, string>();
-  const nodes = new Map<string, RunningNode>();
-  /** Starts a node. A node other than a, b and c joins the cluster. */
-  const start = async (self: string, disk = storage?.(self) ?? new MemoryStorage()): Promise<void> => {
-    const adminServer = operator({
+  const adminServerOf = (self: string) =>
+    operator({
       listen: places?.[self] ?? '127.0.0.1:0',
       listening: (url) => void urls.set(self, url),
       ...options,
       ...(places && { nodes: places }),
     });
-    const transportPart = transport?.(self) ?? memoryTransport(network);
-    nodes.set(
-      self,
-      await startNode(
-        { self, cluster: colocated(NODES), joins: !NODES.includes(self) },
-        ...[transportPart, memoryStorage(disk), counters, adminServer],
-        ...(besides?.(self) ?? []),
-      ),
-    );
-  };
-  onTestFinished(async () => void (await Promise.all([...nodes.values()].map((node) => node.stop()))));
-  await Promise.all(NODES.map((self) => start(self)));
-  const node = (id: string): RunningNode => nodes.get(id) as RunningNode;
+  const nodes = new RealTimeNodes({
+    parts: (self, network) => [transport?.(self) ?? memoryTransport(network), counters, adminServerOf(self), ...(besides?.(self) ?? [])],
+  });
+  /** Starts a node. A node other than a, b and c joins the cluster. */
+  const start = async (self: string, disk = storage?.(self) ?? new MemoryStorage()): Promise<void> =>
+    void (await nodes.start(self, memoryStorage(disk)));
+  await Promise.all(nodes.ids.map((self) => start(self)));
+  const node = (id: string): RunningNode => nodes.node(id);
   await node('a').of(counters).submit(1, { deadline: 60_000 });
   const url = (id: string): string => urls.get(id) as string;
   const leader = (): string => node('a').status().groups.counters?.leader as string;
   /** Formats admin addresses for `--at`. */
-  const at = (...ids: readonly string[]): string => (ids.length > 0 ? ids : NODES).map((id) => url(id).replace('http://', '')).join(',');
+  const at = (...ids: readonly string[]): string =>
+    (ids.length > 0 ? ids : nodes.ids).map((id) => url(id).replace('http://', '')).join(',');
   return { counters, node, url, leader, at, start };
 };

@@ -1,12 +1,13 @@
 import { createReadStream, createWriteStream } from 'node:fs';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { backupCopy, colocated, MemoryNetwork, memoryTransport, readData, startNode } from '@synod/core';
+import { backupCopy, memoryTransport, readData } from '@synod/core';
 import { fileStorage } from '@synod/storage-file';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { type Requests, STORE_COMMANDS } from '../../packages/redis-store/src/index.js';
 import { storeGroup } from '../../packages/redis-store/src/start-store-node.js';
 import { directory } from '../support/machine.js';
+import { RealTimeNodes } from '../support/real-time-nodes.js';
 import { byTier } from '../support/tier.js';
 
 const KEYS = byTier(200_000, 1_000_000);
@@ -21,13 +22,10 @@ const request = (name: string, ...args: readonly string[]): Requests => [{ comma
 test(`a store of ${KEYS} keys is backed up while ${CLIENTS} clients write`, async () => {
   const place = await directory();
   const store = storeGroup({ protocol: 'multi-paxos' });
-  const [network, cluster] = [new MemoryNetwork(), colocated(['a', 'b', 'c'])];
-  const nodes = await Promise.all(
-    cluster.nodes.map((self) =>
-      startNode({ self, cluster, name: 'shop' }, memoryTransport(network), fileStorage({ directory: join(place, self) }), store),
-    ),
-  );
-  onTestFinished(() => Promise.all(nodes.map((node) => node.stop())).then(() => {}));
+  const nodes = await new RealTimeNodes({
+    name: 'shop',
+    parts: (self, network) => [memoryTransport(network), fileStorage({ directory: join(place, self) }), store],
+  }).startAll();
   const clients = nodes.map((node) => node.of(store));
   const at = (i: number) => clients[i % clients.length] as (typeof clients)[0];
   for (let key = 0; key < KEYS; key += KEYS_PER_COMMAND) {

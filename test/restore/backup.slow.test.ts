@@ -5,7 +5,6 @@ import { pipeline } from 'node:stream/promises';
 import {
   backupCopy,
   group,
-  MemoryNetwork,
   MemoryStorage,
   memoryStorage,
   memoryTransport,
@@ -13,15 +12,15 @@ import {
   type RunningNode,
   readData,
   restoreNode,
-  startNode,
 } from '@synod/core';
 import { fastPaxos } from '@synod/fast-paxos';
 import { fileCopy, fileStorage } from '@synod/storage-file';
 import { levelStorage } from '@synod/storage-level';
 import { map } from 'rxjs';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { cluster, counter } from '../support/counters.js';
 import { directory } from '../support/machine.js';
+import { RealTimeNodes } from '../support/real-time-nodes.js';
 
 const LOG = { snapshot: { slots: 8 }, tail: 2 };
 
@@ -33,16 +32,11 @@ describe.each([
     const place = await directory();
     const counters = group('counters', protocol, counter);
     const later = group('counters', other, counter);
-    const start = async (name: string, has = counters): Promise<readonly RunningNode[]> => {
-      const network = new MemoryNetwork();
-      const nodes = await Promise.all(
-        cluster.nodes.map((self) =>
-          startNode({ self, cluster, name }, memoryTransport(network), storage({ directory: join(place, name, self) }), has),
-        ),
-      );
-      onTestFinished(() => Promise.all(nodes.map((node) => node.stop())).then(() => {}));
-      return nodes;
-    };
+    const start = (name: string, has = counters): Promise<readonly RunningNode[]> =>
+      new RealTimeNodes({
+        name,
+        parts: (self, network) => [memoryTransport(network), storage({ directory: join(place, name, self) }), has],
+      }).startAll();
     const old = await start('shop');
     const [a, b] = old.map((node) => node.of(counters));
     for (let i = 0; i < 20; i++) await a?.submit({ add: 1 }, { deadline: 30_000 });
@@ -72,12 +66,10 @@ describe.each([
 test('commands committed after a backup are restored too, if the nodes’ directories are given with it', async () => {
   const place = await directory();
   const counters = group('counters', multiPaxos(LOG), counter);
-  const network = new MemoryNetwork();
-  const nodes = await Promise.all(
-    cluster.nodes.map((self) =>
-      startNode({ self, cluster, name: 'shop' }, memoryTransport(network), fileStorage({ directory: join(place, self) }), counters),
-    ),
-  );
+  const nodes = await new RealTimeNodes({
+    name: 'shop',
+    parts: (self, network) => [memoryTransport(network), fileStorage({ directory: join(place, self) }), counters],
+  }).startAll();
   const [a] = nodes.map((node) => node.of(counters));
   const add = async (times: number): Promise<void> => {
     for (let i = 0; i < times; i++) await a?.submit({ add: 1 }, { deadline: 30_000 });

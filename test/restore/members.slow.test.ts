@@ -1,53 +1,39 @@
 import { join } from 'node:path';
-import {
-  backupCopy,
-  colocated,
-  group,
-  MemoryNetwork,
-  memoryTransport,
-  type RunningNode,
-  readData,
-  restoreNode,
-  startNode,
-} from '@synod/core';
+import { backupCopy, colocated, group, memoryTransport, readData, restoreNode } from '@synod/core';
 import type { DataCopy } from '@synod/core/storage';
 import { fastPaxos } from '@synod/fast-paxos';
 import { fileCopy, fileStorage } from '@synod/storage-file';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { cluster, counter } from '../support/counters.js';
 import { directory } from '../support/machine.js';
+import { RealTimeNodes } from '../support/real-time-nodes.js';
 
 test('after membership changes, only the directories of current members count as a quorum for a restore', async () => {
   const counters = group('counters', fastPaxos(), counter);
   const place = await directory();
-  const network = new MemoryNetwork();
-  const running = new Map<string, RunningNode>();
-  onTestFinished(async () => {
-    for (const node of running.values()) await node.stop();
+  const nodes = new RealTimeNodes({
+    name: 'shop',
+    parts: (self, network) => [memoryTransport(network), fileStorage({ directory: join(place, self) }), counters],
   });
-  const start = async (self: string, joins = false): Promise<void> => {
-    const options = { self, cluster, name: 'shop', ...(joins && { joins }) };
-    running.set(self, await startNode(options, memoryTransport(network), fileStorage({ directory: join(place, self) }), counters));
-  };
-  const stop = async (self: string): Promise<void> => {
-    await running.get(self)?.stop();
-    running.delete(self);
-  };
-  await Promise.all(['a', 'b', 'c'].map((node) => start(node)));
-  const a = running.get('a') as RunningNode;
+  await nodes.startAll();
+  const a = nodes.node('a');
   await a.of(counters).submit({ add: 1 }, { deadline: 30_000 });
-  await start('d', true);
+  await nodes.start('d');
   await a.members.change({ add: ['d'], remove: ['c'] });
-  await stop('c');
-  await start('e', true);
+  await nodes.stop('c');
+  await nodes.start('e');
   await a.members.change({ add: ['e'], remove: ['b'] });
-  await stop('b');
+  await nodes.stop('b');
   const pieces: Uint8Array[] = [];
   for await (const piece of a.backup()) pieces.push(piece);
-  for (let i = 0; i < 10; i++) await (running.get(i % 2 ? 'd' : 'e') as RunningNode).of(counters).submit({ add: 1 }, { deadline: 30_000 });
-  for (const node of ['a', 'd', 'e']) await stop(node);
+  for (let i = 0; i < 10; i++)
+    await nodes
+      .node(i % 2 ? 'd' : 'e')
+      .of(counters)
+      .submit({ add: 1 }, { deadline: 30_000 });
+  for (const node of ['a', 'd', 'e']) await nodes.stop(node);
 
-  const copiesOf = (nodes: string): readonly DataCopy[] => [...nodes].map((node) => fileCopy({ directory: join(place, node) }));
+  const copiesOf = (ids: string): readonly DataCopy[] => [...ids].map((node) => fileCopy({ directory: join(place, node) }));
   let made = 0;
   const restored = async (copies: readonly DataCopy[], among = cluster) => {
     const target = join(place, `new-${++made}`);

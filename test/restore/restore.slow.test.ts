@@ -3,25 +3,23 @@ import { join } from 'node:path';
 import {
   decorate,
   group,
-  MemoryNetwork,
   memoryTransport,
   multiPaxos,
   type ProtocolPart,
   type ReplicatesStateMachine,
   type Restored,
-  type RunningNode,
   readData,
   restoreNode,
-  startNode,
 } from '@synod/core';
 import type { DataCopy } from '@synod/core/storage';
 import { fastPaxos } from '@synod/fast-paxos';
 import { fileCopy, fileStorage } from '@synod/storage-file';
 import { levelCopy, levelStorage } from '@synod/storage-level';
 import { filter, firstValueFrom } from 'rxjs';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { cluster, counter } from '../support/counters.js';
 import { directory } from '../support/machine.js';
+import { RealTimeNodes } from '../support/real-time-nodes.js';
 
 const NODES = ['a', 'b', 'c'] as const;
 
@@ -36,34 +34,18 @@ const level: Kind = { storage: levelStorage, copy: levelCopy };
 const LOG = { snapshot: { slots: 8 }, tail: 2 };
 
 /** The nodes of one cluster, each with its own data directory on a real disk. */
-class Machines {
-  readonly #network = new MemoryNetwork();
-  readonly running = new Map<string, RunningNode>();
-
+class Machines extends RealTimeNodes {
   constructor(
     readonly name: string,
     readonly place: string,
-    private readonly kind: Kind,
+    kind: Kind,
     readonly counters = countersBy(multiPaxos(LOG)),
   ) {
-    onTestFinished(async () => {
-      for (const node of this.running.values()) await node.stop();
-    });
+    super({ name, parts: (self, network) => [memoryTransport(network), kind.storage({ directory: join(place, self) }), counters] });
   }
 
-  async start(...nodes: readonly string[]): Promise<void> {
-    await Promise.all(nodes.map((node) => this.startWith(node)));
-  }
-
-  async startWith(self: string, ...parts: readonly ReturnType<typeof decorate>[]): Promise<void> {
-    const storage = this.kind.storage({ directory: join(this.place, self) });
-    const options = { self, cluster, name: this.name };
-    this.running.set(self, await startNode(options, memoryTransport(this.#network), storage, this.counters, ...parts));
-  }
-
-  async stop(...nodes: readonly string[]): Promise<void> {
-    for (const node of nodes) await this.running.get(node)?.stop();
-    for (const node of nodes) this.running.delete(node);
+  async stopOneByOne(): Promise<void> {
+    for (const node of NODES) await this.stop(node);
   }
 
   async add(node: string, times: number): Promise<void> {
@@ -75,7 +57,7 @@ class Machines {
   }
 
   client(node: string) {
-    return (this.running.get(node) as RunningNode).of(this.counters);
+    return this.node(node).of(this.counters);
   }
 }
 
@@ -89,7 +71,7 @@ const neverVotes = decorate('acceptor', (actor) => (mailbox$, context) => {
 
 /** Stops, copies and restarts each node in turn, while the others keep serving. */
 const copiedOneByOne = async (machines: Machines): Promise<string[]> => {
-  await machines.start(...NODES);
+  await machines.startAll();
   await machines.add('a', 20);
   const copies: string[] = [];
   for (const [i, node] of NODES.entries()) {
@@ -100,7 +82,7 @@ const copiedOneByOne = async (machines: Machines): Promise<string[]> => {
     await machines.start(node);
     await machines.add(NODES[(i + 1) % 3] as string, 3);
   }
-  await machines.stop(...NODES);
+  await machines.stopOneByOne();
   return copies;
 };
 
@@ -132,7 +114,7 @@ describe.each([
     expect(restored.groups.get('counters')).toMatchObject({ isQuorum: true, missing: 0 });
 
     // The two empty nodes form the quorum, and must not start again at the first slot.
-    await Promise.all([next.start('b', 'c'), next.startWith('a', neverVotes)]);
+    await Promise.all([next.startAll(['b', 'c']), next.start('a', neverVotes)]);
     const total = await next.total('c');
     expect(total).toBeGreaterThanOrEqual(20);
     expect(total).toBeLessThanOrEqual(29);
@@ -147,12 +129,12 @@ describe('the data of one node', () => {
   test('can be read up to its last vote without starting the node, and is not modified', async () => {
     const place = await directory();
     const old = new Machines('shop', place, file);
-    await old.start(...NODES);
+    await old.startAll();
     await old.add('a', 20);
     await expect(readData(fileCopy({ directory: join(place, 'a') }), old.counters)).rejects.toMatchObject({ code: 'STORAGE_LOCKED' });
     const applied = (node: string): unknown => old.running.get(node)?.status().groups.counters?.applied;
-    await firstValueFrom((old.running.get('c') as RunningNode).status$.pipe(filter(() => applied('c') === applied('a'))));
-    await old.stop(...NODES);
+    await firstValueFrom(old.node('c').status$.pipe(filter(() => applied('c') === applied('a'))));
+    await old.stopOneByOne();
     const before = stateOf(join(place, 'c'));
     const data = await readData(fileCopy({ directory: join(place, 'c') }), old.counters);
     expect(data).toMatchObject({ cluster: 'shop', nodes: ['c'] });
@@ -164,16 +146,16 @@ describe('the data of one node', () => {
 
 test('commands that a node missed are on its disk soon after it restarts, as are later commands', async () => {
   const shop = new Machines('shop', await directory(), file, countersBy(multiPaxos()));
-  await shop.start(...NODES);
+  await shop.startAll();
   await shop.add('a', 5);
   await shop.stop('c');
   await shop.add('a', 5);
   const log = (node: string): Record<string, unknown> => shop.running.get(node)?.status().groups.counters ?? {};
   const missed = Number(log('a').applied);
   await shop.start('c');
-  await firstValueFrom((shop.running.get('c') as RunningNode).status$.pipe(filter(() => Number(log('c').snapshot) >= missed)));
+  await firstValueFrom(shop.node('c').status$.pipe(filter(() => Number(log('c').snapshot) >= missed)));
   await shop.add('c', 5);
-  await shop.stop(...NODES);
+  await shop.stopOneByOne();
   const data = await readData(fileCopy({ directory: join(shop.place, 'c') }), shop.counters);
   expect(data.extractOf(shop.counters)).toMatchObject({ missing: 0, leftOut: 0 });
   expect(data.queryOf(shop.counters)('total')).toBe(15);
@@ -188,9 +170,9 @@ describe('a restore', () => {
       new Machines('bank', join(place, 'bank'), file, counters),
     ];
     for (const machines of [shop, bank]) {
-      await machines.start(...NODES);
+      await machines.startAll();
       await machines.add('a', 3);
-      await machines.stop(...NODES);
+      await machines.stopOneByOne();
     }
     const copies = NODES.map((node) => fileCopy({ directory: join(shop.place, node) }));
     const target = join(place, 'target');
@@ -217,12 +199,12 @@ describe('a restore', () => {
   test('does not count nodes that had lost their data towards a quorum', async () => {
     const place = await directory();
     const machines = new Machines('shop', place, file);
-    await machines.start(...NODES);
+    await machines.startAll();
     await machines.add('a', 3);
-    await machines.stop(...NODES);
+    await machines.stopOneByOne();
     for (const lost of ['b', 'c']) rmSync(join(place, lost), { recursive: true });
-    await machines.start(...NODES);
-    await machines.stop(...NODES);
+    await machines.startAll();
+    await machines.stopOneByOne();
     const copies = NODES.map((node) => fileCopy({ directory: join(place, node) }));
     const target = file.storage({ directory: join(place, 'restored') });
     const { groups } = await restoreNode({ self: 'a', name: 'shop-2', cluster }, copies, target, machines.counters);
@@ -232,9 +214,9 @@ describe('a restore', () => {
   test('that was interrupted leaves data that a node refuses, and can be repeated', async () => {
     const place = await directory();
     const shop = new Machines('shop', join(place, 'shop'), file);
-    await shop.start(...NODES);
+    await shop.startAll();
     await shop.add('a', 3);
-    await shop.stop(...NODES);
+    await shop.stopOneByOne();
     const copies = NODES.map((node) => fileCopy({ directory: join(shop.place, node) }));
     const next = new Machines('shop-2', join(place, 'new'), file, shop.counters);
     const restore = (tell: (progress: object) => void) =>
@@ -245,7 +227,7 @@ describe('a restore', () => {
     await expect(restore(interrupt)).rejects.toThrow('the power failed');
     await expect(next.start('a')).rejects.toMatchObject({ code: 'HALF_RESTORED' });
     await restore(() => {});
-    await next.start(...NODES);
+    await next.startAll();
     expect(await next.total('b')).toBe(3);
   });
 });

@@ -5,6 +5,7 @@ import { sqlite, sqliteDatabase } from '@synod/sqlite';
 import { fileCopy, fileStorage } from '@synod/storage-file';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { directory } from '../support/machine.js';
+import { RealTimeNodes } from '../support/real-time-nodes.js';
 import { LONG_DEADLINE } from '../support/single-node.js';
 import { startOnDisk } from './cluster.js';
 import { buildDriver } from './driver.js';
@@ -35,11 +36,10 @@ test('after a majority is lost, a new cluster starts from a backup and accepts w
   const cluster = colocated(['a', 'b', 'c']);
   const storageOf = (self: string) => fileStorage({ directory: join(folder, self) });
   await restoreNode({ self: 'a', name: 'shop-2', cluster }, [backup], storageOf('a'), items.group);
-  const network = new MemoryNetwork();
-  const started = await Promise.all(
-    ['a', 'b', 'c'].map((self) => startNode({ self, name: 'shop-2', cluster }, memoryTransport(network), storageOf(self), items)),
-  );
-  onTestFinished(async () => void (await Promise.all(started.map((node) => node.stop()))));
+  const started = await new RealTimeNodes({
+    name: 'shop-2',
+    parts: (self, network) => [memoryTransport(network), storageOf(self), items],
+  }).startAll();
   const [, b, c] = started as [RunningNode, RunningNode, RunningNode];
   expect(await b.of(items).add('paper', LONG_DEADLINE)).toBe(3);
   expect(await c.of(items).names(undefined, LONG_DEADLINE)).toEqual(['pen', 'ink', 'paper']);

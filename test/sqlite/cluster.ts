@@ -1,10 +1,11 @@
 import { join } from 'node:path';
-import { colocated, MemoryNetwork, MemoryStorage, memoryTransport, type Node, type Part, type RunningNode, startNode } from '@synod/core';
+import { colocated, MemoryStorage, memoryTransport, type Node, type Part, type RunningNode } from '@synod/core';
 import type { SqlClient, SqliteDatabase } from '@synod/sqlite';
 import { fileStorage } from '@synod/storage-file';
 import { lastValueFrom } from 'rxjs';
 import { onTestFinished } from 'vitest';
 import { directory } from '../support/machine.js';
+import { RealTimeNodes } from '../support/real-time-nodes.js';
 import { LONG_DEADLINE } from '../support/single-node.js';
 import { VirtualCluster } from '../support/virtual-cluster.js';
 
@@ -36,13 +37,13 @@ export const virtualClients = async (database: SqliteDatabase, options?: Paramet
 };
 
 /** Starts three nodes with file storage in real time, for tests that await the disk, a worker thread or a third-party library. */
-export const startOnDisk = async (database: Part) => {
-  const [network, folder, cluster] = [new MemoryNetwork(), await directory(), colocated(['a', 'b', 'c'])];
-  const start = (self: string) =>
-    startNode({ self, cluster }, memoryTransport(network), fileStorage({ directory: join(folder, self) }), database);
-  const nodes: Three<RunningNode> = await Promise.all([start('a'), start('b'), start('c')]);
-  onTestFinished(async () => void (await Promise.all(nodes.map((node) => node.stop()))));
-  return nodes;
+export const startOnDisk = async (database: Part): Promise<Three<RunningNode>> => {
+  const folder = await directory();
+  const nodes = new RealTimeNodes({
+    parts: (self, network) => [memoryTransport(network), fileStorage({ directory: join(folder, self) }), database],
+  });
+  await nodes.startAll();
+  return [nodes.node('a'), nodes.node('b'), nodes.node('c')];
 };
 
 export const clientsOf = (database: SqliteDatabase, [a, b, c]: Three<Node>): Three<SqlClient> => [

@@ -1,16 +1,17 @@
 import { closeSync, openSync, readdirSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
-import { colocated, logger, MemoryNetwork, memoryTransport, type RunningNode, silentLogger, startNode } from '@synod/core';
+import { logger, memoryTransport, silentLogger } from '@synod/core';
 import { encrypted } from '@synod/encryption';
 import { sqliteDatabase } from '@synod/sqlite';
 import { fileStorage } from '@synod/storage-file';
-import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { beforeAll, describe, expect, test } from 'vitest';
 import { DatabaseRepair } from '../../packages/sqlite/dist/database-repair.js';
 import { DirectoryStore } from '../../packages/sqlite/dist/directory-store.js';
 import { connect } from '../../packages/sqlite/dist/load-driver.js';
 import { BARRIER } from '../../packages/sqlite/dist/statements/entry.js';
 import { LocalReplica } from '../../packages/sqlite/dist/statements/local-replica.js';
 import { directory } from '../support/machine.js';
+import { RealTimeNodes } from '../support/real-time-nodes.js';
 import { LONG_DEADLINE } from '../support/single-node.js';
 import { runUntilRepaired, virtualClients } from './cluster.js';
 import { buildDriver } from './driver.js';
@@ -26,20 +27,19 @@ const SCHEMA = [
 ];
 
 const start = async ({ compareInterval = 3_600_000, isEncrypted = false } = {}) => {
-  const [root, network] = [await directory(), new MemoryNetwork()];
+  const root = await directory();
   const database = sqliteDatabase({ settings: { compareInterval } });
-  const nodes = new Map<string, RunningNode>();
   const logged: string[] = [];
-  const run = async (self: string): Promise<void> => {
-    const files = fileStorage({ directory: join(root, self) });
-    const storage = isEncrypted ? encrypted(files, { current: 'k', keys: { k: Buffer.alloc(32, 7) } }) : files;
-    const log = (message: string): void => void logged.push(`${self}: ${message}`);
-    const logs = logger({ ...silentLogger, warn: log, error: log });
-    nodes.set(self, await startNode({ self, cluster: colocated(IDS) }, memoryTransport(network), storage, database, logs));
-  };
-  await Promise.all(IDS.map(run));
-  onTestFinished(async () => void (await Promise.all([...nodes.values()].map((node) => node.stop()))));
-  const nodeOf = (id: string): RunningNode => nodes.get(id) as RunningNode;
+  const nodes = new RealTimeNodes({
+    parts: (self, network) => {
+      const files = fileStorage({ directory: join(root, self) });
+      const storage = isEncrypted ? encrypted(files, { current: 'k', keys: { k: Buffer.alloc(32, 7) } }) : files;
+      const log = (message: string): void => void logged.push(`${self}: ${message}`);
+      return [memoryTransport(network), storage, database, logger({ ...silentLogger, warn: log, error: log })];
+    },
+  });
+  await nodes.startAll();
+  const nodeOf = (id: string) => nodes.node(id);
   const at = (id: string) => nodeOf(id).of(database);
   const values = async (id: string, sql: string) =>
     (await at(id).execute(sql, [], LONG_DEADLINE)).rows.flatMap((row) => Object.values(row));
@@ -48,7 +48,7 @@ const start = async ({ compareInterval = 3_600_000, isEncrypted = false } = {}) 
   return {
     at,
     nodeOf,
-    run,
+    run: (id: string) => nodes.start(id),
     values,
     folder,
     /** Changes the database of `c` directly, bypassing the log. */

@@ -5,6 +5,7 @@ import { sqlite } from '@synod/sqlite';
 import { fileStorage } from '@synod/storage-file';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { directory } from '../support/machine.js';
+import { RealTimeNodes } from '../support/real-time-nodes.js';
 import { LONG_DEADLINE } from '../support/single-node.js';
 import { buildDriver } from './driver.js';
 
@@ -54,12 +55,11 @@ test('a start that fails on a corrupt checkpoint keeps the database, which is co
 test('nodes that have all lost their database report it in their status, and recover once one file is restored', async () => {
   const [folder, ids] = [await directory(), ['a', 'b', 'c']];
   const startAll = async () => {
-    const network = new MemoryNetwork();
-    const start = (self: string) =>
-      startNode({ self, cluster: colocated(ids) }, memoryTransport(network), fileStorage({ directory: join(folder, self) }), items);
-    const nodes = await Promise.all(ids.map(start));
-    const stop = async () => void (await Promise.all(nodes.map((node) => node.stop())));
-    onTestFinished(stop);
+    const started = new RealTimeNodes({
+      parts: (self, network) => [memoryTransport(network), fileStorage({ directory: join(folder, self) }), items],
+    });
+    const nodes = await started.startAll();
+    const stop = () => started.stopAll();
     const counts = () => Promise.all(nodes.map((node) => node.of(items).count(undefined, LONG_DEADLINE)));
     return { nodes, stop, counts, catchingUp: () => nodes.map((node) => node.status().groups.sqlite?.catchingUp) };
   };

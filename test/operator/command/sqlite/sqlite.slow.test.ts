@@ -3,17 +3,18 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
-import { colocated, MemoryNetwork, memoryTransport, type RunningNode, startNode } from '@synod/core';
+import { memoryTransport, type RunningNode } from '@synod/core';
 import { encrypted, encryptedStream } from '@synod/encryption';
 import { operator } from '@synod/operator';
 import { sqlite, sqliteDatabase } from '@synod/sqlite';
 import { fileStorage } from '@synod/storage-file';
 import type { ContainerModule } from 'inversify';
-import { beforeAll, expect, onTestFinished, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { run } from '../../../../packages/operator/src/command/run-cli.js';
 import { connect } from '../../../../packages/sqlite/dist/load-driver.js';
 import { buildDriver } from '../../../sqlite/driver.js';
 import { directory } from '../../../support/machine.js';
+import { RealTimeNodes } from '../../../support/real-time-nodes.js';
 import { LONG_DEADLINE } from '../../../support/single-node.js';
 
 beforeAll(buildDriver);
@@ -38,18 +39,17 @@ interface Call {
 
 /** Starts nodes with operator ports, and returns a function that runs `synod sqlite …` against them. */
 const cluster = async ({ ids = ['a'], parts = [], isEncrypted = false, hasToken = true }: Setup = {}) => {
-  const [network, folder] = [new MemoryNetwork(), await directory()];
+  const folder = await directory();
   const urls: string[] = [];
-  const nodes = await Promise.all(
-    ids.map((self) => {
+  const nodes = new RealTimeNodes({
+    ids,
+    parts: (self, network) => {
       const storage = fileStorage({ directory: join(folder, self) });
       const port = operator({ listen: '127.0.0.1:0', listening: (url) => void urls.push(url), ...(hasToken && { token: TOKEN }) });
-      const shared = [memoryTransport(network), isEncrypted ? encrypted(storage, keys) : storage, shop, port];
-      return startNode({ self, cluster: colocated(ids) }, ...shared, ...parts);
-    }),
-  );
-  onTestFinished(async () => void (await Promise.all(nodes.map((node) => node.stop()))));
-  const node = nodes.at(-1) as RunningNode;
+      return [memoryTransport(network), isEncrypted ? encrypted(storage, keys) : storage, shop, port, ...parts];
+    },
+  });
+  const node = (await nodes.startAll()).at(-1) as RunningNode;
   await node.of(shop).execute('SELECT 1', [], LONG_DEADLINE);
   const synod = async (args: readonly string[], { input = '', isTTY = false, env = {} }: Call = {}) => {
     const [out, errors]: [string[], string[]] = [[], []];
