@@ -55,12 +55,12 @@ const runStream = (subject: Subject<unknown>, seed: number, reads: number) => {
       return subject.group(life);
     },
     workload: listWorkload(reads) as Subject<unknown>['workload'],
-    coverage: [spared, received('learner', 'batchTimer'), received('leader', 'replicaAwaited')],
+    coverage: [spared, received('learner', 'batchTimer'), received('leader', 'lagPermit'), received('leader', 'replicaAwaited')],
   });
 };
 
 test.each([
-  ['three nodes', () => listOn(colocated(nodesOf(3)), SETTINGS), 0, [spared.name, 'batchTimer']],
+  ['three nodes', () => listOn(colocated(nodesOf(3)), SETTINGS), 0, [spared.name, 'batchTimer', 'lagPermit']],
   ['five nodes and rare reads', () => listOn(colocated(nodesOf(5)), SETTINGS), 3, [spared.name, 'batchTimer', 'replicaAwaited']],
   ['changing members', () => changingListOn(colocated(nodesOf(3)), majority, SETTINGS), 0, [spared.name, 'batchTimer']],
   ['Fast Paxos', () => fastListOn(colocated(nodesOf(3))), 0, []],

@@ -26,8 +26,8 @@ const FIRST_FORMAT = {
   checksumRequests: 10,
   /** A replica takes the initial state of a value from the log, and restores a snapshot without `initial`. */
   recordedInitialState: 10,
-  /** A learner sends, and a leader handles, `replicaAwaited`. */
-  awaitedReports: 10,
+  /** A leader accepts `lagPermit` and `replicaAwaited`. */
+  lagPermits: 10,
 } as const;
 
 export type PeerCapability = keyof typeof FIRST_FORMAT;

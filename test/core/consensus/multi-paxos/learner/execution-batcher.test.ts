@@ -2,6 +2,7 @@ import { group, multiPaxos, type StateMachine, stateMachine, type Tracing, traci
 import { always, calm } from '@synod/core/simulation';
 import { describe, expect, test } from 'vitest';
 import { ExecutionBatcher } from '../../../../../packages/core/src/consensus/multi-paxos/learner/execution-batcher.js';
+import { LAG_PERMIT_INTERVAL_MS } from '../../../../../packages/core/src/consensus/multi-paxos/stream-limits.js';
 import { type Entry, EntryType } from '../../../../../packages/core/src/replication/log/entry.js';
 import { VirtualCluster } from '../../../../support/virtual-cluster.js';
 import { entryOf } from '../../fixtures.js';
@@ -151,6 +152,19 @@ describe('during a sustained stream of lone commands,', () => {
     expect(lags[1 - at]).toBeGreaterThan(2);
   });
 
+  test.each([0, 1])('follower %i keeps up with bursts of commands once it is observed', async (at) => {
+    const { cluster, followers, observed, stream } = start();
+    const burst = async (): Promise<number> => {
+      cluster.run(200);
+      return (await stream(20))[at]!;
+    };
+    await stream(2 * STREAM_COMMANDS);
+    for (let i = 0; i < 15; i++) await burst();
+    observed.add(followers[at]!);
+    await burst();
+    expect([await burst(), await burst()]).toEqual([1, 1]);
+  });
+
   test.each([0, 1])('follower %i keeps up while a change feed waits there', async (at) => {
     const { cluster, followers, clientAt, stream } = start();
     await stream();
@@ -187,13 +201,17 @@ describe('a batcher in a sustained stream', () => {
   type Arguments = ConstructorParameters<typeof ExecutionBatcher>;
 
   /** Returns a batcher on node a that has just deferred one slot. Executing a batch takes `batchMs`. */
-  const streaming = (batchMs = 0) => {
+  const streaming = (batchMs = 0, format = 10) => {
     const clock = { now: 0 };
-    const replica = { next: 0, format: 10, changes: {}, verification: undefined as unknown };
+    const sent: string[] = [];
+    const replica = { next: 0, format, changes: {}, verification: undefined as unknown };
     const batcher = new ExecutionBatcher(
-      { self: { node: 'a' }, now: () => clock.now } as Arguments[0],
-      { startTimer: () => {} } as unknown as Arguments[1],
-      { mayLead: [] },
+      { self: { node: 'a' }, now: () => clock.now, address: (_: string, node: string) => ({ node }) } as Arguments[0],
+      {
+        startTimer: () => {},
+        send: ({ node }: { node: string }, { kind }: { kind: string }) => sent.push(`${kind} to ${node}`),
+      } as unknown as Arguments[1],
+      { mayLead: ['a', 'b'] },
       replica as Arguments[3],
       {
         execute: (first, entries) => {
@@ -204,7 +222,7 @@ describe('a batcher in a sustained stream', () => {
       },
     );
     while (!batcher.defers(replica.next, [entryOf('x')])) replica.next++;
-    return { batcher, clock, replica };
+    return { batcher, clock, replica, sent };
   };
 
   test.each<[string, number, Partial<Entry>, boolean]>([
@@ -216,6 +234,27 @@ describe('a batcher in a sustained stream', () => {
   ])('is offered %s', (_, offset, fields, isDeferred) => {
     const { batcher, replica } = streaming();
     expect(batcher.defers(replica.next + offset, [{ ...entryOf('x'), ...fields }])).toBe(isDeferred);
+  });
+
+  test('renews its permit periodically, and revokes it once when the replica is awaited', () => {
+    const { batcher, clock, replica, sent } = streaming();
+    for (; clock.now <= LAG_PERMIT_INTERVAL_MS; clock.now++) batcher.defers(replica.next, [entryOf('x')]);
+    batcher.markAwaited();
+    batcher.markAwaited();
+    batcher.defers(replica.next, [entryOf('x')]);
+    expect(sent).toEqual(['lagPermit to b', 'lagPermit to b', 'replicaAwaited to b']);
+  });
+
+  test('revokes its permit even if the slot that finds the replica awaited is late', () => {
+    const { batcher, clock, replica, sent } = streaming();
+    clock.now += 100;
+    replica.verification = {};
+    batcher.defers(replica.next + 1, [entryOf('x')]);
+    expect(sent.at(-1)).toBe('replicaAwaited to b');
+  });
+
+  test('sends no permit in a log that older releases may lead', () => {
+    expect(streaming(0, 9).sent).toEqual([]);
   });
 
   test('defers nothing under write verification', () => {

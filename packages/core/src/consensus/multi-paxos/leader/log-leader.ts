@@ -13,6 +13,7 @@ import type {
   ChangeMembers,
   HeartbeatAck,
   JoinAnnouncement,
+  LagPermit,
   LeaderClock,
   LeaderHeartbeat as LeadingMessage,
   LearnerState,
@@ -256,6 +257,10 @@ export class LogLeader {
 
   spareTimer(): void {
     this.#activeLeader?.phase2.spareTimer?.();
+  }
+
+  lagPermit(_: LagPermit, { node }: Address): void {
+    this.#activeLeader?.phase2.onLagPermit?.(node);
   }
 
   replicaAwaited(_: ReplicaAwaited, { node }: Address): void {

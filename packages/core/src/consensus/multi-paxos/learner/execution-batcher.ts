@@ -3,13 +3,11 @@ import type { Effects } from '../../../actor/effect.js';
 import { impliesCapability } from '../../../replication/legacy/peer-capabilities.js';
 import { type Entry, EntryType } from '../../../replication/log/entry.js';
 import type { Replica } from '../../../replication/replica.js';
-import { AWAITED_REPORT_INTERVAL_MS, MIN_DEFERRED_PROPOSAL_BYTES } from '../leader/phase-2/spare-acceptors.js';
 import type { MembershipView } from '../members/membership-view.js';
 import type { MultiPaxosMessage } from '../messages.js';
-import { StreamDetector } from '../stream-detector.js';
+import { LAG_PERMIT_INTERVAL_MS, LAG_PERMIT_TTL_MS, MIN_DEFERRED_PROPOSAL_BYTES } from '../stream-limits.js';
+import { StreamDetector } from './stream-detector.js';
 
-/** Fewer than the leader needs before it delays proposals to spare acceptors, so that a `ReplicaAwaited` report arrives in time. */
-const MIN_STREAM_SLOTS = 104;
 const MAX_BATCH_SLOTS = 16;
 const MAX_DELAY_MS = 40;
 /** Time in ms for which a replica counts as awaited after something has waited for it. It is long, so that even rare reads stay fast. */
@@ -29,10 +27,11 @@ interface ExecutionBatcherHost {
 
 /**
  * Batches a learner's work during a sustained stream of small commands, while nothing on its node waits for the replica. A follower
- * executes several slots at a time. The leader's learner, which replies, executes each slot at once and batches only its checks.
+ * executes several slots at a time, and permits the leader to delay its proposals. The leader's learner, which replies, executes each slot
+ * at once and batches only its checks.
  */
 export class ExecutionBatcher {
-  readonly #stream = new StreamDetector(MIN_STREAM_SLOTS);
+  readonly #stream = new StreamDetector();
   /** The chosen entries whose execution is deferred, from slot `#first` on. */
   #deferred: Entry[] = [];
   #first = 0;
@@ -40,7 +39,8 @@ export class ExecutionBatcher {
   #unchecked = 0;
   #isTimerRunning = false;
   #awaitedUntil = Number.NEGATIVE_INFINITY;
-  #reportedAt = Number.NEGATIVE_INFINITY;
+  /** When the last `LagPermit` was sent, unless it has been revoked. */
+  #permittedAt = Number.NEGATIVE_INFINITY;
   #pausedUntil = Number.NEGATIVE_INFINITY;
 
   constructor(
@@ -53,7 +53,10 @@ export class ExecutionBatcher {
 
   /** Takes the newest chosen entries to execute them later. Returns false if the caller must execute them now, after `flush`. */
   defers(first: number, entries: readonly Entry[]): boolean {
-    if (!this.#mayBatch(entries) || (entries[0] as Entry).learner === this.context.self.node) return false;
+    const now = this.context.now();
+    if (!this.#isUnawaitedStream(now, entries.length)) return false;
+    this.#renewPermit(now);
+    if (!this.#isBatchable(now, entries) || (entries[0] as Entry).learner === this.context.self.node) return false;
     if (this.#deferred.length === 0) this.#first = this.replica.next;
     if (first !== this.#first + this.#deferred.length) return false;
     if (this.#deferred.push(entries[0] as Entry) >= MAX_BATCH_SLOTS) this.flush();
@@ -63,7 +66,8 @@ export class ExecutionBatcher {
 
   /** Returns true if the checks after `entries`, which have just been executed, may wait for later slots or the timer. */
   defersChecks(entries: readonly Entry[]): boolean {
-    if (this.#mayBatch(entries) && ++this.#unchecked < MAX_BATCH_SLOTS) {
+    const now = this.context.now();
+    if (this.#isUnawaitedStream(now, entries.length) && this.#isBatchable(now, entries) && ++this.#unchecked < MAX_BATCH_SLOTS) {
       this.#startTimer();
       return true;
     }
@@ -73,9 +77,7 @@ export class ExecutionBatcher {
 
   /** Executes the deferred entries, and stops batching for a while, because something waits for the replica. */
   markAwaited(): void {
-    const now = this.context.now();
-    this.#awaitedUntil = now + AWAITED_MS;
-    if (this.#stream.isSustained(now)) this.#reportAwaited(now);
+    this.#stopBatching(this.context.now());
     this.flush();
   }
 
@@ -98,26 +100,42 @@ export class ExecutionBatcher {
     this.host.check();
   }
 
-  /** Records new entries. Returns true if they are one small batch of commands in a sustained stream, and nothing waits for the replica. */
-  #mayBatch(entries: readonly Entry[]): boolean {
-    const now = this.context.now();
-    if (!this.#stream.record(now, entries.length)) return false;
+  /** Records new slots. Returns true if they belong to a sustained stream, and nothing waits for the replica. */
+  #isUnawaitedStream(now: number, slots: number): boolean {
+    const isStream = this.#stream.record(now, slots);
+    if (!isStream && !this.#hasPermitted(now)) return false;
     const { replica } = this;
-    if (replica.changes.hasWaitingReader || replica.verification !== undefined || replica.isObserved) this.#awaitedUntil = now + AWAITED_MS;
-    if (now < this.#awaitedUntil) {
-      this.#reportAwaited(now);
-      return false;
-    }
+    if (replica.changes.hasWaitingReader || replica.verification !== undefined || replica.isObserved) this.#stopBatching(now);
+    return isStream && now >= this.#awaitedUntil;
+  }
+
+  /** Returns true if `entries` are one small batch of commands, and batching is not paused. */
+  #isBatchable(now: number, entries: readonly Entry[]): boolean {
     if (entries.length !== 1 || now < this.#pausedUntil) return false;
     const { type, payload } = entries[0] as Entry;
     return type === EntryType.Batch && payload.length < MIN_DEFERRED_PROPOSAL_BYTES;
   }
 
-  #reportAwaited(now: number): void {
-    if (now - this.#reportedAt < AWAITED_REPORT_INTERVAL_MS || !impliesCapability(this.replica.format, 'awaitedReports')) return;
-    this.#reportedAt = now;
+  #hasPermitted(now: number): boolean {
+    return now - this.#permittedAt < LAG_PERMIT_TTL_MS;
+  }
+
+  #renewPermit(now: number): void {
+    if (now - this.#permittedAt < LAG_PERMIT_INTERVAL_MS || !impliesCapability(this.replica.format, 'lagPermits')) return;
+    this.#permittedAt = now;
+    this.#sendToLeaders({ kind: 'lagPermit' });
+  }
+
+  #stopBatching(now: number): void {
+    this.#awaitedUntil = now + AWAITED_MS;
+    if (!this.#hasPermitted(now)) return;
+    this.#permittedAt = Number.NEGATIVE_INFINITY;
+    this.#sendToLeaders({ kind: 'replicaAwaited' });
+  }
+
+  #sendToLeaders(message: MultiPaxosMessage): void {
     for (const node of this.roster.mayLead)
-      if (node !== this.context.self.node) this.effects.send(this.context.address('leader', node), { kind: 'replicaAwaited' });
+      if (node !== this.context.self.node) this.effects.send(this.context.address('leader', node), message);
   }
 
   #startTimer(): void {

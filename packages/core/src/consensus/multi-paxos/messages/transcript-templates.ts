@@ -178,6 +178,7 @@ export const multiPaxosPhrases: Phrasebook = {
       'timeReckoned',
       'reignIs',
       'wantsTick',
+      'lagPermit',
       'replicaAwaited',
     ],
     events: ['propose', 'record', 'send batch', 'ask outcome'],

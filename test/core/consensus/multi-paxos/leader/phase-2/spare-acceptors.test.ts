@@ -4,6 +4,7 @@ import type { Phase2Context } from '../../../../../../packages/core/src/consensu
 import { SpareAcceptors } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/spare-acceptors.js';
 import { MESSAGE_CHUNK_BYTES } from '../../../../../../packages/core/src/consensus/multi-paxos/message-size-limits.js';
 import { placementOf } from '../../../../../../packages/core/src/consensus/multi-paxos/role-placement.js';
+import { LAG_PERMIT_TTL_MS, MAX_STREAM_GAP_MS } from '../../../../../../packages/core/src/consensus/multi-paxos/stream-limits.js';
 import { entryOf } from '../../../fixtures.js';
 import { ScriptedCluster } from '../../../scripted-cluster.js';
 import type { Link } from '../../../wire.js';
@@ -21,10 +22,9 @@ const busy = (nodes: string[] = ['A', 'B', 'C']): ScriptedCluster => {
 type Sent = readonly [nodes: readonly string[], first: number, entries: number];
 
 /** Returns the spare acceptors of a leader on `node`, where A, B and C vote. `votes` names the voters of every unchosen slot. */
-const spareOf = (node: string, sent: Sent[] = [], votes: string | undefined = undefined, format = 10): SpareAcceptors => {
+const spareOf = (node: string, sent: Sent[] = [], votes: string | undefined = undefined): SpareAcceptors => {
   const leader = {
     context: { self: { node }, now: () => 0 },
-    format: () => format,
     options: { retry: 300 },
     effects: { startTimer: () => {}, stopTimer: () => {} },
     placement: placementOf(colocated(['A', 'B', 'C'])),
@@ -168,34 +168,53 @@ describe('a spare acceptor, which no quorum needs,', () => {
     expect(spare.selectRecipients(2, [entryOf('z')], 1, false)).toEqual(asked);
   });
 
-  test('in a sustained stream of lone proposals is the acceptor that votes last, unless its replica is awaited', () => {
+  /** Returns a leader on A that has measured C to vote faster than B. `propose` returns the recipients of a lone proposal. */
+  const streaming = (...permitted: readonly string[]) => {
     const sent: Sent[] = [];
     const spare = spareOf('A', sent, 'AC');
     spare.reselectIfDue(0, new Set('ABC'));
-    const propose = (slot: number): string => {
-      const recipients = spare.selectRecipients(slot, [entryOf('x')], 0, true).join('');
+    let slot = 0;
+    const propose = (now = 0, fields: { learner?: string } = {}): string => {
+      const recipients = spare.selectRecipients(slot++, [{ ...entryOf('x'), ...fields }], now, true).join('');
       spare.onVotes();
       return recipients;
     };
-    expect(Array.from({ length: 131 }, (_, slot) => propose(slot))).toEqual([...Array(129).fill('ABC'), 'AC', 'AC']);
+    for (const node of permitted) spare.onLagPermit(node);
+    expect([propose(), propose()]).toEqual(['ABC', 'ABC']);
+    return { spare, sent, propose };
+  };
+
+  test.each([
+    [[], 'ABC'],
+    [['C'], 'ABC'],
+    [['B'], 'AC'],
+  ])('receives lone proposals later only with its own permit: with permits from %j, they go to %s', (permitted, recipients) => {
+    expect(streaming(...permitted).propose()).toBe(recipients);
+  });
+
+  test('receives the delayed lone proposals, and all later ones, at once when its replica is awaited', () => {
+    const { spare, sent, propose } = streaming('B', 'C');
+    propose();
     spare.onReplicaAwaited('C');
-    expect([propose(131), sent]).toEqual(['AC', []]);
+    expect([propose(), sent]).toEqual(['AC', []]);
     spare.onReplicaAwaited('B');
-    expect([propose(132), sent]).toEqual(['ABC', [[['B'], 129, 3]]]);
+    expect([sent, propose()]).toEqual([[[['B'], 2, 2]], 'ABC']);
+  });
+
+  test('receives lone proposals at once when its permit has expired', () => {
+    const { propose } = streaming('B');
+    propose(LAG_PERMIT_TTL_MS - 2);
+    expect([propose(LAG_PERMIT_TTL_MS - 1), propose(LAG_PERMIT_TTL_MS)]).toEqual(['AC', 'ABC']);
+  });
+
+  test('receives a lone proposal at once after a gap in the stream', () => {
+    const { propose } = streaming('B');
+    expect([propose(MAX_STREAM_GAP_MS), propose(2 * MAX_STREAM_GAP_MS + 1)]).toEqual(['AC', 'ABC']);
   });
 
   test('receives a lone proposal of a stream at once if its learner must reply', () => {
-    const spare = spareOf('A', [], 'AB');
-    spare.reselectIfDue(0, new Set('ABC'));
-    for (let slot = 0; slot < 200; slot++) spare.selectRecipients(slot, [entryOf('x')], 0, true);
-    const recipients = ['B', 'C'].map((learner, i) => spare.selectRecipients(200 + i, [{ ...entryOf('x'), learner }], 0, true).join(''));
-    expect(recipients).toEqual(['AB', 'ABC']);
-  });
-
-  test('receives every lone proposal at once in a log whose older nodes would not report a waiting read', () => {
-    const spare = spareOf('A', [], 'AB', 9);
-    spare.reselectIfDue(0, new Set('ABC'));
-    for (let slot = 0; slot < 200; slot++) expect(spare.selectRecipients(slot, [entryOf('x')], 0, true)).toHaveLength(3);
+    const { propose } = streaming('B', 'C');
+    expect(['C', 'B'].map((learner) => propose(0, { learner }))).toEqual(['AC', 'ABC']);
   });
 
   test('is not promoted for voting on a proposal that it received without delay', () => {

@@ -48,6 +48,8 @@ export interface Phase2 {
   readonly undecided?: readonly Request[];
   /** Timer handler: sends the proposals that were held back for the spare acceptors, those not needed for a quorum. */
   spareTimer?(): void;
+  /** Handles the permission to hold back a lone caller's proposals for `node`. */
+  onLagPermit?(node: string): void;
   /** Records that something on `node` waits for its replica, so that proposals should not be held back for it. */
   onReplicaAwaited?(node: string): void;
   /** Called when the leader steps down. */
@@ -155,6 +157,10 @@ export class Proposals implements Phase2 {
 
   spareTimer(): void {
     this.#spare?.onTimer();
+  }
+
+  onLagPermit(node: string): void {
+    this.#spare?.onLagPermit(node);
   }
 
   onReplicaAwaited(node: string): void {

@@ -1,18 +1,10 @@
-import { impliesCapability } from '../../../../replication/legacy/peer-capabilities.js';
 import { type Entry, sizeOfEntry } from '../../../../replication/log/entry.js';
 import { MESSAGE_CHUNK_BYTES } from '../../message-size-limits.js';
-import { MAX_STREAM_PAUSE_MS, StreamDetector } from '../../stream-detector.js';
+import { LAG_PERMIT_TTL_MS, MAX_STREAM_GAP_MS, MIN_DEFERRED_PROPOSAL_BYTES } from '../../stream-limits.js';
 import type { Phase2Context } from './phase-2-context.js';
 
 /** Time in ms for which proposals are held back and batched for the spare acceptors, those not needed for a quorum. */
 const SPARE_LINGER_MS = 5;
-/**
- * A single proposal below this size in bytes, with no other in flight, counts as a lone caller's. A larger one batches many callers, so
- * acceptors that are not needed for a quorum may get it later.
- */
-export const MIN_DEFERRED_PROPOSAL_BYTES = 1024;
-/** The number of lone proposals in close succession after which they are held back too. */
-const MIN_STREAM_PROPOSALS = 128;
 /** Lone proposals restart the linger time until this many are held back. */
 const MAX_LINGER_RESTARTS = 8;
 /**
@@ -20,10 +12,6 @@ const MAX_LINGER_RESTARTS = 8;
  * its learner starts to fetch them.
  */
 const MAX_LINGER_RETRY_FRACTION = 1 / 15;
-/** Interval in ms at which a learner repeats `ReplicaAwaited` during a stream. */
-export const AWAITED_REPORT_INTERVAL_MS = 250;
-/** Time in ms for which such a report is valid. It outlasts a pause, in which the learner does not repeat it. */
-const AWAITED_REPORT_TTL_MS = MAX_STREAM_PAUSE_MS + 4 * AWAITED_REPORT_INTERVAL_MS;
 /** Interval in ms after which acceptors that were too slow are tried again. */
 const SLOW_ACCEPTOR_RETRY_MS = 1000;
 
@@ -36,8 +24,8 @@ type Send = (nodes: readonly string[], first: number, entries: readonly Entry[])
  *
  * If the quorum has not voted by then, the spares stand in for it, and the acceptors that vote first become the new quorum.
  *
- * A lone caller's proposal goes to all acceptors, so that it waits only for the fastest quorum. In a sustained stream of such proposals,
- * that quorum is measured and then gets them first, unless something on a spare's node waits for its replica.
+ * A lone caller's proposal goes to all acceptors, so that it waits only for the fastest quorum. Only while the learners on the spares' nodes
+ * permit it (`LagPermit`), that quorum is measured and then gets such proposals first.
  */
 export class SpareAcceptors {
   /** The acceptors that get every proposal immediately. All of them, until it is known which ones reply. */
@@ -59,14 +47,16 @@ export class SpareAcceptors {
    * those faster acceptors get new proposals first.
    */
   #fastestVoters: ReadonlySet<string> | undefined;
-  readonly #loneStream = new StreamDetector(MIN_STREAM_PROPOSALS);
+  #loneProposedAt = Number.NEGATIVE_INFINITY;
+  /** The time in ms between the last two lone proposals. */
+  #loneGapMs = 0;
   /** True if a lone proposal has measured which quorum is the fastest, since the last periodic selection. */
   #isMeasured = false;
-  /** For each acceptor's node, until when something waits for its replica. */
-  readonly #awaitedUntil = new Map<string, number>();
+  /** For each node, when its `LagPermit` expires. */
+  readonly #permits = new Map<string, number>();
 
   constructor(
-    private readonly leader: Pick<Phase2Context, 'context' | 'effects' | 'placement' | 'options' | 'format'>,
+    private readonly leader: Pick<Phase2Context, 'context' | 'effects' | 'placement' | 'options'>,
     /** Sends the held-back proposals to the acceptors outside the selected quorum. */
     private readonly send: Send,
     /** Returns the acceptors that have voted in a slot so far, or undefined if it is chosen. */
@@ -107,7 +97,7 @@ export class SpareAcceptors {
 
   /** Twice the time that the last lone command took, so that the timer fires only if the quorum is unusually slow. */
   get #loneLingerMs(): number {
-    return Math.max(SPARE_LINGER_MS, Math.min(2 * this.#loneStream.gapMs, MAX_LINGER_RETRY_FRACTION * this.leader.options.retry));
+    return Math.max(SPARE_LINGER_MS, Math.min(2 * this.#loneGapMs, MAX_LINGER_RETRY_FRACTION * this.leader.options.retry));
   }
 
   #mayRestartLinger(now: number): boolean {
@@ -116,20 +106,23 @@ export class SpareAcceptors {
 
   /** Records a lone proposal in `slot`, and returns true if it may be held back for the spares. */
   #mayHoldLone(slot: number, { learner }: Entry, now: number): boolean {
-    if (!this.#loneStream.record(now, 1) || !impliesCapability(this.leader.format?.() ?? 1, 'awaitedReports')) return false;
+    this.#loneGapMs = now - this.#loneProposedAt;
+    this.#loneProposedAt = now;
+    if (this.#loneGapMs > MAX_STREAM_GAP_MS || this.#permits.size === 0) return false;
     // The caller waits for the replica of the node that the entry names as `learner`.
-    if (this.#isMeasured) return this.#spare.every((node) => node !== learner && now >= (this.#awaitedUntil.get(node) ?? now));
+    if (this.#isMeasured) return this.#spare.every((node) => node !== learner && now < (this.#permits.get(node) ?? now));
     this.#isMeasured = true;
     this.#fastestVoters = this.votesIn(slot);
     return false;
   }
 
-  /** Records that something on `node`, such as a read, waits for its replica, which must therefore not lag behind a lone caller. */
+  onLagPermit(node: string): void {
+    this.#permits.set(node, this.leader.context.now() + LAG_PERMIT_TTL_MS);
+  }
+
+  /** Revokes the permit of `node`, because something there, such as a read, waits for its replica. */
   onReplicaAwaited(node: string): void {
-    if (!this.leader.placement.acceptors.includes(node)) return;
-    const now = this.leader.context.now();
-    this.#awaitedUntil.set(node, now + AWAITED_REPORT_TTL_MS);
-    if (this.#spare.includes(node) && this.#loneStream.isSustained(now)) this.flush();
+    if (this.#permits.delete(node) && this.#spare.includes(node)) this.flush();
   }
 
   /**
@@ -166,12 +159,13 @@ export class SpareAcceptors {
   reselectIfDue(now: number, alive: ReadonlySet<string>): void {
     if (now - this.#selectedAt < SLOW_ACCEPTOR_RETRY_MS) return;
     this.#isMeasured = false;
+    for (const [node, expiresAt] of this.#permits) if (expiresAt <= now) this.#permits.delete(node);
     this.#selectQuorum(alive);
   }
 
   end(): void {
     // A spare would otherwise have to fetch the last commands of a lone caller, and write a snapshot to close the gap in its log.
-    if (this.#loneStream.isSustained(this.leader.context.now())) this.flush();
+    if (this.#permits.size > 0) this.flush();
     this.leader.effects.stopTimer('spare');
   }
 

@@ -1,10 +1,12 @@
 import { expect, test } from 'vitest';
-import { MAX_STREAM_PAUSE_MS, StreamDetector } from '../../../../packages/core/src/consensus/multi-paxos/stream-detector.js';
-
-const MIN_SLOTS = 100;
+import {
+  MAX_STREAM_PAUSE_MS,
+  MIN_STREAM_SLOTS,
+  StreamDetector,
+} from '../../../../../packages/core/src/consensus/multi-paxos/learner/stream-detector.js';
 
 const create = () => {
-  const detector = new StreamDetector(MIN_SLOTS);
+  const detector = new StreamDetector();
   let now = 0;
   /** Records a message after each of the gaps, `rounds` times. Returns the results of the last round. */
   const record = (gapsMs: readonly number[], rounds = 1, slots = 1): boolean[] =>
@@ -15,17 +17,17 @@ const create = () => {
       }),
     ).at(-1)!;
   record([0]);
-  return { record, isSustainedAfter: (ms: number) => detector.isSustained(now + ms) };
+  return { record };
 };
 
 test('a stream starts with the min number of close slots', () => {
   const { record } = create();
-  expect(record([10], MIN_SLOTS - 1)).toEqual([false]);
+  expect(record([10], MIN_STREAM_SLOTS - 1)).toEqual([false]);
   expect(record([10])).toEqual([true]);
 });
 
 test('a stream starts although every fifth slot is late, but a late slot is not batched', () => {
-  expect(create().record([1, 1, 1, 1, 200], MIN_SLOTS + 1)).toEqual([true, true, true, true, false]);
+  expect(create().record([1, 1, 1, 1, 200], MIN_STREAM_SLOTS + 1)).toEqual([true, true, true, true, false]);
 });
 
 test('no stream starts if every fourth slot is late', () => {
@@ -33,26 +35,25 @@ test('no stream starts if every fourth slot is late', () => {
 });
 
 test('a message with several slots may arrive proportionally later', () => {
-  expect([80, 81].map((gapMs) => create().record([gapMs], 13, 8))).toEqual([[true], [false]]);
+  expect([80, 81].map((gapMs) => create().record([gapMs], MIN_STREAM_SLOTS / 8, 8))).toEqual([[true], [false]]);
 });
 
 test('one burst of slots starts no stream', () => {
-  expect(create().record([1], 1, 10 * MIN_SLOTS)).toEqual([false]);
+  expect(create().record([1], 1, 10 * MIN_STREAM_SLOTS)).toEqual([false]);
 });
 
 test('a stream ends soon after its slots have become late, however long it has lasted', () => {
-  const { record, isSustainedAfter } = create();
+  const { record } = create();
   record([1], 10_000);
   record([11], 60);
-  expect(isSustainedAfter(0)).toBe(false);
+  expect(record([1])).toEqual([false]);
 });
 
 test.each([
   [MAX_STREAM_PAUSE_MS, true],
   [MAX_STREAM_PAUSE_MS + 1, false],
 ])('after a pause of %i ms, a stream continues: %s', (pauseMs, continues) => {
-  const { record, isSustainedAfter } = create();
-  record([1], 2 * MIN_SLOTS);
-  expect(isSustainedAfter(pauseMs)).toBe(continues);
+  const { record } = create();
+  record([1], 2 * MIN_STREAM_SLOTS);
   expect(record([pauseMs, 1])).toEqual([false, continues]);
 });

@@ -1,0 +1,13 @@
+/** The limits that the leader and the learners share when they batch a sustained stream of small commands. */
+
+/** Max time in ms from one slot of a stream to the next. At lower rates, batching saves less than its timers cost. */
+export const MAX_STREAM_GAP_MS = 10;
+/**
+ * A single proposal below this size in bytes, with no other in flight, counts as a lone caller's. A larger one batches many callers, so
+ * acceptors that are not needed for a quorum may get it later.
+ */
+export const MIN_DEFERRED_PROPOSAL_BYTES = 1024;
+/** Interval in ms at which a learner renews its `LagPermit`. */
+export const LAG_PERMIT_INTERVAL_MS = 1000;
+/** Time in ms for which a `LagPermit` is valid. It bounds the lag of an awaited replica if the revocation is lost. */
+export const LAG_PERMIT_TTL_MS = 2 * LAG_PERMIT_INTERVAL_MS;
