@@ -77,7 +77,7 @@ export default defineConfig(({ mode }) => ({
     // More than there are cores, since many tests wait most of the time.
     maxWorkers: 3,
     sequence: { sequencer: LongestFirstSequencer },
-    setupFiles: ['test/support/file-timer.ts', 'test/support/property-seed.ts'],
+    setupFiles: ['test/support/file-timer.ts', 'test/support/property-seed.ts', 'test/support/yield-between-tests.ts'],
     // `minimal` prints only failures and the summary. `default` adds a line per file, as progress.
     reporters: [
       process.env.npm_lifecycle_event === 'test' ? 'minimal' : 'default',
