@@ -19,7 +19,7 @@ const executionOf = (commandMs = 0) => {
   });
   const replica = replicaOf(machine);
   const snapshots = { executed: vi.fn(), size: 0 };
-  const replay = { executed: vi.fn(), hasDigest: () => false };
+  const replay = { executed: vi.fn(), at: () => undefined };
   const guard = { awaitsMark: false, isBlocking: false, mayExecuteNextBatch: () => true, onBatchReturned: vi.fn(), replay };
   const host = { isFrozen: () => false, sendResults: vi.fn(), executed: vi.fn(), recoversFrom: () => false };
   const shared = new HealthContext(t.context, t.effects, rosterOf(), DEFAULTS.retry, replica, () => false);
@@ -111,6 +111,27 @@ test('after a snapshot is installed, execution continues from its slot and frees
   expect([replica.next, execution.take(9, [large])]).toEqual([6, true]);
 });
 
+test.each<[string, (execution: ApplyLoop) => unknown]>([
+  ['has thrown', (execution) => execution.take(2, [batchOf('bad')])],
+  [
+    'may have a skip entry',
+    (execution) => {
+      execution.throws.onSkipMark(2, 9);
+      execution.take(2, [batchOf('x')]);
+    },
+  ],
+])('an installed snapshot ends the wait for the verdict on a batch that %s', (_, pause) => {
+  const { t, execution, replica, machine } = executionOf();
+  pause(execution);
+  expect(execution.awaitsMark).toBe(true);
+  const donor = replicaOf();
+  for (const entry of [...LOG_START, batchOf('x')]) donor.execute(entry);
+  replica.restore(donor.snapshot());
+  execution.installed();
+  execution.take(3, [batchOf('y', 2)]);
+  expect([machine.applied, execution.awaitsMark, t.timers.throws]).toEqual([['x', 'y'], false, undefined]);
+});
+
 describe('an error', () => {
   const fail = (): never => {
     throw new Error('broken');
@@ -185,11 +206,16 @@ describe('a reply', () => {
   });
 });
 
-test('a skip entry is registered before the batch that it cancels is executed', () => {
-  const { execution } = executionOf();
-  const mark = vi.spyOn(execution.throws, 'onSkipMark');
-  execution.take(2, [batchOf('x'), skippedCommandsEntry(0, '1.a', { slot: 2, commands: [0] })]);
-  expect(mark.mock.calls).toEqual([[2, 3]]);
+test.each([
+  ['in the same message', 2],
+  ['in an earlier message', 3],
+])('a skip entry %s is registered before the batch that it cancels is executed', (_, first) => {
+  const { execution, machine, replica } = executionOf();
+  const entries = [batchOf('x'), skippedCommandsEntry(0, '1.a', { slot: 2, commands: [0] })];
+  execution.take(first, entries.slice(first - 2));
+  execution.take(2, entries.slice(0, 1));
+  execution.proceed();
+  expect([replica.next, machine.applied]).toEqual([4, []]);
 });
 
 test('the tail keeps 10 000 entries even if the option is smaller', () => {

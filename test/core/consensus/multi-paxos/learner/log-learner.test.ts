@@ -4,13 +4,14 @@ import { divergedCommandsIn } from '../../../../../packages/core/src/consensus/m
 import { PROGRESS_REPORT_INTERVAL_MS } from '../../../../../packages/core/src/consensus/multi-paxos/leader/learner-tracker.js';
 import type { MultiPaxosMessage, Progress, Reply } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { DEFAULTS, type MultiPaxosOptions } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
+import { SlotDigests } from '../../../../../packages/core/src/consensus/multi-paxos/replay/slot-digests.js';
 import { placementOf } from '../../../../../packages/core/src/consensus/multi-paxos/role-placement.js';
 import { Learner } from '../../../../../packages/core/src/consensus/multi-paxos/roles.js';
 import { barrierEntry, type Entry, VERSIONS_FORMAT } from '../../../../../packages/core/src/replication/log/entry.js';
 import { NONCE_BYTES } from '../../../../../packages/core/src/replication/log/session-table.js';
 import { skippedCommandsEntry } from '../../../../../packages/core/src/replication/log/skipped-commands.js';
 import type { Replica } from '../../../../../packages/core/src/replication/replica.js';
-import { addressOf, changingTo, rosterOf } from '../../fixtures.js';
+import { addressOf, changingTo, kindsOf, rosterOf } from '../../fixtures.js';
 import { ListMachine } from '../../list-machine.js';
 import { RoleBench } from '../../role-bench.js';
 import { begun, command, learning, noop, opened } from './learner-fixtures.js';
@@ -181,8 +182,15 @@ test('a learner refuses to start on a record of a newer release', () => {
 describe('a learner', () => {
   const LOG = [...LOG_START, batchOf('x'), batchOf('y', 2)];
 
-  const start = ({ options = {}, checkpoint, placed, replica = replicaOf() }: LearnerSetup = {}) => {
-    const t = new RoleBench('learner', 'a', { records: [], ...(checkpoint && { checkpoint }) });
+  const start = ({ options = {}, checkpoint, aside = [], placed, replica = replicaOf() }: LearnerSetup = {}) => {
+    const t = new RoleBench('learner', 'a', { records: [], aside: [...aside], ...(checkpoint && { checkpoint }) });
+    const lazy: Uint8Array[] = [];
+    t.effects.setAsideLazily = (record) => void lazy.push(record);
+    t.effects.setAside = (record) => void aside.push(...lazy.splice(0), record);
+    t.effects.clearAside = (retained = []) => {
+      lazy.length = 0;
+      aside.splice(0, aside.length, ...retained);
+    };
     const learner = new Learner(t.context, t.effects, rosterOf(placed), { ...DEFAULTS, ...options }, replica);
     t.role = learner;
     learner.start();
@@ -192,6 +200,8 @@ describe('a learner', () => {
   interface LearnerSetup {
     readonly options?: Partial<MultiPaxosOptions>;
     readonly checkpoint?: Uint8Array[];
+    /** The side records on disk. The learner recovers them, and then writes to this array. */
+    readonly aside?: Uint8Array[];
     readonly placed?: Topology;
     readonly replica?: Replica;
   }
@@ -341,5 +351,169 @@ describe('a learner', () => {
     expect([t.checkpoints.length, feed(t, 3, 4).checkpoints.length, t.gauges.saving]).toEqual([0, 1, true]);
     expect(t.receive({ kind: 'checkpointed' }).gauges).toMatchObject({ saving: false, snapshot: 4 });
     expect(t.receive({ kind: 'snapshotOffer', next: 9 }, 'learner@b').take('snapshotRequest')).toEqual([]);
+  });
+
+  test.each([
+    ['no peer if its local acceptor delivers the decisions', start, []],
+    ['a peer if it has no local acceptor', () => start({ placed: topology({ a: ['learner'], b: ['*'] }) }), ['learner@b']],
+    ['a peer during a membership change', () => start().receive({ kind: 'members', membership: changingTo(['a', 'b']) }), ['learner@b']],
+  ])('at each report polls %s', (_, learner, polled) => {
+    expect(learner().clear().fire('report').receiversOf('catchUp')).toEqual(polled);
+  });
+
+  describe('persists replay digests', () => {
+    const slotsIn = (aside: readonly Uint8Array[]): number[] => new SlotDigests(aside).entries().map(([slot]) => slot);
+
+    test.each<[string, MultiPaxosMessage, LearnerSetup, number[]]>([
+      [
+        'at its next report, if no local acceptor writes',
+        { kind: 'reportTimer' },
+        { placed: topology({ a: ['learner'], b: ['*'] }) },
+        [2, 3],
+      ],
+      ['without a write of their own, if a local acceptor writes', { kind: 'reportTimer' }, {}, []],
+      ['before its final snapshot is durable', { kind: 'saveState' }, {}, [2, 3]],
+    ])('%s', (_, message, setup, slots) => {
+      const aside: Uint8Array[] = [];
+      upToDate({ ...setup, aside }).receive(message);
+      expect(slotsIn(aside)).toEqual(slots);
+    });
+
+    test('only for the slots after its last durable snapshot', () => {
+      const aside: Uint8Array[] = [];
+      const t = feed(start({ aside }), 0, 3).receive({ kind: 'saveBelow', below: 3 });
+      feed(t, 3, 4).receive({ kind: 'checkpointed' });
+      expect(slotsIn(aside)).toEqual([3]);
+    });
+
+    test('and discards the digests of the slots after an installed snapshot before it saves another', () => {
+      const aside: Uint8Array[] = [];
+      const diverged = Object.assign(new ListMachine(), { applied: ['extra'] });
+      upToDate({ aside, replica: replicaOf(diverged) }).receive({ kind: 'saveState' });
+      const machine = new ListMachine();
+      const t = transfer(feed(start(), 0, 3), start({ aside, replica: replicaOf(machine) }));
+      expect(slotsIn(aside)).toEqual([2]);
+      feed(t, 3, 4).receive({ kind: 'saveBelow', below: 4 });
+      expect([machine.applied, t.checkpoints.length]).toEqual([['x', 'y'], 0]);
+      expect(t.receive({ kind: 'digestsDiscarded' }).checkpoints).toHaveLength(1);
+    });
+  });
+
+  /** Returns a replica whose machine allows a wrong state to be replaced. */
+  const repairable = (damage: () => Error | undefined = () => undefined): Replica =>
+    replicaOf(Object.assign(new ListMachine(), { repair: { damage, setAside: () => {} } }));
+  const OUTVOTED = { cause: 'outvoted', slot: 3, reason: '' } as const;
+  const suspect = ({ health }: Replica): void => health.report({ kind: 'suspected', ...OUTVOTED });
+  const confirmWrong = ({ health }: Replica): void => health.report({ kind: 'confirmed', donors: ['b'], ...OUTVOTED });
+
+  describe('that has persisted fragments of an incoming snapshot', () => {
+    /** Returns a learner that writes its own snapshot of 3 slots, while its transfer waits for a fragment to become durable. */
+    const fetching = () => {
+      const [aside, replica] = [[] as Uint8Array[], repairable()];
+      const t = feed(start({ aside, replica }), 0, 3, 4).receive({ kind: 'saveBelow', below: 3 });
+      transfer(upToDate({ replica: replicaOf(Object.assign(new ListMachine(), { applied: ['x'.repeat(3 << 20)] })) }), t);
+      const resumedAt = () => start({ aside: [...aside] }).take('snapshotRequest')[0]?.fragment;
+      return { t, replica, resumedAt };
+    };
+
+    test('keeps them when its own snapshot releases the replay digests', () => {
+      const { t, resumedAt } = fetching();
+      const before = resumedAt();
+      expect(before).toBeGreaterThan(0);
+      t.receive({ kind: 'checkpointed' });
+      expect(resumedAt()).toBe(before);
+    });
+
+    test('deletes them when its state turns out to be wrong, because their donor may be wrong too', () => {
+      const { replica, resumedAt } = fetching();
+      confirmWrong(replica);
+      expect(resumedAt()).toBeUndefined();
+    });
+  });
+
+  test('reports the start and the end of a repair to the local leader, and asks the donor for its position', () => {
+    const replica = repairable();
+    const t = upToDate({ replica });
+    confirmWrong(replica);
+    expect([t.take('learnerState'), t.fire('repair').receiversOf('catchUp')]).toMatchObject([[{ isRepairing: true }], ['learner@b']]);
+    expect(transfer(upToDate(), t).receiversOf('repaired')).toEqual(['leader@a']);
+  });
+
+  test('repeats a repair after a restart until a snapshot of the installed state is durable, not an earlier snapshot', () => {
+    const [aside, replica] = [[] as Uint8Array[], repairable()];
+    const t = feed(start({ aside, replica }), 0, 3).receive({ kind: 'saveBelow', below: 3 });
+    confirmWrong(replica);
+    transfer(upToDate(), t).receive({ kind: 'saveBelow', below: 4 });
+    const healthAfterRestart = () => start({ aside: [...aside], replica: repairable() }).gauges.health;
+    t.receive({ kind: 'checkpointed' });
+    expect([t.checkpoints.length, healthAfterRestart()]).toMatchObject([2, { state: 'repairing' }]);
+    t.receive({ kind: 'checkpointed' });
+    expect(healthAfterRestart()).toEqual({ state: 'serving' });
+  });
+
+  test.each<MultiPaxosMessage>([
+    { kind: 'saveBelow', below: 4 },
+    { kind: 'query', origin: 'b', id: 1, index: 4, queries: [msgpack().encode(0)] },
+    { kind: 'snapshotRequest', transfer: 1, fragment: 0 },
+    { kind: 'stateToCompare', transfer: 1, fragment: 0 },
+  ])('checks its state for damage before it handles $kind', (message) => {
+    const readsOfState = (error?: Error): number => {
+      const damage = vi.fn<() => Error | undefined>();
+      const t = upToDate({ replica: repairable(damage) });
+      damage.mockReturnValue(error);
+      return t.receive(message, 'learner@c').take('answers', 'snapshotFragment').length + t.checkpoints.length;
+    };
+    expect([readsOfState(), readsOfState(new Error('a corrupt page'))]).toEqual([1, 0]);
+  });
+
+  test('that needs a snapshot of a later slot refuses an earlier one', () => {
+    const positionAfter = (next: number): unknown => {
+      const replica = replicaOf();
+      const t = start({ replica });
+      replica.health.report({ kind: 'confirmed', cause: 'threw', slot: 0, reason: '', donors: ['b'], next });
+      return transfer(upToDate(), t).gauges.applied;
+    };
+    expect([4, 5].map(positionAfter)).toEqual([4, 0]);
+  });
+
+  describe('as a donor', () => {
+    /** Asks for the window after the first fragment of transfer 1, and returns true if the donor reports that its snapshot is gone. */
+    const isGone = (t: RoleBench): boolean =>
+      t
+        .clear()
+        .receive({ kind: 'snapshotAhead', transfer: 1, from: 1, end: 2 }, 'learner@c')
+        .take('snapshotSize')
+        .some(({ bytes }) => bytes === 0);
+
+    test.each<[string, 'snapshotRequest' | 'stateToCompare', (replica: Replica) => void, (replica: Replica) => void]>([
+      ['is suspected', 'snapshotRequest', () => {}, suspect],
+      ['turns out to be wrong', 'stateToCompare', suspect, confirmWrong],
+    ])('aborts its transfers when its state %s', (_, kind, before, change) => {
+      const replica = repairable();
+      const t = upToDate({ replica });
+      before(replica);
+      expect(isGone(t.receive({ kind, transfer: 1, fragment: 0 }, 'learner@c'))).toBe(false);
+      change(replica);
+      expect(isGone(t)).toBe(true);
+    });
+
+    test('releases the snapshot of a receiver that has been silent for two minutes', () => {
+      const isGoneAt = (now: number): boolean => {
+        const t = upToDate().receive({ kind: 'snapshotRequest', transfer: 1, fragment: 0 }, 'learner@c');
+        return isGone(Object.assign(t, { now }).fire('report'));
+      };
+      expect([120_000, 120_001].map(isGoneAt)).toEqual([false, true]);
+    });
+
+    test('serves no snapshot while its state is suspected, and no entries either once it is known to be wrong', () => {
+      const replica = repairable();
+      const t = upToDate({ replica });
+      const served = [() => {}, suspect, confirmWrong].map((change) => {
+        change(replica);
+        t.receive({ kind: 'catchUp', next: 2 }, 'learner@c').receive({ kind: 'snapshotRequest', transfer: 1, fragment: 0 }, 'learner@c');
+        return kindsOf(t.take('caughtUp', 'snapshotFragment'));
+      });
+      expect(served).toEqual([['caughtUp', 'snapshotFragment'], ['caughtUp'], []]);
+    });
   });
 });
