@@ -6,7 +6,7 @@ import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos
 import { barrierEntry, EXACT_FORMAT } from '../../../../../packages/core/src/replication/log/entry.js';
 import { settledEntry } from '../../../../../packages/core/src/replication/log/member-entries.js';
 import { AcceptorBench } from '../../acceptor-bench.js';
-import { addressOf, ballotOf, changingTo, entryOf, rosterOf } from '../../fixtures.js';
+import { addressOf, ballotOf, changingTo, entryOf, kindsOf, rosterOf } from '../../fixtures.js';
 import { RoleBench } from '../../role-bench.js';
 
 describe('an acceptor writes a checkpoint', () => {
@@ -86,6 +86,17 @@ test.each<[string, (acceptor: AcceptorBench) => unknown]>([
   expect(acceptor.timers).not.toContain('epoch');
   act(acceptor);
   expect(acceptor.timers).toContain('epoch');
+});
+
+test.each([
+  [100, 500],
+  [500, 100],
+])('after leases of %i and %i ms, a restarted acceptor honours the longer one', (...durations) => {
+  const acceptor = new AcceptorBench('a1');
+  for (const lasts of durations) acceptor.receive({ kind: 'askLease', ballot: ballotOf('1.A'), asked: 0, lasts });
+  acceptor.restart();
+  const repliesAt = (now: number) => kindsOf(Object.assign(acceptor, { now }).prepare('2.B'));
+  expect([499, 500].map(repliesAt)).toEqual([[], ['promise']]);
 });
 
 test('a promise cannot be lowered, even by a protocol that asks for it', () => {

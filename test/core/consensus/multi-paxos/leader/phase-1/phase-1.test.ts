@@ -56,14 +56,18 @@ describe('a scout', () => {
     expect(phase1.onPromise('b', promise({ chunk: 1, chunks: 3, votes: [vote(1, '1.a', 'y')] }))?.end).toBe(3);
   });
 
-  test('does not combine chunks from two incarnations of an acceptor, which may have split their votes differently', () => {
-    const phase1 = scout();
-    phase1.onPromise('a', promise({}));
-    // Slots 2 and 3 are in neither chunk.
-    expect(phase1.onPromise('b', promise({ life: 1, truncated: 2, chunk: 1, chunks: 2, votes: [vote(4, '1.a', 'v')] }))).toBeUndefined();
-    expect(phase1.onPromise('b', promise({ life: 2, truncated: 0, chunk: 0, chunks: 2, votes: [vote(1, '1.a', 'w')] }))).toBeUndefined();
-    expect(phase1.promisers.has('b')).toBe(false);
-  });
+  test.each<Partial<Promise1b>>([{ life: 2 }, { truncated: 2 }, { chunks: 2 }])(
+    'does not combine the chunks of two replies that differ in %j, because their votes may be split differently',
+    (difference) => {
+      const phase1 = scout();
+      phase1.onPromise('b', promise({ chunk: 1, chunks: 3 }));
+      phase1.onPromise('b', promise({ chunk: 2, chunks: 3 }));
+      phase1.onPromise('b', promise({ chunk: 0, chunks: 3, ...difference }));
+      expect(phase1.promisers.has('b')).toBe(false);
+      for (const chunk of [1, 2]) phase1.onPromise('b', promise({ chunk, chunks: 3, ...difference }));
+      expect(phase1.promisers.has('b')).toBe(true);
+    },
+  );
 
   test('starts at the highest truncation point, and never below the locally executed slots', () => {
     const behind = scout(3);
