@@ -24,15 +24,9 @@ const MINUTE_MS = 60_000;
 const QUICK_TIMEOUT_MS = 4 * MINUTE_MS;
 const LONG_TIMEOUT_MS = byTier(10, 120) * MINUTE_MS;
 const LONG_RUN = { exclude: GENERATED, testTimeout: LONG_TIMEOUT_MS, hookTimeout: LONG_TIMEOUT_MS };
-
-/** Returns `NODE_OPTIONS` that preload these scripts of `test/support`. */
-const preloading = (...names: readonly string[]): string =>
-  [process.env.NODE_OPTIONS ?? '', ...names.map((name) => `--require "${source(`test/support/${name}`)}"`)].join(' ');
-
-/** Processes that run many files gain more from the optimizer than those of the e2e tests. */
-const SHARED_PROCESSES = { isolate: false, env: { NODE_OPTIONS: preloading('tune-v8.cjs'), V8_INTERRUPT_BUDGET: '350000' } };
+const E2E_PRELOADS = ['load-bundled-modules.cjs', 'tune-v8.cjs'].map((name) => `--require "${source(`test/support/${name}`)}"`);
 const E2E_ENVIRONMENT = {
-  NODE_OPTIONS: preloading('load-bundled-modules.cjs', 'tune-v8.cjs'),
+  NODE_OPTIONS: [process.env.NODE_OPTIONS ?? '', ...E2E_PRELOADS].join(' '),
   // See `withRegistryAccess`.
   ...(process.env.NODE_EXTRA_CA_CERTS && { NODE_EXTRA_CA_CERTS: '', REGISTRY_CA_CERTS: process.env.NODE_EXTRA_CA_CERTS }),
 };
@@ -91,12 +85,8 @@ export default defineConfig(({ mode }) => ({
     },
     // A project does not inherit `mode`.
     projects: [
-      {
-        extends: true,
-        mode,
-        test: { ...SHARED_PROCESSES, name: 'quick', include: ['test/**/*.test.ts'], exclude: [SLOW, E2E, ...GENERATED] },
-      },
-      { extends: true, mode, test: { ...LONG_RUN, ...SHARED_PROCESSES, name: 'slow', include: [SLOW] } },
+      { extends: true, mode, test: { name: 'quick', include: ['test/**/*.test.ts'], exclude: [SLOW, E2E, ...GENERATED], isolate: false } },
+      { extends: true, mode, test: { ...LONG_RUN, name: 'slow', include: [SLOW], isolate: false } },
       {
         extends: true,
         mode,

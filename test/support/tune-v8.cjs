@@ -1,9 +1,7 @@
 /**
- * Preloaded into the processes of the tests: makes Node 20 wait longer before it optimizes a function. Newer versions lack this flag.
+ * Preloaded into the processes of the e2e tests: makes Node 20 wait longer before it optimizes a function.
  *
- * The tests run much code for a short time each. With the default threshold, the optimizing compiler takes a fifth of the CPU time of a
- * long-lived worker, and more of a process that lives for seconds.
+ * Most of these processes live for seconds. With the default threshold, the optimizing compiler costs them more CPU time than it saves,
+ * until they have computed for about a minute. Newer versions of Node lack this flag.
  */
-const { V8_INTERRUPT_BUDGET = 800_000 } = process.env;
-
-if (process.versions.node.startsWith('20.')) require('node:v8').setFlagsFromString(`--interrupt-budget=${V8_INTERRUPT_BUDGET}`);
+if (process.versions.node.startsWith('20.')) require('node:v8').setFlagsFromString('--interrupt-budget=800000');
