@@ -50,10 +50,12 @@ export class RealTimeNodes {
     return node;
   }
 
-  /** Stops nodes gracefully and concurrently. */
+  /** Stops nodes gracefully and concurrently. Waits for every stop before it rejects. */
   async stop(...ids: readonly string[]): Promise<void> {
-    await Promise.all(ids.map((id) => this.running.get(id)?.stop()));
+    const stopping = ids.map((id) => this.running.get(id)?.stop());
+    await Promise.allSettled(stopping);
     for (const id of ids) this.running.delete(id);
+    await Promise.all(stopping);
   }
 
   stopAll(): Promise<void> {
