@@ -9,5 +9,5 @@ export const MAX_STREAM_GAP_MS = 10;
 export const MIN_DEFERRED_PROPOSAL_BYTES = 1024;
 /** Interval in ms at which a learner renews its `LagPermit`. */
 export const LAG_PERMIT_INTERVAL_MS = 1000;
-/** Time in ms for which a `LagPermit` is valid. It bounds the lag of an awaited replica if the revocation is lost. */
+/** Time in ms for which a `LagPermit` is valid. It bounds the lag of an awaited replica if the revocation is lost, or its node restarts. */
 export const LAG_PERMIT_TTL_MS = 2 * LAG_PERMIT_INTERVAL_MS;
