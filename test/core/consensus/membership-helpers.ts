@@ -33,6 +33,16 @@ export const eras = (t: ScriptedCluster, node: string, event: 'stand' | 'lead' |
 export const lastEra = (t: ScriptedCluster, node: string, event: 'stand' | 'lead' | 'promise' | 'vote'): number | undefined =>
   eras(t, node, event).at(-1);
 
+const MAX_STEPS = 5000;
+
+/** Repeats `step` until `isDone`. Throws after too many steps, because no timeout can interrupt a synchronous test. */
+export const repeatUntil = (isDone: () => boolean, step: () => unknown): void => {
+  for (let steps = 0; !isDone(); steps++) {
+    if (steps === MAX_STEPS) throw new Error(`${isDone} is still false after ${steps} steps`);
+    step();
+  }
+};
+
 export const leaders = (t: ScriptedCluster, ...nodes: string[]): readonly string[] => nodes.filter((node) => t.leads(node));
 
 /** Expects a command to complete within 5 s while only these nodes (default: all) communicate. Returns the commands applied at `at`. */

@@ -12,7 +12,7 @@ import { Replica } from '../../../../packages/core/src/replication/replica.js';
 import { fastPaxosLog } from '../../../../packages/fast-paxos/src/log/protocol.js';
 import type { Disk } from '../disk.js';
 import { ListMachine } from '../list-machine.js';
-import { lastEra } from '../membership-helpers.js';
+import { lastEra, repeatUntil } from '../membership-helpers.js';
 import { ScriptedCluster } from '../scripted-cluster.js';
 
 const any = msgpack();
@@ -80,7 +80,10 @@ describe('copies of data directories after a membership change', () => {
   test('also need a quorum of the previous members until the change is settled', () => {
     const t = three();
     t.mute('A→*', 'prepare').changeMembers('A', { add: ['D', 'E'], remove: ['B', 'C'], force: true });
-    while (lastEra(t, 'A', 'stand') !== 1) t.runFor(5);
+    repeatUntil(
+      () => lastEra(t, 'A', 'stand') === 1,
+      () => t.runFor(5),
+    );
     // Only A has promised a ballot of the new era.
     expect([of(t, 'BC').isQuorum, of(t, 'AB').isQuorum, of(t, 'ABD').isQuorum]).toEqual([true, false, true]);
     t.heal().mute('*→*', 'progress').runFor(1000);

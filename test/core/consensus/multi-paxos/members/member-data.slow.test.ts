@@ -3,7 +3,7 @@ import type { Message } from '@synod/core/consensus';
 import { describe, expect, test } from 'vitest';
 import type { Progress } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { Disk } from '../../disk.js';
-import { lastEra } from '../../membership-helpers.js';
+import { lastEra, repeatUntil } from '../../membership-helpers.js';
 import { ScriptedCluster } from '../../scripted-cluster.js';
 
 /** Returns three members and a possible newcomer. The invariants are off, because several machines will share one name. */
@@ -56,7 +56,10 @@ describe('among the machines that have had one name', () => {
     t.wipe('C').runFor(3000);
     // The new members vote, and only A has the state on disk.
     const change = t.mute('A→*', 'prepare').changeMembers('A', { replace: ['C'] });
-    while (lastEra(t, 'A', 'stand') !== 1) t.runFor(5);
+    repeatUntil(
+      () => lastEra(t, 'A', 'stand') === 1,
+      () => t.runFor(5),
+    );
     t.heal().mute('A→B,C', 'saveBelow').mute('B,C→A', 'progress').runFor(5000);
     expect(t.leads('A')).toBe(true);
     expect(t.outcome(change)).toBeUndefined();

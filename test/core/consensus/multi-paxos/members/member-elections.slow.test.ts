@@ -4,7 +4,7 @@ import { type Ballot, formatBallot } from '../../../../../packages/core/src/cons
 import type { LogProtocol } from '../../../../../packages/core/src/consensus/multi-paxos/log-protocol-interface.js';
 import { EntryType } from '../../../../../packages/core/src/replication/log/entry.js';
 import { fastPaxosLog } from '../../../../../packages/fast-paxos/src/log/protocol.js';
-import { lastEra } from '../../membership-helpers.js';
+import { lastEra, repeatUntil } from '../../membership-helpers.js';
 import { ScriptedCluster } from '../../scripted-cluster.js';
 
 const ELECTION = ['probe', 'probed', 'askNode', 'tellNode'];
@@ -38,11 +38,20 @@ describe('a candidate whose era ends during its phase 1', () => {
     };
     run(100);
     const first = t.changeMembers('A', { remove: ['D'] });
-    while (t.outcome(first) === undefined) run(50);
+    repeatUntil(
+      () => t.outcome(first) !== undefined,
+      () => run(50),
+    );
     t.changeMembers('A', { remove: ['E', 'F', 'G'] });
-    while (t.gauges('A', 'proposer').members?.toString() !== 'A,B,C') run(5);
+    repeatUntil(
+      () => t.gauges('A', 'proposer').members?.toString() === 'A,B,C',
+      () => run(5),
+    );
     const x = t.submit('A', 'x');
-    while (t.outcome(x) === undefined) run(5);
+    repeatUntil(
+      () => t.outcome(x) !== undefined,
+      () => run(5),
+    );
     expect(t.outcome(x)).toEqual(expect.any(Number));
     // A sends the members to D, and then the late promise arrives.
     t.trigger('D', 'learner', { kind: 'reportTimer' }).deliverPending('D→A', 'progress').deliverPending('A→D', 'members').release(late);
@@ -83,7 +92,10 @@ describe('a node that used ballots in an era that it has since forgotten', () =>
   /** Starts the next era, with rows BA and DC, and leaves it unsettled. L leads with the promises of A and C; only C votes for its proposal. */
   const leadNextEra = (t: ScriptedCluster) => {
     t.mute('*→*', 'progress').changeMembers('A', { quorums: rows('BA', 'DC') });
-    while (lastEra(t, 'A', 'lead') !== 2) t.runFor(5);
+    repeatUntil(
+      () => lastEra(t, 'A', 'lead') === 2,
+      () => t.runFor(5),
+    );
     t.runFor(500);
     t.wait(500).lose('*→*').trigger('L', 'leader', { kind: 'electionTimer' });
     t.deliverPending('L→*', 'probe', 'members')
@@ -149,7 +161,10 @@ describe('a node that used ballots in an era that it has since forgotten', () =>
     t.runFor(1500);
     // The Prepare messages of L for the next era are lost.
     t.mute('L→*', 'prepare').changeMembers('L', { add: ['D'] });
-    while (lastEra(t, 'L', 'stand') !== 1) t.runFor(5);
+    repeatUntil(
+      () => lastEra(t, 'L', 'stand') === 1,
+      () => t.runFor(5),
+    );
     const before = ballotsOfL(t).length;
     t.crash('L').heal().mute('*→L', 'members', 'caughtUp', 'snapshotOffer').start('L');
     for (let i = 0; i < 3; i++) t.wait(600).lose('*→*').elect('L');
@@ -193,7 +208,10 @@ test('a candidate that knows the floor of a settled era proposes nothing below i
   run(100);
   expect(t.outcome(y)).toEqual(expect.any(Number));
   t.changeMembers('A', { add: ['D', 'E'] });
-  while (lastEra(t, 'D', 'vote') !== 1) run(5);
+  repeatUntil(
+    () => lastEra(t, 'D', 'vote') === 1,
+    () => run(5),
+  );
   // Only A and B vote for the entry that settles the era.
   t.mute('A→D,E', 'accept');
   const settles = (e: object): boolean =>

@@ -1,7 +1,7 @@
 import { topology } from '@synod/core';
 import type { Envelope } from '@synod/core/consensus';
 import { describe, expect, test } from 'vitest';
-import { clusterOf, eras, expectServes, lastEra, leaders } from '../../membership-helpers.js';
+import { clusterOf, eras, expectServes, lastEra, leaders, repeatUntil } from '../../membership-helpers.js';
 import { ScriptedCluster } from '../../scripted-cluster.js';
 
 // Role changes, checked by all membership invariants. (`consensus/RULES.md` §4.5)
@@ -15,12 +15,18 @@ describe('a change of roles', () => {
     t.changeMembers('A', { add: ['D'] });
     // x is chosen just as the next voters become ready, so the next ballot starts above it before the others learn the decision.
     const ready: Envelope[] = [];
-    while (ready.length < 3) {
-      ready.push(...t.wait(5).deliverPending('A→*', 'members', 'probe').hold('*→A', 'probed'));
-      t.deliverAll();
-    }
+    repeatUntil(
+      () => ready.length >= 3,
+      () => {
+        ready.push(...t.wait(5).deliverPending('A→*', 'members', 'probe').hold('*→A', 'probed'));
+        t.deliverAll();
+      },
+    );
     t.submit('A', 'x');
-    while (!t.applied('A').includes('x')) t.deliverPending('A→*', 'accept').deliverPending('*→A', 'accepted');
+    repeatUntil(
+      () => t.applied('A').includes('x'),
+      () => t.deliverPending('A→*', 'accept').deliverPending('*→A', 'accepted'),
+    );
     t.release(ready).runFor(3000);
     for (const node of ['B', 'C', 'D']) expect(t.applied(node)).toEqual(t.applied('A'));
   });

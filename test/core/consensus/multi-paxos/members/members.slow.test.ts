@@ -9,7 +9,7 @@ import type { MultiPaxosOptions } from '../../../../../packages/core/src/consens
 import { type Entry, EntryType } from '../../../../../packages/core/src/replication/log/entry.js';
 import { membersEntry, membershipAfter, settledEntry } from '../../../../../packages/core/src/replication/log/member-entries.js';
 import type { Membership } from '../../../../../packages/core/src/replication/log/membership.js';
-import { clusterOf, eras, expectServes, invite, lastEra, leaders } from '../../membership-helpers.js';
+import { clusterOf, eras, expectServes, invite, lastEra, leaders, repeatUntil } from '../../membership-helpers.js';
 import { ScriptedCluster } from '../../scripted-cluster.js';
 
 // Schedules in which a membership change fails if a rule of `consensus/RULES.md` §4.5 is broken. All invariants are checked.
@@ -67,11 +67,14 @@ describe('a change of members', () => {
     const t = clusterOf('ABC', 'D');
     t.changeMembers('A', { add: ['D'] });
     const late: Envelope[] = [];
-    while (lastEra(t, 'A', 'lead') !== 1) {
-      t.wait(5);
-      late.push(...t.hold('A→C', 'probe'));
-      t.deliverAll();
-    }
+    repeatUntil(
+      () => lastEra(t, 'A', 'lead') === 1,
+      () => {
+        t.wait(5);
+        late.push(...t.hold('A→C', 'probe'));
+        t.deliverAll();
+      },
+    );
     expect(late.length).toBeGreaterThan(0);
     t.release(late).runFor(1000);
     expect(eras(t, 'A', 'lead')).toEqual([0, 1]);
@@ -80,7 +83,10 @@ describe('a change of members', () => {
   test('recently added members do not delay the next change', () => {
     const t = clusterOf('ABC', 'DE');
     const first = t.changeMembers('A', { add: ['D', 'E'] });
-    while (t.outcome(first) === undefined) t.runFor(50);
+    repeatUntil(
+      () => t.outcome(first) !== undefined,
+      () => t.runFor(50),
+    );
     const next = t.changeMembers('A', { remove: ['B'] });
     t.runFor(1500);
     expect(t.outcome(next)).toBe('done');
@@ -89,7 +95,10 @@ describe('a change of members', () => {
   test('node info requests that were lost in an election do not delay the next change', () => {
     const t = clusterOf('ABC', '');
     t.crash('A').mute('*→*', 'askNode');
-    while (leaders(t, 'B', 'C').length === 0) t.runFor(5);
+    repeatUntil(
+      () => leaders(t, 'B', 'C').length > 0,
+      () => t.runFor(5),
+    );
     const [leader = ''] = leaders(t, 'B', 'C');
     t.heal();
     const change = t.changeMembers(leader, { remove: ['A'] });
@@ -129,7 +138,10 @@ describe('a change of members', () => {
     t.deliverAll('A', 'B');
     expect(t.outcome(written)).toBe(2);
     t.heal().mute('*→*', 'progress').mute('A→B', 'prepare').mute('A→C', 'accept').mute('*→A', 'promise').mute('*→C', 'caughtUp');
-    while (lastEra(t, 'C', 'promise') !== 1) t.runFor(5);
+    repeatUntil(
+      () => lastEra(t, 'C', 'promise') === 1,
+      () => t.runFor(5),
+    );
     t.crash('A');
     t.runFor(10_000, 'C', 'D', 'E');
     expect(leaders(t, 'C', 'D', 'E')).toEqual([]);
