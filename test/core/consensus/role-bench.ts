@@ -19,9 +19,13 @@ export class RoleBench {
   readonly effects = new Effects<MultiPaxosMessage>((effect) => this.#perform(effect));
   readonly gauges: Record<string, unknown> = {};
   readonly records: Uint8Array[] = [];
+  /** The auxiliary records that a restart would recover. The test delivers the confirmations of their writes. */
+  aside: Uint8Array[];
   readonly notices: Notice[] = [];
   /** The checkpoints that the role has started. */
   readonly checkpoints: Uint8Array[][] = [];
+  /** The auxiliary records that wait for the next write. */
+  readonly #lazy: Uint8Array[] = [];
   #sent: Sent<MultiPaxosMessage['kind']>[] = [];
   readonly #mailbox: Message[] = [];
   readonly #timers = new Map<string, { readonly at: number; readonly message: Message }>();
@@ -29,6 +33,7 @@ export class RoleBench {
   /** Random numbers are small, so that jitter is 0, and distinct, so that nonces differ. */
   constructor(role: string, node = 'a', recovered: RecoveredRole = { records: [] }) {
     let draws = 0;
+    this.aside = [...(recovered.aside ?? [])];
     this.context = {
       self: addressOf(node, role),
       generation: 'first',
@@ -101,6 +106,12 @@ export class RoleBench {
     if (effect.effect === 'startTimer') this.#timers.set(effect.name, { at: this.now + effect.delay, message: effect.message });
     if (effect.effect === 'stopTimer') this.#timers.delete(effect.name);
     if (effect.effect === 'persist') this.records.push(effect.record);
+    if (effect.effect === 'setAsideLazily') this.#lazy.push(effect.record);
+    if (effect.effect === 'setAside') this.aside.push(...this.#lazy.splice(0), effect.record);
+    if (effect.effect === 'clearAside') {
+      this.#lazy.length = 0;
+      this.aside = [...(effect.retain ?? [])];
+    }
     if (effect.effect === 'checkpoint') this.checkpoints.push([...effect.state]);
     if (effect.effect === 'notify') this.notices.push(effect.notice);
   }

@@ -65,6 +65,14 @@ describe('the commit index is persisted', () => {
     expect([acceptor.records.length, recoverAcceptor({ records: acceptor.records }).log.commit]).toEqual([length, 1]);
   });
 
+  test('only for a promised ballot, because a restart would recover its record as a promise', () => {
+    const t = new RoleBench('acceptor');
+    const voting = new VotingState(t.context, t.effects, rosterOf(), DEFAULTS);
+    voting.log.learnCommit(ballotOf('5.B'), 3);
+    voting.promise(ballotOf('2.A'));
+    expect(recoverAcceptor({ records: t.records }).promised).toEqual(ballotOf('2.A'));
+  });
+
   test.each(['promise', 'vote'])('before a %s for the next leader, so that it still proves the earlier votes after a restart', (step) => {
     const acceptor = new AcceptorBench('a1');
     acceptor.accept('1.A', 0, ['x']);
@@ -121,6 +129,12 @@ test('a newcomer that becomes a member durably discards its earlier records of o
   acceptor.receive({ kind: 'enrol', generation: 'stale', epochs: { first: 1, nonces: [0] } }, addressOf('a2', 'acceptor'));
   acceptor.receive({ kind: 'members', membership: changingTo(['a1/first', 'a2'], ['a1', 'a2']) });
   expect(recoverAcceptor({ records: acceptor.records }).admission.enrolled.size).toBe(0);
+});
+
+test('a new acceptor never restarts with the right to vote but without the slot at which its log starts', () => {
+  const { records } = new AcceptorBench('a1', ['a1', 'a2'], 'without a learner', DEFAULTS, undefined, 7);
+  const restarts = records.map((_, last) => recoverAcceptor({ records: records.slice(0, last + 1) }));
+  expect(new Set(restarts.filter(({ admission }) => admission.formed).map(({ log }) => log.truncatedBelow))).toEqual(new Set([7]));
 });
 
 test('a heartbeat that truncates the log starts a due checkpoint, which includes the membership and the log time offset', () => {

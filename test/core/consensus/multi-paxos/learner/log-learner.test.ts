@@ -3,7 +3,7 @@ import { describe, expect, test, vi } from 'vitest';
 import { divergedCommandsIn } from '../../../../../packages/core/src/consensus/multi-paxos/health/health-record.js';
 import { PROGRESS_REPORT_INTERVAL_MS } from '../../../../../packages/core/src/consensus/multi-paxos/leader/learner-tracker.js';
 import type { MultiPaxosMessage, Progress, Reply } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
-import { DEFAULTS, type MultiPaxosOptions } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
+import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
 import { SlotDigests } from '../../../../../packages/core/src/consensus/multi-paxos/replay/slot-digests.js';
 import { placementOf } from '../../../../../packages/core/src/consensus/multi-paxos/role-placement.js';
 import { Learner } from '../../../../../packages/core/src/consensus/multi-paxos/roles.js';
@@ -11,11 +11,12 @@ import { barrierEntry, type Entry, VERSIONS_FORMAT } from '../../../../../packag
 import { NONCE_BYTES } from '../../../../../packages/core/src/replication/log/session-table.js';
 import { skippedCommandsEntry } from '../../../../../packages/core/src/replication/log/skipped-commands.js';
 import type { Replica } from '../../../../../packages/core/src/replication/replica.js';
-import { addressOf, changingTo, kindsOf, rosterOf } from '../../fixtures.js';
+import { addressOf, changingTo, kindsOf, settledAt } from '../../fixtures.js';
 import { ListMachine } from '../../list-machine.js';
-import { RoleBench } from '../../role-bench.js';
+import type { RoleBench } from '../../role-bench.js';
+import { feed, type LearnerSetup, LOG, largeDonor, RepairableMachine, startLearner, transfer, upToDate } from './learner-bench.js';
 import { begun, command, learning, noop, opened } from './learner-fixtures.js';
-import { batchOf, LOG_START, NOOP, replicaOf } from './log-fixtures.js';
+import { NOOP, replicaOf } from './log-fixtures.js';
 
 test('each applied command is traced as executed, repeated, late or refused', () => {
   const { learner, traced, machine } = learning();
@@ -180,48 +181,6 @@ test('a learner refuses to start on a record of a newer release', () => {
 });
 
 describe('a learner', () => {
-  const LOG = [...LOG_START, batchOf('x'), batchOf('y', 2)];
-
-  const start = ({ options = {}, checkpoint, aside = [], placed, replica = replicaOf() }: LearnerSetup = {}) => {
-    const t = new RoleBench('learner', 'a', { records: [], aside: [...aside], ...(checkpoint && { checkpoint }) });
-    const lazy: Uint8Array[] = [];
-    t.effects.setAsideLazily = (record) => void lazy.push(record);
-    t.effects.setAside = (record) => void aside.push(...lazy.splice(0), record);
-    t.effects.clearAside = (retained = []) => {
-      lazy.length = 0;
-      aside.splice(0, aside.length, ...retained);
-    };
-    const learner = new Learner(t.context, t.effects, rosterOf(placed), { ...DEFAULTS, ...options }, replica);
-    t.role = learner;
-    learner.start();
-    return t.receive({ kind: 'found', end: 0, marked: new Map() }, 'acceptor@a');
-  };
-
-  interface LearnerSetup {
-    readonly options?: Partial<MultiPaxosOptions>;
-    readonly checkpoint?: Uint8Array[];
-    /** The side records on disk. The learner recovers them, and then writes to this array. */
-    readonly aside?: Uint8Array[];
-    readonly placed?: Topology;
-    readonly replica?: Replica;
-  }
-
-  const feed = (t: RoleBench, first: number, end: number, commit = end) =>
-    t.receive({ kind: 'chosen', first, entries: LOG.slice(first, end), commit }, 'acceptor@a');
-
-  /** Returns a learner that has executed the whole log. */
-  const upToDate = (setup?: LearnerSetup) => feed(start(setup), 0, LOG.length).clear();
-
-  /** Offers `t` the snapshot of `donor`, and relays the transfer. */
-  const transfer = (donor: RoleBench, t: RoleBench): RoleBench => {
-    t.receive({ kind: 'snapshotOffer', next: 99 }, 'learner@b');
-    for (let requests = t.take('snapshotRequest'); requests.length > 0; requests = t.take('snapshotRequest')) {
-      for (const request of requests) donor.receive(request, 'learner@c');
-      for (const fragment of donor.take('snapshotFragment')) t.receive(fragment, 'learner@b');
-    }
-    return t;
-  };
-
   test('writes a requested snapshot, and reports it to its acceptor and the leaders only once it is durable', () => {
     const t = upToDate().receive({ kind: 'admitted' });
     expect(t.take('progress')).toMatchObject(['a', 'b', 'c'].map((node) => ({ to: `leader@${node}`, applied: 4, snapshot: 0 })));
@@ -232,7 +191,7 @@ describe('a learner', () => {
   });
 
   test('writes a snapshot after the configured number of bytes, and the next one once that is durable', () => {
-    const t = start({ options: { snapshot: { slots: 1e6, bytes: 1 } } });
+    const t = startLearner({ options: { snapshot: { slots: 1e6, bytes: 1 } } });
     expect([feed(t, 0, 2).checkpoints.length, feed(t, 2, 4).receive({ kind: 'saveBelow', below: 4 }).checkpoints.length]).toEqual([1, 1]);
     expect(t.receive({ kind: 'checkpointed' }).checkpoints).toHaveLength(2);
   });
@@ -250,7 +209,7 @@ describe('a learner', () => {
   test('restarts from its snapshot, and reports that position', () => {
     const [checkpoint] = upToDate().receive({ kind: 'saveBelow', below: 4 }).checkpoints as [Uint8Array[]];
     const machine = new ListMachine();
-    const t = start({ checkpoint, replica: replicaOf(machine) });
+    const t = startLearner({ checkpoint, replica: replicaOf(machine) });
     expect([machine.applied, t.timers.report, t.gauges.catchingUp]).toEqual([['x', 'y'], DEFAULTS.retry, undefined]);
     expect(t.take('resume', 'learnerState', 'saved')).toMatchObject([{ next: 4 }, { next: 4 }, { next: 4 }]);
   });
@@ -261,7 +220,7 @@ describe('a learner', () => {
       vi.spyOn(replica, 'restore').mockImplementation(() => {
         throw error;
       });
-      return start({ checkpoint: [], replica, ...(placed && { placed }) }).gauges.catchingUp;
+      return startLearner({ checkpoint: [], replica, ...(placed && { placed }) }).gauges.catchingUp;
     };
     const lost = new StorageError('STATE_LOST', 'the file is gone');
     expect(restoring(lost, colocated(['a', 'b']))()).toContain('the file is gone');
@@ -285,17 +244,17 @@ describe('a learner', () => {
     { kind: 'chosen', first: 0, entries: [], commit: 3 },
     { kind: 'query', origin: 'b', id: 1, index: 3, queries: [] },
   ])('requests the missing entries after $kind reveals a higher commit index', (message) => {
-    expect(start().receive(message).fire('catchUp').take('catchUp')).toEqual([{ kind: 'catchUp', next: 0, to: 'learner@b' }]);
+    expect(startLearner().receive(message).fire('catchUp').take('catchUp')).toEqual([{ kind: 'catchUp', next: 0, to: 'learner@b' }]);
   });
 
   test('requests entries that did not fit in its buffer from its own acceptor', () => {
-    const t = start().receive({ kind: 'chosen', first: 1, entries: new Array<Entry>(8193).fill(NOOP), commit: 9000 });
+    const t = startLearner().receive({ kind: 'chosen', first: 1, entries: new Array<Entry>(8193).fill(NOOP), commit: 9000 });
     expect(t.fire('catchUp').receiversOf('catchUp')).toEqual(['acceptor@a']);
   });
 
   test('that has fetched entries resumes its acceptor, stops requesting, and saves a snapshot, since its local log has a gap', () => {
     const caughtUp = (from: string, placed?: Topology) =>
-      start(placed && { placed })
+      startLearner(placed && { placed })
         .clear()
         .receive({ kind: 'caughtUp', first: 0, entries: [NOOP, NOOP], commit: 2 }, from);
     expect(caughtUp('learner@b').take('resume', 'catchUp')).toEqual([{ kind: 'resume', next: 2, to: 'acceptor@a' }]);
@@ -310,15 +269,15 @@ describe('a learner', () => {
   });
 
   test('serves executed entries to a peer, and answers a held query once its index is executed', () => {
-    const t = start().receive({ kind: 'query', origin: 'b', id: 1, index: 4, queries: [msgpack().encode(0)] });
+    const t = startLearner().receive({ kind: 'query', origin: 'b', id: 1, index: 4, queries: [msgpack().encode(0)] });
     expect([feed(t, 0, 3).take('answers').length, feed(t, 3, 4).take('answers').length]).toEqual([0, 1]);
     expect(t.receive({ kind: 'catchUp', next: 2 }, 'learner@b').take('caughtUp')).toMatchObject([{ first: 2, entries: LOG.slice(2) }]);
   });
 
   test('installs a snapshot, saves it, executes the buffered entries after it, and continues from the donor', () => {
     const machine = new ListMachine();
-    const t = feed(start({ replica: replicaOf(machine) }), 3, 4).clear();
-    transfer(feed(start(), 0, 3), t);
+    const t = feed(startLearner({ replica: replicaOf(machine) }), 3, 4).clear();
+    transfer(feed(startLearner(), 0, 3), t);
     expect([machine.applied, t.notices.at(-1)]).toEqual([['x', 'y'], { event: 'snapshot installed', from: 'b', next: 3 }]);
     expect(t.take('resume', 'catchUp')).toMatchObject([
       { to: 'acceptor@a', next: 4 },
@@ -333,7 +292,7 @@ describe('a learner', () => {
   ])('that %s neither starts a transfer nor completes one', (_, change) => {
     const outcomes = [false, true].map((hasStarted) => {
       const replica = replicaOf();
-      const t = start({ replica, placed: topology({ a: ['learner'], b: ['*'] }) });
+      const t = startLearner({ replica, placed: topology({ a: ['learner'], b: ['*'] }) });
       if (hasStarted) t.receive({ kind: 'snapshotOffer', next: 4 }, 'learner@b');
       change(t, replica);
       return transfer(upToDate(), t).notices.flatMap(({ event }) => (event === 'replica health' ? [] : [event]));
@@ -342,21 +301,35 @@ describe('a learner', () => {
   });
 
   test('does not install a snapshot of the slot that it has reached', () => {
-    const t = feed(start().receive({ kind: 'snapshotOffer', next: 4 }, 'learner@b'), 0, 4);
+    const t = feed(startLearner().receive({ kind: 'snapshotOffer', next: 4 }, 'learner@b'), 0, 4);
     expect(transfer(upToDate(), t).notices.map(({ event }) => event)).toEqual(['snapshot transfer']);
   });
 
   test('that is stopping executes up to the known commit index, saves its state, and then fetches no snapshot', () => {
-    const t = feed(start({ placed: topology({ a: ['learner'], b: ['*'] }) }), 0, 3, 4).receive({ kind: 'saveState' });
+    const t = feed(startLearner({ placed: topology({ a: ['learner'], b: ['*'] }) }), 0, 3, 4).receive({ kind: 'saveState' });
     expect([t.checkpoints.length, feed(t, 3, 4).checkpoints.length, t.gauges.saving]).toEqual([0, 1, true]);
     expect(t.receive({ kind: 'checkpointed' }).gauges).toMatchObject({ saving: false, snapshot: 4 });
     expect(t.receive({ kind: 'snapshotOffer', next: 9 }, 'learner@b').take('snapshotRequest')).toEqual([]);
   });
 
   test.each([
-    ['no peer if its local acceptor delivers the decisions', start, []],
-    ['a peer if it has no local acceptor', () => start({ placed: topology({ a: ['learner'], b: ['*'] }) }), ['learner@b']],
-    ['a peer during a membership change', () => start().receive({ kind: 'members', membership: changingTo(['a', 'b']) }), ['learner@b']],
+    ['no peer if its local acceptor delivers the decisions', startLearner, []],
+    ['a peer if it has no local acceptor', () => startLearner({ placed: topology({ a: ['learner'], b: ['*'] }) }), ['learner@b']],
+    [
+      'a peer during a membership change',
+      () => startLearner().receive({ kind: 'members', membership: changingTo(['a', 'b']) }),
+      ['learner@b'],
+    ],
+    [
+      'no peer once that change is settled',
+      () => startLearner().receive({ kind: 'members', membership: settledAt(0, changingTo(['a', 'b'])) }),
+      [],
+    ],
+    [
+      'no peer while it is dormant',
+      () => startLearner().receive({ kind: 'members', membership: settledAt(0, changingTo(['b', 'c'])) }),
+      [],
+    ],
   ])('at each report polls %s', (_, learner, polled) => {
     expect(learner().clear().fire('report').receiversOf('catchUp')).toEqual(polled);
   });
@@ -374,34 +347,27 @@ describe('a learner', () => {
       ['without a write of their own, if a local acceptor writes', { kind: 'reportTimer' }, {}, []],
       ['before its final snapshot is durable', { kind: 'saveState' }, {}, [2, 3]],
     ])('%s', (_, message, setup, slots) => {
-      const aside: Uint8Array[] = [];
-      upToDate({ ...setup, aside }).receive(message);
-      expect(slotsIn(aside)).toEqual(slots);
+      expect(slotsIn(upToDate(setup).receive(message).aside)).toEqual(slots);
     });
 
     test('only for the slots after its last durable snapshot', () => {
-      const aside: Uint8Array[] = [];
-      const t = feed(start({ aside }), 0, 3).receive({ kind: 'saveBelow', below: 3 });
+      const t = feed(startLearner(), 0, 3).receive({ kind: 'saveBelow', below: 3 });
       feed(t, 3, 4).receive({ kind: 'checkpointed' });
-      expect(slotsIn(aside)).toEqual([3]);
+      expect(slotsIn(t.aside)).toEqual([3]);
     });
 
     test('and discards the digests of the slots after an installed snapshot before it saves another', () => {
-      const aside: Uint8Array[] = [];
       const diverged = Object.assign(new ListMachine(), { applied: ['extra'] });
-      upToDate({ aside, replica: replicaOf(diverged) }).receive({ kind: 'saveState' });
+      const { aside } = upToDate({ replica: replicaOf(diverged) }).receive({ kind: 'saveState' });
       const machine = new ListMachine();
-      const t = transfer(feed(start(), 0, 3), start({ aside, replica: replicaOf(machine) }));
-      expect(slotsIn(aside)).toEqual([2]);
+      const t = transfer(feed(startLearner(), 0, 3), startLearner({ aside, replica: replicaOf(machine) }));
+      expect(slotsIn(t.aside)).toEqual([2]);
       feed(t, 3, 4).receive({ kind: 'saveBelow', below: 4 });
       expect([machine.applied, t.checkpoints.length]).toEqual([['x', 'y'], 0]);
       expect(t.receive({ kind: 'digestsDiscarded' }).checkpoints).toHaveLength(1);
     });
   });
 
-  /** Returns a replica whose machine allows a wrong state to be replaced. */
-  const repairable = (damage: () => Error | undefined = () => undefined): Replica =>
-    replicaOf(Object.assign(new ListMachine(), { repair: { damage, setAside: () => {} } }));
   const OUTVOTED = { cause: 'outvoted', slot: 3, reason: '' } as const;
   const suspect = ({ health }: Replica): void => health.report({ kind: 'suspected', ...OUTVOTED });
   const confirmWrong = ({ health }: Replica): void => health.report({ kind: 'confirmed', donors: ['b'], ...OUTVOTED });
@@ -409,10 +375,10 @@ describe('a learner', () => {
   describe('that has persisted fragments of an incoming snapshot', () => {
     /** Returns a learner that writes its own snapshot of 3 slots, while its transfer waits for a fragment to become durable. */
     const fetching = () => {
-      const [aside, replica] = [[] as Uint8Array[], repairable()];
-      const t = feed(start({ aside, replica }), 0, 3, 4).receive({ kind: 'saveBelow', below: 3 });
-      transfer(upToDate({ replica: replicaOf(Object.assign(new ListMachine(), { applied: ['x'.repeat(3 << 20)] })) }), t);
-      const resumedAt = () => start({ aside: [...aside] }).take('snapshotRequest')[0]?.fragment;
+      const replica = replicaOf(new RepairableMachine());
+      const t = feed(startLearner({ replica }), 0, 3, 4).receive({ kind: 'saveBelow', below: 3 });
+      transfer(largeDonor(), t, { hasStalledDisk: true });
+      const resumedAt = () => startLearner({ aside: t.aside }).take('snapshotRequest')[0]?.fragment;
       return { t, replica, resumedAt };
     };
 
@@ -432,23 +398,11 @@ describe('a learner', () => {
   });
 
   test('reports the start and the end of a repair to the local leader, and asks the donor for its position', () => {
-    const replica = repairable();
+    const replica = replicaOf(new RepairableMachine());
     const t = upToDate({ replica });
     confirmWrong(replica);
     expect([t.take('learnerState'), t.fire('repair').receiversOf('catchUp')]).toMatchObject([[{ isRepairing: true }], ['learner@b']]);
     expect(transfer(upToDate(), t).receiversOf('repaired')).toEqual(['leader@a']);
-  });
-
-  test('repeats a repair after a restart until a snapshot of the installed state is durable, not an earlier snapshot', () => {
-    const [aside, replica] = [[] as Uint8Array[], repairable()];
-    const t = feed(start({ aside, replica }), 0, 3).receive({ kind: 'saveBelow', below: 3 });
-    confirmWrong(replica);
-    transfer(upToDate(), t).receive({ kind: 'saveBelow', below: 4 });
-    const healthAfterRestart = () => start({ aside: [...aside], replica: repairable() }).gauges.health;
-    t.receive({ kind: 'checkpointed' });
-    expect([t.checkpoints.length, healthAfterRestart()]).toMatchObject([2, { state: 'repairing' }]);
-    t.receive({ kind: 'checkpointed' });
-    expect(healthAfterRestart()).toEqual({ state: 'serving' });
   });
 
   test.each<MultiPaxosMessage>([
@@ -458,9 +412,9 @@ describe('a learner', () => {
     { kind: 'stateToCompare', transfer: 1, fragment: 0 },
   ])('checks its state for damage before it handles $kind', (message) => {
     const readsOfState = (error?: Error): number => {
-      const damage = vi.fn<() => Error | undefined>();
-      const t = upToDate({ replica: repairable(damage) });
-      damage.mockReturnValue(error);
+      const machine = new RepairableMachine();
+      const t = upToDate({ replica: replicaOf(machine) });
+      machine.damage = error;
       return t.receive(message, 'learner@c').take('answers', 'snapshotFragment').length + t.checkpoints.length;
     };
     expect([readsOfState(), readsOfState(new Error('a corrupt page'))]).toEqual([1, 0]);
@@ -469,7 +423,7 @@ describe('a learner', () => {
   test('that needs a snapshot of a later slot refuses an earlier one', () => {
     const positionAfter = (next: number): unknown => {
       const replica = replicaOf();
-      const t = start({ replica });
+      const t = startLearner({ replica });
       replica.health.report({ kind: 'confirmed', cause: 'threw', slot: 0, reason: '', donors: ['b'], next });
       return transfer(upToDate(), t).gauges.applied;
     };
@@ -489,7 +443,7 @@ describe('a learner', () => {
       ['is suspected', 'snapshotRequest', () => {}, suspect],
       ['turns out to be wrong', 'stateToCompare', suspect, confirmWrong],
     ])('aborts its transfers when its state %s', (_, kind, before, change) => {
-      const replica = repairable();
+      const replica = replicaOf(new RepairableMachine());
       const t = upToDate({ replica });
       before(replica);
       expect(isGone(t.receive({ kind, transfer: 1, fragment: 0 }, 'learner@c'))).toBe(false);
@@ -506,7 +460,7 @@ describe('a learner', () => {
     });
 
     test('serves no snapshot while its state is suspected, and no entries either once it is known to be wrong', () => {
-      const replica = repairable();
+      const replica = replicaOf(new RepairableMachine());
       const t = upToDate({ replica });
       const served = [() => {}, suspect, confirmWrong].map((change) => {
         change(replica);

@@ -1,15 +1,12 @@
 import type { StateMachine } from '@synod/core';
 import { describe, expect, test } from 'vitest';
 import { NO_BALLOT } from '../../../../../packages/core/src/consensus/ballot.js';
-import { MembershipView } from '../../../../../packages/core/src/consensus/multi-paxos/members/membership-view.js';
 import type { SnapshotRequest } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
-import { placementOf } from '../../../../../packages/core/src/consensus/multi-paxos/role-placement.js';
-import { majority } from '../../../../../packages/core/src/consensus/quorums/majority.js';
-import { FOUNDER_GENERATION } from '../../../../../packages/core/src/replication/log/membership.js';
 import { Replica } from '../../../../../packages/core/src/replication/replica.js';
 import { addressOf } from '../../fixtures.js';
 import { ListMachine } from '../../list-machine.js';
+import { startLearner } from '../learner/learner-bench.js';
 import { CODECS, learning, MEBIBYTE, noop } from '../learner/learner-fixtures.js';
 
 describe('a lagging learner', () => {
@@ -62,25 +59,10 @@ describe('a lagging learner', () => {
     expect(sent.filter(({ kind }) => kind === 'catchUp')).toEqual([{ kind: 'catchUp', next: 2 }]);
   });
 
-  test('polls its peers as a member, unless a local acceptor is certain to feed it', () => {
-    const nodes = ['a', 'b', 'c'];
-    const roles = ['acceptor', 'learner'];
-    const first = placementOf({ playing: (role) => (roles.includes(role) ? ['b', 'c'] : []) });
-    const { learner, sent } = learning({ placed: new MembershipView(first, { nodes: ['b', 'c'], roles: () => roles }, majority, true) });
-    const asks = (): boolean => {
-      learner.reportTimer();
-      return sent.splice(0).some(({ kind }) => kind === 'catchUp');
-    };
-    const learn = (settled: number): void => {
-      const members = nodes.map((node) => ({ node, data: FOUNDER_GENERATION, roles, at: '' }));
-      const membership = { newest: { version: 1, era: 1, members }, settled: { era: settled, floor: 0 } };
-      learner.members({ kind: 'members', membership }, addressOf('b', 'learner'));
-    };
-    expect(asks()).toBe(false);
-    learn(0);
-    expect(asks()).toBe(true);
-    learn(1);
-    expect(asks()).toBe(false);
+  test('asks the peer that sent the last entries once more, and then every learner and acceptor in turn', () => {
+    const t = startLearner().receive({ kind: 'caughtUp', first: 0, entries: [noop], commit: 10 }, 'learner@c');
+    for (let retry = 0; retry < 6; retry++) t.fire('catchUp');
+    expect(t.receiversOf('catchUp')).toEqual(['learner@c', 'learner@c', 'learner@b', 'learner@c', 'acceptor@b', 'acceptor@c', 'learner@b']);
   });
 
   test('fetches one snapshot at a time, and none that is not ahead of its own state', () => {

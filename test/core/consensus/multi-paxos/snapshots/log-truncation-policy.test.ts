@@ -42,6 +42,16 @@ describe('the truncation point', () => {
     expect(truncation.below).toBe(30);
   });
 
+  test('is computed again from the snapshots of the new learners after a membership change', () => {
+    const truncation = new LogTruncationPolicy(['a', 'b', 'c'], 2, 0, MIB);
+    for (const [node, next] of Object.entries({ a: 100, b: 100, c: 50 })) truncation.snapshotted(node, next);
+    const belowWith = (learners: string, needed: number): number => {
+      truncation.setLearners({ learners: [...learners], needed });
+      return truncation.below;
+    };
+    expect([truncation.below, belowWith('acd', 2), belowWith('abcde', 3), belowWith('ade', 2)]).toEqual([100, 50, 50, 0]);
+  });
+
   test('does not move back after the tail has been truncated', () => {
     const truncation = new LogTruncationPolicy(['a'], 1, 10, MIB);
     truncation.snapshotted('a', 100);

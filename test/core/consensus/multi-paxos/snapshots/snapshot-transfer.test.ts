@@ -104,6 +104,41 @@ describe('a donor of snapshots', () => {
     expect(donor.fragment('a', 7, 1, 240_001, cut)).toBeUndefined();
   });
 
+  test('keeps the snapshot of a receiver that only advances its window, however long the transfer takes', () => {
+    const donor = new SnapshotSender(new SeededRandom(1));
+    donor.fragment('a', 7, 0, 0, cut);
+    donor.updateSendWindow('a', { transfer: 7, from: 1, end: 2 }, 100_000);
+    donor.releaseIdle(220_000);
+    expect(donor.nextUnrequested()).toMatchObject({ node: 'a', fragment: { fragment: 1 } });
+  });
+
+  test.each<[string, (donor: SnapshotSender) => unknown]>([
+    ['its receiver starts another transfer', (donor) => donor.fragment('a', 8, 0, 0, cut)],
+    ['its receiver is silent', (donor) => donor.releaseIdle(120_001)],
+    ['all transfers are aborted', (donor) => donor.endAll()],
+  ])('closes a partly read snapshot when %s', (_, end) => {
+    let isOpen = false;
+    function* pieces(): Generator<Uint8Array> {
+      isOpen = true;
+      try {
+        for (let i = 0; i < 9; i++) yield new Uint8Array(1);
+      } finally {
+        isOpen = false;
+      }
+    }
+    const donor = new SnapshotSender(new SeededRandom(1));
+    donor.fragment('a', 7, 0, 0, () => ({ next: 5, pieces: pieces() }));
+    expect(isOpen).toBe(true);
+    end(donor);
+    expect(isOpen).toBe(false);
+  });
+
+  test('lets a receiver start over while both slots are taken', () => {
+    const donor = new SnapshotSender(new SeededRandom(1));
+    for (const node of ['a', 'b']) donor.fragment(node, 7, 0, 0, cut);
+    expect(donor.fragment('a', 8, 0, 0, cut)).toMatchObject({ transfer: 8 });
+  });
+
   test('gives the slot of a receiver that has been silent for 30 s to another', () => {
     const donor = new SnapshotSender(new SeededRandom(1));
     for (const node of ['a', 'b']) donor.fragment(node, 7, 0, 0, cut);

@@ -1,6 +1,8 @@
 import { type ActorContext, type Effect, Effects } from '@synod/core/consensus';
-import { describe, expect, test } from 'vitest';
+import { EMPTY } from 'rxjs';
+import { describe, expect, test, vi } from 'vitest';
 import { SnapshotWriter } from '../../../../../packages/core/src/consensus/multi-paxos/snapshots/snapshot-writer.js';
+import { RoleBench } from '../../role-bench.js';
 
 describe('a snapshot is due', () => {
   const MEBIBYTE = 1024 * 1024;
@@ -112,5 +114,44 @@ describe('a snapshot is due', () => {
     node.replica.next = 20;
     writer.writeIfDue(false);
     expect(node.written).toBe(1);
+  });
+});
+
+describe('a snapshot', () => {
+  type WriterReplica = ConstructorParameters<typeof SnapshotWriter>[3];
+
+  /** Executes one slot of a replica whose state is its slot number. The storage reads a checkpoint only when the test does. */
+  const afterOneSlot = (fields: Partial<WriterReplica> = {}) => {
+    const replica = {
+      ...{ next: 0, checkpointSync: undefined, bytesOnDisk: undefined, verification: undefined, onCheckpointDurable: vi.fn() },
+      checkpoint: (): Uint8Array[] => [Uint8Array.of(replica.next)],
+      ...fields,
+    };
+    const checkpoints: Extract<Effect, { effect: 'checkpoint' }>[] = [];
+    const effects = new Effects((effect) => void (effect.effect === 'checkpoint' && checkpoints.push(effect)));
+    const writer = new SnapshotWriter(new RoleBench('learner').context, effects, { slots: 1e9, bytes: 1e9 }, replica);
+    replica.next = 1;
+    writer.executed(1);
+    writer.writeIfDue(false);
+    return { replica, writer, checkpoints };
+  };
+
+  test('of a state machine that syncs its own files waits for that sync, and includes no later commands', () => {
+    const checkpointSync = () => EMPTY;
+    const { replica, checkpoints } = afterOneSlot({ bytesOnDisk: 1, checkpointSync });
+    replica.next = 2;
+    expect(checkpoints.map(({ state, after }) => [[...state], after])).toEqual([[[Uint8Array.of(1)], checkpointSync]]);
+  });
+
+  test('of an on-disk or verified state is written after the first slot', () => {
+    const verification = {} as NonNullable<WriterReplica['verification']>;
+    expect([{}, { bytesOnDisk: 0 }, { verification }].map((fields) => afterOneSlot(fields).checkpoints.length)).toEqual([0, 1, 1]);
+  });
+
+  test('is reported to the state machine only once it is durable', () => {
+    const { replica, writer } = afterOneSlot({ bytesOnDisk: 1 });
+    expect(replica.onCheckpointDurable).not.toHaveBeenCalled();
+    writer.onDurable();
+    expect(replica.onCheckpointDurable).toHaveBeenCalledOnce();
   });
 });

@@ -1,0 +1,45 @@
+import { describe, expect, test } from 'vitest';
+import { feed, largeDonor, outvote, RepairableMachine, startLearner, transfer, upToDate } from './learner-bench.js';
+import { replicaOf } from './log-fixtures.js';
+
+describe('a complete snapshot that a learner finds on disk at startup', () => {
+  /** Returns the stored fragments of a snapshot of the slots below 3. */
+  const stored = () => transfer(largeDonor(3), startLearner()).aside;
+
+  /** Returns the records of a learner that needs a snapshot of the slots below `next`. */
+  const repairRecords = (next: number) => {
+    const replica = replicaOf(new RepairableMachine());
+    const t = startLearner({ replica });
+    outvote(replica, next);
+    return t.aside;
+  };
+
+  test('is installed and saved without another transfer', () => {
+    const t = startLearner({ aside: stored() });
+    expect([t.notices, t.checkpoints.length]).toEqual([[{ event: 'snapshot installed', from: 'b', next: 3 }], 1]);
+  });
+
+  test('is deleted if the local snapshot is ahead of it', () => {
+    const [checkpoint] = upToDate().receive({ kind: 'saveBelow', below: 4 }).checkpoints as [Uint8Array[]];
+    const t = startLearner({ checkpoint, aside: stored() });
+    expect([t.gauges.applied, t.aside.length]).toEqual([4, 0]);
+  });
+
+  test('completes an interrupted repair', () => {
+    const t = startLearner({ aside: [...repairRecords(3), ...stored()], replica: replicaOf(new RepairableMachine()) });
+    expect(t.gauges).toMatchObject({ applied: 3, health: { state: 'serving' } });
+  });
+
+  test('is deleted if the interrupted repair needs a later one, and the record of that repair is kept', () => {
+    const t = startLearner({ aside: [...repairRecords(4), ...stored()], replica: replicaOf(new RepairableMachine()) });
+    expect(t.gauges).toMatchObject({ applied: 0, health: { state: 'repairing' } });
+    expect(t.aside).toEqual(repairRecords(4));
+  });
+});
+
+test('a snapshot ends the quarantine of a slot that it covers', () => {
+  const replica = replicaOf();
+  const t = feed(startLearner({ replica }), 0, 2, 4);
+  replica.health.report({ kind: 'halted', cause: 'crashed', slot: 2, reason: '' });
+  expect(transfer(upToDate(), t).gauges).toMatchObject({ applied: 4, health: { state: 'serving' } });
+});
