@@ -8,6 +8,7 @@ import { barrierEntry, type Entry, EntryType, emptyEntry } from '../../../packag
 import type { SessionLimits } from '../../../packages/core/src/replication/log/session-table.js';
 import { Replica } from '../../../packages/core/src/replication/replica.js';
 import type { RolledBackBatch, SlotOutcome } from '../../../packages/core/src/replication/slot-outcome.js';
+import { ListMachine } from '../consensus/list-machine.js';
 
 type Command = { add: number } | { fail: string } | { half: number } | { wake: number };
 
@@ -423,4 +424,13 @@ test('the change feed has each executed batch once, and no batch without effect'
     [1, 5],
     [5, 30],
   ]);
+});
+
+test('later slots do not change a snapshot that has not been read yet', () => {
+  const replica = replicaOf(new ListMachine() as StateMachine);
+  replica.execute(open());
+  const before = [...replica.snapshot()];
+  const unread = replica.snapshot();
+  expect(replica.execute(batch(1, ['later']))).toMatchObject({ outcome: 'executed' });
+  expect([...unread]).toEqual(before);
 });

@@ -13,7 +13,7 @@ const ROWS: readonly (readonly [mutant: string, file: string, title: string])[] 
   ['slots-counted-again', `${LOG}/snapshots/log-truncation-policy.test.ts`, 'counts a slot once'],
   ['older-snapshot-installed', `${LOG}/snapshots/catch-up-client.test.ts`, 'if a fetched snapshot is older than its state'],
   ['silent-donor-kept', 'simulation/snapshot-transfer.slow.test.ts', 'switches to another donor'],
-  ['snapshot-of-what-comes-later', 'core/replication/replica-snapshot.test.ts', 'later slots do not change'],
+  ['snapshot-of-what-comes-later', 'core/replication/replica.test.ts', 'later slots do not change'],
   ['counted-by-name', `${LOG}/members/members.slow.test.ts`, 'does not count as its predecessor'],
   ['new-log-taken-for-free', `${LOG}/members/log-voting-eligibility.test.ts`, 'settled era as its truncation point'],
   ['round-again', `${LOG}/members/member-elections.slow.test.ts`, 'reuses none of them'],
