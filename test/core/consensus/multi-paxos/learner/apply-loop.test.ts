@@ -2,6 +2,7 @@ import { describe, expect, test, vi } from 'vitest';
 import { HealthContext } from '../../../../../packages/core/src/consensus/multi-paxos/health/health-context.js';
 import { ApplyLoop } from '../../../../../packages/core/src/consensus/multi-paxos/learner/apply-loop.js';
 import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
+import type { Evidence } from '../../../../../packages/core/src/replication/health/health-transition.js';
 import { type Entry, sizeOfEntry } from '../../../../../packages/core/src/replication/log/entry.js';
 import { NONCE_BYTES } from '../../../../../packages/core/src/replication/log/session-table.js';
 import { skippedCommandsEntry } from '../../../../../packages/core/src/replication/log/skipped-commands.js';
@@ -130,6 +131,23 @@ test.each<[string, (execution: ApplyLoop) => unknown]>([
   execution.installed();
   execution.take(3, [batchOf('y', 2)]);
   expect([machine.applied, execution.awaitsMark, t.timers.throws]).toEqual([['x', 'y'], false, undefined]);
+});
+
+test.each<[string, Evidence]>([
+  ['is quarantined', { kind: 'halted', cause: 'crashed', slot: 2, reason: '' }],
+  ['needs a snapshot', { kind: 'confirmed', cause: 'threw', slot: 2, reason: '', donors: ['b'], next: 3 }],
+])('a replica that %s executes no entry', (_, evidence) => {
+  const { execution, replica } = executionOf();
+  replica.health.report(evidence);
+  execution.take(2, [NOOP]);
+  expect(replica.next).toBe(2);
+});
+
+test('a slot whose replay differs gets no reply, and is not served to other learners', () => {
+  const { execution, replica, replay, host } = executionOf();
+  replay.executed.mockImplementation(() => replica.health.report({ kind: 'suspected', cause: 'outvoted', slot: 2, reason: '' }));
+  execution.take(2, [batchOf('x', 1, { learner: 'a' })]);
+  expect([host.sendResults.mock.calls, execution.entryAt(2)]).toEqual([[], undefined]);
 });
 
 describe('an error', () => {

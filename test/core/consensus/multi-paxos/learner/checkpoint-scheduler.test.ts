@@ -1,7 +1,8 @@
 import { topology } from '@synod/core';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
+import { CheckpointScheduler } from '../../../../../packages/core/src/consensus/multi-paxos/learner/checkpoint-scheduler.js';
 import type { RoleBench } from '../../role-bench.js';
-import { feed, largeDonor, outvote, RepairableMachine, startLearner, transfer, upToDate } from './learner-bench.js';
+import { feed, largeDonor, outvote, RepairableMachine, startLearner, storedAttempt, transfer, upToDate } from './learner-bench.js';
 import { replicaOf } from './log-fixtures.js';
 
 /** Returns the gauges of a learner that restarts from the auxiliary records of `t`, without a snapshot. */
@@ -51,4 +52,26 @@ describe('a learner that replays the log after a restart', () => {
     const t = replaying().receive({ kind: 'saveState' }).fire('stop');
     expect(t.receive({ kind: 'checkpointed' }).gauges).toMatchObject({ snapshot: 3, saving: false });
   });
+});
+
+test.each([
+  ['is not written', false, false, 0],
+  ['is written if the state was installed and is not durable yet', true, false, 1],
+  ['is written if it is the final one and has been requested', false, true, 1],
+])('a due snapshot of a disputed state %s', (_, isInstalled, isFrozen, writes) => {
+  const snapshots = { next: 0, onStateInstalled: () => {}, writeIfDue: vi.fn() };
+  const learner = {
+    ...{ replica: { next: 4, health: { isTrusted: true } }, repair: { checkDamage: () => false }, replay: {}, catchUp: { behind: 0 } },
+    ...{ snapshots, finalSnapshot: { isFrozen, startIfDrained: () => {} } },
+  };
+  const scheduler = new CheckpointScheduler(learner as never, () => true);
+  if (isInstalled) scheduler.installed();
+  scheduler.writeIfDue();
+  expect(snapshots.writeIfDue).toHaveBeenCalledTimes(writes);
+});
+
+test('an orderly stop clears the crash record of a batch, so that the next start retries it', () => {
+  const crashed = feed(startLearner().receive({ kind: 'found', end: 4, marked: new Map() }), 0, 4);
+  const t = startLearner({ aside: crashed.aside });
+  expect([storedAttempt(t), storedAttempt(t.receive({ kind: 'saveState' }))]).toEqual(['attempting', 'replaying']);
 });

@@ -1,9 +1,10 @@
 import type { StateMachine, Topology } from '@synod/core';
+import { HealthRecord } from '../../../../../packages/core/src/consensus/multi-paxos/health/health-record.js';
 import { DEFAULTS, type MultiPaxosOptions } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
 import { Learner } from '../../../../../packages/core/src/consensus/multi-paxos/roles.js';
 import type { Entry } from '../../../../../packages/core/src/replication/log/entry.js';
 import type { Replica } from '../../../../../packages/core/src/replication/replica.js';
-import { rosterOf } from '../../fixtures.js';
+import { changingTo, rosterOf, settledAt } from '../../fixtures.js';
 import { ListMachine } from '../../list-machine.js';
 import { RoleBench } from '../../role-bench.js';
 import { batchOf, LOG_START, replicaOf } from './log-fixtures.js';
@@ -63,3 +64,13 @@ export class RepairableMachine extends ListMachine {
 /** Reports that the state has been wrong since slot 2, and needs a snapshot from b that includes the slots below `next`. */
 export const outvote = (replica: Replica, next = 0): void =>
   void replica.health.report({ kind: 'confirmed', cause: 'outvoted', slot: 2, reason: '', donors: ['b'], next });
+
+/** Returns a learner that has executed nothing, and knows that its node is no member. */
+export const dormantLearner = (): RoleBench =>
+  startLearner()
+    .receive({ kind: 'members', membership: settledAt(0, changingTo(['b', 'c'])) })
+    .clear();
+
+/** Returns the stage of the crash record that a restart would recover. */
+export const storedAttempt = ({ aside }: RoleBench): string =>
+  new HealthRecord(new RoleBench('learner', 'a', { records: [], aside })).attempt.stage;

@@ -14,7 +14,18 @@ import type { Replica } from '../../../../../packages/core/src/replication/repli
 import { addressOf, changingTo, kindsOf, settledAt } from '../../fixtures.js';
 import { ListMachine } from '../../list-machine.js';
 import type { RoleBench } from '../../role-bench.js';
-import { feed, type LearnerSetup, LOG, largeDonor, RepairableMachine, startLearner, transfer, upToDate } from './learner-bench.js';
+import {
+  dormantLearner,
+  feed,
+  type LearnerSetup,
+  LOG,
+  largeDonor,
+  outvote,
+  RepairableMachine,
+  startLearner,
+  transfer,
+  upToDate,
+} from './learner-bench.js';
 import { begun, command, learning, noop, opened } from './learner-fixtures.js';
 import { NOOP, replicaOf } from './log-fixtures.js';
 
@@ -325,11 +336,7 @@ describe('a learner', () => {
       () => startLearner().receive({ kind: 'members', membership: settledAt(0, changingTo(['a', 'b'])) }),
       [],
     ],
-    [
-      'no peer while it is dormant',
-      () => startLearner().receive({ kind: 'members', membership: settledAt(0, changingTo(['b', 'c'])) }),
-      [],
-    ],
+    ['no peer while it is dormant', dormantLearner, []],
   ])('at each report polls %s', (_, learner, polled) => {
     expect(learner().clear().fire('report').receiversOf('catchUp')).toEqual(polled);
   });
@@ -388,6 +395,13 @@ describe('a learner', () => {
       expect(before).toBeGreaterThan(0);
       t.receive({ kind: 'checkpointed' });
       expect(resumedAt()).toBe(before);
+    });
+
+    test('keeps them when it needs a snapshot although its state is correct', () => {
+      const { replica, resumedAt } = fetching();
+      const before = resumedAt();
+      replica.health.report({ kind: 'confirmed', cause: 'threw', slot: 3, reason: '', donors: ['b'], next: 4 });
+      expect([replica.health.needsSnapshot, resumedAt()]).toEqual([true, before]);
     });
 
     test('deletes them when its state turns out to be wrong, because their donor may be wrong too', () => {
@@ -451,6 +465,20 @@ describe('a learner', () => {
       expect(isGone(t)).toBe(true);
     });
 
+    test('keeps serving entries and its snapshot when it needs a snapshot although its state is correct', () => {
+      const replica = replicaOf();
+      const t = upToDate({ replica }).receive({ kind: 'snapshotRequest', transfer: 1, fragment: 0 }, 'learner@c');
+      replica.health.report({ kind: 'confirmed', cause: 'threw', slot: 4, reason: '', donors: ['b'], next: 5 });
+      expect([isGone(t), t.receive({ kind: 'catchUp', next: 2 }, 'learner@c').receiversOf('caughtUp')]).toEqual([false, ['learner@c']]);
+    });
+
+    test('serves no snapshot of a suspected state, even if the state machine has no repair support', () => {
+      const replica = replicaOf();
+      const t = upToDate({ replica });
+      suspect(replica);
+      expect(t.receive({ kind: 'snapshotRequest', transfer: 1, fragment: 0 }, 'learner@c').take('snapshotFragment')).toEqual([]);
+    });
+
     test('releases the snapshot of a receiver that has been silent for two minutes', () => {
       const isGoneAt = (now: number): boolean => {
         const t = upToDate().receive({ kind: 'snapshotRequest', transfer: 1, fragment: 0 }, 'learner@c');
@@ -470,4 +498,44 @@ describe('a learner', () => {
       expect(served).toEqual([['caughtUp', 'snapshotFragment'], ['caughtUp'], []]);
     });
   });
+});
+
+describe('a dormant learner', () => {
+  test('sends the membership to a proposer that queries it, but answers at a read index from a leader', () => {
+    const responsesTo = (sender: string): string[] =>
+      kindsOf(dormantLearner().receive({ kind: 'query', origin: 'b', id: 1, index: 0, queries: [] }, sender).take('members', 'answers'));
+    expect(['proposer@b', 'leader@b'].map(responsesTo)).toEqual([['members'], ['answers']]);
+  });
+
+  test('sends no reports, and does not count as lagging', () => {
+    const t = dormantLearner().receive({ kind: 'leaderChose', commit: 9 }).receive({ kind: 'versionTimer' }).fire('report');
+    expect([t.take(), t.gauges.behind, t.timers]).toMatchObject([[], 0, { report: 60_000 }]);
+  });
+
+  test('starts to catch up, and reports early, when a leader requests a snapshot from it', () => {
+    const t = dormantLearner().receive({ kind: 'saveBelow', below: 4 }, 'leader@b');
+    expect([t.gauges.isDormant, t.receiversOf('catchUp'), t.timers.report]).toEqual([false, ['learner@b'], DEFAULTS.retry / 3]);
+  });
+});
+
+describe('a stopping learner', () => {
+  test('starts its final snapshot as soon as its acceptor reports that all votes are executed', () => {
+    const t = upToDate().receive({ kind: 'saveState' });
+    expect([t.checkpoints.length, t.receive({ kind: 'votedEnd', end: 4 }).checkpoints.length]).toEqual([0, 1]);
+  });
+
+  test('waits until its health record is durable, even if it has abandoned its final snapshot', () => {
+    const replica = replicaOf(new RepairableMachine());
+    const t = upToDate({ replica });
+    outvote(replica);
+    expect([t.receive({ kind: 'saveState' }).gauges.saving, t.receive({ kind: 'progressRecorded' }).gauges.saving]).toEqual([true, false]);
+  });
+});
+
+test('a failed learner stops only once the digests of its wrong state are durably discarded', () => {
+  const replica = replicaOf();
+  const t = upToDate({ replica });
+  replica.health.report({ kind: 'suspected', cause: 'outvoted', slot: 2, reason: '' });
+  replica.health.report({ kind: 'fatal', cause: 'outvoted', slot: 2, reason: '', error: new Error('diverged') });
+  expect(() => t.receive({ kind: 'digestsDiscarded' })).toThrow('diverged');
 });

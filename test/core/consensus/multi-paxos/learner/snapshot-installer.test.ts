@@ -1,4 +1,4 @@
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { feed, largeDonor, outvote, RepairableMachine, startLearner, transfer, upToDate } from './learner-bench.js';
 import { replicaOf } from './log-fixtures.js';
 
@@ -42,4 +42,30 @@ test('a snapshot ends the quarantine of a slot that it covers', () => {
   const t = feed(startLearner({ replica }), 0, 2, 4);
   replica.health.report({ kind: 'halted', cause: 'crashed', slot: 2, reason: '' });
   expect(transfer(upToDate(), t).gauges).toMatchObject({ applied: 4, health: { state: 'serving' } });
+});
+
+test('a snapshot is deleted from disk if the learner has reached its slot during the transfer', () => {
+  const t = feed(startLearner().receive({ kind: 'snapshotOffer', next: 4 }, 'learner@b'), 0, 4);
+  expect(startLearner({ aside: transfer(largeDonor(), t).aside }).gauges.applied).toBe(0);
+});
+
+test('a learner that finds its state damaged during a transfer installs no snapshot until a majority is known to be intact', () => {
+  const machine = new RepairableMachine();
+  const t = startLearner({ replica: replicaOf(machine) }).receive({ kind: 'snapshotOffer', next: 4 }, 'learner@b');
+  machine.damage = new Error('a corrupt page');
+  expect(transfer(upToDate(), t).gauges).toMatchObject({ applied: 0, health: { cause: 'damaged' } });
+});
+
+test('a learner that needs a snapshot ignores the offer of a node that is no donor', () => {
+  const replica = replicaOf();
+  const t = startLearner({ replica });
+  replica.health.report({ kind: 'confirmed', cause: 'threw', slot: 0, reason: '', donors: ['b'], next: 4 });
+  expect(t.receive({ kind: 'snapshotOffer', next: 4 }, 'learner@c').take('snapshotRequest')).toEqual([]);
+});
+
+test('after an on-disk state is installed, the buffered entries are executed in a later turn', () => {
+  const replica = replicaOf();
+  vi.spyOn(replica, 'bytesOnDisk', 'get').mockReturnValue(1);
+  const t = transfer(feed(startLearner(), 0, 3), feed(startLearner({ replica }), 3, 4));
+  expect([t.gauges.applied, t.fire('busy').gauges.applied]).toEqual([3, 4]);
 });

@@ -3,9 +3,11 @@ import { describe, expect, test } from 'vitest';
 import { NO_BALLOT } from '../../../../../packages/core/src/consensus/ballot.js';
 import type { SnapshotRequest } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
+import { CatchUpClient } from '../../../../../packages/core/src/consensus/multi-paxos/snapshots/catch-up-client.js';
 import { Replica } from '../../../../../packages/core/src/replication/replica.js';
 import { addressOf } from '../../fixtures.js';
 import { ListMachine } from '../../list-machine.js';
+import { RoleBench } from '../../role-bench.js';
 import { startLearner } from '../learner/learner-bench.js';
 import { CODECS, learning, MEBIBYTE, noop } from '../learner/learner-fixtures.js';
 
@@ -154,5 +156,117 @@ describe('a lagging learner', () => {
     ask(-1, 2);
     learner.chosen({ kind: 'chosen', first: 1, entries: [noop], commit: 2 });
     expect(answered()).toBe(most + 1);
+  });
+});
+
+describe('a catch-up client', () => {
+  const RETRY_MS = 600;
+  const [B, C] = [addressOf('b', 'learner'), addressOf('c', 'learner')];
+  const LAST_FRAGMENT = { kind: 'snapshotFragment', transfer: 1, cut: 1, next: 9, fragment: 0, ends: true, last: true } as const;
+
+  /** Returns a client on node a that has executed nothing, and knows that the slots below `commit` are chosen. */
+  const clientOf = (commit: number, nodes = ['a', 'b', 'c']) => {
+    const t = new RoleBench('learner');
+    const replica = { next: 0, restoring: () => ({ add: () => {}, finish: () => {} }) };
+    const client = new CatchUpClient(t.context, t.effects, { catchUpSources: { learners: nodes, acceptors: nodes } }, RETRY_MS, replica);
+    t.role = { catchUpTimer: () => client.onTimer() };
+    client.learnCommit(commit);
+    client.requestSoon();
+    const advance = (now: number, next: number): void => {
+      [t.now, replica.next] = [now, next];
+      client.executed();
+    };
+    return { t, client, advance };
+  };
+
+  test('keeps its commit index when a late message reports a lower one', () => {
+    const { client } = clientOf(9);
+    client.learnCommit(5);
+    client.beforeExecution(5);
+    expect(client.behind).toBe(9);
+  });
+
+  test('runs no timer and sends no request once it has caught up', () => {
+    const { t, client, advance } = clientOf(9);
+    client.continueFrom(B);
+    advance(0, 9);
+    expect([t.clear().fire('catchUp').take(), t.timers, clientOf(0).t.timers]).toEqual([[], {}, {}]);
+  });
+
+  test('asks its own acceptor if there is no other node', () => {
+    expect(clientOf(9, ['a']).t.fire('catchUp').receiversOf('catchUp')).toEqual(['acceptor@a']);
+  });
+
+  test('waits a whole retry interval for its source, and accepts a snapshot only from that node, even while it advances', () => {
+    const { t, client, advance } = clientOf(9);
+    client.continueFrom(B);
+    expect(t.timers.catchUp).toBe(RETRY_MS);
+    advance(0, 1);
+    for (const peer of [C, B]) client.onSnapshotOffer(9, peer);
+    expect(t.receiversOf('snapshotRequest')).toEqual(['learner@b']);
+  });
+
+  test('requests no entries during a transfer, and resumes its requests once the donor has timed out', () => {
+    const { t, client } = clientOf(9);
+    client.onSnapshotOffer(9, C);
+    expect(t.fire('catchUp').receiversOf('catchUp')).toEqual([]);
+    t.now = 10 * RETRY_MS;
+    expect([t.fire('catchUp').receiversOf('catchUp'), client.isFetching]).toEqual([['learner@b'], false]);
+  });
+
+  test('resumes its requests without waiting for a timeout if the donor has lost the snapshot', () => {
+    const { t, client } = clientOf(9);
+    client.onSnapshotOffer(9, C);
+    client.snapshotSize({ kind: 'snapshotSize', transfer: 1, bytes: 0 }, C);
+    expect(t.timers.catchUp).toBe(RETRY_MS / 6);
+  });
+
+  test('keeps the retry timer of a transfer until its last fragment', () => {
+    const timerAfter = (last: boolean): number | undefined => {
+      const { t, client } = clientOf(9);
+      client.onSnapshotOffer(9, B);
+      client.onFragment({ ...LAST_FRAGMENT, last, bytes: new Uint8Array(1) }, B);
+      return t.timers.catchUp;
+    };
+    expect([false, true].map(timerAfter)).toEqual([RETRY_MS, undefined]);
+  });
+
+  test('reports its lag with an estimated time, then a probation, and then nothing', () => {
+    const { client, advance } = clientOf(0);
+    client.learnLeaderCommit(100);
+    const statusAt = (now: number, next: number): string | undefined => {
+      advance(now, next);
+      return client.status;
+    };
+    expect([statusAt(0, 0), statusAt(2000, 20), statusAt(3000, 100), statusAt(5000, 100)]).toEqual([
+      'it lacks 100 slots of the log',
+      'it lacks 80 slots of the log, which takes about 8 s',
+      'it has just reached the known end of the log, and must keep up for a moment',
+      undefined,
+    ]);
+  });
+
+  test('counts as lagging once it must ask a peer for entries', () => {
+    const { t, client } = clientOf(0);
+    client.learnCommit(3);
+    client.requestSoon();
+    expect(client.status).toBeUndefined();
+    t.fire('catchUp');
+    expect(client.status).toBe('it lacks 3 slots of the log');
+  });
+
+  test('ends its probation relative to the time at which it caught up, even if its status is read much later', () => {
+    const { t, client, advance } = clientOf(0);
+    client.learnLeaderCommit(100);
+    advance(100, 100);
+    t.now = 200;
+    expect(client.status).toBeUndefined();
+  });
+
+  test('reports a lost state only until it has another', () => {
+    const { client, advance } = clientOf(0);
+    client.lostState('the file is gone');
+    advance(0, 9);
+    expect(client.status).toBeUndefined();
   });
 });

@@ -50,6 +50,37 @@ describe('lag detection: a learner', () => {
     expect(detector.isBehind(20)).toBe(true);
   });
 
+  test('that was found lagging has caught up only once it reaches the highest commit index of such a finding', () => {
+    const detector = new LagDetector();
+    detector.update(10, 5, 0);
+    for (const commit of [600, 300]) detector.markLagging(commit, 0);
+    const isLaggingAt = (commit: number, next: number): boolean => {
+      detector.update(commit, next, 10);
+      return detector.isLagging;
+    };
+    expect([isLaggingAt(600, 300), isLaggingAt(700, 600)]).toEqual([true, false]);
+  });
+
+  test('is lagging if it takes over a second to reach a commit index, however often it is checked meanwhile', () => {
+    expect(after([0, 0, 0], [0, 100, 0], [600, 100, 10], [1200, 100, 20])).toBe(true);
+  });
+
+  test('that has caught up does not count as lagging after an idle period', () => {
+    expect(after([0, 10, 10], [5000, 11, 10])).toBe(false);
+  });
+
+  test('that falls behind again gets a probation for only the new lag', () => {
+    const detector = new LagDetector();
+    for (const [since, commit] of [
+      [0, 10],
+      [9000, 20],
+    ] as const) {
+      detector.markLagging(commit, since);
+      detector.update(commit, commit, since + 100);
+    }
+    expect([9199, 9200].map((now) => detector.isBehind(now))).toEqual([true, false]);
+  });
+
   test.each([
     [300, 300],
     [30_000, 2000],

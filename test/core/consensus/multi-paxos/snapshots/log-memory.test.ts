@@ -1,6 +1,10 @@
 import { expect, test } from 'vitest';
 import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
-import { LogMemory, logShareBytes } from '../../../../../packages/core/src/consensus/multi-paxos/snapshots/log-memory.js';
+import {
+  LogMemory,
+  logShareBytes,
+  withinRetentionBudget,
+} from '../../../../../packages/core/src/consensus/multi-paxos/snapshots/log-memory.js';
 import { logTailFor } from '../../../../../packages/core/src/consensus/multi-paxos/snapshots/log-tail.js';
 import { LogTruncationPolicy } from '../../../../../packages/core/src/consensus/multi-paxos/snapshots/log-truncation-policy.js';
 import { ChangeLog } from '../../../../../packages/core/src/replication/log/change-log.js';
@@ -37,6 +41,27 @@ test.each([
   ['the log of a large state stays within an eighth of the budget', { budgetMib: 512, stateMib: 300 }, 64],
 ])('%s', (_, node, mebibytes) => {
   expect(loggedUntilSnapshot(node)).toBe(mebibytes);
+});
+
+test('only a group above its own share takes a snapshot, and that frees its log for the others', () => {
+  const context = contextOf(16_000, 2);
+  const [busy, quiet] = [0, 1].map(() => new LogMemory(context, SNAPSHOT_BYTES, () => 0)) as [LogMemory, LogMemory];
+  busy.addExecutedBytes(60 * MIB);
+  quiet.addExecutedBytes(10 * MIB);
+  expect([busy.isExceeded(1), quiet.isExceeded(1)]).toEqual([true, false]);
+  busy.onSnapshotStarted();
+  quiet.addExecutedBytes(40 * MIB);
+  expect(quiet.isExceeded(1)).toBe(false);
+  quiet.addExecutedBytes(20 * MIB);
+  expect([busy.isExceeded(1), quiet.isExceeded(1)]).toEqual([false, true]);
+});
+
+test('the log of a node may reach 64 MiB, or a larger snapshot interval', () => {
+  expect([8, 200].map((mib) => logShareBytes(contextOf(16_000, 1), mib * MIB) / MIB)).toEqual([64, 200]);
+});
+
+test('at most a quarter of the budget is retained for the receiver of a snapshot', () => {
+  expect([10, 500].map((mib) => withinRetentionBudget(contextOf(400, 1), mib * MIB) / MIB)).toEqual([10, 100]);
 });
 
 test('a node without a budget sets no limit', () => {

@@ -34,6 +34,30 @@ describe('the tail of the log', () => {
     expect(tail.maxBytesPerSecond(5000)).toBeUndefined();
   });
 
+  test('forgets its entries and their size when a snapshot is installed', () => {
+    const tail = new LogTail(0, { slots: 9, bytes: 1000, bytesForReceivers: 1000 });
+    for (const value of ['v', 'w']) tail.push(entryOf(value));
+    tail.reset(20);
+    for (const value of ['x', 'y']) tail.push(entryOf(value));
+    expect([tail.get(1), tail.first]).toEqual([undefined, 20]);
+  });
+
+  test('keeps retaining for a receiver that requests the oldest entry', () => {
+    const tail = new LogTail(0, { slots: 1, bytes: 1 << 20, bytesForReceivers: 1 << 20 });
+    tail.retainFor('d', 0, 0);
+    for (const value of ['v', 'w']) tail.push(entryOf(value));
+    tail.onCatchUpRequest('d', 0, 1, 0);
+    tail.push(entryOf('x'));
+    expect(tail.first).toBe(0);
+  });
+
+  test('does not throttle writes because of entries that no receiver needs', () => {
+    const tail = new LogTail(0, { slots: 9, bytes: 1000, bytesForReceivers: 1000 });
+    for (const value of ['v', 'w']) tail.push(entryOf(value));
+    tail.retainFor('d', 2, 0);
+    expect(tail.maxBytesPerSecond(0)).toBeUndefined();
+  });
+
   test('keeps the newest entry however large it is', () => {
     const tail = new LogTail(0, { slots: 3, bytes: 1, bytesForReceivers: 1 });
     for (const value of ['v', 'w']) tail.push(entryOf(value));

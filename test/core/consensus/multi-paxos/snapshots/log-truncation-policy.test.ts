@@ -60,6 +60,21 @@ describe('the truncation point', () => {
     expect(truncation.below).toBe(100);
   });
 
+  test('leaves a learner behind if that needs a truncated slot, or has executed nothing although a snapshot exists', () => {
+    const truncation = new LogTruncationPolicy(['a'], 1, 10, MIB);
+    const areBehind = (snapshotEnd: number, ...applied: number[]): boolean[] => {
+      truncation.snapshotted('a', snapshotEnd);
+      return applied.map((next) => truncation.isBelowTail(next));
+    };
+    expect([areBehind(0, 0), areBehind(5, 0, 1), areBehind(50, 39, 40)]).toEqual([[false], [true, false], [true, false]]);
+  });
+
+  test('counts the newest slot once if it alone is proposed again', () => {
+    const truncation = new LogTruncationPolicy(['a'], 1, 2, 100 * MIB);
+    for (const slot of [0, 1, 2, 2]) truncation.proposed(slot, MIB);
+    expect([truncation.bytes, truncation.bytesFrom(1)]).toEqual([3 * MIB, 2 * MIB]);
+  });
+
   test('accounts for proposals however small they are', () => {
     const truncation = new LogTruncationPolicy(['a'], 1, 10, 16 * MIB);
     for (let slot = 0; slot < 1000; slot++) truncation.proposed(slot, 100);

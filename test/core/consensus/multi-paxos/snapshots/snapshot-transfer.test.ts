@@ -77,6 +77,15 @@ test('a transfer ignores a late first fragment of an earlier transfer', () => {
   expect(received.pieces.map(([byte]) => byte)).toEqual([2]);
 });
 
+test('a transfer accepts fragments only in order, and each once', () => {
+  const donor = new SnapshotSender(new SeededRandom(1));
+  const cut = () => ({ next: 5, pieces: [1, 2, 3].map((size) => new Uint8Array(size)) });
+  const fragments = [0, 1, 2].map((index) => donor.fragment('me', 7, index, 0, cut) as SnapshotFragment);
+  const receiver = new SnapshotReceiver('donor', 7, receiving());
+  const accepted = [0, 0, 2, 1, 2].map((index) => receiver.acceptFragment(fragments[index] as SnapshotFragment));
+  expect([accepted, receiver.bytes]).toEqual([[true, false, false, true, true], 6]);
+});
+
 describe('a donor of snapshots', () => {
   const cut = () => ({ next: 5, pieces: [new Uint8Array(10), new Uint8Array(10)] });
 
@@ -164,6 +173,24 @@ describe('a donor of snapshots', () => {
     // The receiver has acknowledged the first fragments.
     expect(donor.fragment('a', 7, 0, 0, many)).toBeUndefined();
     expect(donor.updateSendWindow('a', { transfer: 6, from: 4, end: 8 }, 0)).toBe(false);
+  });
+
+  test.each<[string, (donor: SnapshotSender) => unknown]>([
+    ['requested a later one', (donor) => donor.fragment('a', 7, 1, 0, cut)],
+    ['moved its window past it', (donor) => donor.updateSendWindow('a', { transfer: 7, from: 1, end: 1 }, 0)],
+  ])('frees a fragment once the receiver has %s', (_, acknowledge) => {
+    const donor = new SnapshotSender(new SeededRandom(1));
+    donor.fragment('a', 7, 0, 0, cut);
+    acknowledge(donor);
+    expect(donor.fragment('a', 7, 0, 0, cut)).toBeUndefined();
+  });
+
+  test('continues with the next unread fragment after a request for one that is out of order', () => {
+    const donor = new SnapshotSender(new SeededRandom(1));
+    donor.updateSendWindow('a', { transfer: 7, from: 0, end: 9 }, 0);
+    donor.fragment('a', 7, 0, 0, cut);
+    expect(donor.fragment('a', 7, 5, 0, cut)).toBeUndefined();
+    expect([donor.nextUnrequested()?.fragment.fragment, donor.nextUnrequested()]).toEqual([1, undefined]);
   });
 
   test('keeps its current view if a late request for an earlier view arrives', () => {

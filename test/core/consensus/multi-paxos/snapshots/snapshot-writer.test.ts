@@ -155,3 +155,50 @@ describe('a snapshot', () => {
     expect(replica.onCheckpointDurable).toHaveBeenCalledOnce();
   });
 });
+
+describe('over 20 slots', () => {
+  type Setup = { slots?: number; bytesOnDisk?: number; draws?: number[]; memory?: ActorContext['memory'] };
+
+  /** Returns a writer, and a function that executes 20 slots of 600 bytes and returns the ends of the snapshots written meanwhile. */
+  const writerOf = ({ slots = 1e9, bytesOnDisk, draws = [], memory }: Setup) => {
+    const t = new RoleBench('learner');
+    const checkpoint = () => [new Uint8Array(3000)];
+    const replica = { next: 0, checkpoint, checkpointSync: undefined, onCheckpointDurable: () => {}, bytesOnDisk, verification: undefined };
+    const context = { ...t.context, random: { uint32: () => draws.shift() ?? 0 }, ...(memory && { memory }) };
+    const writer = new SnapshotWriter(context, t.effects, { slots, bytes: 1e9 }, replica);
+    const snapshotEnds = (): number[] => {
+      const ends: number[] = [];
+      for (replica.next = 1; replica.next <= 20; replica.next++) {
+        t.now += 60_000;
+        writer.executed(600);
+        writer.writeIfDue(false);
+        if (t.checkpoints.length === ends.length) continue;
+        writer.onDurable();
+        ends.push(writer.next);
+      }
+      return ends;
+    };
+    return { writer, snapshotEnds };
+  };
+
+  test.each<[string, Setup, number[]]>([
+    ['after the configured number of slots', { slots: 8 }, [8, 16]],
+    ['up to a quarter earlier, by a jitter that is drawn again each time', { slots: 8, draws: [2 ** 31, 0] }, [7, 15]],
+    ['four times as often for an on-disk state', { slots: 24, bytesOnDisk: 1 }, [1, 7, 13, 19]],
+    ['when the log exceeds its share of memory', { memory: { budgetBytes: 96_000, groups: 1, executed: () => {} } }, [6, 12, 18]],
+  ])('snapshots are written %s', (_, setup, ends) => {
+    expect(writerOf(setup).snapshotEnds()).toEqual(ends);
+  });
+
+  test('a gap in the local log causes only one snapshot', () => {
+    const { writer, snapshotEnds } = writerOf({});
+    writer.recordGap();
+    expect(snapshotEnds()).toEqual([1]);
+  });
+
+  test('the written bytes are counted, so that a stopping node can show its progress', () => {
+    const { writer, snapshotEnds } = writerOf({ slots: 8 });
+    snapshotEnds();
+    expect(writer.bytesWritten).toBe(6000);
+  });
+});
