@@ -41,6 +41,13 @@ test('each executed entry reaches the tail, the replay check, the snapshot write
   expect([replay.executed.mock.calls.map(([entry]) => entry), host.executed.mock.calls.length]).toEqual([entries, 2]);
 });
 
+test('a single entry that is next in order is executed at once, whatever the time', () => {
+  const { t, execution, replica } = executionOf();
+  t.now = 1000;
+  execution.take(2, [NOOP]);
+  expect(replica.next).toBe(3);
+});
+
 test('entries that overlap the executed ones are executed once', () => {
   const { execution, machine } = executionOf();
   for (const entries of [[batchOf('x')], [batchOf('x'), batchOf('y', 2)]]) execution.take(2, entries);
@@ -174,6 +181,17 @@ describe('an error', () => {
     stallReason.mockRestore();
     execution.proceed();
     expect(machine.applied).toEqual(['y']);
+  });
+
+  test('after the slot has taken effect is fatal, even if the state machine lacks a resource', () => {
+    const { execution, replica } = executionOf();
+    const execute = replica.execute.bind(replica);
+    vi.spyOn(replica, 'stallReason', 'get').mockReturnValue('the disk is full');
+    vi.spyOn(replica, 'execute').mockImplementation((entry) => {
+      execute(entry);
+      return fail();
+    });
+    expect(() => execution.take(2, [batchOf('x')])).toThrow('broken');
   });
 
   test('of a command clears the crash guard, and is handled only once the guard no longer blocks', () => {

@@ -5,9 +5,28 @@ import type { MultiPaxosMessage } from '../../../../../packages/core/src/consens
 import { dormantLearner, feed, LOG, outvote, RepairableMachine, startLearner, storedAttempt, upToDate } from './learner-bench.js';
 import { batchOf, NOOP, replicaOf } from './log-fixtures.js';
 
-describe('a slot whose execution is deferred', () => {
-  const END = 2 + MIN_STREAM_SLOTS;
+/** A stream of single commands from slot 2 on is detected at the slot before this one. */
+const END = 2 + MIN_STREAM_SLOTS;
 
+const commandAt = (slot: number) => ({ first: slot, entries: [batchOf('x', slot - 1, { floor: slot - 1 })] });
+
+test('a stream of commands is not deferred while the acceptor reports later chosen slots', () => {
+  const t = feed(startLearner(), 0, 2);
+  for (let slot = 2; slot < END; slot++) t.receive({ kind: 'chosen', ...commandAt(slot), commit: slot + 2 });
+  expect(t.gauges).toMatchObject({ applied: END, behind: 1 });
+});
+
+test.each([
+  ['at the batch timer on the learner that replies', true, 0],
+  ['at once on any other learner', false, 1],
+])('during a stream of commands from a leader, a due snapshot starts %s', (_, answer, atOnce) => {
+  const t = startLearner().receive({ kind: 'saveBelow', below: END });
+  t.receive({ kind: 'decided', first: 0, entries: LOG.slice(0, 2), answer });
+  for (let slot = 2; slot < END; slot++) t.receive({ kind: 'decided', ...commandAt(slot), answer });
+  expect([t.checkpoints.length, t.receive({ kind: 'batchTimer' }).checkpoints.length]).toEqual([atOnce, 1]);
+});
+
+describe('a slot whose execution is deferred', () => {
   test.each<MultiPaxosMessage>([
     { kind: 'batchTimer' },
     { kind: 'catchUpTimer' },
@@ -21,8 +40,7 @@ describe('a slot whose execution is deferred', () => {
     { kind: 'saveState' },
   ])('is executed before the learner handles $kind', (message) => {
     const t = feed(startLearner(), 0, 2);
-    for (let slot = 2; slot < END; slot++)
-      t.receive({ kind: 'chosen', first: slot, entries: [batchOf('x', slot - 1, { floor: slot - 1 })], commit: slot + 1 });
+    for (let slot = 2; slot < END; slot++) t.receive({ kind: 'chosen', ...commandAt(slot), commit: slot + 1 });
     expect([t.gauges.applied, t.receive(message, 'leader@b').gauges.applied]).toEqual([END - 1, END]);
   });
 });

@@ -524,12 +524,39 @@ describe('a stopping learner', () => {
     expect([t.checkpoints.length, t.receive({ kind: 'votedEnd', end: 4 }).checkpoints.length]).toEqual([0, 1]);
   });
 
+  test('does not wait for its health record on a nearly full disk', () => {
+    const replica = replicaOf(new RepairableMachine());
+    const t = upToDate({ replica });
+    outvote(replica);
+    Object.assign(t.context, { freeBytes: () => 0 });
+    expect(t.receive({ kind: 'saveState' }).gauges.saving).toBe(false);
+  });
+
   test('waits until its health record is durable, even if it has abandoned its final snapshot', () => {
     const replica = replicaOf(new RepairableMachine());
     const t = upToDate({ replica });
     outvote(replica);
     expect([t.receive({ kind: 'saveState' }).gauges.saving, t.receive({ kind: 'progressRecorded' }).gauges.saving]).toEqual([true, false]);
   });
+});
+
+test('a learner whose damaged state throws is repaired instead of stopping its node', () => {
+  const machine = new RepairableMachine();
+  const replica = replicaOf(machine);
+  const t = feed(startLearner({ replica }), 0, 2);
+  vi.spyOn(replica, 'execute').mockImplementation(() => {
+    machine.damage = new Error('a corrupt page');
+    throw machine.damage;
+  });
+  expect(feed(t, 2, 3).gauges.health).toMatchObject({ state: 'checking', cause: 'damaged' });
+});
+
+test('a learner that has caught up counts its probation from its last entry, however late its status is read', () => {
+  const t = startLearner().receive({ kind: 'leaderChose', commit: 20 });
+  t.now = 100;
+  t.receive({ kind: 'chosen', first: 0, entries: new Array<Entry>(20).fill(NOOP), commit: 20 });
+  t.now = 200;
+  expect(t.gauges.catchingUp).toBeUndefined();
 });
 
 test('a failed learner stops only once the digests of its wrong state are durably discarded', () => {

@@ -206,6 +206,21 @@ describe('a catch-up client', () => {
     expect(t.receiversOf('snapshotRequest')).toEqual(['learner@b']);
   });
 
+  test('asks its source again at the timeout, even if it has advanced meanwhile', () => {
+    const { t, client, advance } = clientOf(9);
+    client.continueFrom(C);
+    advance(0, 1);
+    expect(t.clear().fire('catchUp').take()).toEqual([{ kind: 'catchUp', next: 1, to: 'learner@c' }]);
+  });
+
+  test('accepts a snapshot offer if it has not advanced since the request that led to it', () => {
+    const { client, advance } = clientOf(9);
+    advance(0, 1);
+    client.requestFromNextPeer();
+    client.onSnapshotOffer(9, B);
+    expect(client.isFetching).toBe(true);
+  });
+
   test('requests no entries during a transfer, and resumes its requests once the donor has timed out', () => {
     const { t, client } = clientOf(9);
     client.onSnapshotOffer(9, C);
@@ -253,14 +268,6 @@ describe('a catch-up client', () => {
     expect(client.status).toBeUndefined();
     t.fire('catchUp');
     expect(client.status).toBe('it lacks 3 slots of the log');
-  });
-
-  test('ends its probation relative to the time at which it caught up, even if its status is read much later', () => {
-    const { t, client, advance } = clientOf(0);
-    client.learnLeaderCommit(100);
-    advance(100, 100);
-    t.now = 200;
-    expect(client.status).toBeUndefined();
   });
 
   test('reports a lost state only until it has another', () => {

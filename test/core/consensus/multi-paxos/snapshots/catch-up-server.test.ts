@@ -34,6 +34,13 @@ describe('a catch-up request', () => {
     expect([3, 2, 4].map(donorOf().catchUp)).toEqual([['caughtUp'], ['snapshotOffer'], []]);
   });
 
+  test('for the whole log gets a snapshot offer if the log does not record the initial state on which it depends', () => {
+    const replica = Object.defineProperty(replicaOf(), 'isValue', { value: true });
+    const t = upToDate({ replica });
+    for (const next of [0, 1]) t.receive({ kind: 'catchUp', next }, 'learner@c');
+    expect(kindsOf(t.take())).toEqual(['snapshotOffer', 'caughtUp']);
+  });
+
   test.each<[string, (replica: Replica) => unknown]>([
     ['is in doubt', ({ health }) => health.report({ kind: 'suspected', cause: 'outvoted', slot: 4, reason: '' })],
     ['lacks a resource', stall],
@@ -50,6 +57,20 @@ describe('a donor', () => {
     stall(replica);
     request(0);
     expect(sentFragments()).toEqual([]);
+  });
+
+  test('ignores a request within a transfer that it does not know', () => {
+    expect(donorOf().request(2).take()).toEqual([]);
+  });
+
+  test('closes the snapshots that it is sending when its state comes into doubt', () => {
+    const { replica, request } = donorOf();
+    const close = vi.fn(() => ({ done: true, value: undefined }) as const);
+    const endless = { next: () => ({ value: new Uint8Array(1) }), return: close };
+    vi.mocked(replica.snapshot).mockReturnValue({ [Symbol.iterator]: () => endless } as never);
+    request(0);
+    replica.health.report({ kind: 'suspected', cause: 'outvoted', slot: 4, reason: '' });
+    expect(close).toHaveBeenCalledOnce();
   });
 
   test('sends only the requested fragment to a receiver that has sent no window, as an older release expects', () => {

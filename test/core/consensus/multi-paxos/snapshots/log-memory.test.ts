@@ -64,6 +64,16 @@ test('at most a quarter of the budget is retained for the receiver of a snapshot
   expect([10, 500].map((mib) => withinRetentionBudget(contextOf(400, 1), mib * MIB) / MIB)).toEqual([10, 100]);
 });
 
+test("the tail of a large state may exceed the group's share, up to an eighth of that state and half a snapshot interval", () => {
+  const keptMib = (stateMib: number): number => {
+    const tail = logTailFor(contextOf(16_000, 32), DEFAULTS, { next: 0, changes: new ChangeLog() }, { size: stateMib * MIB });
+    const entry = { ...emptyEntry(EntryType.Noop, 0), payload: new Uint8Array(MIB - 1000) };
+    for (let slot = 0; slot < 50; slot++) tail.push(entry);
+    return 50 - tail.first;
+  };
+  expect([0, 80, 8000].map(keptMib)).toEqual([1, 10, 32]);
+});
+
 test('a node without a budget sets no limit', () => {
   const log = new LogMemory({}, SNAPSHOT_BYTES, () => 0);
   log.addExecutedBytes(1e12);

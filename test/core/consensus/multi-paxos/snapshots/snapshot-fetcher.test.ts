@@ -52,6 +52,11 @@ describe('a snapshot transfer', () => {
     expect([fetcher.fetched, fetcher.isActive]).toEqual([1, false]);
   });
 
+  test('is not completed by a last fragment that overtakes an earlier one', () => {
+    const { fetcher, deliver } = fetching();
+    expect([deliver(1, { last: true }), fetcher.isActive]).toEqual([undefined, true]);
+  });
+
   test('repeats an unanswered request at growing intervals, and returns to the shortest after a fragment', () => {
     const { waits, deliver, requested, continuesAt } = fetching();
     for (let retry = 0; retry < 4; retry++) continuesAt(0);

@@ -143,6 +143,15 @@ describe('a snapshot', () => {
     expect(checkpoints.map(({ state, after }) => [[...state], after])).toEqual([[[Uint8Array.of(1)], checkpointSync]]);
   });
 
+  test('of any other state is serialized only when the storage reads it, and again if the storage starts over', () => {
+    const { replica, checkpoints } = afterOneSlot({ bytesOnDisk: 1 });
+    const readAt = (next: number): Uint8Array[] => {
+      replica.next = next;
+      return checkpoints.flatMap(({ state }) => [...state]);
+    };
+    expect([2, 3].map(readAt)).toEqual([[Uint8Array.of(2)], [Uint8Array.of(3)]]);
+  });
+
   test('of an on-disk or verified state is written after the first slot', () => {
     const verification = {} as NonNullable<WriterReplica['verification']>;
     expect([{}, { bytesOnDisk: 0 }, { verification }].map((fields) => afterOneSlot(fields).checkpoints.length)).toEqual([0, 1, 1]);
@@ -164,7 +173,8 @@ describe('over 20 slots', () => {
     const t = new RoleBench('learner');
     const checkpoint = () => [new Uint8Array(3000)];
     const replica = { next: 0, checkpoint, checkpointSync: undefined, onCheckpointDurable: () => {}, bytesOnDisk, verification: undefined };
-    const context = { ...t.context, random: { uint32: () => draws.shift() ?? 0 }, ...(memory && { memory }) };
+    let drawn = 0;
+    const context = { ...t.context, random: { uint32: () => draws[drawn++] ?? 0 }, ...(memory && { memory }) };
     const writer = new SnapshotWriter(context, t.effects, { slots, bytes: 1e9 }, replica);
     const snapshotEnds = (): number[] => {
       const ends: number[] = [];
@@ -178,7 +188,7 @@ describe('over 20 slots', () => {
       }
       return ends;
     };
-    return { writer, snapshotEnds };
+    return { t, writer, snapshotEnds };
   };
 
   test.each<[string, Setup, number[]]>([
@@ -188,6 +198,12 @@ describe('over 20 slots', () => {
     ['when the log exceeds its share of memory', { memory: { budgetBytes: 96_000, groups: 1, executed: () => {} } }, [6, 12, 18]],
   ])('snapshots are written %s', (_, setup, ends) => {
     expect(writerOf(setup).snapshotEnds()).toEqual(ends);
+  });
+
+  test('an on-disk state is not saved before the first one', () => {
+    const { t, writer } = writerOf({ bytesOnDisk: 1 });
+    writer.writeIfDue(false);
+    expect(t.checkpoints).toEqual([]);
   });
 
   test('a gap in the local log causes only one snapshot', () => {
