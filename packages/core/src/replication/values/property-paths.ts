@@ -5,7 +5,14 @@ export type PathStep = string;
 export const stepTo = (key: string): PathStep => (/^[\p{L}_$][\p{L}\d_$]*$/u.test(key) ? `.${key}` : `[${JSON.stringify(key)}]`);
 
 /** Returns the path step to the value under `key` in a `Map` or `entries()`. */
-export const stepToKey = (key: unknown): PathStep => `.get(${typeof key === 'string' ? JSON.stringify(key) : String(key)})`;
+export const stepToKey = (key: unknown): PathStep => {
+  try {
+    return `.get(${typeof key === 'string' ? JSON.stringify(key) : String(key)})`;
+  } catch {
+    // Some valid keys have no string form, such as an object without a prototype.
+    return '.get(…)';
+  }
+};
 
 /** Yields the direct children of a value in order, each with its path step. */
 export function* childrenOf(value: unknown): Generator<readonly [step: PathStep, part: unknown], void, undefined> {
