@@ -179,7 +179,8 @@ describe('during a sustained stream of lone commands,', () => {
   test('a follower executes its deferred slots without any further message', async () => {
     const { cluster, leader, followers, counts, lagOf, stream } = start();
     await stream();
-    while (Math.min(...followers.map(lagOf)) < 3) await stream(1);
+    for (let i = 0; i < STREAM_COMMANDS && Math.min(...followers.map(lagOf)) < 3; i++) await stream(1);
+    expect(Math.min(...followers.map(lagOf))).toBeGreaterThanOrEqual(3);
     cluster.crash(leader).run(40);
     expect(Math.max(...followers.map((id) => counts.get(id)!))).toBe(counts.get(leader)! - 1);
   });
@@ -221,7 +222,7 @@ describe('a batcher in a sustained stream', () => {
         check: () => {},
       },
     );
-    while (!batcher.defers(replica.next, [entryOf('x')])) replica.next++;
+    while (replica.next < STREAM_COMMANDS && !batcher.defers(replica.next, [entryOf('x')])) replica.next++;
     return { batcher, clock, replica, sent };
   };
 
@@ -266,7 +267,7 @@ describe('a batcher in a sustained stream', () => {
   test('pauses after a slow batch, for 50 times its duration', () => {
     const { batcher, clock, replica } = streaming(2);
     batcher.flush();
-    while (!batcher.defers(replica.next, [entryOf('x')])) clock.now++;
+    while (clock.now < 200 && !batcher.defers(replica.next, [entryOf('x')])) clock.now++;
     expect(clock.now).toBe(100);
   });
 });
