@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import {
   acceptorCheckpoint,
+  leaseRecord,
   recoverAcceptor,
   timeOffsetRecord,
   votesRecord,
@@ -28,4 +29,11 @@ test('a checkpoint splits many votes into chunks, and recovery reports the log a
   const sizes: number[] = [];
   recoverAcceptor({ checkpoint, records: [votesRecord(ballotOf('1.A'), 5, [entryOf('y')], 0)] }, ({ size }) => sizes.push(size));
   expect([checkpoint.length, sizes]).toEqual([4, [5, 6]]);
+});
+
+test('a checkpoint keeps the longest lease, and the commit indexes that prove the votes of earlier leaders', () => {
+  const votes = [votesRecord(ballotOf('1.A'), 0, [entryOf('x')], 1), votesRecord(ballotOf('2.B'), 1, [entryOf('y')], 2)];
+  const checkpoint = [...acceptorCheckpoint(recoverAcceptor({ records: [leaseRecord(400), ...votes] }))];
+  const { longestLease, log } = recoverAcceptor({ checkpoint, records: [] });
+  expect([longestLease, log.decidedFrom(0).entries.length]).toEqual([400, 2]);
 });

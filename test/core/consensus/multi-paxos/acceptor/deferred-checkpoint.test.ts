@@ -76,6 +76,13 @@ describe('a checkpoint of an acceptor that retains many bytes of votes', () => {
     expect(recovered(acceptorWith(5, 7).checkpoint).slots).toEqual([5, 6]);
   });
 
+  test('stops waiting when the membership changes, because it can then shrink no further', () => {
+    const acceptor = acceptorWith(1, 3);
+    acceptor.receive({ kind: 'members', membership: changingTo(['a', 'b'], ['a']) });
+    acceptor.heartbeat('1.L');
+    expect(recovered(acceptor.checkpoint).slots).toEqual([1, 2]);
+  });
+
   test('ignores truncation after a change of membership', () => {
     const state = recoverAcceptor({ records: [] });
     state.promised = ballotOf('1.L');

@@ -6,7 +6,7 @@ import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos
 import { barrierEntry, EXACT_FORMAT } from '../../../../../packages/core/src/replication/log/entry.js';
 import { settledEntry } from '../../../../../packages/core/src/replication/log/member-entries.js';
 import { AcceptorBench } from '../../acceptor-bench.js';
-import { addressOf, ballotOf, changingTo, entryOf, kindsOf, rosterOf } from '../../fixtures.js';
+import { addressOf, ballotOf, changingTo, entryOf, kindsOf, rosterOf, settledAt } from '../../fixtures.js';
 import { RoleBench } from '../../role-bench.js';
 
 describe('an acceptor writes a checkpoint', () => {
@@ -154,11 +154,82 @@ test('a heartbeat that truncates the log starts a due checkpoint, which includes
   expect(checkpointed(acceptor)).toMatchObject({ membership, ahead: 9000 });
 });
 
-test('the log is retained for a local learner that has no snapshot yet', () => {
-  const acceptor = new AcceptorBench('a1', ['a1'], 'with a learner');
-  acceptor.receive({ kind: 'saved', next: 0 });
-  acceptor.accept('1.A', 0, ['x', 'y'], { commit: 2, truncate: 2 });
-  expect(acceptor.gauges.truncatedBelow).toBe(0);
+describe('slots that a leader allows to truncate', () => {
+  /** Returns an acceptor that may truncate 2 slots, and whose learner has no snapshot yet. */
+  const retaining = ({ logBytes = DEFAULTS.logBytes, freeBytes = Number.POSITIVE_INFINITY } = {}): AcceptorBench => {
+    const acceptor = Object.assign(new AcceptorBench('a1', ['a1'], 'with a learner', { ...DEFAULTS, logBytes }), { freeBytes });
+    acceptor.receive({ kind: 'saved', next: 0 });
+    acceptor.accept('1.A', 0, ['x', 'y'], { commit: 2, truncate: 2 });
+    return acceptor;
+  };
+
+  test('are retained until the local learner has them in a snapshot', () => {
+    const acceptor = retaining();
+    const truncatedAfter = (next: number): unknown => {
+      acceptor.receive({ kind: 'saved', next });
+      return acceptor.gauges.truncatedBelow;
+    };
+    expect([0, 1, 3].map(truncatedAfter)).toEqual([0, 1, 2]);
+  });
+
+  test('are not truncated on that permission once another ballot is promised', () => {
+    const acceptor = retaining();
+    acceptor.prepare('2.B');
+    acceptor.receive({ kind: 'saved', next: 2 });
+    expect(acceptor.gauges.truncatedBelow).toBe(0);
+  });
+
+  test.each([
+    ['the log is half full', { logBytes: 2 }],
+    ['disk space is low', { freeBytes: 0 }],
+  ])('are not retained if %s', (_, limits) => {
+    expect(retaining(limits).gauges.truncatedBelow).toBe(2);
+  });
+
+  test('are not retained for a learner that already lacks earlier slots', () => {
+    const acceptor = new AcceptorBench('a1', ['a1', 'a2'], 'with a learner', DEFAULTS, undefined, 7);
+    acceptor.receive({ kind: 'saved', next: 0 });
+    acceptor.accept('1.A', 7, ['x', 'y'], { commit: 9, truncate: 9 });
+    expect(acceptor.gauges.truncatedBelow).toBe(9);
+  });
+});
+
+describe('once an era is settled, an acceptor', () => {
+  const settled = (): AcceptorBench => {
+    const acceptor = new AcceptorBench('a1', ['a1', 'a2']);
+    acceptor.receive({ kind: 'members', membership: settledAt(5, changingTo(['a1', 'a2'], ['a1', 'a2'])) });
+    acceptor.restart();
+    return acceptor;
+  };
+
+  test('rejects a ballot of an earlier era, even above its promise, and sends its leader the membership', () => {
+    const acceptor = settled();
+    expect(acceptor.accept('9.A', 7, ['x'])).toMatchObject([{ kind: 'members' }, { kind: 'nack', promised: { round: beginOf(1) } }]);
+    expect(acceptor.gauges.votes).toBe(0);
+  });
+
+  test('reports the slots below the floor of that era as truncated, because it may lack their votes', () => {
+    expect(settled().prepare(`${beginOf(1) + 1}.A`)).toMatchObject([{ kind: 'promise', truncated: 5 }]);
+  });
+});
+
+test('a member keeps its records of other nodes through later membership changes, and persists each membership once', () => {
+  const acceptor = new AcceptorBench('a1', ['a1', 'a2']);
+  const membership = changingTo(['a1/first', 'a2'], ['a1', 'a2']);
+  acceptor.receive({ kind: 'members', membership });
+  acceptor.receive({ kind: 'enrol', generation: 'first', epochs: { first: 1, nonces: [0] } }, addressOf('a2', 'acceptor'));
+  const { length } = acceptor.records;
+  for (let i = 0; i < 2; i++) acceptor.receive({ kind: 'members', membership: settledAt(0, membership) });
+  const { enrolled } = recoverAcceptor({ records: acceptor.records }).admission;
+  expect([[...enrolled.keys()], acceptor.records.length]).toEqual([['a2'], length + 1]);
+});
+
+test('a lease blocks the ballots of other nodes from the moment it is granted until it expires', () => {
+  const acceptor = new AcceptorBench('a1');
+  acceptor.now = 9000;
+  acceptor.receive({ kind: 'askLease', ballot: ballotOf('1.A'), asked: 0, lasts: 100 });
+  const repliesAt = (now: number) => kindsOf(Object.assign(acceptor, { now }).prepare('2.B'));
+  expect([9099, 9100].map(repliesAt)).toEqual([[], ['promise']]);
 });
 
 test('a small vote is copied out of the received frame, and a large one is not', () => {

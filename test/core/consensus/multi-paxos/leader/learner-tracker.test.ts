@@ -47,12 +47,14 @@ test('a commit index is sent only to a local learner that lacks it', () => {
   ]);
 });
 
-test('the format never decreases', () => {
+test('the format is the highest that any learner has reported', () => {
   const { tracker, report } = trackerOf();
   report('b', 1, { format: 6 });
   report('c', 1, { format: 5 });
   tracker.onLocalState(learnerStateOf({ format: 4 }));
   expect([tracker.format, tracker.localState.format]).toEqual([6, 6]);
+  tracker.onLocalState(learnerStateOf({ format: 7 }));
+  expect(tracker.format).toBe(7);
 });
 
 test('a report counts only for the generation that sent it', () => {
