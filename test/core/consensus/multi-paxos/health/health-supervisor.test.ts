@@ -22,7 +22,8 @@ const supervisorOf = (aside: Uint8Array[] = []) => {
   const record = new HealthRecord(shared);
   const guard = { abandonAttempt: vi.fn() };
   const replay = { discardFrom: vi.fn(), isDiscarding: false };
-  const supervisor = new HealthSupervisor(shared, record, guard, replay, { distrusted: () => {}, needsSnapshot: () => {} });
+  const host = { distrusted: vi.fn(), needsSnapshot: vi.fn() };
+  const supervisor = new HealthSupervisor(shared, record, guard, replay, host);
   supervisor.start();
   /** Executes slots, each of which has a reply whose `seq` is the position after it. */
   const execute = (slots: number): void => {
@@ -33,7 +34,7 @@ const supervisorOf = (aside: Uint8Array[] = []) => {
     for (const each of evidence) health.report(each);
     return t.take('reply').map(({ seq }) => seq);
   };
-  return { t, replica, health, disk, record, guard, replay, supervisor, execute, repliesAfter };
+  return { t, replica, health, disk, record, guard, replay, host, supervisor, execute, repliesAfter };
 };
 
 describe('the reply of an unverified slot', () => {
@@ -41,7 +42,7 @@ describe('the reply of an unverified slot', () => {
     const { t, execute, repliesAfter } = supervisorOf();
     execute(3);
     expect([repliesAfter(), t.take('announceCommit').length]).toEqual([[], 3]);
-    expect([2, 3].map((end) => repliesAfter({ kind: 'verified', end }))).toEqual([[1, 2], [3]]);
+    expect([2, 0, 3].map((end) => repliesAfter({ kind: 'verified', end }))).toEqual([[1, 2], [], [3]]);
   });
 
   test('waits while the state is in doubt', () => {
@@ -79,6 +80,15 @@ test.each<[string, Evidence, number[], number]>([
   expect([replay.discardFrom.mock.calls.flat(), replica.setAside.mock.calls.length]).toEqual([discarded, setAside]);
 });
 
+test('a repair starts for a replica that is only behind, and starts again if its state then turns out to be wrong', () => {
+  const { t, replica, health, host, guard } = supervisorOf();
+  const steps: Evidence[] = [{ kind: 'verified', end: 1 }, { ...CONFIRMED, cause: 'threw' }, { kind: 'verified', end: 2 }, CONFIRMED];
+  for (const evidence of [...steps, { kind: 'verified', end: 3 } as const]) health.report(evidence);
+  expect(host.needsSnapshot.mock.calls).toEqual([[false], [true]]);
+  expect([host.distrusted, replica.setAside, guard.abandonAttempt].map(({ mock }) => mock.calls.length)).toEqual([1, 1, 0]);
+  expect(t.notices.filter(({ event }) => event === 'replica health')).toMatchObject([{ cause: 'threw' }, { cause: 'outvoted' }]);
+});
+
 test('a repair that a restart resumes neither writes its record again nor discards digests', () => {
   const before = supervisorOf();
   before.health.report(CONFIRMED);
@@ -101,7 +111,16 @@ describe('a failed replica', () => {
     expect(() => supervisor.stopIfFailed()).toThrow('broken');
   });
 
-  test('does not wait for that record on a full disk', () => {
+  test('keeps its state, unless it has failed because it needed too many repairs', () => {
+    const { replica, health } = supervisorOf();
+    for (const evidence of [CONFIRMED, { kind: 'installed' }, CONFIRMED, { kind: 'installed' }] as const) health.report(evidence);
+    replica.setAside.mockClear();
+    health.report(CONFIRMED);
+    expect([health.current.status.state, replica.setAside.mock.calls.length]).toEqual(['failed', 1]);
+    expect(failed().replica.setAside).not.toHaveBeenCalled();
+  });
+
+  test('does not wait for its health record on a full disk', () => {
     const { disk, supervisor } = failed();
     disk.isLow = true;
     expect(() => supervisor.stopIfFailed()).toThrow('broken');

@@ -46,6 +46,14 @@ describe('a damaged replica', () => {
     expect(health.current.source).toEqual({ next: 4, donors: ['b', 'c'] });
   });
 
+  test('is detected even while it waits for a snapshot because it cannot execute a batch', () => {
+    const { machine, health, repair } = repairOf();
+    health.report({ kind: 'confirmed', cause: 'threw', slot: 4, reason: '', donors: ['b'] });
+    expect(repair.checkDamage()).toBe(false);
+    machine.damage = new Error('a corrupt page');
+    expect([repair.checkDamage(), health.isTrusted]).toEqual([true, false]);
+  });
+
   test('stops its node with the original error if no majority responds within 10 s', () => {
     const { t } = damaged('abc', new Error('the query failed'));
     Object.assign(t, { now: 9999 }).fire('repair');

@@ -34,11 +34,12 @@ describe('a catch-up request', () => {
     expect([3, 2, 4].map(donorOf().catchUp)).toEqual([['caughtUp'], ['snapshotOffer'], []]);
   });
 
-  test('for the whole log gets a snapshot offer if the log does not record the initial state on which it depends', () => {
-    const replica = Object.defineProperty(replicaOf(), 'isValue', { value: true });
-    const t = upToDate({ replica });
-    for (const next of [0, 1]) t.receive({ kind: 'catchUp', next }, 'learner@c');
-    expect(kindsOf(t.take())).toEqual(['snapshotOffer', 'caughtUp']);
+  test('for the whole log gets a snapshot offer only if the state is a value whose initial state the log does not record', () => {
+    const responseTo = (next: number, isValue: boolean): string[] => {
+      const t = upToDate({ replica: Object.defineProperty(replicaOf(), 'isValue', { value: isValue }) });
+      return kindsOf(t.receive({ kind: 'catchUp', next }, 'learner@c').take());
+    };
+    expect([responseTo(0, true), responseTo(1, true), responseTo(0, false)]).toEqual([['snapshotOffer'], ['caughtUp'], ['caughtUp']]);
   });
 
   test.each<[string, (replica: Replica) => unknown]>([
