@@ -124,10 +124,13 @@ export const commitError = (ended: EndedJob, written: number, error: unknown): u
     if (skipped?.some((index) => index < written)) throw disputedError();
     return (ended.outcome as { readonly value: unknown }).value;
   };
-  return new UnknownOutcomeError(error.message, (options) => error.retry$(options).pipe(map(resultOf)), {
-    cause: error,
-    settledIn: error.settledIn,
-  });
+  const retry$ = (options?: SubmitOptions) =>
+    error.retry$(options).pipe(
+      // The outcome may remain unknown, and the retry of that error must also return the transaction's result, not the entry's.
+      catchError((again) => throwError(() => commitError(ended, written, again))),
+      map(resultOf),
+    );
+  return new UnknownOutcomeError(error.message, retry$, { cause: error, settledIn: error.settledIn });
 };
 
 /**
