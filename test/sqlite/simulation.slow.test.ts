@@ -115,7 +115,10 @@ const history = (seed: number) =>
     network: rough,
   });
 
-test.each(seeds(6, 150))('transactions are strictly serializable under all faults: seed %i', (seed) => {
+/** Seeds with a transaction that is retried twice, a lost vote for a barrier, and a clock that steps between two promises. */
+const RARE_SEEDS = [41, 123, 145];
+
+test.each([...new Set([...seeds(6, 150), ...RARE_SEEDS])])('transactions are strictly serializable under all faults: seed %i', (seed) => {
   const { verdict, operations } = history(seed);
   expect(verdict).toEqual({ verdict: 'passed' });
   expect(operations.filter(({ outcome }) => outcome === 'done').length).toBeGreaterThan(2);

@@ -86,6 +86,8 @@ class ObservedAcceptor {
   voted: LogTimeSample | undefined;
   /** How far log time was ahead of the wall clock, in ms, according to the acceptor's disk when it last started. */
   ahead = 0;
+  /** True once the acceptor has voted for a barrier that enables offset records, unless a crash has lost that vote. */
+  persistsOffset = false;
   votes: Vote[] = [];
   /** The highest timestamp of any entry that the acceptor ever voted for. The next leader may find that entry in phase 1. */
   latest = 0;
@@ -106,6 +108,8 @@ interface ObservedPromise {
   readonly log: number;
   readonly acceptor: number;
   readonly leader: number;
+  /** The acceptor's wall clock, if its estimate follows that clock because it has not voted since it started. */
+  readonly day: number | undefined;
 }
 
 interface LeaderTenure {
@@ -161,7 +165,8 @@ class LogTimeAsSpecified implements Observer {
     if (role !== this.evidence.acceptor) return;
     const observed = this.#acceptorOf(node);
     observed.voted = undefined;
-    const { votes, truncatedBelow, ahead = 0 } = this.evidence.began(recovered);
+    const { votes, truncatedBelow, ahead: recoveredAhead } = this.evidence.began(recovered);
+    const ahead = recoveredAhead ?? 0;
     observed.ahead = ahead;
     const cast = new Map([...votes].map(({ slot, ballot }) => [slot, ballot]));
     const isThere = ({ slot, ballot }: Vote): boolean => {
@@ -170,6 +175,7 @@ class LogTimeAsSpecified implements Observer {
     };
     const at = observed.votes.findLastIndex(isThere);
     const last = observed.votes[at];
+    observed.persistsOffset = last?.isPersisted === true || recoveredAhead !== undefined;
     if (last === undefined || !last.isPersisted) return;
     // Find the vote whose clock offset (log time minus wall clock) the acceptor should have recovered: the last vote that survived, or a
     // later one with a matching offset. The offset is written before the vote, so it may survive a lost vote, and a missing vote may
@@ -250,8 +256,8 @@ class LogTimeAsSpecified implements Observer {
     const { steady, day } = this.clocksOf(node);
     observed.voted = { time: entry.time, steady };
     observed.source = { ballot, slot: first + entries.lastIndexOf(entry) };
-    const isKept = observed.votes.at(-1)?.isPersisted === true || entries.some(enablesOffsetRecords);
-    observed.votes.push({ ballot, slot: first, ahead: entry.time - day, isPersisted: isKept });
+    observed.persistsOffset ||= entries.some(enablesOffsetRecords);
+    observed.votes.push({ ballot, slot: first, ahead: entry.time - day, isPersisted: observed.persistsOffset });
     if (observed.votes.length > 2 * MAX_RETAINED_VOTES) observed.votes = observed.votes.slice(-MAX_RETAINED_VOTES);
   }
 
@@ -262,7 +268,8 @@ class LogTimeAsSpecified implements Observer {
     const name = ballotName(ballot);
     const promises = this.#promises.get(name) ?? new Map<string, ObservedPromise>();
     this.#promises.set(name, promises);
-    if (!promises.has(node)) promises.set(node, { log, acceptor: steady, leader: this.clocksOf(ballot.node).steady });
+    if (promises.has(node)) return;
+    promises.set(node, { log, acceptor: steady, leader: this.clocksOf(ballot.node).steady, day: voted === undefined ? day : undefined });
   }
 
   #onElected(node: string, { ballot, by = [] }: LeadEvent): void {
@@ -303,11 +310,14 @@ class LogTimeAsSpecified implements Observer {
       if (promised === undefined) return;
       // Allow for the age of the acceptor's log time estimate: it may have been sent after the promise was traced, and then spent time in
       // transit.
-      const elapsed = this.clocksOf(at).steady - promised.acceptor + steady - promised.leader;
+      const clocks = this.clocksOf(at);
+      const elapsed = clocks.steady - promised.acceptor + steady - promised.leader;
+      // A repeated promise carries a new estimate, which includes any step of the wall clock that it follows.
+      const stepped = promised.day === undefined ? 0 : clocks.day - promised.day - (clocks.steady - promised.acceptor);
       const log = clamp(
         now.time,
-        promised.log + since * (1 - 1 / SPEC_TICK_LENGTH) - MAX_ROUNDING_ERROR_MS,
-        promised.log + elapsed + maxElapsed,
+        promised.log + Math.min(stepped, 0) + since * (1 - 1 / SPEC_TICK_LENGTH) - MAX_ROUNDING_ERROR_MS,
+        promised.log + Math.max(stepped, 0) + elapsed + maxElapsed,
       );
       acceptors[at] = { isUp: true, day: 0, log, ahead: 0, isCurrent: current.includes(at) };
     }
