@@ -1,7 +1,9 @@
 import type { RecoveredRole } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { TraceEvent } from '../../../actor/effect.js';
+import type { Envelope } from '../../../actor/envelope.js';
 import { type Ballot, ballotName, compareBallots, compareSteps, NO_BALLOT, type Step } from '../../../consensus/ballot.js';
+import type { Prepare } from '../../../consensus/multi-paxos/messages/acceptor.js';
 import type { Invariant, Observer, ReadClocks, Report } from '../../../consensus/simulation-observer-types.js';
 import type { ChooseEvent, ConsensusEvent, LeadEvent, ProposeEvent, VoteEvent } from '../../../consensus/trace-events.js';
 import { type Entry, EntryType, EXACT_FORMAT, formatOf, isSuperseded } from '../../../replication/log/entry.js';
@@ -28,7 +30,7 @@ import type { AcceptorEvidence } from '../ballots/acceptor-evidence.js';
  */
 export const logTimeAsSpecified = (evidence: AcceptorEvidence): Invariant => ({
   name: 'LogTimeAsSpecified',
-  overhears: ['leader'],
+  overhears: ['leader', evidence.acceptor],
   recalls: [evidence.acceptor],
   watch: (report, clocksOf) => (clocksOf === undefined ? {} : new LogTimeAsSpecified(evidence, clocksOf, report)),
 });
@@ -110,6 +112,8 @@ interface ObservedPromise {
   readonly leader: number;
   /** The acceptor's wall clock, if its estimate follows that clock because it has not voted since it started. */
   readonly day: number | undefined;
+  /** For each time that the acceptor sent this promise, how far in ms that wall clock had stepped since the first time. */
+  readonly steps: number[];
 }
 
 interface LeaderTenure {
@@ -130,7 +134,7 @@ interface LeaderTenure {
 
 class LogTimeAsSpecified implements Observer {
   readonly traces = ['promise', 'lead', 'propose', 'vote', 'choose'];
-  readonly hears = ['believeClocks'];
+  readonly hears = ['believeClocks', 'prepare'];
   readonly #acceptors = new Map<string, ObservedAcceptor>();
   /** The promises that the checker has observed, with their clock readings, by ballot and then by acceptor. */
   readonly #promises = new Map<string, Map<string, ObservedPromise>>();
@@ -153,8 +157,9 @@ class LogTimeAsSpecified implements Observer {
     private readonly report: Report,
   ) {}
 
-  received(): void {
-    this.#areClocksConfirmed = true;
+  received({ to, message }: Envelope): void {
+    if (message.kind === 'believeClocks') this.#areClocksConfirmed = true;
+    else if (to.role === this.evidence.acceptor) this.#onPrepare(to.node, (message as Prepare).ballot);
   }
 
   wiped(node: string): void {
@@ -269,7 +274,17 @@ class LogTimeAsSpecified implements Observer {
     const promises = this.#promises.get(name) ?? new Map<string, ObservedPromise>();
     this.#promises.set(name, promises);
     if (promises.has(node)) return;
-    promises.set(node, { log, acceptor: steady, leader: this.clocksOf(ballot.node).steady, day: voted === undefined ? day : undefined });
+    const leader = this.clocksOf(ballot.node).steady;
+    promises.set(node, { log, acceptor: steady, leader, day: voted === undefined ? day : undefined, steps: [0] });
+  }
+
+  /** A repeated `Prepare` is answered with a new estimate, which includes any step of the wall clock that the estimate follows. */
+  #onPrepare(node: string, ballot: Ballot): void {
+    const name = ballotName(ballot);
+    const promised = this.#promises.get(name)?.get(node);
+    if (promised?.day === undefined || this.#tenures.has(name)) return;
+    const { steady, day } = this.clocksOf(node);
+    promised.steps.push(day - promised.day - (steady - promised.acceptor));
   }
 
   #onElected(node: string, { ballot, by = [] }: LeadEvent): void {
@@ -310,14 +325,11 @@ class LogTimeAsSpecified implements Observer {
       if (promised === undefined) return;
       // Allow for the age of the acceptor's log time estimate: it may have been sent after the promise was traced, and then spent time in
       // transit.
-      const clocks = this.clocksOf(at);
-      const elapsed = clocks.steady - promised.acceptor + steady - promised.leader;
-      // A repeated promise carries a new estimate, which includes any step of the wall clock that it follows.
-      const stepped = promised.day === undefined ? 0 : clocks.day - promised.day - (clocks.steady - promised.acceptor);
+      const elapsed = this.clocksOf(at).steady - promised.acceptor + steady - promised.leader;
       const log = clamp(
         now.time,
-        promised.log + Math.min(stepped, 0) + since * (1 - 1 / SPEC_TICK_LENGTH) - MAX_ROUNDING_ERROR_MS,
-        promised.log + Math.max(stepped, 0) + elapsed + maxElapsed,
+        promised.log + Math.min(...promised.steps) + since * (1 - 1 / SPEC_TICK_LENGTH) - MAX_ROUNDING_ERROR_MS,
+        promised.log + Math.max(...promised.steps) + elapsed + maxElapsed,
       );
       acceptors[at] = { isUp: true, day: 0, log, ahead: 0, isCurrent: current.includes(at) };
     }
