@@ -118,14 +118,14 @@ export class FastLearner implements Role<FastLearnerMessage | CatchUpTimer | Cho
    * entries after these slots.
    */
   #dropTalliesAndResumeFeed(): void {
-    const { next } = this.replica;
+    const { next, format } = this.replica;
     this.#dropTalliesBelow(next);
     this.context.gauges.counting = this.#tallies.size;
     // The local acceptor cannot infer the chosen value from its own fast-round vote, so it stops forwarding decided entries at such a slot.
     // Ask it to resume after the slots that this learner has executed.
     if (next <= this.#acceptorFeedsFrom || !this.roster.runsRole(this.context.self.node, 'acceptor')) return;
     this.#acceptorFeedsFrom = next;
-    this.effects.send(this.context.address('acceptor'), { kind: 'resume', next });
+    this.effects.send(this.context.address('acceptor'), { kind: 'resume', next, format });
   }
 
   #dropTalliesBelow(slot: number): void {

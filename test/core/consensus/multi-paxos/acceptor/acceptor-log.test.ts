@@ -9,7 +9,7 @@ import {
 import { barrierEntry, type Entry, EXACT_FORMAT } from '../../../../../packages/core/src/replication/log/entry.js';
 import { ballotOf, entryOf } from '../../fixtures.js';
 
-test('the log time offset may be persisted only after a vote for a barrier in a format whose readers know that record', () => {
+test('a vote for a barrier enables the records of the log time offset only in a format whose readers know them', () => {
   const offsetsAfter = (entry: Entry): unknown[] => {
     const state = recoverAcceptor({ records: [votesRecord(ballotOf('1.A'), 0, [entry], 0)] });
     return [

@@ -154,6 +154,17 @@ test('a heartbeat that truncates the log starts a due checkpoint, which includes
   expect(checkpointed(acceptor)).toMatchObject({ membership, ahead: 9000 });
 });
 
+test.each([
+  [EXACT_FORMAT - 1, undefined],
+  [EXACT_FORMAT, 9000],
+])('an acceptor that missed the barrier, and whose learner reports format %i, persists the log time offset %s', (format, ahead) => {
+  const acceptor = new AcceptorBench('a1', ['a1'], 'with a learner');
+  acceptor.receive({ kind: 'resume', next: 1, format });
+  const entries = [{ ...entryOf('x'), time: 9000, firstBallot: '1.A' }];
+  acceptor.receive({ kind: 'accept', ballot: ballotOf('1.A'), first: 1, entries, commit: 0, truncate: 0 });
+  expect(recoverAcceptor({ records: acceptor.records }).ahead).toBe(ahead);
+});
+
 describe('slots that a leader allows to truncate', () => {
   /** Returns an acceptor that may truncate 2 slots, and whose learner has no snapshot yet. */
   const retaining = ({ logBytes = DEFAULTS.logBytes, freeBytes = Number.POSITIVE_INFINITY } = {}): AcceptorBench => {

@@ -268,7 +268,7 @@ describe('a learner', () => {
       startLearner(placed && { placed })
         .clear()
         .receive({ kind: 'caughtUp', first: 0, entries: [NOOP, NOOP], commit: 2 }, from);
-    expect(caughtUp('learner@b').take('resume', 'catchUp')).toEqual([{ kind: 'resume', next: 2, to: 'acceptor@a' }]);
+    expect(caughtUp('learner@b').take('resume', 'catchUp')).toEqual([{ kind: 'resume', next: 2, format: 1, to: 'acceptor@a' }]);
     const duplicate = upToDate().receive({ kind: 'caughtUp', first: 0, entries: LOG, commit: 4 }, 'learner@b');
     const benches = [
       caughtUp('learner@b'),

@@ -32,7 +32,7 @@ test('a starting learner reports its position and its snapshot to the local acce
     return t.take();
   });
   expect(full).toEqual([
-    { kind: 'resume', next: 5, to: 'acceptor@a' },
+    { kind: 'resume', next: 5, format: NEWEST_FORMAT, to: 'acceptor@a' },
     { kind: 'learnerState', next: 5, behind: 0, fetched: 0, time: 9, format: NEWEST_FORMAT, ballot: '1.b', to: 'leader@a' },
     { kind: 'saved', next: 3, to: 'acceptor@a' },
   ]);

@@ -215,15 +215,21 @@ test.each(ORDERS)('log time starts from the clocks after a power cut if a leader
 
 /** If B has truncated the start of the log, its data starts with a checkpoint that lacks the leader's barrier. */
 test.each([
-  ['has the whole log', 1, false],
-  ['has truncated the start of the log', 100, false],
-  ['received the start of the log late, and has truncated it', 100, true],
-])('an acceptor that %s remembers across a restart how far its clock was set wrong', (_, writes, isLate) => {
+  ['has the whole log', 1, 'on time'],
+  ['has truncated the start of the log', 100, 'on time'],
+  ['received the start of the log late, and has truncated it', 100, 'late'],
+  ['never received the start of the log', 1, 'lost'],
+])('an acceptor that %s remembers across a restart how far its clock was set wrong', (_, writes, delivery) => {
   const t = new ScriptedCluster({ options: { snapshot: { slots: 10, bytes: 2000 }, tail: 1 } }).form().elect('A');
-  const barrier = isLate ? t.hold('A→B', 'accept') : [];
+  const barrier = delivery === 'on time' ? [] : t.hold('A→B', 'accept');
   t.submit('B', 'hello');
   t.submit('A', 'hello');
-  t.deliverAll().release(barrier).deliverAll().commit().deliverAll().sendLogTime('A');
+  t.deliverAll()
+    .release(delivery === 'lost' ? [] : barrier)
+    .deliverAll()
+    .commit()
+    .deliverAll()
+    .sendLogTime('A');
   for (let i = 0; i < writes; i++) {
     t.submit('A', 'w');
     t.runFor(50);

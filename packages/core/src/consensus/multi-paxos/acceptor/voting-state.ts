@@ -36,6 +36,7 @@ import { LogTimeEstimator } from '../time/log-time-estimator.js';
 import {
   type AcceptorState,
   acceptorCheckpoint,
+  enableOffsetRecords,
   entriesBackedBy,
   headRecord,
   isLarge,
@@ -276,6 +277,11 @@ export class VotingState {
   truncate(below: number): void {
     this.#allowedTruncation = { below, ballot: this.promised };
     this.#truncateAllowed();
+  }
+
+  /** Notes that this node's learner has reached a part of the log in `format`. */
+  learnFormat(format: number): void {
+    enableOffsetRecords(this.#state, format);
   }
 
   /** Notes that this node's learner has all slots below `next` in a durable snapshot. */

@@ -64,9 +64,9 @@ export class ProgressReporter {
 
   /** Sends the local acceptor the slot from which to deliver chosen entries. */
   resumeAcceptor(): void {
-    const own = this.context.self.node;
-    if (this.roster.runsRole(own, 'acceptor'))
-      this.effects.send(this.context.address('acceptor'), { kind: 'resume', next: this.replica.next });
+    const { next, format } = this.replica;
+    if (this.roster.runsRole(this.context.self.node, 'acceptor'))
+      this.effects.send(this.context.address('acceptor'), { kind: 'resume', next, format });
   }
 
   /** Notifies the local acceptor that a snapshot covers all slots below `next`, so that it need not retain them for this learner. */
