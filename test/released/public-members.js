@@ -25,13 +25,24 @@ const isPublic = ({ name, declarations: [node] = [] }) =>
   !(ts.getCombinedModifierFlags(node) & ts.ModifierFlags.Private) &&
   !node.getSourceFile().fileName.includes('/node_modules/');
 
+const OPTIONS = { module: ts.ModuleKind.NodeNext, lib: ['lib.es2023.d.ts'], types: [], strict: true };
+const compilerHost = ts.createCompilerHost(OPTIONS);
+const isDependency = (file) => file.includes('/node_modules/') && !file.startsWith(compilerHost.getDefaultLibLocation());
+
+/** Omits the declarations of dependencies, whose members are not listed, and which would take most of the time. */
+const host = {
+  ...compilerHost,
+  jsDocParsingMode: ts.JSDocParsingMode.ParseNone,
+  getSourceFile: (file, ...rest) => (isDependency(file) ? undefined : compilerHost.getSourceFile(file, ...rest)),
+};
+
 /** Returns a line for each export and for each of its members, such as `core Node` and `core Node.stop`. */
 export const publicMembersOf = (root) => {
   const entries = entryPointsOf(root);
-  const options = { module: ts.ModuleKind.NodeNext, lib: ['lib.es2023.d.ts'], types: [], strict: true };
   const program = ts.createProgram(
     entries.map(({ file }) => file),
-    options,
+    OPTIONS,
+    host,
   );
   const checker = program.getTypeChecker();
   const membersOf = (exported) => {
