@@ -245,6 +245,16 @@ test('lastNonZero is correct for every length and alignment of a buffer', () => 
         }
 });
 
+test('lastNonZero is correct on both sides of each boundary between the blocks that it skips', () => {
+  const bytes = new Uint8Array(3 * 16_384 + 5);
+  const edges = [0, 1, ...[5, 16_389, 32_773].flatMap((edge) => [edge - 1, edge, edge + 1]), bytes.length];
+  for (const last of edges) {
+    bytes.fill(0);
+    if (last > 0) bytes[last - 1] = 1;
+    for (const from of edges) expect(lastNonZero(bytes, from), `byte ${last}, from ${from}`).toBe(Math.max(last, from));
+  }
+});
+
 describe('on a disk with synchronous reads', () => {
   /** Reopens segments that one role mostly fills. `read` lists the segments that were read again. */
   const reopened = () => {

@@ -1,5 +1,9 @@
 import { ALIGNMENT_BYTES, type FrameHeader, isPayloadValid, type LogEnd, readHeader, viewOf } from './frame.js';
 
+/** Undefined in a browser. */
+const { Buffer } = globalThis as { readonly Buffer?: { compare(a: Uint8Array, b: Uint8Array): number } };
+const ZERO_BLOCK = new Uint8Array(16 << 10);
+
 /** Returns the header of the log frame at `offset` in a segment, or undefined unless both its header and its payload are valid. */
 export const findFrame = (bytes: Uint8Array, view: DataView, offset: number, salt: number): FrameHeader | undefined => {
   const header = readHeader(bytes, view, offset, salt);
@@ -27,8 +31,10 @@ export const maxDurableMark = (bytes: Uint8Array, from: number, salt: number): n
 /** Returns the offset just past the last nonzero byte at or after `from`, or `from` if there is none. */
 export const lastNonZero = (bytes: Uint8Array, from: number): number => {
   let end = bytes.length;
+  // A segment can end in megabytes of zeros, so skip whole blocks natively, and then four bytes at a time.
+  while (end - ZERO_BLOCK.length >= from && Buffer?.compare(bytes.subarray(end - ZERO_BLOCK.length, end), ZERO_BLOCK) === 0)
+    end -= ZERO_BLOCK.length;
   if (bytes.byteOffset % 4 === 0) {
-    // Scan four bytes at a time, because a segment can end in megabytes of zeros.
     while (end > from && end % 4 !== 0 && bytes[end - 1] === 0) end--;
     if (end % 4 === 0) {
       const words = new Uint32Array(bytes.buffer, bytes.byteOffset, end / 4);
