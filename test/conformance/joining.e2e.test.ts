@@ -1,5 +1,4 @@
 import { type JoinOptions, type NodeOptions, type RunningNode, startNode } from '@synod/core';
-import { fileStorage } from '@synod/storage-file';
 import type { ContainerModule } from 'inversify';
 import { filter, firstValueFrom } from 'rxjs';
 import { describe, expect, onTestFinished, test } from 'vitest';
@@ -7,6 +6,7 @@ import { cluster, counters } from '../support/counters.js';
 import { directory } from '../support/machine.js';
 import { RealTimeNodes } from '../support/real-time-nodes.js';
 import { LONG_DEADLINE } from '../support/single-node.js';
+import { smallFileStorage } from '../support/small-file-storage.js';
 import { type Address, overNats, overTcp, overZeroMq, type TransportSetup } from './joining.js';
 
 const transports: readonly (readonly [name: string, open: () => Promise<TransportSetup>])[] = [
@@ -24,7 +24,7 @@ const startCluster = async (open: () => Promise<TransportSetup>) => {
   const addresses = await transport.addresses(INITIAL_NODES);
   const nodes = new RealTimeNodes({ parts: () => [counters] });
   const start = (options: NodeOptions | JoinOptions, over: ContainerModule, disk = options.self): Promise<RunningNode> =>
-    nodes.start(options, over, fileStorage({ directory: `${data}/${disk}` }));
+    nodes.start(options, over, smallFileStorage(`${data}/${disk}`));
   const member = (self: string, at = addresses): Promise<RunningNode> => start({ self, cluster }, transport.member(self, at));
   const [a] = (await Promise.all(INITIAL_NODES.map((self) => member(self)))) as [RunningNode];
   expect(await a.of(counters).submit({ add: 1 }, LONG_DEADLINE)).toBe(1);

@@ -2,12 +2,12 @@ import { createReadStream, createWriteStream } from 'node:fs';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { backupCopy, memoryTransport, readData } from '@synod/core';
-import { fileStorage } from '@synod/storage-file';
 import { expect, test } from 'vitest';
 import { type Requests, STORE_COMMANDS } from '../../packages/redis-store/src/index.js';
 import { storeGroup } from '../../packages/redis-store/src/start-store-node.js';
 import { directory } from '../support/machine.js';
 import { RealTimeNodes } from '../support/real-time-nodes.js';
+import { smallFileStorage } from '../support/small-file-storage.js';
 import { byTier } from '../support/tier.js';
 
 const KEYS = byTier(200_000, 1_000_000);
@@ -24,7 +24,7 @@ test(`a store of ${KEYS} keys is backed up while ${CLIENTS} clients write`, asyn
   const store = storeGroup({ protocol: 'multi-paxos' });
   const nodes = await new RealTimeNodes({
     name: 'shop',
-    parts: (self, network) => [memoryTransport(network), fileStorage({ directory: join(place, self) }), store],
+    parts: (self, network) => [memoryTransport(network), smallFileStorage(join(place, self)), store],
   }).startAll();
   const clients = nodes.map((node) => node.of(store));
   const at = (i: number) => clients[i % clients.length] as (typeof clients)[0];

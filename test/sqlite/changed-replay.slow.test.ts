@@ -3,12 +3,12 @@ import { join } from 'node:path';
 import { colocated, createNode, logger, MemoryNetwork, memoryTransport, type RunningNode, silentLogger, startNode } from '@synod/core';
 import { encrypted } from '@synod/encryption';
 import { type Db, sqlite } from '@synod/sqlite';
-import { fileStorage } from '@synod/storage-file';
 import { firstValueFrom, lastValueFrom } from 'rxjs';
 import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { copyDirectory } from '../support/copy-directory.js';
 import { directory } from '../support/machine.js';
 import { LONG_DEADLINE } from '../support/single-node.js';
+import { smallFileStorage } from '../support/small-file-storage.js';
 import { buildDriver } from './driver.js';
 
 beforeAll(buildDriver);
@@ -31,7 +31,7 @@ test('a changed write that is replayed after a power cut stops the node, and lea
   const [data, older] = [join(folder, 'data'), join(folder, 'older')];
   const [previous, changed] = [paymentsWith(0), paymentsWith(5)];
   const partsOf = (payments: typeof previous) =>
-    [{ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), fileStorage({ directory: data }), payments] as const;
+    [{ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), smallFileStorage(data), payments] as const;
 
   const first = await startNode(...partsOf(previous));
   await first.of(previous).pay(1, LONG_DEADLINE);
@@ -74,7 +74,7 @@ describe.each([
   ['encrypted', true],
 ])('a crash right after a write, %s', (_, isEncrypted) => {
   const partsOf = <Shop>(data: string, shop: Shop) => {
-    const files = fileStorage({ directory: data });
+    const files = smallFileStorage(data);
     const storage = isEncrypted ? encrypted(files, { current: 'k', keys: { k: Buffer.alloc(32, 7) } }) : files;
     return [{ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), storage, shop] as const;
   };
@@ -223,8 +223,7 @@ test('after nodes stop under load, a stricter write loses no acknowledged row', 
   const [folder, ids] = [await directory(), ['a', 'b', 'c']];
   const startAll = (shop: ReturnType<typeof shopWith>) => {
     const network = new MemoryNetwork();
-    const storageOf = (self: string) =>
-      encrypted(fileStorage({ directory: join(folder, self) }), { current: 'k', keys: { k: Buffer.alloc(32, 7) } });
+    const storageOf = (self: string) => encrypted(smallFileStorage(join(folder, self)), { current: 'k', keys: { k: Buffer.alloc(32, 7) } });
     return Promise.all(
       ids.map((self) =>
         startNode({ self, cluster: colocated(ids) }, memoryTransport(network), storageOf(self), shop, logger(silentLogger)),

@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { logger, memoryTransport, silentLogger } from '@synod/core';
 import { encrypted } from '@synod/encryption';
 import { sqliteDatabase } from '@synod/sqlite';
-import { fileStorage } from '@synod/storage-file';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { DatabaseRepair } from '../../packages/sqlite/dist/database-repair.js';
 import { DirectoryStore } from '../../packages/sqlite/dist/directory-store.js';
@@ -13,6 +12,7 @@ import { LocalReplica } from '../../packages/sqlite/dist/statements/local-replic
 import { directory } from '../support/machine.js';
 import { RealTimeNodes } from '../support/real-time-nodes.js';
 import { LONG_DEADLINE } from '../support/single-node.js';
+import { smallFileStorage } from '../support/small-file-storage.js';
 import { runUntilRepaired, virtualClients } from './cluster.js';
 import { buildDriver } from './driver.js';
 
@@ -32,7 +32,7 @@ const start = async ({ compareInterval = 3_600_000, isEncrypted = false } = {}) 
   const logged: string[] = [];
   const nodes = new RealTimeNodes({
     parts: (self, network) => {
-      const files = fileStorage({ directory: join(root, self) });
+      const files = smallFileStorage(join(root, self));
       const storage = isEncrypted ? encrypted(files, { current: 'k', keys: { k: Buffer.alloc(32, 7) } }) : files;
       const log = (message: string): void => void logged.push(`${self}: ${message}`);
       return [memoryTransport(network), storage, database, logger({ ...silentLogger, warn: log, error: log })];

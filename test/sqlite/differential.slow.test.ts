@@ -1,7 +1,7 @@
 import { join } from 'node:path';
-import { fileStorage } from '@synod/storage-file';
 import { beforeAll, expect, test } from 'vitest';
 import { directory } from '../support/machine.js';
+import { smallFileStorage } from '../support/small-file-storage.js';
 import { offloaded, runInSqlite, runInSynod, SCRIPTS } from './differential-scripts.js';
 import { buildDriver } from './driver.js';
 
@@ -13,11 +13,11 @@ test.each(Object.entries(SCRIPTS))('a database in memory behaves like plain SQLi
 
 test.each(Object.entries(SCRIPTS))('a database on disk behaves like plain SQLite: %s', async (_, script) => {
   const folder = await directory();
-  expect(await runInSynod(script, (node) => fileStorage({ directory: join(folder, node) }))).toEqual(await runInSqlite(script));
+  expect(await runInSynod(script, (node) => smallFileStorage(join(folder, node)))).toEqual(await runInSqlite(script));
 });
 
 test.each(Object.entries(SCRIPTS))('a transaction in a child process behaves like plain SQLite: %s', async (_, script) => {
   const folder = await directory();
-  const outcomes = await runInSynod(offloaded(script), (node) => fileStorage({ directory: join(folder, node) }));
+  const outcomes = await runInSynod(offloaded(script), (node) => smallFileStorage(join(folder, node)));
   expect(outcomes).toEqual(await runInSqlite(offloaded(script)));
 });

@@ -2,11 +2,11 @@ import { readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { colocated, MemoryNetwork, memoryTransport, startNode } from '@synod/core';
 import { sqlite } from '@synod/sqlite';
-import { fileStorage } from '@synod/storage-file';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { directory } from '../support/machine.js';
 import { RealTimeNodes } from '../support/real-time-nodes.js';
 import { LONG_DEADLINE } from '../support/single-node.js';
+import { smallFileStorage } from '../support/small-file-storage.js';
 import { buildDriver } from './driver.js';
 
 beforeAll(buildDriver);
@@ -19,7 +19,7 @@ const items = sqlite({
 });
 
 const startIn = (directory: string) =>
-  startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), fileStorage({ directory }), items);
+  startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), smallFileStorage(directory), items);
 
 test('status() after stop does not change the database', async () => {
   const folder = await directory();
@@ -56,7 +56,7 @@ test('nodes that have all lost their database report it in their status, and rec
   const [folder, ids] = [await directory(), ['a', 'b', 'c']];
   const startAll = async () => {
     const started = new RealTimeNodes({
-      parts: (self, network) => [memoryTransport(network), fileStorage({ directory: join(folder, self) }), items],
+      parts: (self, network) => [memoryTransport(network), smallFileStorage(join(folder, self)), items],
     });
     const nodes = await started.startAll();
     const stop = () => started.stopAll();

@@ -1,6 +1,7 @@
+import childProcess, { type SpawnOptions } from 'node:child_process';
+import { syncBuiltinESMExports } from 'node:module';
 import { colocated, MemoryNetwork, memoryStorage, memoryTransport, startNode } from '@synod/core';
 import { sqlite, sqliteDatabase } from '@synod/sqlite';
-import { fileStorage } from '@synod/storage-file';
 import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { Database } from '../../../packages/sqlite/dist/database.js';
 import { DatabaseCopier } from '../../../packages/sqlite/dist/database-copier.js';
@@ -8,10 +9,19 @@ import { SqlProcess } from '../../../packages/sqlite/dist/statements/sql-process
 import { StatementExecutor } from '../../../packages/sqlite/dist/statements/statement-executor.js';
 import { directory } from '../../support/machine.js';
 import { LONG_DEADLINE } from '../../support/single-node.js';
+import { smallFileStorage } from '../../support/small-file-storage.js';
 import { LONG_TRANSACTION } from '../cluster.js';
 import { buildDriver } from '../driver.js';
 
 beforeAll(buildDriver);
+
+// A child does not inherit NODE_OPTIONS, which makes it load the bundled modules in a fraction of the time.
+beforeAll(() => {
+  const { spawn } = childProcess;
+  childProcess.spawn = ((command: string, args: string[], options: SpawnOptions) =>
+    spawn(command, args, { ...options, env: { ...options.env, NODE_OPTIONS: process.env.NODE_OPTIONS } })) as typeof spawn;
+  syncBuiltinESMExports();
+});
 
 const shop = sqliteDatabase();
 const FILL = 'WITH n(x) AS (SELECT 1 UNION ALL SELECT x + 1 FROM n WHERE x < 5000) INSERT INTO t SELECT x FROM n';
@@ -24,7 +34,7 @@ const ABORTED = { code: 'SQLITE_ABORT' };
 
 describe.each(['on disk', 'in memory'])('%s', (where) => {
   const start = async () => {
-    const storage = where === 'on disk' ? fileStorage({ directory: await directory() }) : memoryStorage();
+    const storage = where === 'on disk' ? smallFileStorage(await directory()) : memoryStorage();
     const node = await startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), storage, shop);
     onTestFinished(() => node.stop());
     onTestFinished(() => void vi.restoreAllMocks());
@@ -174,7 +184,7 @@ test('a named read sees the committed rows, and does not end the child process o
     read: { logged: (db) => db.prepare('SELECT x FROM log').pluck().all() },
   });
   const both = sqliteDatabase({ from: named });
-  const storage = fileStorage({ directory: await directory() });
+  const storage = smallFileStorage(await directory());
   const node = await startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), storage, both);
   onTestFinished(() => node.stop());
   onTestFinished(() => void vi.restoreAllMocks());

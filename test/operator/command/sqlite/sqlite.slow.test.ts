@@ -7,7 +7,6 @@ import { memoryTransport, type RunningNode } from '@synod/core';
 import { encrypted, encryptedStream } from '@synod/encryption';
 import { operator } from '@synod/operator';
 import { sqlite, sqliteDatabase } from '@synod/sqlite';
-import { fileStorage } from '@synod/storage-file';
 import type { ContainerModule } from 'inversify';
 import { beforeAll, expect, test } from 'vitest';
 import { run } from '../../../../packages/operator/src/command/run-cli.js';
@@ -16,6 +15,7 @@ import { buildDriver } from '../../../sqlite/driver.js';
 import { directory } from '../../../support/machine.js';
 import { RealTimeNodes } from '../../../support/real-time-nodes.js';
 import { LONG_DEADLINE } from '../../../support/single-node.js';
+import { smallFileStorage } from '../../../support/small-file-storage.js';
 
 beforeAll(buildDriver);
 
@@ -44,7 +44,7 @@ const cluster = async ({ ids = ['a'], parts = [], isEncrypted = false, hasToken 
   const nodes = new RealTimeNodes({
     ids,
     parts: (self, network) => {
-      const storage = fileStorage({ directory: join(folder, self) });
+      const storage = smallFileStorage(join(folder, self));
       const port = operator({ listen: '127.0.0.1:0', listening: (url) => void urls.push(url), ...(hasToken && { token: TOKEN }) });
       return [memoryTransport(network), isEncrypted ? encrypted(storage, keys) : storage, shop, port, ...parts];
     },
