@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
+import { Session } from 'node:inspector/promises';
 import type { Keys } from '@synod/encryption';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { Cipher } from '../../packages/encryption/src/cipher.js';
 import { decryptByHand } from './decrypt-by-hand.js';
 
@@ -90,4 +91,27 @@ test('the counter does not wrap around after one byte', () => {
   const cipher = new Cipher(keys);
   for (let i = 0; i < 256; i++) cipher.encrypt(SECRET, 'here');
   expect(decryptByHand(cipher.encrypt(SECRET, 'here'), one, 'here').counter).toBe(257);
+});
+
+/** Sets the private counter through this process's inspector, because 2^32 encryptions would take hours. */
+const setCounter = async (cipher: Cipher, uses: number): Promise<void> => {
+  const session = new Session();
+  session.connect();
+  Reflect.set(globalThis, 'cipherUnderTest', cipher);
+  onTestFinished(() => {
+    Reflect.deleteProperty(globalThis, 'cipherUnderTest');
+    session.disconnect();
+  });
+  const { exceptionDetails } = await session.post('Runtime.evaluate', { expression: `cipherUnderTest.#uses = ${uses}`, replMode: true });
+  expect(exceptionDetails).toBeUndefined();
+};
+
+test('after 2^32 encryptions, the counter restarts with a new salt and its derived key', async () => {
+  const cipher = new Cipher(keys);
+  await setCounter(cipher, 2 ** 32 - 1);
+  const ciphertexts = Array.from({ length: 3 }, () => cipher.encrypt(SECRET, 'here'));
+  const headers = ciphertexts.map((ciphertext) => decryptByHand(ciphertext, one, 'here'));
+  expect(headers.map(({ counter }) => counter)).toEqual([2 ** 32, 1, 2]);
+  expect(headers.map(({ salt }) => salt === headers[1]?.salt)).toEqual([false, true, true]);
+  expect(ciphertexts.map((ciphertext) => outcome(cipher, ciphertext))).toEqual(Array(3).fill('secret'));
 });
