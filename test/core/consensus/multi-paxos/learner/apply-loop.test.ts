@@ -206,6 +206,28 @@ describe('an error', () => {
   });
 });
 
+describe('a peer at which an executed batch throws learns whether this learner has replied to it', () => {
+  const answeredAt = ({ t, execution }: ReturnType<typeof executionOf>, slot: number): boolean | undefined => {
+    execution.throws.onThrowReport({ kind: 'throwsAt', slot, commands: [0], found: false }, 'b');
+    return t.take('hasExecuted')[0]?.answered;
+  };
+
+  test('from the entry, while that is retained', () => {
+    const bench = executionOf();
+    bench.execution.replyBelow(3);
+    bench.execution.take(2, [batchOf('x'), batchOf('y', 2), batchOf('z', 3, { learner: 'a' })]);
+    expect([2, 3, 4, 5].map((slot) => answeredAt(bench, slot))).toEqual([true, false, true, undefined]);
+  });
+
+  test('and must assume so once the entry is gone', () => {
+    const bench = executionOf();
+    bench.execution.take(2, [batchOf('x')]);
+    bench.execution.tail.reset(3);
+    bench.execution.take(3, [batchOf('y', 2)]);
+    expect([2, 3].map((slot) => answeredAt(bench, slot))).toEqual([true, false]);
+  });
+});
+
 describe('a reply', () => {
   test('is sent for slots that the local leader decided, and for entries that name this learner', () => {
     const { execution, host } = executionOf();

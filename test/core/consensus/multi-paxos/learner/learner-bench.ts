@@ -17,15 +17,24 @@ export interface LearnerSetup {
   readonly aside?: readonly Uint8Array[];
   readonly placed?: Topology;
   readonly replica?: Replica;
+  /** The end of the log that the local acceptor has recovered. Default: 0. */
+  readonly logEnd?: number;
 }
 
-/** Starts the learner of node a, whose acceptor has recovered an empty log. */
-export const startLearner = ({ options = {}, checkpoint, aside = [], placed, replica = replicaOf() }: LearnerSetup = {}): RoleBench => {
+/** Starts the learner of node a. */
+export const startLearner = ({
+  options = {},
+  checkpoint,
+  aside = [],
+  placed,
+  replica = replicaOf(),
+  logEnd = 0,
+}: LearnerSetup = {}): RoleBench => {
   const t = new RoleBench('learner', 'a', { records: [], aside: [...aside], ...(checkpoint && { checkpoint }) });
   const learner = new Learner(t.context, t.effects, rosterOf(placed), { ...DEFAULTS, ...options }, replica);
   t.role = learner;
   learner.start();
-  return t.receive({ kind: 'found', end: 0, marked: new Map() }, 'acceptor@a');
+  return t.receive({ kind: 'found', end: logEnd, marked: new Map() }, 'acceptor@a');
 };
 
 /** Delivers the slots of `LOG` from `first` to `end`, as the local acceptor does. */

@@ -7,7 +7,7 @@ import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos
 import { SlotDigests } from '../../../../../packages/core/src/consensus/multi-paxos/replay/slot-digests.js';
 import { placementOf } from '../../../../../packages/core/src/consensus/multi-paxos/role-placement.js';
 import { Learner } from '../../../../../packages/core/src/consensus/multi-paxos/roles.js';
-import { barrierEntry, type Entry, VERSIONS_FORMAT } from '../../../../../packages/core/src/replication/log/entry.js';
+import { barrierEntry, type Entry, NEWEST_FORMAT, VERSIONS_FORMAT } from '../../../../../packages/core/src/replication/log/entry.js';
 import { NONCE_BYTES } from '../../../../../packages/core/src/replication/log/session-table.js';
 import { skippedCommandsEntry } from '../../../../../packages/core/src/replication/log/skipped-commands.js';
 import type { Replica } from '../../../../../packages/core/src/replication/replica.js';
@@ -472,16 +472,35 @@ describe('a learner', () => {
       expect([isGone(t), t.receive({ kind: 'catchUp', next: 2 }, 'learner@c').receiversOf('caughtUp')]).toEqual([false, ['learner@c']]);
     });
 
-    test('serves no snapshot of a suspected state, even if the state machine has no repair support', () => {
-      const replica = replicaOf();
-      const t = upToDate({ replica });
-      suspect(replica);
-      expect(t.receive({ kind: 'snapshotRequest', transfer: 1, fragment: 0 }, 'learner@c').take('snapshotFragment')).toEqual([]);
-    });
+    // Below format 7, state machines without repair support compare their states through snapshot requests.
+    test.each([
+      [NEWEST_FORMAT, 'without', ListMachine, 0],
+      [7, 'without', ListMachine, 0],
+      [6, 'without', ListMachine, 1],
+      [6, 'with', RepairableMachine, 0],
+    ])(
+      'in format %i, %s repair support, refuses a snapshot of a suspected state unless comparisons need it',
+      (format, _, Machine, fragments) => {
+        const replica = replicaOf(new Machine());
+        const t = startLearner({ replica }).receive({
+          kind: 'chosen',
+          first: 0,
+          entries: [begun('1.a', format), ...LOG.slice(1)],
+          commit: 4,
+        });
+        suspect(replica);
+        expect(t.receive({ kind: 'snapshotRequest', transfer: 1, fragment: 0 }, 'learner@c').take('snapshotFragment')).toHaveLength(
+          fragments,
+        );
+      },
+    );
 
-    test('releases the snapshot of a receiver that has been silent for two minutes', () => {
+    test.each([
+      ['active', upToDate],
+      ['dormant', dormantLearner],
+    ])('while %s, releases the snapshot of a receiver that has been silent for two minutes', (_, learner) => {
       const isGoneAt = (now: number): boolean => {
-        const t = upToDate().receive({ kind: 'snapshotRequest', transfer: 1, fragment: 0 }, 'learner@c');
+        const t = learner().receive({ kind: 'snapshotRequest', transfer: 1, fragment: 0 }, 'learner@c');
         return isGone(Object.assign(t, { now }).fire('report'));
       };
       expect([120_000, 120_001].map(isGoneAt)).toEqual([false, true]);
