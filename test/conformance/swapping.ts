@@ -1,8 +1,8 @@
 import { type JoinOptions, logger, type NodeOptions, silentLogger } from '@synod/core';
-import { fileStorage } from '@synod/storage-file';
 import type { ContainerModule } from 'inversify';
 import { directory } from '../support/machine.js';
 import { RealTimeNodes } from '../support/real-time-nodes.js';
+import { smallFileStorage } from '../support/small-file-storage.js';
 import { overNats, overTcp, overZeroMq, type TransportSetup } from './joining.js';
 
 export const TRANSPORTS = { NATS: overNats, ZeroMQ: overZeroMq, TCP: overTcp } satisfies Record<string, () => Promise<TransportSetup>>;
@@ -17,7 +17,7 @@ export const machinesFor = async (group: ContainerModule) => {
   const nodes = new RealTimeNodes({ parts: () => [group, logger(silentLogger)] });
   return {
     start: (options: NodeOptions | JoinOptions, transport: ContainerModule) =>
-      nodes.start(options, transport, fileStorage({ directory: `${data}/${options.self}` })),
+      nodes.start(options, transport, smallFileStorage(`${data}/${options.self}`)),
     startClient: (options: NodeOptions | JoinOptions, transport: ContainerModule) => nodes.start(options, transport),
     stopAll: () => nodes.stopAll(),
   };
