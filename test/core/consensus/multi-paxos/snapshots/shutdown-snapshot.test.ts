@@ -74,6 +74,17 @@ describe('a final snapshot', () => {
     expect([final.isDone, snapshots.request.mock.calls]).toEqual([true, []]);
   });
 
+  test('of a disputed state is abandoned one check after its remaining slots, although the log keeps growing', () => {
+    const { t, replica, final } = stopping(3);
+    const isDoneAt = (next: number): boolean => {
+      replica.next = next;
+      t.fire('stop');
+      final.startIfDrained(true, true);
+      return final.isDone;
+    };
+    expect([2, 3, 4].map(isDoneAt)).toEqual([false, false, true]);
+  });
+
   test('on a nearly full disk is abandoned one second after its last written bytes', () => {
     const { t, snapshots, final } = stopping(1);
     final.startIfDrained(true, false);

@@ -19,6 +19,8 @@ export class ShutdownSnapshot {
   /** The slot after this node's last vote; infinite until the local acceptor has responded. */
   #votedEnd = 0;
   #last = { progress: 0, at: 0 };
+  /** True if the remaining slots were already executed at the last check. */
+  #wasDrained = false;
   #isStalled = false;
 
   /** `retryMs` is how long the stopping learner waits for each remaining slot before it writes the snapshot without it. */
@@ -63,12 +65,12 @@ export class ShutdownSnapshot {
   /**
    * Starts the final snapshot once the stopping learner has executed its remaining slots. Call after executing entries. If the state may
    * have diverged (`isTrusted` is false), the snapshot is abandoned instead. While the state `isDisputed`, the snapshot waits until the
-   * stop stalls, and is then abandoned.
+   * stop stalls or has been drained for a whole check interval, and is then abandoned.
    */
   startIfDrained(isTrusted: boolean, isDisputed: boolean): void {
     if (this.#phase !== 'draining') return;
     if (!isTrusted || (isDisputed && this.#isStalled)) this.#phase = 'abandoned';
-    else if (!isDisputed && this.replica.next >= Math.max(this.#chosenEnd, this.#votedEnd)) {
+    else if (!isDisputed && this.#isDrained) {
       this.#phase = 'writing';
       this.snapshots.request(this.replica.next);
     }
@@ -80,6 +82,8 @@ export class ShutdownSnapshot {
    */
   checkProgress(): void {
     if (this.isDone) return;
+    // Further slots are no progress for the stop. Under load, a disputed state would otherwise delay it for ever.
+    this.#isStalled ||= this.#wasDrained;
     if (this.progress === this.#last.progress) {
       // The shutdown has made no progress since the last check. The slots still to execute are undecided or unavailable, so snapshot
       // without them.
@@ -93,7 +97,12 @@ export class ShutdownSnapshot {
     this.#armTimer();
   }
 
+  get #isDrained(): boolean {
+    return this.replica.next >= Math.max(this.#chosenEnd, this.#votedEnd);
+  }
+
   #armTimer(): void {
+    this.#wasDrained = this.#isDrained;
     const { progress } = this;
     if (progress !== this.#last.progress) this.#last = { progress, at: this.context.now() };
     this.effects.startTimer('stop', this.retryMs, { kind: 'stopTimer' });
