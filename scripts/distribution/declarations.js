@@ -1,7 +1,7 @@
 /** The type declarations of a package, as they are published. */
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { pathsIn, root, specifierOf } from '../packages.js';
+import { join, posix } from 'node:path';
+import { readPackage, root, specifierOf } from '../packages.js';
 
 /** Core's `Part`, an interface that extends Inversify's `ContainerModule` and adds nothing. */
 const PART = 'wiring/node-module.d.ts';
@@ -17,14 +17,26 @@ const withParts = (text, from) => {
   return renamed === text || /^import .*\bPart\b/m.test(text) ? renamed : `import type { Part } from '${from}';\n${renamed}`;
 };
 
-/** A map from the path below `dist` to the text. */
+const declarationOf = (name, path) => {
+  const text = readFileSync(join(root, 'packages', name, 'dist', path), 'utf8').replace(/^\/\/# sourceMappingURL=.*$/m, '');
+  if (name !== 'core') return withParts(text, '@synod/core');
+  return path === PART ? text : withParts(text, specifierOf(path, PART.replace('.d.ts', '.js')));
+};
+
+/** An import, re-export or augmentation of one of the package's own modules, outside a comment. */
+const OWN_MODULE = /^\s*\/?\*.*|\b(?:from |import[ (]|module )['"](\.[^'"]+)\.js['"]/gm;
+
+/**
+ * Returns the declarations that the entry points reach, as a map from the path below `dist` to the text. The others are more than half of the
+ * files, and the time of an installation grows with their number.
+ */
 export const declarations = (name) => {
-  const dist = join(root, 'packages', name, 'dist');
-  return new Map(
-    pathsIn(dist, '.d.ts').map((path) => {
-      const text = readFileSync(join(dist, path), 'utf8').replace(/^\/\/# sourceMappingURL=.*$/m, '');
-      if (name !== 'core') return [path, withParts(text, '@synod/core')];
-      return [path, path === PART ? text : withParts(text, specifierOf(path, PART.replace('.d.ts', '.js')))];
-    }),
-  );
+  const paths = new Set(Object.values(readPackage(name).exports).map(({ types }) => types.replace('./dist/', '')));
+  const texts = new Map();
+  for (const path of paths) {
+    const text = declarationOf(name, path);
+    texts.set(path, text);
+    for (const [, module] of text.matchAll(OWN_MODULE)) if (module !== undefined) paths.add(posix.join(path, '..', `${module}.d.ts`));
+  }
+  return texts;
 };

@@ -4,6 +4,7 @@
  * registry, keyed by the build: the first copy that is imported runs, and the other copy re-exports its values.
  */
 import { parseAst } from 'rolldown/parseAst';
+import { parseSync } from 'rolldown/utils';
 
 const REGISTRY = '(globalThis[Symbol.for("synod.modules")] ??= {})';
 
@@ -35,7 +36,8 @@ export const evaluateOnce = (code, key) => {
     `return ${names}; })(); `,
     code.slice(exports.start),
   ].join('');
-  // Throws if the body cannot be a function body, for example because of a top-level await.
-  parseAst(wrapped);
+  // A top-level await, for example, is invalid in a function body. Unlike `parseAst`, this does not build the tree in JavaScript.
+  const [error] = parseSync('chunk.js', wrapped, { sourceType: 'module' }).errors;
+  if (error !== undefined) throw new Error(`${key} cannot run as a function body: ${error.message}`);
   return wrapped;
 };

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { readdir, readFile, symlink } from 'node:fs/promises';
-import { basename, join } from 'node:path';
+import { basename, join, posix } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { Project } from './project.js';
@@ -48,6 +48,10 @@ test.each(['/srv/git/synod', 'file:///srv/git/synod', 'synod', ''])('the remote 
 
 test('a chunk that exports a variable is refused, because importers would not see its changes', () => {
   expect(() => evaluateOnce('let count = 0;\nexport { count };', 'key')).toThrow('exports the variable count');
+});
+
+test('a chunk with a top-level await is refused', () => {
+  expect(() => evaluateOnce('const one = await 1;\nexport { one };', 'key')).toThrow('key cannot run as a function body');
 });
 
 describe('the distribution', () => {
@@ -98,6 +102,22 @@ describe('the distribution', () => {
         .map(([, imported]) => `${name} imports ${imported}`);
     });
     expect(undeclared).toEqual([]);
+  });
+
+  test('contains the declarations that other declarations name, and not those of internal modules', () => {
+    const missing = [...packages].flatMap(([name, files]) =>
+      [...files]
+        .filter(([path]) => path.endsWith('.d.ts'))
+        .flatMap(([path, text]) =>
+          [...text.replace(/^\s*\/\*.*?\*\//gms, '').matchAll(/['"](\.\.?\/[^'"]+)\.js['"]/g)].map(([, module]) =>
+            posix.join(path, '..', `${module}.d.ts`),
+          ),
+        )
+        .filter((path) => !files.has(path))
+        .map((path) => `${name}/${path}`),
+    );
+    expect(missing).toEqual([]);
+    expect(packages.get('redis-store')?.has('main.d.ts')).toBe(false);
   });
 
   test('contains no code of other packages, except Preact in the page for operators, which it declares and credits', async () => {
