@@ -1,21 +1,10 @@
 /** Makes the page that nodes serve to operators: one file, with its script and style within it. */
-import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { root } from './packages.js';
+import { isNewerThan, root } from './packages.js';
 
 /** What it is made of. */
 const SOURCES = ['packages/playground/src', 'packages/operator/src', 'packages/core/src/text', 'scripts/live-page.js'];
-
-const newestIn = (path) => {
-  const { mtimeMs } = statSync(path);
-  if (!statSync(path).isDirectory()) return mtimeMs;
-  return readdirSync(path).reduce((newest, name) => Math.max(newest, newestIn(join(path, name))), mtimeMs);
-};
-
-const isFresh = (file) => {
-  const made = statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? 0;
-  return SOURCES.every((source) => newestIn(join(root, source)) < made);
-};
 
 /** What the page takes from the command `synod` must not need Node. */
 const forBrowsers = {
@@ -28,7 +17,7 @@ const forBrowsers = {
 
 /** Does nothing if `file` is newer than all that it is made of. */
 export const makeLivePage = async (file) => {
-  if (isFresh(file)) return;
+  if (isNewerThan(file, SOURCES)) return;
   const { build } = await import('vite');
   const { output } = await build({
     configFile: false,

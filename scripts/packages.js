@@ -1,5 +1,5 @@
 /** What the scripts know of the packages of this repository. */
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -31,6 +31,18 @@ export const pathsIn = (folder, suffix) =>
     .map((path) => path.replaceAll('\\', '/'))
     .filter((path) => path.endsWith(suffix))
     .sort();
+
+const newestIn = (path) => {
+  const stats = statSync(path);
+  if (!stats.isDirectory()) return stats.mtimeMs;
+  return readdirSync(path).reduce((newest, name) => Math.max(newest, newestIn(join(path, name))), stats.mtimeMs);
+};
+
+/** Returns true if `file` exists, and was modified after all `sources`, which are files or folders relative to the root. */
+export const isNewerThan = (file, sources) => {
+  const modified = statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? 0;
+  return sources.every((source) => newestIn(join(root, source)) < modified);
+};
 
 /** The relative specifier by which the file `from` imports the file `to`. */
 export const specifierOf = (from, to) => posix.relative(posix.dirname(from), to).replace(/^(?!\.\.\/)/, './');

@@ -5,9 +5,10 @@
  * nothing else: no workspace, no other package manager, no network.
  */
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, rmSync, symlinkSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { packageNames, readSynod, root } from './packages.js';
+import { buildVersion } from './build-version.js';
+import { isNewerThan, packageNames, readSynod, root } from './packages.js';
 
 const modules = join(root, 'node_modules');
 
@@ -26,6 +27,15 @@ if (!existsSync(join(modules, '.modules.yaml'))) {
   for (const name of packageNames()) symlinkSync(join(root, 'packages', name), join(modules, '@synod', name), 'junction');
 }
 
+// npm runs this script twice for a git dependency: after it has installed the clone, and before it packs the clone.
+const stamp = join(root, 'dist/.version');
+const version = buildVersion();
+const sources = [
+  ...['package.json', 'tsconfig.base.json', 'scripts', 'packages/operator/monitoring', 'packages/playground/src'],
+  ...packageNames().flatMap((name) => ['package.json', 'tsconfig.json', 'src'].map((path) => `packages/${name}/${path}`)),
+];
+if (isNewerThan(stamp, sources) && readFileSync(stamp, 'utf8') === version) process.exit();
+
 // These import the bundler, which may have been installed just now.
 const { buildPackages } = await import('./distribution/packages.js');
 const { writeAllInOne } = await import('./distribution/all-in-one.js');
@@ -34,3 +44,4 @@ const { writeAllInOne } = await import('./distribution/all-in-one.js');
 const packages = await buildPackages(['--noCheck']);
 rmSync(join(root, 'dist'), { recursive: true, force: true });
 writeAllInOne(packages, join(root, 'dist'));
+writeFileSync(stamp, version);
