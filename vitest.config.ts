@@ -75,7 +75,7 @@ export default defineConfig(({ mode }) => ({
     // `minimal` prints only failures and the summary. `default` adds a line per file, as progress.
     reporters: [
       process.env.npm_lifecycle_event === 'test' ? 'minimal' : 'default',
-      ...(process.env.npm_lifecycle_event === 'test:long' ? [new EarlyFailureReporter()] : []),
+      ...(process.env.npm_lifecycle_event === 'test:long:built' ? [new EarlyFailureReporter()] : []),
       new RunJournal(process.env.SYNOD_TESTS_JOURNAL ?? source('.synod/test-times.tsv')),
     ],
     silent: 'passed-only',

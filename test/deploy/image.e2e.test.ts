@@ -1,10 +1,11 @@
 import { execFileSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, delimiter, join, relative } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { copyBuildOutput, ROOT } from '../packaging/checkout.js';
 import { withRegistryAccess } from '../support/registry-access.js';
+import { removeTree } from '../support/remove-tree.js';
 import { FOLDER, image } from './support/files.js';
 
 const IGNORED = readFileSync(join(FOLDER, 'Dockerfile.dockerignore'), 'utf8').trim().split('\n');
@@ -27,9 +28,9 @@ const stages = readFileSync(join(FOLDER, 'Dockerfile'), 'utf8')
   .slice(1)
   .map((stage) => stage.split('\n').filter((line) => /^[A-Z]+ /.test(line)));
 
-test('the build steps of the image produce a program that runs without the rest of the repository', () => {
+test('the build steps of the image produce a program that runs without the rest of the repository', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'synod-image-'));
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  onTestFinished(() => removeTree(directory));
   const env = {
     ...withRegistryAccess(() => ({ ...process.env })),
     npm_config_prefix: join(directory, 'usr'),
@@ -50,7 +51,7 @@ test('the build steps of the image produce a program that runs without the rest 
   const { directory: home, command } = image();
   expect(last).toContain(`COPY --from=build ${home} ./`);
   // The result must not depend on the build directory.
-  rmSync(join(directory, 'synod'), { recursive: true });
+  await removeTree(join(directory, 'synod'));
   const help = execFileSync(process.execPath, [...command.slice(1), '--help'], { cwd: join(directory, home), encoding: 'utf8' });
   expect(help).toContain('Runs one node of the replicated store');
   const PATH = image().variables.PATH!.replace(home, join(directory, home)).replace('$PATH', process.env.PATH!);

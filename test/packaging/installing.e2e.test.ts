@@ -2,6 +2,8 @@ import { execFile } from 'node:child_process';
 import { cp, lstat, readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { publint } from 'publint';
+import { formatMessage } from 'publint/utils';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { buildOnce } from '../support/build-once.js';
 import { nodeExecutable, packedTarballs, type Tarballs } from './artifacts.js';
@@ -74,8 +76,8 @@ const bytesIn = async (directory: string): Promise<number> => {
 };
 
 const projects: Project[] = [];
-const createProject = async (node?: string): Promise<Project> => {
-  const project = await Project.create(node === undefined ? {} : { node });
+const createProject = async (): Promise<Project> => {
+  const project = await Project.create();
   projects.push(project);
   return project;
 };
@@ -89,51 +91,75 @@ describe('the tarballs, with the current versions of their dependencies,', () =>
     tarballs = await packedTarballs();
   });
 
-  test.each(['20.19.0', '24'])('run on Node %s, and recover their data from disk', async (version) => {
-    const project = await createProject(await nodeExecutable(version));
-    await expect(project.run('--print', 'process.version')).resolves.toMatch(new RegExp(`^v${version}`));
-
-    await project.install(...tarballs.all);
-    await project.write('quickstart.mjs', await quickstart());
-    await expect(project.run('quickstart.mjs')).resolves.toBe(QUICKSTART_OUTPUT);
-    await project.write('on-disks.mjs', ON_DISKS);
-    await expect(project.run('on-disks.mjs')).resolves.toBe('1\n');
-    await expect(project.run('on-disks.mjs')).resolves.toBe('2\n');
-    await project.write('with-a-page.mjs', WITH_A_PAGE);
-    await expect(project.run('with-a-page.mjs')).resolves.toBe('<!doctype html>\n');
+  test('pass publint', async () => {
+    for (const path of tarballs.all) {
+      const { messages, pkg } = await publint({ pack: { tarball: new Uint8Array(await readFile(path)).buffer }, level: 'warning' });
+      // Unlike a published package, a tarball names its Synod dependencies as files.
+      const problems = messages.filter(({ code, path }) => code !== 'LOCAL_DEPENDENCY' || !path[1]?.startsWith('@synod/'));
+      expect(problems.map((problem) => `${pkg.name}: ${formatMessage(problem, pkg)}`)).toEqual([]);
+    }
   });
 
-  test("run the README's program from the separate packages, and mix with synod when that is added", async () => {
-    const project = await createProject();
-    const names = ['core', 'fast-paxos', 'storage-file', 'transport-nats', 'transport-zmq', 'threads'];
-    await project.install(...names.map((name) => tarballs.separate(name)));
-    await expectReadmeProgramToRun(project, (program) =>
-      program.replace(/from (['"])synod(?:\/([\w-]+))?\1/g, (_, _quote, name = 'core') => `from '@synod/${name}'`),
-    );
+  // Each test needs the packages of the one before it, so they share a project.
+  describe('added to a project in steps,', () => {
+    let project: Project;
+    const installed = new Set<string>();
+    const separate = (...names: readonly string[]): string[] => names.map((name) => tarballs.separate(name));
+    const add = async (paths: readonly string[]): Promise<void> => {
+      const missing = paths.filter((path) => !installed.has(path));
+      if (missing.length > 0) await project.on(await nodeExecutable('24')).install(...missing);
+      for (const path of missing) installed.add(path);
+    };
 
-    await project.install(tarballs.synod);
-    await project.write('groups.mjs', GROUPS);
-    await project.write('in-a-thread.mjs', IN_A_THREAD);
-    await expect(project.run('in-a-thread.mjs')).resolves.toBe('7\n');
+    beforeAll(async () => {
+      project = await createProject();
+    });
+
+    test('install nothing unrelated, in under 20 MB, for core with one transport', async () => {
+      await add(separate('core', 'transport-nats'));
+      const modules = join(project.folder, 'node_modules');
+      const unrelated = /^synod$|redis|wasmoon|prom|zod|level|zeromq|telemetry|preact/;
+      expect((await readdir(modules)).filter((name) => unrelated.test(name))).toEqual([]);
+      expect(await bytesIn(modules)).toBeLessThan(20e6);
+    });
+
+    test("run the README's program from the separate packages", async () => {
+      await add(separate('core', 'fast-paxos', 'storage-file', 'transport-nats', 'transport-zmq', 'threads'));
+      await expectReadmeProgramToRun(project, (program) =>
+        program.replace(/from (['"])synod(?:\/([\w-]+))?\1/g, (_, _quote, name = 'core') => `from '@synod/${name}'`),
+      );
+    });
+
+    test('mix with synod when that is added', async () => {
+      await add(tarballs.all);
+      await project.write('groups.mjs', GROUPS);
+      await project.write('in-a-thread.mjs', IN_A_THREAD);
+      await expect(project.run('in-a-thread.mjs')).resolves.toBe('7\n');
+    });
+
+    test.each(['20.19.0', '24'])('run on Node %s, and recover their data from disk', async (version) => {
+      await add(tarballs.all);
+      const onVersion = project.on(await nodeExecutable(version));
+      await expect(onVersion.run('--print', 'process.version')).resolves.toMatch(new RegExp(`^v${version}`));
+
+      await project.write('quickstart.mjs', await quickstart());
+      await expect(onVersion.run('quickstart.mjs')).resolves.toBe(QUICKSTART_OUTPUT);
+      await project.write('on-disks.mjs', ON_DISKS);
+      await rm(join(project.folder, 'data'), { recursive: true, force: true });
+      await expect(onVersion.run('on-disks.mjs')).resolves.toBe('1\n');
+      await expect(onVersion.run('on-disks.mjs')).resolves.toBe('2\n');
+      await project.write('with-a-page.mjs', WITH_A_PAGE);
+      await expect(onVersion.run('with-a-page.mjs')).resolves.toBe('<!doctype html>\n');
+    });
   });
 
-  test("run the README's program from the tarball of synod, with no other tarball beside it", async () => {
+  test("run the README's program from the tarball of synod, installed on Node 20.19.0 with no other tarball beside it", async () => {
     const project = await createProject();
     await cp(tarballs.synod, join(project.folder, 'vendor/synod.tgz'));
-    await project.install('./vendor/synod.tgz');
+    await project.on(await nodeExecutable('20.19.0')).install('./vendor/synod.tgz');
     await expectReadmeProgramToRun(project);
     const listed = await project.execute('npm', 'ls', '--all');
     for (const library of ['zeromq', 'classic-level', 'msgpackr']) expect(listed).toContain(` ${library}@`);
-  });
-
-  test('install nothing unrelated, in under 20 MB, for core with one transport', async () => {
-    const project = await createProject();
-    await project.install(tarballs.separate('core'), tarballs.separate('transport-nats'));
-    const modules = join(project.folder, 'node_modules');
-    expect((await readdir(modules)).filter((name) => /^synod$|redis|wasmoon|prom|zod|level|zeromq|telemetry|preact/.test(name))).toEqual(
-      [],
-    );
-    expect(await bytesIn(modules)).toBeLessThan(20e6);
   });
 
   test('install their Synod dependencies when only one is named, and run without install scripts', async () => {
@@ -156,6 +182,9 @@ describe('npm install git+URL', () => {
       copySources(cwd);
       const git = (...args: readonly string[]) => run('git', ['-c', 'user.name=t', '-c', 'user.email=t@localhost', ...args], { cwd });
       await git('init', '--quiet');
+      // npm clones it twice, and each clone would compress it again.
+      await git('config', 'core.compression', '0');
+      await git('config', 'pack.window', '0');
       await git('add', '--all');
       await git('commit', '--quiet', '--message', 'Work tree');
     });

@@ -94,8 +94,11 @@ const SHARED = `
   export const node = await startNode({ self: 'a', cluster: colocated(['a']) }, ...parts, counters);
   export const calls = node.of(counters);
 `;
+/** Imports every entry point that the shared package does, so that its compilation checks all their declarations. */
 const APPLICATION = `
   import { logOf } from 'synod';
+  import type {} from 'synod/core';
+  import type {} from 'synod/storage-file';
   import { calls, counters, node } from '@theirs/shared';
   console.log(await calls.add(2), await calls.total());
   for await (const { command, result } of node.of(logOf(counters)).changes()) {
@@ -191,11 +194,14 @@ describe('a monorepo whose packages have declarations', () => {
         target: 'es2022',
         module: 'nodenext',
         types: ['node'],
-        skipLibCheck,
+        skipDefaultLibCheck: true,
+        rootDir: 'src',
+        outDir: 'dist',
       };
-      const config = { compilerOptions: { ...compilerOptions, rootDir: 'src', outDir: 'dist' }, include: ['src'] };
-      await project.write('packages/shared/tsconfig.json', JSON.stringify(config));
-      await project.write('packages/app/tsconfig.json', JSON.stringify({ ...config, references: [{ path: '../shared' }] }));
+      const config = (skipLibCheck: boolean, references: readonly object[]): string =>
+        JSON.stringify({ compilerOptions: { ...compilerOptions, skipLibCheck }, include: ['src'], references });
+      await project.write('packages/shared/tsconfig.json', config(true, []));
+      await project.write('packages/app/tsconfig.json', config(skipLibCheck, [{ path: '../shared' }]));
       await project.execute(node, join(await installedPackage('pnpm@11'), 'bin/pnpm.mjs'), 'install', '--ignore-scripts');
 
       const compiled = await project

@@ -1,10 +1,11 @@
 import { execFile } from 'node:child_process';
-import { mkdir, mkdtemp, realpath, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, realpath, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { withRegistryAccess } from '../support/registry-access.js';
+import { removeTree } from '../support/remove-tree.js';
 
 const run = promisify(execFile);
 const TUNE_V8 = fileURLToPath(new URL('../support/tune-v8.cjs', import.meta.url));
@@ -20,6 +21,11 @@ export class Project {
     const project = new Project(await realpath(await mkdtemp(join(tmpdir(), 'their project '))), node);
     await project.write('package.json', '{ "name": "theirs", "version": "1.0.0", "private": true }');
     return project;
+  }
+
+  /** Returns the same project, run by another Node executable. */
+  on(node: string): Project {
+    return new Project(this.folder, node);
   }
 
   async write(file: string, text: string): Promise<void> {
@@ -45,7 +51,7 @@ export class Project {
   }
 
   remove(): Promise<void> {
-    return rm(this.folder, { recursive: true, force: true, maxRetries: 3 });
+    return removeTree(this.folder);
   }
 
   /** npm and its scripts run on the project's Node, without the variables of the npm that runs the tests. */

@@ -1,9 +1,9 @@
 /** Vitest global setup. Provides the directory in which `buildOnce` keeps the artifacts of one run. */
 import { mkdtempSync, realpathSync } from 'node:fs';
-import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestProject } from 'vitest/node';
+import { removeTree } from './remove-tree.js';
 
 declare module 'vitest' {
   interface ProvidedContext {
@@ -13,8 +13,7 @@ declare module 'vitest' {
 
 export const setup = (project: TestProject): (() => Promise<void>) => {
   const artifacts = realpathSync(mkdtempSync(join(tmpdir(), 'synod-artifacts-')));
-  // This takes many seconds, in which Vitest must be able to end its last worker.
-  const clear = (): Promise<void> => rm(artifacts, { recursive: true, force: true });
+  const clear = (): Promise<void> => removeTree(artifacts);
   project.provide('artifacts', artifacts);
   project.onTestsRerun(clear);
   return clear;

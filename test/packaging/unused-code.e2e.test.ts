@@ -1,0 +1,8 @@
+import { spawnSync } from 'node:child_process';
+import { expect, test } from 'vitest';
+import { ROOT } from './checkout.js';
+
+test('npm run knip finds no unused file or export', () => {
+  const { status, stdout, stderr } = spawnSync('npm', ['run', '--silent', 'knip'], { cwd: ROOT, encoding: 'utf8' });
+  expect(status, stdout + stderr).toBe(0);
+});
