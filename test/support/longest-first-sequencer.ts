@@ -33,6 +33,15 @@ const LONGEST_FILES = [
   'examples/simulation.e2e',
   'examples/job-queue.e2e',
   'examples/topologies.e2e',
+  'packaging/unused-code.e2e',
+  'released/members.e2e',
+  'conformance/planted/transports.e2e',
+  'redis-store/bee-queue.e2e',
+  'simulation/soak.e2e',
+  'examples/custom-protocol.e2e',
+  'examples/fast-paxos-plugin.e2e',
+  'redis-store/demo.e2e',
+  'examples/outbox.e2e',
 ].map((name) => `/test/${name}.test.ts`);
 
 /** On a new machine, the first of these files compiles SQLite's driver. The others would hold their workers while they wait for it. */
