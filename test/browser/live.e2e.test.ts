@@ -4,7 +4,7 @@ import { freePorts } from '../../packages/redis-store/src/cluster/reserve-ports.
 import { threeNodes } from '../operator/nodes.js';
 import { ProcessCluster } from '../support/process-cluster.js';
 import { built } from '../support/program.js';
-import { startBrowser, visit } from './page.js';
+import { SLOW_POLL, startBrowser, visit } from './page.js';
 import { expectToFitEverySize, PHONE } from './sizes.js';
 
 let browser: Browser;
@@ -78,9 +78,6 @@ test('the page of a suspended node fails over to another node, and shows the tim
   await page.getByText('● live').waitFor();
   expect(problems).toEqual([]);
 });
-
-/** Each poll searches every page. */
-const SLOW_POLL = { interval: 500 };
 
 test.each([
   ['at once', 0],

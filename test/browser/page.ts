@@ -29,12 +29,41 @@ const browserPath = (): string => {
 /** A simulation advances with the page's frames, and a busy machine draws few. Only a hung page reaches this timeout. */
 const PAGE_TIMEOUT_MS = 180_000;
 
+/** Options for `expect.poll`, if the wait takes seconds and the awaited state lasts. Each poll searches the whole page. */
+export const SLOW_POLL = { interval: 500 };
+
+/** The longest frame at which the playground's playback keeps its speed. */
+const FRAME_INTERVAL_MS = 100;
+
+/**
+ * Runs in the page. A frame that another frame requests comes from a timer, and has a negative ID. Other frames, such as those of Preact's
+ * effects, are not delayed.
+ */
+const slowAnimationLoops = (intervalMs: number): void => {
+  const [request, cancel] = [requestAnimationFrame, cancelAnimationFrame];
+  let isInFrame = false;
+  window.requestAnimationFrame = (callback) => {
+    const onFrame = (now = performance.now()): void => {
+      isInFrame = true;
+      try {
+        callback(now);
+      } finally {
+        isInFrame = false;
+      }
+    };
+    return isInFrame ? -window.setTimeout(onFrame, intervalMs) : request(onFrame);
+  };
+  window.cancelAnimationFrame = (id) => (id < 0 ? clearTimeout(-id) : cancel(id));
+};
+
 /** Loads `url`, and closes the page when the test ends. `problems` collects the page's uncaught errors. */
 export const visit = async (page: Page, url: string): Promise<{ page: Page; problems: string[] }> => {
   onTestFinished(() => page.close());
   page.setDefaultTimeout(PAGE_TIMEOUT_MS);
   const problems: string[] = [];
   page.on('pageerror', (error) => problems.push(error.message));
+  // Drawing 60 frames per second in software costs more CPU time than anything else in these tests.
+  await page.addInitScript(slowAnimationLoops, FRAME_INTERVAL_MS);
   await page.goto(url);
   return { page, problems };
 };

@@ -154,17 +154,17 @@ test.each([
 test('a lesson also plays with reduced motion', async () => {
   const { page } = await open('#promise', { reducedMotion: 'reduce' });
   await node(page, 'a').waitFor();
-  const marks = () => page.locator('.mark').evaluateAll((all) => all.map((mark) => mark.getAttribute('transform')).join());
-  const seen = new Set<string>();
-  for (const caption of ['2/', '3/', '4/']) {
+  const seen = await page.evaluateHandle(() => {
+    const positions = new Set<string>();
+    const note = () => positions.add([...document.querySelectorAll('.mark')].map((mark) => mark.getAttribute('transform')).join());
+    new MutationObserver(note).observe(document.body, { subtree: true, childList: true, attributes: true });
+    return positions;
+  });
+  for (const caption of ['2/4', '3/4', '4/4']) {
     await page.getByRole('button', { name: 'continue' }).click();
-    const isThere = async (): Promise<boolean> => {
-      seen.add(await marks());
-      return (await page.getByText(caption).count()) > 0;
-    };
-    await expect.poll(isThere, { interval: 100 }).toBe(true);
+    await page.getByText(caption).waitFor();
   }
-  expect(seen.size).toBeGreaterThan(3);
+  expect(await seen.evaluate(({ size }) => size)).toBeGreaterThan(3);
 });
 
 test.each([

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { playground } from './page.js';
+import { playground, SLOW_POLL } from './page.js';
 import { expectToFit, resize, SIZES } from './sizes.js';
 
 const open = playground();
@@ -8,7 +8,7 @@ test('the example is compared at once, and one sentence that is in view on every
   const { page, problems } = await open('regions.html');
   const result = page.getByText(/is fastest: a write takes \d+ ms on average/);
   await result.waitFor();
-  await expect.poll(() => page.getByRole('list', { name: 'average write latency' }).getByRole('listitem').count()).toBe(5);
+  await expect.poll(() => page.getByRole('list', { name: 'average write latency' }).getByRole('listitem').count(), SLOW_POLL).toBe(5);
   for (const [screen, viewport] of SIZES) {
     await resize(page, viewport);
     const { y, height } = (await result.boundingBox()) ?? { y: -1, height: 0 };
@@ -41,9 +41,9 @@ test('the user enters regions, sees their write latencies, stops the comparison,
 test('the back button undoes the last edit, and the title links to the home page', async () => {
   const { page, problems } = await open('');
   await page.getByRole('link', { name: 'which protocol suits your regions' }).click();
-  await page.getByLabel('example').selectOption('five around the world');
-  // This example has more protocols. Its results must not be shown for the previous example.
-  await expect.poll(() => page.getByRole('listitem').filter({ hasText: 'Egalitarian Paxos' }).count()).toBe(1);
+  await page.getByLabel('example').selectOption('three zones of one region');
+  // The previous example lacks this example's fastest protocol, so the page would throw if it showed these results there.
+  await expect.poll(() => page.getByRole('listitem').filter({ hasText: 'Speculative Paxos' }).count(), SLOW_POLL).toBe(1);
   await page.goBack();
   await page.getByRole('button', { name: 'remove Dublin' }).click();
   await page.getByRole('button', { name: 'remove Dublin' }).waitFor({ state: 'detached' });

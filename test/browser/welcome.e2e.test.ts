@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
-import { playground } from './page.js';
+import { playground, SLOW_POLL } from './page.js';
 import { builtPlayground } from './site.js';
 
 const site = await builtPlayground();
@@ -98,10 +98,10 @@ test('a visitor runs the quickstart in the page, edits it, and starts the first 
   const { page, problems } = await open('');
   const written = page.getByRole('region', { name: 'example program' }).getByRole('status');
   await page.getByRole('button', { name: 'run' }).click();
-  await expect.poll(() => written.textContent()).toBe('a adds 2: 2\nb adds 3: 5\nc reads : 5');
+  await expect.poll(() => written.textContent(), SLOW_POLL).toBe('a adds 2: 2\nb adds 3: 5\nc reads : 5');
   await page.getByLabel('client code').fill("console.log(await c.of(counters).add(40)); throw new Error('enough');");
   await page.getByRole('button', { name: 'run' }).click();
-  await expect.poll(() => written.textContent()).toBe('40\nError: enough');
+  await expect.poll(() => written.textContent(), SLOW_POLL).toBe('40\nError: enough');
   await page.getByRole('button', { name: 'run' }).waitFor();
   await page.getByRole('link', { name: 'learn how it works' }).click();
   await page.getByRole('button', { name: /^node a:/ }).waitFor();
