@@ -1,4 +1,5 @@
 /** `npm run playground`: see `--help`. */
+import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -18,6 +19,7 @@ Builds the playground, serves it on this machine, prints its address, and opens 
   --manual          build the whole website: the home page, the manual, the API reference, and the playground in playground/
   --url URL         with --build: the public address of the folder. Link previews need it, and so does a website that is not at /
   --repository URL  with --manual: the web address of the sources; by default, git's remote "origin", if that is on the web
+  --scripts DIR     copy the playground's scripts and styles from an earlier build of it in DIR, instead of bundling them
   --picture         take the screenshots for the README and for link previews, with Chromium
   --frames          measure the frame times with seven nodes, in Chromium; put "taskset -c 0" in front to allow one core
   --help            print this text`;
@@ -30,6 +32,7 @@ const { values, positionals } = parseArgs({
     port: { type: 'string' },
     url: { type: 'string' },
     repository: { type: 'string' },
+    scripts: { type: 'string' },
     picture: { type: 'boolean' },
     frames: { type: 'boolean' },
     help: { type: 'boolean', short: 'h' },
@@ -46,7 +49,12 @@ const wrongUrl =
   values.manual && values.url !== undefined && !URL.canParse(values.url)
     ? `--url: found ${JSON.stringify(values.url)}; give a full address, such as https://example.org/synod`
     : undefined;
-const wrong = wrongPort ?? wrongUrl;
+const { scripts } = values;
+const wrongScripts =
+  scripts !== undefined && !existsSync(join(scripts, 'page.js'))
+    ? `--scripts: ${JSON.stringify(scripts)} has no page.js; give the folder of a built playground`
+    : undefined;
+const wrong = wrongPort ?? wrongUrl ?? wrongScripts;
 const [directory, ...others] = positionals;
 const unknown = values.build ? others : positionals;
 if (wrong !== undefined || unknown.length > 0) {
@@ -99,8 +107,8 @@ if (values.manual) {
   const url = values.build ? values.url : undefined;
   const repository = repositoryUrl(values.repository);
   makeWebsite(site, { url, repository });
-  await makeSite(join(site, 'playground'), url && `${url.replace(/\/$/, '')}/playground`, true, repository);
-} else await makeSite(site, values.url);
+  await makeSite(join(site, 'playground'), { url: url && `${url.replace(/\/$/, '')}/playground`, inWebsite: true, repository, scripts });
+} else await makeSite(site, { url: values.url, scripts });
 if (values.build) console.log(`made in ${site}`);
 else if (values.picture) await inBrowser(takePicture);
 else if (values.frames) await inBrowser(async (page, url) => console.log(await frameTimes(page, url)));

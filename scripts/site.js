@@ -2,7 +2,7 @@
  * Makes the playground as a folder for any server of files. Its scripts are no modules, since browsers load none from a file: so the page also works
  * when it is opened as one.
  */
-import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -24,14 +24,16 @@ const WORKERS = {
 export const texts = {
   name: 'texts',
   enforce: 'pre',
-  load: (id) => (id.endsWith('?raw') ? `export default ${JSON.stringify(readFileSync(id.slice(0, -4), 'utf8'))}` : undefined),
+  load: { filter: { id: /\?raw$/ }, handler: (id) => `export default ${JSON.stringify(readFileSync(id.slice(0, -4), 'utf8'))}` },
 };
 
 /** The only side effect of these modules is to define deprecated members. Pages use none, so they need not load every class that has one. */
 const withoutDeprecatedMembers = {
   name: 'without-deprecated-members',
-  transform: (code, id) =>
-    /\/packages\/(core|storage-file)\/.*\/(index|deprecated)\.[jt]s$/.test(id) ? { code, map: null, moduleSideEffects: false } : undefined,
+  transform: {
+    filter: { id: /\/packages\/(core|storage-file)\/.*\/(index|deprecated)\.[jt]s$/ },
+    handler: (code) => ({ code, map: null, moduleSideEffects: false }),
+  },
 };
 
 /** Puts one protocol in the place of all. `i`: which of `STAGES`. */
@@ -39,9 +41,11 @@ const onlyStage = (i) => {
   const all = join(folder, 'stages.js');
   const line = readFileSync(all, 'utf8').match(/^import .*$/gm)[i];
   const stage = /\{ (\w+) \}/.exec(line)[1];
-  return { name: 'only-stage', enforce: 'pre', load: (id) => (id === all ? `${line}\nexport const STAGES = [${stage}];` : undefined) };
+  const handler = (id) => (id === all ? `${line}\nexport const STAGES = [${stage}];` : undefined);
+  return { name: 'only-stage', enforce: 'pre', load: { filter: { id: /stages\.js$/ }, handler } };
 };
 
+/** Give each hook of a plug-in a filter. Without one, Rolldown calls into JavaScript for each of more than a thousand modules. */
 const bundle = async (input, ...plugins) => {
   const { build } = await import(pathToFileURL(createRequire(join(folder, 'package.json')).resolve('vite')).href);
   const { output } = await build({
@@ -58,6 +62,7 @@ const bundle = async (input, ...plugins) => {
       target: 'es2022',
       cssCodeSplit: false,
       modulePreload: false,
+      reportCompressedSize: false,
       rolldownOptions: { input: join(folder, input), output: { format: 'iife', codeSplitting: false } },
     },
   });
@@ -96,12 +101,8 @@ const brokenPage = (page) =>
     )
     .replace('playground.png', 'broken.png');
 
-/**
- * `url` is the public address of the folder, which link previews need for their image. `inWebsite` is true if the parent folder has the
- * website, and `repository` is the web address of the sources.
- */
-export const makeSite = async (to, url, inWebsite = false, repository = undefined) => {
-  mkdirSync(to, { recursive: true });
+/** Writes the scripts and styles, which are the same wherever the playground is hosted. */
+const bundleScripts = async (to) => {
   const { STAGES, titleOf } = await import(pathToFileURL(join(folder, 'dist/history/index.js')).href);
   const protocols = `globalThis.synodProtocols = ${JSON.stringify(STAGES.map(titleOf))};\n`;
   for (const [name, input] of Object.entries(PAGES)) {
@@ -117,6 +118,20 @@ export const makeSite = async (to, url, inWebsite = false, repository = undefine
     );
   for (const [name, input] of Object.entries(WORKERS)) writeWorker(name, await bundle(input));
   for (const [i, { name }] of STAGES.entries()) writeWorker(`nodes-${name}`, await bundle('src/page/worker.ts', onlyStage(i)));
+};
+
+const copyScripts = (from, to) => {
+  for (const name of readdirSync(from)) if (/\.(js|css)$/.test(name)) copyFileSync(join(from, name), join(to, name));
+};
+
+/**
+ * `url` is the public address of the folder, which link previews need for their image. `inWebsite` is true if the parent folder has the
+ * website, and `repository` is the web address of the sources. `scripts` is the folder of an earlier build, whose bundles are reused.
+ */
+export const makeSite = async (to, { url, inWebsite = false, repository, scripts }) => {
+  mkdirSync(to, { recursive: true });
+  if (scripts === undefined) await bundleScripts(to);
+  else copyScripts(scripts, to);
   const base = url === undefined ? '' : `${url.replace(/\/$/, '')}/`;
   const page = readFileSync(join(folder, 'index.html'), 'utf8').replaceAll('%URL%', base);
   const withHeader = (html) => html.replace('<body>', `<body>\n    ${siteHeader(inWebsite, repository)}`);

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { builtPlayground } from '../browser/site.js';
 import { withRegistryAccess } from '../support/registry-access.js';
 
 /** Search queries, each with a page that must be among the first three results. A model that had not read the manual chose the first 20. */
@@ -58,6 +59,7 @@ const filesIn = (path: string): string[] => readdirSync(join(folder, path), { re
 beforeAll(async () => {
   writeFileSync(join(folder, 'CNAME'), 'example.org');
   const args = ['scripts/playground.js', '--manual', '--build', folder, '--url', SITE, '--repository', REPOSITORY];
+  args.push('--scripts', await builtPlayground());
   await withRegistryAccess(() => promisify(execFile)(process.execPath, args, { cwd: ROOT }));
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
