@@ -36,7 +36,7 @@ export const expectViolation = <State, Steps extends object>(
   specification: Specification<State, Steps>,
   model: BoundedModel<State, Steps>,
 ): string => {
-  const { violation } = explore(specification, model);
+  const { violation } = explore({ ...specification, dangers: {} }, model);
   if (violation === undefined) expect.unreachable('the model checker found no violation');
   const validator = new TraceValidator(specification);
   for (const { action, step } of violation.steps) expect(validator.take(action, step)).toBeUndefined();
@@ -69,14 +69,14 @@ export const expectExactSymmetry = <State, Steps extends object>(
   model: BoundedModel<State, Steps>,
   nodes: readonly string[],
 ): void => {
-  const renamings = permutationsOf(nodes).map((names) => new Map(names.map((name, i) => [name, nodes[i] as string])));
+  const serializers = permutationsOf(nodes).map((names) => serializerFor(new Map(names.map((name, i) => [name, nodes[i] as string]))));
   const classes = new Set<string | undefined>();
   const record = (state: State): boolean => {
-    classes.add(renamings.map((renaming) => serialize(state, renaming)).sort()[0]);
+    classes.add(serializers.map((serialize) => serialize(state)).sort()[0]);
     return true;
   };
   record(specification.begin());
-  const all = explore({ ...specification, invariants: { ...specification.invariants, record } }, unreduced(model));
+  const all = explore({ ...specification, dangers: {}, invariants: { ...specification.invariants, record } }, unreduced(model));
   expect(all.exhaustive).toBe(true);
   expect(classes.size).toBeLessThan(all.states);
   expectSafe(specification, model, classes.size);
@@ -97,13 +97,24 @@ const permutationsOf = (names: readonly string[]): readonly (readonly string[])[
     ? [[]]
     : names.flatMap((first) => permutationsOf(names.filter((name) => name !== first)).map((rest) => [first, ...rest]));
 
-/** Serializes a state with its nodes renamed. Fields and lists of nodes are sorted. */
-const serialize = (data: unknown, renaming: ReadonlyMap<unknown, string>): string => {
-  if (typeof data !== 'object' || data === null) return renaming.get(data) ?? String(data);
-  if (Array.isArray(data)) {
-    const items = data.map((item) => serialize(item, renaming));
+/** Returns a function that serializes a state with its nodes renamed. Fields and lists of nodes are sorted. */
+const serializerFor = (renaming: ReadonlyMap<unknown, string>): ((data: unknown) => string) => {
+  const ofFrozen = new Map<object, string>();
+  const serialize = (data: unknown): string => {
+    if (typeof data !== 'object' || data === null) return renaming.get(data) ?? String(data);
+    let text = ofFrozen.get(data);
+    if (text !== undefined) return text;
+    text = Array.isArray(data) ? serializeArray(data) : serializeRecord(data as Record<string, unknown>);
+    if (Object.isFrozen(data)) ofFrozen.set(data, text);
+    return text;
+  };
+  const serializeArray = (data: readonly unknown[]): string => {
+    const items = data.map(serialize);
     return `[${renaming.has(data[0]) ? items.sort() : items}]`;
-  }
-  const fields = Object.entries(data).filter(([, value]) => value !== undefined);
-  return `{${fields.map(([name, value]) => `${renaming.get(name) ?? name}:${serialize(value, renaming)}`).sort()}}`;
+  };
+  const serializeRecord = (data: Record<string, unknown>): string => {
+    const names = Object.keys(data).filter((name) => data[name] !== undefined);
+    return `{${names.map((name) => `${renaming.get(name) ?? name}:${serialize(data[name])}`).sort()}}`;
+  };
+  return serialize;
 };

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { cacheFingerprints, copyOf, fingerprint } from '../../../packages/core/src/specification/state-helpers.js';
+import { copyOf, fingerprint, hash } from '../../../packages/core/src/specification/state-helpers.js';
 
 test('values of different types, signs and magnitudes have different fingerprints', () => {
   const scalars = [undefined, null, false, true, 0, 1, -1, 7, 0.5, 2 ** 32, 2 ** 36 + 1, Infinity, -Infinity, '', '0', 'ab', 'ba'];
@@ -19,7 +19,7 @@ test('a fingerprint ignores field order and undefined fields', () => {
 test('caching does not change a fingerprint, and does not hide a change to an unfrozen object', () => {
   const state = { shared: Object.freeze({ votes: [1, 2] }), counts: { a: 1 } };
   const before = fingerprint(state);
-  cacheFingerprints(state);
+  hash(state, true);
   expect(fingerprint(state)).toBe(before);
   state.counts.a++;
   expect(fingerprint(state)).toBe(fingerprint({ shared: { votes: [1, 2] }, counts: { a: 2 } }));

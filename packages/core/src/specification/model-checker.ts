@@ -1,5 +1,7 @@
+import { FingerprintSet } from './fingerprint-set.js';
 import { missing, type Specification, type StepOf } from './specification.js';
-import { cacheFingerprints, copyOf, fingerprint } from './state-helpers.js';
+import { copyOf, fingerprint } from './state-helpers.js';
+import { WorkingCopy } from './working-copy.js';
 
 /** A bounded model for a specification: the finite set of steps to try. */
 export interface BoundedModel<State, Steps extends object> {
@@ -77,15 +79,16 @@ export const explore = <State, Steps extends object>(
   boundedModel: BoundedModel<State, Steps>,
   { states: maxStates = 1_000_000, time = Number.POSITIVE_INFINITY, now = () => performance.now() }: Bounds = {},
 ): Explored<Steps> => {
-  const { begin, invariants } = specification;
+  const { begin, actions, invariants } = specification;
   const { representative = (state: State) => state } = boundedModel;
   const steps = stepsOf(specification, boundedModel);
   const unreachedDangers = new Map(Object.entries(specification.dangers ?? {}));
   const dangers: Found<Steps>[] = [];
   const first = representative(begin());
-  const seen = new Set([fingerprint(first)]);
+  const seen = new FingerprintSet();
+  seen.add(fingerprint(first));
   /** Fingerprints of successors that `representative` has changed. It is costly, and most successors are reached more than once. */
-  const reduced = new Set<number>();
+  let reduced = new FingerprintSet();
   const until = now() + time;
   let level: SearchNode<State>[] = [{ state: first, path: { hash: fingerprint(first) } }];
   while (level.length > 0) {
@@ -96,13 +99,17 @@ export const explore = <State, Steps extends object>(
           unreachedDangers.delete(what);
           dangers.push({ what, steps: stepsTo(before.path, specification, steps, representative) });
         }
-      cacheFingerprints(before.state);
-      for (const step of steps(before.state)) {
-        const reached = successor(specification, before.state, step);
-        const reachedHash = fingerprint(reached);
-        if (reduced.has(reachedHash) || seen.has(reachedHash)) continue;
-        const state = representative(reached);
+      const copy = new WorkingCopy(before.state);
+      for (const { action, step } of steps(before.state)) {
+        actions[action].does(copy.state, step);
+        const reachedHash = copy.fingerprint();
+        if (seen.has(reachedHash) || reduced.has(reachedHash)) {
+          copy.undo();
+          continue;
+        }
+        const state = representative(copy.state);
         const hash = boundedModel.representative === undefined ? reachedHash : fingerprint(state);
+        copy.renew();
         if (hash !== reachedHash) reduced.add(reachedHash);
         if (seen.has(hash)) continue;
         seen.add(hash);
@@ -117,7 +124,7 @@ export const explore = <State, Steps extends object>(
           };
         next.push({ state, path });
       }
-      if (reduced.size > MAX_REDUCED_FINGERPRINTS) reduced.clear();
+      if (reduced.size > MAX_REDUCED_FINGERPRINTS) reduced = new FingerprintSet();
       if (seen.size > maxStates || (i % STATES_PER_CLOCK_CHECK === 0 && now() > until))
         return { states: seen.size, exhaustive: false, dangers };
     }
@@ -171,14 +178,14 @@ const stepsOf = <State, Steps extends object>(
 ) => {
   const names = (Object.keys(actions) as (keyof Steps & string)[]).filter((name) => tries[name] !== undefined);
   const ordered = [...atOnce, ...names.filter((name) => !atOnce.includes(name))];
-  const rules = ordered.map((action) => ({ action, when: Object.values(actions[action].when) }));
+  const rules = ordered.map((action) => ({ action, when: Object.values(actions[action].when), isAtOnce: atOnce.includes(action) }));
   return (state: State): readonly StepOf<Steps>[] => {
     const enabled: StepOf<Steps>[] = [];
-    for (const { action, when } of rules)
+    for (const { action, when, isAtOnce } of rules)
       for (const step of tries[action]?.(state) ?? []) {
         if (!when.every((allows) => allows(state, step))) continue;
         enabled.push({ action, step } as unknown as StepOf<Steps>);
-        if (atOnce.includes(action)) return enabled;
+        if (isAtOnce) return enabled;
       }
     return enabled;
   };

@@ -17,6 +17,7 @@ export interface Action<State, Step> {
  * in a small model, and `TraceValidator` validates real roles against it. It is also meant to be read.
  *
  * States are plain data: objects, arrays, numbers, strings, booleans and `undefined`. Frozen objects in them never change, and are shared.
+ * An array inside a frozen object is shared too, and is best left unfrozen: V8 searches frozen arrays several times more slowly.
  */
 export interface Specification<State, Steps extends object> {
   readonly name: string;

@@ -49,7 +49,7 @@ const isWithin = (some: Commands, all: Commands): boolean => (some & ~all) === 0
  */
 const afterInstall = (replica: Replica, { has }: Replica): Replica => {
   const all = replica.has | has;
-  return freeze({ ...replica, has: all, saved: all });
+  return freeze({ has: all, kept: replica.kept, saved: all, heard: replica.heard });
 };
 
 /**
@@ -62,7 +62,9 @@ export const forgettingSpecification = (members: number): Specification<Forgetti
   const majorities = subsetsOf(indexes).filter(({ length }) => length === majority);
   const replicaOf = ({ replicas }: ForgettingState, at: number): Replica => replicas[at] as Replica;
   const change = (state: ForgettingState, at: number, to: Partial<Replica>): void => {
-    state.replicas[at] = freeze({ ...replicaOf(state, at), ...to });
+    const before = replicaOf(state, at);
+    const { has = before.has, kept = before.kept, saved = before.saved, heard = before.heard } = to;
+    state.replicas[at] = freeze({ has, kept, saved, heard });
   };
   const { takeOver }: Pick<Specification<ForgettingState, ForgettingSteps>['actions'], 'takeOver'> = {
     takeOver: {
@@ -100,7 +102,7 @@ export const forgettingSpecification = (members: number): Specification<Forgetti
 
   return {
     name: 'forgetting',
-    begin: () => ({ replicas: indexes.map(() => freeze({ has: 0, kept: 0, saved: 0, heard: freeze(indexes.map(() => 0)) })) }),
+    begin: () => ({ replicas: indexes.map(() => freeze({ has: 0, kept: 0, saved: 0, heard: indexes.map(() => 0) })) }),
 
     actions: {
       decide: {
@@ -127,7 +129,7 @@ export const forgettingSpecification = (members: number): Specification<Forgetti
         when: {},
         does: (state, { at, of }) => {
           const { saved } = replicaOf(state, of);
-          change(state, at, { heard: freeze(replicaOf(state, at).heard.map((before, index) => (index === of ? saved : before))) });
+          change(state, at, { heard: replicaOf(state, at).heard.map((before, index) => (index === of ? saved : before)) });
         },
       },
 
@@ -169,14 +171,18 @@ export const forgettingWorld = (members: number, count: number): BoundedModel<Fo
   const pairs = indexes.flatMap((at) => indexes.flatMap((from) => (at === from ? [] : [{ at, from }])));
   const voting = groups.filter(({ length }) => length === majorityOf(members));
   const others = (at: number) => groups.filter((by) => by.length === majorityOf(members) - 1 && !by.includes(at));
+  const inEveryState =
+    <Step>(steps: readonly Step[]) =>
+    () =>
+      steps;
   return {
     tries: {
-      decide: () => commands.flatMap((command) => voting.map((by) => ({ command, by }))),
-      tell: () => pairs.flatMap(({ at: to, from }) => commands.map((command) => ({ command, from, to }))),
-      save: () => indexes.map((at) => ({ at })),
-      hear: () => pairs.map(({ at, from: of }) => ({ at, of })),
-      forget: () => indexes.flatMap((at) => others(at).flatMap((by) => commands.map((command) => ({ command, at, by })))),
-      takeOver: () => pairs,
+      decide: inEveryState(commands.flatMap((command) => voting.map((by) => ({ command, by })))),
+      tell: inEveryState(pairs.flatMap(({ at: to, from }) => commands.map((command) => ({ command, from, to })))),
+      save: inEveryState(indexes.map((at) => ({ at }))),
+      hear: inEveryState(pairs.map(({ at, from: of }) => ({ at, of }))),
+      forget: inEveryState(indexes.flatMap((at) => others(at).flatMap((by) => commands.map((command) => ({ command, at, by }))))),
+      takeOver: inEveryState(pairs),
     },
     representative: symmetryReducer(permutations(indexes), permutations(commands.map((_, i) => i))),
   };
@@ -193,13 +199,15 @@ const symmetryReducer =
     for (const name of names) {
       const renamed = (commands: Commands): Commands => name.reduce((all, to, i) => all | (((commands >> i) & 1) << to), 0);
       for (const order of orders) {
+        // A code starts with the commands of the first replica, so most renamings need not be built.
+        if (renamed((state.replicas[order[0] as number] as Replica).has) > minCode.charCodeAt(0)) continue;
         const replicas = order.map((index) => {
           const { has, kept, saved, heard } = state.replicas[index] as Replica;
           const from = order.map((other) => renamed(heard[other] as Commands));
-          return freeze({ has: renamed(has), kept: renamed(kept), saved: renamed(saved), heard: freeze(from) });
+          return { has: renamed(has), kept: renamed(kept), saved: renamed(saved), heard: from };
         });
         const code = codeOf({ replicas });
-        if (code < minCode) [first, minCode] = [{ replicas }, code];
+        if (code < minCode) [first, minCode] = [{ replicas: replicas.map((replica) => freeze(replica)) }, code];
       }
     }
     return first;

@@ -50,10 +50,14 @@ export const egalitarianPaxosWorld = ({ members, recoveries }: EgalitarianPaxosW
     }
     return distinct([all, preAcceptedOnly, reported, noDependencies]);
   };
-  const rounds = (state: State): readonly (Round & { readonly instance: number; readonly ballot: number; readonly owner: number })[] =>
-    commands.flatMap(({ instance, owner, ballots }) =>
-      [OWNERS_BALLOT, ...ballots].map((ballot) => ({ instance, ballot, owner, ...roundOf(state, instance, ballot) })),
-    );
+  const roundIds = commands.flatMap(({ instance, owner, ballots }) =>
+    [OWNERS_BALLOT, ...ballots].map((ballot) => ({ instance, ballot, owner })),
+  );
+  const rounds = (state: State) =>
+    roundIds.map(({ instance, ballot, owner }) => {
+      const { promises, preAccept, preAccepted, accept, accepted } = roundOf(state, instance, ballot);
+      return { instance, ballot, owner, promises, preAccept, preAccepted, accept, accepted };
+    });
 
   return {
     atOnce: ['decide'],
@@ -89,8 +93,8 @@ export const egalitarianPaxosWorld = ({ members, recoveries }: EgalitarianPaxosW
             const more = candidateDependencies(state, at, (other) => ownerOf(other, members) !== owner);
             return distinct(more.map((one) => union(preAccept.dependencies, one))).flatMap((dependencies) => {
               const isSame = covers(preAccept.dependencies, dependencies) && ballot === OWNERS_BALLOT;
-              const step = { at, instance, ballot, command: preAccept.command, dependencies };
-              return (isSame ? [true] : [false, true]).map((unchanged) => ({ ...step, unchanged }));
+              const { command } = preAccept;
+              return (isSame ? [true] : [false, true]).map((unchanged) => ({ at, instance, ballot, command, dependencies, unchanged }));
             });
           }),
         ),
@@ -112,7 +116,11 @@ export const egalitarianPaxosWorld = ({ members, recoveries }: EgalitarianPaxosW
                   if (by.some((at) => preAccepted[at] === undefined)) return [];
                   const reported = by.map((at) => (preAccepted[at] as InstanceState).dependencies).reduce(union);
                   return distinct([reported, preAccept.dependencies]).map((dependencies) => ({
-                    ...{ instance, ballot, by, command: preAccept.command, dependencies },
+                    instance,
+                    ballot,
+                    by,
+                    command: preAccept.command,
+                    dependencies,
                   }));
                 }),
         ),

@@ -1,4 +1,4 @@
-import { type Ballot, ballotName } from '@synod/core/consensus';
+import { type Ballot, ballotName, type Step } from '@synod/core/consensus';
 import {
   type BoundedModel,
   ballotsInTurn,
@@ -34,7 +34,13 @@ export const fastDecreeWorld = ({ acceptors, ballots, values, steps = 1 }: FastD
   const currentBallots = ({ promises }: MultiPaxosState): readonly Ballot[] =>
     ballots.filter((ballot) => promises[ballotName(ballot)] !== undefined);
   const proposals = values.map((id) => ({ slot: SLOT, value: Object.freeze({ id, is: 'command' } as const) }));
-  const votes = acceptors.flatMap((at) => proposals.map((proposal) => ({ ...proposal, at })));
+  const votesAt = (ballot: Step): readonly Steps['vote'][] =>
+    acceptors.flatMap((at) => proposals.map(({ slot, value }) => ({ at, ballot, slot, value })));
+  const votes = ballots.flatMap((ballot) =>
+    Array.from({ length: steps + 1 }, (_, before) =>
+      before === 0 ? ballot : Object.freeze({ round: ballot.round, node: ballot.node, step: -before }),
+    ).flatMap(votesAt),
+  );
   return {
     ...classic,
     tries: {
@@ -42,12 +48,7 @@ export const fastDecreeWorld = ({ acceptors, ballots, values, steps = 1 }: FastD
       ...(lead && { lead }),
       open: (state) => currentBallots(state).map((ballot) => ({ ballot, from: SLOT })),
       propose: (state) => currentBallots(state).flatMap((ballot) => proposals.map(({ slot, value }) => ({ ballot, slot, value }))),
-      vote: (state) =>
-        currentBallots(state).flatMap((ballot) =>
-          Array.from({ length: steps + 1 }, (_, before) => (before === 0 ? ballot : { ...ballot, step: -before })).flatMap((at) =>
-            votes.map(({ at: voter, slot, value }) => ({ at: voter, ballot: at, slot, value })),
-          ),
-        ),
+      vote: ({ promises }) => votes.filter(({ ballot }) => promises[ballotName(ballot)] !== undefined),
     },
   };
 };
@@ -59,7 +60,17 @@ export const fastDecreeWorld = ({ acceptors, ballots, values, steps = 1 }: FastD
 export const fastLogWorld = ({ commands, ...world }: MultiPaxosWorld): BoundedModel<MultiPaxosState, Steps> => {
   const { tries, ...classic } = multiPaxosWorld({ ...world, commands: [] });
   const leading = (state: MultiPaxosState): readonly Ballot[] => world.ballots.filter((ballot) => leaderOf(state, ballot) !== undefined);
-  const next = ({ slots }: MultiPaxosState): number => Math.max(-1, ...Object.keys(slots).map(Number)) + 1;
+  const next = ({ slots }: MultiPaxosState): number => {
+    let end = world.slots;
+    while (end > 0 && slots[end - 1] === undefined) end--;
+    return end;
+  };
+  const fastProposals = world.ballots.flatMap((first) =>
+    commands.map((command) => ({
+      ballot: Object.freeze({ round: first.round, node: first.node, step: -1 }),
+      value: Object.freeze<Value>({ id: `${command} ${ballotName(first)}`, is: 'command', first, command }),
+    })),
+  );
   return {
     ...classic,
     tries: {
@@ -71,18 +82,15 @@ export const fastLogWorld = ({ commands, ...world }: MultiPaxosWorld): BoundedMo
             subsetsOf(world.acceptors).flatMap((by) => (by.length > 0 ? [0, next(state)].map((index) => ({ ballot, by, index })) : [])),
           ),
       }),
-      vote: function* (state) {
-        yield* tries.vote?.(state) ?? [];
-        for (let slot = 0; slot <= next(state) && slot < world.slots; slot++) {
+      vote: (state) => {
+        const steps: Steps['vote'][] = [...(tries.vote?.(state) ?? [])];
+        const led = fastProposals.filter(({ ballot }) => leaderOf(state, ballot) !== undefined);
+        for (let slot = 0, last = Math.min(next(state), world.slots - 1); slot <= last; slot++) {
           // Try no fast votes in a slot in which a leader has made a classic proposal, because proposers skip such slots.
           if (state.slots[slot]?.some(({ ballot }) => ballot.step === undefined)) continue;
-          for (const { round, node } of leading(state))
-            for (const command of commands) {
-              const first = { round, node };
-              const value: Value = Object.freeze({ id: `${command} ${ballotName(first)}`, is: 'command', first, command });
-              for (const at of world.acceptors) yield { at, ballot: { round, node, step: -1 }, slot, value };
-            }
+          for (const { ballot, value } of led) for (const at of world.acceptors) steps.push({ at, ballot, slot, value });
         }
+        return steps;
       },
     },
   };

@@ -52,7 +52,7 @@ const votedFast = ({ slots }: MultiPaxosState, of: Ballot): readonly { readonly 
   );
 
 const votersAt = (state: MultiPaxosState, at: Step, slot: number): readonly string[] =>
-  proposalsOf(state, at, slot).flatMap(({ by }) => by);
+  ([] as string[]).concat(...proposalsOf(state, at, slot).map(({ by }) => by));
 
 /**
  * Executable specification of Fast Paxos. It extends Multi-Paxos with fast steps, at which acceptors vote for proposers' values, so that
@@ -115,7 +115,7 @@ export const fastPaxosSpecification = (electorate: (era: number) => Electorate, 
         },
         does: (state, { ballot, from }) => {
           const leader: Coordinator = leaderOf(state, ballot) ?? { ballot, from };
-          state.leaders[ballotName(ballot)] = Object.freeze({ ...leader, open: Math.min(from, leader.open ?? from) });
+          if (leader.open === undefined || from < leader.open) state.leaders[ballotName(ballot)] = Object.freeze({ ...leader, open: from });
         },
       },
 
@@ -132,8 +132,9 @@ export const fastPaxosSpecification = (electorate: (era: number) => Electorate, 
             !isOpen(state, step) || electorate(eraOf(step.ballot)).isPhase1(new Set(votersAt(state, lastFast(step.ballot), step.slot))),
           'in an open slot, what may be chosen there': (state, step) => {
             const { ballot, slot, value } = step;
+            if (!isOpen(state, step)) return true;
             const voters = votersAt(state, lastFast(ballot), slot);
-            return !isOpen(state, step) || [undefined, value.id].includes(pickedValue(state, ballot, slot, voters)?.id);
+            return [undefined, value.id].includes(pickedValue(state, ballot, slot, voters)?.id);
           },
         },
       },
@@ -151,11 +152,10 @@ export const fastPaxosSpecification = (electorate: (era: number) => Electorate, 
             !isFast(step) || isProposed(state, step) || !state.never.includes(step.value.command ?? ''),
           'at a fast step, in open slots only': (state, step) => !isFast(step) || isOpen(state, step),
           'after the first fast step, once nothing can be chosen at the one before': (state, { ballot, slot }) => {
-            const before = { ...ballot, step: (ballot.step ?? 0) - 1 };
+            const before = { round: ballot.round, node: ballot.node, step: (ballot.step ?? 0) - 1 };
+            if (!isFast({ ballot }) || before.step < -steps) return true;
             const voters = votersAt(state, before, slot);
-            return (
-              !isFast({ ballot }) || before.step < -steps || (voters.length > 0 && mayBeChosen(state, before, slot, voters) === undefined)
-            );
+            return voters.length > 0 && mayBeChosen(state, before, slot, voters) === undefined;
           },
         },
       },

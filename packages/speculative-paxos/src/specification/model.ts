@@ -92,10 +92,11 @@ export const speculativePaxosWorld = ({
       },
 
       learn: ({ replicas, chosen }) => {
-        const logs = chosen.flatMap(prefixesOf);
-        return members.flatMap((at) =>
-          logs.filter((log) => log.length > (replicas[at] as Replica).known.length).map((log) => ({ at, log })),
-        );
+        const steps: Steps['learn'][] = [];
+        for (const at of members)
+          for (const longest of chosen)
+            for (const log of prefixesOf(longest)) if (log.length > (replicas[at] as Replica).known.length) steps.push({ at, log });
+        return steps;
       },
 
       promise: () => promises,
@@ -118,13 +119,16 @@ export const speculativePaxosWorld = ({
         return steps;
       },
 
-      enter: ({ views: begun, answers }) =>
-        later.flatMap(({ view }) => {
+      enter: ({ views: begun, answers }) => {
+        const steps: Steps['enter'][] = [];
+        for (const { view } of later) {
           const { beginning } = begun[view] ?? {};
-          if (beginning === undefined) return [];
-          const logs = new Set([beginning, ...Object.values(answers[view] ?? {}).flat()]);
-          return members.flatMap((at) => [...logs].map((log) => ({ at, view, log })));
-        }),
+          if (beginning === undefined) continue;
+          const logs = new Set([beginning].concat(...Object.values(answers[view] ?? {})));
+          for (const at of members) for (const log of logs) steps.push({ at, view, log });
+        }
+        return steps;
+      },
 
       ...(ending && {
         end: ({ ended }: State) => ending.filter((command) => ended[command] === undefined).map((command) => ({ command })),

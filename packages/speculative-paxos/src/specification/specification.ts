@@ -71,13 +71,17 @@ export const speculativePaxosSpecification = (members: readonly string[]): Speci
   const { majority, fast } = quorumSizes(members.length);
 
   const replicaOf = ({ replicas }: State, at: string): Replica => replicas[at] as Replica;
-  const change = (state: State, at: string, changed: Partial<Replica>): Replica =>
-    (state.replicas[at] = freeze({ ...replicaOf(state, at), ...changed }));
+  const change = (state: State, at: string, changed: Partial<Replica>): Replica => {
+    const before = replicaOf(state, at);
+    const { promised = before.promised, view = before.view, log = before.log, known = before.known } = changed;
+    return (state.replicas[at] = freeze({ promised, view, log, known }));
+  };
 
   /** Records that a replica has executed its log in its view, and so may reply with that log. */
   const answer = ({ answers }: State, at: string, { view, log }: Replica): void => {
     const replies = answers[view] ?? {};
-    answers[view] = freeze({ ...replies, [at]: freeze(longestOf([...(replies[at] ?? []), log])) });
+    if (replies[at]?.some((one) => hasPrefix(one, log))) return;
+    answers[view] = freeze({ ...replies, [at]: longestOf([...(replies[at] ?? []), log]) });
   };
 
   const hasPromised = ({ reports }: State, view: number, by: readonly string[]): boolean =>
@@ -105,7 +109,7 @@ export const speculativePaxosSpecification = (members: readonly string[]): Speci
       return {
         replicas: Object.fromEntries(members.map((at) => [at, freeze({ promised: 0, view: 0, log: none, known: none })])),
         views: { 0: freeze({ order: 'network', beginning: none, ordered: none }) },
-        ...{ reports: {}, answers: {}, chosen: freeze([none]), ended: freeze({}) },
+        ...{ reports: {}, answers: {}, chosen: [none], ended: freeze({}) },
       };
     },
 
@@ -143,7 +147,7 @@ export const speculativePaxosSpecification = (members: readonly string[]): Speci
           },
         },
         does: (state, { log }) => {
-          state.chosen = freeze(longestOf([...state.chosen, log]));
+          state.chosen = longestOf([...state.chosen, log]);
         },
       },
 

@@ -52,8 +52,10 @@ const NO_RECORDS = freeze({});
 export const formationSpecification = (names: readonly string[]): Specification<State, Steps> => {
   const majority = Math.floor(names.length / 2) + 1;
   const founderOf = ({ founders }: State, at: string): AcceptorState => founders[at] as AcceptorState;
-  const change = (state: State, at: string, changed: Partial<AcceptorState>): void => {
-    state.founders[at] = freeze({ ...founderOf(state, at), ...changed });
+  const change = (state: State, at: string, changed: Partial<Omit<AcceptorState, 'data'>>): void => {
+    const before = founderOf(state, at);
+    const { isFormed = before.isFormed, cameLater = before.cameLater, records = before.records, told = before.told } = changed;
+    state.founders[at] = freeze({ data: before.data, isFormed, cameLater, records, told });
   };
   /** Returns an acceptor with an empty disk, which has recorded only its own generation (data directory ID), `data`. */
   const empty = (at: string, data: number): AcceptorState =>
@@ -78,8 +80,9 @@ export const formationSpecification = (names: readonly string[]): Specification<
         },
         does: (state, { at, to }) => {
           const { records, isFormed } = founderOf(state, at);
-          change(state, at, { records: freeze({ ...records, [to]: founderOf(state, to).data }) });
-          change(state, to, { told: freeze({ ...founderOf(state, to).told, [at]: isFormed }) });
+          const { data, told } = founderOf(state, to);
+          if (records[to] !== data) change(state, at, { records: freeze({ ...records, [to]: data }) });
+          if (told[at] !== isFormed) change(state, to, { told: freeze({ ...told, [at]: isFormed }) });
         },
       },
 

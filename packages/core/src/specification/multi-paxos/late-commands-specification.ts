@@ -126,6 +126,10 @@ export interface Times {
 
 const { freeze } = Object;
 
+const FIRST_REIGN: State['reign'] = freeze({ ballot: 1, is: 'up', began: 0, age: 0, wasSuspended: false });
+const NO_SLOTS = freeze([]);
+const NO_REQUESTS = freeze({});
+
 const isSame = (one: Entry, other: Entry): boolean => one.is === other.is && one.first === other.first;
 
 const rank = ({ is, first }: Entry): string => `${first} ${is}`;
@@ -133,13 +137,13 @@ const rank = ({ is, first }: Entry): string => `${first} ${is}`;
 const votedFor = ({ voted, proposed }: OpenSlot): readonly Entry[] =>
   proposed === undefined || voted.some((one) => isSame(one, proposed))
     ? voted
-    : freeze([...voted, proposed].sort((one, other) => (rank(one) < rank(other) ? -1 : 1)));
+    : [...voted, proposed].sort((one, other) => (rank(one) < rank(other) ? -1 : 1));
 
 /** Returns `slots` with the entry `proposed` added in the first slot for which the current leader has not proposed anything. */
 const append = (slots: readonly OpenSlot[], proposed: Entry): readonly OpenSlot[] => {
   const next = slots.findIndex((slot) => slot.proposed === undefined);
   const at = next < 0 ? slots.length : next;
-  return freeze([...slots.slice(0, at), freeze({ voted: slots[at]?.voted ?? freeze([]), proposed }), ...slots.slice(at + 1)]);
+  return freeze([...slots.slice(0, at), freeze({ voted: slots[at]?.voted ?? [], proposed }), ...slots.slice(at + 1)]);
 };
 
 /**
@@ -152,8 +156,17 @@ const append = (slots: readonly OpenSlot[], proposed: Entry): readonly OpenSlot[
 export const lateCommandsSpecification = ({ deadline, election }: Times): Specification<State, Steps> => ({
   name: 'late commands',
   begin: () => ({
-    ...{ now: 0, reign: freeze({ ballot: 1, is: 'up', began: 0, age: 0, wasSuspended: false }), silent: 0, slots: freeze([]), barrier: 1 },
-    ...{ told: undefined, sent: freeze({}), asked: freeze({}), late: 0, happened: undefined, never: false },
+    now: 0,
+    reign: FIRST_REIGN,
+    silent: 0,
+    slots: NO_SLOTS,
+    barrier: 1,
+    told: undefined,
+    sent: NO_REQUESTS,
+    asked: NO_REQUESTS,
+    late: 0,
+    happened: undefined,
+    never: false,
   }),
 
   actions: {

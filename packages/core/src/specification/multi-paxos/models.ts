@@ -2,7 +2,7 @@ import { type Ballot, ballotName, compareBallots, eraOf, higherBallot, NO_BALLOT
 import type { BoundedModel } from '../model-checker.js';
 import { renameKeys } from '../rename-keys.js';
 import { subsetsOf } from '../subsets.js';
-import { acceptorOf, hasEffect, type Leader, leaderOf, type Proposal, type State, type Steps, type Value } from './specification.js';
+import { acceptorOf, hasEffect, leaderOf, type Proposal, type State, type Steps, type Value } from './specification.js';
 
 /** Parameters of the bounded model of Multi-Paxos. */
 export interface MultiPaxosWorld {
@@ -24,18 +24,22 @@ export const multiPaxosWorld = ({
   commands,
   with: features = [],
 }: MultiPaxosWorld): BoundedModel<State, Steps> => {
-  const decidedBallots = ({ era }: State): readonly Ballot[] => ballots.filter((ballot) => eraOf(ballot) <= era);
-  const leading = (state: State): readonly Leader[] => decidedBallots(state).flatMap((ballot) => leaderOf(state, ballot) ?? []);
   const lastEra = Math.max(...ballots.map(eraOf));
-  const ballotsOf = (state: State) => leading(state).map(({ ballot }) => ({ ballot }));
-  const atEach = (state: State) => leading(state).flatMap(({ ballot }) => acceptors.map((at) => ({ at, ballot })));
-  const proposedAt = ({ slots }: State, ballot: Ballot): readonly (Proposal & { readonly slot: number })[] => {
+  const decidedBallots = ({ era }: State): readonly Ballot[] => ballots.filter((ballot) => eraOf(ballot) <= era);
+  const leading = (state: State): readonly Ballot[] => decidedBallots(state).filter((ballot) => leaderOf(state, ballot) !== undefined);
+  const ballotsOf = (state: State) => leading(state).map((ballot) => ({ ballot }));
+  const atEach = (state: State) => {
+    const led = leading(state);
+    return promises.filter(({ ballot }) => led.includes(ballot));
+  };
+  const proposedAt = (state: State, ballot: Ballot): readonly (Proposal & { readonly slot: number })[] => {
     const proposed: (Proposal & { readonly slot: number })[] = [];
-    for (const slot of Object.keys(slots).map(Number))
-      for (const { ballot: at, value, by, isChosen } of slots[slot] ?? [])
+    for (let slot = 0; slot < slots; slot++)
+      for (const { ballot: at, value, by, isChosen } of state.slots[slot] ?? [])
         if (sameBallot(at, ballot)) proposed.push({ ballot: at, value, by, isChosen, slot });
     return proposed;
   };
+  const newValues = new Map(ballots.map((ballot) => [ballot, newValuesOf(ballot, commands, slots)]));
   const groups = subsetsOf(acceptors);
   const promises = ballots.flatMap((ballot) => acceptors.map((at) => ({ at, ballot })));
 
@@ -75,34 +79,27 @@ export const multiPaxosWorld = ({
         return steps;
       },
 
-      propose: (state) =>
-        decidedBallots(state).flatMap((ballot) => {
+      propose: (state) => {
+        const steps: Steps['propose'][] = [];
+        for (const ballot of decidedBallots(state)) {
           const { from = 0, barrier } = leaderOf(state, ballot) ?? {};
           const proposed = proposedAt(state, ballot);
           const next = (proposed.at(-1)?.slot ?? from - 1) + 1;
-          const at = ballotName(ballot);
-          const values: readonly Value[] =
-            barrier === undefined
-              ? [{ id: `barrier ${at}`, is: 'barrier', first: ballot }]
-              : [
-                  ...commands.map((command): Value => ({ id: `${command} ${at}`, is: 'command', first: ballot, command })),
-                  ...(eraOf(ballot) < lastEra && state.era === eraOf(ballot)
-                    ? [{ id: `members ${at}`, is: 'members', first: ballot } as const]
-                    : []),
-                  ...(state.settled.era < eraOf(ballot)
-                    ? [...new Set([0, barrier])].map(
-                        (floor) => ({ id: `settled ${floor} ${at}`, is: 'settled', first: ballot, floor }) as const,
-                      )
-                    : []),
-                ];
+          const own = newValues.get(ballot) as NewValues;
+          const values = barrier === undefined ? [own.barrier] : [...own.commands];
+          if (barrier !== undefined && eraOf(ballot) < lastEra && state.era === eraOf(ballot)) values.push(own.members);
+          if (barrier !== undefined && state.settled.era < eraOf(ballot))
+            values.push(...own.settled.filter(({ floor }) => floor === 0 || floor === barrier));
           // Try proposing each new value in the leader's next free slot, and also in its first slot, where it would replace an earlier
           // proposal.
-          return values
-            .filter(({ id }) => !proposed.some(({ value }) => value.id === id))
-            .flatMap((value) =>
-              [...new Set([from, next])].filter((slot) => slot < slots).map((slot) => ({ ballot, slot, value: Object.freeze(value) })),
-            );
-        }),
+          for (const value of values) {
+            if (proposed.some((one) => one.value.id === value.id)) continue;
+            if (from < slots) steps.push({ ballot, slot: from, value });
+            if (next < slots && next !== from) steps.push({ ballot, slot: next, value });
+          }
+        }
+        return steps;
+      },
 
       vote: (state) => {
         const steps: Steps['vote'][] = [];
@@ -130,12 +127,12 @@ export const multiPaxosWorld = ({
       }),
       ...(features.includes('forgetting') && {
         forget: (state: State) => atEach(state).map(({ at, ballot }) => ({ at, ballot, below: acceptorOf(state, at).forgotten + 1 })),
-        choose: (state: State) =>
-          leading(state).flatMap((leader) =>
-            proposedAt(state, leader.ballot)
-              .filter(({ isChosen }) => !isChosen)
-              .map(({ ballot, slot }) => ({ ballot, slot })),
-          ),
+        choose: (state: State) => {
+          const steps: Steps['choose'][] = [];
+          for (const led of leading(state))
+            for (const { ballot, slot, isChosen } of proposedAt(state, led)) if (!isChosen) steps.push({ ballot, slot });
+          return steps;
+        },
       }),
       ...(features.includes('leases') && {
         grantLease: atEach,
@@ -148,13 +145,27 @@ export const multiPaxosWorld = ({
   };
 };
 
-const barrierBelow = ({ slots }: State, next: number): Ballot =>
-  Object.entries(slots)
-    .flatMap(([slot, proposals]) => (Number(slot) < next ? proposals : []))
-    .reduce(
-      (highest, { value, isChosen }) => (isChosen && value.is === 'barrier' ? higherBallot(highest, value.first ?? NO_BALLOT) : highest),
-      NO_BALLOT,
-    );
+type NewValues = ReturnType<typeof newValuesOf>;
+
+/** Returns the values that the leader of `first` may be the first to propose. */
+const newValuesOf = (first: Ballot, commands: readonly string[], slots: number) => {
+  const at = ballotName(first);
+  const frozen = (value: Value): Value => Object.freeze(value);
+  return {
+    barrier: frozen({ id: `barrier ${at}`, is: 'barrier', first }),
+    commands: commands.map((command) => frozen({ id: `${command} ${at}`, is: 'command', first, command })),
+    members: frozen({ id: `members ${at}`, is: 'members', first }),
+    settled: Array.from({ length: slots }, (_, floor) => frozen({ id: `settled ${floor} ${at}`, is: 'settled', first, floor })),
+  };
+};
+
+const barrierBelow = ({ slots }: State, next: number): Ballot => {
+  let highest = NO_BALLOT;
+  for (let slot = 0; slot < next; slot++)
+    for (const { value, isChosen } of slots[slot] ?? [])
+      if (isChosen && value.is === 'barrier') highest = higherBallot(highest, value.first ?? NO_BALLOT);
+  return highest;
+};
 
 /** Symmetry reduction: returns the state with the interchangeable acceptors renamed so that they are sorted by their history. */
 const sorted = (state: State, acceptors: readonly string[]): State => {
@@ -166,7 +177,7 @@ const sorted = (state: State, acceptors: readonly string[]): State => {
     return by.every((at, i) => at === before[i]) ? proposal : Object.freeze({ ballot, value, by, isChosen });
   };
   const slots: State['slots'] = {};
-  for (const slot in state.slots) slots[slot] = Object.freeze((state.slots[slot] as readonly Proposal[]).map(renamedVoters));
+  for (const slot in state.slots) slots[slot] = (state.slots[slot] as readonly Proposal[]).map(renamedVoters);
   const promises: State['promises'] = {};
   for (const ballot in state.promises) promises[ballot] = Object.freeze(renameKeys(state.promises[ballot] ?? {}, ordered, acceptors));
   return { ...state, acceptors: renameKeys(state.acceptors, ordered, acceptors), promises, slots };

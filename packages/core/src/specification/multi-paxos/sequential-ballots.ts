@@ -56,7 +56,7 @@ const newestOf = ({ acceptors }: State): Ballot =>
   Object.values(acceptors).reduce((highest, { promised }) => higherBallot(highest, promised), NO_BALLOT);
 
 const proposalsAt = ({ slots }: State, ballot: Ballot): readonly Proposal[] =>
-  Object.values(slots).flatMap((proposals) => proposals.filter((one) => sameBallot(one.ballot, ballot)));
+  ([] as Proposal[]).concat(...Object.values(slots)).filter((one) => sameBallot(one.ballot, ballot));
 
 /** Drops the irrelevant history of past ballots. Only their chosen values and each acceptor's last vote matter. */
 const withoutPast = (state: State): State => {
@@ -76,14 +76,16 @@ const withoutPast = (state: State): State => {
     const lastVotes = (state.slots[slot] as readonly Proposal[]).toReversed().map((one): Proposal => {
       const by = one.by.filter((at) => !voted.has(at));
       for (const at of by) voted.add(at);
-      return sameBallot(one.ballot, newest) || by.length === one.by.length ? one : { ...one, by };
+      return sameBallot(one.ballot, newest) || by.length === one.by.length
+        ? one
+        : { ballot: one.ballot, value: one.value, by, isChosen: one.isChosen };
     });
     const relevant = lastVotes.toReversed().filter(({ ballot, value, by, isChosen }) => {
       const isFirstChoice = isChosen && !chosen.has(value.id);
       if (isChosen) chosen.add(value.id);
       return sameBallot(ballot, newest) || by.length > 0 || isFirstChoice;
     });
-    if (relevant.length > 0) slots[slot] = Object.freeze(relevant.map((one) => Object.freeze(one)));
+    if (relevant.length > 0) slots[slot] = relevant.map((one) => Object.freeze(one));
   }
   return { ...state, acceptors, promises: promises ? { [name]: promises } : {}, leaders: leader ? { [name]: leader } : {}, slots };
 };

@@ -69,7 +69,7 @@ export interface Steps {
 const { freeze } = Object;
 
 /** The initial state, before any slot is executed. */
-export const INITIAL_STATE: AppliedState = freeze({ next: 0, leader: NO_BALLOT, members: 0, answered: freeze([]), effects: freeze([]) });
+export const INITIAL_STATE: AppliedState = freeze({ next: 0, leader: NO_BALLOT, members: 0, answered: [], effects: [] });
 
 /** Returns the state after executing `value`, which may change the membership or apply a command at most once. */
 export const after = ({ next, leader, members, answered, effects }: AppliedState, value: Value): AppliedState => {
@@ -79,8 +79,8 @@ export const after = ({ next, leader, members, answered, effects }: AppliedState
     next: next + 1,
     leader: is === 'barrier' ? higherBallot(leader, first) : leader,
     members: members + Number(is !== 'command' && hasEffect(value, leader)),
-    answered: isCommand ? freeze([...answered, command]) : answered,
-    effects: isCommand ? freeze([...effects, command]) : effects,
+    answered: isCommand ? [...answered, command] : answered,
+    effects: isCommand ? [...effects, command] : effects,
   });
 };
 

@@ -58,7 +58,7 @@ export interface Leader {
   readonly barrier?: number;
 }
 
-/** The state of the Multi-Paxos model. All objects in it are frozen, except the records keyed by name or slot. */
+/** The state of the Multi-Paxos model. Steps change only the state itself and its records keyed by name or slot. */
 export interface State {
   readonly acceptors: Record<string, Acceptor>;
   /** By ballot, the acceptors that promised it, each with the slot below which it had truncated its votes at the time. */
@@ -155,7 +155,7 @@ const { freeze } = Object;
 
 /** The no-op that fills a slot for which phase 1 found no vote. */
 export const NOOP_VALUE: Value = freeze({ id: 'nothing', is: 'nothing' });
-const NEW_ACCEPTOR: Acceptor = freeze({ promised: NO_BALLOT, forgotten: 0 });
+const NEW_ACCEPTOR: Acceptor = freeze({ promised: NO_BALLOT, forgotten: 0, lease: undefined });
 
 export const acceptorOf = ({ acceptors }: State, at: string): Acceptor => acceptors[at] ?? NEW_ACCEPTOR;
 /** Returns the leader of `ballot`, if it has completed phase 1. */
@@ -166,16 +166,16 @@ export const proposalsOf = ({ slots }: State, at: Step, slot: number): readonly 
 
 /** Returns the end of the log of acceptor `at`: the slot after the highest one that it has ever voted in or truncated. */
 const endOf = (state: State, at: string): number =>
-  Object.entries(state.slots).reduce(
-    (end, [slot, proposals]) => (proposals.some(({ by }) => by.includes(at)) ? Math.max(end, Number(slot) + 1) : end),
+  Object.keys(state.slots).reduce(
+    (end, slot) => (state.slots[Number(slot)]?.some(({ by }) => by.includes(at)) ? Math.max(end, Number(slot) + 1) : end),
     acceptorOf(state, at).forgotten,
   );
 
 const isAtLeast = (ballot: Ballot, other: Ballot): boolean => compareBallots(ballot, other) >= 0;
 
 /** True if the leader of `ballot` has proposed `value` for `slot`. In a correct run, it proposes only one value per slot. */
-export const isProposed = (state: State, { ballot, slot, value }: Steps['propose']): boolean =>
-  proposalsOf(state, ballot, slot).some((one) => one.value.id === value.id);
+export const isProposed = ({ slots }: State, { ballot, slot, value }: Steps['propose']): boolean =>
+  slots[slot]?.some((one) => one.value.id === value.id && sameStep(one.ballot, ballot)) === true;
 
 const isChosenAt = ({ slots }: State, ballot: Ballot, slot: number): boolean =>
   slots[slot]?.some((one) => one.isChosen && sameBallot(one.ballot, ballot)) === true;
@@ -186,14 +186,14 @@ const isChosenAt = ({ slots }: State, ballot: Ballot, slot: number): boolean =>
 export const put = (
   { slots }: State,
   { ballot, slot, value }: Omit<Steps['vote'], 'at'>,
-  change: (proposal: Proposal) => Partial<Proposal> = () => ({}),
+  change: (proposal: Proposal) => Partial<Pick<Proposal, 'by' | 'isChosen'>> = () => ({}),
 ): void => {
-  const is = (one: Proposal): boolean => sameStep(one.ballot, ballot) && one.value.id === value.id;
-  const all = slots[slot] ?? [];
-  const proposal = all.find(is) ?? { ballot, value, by: [], isChosen: false };
-  const others = all.filter((one) => !is(one));
-  others.push(freeze(Object.assign({}, proposal, change(proposal))));
-  slots[slot] = freeze(others.sort(compareProposals));
+  const all = slots[slot]?.slice() ?? [];
+  const index = all.findIndex((one) => sameStep(one.ballot, ballot) && one.value.id === value.id);
+  const proposal = (index < 0 ? undefined : all[index]) ?? { ballot, value, by: [], isChosen: false };
+  const { by = proposal.by, isChosen = proposal.isChosen } = change(proposal);
+  all[index < 0 ? all.length : index] = freeze({ ballot: proposal.ballot, value: proposal.value, by, isChosen });
+  slots[slot] = index < 0 ? all.sort(compareProposals) : all;
 };
 
 /** Orders proposals by step, then by value, so that a state does not depend on the order in which the votes of one step were cast. */
@@ -234,10 +234,10 @@ export const multiPaxosSpecification = (electorate: (era: number) => Electorate)
     return settled.era < era ? [era, era - 1] : [era];
   };
 
-  const isListed = (at: string, eras: readonly number[]): boolean => eras.some((era) => electorate(era).members.includes(at));
+  const isListed = (at: string, era: number): boolean => electorate(era).members.includes(at);
 
   const isPhase1In = (era: number, by: readonly string[]): boolean =>
-    electorate(era).isPhase1(new Set(by.filter((at) => isListed(at, [era]))));
+    electorate(era).isPhase1(new Set(by.filter((at) => isListed(at, era))));
 
   /**
    * True if the acceptors `by` are a phase-1 quorum of the ballot's membership configuration and, during a membership change, also of the
@@ -281,9 +281,18 @@ export const multiPaxosSpecification = (electorate: (era: number) => Electorate)
   return {
     name: 'multi-paxos',
     begin: () => ({
-      ...{ acceptors: {}, promises: {}, leaders: {}, slots: {} },
-      ...{ executed: 0, leader: NO_BALLOT, effects: [], era: 0, eraSince: 0, settled: freeze({ era: 0, floor: 0 }) },
-      ...{ never: [], isStale: false },
+      acceptors: {},
+      promises: {},
+      leaders: {},
+      slots: {},
+      executed: 0,
+      leader: NO_BALLOT,
+      effects: freeze([]),
+      era: 0,
+      eraSince: 0,
+      settled: freeze({ era: 0, floor: 0 }),
+      never: freeze([]),
+      isStale: false,
     }),
 
     actions: {
@@ -355,19 +364,20 @@ export const multiPaxosSpecification = (electorate: (era: number) => Electorate)
 
       vote: {
         when: {
-          'it is an acceptor of that era': (_, { at, ballot }) => isListed(at, [eraOf(ballot)]),
+          'it is an acceptor of that era': (_, { at, ballot }) => isListed(at, eraOf(ballot)),
           'it has promised no higher ballot': (state, { at, ballot }) => isAtLeast(ballot, acceptorOf(state, at).promised),
           'for what the ballot proposes': isProposed,
         },
         does: (state, step) => {
           const { at, ballot, value } = step;
-          state.acceptors[at] = freeze({ ...acceptorOf(state, at), promised: ballotOf(ballot) });
+          const acceptor = acceptorOf(state, at);
+          if (!sameBallot(acceptor.promised, ballot)) state.acceptors[at] = freeze({ ...acceptor, promised: ballotOf(ballot) });
           // Mark a membership change as complete at the first vote for its final entry (`settled`). The change is already complete when
           // that entry is proposed, so any node that sees the entry may rely on it.
           const era = eraOf(value.first ?? NO_BALLOT);
           if (value.is === 'settled' && era > state.settled.era) state.settled = freeze({ era, floor: value.floor ?? 0 });
           put(state, step, ({ by: before, isChosen }) => {
-            const by = before.includes(at) ? before : freeze([...before, at].sort());
+            const by = before.includes(at) ? before : [...before, at].sort();
             return { by, isChosen: isChosen || electorate(eraOf(ballot)).isPhase2(new Set(by), ballot.step) };
           });
         },
@@ -406,7 +416,8 @@ export const multiPaxosSpecification = (electorate: (era: number) => Electorate)
           state.executed++;
           if (value.is === 'barrier') state.leader = higherBallot(state.leader, value.first ?? NO_BALLOT);
           if (!effect) return;
-          if (value.is === 'command') state.effects = freeze([...new Set([...state.effects, value.command ?? value.id])]);
+          const command = value.command ?? value.id;
+          if (value.is === 'command' && !state.effects.includes(command)) state.effects = freeze([...state.effects, command]);
           if (value.is !== 'members' || state.settled.era !== state.era) return;
           state.era++;
           state.eraSince = state.executed;
@@ -432,8 +443,7 @@ export const multiPaxosSpecification = (electorate: (era: number) => Electorate)
       endLease: {
         when: {},
         does: (state, { at }) => {
-          const { lease, ...acceptor } = acceptorOf(state, at);
-          state.acceptors[at] = freeze(acceptor);
+          state.acceptors[at] = freeze({ ...acceptorOf(state, at), lease: undefined });
         },
       },
 
@@ -490,8 +500,8 @@ export const multiPaxosSpecification = (electorate: (era: number) => Electorate)
     invariants: {
       'one value is chosen for a slot': ({ slots }) =>
         Object.values(slots).every((proposals) => {
-          const chosen = proposals.filter(({ isChosen }) => isChosen);
-          return chosen.every(({ value }) => value.id === chosen[0]?.value.id);
+          const chosen = proposals.find(({ isChosen }) => isChosen);
+          return proposals.every(({ value, isChosen }) => !isChosen || value.id === chosen?.value.id);
         }),
       'reads and restored clusters include everything chosen before': ({ isStale }) => !isStale,
       'an abandoned command never takes effect': ({ effects, never }) => !never.some((id) => effects.includes(id)),

@@ -28,7 +28,9 @@ export const registerWorld = ({ acceptors, ballots, with: features = [] }: Regis
         other.node === ballot.node && compareBallots(other, ballot) > 0 && configPhaseOf(other.round) === configPhaseOf(ballot.round),
     );
   const tombstones = ({ rounds }: State): readonly Ballot[] =>
-    Object.values(rounds).flatMap(({ ballot, value }) => (value?.isEmpty ? [ballot] : []));
+    Object.values(rounds)
+      .filter(({ value }) => value?.isEmpty)
+      .map(({ ballot }) => ballot);
 
   return {
     tries: {
@@ -36,25 +38,24 @@ export const registerWorld = ({ acceptors, ballots, with: features = [] }: Regis
         promises.filter(({ at, ballot }) => configPhaseOf(ballot.round) <= state.term && roundOf(state, ballot).promises[at] === undefined),
 
       // Use all promises so far. Smaller quorums are covered by the runs in which the proposal precedes the other promises.
-      propose: (state) =>
-        ballots.flatMap((ballot) => {
-          const by = Object.keys(roundOf(state, ballot).promises);
+      propose: (state) => {
+        const steps: Steps['propose'][] = [];
+        for (const ballot of ballots) {
+          const round = roundOf(state, ballot);
+          const by = Object.keys(round.promises);
           const of = phase1Value(state, ballot, by);
-          const values: readonly Value[] = [
-            { id: ballotName(ballot), of, isEmpty: false },
-            { id: ballotName(ballot), of: EMPTY_VALUE, isEmpty: false },
-            ...(features.includes('reads') ? [of] : []),
-            ...(features.includes('deletion') ? [{ id: ballotName(ballot), of, isEmpty: true }] : []),
+          const id = ballotName(ballot);
+          const values: Value[] = [
+            { id, of, isEmpty: false },
+            { id, of: EMPTY_VALUE, isEmpty: false },
           ];
-          return values
-            .filter(({ id }) => id !== roundOf(state, ballot).value?.id)
-            .map((value) => ({
-              ballot,
-              by,
-              value: Object.freeze(value),
-              next: features.includes('next ballots') ? nextOf(ballot) : undefined,
-            }));
-        }),
+          if (features.includes('reads')) values.push(of);
+          if (features.includes('deletion')) values.push({ id, of, isEmpty: true });
+          const next = features.includes('next ballots') ? nextOf(ballot) : undefined;
+          for (const value of values) if (value.id !== round.value?.id) steps.push({ ballot, by, value: Object.freeze(value), next });
+        }
+        return steps;
+      },
 
       vote: (state) => {
         const steps: Steps['vote'][] = [];
@@ -93,7 +94,7 @@ const renamed = (state: State, acceptors: readonly string[]): State => {
     renamedRounds[ballotName(round.ballot)] = Object.freeze({
       ...round,
       promises: Object.freeze(renameKeys(round.promises, ordered, acceptors)),
-      votes: Object.freeze(acceptors.filter((_, i) => round.votes.includes(ordered[i] as string)).sort()),
+      votes: acceptors.filter((_, i) => round.votes.includes(ordered[i] as string)).sort(),
     });
   return { ...state, acceptors: renameKeys(state.acceptors, ordered, acceptors), rounds: renamedRounds };
 };

@@ -42,7 +42,7 @@ export interface Round {
   /** The acceptors that have promised this ballot, each with its last vote at that time. */
   readonly promises: Readonly<Record<string, Vote>>;
   /** The value proposed at this ballot. */
-  readonly value?: Value;
+  readonly value?: Value | undefined;
   /** The proposer's next ballot, which an acceptor also promises when it votes. */
   readonly next?: Ballot | undefined;
   readonly votes: readonly string[];
@@ -103,7 +103,7 @@ const { freeze } = Object;
 export const EMPTY_VALUE: Value = freeze({ id: 'nothing', isEmpty: true });
 const NO_VOTE: Vote = freeze({ ballot: NO_BALLOT, value: EMPTY_VALUE });
 const NO_PROMISES = freeze({});
-const NO_VOTERS = freeze([]);
+const NO_VOTERS: readonly string[] = [];
 const INITIAL_ACCEPTOR: Acceptor = freeze({ promised: NO_BALLOT, voted: NO_VOTE, forgotten: freeze({}), term: 0, had: NO_VOTE });
 
 export const acceptorOf = ({ acceptors }: State, at: string): Acceptor => acceptors[at] ?? INITIAL_ACCEPTOR;
@@ -136,8 +136,8 @@ export const phase1Value = (state: State, ballot: Ballot, by: readonly string[])
 export const registerSpecification = (electorate: (era: number) => EraQuorums): Specification<State, Steps> => {
   const votersAt = ({ round }: Ballot): EraQuorums => electorate(eraOfPhase(configPhaseOf(round)));
   const isPhase1 = (by: readonly string[], era: number): boolean => electorate(era).isPhase1(new Set(by));
-  const put = ({ rounds }: State, round: Round): void => {
-    rounds[ballotName(round.ballot)] = freeze(round);
+  const put = ({ rounds }: State, { ballot, promises, value, next, votes }: Round): void => {
+    rounds[ballotName(ballot)] = freeze({ ballot, promises, value, next, votes });
   };
   const promise = (state: State, { at, ballot }: At): void => {
     const acceptor = acceptorOf(state, at);
@@ -174,7 +174,7 @@ export const registerSpecification = (electorate: (era: number) => EraQuorums): 
           },
           'a ballot is for one proposal': (state, { ballot, value }) => value.id === (roundOf(state, ballot).value ?? value).id,
         },
-        does: (state, { ballot, value, next }) => put(state, { ...roundOf(state, ballot), value, next, votes: freeze([]) }),
+        does: (state, { ballot, value, next }) => put(state, { ...roundOf(state, ballot), value, next, votes: NO_VOTERS }),
       },
 
       vote: {
@@ -189,7 +189,7 @@ export const registerSpecification = (electorate: (era: number) => EraQuorums): 
         },
         does: (state, { at, ballot, value }) => {
           const round = roundOf(state, ballot);
-          const votes = freeze([...new Set([...round.votes, at])].sort());
+          const votes = round.votes.includes(at) ? round.votes : [...round.votes, at].sort();
           put(state, { ...round, votes });
           const vote = freeze({ ballot, value });
           state.acceptors[at] = freeze({ ...acceptorOf(state, at), promised: ballot, voted: vote });

@@ -16,7 +16,7 @@ export interface Acceptor {
   readonly accepted: readonly Proposal[];
 }
 
-/** The specification's state. All nested objects are frozen, except the record keyed by name. */
+/** The specification's state. Steps change only the state itself and its record keyed by name. */
 export interface State {
   readonly acceptors: Record<string, Acceptor>;
   proposed: readonly Proposal[];
@@ -43,7 +43,7 @@ export interface Majority {
 
 const { freeze } = Object;
 
-const INITIAL_ACCEPTOR: Acceptor = freeze({ promised: freeze([]), accepted: freeze([]) });
+const INITIAL_ACCEPTOR: Acceptor = freeze({ promised: [], accepted: [] });
 
 export const acceptorOf = ({ acceptors }: State, at: string): Acceptor => acceptors[at] ?? INITIAL_ACCEPTOR;
 
@@ -71,7 +71,7 @@ export const synodSpecification = ({ isPhase1, isPhase2 }: Majority): Specificat
       accept: {
         when: {
           'a majority has promised': (state, { ballot, by }) =>
-            isPhase1(new Set(by), ballot) && by.every((at) => includes(acceptorOf(state, at).promised, { ballot })),
+            by.every((at) => includes(acceptorOf(state, at).promised, { ballot })) && isPhase1(new Set(by), ballot),
           'P2c: the value of the highest-numbered proposal below it that they have accepted, or any if there is none': (
             state,
             { ballot, value, by },
@@ -109,8 +109,10 @@ export const synodSpecification = ({ isPhase1, isPhase2 }: Majority): Specificat
 
     invariants: {
       'only a single value is chosen': (state) => {
-        const accepted = Object.values(state.acceptors).flatMap((acceptor) => acceptor.accepted);
-        return new Set(accepted.filter((one) => isChosen(state, one)).map(({ value }) => value)).size <= 1;
+        const chosen = new Set<string>();
+        for (const { accepted } of Object.values(state.acceptors))
+          for (const one of accepted) if (!chosen.has(one.value) && isChosen(state, one)) chosen.add(one.value);
+        return chosen.size <= 1;
       },
       'nobody learns that a value is chosen unless it is': (state) => state.learned.every((one) => isChosen(state, one)),
     },
@@ -122,7 +124,7 @@ type PromiseOrVote = { readonly ballot: Ballot; readonly value?: string };
 const compareItems = ({ ballot, value = '' }: PromiseOrVote, { ballot: other, value: another = '' }: PromiseOrVote): number =>
   compareBallots(ballot, other) || (value < another ? -1 : value > another ? 1 : 0);
 
-const includes = (all: readonly PromiseOrVote[], item: PromiseOrVote): boolean => all.some((one) => compareItems(one, item) === 0);
+export const includes = (all: readonly PromiseOrVote[], item: PromiseOrVote): boolean => all.some((one) => compareItems(one, item) === 0);
 
 const withItem = <One extends PromiseOrVote>(all: readonly One[], item: One): readonly One[] =>
-  includes(all, item) ? all : freeze([...all, freeze(item)].sort(compareItems));
+  includes(all, item) ? all : [...all, freeze(item)].sort(compareItems);
