@@ -8,19 +8,32 @@ export const textOf = (bytes: Uint8Array): string => text.decode(bytes);
 /** Returns `length` deterministic pseudo-random bytes, which differ for each `seed`. */
 export const pseudoRandomBytes = (length: number, seed: number): Uint8Array => {
   const bytes = new Uint8Array(length);
+  const words = new Int32Array(bytes.buffer, 0, length >>> 2);
   let state = (Math.imul(seed + 1, 0x9e3779b1) ^ length) | 1;
-  for (let i = 0; i < length; i++) {
-    state ^= state << 13;
-    state ^= state >>> 17;
-    state ^= state << 5;
-    bytes[i] = state;
-  }
+  for (let i = 0; i < words.length; i++) words[i] = state = xorshift(state);
+  for (let i = words.byteLength; i < length; i++) bytes[i] = state = xorshift(state);
   return bytes;
 };
 
+const xorshift = (state: number): number => {
+  const once = state ^ (state << 13);
+  const twice = once ^ (once >>> 17);
+  return twice ^ (twice << 5);
+};
+
+/** For shorter arrays, creating the views costs more than it saves. */
+const MIN_BYTES_COMPARED_BY_WORD = 256;
+
 export const same = (a: Uint8Array, b: Uint8Array): boolean => {
-  if (a.length !== b.length) return false;
-  for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return false;
+  const { length } = a;
+  if (length !== b.length) return false;
+  let i = 0;
+  if (length >= MIN_BYTES_COMPARED_BY_WORD) {
+    const one = new DataView(a.buffer, a.byteOffset, length);
+    const other = new DataView(b.buffer, b.byteOffset, length);
+    for (; i + 4 <= length; i += 4) if (one.getInt32(i, true) !== other.getInt32(i, true)) return false;
+  }
+  for (; i < length; i++) if (a[i] !== b[i]) return false;
   return true;
 };
 
