@@ -27,8 +27,11 @@ const run = (name: string, args: readonly string[]) => {
 const protocols = ['multi-paxos', 'multi-paxos-apart', 'multi-paxos-store'];
 
 describe('npm run simulate', () => {
+  const twoHistoriesFrom = (seed: string) =>
+    simulate('--nodes', '1,3', '--runs', '2', '--seed', seed, '--duration', '1', '--clients', '2', '--json');
+  const { status, last } = twoHistoriesFrom('11');
+
   test('passes on several cluster sizes, exits with 0, and prints the totals as its last line', () => {
-    const { status, last } = simulate('--nodes', '1,3', '--runs', '2', '--seed', '11', '--duration', '3', '--json');
     expect(status).toBe(0);
     expect(JSON.parse(last)).toMatchObject({
       runs: 2,
@@ -42,11 +45,10 @@ describe('npm run simulate', () => {
     expect(JSON.parse(last).commits).toBeGreaterThan(100);
   });
 
-  test('produces the same history in another process', () => {
-    const from = (seed: string) => JSON.parse(simulate('--runs', '1', '--seed', seed, '--duration', '2', '--json').last).hash as string;
-    const once = from('5');
-    expect(from('5')).toBe(once);
-    expect(from('6')).not.toBe(once);
+  test('produces the same histories in another process, and other histories from another seed', () => {
+    const hashIn = (totals: string): string => JSON.parse(totals).hash;
+    expect(hashIn(twoHistoriesFrom('11').last)).toBe(hashIn(last));
+    expect(hashIn(twoHistoriesFrom('13').last)).not.toBe(hashIn(last));
   });
 
   test('lists protocols, invariants, faults and mutants', () => {
@@ -121,7 +123,9 @@ describe('a violation', () => {
         '--seed',
         '2',
         '--duration',
-        '2',
+        '1',
+        '--clients',
+        '1',
         '--faults',
         'process',
         '--out',

@@ -1,6 +1,6 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { build, type Plugin } from 'rolldown';
 import type { Mutant } from '../mutants/index.js';
@@ -46,7 +46,10 @@ const withSources = (sources: ReadonlyMap<string, string>): Plugin => ({
   name: 'mutants',
   async resolveId(specifier, importer) {
     if (importer === undefined) return undefined;
-    const resolved = await this.resolve(specifier, importer.replace(UNCHANGED, ''));
+    // Most of the thousands of imports are relative, and each call to the bundler's resolver is costly.
+    const resolved = specifier.startsWith('.')
+      ? { id: join(dirname(importer), specifier), external: false }
+      : await this.resolve(specifier, importer.replace(UNCHANGED, ''));
     if (resolved === null || resolved.external) return resolved;
     const url = pathToFileURL(resolved.id).href;
     if (SHARED.test(url)) return { id: url, external: true };
