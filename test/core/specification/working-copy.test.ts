@@ -60,6 +60,17 @@ test('after any changes, a working copy has the fingerprint of a full copy, and 
   );
 });
 
+test('a working copy keeps the holes of a sparse array, and undoes filling or making one', () => {
+  const copy = new WorkingCopy({ log: Object.assign<unknown[], object>([], { 1: undefined, 2: 'x' }) });
+  for (const step of [() => (copy.state.log[0] = undefined), () => delete copy.state.log[1], () => (copy.state.log = [])]) {
+    expect(Object.keys(copy.state.log)).toEqual(['1', '2']);
+    step();
+    expect(copy.fingerprint()).toBe(fingerprint(copy.state));
+    copy.undo();
+  }
+  expect(Object.keys(copy.state.log)).toEqual(['1', '2']);
+});
+
 test('a frozen state is its own working copy', () => {
   const copy = new WorkingCopy(SHARED);
   fingerprint('other data');

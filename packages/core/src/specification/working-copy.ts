@@ -3,6 +3,7 @@ import { finishRecordHash, hash, hashField, lastFingerprint, lastHash, limitHash
 /** An object or array of the original state that is not frozen, and so may be changed by a step. */
 interface Container {
   readonly isArray: boolean;
+  /** For a sparse array, this has the same holes. */
   readonly fields: readonly Field[];
   /** The hash of the original. */
   readonly high: number;
@@ -71,11 +72,9 @@ const NO_COPY = Object.freeze({});
 /** Describes a container of the original state, and leaves its hash in `lastHash`. */
 const containerOf = (original: object): Container => {
   const isArray = Array.isArray(original);
-  const fields: Field[] = [];
-  if (isArray) {
-    for (let i = 0; i < original.length; i++) fields.push(fieldOf(i, original[i]));
-    hash(original, false);
-  } else {
+  const fields: Field[] = isArray ? original.map((value, i) => fieldOf(i, value)) : [];
+  if (isArray) hash(original, false);
+  else {
     let highSum = 0;
     let lowSum = 0;
     for (const name in original) {
@@ -116,7 +115,10 @@ const compareField = (field: Field, value: unknown): boolean => {
 const compareArray = (container: Container): boolean => {
   const { fields, copy } = container;
   let isChanged = copy.length !== fields.length || Object.isFrozen(copy);
-  for (let i = 0; i < fields.length && !isChanged; i++) isChanged = compareField(fields[i] as Field, copy[i]);
+  for (let i = 0; i < fields.length && !isChanged; i++) {
+    const field = fields[i];
+    isChanged = field === undefined ? i in copy : !(i in copy) || compareField(field, copy[i]);
+  }
   container.mustBeReplaced = isChanged;
   if (isChanged) hash(copy, false);
   else {
@@ -160,6 +162,6 @@ const compareRecord = (container: Container): boolean => {
 const restore = (container: Container): object => {
   if (container.mustBeReplaced) return newCopy(container);
   for (const field of container.fields)
-    if (field.isChanged) container.copy[field.name] = field.container === undefined ? field.value : restore(field.container);
+    if (field?.isChanged) container.copy[field.name] = field.container === undefined ? field.value : restore(field.container);
   return container.copy;
 };
