@@ -186,14 +186,13 @@ const isChosenAt = ({ slots }: State, ballot: Ballot, slot: number): boolean =>
 export const put = (
   { slots }: State,
   { ballot, slot, value }: Omit<Steps['vote'], 'at'>,
-  change: (proposal: Proposal) => Partial<Pick<Proposal, 'by' | 'isChosen'>> = () => ({}),
+  change: (proposal: Proposal) => Partial<Proposal> = () => ({}),
 ): void => {
   const all = slots[slot]?.slice() ?? [];
   const index = all.findIndex((one) => sameStep(one.ballot, ballot) && one.value.id === value.id);
   const proposal = (index < 0 ? undefined : all[index]) ?? { ballot, value, by: [], isChosen: false };
-  const { by = proposal.by, isChosen = proposal.isChosen } = change(proposal);
-  all[index < 0 ? all.length : index] = freeze({ ballot: proposal.ballot, value: proposal.value, by, isChosen });
-  slots[slot] = index < 0 ? all.sort(compareProposals) : all;
+  all[index < 0 ? all.length : index] = freeze(Object.assign({}, proposal, change(proposal)));
+  slots[slot] = all.sort(compareProposals);
 };
 
 /** Orders proposals by step, then by value, so that a state does not depend on the order in which the votes of one step were cast. */
