@@ -15,7 +15,7 @@ export interface Replica {
   readonly heard: readonly Commands[];
 }
 
-/** The state of the log compaction model: one replica for each member, by index. All objects in it are frozen. */
+/** The state of the log compaction model: one replica for each member, by index. Steps change no object in it. */
 export interface ForgettingState {
   readonly replicas: Replica[];
 }

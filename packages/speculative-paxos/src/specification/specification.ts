@@ -24,7 +24,7 @@ export interface View {
 /** The view and log that a replica reported when it promised a new view. */
 export type ReplicaReport = Pick<Replica, 'view' | 'log'>;
 
-/** The model state. All objects in it are frozen, except the records keyed by replica or view. */
+/** The model state. Steps change only the state itself and its records keyed by replica or view. */
 export interface State {
   readonly replicas: Record<string, Replica>;
   readonly views: Record<number, View>;

@@ -55,7 +55,7 @@ export interface RequestDeadline {
 }
 
 /**
- * The state of the specification of a command that may arrive after its deadline. All objects in it are frozen. Times are in ticks, and
+ * The state of the specification of a command that may arrive after its deadline. Steps change no object in it. Times are in ticks, and
  * ballots are plain numbers.
  */
 export interface State {

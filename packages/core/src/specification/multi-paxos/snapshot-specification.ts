@@ -30,7 +30,7 @@ export interface Replica {
   readonly seen: number;
 }
 
-/** The state of the snapshot model. All objects in it are frozen, except the `replicas` record. */
+/** The state of the snapshot model. Steps change only the state itself and its `replicas` record. */
 export interface State {
   /** The chosen value of each slot, under the rules of `specification.ts`. */
   log: readonly Value[];
