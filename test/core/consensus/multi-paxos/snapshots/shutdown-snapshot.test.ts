@@ -74,15 +74,13 @@ describe('a final snapshot', () => {
     expect([final.isDone, snapshots.request.mock.calls]).toEqual([true, []]);
   });
 
-  test('of a disputed state is abandoned one check after its remaining slots, although the log keeps growing', () => {
+  test('of a disputed state is abandoned five seconds after its remaining slots, although the log keeps growing', () => {
     const { t, replica, final } = stopping(3);
-    const isDoneAt = (next: number): boolean => {
-      replica.next = next;
+    for (replica.next = 2; replica.next < 100 && !final.isDone; replica.next++) {
       t.fire('stop');
       final.startIfDrained(true, true);
-      return final.isDone;
-    };
-    expect([2, 3, 4].map(isDoneAt)).toEqual([false, false, true]);
+    }
+    expect([final.isDone, t.now]).toEqual([true, 1000 + 5000]);
   });
 
   test('on a nearly full disk is abandoned one second after its last written bytes', () => {

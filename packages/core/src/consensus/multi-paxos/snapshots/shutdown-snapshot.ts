@@ -6,6 +6,8 @@ import type { SnapshotWriter } from './snapshot-writer.js';
 
 /** Max time in ms that a stopping node waits for its final snapshot while that is stalled on a nearly full disk. */
 const FULL_DISK_TIMEOUT_MS = 1000;
+/** Max time in ms that a stopping node, after its remaining slots, waits for other replicas to confirm its state while the log grows. */
+const DISPUTE_TIMEOUT_MS = 5000;
 
 /**
  * Writes a learner's final snapshot during an orderly stop. The learner first executes every slot that its node has voted for, as long as
@@ -19,8 +21,8 @@ export class ShutdownSnapshot {
   /** The slot after this node's last vote; infinite until the local acceptor has responded. */
   #votedEnd = 0;
   #last = { progress: 0, at: 0 };
-  /** True if the remaining slots were already executed at the last check. */
-  #wasDrained = false;
+  /** The time of the first check at which the remaining slots were executed. */
+  #drainedAt: number | undefined;
   #isStalled = false;
 
   /** `retryMs` is how long the stopping learner waits for each remaining slot before it writes the snapshot without it. */
@@ -65,7 +67,7 @@ export class ShutdownSnapshot {
   /**
    * Starts the final snapshot once the stopping learner has executed its remaining slots. Call after executing entries. If the state may
    * have diverged (`isTrusted` is false), the snapshot is abandoned instead. While the state `isDisputed`, the snapshot waits until the
-   * stop stalls or has been drained for a whole check interval, and is then abandoned.
+   * stop stalls or `DISPUTE_TIMEOUT_MS` has passed, and is then abandoned.
    */
   startIfDrained(isTrusted: boolean, isDisputed: boolean): void {
     if (this.#phase !== 'draining') return;
@@ -82,8 +84,15 @@ export class ShutdownSnapshot {
    */
   checkProgress(): void {
     if (this.isDone) return;
-    // Further slots are no progress for the stop. Under load, a disputed state would otherwise delay it for ever.
-    this.#isStalled ||= this.#wasDrained;
+    if (this.#phase === 'draining' && this.#isDrained) {
+      this.#drainedAt ??= this.context.now();
+      if (this.context.now() - this.#drainedAt >= DISPUTE_TIMEOUT_MS) {
+        this.#phase = 'abandoned';
+        return this.context.logger.warn(
+          'the other replicas have not confirmed the state for a final snapshot, so the next start replays the log',
+        );
+      }
+    }
     if (this.progress === this.#last.progress) {
       // The shutdown has made no progress since the last check. The slots still to execute are undecided or unavailable, so snapshot
       // without them.
@@ -102,7 +111,6 @@ export class ShutdownSnapshot {
   }
 
   #armTimer(): void {
-    this.#wasDrained = this.#isDrained;
     const { progress } = this;
     if (progress !== this.#last.progress) this.#last = { progress, at: this.context.now() };
     this.effects.startTimer('stop', this.retryMs, { kind: 'stopTimer' });
