@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { directory } from '../support/machine.js';
 
 interface Site {
-  readonly texts: { load(id: string): string | undefined };
+  readonly texts: { readonly load: { readonly filter: { readonly id: RegExp }; handler(id: string): string } };
 }
 
 const { texts } = (await import(new URL('../../scripts/site.js', import.meta.url).href)) as Site;
@@ -14,6 +14,7 @@ test('a `?raw` import returns the text of its file, even in a folder whose name 
   mkdirSync(folder);
   const file = join(folder, 'main.ts');
   writeFileSync(file, 'console.log("a");\n');
-  expect(texts.load(`${file}?raw`)).toBe(String.raw`export default "console.log(\"a\");\n"`);
-  expect(texts.load(file)).toBeUndefined();
+  const { filter, handler } = texts.load;
+  expect([`${file}?raw`, file].map((id) => filter.id.test(id))).toEqual([true, false]);
+  expect(handler(`${file}?raw`)).toBe(String.raw`export default "console.log(\"a\");\n"`);
 });
