@@ -160,7 +160,7 @@ describe('verification keeps the group available', () => {
 /** Seeds at which a lagging learner would copy a disputed snapshot, and the copies would outvote the right replicas. */
 const DISPUTED_COPY_SEEDS = [90, 164];
 /** A seed at which a node stops while its state is disputed and retries keep extending the log. */
-const DISPUTED_STOP_SEED = 986;
+const DISPUTED_STOP_SEED = 88;
 
 test.each([...new Set([...DISPUTED_COPY_SEEDS, DISPUTED_STOP_SEED, ...seeds(40, 1000)])])(
   'a rolling deployment of a changed program, with outages, loses no acknowledged write: seed %i',
