@@ -18,14 +18,14 @@ const restored = (replica: Replica): Replica => {
   return copy;
 };
 
-test('a new log has version 2 of the rules, and an older one gets only opcodes that its nodes know', () => {
+test('a new log has the newest rules, and an older one gets only opcodes that its nodes know', () => {
   expect(NEWEST_FORMAT).toBeGreaterThanOrEqual(RULES_3_FORMAT);
   for (const command of STORE_COMMANDS.values()) {
     expect(commandForFormat(command, RULES_3_FORMAT)).toBe(command);
     if (command.name.startsWith('BITFIELD')) continue;
-    const op = command.group === 'scripting' ? command.op - 256 : command.op;
-    expect(commandForFormat(command, RULES_2_FORMAT)).toMatchObject({ op, rules: command.rules });
-    if (command.rules === 2) expect(commandForFormat(command, TYPES_FORMAT)).toMatchObject({ op: op - 256, rules: 1 });
+    const op = command.rules === 3 ? command.op - 256 : command.op;
+    expect(commandForFormat(command, RULES_2_FORMAT)).toMatchObject({ op, rules: Math.min(command.rules, 2) });
+    if (command.rules >= 2) expect(commandForFormat(command, TYPES_FORMAT)).toMatchObject({ op: op - 256, rules: 1 });
   }
 });
 
@@ -51,6 +51,35 @@ test.each<[script: string, released: unknown, corrected: unknown]>([
 ])('%s keeps its result in old entries, and has that of Redis in new ones', (script, released, corrected) => {
   const results = [TYPES_FORMAT, RULES_2_FORMAT].map((format) => runAt(new Replica(), format, 'EVAL', script, 0));
   expect(results).toEqual([released, corrected]);
+});
+
+const errorWith = (text: string): unknown => expect.stringMatching(`^.error. .*${text}`);
+
+/** The first result is that of 10b70c20, the second that of Redis. */
+test.each<[script: string, released: unknown, corrected: unknown]>([
+  ["return tonumber('0x')", 0, null],
+  ["return ' -0X ' + 1", 1, errorWith('attempt to perform arithmetic on a string value')],
+  ['return 0x', 0, errorWith("malformed number near '0x'")],
+  ["return bit.tobit('-0x11')", errorWith('number expected'), -17],
+  ["return bit.tobit('0b1')", 0, errorWith('number expected, got string')],
+  ["return {struct.unpack('!i', 'a\\0\\0\\0', -1)}", [97, 5], errorWith('data string too short')],
+  ["return struct.unpack('<', 'a', 3)", 3, errorWith('data string too short')],
+  ["return redis.call('HRANDFIELD', 'none', '-9223372036854775808')", [], errorWith('value is out of range')],
+])('%s keeps its result below log format 10, and then has that of Redis', (script, released, corrected) => {
+  const results = [RULES_3_FORMAT - 1, RULES_3_FORMAT].map((format) => runAt(new Replica(), format, 'EVAL', script, 0));
+  expect(results).toEqual([released, corrected]);
+});
+
+test.each<[args: string, corrected: unknown]>([
+  [`${-(2n ** 63n)}`, errorWith('value is out of range')],
+  [`${1n - 2n ** 63n}`, []],
+  [`${-(2n ** 62n)} WITHVALUES`, errorWith('value is out of range')],
+  [`${1n - 2n ** 62n} WITHVALUES`, []],
+  [`${2n ** 62n} WITHVALUES`, errorWith('value is out of range')],
+  [`${2n ** 62n - 1n} WITHVALUES`, []],
+])('HRANDFIELD checks the count %s for a missing key as Redis does, from log format 10 on', (args, corrected) => {
+  const replyAt = (format: number): unknown => runAt(new Replica(), format, 'HRANDFIELD', 'none', ...args.split(' '));
+  expect([RULES_3_FORMAT - 1, RULES_3_FORMAT].map(replyAt)).toEqual([[], corrected]);
 });
 
 test.each([TYPES_FORMAT, RULES_2_FORMAT])('a page far beyond the end is empty (format %i)', (format) => {

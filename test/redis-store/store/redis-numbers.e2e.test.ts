@@ -33,8 +33,6 @@ const hasNoReference = ([name, ...args]: Words): boolean =>
   (/SCAN$/.test(name!) && args[name === 'SCAN' ? 0 : 1] !== '0') ||
   // Exact decimals instead of long doubles: see the README.
   (/INCRBYFLOAT$/.test(name!) && !/^-?\d{0,9}(\.\d*)?$/.test(args.at(-1)!)) ||
-  // The count is not checked for a missing key: see `docs/redis-compatibility.md`.
-  (name === 'HRANDFIELD' && args[0] === 'none' && Math.abs(Number(args[1])) >= 2 ** 62) ||
   // Redis truncates this index to 32 bits.
   (name === 'LSET' && Math.abs(Number(args[1])) >= 2 ** 31) ||
   // Redis fails to allocate a buffer for so many ids.

@@ -39,7 +39,7 @@ test('a script converts arguments and results as in Redis', () => {
     return redis.pcall('ECHO') -> "(error) ERR Wrong number of args calling Redis command from script"
     return {redis.REDIS_VERSION, redis.REDIS_VERSION_NUM} -> ["7.2.0",459264]
     return {bit.band(6, 3), bit.bor(6, 3), bit.bxor(6, 3), bit.bnot(0), bit.lshift(1, 33), bit.rshift(-1, 28), bit.arshift(-8, 1)} -> [2,7,5,-1,2,15,-4]
-    return {bit.band('6', '0x3'), pcall(bit.band, 'x')} -> [2,null,"bad argument #1 to 'band' (number expected)"]
+    return {bit.band('6', '0x3'), pcall(bit.band, 'x')} -> [2,null,"bad argument #1 to '?' (number expected, got string)"]
     return {bit.rol(1, -1), bit.ror(1, 1), bit.bswap(1), bit.tobit(2^32 + 5), bit.tohex(-1), bit.tohex(255, 4), bit.tohex(255, -4)} -> [-2147483648,-2147483648,16777216,5,"ffffffff","00ff","00FF"]
     return redis.sha1hex('') -> "da39a3ee5e6b4b0d3255bfef95601890afd80709"
     return redis.call('TIME') -> ["1000","0"]

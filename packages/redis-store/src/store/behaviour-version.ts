@@ -6,10 +6,11 @@
  * |---|---|---|
  * | 1 | up to 7 | |
  * | 2 | 8 | Redis's syntax and range for scores, stream ids and counters; 64-bit integers and `struct` in Lua; scripts pay for elements; paged strings; PUBLISH counts in scripts; limits on transactions, patterns and pages |
+ * | 3 | 10 | BITFIELD; Redis's checks of HRANDFIELD's count and of `struct.unpack`'s offset; Redis's syntax for numeric strings in Lua and in `bit` |
  */
-export type Rules = 1 | 2;
+export type Rules = 1 | 2 | 3;
 
-let active: Rules = 2;
+let active: Rules = 3;
 
 /**
  * True if the running command must behave as in earlier releases, without later corrections, so that old log entries keep their results. A
@@ -17,10 +18,10 @@ let active: Rules = 2;
  */
 export const hasLegacyRules = (): boolean => active === 1;
 
-/**
- * Runs `work` with commands behaving as in earlier releases (1) or with later corrections (2). Commands run synchronously, so one global
- * variable serves all replicas of a process.
- */
+/** True if the running command, or the script that called it, has the corrections of `version`. */
+export const hasRulesOf = (version: Rules): boolean => active >= version;
+
+/** Runs `work` under one version of the rules. Commands run synchronously, so one global variable serves all replicas of a process. */
 export const withRules = <T>(rules: Rules, work: () => T): T => {
   const outer = active;
   active = rules;

@@ -8,7 +8,7 @@ import * as keys from './key-commands.js';
 import { lcs } from './lcs.js';
 import { LIST_COMMANDS } from './lists/commands.js';
 import { RULES_2_FORMAT, RULES_3_FORMAT, SCRIPTS_FORMAT, TYPES_FORMAT } from './log-format-versions.js';
-import { FIRST_EDITION, FOURTH_EDITION, SECOND_EDITION, THIRD_EDITION } from './lua/environment-versions.js';
+import { type Edition, FIFTH_EDITION, FIRST_EDITION, FOURTH_EDITION, SECOND_EDITION, THIRD_EDITION } from './lua/environment-versions.js';
 import { PEER_MESSAGE } from './peer-message.js';
 import { PUBLISH } from './publishing.js';
 import { type ScriptCommands, scriptCommands } from './script-commands.js';
@@ -169,13 +169,16 @@ const byName = (commands: readonly StoreCommand[]): ReadonlyMap<string, StoreCom
 
 const NEWEST_OF_VERSION_1 = byName(VERSION_1);
 
-/** Returns the script commands of the fourth version of the Lua sandbox, by name. Their scripts can call `commands`. */
-const scriptsCalling = (commands: () => ReadonlyMap<string, StoreCommand>): Readonly<Record<string, StoreCommand['run']>> => {
-  const { evaluate, evaluateReadonly, evaluateHash, evaluateHashReadonly, script } = scriptCommands(commands, FOURTH_EDITION);
+/** Returns the script commands of one version of the Lua sandbox, by name. Their scripts can call `commands`. */
+const scriptsCalling = (
+  commands: () => ReadonlyMap<string, StoreCommand>,
+  edition: Edition,
+): Readonly<Record<string, StoreCommand['run']>> => {
+  const { evaluate, evaluateReadonly, evaluateHash, evaluateHashReadonly, script } = scriptCommands(commands, edition);
   return { EVAL: evaluate, EVAL_RO: evaluateReadonly, EVALSHA: evaluateHash, EVALSHA_RO: evaluateHashReadonly, SCRIPT: script };
 };
 
-const SCRIPTS_OF_VERSION_2 = scriptsCalling(() => BEFORE_BITFIELD);
+const SCRIPTS_OF_VERSION_2 = scriptsCalling(() => BEFORE_BITFIELD, FOURTH_EDITION);
 
 /**
  * True if a command gets a second opcode for its corrected behaviour (`behaviour-version.ts`): a later release may have changed its
@@ -206,16 +209,16 @@ const BEFORE_BITFIELD: ReadonlyMap<string, StoreCommand> = byName([...VERSION_1,
  * The commands that need `RULES_3_FORMAT`. They include the script commands, because a script in an older log entry must still get an
  * error if it calls BITFIELD.
  */
-const SINCE_BITFIELD: readonly StoreCommand[] = [
-  ...BITFIELD_COMMANDS.map((command): StoreCommand => ({ ...command, rules: 2 })),
-  ...Object.entries(scriptsCalling(() => STORE_COMMANDS)).map(([name, run]) => {
+const VERSION_3 = [
+  ...BITFIELD_COMMANDS,
+  ...Object.entries({ ...scriptsCalling(() => STORE_COMMANDS, FIFTH_EDITION), HRANDFIELD: hashes.hrandfield }).map(([name, run]) => {
     const command = BEFORE_BITFIELD.get(name)!;
     return { ...command, op: command.op + VERSION_2_OFFSET, run };
   }),
-];
+].map((command): StoreCommand => ({ ...command, rules: 3 }));
 
 /** The supported Redis commands by name, each in its newest version. */
-export const STORE_COMMANDS: ReadonlyMap<string, StoreCommand> = byName([...BEFORE_BITFIELD.values(), ...SINCE_BITFIELD]);
+export const STORE_COMMANDS: ReadonlyMap<string, StoreCommand> = byName([...BEFORE_BITFIELD.values(), ...VERSION_3]);
 
 /**
  * The first opcode unknown to releases without lists, sets and streams. Commands from here on may be replicated only once the log's format
@@ -260,7 +263,7 @@ export const commandForFormat = (command: StoreCommand, format: number): StoreCo
 export const COMMAND_OF_OP: readonly (StoreCommand | undefined)[] = [
   ...VERSION_1,
   ...VERSION_2,
-  ...SINCE_BITFIELD,
+  ...VERSION_3,
   WATCH_KEYS,
   CHECK_KEYS,
   PEER_MESSAGE,

@@ -1,10 +1,11 @@
+import { hasRulesOf } from './behaviour-version.js';
 import type { Databases } from './databases.js';
 import { formatDecimal, isInfinite, parseDecimal } from './decimals.js';
 import { type Field, HashFields } from './hash-fields.js';
 import { add, parseInteger } from './integers.js';
 import type { Keyspace } from './keyspace.js';
 import { MAX_REPLY_BYTES, MAX_VALUE_BYTES } from './limits.js';
-import { checkPickCount, randomSample } from './random-sample.js';
+import { checkPickCount, overflowsReply, randomSample } from './random-sample.js';
 import { Failure, NOT_A_FLOAT, NOT_AN_INTEGER, OK, REPLY_TOO_LARGE, type Reply, SYNTAX_ERROR, VALUE_TOO_LARGE } from './reply.js';
 import { parseScan, scanReply } from './scan-options.js';
 
@@ -123,9 +124,10 @@ export const hrandfield = (keys: Keyspace, [key, amount, word, ...rest]: Words, 
   const count = amount === undefined ? 1 : parseInteger(amount);
   if (count === undefined) return NOT_AN_INTEGER;
   if (rest.length > 0 || (word !== undefined && !/^WITHVALUES$/i.test(word))) return SYNTAX_ERROR;
+  const tooMany = checkPickCount(count, 'fields', word !== undefined);
+  if (tooMany !== undefined && overflowsReply(count, word !== undefined) && hasRulesOf(3)) return tooMany;
   const fields = keys.collection(HashFields, key!);
   if (fields === undefined) return amount === undefined ? null : [];
-  const tooMany = checkPickCount(count, 'fields', word !== undefined);
   if (tooMany !== undefined) return tooMany;
   const picked = randomSample(fields, Number(count), databases);
   if (amount === undefined) return picked[0]!.key;

@@ -28,7 +28,7 @@ export const TYPES_FORMAT = 7;
  */
 export const RULES_2_FORMAT = 8;
 
-/** The log format version from which all nodes are known to support BITFIELD and BITFIELD_RO, also in scripts. */
+/** The log format version from which all nodes are known to support version 3 of the rules (`behaviour-version.ts`), and BITFIELD. */
 export const RULES_3_FORMAT = 10;
 
 /** The highest opcode known to nodes that read only the original command encoding (`OLD_FORMAT`). */

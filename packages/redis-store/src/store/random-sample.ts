@@ -17,13 +17,19 @@ interface RankedCollection<T> {
 
 const MAX_REPEATED_PICKS = 100_000;
 
+/** True if Redis refuses the `count` of a random-sampling command even for a missing key, because the reply's length would overflow. */
+export const overflowsReply = (count: Integer, withValues: boolean): boolean => {
+  const limit = withValues ? 2 ** 62 : 2 ** 63;
+  return count <= -limit || count >= limit;
+};
+
 /**
  * Validates the `count` of a random-sampling command such as HRANDFIELD, and returns an error if it is out of range. `withValues` means
  * that the reply has two items per pick.
  */
 export const checkPickCount = (count: Integer, what: 'fields' | 'members', withValues: boolean): Failure | undefined => {
   if (count < -MAX_REPEATED_PICKS) return new Failure(`ERR value is out of range: at most ${MAX_REPEATED_PICKS} ${what}`);
-  return withValues && count >= 2 ** 62 && !hasLegacyRules() ? new Failure('ERR value is out of range') : undefined;
+  return overflowsReply(count, withValues) && !hasLegacyRules() ? new Failure('ERR value is out of range') : undefined;
 };
 
 /** The cost of picking one random element, as a number of element reads that count against a script's or transaction's work limit. */

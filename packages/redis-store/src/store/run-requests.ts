@@ -102,7 +102,7 @@ const runWithinMemory = (request: Request, databases: Databases): Reply => {
 const isAmplifying = ({ command }: Call): boolean => AMPLIFYING_COMMANDS.has(command.name);
 
 /** True if more than one of the calls may cost more than its arguments suggest. */
-const hasManyCostlyCalls = (calls: readonly Call[]): boolean => calls.filter(({ command }) => command.rules === 2).length > 1;
+const hasManyCostlyCalls = (calls: readonly Call[]): boolean => calls.filter(({ command }) => command.rules >= 2).length > 1;
 
 const run = (request: Request, databases: Databases): Reply => {
   if ('command' in request) return execute(request, databases);
@@ -152,6 +152,6 @@ const execute = (call: Call, databases: Databases): Reply => {
   const { command, args, database = 0 } = call instanceof LargeValueWrite ? call.undecoded() : call;
   takeChargedSteps();
   const reply = withRules(command.rules, () => perform(command, args, databases.at(database), databases));
-  if (command.rules === 2) databases.commandSteps += chargedSteps();
+  if (command.rules >= 2) databases.commandSteps += chargedSteps();
   return reply;
 };

@@ -2,7 +2,12 @@ import { expect, test } from 'vitest';
 import { type Rules, withRules } from '../../../../packages/redis-store/src/store/behaviour-version.js';
 import { STORE_COMMANDS } from '../../../../packages/redis-store/src/store/commands.js';
 import { Databases } from '../../../../packages/redis-store/src/store/databases.js';
-import { type Edition, FOURTH_EDITION, THIRD_EDITION } from '../../../../packages/redis-store/src/store/lua/environment-versions.js';
+import {
+  type Edition,
+  FIFTH_EDITION,
+  FOURTH_EDITION,
+  THIRD_EDITION,
+} from '../../../../packages/redis-store/src/store/lua/environment-versions.js';
 import { Interpreter } from '../../../../packages/redis-store/src/store/lua/interpreter.js';
 import { ScriptRunner } from '../../../../packages/redis-store/src/store/lua/script-runner.js';
 import { plain } from '../../support/store.js';
@@ -12,11 +17,11 @@ const STOPPED = /more than 300000 steps/;
 
 const runnerOf = (edition: Edition, isQuick = true): ScriptRunner =>
   new ScriptRunner(() => STORE_COMMANDS, { ...edition, isTranspiled: isQuick, steps: STEPS });
-const [current, interpreted, released] = [runnerOf(FOURTH_EDITION), runnerOf(FOURTH_EDITION, false), runnerOf(THIRD_EDITION)];
+const [current, interpreted, released] = [runnerOf(FIFTH_EDITION), runnerOf(FIFTH_EDITION, false), runnerOf(THIRD_EDITION)];
 
 const ARGS = ['a'.repeat(20_000), `${'a'.repeat(19_999)}b`, '0'.repeat(20_000), '/'.repeat(2_000)];
 
-const run = (runner: ScriptRunner, source: string, rules: Rules = 2) => {
+const run = (runner: ScriptRunner, source: string, rules: Rules = 3) => {
   const databases = new Databases();
   const reply = withRules(rules, () => runner.run({ source, keys: [], args: ARGS, readonly: false }, databases.at(0), databases));
   return { reply: plain(reply), steps: databases.scriptSteps };
@@ -62,6 +67,10 @@ test('old log entries do not pay for it', () => {
   expect([run(released, script, 1).reply, run(current, script).reply]).toEqual(['done', expect.stringMatching(STOPPED)]);
 });
 
+test('version 2 of the rules, which parses the arguments of `bit` in JavaScript, also pays for their length', () => {
+  expect(run(runnerOf(FOURTH_EDITION), loop(4_000, '', 'bit.bor(zeros)'), 2).reply).toMatch(STOPPED);
+});
+
 test('walking through a long string costs its length once', () => {
   const script =
     "local at, n = 1, 0 while true do at = ARGV[1]:find('aaaaaaaaaa', at, true) if not at then return n end at, n = at + 10, n + 1 end";
@@ -75,14 +84,14 @@ test('a string is not mistaken for a collected one at the same address', () => {
 
 test('the count does not depend on earlier scripts or on cached compilations', () => {
   const script = loop(20, FILL, 'table.maxn(t) t[{}] = a .. i');
-  const first = run(runnerOf(FOURTH_EDITION), script);
+  const first = run(runnerOf(FIFTH_EDITION), script);
   run(current, loop(1e9, '', 't[i] = a .. i'));
   expect([run(current, script), run(current, script)]).toEqual([first, first]);
   expect(first.reply).toBe('done');
 });
 
 test('taking and restoring an image uses no fuel', () => {
-  const lua = new Interpreter({}, '', FOURTH_EDITION.texts);
+  const lua = new Interpreter({}, '', FIFTH_EDITION.texts);
   const image = lua.run(STEPS, () => lua.snapshotMemory());
   const again = lua.run(STEPS, () => lua.snapshotMemory(), image);
   expect(again.data.equals(image.data)).toBe(true);

@@ -49,6 +49,7 @@ const EXPRESSIONS = `
   string.format('%.3f %g %d', N, N)
   ('%d'):format(N)
   tonumber('DIGITS', BASE)
+  bit.tobit('DIGITS'), 'DIGITS' + 0
   ('abcdefgh'):sub(N, N)
   ('abcdefgh'):byte(N, N)
   ('abcabc'):find('b', N)
@@ -85,16 +86,12 @@ const scriptOf = (expression: string): string =>
   `local function all(...) local values = {...} for i = 1, select('#', ...) do local v = values[i]
     values[i] = type(v) == 'number' and {tostring(v), v < 9e18 and v > -9e18 and v} or v or false end return values end return all(${expression})`;
 
-/** The differences that `docs/redis-compatibility.md` lists: `0x` without digits, and a negative offset in a format with alignment. */
-const KNOWN_DIFFERENCE = /^tonumber\('0x', 10\)|^struct\.unpack\('!.*, -1( [+-] \d+)?\)$/;
-
 const withoutHash = (reply: unknown): unknown => (typeof reply === 'string' ? reply.replace(/ script: \w{40}.*/, '') : reply);
 
 test.each(EXPRESSIONS)('%s gives the values of Redis, translated and interpreted', async (template) => {
   const replica = new Replica();
   const expression = redis.isOlder ? template.replace('0x070200', '0x7fffff') : template;
   for (const instance of fc.sample(instancesOf(expression), { seed: FIRST_SEED, numRuns: ROUNDS })) {
-    if (KNOWN_DIFFERENCE.test(instance)) continue;
     const script = scriptOf(instance);
     const real = withoutHash(await redis.send('EVAL', script, '0'));
     // The translator declines scripts that name `_G`.

@@ -1,4 +1,4 @@
-import { hasLegacyRules } from '../behaviour-version.js';
+import { hasLegacyRules, hasRulesOf } from '../behaviour-version.js';
 import { NUMBER, STRING } from './c-api.js';
 import { type HostFunction, type Interpreter, LuaError } from './interpreter.js';
 
@@ -13,7 +13,7 @@ const lowWordOf = (value: number): number => {
   return Number.isNaN(value) ? 0 : DOUBLE.readInt32LE();
 };
 
-/** True if an argument is a number or a numeric string. Script arguments are strings, which Lua coerces in arithmetic. */
+/** True if an argument is a number, or a numeric string in JavaScript's syntax. Version 3 of the rules uses Lua's syntax instead. */
 const isNumber = (lua: Interpreter, state: number, index: number): boolean => {
   const type = lua.api.lua_type(state, index);
   return type === NUMBER || (type === STRING && /\d/.test(lua.stringAt(state, index)) && !Number.isNaN(Number(lua.stringAt(state, index))));
@@ -39,6 +39,7 @@ const argumentsOf = (name: string, minArgs: number): ((...called: Parameters<Hos
     const { api } = lua;
     const count = Math.max(minArgs, api.lua_gettop(state));
     const given = Array.from({ length: count }, (_, i) => {
+      if (hasRulesOf(3)) return lowWordOf(api.luaL_checknumber(state, i + 1) + ROUNDING_BIAS);
       if (!isNumber(lua, state, i + 1)) throw new LuaError(`bad argument #${i + 1} to '${name}' (number expected)`);
       const shifted = api.lua_tonumber(state, i + 1) + ROUNDING_BIAS;
       return hasLegacyRules() ? (shifted - ROUNDING_BIAS) | 0 : lowWordOf(shifted);

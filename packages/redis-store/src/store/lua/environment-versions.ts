@@ -104,3 +104,6 @@ export const FOURTH_EDITION: Edition = {
   functions: { ...THIRD_EDITION.functions, ...WIDE_INTEGER_FUNCTIONS, ...STRUCT_FUNCTIONS },
   texts: { ...THIRD_EDITION.texts, isMetered: true },
 };
+
+/** The fifth version of the Lua script environment. `0x` without digits is not a number. It runs with version 3 of the command semantics. */
+export const FIFTH_EDITION: Edition = { ...FOURTH_EDITION, texts: { ...FOURTH_EDITION.texts, requiresHexDigits: true } };

@@ -21,12 +21,24 @@ export interface Meter {
   onJump(): void;
 }
 
+/** The code of `if ((*end | 0x20) == 'x')` in `luaO_str2d`, which converts every numeral and numeric string. */
+const HEX_FALLBACK = Buffer.from('41207241f80046047f', 'hex');
+/** The same code with a negative constant instead of `'x'`, so that the condition is always false. */
+const NO_HEX_FALLBACK = Buffer.from('41207241f87f46047f', 'hex');
+
+/**
+ * If `strtod` stops at an `x`, Lua parses the text again with `strtoul`. Since `strtod` reads hexadecimal numbers itself, that never
+ * succeeds with Redis's C library. Emscripten's `strtoul` accepts `0x` without digits, so this removes the second attempt.
+ */
+const removeHexFallback = (binary: Buffer): void => binary.set(NO_HEX_FALLBACK, binary.indexOf(HEX_FALLBACK));
+
 /**
  * Creates a WebAssembly instance of Lua with its own memory. With a `meter`, the code is instrumented to count its function calls and loop
  * iterations (`metering.ts`).
  */
-export const instantiate = (meter?: Meter): LuaApi => {
+export const instantiate = (meter?: Meter, requiresHexDigits = false): LuaApi => {
   const binary = readFileSync(LUA);
+  if (requiresHexDigits) removeHexFallback(binary);
   const lua = new Module(meter === undefined ? binary : metered(binary));
   const imports: Imports = {};
   for (const { module, name } of Module.imports(lua)) {

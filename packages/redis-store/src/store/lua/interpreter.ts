@@ -59,6 +59,8 @@ export interface StringSettings {
    * (`Interpreter.chargeLibraryWork`).
    */
   readonly isMetered?: boolean;
+  /** True if `0x` without digits is not a number, as in Redis. Otherwise it converts to 0. */
+  readonly requiresHexDigits?: boolean;
 }
 
 /** A snapshot of Lua's memory. */
@@ -129,7 +131,7 @@ export class Interpreter {
         this.#librarySteps -= ERROR_STEPS;
       },
     };
-    this.api = instantiate(stringSettings.isMetered ? meter : undefined);
+    this.api = instantiate(stringSettings.isMetered ? meter : undefined, stringSettings.requiresHexDigits);
     const { api } = this;
     this.#bytes = Buffer.from(api.memory.buffer);
     this.#stack = { base: api.emscripten_stack_get_base(), end: api.emscripten_stack_get_end() };

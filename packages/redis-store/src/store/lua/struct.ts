@@ -1,3 +1,4 @@
+import { hasRulesOf } from '../behaviour-version.js';
 import { toLong, toPosition, toUnsignedLong } from './c-integers.js';
 import { type HostFunction, type Interpreter, LuaError } from './interpreter.js';
 
@@ -29,8 +30,8 @@ const stringAt = (lua: Interpreter, state: number, index: number): string => {
   return text;
 };
 
-/** Parses the format string in the first argument of the function `name`, and yields its fields. */
-function* fieldsOf(lua: Interpreter, state: number, name: string): Generator<Field> {
+/** Parses the format string in the first argument of the function `name`, and yields its fields. `beforeControl` precedes any other option. */
+function* fieldsOf(lua: Interpreter, state: number, name: string, beforeControl?: () => void): Generator<Field> {
   const [format] = stringAt(lua, state, 1).split('\0', 1);
   let [maxAlignment, isLittleEndian] = [1, true];
   for (const [option] of format!.matchAll(/[ciI!][0-9]+|[\s\S]/g)) {
@@ -39,6 +40,7 @@ function* fieldsOf(lua: Interpreter, state: number, name: string): Generator<Fie
     const count = option.length > 1 ? Number(option.slice(1)) : undefined;
     if (count !== undefined && count >= 2 ** 31) throw new LuaError('integral size overflow');
     const size = letter === '!' ? undefined : (count ?? SIZES[letter]);
+    if (size === undefined) beforeControl?.();
     if (size !== undefined) {
       if (letter !== 'c' && size > MAX_INTEGER_BYTES)
         throw new LuaError(`integral size ${size} is larger than limit of ${MAX_INTEGER_BYTES}`);
@@ -107,7 +109,8 @@ const unpack: HostFunction = (lua, state) => {
     return data.slice(offset - size, offset);
   };
   const base = api.lua_gettop(state);
-  for (const field of fieldsOf(lua, state, 'unpack')) {
+  // Redis also checks the offset at options that read nothing, such as `!`.
+  for (const field of fieldsOf(lua, state, 'unpack', hasRulesOf(3) ? () => take(0) : undefined)) {
     const { letter, size } = field;
     offset += paddingAt(offset, field);
     const text = take(size);
