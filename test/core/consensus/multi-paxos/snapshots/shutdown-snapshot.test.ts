@@ -65,6 +65,15 @@ describe('a final snapshot', () => {
     expect([final.isDone, final.isFrozen, snapshots.request.mock.calls]).toEqual([true, true, []]);
   });
 
+  test('is abandoned if the state becomes untrusted after the snapshot was requested', () => {
+    const { final } = stopping(1);
+    const isDoneIf = (isTrusted: boolean): boolean => {
+      final.startIfDrained(isTrusted, false);
+      return final.isDone;
+    };
+    expect([true, false].map(isDoneIf)).toEqual([false, true]);
+  });
+
   test('of a disputed state waits for the dispute to end, and is abandoned once the stop stalls', () => {
     const { t, snapshots, final } = stopping(1);
     final.startIfDrained(true, true);

@@ -21,9 +21,8 @@ export class ShutdownSnapshot {
   /** The slot after this node's last vote; infinite until the local acceptor has responded. */
   #votedEnd = 0;
   #last = { progress: 0, at: 0 };
-  /** The time of the first check at which the remaining slots were executed. */
-  #drainedAt: number | undefined;
-  #isStalled = false;
+  /** The time from which the stop no longer waits for a dispute to end. */
+  #disputeDeadline = Number.POSITIVE_INFINITY;
 
   /** `retryMs` is how long the stopping learner waits for each remaining slot before it writes the snapshot without it. */
   constructor(
@@ -70,12 +69,13 @@ export class ShutdownSnapshot {
    * stop stalls or `DISPUTE_TIMEOUT_MS` has passed, and is then abandoned.
    */
   startIfDrained(isTrusted: boolean, isDisputed: boolean): void {
-    if (this.#phase !== 'draining') return;
-    if (!isTrusted || (isDisputed && this.#isStalled)) this.#phase = 'abandoned';
-    else if (!isDisputed && this.#isDrained) {
+    if (this.#phase === 'running') return;
+    if (!isTrusted) this.#phase = 'abandoned';
+    if (this.#phase !== 'draining' || !this.#isDrained) return;
+    if (!isDisputed) {
       this.#phase = 'writing';
       this.snapshots.request(this.replica.next);
-    }
+    } else if (this.context.now() >= this.#disputeDeadline) this.#abandon('the other replicas have not confirmed the state');
   }
 
   /**
@@ -84,26 +84,22 @@ export class ShutdownSnapshot {
    */
   checkProgress(): void {
     if (this.isDone) return;
-    if (this.#phase === 'draining' && this.#isDrained) {
-      this.#drainedAt ??= this.context.now();
-      if (this.context.now() - this.#drainedAt >= DISPUTE_TIMEOUT_MS) {
-        this.#phase = 'abandoned';
-        return this.context.logger.warn(
-          'the other replicas have not confirmed the state for a final snapshot, so the next start replays the log',
-        );
-      }
-    }
+    const now = this.context.now();
+    if (this.#isDrained) this.#disputeDeadline = Math.min(this.#disputeDeadline, now + DISPUTE_TIMEOUT_MS);
     if (this.progress === this.#last.progress) {
       // The shutdown has made no progress since the last check. The slots still to execute are undecided or unavailable, so snapshot
       // without them.
       this.#chosenEnd = this.#votedEnd = 0;
-      this.#isStalled = true;
-      if (this.snapshots.isDiskSpaceLow && this.context.now() - this.#last.at >= FULL_DISK_TIMEOUT_MS) {
-        this.#phase = 'abandoned';
-        return this.context.logger.warn('there is not enough disk space for a final snapshot, so the next start replays the log');
-      }
+      this.#disputeDeadline = now;
+      if (this.snapshots.isDiskSpaceLow && now - this.#last.at >= FULL_DISK_TIMEOUT_MS)
+        return this.#abandon('there is not enough disk space');
     }
     this.#armTimer();
+  }
+
+  #abandon(reason: string): void {
+    this.#phase = 'abandoned';
+    this.context.logger.warn(`${reason} for a final snapshot, so the next start replays the log`);
   }
 
   get #isDrained(): boolean {
