@@ -14,9 +14,12 @@ export class DigestSeries<Digest> {
       this.#digests.push(digest);
       this.end = position + 1;
     } else {
-      const [index, end] = [this.#countBelow(position), this.#countBelow(position + 1)];
-      this.#positions.splice(index, end - index, position);
-      this.#digests.splice(index, end - index, digest);
+      const index = this.#countBelow(position);
+      if (this.#positions[index] === position) this.#digests[index] = digest;
+      else {
+        this.#positions.splice(index, 0, position);
+        this.#digests.splice(index, 0, digest);
+      }
     }
     if (this.#positions.length > this.capacity) this.#remove(0, Math.ceil(this.capacity / 4));
   }
@@ -50,6 +53,18 @@ export class DigestSeries<Digest> {
       if (gap >= 0) j++;
     }
     return Number.POSITIVE_INFINITY;
+  }
+
+  /** Returns the last position from `from` on at which both series have the same digest, or else 0. */
+  lastAgreement(other: DigestSeries<Digest>, from: number): number {
+    const [ours, theirs] = [this.#positions, other.#positions];
+    for (let i = ours.length - 1, j = theirs.length - 1; i >= 0 && j >= 0 && (ours[i] as number) >= from; ) {
+      const gap = (ours[i] as number) - (theirs[j] as number);
+      if (gap === 0 && this.#digests[i] === other.#digests[j]) return ours[i] as number;
+      if (gap >= 0) i--;
+      if (gap <= 0) j--;
+    }
+    return 0;
   }
 
   dropFrom(position: number): void {
