@@ -50,7 +50,7 @@ export interface VerdictEvidence {
   readonly watchesQuorum: boolean;
   /** True if the node is a member that executes the group's commands. */
   readonly hasReplica: boolean;
-  /** Why the replica cannot execute its next slot for now, if the state machine reports that. */
+  /** Why the replica cannot execute its next slot or send its results for now. */
   readonly stallReason?: string | undefined;
   /** All nodes that have a replica, if this node has none and reaches none of them. */
   readonly unreachableReplicas?: readonly string[] | undefined;

@@ -58,6 +58,16 @@ describe('a program that skips writes is deployed without a new version', () => 
     return { deployment, leader, behind, middle };
   };
 
+  test('replicas that withhold their results report an outage until it ends', () => {
+    const { deployment, leader, behind, middle } = disagreeingFollowers();
+    const verdicts = () => [behind, middle].map((id) => deployment.node(id).status().groups.list?.verdict);
+    const outage = { writes: false, reads: false, cause: 'REPLICA_STALLED', reason: expect.stringContaining('wrote other data') };
+    expect(verdicts()).toMatchObject([outage, outage]);
+    deployment.deploy(SKIPPING, [leader]);
+    expect(deployment.missing()).toHaveLength(3);
+    expect(verdicts()).toMatchObject([{ writes: true }, { writes: true }]);
+  });
+
   test('if all three replicas then differ, those that have the acknowledged write prevail', () => {
     const { deployment, leader, middle } = disagreeingFollowers();
     deployment.deploy(SKIPPING, [leader]);
@@ -142,6 +152,29 @@ describe('verification keeps the group available', () => {
     expect(deployment.failures).toEqual([]);
   });
 
+  test('with a nondeterministic program on five nodes, one of which needs a snapshot', () => {
+    const ids = [...IDS, 'd', 'e'];
+    const isDeterministic = (command: string): boolean => Number(command.split(' ')[1]) < 50;
+    const programOf = (id: string) => (command: string) => (isDeterministic(command) ? command : `${command} on ${id}`);
+    const deployment = new Deployment(1, colocated(ids), programOf, [], { snapshot: { slots: 10 }, tail: 1 });
+    const submit = (count: number): void => {
+      for (let i = 0; i < count; i++) {
+        deployment.submit('a');
+        deployment.runUntilAcknowledged(1);
+      }
+    };
+    deployment.stopGracefully('e');
+    submit(50);
+    for (const id of ids) deployment.stopGracefully(id);
+    for (const id of [...IDS, 'd']) deployment.deploy(programOf(id), [id]);
+    deployment.submit('a');
+    deployment.world.runFor(2000);
+    expect(deployment.missing()).toEqual([]);
+    deployment.deploy(programOf('e'), ['e']);
+    deployment.world.runFor(2000);
+    expect(deployment.missing()).toEqual(ids.map(() => []));
+  });
+
   test.each(seeds(20))('under message loss and crashes, and repairs no replica: seed %i', (seed) => {
     const deployment = new Deployment(seed);
     deployment.world.heal({ ...calm, loss: 0.1 });
@@ -161,8 +194,10 @@ describe('verification keeps the group available', () => {
 const DISPUTED_COPY_SEEDS = [90, 164];
 /** A seed at which a node stops while its state is disputed and retries keep extending the log. */
 const DISPUTED_STOP_SEED = 88;
+/** A seed at which the tie-break needs an unverified copy to be compared with learners that cannot reach its first position. */
+const INCOMPARABLE_COPY_SEED = 986;
 
-test.each([...new Set([...DISPUTED_COPY_SEEDS, DISPUTED_STOP_SEED, ...seeds(40, 1000)])])(
+test.each([...new Set([...DISPUTED_COPY_SEEDS, DISPUTED_STOP_SEED, INCOMPARABLE_COPY_SEED, ...seeds(40, 1000)])])(
   'a rolling deployment of a changed program, with outages, loses no acknowledged write: seed %i',
   (seed) => {
     const random = new SeededRandom(seed);

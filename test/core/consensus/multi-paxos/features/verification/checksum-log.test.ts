@@ -34,3 +34,21 @@ test.each([10, MAX_CHECKSUMS + 10])('records that are %i slots apart restore onl
   const records = [log.takeRecord(), extend(log, slots).takeRecord()];
   expect(new ChecksumLog(0, records).changes(0)).toEqual(log.changes(0));
 });
+
+test.each([
+  ['shares a checksum', 6, [3, 4, 5, 6, 7]],
+  ['ends before the copy begins', 4, [0, 0, 5, 6, 7]],
+])('a copy adopts the earlier checksums of a history only if it shares one, and records them: a history that %s', (_, end, checksums) => {
+  const [donor, copy] = [extend(new ChecksumLog(), end), new ChecksumLog()];
+  copy.set(5, 5);
+  const first = extend(copy, 7).takeRecord();
+  copy.adopt(donor.changes(3), end);
+  expect(new ChecksumLog(0, [first, copy.takeRecord()]).range(3, 8, 0)).toEqual(checksums);
+});
+
+test('a copy adopts nothing from a history that differs from its own', () => {
+  const copy = new ChecksumLog();
+  copy.set(5, 99);
+  copy.adopt(extend(new ChecksumLog(), 6).changes(0), 6);
+  expect(copy.changes(0)).toEqual([{ next: 5, checksum: 99 }]);
+});

@@ -32,6 +32,8 @@ export const addChanges = (series: DigestSeries<number>, changes: readonly Check
 export class ChecksumLog extends DigestSeries<number> {
   /** The position after the last one in a record. 0 if the stored checksums are absent or obsolete, so the next record must be complete. */
   #writtenEnd = 0;
+  /** True if earlier checksums were adopted since the last record, so the next record must be complete. */
+  #hasAdopted = false;
 
   /**
    * `verifiedEnd` is the highest position at which a quorum has recorded this replica's checksum. Pass the position of the recovered
@@ -55,6 +57,17 @@ export class ChecksumLog extends DigestSeries<number> {
     return this.entries(from, end).map(([next, checksum]) => ({ next, checksum }));
   }
 
+  /** Adopts the earlier checksums of another learner's `history`, if it shares one with this log. Each checksum covers all earlier writes. */
+  adopt(history: readonly ChecksumAt[], end: number): void {
+    const theirs = new DigestSeries<number>();
+    addChanges(theirs, history, end);
+    for (const [position, checksum] of theirs.entries(this.verifiedEnd, this.lastAgreement(theirs, 0))) {
+      if (this.at(position) !== undefined) return;
+      this.set(position, checksum);
+      this.#hasAdopted = true;
+    }
+  }
+
   verified(end: number): void {
     this.verifiedEnd = end;
     // Keep the last recorded checksum and the later ones. The other learners may have verified those without this one.
@@ -63,8 +76,9 @@ export class ChecksumLog extends DigestSeries<number> {
 
   /** Returns a record of the checksums that no earlier record holds. */
   takeRecord(): Uint8Array {
-    const hasGap = this.at(this.#writtenEnd - 1) === undefined;
-    return this.#recordOf(hasGap ? 0 : this.#writtenEnd, (this.#writtenEnd = this.end));
+    const isComplete = this.#hasAdopted || this.at(this.#writtenEnd - 1) === undefined;
+    this.#hasAdopted = false;
+    return this.#recordOf(isComplete ? 0 : this.#writtenEnd, (this.#writtenEnd = this.end));
   }
 
   /** The record that must be kept when `clearAside` deletes the learner's auxiliary storage records. */

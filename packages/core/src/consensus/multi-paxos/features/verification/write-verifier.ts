@@ -79,7 +79,7 @@ export class WriteVerifier {
     this.#reportVerified();
     if (this.shared.replica.next > 0) this.executed();
     this.shared.sendToLearners(this.host.exchange.request);
-    this.shared.sendToLearners(this.#report);
+    this.shared.sendToLearners(this.#report());
   }
 
   /** Drops all checksums, because this replica's belong to an obsolete state. */
@@ -89,8 +89,9 @@ export class WriteVerifier {
     for (const node of this.#reports.keys()) if (!this.shared.peers.includes(node)) this.#reports.delete(node);
     this.#recorded = this.#syncing = undefined;
     this.#standing = standing;
+    this.#waitingSince = undefined;
     this.#reportVerified();
-    this.shared.sendToLearners(this.#report);
+    this.shared.sendToLearners(this.#report());
   }
 
   /** Adds the checksum at the replica's position, and starts over if a replay contradicts the recorded one. Call after each slot. */
@@ -107,20 +108,23 @@ export class WriteVerifier {
     this.#reports.set(node, report);
     if (recorded === undefined) series.dropFrom(0);
     else addChanges(series, [...changes, recorded], recorded.next);
+    if (recorded !== undefined && changes.length > 0 && this.#isUnverifiedCopy) this.log.adopt([...changes, recorded], recorded.next);
   }
 
   onReportRequest(requester: Address): void {
     this.#isRequested = true;
+    const { recorded, verifiedChecksum } = this.#reports.get(requester.node) ?? {};
+    const mayBeCopy = recorded !== undefined && verifiedChecksum === undefined;
     // Slots without writes advance the position unreported. The other learners need it too: a diverged requester is repaired only once they
     // have verified the position at which it differs.
-    this.shared.sendToLearners(this.#report, [...new Set([...this.shared.peers, requester.node])]);
+    this.shared.sendToLearners(this.#report(mayBeCopy), [...new Set([...this.shared.peers, requester.node])]);
   }
 
   /** Called when the record that `update` wrote is durable. */
   onDurable(end: number): void {
     if (this.#syncing?.next !== end) return;
     [this.#recorded, this.#syncing] = [this.#syncing, undefined];
-    this.shared.sendToLearners(this.#report);
+    this.shared.sendToLearners(this.#report());
   }
 
   /** Timer handler: asks the peers for their reports again, in case one was lost. */
@@ -130,13 +134,17 @@ export class WriteVerifier {
     this.shared.sendToLearners(this.host.exchange.request);
     if (this.#waitingSince === undefined || this.shared.context.now() - this.#waitingSince < WARN_AFTER_MS) return;
     this.#waitingSince = Number.POSITIVE_INFINITY;
+    this.shared.context.logger.warn(`${this.stallReason}. Start any node that is down`);
+  }
+
+  /** Why results are withheld, if verification has made no progress for `WARN_AFTER_MS`. */
+  get stallReason(): string | undefined {
+    if (this.#waitingSince !== Number.POSITIVE_INFINITY || !this.#health.isTrusted) return undefined;
     const lagging = this.#peers.filter(({ agreedEnd }) => agreedEnd <= this.log.verifiedEnd);
     const states = lagging.map(
       ({ node, differsAt }) => `${node} ${differsAt === undefined ? 'has not executed them' : 'wrote other data'}`,
     );
-    this.shared.context.logger.warn(
-      `results and linearizable reads are withheld until a majority has recorded the writes from slot ${this.log.verifiedEnd} on (${states.join(', ') || 'the local disk is slow'}). Start any node that is down`,
-    );
+    return `results and linearizable reads are withheld until a majority has recorded the writes from slot ${this.log.verifiedEnd} on (${states.join(', ') || 'the local disk is slow'})`;
   }
 
   /** Records and compares checksums. Call after executing entries, and after each event. */
@@ -171,7 +179,7 @@ export class WriteVerifier {
     if (last.checksum === checksum && this.machine.end() <= next) {
       // The slots since the last record ran no application code, and wrote nothing.
       this.#recorded = last;
-      if (isRequired) this.shared.sendToLearners(this.#report);
+      if (isRequired) this.shared.sendToLearners(this.#report());
     } else if (isRequired || this.#isRequested) {
       [this.#syncing, this.#isRequested] = [last, false];
       this.host.flushDigests();
@@ -229,7 +237,7 @@ export class WriteVerifier {
   #announceStanding(standing: Standing): void {
     if (standing === this.#standing) return;
     this.#standing = standing;
-    this.shared.sendToLearners(this.#report);
+    this.shared.sendToLearners(this.#report());
     if (standing === 'outnumbered') this.shared.sendToLearners(this.host.exchange.request);
   }
 
@@ -270,14 +278,13 @@ export class WriteVerifier {
     return (!this.#hasVerified && this.machine.end() > this.#health.current.loadedEnd) || this.#isContradicted;
   }
 
-  /** Returns false if `node` must not catch up from this replica's snapshot, because a majority may have acknowledged other writes. */
+  /** Returns false if `node` must not catch up from this replica's snapshot, because it may be in a majority with other writes. (rule 6) */
   maySendSnapshotTo(node: string): boolean {
     if (this.#health.isVerified(this.shared.replica.next) || this.#reports.get(node)?.standing === 'repairing') return true;
-    const { verifiedEnd } = this.log;
-    const isUnverifiedCopy = this.log.at(verifiedEnd) === undefined && this.#health.current.loadedEnd > verifiedEnd;
+    if (!this.#isContradicted && !this.#isUnverifiedCopy) return true;
     const mayDiffer = ({ kind, recorded, agreedEnd }: Peer) =>
-      kind === undefined || (recorded?.next ?? 0) > Math.max(agreedEnd, verifiedEnd);
-    return !(this.#isContradicted || isUnverifiedCopy) || !isMajority(this.#peers.filter(mayDiffer).length, this.shared.roster);
+      kind === undefined || (recorded?.next ?? 0) > Math.max(agreedEnd, this.log.verifiedEnd);
+    return !mayDiffer(this.#compareWith(node)) || !isMajority(this.#peers.filter(mayDiffer).length, this.shared.roster);
   }
 
   get #peers(): readonly Peer[] {
@@ -286,7 +293,7 @@ export class WriteVerifier {
 
   #compareWith(node: string): Peer {
     const series = this.#checksums.of(node);
-    const [agreedEnd = 0] = series.entries(this.log.verifiedEnd, this.log.end).findLast(([at, theirs]) => theirs === this.log.at(at)) ?? [];
+    const agreedEnd = series.lastAgreement(this.log, this.log.verifiedEnd);
     const differsAt = series.firstDifference(this.log, Math.max(agreedEnd, this.log.verifiedEnd));
     return { ...this.#reports.get(node), node, agreedEnd, differsAt: differsAt < Infinity ? differsAt : undefined };
   }
@@ -301,11 +308,15 @@ export class WriteVerifier {
     return formatSlots(from, to, to - from < MAX_DESCRIBED_SLOTS ? this.host.describe(from, to) : '');
   }
 
-  get #report(): ChecksumReport {
+  #report(hasHistory = false): ChecksumReport {
     const { verifiedEnd } = this.log;
     const [recorded, verifiedChecksum] = this.#health.isTrusted ? [this.#recorded, this.log.at(verifiedEnd)] : [];
-    const changes = this.#isOutnumbered ? this.log.changes(0, (recorded?.next ?? -1) + 1) : [];
+    const changes = hasHistory || this.#isOutnumbered ? this.log.changes(0, (recorded?.next ?? -1) + 1) : [];
     return { kind: 'checksumReport', recorded, verifiedEnd, verifiedChecksum, standing: this.#standing, changes };
+  }
+
+  get #isUnverifiedCopy(): boolean {
+    return this.log.at(this.log.verifiedEnd) === undefined && this.#health.current.loadedEnd > this.log.verifiedEnd;
   }
 
   get #isContradicted(): boolean {
