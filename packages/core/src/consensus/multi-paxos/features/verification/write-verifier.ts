@@ -29,8 +29,12 @@ export interface VerifierHost {
 }
 
 /** Another learner's latest report, and how its checksums from this replica's verified position on compare with this replica's. */
-interface Peer extends Partial<ChecksumReport> {
+interface Peer {
   readonly node: string;
+  /** Undefined if the learner has not reported yet. */
+  readonly standing: Standing | undefined;
+  readonly recordedEnd: number;
+  readonly verifiedEnd: number;
   /** The highest position at which both had the same checksum, or 0. */
   readonly agreedEnd: number;
   /** The first position after that at which they differ, if any. */
@@ -191,7 +195,7 @@ export class WriteVerifier {
     const { context, roster } = this.shared;
     const down = this.shared.peers.filter((node) => (context.pulseOf?.(node)?.at ?? this.#startedAt) < context.now() - DOWN_AFTER_MS);
     const reached = Math.max(this.log.verifiedEnd, this.#health.current.loadedEnd);
-    const behind = peers.flatMap(({ node, kind, recorded }) => (kind !== undefined && (recorded?.next ?? 0) < reached ? [node] : []));
+    const behind = peers.flatMap(({ node, standing, recordedEnd }) => (standing !== undefined && recordedEnd < reached ? [node] : []));
     return availableMajority(roster, down, behind);
   }
 
@@ -228,7 +232,7 @@ export class WriteVerifier {
     this.#announceStanding(peers.every(({ standing }) => standing === 'outnumbered' || standing === 'ranked') ? 'ranked' : 'outnumbered');
     if (!peers.every(({ standing }) => standing === 'ranked')) return;
     const ranking = [...peers, { node: this.shared.self, verifiedEnd: this.log.verifiedEnd, differsAt: undefined }];
-    const [winner] = ranking.sort((a, b) => (b.verifiedEnd ?? 0) - (a.verifiedEnd ?? 0) || (a.node < b.node ? -1 : 1));
+    const [winner] = ranking.sort((a, b) => b.verifiedEnd - a.verifiedEnd || (a.node < b.node ? -1 : 1));
     if (winner?.differsAt === undefined) return;
     if (this.#hasLostTieBreak && isOutOfRepairs(this.#health.current, this.shared.context.now())) this.#waiveVerification();
     else this.#repairFrom([winner.node], true);
@@ -262,7 +266,7 @@ export class WriteVerifier {
    */
   mayBeOutvotedBy(voters: readonly string[], at: number): boolean {
     const needed = Math.min(at, this.log.verifiedEnd, this.#health.requiredEnd);
-    const holdsWrites = ({ standing, agreedEnd, verifiedEnd = 0 }: Peer) =>
+    const holdsWrites = ({ standing, agreedEnd, verifiedEnd }: Peer) =>
       standing !== 'repairing' && Math.max(agreedEnd, verifiedEnd) >= needed;
     if (this.#isWaived || (!this.#isOutnumbered && voters.every((node) => holdsWrites(this.#compareWith(node))))) return true;
     this.shared.sendToLearners(this.host.exchange.request);
@@ -282,8 +286,8 @@ export class WriteVerifier {
   maySendSnapshotTo(node: string): boolean {
     if (this.#health.isVerified(this.shared.replica.next) || this.#reports.get(node)?.standing === 'repairing') return true;
     if (!this.#isContradicted && !this.#isUnverifiedCopy) return true;
-    const mayDiffer = ({ kind, recorded, agreedEnd }: Peer) =>
-      kind === undefined || (recorded?.next ?? 0) > Math.max(agreedEnd, this.log.verifiedEnd);
+    const mayDiffer = ({ standing, recordedEnd, agreedEnd }: Peer) =>
+      standing === undefined || recordedEnd > Math.max(agreedEnd, this.log.verifiedEnd);
     return !mayDiffer(this.#compareWith(node)) || !isMajority(this.#peers.filter(mayDiffer).length, this.shared.roster);
   }
 
@@ -295,7 +299,15 @@ export class WriteVerifier {
     const series = this.#checksums.of(node);
     const agreedEnd = series.lastAgreement(this.log, this.log.verifiedEnd);
     const differsAt = series.firstDifference(this.log, Math.max(agreedEnd, this.log.verifiedEnd));
-    return { ...this.#reports.get(node), node, agreedEnd, differsAt: differsAt < Infinity ? differsAt : undefined };
+    const { standing, recorded, verifiedEnd = 0 } = this.#reports.get(node) ?? {};
+    return {
+      node,
+      standing,
+      recordedEnd: recorded?.next ?? 0,
+      verifiedEnd,
+      agreedEnd,
+      differsAt: differsAt < Infinity ? differsAt : undefined,
+    };
   }
 
   #reportVerified(): void {
