@@ -20,7 +20,7 @@ afterAll(() => redis.stop());
 const [watchdog, context] = [new Script('work()'), createContext()];
 
 /** An endless loop fails the test instead of blocking the process. */
-const terminating = (work: () => unknown): unknown => watchdog.runInContext(Object.assign(context, { work }), { timeout: 60_000 });
+const terminating = <T>(work: () => T): T => watchdog.runInContext(Object.assign(context, { work }), { timeout: 60_000 });
 
 const isError = (reply: unknown): reply is string => typeof reply === 'string' && reply.startsWith('(error)');
 
@@ -79,26 +79,57 @@ const expiresSoon = ([name, ...args]: Words): boolean =>
   (/^(P?EXPIRE|P?SETEX|GETEX)$/.test(name!) || (name === 'SET' && args.length > 2)) &&
   args.some((word) => Number(word) > 0 && Number(word) < 60_000);
 
-const compare = async (commands: readonly Words[]): Promise<void> => {
+interface Outcome {
+  readonly history: string;
+  /** The commands that Redis must answer likewise, with the store's replies. */
+  readonly replies: readonly (readonly [Words, unknown])[];
+  /** The replies to `READ_ALL` after a snapshot. Undefined if the state may differ from that of Redis. */
+  readonly state?: readonly unknown[];
+}
+
+const runInStore = (commands: readonly Words[]): Outcome => {
   const replica = new Replica();
   replica.time = Date.now();
   const run = (words: Words): unknown => replica.run(words[0]!, ...words.slice(1));
   SETUP.forEach(run);
-  await Promise.all([['FLUSHALL'], ...SETUP].map((words) => redis.send(...words)));
   const history = JSON.stringify(commands);
+  const replies: [Words, unknown][] = [];
   for (const words of commands) {
-    const ours = terminating(() => run(words));
-    if (hasNoReference(words)) return;
+    const ours = run(words);
+    if (hasNoReference(words)) return { history, replies };
     if (isError(ours) && STORE_LIMIT.test(ours)) continue;
-    expect(comparable(words, ours), history).toEqual(comparable(words, await redis.sendWithoutBlocking(...words)));
-    if (expiresSoon(words) || words[0] === 'SPOP') return;
+    replies.push([words, ours]);
+    if (expiresSoon(words) || words[0] === 'SPOP') return { history, replies };
   }
   const restored = new Replica();
   restored.machine.restore([...replica.machine.snapshot()]);
   expect(restored.digest, history).toBe(replica.digest);
-  const real = await Promise.all(READ_ALL.map((words) => redis.send(...words)));
-  const ours = READ_ALL.map((words) => comparable(words, restored.run(words[0]!, ...words.slice(1))));
-  expect(ours, history).toEqual(READ_ALL.map((words, i) => comparable(words, real[i])));
+  return { history, replies, state: READ_ALL.map((words) => restored.run(words[0]!, ...words.slice(1))) };
+};
+
+/** Sends all its commands before it waits, so that concurrent calls do not interleave. */
+const compareWithRedis = async ({ history, replies, state }: Outcome): Promise<void> => {
+  const [, real, realState] = await Promise.all([
+    Promise.all([['FLUSHALL'], ...SETUP].map((words) => redis.send(...words))),
+    Promise.all(replies.map(([words]) => redis.sendWithoutBlocking(...words))),
+    state && Promise.all(READ_ALL.map((words) => redis.send(...words))),
+  ]);
+  expect(
+    replies.map(([words, ours]) => comparable(words, ours)),
+    history,
+  ).toEqual(replies.map(([words], i) => comparable(words, real[i])));
+  const [ours, theirs] = [state, realState].map((all) => all?.map((reply, i) => comparable(READ_ALL[i]!, reply)));
+  expect(ours, history).toEqual(theirs);
+};
+
+/** Number of histories that share a watchdog thread and a round trip to Redis. */
+const BATCH_HISTORIES = 20;
+
+const compare = async (histories: readonly (readonly Words[])[]): Promise<void> => {
+  for (let from = 0; from < histories.length; from += BATCH_HISTORIES) {
+    const outcomes = terminating(() => histories.slice(from, from + BATCH_HISTORIES).map(runInStore));
+    await Promise.all(outcomes.map(compareWithRedis));
+  }
 };
 
 test('the templates cover the whole command table', () => {
@@ -132,8 +163,8 @@ test('BITFIELD has the replies and effects of Redis for any sequence of subcomma
       fc.array(subcommand, { maxLength: 6 }),
     )
     .map(([name, key, subcommands]) => [name, key, ...subcommands.flat()]);
-  for (const commands of fc.sample(fc.array(command, { minLength: 8 }), { seed: FIRST_SEED, numRuns: 5 * ROUNDS }))
-    await compare([...commands, ['GET', 'new']]);
+  const histories = fc.sample(fc.array(command, { minLength: 8 }), { seed: FIRST_SEED, numRuns: 5 * ROUNDS });
+  await compare(histories.map((commands) => [...commands, ['GET', 'new']]));
 });
 
 test.each(TEMPLATES)('%s terminates with the reply and the effect that Redis has', async (template) => {
@@ -142,5 +173,5 @@ test.each(TEMPLATES)('%s terminates with the reply and the effect that Redis has
   const related = TEMPLATES.filter((other) => other === template || other.split(' ').includes(key?.[0] ?? ''));
   const first = fc.oneof(...related.map(commandsLike));
   const pairs = fc.sample(fc.tuple(first, commandsLike(template)), { seed: FIRST_SEED + TEMPLATES.indexOf(template), numRuns: ROUNDS });
-  for (const [i, pair] of pairs.entries()) await compare(pair.slice(i % 2));
+  await compare(pairs.map((pair, i) => pair.slice(i % 2)));
 });

@@ -72,9 +72,12 @@ export class ReferenceRedis {
     throw new Error('redis-server does not accept connections');
   }
 
+  /** Commands that are sent in the same tick share one write. */
   send(...words: readonly string[]): Promise<unknown> {
     return new Promise((resolve, reject) => {
       this.#pending.push({ resolve, reject });
+      this.socket.cork();
+      process.nextTick(() => this.socket.uncork());
       this.socket.write(bulk(...words), 'latin1');
     });
   }

@@ -91,9 +91,11 @@ const withoutHash = (reply: unknown): unknown => (typeof reply === 'string' ? re
 test.each(EXPRESSIONS)('%s gives the values of Redis, translated and interpreted', async (template) => {
   const replica = new Replica();
   const expression = redis.isOlder ? template.replace('0x070200', '0x7fffff') : template;
-  for (const instance of fc.sample(instancesOf(expression), { seed: FIRST_SEED, numRuns: ROUNDS })) {
+  const instances = fc.sample(instancesOf(expression), { seed: FIRST_SEED, numRuns: ROUNDS });
+  const replies = await Promise.all(instances.map((instance) => redis.send('EVAL', scriptOf(instance), '0')));
+  for (const [i, instance] of instances.entries()) {
     const script = scriptOf(instance);
-    const real = withoutHash(await redis.send('EVAL', script, '0'));
+    const real = withoutHash(replies[i]);
     // The translator declines scripts that name `_G`.
     const ours = [script, `local _ = _G ${script}`].map((source) => withoutHash(replica.run('EVAL', source, 0)));
     expect(ours, instance).toEqual([real, real]);
