@@ -59,6 +59,9 @@ const storeOf = (size: number): InstanceType<typeof Databases> => {
 };
 
 const stores = [storeOf(SMALL), storeOf(LARGE)];
+// Reset both counts. Each measurement resets them for the next.
+takeChargedSteps();
+await executedBlocks();
 
 interface Work {
   readonly blocks: number;
@@ -71,14 +74,12 @@ const workOf = async (line: string): Promise<readonly [small: Work, large: Work]
   const [name, ...args] = line.split(' ');
   const works: Work[] = [];
   for (const databases of stores) {
-    takeChargedSteps();
-    await executedBlocks();
     const [reply] = databases.runWithUndo((undo) => {
       const replies = runRequests([call(name!, ...args)], databases);
       undo();
       return replies;
     });
-    works.push({ blocks: await executedBlocks(), steps: takeChargedSteps() });
+    works.push({ steps: takeChargedSteps(), blocks: await executedBlocks() });
     expect(reply, line).not.toBeInstanceOf(Failure);
   }
   return works as [Work, Work];
