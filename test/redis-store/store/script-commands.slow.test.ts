@@ -153,13 +153,11 @@ test('an endless script is aborted and leaves no trace', () => {
   expect([replica.ask('MGET', 'a', 'b', 'c'), replica.run('TTL', 'b')]).toEqual([['1', '2', null], 100]);
 });
 
-test('no script exceeds its memory or step limit', () => {
+test('no script exceeds its memory or stack limit', () => {
   const replica = new Replica();
   const reply = (script: string): unknown => replica.run('EVAL', script, 0);
   expect(reply("local s = 'x' while true do s = s .. s end")).toMatch(/12 MiB.*nothing happened/);
   expect(reply("return string.rep('x', 1e9)")).toMatch(/12 MiB.*nothing happened/);
-  expect(reply("return string.find(('a'):rep(30), ('a*'):rep(20) .. 'b')")).toMatch('steps');
-  expect(reply('local t = {} for i = 1, 1e6 do table.insert(t, 1, i) end')).toMatch('steps');
   expect(reply('local function f() return 1 + f() end return f()')).toMatch('stack overflow');
   expect(reply('local t = {} t[1] = t return t')).toMatch('stack limit');
   expect(reply('return 1')).toBe(1);

@@ -62,6 +62,17 @@ test.each<[setup: string, body: string]>([
   }
 });
 
+test.each([
+  ['a pattern that backtracks', "return string.find(('a'):rep(30), ('a*'):rep(20) .. 'b')"],
+  ['moving the elements of a table', loop(5_000, '', 'table.insert(t, 1, i)')],
+])('a script pays for %s', (_, script) => {
+  for (const runner of [current, interpreted]) expect(run(runner, script).reply).toMatch(STOPPED);
+});
+
+test('appending as many elements to a table fits the budget', () => {
+  for (const runner of [current, interpreted]) expect(run(runner, loop(5_000, '', 'table.insert(t, #t + 1, i)')).reply).toBe('done');
+});
+
 test('old log entries do not pay for it', () => {
   const script = loop(500, FILL, 'table.maxn(t)');
   expect([run(released, script, 1).reply, run(current, script).reply]).toEqual(['done', expect.stringMatching(STOPPED)]);
