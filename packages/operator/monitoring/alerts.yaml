@@ -33,7 +33,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: No replica of group {{ $labels.group }} executes commands
+          summary: No replica of group {{ $labels.group }} answers commands
           description: >-
             The replicas have quarantined a command, are blocked or stalled, or are down. Run "synod why" for the cause and the remedy.
 

@@ -1,4 +1,4 @@
-import { expect, test, vi } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { WriteVerifier } from '../../../../../../packages/core/src/consensus/multi-paxos/features/verification/write-verifier.js';
 import type { HealthContext } from '../../../../../../packages/core/src/consensus/multi-paxos/health/health-context.js';
 import type { ChecksumReport } from '../../../../../../packages/core/src/consensus/multi-paxos/messages.js';
@@ -9,23 +9,38 @@ const END = 6;
 const [OWN, OTHER, THIRD] = [1, 2, 3];
 const ignore = (): void => {};
 
-/** Returns the verifier of node a, which has recorded the checksum `OWN` at every position up to `END`, and has verified none. */
-const verifying = () => {
+interface Setup {
+  readonly learners?: readonly string[];
+  readonly acceptors?: readonly string[];
+  readonly isCopy?: boolean;
+}
+
+/**
+ * Returns the verifier of node a, which has recorded the checksum `OWN` at every position up to `END`, and has verified none. With
+ * `isCopy`, its state was installed at `END`.
+ */
+const verifying = ({ learners = IDS, acceptors = learners, isCopy = false }: Setup = {}) => {
   const verification = { end: () => END, checksum: () => OWN, slotDigest: () => OWN };
   const replica = { next: 0, repair: {}, verification };
   const health = new ReplicaHealth(replica);
   const reported = vi.spyOn(health, 'report');
+  const [clock, warn, sent] = [{ now: 0 }, vi.fn(), vi.fn()];
   const shared = {
     self: 'a',
-    peers: IDS.slice(1),
+    peers: learners.slice(1),
     replica: Object.assign(replica, { health }),
-    roster: { learners: IDS, acceptors: IDS, membership: { settled: { era: 0 }, newest: { era: 0 } } },
-    context: { now: () => 0, recovered: {} },
+    roster: { learners, acceptors, quorum: { isPhase2: () => false }, membership: { settled: { era: 0 }, newest: { era: 0 } } },
+    context: { now: () => clock.now, recovered: {}, logger: { warn } },
     effects: { setAside: ignore, startTimer: ignore },
-    sendToLearners: ignore,
+    sendToLearners: sent,
   } as unknown as HealthContext;
   const exchange = { request: { kind: 'checksumRequest' } as const, cannotVerify: false };
   const verifier = new WriteVerifier(shared, verification, { isUnsaved: () => false, describe: () => '', flushDigests: ignore, exchange });
+  if (isCopy) {
+    replica.next = END;
+    health.report({ kind: 'loaded' });
+    verifier.executed();
+  }
   while (replica.next < END) {
     replica.next++;
     verifier.executed();
@@ -39,7 +54,7 @@ const verifying = () => {
     verifier.update();
     return reported.mock.calls.flatMap(([evidence]) => (evidence.kind === 'confirmed' ? (evidence.donors ?? []) : []));
   };
-  return { verifier, health, exchange, donorsAfter };
+  return { verifier, health, exchange, clock, warn, sent, donorsAfter };
 };
 
 const report = (checksum: number, verifiedEnd: number, standing: ChecksumReport['standing'] = 'verifiable'): ChecksumReport => ({
@@ -75,4 +90,60 @@ test('results are withheld again once no member runs a release without verificat
     return health.isVerified(END);
   };
   expect([false, true, false].map(isVerifiedIf)).toEqual([false, true, false]);
+});
+
+describe('a snapshot that three of five learners contradict', () => {
+  const learners = [...IDS, 'd', 'e'];
+  const recipients = (acceptors: readonly string[]): readonly string[] => {
+    const { verifier } = verifying({ learners, acceptors });
+    for (const node of ['b', 'c', 'd']) verifier.onReport(report(OTHER, 0), node);
+    for (const node of ['e', 'joiner']) verifier.onReport({ ...report(OWN, 0), recorded: undefined }, node);
+    return ['b', 'e', 'joiner'].filter((node) => verifier.maySendSnapshotTo(node));
+  };
+
+  test('is served only to a member that holds no other writes', () => {
+    expect(recipients(learners)).toEqual(['e']);
+  });
+
+  test('is not served to a member that could verify it while the others are down', () => {
+    expect(recipients(['a', 'b', 'e'])).toEqual([]);
+  });
+});
+
+describe('an unverified copy', () => {
+  const learners = [...IDS, 'd', 'e'];
+  const history = [3, 4, 5, 6].map((next) => ({ next, checksum: OWN }));
+
+  test.each([
+    [OWN, true],
+    [OTHER, false],
+  ])('is compared with learners behind it by the history of its donor, and stays unverified: checksum %i', (checksum, isServed) => {
+    const { verifier } = verifying({ learners, isCopy: true });
+    for (const node of ['c', 'd', 'e']) verifier.onReport({ ...report(checksum, 0), recorded: { next: 4, checksum } }, node);
+    expect(verifier.maySendSnapshotTo('c')).toBe(false);
+    verifier.onReport({ ...report(OWN, 0), changes: history }, 'b');
+    verifier.update();
+    expect([verifier.maySendSnapshotTo('c'), verifier.log.verifiedEnd]).toEqual([isServed, 0]);
+  });
+
+  test('receives the history of a learner that it asks for a report', () => {
+    const { verifier, sent } = verifying();
+    const historyFor = (requester: ChecksumReport): number => {
+      verifier.onReport(requester, 'b');
+      verifier.onReportRequest({ group: 'g', role: 'learner', node: 'b' });
+      return sent.mock.lastCall?.[0].changes.length;
+    };
+    expect([report(OWN, 2), report(OWN, 0)].map(historyFor)).toEqual([0, END]);
+  });
+});
+
+test.each([
+  ['the others have other writes', report(OTHER, 0), true],
+  ['this replica has not caught up', { ...report(OWN, 20), recorded: { next: 20, checksum: OWN } }, false],
+])('five seconds without verification are a stall only if catching up cannot end them: %s', (_, others, isStalled) => {
+  const { verifier, clock, warn, donorsAfter } = verifying();
+  donorsAfter(others, others);
+  clock.now = 5000;
+  verifier.onTimer();
+  expect([verifier.stallReason !== undefined, warn.mock.calls.length > 0]).toEqual([isStalled, isStalled]);
 });

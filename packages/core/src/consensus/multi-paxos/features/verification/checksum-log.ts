@@ -32,8 +32,8 @@ export const addChanges = (series: DigestSeries<number>, changes: readonly Check
 export class ChecksumLog extends DigestSeries<number> {
   /** The position after the last one in a record. 0 if the stored checksums are absent or obsolete, so the next record must be complete. */
   #writtenEnd = 0;
-  /** True if earlier checksums were adopted since the last record, so the next record must be complete. */
-  #hasAdopted = false;
+  /** The checksums below this position were adopted from another learner. They are only compared, never recorded or verified. */
+  adoptedEnd = 0;
 
   /**
    * `verifiedEnd` is the highest position at which a quorum has recorded this replica's checksum. Pass the position of the recovered
@@ -61,10 +61,10 @@ export class ChecksumLog extends DigestSeries<number> {
   adopt(history: readonly ChecksumAt[], end: number): void {
     const theirs = new DigestSeries<number>();
     addChanges(theirs, history, end);
-    for (const [position, checksum] of theirs.entries(this.verifiedEnd, this.lastAgreement(theirs, 0))) {
+    for (const [position, checksum] of theirs.entries(this.end - MAX_CHECKSUMS, this.lastAgreement(theirs, 0))) {
       if (this.at(position) !== undefined) return;
       this.set(position, checksum);
-      this.#hasAdopted = true;
+      this.adoptedEnd = Math.max(this.adoptedEnd, position + 1);
     }
   }
 
@@ -76,9 +76,8 @@ export class ChecksumLog extends DigestSeries<number> {
 
   /** Returns a record of the checksums that no earlier record holds. */
   takeRecord(): Uint8Array {
-    const isComplete = this.#hasAdopted || this.at(this.#writtenEnd - 1) === undefined;
-    this.#hasAdopted = false;
-    return this.#recordOf(isComplete ? 0 : this.#writtenEnd, (this.#writtenEnd = this.end));
+    const hasGap = this.at(this.#writtenEnd - 1) === undefined;
+    return this.#recordOf(hasGap ? 0 : this.#writtenEnd, (this.#writtenEnd = this.end));
   }
 
   /** The record that must be kept when `clearAside` deletes the learner's auxiliary storage records. */
@@ -88,7 +87,8 @@ export class ChecksumLog extends DigestSeries<number> {
 
   #recordOf(from: number, until: number): Uint8Array {
     const end = Math.max(0, until - 1);
-    const record = { isComplete: from === 0, changes: this.changes(from, until), end, verifiedEnd: Math.min(this.verifiedEnd, end) };
+    const changes = this.changes(Math.max(from, this.adoptedEnd), until);
+    const record = { isComplete: from === 0, changes, end, verifiedEnd: Math.min(this.verifiedEnd, end) };
     return recordOf(CHECKSUM_RECORD_TAG, recordField, record);
   }
 }

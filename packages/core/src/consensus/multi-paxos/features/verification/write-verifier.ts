@@ -137,13 +137,13 @@ export class WriteVerifier {
     if ((this.#waitingSince === undefined && !this.#isOutnumbered) || !this.#health.isTrusted) return;
     this.shared.sendToLearners(this.host.exchange.request);
     if (this.#waitingSince === undefined || this.shared.context.now() - this.#waitingSince < WARN_AFTER_MS) return;
-    this.#waitingSince = Number.POSITIVE_INFINITY;
-    this.shared.context.logger.warn(`${this.stallReason}. Start any node that is down`);
+    this.#waitingSince = this.#isBehind ? this.shared.context.now() : Number.POSITIVE_INFINITY;
+    if (!this.#isBehind) this.shared.context.logger.warn(`${this.stallReason}. Start any node that is down`);
   }
 
   /** Why results are withheld, if verification has made no progress for `WARN_AFTER_MS`. */
   get stallReason(): string | undefined {
-    if (this.#waitingSince !== Number.POSITIVE_INFINITY || !this.#health.isTrusted) return undefined;
+    if (this.#waitingSince !== Number.POSITIVE_INFINITY || !this.#health.isTrusted || this.#isBehind) return undefined;
     const lagging = this.#peers.filter(({ agreedEnd }) => agreedEnd <= this.log.verifiedEnd);
     const states = lagging.map(
       ({ node, differsAt }) => `${node} ${differsAt === undefined ? 'has not executed them' : 'wrote other data'}`,
@@ -163,7 +163,7 @@ export class WriteVerifier {
     const agreedEnd = ends.sort((a, b) => b - a)[quorum - 1] ?? 0;
     const overruling = this.host.exchange.cannotVerify ? [] : this.#overrulingPeers(agreedEnd);
     if (overruling.length > 0) return this.#repairFrom(overruling, false);
-    if (agreedEnd > this.log.verifiedEnd) this.#advanceVerifiedEnd(agreedEnd);
+    if (agreedEnd > this.log.verifiedEnd && agreedEnd >= this.log.adoptedEnd) this.#advanceVerifiedEnd(agreedEnd);
     const differing = peers.filter(({ differsAt }) => differsAt !== undefined);
     if (differing.length > ends.length - quorum || differing.some(({ standing }) => standing === 'waived')) this.#breakTie(peers);
     else this.#announceStanding('verifiable');
@@ -282,13 +282,17 @@ export class WriteVerifier {
     return (!this.#hasVerified && this.machine.end() > this.#health.current.loadedEnd) || this.#isContradicted;
   }
 
-  /** Returns false if `node` must not catch up from this replica's snapshot, because it may be in a majority with other writes. (rule 6) */
+  /** Returns false if `node` must not catch up from this replica's snapshot, because a majority may have acknowledged other writes. */
   maySendSnapshotTo(node: string): boolean {
     if (this.#health.isVerified(this.shared.replica.next) || this.#reports.get(node)?.standing === 'repairing') return true;
     if (!this.#isContradicted && !this.#isUnverifiedCopy) return true;
     const mayDiffer = ({ standing, recordedEnd, agreedEnd }: Peer) =>
       standing === undefined || recordedEnd > Math.max(agreedEnd, this.log.verifiedEnd);
-    return !mayDiffer(this.#compareWith(node)) || !isMajority(this.#peers.filter(mayDiffer).length, this.shared.roster);
+    const { peers, roster } = this.shared;
+    const differing = this.#peers.filter(mayDiffer).map((peer) => peer.node);
+    if (!isMajority(differing.length, roster)) return true;
+    const couldVerifyCopy = roster.learners.length - differing.length >= availableMajority(roster, differing, []);
+    return peers.includes(node) && !differing.includes(node) && !couldVerifyCopy;
   }
 
   get #peers(): readonly Peer[] {
@@ -325,6 +329,11 @@ export class WriteVerifier {
     const [recorded, verifiedChecksum] = this.#health.isTrusted ? [this.#recorded, this.log.at(verifiedEnd)] : [];
     const changes = hasHistory || this.#isOutnumbered ? this.log.changes(0, (recorded?.next ?? -1) + 1) : [];
     return { kind: 'checksumReport', recorded, verifiedEnd, verifiedChecksum, standing: this.#standing, changes };
+  }
+
+  /** True if the others have verified slots that this replica lacks, so it waits for its catch-up rather than for them. */
+  get #isBehind(): boolean {
+    return this.#peers.some(({ verifiedEnd }) => verifiedEnd > this.shared.replica.next);
   }
 
   get #isUnverifiedCopy(): boolean {
