@@ -94,15 +94,19 @@ test('results are withheld again once no member runs a release without verificat
 
 describe('a snapshot that three of five learners contradict', () => {
   const learners = [...IDS, 'd', 'e'];
-  const recipients = (acceptors: readonly string[]): readonly string[] => {
+  const recipients = (acceptors: readonly string[], next = 0): readonly string[] => {
     const { verifier } = verifying({ learners, acceptors });
     for (const node of ['b', 'c', 'd']) verifier.onReport(report(OTHER, 0), node);
     for (const node of ['e', 'joiner']) verifier.onReport({ ...report(OWN, 0), recorded: undefined }, node);
-    return ['b', 'e', 'joiner'].filter((node) => verifier.maySendSnapshotTo(node));
+    return ['b', 'e', 'joiner'].filter((node) => verifier.maySendSnapshotTo(node, next));
   };
 
   test('is served only to a member that holds no other writes', () => {
     expect(recipients(learners)).toEqual(['e']);
+  });
+
+  test('is not served to a member that has executed more than it has reported', () => {
+    expect(recipients(learners, 4)).toEqual([]);
   });
 
   test('is not served to a member that could verify it while the others are down', () => {

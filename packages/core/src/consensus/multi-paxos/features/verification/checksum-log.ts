@@ -76,7 +76,7 @@ export class ChecksumLog extends DigestSeries<number> {
 
   /** Returns a record of the checksums that no earlier record holds. */
   takeRecord(): Uint8Array {
-    const hasGap = this.at(this.#writtenEnd - 1) === undefined;
+    const hasGap = this.#writtenEnd <= this.adoptedEnd || this.at(this.#writtenEnd - 1) === undefined;
     return this.#recordOf(hasGap ? 0 : this.#writtenEnd, (this.#writtenEnd = this.end));
   }
 

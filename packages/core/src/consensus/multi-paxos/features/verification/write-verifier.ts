@@ -145,9 +145,10 @@ export class WriteVerifier {
   get stallReason(): string | undefined {
     if (this.#waitingSince !== Number.POSITIVE_INFINITY || !this.#health.isTrusted || this.#isBehind) return undefined;
     const lagging = this.#peers.filter(({ agreedEnd }) => agreedEnd <= this.log.verifiedEnd);
-    const states = lagging.map(
-      ({ node, differsAt }) => `${node} ${differsAt === undefined ? 'has not executed them' : 'wrote other data'}`,
-    );
+    const states = lagging.map(({ node, differsAt, recordedEnd }) => {
+      if (differsAt !== undefined) return `${node} wrote other data`;
+      return `${node} ${recordedEnd > this.shared.replica.next ? 'is ahead of this node' : 'has not executed them'}`;
+    });
     return `results and linearizable reads are withheld until a majority has recorded the writes from slot ${this.log.verifiedEnd} on (${states.join(', ') || 'the local disk is slow'})`;
   }
 
@@ -282,17 +283,21 @@ export class WriteVerifier {
     return (!this.#hasVerified && this.machine.end() > this.#health.current.loadedEnd) || this.#isContradicted;
   }
 
-  /** Returns false if `node` must not catch up from this replica's snapshot, because a majority may have acknowledged other writes. */
-  maySendSnapshotTo(node: string): boolean {
+  /**
+   * Returns false if `node` must not catch up from this replica's snapshot, because a majority may have acknowledged other writes. `next`
+   * is the position in its request, which is beyond its last report if later reports were lost. (rule 6)
+   */
+  maySendSnapshotTo(node: string, next = 0): boolean {
     if (this.#health.isVerified(this.shared.replica.next) || this.#reports.get(node)?.standing === 'repairing') return true;
     if (!this.#isContradicted && !this.#isUnverifiedCopy) return true;
     const mayDiffer = ({ standing, recordedEnd, agreedEnd }: Peer) =>
       standing === undefined || recordedEnd > Math.max(agreedEnd, this.log.verifiedEnd);
-    const { peers, roster } = this.shared;
+    const { roster } = this.shared;
     const differing = this.#peers.filter(mayDiffer).map((peer) => peer.node);
     if (!isMajority(differing.length, roster)) return true;
     const couldVerifyCopy = roster.learners.length - differing.length >= availableMajority(roster, differing, []);
-    return peers.includes(node) && !differing.includes(node) && !couldVerifyCopy;
+    const requester = this.#peers.find((peer) => peer.node === node);
+    return !couldVerifyCopy && requester !== undefined && !mayDiffer({ ...requester, recordedEnd: Math.max(requester.recordedEnd, next) });
   }
 
   get #peers(): readonly Peer[] {
