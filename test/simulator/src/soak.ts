@@ -7,7 +7,7 @@ import { Simulations } from './simulations.js';
 import { readSoakOptions, SOAK_HELP, type SoakOptions } from './soak-options.js';
 import { addTo, emptyTotals, summary, type Totals } from './totals.js';
 
-const SIZES = '1,2,3,4,5,7';
+const SIZES = [1, 2, 3, 4, 5, 7];
 /** The number of seeds per process. Each process runs one protocol. */
 const SHARE = 120;
 /** The number of histories after which a mutant counts as not caught. */
@@ -32,15 +32,18 @@ const soak = async (options: SoakOptions): Promise<number> => {
     while (!simulations.stopped && performance.now() < end && next < options.seeds) {
       const runs = Math.min(share, options.seeds - next);
       const seed = options.seed + next;
+      // A share continues the rotation of the previous share, or short shares would all have the smallest sizes.
+      const sizes = SIZES.map((_, i) => SIZES[(next + i) % SIZES.length]).slice(0, runs);
       next += runs;
       const protocol = protocols[shares++ % protocols.length] as string;
-      const what = ['--protocol', protocol, '--nodes', SIZES, '--seed', String(seed), '--runs', String(runs)];
+      const what = ['--protocol', protocol, '--nodes', sizes.join(), '--seed', String(seed), '--runs', String(runs)];
       const result = await simulations.run([...what, '--duration', String(options.duration), '--out', options.out, '--json']);
       failed ||= result.failed;
       if (result.output === '') continue;
       addTo(totals, JSON.parse(result.output.split('\n').at(-1) as string) as Totals);
       const { runs: histories, violations, undecided } = totals;
-      log(`seeds ${seed} to ${seed + runs - 1}, ${protocol}: ${histories} histories, ${violations} violations, ${undecided} undecided`);
+      const finished = `seeds ${seed} to ${seed + runs - 1}, ${protocol}, nodes ${sizes.join()}`;
+      log(`${finished}: ${histories} histories, ${violations} violations, ${undecided} undecided`);
     }
   };
   await Promise.all(Array.from({ length: availableParallelism() }, work));
