@@ -8,6 +8,8 @@ export interface RealTimeNodesOptions {
   readonly name?: string;
   /** The parts of each node. `network` is for `memoryTransport`. */
   readonly parts?: (id: string, network: MemoryNetwork) => readonly Part[];
+  /** Replaces `startNode`, for a program that has a function of its own to start a node. */
+  readonly startNode?: (options: NodeOptions | JoinOptions, ...parts: readonly Part[]) => Promise<RunningNode>;
 }
 
 /**
@@ -32,7 +34,8 @@ export class RealTimeNodes {
   /** Starts a node, given its id or all its options. An id that is not in `ids` may join. `parts` precede the parts of every node. */
   async start(which: string | NodeOptions | JoinOptions, ...parts: readonly Part[]): Promise<RunningNode> {
     const options = typeof which === 'string' ? this.#optionsOf(which) : which;
-    const node = await startNode(options, ...parts, ...(this.#options.parts?.(options.self, this.#network) ?? []));
+    const start = this.#options.startNode ?? startNode;
+    const node = await start(options, ...parts, ...(this.#options.parts?.(options.self, this.#network) ?? []));
     this.running.set(options.self, node);
     return node;
   }

@@ -1,12 +1,16 @@
-import { colocated, MemoryNetwork, memoryStorage, memoryTransport } from '@synod/core';
+import { MemoryNetwork, memoryStorage, memoryTransport } from '@synod/core';
 import { Redis } from 'ioredis';
 import { onTestFinished, vi } from 'vitest';
 import { RedisServer } from '../../../packages/redis-store/src/server/redis-server.js';
 import { DEFAULT_SETTINGS, type ServerSettings } from '../../../packages/redis-store/src/server/settings.js';
 import { type StoreNode, startStoreOn } from '../../../packages/redis-store/src/start-store-node.js';
 import { TYPES_FORMAT } from '../../../packages/redis-store/src/store/log-format-versions.js';
+import { RealTimeNodes } from '../../support/real-time-nodes.js';
 
 export const EVENTUALLY = { timeout: 60_000, interval: 20 } as const;
+
+type SettingsOf = (id: string) => Partial<ServerSettings>;
+type Protocol = 'multi-paxos' | 'fast-paxos';
 
 export interface ClusterNode {
   readonly backend: StoreNode;
@@ -14,26 +18,33 @@ export interface ClusterNode {
   readonly port: number;
 }
 
-/** Three nodes of the store in this process, each with a Redis port on loopback, so they run in real time. They stop when the test ends. */
+/** Three `RealTimeNodes` of the store, each with a Redis port on loopback. */
 export class Cluster {
   readonly ids = ['a', 'b', 'c'];
   /** Nodes that exchange no frames with the others. */
   readonly isolated = new Set<string>();
-  readonly #network = new MemoryNetwork();
-  readonly #nodes = new Map<string, ClusterNode>();
+  readonly #nodes: RealTimeNodes;
+  readonly #stores = new Map<string, ClusterNode>();
 
-  private constructor(private readonly settingsOf: (id: string) => Partial<ServerSettings>) {}
-
-  static async start(
-    settingsOf: (id: string) => Partial<ServerSettings> = () => ({}),
-    protocol: 'multi-paxos' | 'fast-paxos' = 'multi-paxos',
-  ): Promise<Cluster> {
-    const cluster = new Cluster(settingsOf);
-    onTestFinished(async () => {
-      await Promise.all([...cluster.#nodes.values()].map(({ server, backend }) => server.close().then(() => backend.node.stop())));
+  private constructor(settingsOf: SettingsOf, protocol: Protocol) {
+    this.#nodes = new RealTimeNodes({
+      ids: this.ids,
+      parts: (self, network) => [memoryTransport(this.#reachableFrom(self, network)), memoryStorage()],
+      startNode: async (options, ...parts) => {
+        const backend = await startStoreOn({ protocol }, options, ...parts);
+        const server = new RedisServer(backend, { ...DEFAULT_SETTINGS, ...settingsOf(options.self) });
+        this.#stores.set(options.self, { backend, server, port: await server.listen({ host: '127.0.0.1', port: 0 }) });
+        return backend.node;
+      },
     });
-    await Promise.all(cluster.ids.map((id) => cluster.#start(id, protocol)));
-    for (const { backend, server } of cluster.#nodes.values()) {
+    // A test's cleanup runs in reverse order, so the servers close before their nodes stop.
+    onTestFinished(async () => void (await Promise.all([...this.#stores.values()].map(({ server }) => server.close()))));
+  }
+
+  static async start(settingsOf: SettingsOf = () => ({}), protocol: Protocol = 'multi-paxos'): Promise<Cluster> {
+    const cluster = new Cluster(settingsOf, protocol);
+    await cluster.#nodes.startAll();
+    for (const { backend, server } of cluster.#stores.values()) {
       await vi.waitUntil(() => Number(backend.status().groups.kv?.format) >= TYPES_FORMAT, EVENTUALLY);
       await vi.waitUntil(() => server.whyNotReady === undefined, EVENTUALLY);
     }
@@ -41,7 +52,7 @@ export class Cluster {
   }
 
   node(id: string): ClusterNode {
-    return this.#nodes.get(id)!;
+    return this.#stores.get(id)!;
   }
 
   /** The leader, then the followers. */
@@ -58,20 +69,15 @@ export class Cluster {
   }
 
   /** Starts another node, which joins without becoming a member. */
-  join(id: string): Promise<void> {
-    return this.#start(id, 'multi-paxos');
+  async join(id: string): Promise<void> {
+    await this.#nodes.start({ self: id, join: this.ids });
   }
 
-  async #start(self: string, protocol: 'multi-paxos' | 'fast-paxos'): Promise<void> {
-    const shared = this.#network;
-    const network = Object.assign(new MemoryNetwork(), {
-      join: shared.join.bind(shared),
-      leave: shared.leave.bind(shared),
-      find: (at: string) => (this.isolated.has(self) || this.isolated.has(at) ? undefined : shared.find(at)),
+  #reachableFrom(self: string, network: MemoryNetwork): MemoryNetwork {
+    return Object.assign(new MemoryNetwork(), {
+      join: network.join.bind(network),
+      leave: network.leave.bind(network),
+      find: (at: string) => (this.isolated.has(self) || this.isolated.has(at) ? undefined : network.find(at)),
     });
-    const options = this.ids.includes(self) ? { self, cluster: colocated(this.ids) } : { self, join: this.ids };
-    const backend = await startStoreOn({ protocol }, options, memoryTransport(network), memoryStorage());
-    const server = new RedisServer(backend, { ...DEFAULT_SETTINGS, ...this.settingsOf(self) });
-    this.#nodes.set(self, { backend, server, port: await server.listen({ host: '127.0.0.1', port: 0 }) });
   }
 }
