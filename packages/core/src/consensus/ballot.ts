@@ -68,15 +68,13 @@ export const formatBallot = (at: Step): string => {
   return `${era === 0 ? '' : `${era}:`}${round - beginOf(era)}.${node}${step === 0 ? '' : step}`;
 };
 
-/** Recent results of `ballotName`, which every vote needs, by the lowest bits of the round. */
-const recentlyNamed = Array.from({ length: 8 }, () => ({ round: 0, node: '', name: '0.' }));
+/** The last result of `ballotName`, which every vote needs. */
+let lastNamed = { round: 0, node: '', name: '0.' };
 
 /** Returns the string form of a ballot, as stored in the entries first proposed at it (`Entry.firstBallot`). */
 export const ballotName = ({ round, node }: Ballot): string => {
-  const index = round & (recentlyNamed.length - 1);
-  let named = recentlyNamed[index];
-  if (named?.round !== round || named.node !== node) recentlyNamed[index] = named = { round, node, name: `${round}.${node}` };
-  return named.name;
+  if (lastNamed.round !== round || lastNamed.node !== node) lastNamed = { round, node, name: `${round}.${node}` };
+  return lastNamed.name;
 };
 
 /** Parses a string from `ballotName`. */

@@ -41,7 +41,7 @@ export const lastEpochOf = ({ first, nonces }: DataEpochs): DataEpoch => {
 /** Appends a new epoch, evicting the oldest if the list is full. */
 export const appendEpoch = ({ first, nonces }: DataEpochs, nonce: number): DataEpochs => {
   const dropped = Math.max(0, nonces.length + 1 - MAX_EPOCHS);
-  return { first: first + dropped, nonces: (dropped > 0 ? nonces.slice(dropped) : nonces).concat(nonce) };
+  return { first: first + dropped, nonces: nonces.slice(dropped).concat(nonce) };
 };
 
 /**
