@@ -5,7 +5,7 @@ import { threeNodes } from '../operator/nodes.js';
 import { ProcessCluster } from '../support/process-cluster.js';
 import { built } from '../support/program.js';
 import { SLOW_POLL, startBrowser, visit } from './page.js';
-import { expectToFitEverySize, PHONE } from './sizes.js';
+import { expectToFit, PHONE, resize, SIZES } from './sizes.js';
 
 let browser: Browser;
 beforeAll(async () => {
@@ -103,23 +103,29 @@ test.each([
   await expect.poll(() => showing('this browser already shows it in five other tabs'), SLOW_POLL).toBe(2);
 });
 
-test('the user rewinds to a healthy state and returns to the present, and the page fits every screen', async () => {
+test('on every screen, the user rewinds to a healthy state and returns to the present, and the page fits', async () => {
   const { url, node: of, leader } = await threeNodes();
   const served = ['a', 'b', 'c'].find((id) => id !== leader()) as string;
   const other = ['a', 'b', 'c'].find((id) => id !== leader() && id !== served) as string;
-  const { page, problems } = await open(url(served), { viewport: PHONE });
+  const between = [served, other].sort().join(' and ');
+  const { page, problems } = await open(url(served));
   await page.getByText('The cluster is healthy').waitFor();
   await of(other).stop();
   await node(page, other, /✗ no response/).waitFor();
-  await page.locator('.time input').press('Home');
-  await page.getByText(/^state .+ ago$/).waitFor();
-  await page.getByText('The cluster is healthy').waitFor();
-  await page.getByRole('button', { name: 'to the end' }).click();
-  await node(page, other, /✗ no response/).waitFor();
-  await page.getByText('● live').waitFor();
-  const between = [served, other].sort().join(' and ');
-  await page.getByRole('button', { name: `link between ${between}` }).press('Enter');
-  await page.getByRole('region', { name: `between ${between}` }).waitFor();
-  await expectToFitEverySize(page);
+  for (const [, viewport] of SIZES) {
+    await resize(page, viewport);
+    await page.locator('.time input').press('Home');
+    await page.getByText(/^state .+ ago$/).waitFor();
+    await page.getByText('The cluster is healthy').waitFor();
+    await page.getByRole('button', { name: 'to the end' }).click();
+    await node(page, other, /✗ no response/).waitFor();
+    await page.getByText('● live').waitFor();
+    await page.getByRole('button', { name: `link between ${between}` }).press('Enter');
+    const details = page.getByRole('region', { name: `between ${between}` });
+    await details.waitFor();
+    await expectToFit(page);
+    await details.getByRole('button', { name: 'close' }).click();
+    await details.waitFor({ state: 'detached' });
+  }
   expect(problems).toEqual([]);
 });

@@ -11,7 +11,7 @@ import { afterAll, expect, test } from 'vitest';
 import { called } from '../operator/command.js';
 import { threeNodes } from '../operator/nodes.js';
 import { playground } from './page.js';
-import { expectToFitEverySize, PHONE } from './sizes.js';
+import { expectToFit, SIZES } from './sizes.js';
 
 const open = playground();
 const directory = mkdtempSync(join(tmpdir(), 'synod-recording-'));
@@ -98,8 +98,8 @@ test('dropping the recording of a failed simulation on the page shows the violat
   expect(problems).toEqual([]);
 });
 
-test('a recording can be viewed with only the keyboard, respects reduced motion, and fits every screen', async () => {
-  const { page, problems } = await open('#recording', { viewport: PHONE, reducedMotion: 'reduce' });
+test.each(SIZES)('on %s a recording can be viewed with only the keyboard, respects reduced motion, and fits', async (_, viewport) => {
+  const { page, problems } = await open('#recording', { viewport, reducedMotion: 'reduce' });
   await page.getByText('Drop a recording on this page').waitFor();
   await drop(page, 'playground.json.gz', recorded());
   const node = page.getByRole('button', { name: /^node a:/ });
@@ -117,7 +117,7 @@ test('a recording can be viewed with only the keyboard, respects reduced motion,
   expect(Number(after)).toBeGreaterThan(Number(before));
   await page.evaluate(() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done))));
   expect(await time()).toBe(after);
-  await expectToFitEverySize(page);
+  await expectToFit(page);
   expect(problems).toEqual([]);
 });
 

@@ -38,13 +38,37 @@ test('the user enters regions, sees their write latencies, stops the comparison,
   expect([...problems, ...other.problems]).toEqual([]);
 });
 
+test.each([
+  ['five around the world', 8, 'write quorum of 2'],
+  ['three zones of one region', 6, 'Speculative Paxos'],
+])('the example "%s" has %i results, one of them for "%s"', async (example, count, protocol) => {
+  const { page, problems } = await open('regions.html');
+  await page.getByLabel('example').selectOption(example);
+  const results = page.getByRole('list', { name: 'average write latency' }).getByRole('listitem');
+  await expect.poll(() => results.count(), SLOW_POLL).toBe(count);
+  expect(await results.filter({ hasText: protocol }).count()).toBe(1);
+  expect(problems).toEqual([]);
+});
+
 test('the back button undoes the last edit, and the title links to the home page', async () => {
   const { page, problems } = await open('');
   await page.getByRole('link', { name: 'which protocol suits your regions' }).click();
   await page.getByLabel('example').selectOption('three zones of one region');
-  // The previous example lacks this example's fastest protocol, so the page would throw if it showed these results there.
-  await expect.poll(() => page.getByRole('listitem').filter({ hasText: 'Speculative Paxos' }).count(), SLOW_POLL).toBe(1);
+  await page
+    .getByRole('row', { name: /leader in zone/ })
+    .first()
+    .waitFor();
+  // These results must not appear under the names of the previous example, even for one frame.
+  const shown = await page.evaluateHandle(() => {
+    const counts: number[] = [];
+    new MutationObserver(() => {
+      if (document.querySelector('[aria-label="remove Dublin"]') !== null) counts.push(document.querySelectorAll('.bars li').length);
+    }).observe(document.body, { subtree: true, childList: true, attributes: true });
+    return counts;
+  });
   await page.goBack();
+  await page.getByRole('button', { name: 'remove Dublin' }).waitFor();
+  expect(await shown.evaluate(([first]) => first)).toBe(0);
   await page.getByRole('button', { name: 'remove Dublin' }).click();
   await page.getByRole('button', { name: 'remove Dublin' }).waitFor({ state: 'detached' });
   await page.goBack();

@@ -1,7 +1,7 @@
 import type { Page } from 'playwright-core';
 import { describe, expect, test } from 'vitest';
 import { playground } from './page.js';
-import { expectToFit, PHONE, SIZES } from './sizes.js';
+import { expectToFit, SIZES } from './sizes.js';
 
 const open = playground();
 
@@ -46,37 +46,37 @@ const labelDistances = (page: Page): Promise<readonly number[]> =>
     }),
   );
 
-test('the back button returns to the previous lesson, also from a custom simulation, and the title links to the start page', async () => {
-  const { page, problems } = await open('#decision', { viewport: PHONE });
-  await page.getByText('1/5').waitFor();
-  await page.getByLabel('lesson').selectOption('promise');
-  await page.getByText('1/4').waitFor();
-  await page.goBack();
-  await page.getByText('1/5').waitFor();
-  await node(page, 'b').click();
-  await page.getByRole('button', { name: 'crash' }).click();
-  await page.getByText('You changed the scenario: node b crashes.').waitFor();
-  await page.goBack();
-  await page.getByText('1/5').waitFor();
-  await page.evaluate(() => location.assign('#highest'));
-  await page.getByText('1/6').waitFor();
-  await page.getByRole('link', { name: 'Synod playground' }).click();
-  await page.getByRole('heading', { name: 'Make these machines disagree.' }).waitFor();
-  await page.goBack();
-  await page.getByText('1/6').waitFor();
-  expect(problems).toEqual([]);
-});
-
-test('with reduced motion, arrows stay long enough to be read', async () => {
-  const { page } = await open('#decision', { viewport: PHONE, reducedMotion: 'reduce' });
-  await page.getByText('1/5').waitFor();
-  await page.getByRole('button', { name: 'continue' }).click();
-  await page.getByText('2/5').waitFor();
-  const [[ms]] = await Promise.all([arrowDurations(page, 1), page.getByRole('button', { name: 'continue' }).click()]);
-  expect(ms).toBeGreaterThan(1500);
-});
-
 describe.each(SIZES)('on %s', (_, viewport) => {
+  test('the back button returns to the previous lesson, also from a custom simulation, and the title links to the start page', async () => {
+    const { page, problems } = await open('#decision', { viewport });
+    await page.getByText('1/5').waitFor();
+    await page.getByLabel('lesson').selectOption('promise');
+    await page.getByText('1/4').waitFor();
+    await page.goBack();
+    await page.getByText('1/5').waitFor();
+    await node(page, 'b').click();
+    await page.getByRole('button', { name: 'crash' }).click();
+    await page.getByText('You changed the scenario: node b crashes.').waitFor();
+    await page.goBack();
+    await page.getByText('1/5').waitFor();
+    await page.evaluate(() => location.assign('#highest'));
+    await page.getByText('1/6').waitFor();
+    await page.getByRole('link', { name: 'Synod playground' }).click();
+    await page.getByRole('heading', { name: 'Make these machines disagree.' }).waitFor();
+    await page.goBack();
+    await page.getByText('1/6').waitFor();
+    expect(problems).toEqual([]);
+  });
+
+  test('with reduced motion, arrows stay long enough to be read', async () => {
+    const { page } = await open('#decision', { viewport, reducedMotion: 'reduce' });
+    await page.getByText('1/5').waitFor();
+    await page.getByRole('button', { name: 'continue' }).click();
+    await page.getByText('2/5').waitFor();
+    const [[ms]] = await Promise.all([arrowDurations(page, 1), page.getByRole('button', { name: 'continue' }).click()]);
+    expect(ms).toBeGreaterThan(1500);
+  });
+
   test('a popover opened by keyboard takes the focus, and Escape closes it and restores the focus', async () => {
     const { page, problems } = await open('#decision', { viewport });
     await page.getByText('1/5').waitFor();

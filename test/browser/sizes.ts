@@ -26,11 +26,3 @@ export const resize = async (page: Page, viewport: { readonly width: number; rea
   await page.setViewportSize(viewport);
   await page.evaluate(() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done))));
 };
-
-/** Runs `expectToFit` at each of `SIZES`. */
-export const expectToFitEverySize = async (page: Page): Promise<void> => {
-  for (const [, viewport] of SIZES) {
-    await resize(page, viewport);
-    await expectToFit(page);
-  }
-};
