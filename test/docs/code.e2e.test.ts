@@ -155,13 +155,13 @@ describe('commands on the pages', () => {
     async ({ line }) => {
       const [program, ...args] = parsed(line);
       expect(['node', 'vitest', 'tsc', 'npm']).toContain(program);
-      // The others run this test suite or build the packages.
-      if (program !== 'node') return;
       const [file = '', ...options] = args.slice(args.findIndex((word) => word.endsWith('.js')));
-      // The tests in `test/examples` run the examples. A program without options needs no process either.
+      // These run this test suite or build the packages.
+      if (program !== 'node' || file === 'scripts/build.js') return;
+      // Most examples ignore `--help`, and would run to their end. The tests in `test/examples` run them.
       if (file === 'scripts/example.js' && options.length === 1)
-        expect(existsSync(join(ROOT, `examples/${options[0]}/dist/main.js`))).toBe(true);
-      else if (options.length === 0) expect(existsSync(join(ROOT, file))).toBe(true);
+        expect((await usageOf([file])).stdout.split(/[\s,]+/)).toContain(options[0]);
+      else if (file.startsWith('examples/') && options.length === 0) expect(existsSync(join(ROOT, file))).toBe(true);
       else {
         const bundled = args.map((word) =>
           word.replace(/^packages\/redis-store\/dist\//, BUNDLED).replace(/^test\/bench\/dist\//, `${BUNDLED}bench/`),
