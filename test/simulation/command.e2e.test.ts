@@ -8,6 +8,7 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { MUTANTS } from '../simulator/src/mutants/index.js';
 import { PROTOCOLS } from '../simulator/src/protocols.js';
 import { Simulations } from '../simulator/src/simulations.js';
+import { byTier } from '../support/tier.js';
 
 const program = (name: string): string => fileURLToPath(new URL(`../simulator/dist/${name}.js`, import.meta.url));
 const directory = mkdtempSync(join(tmpdir(), 'synod-simulate-'));
@@ -27,14 +28,16 @@ const run = (name: string, args: readonly string[]) => {
 const protocols = ['multi-paxos', 'multi-paxos-apart', 'multi-paxos-store'];
 
 describe('npm run simulate', () => {
-  const twoHistoriesFrom = (seed: string) =>
-    simulate('--nodes', '1,3', '--runs', '2', '--seed', seed, '--duration', '1', '--clients', '2', '--json');
-  const { status, last } = twoHistoriesFrom('11');
+  const sizes = byTier([1, 3], [1, 2, 3, 4, 5, 7]);
+  const load = byTier(['--duration', '1', '--clients', '2'], ['--duration', '3']);
+  const historiesFrom = (seed: string) =>
+    simulate('--nodes', sizes.join(), '--runs', String(sizes.length), '--seed', seed, ...load, '--json');
+  const { status, last } = historiesFrom('11');
 
   test('passes on several cluster sizes, exits with 0, and prints the totals as its last line', () => {
     expect(status).toBe(0);
     expect(JSON.parse(last)).toMatchObject({
-      runs: 2,
+      runs: sizes.length,
       violations: 0,
       undecided: 0,
       events: expect.any(Number),
@@ -47,8 +50,8 @@ describe('npm run simulate', () => {
 
   test('produces the same histories in another process, and other histories from another seed', () => {
     const hashIn = (totals: string): string => JSON.parse(totals).hash;
-    expect(hashIn(twoHistoriesFrom('11').last)).toBe(hashIn(last));
-    expect(hashIn(twoHistoriesFrom('13').last)).not.toBe(hashIn(last));
+    expect(hashIn(historiesFrom('11').last)).toBe(hashIn(last));
+    expect(hashIn(historiesFrom('13').last)).not.toBe(hashIn(last));
   });
 
   test('lists protocols, invariants, faults and mutants', () => {
@@ -122,10 +125,7 @@ describe('a violation', () => {
         'vote-not-persisted',
         '--seed',
         '2',
-        '--duration',
-        '1',
-        '--clients',
-        '1',
+        ...byTier(['--duration', '1', '--clients', '1'], ['--duration', '2']),
         '--faults',
         'process',
         '--out',

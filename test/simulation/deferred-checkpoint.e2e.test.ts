@@ -1,5 +1,6 @@
 import { afterAll, expect, test } from 'vitest';
 import type { Mutant } from '../simulator/src/mutants/index.js';
+import type { ProfileName } from '../simulator/src/mutation/profiles.js';
 import type { Outcome } from '../simulator/src/mutation/trial.js';
 import { TrialRunner } from '../simulator/src/mutation/trial-runner.js';
 import { seeds } from '../support/tier.js';
@@ -23,9 +24,11 @@ const OMIT_VOTES: Mutant = {
   breaks: 'a deferred checkpoint holds the votes of its acceptor',
 };
 
-const scenarios = seeds(10).flatMap((seed) =>
-  (['busy-restarts', 'all-faults'] as const).map((profile) => ({ protocol: 'multi-paxos', nodes: 3, seed, profile })),
-);
+const scenarioOf = (seed: number, profile: ProfileName) => ({ protocol: 'multi-paxos', nodes: 3, seed, profile });
+const scenarios = [
+  ...seeds(10).flatMap((seed) => [scenarioOf(seed, 'busy-restarts'), scenarioOf(seed, 'all-faults')]),
+  ...seeds(0, 20).map((seed) => scenarioOf(seed, 'standard')),
+];
 const runner = new TrialRunner([ALWAYS_DEFER, OMIT_VOTES]);
 
 afterAll(() => runner.close());
