@@ -63,6 +63,8 @@ interface Incarnation {
   readonly node: Node;
   readonly scheduler: ChildScheduler;
   readonly subscriptions: Subscription;
+  /** Follows the node's state, because building its status at every poll would cost more than the simulation. */
+  state: 'starting' | 'running' | 'ended';
 }
 
 /** A summary of a replica's state: the number of commands executed, and a digest. */
@@ -133,9 +135,9 @@ export class Host {
     return this.#handled + (this.node?.status().handled ?? 0);
   }
 
-  /** True if the node has completed its startup. */
+  /** True if the node has completed its startup, and has not stopped. */
   get running(): boolean {
-    return this.node?.status().state === 'running';
+    return this.#incarnation?.state === 'running';
   }
 
   /** How far the node has executed its group's log. Undefined if it has no role that executes the log. */
@@ -186,7 +188,8 @@ export class Host {
       observer: this.#observer(scheduler),
     });
     const subscriptions = new Subscription();
-    this.#incarnation = { node, scheduler, subscriptions };
+    const current: Incarnation = { node, scheduler, subscriptions, state: 'starting' };
+    this.#incarnation = current;
     const fail = (error: unknown): void => this.#fail(scheduler, errorFrom(error));
     subscriptions.add(
       node.trace$.subscribe((event) => {
@@ -195,8 +198,14 @@ export class Host {
         observers.traced(id, event);
       }),
     );
-    subscriptions.add(node.failure$.subscribe(fail));
-    subscriptions.add(node.start$().subscribe({ error: fail }));
+    const ended = (): void => {
+      current.state = 'ended';
+    };
+    const started = (): void => {
+      if (current.state === 'starting') current.state = 'running';
+    };
+    subscriptions.add(node.failure$.subscribe({ next: fail, complete: ended }));
+    subscriptions.add(node.start$().subscribe({ error: fail, complete: started }));
   }
 
   /** Crashes the node immediately. */

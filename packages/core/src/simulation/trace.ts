@@ -79,7 +79,8 @@ export class Trace {
    * only if `sink` is set.
    */
   emitUnhashed(event: string, node: string, detail?: object): void {
-    this.sink?.({ ...detail, at: this.scheduler.micros / 1000, node, event });
+    // `Object.assign` is several times faster than spreading an object with fractional numbers, such as times.
+    this.sink?.(Object.assign({}, detail, { at: this.scheduler.micros / 1000, node, event }));
   }
 
   /** Passes a node's trace event about a message or storage record to the `sink` listener, if there is one. The event is not hashed. */

@@ -254,10 +254,18 @@ export class World {
   agrees(nodes: readonly string[] = this.options.nodes): boolean {
     const hosts = nodes.map((id) => this.host(id));
     if (!hosts.every(({ running }) => running)) return false;
-    const [first, ...others] = hosts.filter(({ applied }) => applied !== undefined);
+    const replicas: Host[] = [];
+    let position: number | undefined;
+    for (const host of hosts) {
+      const { applied } = host;
+      if (applied === undefined) continue;
+      position ??= applied;
+      if (applied !== position) return false;
+      replicas.push(host);
+    }
+    const [first, ...others] = replicas;
     // Without a log there is nothing to compare.
     if (first === undefined) return true;
-    if (others.some(({ applied }) => applied !== first.applied)) return false;
     const digest = first.stateDigest();
     return others.every((other) => other.stateDigest() === digest);
   }
