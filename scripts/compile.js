@@ -5,6 +5,7 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
+import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
 import { buildVersion, withVersion } from './build-version.js';
 import { root } from './packages.js';
@@ -48,6 +49,9 @@ const stampVersion = (module) => {
   utimesSync(module, atime, mtime);
 };
 
+/** The compiler's default is four type checkers per project, on any machine. Each repeats part of the work of the others. */
+const CHECKERS = ['--checkers', String(Math.min(4, availableParallelism()))];
+
 const isPackage = (folder) => folder.startsWith('packages/');
 
 /**
@@ -64,7 +68,7 @@ export const compile = (folders, flags = []) => {
     for (const name of ['dist', 'tsconfig.tsbuildinfo']) rmSync(join(project, name), { recursive: true, force: true });
   }
   const tsc = join(dirname(createRequire(import.meta.url).resolve('typescript/package.json')), 'bin/tsc');
-  const { status } = spawnSync(process.execPath, [tsc, '-b', ...flags, ...folders], { cwd: root, stdio: 'inherit' });
+  const { status } = spawnSync(process.execPath, [tsc, '-b', ...CHECKERS, ...flags, ...folders], { cwd: root, stdio: 'inherit' });
   const version = join(root, 'packages/core/dist/version.js');
   if (status === 0 && existsSync(version)) stampVersion(version);
   return status ?? 1;
