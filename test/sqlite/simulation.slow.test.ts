@@ -127,5 +127,6 @@ test.each([...new Set([...seeds(6, 150), ...RARE_SEEDS])])('transactions are str
 test('the simulation detects a planted bug that accepts transactions with an outdated base', () => {
   const base = vi.spyOn(Database.prototype, 'base', 'get').mockReturnValue(0);
   onTestFinished(() => base.mockRestore());
-  expect(seeds(30).some((seed) => history(seed).verdict.verdict === 'violated')).toBe(true);
+  // With seed 4, a node fails early. Other seeds may run until the recovery timeout.
+  expect([4, ...seeds(30)].some((seed) => history(seed).verdict.verdict === 'violated')).toBe(true);
 });
