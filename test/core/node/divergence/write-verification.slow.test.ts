@@ -194,10 +194,14 @@ describe('verification keeps the group available', () => {
 const DISPUTED_COPY_SEEDS = [90, 164];
 /** A seed at which a node stops while its state is disputed and retries keep extending the log. */
 const DISPUTED_STOP_SEED = 88;
-/** A seed at which the tie-break needs an unverified copy to be compared with learners that cannot reach its first position. */
-const INCOMPARABLE_COPY_SEED = 986;
+/** Seeds at which a majority lags behind an unverified copy, and the entries between them exist only as votes. */
+const STRANDED_MAJORITY_SEEDS = [748, 986];
+/** A seed at which a learner with acknowledged writes asks for the snapshot of one that has not been contradicted yet. */
+const UNCONTRADICTED_DONOR_SEED = 620;
 
-test.each([...new Set([...DISPUTED_COPY_SEEDS, DISPUTED_STOP_SEED, INCOMPARABLE_COPY_SEED, ...seeds(40, 1000)])])(
+const REGRESSION_SEEDS = [...DISPUTED_COPY_SEEDS, DISPUTED_STOP_SEED, ...STRANDED_MAJORITY_SEEDS, UNCONTRADICTED_DONOR_SEED];
+
+test.each([...new Set([...REGRESSION_SEEDS, ...seeds(40, 1000)])])(
   'a rolling deployment of a changed program, with outages, loses no acknowledged write: seed %i',
   (seed) => {
     const random = new SeededRandom(seed);

@@ -68,6 +68,8 @@ export class LeaderState {
   readonly #leadershipTransfer: LeadershipTransfer;
   /** The highest commit index that this node knows. Not updated while it leads. */
   #commit = 0;
+  /** The first slot of this node's last phase 1. */
+  #phase1From = 0;
   /** The ballots and times in office that other leaders have reported. */
   readonly #proposalDeadlines: ProposalDeadlines;
   /** The last leader that was announced to the proposers, used to count leader changes. */
@@ -290,7 +292,7 @@ export class LeaderState {
     const { roster, learners } = this.known;
     const ballot = following && this.ballots.allocate(era);
     if (!ballot) return;
-    const from = learners.executed;
+    const from = (this.#phase1From = Math.min(learners.executed, learners.strandedAt));
     if (context.tracing) effects.trace({ event: 'stand', ballot, from } satisfies ConsensusEvent);
     context.meter?.count('ballots');
     const phase1 = new Phase1(context, effects, roster, options, ballot, from, this.#strategies.picks);
@@ -435,6 +437,13 @@ export class LeaderState {
     if (!this.known.learners.requestLocalState()) this.resumeCampaign();
     // Keep the waiting requests, because their proposers stay with this leader and would not resend them soon.
     for (const request of waiting) this.forwarding.request(request);
+  }
+
+  /** Campaigns again if a stranded learner needs slots that the last phase 1 did not cover, so that they are proposed again. */
+  onSnapshotRefused(node: string, next: number): void {
+    const { learners } = this.known;
+    learners.onSnapshotRefused(node, next);
+    if (learners.strandedAt < this.#phase1From) this.campaignAgain(`${node} needs entries that were chosen before this ballot`);
   }
 
   /** Starts phase 1 if the campaign was waiting for the local learner's state, which is now known. */

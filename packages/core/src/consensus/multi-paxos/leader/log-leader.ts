@@ -31,6 +31,7 @@ import type {
   ReadIndexRequest,
   ReplicaAwaited,
   Request,
+  SnapshotRefused,
   SwitchFormat,
   ThrottleRequest,
   TickRequest,
@@ -245,6 +246,10 @@ export class LogLeader {
     this.#state.recordCommit(state.next);
     this.#activeLeader?.ticks.setDeadline(state.deadline);
     this.#state.resumeCampaign();
+  }
+
+  snapshotRefused({ node, next }: SnapshotRefused): void {
+    this.#state.onSnapshotRefused(node, next);
   }
 
   commitTimer(): void {

@@ -24,7 +24,7 @@ const verifying = ({ learners = IDS, acceptors = learners, isCopy = false }: Set
   const replica = { next: 0, repair: {}, verification };
   const health = new ReplicaHealth(replica);
   const reported = vi.spyOn(health, 'report');
-  const [clock, warn, sent] = [{ now: 0 }, vi.fn(), vi.fn()];
+  const [clock, warn] = [{ now: 0 }, vi.fn()];
   const shared = {
     self: 'a',
     peers: learners.slice(1),
@@ -32,7 +32,7 @@ const verifying = ({ learners = IDS, acceptors = learners, isCopy = false }: Set
     roster: { learners, acceptors, quorum: { isPhase2: () => false }, membership: { settled: { era: 0 }, newest: { era: 0 } } },
     context: { now: () => clock.now, recovered: {}, logger: { warn } },
     effects: { setAside: ignore, startTimer: ignore },
-    sendToLearners: sent,
+    sendToLearners: ignore,
   } as unknown as HealthContext;
   const exchange = { request: { kind: 'checksumRequest' } as const, cannotVerify: false };
   const verifier = new WriteVerifier(shared, verification, { isUnsaved: () => false, describe: () => '', flushDigests: ignore, exchange });
@@ -54,7 +54,7 @@ const verifying = ({ learners = IDS, acceptors = learners, isCopy = false }: Set
     verifier.update();
     return reported.mock.calls.flatMap(([evidence]) => (evidence.kind === 'confirmed' ? (evidence.donors ?? []) : []));
   };
-  return { verifier, health, exchange, clock, warn, sent, donorsAfter };
+  return { verifier, health, exchange, clock, warn, donorsAfter };
 };
 
 const report = (checksum: number, verifiedEnd: number, standing: ChecksumReport['standing'] = 'verifiable'): ChecksumReport => ({
@@ -114,31 +114,22 @@ describe('a snapshot that three of five learners contradict', () => {
   });
 });
 
-describe('an unverified copy', () => {
-  const learners = [...IDS, 'd', 'e'];
-  const history = [3, 4, 5, 6].map((next) => ({ next, checksum: OWN }));
+test.each([0, END])(
+  'a replica that has verified up to %i serves no snapshot to a learner that has recorded later writes',
+  (verifiedEnd) => {
+    const { verifier } = verifying({ learners: [...IDS, 'd', 'e'] });
+    verifier.log.verified(verifiedEnd);
+    verifier.start();
+    verifier.onReport({ ...report(OTHER, 0), recorded: { next: 20, checksum: OTHER } }, 'b');
+    verifier.onReport({ ...report(OWN, 0), recorded: undefined }, 'c');
+    expect(['b', 'c'].map((node) => verifier.maySendSnapshotTo(node))).toEqual([false, true]);
+  },
+);
 
-  test.each([
-    [OWN, true],
-    [OTHER, false],
-  ])('is compared with learners behind it by the history of its donor, and stays unverified: checksum %i', (checksum, isServed) => {
-    const { verifier } = verifying({ learners, isCopy: true });
-    for (const node of ['c', 'd', 'e']) verifier.onReport({ ...report(checksum, 0), recorded: { next: 4, checksum } }, node);
-    expect(verifier.maySendSnapshotTo('c')).toBe(false);
-    verifier.onReport({ ...report(OWN, 0), changes: history }, 'b');
-    verifier.update();
-    expect([verifier.maySendSnapshotTo('c'), verifier.log.verifiedEnd]).toEqual([isServed, 0]);
-  });
-
-  test('receives the history of a learner that it asks for a report', () => {
-    const { verifier, sent } = verifying();
-    const historyFor = (requester: ChecksumReport): number => {
-      verifier.onReport(requester, 'b');
-      verifier.onReportRequest({ group: 'g', role: 'learner', node: 'b' });
-      return sent.mock.lastCall?.[0].changes.length;
-    };
-    expect([report(OWN, 2), report(OWN, 0)].map(historyFor)).toEqual([0, END]);
-  });
+test('an unverified copy is not served to a majority that it cannot be compared with', () => {
+  const { verifier } = verifying({ learners: [...IDS, 'd', 'e'], isCopy: true });
+  for (const node of ['b', 'c', 'd']) verifier.onReport({ ...report(OWN, 0), recorded: { next: 4, checksum: OWN } }, node);
+  expect(verifier.maySendSnapshotTo('b')).toBe(false);
 });
 
 test.each([

@@ -32,8 +32,6 @@ export const addChanges = (series: DigestSeries<number>, changes: readonly Check
 export class ChecksumLog extends DigestSeries<number> {
   /** The position after the last one in a record. 0 if the stored checksums are absent or obsolete, so the next record must be complete. */
   #writtenEnd = 0;
-  /** The checksums below this position were adopted from another learner. They are only compared, never recorded or verified. */
-  adoptedEnd = 0;
 
   /**
    * `verifiedEnd` is the highest position at which a quorum has recorded this replica's checksum. Pass the position of the recovered
@@ -57,17 +55,6 @@ export class ChecksumLog extends DigestSeries<number> {
     return this.entries(from, end).map(([next, checksum]) => ({ next, checksum }));
   }
 
-  /** Adopts the earlier checksums of another learner's `history`, if it shares one with this log. Each checksum covers all earlier writes. */
-  adopt(history: readonly ChecksumAt[], end: number): void {
-    const theirs = new DigestSeries<number>();
-    addChanges(theirs, history, end);
-    for (const [position, checksum] of theirs.entries(this.end - MAX_CHECKSUMS, this.lastAgreement(theirs, 0))) {
-      if (this.at(position) !== undefined) return;
-      this.set(position, checksum);
-      this.adoptedEnd = Math.max(this.adoptedEnd, position + 1);
-    }
-  }
-
   verified(end: number): void {
     this.verifiedEnd = end;
     // Keep the last recorded checksum and the later ones. The other learners may have verified those without this one.
@@ -76,7 +63,7 @@ export class ChecksumLog extends DigestSeries<number> {
 
   /** Returns a record of the checksums that no earlier record holds. */
   takeRecord(): Uint8Array {
-    const hasGap = this.#writtenEnd <= this.adoptedEnd || this.at(this.#writtenEnd - 1) === undefined;
+    const hasGap = this.at(this.#writtenEnd - 1) === undefined;
     return this.#recordOf(hasGap ? 0 : this.#writtenEnd, (this.#writtenEnd = this.end));
   }
 
@@ -87,8 +74,7 @@ export class ChecksumLog extends DigestSeries<number> {
 
   #recordOf(from: number, until: number): Uint8Array {
     const end = Math.max(0, until - 1);
-    const changes = this.changes(Math.max(from, this.adoptedEnd), until);
-    const record = { isComplete: from === 0, changes, end, verifiedEnd: Math.min(this.verifiedEnd, end) };
+    const record = { isComplete: from === 0, changes: this.changes(from, until), end, verifiedEnd: Math.min(this.verifiedEnd, end) };
     return recordOf(CHECKSUM_RECORD_TAG, recordField, record);
   }
 }

@@ -83,7 +83,7 @@ export class WriteVerifier {
     this.#reportVerified();
     if (this.shared.replica.next > 0) this.executed();
     this.shared.sendToLearners(this.host.exchange.request);
-    this.shared.sendToLearners(this.#report());
+    this.shared.sendToLearners(this.#report);
   }
 
   /** Drops all checksums, because this replica's belong to an obsolete state. */
@@ -95,7 +95,7 @@ export class WriteVerifier {
     this.#standing = standing;
     this.#waitingSince = undefined;
     this.#reportVerified();
-    this.shared.sendToLearners(this.#report());
+    this.shared.sendToLearners(this.#report);
   }
 
   /** Adds the checksum at the replica's position, and starts over if a replay contradicts the recorded one. Call after each slot. */
@@ -112,23 +112,20 @@ export class WriteVerifier {
     this.#reports.set(node, report);
     if (recorded === undefined) series.dropFrom(0);
     else addChanges(series, [...changes, recorded], recorded.next);
-    if (recorded !== undefined && changes.length > 0 && this.#isUnverifiedCopy) this.log.adopt([...changes, recorded], recorded.next);
   }
 
   onReportRequest(requester: Address): void {
     this.#isRequested = true;
-    const { recorded, verifiedChecksum } = this.#reports.get(requester.node) ?? {};
-    const mayBeCopy = recorded !== undefined && verifiedChecksum === undefined;
     // Slots without writes advance the position unreported. The other learners need it too: a diverged requester is repaired only once they
     // have verified the position at which it differs.
-    this.shared.sendToLearners(this.#report(mayBeCopy), [...new Set([...this.shared.peers, requester.node])]);
+    this.shared.sendToLearners(this.#report, [...new Set([...this.shared.peers, requester.node])]);
   }
 
   /** Called when the record that `update` wrote is durable. */
   onDurable(end: number): void {
     if (this.#syncing?.next !== end) return;
     [this.#recorded, this.#syncing] = [this.#syncing, undefined];
-    this.shared.sendToLearners(this.#report());
+    this.shared.sendToLearners(this.#report);
   }
 
   /** Timer handler: asks the peers for their reports again, in case one was lost. */
@@ -164,7 +161,7 @@ export class WriteVerifier {
     const agreedEnd = ends.sort((a, b) => b - a)[quorum - 1] ?? 0;
     const overruling = this.host.exchange.cannotVerify ? [] : this.#overrulingPeers(agreedEnd);
     if (overruling.length > 0) return this.#repairFrom(overruling, false);
-    if (agreedEnd > this.log.verifiedEnd && agreedEnd >= this.log.adoptedEnd) this.#advanceVerifiedEnd(agreedEnd);
+    if (agreedEnd > this.log.verifiedEnd) this.#advanceVerifiedEnd(agreedEnd);
     const differing = peers.filter(({ differsAt }) => differsAt !== undefined);
     if (differing.length > ends.length - quorum || differing.some(({ standing }) => standing === 'waived')) this.#breakTie(peers);
     else this.#announceStanding('verifiable');
@@ -184,7 +181,7 @@ export class WriteVerifier {
     if (last.checksum === checksum && this.machine.end() <= next) {
       // The slots since the last record ran no application code, and wrote nothing.
       this.#recorded = last;
-      if (isRequired) this.shared.sendToLearners(this.#report());
+      if (isRequired) this.shared.sendToLearners(this.#report);
     } else if (isRequired || this.#isRequested) {
       [this.#syncing, this.#isRequested] = [last, false];
       this.host.flushDigests();
@@ -242,7 +239,7 @@ export class WriteVerifier {
   #announceStanding(standing: Standing): void {
     if (standing === this.#standing) return;
     this.#standing = standing;
-    this.shared.sendToLearners(this.#report());
+    this.shared.sendToLearners(this.#report);
     if (standing === 'outnumbered') this.shared.sendToLearners(this.host.exchange.request);
   }
 
@@ -288,16 +285,18 @@ export class WriteVerifier {
    * is the position in its request, which is beyond its last report if later reports were lost. (rule 6)
    */
   maySendSnapshotTo(node: string, next = 0): boolean {
-    if (this.#health.isVerified(this.shared.replica.next) || this.#reports.get(node)?.standing === 'repairing') return true;
-    if (!this.#isContradicted && !this.#isUnverifiedCopy) return true;
-    const mayDiffer = ({ standing, recordedEnd, agreedEnd }: Peer) =>
-      standing === undefined || recordedEnd > Math.max(agreedEnd, this.log.verifiedEnd);
-    const { roster } = this.shared;
-    const differing = this.#peers.filter(mayDiffer).map((peer) => peer.node);
+    const { peers, replica, roster } = this.shared;
+    const requester = this.#compareWith(node);
+    const requesterEnd = Math.max(requester.recordedEnd, next);
+    if (requester.standing === 'repairing' || this.#isWaived) return true;
+    if (this.#health.isVerified(replica.next) && requesterEnd <= replica.next) return true;
+    const mayDiffer = ({ standing, recordedEnd, agreedEnd }: Peer, end = recordedEnd) =>
+      standing === undefined || end > Math.max(agreedEnd, this.log.verifiedEnd);
+    const differing = this.#peers.flatMap((peer) => (mayDiffer(peer, peer.node === node ? requesterEnd : undefined) ? [peer.node] : []));
     if (!isMajority(differing.length, roster)) return true;
-    const couldVerifyCopy = roster.learners.length - differing.length >= availableMajority(roster, differing, []);
-    const requester = this.#peers.find((peer) => peer.node === node);
-    return !couldVerifyCopy && requester !== undefined && !mayDiffer({ ...requester, recordedEnd: Math.max(requester.recordedEnd, next) });
+    if (differing.includes(node)) return false;
+    const couldVerifyCopy = !peers.includes(node) || roster.learners.length - differing.length >= availableMajority(roster, differing, []);
+    return !couldVerifyCopy || !(this.#isContradicted || this.#isUnverifiedCopy);
   }
 
   get #peers(): readonly Peer[] {
@@ -329,10 +328,10 @@ export class WriteVerifier {
     return formatSlots(from, to, to - from < MAX_DESCRIBED_SLOTS ? this.host.describe(from, to) : '');
   }
 
-  #report(hasHistory = false): ChecksumReport {
+  get #report(): ChecksumReport {
     const { verifiedEnd } = this.log;
     const [recorded, verifiedChecksum] = this.#health.isTrusted ? [this.#recorded, this.log.at(verifiedEnd)] : [];
-    const changes = hasHistory || this.#isOutnumbered ? this.log.changes(0, (recorded?.next ?? -1) + 1) : [];
+    const changes = this.#isOutnumbered ? this.log.changes(0, (recorded?.next ?? -1) + 1) : [];
     return { kind: 'checksumReport', recorded, verifiedEnd, verifiedChecksum, standing: this.#standing, changes };
   }
 
