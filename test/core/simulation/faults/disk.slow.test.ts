@@ -40,14 +40,18 @@ test('a node that fails because of a disk fault is counted and restarted; any ot
   expect(() => other.world.runFor(1)).toThrow(/NoFailure/);
 });
 
+const SNAPSHOT_SLOTS = 40;
+
 /** A cluster that has a leader and executes commands. */
 const serving = (seed: number, size = 3) => {
-  const made = cluster({ seed, size, settings: { snapshot: { slots: 40, bytes: 1 << 20 }, tail: 10 } });
+  const made = cluster({ seed, size, settings: { snapshot: { slots: SNAPSHOT_SLOTS, bytes: 1 << 20 }, tail: 10 } });
   made.world.boot();
   const workload = made.clients({ deadline: 1000 });
   made.world.runFor(2500);
   const settles = () => {
-    made.world.runFor(2500);
+    // The load continues until the nodes agree, and have had enough commands for two more snapshots.
+    const count = workload.count('done') + 2 * SNAPSHOT_SLOTS;
+    expect(made.world.runUntil(() => workload.count('done') > count && made.world.agrees(made.ids), 20_000)).toBe(true);
     workload.stop();
     const probes = made.ids.map((id) => workload.invokeOnce(id));
     expect(made.world.runUntil(() => workload.pending === 0 && made.world.agrees(made.ids), 20_000)).toBe(true);
@@ -78,6 +82,8 @@ describe('on a cluster', () => {
     expect(done()).toBeGreaterThan(before);
     end?.();
     world.heal();
+    // The leader needs this long to forget that the disk was full.
+    world.runFor(2500);
     settles();
     expect(world.failures).toEqual({});
   });
