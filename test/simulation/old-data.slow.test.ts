@@ -5,7 +5,7 @@ import { map, tap } from 'rxjs';
 import { describe, expect, test } from 'vitest';
 import { type DataEpoch, lastEpochOf } from '../../packages/core/src/consensus/enrolment/data-epochs.js';
 import type { AcceptorMessage } from '../../packages/core/src/consensus/multi-paxos/messages.js';
-import { seeds } from '../support/tier.js';
+import { byTier, seeds } from '../support/tier.js';
 import { type ClusterSetting, cluster } from './cluster.js';
 
 /** After this long, a copy can be distinguished from data that stayed in use. */
@@ -34,7 +34,7 @@ const putBack = (setting: ClusterSetting) => {
   const { disk } = world.host('b');
   world.boot();
   // A light load is enough to keep the data in use.
-  let maxThinkMs = 2000;
+  let maxThinkMs = byTier(2000, 50);
   const workload = clients({ reads: 300, deadline: 2000, think: (random) => random.between(0, maxThinkMs) });
   world.runFor(2000);
   const copy = disk.copy();
