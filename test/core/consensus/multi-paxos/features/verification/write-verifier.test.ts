@@ -24,7 +24,7 @@ const verifying = ({ learners = IDS, acceptors = learners, isCopy = false }: Set
   const replica = { next: 0, repair: {}, verification };
   const health = new ReplicaHealth(replica);
   const reported = vi.spyOn(health, 'report');
-  const [clock, warn] = [{ now: 0 }, vi.fn()];
+  const [clock, warn, abandonFetch] = [{ now: 0 }, vi.fn(), vi.fn()];
   const shared = {
     self: 'a',
     peers: learners.slice(1),
@@ -35,7 +35,13 @@ const verifying = ({ learners = IDS, acceptors = learners, isCopy = false }: Set
     sendToLearners: ignore,
   } as unknown as HealthContext;
   const exchange = { request: { kind: 'checksumRequest' } as const, cannotVerify: false };
-  const verifier = new WriteVerifier(shared, verification, { isUnsaved: () => false, describe: () => '', flushDigests: ignore, exchange });
+  const verifier = new WriteVerifier(shared, verification, {
+    isUnsaved: () => false,
+    describe: () => '',
+    flushDigests: ignore,
+    abandonFetch,
+    exchange,
+  });
   if (isCopy) {
     replica.next = END;
     health.report({ kind: 'loaded' });
@@ -54,7 +60,7 @@ const verifying = ({ learners = IDS, acceptors = learners, isCopy = false }: Set
     verifier.update();
     return reported.mock.calls.flatMap(([evidence]) => (evidence.kind === 'confirmed' ? (evidence.donors ?? []) : []));
   };
-  return { verifier, health, exchange, clock, warn, donorsAfter };
+  return { verifier, health, exchange, replica, verification, clock, warn, abandonFetch, donorsAfter };
 };
 
 const report = (checksum: number, verifiedEnd: number, standing: ChecksumReport['standing'] = 'verifiable'): ChecksumReport => ({
@@ -126,10 +132,37 @@ test.each([0, END])(
   },
 );
 
-test('an unverified copy is not served to a majority that it cannot be compared with', () => {
+test.each([
+  [OTHER, false],
+  [OWN, true],
+])('an unverified copy is served to a majority behind it only if they have its checksum: %i', (checksum, isServed) => {
   const { verifier } = verifying({ learners: [...IDS, 'd', 'e'], isCopy: true });
-  for (const node of ['b', 'c', 'd']) verifier.onReport({ ...report(OWN, 0), recorded: { next: 4, checksum: OWN } }, node);
-  expect(verifier.maySendSnapshotTo('b')).toBe(false);
+  for (const node of ['b', 'c', 'd']) verifier.onReport({ ...report(checksum, 0), recorded: { next: 4, checksum } }, node);
+  expect(verifier.maySendSnapshotTo('b', 4)).toBe(isServed);
+});
+
+test('a learner that contradicts this one gets no snapshot while the third is down, whatever that one reported last', () => {
+  const { verifier, clock } = verifying();
+  verifier.onReport(report(OTHER, 0), 'b');
+  verifier.onReport({ ...report(OWN, 0), recorded: { next: 2, checksum: OWN } }, 'c');
+  const isServedAt = (now: number): boolean => {
+    clock.now = now;
+    return verifier.maySendSnapshotTo('b');
+  };
+  expect([0, 2000].map(isServedAt)).toEqual([true, false]);
+});
+
+test.each([
+  ['ran application code', END + 1, 1],
+  ['ran none', END, 0],
+])('a snapshot transfer is abandoned only if the replica records new writes: after a slot that %s', (_, end, calls) => {
+  const { verifier, replica, verification, abandonFetch } = verifying();
+  abandonFetch.mockClear();
+  verification.end = () => end;
+  replica.next++;
+  verifier.executed();
+  verifier.update();
+  expect(abandonFetch).toHaveBeenCalledTimes(calls);
 });
 
 test.each([

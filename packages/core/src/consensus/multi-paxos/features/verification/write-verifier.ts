@@ -24,6 +24,8 @@ export interface VerifierHost {
   describe(from: number, to: number): string;
   /** Queues the replay digests for the next disk write. */
   flushDigests(): void;
+  /** Abandons the snapshot that the learner is fetching, if any. */
+  abandonFetch(): void;
   /** Supplies the message that asks for a report. Nothing can be verified while a peer `cannotVerify`. */
   readonly exchange: { readonly request: MultiPaxosMessage; readonly cannotVerify: boolean };
 }
@@ -184,17 +186,16 @@ export class WriteVerifier {
       if (isRequired) this.shared.sendToLearners(this.#report);
     } else if (isRequired || this.#isRequested) {
       [this.#syncing, this.#isRequested] = [last, false];
+      if (this.machine.end() > next) this.host.abandonFetch();
       this.host.flushDigests();
       this.shared.effects.setAside(this.log.takeRecord(), { kind: 'checksumsDurable', end: last.next });
     }
   }
 
   #quorumOf(peers: readonly Peer[]): number {
-    const { context, roster } = this.shared;
-    const down = this.shared.peers.filter((node) => (context.pulseOf?.(node)?.at ?? this.#startedAt) < context.now() - DOWN_AFTER_MS);
     const reached = Math.max(this.log.verifiedEnd, this.#health.current.loadedEnd);
     const behind = peers.flatMap(({ node, standing, recordedEnd }) => (standing !== undefined && recordedEnd < reached ? [node] : []));
-    return availableMajority(roster, down, behind);
+    return availableMajority(this.shared.roster, this.#downPeers, behind);
   }
 
   #advanceVerifiedEnd(verifiedEnd: number): void {
@@ -287,16 +288,30 @@ export class WriteVerifier {
   maySendSnapshotTo(node: string, next = 0): boolean {
     const { peers, replica, roster } = this.shared;
     const requester = this.#compareWith(node);
-    const requesterEnd = Math.max(requester.recordedEnd, next);
     if (requester.standing === 'repairing' || this.#isWaived) return true;
-    if (this.#health.isVerified(replica.next) && requesterEnd <= replica.next) return true;
-    const mayDiffer = ({ standing, recordedEnd, agreedEnd }: Peer, end = recordedEnd) =>
-      standing === undefined || end > Math.max(agreedEnd, this.log.verifiedEnd);
-    const differing = this.#peers.flatMap((peer) => (mayDiffer(peer, peer.node === node ? requesterEnd : undefined) ? [peer.node] : []));
+    if (this.#health.isVerified(replica.next) && Math.max(requester.recordedEnd, next) <= replica.next) return true;
+    // A node that is down may have sided with the requester since its last report.
+    const suspects = (requester.differsAt ?? 0) > this.log.verifiedEnd ? this.#downPeers : [];
+    const mayDiffer = (peer: Peer) => suspects.includes(peer.node) || this.#mayHaveOtherWrites(peer, peer.node === node ? next : 0);
+    const differing = this.#peers.filter(mayDiffer).map((peer) => peer.node);
     if (!isMajority(differing.length, roster)) return true;
     if (differing.includes(node)) return false;
     const couldVerifyCopy = !peers.includes(node) || roster.learners.length - differing.length >= availableMajority(roster, differing, []);
     return !couldVerifyCopy || !(this.#isContradicted || this.#isUnverifiedCopy);
+  }
+
+  /** Returns false if this replica has all writes that `peer` has recorded or has executed below `next`, or has verified others there. */
+  #mayHaveOtherWrites({ node, standing, recordedEnd, agreedEnd }: Peer, next: number): boolean {
+    if (standing === undefined) return true;
+    if (Math.max(recordedEnd, next) <= Math.max(agreedEnd, this.log.verifiedEnd)) return false;
+    // Slots without application code leave a gap in the history after a restart. An equal checksum after the gap covers the same writes.
+    const [own] = this.log.changes(recordedEnd);
+    return next > recordedEnd || own === undefined || own.checksum !== this.#reports.get(node)?.recorded?.checksum;
+  }
+
+  get #downPeers(): readonly string[] {
+    const { context, peers } = this.shared;
+    return peers.filter((node) => (context.pulseOf?.(node)?.at ?? this.#startedAt) < context.now() - DOWN_AFTER_MS);
   }
 
   get #peers(): readonly Peer[] {
