@@ -107,7 +107,7 @@ describe('the tarballs, with the current versions of their dependencies,', () =>
     const separate = (...names: readonly string[]): string[] => names.map((name) => tarballs.separate(name));
     const add = async (paths: readonly string[]): Promise<void> => {
       const missing = paths.filter((path) => !installed.has(path));
-      if (missing.length > 0) await project.on(await nodeExecutable('24')).install(...missing);
+      if (missing.length > 0) await project.on(nodeExecutable('24')).install(...missing);
       for (const path of missing) installed.add(path);
     };
 
@@ -139,7 +139,7 @@ describe('the tarballs, with the current versions of their dependencies,', () =>
 
     test.each(['20.19.0', '24'])('run on Node %s, and recover their data from disk', async (version) => {
       await add(tarballs.all);
-      const onVersion = project.on(await nodeExecutable(version));
+      const onVersion = project.on(nodeExecutable(version));
       await expect(onVersion.run('--print', 'process.version')).resolves.toMatch(new RegExp(`^v${version}`));
 
       await project.write('quickstart.mjs', await quickstart());
@@ -156,7 +156,7 @@ describe('the tarballs, with the current versions of their dependencies,', () =>
   test("run the README's program from the tarball of synod, installed on Node 20.19.0 with no other tarball beside it", async () => {
     const project = await createProject();
     await cp(tarballs.synod, join(project.folder, 'vendor/synod.tgz'));
-    await project.on(await nodeExecutable('20.19.0')).install('./vendor/synod.tgz');
+    await project.on(nodeExecutable('20.19.0')).install('./vendor/synod.tgz');
     await expectReadmeProgramToRun(project);
     const listed = await project.execute('npm', 'ls', '--all');
     for (const library of ['zeromq', 'classic-level', 'msgpackr']) expect(listed).toContain(` ${library}@`);
@@ -164,7 +164,7 @@ describe('the tarballs, with the current versions of their dependencies,', () =>
 
   test('install their Synod dependencies when only one is named, and run without install scripts', async () => {
     const project = await createProject();
-    await project.install('--ignore-scripts', tarballs.separate('transport-zmq'));
+    await project.on(nodeExecutable('24')).install('--ignore-scripts', tarballs.separate('transport-zmq'));
     await project.write(
       'main.mjs',
       "import { startNode } from '@synod/core';\nimport '@synod/transport-zmq';\nconsole.log(typeof startNode);",
@@ -189,7 +189,8 @@ describe('npm install git+URL', () => {
       await git('commit', '--quiet', '--message', 'Work tree');
     });
     project = await createProject();
-    await project.install(`git+file://${repository}`, 'rxjs@6', 'typescript@5.2', '@types/node@20');
+    // The tarballs are built on the Node that runs the tests, so this covers the build on another version.
+    await project.on(nodeExecutable('24')).install(`git+file://${repository}`, 'rxjs@6', 'typescript@5.2', '@types/node@20');
   });
 
   test("runs the README's program", () => expectReadmeProgramToRun(project));

@@ -12,7 +12,7 @@ const TESTS = fileURLToPath(new URL('..', import.meta.url));
 test.each(['22.3.0', '22', '24'])(
   'on Node %s, a node whose heap is nearly full refuses writes that grow it, and does not crash',
   async (version) => {
-    const node = await nodeExecutable(version);
+    const node = nodeExecutable(version);
     for (const megabytes of [64, 256]) {
       const args = [`--max-old-space-size=${megabytes}`, '--input-type=module', '--eval', FILLING];
       const { stdout } = await run(node, args, { cwd: TESTS });

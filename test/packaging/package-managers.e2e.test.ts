@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { byTier } from '../support/tier.js';
-import { installedPackage, nodeExecutable, packedTarballs, type Tarballs } from './artifacts.js';
+import { downloadedPackage, nodeExecutable, packedTarballs, type Tarballs } from './artifacts.js';
 import { ROOT } from './checkout.js';
 import { Project } from './project.js';
 
@@ -113,7 +113,8 @@ let tarballs: Tarballs;
 let node: string;
 
 beforeAll(async () => {
-  [tarballs, node] = await Promise.all([packedTarballs(), nodeExecutable('24')]);
+  node = nodeExecutable('24');
+  tarballs = await packedTarballs();
 });
 
 const createProject = async (): Promise<Project> => {
@@ -126,7 +127,7 @@ test.each(Object.entries({ ...MANAGERS, ...byTier({}, DEEP_MANAGERS) }))(
   '%s installs the tarballs of npm run pack',
   async (_name, manager) => {
     const project = await createProject();
-    const program = join(await installedPackage(manager.from), manager.program);
+    const program = join(downloadedPackage(manager.from), manager.program);
     await project.write('yarn.lock', '');
     if (manager.settings !== undefined) await project.write('.yarnrc.yml', manager.settings);
     const isScript = /\.[cm]?js$/.test(program);
@@ -202,7 +203,7 @@ describe('a monorepo whose packages have declarations', () => {
         JSON.stringify({ compilerOptions: { ...compilerOptions, skipLibCheck }, include: ['src'], references });
       await project.write('packages/shared/tsconfig.json', config(true, []));
       await project.write('packages/app/tsconfig.json', config(skipLibCheck, [{ path: '../shared' }]));
-      await project.execute(node, join(await installedPackage('pnpm@11'), 'bin/pnpm.mjs'), 'install', '--ignore-scripts');
+      await project.execute(node, join(downloadedPackage('pnpm@11'), 'bin/pnpm.mjs'), 'install', '--ignore-scripts');
 
       const compiled = await project
         .run('packages/app/node_modules/typescript/bin/tsc', '-b', 'packages/app')

@@ -25,9 +25,9 @@ interface Reply {
 let node24 = '';
 let calls = 0;
 
-beforeAll(async () => {
+beforeAll(() => {
   buildDriver();
-  node24 = await nodeWithSqlite();
+  node24 = nodeWithSqlite();
 });
 
 class NodeProcess {

@@ -18,8 +18,8 @@ let node = process.execPath;
 
 beforeAll(buildDriver);
 
-beforeAll(async () => {
-  node = await nodeWithSqlite();
+beforeAll(() => {
+  node = nodeWithSqlite();
 });
 
 /** Runs a program as if `better-sqlite3` were not installed, and returns the JSON that it prints. */

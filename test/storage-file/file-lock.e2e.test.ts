@@ -11,8 +11,8 @@ const built = new URL('../../packages/storage-file/dist/index.js', import.meta.u
 const run = promisify(execFile);
 let node = process.execPath;
 
-beforeAll(async () => {
-  if (process.getBuiltinModule('node:sqlite') === undefined) node = await nodeWithSqlite();
+beforeAll(() => {
+  if (process.getBuiltinModule('node:sqlite') === undefined) node = nodeWithSqlite();
 });
 
 const WITHOUT_ADDON = `
