@@ -1,8 +1,9 @@
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, delimiter, join, relative } from 'node:path';
+import { basename, delimiter, dirname, join, relative } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { nodeExecutable } from '../packaging/artifacts.js';
 import { copyBuildOutput, ROOT } from '../packaging/checkout.js';
 import { withRegistryAccess } from '../support/registry-access.js';
 import { removeTree } from '../support/remove-tree.js';
@@ -23,18 +24,21 @@ const STORE_REFERENCES = (
   JSON.parse(readFileSync(join(ROOT, 'packages/redis-store/tsconfig.json'), 'utf8')) as { references: { path: string }[] }
 ).references.map(({ path }) => basename(path));
 
-const stages = readFileSync(join(FOLDER, 'Dockerfile'), 'utf8')
-  .split(/^FROM /m)
+const DOCKERFILE = readFileSync(join(FOLDER, 'Dockerfile'), 'utf8');
+
+const stages = DOCKERFILE.split(/^FROM /m)
   .slice(1)
   .map((stage) => stage.split('\n').filter((line) => /^[A-Z]+ /.test(line)));
 
 test('the build steps of the image produce a program that runs without the rest of the repository', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'synod-image-'));
   onTestFinished(() => removeTree(directory));
+  const node = nodeExecutable(/^FROM node:(\d+)/m.exec(DOCKERFILE)![1]!);
+  const systemPath = dirname(node) + delimiter + process.env.PATH;
   const env = {
     ...withRegistryAccess(() => ({ ...process.env })),
     npm_config_prefix: join(directory, 'usr'),
-    PATH: join(directory, 'usr/bin') + delimiter + process.env.PATH,
+    PATH: join(directory, 'usr/bin') + delimiter + systemPath,
   };
   const placed = (text: string): string => text.replace(/(?<= )\/(?=\w)/g, `${directory}/`);
   const [build, last] = stages as [string[], string[]];
@@ -52,8 +56,8 @@ test('the build steps of the image produce a program that runs without the rest 
   expect(last).toContain(`COPY --from=build ${home} ./`);
   // The result must not depend on the build directory.
   await removeTree(join(directory, 'synod'));
-  const help = execFileSync(process.execPath, [...command.slice(1), '--help'], { cwd: join(directory, home), encoding: 'utf8' });
+  const help = execFileSync(node, [...command.slice(1), '--help'], { cwd: join(directory, home), encoding: 'utf8' });
   expect(help).toContain('Runs one node of the replicated store');
-  const PATH = image().variables.PATH!.replace(home, join(directory, home)).replace('$PATH', process.env.PATH!);
+  const PATH = image().variables.PATH!.replace(home, join(directory, home)).replace('$PATH', systemPath);
   expect(execFileSync('synod', ['--help'], { env: { PATH }, encoding: 'utf8' })).toContain('synod status');
 });
