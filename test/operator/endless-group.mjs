@@ -8,11 +8,11 @@ export const counter = replicated({
     add: (value, amount) => {
       value.total += amount;
     },
-    /** Never returns. `fault`: 'loop' or 'allocate'. */
+    /** Never returns. `fault`: 'block' or 'allocate'. */
     spin: (_, fault) => {
       writeSync(1, 'stuck\n');
-      const kept = [];
-      for (;;) if (fault === 'allocate') kept.push(new Array(100_000).fill(0));
+      if (fault === 'block') Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
+      for (const kept = []; ; ) kept.push(new Array(100_000).fill(0));
     },
   },
   reads: { total: (value) => value.total },

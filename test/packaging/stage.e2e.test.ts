@@ -62,7 +62,8 @@ describe('the distribution', () => {
   let staged: readonly string[];
   const folderOf = (name: string): string => join(modules, '@synod', name);
   const read = (name: string, file: string) => readFile(join(folderOf(name), file), 'utf8');
-  const print = (program: string): Promise<string> => project.run('--enable-source-maps', '--input-type=module', '--eval', program);
+  const print = (program: string, ...flags: readonly string[]): Promise<string> =>
+    project.run(...flags, '--input-type=module', '--eval', program);
 
   /** A project that has both kinds of package, with the libraries of this checkout. */
   beforeAll(async () => {
@@ -151,7 +152,7 @@ describe('the distribution', () => {
   });
 
   test('loads few files of its own, and its stack traces name the sources', async () => {
-    const printed = await print(`
+    const program = `
       import { Session } from 'node:inspector';
       import { colocated } from 'synod';
       const session = new Session();
@@ -160,8 +161,8 @@ describe('the distribution', () => {
       session.on('Debugger.scriptParsed', ({ params }) => { if (params.url.includes('/node_modules/synod/')) files++; });
       session.post('Debugger.enable');
       console.log(files);
-      try { colocated([]); } catch ({ stack }) { console.log(stack.split('\\n').find((line) => line.includes('/synod/'))); }`);
-    const [files, frame = ''] = printed.split('\n');
+      try { colocated([]); } catch ({ stack }) { console.log(stack.split('\\n').find((line) => line.includes('/synod/'))); }`;
+    const [files, frame = ''] = (await print(program, '--enable-source-maps')).split('\n');
     expect(Number(files)).toSatisfy((count: number) => count > 0 && count < 60);
     const [, source = '', line] = /synod\/dist\/core\/(src\/.+\.ts):(\d+)/.exec(frame) ?? [];
     expect(readFileSync(join(ROOT, 'packages/core', source), 'utf8').split('\n')[Number(line) - 1]).toMatch(/new \w*Error\(/);

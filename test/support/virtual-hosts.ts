@@ -34,6 +34,7 @@ export class VirtualHosts {
 
   /** Returns the environment variables that put a Node process on a host. */
   environmentOf(name: string): NodeJS.ProcessEnv {
-    return { MACHINE_ADDRESS: this.addressOf(name), MACHINE_HOSTS: this.#file, NODE_OPTIONS: `--import ${PRELOAD}` };
+    const NODE_OPTIONS = `${process.env.NODE_OPTIONS ?? ''} --import ${PRELOAD}`;
+    return { MACHINE_ADDRESS: this.addressOf(name), MACHINE_HOSTS: this.#file, NODE_OPTIONS };
   }
 }

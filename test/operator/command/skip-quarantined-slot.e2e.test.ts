@@ -9,7 +9,7 @@ import { called } from '../command.js';
 const PROGRAM = fileURLToPath(new URL('../endless-node.mjs', import.meta.url));
 
 test.each([
-  ['hangs', 'loop', 'main'],
+  ['hangs', 'block', 'main'],
   ['runs out of memory in a thread', 'allocate', 'threads'],
 ])('a process that %s is back in service by following synod why', async (_, fault, where) => {
   const data = await directory();
@@ -35,8 +35,8 @@ test.each([
     const hanging = start(...args);
     const at = args.length > 0 ? await hanging.lineWith('http://') : undefined;
     await hanging.lineWith('stuck');
-    if (at !== undefined && fault === 'loop') expect((await called('why', '--at', at)).errors).toContain('kill and restart the node');
-    await (fault === 'loop' ? hanging.kill() : hanging.exited);
+    if (at !== undefined && fault === 'block') expect((await called('why', '--at', at)).errors).toContain('kill and restart the node');
+    await (fault === 'block' ? hanging.kill() : hanging.exited);
   }
 
   const node = start();
