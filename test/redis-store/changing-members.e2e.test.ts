@@ -2,9 +2,10 @@ import { expect, test } from 'vitest';
 import { NATS_FRAME_BYTES } from '../../packages/redis-store/src/node-components.js';
 import { runningNatsServer } from '../support/nats-server.js';
 import { ProcessCluster } from '../support/process-cluster.js';
+import { byTier } from '../support/tier.js';
 import { WriteLoad } from './support/write-load.js';
 
-const WRITERS = 4;
+const WRITERS = byTier(4, 8);
 /** The errors of `members.js` whose remedy is to ask another node. */
 const NODE_IS_GONE = /cannot connect to|no response from|stopped responding|does not answer/;
 

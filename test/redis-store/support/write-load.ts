@@ -4,10 +4,11 @@ import { DemoWriter } from '../../../packages/redis-store/src/demo/demo-writer.j
 import { WriteHistory } from '../../../packages/redis-store/src/demo/write-history.js';
 import type { ListenAddress } from '../../../packages/redis-store/src/server/listen-address.js';
 import type { ProcessCluster } from '../../support/process-cluster.js';
+import { byTier } from '../../support/tier.js';
 
 const CONVERGENCE_TIMEOUT_MS = 60_000;
-/** Without a delay, the writers would take all the CPU that starting nodes need. */
-const THINK_TIME_MS = 100;
+/** Without a delay, the writers take most of the CPU that starting nodes need. */
+const THINK_TIME_MS = byTier(100, 0);
 
 /** Clients that write to the store of a `ProcessCluster` continuously, and record which writes were acknowledged. */
 export class WriteLoad {
