@@ -23,32 +23,38 @@ const changeAndDeploy = (deployment: Deployment, change: Parameters<Node['member
   expect(deployment.world.runUntil(() => changing.completed, 60_000)).toBe(true);
 };
 
-describe.each(seeds(8))('a new majority with a changed program undoes no acknowledged write: seed %i', (seed) => {
-  const delayMs = (seed % 4) * 500;
+/** A seed at which a node catches up by snapshot after it has received the last report of a removed one. */
+const LATE_COPY_SEED = 19;
 
-  test.each([[['d', 'e']], [['a', 'd', 'e']]])('after %j, which recorded it, are removed', (remove) => {
-    const deployment = new Deployment(seed, colocated([...IDS, 'd', 'e']));
-    writeWithout(deployment, ['b', 'c']);
-    for (const id of ['d', 'e']) deployment.world.crash(id);
-    changeAndDeploy(deployment, { remove }, delayMs);
-    expect(deployment.missing()).toEqual([[], [], []]);
-  });
+describe.each([...new Set([LATE_COPY_SEED, ...seeds(8, 100)])])(
+  'a new majority with a changed program undoes no acknowledged write: seed %i',
+  (seed) => {
+    const delayMs = (seed % 4) * 500;
 
-  test.each([[[]], [['a']]])('after two nodes join a single one, and %j leave', (remove) => {
-    const deployment = new Deployment(seed, colocated(['a']), () => ORIGINAL, ['b', 'c']);
-    writeWithout(deployment, ['b', 'c']);
-    changeAndDeploy(deployment, { add: ['b', 'c'], remove, force: true }, delayMs);
-    expect(deployment.missing()).toEqual([[], [], []]);
-  });
+    test.each([[['d', 'e']], [['a', 'd', 'e']]])('after %j, which recorded it, are removed', (remove) => {
+      const deployment = new Deployment(seed, colocated([...IDS, 'd', 'e']));
+      writeWithout(deployment, ['b', 'c']);
+      for (const id of ['d', 'e']) deployment.world.crash(id);
+      changeAndDeploy(deployment, { remove }, delayMs);
+      expect(deployment.missing()).toEqual([[], [], []]);
+    });
 
-  test('after a node that recorded it loses its disk', () => {
-    const deployment = new Deployment(seed);
-    writeWithout(deployment, ['c']);
-    deployment.world.wipe('b');
-    changeAndDeploy(deployment, { replace: ['b'] }, delayMs);
-    expect(deployment.missing()).toEqual([[], [], []]);
-  });
-});
+    test.each([[[]], [['a']]])('after two nodes join a single one, and %j leave', (remove) => {
+      const deployment = new Deployment(seed, colocated(['a']), () => ORIGINAL, ['b', 'c']);
+      writeWithout(deployment, ['b', 'c']);
+      changeAndDeploy(deployment, { add: ['b', 'c'], remove, force: true }, delayMs);
+      expect(deployment.missing()).toEqual([[], [], []]);
+    });
+
+    test('after a node that recorded it loses its disk', () => {
+      const deployment = new Deployment(seed);
+      writeWithout(deployment, ['c']);
+      deployment.world.wipe('b');
+      changeAndDeploy(deployment, { replace: ['b'] }, delayMs);
+      expect(deployment.missing()).toEqual([[], [], []]);
+    });
+  },
+);
 
 describe('two overruled nodes do not outvote the only one with the acknowledged writes', () => {
   test.each([

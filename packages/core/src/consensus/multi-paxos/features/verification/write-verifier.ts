@@ -92,7 +92,9 @@ export class WriteVerifier {
   reset(standing: Standing): void {
     this.log = new ChecksumLog();
     this.#checksums = new DigestTable(this.shared.roster, MAX_CHECKSUMS);
-    for (const node of this.#reports.keys()) if (!this.shared.peers.includes(node)) this.#reports.delete(node);
+    // The last report of a removed learner can cause one repair. Until then it must outlive a catch-up by snapshot. (rule 8)
+    if (standing === 'repairing')
+      for (const node of this.#reports.keys()) if (!this.shared.peers.includes(node)) this.#reports.delete(node);
     this.#recorded = this.#syncing = undefined;
     this.#standing = standing;
     this.#waitingSince = undefined;
