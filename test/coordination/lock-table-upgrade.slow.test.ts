@@ -3,7 +3,7 @@ import { stateMachine } from '@synod/core';
 import { simulateUpgrade, type UpgradeSimulationOptions } from '@synod/core/simulation';
 import { logStorage } from '@synod/storage-file/log';
 import { expect, test } from 'vitest';
-import { byTier } from '../support/tier.js';
+import { byTier, FIRST_SEED } from '../support/tier.js';
 import { A_DAY_BEFORE } from './lock-history.js';
 
 /** Positions and tokens are guessed. Early in a history, most guesses match an existing one. */
@@ -31,9 +31,10 @@ test('replicas with and without wait queues never diverge during a rolling upgra
   expect(
     await simulateUpgrade(released, lockTable(), {
       command,
+      seed: FIRST_SEED,
       runs,
       duration: 4_000,
       storage: ({ disk }) => logStorage({ disk, segmentBytes: 65_536 }),
     }),
-  ).toEqual({ verdict: 'passed', seed: runs });
+  ).toEqual({ verdict: 'passed', seed: FIRST_SEED + runs - 1 });
 });

@@ -95,7 +95,7 @@ describe('a node that restarts on an old copy of its disk', () => {
 describe('nodes that restart', () => {
   test('repeatedly on a lossy network are never mistaken for old copies of themselves', () => {
     let starts = 0;
-    for (let seed = 0; seed < 12; seed++) {
+    for (const seed of seeds(12, 24)) {
       const { world, clients, ids, status } = cluster({
         seed,
         size: seed % 2 === 0 ? 3 : 5,

@@ -3,7 +3,7 @@ import type { Disk, LogRecord, Recovered } from '@synod/core/storage';
 import { FileStorage } from '@synod/storage-file/log';
 import { EMPTY, from, map } from 'rxjs';
 import { describe, expect, test } from 'vitest';
-import { byTier } from '../support/tier.js';
+import { byTier, FIRST_SEED } from '../support/tier.js';
 
 const ROLES = ['g/acceptor', 'g/learner', 'h/acceptor'];
 
@@ -144,7 +144,7 @@ class Life {
 
 const run = (seeds: number, wrap: (disk: Disk) => Disk = (disk) => disk) => {
   const total = { opened: 0, records: 0, lost: 0, kept: 0, checkpoints: 0, interrupted: 0 };
-  for (let seed = 0; seed < seeds; seed++) {
+  for (let seed = FIRST_SEED; seed < FIRST_SEED + seeds; seed++) {
     const life = new Life(seed, wrap);
     try {
       for (let i = 0; i < 12; i++) life.runOnce();

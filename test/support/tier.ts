@@ -1,7 +1,7 @@
 /** True in `npm run test:deep`, which runs the same tests as CI with more seeds and the largest models. */
 export const isDeep = process.env.SYNOD_TESTS === 'deep';
 
-/** The first seed of every random search. It is 1, so that runs are reproducible, unless `npm run test:deep -- --seed N` sets it. */
+/** The first seed of the random searches. It is 1, so that runs are reproducible, unless `npm run test:deep -- --seed N` sets it. */
 export const FIRST_SEED = Number(process.env.SYNOD_TESTS_SEED ?? 1);
 
 /** Selects a value, such as the size of a search, by tier. */

@@ -3,7 +3,7 @@ import { between, Nemesis, oneWayCuts, partitions, planFaults, rough } from '@sy
 import { catchError, type Observable, throwError } from 'rxjs';
 import { expect, test } from 'vitest';
 import { cluster } from '../../simulation/cluster.js';
-import { byTier } from '../../support/tier.js';
+import { seeds } from '../../support/tier.js';
 
 test('a client whose outcome is unknown retries in virtual time, and gets the result of the single execution', () => {
   const { world, client, ids } = cluster({ seed: 1 });
@@ -38,8 +38,8 @@ test('a client whose outcome is unknown retries in virtual time, and gets the re
 
 test('clients that retry until the outcome is known get one result per command, under network faults', () => {
   let retries = 0;
-  const runs = byTier(10, 30);
-  for (let seed = 0; seed < runs; seed++) {
+  const runs = seeds(10, 30);
+  for (const seed of runs) {
     const { world, client, ids } = cluster({ seed, network: rough });
     world.boot();
     world.runFor(2000);
@@ -67,5 +67,5 @@ test('clients that retry until the outcome is known get one result per command, 
     expect(new Set(places).size).toBe(places.length);
     expect(world.host('a').replica.count).toBe(places.length);
   }
-  expect(retries).toBeGreaterThan(10 * runs);
+  expect(retries).toBeGreaterThan(10 * runs.length);
 });

@@ -2,7 +2,7 @@ import { replicated, state, stateMachine } from '@synod/core';
 import { simulateUpgrade, type UpgradeSimulationOptions } from '@synod/core/simulation';
 import { logStorage } from '@synod/storage-file/log';
 import { describe, expect, test } from 'vitest';
-import { byTier } from '../../support/tier.js';
+import { byTier, FIRST_SEED } from '../../support/tier.js';
 
 const storage: UpgradeSimulationOptions['storage'] = ({ disk }) => logStorage({ disk, segmentBytes: 65_536 });
 
@@ -21,9 +21,10 @@ describe('simulateUpgrade', () => {
       commands: { add: twice, take: (value, by: number) => add(value, -by) },
     });
     const command: UpgradeSimulationOptions['command'] = (random) => [random.pick(['add', 'take']), random.between(1, 9)];
-    expect(await simulateUpgrade(old, now, { ...SETTING, command, runs: byTier(5, 20) })).toEqual({
+    const runs = byTier(5, 20);
+    expect(await simulateUpgrade(old, now, { ...SETTING, command, seed: FIRST_SEED, runs })).toEqual({
       verdict: 'passed',
-      seed: byTier(5, 20),
+      seed: FIRST_SEED + runs - 1,
     });
   });
 

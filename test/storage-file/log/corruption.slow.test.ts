@@ -1,5 +1,6 @@
 import { StorageError } from '@synod/core';
 import { describe, expect, test } from 'vitest';
+import { seeds } from '../../support/tier.js';
 import { MemoryDisk } from '../memory-disk.js';
 import { checkpointOf, contents, failure, follow, IDENTITY, now, pieces, seededRandom, segment, storageOn } from '../support.js';
 
@@ -132,7 +133,7 @@ describe('a last batch that was never acknowledged', () => {
   });
 
   test('is recovered completely or not at all if any sectors are missing, and the log continues', () => {
-    for (let seed = 0; seed < 200; seed++) {
+    for (const seed of seeds(200)) {
       const draw = seededRandom(seed);
       const kept = Array.from({ length: 64 }, () => draw() < 0.5);
       check(

@@ -1,6 +1,6 @@
 import type { Storage } from '@synod/core/storage';
 import { expect, test } from 'vitest';
-import { byTier } from '../../support/tier.js';
+import { byTier, seeds } from '../../support/tier.js';
 import { MemoryDisk, type Survives } from '../memory-disk.js';
 import { Model } from '../model.js';
 import { follow, IDENTITY, record, seededRandom, storageOn } from '../support.js';
@@ -60,7 +60,7 @@ const run = (disk: MemoryDisk, model: Model, name: string): boolean => {
 const allFates: [string, (seed: number) => Survives][] = [
   ['no unsynced write survives', () => () => false],
   ['all unsynced writes survive', () => () => true],
-  ...[1, 2, 3].slice(0, byTier(1, 3)).map((round): [string, (seed: number) => Survives] => [
+  ...seeds(1, 3).map((round): [string, (seed: number) => Survives] => [
     `a random subset of unsynced writes survives (${round})`,
     (seed) => {
       const draw = seededRandom(seed * 31 + round);
@@ -152,7 +152,7 @@ test.each(allFates)('after a process is killed at any operation, all its writes 
 
 test('a file-by-file copy of a running node is refused, or has every record that was acknowledged before the copy began', () => {
   const outcomes = { whole: 0, refused: 0 };
-  for (let seed = 0; seed < byTier(100, 3_000); seed++) {
+  for (const seed of seeds(100, 3_000)) {
     const draw = seededRandom(seed);
     const disk = new MemoryDisk();
     const model = new Model();

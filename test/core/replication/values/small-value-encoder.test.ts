@@ -18,7 +18,7 @@ test('a value that the fast path encodes passes validation, and has the bytes of
       expect([bytes, checkSendable(value, 'command', undefined, 'exact')]).toEqual([packed(value), false]);
     },
   );
-  fc.assert(property, { seed: 1, numRuns: 300 });
+  fc.assert(property, { numRuns: 300 });
   expect(encoded).toBeGreaterThan(40);
 });
 

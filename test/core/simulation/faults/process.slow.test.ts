@@ -4,7 +4,7 @@ import { from } from 'rxjs';
 import { describe, expect, test } from 'vitest';
 import { MachineClock } from '../../../../packages/core/src/simulation/machine-clock.js';
 import { cluster } from '../../../simulation/cluster.js';
-import { byTier } from '../../../support/tier.js';
+import { seeds } from '../../../support/tier.js';
 import { bareWorld } from './bare-world.js';
 
 describe('a clock that drifts', () => {
@@ -59,7 +59,7 @@ describe('a clock that drifts', () => {
   });
 
   test('never fires a timer early by its own time, at any sequence of rates', () => {
-    for (let seed = 0; seed < byTier(50, 200); seed++) {
+    for (const seed of seeds(50)) {
       const random = new SeededRandom(seed);
       const scheduler = new VirtualScheduler();
       const process = scheduler.child(7, new MachineClock(scheduler));

@@ -9,7 +9,7 @@ import {
   SeededRandom,
 } from '@synod/core/simulation';
 import { describe, expect, test } from 'vitest';
-import { byTier } from '../../../support/tier.js';
+import { seeds } from '../../../support/tier.js';
 import { read, seen, write } from './histories.js';
 
 type StoreOperation = HistoryOperation<KeyValueInvocation, KeyValueResult>;
@@ -57,7 +57,7 @@ describe('10,000 operations by 10 clients on 20 keys', () => {
 
 /** Several seeds make it likely that the bound on steps is also tested on a hard history. */
 const manySeeds = (check: (seed: number) => void): void => {
-  for (let seed = 0; seed < byTier(10, 40); seed++) check(seed);
+  for (const seed of seeds(10)) check(seed);
 };
 
 test('wrong answers among many operations are found', () => {
