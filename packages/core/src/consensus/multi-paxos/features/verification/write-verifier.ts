@@ -3,16 +3,17 @@ import { formatSlots } from '../../../../replication/divergence/divergence-repor
 import type { WriteVerification } from '../../../../replication/divergence/write-verification.js';
 import { isOutOfRepairs } from '../../../../replication/health/health-transition.js';
 import type { ReplicaHealth } from '../../../../replication/health/replica-health.js';
-import { DigestTable } from '../../health/digest-table.js';
 import type { HealthContext } from '../../health/health-context.js';
 import { availableMajority, isMajority } from '../../health/majority.js';
 import type { ChecksumAt, ChecksumReport, MultiPaxosMessage, Standing } from '../../messages.js';
-import { addChanges, ChecksumLog, MAX_CHECKSUMS } from './checksum-log.js';
+import { ChecksumLog } from './checksum-log.js';
+import { type Peer, PeerChecksums } from './peer-checksums.js';
+import { SnapshotGuard } from './snapshot-guard.js';
 
-/** Time in ms without a heartbeat after which a learner counts as down. */
-const DOWN_AFTER_MS = 1000;
 /** Time in ms for which verification may make no progress before a warning is logged. */
 const WARN_AFTER_MS = 5000;
+/** The value of `#waitingSince` once `WARN_AFTER_MS` has passed and the warning is logged. */
+const STALLED = Number.POSITIVE_INFINITY;
 /** Max number of disputed slots whose commands a message lists. */
 const MAX_DESCRIBED_SLOTS = 3;
 
@@ -30,28 +31,14 @@ export interface VerifierHost {
   readonly exchange: { readonly request: MultiPaxosMessage; readonly cannotVerify: boolean };
 }
 
-/** Another learner's latest report, and how its checksums from this replica's verified position on compare with this replica's. */
-interface Peer {
-  readonly node: string;
-  /** Undefined if the learner has not reported yet. */
-  readonly standing: Standing | undefined;
-  readonly recordedEnd: number;
-  readonly verifiedEnd: number;
-  /** The highest position at which both had the same checksum, or 0. */
-  readonly agreedEnd: number;
-  /** The first position after that at which they differ, if any. */
-  readonly differsAt: number | undefined;
-}
-
 /**
  * The detector behind the `verification` rule of `ReplicaHealth`, which withholds the results of unverified slots. Reports up to which
  * position a majority has durably recorded this replica's write checksum, or that this replica is outvoted. (`RULES.md` §4.10)
  */
 export class WriteVerifier {
   log: ChecksumLog;
-  #checksums: DigestTable<number>;
-  readonly #reports = new Map<string, ChecksumReport>();
-  readonly #startedAt: number;
+  readonly #peers: PeerChecksums;
+  readonly #snapshotGuard: SnapshotGuard;
   readonly #health: ReplicaHealth;
   /** The latest durable position of this replica, as reported to the peers. */
   #recorded: ChecksumAt | undefined;
@@ -65,7 +52,7 @@ export class WriteVerifier {
   /** True if a peer has requested a report. It may need a later position than this replica does. */
   #isRequested = false;
   #isTimerRunning = false;
-  /** Time since which verification has made no progress, or Infinity once that has been logged. Undefined if all slots are verified. */
+  /** Time since which verification has made no progress, or `STALLED`. Undefined if all slots are verified. */
   #waitingSince: number | undefined;
 
   constructor(
@@ -74,8 +61,8 @@ export class WriteVerifier {
     private readonly host: VerifierHost,
   ) {
     this.#health = shared.replica.health;
-    this.#startedAt = shared.context.now();
-    this.#checksums = new DigestTable(shared.roster, MAX_CHECKSUMS);
+    this.#peers = new PeerChecksums(shared, () => this.log);
+    this.#snapshotGuard = new SnapshotGuard(shared, this.#peers, () => this.log);
     this.log = new ChecksumLog(shared.replica.next, shared.context.recovered.aside);
     [this.#recorded] = this.log.changes(this.log.end - 1);
   }
@@ -91,10 +78,9 @@ export class WriteVerifier {
   /** Drops all checksums, because this replica's belong to an obsolete state. */
   reset(standing: Standing): void {
     this.log = new ChecksumLog();
-    this.#checksums = new DigestTable(this.shared.roster, MAX_CHECKSUMS);
+    this.#peers.dropHistories();
     // The last report of a removed learner can cause one repair. Until then it must outlive a catch-up by snapshot. (rule 8)
-    if (standing === 'repairing')
-      for (const node of this.#reports.keys()) if (!this.shared.peers.includes(node)) this.#reports.delete(node);
+    if (standing === 'repairing') this.#peers.dropRemovedLearners();
     this.#recorded = this.#syncing = undefined;
     this.#standing = standing;
     this.#waitingSince = undefined;
@@ -112,10 +98,7 @@ export class WriteVerifier {
   }
 
   onReport(report: ChecksumReport, node: string): void {
-    const [series, { recorded, changes }] = [this.#checksums.of(node), report];
-    this.#reports.set(node, report);
-    if (recorded === undefined) series.dropFrom(0);
-    else addChanges(series, [...changes, recorded], recorded.next);
+    this.#peers.add(report, node);
   }
 
   onReportRequest(requester: Address): void {
@@ -138,14 +121,14 @@ export class WriteVerifier {
     if ((this.#waitingSince === undefined && !this.#isOutnumbered) || !this.#health.isTrusted) return;
     this.shared.sendToLearners(this.host.exchange.request);
     if (this.#waitingSince === undefined || this.shared.context.now() - this.#waitingSince < WARN_AFTER_MS) return;
-    this.#waitingSince = this.#isBehind ? this.shared.context.now() : Number.POSITIVE_INFINITY;
+    this.#waitingSince = this.#isBehind ? this.shared.context.now() : STALLED;
     if (!this.#isBehind) this.shared.context.logger.warn(`${this.stallReason}. Start any node that is down`);
   }
 
   /** Why results are withheld, if verification has made no progress for `WARN_AFTER_MS`. */
   get stallReason(): string | undefined {
-    if (this.#waitingSince !== Number.POSITIVE_INFINITY || !this.#health.isTrusted || this.#isBehind) return undefined;
-    const lagging = this.#peers.filter(({ agreedEnd }) => agreedEnd <= this.log.verifiedEnd);
+    if (this.#waitingSince !== STALLED || !this.#health.isTrusted || this.#isBehind) return undefined;
+    const lagging = this.#peers.all.filter(({ agreedEnd }) => agreedEnd <= this.log.verifiedEnd);
     const states = lagging.map(({ node, differsAt, recordedEnd }) => {
       if (differsAt !== undefined) return `${node} wrote other data`;
       return `${node} ${recordedEnd > this.shared.replica.next ? 'is ahead of this node' : 'has not executed them'}`;
@@ -158,7 +141,7 @@ export class WriteVerifier {
     if (!this.#health.isTrusted) return;
     const { context, effects, roster, replica, self } = this.shared;
     this.#persistChecksums();
-    const peers = this.#peers;
+    const peers = this.#peers.all;
     const quorum = this.#quorumOf(peers);
     const ends = [...peers.map(({ agreedEnd }) => agreedEnd), ...(roster.learners.includes(self) ? [this.#recorded?.next ?? 0] : [])];
     // Spec rule "verify: a majority has recorded the same digest"
@@ -197,7 +180,7 @@ export class WriteVerifier {
   #quorumOf(peers: readonly Peer[]): number {
     const reached = Math.max(this.log.verifiedEnd, this.#health.current.loadedEnd);
     const behind = peers.flatMap(({ node, standing, recordedEnd }) => (standing !== undefined && recordedEnd < reached ? [node] : []));
-    return availableMajority(this.shared.roster, this.#downPeers, behind);
+    return availableMajority(this.shared.roster, this.#peers.down, behind);
   }
 
   #advanceVerifiedEnd(verifiedEnd: number): void {
@@ -216,7 +199,7 @@ export class WriteVerifier {
    */
   #overrulingPeers(agreedEnd: number): readonly string[] {
     const { peers, roster } = this.shared;
-    const claims = [...this.#reports].flatMap(([node, { verifiedEnd: end, verifiedChecksum }]) => {
+    const claims = [...this.#peers.reports].flatMap(([node, { verifiedEnd: end, verifiedChecksum }]) => {
       const isKnown = peers.includes(node) || roster.membership.before?.members.some((member) => member.node === node);
       const own = this.log.at(end);
       return isKnown && own !== undefined && verifiedChecksum !== undefined ? [{ node, end, isSame: own === verifiedChecksum }] : [];
@@ -269,7 +252,7 @@ export class WriteVerifier {
     const needed = Math.min(at, this.log.verifiedEnd, this.#health.requiredEnd);
     const holdsWrites = ({ standing, agreedEnd, verifiedEnd }: Peer) =>
       standing !== 'repairing' && Math.max(agreedEnd, verifiedEnd) >= needed;
-    if (this.#isWaived || (!this.#isOutnumbered && voters.every((node) => holdsWrites(this.#compareWith(node))))) return true;
+    if (this.#isWaived || (!this.#isOutnumbered && voters.every((node) => holdsWrites(this.#peers.compareWith(node))))) return true;
     this.shared.sendToLearners(this.host.exchange.request);
     return false;
   }
@@ -280,59 +263,12 @@ export class WriteVerifier {
    */
   get isDisputed(): boolean {
     if (this.#health.isVerified(this.shared.replica.next)) return false;
-    return (!this.#hasVerified && this.machine.end() > this.#health.current.loadedEnd) || this.#isContradicted;
+    return (!this.#hasVerified && this.machine.end() > this.#health.current.loadedEnd) || this.#peers.hasContradiction;
   }
 
-  /**
-   * Returns false if `node` must not catch up from this replica's snapshot, because a majority may have acknowledged other writes. `next`
-   * is the position in its request, which is beyond its last report if later reports were lost. (rule 6)
-   */
+  /** Returns false if `node`, which has executed the slots below `next`, must not catch up from this replica's snapshot. (rule 6) */
   maySendSnapshotTo(node: string, next = 0): boolean {
-    const { peers, replica, roster } = this.shared;
-    const requester = this.#compareWith(node);
-    if (requester.standing === 'repairing' || this.#isWaived) return true;
-    if (this.#health.isVerified(replica.next) && Math.max(requester.recordedEnd, next) <= replica.next) return true;
-    // A node that is down may have sided with the requester since its last report.
-    const suspects = (requester.differsAt ?? 0) > this.log.verifiedEnd ? this.#downPeers : [];
-    const mayDiffer = (peer: Peer) => suspects.includes(peer.node) || this.#mayHaveOtherWrites(peer, peer.node === node ? next : 0);
-    const differing = this.#peers.filter(mayDiffer).map((peer) => peer.node);
-    if (!isMajority(differing.length, roster)) return true;
-    if (differing.includes(node)) return false;
-    const couldVerifyCopy = !peers.includes(node) || roster.learners.length - differing.length >= availableMajority(roster, differing, []);
-    return !couldVerifyCopy || !(this.#isContradicted || this.#isUnverifiedCopy);
-  }
-
-  /** Returns false if this replica has all writes that `peer` has recorded or has executed below `next`, or has verified others there. */
-  #mayHaveOtherWrites({ node, standing, recordedEnd, agreedEnd }: Peer, next: number): boolean {
-    if (standing === undefined) return true;
-    if (Math.max(recordedEnd, next) <= Math.max(agreedEnd, this.log.verifiedEnd)) return false;
-    // Slots without application code leave a gap in the history after a restart. An equal checksum after the gap covers the same writes.
-    const [own] = this.log.changes(recordedEnd);
-    return next > recordedEnd || own === undefined || own.checksum !== this.#reports.get(node)?.recorded?.checksum;
-  }
-
-  get #downPeers(): readonly string[] {
-    const { context, peers } = this.shared;
-    return peers.filter((node) => (context.pulseOf?.(node)?.at ?? this.#startedAt) < context.now() - DOWN_AFTER_MS);
-  }
-
-  get #peers(): readonly Peer[] {
-    return this.shared.peers.map((node) => this.#compareWith(node));
-  }
-
-  #compareWith(node: string): Peer {
-    const series = this.#checksums.of(node);
-    const agreedEnd = series.lastAgreement(this.log, this.log.verifiedEnd);
-    const differsAt = series.firstDifference(this.log, Math.max(agreedEnd, this.log.verifiedEnd));
-    const { standing, recorded, verifiedEnd = 0 } = this.#reports.get(node) ?? {};
-    return {
-      node,
-      standing,
-      recordedEnd: recorded?.next ?? 0,
-      verifiedEnd,
-      agreedEnd,
-      differsAt: differsAt < Infinity ? differsAt : undefined,
-    };
+    return this.#isWaived || this.#snapshotGuard.maySendTo(node, next);
   }
 
   #reportVerified(): void {
@@ -340,7 +276,7 @@ export class WriteVerifier {
   }
 
   get #disputedSlots(): string {
-    const to = Math.min(...this.#peers.map(({ differsAt }) => differsAt ?? this.shared.replica.next)) - 1;
+    const to = Math.min(...this.#peers.all.map(({ differsAt }) => differsAt ?? this.shared.replica.next)) - 1;
     const from = Math.min(to, this.log.verifiedEnd || this.#health.current.loadedEnd);
     return formatSlots(from, to, to - from < MAX_DESCRIBED_SLOTS ? this.host.describe(from, to) : '');
   }
@@ -354,15 +290,7 @@ export class WriteVerifier {
 
   /** True if the others have verified slots that this replica lacks, so it waits for its catch-up rather than for them. */
   get #isBehind(): boolean {
-    return this.#peers.some(({ verifiedEnd }) => verifiedEnd > this.shared.replica.next);
-  }
-
-  get #isUnverifiedCopy(): boolean {
-    return this.log.at(this.log.verifiedEnd) === undefined && this.#health.current.loadedEnd > this.log.verifiedEnd;
-  }
-
-  get #isContradicted(): boolean {
-    return this.#peers.some(({ differsAt = 0 }) => differsAt > this.log.verifiedEnd);
+    return this.#peers.all.some(({ verifiedEnd }) => verifiedEnd > this.shared.replica.next);
   }
 
   get #isOutnumbered(): boolean {

@@ -1,0 +1,88 @@
+import { DigestTable } from '../../health/digest-table.js';
+import type { HealthContext } from '../../health/health-context.js';
+import type { ChecksumReport, Standing } from '../../messages.js';
+import { addChanges, type ChecksumLog, MAX_CHECKSUMS } from './checksum-log.js';
+
+/** Time in ms without a heartbeat after which a learner counts as down. */
+const DOWN_AFTER_MS = 1000;
+
+/** Another learner's latest report, and how its checksums from this replica's verified position on compare with this replica's. */
+export interface Peer {
+  readonly node: string;
+  /** Undefined if the learner has not reported yet. */
+  readonly standing: Standing | undefined;
+  readonly recordedEnd: number;
+  readonly verifiedEnd: number;
+  /** The highest position at which both had the same checksum, or 0. */
+  readonly agreedEnd: number;
+  /** The first position after that at which they differ, if any. */
+  readonly differsAt: number | undefined;
+}
+
+/** Keeps the reports of the other learners, and compares their checksums with this replica's. */
+export class PeerChecksums {
+  readonly #reports = new Map<string, ChecksumReport>();
+  readonly #startedAt: number;
+  #checksums: DigestTable<number>;
+
+  /** `ownLog` returns this replica's current checksums. */
+  constructor(
+    private readonly shared: HealthContext,
+    private readonly ownLog: () => ChecksumLog,
+  ) {
+    this.#startedAt = shared.context.now();
+    this.#checksums = new DigestTable(shared.roster, MAX_CHECKSUMS);
+  }
+
+  /** The latest report of each learner, including removed ones. */
+  get reports(): ReadonlyMap<string, ChecksumReport> {
+    return this.#reports;
+  }
+
+  /** The comparison with each other learner of the current membership. */
+  get all(): readonly Peer[] {
+    return this.shared.peers.map((node) => this.compareWith(node));
+  }
+
+  /** The learners without a recent heartbeat. */
+  get down(): readonly string[] {
+    const { context, peers } = this.shared;
+    return peers.filter((node) => (context.pulseOf?.(node)?.at ?? this.#startedAt) < context.now() - DOWN_AFTER_MS);
+  }
+
+  /** True if a learner has another checksum at a position that this replica has not verified. */
+  get hasContradiction(): boolean {
+    return this.all.some(({ differsAt = 0 }) => differsAt > this.ownLog().verifiedEnd);
+  }
+
+  add(report: ChecksumReport, node: string): void {
+    const [series, { recorded, changes }] = [this.#checksums.of(node), report];
+    this.#reports.set(node, report);
+    if (recorded === undefined) series.dropFrom(0);
+    else addChanges(series, [...changes, recorded], recorded.next);
+  }
+
+  compareWith(node: string): Peer {
+    const [series, log] = [this.#checksums.of(node), this.ownLog()];
+    const agreedEnd = series.lastAgreement(log, log.verifiedEnd);
+    const differsAt = series.firstDifference(log, Math.max(agreedEnd, log.verifiedEnd));
+    const { standing, recorded, verifiedEnd = 0 } = this.#reports.get(node) ?? {};
+    return {
+      node,
+      standing,
+      recordedEnd: recorded?.next ?? 0,
+      verifiedEnd,
+      agreedEnd,
+      differsAt: differsAt < Infinity ? differsAt : undefined,
+    };
+  }
+
+  /** Drops the checksum histories, and keeps the latest reports. */
+  dropHistories(): void {
+    this.#checksums = new DigestTable(this.shared.roster, MAX_CHECKSUMS);
+  }
+
+  dropRemovedLearners(): void {
+    for (const node of this.#reports.keys()) if (!this.shared.peers.includes(node)) this.#reports.delete(node);
+  }
+}
