@@ -25,11 +25,12 @@ const verifying = ({ learners = IDS, acceptors = learners, isCopy = false }: Set
   const health = new ReplicaHealth(replica);
   const reported = vi.spyOn(health, 'report');
   const [clock, warn, abandonFetch] = [{ now: 0 }, vi.fn(), vi.fn()];
+  const membership = { settled: { era: 0 }, newest: { era: 0 }, before: { members: [{ node: 'removed' }] } };
   const shared = {
     self: 'a',
     peers: learners.slice(1),
     replica: Object.assign(replica, { health }),
-    roster: { learners, acceptors, quorum: { isPhase2: () => false }, membership: { settled: { era: 0 }, newest: { era: 0 } } },
+    roster: { learners, acceptors, quorum: { isPhase2: () => false }, membership },
     context: { now: () => clock.now, recovered: {}, logger: { warn } },
     effects: { setAside: ignore, startTimer: ignore },
     sendToLearners: ignore,
@@ -86,6 +87,17 @@ test.each([
   [0, 0, []],
 ])('if all differ, and b and c have verified up to %i and %i, the replica is repaired from %j', (atB, atC, donors) => {
   expect(verifying().donorsAfter(report(OTHER, atB, 'ranked'), report(THIRD, atC, 'ranked'))).toEqual(donors);
+});
+
+test.each([
+  ['verifiable', ['removed']],
+  ['repairing', []],
+] as const)("after a reset to '%s', the earlier report of a removed learner causes a repair from %j", (standing, donors) => {
+  const { verifier, donorsAfter } = verifying();
+  verifier.onReport(report(OTHER, END), 'removed');
+  verifier.reset(standing);
+  verifier.start();
+  expect(donorsAfter(report(OWN, 0), report(OWN, 0))).toEqual(donors);
 });
 
 test('results are withheld again once no member runs a release without verification', () => {
