@@ -1,6 +1,7 @@
 import { colocated, topology, weighted } from '@synod/core';
 import { calm, SeededRandom } from '@synod/core/simulation';
 import { describe, expect, test } from 'vitest';
+import { MAX_CHECKSUMS } from '../../../../packages/core/src/consensus/multi-paxos/features/verification/checksum-log.js';
 import { follow } from '../../../support/follow.js';
 import { seeds } from '../../../support/tier.js';
 import { Deployment, IDS } from './verified-deployment.js';
@@ -173,6 +174,29 @@ describe('verification keeps the group available', () => {
     deployment.deploy(programOf('e'), ['e']);
     deployment.world.runFor(2000);
     expect(deployment.missing()).toEqual(ids.map(() => []));
+  });
+
+  test.each([
+    ['the entries', 100],
+    ['the entries and checksums', MAX_CHECKSUMS + 100],
+  ])('with a nondeterministic program, if all nodes restart while one lags behind %s of the others', (_, lagSlots) => {
+    const programOf = (id: string) => (command: string) => `${command} on ${id}`;
+    const deployment = new Deployment(1, colocated(IDS), programOf, [], { snapshot: { slots: lagSlots >> 2 }, tail: 1 });
+    const submit = (count: number): void => {
+      for (let i = 0; i < count; i++) {
+        deployment.submit('a');
+        deployment.runUntilAcknowledged(1);
+      }
+    };
+    submit(10);
+    expect(deployment.logged).toContainEqual(expect.stringContaining('are no longer verified'));
+    deployment.stopGracefully('c');
+    submit(lagSlots);
+    for (const id of IDS) deployment.stopGracefully(id);
+    for (const id of IDS) deployment.deploy(programOf(id), [id]);
+    submit(1);
+    expect(deployment.missing()).toHaveLength(3);
+    expect(deployment.failures).toEqual([]);
   });
 
   test.each(seeds(20))('under message loss and crashes, and repairs no replica: seed %i', (seed) => {

@@ -34,3 +34,12 @@ test.each([10, MAX_CHECKSUMS + 10])('records that are %i slots apart restore onl
   const records = [log.takeRecord(), extend(log, slots).takeRecord()];
   expect(new ChecksumLog(0, records).changes(0)).toEqual(log.changes(0));
 });
+
+test('the waived position is recovered, and is 0 in a record of an earlier release', () => {
+  const log = extend(new ChecksumLog(), 3);
+  log.waivedEnd = 3;
+  const record = log.takeRecord();
+  const recovered = [record, log.retained, record.subarray(0, -8)].map((bytes) => new ChecksumLog(0, [bytes]));
+  expect(recovered.map(({ waivedEnd }) => waivedEnd)).toEqual([3, 3, 0]);
+  for (const each of recovered) expect(each.changes(0)).toEqual(log.changes(0));
+});

@@ -1,4 +1,5 @@
 import { describe, expect, test, vi } from 'vitest';
+import type { Address } from '../../../../../../packages/core/src/actor/address.js';
 import { WriteVerifier } from '../../../../../../packages/core/src/consensus/multi-paxos/features/verification/write-verifier.js';
 import type { HealthContext } from '../../../../../../packages/core/src/consensus/multi-paxos/health/health-context.js';
 import type { ChecksumReport } from '../../../../../../packages/core/src/consensus/multi-paxos/messages.js';
@@ -151,6 +152,26 @@ test.each([
   const { verifier } = verifying({ learners: [...IDS, 'd', 'e'], isCopy: true });
   for (const node of ['b', 'c', 'd']) verifier.onReport({ ...report(checksum, 0), recorded: { next: 4, checksum } }, node);
   expect(verifier.maySendSnapshotTo('b', 4)).toBe(isServed);
+});
+
+test.each([
+  ['waived and cannot be compared', true, { next: END + 1, historyFrom: END + 3 }],
+  ['waived but are known to differ', false, { next: END + 1, historyFrom: 0 }],
+  ['executed after the waiver', false, { next: END + 2, historyFrom: END + 3 }],
+])('a learner whose last writes were %s gets a snapshot: %s', (_, isServed, { next, historyFrom }) => {
+  const { verifier, exchange, replica, verification } = verifying();
+  for (const cannotVerify of [true, false, false]) {
+    exchange.cannotVerify = cannotVerify;
+    verification.end = () => replica.next;
+    replica.next++;
+    verifier.executed();
+    verifier.onReportRequest({ node: 'b' } as Address);
+    verifier.update();
+    verifier.onDurable(replica.next);
+  }
+  verifier.log.dropBelow(historyFrom);
+  for (const node of ['b', 'c']) verifier.onReport({ ...report(OTHER, 0), recorded: { next, checksum: OTHER } }, node);
+  expect(verifier.maySendSnapshotTo('b', next)).toBe(isServed);
 });
 
 test('a learner that contradicts this one gets no snapshot while the third is down, whatever that one reported last', () => {

@@ -1,4 +1,4 @@
-import { flag, index, structure } from '../../../../encoding/field-codecs.js';
+import { type Field, flag, index, structure } from '../../../../encoding/field-codecs.js';
 import { DigestSeries } from '../../../../replication/divergence/digest-series.js';
 import { recordOf, recordsIn } from '../../../storage-records.js';
 import { checksumChanges } from '../../messages/learner.js';
@@ -9,12 +9,24 @@ export const MAX_CHECKSUMS = 4096;
 
 /** The first byte of the record, which distinguishes it from the learner's other auxiliary (`setAside`) storage records. */
 const CHECKSUM_RECORD_TAG = 5;
+
 /** A record extends the stored checksums up to position `end`. With `isComplete`, it replaces them. */
-const recordField = structure<{ isComplete: boolean; changes: readonly ChecksumAt[]; end: number; verifiedEnd: number }>({
+interface ChecksumRecord {
+  readonly isComplete: boolean;
+  readonly changes: readonly ChecksumAt[];
+  readonly end: number;
+  readonly verifiedEnd: number;
+  readonly waivedEnd: number;
+}
+
+/** A last field that older releases neither write nor read. It is 0 if absent. */
+const trailingIndex: Field<number> = { ...index, read: (reader) => (reader.remaining > 0 ? index.read(reader) : 0) };
+const recordField = structure<ChecksumRecord>({
   isComplete: flag,
   changes: checksumChanges,
   end: index,
   verifiedEnd: index,
+  waivedEnd: trailingIndex,
 });
 
 /** Adds the checksums of a record or report to a series. Each applies until the next one, and the last up to position `end`. */
@@ -30,6 +42,8 @@ export const addChanges = (series: DigestSeries<number>, changes: readonly Check
  * are the only evidence of which replica holds the writes that were acknowledged last.
  */
 export class ChecksumLog extends DigestSeries<number> {
+  /** The last position that was recorded while verification was waived, or 0. */
+  waivedEnd = 0;
   /** The position after the last one in a record. 0 if the stored checksums are absent or obsolete, so the next record must be complete. */
   #writtenEnd = 0;
 
@@ -42,10 +56,10 @@ export class ChecksumLog extends DigestSeries<number> {
     recovered?: Iterable<Uint8Array>,
   ) {
     super(MAX_CHECKSUMS);
-    for (const { isComplete, changes, end, verifiedEnd } of recordsIn(recovered, CHECKSUM_RECORD_TAG, recordField)) {
+    for (const { isComplete, changes, end, verifiedEnd, waivedEnd } of recordsIn(recovered, CHECKSUM_RECORD_TAG, recordField)) {
       if (isComplete) this.dropFrom(0);
       addChanges(this, [...this.changes(this.end - 1), ...changes], end);
-      [this.verifiedEnd, this.#writtenEnd] = [verifiedEnd, this.end];
+      [this.verifiedEnd, this.waivedEnd, this.#writtenEnd] = [verifiedEnd, waivedEnd, this.end];
     }
     this.dropBelow(this.verifiedEnd);
   }
@@ -74,7 +88,8 @@ export class ChecksumLog extends DigestSeries<number> {
 
   #recordOf(from: number, until: number): Uint8Array {
     const end = Math.max(0, until - 1);
-    const record = { isComplete: from === 0, changes: this.changes(from, until), end, verifiedEnd: Math.min(this.verifiedEnd, end) };
+    const verifiedEnd = Math.min(this.verifiedEnd, end);
+    const record = { isComplete: from === 0, changes: this.changes(from, until), end, verifiedEnd, waivedEnd: this.waivedEnd };
     return recordOf(CHECKSUM_RECORD_TAG, recordField, record);
   }
 }

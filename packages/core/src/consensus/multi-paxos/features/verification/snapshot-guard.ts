@@ -32,11 +32,15 @@ export class SnapshotGuard {
     return !couldVerifyCopy || !(this.peers.hasContradiction || this.#isUnverifiedCopy);
   }
 
-  /** Returns false if this replica has all writes that `peer` has recorded or has executed below `next`, or has verified others there. */
-  #mayHaveOtherWrites({ node, standing, recordedEnd, agreedEnd }: Peer, next: number): boolean {
+  /**
+   * Returns false if this replica has all writes that `peer` has recorded or has executed below `next`, or has verified others there, or
+   * has waived verification there and knows of no difference. (rule 7)
+   */
+  #mayHaveOtherWrites({ node, standing, recordedEnd, agreedEnd, differsAt }: Peer, next: number): boolean {
     const log = this.ownLog();
     if (standing === undefined) return true;
-    if (Math.max(recordedEnd, next) <= Math.max(agreedEnd, log.verifiedEnd)) return false;
+    const waivedEnd = differsAt === undefined ? log.waivedEnd : 0;
+    if (Math.max(recordedEnd, next) <= Math.max(agreedEnd, log.verifiedEnd, waivedEnd)) return false;
     // Slots without application code leave a gap in the history after a restart. An equal checksum after the gap covers the same writes.
     const [own] = log.changes(recordedEnd);
     return next > recordedEnd || own === undefined || own.checksum !== this.peers.reports.get(node)?.recorded?.checksum;

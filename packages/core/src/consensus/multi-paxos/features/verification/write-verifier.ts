@@ -172,6 +172,7 @@ export class WriteVerifier {
     } else if (isRequired || this.#isRequested) {
       [this.#syncing, this.#isRequested] = [last, false];
       if (this.machine.end() > next) this.host.abandonFetch();
+      if (this.#isWaived) this.log.waivedEnd = last.next;
       this.host.flushDigests();
       this.shared.effects.setAside(this.log.takeRecord(), { kind: 'checksumsDurable', end: last.next });
     }
