@@ -153,6 +153,36 @@ describe('verification keeps the group available', () => {
     expect(deployment.failures).toEqual([]);
   });
 
+  test.each(seeds(6, 90))('with a nondeterministic program on three to five nodes, which are restarted if they stop: seed %i', (seed) => {
+    const ids = [...IDS, 'd', 'e'].slice(0, 3 + (seed % 3));
+    const programOf = (id: string) => (command: string) => `${command} on ${id}`;
+    const deployment = new Deployment(seed, colocated(ids), programOf);
+    const { world } = deployment;
+    /** Returns true if a command was acknowledged. */
+    const runRound = (): boolean => {
+      const before = deployment.acknowledged.length;
+      for (const id of ids) if (!world.up.includes(id)) deployment.deploy(programOf(id), [id]);
+      for (const id of seed % 2 === 0 ? world.up : world.up.slice(0, 1)) deployment.submit(id);
+      world.runFor(200);
+      return deployment.acknowledged.length > before;
+    };
+    const isWaived = (): boolean => deployment.logged.some((line) => line.includes('are no longer verified'));
+    for (let round = 0; round < 100 && !isWaived(); round++) runRound();
+    expect(isWaived()).toBe(true);
+    for (let round = 0; round < 8; round++) runRound();
+    expect(Array.from({ length: 25 }).some(runRound)).toBe(true);
+    for (const failure of deployment.failures) expect(failure).toMatchObject({ code: 'ANSWERED_ALONE' });
+  });
+
+  test('with a nondeterministic program on five nodes, where copies of the winner of a tie overrule the slowest loser', () => {
+    const deployment = new Deployment(1, colocated([...IDS, 'd', 'e']), (id) => (command) => `${command} on ${id}`);
+    for (let i = 0; i < 8; i++) {
+      deployment.submit('b');
+      deployment.runUntilAcknowledged(1);
+    }
+    expect(deployment.failures).toEqual([]);
+  });
+
   test('with a nondeterministic program on five nodes, one of which needs a snapshot', () => {
     const ids = [...IDS, 'd', 'e'];
     const isDeterministic = (command: string): boolean => Number(command.split(' ')[1]) < 50;

@@ -35,6 +35,7 @@ const verifying = ({ learners = IDS, acceptors = learners, isCopy = false }: Set
     context: { now: () => clock.now, recovered: {}, logger: { warn } },
     effects: { setAside: ignore, startTimer: ignore },
     sendToLearners: ignore,
+    reportDifference: ignore,
   } as unknown as HealthContext;
   const exchange = { request: { kind: 'checksumRequest' } as const, cannotVerify: false };
   const verifier = new WriteVerifier(shared, verification, {
@@ -99,6 +100,35 @@ test.each([
   verifier.reset(standing);
   verifier.start();
   expect(donorsAfter(report(OWN, 0), report(OWN, 0))).toEqual(donors);
+});
+
+describe('a replica that a third repair in a row would stop', () => {
+  type Dispute = 'tie' | 'majority' | 'tie, then majority';
+  const reportsOf = (dispute: Dispute): readonly (readonly [ChecksumReport, ChecksumReport])[] => {
+    const majority = [report(OTHER, END), report(OTHER, END)] as const;
+    if (dispute === 'tie') return [[report(OTHER, 3, 'ranked'), report(THIRD, 0, 'ranked')]];
+    // The other loser copies the winner before this replica receives their last reports of the tie.
+    return dispute === 'majority' ? [majority] : [[report(OTHER, 0, 'outnumbered'), report(THIRD, 0, 'outnumbered')], majority];
+  };
+
+  test.each<[Dispute[], string]>([
+    [['majority', 'tie', 'tie'], 'waives'],
+    [['tie', 'majority', 'tie'], 'waives'],
+    [['tie, then majority', 'majority', 'tie'], 'waives'],
+    [['tie', 'tie', 'tie, then majority'], 'waives'],
+    [['majority', 'majority', 'tie'], 'stops'],
+    [['tie', 'tie', 'majority'], 'stops'],
+  ])('after the disputes %j, %s', (disputes, outcome) => {
+    const { verifier, health, donorsAfter } = verifying();
+    health.observer = { now: () => 0, onHealthChanged: ignore };
+    for (const dispute of disputes) {
+      health.report({ kind: 'installed' });
+      verifier.reset('verifiable');
+      verifier.start();
+      for (const [b, c] of reportsOf(dispute)) donorsAfter(b, c);
+    }
+    expect([health.current.status.state, health.isVerified(END)]).toEqual(outcome === 'waives' ? ['serving', true] : ['failed', false]);
+  });
 });
 
 test('results are withheld again once no member runs a release without verification', () => {

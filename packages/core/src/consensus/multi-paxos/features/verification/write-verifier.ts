@@ -1,7 +1,7 @@
 import type { Address } from '../../../../actor/address.js';
 import { formatSlots } from '../../../../replication/divergence/divergence-report.js';
 import type { WriteVerification } from '../../../../replication/divergence/write-verification.js';
-import { isOutOfRepairs } from '../../../../replication/health/health-transition.js';
+import { hasRecentRepair, isOutOfRepairs } from '../../../../replication/health/health-transition.js';
 import type { ReplicaHealth } from '../../../../replication/health/replica-health.js';
 import type { HealthContext } from '../../health/health-context.js';
 import { availableMajority, isMajority } from '../../health/majority.js';
@@ -46,7 +46,9 @@ export class WriteVerifier {
   #syncing: ChecksumAt | undefined;
   /** True once a position has been verified since this process started. */
   #hasVerified = false;
-  /** True if the last repair was from the winner of a tie-break rather than from a majority. */
+  /** True if all learners have been outnumbered since this replica's state was last verified or replaced. */
+  #isTied = false;
+  /** True if one of the current run of consecutive repairs followed a tie. */
   #hasLostTieBreak = false;
   #standing: Standing = 'verifiable';
   /** True if a peer has requested a report. It may need a later position than this replica does. */
@@ -82,7 +84,7 @@ export class WriteVerifier {
     // The last report of a removed learner can cause one repair. Until then it must outlive a catch-up by snapshot. (rule 8)
     if (standing === 'repairing') this.#peers.dropRemovedLearners();
     this.#recorded = this.#syncing = undefined;
-    this.#standing = standing;
+    [this.#standing, this.#isTied] = [standing, false];
     this.#waitingSince = undefined;
     this.#reportVerified();
     this.shared.sendToLearners(this.#report);
@@ -147,10 +149,11 @@ export class WriteVerifier {
     // Spec rule "verify: a majority has recorded the same digest"
     const agreedEnd = ends.sort((a, b) => b - a)[quorum - 1] ?? 0;
     const overruling = this.host.exchange.cannotVerify ? [] : this.#overrulingPeers(agreedEnd);
-    if (overruling.length > 0) return this.#repairFrom(overruling, false);
-    if (agreedEnd > this.log.verifiedEnd) this.#advanceVerifiedEnd(agreedEnd);
+    if (overruling.length > 0 && !this.#mustWaive) return this.#repairFrom(overruling, false);
+    if (overruling.length === 0 && agreedEnd > this.log.verifiedEnd) this.#advanceVerifiedEnd(agreedEnd);
     const differing = peers.filter(({ differsAt }) => differsAt !== undefined);
-    if (differing.length > ends.length - quorum || differing.some(({ standing }) => standing === 'waived')) this.#breakTie(peers);
+    if (overruling.length > 0) this.#waiveVerification();
+    else if (differing.length > ends.length - quorum || differing.some(({ standing }) => standing === 'waived')) this.#breakTie(peers);
     else this.#announceStanding('verifiable');
     this.#reportVerified();
     this.#waitingSince = this.#health.isVerified(replica.next) ? undefined : (this.#waitingSince ?? context.now());
@@ -187,7 +190,7 @@ export class WriteVerifier {
   #advanceVerifiedEnd(verifiedEnd: number): void {
     const isFirstOfCopy = this.log.verifiedEnd === 0 && this.#health.current.loadedEnd > 0 && !this.host.isUnsaved();
     this.log.verified(verifiedEnd);
-    [this.#hasVerified, this.#waitingSince] = [true, undefined];
+    [this.#hasVerified, this.#isTied, this.#waitingSince] = [true, false, undefined];
     if (!isFirstOfCopy) return;
     // An idle log brings no further record, and a restart would again find an unverified copy that this node may not donate.
     this.host.flushDigests();
@@ -215,11 +218,12 @@ export class WriteVerifier {
   #breakTie(peers: readonly Peer[]): void {
     if (this.#standing === 'waived' || peers.some(({ standing }) => standing === 'waived')) return this.#waiveVerification();
     this.#announceStanding(peers.every(({ standing }) => standing === 'outnumbered' || standing === 'ranked') ? 'ranked' : 'outnumbered');
+    this.#isTied ||= this.#standing === 'ranked';
     if (!peers.every(({ standing }) => standing === 'ranked')) return;
     const ranking = [...peers, { node: this.shared.self, verifiedEnd: this.log.verifiedEnd, differsAt: undefined }];
     const [winner] = ranking.sort((a, b) => b.verifiedEnd - a.verifiedEnd || (a.node < b.node ? -1 : 1));
     if (winner?.differsAt === undefined) return;
-    if (this.#hasLostTieBreak && isOutOfRepairs(this.#health.current, this.shared.context.now())) this.#waiveVerification();
+    if (this.#mustWaive) this.#waiveVerification();
     else this.#repairFrom([winner.node], true);
   }
 
@@ -231,7 +235,7 @@ export class WriteVerifier {
   }
 
   #repairFrom(donors: readonly string[], isTieBreak: boolean): void {
-    this.#hasLostTieBreak = isTieBreak;
+    this.#hasLostTieBreak = this.#isTied || (this.#hasLostTieBreak && hasRecentRepair(this.#health.current, this.shared.context.now()));
     const reason = isTieBreak
       ? `${this.shared.roster.learners.toSorted().join(', ')} all diverged from each other at ${this.#disputedSlots}, so a command was changed, or uses a clock or randomness. This node may lack acknowledged writes`
       : `this node executed ${this.#disputedSlots} differently from ${donors.join(' and ')}`;
@@ -292,6 +296,11 @@ export class WriteVerifier {
   /** True if the others have verified slots that this replica lacks, so it waits for its catch-up rather than for them. */
   get #isBehind(): boolean {
     return this.#peers.all.some(({ verifiedEnd }) => verifiedEnd > this.shared.replica.next);
+  }
+
+  /** True if ties recur so often that the next repair would stop this node. (rule 7) */
+  get #mustWaive(): boolean {
+    return this.#isTied && this.#hasLostTieBreak && isOutOfRepairs(this.#health.current, this.shared.context.now());
   }
 
   get #isOutnumbered(): boolean {
