@@ -3,7 +3,7 @@ import type { Invariant } from '@synod/core/simulation';
 /** Clocks drift by at most 20%, except for short stalls. */
 const CLOCKS = 0.8;
 
-/** ToldInTime: no call times out before the deadline that its caller set. Each walk has its own instance. */
+/** NoEarlyTimeout: no call times out before the deadline that its caller set. Each walk has its own instance. */
 export class NoEarlyTimeout {
   /** The timeout of each operation, in ms. */
   readonly #deadlines = new Map<string, number>();
@@ -13,7 +13,7 @@ export class NoEarlyTimeout {
   }
 
   readonly invariant: Invariant = {
-    name: 'ToldInTime',
+    name: 'NoEarlyTimeout',
     watch: (report) => ({
       traces: [],
       answered: ({ id, node, invokedAt, answeredAt = 0, code, reason }) => {

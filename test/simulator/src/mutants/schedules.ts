@@ -337,7 +337,7 @@ const ROWS: readonly Row[] = [
   ],
   [
     'batch-shares-its-fate',
-    'ToldInTime',
+    'NoEarlyTimeout',
     'epaxos',
     3,
     OUTSIDE,
