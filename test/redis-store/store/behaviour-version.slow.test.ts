@@ -55,7 +55,7 @@ test.each<[script: string, released: unknown, corrected: unknown]>([
 
 const errorWith = (text: string): unknown => expect.stringMatching(`^.error. .*${text}`);
 
-/** The first result is that of 10b70c20, the second that of Redis. */
+/** The first result is that of log format 9, the second that of Redis. */
 test.each<[script: string, released: unknown, corrected: unknown]>([
   ["return tonumber('0x')", 0, null],
   ["return ' -0X ' + 1", 1, errorWith('attempt to perform arithmetic on a string value')],
