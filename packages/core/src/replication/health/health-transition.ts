@@ -104,12 +104,9 @@ export const isVerified = ({ verifiedEnd }: Health, end: number): boolean => ver
 export const needsSnapshot = ({ status }: Health): boolean =>
   status.state === 'repairing' || (status.state === 'checking' && status.cause === 'damaged');
 
-/** Returns true if another repair would count as consecutive to the last one. */
-export const hasRecentRepair = ({ repairs }: Health, now: number): boolean => now - repairs.at < STABLE_AFTER_MS;
-
 /** Returns true if another repair would stop the node. */
-export const isOutOfRepairs = (health: Health, now: number): boolean =>
-  health.repairs.count >= MAX_CONSECUTIVE_REPAIRS && hasRecentRepair(health, now);
+export const isOutOfRepairs = ({ repairs }: Health, now: number): boolean =>
+  repairs.count >= MAX_CONSECUTIVE_REPAIRS && now - repairs.at < STABLE_AFTER_MS;
 
 /** The transition function of replica health. Returns `health` itself if the evidence changes nothing. (`RULES.md` §13) */
 export const transition = (health: Health, evidence: Evidence, circumstances: Circumstances): Health => {
@@ -172,6 +169,6 @@ const confirm = (
   const source = { next: Math.max(1, next, evidence.next ?? 0, health.record?.next ?? 0), donors };
   const record = isIntact ? health.record : source;
   if (isOutOfRepairs(health, now)) return { ...enter(health, 'failed', evidence), record, error };
-  const count = hasRecentRepair(health, now) ? health.repairs.count + 1 : 1;
+  const count = now - health.repairs.at < STABLE_AFTER_MS ? health.repairs.count + 1 : 1;
   return { ...enter(health, 'repairing', evidence), source, record, repairs: { ...health.repairs, count } };
 };

@@ -102,32 +102,41 @@ test.each([
   expect(donorsAfter(report(OWN, 0), report(OWN, 0))).toEqual(donors);
 });
 
-describe('a replica that a third repair in a row would stop', () => {
-  type Dispute = 'tie' | 'majority' | 'tie, then majority';
-  const reportsOf = (dispute: Dispute): readonly (readonly [ChecksumReport, ChecksumReport])[] => {
-    const majority = [report(OTHER, END), report(OTHER, END)] as const;
-    if (dispute === 'tie') return [[report(OTHER, 3, 'ranked'), report(THIRD, 0, 'ranked')]];
-    // The other loser copies the winner before this replica receives their last reports of the tie.
-    return dispute === 'majority' ? [majority] : [[report(OTHER, 0, 'outnumbered'), report(THIRD, 0, 'outnumbered')], majority];
-  };
+describe('a replica that is repaired repeatedly', () => {
+  const MAJORITY = [report(OTHER, END), report(OTHER, END)] as const;
+  const EARLY_TIE = [report(OTHER, 0, 'outnumbered'), report(THIRD, 0, 'outnumbered')] as const;
+  /** The successive reports of b and c in each kind of dispute. */
+  const DISPUTES = {
+    majority: [MAJORITY],
+    tie: [[report(OTHER, 3, 'ranked'), report(THIRD, 0, 'ranked')]],
+    'tie that ends in copies': [EARLY_TIE, MAJORITY],
+    'majority after a verified tie': [EARLY_TIE, [report(OWN, 0), report(OWN, 0)], MAJORITY],
+  } as const;
 
-  test.each<[Dispute[], string]>([
-    [['majority', 'tie', 'tie'], 'waives'],
-    [['tie', 'majority', 'tie'], 'waives'],
-    [['tie, then majority', 'majority', 'tie'], 'waives'],
-    [['tie', 'tie', 'tie, then majority'], 'waives'],
+  test.each<[(keyof typeof DISPUTES | 'pause')[], string]>([
+    [['majority', 'tie', 'tie'], 'waives verification'],
+    [['tie', 'majority', 'tie'], 'waives verification'],
+    [['tie that ends in copies', 'majority', 'tie'], 'waives verification'],
     [['majority', 'majority', 'tie'], 'stops'],
     [['tie', 'tie', 'majority'], 'stops'],
-  ])('after the disputes %j, %s', (disputes, outcome) => {
-    const { verifier, health, donorsAfter } = verifying();
-    health.observer = { now: () => 0, onHealthChanged: ignore };
-    for (const dispute of disputes) {
+    [['majority after a verified tie', 'majority', 'tie'], 'stops'],
+    [['tie', 'pause', 'majority', 'majority', 'tie'], 'stops'],
+  ])('after %j %s', (steps, outcome) => {
+    const { verifier, health, clock, donorsAfter } = verifying();
+    health.observer = {
+      now: () => clock.now,
+      onHealthChanged: ({ status }, before) => {
+        if (status.state === 'repairing' && before.status.state !== 'repairing') verifier.reset('repairing');
+      },
+    };
+    for (const step of steps) {
       health.report({ kind: 'installed' });
       verifier.reset('verifiable');
       verifier.start();
-      for (const [b, c] of reportsOf(dispute)) donorsAfter(b, c);
+      if (step === 'pause') clock.now += 3_600_000;
+      else for (const [b, c] of DISPUTES[step]) donorsAfter(b, c);
     }
-    expect([health.current.status.state, health.isVerified(END)]).toEqual(outcome === 'waives' ? ['serving', true] : ['failed', false]);
+    expect([health.current.status.state, health.isVerified(END)]).toEqual(outcome === 'stops' ? ['failed', false] : ['serving', true]);
   });
 });
 
@@ -189,10 +198,10 @@ test.each([
   ['waived but are known to differ', false, { next: END + 1, historyFrom: 0 }],
   ['executed after the waiver', false, { next: END + 2, historyFrom: END + 3 }],
 ])('a learner whose last writes were %s gets a snapshot: %s', (_, isServed, { next, historyFrom }) => {
-  const { verifier, exchange, replica, verification } = verifying();
-  for (const cannotVerify of [true, false, false]) {
-    exchange.cannotVerify = cannotVerify;
-    verification.end = () => replica.next;
+  const { verifier, replica, verification, donorsAfter } = verifying();
+  verification.end = () => replica.next;
+  for (const standing of ['waived', 'verifiable', 'verifiable'] as const) {
+    donorsAfter(report(OTHER, 0, standing), { ...report(OWN, 0), recorded: undefined });
     replica.next++;
     verifier.executed();
     verifier.onReportRequest({ node: 'b' } as Address);

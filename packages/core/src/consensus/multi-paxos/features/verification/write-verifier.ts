@@ -1,7 +1,7 @@
 import type { Address } from '../../../../actor/address.js';
 import { formatSlots } from '../../../../replication/divergence/divergence-report.js';
 import type { WriteVerification } from '../../../../replication/divergence/write-verification.js';
-import { hasRecentRepair, isOutOfRepairs } from '../../../../replication/health/health-transition.js';
+import { isOutOfRepairs } from '../../../../replication/health/health-transition.js';
 import type { ReplicaHealth } from '../../../../replication/health/replica-health.js';
 import type { HealthContext } from '../../health/health-context.js';
 import { availableMajority, isMajority } from '../../health/majority.js';
@@ -81,8 +81,11 @@ export class WriteVerifier {
   reset(standing: Standing): void {
     this.log = new ChecksumLog();
     this.#peers.dropHistories();
-    // The last report of a removed learner can cause one repair. Until then it must outlive a catch-up by snapshot. (rule 8)
-    if (standing === 'repairing') this.#peers.dropRemovedLearners();
+    if (standing === 'repairing') {
+      // The last report of a removed learner can cause one repair. Until then it must outlive a catch-up by snapshot. (rule 8)
+      this.#peers.dropRemovedLearners();
+      this.#hasLostTieBreak = this.#isTied || (this.#hasLostTieBreak && this.#health.current.repairs.count > 1);
+    }
     this.#recorded = this.#syncing = undefined;
     [this.#standing, this.#isTied] = [standing, false];
     this.#waitingSince = undefined;
@@ -149,11 +152,10 @@ export class WriteVerifier {
     // Spec rule "verify: a majority has recorded the same digest"
     const agreedEnd = ends.sort((a, b) => b - a)[quorum - 1] ?? 0;
     const overruling = this.host.exchange.cannotVerify ? [] : this.#overrulingPeers(agreedEnd);
-    if (overruling.length > 0 && !this.#mustWaive) return this.#repairFrom(overruling, false);
-    if (overruling.length === 0 && agreedEnd > this.log.verifiedEnd) this.#advanceVerifiedEnd(agreedEnd);
+    if (overruling.length > 0) return this.#repairFrom(overruling, false);
+    if (agreedEnd > this.log.verifiedEnd) this.#advanceVerifiedEnd(agreedEnd);
     const differing = peers.filter(({ differsAt }) => differsAt !== undefined);
-    if (overruling.length > 0) this.#waiveVerification();
-    else if (differing.length > ends.length - quorum || differing.some(({ standing }) => standing === 'waived')) this.#breakTie(peers);
+    if (differing.length > ends.length - quorum || differing.some(({ standing }) => standing === 'waived')) this.#breakTie(peers);
     else this.#announceStanding('verifiable');
     this.#reportVerified();
     this.#waitingSince = this.#health.isVerified(replica.next) ? undefined : (this.#waitingSince ?? context.now());
@@ -175,7 +177,7 @@ export class WriteVerifier {
     } else if (isRequired || this.#isRequested) {
       [this.#syncing, this.#isRequested] = [last, false];
       if (this.machine.end() > next) this.host.abandonFetch();
-      if (this.#isWaived) this.log.waivedEnd = last.next;
+      if (this.#standing === 'waived') this.log.waivedEnd = last.next;
       this.host.flushDigests();
       this.shared.effects.setAside(this.log.takeRecord(), { kind: 'checksumsDurable', end: last.next });
     }
@@ -223,7 +225,7 @@ export class WriteVerifier {
     const ranking = [...peers, { node: this.shared.self, verifiedEnd: this.log.verifiedEnd, differsAt: undefined }];
     const [winner] = ranking.sort((a, b) => b.verifiedEnd - a.verifiedEnd || (a.node < b.node ? -1 : 1));
     if (winner?.differsAt === undefined) return;
-    if (this.#mustWaive) this.#waiveVerification();
+    if (this.#hasLostTieBreak && isOutOfRepairs(this.#health.current, this.shared.context.now())) this.#waiveVerification();
     else this.#repairFrom([winner.node], true);
   }
 
@@ -235,7 +237,6 @@ export class WriteVerifier {
   }
 
   #repairFrom(donors: readonly string[], isTieBreak: boolean): void {
-    this.#hasLostTieBreak = this.#isTied || (this.#hasLostTieBreak && hasRecentRepair(this.#health.current, this.shared.context.now()));
     const reason = isTieBreak
       ? `${this.shared.roster.learners.toSorted().join(', ')} all diverged from each other at ${this.#disputedSlots}, so a command was changed, or uses a clock or randomness. This node may lack acknowledged writes`
       : `this node executed ${this.#disputedSlots} differently from ${donors.join(' and ')}`;
@@ -296,11 +297,6 @@ export class WriteVerifier {
   /** True if the others have verified slots that this replica lacks, so it waits for its catch-up rather than for them. */
   get #isBehind(): boolean {
     return this.#peers.all.some(({ verifiedEnd }) => verifiedEnd > this.shared.replica.next);
-  }
-
-  /** True if ties recur so often that the next repair would stop this node. (rule 7) */
-  get #mustWaive(): boolean {
-    return this.#isTied && this.#hasLostTieBreak && isOutOfRepairs(this.#health.current, this.shared.context.now());
   }
 
   get #isOutnumbered(): boolean {
