@@ -45,8 +45,8 @@ export interface Health {
   readonly loadedEnd: number;
   /** The position up to which a quorum has recorded the same writes. Infinite while verification is waived. */
   readonly verifiedEnd: number;
-  /** Number of consecutive repairs, and the time and slot at which the last one ended. */
-  readonly repairs: { readonly count: number; readonly at: number; readonly next: number };
+  /** Number of consecutive repairs, whether one followed a tie, and the time and slot at which the last one ended. */
+  readonly repairs: { readonly count: number; readonly hasLostTie: boolean; readonly at: number; readonly next: number };
 }
 
 /** The input of the health state machine. */
@@ -58,7 +58,14 @@ export type Evidence =
   /** The suspicion or quarantine with this cause is over. */
   | { readonly kind: 'cleared'; readonly cause: HealthCause }
   /** The replica cannot continue from its state. `donors` can; `error` stops the node if it cannot be repaired. */
-  | ({ readonly kind: 'confirmed'; readonly donors: readonly string[]; readonly next?: number; readonly error?: unknown } & Finding)
+  | ({
+      readonly kind: 'confirmed';
+      readonly donors: readonly string[];
+      readonly next?: number;
+      readonly error?: unknown;
+      /** True if no majority agreed on any state. (`RULES.md` §4.10, rule 5) */
+      readonly isTie?: boolean;
+    } & Finding)
   /** The replica cannot continue, and no repair helps. */
   | ({ readonly kind: 'fatal'; readonly error: unknown } & Finding)
   /** The node has started with the record of an unfinished repair. */
@@ -88,7 +95,7 @@ export const HEALTHY: Health = {
   status: SERVING,
   loadedEnd: 0,
   verifiedEnd: 0,
-  repairs: { count: 0, at: Number.NEGATIVE_INFINITY, next: 0 },
+  repairs: { count: 0, hasLostTie: false, at: Number.NEGATIVE_INFINITY, next: 0 },
 };
 
 /** Returns true if the cause only prevents the next slot, and leaves the state before it correct. */
@@ -141,7 +148,7 @@ export const transition = (health: Health, evidence: Evidence, circumstances: Ci
     case 'loaded':
       return { ...health, loadedEnd: circumstances.next, verifiedEnd: 0 };
     case 'installed': {
-      const repairs = { count: health.repairs.count, at: circumstances.now, next: circumstances.next };
+      const repairs = { ...health.repairs, at: circumstances.now, next: circumstances.next };
       if (state === 'repairing') return { ...health, status: SERVING, source: undefined, repairs };
       return state !== 'serving' && sparesState(cause) ? { ...health, status: SERVING } : health;
     }
@@ -169,6 +176,7 @@ const confirm = (
   const source = { next: Math.max(1, next, evidence.next ?? 0, health.record?.next ?? 0), donors };
   const record = isIntact ? health.record : source;
   if (isOutOfRepairs(health, now)) return { ...enter(health, 'failed', evidence), record, error };
-  const count = now - health.repairs.at < STABLE_AFTER_MS ? health.repairs.count + 1 : 1;
-  return { ...enter(health, 'repairing', evidence), source, record, repairs: { ...health.repairs, count } };
+  const earlier = now - health.repairs.at < STABLE_AFTER_MS ? health.repairs : HEALTHY.repairs;
+  const repairs = { ...health.repairs, count: earlier.count + 1, hasLostTie: earlier.hasLostTie || evidence.isTie === true };
+  return { ...enter(health, 'repairing', evidence), source, record, repairs };
 };

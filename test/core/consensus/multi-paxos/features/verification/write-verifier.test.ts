@@ -1,5 +1,6 @@
 import { describe, expect, test, vi } from 'vitest';
 import type { Address } from '../../../../../../packages/core/src/actor/address.js';
+import { ChecksumLog } from '../../../../../../packages/core/src/consensus/multi-paxos/features/verification/checksum-log.js';
 import { WriteVerifier } from '../../../../../../packages/core/src/consensus/multi-paxos/features/verification/write-verifier.js';
 import type { HealthContext } from '../../../../../../packages/core/src/consensus/multi-paxos/health/health-context.js';
 import type { ChecksumReport } from '../../../../../../packages/core/src/consensus/multi-paxos/messages.js';
@@ -123,12 +124,7 @@ describe('a replica that is repaired repeatedly', () => {
     [['tie', 'pause', 'majority', 'majority', 'tie'], 'stops'],
   ])('after %j %s', (steps, outcome) => {
     const { verifier, health, clock, donorsAfter } = verifying();
-    health.observer = {
-      now: () => clock.now,
-      onHealthChanged: ({ status }, before) => {
-        if (status.state === 'repairing' && before.status.state !== 'repairing') verifier.reset('repairing');
-      },
-    };
+    health.observer = { now: () => clock.now, onHealthChanged: ignore };
     for (const step of steps) {
       health.report({ kind: 'installed' });
       verifier.reset('verifiable');
@@ -211,6 +207,16 @@ test.each([
   verifier.log.dropBelow(historyFrom);
   for (const node of ['b', 'c']) verifier.onReport({ ...report(OTHER, 0), recorded: { next, checksum: OTHER } }, node);
   expect(verifier.maySendSnapshotTo('b', next)).toBe(isServed);
+});
+
+test('a member that seems to run a release without verification waives no position durably', () => {
+  const { verifier, exchange, replica, verification } = verifying();
+  exchange.cannotVerify = true;
+  verification.end = () => replica.next;
+  replica.next++;
+  verifier.executed();
+  verifier.update();
+  expect(new ChecksumLog(0, [verifier.log.retained])).toMatchObject({ end: END + 2, waivedEnd: 0 });
 });
 
 test('a learner that contradicts this one gets no snapshot while the third is down, whatever that one reported last', () => {

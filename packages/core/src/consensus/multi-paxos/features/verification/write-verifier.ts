@@ -48,8 +48,6 @@ export class WriteVerifier {
   #hasVerified = false;
   /** True if all learners have been outnumbered since this replica's state was last verified or replaced. */
   #isTied = false;
-  /** True if one of the current run of consecutive repairs followed a tie. */
-  #hasLostTieBreak = false;
   #standing: Standing = 'verifiable';
   /** True if a peer has requested a report. It may need a later position than this replica does. */
   #isRequested = false;
@@ -81,11 +79,8 @@ export class WriteVerifier {
   reset(standing: Standing): void {
     this.log = new ChecksumLog();
     this.#peers.dropHistories();
-    if (standing === 'repairing') {
-      // The last report of a removed learner can cause one repair. Until then it must outlive a catch-up by snapshot. (rule 8)
-      this.#peers.dropRemovedLearners();
-      this.#hasLostTieBreak = this.#isTied || (this.#hasLostTieBreak && this.#health.current.repairs.count > 1);
-    }
+    // The last report of a removed learner can cause one repair. Until then it must outlive a catch-up by snapshot. (rule 8)
+    if (standing === 'repairing') this.#peers.dropRemovedLearners();
     this.#recorded = this.#syncing = undefined;
     [this.#standing, this.#isTied] = [standing, false];
     this.#waitingSince = undefined;
@@ -225,7 +220,8 @@ export class WriteVerifier {
     const ranking = [...peers, { node: this.shared.self, verifiedEnd: this.log.verifiedEnd, differsAt: undefined }];
     const [winner] = ranking.sort((a, b) => b.verifiedEnd - a.verifiedEnd || (a.node < b.node ? -1 : 1));
     if (winner?.differsAt === undefined) return;
-    if (this.#hasLostTieBreak && isOutOfRepairs(this.#health.current, this.shared.context.now())) this.#waiveVerification();
+    const health = this.#health.current;
+    if (health.repairs.hasLostTie && isOutOfRepairs(health, this.shared.context.now())) this.#waiveVerification();
     else this.#repairFrom([winner.node], true);
   }
 
@@ -240,7 +236,7 @@ export class WriteVerifier {
     const reason = isTieBreak
       ? `${this.shared.roster.learners.toSorted().join(', ')} all diverged from each other at ${this.#disputedSlots}, so a command was changed, or uses a clock or randomness. This node may lack acknowledged writes`
       : `this node executed ${this.#disputedSlots} differently from ${donors.join(' and ')}`;
-    this.#health.report({ kind: 'confirmed', cause: 'outvoted', slot: this.log.verifiedEnd, reason, donors });
+    this.#health.report({ kind: 'confirmed', cause: 'outvoted', slot: this.log.verifiedEnd, reason, donors, isTie: this.#isTied });
   }
 
   #waiveVerification(): void {
