@@ -95,7 +95,8 @@ describe('a node that restarts on an old copy of its disk', () => {
 describe('nodes that restart', () => {
   test('repeatedly on a lossy network are never mistaken for old copies of themselves', () => {
     let starts = 0;
-    for (const seed of seeds(12, 24)) {
+    const runs = seeds(12, 24);
+    for (const seed of runs) {
       const { world, clients, ids, status } = cluster({
         seed,
         size: seed % 2 === 0 ? 3 : 5,
@@ -119,7 +120,7 @@ describe('nodes that restart', () => {
       }
       world.conclude();
     }
-    expect(starts).toBeGreaterThan(1200);
+    expect(starts).toBeGreaterThan(100 * runs.length);
   });
 
   test('together after a blackout serve again, even if only two of three return', () => {

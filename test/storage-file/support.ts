@@ -84,7 +84,7 @@ export const storageOn = (disk: Disk, options: FileStorageOptions = {}) => {
 
 /** Returns a xorshift generator of numbers from 0 to 1. */
 export const seededRandom = (seed: number): (() => number) => {
-  let state = (seed * 2654435761 + 1) >>> 0;
+  let state = (Math.imul(seed, 2654435761) + 1) >>> 0;
   return () => {
     state ^= state << 13;
     state >>>= 0;
