@@ -7,24 +7,41 @@ import { seeds } from '../../../support/tier.js';
 import { Deployment, IDS } from './verified-deployment.js';
 import { CHANGED, ORIGINAL, SKIPPING } from './verified-list.js';
 
+/** Returns a number of writes from 1 to 160, so that consecutive seeds interrupt the load at consecutive writes. */
+const writeCountOf = (seed: number): number => 1 + ((seed - 1) % 160);
+
 describe('a program that skips writes is deployed without a new version', () => {
-  test.each(seeds(40))('after a power cut right after an acknowledgment, no read lacks it and a rollback has it: seed %i', (seed) => {
+  /** A seed at which one node first executes an acknowledged write with the skipping program. */
+  const LATE_EXECUTION_SEED = 987_600_002;
+  const cutSeeds = [...new Set([LATE_EXECUTION_SEED, ...seeds(40)])];
+
+  test.each(cutSeeds)('after a power cut right after an acknowledgment, no read lacks it and a rollback has it: seed %i', (seed) => {
     const deployment = new Deployment(seed);
     deployment.startLoad();
-    deployment.runUntilAcknowledged(seed);
+    deployment.runUntilAcknowledged(writeCountOf(seed));
     deployment.deploy(SKIPPING);
     expect(deployment.missing().flat()).toEqual([]);
     expect(deployment.failures.length).toBeGreaterThanOrEqual(2);
     for (const failure of deployment.failures) expect(failure).toMatchObject({ code: 'REPLAY_DIFFERS' });
 
+    const survivors = [...deployment.world.up];
     deployment.deploy(ORIGINAL);
+    expect(deployment.missing().flat()).toEqual([]);
+    // A survivor that recorded the skipping program's result now stops in turn. The manual has it run that program until a read succeeds.
+    for (const id of survivors.filter((id) => !deployment.world.up.includes(id))) {
+      expect(deployment.failures.at(-1)).toMatchObject({ code: 'REPLAY_DIFFERS' });
+      deployment.deploy(SKIPPING, [id]);
+      expect(deployment.missing()).toEqual([[], [], []]);
+      deployment.stopGracefully(id);
+      deployment.deploy(ORIGINAL, [id]);
+    }
     expect(deployment.missing()).toEqual([[], [], []]);
   });
 
   test.each(seeds(40))('after orderly stops under load, one by one, every node has every acknowledged write: seed %i', (seed) => {
     const deployment = new Deployment(seed);
     deployment.startLoad();
-    deployment.runUntilAcknowledged(seed);
+    deployment.runUntilAcknowledged(writeCountOf(seed));
     const [first, ...rest] = [...IDS.slice(seed % 3), ...IDS.slice(0, seed % 3)];
     deployment.stopGracefully(first as string);
     deployment.runUntilAcknowledged(20);
@@ -234,7 +251,7 @@ describe('verification keeps the group available', () => {
     deployment.world.heal({ ...calm, loss: 0.1 });
     for (const id of IDS) {
       deployment.startLoad();
-      deployment.runUntilAcknowledged(10 + seed);
+      deployment.runUntilAcknowledged(10 + writeCountOf(seed));
       deployment.deploy(ORIGINAL, [id]);
     }
     deployment.deploy(ORIGINAL);
