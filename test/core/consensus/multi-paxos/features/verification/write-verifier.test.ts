@@ -120,6 +120,7 @@ describe('a replica that is repaired repeatedly', () => {
     [['tie that ends in copies', 'majority', 'tie'], 'waives verification'],
     [['majority', 'majority', 'tie'], 'stops'],
     [['tie', 'tie', 'majority'], 'stops'],
+    [['tie', 'tie', 'tie that ends in copies'], 'stops'],
     [['majority after a verified tie', 'majority', 'tie'], 'stops'],
     [['tie', 'pause', 'majority', 'majority', 'tie'], 'stops'],
   ])('after %j %s', (steps, outcome) => {
