@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { STORE_COMMANDS } from '../../../packages/redis-store/src/store/commands.js';
 import { byTier, FIRST_SEED } from '../../support/tier.js';
-import { commandsLike, SETUP, TEMPLATES, WITHOUT_NUMBERS } from '../support/number-commands.js';
+import { commandsLike, SETUP, TEMPLATES, UNUSUAL, WITHOUT_NUMBERS } from '../support/number-commands.js';
 import { ReferenceRedis } from '../support/reference-redis.js';
 import { Replica } from '../support/store.js';
 
@@ -79,6 +79,16 @@ const expiresSoon = ([name, ...args]: Words): boolean =>
   (/^(P?EXPIRE|P?SETEX|GETEX)$/.test(name!) || (name === 'SET' && args.length > 2)) &&
   args.some((word) => Number(word) > 0 && Number(word) < 60_000);
 
+/** True for the numbers that Redis adds to, but the manual excludes from INCRBYFLOAT: hexadecimal ones, and those from 10^308 on. */
+const isUnsupportedFloat = (text: unknown): boolean =>
+  typeof text === 'string' && (text.startsWith('0x') || (/\d$/.test(text) && Math.abs(Number(text)) >= 1e308));
+
+/** Compares a stored sum by value instead of by length, because the last digits of a long double differ from an exact decimal's. */
+const READ_AND_DELETE_SUM: readonly Words[] = [
+  ['INCRBYFLOAT', 'n', '0'],
+  ['DEL', 'n'],
+];
+
 interface Outcome {
   readonly history: string;
   /** The commands that Redis must answer likewise, with the store's replies. */
@@ -96,11 +106,17 @@ const runInStore = (commands: readonly Words[]): Outcome => {
   const replies: [Words, unknown][] = [];
   for (const words of commands) {
     const ours = run(words);
+    if (/INCRBYFLOAT$/.test(words[0]!) && isUnsupportedFloat(run([words[0]!.replace('INCRBYFLOAT', 'GET'), ...words.slice(1, -1)]))) {
+      expect(ours, history).toSatisfy(isError);
+      return { history, replies };
+    }
     if (hasNoReference(words)) return { history, replies };
     if (isError(ours) && STORE_LIMIT.test(ours)) continue;
     replies.push([words, ours]);
     if (expiresSoon(words) || words[0] === 'SPOP') return { history, replies };
   }
+  const [lastSuccess] = replies.findLast(([, reply]) => !isError(reply)) ?? [];
+  if (lastSuccess?.[0] === 'INCRBYFLOAT') for (const words of READ_AND_DELETE_SUM) replies.push([words, run(words)]);
   const restored = new Replica();
   restored.machine.restore([...replica.machine.snapshot()]);
   expect(restored.digest, history).toBe(replica.digest);
@@ -165,6 +181,20 @@ test('BITFIELD has the replies and effects of Redis for any sequence of subcomma
     .map(([name, key, subcommands]) => [name, key, ...subcommands.flat()]);
   const histories = fc.sample(fc.array(command, { minLength: 8 }), { seed: FIRST_SEED, numRuns: 5 * ROUNDS });
   await compare(histories.map((commands) => [...commands, ['GET', 'new']]));
+});
+
+test.each(UNUSUAL)("INCRBYFLOAT and HINCRBYFLOAT treat the stored value %j as Redis does, within the manual's limits", async (stored) => {
+  const histories = ['5', '-1.5', '19.99'].flatMap((by) => [
+    [
+      ['SET', 'n', stored],
+      ['INCRBYFLOAT', 'n', by],
+    ],
+    [
+      ['HSET', 'h', 'a', stored],
+      ['HINCRBYFLOAT', 'h', 'a', by],
+    ],
+  ]);
+  await compare(histories);
 });
 
 test.each(TEMPLATES)('%s terminates with the reply and the effect that Redis has', async (template) => {

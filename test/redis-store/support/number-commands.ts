@@ -60,7 +60,7 @@ const nearPowers = fc
   .tuple(fc.constantFrom(31n, 32n, 53n, 54n, 60n, 62n, 63n, 64n), fc.bigInt(-2n, 2n), fc.constantFrom(1n, 1n, -1n))
   .map(([power, offset, sign]) => String(sign * (2n ** power + offset)));
 
-const UNUSUAL = [
+export const UNUSUAL = [
   ...[
     '10000000000000000',
     '10000000000000008',
