@@ -1,8 +1,8 @@
 import { explore, rulesOf, without } from '@synod/core/specification';
 import { expect, test } from 'vitest';
-import { byTier } from '../support/tier.js';
-import { commitModel } from './specification/commit-model.js';
-import { commitSpecification } from './specification/commit-specification.js';
+import { byTier } from '../../support/tier.js';
+import { commitModel } from './commit-model.js';
+import { commitSpecification } from './commit-specification.js';
 
 const specification = commitSpecification(2, 2);
 const model = commitModel({ turns: 3, loads: byTier(2, 3) });
