@@ -18,6 +18,6 @@ const status = compile(parts);
 if (status === 0 && existsSync(join(root, 'packages/playground'))) {
   // The playground needs all protocols.
   if (parts.length === 0) await findStages(join(root, 'packages/playground/stages.js'));
-  await makeLivePage(join(root, 'packages/operator/page/live.html'));
+  await makeLivePage(join(root, 'packages/operator/page'));
 }
 process.exitCode = status;

@@ -1,6 +1,6 @@
 /** Makes the page that nodes serve to operators: one file, with its script and style within it. */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { isNewerThan, root } from './packages.js';
 
 /** What it is made of. */
@@ -15,9 +15,10 @@ const forBrowsers = {
   },
 };
 
-/** Does nothing if `file` is newer than all that it is made of. */
-export const makeLivePage = async (file) => {
-  if (isNewerThan(file, SOURCES)) return;
+/** Writes `live.html`, and the module `live.js` that exports it, unless they are newer than their sources. */
+export const makeLivePage = async (folder) => {
+  const module = join(folder, 'live.js');
+  if (isNewerThan(module, SOURCES)) return;
   const { build } = await import('vite');
   const { output } = await build({
     configFile: false,
@@ -48,10 +49,7 @@ export const makeLivePage = async (file) => {
   const preact = join(root, 'node_modules/preact');
   const { version } = JSON.parse(readFileSync(join(preact, 'package.json'), 'utf8'));
   const notice = `This page contains Preact ${version}.\n\n${readFileSync(join(preact, 'LICENSE'), 'utf8')}`;
-  mkdirSync(dirname(file), { recursive: true });
-  writeFileSync(
-    file,
-    `<!doctype html>
+  const html = `<!doctype html>
 <html lang="en">
 <head>
 <meta charset="utf-8">
@@ -66,6 +64,8 @@ export const makeLivePage = async (file) => {
 </body>
 </html>
 <!-- ${notice}-->
-`,
-  );
+`;
+  mkdirSync(folder, { recursive: true });
+  writeFileSync(join(folder, 'live.html'), html);
+  writeFileSync(module, `export const html = ${JSON.stringify(html)};\n`);
 };

@@ -7,6 +7,9 @@ import { dirname, join } from 'node:path';
 import { rolldown } from 'rolldown';
 import { pathsIn, readPackage, root } from '../packages.js';
 
+/** The operator's generated page, which ships beside `dist`. */
+const PAGE_MODULE = '../../page/live.js';
+
 const withoutComments = (code) => code.replace(/^\s*(\/\/|\/\*|\*).*$/gm, '');
 
 /** A module that has code and no exports is started by its path: a command, or a worker thread. */
@@ -28,7 +31,7 @@ export const bundle = async (name) => {
   const exported = Object.values(readPackage(name).exports).map((entry) => entry.default.replace('./dist/', ''));
   const entries = [...new Set([...exported, ...where(isProgram)])];
   // These find other files relative to their own URL, so they must keep their paths.
-  const pinned = where((code) => code.includes('import.meta'));
+  const pinned = where((code) => code.includes('import.meta') || code.includes(PAGE_MODULE));
 
   const build = await rolldown({
     cwd: folder,
@@ -46,6 +49,7 @@ export const bundle = async (name) => {
           // Being an entry point separates a module from its importers.
           for (const path of pinned) this.emitFile({ type: 'chunk', id: join(dist, path), preserveSignature: 'allow-extension' });
         },
+        resolveId: (id) => (id === PAGE_MODULE ? { id, external: true } : null),
         load: (id) => (id.startsWith(dist) ? loadWithSources(id) : null),
       },
     ],
@@ -65,7 +69,7 @@ export const bundle = async (name) => {
   const chunks = output.filter((chunk) => chunk.type === 'chunk' && isUsed(chunk));
   for (const path of pinned) {
     const { fileName } = chunks.find(({ moduleIds }) => moduleIds.includes(join(dist, path)));
-    if (fileName !== path) throw new Error(`@synod/${name}: ${path} uses import.meta, but was bundled into ${fileName}`);
+    if (fileName !== path) throw new Error(`@synod/${name}: ${path} depends on its own path, but was bundled into ${fileName}`);
   }
   return chunks.map(({ fileName, code, map }) => ({ fileName, code, map: map?.toString() }));
 };

@@ -31,6 +31,6 @@ export const bundlePackages = async () => {
 export const buildPackages = async (flags) => {
   const folders = packageNames().map((name) => `packages/${name}`);
   if (compile(folders, flags) !== 0) process.exit(1);
-  await makeLivePage(join(root, 'packages/operator/page/live.html'));
+  await makeLivePage(join(root, 'packages/operator/page'));
   return bundlePackages();
 };

@@ -1,8 +1,9 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { readdir, readFile, symlink } from 'node:fs/promises';
+import { mkdir, readdir, readFile, symlink } from 'node:fs/promises';
 import { basename, join, posix } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { downloadedPackage } from './artifacts.js';
 import { Project } from './project.js';
 
 type Packages = ReadonlyMap<string, ReadonlyMap<string, string>>;
@@ -178,6 +179,41 @@ describe('the distribution', () => {
     await expect(project.run('node_modules/@synod/redis-store/bin/redis-store.js', 'node', '--help')).resolves.toContain('Runs one node');
     const files = ['redis-store/command.js', 'redis-store/main.js', 'threads/worker.js', 'page/live.html', 'monitoring/alerts.yaml'];
     expect(files.filter((file) => !existsSync(join(modules, 'synod/dist', file)))).toEqual([]);
+  });
+
+  test("is bundled by the manual's esbuild command into a program that starts and serves its live page", async () => {
+    await project.write(
+      'main.ts',
+      `import { colocated, startNode } from 'synod';
+      import { DurableActor, durableActors } from 'synod/durable-actors';
+      import { operator } from 'synod/operator';
+      import { fileStorage } from 'synod/storage-file';
+      import 'synod/transport-nats';
+      import { tcpTransport } from 'synod/transport-tcp';
+
+      class Counter extends DurableActor {
+        state = { count: 0 };
+        add() { return ++this.state.count; }
+      }
+      const counters = durableActors({ actors: { Counter } });
+      let listening;
+      const url = new Promise((resolve) => (listening = resolve));
+      const parts = [tcpTransport({ listen: '127.0.0.1:0', peers: {} }), fileStorage({ directory: 'data' }), counters];
+      const node = await startNode({ self: 'a', cluster: colocated(['a']) }, ...parts, operator({ listen: '127.0.0.1:0', listening }));
+      const page = await (await fetch(await url)).text();
+      console.log(await node.of(counters).Counter('c', { deadline: 60_000 }).add(), page.includes('<div id="page">'));
+      await node.stop();`,
+    );
+    const [, options] = /^npx esbuild (.+?)^```/ms.exec(await readFile(join(ROOT, 'docs/install.md'), 'utf8')) ?? [];
+    const esbuild = join(downloadedPackage(`@esbuild/${process.platform}-${process.arch}@0.28.2`, 'bin/esbuild'), 'bin/esbuild');
+    await project.execute('sh', '-c', `"$0" ${options}`, esbuild);
+
+    const server = await Project.create();
+    onTestFinished(() => server.remove());
+    await server.write('main.mjs', await readFile(join(project.folder, 'out/main.mjs'), 'utf8'));
+    await mkdir(join(server.folder, 'node_modules'));
+    await symlink(join(ROOT, 'node_modules/fs-native-extensions'), join(server.folder, 'node_modules/fs-native-extensions'));
+    expect(await server.run('main.mjs')).toMatch(/^1 true$/m);
   });
 
   test('has a licence, and READMEs without relative links', async () => {

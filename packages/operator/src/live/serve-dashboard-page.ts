@@ -1,22 +1,16 @@
 import { createHash } from 'node:crypto';
-import { readFile } from 'node:fs/promises';
 import type { ServerResponse } from 'node:http';
-import { text } from '../http/http-helpers.js';
 
 /**
- * The URL of the live dashboard's HTML file, built by `npm run build`. The relative path is valid from both the sources and the compiled
- * output.
+ * Loads the live dashboard's HTML, which `npm run build` generates. It is a module, so that bundlers include it. The relative path is valid
+ * from both the sources and the compiled output.
  */
-const PAGE = new URL('../../page/live.html', import.meta.url);
+// @ts-expect-error The module is generated after compilation, and has no declarations.
+const importPage = (): Promise<{ readonly html: string }> => import('../../page/live.js');
 
 /** `GET /`: serves the page that displays the `GET /live` stream. */
 export const page = async (response: ServerResponse): Promise<void> => {
-  let html: string;
-  try {
-    html = await readFile(PAGE, 'utf8');
-  } catch {
-    return text(response, 404, `the page is missing: ${PAGE.pathname} ships with @synod/operator; copy it next to a bundled program`);
-  }
+  const { html } = await importPage();
   const [, script = ''] = /<script[^>]*>(.*?)<\/script>/s.exec(html) ?? [];
   const hash = createHash('sha256').update(script).digest('base64');
   response
