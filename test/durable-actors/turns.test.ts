@@ -1,9 +1,10 @@
 import { RefusedError } from '@synod/core';
 import { DurableActor, durableActors, MethodError } from '@synod/durable-actors';
 import { testActors } from '@synod/durable-actors/testing';
+import fastify from 'fastify';
 import { Container, ContainerModule, decorate, inject } from 'inversify';
 import { delay, firstValueFrom, of } from 'rxjs';
-import { describe, expect, expectTypeOf, test } from 'vitest';
+import { describe, expect, expectTypeOf, onTestFinished, test } from 'vitest';
 import { deferred } from './deferred.js';
 
 class Counter extends DurableActor {
@@ -181,9 +182,24 @@ describe('state', () => {
     expect(await bed.actors.Probe.state('p')).toBeUndefined();
   });
 
-  test('has only declared fields', async () => {
-    const { run } = await runInTurn((actor) => void (actor.state.extra = 1));
-    await expect(run()).rejects.toMatchObject({ code: 'UNDECLARED_FIELD', message: expect.stringContaining('state.extra') });
+  test('cannot have the reserved field', async () => {
+    const { run } = await runInTurn((actor) => void (actor.state.__synod__ = 1));
+    await expect(run()).rejects.toMatchObject({ code: 'NOT_PLAIN_DATA', message: expect.stringContaining('state.__synod__ is reserved') });
+  });
+
+  test("accepts Fastify's query and params, also within values that JSON would alter", async () => {
+    const { actors } = await testActors(counters);
+    const server = fastify();
+    onTestFinished(() => server.close());
+    server.get('/:id', async ({ query, params }) => {
+      for (const wrap of [(value: unknown) => value, (value: unknown) => ({ list: [value] }), (value: unknown) => new Map([[1, value]])])
+        for (const value of [query, params] as object[]) {
+          await actors.Counter('a').store(wrap(value));
+          expect((await actors.Counter.state('a'))?.value).toStrictEqual(wrap({ ...value }));
+        }
+      return 'stored';
+    });
+    for (const url of ['/7', '/7?tag=a&tag=b&toJSON=c']) expect((await server.inject(url)).body).toBe('stored');
   });
 
   test('is streamed from its current value on, until it is deleted', async () => {

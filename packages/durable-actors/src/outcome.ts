@@ -1,3 +1,4 @@
+import { inspect } from 'node:util';
 import { OverloadedError, RefusedError } from '@synod/core';
 import { brandClass } from '@synod/core/consensus';
 import { decodeValue, type EncodedValue } from './values.js';
@@ -15,6 +16,7 @@ export type EncodedOutcome = string;
 const [RESULT, THROWN, REFUSED] = ['r', 't', 'e'];
 const MAX_CODE_CHARACTERS = 100;
 const MAX_MESSAGE_CHARACTERS = 2000;
+const MAX_DESCRIBED_ERRORS = 20;
 
 export const encodeSuccess = (result: EncodedValue): EncodedOutcome => RESULT + result;
 
@@ -43,4 +45,36 @@ export const toMethodError = (thrown: unknown): MethodError => {
   } catch {
     return new MethodError('METHOD_THREW', 'the method threw a value that cannot be printed');
   }
+};
+
+/** Describes a failed turn for the log: the stack of the error that the method threw, followed by its causes. Never throws. */
+export const describeFailure = (error: RefusedError): string => {
+  const isThrown = error instanceof MethodError && typeof error.cause === 'object' && error.cause !== null;
+  // A set visits the items that are added during its iteration, and ends a cycle of causes.
+  const chain = new Set<unknown>([isThrown ? error.cause : error]);
+  const descriptions: string[] = [];
+  for (const each of chain) {
+    if (descriptions.length === MAX_DESCRIBED_ERRORS) {
+      descriptions.push('further errors');
+      break;
+    }
+    try {
+      const { cause, errors } = Object(each) as { cause?: unknown; errors?: unknown };
+      if (cause !== undefined && (each !== error || !(error instanceof MethodError))) chain.add(cause);
+      if (each instanceof AggregateError && Array.isArray(errors)) for (const part of errors) chain.add(part);
+      // The stack of a refusal shows only this package.
+      descriptions.push(each === error ? error.message : describeThrown(each));
+    } catch {
+      descriptions.push('a value that cannot be printed');
+    }
+  }
+  return descriptions.join('\nCaused by: ');
+};
+
+/** Omits the other properties of an error, because those of an HTTP client's error may contain credentials. */
+const describeThrown = (thrown: unknown): string => {
+  const { stack, message } = Object(thrown) as { stack?: unknown; message?: unknown };
+  if (typeof message !== 'string') return typeof thrown === 'string' ? thrown : inspect(thrown, { depth: 0 });
+  if (typeof stack !== 'string') return message;
+  return stack.includes(message) ? stack : `${message}\n${stack}`;
 };

@@ -2,6 +2,7 @@ import { Buffer } from 'node:buffer';
 import { RefusedError } from '@synod/core';
 import { losslessData } from '@synod/core/consensus';
 import { encodedSize } from './format.js';
+import { markPermanent } from './permanent-error.js';
 
 /** A state, a result or a list of arguments. It is JSON if that preserves it, empty if undefined, or else `LOSSLESS_PREFIX` followed by base64. */
 export type EncodedValue = string;
@@ -19,17 +20,23 @@ const CODECS = { state: losslessData('state'), arguments: losslessData('argument
 export const encodeValue = (subject: keyof typeof CODECS, value: unknown, maxBytes = Number.POSITIVE_INFINITY): EncodedValue => {
   if (value === undefined) return '';
   if (minJsonSize(value, 0) <= MAX_ENCODED_BYTES) return checkSize(subject, JSON.stringify(value), maxBytes);
-  const bytes = CODECS[subject].encode(value, MAX_ENCODED_BYTES);
+  let bytes: Uint8Array;
+  try {
+    bytes = CODECS[subject].encode(value, MAX_ENCODED_BYTES);
+  } catch (thrown) {
+    throw thrown instanceof RefusedError ? markPermanent(thrown) : thrown;
+  }
   const problem = findFunctionOrInstance(value);
   if (problem === undefined) return checkSize(subject, LOSSLESS_PREFIX + Buffer.from(bytes).toString('base64'), maxBytes);
-  throw new RefusedError('NOT_PLAIN_DATA', `${subject}${problem}, which cannot be stored. Use plain objects, arrays, Map, Set and Date`);
+  const remedy = 'Use plain objects, arrays, Map, Set and Date';
+  throw markPermanent(new RefusedError('NOT_PLAIN_DATA', `${subject}${problem}, which cannot be stored. ${remedy}`));
 };
 
 export const checkSize = (subject: string, encoded: EncodedValue, maxBytes: number): EncodedValue => {
   // A character of JSON or base64 needs at most three bytes, so most values need no exact count.
   if (3 * encoded.length + 2 <= maxBytes || encodedSize(encoded) <= maxBytes) return encoded;
   const problem = `${subject} of ${encodedSize(encoded)} bytes, but the limit is ${maxBytes}`;
-  throw new RefusedError('TOO_LARGE', `${problem}. Spread the data over more actors`);
+  throw markPermanent(new RefusedError('TOO_LARGE', `${problem}. Spread the data over more actors`));
 };
 
 export const decodeValue = (encoded: EncodedValue): unknown => {
@@ -37,9 +44,15 @@ export const decodeValue = (encoded: EncodedValue): unknown => {
   return encoded[0] === LOSSLESS_PREFIX ? CODECS.state.decode(Buffer.from(encoded.slice(1), 'base64')) : JSON.parse(encoded);
 };
 
+/** Returns true for an object that inherits from `Object` alone, or inherits no members at all, like Fastify's `query` and `params`. */
 export const isPlainObject = (value: unknown): value is Record<string, unknown> => {
-  const prototype = typeof value === 'object' && value !== null ? Object.getPrototypeOf(value) : undefined;
-  return prototype === Object.prototype || prototype === null;
+  if (typeof value !== 'object' || value === null) return false;
+  let prototype: object | null = Object.getPrototypeOf(value);
+  if (prototype === Object.prototype) return true;
+  // Listing the members of a class such as `Map` is slow, so look for its constructor first.
+  while (prototype !== null && !Object.hasOwn(prototype, 'constructor') && Reflect.ownKeys(prototype).length === 0)
+    prototype = Object.getPrototypeOf(prototype);
+  return prototype === null;
 };
 
 /** Returns a lower bound on the size of a value as JSON, or Infinity if JSON would alter it. Stops counting above `MAX_ENCODED_BYTES`. */
@@ -48,7 +61,7 @@ const minJsonSize = (value: unknown, depth: number): number => {
   if (value === null || typeof value === 'boolean' || (Number.isFinite(value) && !Object.is(value, -0))) return 1;
   let size = depth < MAX_JSON_DEPTH ? 1 : Number.POSITIVE_INFINITY;
   if (Array.isArray(value)) for (let i = 0; i < value.length && size <= MAX_ENCODED_BYTES; i++) size += minJsonSize(value[i], depth + 1);
-  else if (!isPlainObject(value) || !(value instanceof Object)) return Number.POSITIVE_INFINITY;
+  else if (!isPlainObject(value) || Object.getPrototypeOf(value) === null) return Number.POSITIVE_INFINITY;
   else
     for (const key in value) {
       if (size > MAX_ENCODED_BYTES || key === '__proto__') return Number.POSITIVE_INFINITY;

@@ -1,32 +1,49 @@
 import type { QueryOptions } from '@synod/core';
-import { firstValueFrom } from 'rxjs';
+import { concatMap, EMPTY, firstValueFrom, type OperatorFunction, of } from 'rxjs';
 import { type ActorId, keyOf } from '../actor-id.js';
-import { constructInTurn } from '../durable-actor.js';
+import { constructInTurn, constructPartially } from '../durable-actor.js';
+import { LoadedState } from '../loaded-state.js';
+import { describeFailure, toMethodError } from '../outcome.js';
 import type { RegisteredClass } from '../registered-class.js';
 import type { ActorRecord } from '../store/actor-table.js';
+import { runIsolated } from './async-context.js';
 import type { RuntimeContext } from './runtime-context.js';
+import { TurnScope } from './turn-scope.js';
+import { warnOnce } from './warn-once.js';
 
-/** Reads an actor's committed state. */
-export const readState = async (
-  context: RuntimeContext,
-  actorClass: RegisteredClass,
-  actor: ActorId,
-  options?: QueryOptions,
-): Promise<unknown> =>
-  decodeState(context, actorClass, (await firstValueFrom(context.store.query$(['actor', actor, null], options))) as ActorRecord);
+/** Reads an actor's committed record. */
+export const readRecord = (context: RuntimeContext, actor: ActorId, options?: QueryOptions): Promise<ActorRecord> =>
+  TurnScope.runOutside(() => firstValueFrom(context.store.query$(['actor', actor, null], options))) as Promise<ActorRecord>;
 
 /** Returns the state in a record, as the actor's next turn would see it. */
 export const decodeState = (context: RuntimeContext, actorClass: RegisteredClass, { actor, state }: ActorRecord): unknown => {
   if (state === undefined) return undefined;
   const refusal = actorClass.checkStateVersion(state);
   if (refusal !== undefined) throw refusal;
-  const instance = constructInTurn(keyOf(actor), () => {
+  return runIsolated(() => {
+    const { instance, isComplete } = createForReading(context, actorClass, keyOf(actor));
+    return new LoadedState(actorClass, state, actorClass.getStateField(instance), isComplete).state;
+  });
+};
+
+/** Decodes a stream of records. It skips those that this node cannot read, because an unhandled error would end the process. */
+export const decodeReadableStates = (context: RuntimeContext, actorClass: RegisteredClass): OperatorFunction<ActorRecord, unknown> =>
+  concatMap((record) => {
     try {
-      return context.createActor(actorClass);
-    } catch {
-      // A node that runs no actors need not have their services.
-      return new actorClass.type();
+      return of(decodeState(context, actorClass, record));
+    } catch (thrown) {
+      const reason = actorClass.checkStateVersion(record.state) ?? toMethodError(thrown);
+      const kind = reason.code === 'NEWER_VERSION' ? 'are newer than its code' : 'it fails to load';
+      warnOnce(context, `${actorClass.name}.state$ on this node skips states that ${kind}: `, describeFailure(reason));
+      return EMPTY;
     }
   });
-  return actorClass.loadState(state, actorClass.getStateField(instance)).state;
+
+/** Creates an instance for its initial state. A node that runs no actors need not have their services. */
+const createForReading = (context: RuntimeContext, actorClass: RegisteredClass, key: string): ReturnType<typeof constructPartially> => {
+  try {
+    return { instance: constructInTurn(key, () => context.createActor(actorClass)), isComplete: true };
+  } catch {
+    return constructPartially(actorClass.type, key);
+  }
 };

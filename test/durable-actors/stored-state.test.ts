@@ -1,0 +1,235 @@
+import { randomUUID } from 'node:crypto';
+import { silentLogger } from '@synod/core';
+import { type ActorClass, DurableActor, durableActors } from '@synod/durable-actors';
+import { testActors } from '@synod/durable-actors/testing';
+import { describe, expect, test } from 'vitest';
+import { RegisteredClass } from '../../packages/durable-actors/src/registered-class.js';
+import { decodeState } from '../../packages/durable-actors/src/runtime/committed-state.js';
+import type { RuntimeContext } from '../../packages/durable-actors/src/runtime/runtime-context.js';
+import type { ActorRecord } from '../../packages/durable-actors/src/store/actor-table.js';
+import { decodeValue, encodeValue } from '../../packages/durable-actors/src/values.js';
+import { runTurn } from './run-turn.js';
+
+type Fields = Record<string, unknown>;
+
+/** Returns a class whose only method runs `body`. `alias` is the reference to the state that its constructor has kept. */
+const classOf = <State extends object>(
+  initial: () => State,
+  body: (actor: { state: State; readonly alias: State }) => unknown = () => {},
+  migrations: readonly ((state: Fields) => object)[] = [],
+) =>
+  class extends DurableActor {
+    static migrations = migrations;
+    state = initial();
+    readonly alias = this.state;
+    run() {
+      return body(this);
+    }
+  };
+
+/** Runs a turn, and returns the state that it stores. */
+const storedBy = async (type: ActorClass, stored?: string): Promise<string | undefined> => {
+  const { effects, error } = await runTurn(type, stored);
+  if (error !== undefined) throw error;
+  return effects?.state;
+};
+
+/** Returns the state that a method sees, and checks that reading it writes nothing. */
+const seenBy = async (initial: Fields, stored: string | undefined, ...migrations: ((state: Fields) => object)[]): Promise<unknown> => {
+  let seen: unknown;
+  const reader = classOf(
+    () => initial,
+    ({ state }) => void (seen = state),
+    migrations,
+  );
+  expect(await storedBy(reader, stored)).toBeUndefined();
+  return seen;
+};
+
+const replacing = (initial: Fields, state: Fields) =>
+  classOf(
+    () => initial,
+    (actor) => void (actor.state = state),
+  );
+
+describe('a write through a reference to the initial state', () => {
+  const initial = () => ({
+    count: 0 as number | undefined,
+    list: [{ tags: ['a'] }],
+    map: new Map([['a', { n: 0 }]]),
+    set: new Set<number>(),
+    date: new Date(0),
+    bytes: new Float64Array(2),
+    buffer: new ArrayBuffer(1),
+  });
+  type State = ReturnType<typeof initial>;
+
+  test.each<[string, (alias: State) => unknown]>([
+    ['count', (alias) => (alias.count = undefined)],
+    ['extra', (alias) => Object.assign(alias, { extra: 1 })],
+    ['buffer', (alias) => Reflect.deleteProperty(alias, 'buffer')],
+    ['list', ({ list }) => list.pop()],
+    ['list', ({ list }) => list[0]?.tags.push('b')],
+    ['map', ({ map }) => map.set('b', { n: 0 })],
+    ['map', ({ map }) => Object.assign(map.get('a') ?? {}, { n: 1 })],
+    ['set', ({ set }) => set.add(1)],
+    ['date', ({ date }) => date.setTime(1)],
+    ['bytes', ({ bytes }) => bytes.fill(1, 1)],
+    ['buffer', ({ buffer }) => new Uint8Array(buffer).fill(1)],
+  ])('fails the turn: state.%s (%#)', async (field, write) => {
+    const stored = await storedBy(classOf(initial, ({ state }) => (state.count = 1)));
+    const types = [classOf(initial, ({ alias }) => void write(alias)), classOf(initial, async ({ alias }) => void write(await alias))];
+    for (const type of types)
+      for (const state of [undefined, stored])
+        await expect(storedBy(type, state)).rejects.toMatchObject({
+          code: 'LOST_WRITE',
+          message: expect.stringContaining(`Actor.run changed state.${field} `),
+        });
+  });
+
+  test.each<(actor: { state: { list: number[] }; alias: { list: number[] } }) => unknown>([
+    (actor) => (actor.state = actor.alias).list.push(1),
+    (actor) => (actor.state.list = actor.alias.list).push(1),
+    (actor) => actor.alias.list.push(1) && (actor.state = structuredClone(actor.alias)),
+  ])('is stored if the method puts the result into its state: %#', async (body) => {
+    expect(await storedBy(classOf(() => ({ list: [] as number[] }), body))).toBe('0:{"list":[1]}');
+  });
+
+  test('is not inferred from a getter, or from a shared default that changes while the method awaits', async () => {
+    const shared = { limit: 1 };
+    const type = classOf(
+      () => ({
+        shared,
+        count: 0,
+        get fresh() {
+          return [];
+        },
+      }),
+      async ({ state }) => void state.count++,
+    );
+    const storing = storedBy(type);
+    shared.limit = 2;
+    expect(await storing).toBe('0:{"shared":{"limit":1},"count":1,"fresh":[]}');
+  });
+});
+
+describe('a turn that changes nothing', () => {
+  const sources = [() => randomUUID(), () => Date.now(), () => new Date()];
+
+  test.each(sources)('stores a default or migration that is not repeatable: %s', async (source) => {
+    let seen: unknown;
+    const read = ({ state }: { state: Fields }): void => void (seen = state);
+    const withDefault = classOf((): Fields => ({ count: 0, value: source() }), read);
+    const withMigration = classOf((): Fields => ({ count: 0, value: 0 }), read, [(state) => ({ ...state, value: source() })]);
+    for (const [type, before] of [
+      [withDefault, undefined],
+      [withDefault, '0:{"count":1}'],
+      [withMigration, '0:{"count":1}'],
+    ] as const) {
+      const stored = await storedBy(type, before);
+      expect(decodeValue(stored?.slice(2) ?? '')).toEqual(seen);
+      expect(await storedBy(type, stored)).toBeUndefined();
+    }
+  });
+
+  test('writes nothing if the initial state depends on the key, or only the order of the fields differs', async () => {
+    class Named extends DurableActor {
+      state = { name: this.key };
+      run() {}
+    }
+    expect(await storedBy(Named)).toBeUndefined();
+    expect(await storedBy(replacing({ a: 1, b: 2 }, { b: 2, a: 1 }))).toBeUndefined();
+  });
+});
+
+describe('the fields of a union', () => {
+  const NEW = { status: 'new', draft: '' };
+  const PAID = { status: 'paid', receipt: 'r' };
+  const paid = () => storedBy(replacing(NEW, PAID));
+
+  test('are loaded as the last turn left them', async () => {
+    expect(await seenBy(NEW, await paid())).toStrictEqual(PAID);
+    expect(await storedBy(replacing(NEW, NEW), await paid())).toBe('0:{"status":"new","draft":""}');
+  });
+
+  test('do not expose or drop a field that newer code declares, which does not hide them either', async () => {
+    const newer = await storedBy(replacing({ ...NEW, receipt: '', visits: 0 }, { ...PAID, visits: 1 }), await paid());
+    expect(await seenBy(NEW, newer)).toStrictEqual(PAID);
+    const older = await storedBy(replacing(NEW, { status: 'void' }), newer);
+    expect(await seenBy({ ...NEW, visits: 0 }, older)).toStrictEqual({ status: 'void', visits: 1 });
+  });
+
+  test('reach a migration, which can add others', async () => {
+    const rename = ({ receipt, ...rest }: Fields) => ({ ...rest, receipts: [receipt], names: Object.keys(rest) });
+    expect(await seenBy(NEW, await paid(), rename)).toStrictEqual({ status: 'paid', receipts: ['r'], names: ['status'] });
+  });
+
+  test('survive a rewrite by Synod 0.6, which keeps undeclared fields and restores missing defaults', async () => {
+    const rewrite = async (changes: Fields): Promise<string> =>
+      `0:${encodeValue('state', { ...NEW, ...(decodeValue((await paid())?.slice(2) ?? '') as Fields), ...changes })}`;
+    expect(await seenBy(NEW, await rewrite({ status: 'sent' }))).toStrictEqual({ status: 'sent', receipt: 'r' });
+    expect(await seenBy(NEW, await rewrite({ draft: 'd' }))).toStrictEqual({ ...PAID, draft: 'd' });
+  });
+
+  test('are not inferred from a state of Synod 0.6', async () => {
+    const stored = `0:${encodeValue('state', { draft: undefined, retired: 1 })}`;
+    expect(await seenBy(NEW, stored)).toStrictEqual({ status: 'new', draft: undefined });
+    expect(await seenBy(NEW, stored, (state) => state)).toStrictEqual({ status: 'new', draft: undefined });
+  });
+});
+
+test('state$ skips a state that its node cannot load, with one warning', async () => {
+  const failing = classOf(() => ({ n: 0 }), () => {}, [() => JSON.parse('{')]);
+  const warnings: string[] = [];
+  const logger = { ...silentLogger, warn: (line: string) => void warnings.push(line) };
+  const first = await testActors(durableActors({ actors: { Actor: replacing({ n: 0 }, { n: 1 }) } }), { logger });
+  await first.actors.Actor('a').run();
+  const { actors, advance } = await first.deploy(durableActors({ actors: { Actor: failing } }));
+  const states: unknown[] = [];
+  for (let i = 0; i < 2; i++) actors.Actor.state$('a').subscribe((state) => states.push(state));
+  await advance();
+  await actors.Actor.delete('a');
+  await advance();
+  expect(states).toEqual([undefined, undefined]);
+  expect(warnings).toEqual([expect.stringMatching(/^Actor.state\$ .* SyntaxError/)]);
+});
+
+test('state$ skips a state that newer code has migrated, and state() rejects', async () => {
+  const newer = classOf(
+    () => ({ n: 0 }),
+    ({ state }) => state.n++,
+    [(state) => state],
+  );
+  const first = await testActors(durableActors({ actors: { Actor: newer } }));
+  await first.actors.Actor('a').run();
+  const { actors, advance } = await first.deploy(durableActors({ actors: { Actor: classOf(() => ({ n: 0 })) } }));
+  const events: unknown[] = [];
+  actors.Actor.state$('a').subscribe({ next: (state) => events.push(state), error: (error) => events.push(error) });
+  await advance();
+  expect(events).toEqual([]);
+  await expect(actors.Actor.state('a')).rejects.toMatchObject({ code: 'NEWER_VERSION' });
+});
+
+test('a node without the services of a class reads its state, with the defaults that need none', async () => {
+  class Early extends DurableActor {
+    readonly log: unknown;
+    state = { total: 0, notes: [] };
+    constructor(logger: { child(): unknown }) {
+      super();
+      this.log = logger.child();
+    }
+  }
+  class Late extends DurableActor {
+    static migrations = [({ total }: { total: number }) => ({ total: 100 * total })];
+    readonly state: { total: number; limit: number };
+    constructor(config: { limit: number }) {
+      super();
+      this.state = { total: 0, limit: config.limit };
+    }
+  }
+  const stateOf = (type: ActorClass): unknown => {
+    const context = { createActor: () => new type() } as unknown as RuntimeContext;
+    return decodeState(context, new RegisteredClass('Order', type), { actor: 'Order/o', state: '0:{"total":25}' } as ActorRecord);
+  };
+  expect([stateOf(Early), stateOf(Late)]).toEqual([{ total: 25, notes: [] }, { total: 2500 }]);
+});

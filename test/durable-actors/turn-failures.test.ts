@@ -1,0 +1,128 @@
+import { RefusedError, silentLogger } from '@synod/core';
+import { DurableActor, durableActors } from '@synod/durable-actors';
+import { testActors } from '@synod/durable-actors/testing';
+import { of } from 'rxjs';
+import { describe, expect, test } from 'vitest';
+import { describeFailure, toMethodError } from '../../packages/durable-actors/src/outcome.js';
+import { runTurn } from './run-turn.js';
+
+describe('a failure', () => {
+  class Unregistered extends DurableActor {}
+  class Base extends DurableActor {
+    state: Record<string, unknown> = { items: [] };
+    readonly alias = this.state;
+    readonly sendTo = (key: string) => this.send(this.constructor as typeof Base, key);
+    readonly sendToUnregistered = () => this.send(Unregistered, 'k');
+    readonly wait = (ms: number) => this.after(ms);
+    receive(_value: unknown) {}
+  }
+  const resultOf = (body: (actor: Base) => unknown) =>
+    runTurn(
+      class extends Base {
+        async run() {
+          return body(this);
+        }
+      },
+    );
+
+  test.each<[string, (actor: Base) => unknown]>([
+    ['TOO_LARGE', (actor) => void (actor.state.items = 'x'.repeat(2000))],
+    ['TOO_LARGE', (actor) => actor.sendTo('k').receive('x'.repeat(2000))],
+    ['TOO_LARGE', (actor) => Array.from({ length: 100 }, () => actor.sendTo('k').receive(1))],
+    ['NOT_PLAIN_DATA', (actor) => void (actor.state.items = new Unregistered())],
+    ['NOT_PLAIN_DATA', (actor) => void (actor.state = [] as never)],
+    ['NOT_PLAIN_DATA', (actor) => actor.sendTo('k').receive(Symbol())],
+    ['LOST_WRITE', (actor) => void (actor.alias.items = 1)],
+    ['BAD_KEY', (actor) => actor.sendTo(7 as never)],
+    ['BAD_ACTOR', (actor) => actor.sendToUnregistered()],
+    ['BAD_OPTION', (actor) => actor.wait(Number.NaN)],
+  ])('is final if Synod detects it: %s (%#)', async (code, body) => {
+    expect(await resultOf(body)).toMatchObject({ isFinal: true, error: { code } });
+  });
+
+  test.each([new RefusedError('TOO_LARGE', 'from another group'), new TypeError('fetch failed'), undefined])(
+    'is not final if the application throws %s',
+    async (thrown) => {
+      const result = await resultOf(() => Promise.reject(thrown));
+      expect([result.error?.cause, result.isFinal]).toEqual([thrown, undefined]);
+    },
+  );
+});
+
+test('stateOf abandons the turn if newer code has migrated the state, even if the method catches the error', async () => {
+  let signal: AbortSignal | undefined;
+  class Reader extends DurableActor {
+    async run() {
+      signal = this.signal;
+      return this.stateOf(Reader, 'other').catch(() => 'fallback');
+    }
+  }
+  const result = await runTurn(Reader, undefined, '1:{}');
+  expect(result).toMatchObject({ needsNewerCode: true, error: { code: 'NEWER_VERSION' } });
+  expect([result.isFinal, signal?.reason]).toEqual([undefined, result.error]);
+});
+
+describe('the description of a failure', () => {
+  const describeThrown = (thrown: unknown): string => describeFailure(toMethodError(thrown));
+
+  test('has the stack of the error and of each cause', () => {
+    const refused = new Error('connect ECONNREFUSED');
+    const all = new AggregateError([refused], 'no address');
+    const thrown = new TypeError('fetch failed', { cause: all });
+    expect(describeThrown(thrown)).toBe([thrown.stack, all.stack, refused.stack].join('\nCaused by: '));
+  });
+
+  test('is the message if there is no stack', () => {
+    expect(describeThrown('text')).toBe('text');
+    expect(describeThrown({ message: 'outer', cause: { status: 503 } })).toBe('outer\nCaused by: { status: 503 }');
+    expect(describeFailure(new RefusedError('TURN_TIMEOUT', 'too slow'))).toBe('too slow');
+  });
+
+  test('ends for causes that are cyclic, endless or unreadable', () => {
+    const cyclic: Record<string, unknown> = { message: 'cyclic' };
+    cyclic.cause = cyclic;
+    const withCause = (get: () => unknown): object => Object.defineProperty({ message: 'outer' }, 'cause', { get });
+    const endless = (): object => withCause(endless);
+    const { proxy, revoke } = Proxy.revocable({}, {});
+    revoke();
+    expect(describeThrown(cyclic)).toBe('cyclic');
+    expect(describeThrown(endless())).toMatch(/further errors$/);
+    expect(describeThrown(withCause(() => proxy))).toBe('outer\nCaused by: a value that cannot be printed');
+  });
+});
+
+test('code without an effect gets one warning per method, and correct code gets none', async () => {
+  class Order extends DurableActor {
+    readonly migrations = [(state: object) => state];
+    forgetTimer() {
+      this.after(1000, 'expire');
+    }
+    forgetMessage() {
+      this.send(Order, 'other');
+    }
+    start() {
+      this.send(Order, 'other').generate();
+      this.send(Order, 'other').generateLater();
+      this.after(1).observe();
+    }
+    *generate() {}
+    async *generateLater() {}
+    async observe() {
+      return of(1);
+    }
+  }
+  const warnings: string[] = [];
+  const logger = { ...silentLogger, warn: (line: string) => void warnings.push(line) };
+  const { actors, advance } = await testActors(durableActors({ actors: { Order } }), { logger });
+  for (const order of [actors.Order('a'), actors.Order('b')])
+    await Promise.all([order.forgetTimer(), order.forgetMessage(), order.start()]);
+  await advance(10);
+  expect(warnings.map((line) => line.split(',')[0]).sort()).toEqual([
+    'Order.forgetMessage called this.send(…) without a method',
+    'Order.forgetTimer called this.after(…) without a method',
+    'Order.generate returned a generator',
+    'Order.generateLater returned a generator',
+    'Order.observe resolved with an Observable',
+    'the migrations of Order never run',
+  ]);
+});
