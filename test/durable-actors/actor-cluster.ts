@@ -1,4 +1,4 @@
-import { type Actor, type ActorContext, decorate, type Envelope, type Part } from '@synod/core';
+import { type Actor, decorate, type Envelope, type Part } from '@synod/core';
 import type { ActorClasses, DurableActors, DurableActorsClient } from '@synod/durable-actors';
 import { filter, merge, Subject } from 'rxjs';
 import { type PacketItem, packetCodec } from '../../packages/durable-actors/src/runtime/packets.js';
@@ -15,9 +15,9 @@ export interface Intercepted {
 
 /** Three started nodes with durable actors, whose time advances while the test awaits. `partOf` returns each node's code. */
 export class ActorCluster<Actors extends ActorClasses> extends VirtualCluster {
-  /** Returns false to withhold a packet. The log and the heartbeats are not affected. */
+  /** Returns false to withhold a packet. The log is not affected. */
   intercept: (packet: Intercepted) => boolean = () => true;
-  /** Nodes that see no other node's packets or heartbeats, and so believe that they own every actor. */
+  /** Nodes that see no other node's packets, and so run all their calls themselves. */
   readonly blind = new Set<string>();
   readonly #parts = new Map<string, DurableActors<Actors>>();
   readonly #injected = new Map<string, Subject<Envelope>>();
@@ -56,9 +56,7 @@ export class ActorCluster<Actors extends ActorClasses> extends VirtualCluster {
         const deliver = (): void => this.#injected.get(id)?.next(envelope);
         return !this.blind.has(id) && this.intercept({ from: envelope.from.node, to: id, items, deliver });
       };
-      const lastHeartbeat = (node: string) => (this.blind.has(id) ? undefined : context.lastHeartbeat?.(node));
-      const tapped: ActorContext = Object.create(context, { lastHeartbeat: { value: lastHeartbeat } });
-      return actor(merge(mailbox$.pipe(filter(passes)), injected$), tapped);
+      return actor(merge(mailbox$.pipe(filter(passes)), injected$), context);
     };
   }
 }

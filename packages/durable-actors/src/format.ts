@@ -1,21 +1,37 @@
 import { Buffer } from 'node:buffer';
 import { type Codec, StorageError } from '@synod/core';
 
-/** The version of the encoding of commands, queries, snapshots and packets. Each is this character, followed by JSON. */
-const FORMAT_VERSION = '1';
+/**
+ * The versions of the store. A group switches to a new one once all its members support it.
+ *
+ * | Version | Commit | Adds |
+ * |---|---|---|
+ * | 1 | e02d7f3e | |
+ * | 2 | unreleased | sessions and claims, messages that wait for room, the order of timers, expiry while idle |
+ */
+export const STORE_VERSIONS = [1, 2] as const;
+export type StoreVersion = (typeof STORE_VERSIONS)[number];
+export const NEWEST_STORE_VERSION: StoreVersion = 2;
 
-/** Returns the codec of the current format. It omits undefined fields, and reads undefined items of arrays as null. */
-export const versionedJsonCodec = <T>(): Codec<T> => ({
-  encode: (value) => Buffer.from(FORMAT_VERSION + JSON.stringify(value)),
+/**
+ * Returns a codec that writes the digit `version`, followed by JSON. It omits undefined fields, and reads undefined items of arrays as null.
+ * Packets, queries and answers keep version 1 and only gain optional fields, because a client node may be upgraded after the members.
+ */
+export const versionedJsonCodec = <T>(version: StoreVersion = 1): Codec<T> => ({
+  encode: (value) => Buffer.from(version + JSON.stringify(value)),
   decode(bytes) {
-    const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString();
-    if (text[0] === FORMAT_VERSION) return JSON.parse(text.slice(1));
-    throw new StorageError(
-      'NEWER_FORMAT',
-      `the durable actors have format ${text[0]}; this version reads ${FORMAT_VERSION}. Upgrade Synod`,
-    );
+    versionOf(bytes);
+    return JSON.parse(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('utf8', 1));
   },
 });
+
+/** Returns the version in which data is encoded. Throws `StorageError` (`NEWER_FORMAT`). */
+export const versionOf = (bytes: Uint8Array): StoreVersion => {
+  const version = (bytes[0] ?? 0) - '0'.charCodeAt(0);
+  if (version >= 1 && version <= NEWEST_STORE_VERSION) return version as StoreVersion;
+  const problem = `the durable actors have format ${version}; this version reads formats 1 to ${NEWEST_STORE_VERSION}`;
+  throw new StorageError('NEWER_FORMAT', `${problem}. Upgrade Synod`);
+};
 
 /** Returns the number of bytes that a string needs in this format. */
 export const encodedSize = (text: string): number => Buffer.byteLength(JSON.stringify(text));

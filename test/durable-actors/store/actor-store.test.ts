@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { encodeFailure, encodeSuccess } from '../../../packages/durable-actors/src/outcome.js';
 import { ActorStore } from '../../../packages/durable-actors/src/store/actor-store.js';
 import type { Commit, Operation, OutgoingMessage } from '../../../packages/durable-actors/src/store/commands.js';
-import { MAX_DEAD_LETTERS } from '../../../packages/durable-actors/src/store/message-queues.js';
+import { MAX_DEAD_LETTERS } from '../../../packages/durable-actors/src/store/dead-letter-table.js';
 
 const ACTOR = 'A/x';
 const FAILED = encodeFailure(new RefusedError('NOT_NOW', 'not now'));
@@ -88,7 +88,15 @@ test('a replica executes without delay while it has messages, timers or watchers
   expect(isObservedAfter({ outgoing: [message('1')] })).toBe(true);
   expect(isObservedAfter({ message: message('1'), outgoing: [message('t', 70)] })).toBe(true);
   expect(isObservedAfter({ cancels: ['t'] })).toBe(false);
-  store.observer = { onCommit() {}, onInboxChange() {}, onSnapshotRestore() {}, hasWatchers: () => true };
+  const ignore = () => {};
+  store.observer = {
+    onCommit: ignore,
+    onInboxChange: ignore,
+    onClaimsChange: ignore,
+    onHostsChange: ignore,
+    onSnapshotRestore: ignore,
+    isWaiting: () => true,
+  };
   expect(store.isObserved()).toBe(true);
 });
 
@@ -128,5 +136,5 @@ test('format 1 does not change, and a newer format is refused', async () => {
   expect(store.apply(commandCodec.decode(Buffer.from(command)), { index: 0, time: 1 })).toEqual([1, 1, ['done', 'done']]);
   expect([recordIn(store), store.deadline()]).toEqual([{ actor: ACTOR, writer: 4, revision: 2, state: '0:[]' }, 5]);
   expect(store.tables.calls.get({ id: 'd', expiresAt: 5 })).toBe('r1');
-  expect(() => store.restore([Buffer.from('2[]')])).toThrow(expect.objectContaining({ code: 'NEWER_FORMAT' }));
+  expect(() => store.restore([Buffer.from('3[]')])).toThrow(expect.objectContaining({ code: 'NEWER_FORMAT' }));
 });

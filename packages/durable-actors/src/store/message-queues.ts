@@ -1,36 +1,49 @@
-import TinyQueue from 'tinyqueue';
 import type { ActorId } from '../actor-id.js';
 import type { EncodedOutcome } from '../outcome.js';
 import type { MessageId, OutgoingMessage } from './commands.js';
-import { MessageTable, type StoredMessage, sizeOfMessage } from './message-table.js';
+import { DeadLetterTable, MAX_DEAD_LETTERS } from './dead-letter-table.js';
+import { MessageHeap } from './message-heap.js';
+import { MessageTable, type StoredMessage } from './message-table.js';
 
-export const MAX_DEAD_LETTERS = 10_000;
 /** Delay between attempts of a message that would be a dead letter, if that list were not full. */
 const OVERFLOW_RETRY_MS = 60_000;
 /** Max number of timers that fire in one step, so that the node stays responsive if many are due at once. */
 const MAX_FIRED_PER_STEP = 2000;
-/** Min number of cancelled timers at which the heap is rebuilt without them. */
-const MIN_GARBAGE_TO_REBUILD = 1024;
 
 const NO_RERUNS: readonly string[] = [];
 
-/** A total order, so that timers fire in the same order after a restore from a snapshot. */
-const byDueTime = (a: StoredMessage, b: StoredMessage): number => a.dueAt - b.dueAt || (a.id < b.id ? -1 : Number(a.id > b.id));
+/** Returns a message without the notes on its current attempt. */
+export const withNewAttempt = ({ neededBytes: _, unsupportedBy: __, ...message }: StoredMessage): StoredMessage => ({
+  ...message,
+  reruns: NO_RERUNS,
+});
 
 /** The inboxes, pending timers and dead letters of all actors. A timer that fires moves to its actor's inbox. */
 export class MessageQueues {
   readonly inboxes = new MessageTable();
   readonly timers = new MessageTable();
-  readonly deadLetters = new Map<string, StoredMessage>();
-  #deadLetterBytes = 0;
-  /** The pending timers and the messages that wait for a retry. Cancelled entries stay until they reach the top. */
-  #heap = new TinyQueue<StoredMessage>([], byDueTime);
+  readonly deadLetters = new DeadLetterTable();
+  /** The `sequence` of the last timer. Undefined in version 1, which does not order timers, and does not cancel dead letters. */
+  lastSequence: number | undefined;
+  readonly #isStored = (message: StoredMessage): boolean =>
+    this.timers.forActor(message.actor).get(message.key) === message || this.inboxes.forActor(message.actor).get(message.key) === message;
+  /** The pending timers, and the messages that wait for a retry. */
+  readonly #byDueTime = new MessageHeap(({ dueAt }) => dueAt, this.#isStored);
+  /** The messages that wait for room. The smallest is first, so that one that never fits does not hold back the others. */
+  readonly #byNeededBytes = new MessageHeap(({ neededBytes = 0 }) => neededBytes, this.#isStored);
 
   /** `onInboxChange` is called when an inbox may have a new message to deliver. */
   constructor(private readonly onInboxChange: (actor: ActorId) => void) {}
 
   get bytes(): number {
-    return this.inboxes.bytes + this.timers.bytes + this.#deadLetterBytes;
+    return this.inboxes.bytes + this.timers.bytes + this.deadLetters.bytes;
+  }
+
+  /** Numbers the pending timers of version 1. Those of one actor are stored in the order in which they were set. */
+  switchToVersion2(): void {
+    this.lastSequence = 0;
+    for (const timer of this.timers.all())
+      if (this.timers.forActor(timer.actor).size > 1) this.insertMessage(this.timers, { ...timer, sequence: ++this.lastSequence });
   }
 
   findDueMessage(actor: ActorId, { key, id }: MessageId): StoredMessage | undefined {
@@ -45,8 +58,8 @@ export class MessageQueues {
     return false;
   }
 
-  /** Lists the messages that can be delivered now. One that waits for a retry holds back the later messages of its sender. */
-  *listDeliverable(actor: ActorId): Generator<StoredMessage> {
+  /** Lists the messages that can be delivered now. One that waits for a retry or for room holds back the later messages of its sender. */
+  *listDeliverable(actor: ActorId): Generator<StoredMessage, undefined> {
     const heldBack = new Set<ActorId | undefined>();
     for (const message of this.inboxes.forActor(actor).values())
       if (!message.isDue) heldBack.add(message.sender);
@@ -67,6 +80,7 @@ export class MessageQueues {
       failures: 0,
       lastFailure: '',
       reruns: NO_RERUNS,
+      sequence: isDue || this.lastSequence === undefined ? undefined : ++this.lastSequence,
     };
     if (isDue) return this.insertMessage(this.inboxes, message);
     this.cancelTimer(actor, key);
@@ -75,24 +89,22 @@ export class MessageQueues {
 
   insertMessage(table: MessageTable, message: StoredMessage): void {
     table.set(message);
-    if (message.isDue) return this.onInboxChange(message.actor);
-    this.#heap.push(message);
-    if (this.#heap.length > 2 * (this.timers.size + this.inboxes.size) + MIN_GARBAGE_TO_REBUILD)
-      this.#heap = new TinyQueue(
-        this.#heap.data.filter((entry) => this.#isStillScheduled(entry)),
-        byDueTime,
-      );
+    if (message.isDue) this.onInboxChange(message.actor);
+    else if (message.neededBytes === undefined) this.#byDueTime.push(message, this.timers.size + this.inboxes.size);
+    else this.#byNeededBytes.push(message, this.inboxes.size);
   }
 
-  /** Cancels a timer, even if it has fired and waits in the inbox. */
+  /** Cancels a timer, even if it has fired, and waits in the inbox or is a dead letter. */
   cancelTimer(actor: ActorId, key: string): void {
     this.timers.delete(actor, key);
     this.inboxes.delete(actor, key);
+    if (this.lastSequence !== undefined) this.deadLetters.removeTimers(actor, key);
   }
 
   cancelAllTimers(actor: ActorId): void {
     for (const { key, sender } of [...this.timers.forActor(actor).values(), ...this.inboxes.forActor(actor).values()])
       if (sender === undefined) this.cancelTimer(actor, key);
+    if (this.lastSequence !== undefined) this.deadLetters.removeTimers(actor);
   }
 
   removeFromInbox({ actor, key }: StoredMessage): void {
@@ -105,46 +117,48 @@ export class MessageQueues {
     const failed = { ...message, failures: message.failures + 1, lastFailure, isDue: false };
     if (retryInMs === undefined && this.deadLetters.size < MAX_DEAD_LETTERS) {
       this.removeFromInbox(message);
-      this.addDeadLetter({ ...failed, dueAt: time });
+      this.deadLetters.add({ ...failed, dueAt: time });
     } else this.insertMessage(this.inboxes, { ...failed, dueAt: time + (retryInMs ?? OVERFLOW_RETRY_MS) });
-  }
-
-  addDeadLetter(letter: StoredMessage): void {
-    this.deadLetters.set(letter.id, letter);
-    this.#deadLetterBytes += sizeOfMessage(letter);
   }
 
   /** Removes a dead letter, and appends it to its inbox if `requeues` is true. Returns false if there is no such letter. */
   removeDeadLetter(id: string, requeues: boolean, time: number): boolean {
-    const letter = this.deadLetters.get(id);
-    if (letter === undefined) return false;
-    this.deadLetters.delete(id);
-    this.#deadLetterBytes -= sizeOfMessage(letter);
-    // A timer gives up its name, which a newer timer may have by now.
-    if (requeues) this.insertMessage(this.inboxes, { ...letter, key: id, dueAt: time, isDue: true, failures: 0, reruns: NO_RERUNS });
+    const letter = this.deadLetters.remove(id);
+    if (letter === undefined || !requeues) return letter !== undefined;
+    // A timer keeps its name, so that it can still be cancelled. Version 1 gave up the name, and kept the letters of replaced timers.
+    const key = this.lastSequence === undefined ? id : letter.key;
+    const isReplaced = this.timers.forActor(letter.actor).has(key) || this.inboxes.forActor(letter.actor).has(key);
+    if (isReplaced && key !== id) return false;
+    this.insertMessage(this.inboxes, { ...withNewAttempt(letter), key, dueAt: time, isDue: true, failures: 0 });
     return true;
   }
 
-  /** Returns the timer or retry that is due next. */
-  peekNextDue(): StoredMessage | undefined {
-    for (let top = this.#heap.peek(); top !== undefined; top = this.#heap.peek()) {
-      if (this.#isStillScheduled(top)) return top;
-      this.#heap.pop();
-    }
-    return undefined;
+  /** The log time at which the next timer or retry is due, or Infinity if there is none. */
+  get nextDueAt(): number {
+    return this.#byDueTime.peek()?.dueAt ?? Number.POSITIVE_INFINITY;
   }
 
   fireDueTimers(time: number): void {
     for (let i = 0; i < MAX_FIRED_PER_STEP; i++) {
-      const message = this.peekNextDue();
+      const message = this.#byDueTime.peek();
       if (message === undefined || message.dueAt > time) return;
       this.timers.delete(message.actor, message.key);
       this.insertMessage(this.inboxes, { ...message, isDue: true });
     }
   }
 
-  #isStillScheduled(message: StoredMessage): boolean {
-    const { actor, key } = message;
-    return this.timers.forActor(actor).get(key) === message || this.inboxes.forActor(actor).get(key) === message;
+  get isWaitingForRoom(): boolean {
+    return this.#byNeededBytes.peek() !== undefined;
+  }
+
+  /** Suspends a message whose turn needs more room than the store has. That does not count as a failure. */
+  waitForRoom(message: StoredMessage, neededBytes: number, lastFailure: EncodedOutcome): void {
+    this.insertMessage(this.inboxes, { ...withNewAttempt(message), isDue: false, lastFailure, neededBytes });
+  }
+
+  /** Resumes the messages for which there is room. Each reserves that room, so that its turn does not run in vain again. */
+  resumeWaiting(makeRoom: (bytes: number) => boolean): void {
+    for (let next = this.#byNeededBytes.peek(); next !== undefined && makeRoom(next.neededBytes ?? 0); next = this.#byNeededBytes.peek())
+      this.insertMessage(this.inboxes, { ...next, isDue: true });
   }
 }

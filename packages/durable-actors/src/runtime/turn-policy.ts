@@ -1,0 +1,72 @@
+import { RefusedError } from '@synod/core';
+import { type ActorId, classNameOf } from '../actor-id.js';
+import type { ActorMethod, RegisteredClass, StoredState } from '../registered-class.js';
+import type { RuntimeContext } from './runtime-context.js';
+import { invocationOf, isCall, isRetry, type Work } from './work-queue.js';
+
+/** The number of crashes after which a turn runs apart from other such turns, so that a further crash is not blamed on them. */
+export const CRASHES_TO_ISOLATE = 2;
+const MAX_CRASHES = 4;
+
+/** Classifies the work of one actor, by this node's code and its replica. */
+export class TurnPolicy {
+  /** Undefined if this node's code does not have the actor's class. */
+  readonly actorClass: RegisteredClass | undefined;
+
+  constructor(
+    private readonly context: RuntimeContext,
+    private readonly actor: ActorId,
+  ) {
+    this.actorClass = context.options.classes.get(classNameOf(actor));
+  }
+
+  methodOf(work: Work): ActorMethod | undefined {
+    return this.actorClass?.methods.get(invocationOf(work).method);
+  }
+
+  /** Returns the reason why this node's code cannot run the work, if there is one. */
+  checkCode(work: Work, stored: StoredState | undefined): RefusedError | undefined {
+    if (this.methodOf(work) !== undefined) return this.actorClass?.checkStateVersion(stored);
+    const method = `${classNameOf(this.actor)}.${invocationOf(work).method}`;
+    return new RefusedError('NO_SUCH_METHOD', `no live node has the method ${method}. Deploy code that has it`);
+  }
+
+  /** Only a synchronous method may run on uncommitted or stale state. Any other may have effects outside the cluster. */
+  isSynchronous(work: Work): boolean {
+    return this.context.asyncMethods.get(this.methodOf(work) as ActorMethod) === false;
+  }
+
+  /** Until its first run, a method that is not declared `async` counts neither as async nor as synchronous. */
+  isAsync(work: Work): boolean {
+    return isAsyncMethod(this.context, this.methodOf(work));
+  }
+
+  /** Returns true if a turn may have crashed a host. A claim must then name it before it runs, so that the next crash is counted. */
+  isSuspect(work: Work): boolean {
+    return isCall(work) ? isRetry(work) : work.reruns.length > 0 || work.dueAt <= this.context.replica.tables.hosts.suspectUntil;
+  }
+
+  /** Returns the number of lost sessions for which a turn is blamed. Version 1 of the store does not count them. */
+  crashesOf(work: Work): number {
+    const { calls, hosts, version } = this.context.replica.tables;
+    const record = isCall(work) ? isRetry(work) && calls.get(work.request) : work.reruns;
+    return version > 1 && Array.isArray(record) ? hosts.countCrashes(record) : 0;
+  }
+
+  /** Returns an error if a turn must not run again. */
+  checkCrashes(crashes: number): RefusedError | undefined {
+    if (crashes < MAX_CRASHES) return undefined;
+    const problem = `${MAX_CRASHES} processes crashed or hung during this turn`;
+    return new RefusedError('TOO_MANY_RERUNS', `${problem}. Check whether the method loops forever or crashes its process`);
+  }
+
+  /** True if the replica shows a claim of another session on the actor. */
+  get isClaimedElsewhere(): boolean {
+    const { replica, store } = this.context;
+    const { claims } = replica.tables.hosts;
+    return claims.size > 0 && claims.get(this.actor)?.some(({ session }) => session !== store.session?.id) === true;
+  }
+}
+
+export const isAsyncMethod = ({ asyncMethods }: RuntimeContext, method: ActorMethod | undefined): boolean =>
+  method !== undefined && (method.isDeclaredAsync || asyncMethods.get(method) === true);

@@ -1,0 +1,73 @@
+import type { ActorId } from '../actor-id.js';
+import type { StoreVersion } from '../format.js';
+import { ActorTable } from './actor-table.js';
+import { CallOutcomeTable } from './call-outcome-table.js';
+import type { CallId, Commit, OperationResult } from './commands.js';
+import { HostTable } from './host-table.js';
+import { MessageQueues } from './message-queues.js';
+
+/** Max time for which a call's outcome is kept. A caller that asks for more has a wrong clock. */
+export const MAX_CALL_LIFETIME_MS = 7_200_000;
+
+/** Receives hints from the local replica while it executes the log. It must only take note of them. */
+export interface StoreObserver {
+  onCommit(commit: Commit): void;
+  /** The actor's inbox may have a new message to deliver. */
+  onInboxChange(actor: ActorId): void;
+  /** The actor has another claim, or another holder. */
+  onClaimsChange(actor: ActorId): void;
+  /** A session has begun, ended or changed its status, or the store has switched its version. */
+  onHostsChange(): void;
+  /** A snapshot has replaced the whole state. */
+  onSnapshotRestore(): void;
+  /** Returns true while this node waits for one of these hints. */
+  isWaiting(): boolean;
+}
+
+/** The whole replicated state. */
+export class StoreTables {
+  version: StoreVersion = 1;
+  /** The log time of the last change. */
+  time = 0;
+  /** A host compares this count with the results of commands and reads, to find out whether its replica is current. */
+  appliedCommands = 0;
+  /** The log position after the last command. */
+  position = 0;
+  /** The limit of the last command. */
+  maxStoredBytes = 0;
+  readonly actors = new ActorTable();
+  readonly calls = new CallOutcomeTable();
+  readonly queues = new MessageQueues((actor) => this.observer?.onInboxChange(actor));
+  hosts = this.newHostTable();
+
+  constructor(private readonly store: { readonly observer: StoreObserver | undefined }) {}
+
+  get observer(): StoreObserver | undefined {
+    return this.store.observer;
+  }
+
+  /** The estimated memory that counts towards `maxStoredBytes`. */
+  get bytes(): number {
+    const { actors, calls, queues } = this;
+    return actors.bytes + queues.bytes + (this.version === 1 ? 0 : actors.tombstoneBytes + calls.bytes);
+  }
+
+  newHostTable(): HostTable {
+    return new HostTable((actor) => this.observer?.onClaimsChange(actor));
+  }
+
+  /** Returns true if the store can grow by `bytes`. Purges tombstones early if necessary, so that a deletion makes room at once. */
+  readonly makeRoom = (bytes: number): boolean => {
+    while (this.bytes + bytes > this.maxStoredBytes) if (this.version === 1 || !this.actors.purgeOldestTombstone()) return false;
+    return true;
+  };
+
+  /** Returns the result for a call that must not run again, because it has an outcome or has expired. */
+  checkCallHasEnded(call: CallId): Exclude<OperationResult, 'done' | 'conflict'> | undefined {
+    const record = this.calls.get(call);
+    // Spec rule "commit: the call has no recorded outcome"
+    if (typeof record === 'string') return { outcome: record };
+    // Spec rule "commit: the call has not expired"
+    return this.time > call.expiresAt || call.expiresAt > this.time + MAX_CALL_LIFETIME_MS ? 'expired' : undefined;
+  }
+}
