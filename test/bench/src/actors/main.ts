@@ -80,6 +80,10 @@ const LOADS = [
   ['writes, one actor', 'hit', 100, 1],
   ['reads', 'read', 100, 1000],
   ['writes, one caller', 'hit', 1, 1000],
+  ['async writes, 1,000 actors', 'hitAsync', 100, 1000],
+  ['async writes, one actor', 'hitAsync', 10, 1],
+  ['async reads, 1,000 actors', 'readAsync', 100, 1000],
+  ['async reads, one actor', 'readAsync', 10, 1],
 ] as const;
 
 /** Longer than a call's outcome is kept. */
@@ -115,12 +119,14 @@ const MODES: Readonly<Record<string, (nodes: NodeProcess[]) => Promise<void>>> =
   },
 
   async failover(nodes) {
-    for (const [index, { settings }] of nodes.entries()) {
-      const loads = Promise.all(nodes.filter((_, other) => other !== index).map((node) => node.ask('load', 'hit', 5, 1000, seconds)));
-      await sleep((seconds * 1000) / 3);
-      await restart(nodes, index, loads);
-      console.log(`${settings.self} killed: the longest call took ${Math.max(...(await loads).map(({ longestMs }) => longestMs))} ms`);
-    }
+    for (const method of ['hit', 'hitAsync'] as const)
+      for (const [index, { settings }] of nodes.entries()) {
+        const loads = Promise.all(nodes.filter((_, other) => other !== index).map((node) => node.ask('load', method, 5, 1000, seconds)));
+        await sleep((seconds * 1000) / 3);
+        await restart(nodes, index, loads);
+        const longestMs = Math.max(...(await loads).map((load) => load.longestMs));
+        console.log(`${settings.self} killed: the longest ${method === 'hit' ? 'synchronous' : 'async'} call took ${longestMs} ms`);
+      }
   },
 
   size: (nodes) => measureSize(nodes, 'idle actor', 'createActors'),

@@ -20,6 +20,12 @@ class Account extends DurableActor {
   read() {
     return this.state;
   }
+  async hitAsync() {
+    return this.hit();
+  }
+  async readAsync() {
+    return this.read();
+  }
   setTimers(count: number) {
     for (let i = 0; i < count; i++) this.after(86_400_000).hit();
   }
@@ -27,7 +33,7 @@ class Account extends DurableActor {
 
 const TIMERS_PER_ACTOR = 1000;
 
-type Method = 'hit' | 'read';
+type Method = 'hit' | 'read' | 'hitAsync' | 'readAsync';
 
 const { self, peers, directory } = JSON.parse(process.argv[2] as string) as NodeSettings;
 const bank = durableActors({ actors: { Account } });
