@@ -1,6 +1,6 @@
-import { type Actor, decorate, type Envelope, type Part } from '@synod/core';
+import { type Actor, decorate, type Envelope, type Node, type Part } from '@synod/core';
 import type { ActorClasses, DurableActors, DurableActorsClient } from '@synod/durable-actors';
-import { filter, merge, Subject } from 'rxjs';
+import { filter, lastValueFrom, merge, Subject } from 'rxjs';
 import { type PacketItem, packetCodec } from '../../packages/durable-actors/src/runtime/packets.js';
 import { VirtualCluster, type VirtualClusterOptions } from '../support/virtual-cluster.js';
 
@@ -35,6 +35,11 @@ export class ActorCluster<Actors extends ActorClasses> extends VirtualCluster {
 
   actors(id: string): DurableActorsClient<Actors> {
     return this.node(id).of(this.#parts.get(id) as DurableActors<Actors>);
+  }
+
+  /** Stops a node as `RunningNode.stop` does, while methods keep running. */
+  stopGracefullyAsync(id: string): Promise<void> {
+    return lastValueFrom((this.node(id) as Node & { stopGracefully$: Node['stop$'] }).stopGracefully$(), { defaultValue: undefined });
   }
 
   /** Runs `work` while a node believes that it owns every actor. */

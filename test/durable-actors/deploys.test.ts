@@ -124,3 +124,30 @@ test('hosts whose code cannot run a retried call do not use up its reruns', asyn
   cluster.intercept = () => true;
   expect(await reading).toEqual(KEYS.map(() => ({ names: ['a', 'b'] })));
 });
+
+test('during a rolling deploy, a turn that reads a migrated actor moves to the node that has the migration', async () => {
+  const partOf = (id: string) => {
+    const User = (id === 'c' ? Migrated : First) as typeof Migrated;
+    class Reader extends DurableActor {
+      state = { seen: [] as unknown[] };
+      async peek() {
+        this.state.seen.push(await this.stateOf(User, 'u'));
+      }
+      peekLater() {
+        this.after(10).peek();
+      }
+    }
+    return durableActors({ actors: { User, Reader }, maxAttempts: 1 });
+  };
+  const cluster = new ActorCluster(partOf);
+  await cluster.whileAlone('c', () => cluster.actors('c').User('u').rename('a b'));
+  await cluster.sleep(2000);
+  const { Reader } = cluster.actors('a');
+  await Promise.all(KEYS.flatMap((key) => [Reader(key).peek(), Reader(key).peekLater()]));
+  await cluster.sleep(900);
+  const names = ['a', 'b'];
+  expect(await Promise.all(KEYS.map((key) => Reader.state(key)))).toEqual(KEYS.map(() => ({ seen: [{ names }, { names }] })));
+
+  await cluster.stopGracefullyAsync('c');
+  await expect(Reader('k0').peek()).rejects.toMatchObject({ code: 'NEWER_VERSION' });
+});

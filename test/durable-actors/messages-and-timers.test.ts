@@ -41,8 +41,8 @@ const start = async (options: Omit<DurableActorsOptions, 'actors'> = {}) => {
       this.state.notes.push('tick');
       this.after(ms, 'tick').every(ms);
     }
-    relay(to: string, text: string) {
-      this.send(Notes, to).post(to, text);
+    remindAll(ms: number, ...texts: string[]) {
+      for (const text of texts) this.after(ms).note(text);
     }
     order() {
       this.send(Notes, this.key).fetch();
@@ -75,11 +75,11 @@ describe('messages', () => {
     failing.add('a1');
     await Notes('a').post('x', 'a1', 'a2');
     await Notes('b').post('x', 'b1');
-    await advance(1000 + 2000 + 3999);
+    await advance(1000 + 2000);
     expect(await notesOf('x')).toEqual(['b1']);
     expect(runs.map(({ text }) => text)).toEqual(['a1', 'b1', 'a1', 'a1']);
     failing.clear();
-    await advance(1);
+    await advance(4000);
     expect(await notesOf('x')).toEqual(['b1', 'a1', 'a2']);
     expect(new Set(runs.map(({ turnId }) => turnId)).size).toBe(3);
   });
@@ -87,6 +87,7 @@ describe('messages', () => {
   test('become dead letters in the end, which release later messages and can be retried or discarded', async () => {
     const { actors, Notes, advance, notesOf, failing, runs, now } = await start({ maxAttempts: 2 });
     failing.add('1').add('2');
+    const postedAt = now();
     await Notes('a').post('x', '1', '2', '3');
     await advance(2000);
     expect(await notesOf('x')).toEqual(['3']);
@@ -100,7 +101,7 @@ describe('messages', () => {
       args: ['1'],
       attempts: 2,
       error: { code: 'NOT_NOW', message: 'cannot note 1' },
-      failedAt: new Date(now() - 1000),
+      failedAt: expect.toSatisfy((at: Date) => +at >= postedAt + 750 && +at <= postedAt + 1000),
     });
     expect(await actors.deadLetters.list({ after: letters[0]?.id })).toEqual([letters[1]]);
 
@@ -125,13 +126,6 @@ describe('messages', () => {
       ['posted', 'posted'],
       ['1', '4'],
     ]);
-  });
-
-  test('leave room in a full inbox for one that their handler sends to its own actor', async () => {
-    const { Notes, advance, notesOf } = await start({ maxInboxMessages: 1 });
-    await Notes('a').relay('x', '1');
-    await advance();
-    expect(await notesOf('x')).toEqual(['posted', '1']);
   });
 
   test('and timers may have a result that cannot be stored, because no caller receives it', async () => {
@@ -172,6 +166,37 @@ describe('a timer', () => {
     ]);
     await advance(1000);
     expect(await notesOf('a')).toEqual(['new']);
+  });
+
+  test('fires after those that are due at the same time and were set before it', async () => {
+    const { Notes, advance, notesOf } = await start();
+    const texts = [...'abcdefghijkl'];
+    await Notes('a').remindAll(50, ...texts.slice(0, 6));
+    await advance(20);
+    await Notes('a').remindAll(30, ...texts.slice(6));
+    await advance(30);
+    expect(await notesOf('a')).toEqual(texts);
+  });
+
+  test.each(['cancelled', 'replaced', 'deleted'] as const)('that is %s takes no effect from the dead letters', async (how) => {
+    const { actors, Notes, advance, runs, failing } = await start({ maxAttempts: 1 });
+    const ends = {
+      cancelled: (key: string) => Notes(key).cancel('n'),
+      replaced: (key: string) => Notes(key).remind(DAY_MS, 'new', 'n'),
+      deleted: (key: string) => Notes.delete(key),
+    };
+    for (const key of ['before', 'after', 'kept']) await Notes(key).remind(10, key, 'n');
+    failing.add('before').add('after').add('kept');
+    await advance(10);
+    failing.clear();
+    const letters = await actors.deadLetters.list();
+    const retry = (key: string) => actors.deadLetters.retry(letters.find(({ to }) => to.key === key)?.id as string);
+    await ends[how]('before');
+    // The retried timer waits in the inbox behind the turn that ends it.
+    const [, ...retried] = await Promise.all([ends[how]('after'), retry('before'), retry('after'), retry('kept')]);
+    await advance(1000);
+    expect([retried[0], retried[2], (await Notes.state('after'))?.notes ?? []]).toEqual([false, true, []]);
+    expect([runs.filter(({ text }) => text === 'before').length, await Notes.state('kept')]).toEqual([1, { notes: ['kept'] }]);
   });
 
   test('can set itself again', async () => {

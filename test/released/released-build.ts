@@ -8,13 +8,13 @@ import { bundlePrograms } from '../support/bundle.js';
 import { withRegistryAccess } from '../support/registry-access.js';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
-const PROJECTS = ['examples/kv', 'examples/lock-service'];
+const PROJECTS = ['examples/kv', 'examples/lock-service', 'examples/orders'];
 
 /** The programs of an earlier commit, built once per machine. */
 export class ReleasedBuild {
   private constructor(private readonly directory: string) {}
 
-  /** Extracts the commit from this repository's history, and builds its store and its lock service. */
+  /** Extracts the commit from this repository's history, and builds its store, its lock service and its durable actors. */
   static of(commit: string): ReleasedBuild {
     const directory = cachedDirectory(`release-${commit}`, (cwd) => {
       if (spawnSync('git', ['cat-file', '-e', `${commit}^{commit}`], { cwd: ROOT }).status !== 0)

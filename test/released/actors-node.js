@@ -1,0 +1,53 @@
+/** One node with durable actors, from the build at the URL `root`. It reports each async turn, and makes the calls that its parent requests. */
+import { setTimeout as sleep } from 'node:timers/promises';
+
+const { root, self, peers, directory } = JSON.parse(process.argv[2]);
+const load = (name) => import(new URL(`packages/${name}/dist/index.js`, root));
+const { colocated, logger, silentLogger, startNode } = await load('core');
+const { DurableActor, durableActors } = await load('durable-actors');
+const { fileStorage } = await load('storage-file');
+const { tcpTransport } = await load('transport-tcp');
+
+const LONG = { deadline: 120_000 };
+
+class Account extends DurableActor {
+  state = { calls: 0, messages: 0, timers: 0 };
+
+  pay(to) {
+    this.state.calls++;
+    this.send(Account, to).receive();
+    this.after(300).remind();
+  }
+  async receive() {
+    process.send({ turnId: this.turnId });
+    await sleep(30, undefined, { signal: this.signal });
+    this.state.messages++;
+  }
+  remind() {
+    this.state.timers++;
+  }
+}
+
+const bank = durableActors({ actors: { Account } });
+const members = Object.keys(peers);
+const isMember = members.includes(self);
+const node = await startNode(
+  { self, cluster: colocated(members) },
+  tcpTransport({ peers, ...(isMember && { listen: peers[self] }) }),
+  ...(isMember ? [fileStorage({ directory })] : []),
+  logger(silentLogger),
+  bank,
+);
+const actors = node.of(bank);
+
+const requests = {
+  pay: (from, to) => actors.Account(from, LONG).pay(to),
+  state: (key) => actors.Account.state(key, LONG),
+  stats: () => actors.stats(LONG),
+  version: () => node.status().groups.actors.version ?? 1,
+  stop: () => node.stop(),
+};
+
+process.on('disconnect', () => process.exit());
+process.on('message', async ({ id, name, args }) => process.send({ id, result: await requests[name](...args) }));
+process.send({ id: 0 });
