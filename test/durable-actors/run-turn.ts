@@ -1,10 +1,12 @@
-import { silentLogger } from '@synod/core';
+import { silentLogger, systemRandom } from '@synod/core';
 import type { ActorClass, DurableActor } from '@synod/durable-actors';
 import { of, VirtualTimeScheduler } from 'rxjs';
 import { resolveOptions } from '../../packages/durable-actors/src/options.js';
 import type { ActorMethod, RegisteredClass } from '../../packages/durable-actors/src/registered-class.js';
+import { ActorView } from '../../packages/durable-actors/src/runtime/actor-view.js';
 import type { RuntimeContext } from '../../packages/durable-actors/src/runtime/runtime-context.js';
 import { Turn, type TurnResult } from '../../packages/durable-actors/src/runtime/turn.js';
+import { ActorStore } from '../../packages/durable-actors/src/store/actor-store.js';
 
 /** Starts a turn of the method `run` without a runtime. `stored` is the actor's state, and `other` the state that `stateOf` finds. */
 export const runTurn = (type: ActorClass, stored?: string, other?: string): Promise<TurnResult> & { readonly turn: Turn } => {
@@ -16,12 +18,15 @@ export const runTurn = (type: ActorClass, stored?: string, other?: string): Prom
     maxValueBytes: 1000,
     asyncMethods: new Map(),
     createActor: (): DurableActor => new type(),
-    store: { query$: () => of({ actor: 'Actor/other', state: other }) },
+    replica: new ActorStore(),
+    random: systemRandom(),
+    store: { logTime: 1000, query$: () => of({ actor: 'Actor/other', state: other }) },
   } as unknown as RuntimeContext;
   const actorClass = options.classes.get('Actor') as RegisteredClass;
   let onEnd: (result: TurnResult) => void = () => {};
   const ended = new Promise<TurnResult>((resolve) => (onEnd = resolve));
-  const turn = new Turn(context, actorClass, { id: 'id', actor: 'Actor/key', method: 'run', args: '[]' }, stored, onEnd);
+  const view = Object.assign(new ActorView(context, 'Actor/key'), { stored });
+  const turn = new Turn(context, actorClass, { id: 'id', actor: 'Actor/key', method: 'run', args: '[]' }, view, undefined, onEnd);
   turn.run(actorClass.methods.get('run') as ActorMethod, true);
   return Object.assign(ended, { turn });
 };

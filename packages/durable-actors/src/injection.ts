@@ -2,6 +2,7 @@ import { errorFrom } from '@synod/core';
 import type { Newable, ResolutionContext } from 'inversify';
 import { EMPTY, type ObservableInput } from 'rxjs';
 import type { DurableActor } from './durable-actor.js';
+import { History } from './history.js';
 import type { RegisteredClass } from './registered-class.js';
 import { encodeValue, MAX_VALUE_BYTES } from './values.js';
 
@@ -16,6 +17,10 @@ export const createActor = (actorClass: RegisteredClass, container: Resolver): D
 const checkInstantiation = (actorClass: RegisteredClass, container: Resolver): void => {
   const instance = createActor(actorClass, container);
   encodeValue('state', actorClass.getStateField(instance), MAX_VALUE_BYTES);
+  // Clients name a history by its field.
+  for (const [field, value] of Object.entries(instance))
+    if (value instanceof History && value.name !== field)
+      throw new Error(`its field ${field} has the history ${value.name}, but both need the same name`);
   if (createActor(actorClass, container) === instance) throw new Error('it is a singleton, and each turn needs a new instance');
 };
 

@@ -1,28 +1,76 @@
 import { inspect } from 'node:util';
 import { OverloadedError, RefusedError } from '@synod/core';
 import { brandClass } from '@synod/core/consensus';
-import { decodeValue, type EncodedValue } from './values.js';
+import { decodeValue, type EncodedValue, encodeValue } from './values.js';
 
-/** An actor's method threw, so its turn had no effect. `code` is the code of the thrown error, or `METHOD_THREW` if it had none. */
+/** An actor's method threw, so its turn had no effect. `code` is the code of the thrown error, or `METHOD_THREW` if it had none. It also has that error's own properties that are plain data. */
 export class MethodError extends RefusedError {
   static {
     brandClass(MethodError, 'MethodError');
   }
 }
 
-/** How a turn ended: a tag, followed by the encoded result, or by the code and message of an error. */
+/** A method throws this error to end the retries of its message, timer or task. Its `code` and plain properties reach `onError`. */
+export class FinalError extends Error {
+  static {
+    brandClass(FinalError, 'FinalError');
+  }
+
+  override readonly name: string = 'FinalError';
+  declare readonly code?: string;
+
+  constructor(message: string, options: { readonly code?: string; readonly cause?: unknown } = {}) {
+    super(message, options);
+    if (options.code !== undefined) this.code = options.code;
+  }
+}
+
+/** How a turn ended: a tag, followed by the encoded result, or by the code, message and encoded properties of an error. */
 export type EncodedOutcome = string;
 
 const [RESULT, THROWN, REFUSED] = ['r', 't', 'e'];
 const MAX_CODE_CHARACTERS = 100;
 const MAX_MESSAGE_CHARACTERS = 2000;
 const MAX_DESCRIBED_ERRORS = 20;
+/** Max encoded size of the properties of an error. Those beyond it are omitted. */
+const MAX_PROPERTIES_CHARACTERS = 4096;
+/** The members that a `MethodError` has itself. */
+const RESERVED_PROPERTIES = ['name', 'message', 'code', 'stack', 'cause', 'diagnosis', '__proto__', 'constructor', 'toString', 'then'];
 
 export const encodeSuccess = (result: EncodedValue): EncodedOutcome => RESULT + result;
 
 export const encodeFailure = (error: RefusedError): EncodedOutcome => {
-  const json = JSON.stringify([error.code.slice(0, MAX_CODE_CHARACTERS), error.message.slice(0, MAX_MESSAGE_CHARACTERS)]);
-  return (error instanceof MethodError ? THROWN : REFUSED) + json;
+  const fields = [error.code.slice(0, MAX_CODE_CHARACTERS), error.message.slice(0, MAX_MESSAGE_CHARACTERS)];
+  if (!(error instanceof MethodError)) return REFUSED + JSON.stringify(fields);
+  const properties = encodeProperties(error.cause);
+  return THROWN + JSON.stringify(properties.length === 0 ? fields : [...fields, properties]);
+};
+
+/** Encodes the own properties of a thrown value that are plain data. */
+const encodeProperties = (thrown: unknown): [name: string, EncodedValue][] => {
+  const properties: [string, EncodedValue][] = [];
+  let room = MAX_PROPERTIES_CHARACTERS;
+  try {
+    if (typeof thrown !== 'object' || thrown === null) return [];
+    for (const [name, { value, enumerable }] of Object.entries(Object.getOwnPropertyDescriptors(thrown))) {
+      const encoded = enumerable && !RESERVED_PROPERTIES.includes(name) ? tryEncode(value) : '';
+      if (encoded === '' || name.length + encoded.length > room) continue;
+      room -= name.length + encoded.length;
+      properties.push([name, encoded]);
+    }
+  } catch {
+    // A proxy may refuse to list its properties. The code and the message still describe the failure.
+  }
+  return properties;
+};
+
+/** Returns the encoding of undefined for a value that is not plain data. */
+const tryEncode = (value: unknown): EncodedValue => {
+  try {
+    return encodeValue('result', value);
+  } catch {
+    return '';
+  }
 };
 
 export const isSuccess = (outcome: EncodedOutcome): boolean => outcome[0] === RESULT;
@@ -30,10 +78,17 @@ export const isSuccess = (outcome: EncodedOutcome): boolean => outcome[0] === RE
 export const decodeResult = (outcome: EncodedOutcome): unknown => decodeValue(outcome.slice(1));
 
 export const decodeError = (outcome: EncodedOutcome): RefusedError => {
-  const [code, message] = JSON.parse(outcome.slice(1)) as [string, string];
-  if (outcome[0] === THROWN) return new MethodError(code, message);
+  const [code, message, properties = []] = JSON.parse(outcome.slice(1)) as [string, string, [string, EncodedValue][]?];
+  if (outcome[0] === THROWN)
+    return Object.assign(new MethodError(code, message), Object.fromEntries(properties.map(([name, value]) => [name, decodeValue(value)])));
   // The constructor of `OverloadedError` would append its advice to the message a second time.
   return Reflect.construct(RefusedError, [code, message], code === 'OVERLOADED' ? OverloadedError : RefusedError);
+};
+
+/** Decodes the arguments of a call or message. Those of a callback follow the result or error that it reports. */
+export const decodeArguments = ({ args, outcome }: { args: EncodedValue; outcome?: EncodedOutcome | undefined }): unknown[] => {
+  const values = decodeValue(args) as unknown[];
+  return outcome === undefined ? values : [isSuccess(outcome) ? decodeResult(outcome) : decodeError(outcome), ...values];
 };
 
 /** Converts any value that application code has thrown. */

@@ -14,7 +14,12 @@ const MAX_ENCODED_BYTES = 64 * 1024 * 1024;
 const MAX_JSON_DEPTH = 64;
 const LOSSLESS_PREFIX = '~';
 
-const CODECS = { state: losslessData('state'), arguments: losslessData('arguments'), result: losslessData('result') };
+const CODECS = {
+  state: losslessData('state'),
+  arguments: losslessData('arguments'),
+  result: losslessData('result'),
+  entry: losslessData('entry'),
+};
 
 /** Encodes plain data. Throws `RefusedError`: `NOT_PLAIN_DATA` with the path, or `TOO_LARGE` with the size. */
 export const encodeValue = (subject: keyof typeof CODECS, value: unknown, maxBytes = Number.POSITIVE_INFINITY): EncodedValue => {

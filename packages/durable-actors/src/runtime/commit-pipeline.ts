@@ -1,18 +1,9 @@
 import type { ActorId } from '../actor-id.js';
 import { maxJsonBytes } from '../format.js';
-import type { StoredState } from '../registered-class.js';
-import type { Commit, OperationResult, VersionToken } from '../store/commands.js';
+import type { Commit, OperationResult } from '../store/commands.js';
+import { ActorView } from './actor-view.js';
 import type { Claim } from './claim.js';
 import type { RuntimeContext } from './runtime-context.js';
-
-/** The actor as this host believes it to be, including the turns whose commits are in flight. */
-export interface SpeculativeState {
-  readonly writer: number;
-  token: VersionToken;
-  stored: StoredState | undefined;
-  /** The turns without effects that saw the last commit, while that is in flight. Each learns whether it has committed. */
-  readers: ((hasCommitted: boolean) => void)[] | undefined;
-}
 
 export interface CommitListener {
   /** Returns true to submit a commit again that the log has not confirmed. */
@@ -30,7 +21,7 @@ const RESUBMIT_DELAY_MS = 500;
  */
 export class CommitPipeline {
   /** Undefined until the actor is loaded, and after a commit has failed. */
-  state: SpeculativeState | undefined;
+  view: ActorView | undefined;
   #bytes = 0;
   /** The replica is of no use until it has applied this many commands, which include the last commit. */
   #requiredCommands = 0;
@@ -66,28 +57,17 @@ export class CommitPipeline {
   /** Returns true if it has read the actor from the replica. */
   reloadIfChanged(): boolean {
     const { actors } = this.context.replica.tables;
-    if (!this.isReplicaCurrent || (this.state !== undefined && actors.isCurrent(this.actor, this.state.token))) return false;
-    const { writer, revision, state } = actors.get(this.actor);
-    this.state = this.newState({ writer, revision }, state);
+    if (!this.isReplicaCurrent || (this.view !== undefined && actors.isCurrent(this.actor, this.view.token))) return false;
+    this.view = new ActorView(this.context, this.actor);
     return true;
   }
 
-  newState(token: VersionToken, stored: StoredState | undefined): SpeculativeState {
-    const { random } = this.context;
-    // A random integer from 1 to 2^52.
-    const writer = (random.uint32() >>> 12) * 2 ** 32 + random.uint32() + 1;
-    return { writer, token, stored, readers: undefined };
-  }
-
-  /** Submits the commit of a turn that ran on `state`, and advances that. `effectBytes` bounds the size of its messages and timers. */
-  submit(state: SpeculativeState, commit: Commit, effectBytes: number, listener: CommitListener): void {
+  /** Submits the commit of a turn that ran on `view`, and advances that. `effectBytes` bounds the size of its other effects than the state. */
+  submit(view: ActorView, commit: Commit, effectBytes: number, listener: CommitListener): void {
     const { store, scheduler } = this.context;
     const characters = this.actor.length + (commit.state?.length ?? 0) + commit.outcome.length + (commit.message?.key.length ?? 0);
     const bytes = effectBytes + maxJsonBytes(characters);
-    const readers: SpeculativeState['readers'] = [];
-    state.token = { writer: state.writer, revision: state.token.revision + 1 };
-    state.stored = commit.state ?? (commit.deletes ? undefined : state.stored);
-    state.readers = readers;
+    const readers = view.advance(commit);
     this.#bytes += bytes;
     const onEnd = (result: OperationResult | Error, appliedCommands: number): void => {
       if (result instanceof Error && listener.shouldResubmit?.(result)) {
@@ -97,8 +77,8 @@ export class CommitPipeline {
       const isDone = result === 'done';
       this.#bytes -= bytes;
       this.requireCommands(appliedCommands);
-      if (!isDone) this.state = undefined;
-      if (state.readers === readers) state.readers = undefined;
+      if (!isDone) this.view = undefined;
+      if (view.readers === readers) view.readers = undefined;
       listener.onEnd(result);
       for (const reader of readers) reader(isDone);
     };
@@ -106,9 +86,9 @@ export class CommitPipeline {
   }
 
   /** Finds out with a linearizable read whether the state that a turn without effects saw was current. */
-  confirmRead(state: SpeculativeState, claim: Claim | undefined, onEnd: (verdict: 'current' | 'stale' | 'unknown') => void): void {
+  confirmRead(view: ActorView, claim: Claim | undefined, onEnd: (verdict: 'current' | 'stale' | 'unknown') => void): void {
     const { store, replica } = this.context;
-    const { token, writer, readers } = state;
+    const { token, writer, readers } = view;
     const onBarrier = (isReplicaCurrent: boolean): void => {
       const { actors } = replica.tables;
       if (claim?.isExclusive) {

@@ -11,12 +11,14 @@ import type { RuntimeContext } from './runtime-context.js';
 import { TurnScope } from './turn-scope.js';
 import { warnOnce } from './warn-once.js';
 
+export type StateRecord = Pick<ActorRecord, 'actor' | 'state'>;
+
 /** Reads an actor's committed record. */
 export const readRecord = (context: RuntimeContext, actor: ActorId, options?: QueryOptions): Promise<ActorRecord> =>
   TurnScope.runOutside(() => firstValueFrom(context.store.query$(['actor', actor, null], options))) as Promise<ActorRecord>;
 
 /** Returns the state in a record, as the actor's next turn would see it. */
-export const decodeState = (context: RuntimeContext, actorClass: RegisteredClass, { actor, state }: ActorRecord): unknown => {
+export const decodeState = (context: RuntimeContext, actorClass: RegisteredClass, { actor, state }: StateRecord): unknown => {
   if (state === undefined) return undefined;
   const refusal = actorClass.checkStateVersion(state);
   if (refusal !== undefined) throw refusal;
@@ -26,11 +28,15 @@ export const decodeState = (context: RuntimeContext, actorClass: RegisteredClass
   });
 };
 
+/** The states that were decoded for streams. All subscribers of a node receive the same record of a change. */
+const decoded = new WeakMap<StateRecord, unknown>();
+
 /** Decodes a stream of records. It skips those that this node cannot read, because an unhandled error would end the process. */
-export const decodeReadableStates = (context: RuntimeContext, actorClass: RegisteredClass): OperatorFunction<ActorRecord, unknown> =>
+export const decodeReadableStates = (context: RuntimeContext, actorClass: RegisteredClass): OperatorFunction<StateRecord, unknown> =>
   concatMap((record) => {
     try {
-      return of(decodeState(context, actorClass, record));
+      if (!decoded.has(record)) decoded.set(record, decodeState(context, actorClass, record));
+      return of(decoded.get(record));
     } catch (thrown) {
       const reason = actorClass.checkStateVersion(record.state) ?? toMethodError(thrown);
       const kind = reason.code === 'NEWER_VERSION' ? 'are newer than its code' : 'it fails to load';

@@ -1,7 +1,8 @@
 import { RefusedError } from '@synod/core';
 import { digestText } from '@synod/core/consensus';
+import { actorOf } from '../actor-id.js';
 import type { ResolvedOptions } from '../options.js';
-import { describeFailure, type EncodedOutcome, encodeFailure } from '../outcome.js';
+import { describeFailure, type EncodedOutcome, encodeFailure, FinalError } from '../outcome.js';
 import type { OperationResult } from '../store/commands.js';
 import type { StoredMessage } from '../store/message-table.js';
 import type { RuntimeContext } from './runtime-context.js';
@@ -21,9 +22,10 @@ export const failedTurn = (error: RefusedError, isFinal?: true): TurnResult => (
   ...(isFinal && { isFinal }),
 });
 
-/** Returns the delay before the next attempt of a message that has failed, or undefined if it becomes a dead letter. */
-export const backoffMs = (options: ResolvedOptions, { actor, sender, failures }: StoredMessage, result: TurnResult): number | undefined => {
-  if (result.error === undefined || result.isFinal || failures + 1 >= options.maxAttempts) return undefined;
+/** Returns the delay before the next attempt of a message that has failed, or undefined if that was its last. */
+export const backoffMs = (options: ResolvedOptions, message: StoredMessage, result: TurnResult): number | undefined => {
+  const { actor, sender, failures, maxAttempts = options.maxAttempts } = message;
+  if (result.error === undefined || result.isFinal || failures + 1 >= maxAttempts) return undefined;
   // The jitter spreads the retries of different actors. It is not random, so that a test of an application always sees the same delays.
   const jitter = (MAX_JITTER * (digestText(`${failures} ${actor} ${sender}`) % 1000)) / 1000;
   return Math.ceil((1 - jitter) * Math.min(options.minBackoff * 2 ** failures, options.maxBackoff));
@@ -47,7 +49,11 @@ export const reportFailure = (context: RuntimeContext, work: Work, { error, isFi
   context.countMetric('actors.failures');
   // Callers receive their errors, but not the stack that locates a bug.
   if (isCall(work) && !(error.cause instanceof TypeError || error.cause instanceof ReferenceError)) return;
+  // The application has chosen this failure, and handles it.
+  if (!isCall(work) && error.cause instanceof FinalError && work.callbacks?.onError !== undefined) return;
   const { actor, method } = invocationOf(work);
-  const attempt = isCall(work) ? '' : ` (attempt ${work.failures + 1}${isFinal ? ', not retried' : ` of ${options.maxAttempts}`})`;
-  logger.warn(`method ${method}${attempt} of ${JSON.stringify(actor)} failed: ${describeFailure(error)}`);
+  const attempt = isCall(work)
+    ? ''
+    : ` (attempt ${work.failures + 1}${isFinal ? ', not retried' : ` of ${work.maxAttempts ?? options.maxAttempts}`})`;
+  logger.warn(`method ${method}${attempt} of ${JSON.stringify(actorOf(actor))} failed: ${describeFailure(error)}`);
 };

@@ -1,5 +1,5 @@
 import { RefusedError } from '@synod/core';
-import { type ActorId, classNameOf } from '../actor-id.js';
+import { type ActorId, classNameOf, isLane } from '../actor-id.js';
 import type { ActorMethod, RegisteredClass, StoredState } from '../registered-class.js';
 import type { RuntimeContext } from './runtime-context.js';
 import { invocationOf, isCall, isRetry, type Work } from './work-queue.js';
@@ -12,12 +12,15 @@ const MAX_CRASHES = 4;
 export class TurnPolicy {
   /** Undefined if this node's code does not have the actor's class. */
   readonly actorClass: RegisteredClass | undefined;
+  /** True if the work is a task, which counts as async whatever its method is. */
+  readonly isLane: boolean;
 
   constructor(
     private readonly context: RuntimeContext,
     private readonly actor: ActorId,
   ) {
     this.actorClass = context.options.classes.get(classNameOf(actor));
+    this.isLane = isLane(actor);
   }
 
   methodOf(work: Work): ActorMethod | undefined {
@@ -33,12 +36,12 @@ export class TurnPolicy {
 
   /** Only a synchronous method may run on uncommitted or stale state. Any other may have effects outside the cluster. */
   isSynchronous(work: Work): boolean {
-    return this.context.asyncMethods.get(this.methodOf(work) as ActorMethod) === false;
+    return !this.isLane && this.context.asyncMethods.get(this.methodOf(work) as ActorMethod) === false;
   }
 
   /** Until its first run, a method that is not declared `async` counts neither as async nor as synchronous. */
   isAsync(work: Work): boolean {
-    return isAsyncMethod(this.context, this.methodOf(work));
+    return this.isLane || isAsyncMethod(this.context, this.methodOf(work));
   }
 
   /** Returns true if a turn may have crashed a host. A claim must then name it before it runs, so that the next crash is counted. */

@@ -7,6 +7,7 @@ import { markPermanent } from '../permanent-error.js';
 import type { RegisteredClass } from '../registered-class.js';
 import type { Fields, StoredState } from '../state-format.js';
 import { runIsolated } from './async-context.js';
+import { readOnlyTask } from './effect-collector.js';
 import type { RuntimeContext } from './runtime-context.js';
 import { warnOnce } from './warn-once.js';
 
@@ -39,6 +40,12 @@ export class TurnState {
     this.#checkForLostWrites(state, method, wasAsync);
     if (!hasOtherEffects && encoded === loaded.encoded && this.#isLoadRepeatable()) return undefined;
     return loaded.toStored(state, encoded, this.context.maxValueBytes);
+  }
+
+  /** Throws if a task has changed its copy of the state. */
+  assertUnchanged(method: string): void {
+    if (this.#loaded.encode(this.actorClass.getStateField(this.instance)) === this.#loaded.encoded) return;
+    throw readOnlyTask(`the task ${this.actorClass.name}.${method} changed its copy of the state`);
   }
 
   #checkForLostWrites(state: Fields, method: string, wasAsync: boolean): void {

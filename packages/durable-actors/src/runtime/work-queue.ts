@@ -1,6 +1,6 @@
 import type { EncodedOutcome } from '../outcome.js';
 import type { TurnEffects } from '../store/commands.js';
-import type { StoredMessage } from '../store/message-table.js';
+import { endsWithActor, type StoredMessage } from '../store/message-table.js';
 import type { CallReply, CallRequest } from './packets.js';
 
 /** A call that waits for its turn, or for the end of its turn. */
@@ -66,12 +66,14 @@ export class WorkQueue {
     this.#isInboxQueued = true;
   }
 
-  /** Drops the timers that a turn has cancelled or replaced, and the messages of the sender that its failure holds back. */
+  /** Drops the timers and callbacks that a turn has cancelled or replaced, and the messages of the sender that its failure holds back. */
   dropInvalidated({ deletes, cancels, outgoing }: TurnEffects, failed: StoredMessage | undefined): void {
     if (this.messages.length === 0) return;
-    this.messages = this.messages.filter(({ key, sender }) =>
-      sender === undefined ? !(deletes || cancels?.includes(key) || outgoing?.some((each) => each.key === key)) : sender !== failed?.sender,
-    );
+    this.messages = this.messages.filter((message) => {
+      const { key, sender } = message;
+      if (deletes && endsWithActor(message)) return false;
+      return sender === undefined ? !(cancels?.includes(key) || outgoing?.some((each) => each.key === key)) : sender !== failed?.sender;
+    });
   }
 
   /** Empties the queue. The callers try again, possibly on another host. */

@@ -1,5 +1,5 @@
-import type { ActorId } from '../actor-id.js';
-import { type StoredMessage, sizeOfMessage } from './message-table.js';
+import { type ActorId, actorOf } from '../actor-id.js';
+import { endsWithActor, type StoredMessage, sizeOfMessage } from './message-table.js';
 
 export const MAX_DEAD_LETTERS = 10_000;
 
@@ -7,7 +7,8 @@ export const MAX_DEAD_LETTERS = 10_000;
 export class DeadLetterTable {
   bytes = 0;
   readonly #byId = new Map<string, StoredMessage>();
-  readonly #timersByActor = new Map<ActorId, Set<StoredMessage>>();
+  /** The timers, tasks and callbacks, by actor. */
+  readonly #cancellable = new Map<ActorId, Set<StoredMessage>>();
 
   get size(): number {
     return this.#byId.size;
@@ -20,8 +21,8 @@ export class DeadLetterTable {
   add(letter: StoredMessage): void {
     this.#byId.set(letter.id, letter);
     this.bytes += sizeOfMessage(letter);
-    if (letter.sender === undefined)
-      this.#timersByActor.set(letter.actor, (this.#timersByActor.get(letter.actor) ?? new Set()).add(letter));
+    const actor = actorOf(letter.actor);
+    if (endsWithActor(letter)) this.#cancellable.set(actor, (this.#cancellable.get(actor) ?? new Set()).add(letter));
   }
 
   /** Returns the removed letter. */
@@ -30,13 +31,14 @@ export class DeadLetterTable {
     if (letter === undefined) return undefined;
     this.#byId.delete(id);
     this.bytes -= sizeOfMessage(letter);
-    const timers = this.#timersByActor.get(letter.actor);
-    if (timers?.delete(letter) && timers.size === 0) this.#timersByActor.delete(letter.actor);
+    const actor = actorOf(letter.actor);
+    const letters = this.#cancellable.get(actor);
+    if (letters?.delete(letter) && letters.size === 0) this.#cancellable.delete(actor);
     return letter;
   }
 
-  /** Removes an actor's timers with this key, or all of them. */
-  removeTimers(actor: ActorId, key?: string): void {
-    for (const letter of this.#timersByActor.get(actor) ?? []) if (key === undefined || letter.key === key) this.remove(letter.id);
+  /** Removes an actor's timers, tasks and callbacks: those with this key, or all of them. */
+  cancel(actor: ActorId, key?: string): void {
+    for (const letter of this.#cancellable.get(actor) ?? []) if (key === undefined || letter.key === key) this.remove(letter.id);
   }
 }

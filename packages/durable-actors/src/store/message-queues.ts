@@ -1,9 +1,10 @@
-import type { ActorId } from '../actor-id.js';
+import { type ActorId, laneOf, TASK_MARK } from '../actor-id.js';
 import type { EncodedOutcome } from '../outcome.js';
-import type { MessageId, OutgoingMessage } from './commands.js';
+import type { ActorRecord } from './actor-table.js';
+import type { MessageId, OutgoingMessage, TaskFence } from './commands.js';
 import { DeadLetterTable, MAX_DEAD_LETTERS } from './dead-letter-table.js';
 import { MessageHeap } from './message-heap.js';
-import { MessageTable, type StoredMessage } from './message-table.js';
+import { endsWithActor, MessageTable, type StoredMessage } from './message-table.js';
 
 /** Delay between attempts of a message that would be a dead letter, if that list were not full. */
 const OVERFLOW_RETRY_MS = 60_000;
@@ -32,7 +33,7 @@ export class MessageQueues {
   /** The messages that wait for room. The smallest is first, so that one that never fits does not hold back the others. */
   readonly #byNeededBytes = new MessageHeap(({ neededBytes = 0 }) => neededBytes, this.#isStored);
 
-  /** `onInboxChange` is called when an inbox may have a new message to deliver. */
+  /** `onInboxChange` is called when an inbox may have a new message to deliver, or has lost one whose turn may be running. */
   constructor(private readonly onInboxChange: (actor: ActorId) => void) {}
 
   get bytes(): number {
@@ -51,6 +52,16 @@ export class MessageQueues {
     return message?.id === id && message.isDue ? message : undefined;
   }
 
+  /** Returns true if this start of an actor's task is its current one. */
+  isCurrentStart(actor: ActorId, fence: TaskFence): boolean {
+    return this.findDueMessage(laneOf(actor, fence.key), fence)?.starts === fence.attempt;
+  }
+
+  /** Returns an actor's messages, timers and tasks, without its dead letters. */
+  allOf(actor: ActorId): StoredMessage[] {
+    return [...this.inboxes.forActor(actor).values(), ...this.timers.forActor(actor).values(), ...this.inboxes.tasksOf(actor)];
+  }
+
   /** Returns true if no earlier message of the same sender is in the inbox. */
   isFirstOfSender(message: StoredMessage): boolean {
     if (message.sender === undefined) return true;
@@ -66,25 +77,31 @@ export class MessageQueues {
       else if (message.sender === undefined || !heldBack.has(message.sender)) yield message;
   }
 
-  enqueue(sender: ActorId, { key, id, actor, method, args, delayMs }: OutgoingMessage, time: number): void {
-    const isDue = delayMs === undefined;
+  /** `sender` is the actor's record after its commit. */
+  enqueue(sender: ActorRecord, outgoing: OutgoingMessage, time: number): void {
+    const { key, id, actor, method, args, delayMs, callbacks, maxAttempts, timeoutMs } = outgoing;
+    const isMessage = delayMs === undefined;
+    const isTimer = !isMessage && timeoutMs === undefined;
+    const date = this.lastSequence === undefined ? undefined : outgoing.dueAt;
     const message: StoredMessage = {
       key,
       id,
-      actor,
-      sender: isDue ? sender : undefined,
+      actor: timeoutMs === undefined ? actor : laneOf(actor, key),
+      sender: isMessage ? sender.actor : undefined,
       method,
       args,
-      dueAt: time + (delayMs ?? 0),
-      isDue,
+      dueAt: date === undefined ? time + (delayMs ?? 0) : Math.max(time, date),
+      isDue: !isTimer,
       failures: 0,
       lastFailure: '',
       reruns: NO_RERUNS,
-      sequence: isDue || this.lastSequence === undefined ? undefined : ++this.lastSequence,
+      sequence: isTimer && this.lastSequence !== undefined ? ++this.lastSequence : undefined,
     };
-    if (isDue) return this.insertMessage(this.inboxes, message);
-    this.cancelTimer(actor, key);
-    this.insertMessage(this.timers, message);
+    if (!isMessage) this.cancel(actor, key);
+    // Most messages have no settings, and need no memory for them. No incarnation of a deleted sender receives a callback.
+    const senderIncarnation = sender.state === undefined ? -1 : sender.incarnation;
+    const settings = (callbacks ?? maxAttempts ?? timeoutMs) !== undefined && { callbacks, maxAttempts, timeoutMs, senderIncarnation };
+    this.insertMessage(isTimer ? this.timers : this.inboxes, settings ? { ...message, ...settings } : message);
   }
 
   insertMessage(table: MessageTable, message: StoredMessage): void {
@@ -94,17 +111,27 @@ export class MessageQueues {
     else this.#byNeededBytes.push(message, this.inboxes.size);
   }
 
-  /** Cancels a timer, even if it has fired, and waits in the inbox or is a dead letter. */
-  cancelTimer(actor: ActorId, key: string): void {
+  /** Cancels an actor's timer or task and its callback, even if that waits in an inbox or is a dead letter. */
+  cancel(actor: ActorId, key: string): void {
     this.timers.delete(actor, key);
     this.inboxes.delete(actor, key);
-    if (this.lastSequence !== undefined) this.deadLetters.removeTimers(actor, key);
+    if (this.lastSequence === undefined) return;
+    this.deadLetters.cancel(actor, key);
+    if (key.startsWith(TASK_MARK)) this.remove({ actor: laneOf(actor, key), key });
   }
 
-  cancelAllTimers(actor: ActorId): void {
-    for (const { key, sender } of [...this.timers.forActor(actor).values(), ...this.inboxes.forActor(actor).values()])
-      if (sender === undefined) this.cancelTimer(actor, key);
-    if (this.lastSequence !== undefined) this.deadLetters.removeTimers(actor);
+  /** Removes an actor's timers, tasks and callbacks. */
+  cancelAll(actor: ActorId): void {
+    for (const message of this.allOf(actor)) if (endsWithActor(message)) this.remove(message);
+    if (this.lastSequence !== undefined) this.deadLetters.cancel(actor);
+  }
+
+  /** Removes a message, timer or task before its turn has ended. */
+  remove({ actor, key }: Pick<StoredMessage, 'actor' | 'key'>): void {
+    this.timers.delete(actor, key);
+    if (!this.inboxes.forActor(actor).has(key)) return;
+    this.inboxes.delete(actor, key);
+    this.onInboxChange(actor);
   }
 
   removeFromInbox({ actor, key }: StoredMessage): void {

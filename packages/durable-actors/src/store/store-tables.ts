@@ -2,7 +2,8 @@ import type { ActorId } from '../actor-id.js';
 import type { StoreVersion } from '../format.js';
 import { ActorTable } from './actor-table.js';
 import { CallOutcomeTable } from './call-outcome-table.js';
-import type { CallId, Commit, OperationResult } from './commands.js';
+import type { CallId, Commit, HistoryRange, OperationResult } from './commands.js';
+import { HistoryTable } from './history-table.js';
 import { HostTable } from './host-table.js';
 import { MessageQueues } from './message-queues.js';
 
@@ -12,7 +13,7 @@ export const MAX_CALL_LIFETIME_MS = 7_200_000;
 /** Receives hints from the local replica while it executes the log. It must only take note of them. */
 export interface StoreObserver {
   onCommit(commit: Commit): void;
-  /** The actor's inbox may have a new message to deliver. */
+  /** The actor's inbox may have a new message to deliver, or has lost one whose turn may be running. */
   onInboxChange(actor: ActorId): void;
   /** The actor has another claim, or another holder. */
   onClaimsChange(actor: ActorId): void;
@@ -35,7 +36,10 @@ export class StoreTables {
   position = 0;
   /** The limit of the last command. */
   maxStoredBytes = 0;
+  /** Changes with each restore from a backup, which may have undone entries of histories. */
+  restoreId = '';
   readonly actors = new ActorTable();
+  readonly histories = new HistoryTable();
   readonly calls = new CallOutcomeTable();
   readonly queues = new MessageQueues((actor) => this.observer?.onInboxChange(actor));
   hosts = this.newHostTable();
@@ -48,8 +52,13 @@ export class StoreTables {
 
   /** The estimated memory that counts towards `maxStoredBytes`. */
   get bytes(): number {
-    const { actors, calls, queues } = this;
-    return actors.bytes + queues.bytes + (this.version === 1 ? 0 : actors.tombstoneBytes + calls.bytes);
+    const { actors, histories, calls, queues } = this;
+    return actors.bytes + histories.bytes + queues.bytes + (this.version === 1 ? 0 : actors.tombstoneBytes + calls.bytes);
+  }
+
+  /** Returns the part of a history's cursors that changes when its numbers may be used again. */
+  epochOf({ id }: Pick<HistoryRange, 'id'>): string {
+    return this.restoreId + id;
   }
 
   newHostTable(): HostTable {
