@@ -53,7 +53,6 @@ const REFUSED: Readonly<Record<string, readonly string[]>> = {
     'UPDATE items SET name = last_insert_rowid()',
   ],
   'differs between nodes': ['SELECT total_changes()'],
-  'FAIL would keep': ["INSERT OR FAIL INTO items VALUES (1, 'a'), (2, 'a')", 'INSERT INTO guarded VALUES (1)'],
 };
 
 test.each([true, false])(
@@ -63,8 +62,6 @@ test.each([true, false])(
     await db.batch([
       'CREATE TABLE items (id INTEGER PRIMARY KEY, name UNIQUE)',
       'CREATE VIEW internal AS SELECT next, come FROM _synod',
-      'CREATE TABLE guarded (a)',
-      "CREATE TRIGGER guard BEFORE INSERT ON guarded BEGIN INSERT INTO items VALUES (9, 9); SELECT RAISE(FAIL, 'no'); END",
     ]);
     const contents = async () => (await db.batch(['SELECT * FROM sqlite_schema', 'SELECT * FROM items'])).map(({ values }) => values);
     const before = await contents();
@@ -77,6 +74,28 @@ test.each([true, false])(
     expect(await contents()).toEqual(before);
   },
 );
+
+test.each([
+  ["INSERT OR FAIL INTO items VALUES (1, 'a'), (2, 'a')", 'SQLITE_CONSTRAINT_UNIQUE', 'UNIQUE constraint failed: items.name'],
+  ['INSERT INTO tags VALUES (1), (NULL)', 'SQLITE_CONSTRAINT_NOTNULL', 'NOT NULL constraint failed: tags.name'],
+  ['INSERT INTO guarded VALUES (1)', 'SQLITE_CONSTRAINT_TRIGGER', 'insufficient funds'],
+])("a conflict under FAIL reports SQLite's error, and keeps no rows: %s", async (sql, code, message) => {
+  const db = (await startVirtual([shop])).node('a').of(shop);
+  await db.batch([
+    'CREATE TABLE items (id INTEGER PRIMARY KEY, name UNIQUE)',
+    'CREATE TABLE tags (name NOT NULL ON CONFLICT FAIL)',
+    'CREATE TABLE guarded (a)',
+    "CREATE TRIGGER guard AFTER INSERT ON guarded BEGIN INSERT INTO tags VALUES (9); SELECT RAISE(FAIL, 'insufficient funds'); END",
+  ]);
+  const allRows = 'SELECT id FROM items UNION ALL SELECT name FROM tags UNION ALL SELECT a FROM guarded';
+  await expect(db.execute(sql)).rejects.toMatchObject({ code, message });
+  await db.transaction(async (tx) => {
+    await tx.execute('INSERT INTO tags VALUES (7)');
+    await expect(tx.execute(sql)).rejects.toMatchObject({ code, message });
+    expect((await tx.execute(allRows)).values).toEqual([[7]]);
+  });
+  expect((await db.execute(allRows)).values).toEqual([[7]]);
+});
 
 test('a table or a string with the name of a non-portable function is accepted', async () => {
   const db = (await startVirtual([shop])).node('a').of(shop);

@@ -1,8 +1,7 @@
 import type { Database } from '../database.js';
 import type { SqlEnvironment } from '../deterministic-functions.js';
-import { errorCodeOf, sqliteError } from '../result-codes.js';
+import { sqliteError } from '../result-codes.js';
 import { hasDeferredKey } from '../sql-text.js';
-import { TransactionError } from '../transaction-error.js';
 import { classifyStatement, type StatementKind } from './classify-statement.js';
 import type { StatementRequest } from './compiled-statement.js';
 import type { LoggedStatement, LoggedTransaction } from './entry.js';
@@ -21,13 +20,6 @@ const SET_COUNTERS_SQL = 'WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n W
 /** Upper bounds in bytes of the encoding overhead per statement and per transaction. */
 const STATEMENT_OVERHEAD_BYTES = 16;
 const TRANSACTION_OVERHEAD_BYTES = 48;
-
-const partialWriteError = (cause: Error): Error =>
-  new TransactionError(
-    'SQLITE_MISUSE',
-    `${cause.message}. FAIL would keep the rows before that one, but a replicated statement has all of its effects or none, so they were rolled back. Use ABORT or IGNORE, or one statement per row`,
-    { cause },
-  );
 
 /** The options that the transactions of one batch share. */
 export interface BatchOptions {
@@ -176,7 +168,7 @@ export class OpenTransaction {
     return this.#record(request, (environment) => {
       // A failed statement is not logged, so it must leave no trace. SQLite undoes it by itself, except under FAIL, or if its result turns
       // out too large. After a schema change, the connection must also forget the statistics.
-      const mayLeaveTrace = traits.failCodes.size > 0 || compiled.returnsRows || compiled.isSchemaChange;
+      const mayLeaveTrace = traits.mayKeepRowsOnError || compiled.returnsRows || compiled.isSchemaChange;
       const depth = mayLeaveTrace && !state.endsOnError ? runner.drafts.setSavepoint() : undefined;
       state.mayCountersDiffer ||= depth !== undefined || compiled.isSchemaChange;
       if (!compiled.isSchemaChange && compiled.verb !== 'pragma') state.changes = undefined;
@@ -187,12 +179,8 @@ export class OpenTransaction {
         return result;
       } catch (error) {
         state.mayCountersDiffer = true;
-        if (!runner.connection.inTransaction) throw error;
-        const code = errorCodeOf(error);
-        const mayKeepRows = traits.failCodes.size > 0 && code.startsWith('SQLITE_CONSTRAINT');
-        const keptRows = mayKeepRows && (executor.counters[1] > 0n || (runner.rowChecksum.count > 0 && traits.failCodes.has(code)));
-        if (depth !== undefined) this.#rollBackTo(depth, true);
-        throw keptRows ? partialWriteError(error as Error) : error;
+        if (depth !== undefined && runner.connection.inTransaction) this.#rollBackTo(depth, true);
+        throw error;
       }
     });
   }

@@ -1,5 +1,4 @@
 import type { Connection } from '../driver-types.js';
-import { codeOf } from '../result-codes.js';
 import { quoteIdentifier, stripComments } from '../sql-text.js';
 
 /** A row of `EXPLAIN`. (https://www.sqlite.org/opcode.html) */
@@ -56,14 +55,11 @@ export class StatementBytecode {
     return functionsIn(this.programs[0] ?? []);
   }
 
-  /** The codes of the errors on which the statement stops, but keeps its earlier changes. */
-  get failCodes(): ReadonlySet<string> {
-    const codes = new Set<string>();
-    for (const [, opcode, code, onError, , , p5] of this.#all) {
-      if (opcode.startsWith('Halt') && onError === ON_ERROR_FAIL) codes.add(codeOf(code));
-      if (opcode === 'VUpdate' && p5 === ON_ERROR_FAIL) codes.add('SQLITE_CONSTRAINT');
-    }
-    return codes;
+  /** True if a conflict resolution is `FAIL`, which stops the statement but keeps its earlier changes. */
+  get mayKeepRowsOnError(): boolean {
+    return this.#all.some(
+      ([, opcode, , p2, , , p5]) => (opcode.startsWith('Halt') && p2 === ON_ERROR_FAIL) || (opcode === 'VUpdate' && p5 === ON_ERROR_FAIL),
+    );
   }
 
   /** True if the statement reads or writes a temporary table. */

@@ -23,12 +23,12 @@ export interface StatementTraits {
   readonly usesCounters: boolean;
   /** True if such a call is about an earlier statement. */
   readonly needsEarlierWrite: boolean;
-  /** The codes of the errors on which SQLite would keep the statement's earlier changes. */
-  readonly failCodes: ReadonlySet<string>;
+  /** True if SQLite may keep the statement's earlier changes when it fails. */
+  readonly mayKeepRowsOnError: boolean;
   readonly hasNestedLoops: boolean;
 }
 
-const NO_TRAITS: StatementTraits = { usesCounters: false, needsEarlierWrite: false, failCodes: new Set(), hasNestedLoops: false };
+const NO_TRAITS: StatementTraits = { usesCounters: false, needsEarlierWrite: false, mayKeepRowsOnError: false, hasNestedLoops: false };
 
 const refuse = (reason: string, sql: string): never => {
   throw sqliteError('MISUSE', `${reason}: ${sql}`);
@@ -63,7 +63,7 @@ export const checkStatement = (
   return {
     usesCounters: hasCounter(functions),
     needsEarlierWrite: hasCounter(code.ownFunctions) && (kind === 'read' || /(last_insert_rowid|changes)\W*\(/i.test(beforeReturning)),
-    failCodes: code.failCodes,
+    mayKeepRowsOnError: code.mayKeepRowsOnError,
     hasNestedLoops: hasNestedLoops(code.programs),
   };
 };
