@@ -17,6 +17,7 @@ import {
 import { recorder, systemdWatchdog } from '@synod/operator';
 import { ContainerModule } from 'inversify';
 import { ConfigError, type ConsensusSettings, dataDirectoryOf, type KvConfig, type NodeConfig } from './config.js';
+import { hasHeapFlag } from './memory/heap-size.js';
 import { maxmemoryOf } from './memory/maxmemory.js';
 import { MemoryLimitRecorder } from './memory/memory-limit-recorder.js';
 import { StoreMemory } from './memory/store-memory.js';
@@ -77,8 +78,9 @@ export const optionsOf = ({ cluster, nodes }: KvConfig, self: string): NodeOptio
 /**
  * Starts a node of the deployment. Rejects as `startNode` does.
  *
- * `logger` gets the storage's reports of data truncated during recovery. `report` gets the reasons why startup is waiting, and reports of new
- * certificates that cannot be used. Everything else is reported through the node's events. `extraParts` are additional parts of the node.
+ * `logger` gets the storage's reports of data truncated during recovery. `report` gets the reasons why startup is waiting, a warning
+ * about the memory settings, and reports of new certificates that cannot be used. Everything else is reported through the node's events.
+ * `extraParts` are additional parts of the node.
  */
 export const startStoreNode = async (
   config: KvConfig,
@@ -93,7 +95,12 @@ export const startStoreNode = async (
       'maxmemory: found with the protocol "epaxos", which cannot limit what a script or transaction allocates; remove "maxmemory" and SYNOD_MAXMEMORY, or use another protocol',
     );
   const storage = storageIn(config.storage, dataDirectoryOf(config, self), logger);
-  const memory = StoreMemory.of(maxmemory, process.env);
+  const memory = new StoreMemory(maxmemory);
+  if (maxmemory === undefined && config.protocol !== 'epaxos' && hasHeapFlag(process.env))
+    report({
+      event: 'has no maxmemory',
+      reason: `--max-old-space-size is set without maxmemory. Most strings are outside V8's heap, so the data may grow to ${Math.floor(memory.budgetBytes / 2 ** 20)} MiB. Set "maxmemory" or SYNOD_MAXMEMORY to limit it`,
+    });
   let starting = true;
   const warn = (message: string, details: { readonly code?: unknown } = {}): void => {
     const reason = message.replace(/^transport-\w+: /, '');
