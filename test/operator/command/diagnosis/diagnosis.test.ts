@@ -54,6 +54,13 @@ test('a healthy cluster has no findings', () => {
   expect(foundIn(answer('a'), answer('b'), answer('c'))).toEqual([]);
 });
 
+test('a command that is quarantined because it throws comes with the way out', () => {
+  const quarantined = { slot: 7, commands: 'withdraw(100)', threw: 'Error: insufficient funds.', executedBy: [] };
+  const groups = { counters: { ...counters, quarantined, health: { state: 'quarantined' } } as GroupStatus };
+  const finding = foundIn(...NODES.map((node) => answer(node, { groups }))).find(({ code }) => code === 'COMMAND_QUARANTINED');
+  expect(finding?.advice).toMatch(/"synod skip 7 --group counters" cancels only .* previous program.* log format 10/);
+});
+
 test.each<[string, readonly StatusResult[], string]>([
   ['a wrong clock', [answer('a'), answer('b'), answer('c', {}, 9000)], 'The clock of c is 9.0 s ahead of the other clocks.'],
   ['different versions', [answer('a'), answer('b', { version: '1.1.0' })], 'The nodes run different versions: a 1.0.0, b 1.1.0.'],

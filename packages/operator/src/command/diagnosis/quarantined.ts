@@ -17,7 +17,7 @@ const adviceFor = ({ group, slot, batch, threw, retryInMs, executedBy }: Quarant
     return `It was executed by ${formatList(executedBy)}, so it cannot be skipped. Find what differs, such as the memory or the program. Then ${RETRY_ADVICE}.`;
   const skip = `"synod skip ${slot} --group ${group}"`;
   if (threw !== undefined)
-    return `If the program has changed since the crash, start the previous one: it may have acknowledged the command. Otherwise ${skip} cancels the commands that throw.`;
+    return `A log format below 10 does not show whether the command was acknowledged before the crash. If the program has not changed since, ${skip} cancels only the commands that throw, and loses nothing. Otherwise start the previous program. Afterwards, switch to log format 10 (docs/upgrade.md), in which a throw needs no operator.`;
   return [
     'Kill and restart every other node that hangs, until it has quarantined the slot too.',
     batch === undefined

@@ -65,6 +65,23 @@ describe('in format 9, a command on which the state machine throws', () => {
     expect(t.gauges('B', 'learner').quarantined).toMatchObject({ threw: expect.any(String) });
   });
 
+  test('is quarantined after a crash of all nodes, because another program may have acknowledged it without leaving a trace', () => {
+    const t = throwingOn();
+    const bad = t.submit('A', 'bad');
+    t.deliverAll();
+    expect(t.outcome(bad)).toBe(2);
+    const restartAll = (...nodes: string[]): void => {
+      for (const node of ALL) t.crash(node);
+      throwing(t.lose('*→*'), ...nodes);
+      for (const node of ALL) t.start(node);
+      t.runFor(10_000);
+    };
+    restartAll(...ALL);
+    for (const node of ALL) expect(t.gauges(node, 'learner').quarantined).toMatchObject({ threw: expect.any(String) });
+    restartAll();
+    expect(listed(t, ...ALL)).toEqual(['bad', 'bad', 'bad']);
+  });
+
   test('has no effect if the leader dies before the log records the skip', () => {
     const t = throwingOn(...ALL);
     t.submit('A', 'bad');
