@@ -81,11 +81,11 @@ export const SCRIPTS: Readonly<Record<string, readonly (readonly string[])[]>> =
   ],
 };
 
-/** Adds a join before each transaction's second statement, which moves the rest of it to a child process. */
+/** Adds a recursive read before each transaction's second statement, which moves the rest of it to a child process. */
 export const offloaded = (script: readonly (readonly string[])[]): readonly (readonly string[])[] =>
-  script.map(([first = '', ...rest]) => (rest.length === 0 ? [first] : [first, JOIN_SQL, ...rest]));
+  script.map(([first = '', ...rest]) => (rest.length === 0 ? [first] : [first, RECURSIVE_SQL, ...rest]));
 
-const JOIN_SQL = "SELECT count(*), x'00' FROM json_each('[1, 2]') a, json_each('[1, 2]') b";
+const RECURSIVE_SQL = "WITH n(i) AS (SELECT 1 UNION SELECT 2 FROM n) SELECT count(*), x'00' FROM n";
 
 const CONTENTS_SQL =
   "SELECT name FROM pragma_table_list WHERE schema = 'main' AND type = 'table' AND name NOT GLOB '_synod*' AND name NOT GLOB 'sqlite_*' ORDER BY name";
@@ -132,7 +132,7 @@ export const runInSynod = async (
   const nodes = await Promise.all(
     ['a', 'b'].map((self) => startNode({ self, cluster }, memoryTransport(network), storageOf(self), database)),
   );
-  const options = { deadline: 120_000, timeout: 120_000 };
+  const options = { deadline: 120_000 };
   const on =
     (target: SqlTransaction): Execute =>
     async (sql) =>

@@ -1,5 +1,4 @@
-import childProcess, { type SpawnOptions } from 'node:child_process';
-import { syncBuiltinESMExports } from 'node:module';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { colocated, MemoryNetwork, memoryStorage, memoryTransport, startNode } from '@synod/core';
 import { sqlite, sqliteDatabase } from '@synod/sqlite';
 import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
@@ -12,28 +11,23 @@ import { LONG_DEADLINE } from '../../support/single-node.js';
 import { smallFileStorage } from '../../support/small-file-storage.js';
 import { LONG_TRANSACTION } from '../cluster.js';
 import { buildDriver } from '../driver.js';
+import { spawnedProcesses } from './spawned-processes.js';
 
 beforeAll(buildDriver);
 
-// A child does not inherit NODE_OPTIONS, which makes it load the bundled modules in a fraction of the time.
-beforeAll(() => {
-  const { spawn } = childProcess;
-  childProcess.spawn = ((command: string, args: string[], options: SpawnOptions) =>
-    spawn(command, args, { ...options, env: { ...options.env, NODE_OPTIONS: process.env.NODE_OPTIONS } })) as typeof spawn;
-  syncBuiltinESMExports();
-});
-
 const shop = sqliteDatabase();
-const FILL = 'WITH n(x) AS (SELECT 1 UNION ALL SELECT x + 1 FROM n WHERE x < 5000) INSERT INTO t SELECT x FROM n';
+const SERIES = 'WITH n(x) AS (SELECT 1 UNION ALL SELECT x + 1 FROM n WHERE x < 5000)';
+const FILL = `${SERIES} INSERT INTO t SELECT x FROM n`;
 /** A read that would take hours. */
 const ENDLESS = 'SELECT count(*) FROM t a, t b, t c WHERE a.x + b.x > c.x';
-/** A write that has nested loops, and ends quickly. */
+/** A join that ends quickly. */
 const FEW_PAIRS = 'INSERT INTO log SELECT a.x FROM t a CROSS JOIN t b WHERE a.x = ? AND +b.x = a.x RETURNING x';
 const SHORT = { ...LONG_DEADLINE, timeout: 300 };
 const ABORTED = { code: 'SQLITE_ABORT' };
 
 describe.each(['on disk', 'in memory'])('%s', (where) => {
   const start = async () => {
+    spawnedProcesses();
     const storage = where === 'on disk' ? smallFileStorage(await directory()) : memoryStorage();
     const node = await startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), storage, shop);
     onTestFinished(() => node.stop());
@@ -54,9 +48,7 @@ describe.each(['on disk', 'in memory'])('%s', (where) => {
       expect(db.batch(['INSERT INTO log VALUES (0)', slowingRecursion], SHORT)).rejects.toMatchObject(ABORTED),
       db.execute('INSERT INTO log VALUES (2)', [], LONG_TRANSACTION),
     ]);
-    await expect(db.execute(ENDLESS, [], { deadline: 300, consistency: 'local' })).rejects.toMatchObject({
-      code: expect.stringMatching(/ABORT|UNAVAILABLE/),
-    });
+    await expect(db.execute(ENDLESS, [], SHORT)).rejects.toMatchObject(ABORTED);
     expect((await logged()).sort()).toEqual([1, 2]);
   });
 
@@ -96,7 +88,7 @@ describe.each(['on disk', 'in memory'])('%s', (where) => {
   test('executions are linear in the statements, and the database is not copied for each', async () => {
     const { db, logged } = await start();
     await db.execute(FILL, [], LONG_TRANSACTION);
-    const pairs = async () => (await db.execute('SELECT count(*) FROM log a, log b', [], LONG_DEADLINE)).values[0]?.[0];
+    const pairs = async () => (await db.execute('SELECT count(*) FROM log a, log b', [], LONG_TRANSACTION)).values[0]?.[0];
     const calls = vi.spyOn(SqlProcess.prototype, 'notifyReplica');
     const replays = vi.spyOn(StatementExecutor.prototype, 'replayStatement');
     const copies = vi.spyOn(DatabaseCopier.prototype, 'serialize');
@@ -115,11 +107,22 @@ describe.each(['on disk', 'in memory'])('%s', (where) => {
     expect(await pairs()).toBe(9);
   });
 
+  test('a recursive read outlasts its deadline, which limits only the wait for the cluster', async () => {
+    const { db } = await start();
+    const { request } = SqlProcess.prototype;
+    const deadline = 200;
+    vi.spyOn(SqlProcess.prototype, 'request').mockImplementation(async function (this: SqlProcess, ...task) {
+      await sleep(2 * deadline);
+      return request.apply(this, task);
+    });
+    expect((await db.execute(`${SERIES} SELECT max(x) FROM n`, [], { deadline, consistency: 'local' })).values).toEqual([[5000]]);
+  });
+
   test('a deferred foreign key is checked in the child process', async () => {
     const { db } = await start();
     await db.execute('CREATE TABLE nodes (id PRIMARY KEY, parent REFERENCES nodes DEFERRABLE INITIALLY DEFERRED)', [], LONG_TRANSACTION);
     const insert = (id: number, parent: number) =>
-      db.batch(['SELECT 1 FROM t a, t b', `INSERT INTO nodes VALUES (${id}, ${parent})`], LONG_TRANSACTION).then(
+      db.batch([`INSERT INTO nodes VALUES (${id}, ${parent})`], LONG_TRANSACTION).then(
         () => 'committed',
         ({ code }) => code,
       );
@@ -135,26 +138,26 @@ describe.each(['on disk', 'in memory'])('%s', (where) => {
       const { node, db } = await start();
       await db.execute(FILL, [], LONG_TRANSACTION);
       const calls = vi.spyOn(SqlProcess.prototype, 'callReplica');
-      const stopped = expect(db.execute(ENDLESS, [], LONG_DEADLINE)).rejects.toMatchObject({ code: 'STOPPED' });
+      const stopped = expect(db.execute(ENDLESS, [], LONG_TRANSACTION)).rejects.toMatchObject({ code: 'STOPPED' });
       await vi.waitUntil(() => calls.mock.calls.length > 0, LONG_DEADLINE.deadline);
       await node.stop();
       await stopped;
     });
 
   if (where === 'on disk')
-    test('without a timeout, an endless write yields the write turn after two thirds of its deadline', async () => {
+    test('without a timeout, an endless recursive write yields the write turn after two thirds of its deadline', async () => {
       const { db, logged } = await start();
       await db.execute(FILL, [], LONG_TRANSACTION);
       const startedAt = Date.now();
       await Promise.all([
-        expect(db.execute(`INSERT INTO log ${ENDLESS}`, [], { deadline: 12_000 })).rejects.toThrow(' 5000 ms'),
+        expect(db.execute(`${SERIES} INSERT INTO log ${ENDLESS} AND c.x IN n`, [], { deadline: 12_000 })).rejects.toThrow(' 5000 ms'),
         db.execute('INSERT INTO log VALUES (1)', [], LONG_TRANSACTION),
       ]);
       expect(Date.now() - startedAt).toBeGreaterThanOrEqual(8000);
       expect(await logged()).toEqual([1]);
     });
 
-  if (where === 'in memory')
+  if (where === 'on disk')
     test('the node renews the write turn while a child process is late to release its batch', async () => {
       const { db, logged } = await start();
       await db.execute('INSERT INTO t VALUES (1)', [], LONG_TRANSACTION);
@@ -183,6 +186,7 @@ test('a named read sees the committed rows, and does not end the child process o
     write: {},
     read: { logged: (db) => db.prepare('SELECT x FROM log').pluck().all() },
   });
+  spawnedProcesses();
   const both = sqliteDatabase({ from: named });
   const storage = smallFileStorage(await directory());
   const node = await startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), storage, both);

@@ -1,12 +1,9 @@
 import { execFile } from 'node:child_process';
-import fs from 'node:fs';
-import { syncBuiltinESMExports } from 'node:module';
 import { promisify } from 'node:util';
-import { colocated, logger, MemoryNetwork, memoryTransport, type Part, startNode } from '@synod/core';
+import { colocated, MemoryNetwork, memoryTransport, startNode } from '@synod/core';
 import { type ManualSqlTransaction, type SqlClient, sqliteDatabase } from '@synod/sqlite';
 import { fileStorage } from '@synod/storage-file';
-import { beforeAll, expect, onTestFinished, test, vi } from 'vitest';
-import { SqlProcess } from '../../../packages/sqlite/dist/statements/sql-process.js';
+import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { directory } from '../../support/machine.js';
 import { LONG_DEADLINE } from '../../support/single-node.js';
 import { LONG_TRANSACTION } from '../cluster.js';
@@ -20,9 +17,9 @@ const FILL = 'CREATE TABLE t AS WITH n(x) AS (SELECT 1 UNION ALL SELECT x + 1 FR
 const ENDLESS = 'SELECT count(*) FROM t a, t b, t c WHERE a.x + b.x > c.x';
 const READ_ONLY = { ...LONG_TRANSACTION, readOnly: true };
 
-const start = async (...parts: Part[]) => {
+const start = async () => {
   const storage = fileStorage({ directory: await directory() });
-  const node = await startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), storage, shop, ...parts);
+  const node = await startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), storage, shop);
   onTestFinished(() => node.stop());
   await node.of(shop).execute(FILL, [], LONG_DEADLINE);
   return { node, db: node.of(shop) };
@@ -44,9 +41,7 @@ test('a read that times out is ended, and disturbs no other', async () => {
   const aborted = { code: 'SQLITE_ABORT', message: expect.stringContaining('100 ms') };
   await Promise.all([
     expect(db.transaction((tx) => tx.execute(ENDLESS), { ...READ_ONLY, timeout: 100 })).rejects.toMatchObject(aborted),
-    expect(db.execute(ENDLESS, [], { deadline: 100, consistency: 'local' })).rejects.toMatchObject({
-      code: expect.stringMatching(/ABORT|UNAVAILABLE/),
-    }),
+    expect(db.execute(ENDLESS, [], { ...LONG_DEADLINE, timeout: 100 })).rejects.toMatchObject(aborted),
   ]);
   await db.execute('DELETE FROM t WHERE x > 2', [], LONG_DEADLINE);
   expect((await db.execute('SELECT count(*) FROM t a, t b', [], LONG_DEADLINE)).values).toEqual([[4]]);
@@ -70,18 +65,6 @@ test('many snapshots can be open, each with its own state, and the timeout of an
   await Promise.all(snapshots.map((tx) => tx.commit()));
 });
 
-test('an executable that embeds Node runs nested loops without child processes, and warns once', async () => {
-  const { execPath } = process;
-  onTestFinished(() => void Object.assign(process, { execPath }));
-  process.execPath = '/opt/shop';
-  const warn = vi.fn();
-  const { db } = await start(logger({ debug: () => {}, info: () => {}, warn, error: warn }));
-  await db.execute('DELETE FROM t WHERE x > 2', [], LONG_DEADLINE);
-  await db.execute('INSERT INTO t SELECT a.x FROM t a, t b', [], LONG_DEADLINE);
-  expect((await db.execute('SELECT count(*) FROM t a, t b', [], LONG_DEADLINE)).values).toEqual([[36]]);
-  expect(warn.mock.calls.filter(([message]) => String(message).includes('nested loops'))).toHaveLength(1);
-});
-
 test('a result beyond the memory of the process fails, and the node carries on', async () => {
   const program = `
     import { colocated, MemoryNetwork, memoryTransport, startNode } from '@synod/core';
@@ -95,6 +78,7 @@ test('a result beyond the memory of the process fails, and the node carries on',
     const codeOf = (call) => call.then(() => 'done', ({ code }) => code);
     console.log(JSON.stringify([
       await codeOf(db.execute('SELECT ' + LARGE + ' FROM t', [], long)),
+      await codeOf(db.execute('SELECT ' + LARGE + ' FROM t a, t b', [], { deadline: long.deadline })),
       await codeOf(db.transaction((tx) => tx.execute('SELECT ' + LARGE + ' FROM t'), { ...long, readOnly: true })),
       await db.transaction((tx) => codeOf(tx.execute('DELETE FROM t WHERE x < 60 RETURNING ' + LARGE)), long),
       await codeOf(db.execute('INSERT INTO t VALUES (randomblob(2e9))', [], long)),
@@ -106,19 +90,5 @@ test('a result beyond the memory of the process fails, and the node carries on',
     ['--max-old-space-size=128', '--max-semi-space-size=8', '--input-type=module', '-e', program, await directory()],
     { cwd: new URL('.', import.meta.url) },
   );
-  expect(JSON.parse(stdout)).toEqual(['SQLITE_NOMEM', 'SQLITE_NOMEM', 'SQLITE_NOMEM', 'SQLITE_TOOBIG', 5000]);
-});
-
-test('a write with nested loops runs on the event loop if a bundle refers to a source file that is missing', async () => {
-  const { existsSync } = fs;
-  vi.spyOn(fs, 'existsSync').mockImplementation((path) => !String(path).endsWith('/child-replica.js') && existsSync(path));
-  syncBuiltinESMExports();
-  onTestFinished(() => {
-    vi.restoreAllMocks();
-    syncBuiltinESMExports();
-  });
-  const calls = vi.spyOn(SqlProcess.prototype, 'callReplica');
-  const { db } = await start();
-  expect((await db.execute('SELECT count(*) FROM t', [], LONG_DEADLINE)).values).toEqual([[5000]]);
-  expect(calls).not.toHaveBeenCalled();
+  expect(JSON.parse(stdout)).toEqual(['SQLITE_NOMEM', 'SQLITE_NOMEM', 'SQLITE_NOMEM', 'SQLITE_NOMEM', 'SQLITE_TOOBIG', 5000]);
 });

@@ -37,8 +37,10 @@ const clientOf = (target: SqlClient | SqlTransaction): SqlClient => {
 export const drizzleClient = <Client = never>(db: SqlClient | SqlTransaction, migrations: { readonly timeout?: number } = {}): Client => {
   const migrate = async (statements: readonly SqlStatement[]) => {
     if (statements.length === 0) return [];
-    const { timeout = 60_000 } = migrations;
-    const results = await clientOf(db).transaction((tx) => migrateOnce(tx, statements), { foreignKeys: false, timeout, deadline: timeout });
+    // Without a timeout, the migrations need no child process.
+    const { timeout } = migrations;
+    const options = { foreignKeys: false, deadline: timeout ?? 60_000, ...(timeout !== undefined && { timeout }) };
+    const results = await clientOf(db).transaction((tx) => migrateOnce(tx, statements), options);
     return results.map(resultSet);
   };
   const begin = async (scope: TransactionScope) => {

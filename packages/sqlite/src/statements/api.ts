@@ -7,7 +7,7 @@ export interface SqlStatementOptions {
   readonly bigints?: boolean;
 }
 
-/** Options of a statement outside a transaction. `timeout` applies only to writes. */
+/** Options of a statement outside a transaction. */
 export type SqlExecuteOptions = SqlStatementOptions &
   Pick<QueryOptions, 'deadline' | 'consistency'> &
   Pick<SqlTransactionOptions, 'timeout'>;
@@ -24,8 +24,9 @@ export interface SqlStatement extends SqlStatementOptions {
  */
 export interface SqlTransactionOptions extends SubmitOptions {
   /**
-   * Max time in ms that the transaction may stay open. Default: 5,000, or 60,000 with `readOnly` or `foreignKeys: false`. Its time in a
-   * child process is limited separately, to the same value. By default, that is 60,000 or a longer `deadline` while other writers can wait.
+   * Max time in ms that the transaction may stay open. Default: 5,000, or 60,000 with `readOnly` or `foreignKeys: false`. If you pass it, the
+   * statements run in a child process, which costs more CPU time but can be stopped. Their time there is limited separately, to the same
+   * value.
    */
   readonly timeout?: number;
   /** If false, foreign key actions are disabled and the keys are checked only at the end. A migration that rebuilds a table needs this. */

@@ -5,6 +5,7 @@ import type { LocalReplica } from './local-replica.js';
 import type { TransactionState } from './open-transaction.js';
 import { type SpeculativeTransactions, writeConflictError } from './speculative-transactions.js';
 import { type SqlProcess, withBuffers } from './sql-process.js';
+import { INTERRUPTED } from './sql-processes.js';
 import { asTransactionError, type RawResult } from './values.js';
 
 /**
@@ -16,13 +17,11 @@ const RECALL_TIMEOUT_MS = { min: 500, max: 5000 };
 const IDLE_RECALL_TIMEOUT_MS = 10_000;
 /** Interval in ms at which a statement checks whether the replica has applied the entry in flight. */
 const POLL_MS = 1;
-/** Rejects the step of a process that was killed only to free SQLite's write lock. */
-const INTERRUPTED = new Error('interrupted');
 
 /**
- * Moves a batch to a child process at its first statement with nested loops, so that killing the process can end that statement. SQLite
- * allows one writer, so the later statements of the batch run there too. The node keeps the state of the transactions, and replays them
- * when it applies their log entry.
+ * Moves a batch to a child process at its first statement that is recursive or has a `timeout`, so that killing the process can end that
+ * statement. SQLite allows one writer, so the later statements of the batch run there too. The node keeps the state of the transactions,
+ * and replays them when it applies their log entry.
  */
 export class BatchOffloader {
   #process: SqlProcess | undefined;
@@ -40,25 +39,32 @@ export class BatchOffloader {
     return this.#process !== undefined;
   }
 
+  get #isInMemory(): boolean {
+    return this.replica.database().path === undefined;
+  }
+
   get isRecalling(): boolean {
     return this.#recall !== undefined;
   }
 
   /**
-   * Runs a step of the open transaction in the process. Resolves with undefined if the batch has returned to the node, and the step had no
+   * Runs a step of the open transaction in the process. Resolves with undefined if the batch is on the node instead, and the step had no
    * effect. `beforeStep` is called once the process is ready, and cancels the step by throwing.
    */
   async run(state: TransactionState, step: TransactionStep, beforeStep: () => void): Promise<RawResult | undefined> {
     if (this.#recall !== undefined) return this.#recall.then(() => undefined);
     const { batch, replica } = this;
-    const process = this.#process ?? (await replica.processes.takeReplica(replica.database()));
+    // The only process of an in-memory database also runs reads, so each step takes it again.
+    const process = (this.#isInMemory ? undefined : this.#process) ?? (await replica.processes.takeReplica());
+    if (process === undefined) return void this.kill();
     try {
       // Applying the entry needs the write lock, and would end the process.
       while (batch.hasEntryInFlight) await firstValueFrom(timer(POLL_MS, replica.services.scheduler));
       beforeStep();
       if (batch.base === undefined) throw writeConflictError();
-      if (this.#process === undefined) this.#moveTo(process);
+      if (this.#process !== process) this.#moveTo(process);
     } catch (error) {
+      replica.processes.endStep?.();
       if (process !== this.#process) replica.processes.release(process);
       throw error;
     }
@@ -79,6 +85,7 @@ export class BatchOffloader {
       return undefined;
     } finally {
       if (!process.hasEnded) this.#isStepPending = false;
+      replica.processes.endStep?.();
     }
   }
 
@@ -97,16 +104,20 @@ export class BatchOffloader {
     this.batch.rollback();
   }
 
-  /** Makes the process roll the batch back, so that the replica can apply it, and then calls `onRecalled`. */
+  /** Makes the process roll the batch back, so that the replica can apply it. If that needs waiting for, calls `onRecalled` afterwards. */
   recall(onRecalled: () => void): void {
     const process = this.#process as SqlProcess;
+    if (this.#isInMemory && !this.#isStepPending) {
+      // A copy holds no lock on the replica's database.
+      process.notifyReplica('rollBackBatch');
+      return this.#leave(process);
+    }
     const { min, max } = RECALL_TIMEOUT_MS;
     const timeoutMs = this.#isStepPending ? Math.min(max, Math.max(min, this.replica.processes.replicaStartMs)) : IDLE_RECALL_TIMEOUT_MS;
     const timeout = this.replica.services.scheduler.schedule(() => this.kill(), timeoutMs);
     const finish = (): void => {
       timeout.unsubscribe();
-      this.#process = this.#state = this.#recall = undefined;
-      this.replica.processes.release(process);
+      this.#leave(process);
       onRecalled();
     };
     this.#recall = process.callReplica('rollBackBatch').then(finish, () => {
@@ -122,6 +133,11 @@ export class BatchOffloader {
     this.#isStepPending = false;
   }
 
+  #leave(process: SqlProcess): void {
+    this.#process = this.#state = this.#recall = undefined;
+    this.replica.processes.release(process);
+  }
+
   #endInProcess(how: 'commit' | 'rollback'): void {
     if (this.#state !== undefined && this.#recall === undefined) this.#process?.notifyReplica('endTransaction', how);
     this.#state = undefined;
@@ -130,8 +146,9 @@ export class BatchOffloader {
   #moveTo(process: SqlProcess): void {
     const db = this.replica.database();
     db.lendWriteLock(() => process === this.#process && this.kill());
-    this.replica.processes.updateReplica(process, db);
+    this.replica.processes.updateReplica(process);
     process.notifyReplica('beginBatch', this.batch.options, this.batch.finished);
     this.#process = process;
+    this.#state = undefined;
   }
 }

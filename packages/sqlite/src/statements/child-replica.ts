@@ -48,8 +48,10 @@ export class ChildReplica {
     this.#db.commit();
   }
 
-  read(requests: readonly StatementRequest[]): readonly RawResult[] | undefined {
-    return this.#db.reader.read(requests, () => true);
+  read(requests: readonly StatementRequest[]): readonly RawResult[] {
+    // An open batch is replayed at its next step. The reader would otherwise make another copy, which `applyEntries` does not update.
+    this.#db.runner.drafts.close();
+    return this.#db.reader.read(requests, () => true) as RawResult[];
   }
 
   beginBatch(options: BatchOptions, finished: LoggedTransaction[]): void {

@@ -17,6 +17,9 @@ export interface StatementRequest {
   readonly bigints: boolean;
 }
 
+/** Decides whether a statement runs on the calling thread. If not, it needs a child process. */
+export type MayRunHere = (isRecursive: boolean) => boolean;
+
 /** A user's statement, prepared on one connection. It is valid until the schema changes. */
 export class CompiledStatement {
   readonly isSchemaChange: boolean;

@@ -1,3 +1,4 @@
+import { verbOf } from '../sql-text.js';
 import type { EntryHeader } from './write-turn-state.js';
 
 /**
@@ -51,6 +52,10 @@ export interface EntryResult {
 
 /** The read barrier: a query that waits until the replica is as up to date as the caller requires. It returns the replica's `WriterId`. */
 export const BARRIER = null;
+
+/** True if the entry only deletes data, or only manages the write turn. A `VACUUM` needs room for a copy. */
+export const onlyRemoves = ({ texts, isolation }: SqlLogEntry): boolean =>
+  isolation !== 'vacuum' && texts.every((sql) => /^(delete|drop)$/.test(verbOf(sql)));
 
 /** Packs transactions for a log entry: each distinct SQL text is stored once, and statements refer to it by index. */
 export const packTransactions = (all: readonly LoggedTransaction[]): Pick<SqlLogEntry, 'texts' | 'transactions'> => {

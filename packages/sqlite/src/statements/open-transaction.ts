@@ -3,7 +3,7 @@ import type { SqlEnvironment } from '../deterministic-functions.js';
 import { sqliteError } from '../result-codes.js';
 import { hasDeferredKey } from '../sql-text.js';
 import { classifyStatement, type StatementKind } from './classify-statement.js';
-import type { StatementRequest } from './compiled-statement.js';
+import type { MayRunHere, StatementRequest } from './compiled-statement.js';
 import type { LoggedStatement, LoggedTransaction } from './entry.js';
 import { SWAP_SQL } from './staging-table.js';
 import { COUNTERS_ADVICE } from './statement-checks.js';
@@ -29,6 +29,8 @@ export interface BatchOptions {
   readonly maxBytes: number;
   /** True if the database also has named writes. They do not check deferred foreign keys, so statements may not create such keys. */
   readonly hasNamedWrites: boolean;
+  /** Max bytes by which the batch may grow an in-memory database. */
+  readonly maxGrowthBytes: number;
 }
 
 export const newTransactionState = (time: number, seed: Uint8Array, endsOnError: boolean) => ({
@@ -90,8 +92,8 @@ export class OpenTransaction {
     runner.deferForeignKeys(state.defersAll);
   }
 
-  /** Runs a statement. Returns undefined instead if it has nested loops, unless `mayNestLoops` allows them. */
-  execute(request: StatementRequest, mayNestLoops: () => boolean): RawResult | undefined {
+  /** Runs a statement. Returns undefined instead if it may not run here. */
+  execute(request: StatementRequest, mayRunHere: MayRunHere): RawResult | undefined {
     const { state } = this;
     const { executor } = this.db;
     const plan = classifyStatement(request.sql);
@@ -103,7 +105,7 @@ export class OpenTransaction {
       });
       const { traits, compiled } = statement;
       if (traits.needsEarlierWrite && !state.hasWritten) throw sqliteError('MISUSE', `${COUNTERS_ADVICE}: ${request.sql}`);
-      if (traits.hasNestedLoops && !mayNestLoops()) return undefined;
+      if (!mayRunHere(traits.isRecursive)) return undefined;
       if (traits.usesCounters) this.#restoreChangeCounters(plan.kind);
       if (plan.kind === 'read') return executor.read(statement, state.time);
       if (!state.usesLegacyAlter || compiled.verb !== 'alter') return this.#write(statement);

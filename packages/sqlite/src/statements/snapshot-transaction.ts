@@ -1,6 +1,7 @@
 import { ParameterBinder } from '../parameter-binder.js';
 import { withRecursionLimit } from '../recursion-limit.js';
 import { sqliteError } from '../result-codes.js';
+import type { Snapshot } from './committed-reader.js';
 import type { StatementRequest } from './compiled-statement.js';
 import { RESULT_LIMIT, type ResultLimit, resultTooLargeError } from './result-limit.js';
 import { type SqlProcess, withBuffers } from './sql-process.js';
@@ -8,10 +9,7 @@ import { endedError } from './transaction-job.js';
 import { asTransactionError, decodeArguments, emptyResult, type RawResult } from './values.js';
 
 export const readTimeoutError = (timeoutMs: number): Error =>
-  sqliteError(
-    'ABORT',
-    `the read took more than ${timeoutMs} ms, and was stopped. Add an index, or run it in a read-only transaction with a longer timeout`,
-  );
+  sqliteError('ABORT', `the read took more than ${timeoutMs} ms, and was stopped. Add an index, or pass a longer timeout`);
 
 /** Returns the arguments of a child process's `read` task. */
 export const readTaskOf = ({ sql, values, bigints }: StatementRequest, limit = RESULT_LIMIT): readonly unknown[] => [
@@ -27,6 +25,17 @@ export const resultOf = (reply: unknown, truncateAt?: ResultLimit): RawResult =>
   return withBuffers({ ...emptyResult(), ...rows });
 };
 
+/** Returns the snapshot that `child` has opened. `release` is called once the child is free again. */
+export const snapshotIn = (child: SqlProcess, release: () => void): Snapshot => ({
+  read: async (request) => resultOf(await child.request('read', ...readTaskOf(request))),
+  interrupt: (error) => child.kill(error),
+  close: () => {
+    // Ignore errors, since a process that has ended has no snapshot left to close.
+    child.request('close').catch(() => {});
+    release();
+  },
+});
+
 /** A read-only transaction on a snapshot. Its timeout also ends any read that is still running, even after the transaction has returned. */
 export class SnapshotTransaction {
   /** The result of the transaction. It rejects early at the timeout. */
@@ -37,11 +46,9 @@ export class SnapshotTransaction {
   #closedBy: (() => unknown) | undefined;
   #pendingReads = 0;
 
-  /** `child` has opened the snapshot. `release` is called once it is free again. */
   constructor(
-    private readonly child: SqlProcess,
+    private readonly snapshot: Snapshot,
     timeoutMs: number,
-    private readonly release: () => void,
   ) {
     this.outcome = new Promise((resolve, reject) => {
       this.#resolve = resolve;
@@ -52,7 +59,7 @@ export class SnapshotTransaction {
     this.outcome.catch(() => {});
     this.#timer = setTimeout(() => {
       const error = readTimeoutError(timeoutMs);
-      if (this.#pendingReads > 0) child.kill(error);
+      if (this.#pendingReads > 0) snapshot.interrupt?.(error);
       this.#close(() => error);
       this.#reject(error);
     }, timeoutMs);
@@ -62,7 +69,7 @@ export class SnapshotTransaction {
     if (this.#closedBy !== undefined) throw this.#closedBy();
     this.#pendingReads++;
     try {
-      return resultOf(await this.child.request('read', ...readTaskOf(request)));
+      return await this.snapshot.read(request);
     } catch (error) {
       throw asTransactionError(error);
     } finally {
@@ -90,8 +97,6 @@ export class SnapshotTransaction {
   #releaseIfDone(): void {
     if (this.#closedBy === undefined || this.#pendingReads > 0) return;
     clearTimeout(this.#timer);
-    // Ignore errors, since a process that has ended has no snapshot left to close.
-    this.child.request('close').catch(() => {});
-    this.release();
+    this.snapshot.close();
   }
 }

@@ -1,6 +1,6 @@
 import type { Database } from '../database.js';
-import { sqliteError } from '../result-codes.js';
-import type { StatementRequest } from './compiled-statement.js';
+import { errorCodeOf, sqliteError } from '../result-codes.js';
+import type { MayRunHere, StatementRequest } from './compiled-statement.js';
 import type { LoggedTransaction } from './entry.js';
 import { type BatchOptions, OpenTransaction, type TransactionState, toLoggedTransaction } from './open-transaction.js';
 import type { RawResult } from './values.js';
@@ -11,6 +11,9 @@ export const writeConflictError = (): Error =>
     'BUSY',
     'another write committed first, and nothing of this transaction was stored. Run it again. If one of its statements takes a second or more, give it a longer timeout',
   );
+
+const overBudgetError = (): Error =>
+  sqliteError('FULL', "the statement would grow this in-memory database beyond the node's memory budget. Delete data, or raise the budget");
 
 /**
  * A batch of transactions that ran on the local replica but are not in the log yet. Their changes form a draft. If the connection is needed
@@ -67,8 +70,12 @@ export class SpeculativeTransactions {
     this.#state = state;
   }
 
-  execute(request: StatementRequest, mayNestLoops: () => boolean): RawResult | undefined {
-    return this.resume().execute(request, mayNestLoops);
+  execute(request: StatementRequest, mayRunHere: MayRunHere): RawResult | undefined {
+    try {
+      return this.resume().execute(request, mayRunHere);
+    } catch (error) {
+      throw errorCodeOf(error) === 'SQLITE_FULL' && this.database().path === undefined ? overBudgetError() : error;
+    }
   }
 
   /** Commits the open transaction locally. If this throws, call `rollback`. */
@@ -111,7 +118,7 @@ export class SpeculativeTransactions {
     try {
       if (!db.runner.drafts.isOpenFor(this)) {
         this.#open = undefined;
-        db.beginDraft(this, this.options.areKeysOff);
+        db.beginDraft(this, this.options.areKeysOff, this.options.maxGrowthBytes);
         for (const transaction of this.finished) db.executor.replay(transaction);
       }
       // A savepoint also flushes the write buffers of virtual tables, which must not depend on earlier transactions.

@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import type { EventEmitter } from 'node:events';
+import { EventEmitter } from 'node:events';
 import type { Socket } from 'node:net';
 import { basename } from 'node:path';
 import { Worker } from 'node:worker_threads';
@@ -10,6 +10,9 @@ import { CHILD_REPLICA_URL, type ChildReplica } from './child-replica.js';
 import { RESULT_LIMIT } from './result-limit.js';
 import { COUNTERS_ADVICE } from './statement-checks.js';
 import { asTransactionError, type RawResult } from './values.js';
+
+/** Max time in ms for a child to start and load the driver. Near the limit on processes, Node.js can hang at its start. */
+const START_TIMEOUT_MS = 10_000;
 
 /** Source of a thread that ends the child process when its parent does, even if the main thread is in a statement. */
 const WATCHDOG_SOURCE = `
@@ -26,11 +29,13 @@ const WATCHDOG_SOURCE = `
 const childSource = (): string => `
   const { parentPort, Worker } = require('node:worker_threads');
   const loaded = require(${JSON.stringify(driverModule())});
+  // The driver loads its addon on first use, which fails if Node.js was upgraded meanwhile.
+  new (loaded.DatabaseSync ?? loaded)(':memory:').close();
   if (!parentPort) {
     process.title = 'synod: sqlite';
     // Ctrl-C reaches the whole process group, and the parent may still want to finish its reads.
     for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => {});
-    new Worker(${JSON.stringify(WATCHDOG_SOURCE)}, { eval: true, execArgv: [] });
+    new Worker(${JSON.stringify(WATCHDOG_SOURCE)}, { eval: true, execArgv: [] }).on('error', () => {});
   }
   const refuse = (code, message) => {
     throw Object.assign(new Error(message), { code });
@@ -47,6 +52,7 @@ const childSource = (): string => `
     db.exec('PRAGMA busy_timeout = 5000; PRAGMA temp_store = FILE');
   };
   const tasks = {
+    ping: () => {},
     open: (path, epoch) => {
       if (dbVersion !== path + ' ' + epoch) connect(path);
       dbVersion = path + ' ' + epoch;
@@ -141,6 +147,17 @@ const startThread = (): Runtime => {
   };
 };
 
+/** Reports every failure to start as an `error` event, although Node.js throws some. */
+const startRuntime = (kind: SqlProcess['kind']): Runtime => {
+  try {
+    return kind === 'process' ? startProcess() : startThread();
+  } catch (error) {
+    const events = new EventEmitter();
+    queueMicrotask(() => events.emit('error', error));
+    return { events, send: () => {}, hold: () => {}, kill: () => {} };
+  }
+};
+
 /** False in a program that embeds its runtime, where the executable would start the program again, and without the permission. */
 export const canStartProcess = (): boolean =>
   /^(node(js)?|bun|deno)[-\d.]*(\.exe)?$/.test(basename(process.execPath)) &&
@@ -156,22 +173,34 @@ export const withBuffers = (result: RawResult): RawResult => ({ ...result, value
 
 /**
  * A child process that runs SQL tasks in order. Neither driver can interrupt a statement, and terminating a thread waits for it, so only
- * killing a process ends one. Where no process can be started, this uses a thread, whose last statement then runs to its end.
+ * killing a process ends one. Where no process can be started, it can be a thread, whose last statement then runs to its end.
  */
 export class SqlProcess {
-  readonly #runtime = canStartProcess() ? startProcess() : startThread();
+  readonly #runtime: Runtime;
   readonly #pending: { resolve(value: unknown): void; reject(error: Error): void }[] = [];
   #endedBy: Error | undefined;
   /** False while the process is still starting. */
   hasReplied = false;
+  /** The reason why the process could not start, if that has ended it. */
+  startFailure: string | undefined;
 
-  constructor(private readonly onEnd: () => void) {
-    const fail = (reason: unknown): void =>
+  constructor(
+    readonly kind: 'process' | 'thread',
+    private readonly onEnd: () => void,
+  ) {
+    const fail = (reason: string): void => {
+      if (!this.hasReplied && !this.hasEnded) this.startFailure = reason;
       this.kill(sqliteError('ABORT', `the statement's process has ended (${reason}). Check that the machine has enough memory, and retry`));
+    };
+    this.#runtime = startRuntime(kind);
     this.#runtime.events
       .on('message', (reply: TaskReply) => this.#onReply(reply))
       .on('error', ({ message }: Error) => fail(message))
       .on('exit', (code: number | null, signal?: string) => fail(signal ?? `exit code ${code}`));
+    // If this event loop was blocked, the reply is read before the immediate runs.
+    const timer = setTimeout(() => setImmediate(() => this.hasReplied || fail(`no reply within ${START_TIMEOUT_MS} ms`)), START_TIMEOUT_MS);
+    const stopTimer = (): void => clearTimeout(timer);
+    this.#send(['ping'], stopTimer, stopTimer);
   }
 
   get isBusy(): boolean {

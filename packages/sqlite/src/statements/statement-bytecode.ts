@@ -33,13 +33,9 @@ export class StatementBytecode {
     this.#all = explain.raw().all(...values) as Instruction[];
   }
 
-  /** The statement's own instructions, followed by those of each trigger. Each list starts at address 0. */
-  get programs(): readonly (readonly Instruction[])[] {
-    const programs: Instruction[][] = [];
-    for (const instruction of this.#all)
-      if (instruction[0] === 0) programs.push([instruction]);
-      else programs.at(-1)?.push(instruction);
-    return programs;
+  /** True if the statement, or a view or trigger that it uses, has a recursive `WITH`. Only its loop starts with these two instructions. */
+  get isRecursive(): boolean {
+    return this.#all.some(([, opcode], index) => opcode === 'Rewind' && this.#all[index + 1]?.[1] === 'NullRow');
   }
 
   get writes(): boolean {
@@ -52,7 +48,8 @@ export class StatementBytecode {
 
   /** The functions that the statement calls outside triggers. */
   get ownFunctions(): ReadonlySet<string> {
-    return functionsIn(this.programs[0] ?? []);
+    // The instructions of each trigger follow the statement's, and start at address 0 again.
+    return functionsIn(this.#all.filter(([address], index) => address === index));
   }
 
   /** True if a conflict resolution is `FAIL`, which stops the statement but keeps its earlier changes. */

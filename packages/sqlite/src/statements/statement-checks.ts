@@ -4,7 +4,6 @@ import { termsAt } from '../guard-triggers.js';
 import { errorCodeOf, isLocalFailure, sqliteError } from '../result-codes.js';
 import { changedObjects, type Schema, type SchemaObject } from '../schema-catalog.js';
 import { blankCommentsAndQuoted, quoteIdentifier, stripComments, verbOf } from '../sql-text.js';
-import { hasNestedLoops } from './nested-loops.js';
 import { nonPortableCallIn, nonPortablePartIn, refuseNonPortable } from './portable-sql.js';
 import { StatementBytecode } from './statement-bytecode.js';
 
@@ -25,10 +24,10 @@ export interface StatementTraits {
   readonly needsEarlierWrite: boolean;
   /** True if SQLite may keep the statement's earlier changes when it fails. */
   readonly mayKeepRowsOnError: boolean;
-  readonly hasNestedLoops: boolean;
+  readonly isRecursive: boolean;
 }
 
-const NO_TRAITS: StatementTraits = { usesCounters: false, needsEarlierWrite: false, mayKeepRowsOnError: false, hasNestedLoops: false };
+const NO_TRAITS: StatementTraits = { usesCounters: false, needsEarlierWrite: false, mayKeepRowsOnError: false, isRecursive: false };
 
 const refuse = (reason: string, sql: string): never => {
   throw sqliteError('MISUSE', `${reason}: ${sql}`);
@@ -64,7 +63,7 @@ export const checkStatement = (
     usesCounters: hasCounter(functions),
     needsEarlierWrite: hasCounter(code.ownFunctions) && (kind === 'read' || /(last_insert_rowid|changes)\W*\(/i.test(beforeReturning)),
     mayKeepRowsOnError: code.mayKeepRowsOnError,
-    hasNestedLoops: hasNestedLoops(code.programs),
+    isRecursive: code.isRecursive,
   };
 };
 

@@ -19,7 +19,8 @@ import { importFile } from './import-file.js';
 import { importTargetOf } from './import-target.js';
 import { awaitLocalReplica } from './read-barrier.js';
 import type { ResultLimit } from './result-limit.js';
-import type { SnapshotTransaction } from './snapshot-transaction.js';
+import { SnapshotTransaction } from './snapshot-transaction.js';
+import { SqlProcessPool } from './sql-process-pool.js';
 import { endedError, strayWriteError, type TransactionJob } from './transaction-job.js';
 import { type SchedulerOptions, TransactionScheduler } from './transaction-scheduler.js';
 import { TransactionScope } from './transaction-scope.js';
@@ -50,7 +51,10 @@ const checkedMs = (name: string, value: number): number => {
   throw sqliteError('MISUSE', `${name} is ${String(value)}; pass a positive number of ms, up to ${MAX_DELAY_MS}`);
 };
 
-type Limits = Pick<TransactionJob, 'isolation' | 'isImport' | 'deadlineMs' | 'timeoutMs' | 'uncontendedTimeoutMs' | 'leaseMs'>;
+type Limits = Pick<
+  TransactionJob,
+  'isolation' | 'isImport' | 'deadlineMs' | 'timeoutMs' | 'hasTimeout' | 'uncontendedTimeoutMs' | 'leaseMs'
+>;
 
 const limitsOf = (options: SqlTransactionOptions): Limits => {
   const {
@@ -65,7 +69,8 @@ const limitsOf = (options: SqlTransactionOptions): Limits => {
   const deadlineMs = checkedMs('deadline', deadline);
   // The default timeout protects other writers. While they can wait, a large statement may take longer.
   const uncontendedTimeoutMs = options.timeout ?? Math.max(LONG_TIMEOUT_MS, deadlineMs);
-  return { isolation: foreignKeys ? null : 'foreign keys off', deadlineMs, timeoutMs, uncontendedTimeoutMs, leaseMs };
+  const hasTimeout = options.timeout !== undefined;
+  return { isolation: foreignKeys ? null : 'foreign keys off', deadlineMs, timeoutMs, hasTimeout, uncontendedTimeoutMs, leaseMs };
 };
 
 const requireRead = (sql: string): void => {
@@ -161,7 +166,7 @@ export class StatementClient implements SqlClient {
 
   /** Like `transactionUnchecked`, for a list of statements. */
   batchUnchecked(statements: readonly SqlStatement[], deadline = LONG_TIMEOUT_MS): Promise<unknown> {
-    const limits = { ...limitsOf({ foreignKeys: false, timeout: DEFAULT_TIMEOUT_MS, deadline }), isImport: true };
+    const limits = { ...limitsOf({ foreignKeys: false, timeout: DEFAULT_TIMEOUT_MS, deadline }), hasTimeout: false, isImport: true };
     return this.#write(
       statements.map(({ sql, args }) => requestOf(sql, args)),
       limits,
@@ -171,9 +176,11 @@ export class StatementClient implements SqlClient {
   /** Runs an operator's read in a reader process if the database is a file, and there stops reading at the limit. */
   async readTruncated(sql: string, limit: ResultLimit): Promise<RawResult> {
     const { replica } = await this.#awaitReplica({});
-    if (replica.database().path === undefined) return this.execute(sql, [], { bigints: true });
-    const read = () => replica.processes.read(replica.database(), [requestOf(sql, [], { bigints: true })], LONG_TIMEOUT_MS, limit);
-    return (await read().catch((error) => Promise.reject(asTransactionError(error))))[0] as RawResult;
+    const { processes } = replica;
+    const requests = [requestOf(sql, [], { bigints: true })];
+    const read = async () => (processes instanceof SqlProcessPool ? processes.read(requests, LONG_TIMEOUT_MS, limit) : undefined);
+    const results = await read().catch((error) => Promise.reject(asTransactionError(error)));
+    return results?.[0] ?? this.execute(sql, [], { bigints: true });
   }
 
   async status(): Promise<SqlStatus> {
@@ -202,12 +209,18 @@ export class StatementClient implements SqlClient {
     return this.#awaitReplica({ consistency: 'local', deadline });
   }
 
-  async #read(requests: readonly StatementRequest[], options: QueryOptions): Promise<RawResult[]> {
+  async #read(requests: readonly StatementRequest[], options: SqlExecuteOptions): Promise<RawResult[]> {
+    const { timeout, deadline = 0 } = options;
+    if (timeout !== undefined) checkedMs('timeout', timeout);
     const { replica } = await this.#awaitReplica(options);
-    const db = replica.database();
+    const { processes } = replica;
     try {
-      const results = db.reader.read(requests, () => replica.processes.mustReadOnEventLoop(db));
-      return results ?? (await replica.processes.read(db, requests, Math.min(options.deadline ?? LONG_TIMEOUT_MS, MAX_DELAY_MS)));
+      const mayRunHere = (isRecursive: boolean): boolean => !((isRecursive || timeout !== undefined) && processes.canRead());
+      return (
+        replica.database().reader.read(requests, mayRunHere) ??
+        (await processes.read(requests, timeout ?? Math.min(Math.max(LONG_TIMEOUT_MS, deadline), MAX_DELAY_MS))) ??
+        (replica.database().reader.read(requests, () => true) as RawResult[])
+      );
     } catch (error) {
       throw asTransactionError(error);
     }
@@ -239,9 +252,11 @@ export class StatementClient implements SqlClient {
     if (readOnly) {
       const { replica } = await this.#awaitReplica({ deadline: limits.deadlineMs });
       // Read from a WAL snapshot if the database is a file. An in-memory one has no WAL, so its read-only transactions take the write turn.
-      const db = replica.database();
-      if (db.path !== undefined)
-        return handleOf(await withTransactionErrors(() => replica.processes.openSnapshot(db, limits.deadlineMs, limits.timeoutMs)));
+      const { processes } = replica;
+      if (processes instanceof SqlProcessPool) {
+        const open = async () => (await processes.openSnapshot(limits.deadlineMs)) ?? replica.database().reader.openSnapshot();
+        return handleOf(new SnapshotTransaction(await withTransactionErrors(open), limits.timeoutMs));
+      }
     }
     const writer = this.#writer ?? (await this.#createScheduler(limits.deadlineMs));
     let job!: TransactionJob;
@@ -286,8 +301,8 @@ const jobOf = (
   resolve: TransactionJob['resolve'],
   reject: TransactionJob['reject'],
 ): TransactionJob => {
-  const { isolation, isImport = false, deadlineMs, timeoutMs, uncontendedTimeoutMs, leaseMs } = limits;
-  return { isolation, isImport, deadlineMs, timeoutMs, uncontendedTimeoutMs, leaseMs, isRepeatable, start, resolve, reject };
+  const { isolation, isImport = false, deadlineMs, timeoutMs, hasTimeout = false, uncontendedTimeoutMs, leaseMs } = limits;
+  return { isolation, isImport, deadlineMs, timeoutMs, hasTimeout, uncontendedTimeoutMs, leaseMs, isRepeatable, start, resolve, reject };
 };
 
 /**

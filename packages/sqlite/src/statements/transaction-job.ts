@@ -38,6 +38,8 @@ export interface TransactionJob {
   readonly deadlineMs: number;
   /** Max time in ms that the transaction may stay open. */
   readonly timeoutMs: number;
+  /** True if the caller passed `timeout`. All statements then run in a child process, where it can end them. */
+  readonly hasTimeout?: boolean;
   /** Replaces `timeoutMs` for the statements in a child process, as long as other writers can wait. */
   readonly uncontendedTimeoutMs: number;
   /** Length in ms of the lease on the write turn that this node must hold before the transaction starts. */

@@ -1,13 +1,13 @@
 import { sqliteError } from '../result-codes.js';
 import type { BatchOffloader } from './batch-offloader.js';
 import type { TransactionStep } from './child-replica.js';
-import type { StatementRequest } from './compiled-statement.js';
+import type { MayRunHere, StatementRequest } from './compiled-statement.js';
 import type { LocalReplica } from './local-replica.js';
 import type { TransactionState } from './open-transaction.js';
 import { type EndedJob, endedError, type Session, type TransactionJob, timeoutError } from './transaction-job.js';
 import { asTransactionError, emptyResult, type RawResult } from './values.js';
 
-/** Max time in ms for a child process to start and open the database. */
+/** Max time in ms for a child process to become available and open the database. */
 const PROCESS_START_TIMEOUT_MS = 60_000;
 
 /** Runs the steps of one transaction in order, on the event loop or in a child process, and keeps track of its time limits. */
@@ -27,7 +27,7 @@ export class TransactionSession implements Session {
     private readonly offloader: BatchOffloader,
     private readonly state: TransactionState,
     readonly startedAt: number,
-    private readonly limits: Pick<TransactionJob, 'timeoutMs' | 'uncontendedTimeoutMs'>,
+    private readonly limits: Pick<TransactionJob, 'timeoutMs' | 'hasTimeout' | 'uncontendedTimeoutMs'>,
     private readonly onEnd: (outcome: EndedJob['outcome']) => void,
   ) {
     this.#timeoutAt = startedAt + limits.timeoutMs;
@@ -104,12 +104,14 @@ export class TransactionSession implements Session {
     if (this.#closedBy !== undefined) throw this.#closedBy();
   }
 
+  readonly #mayRunHere: MayRunHere = (isRecursive) => !((isRecursive || this.limits.hasTimeout) && this.replica.processes.canTransact());
+
   #run(step: TransactionStep): RawResult | Promise<RawResult> {
     this.#requireOpen();
     const { batch, isOffloaded } = this.offloader;
     if (isOffloaded) return step === 'commit' && this.offloader.commitAtOnce(this.state) ? emptyResult() : this.#runOffloaded(step);
     try {
-      if (step !== 'commit') return batch.execute(step, this.replica.processes.mustTransactOnEventLoop) ?? this.#runOffloaded(step);
+      if (step !== 'commit') return batch.execute(step, this.#mayRunHere) ?? this.#runOffloaded(step);
       batch.commit();
       return emptyResult();
     } catch (error) {

@@ -1,4 +1,5 @@
 import { oldSpaceLimit } from './heap-limit.js';
+import { NativeMemory } from './native-memory.js';
 
 /** The memory that a thread uses, in bytes. */
 export interface HeapUsage {
@@ -51,10 +52,12 @@ interface GcEntry extends PerformanceEntry {
 }
 const MAJOR_GC_KIND = 4;
 
+const withNativeMemory = ({ heap, external }: HeapUsage): HeapUsage => ({ heap, external: external + NativeMemory.totalBytes });
+
 class V8HeapMeter implements HeapMeter {
   readonly systemBytes: number;
   readonly heapLimitBytes: number;
-  live: HeapUsage;
+  #live: HeapUsage;
   readonly #v8: Builtins['node:v8'];
   #collector: Collector | undefined;
 
@@ -65,19 +68,23 @@ class V8HeapMeter implements HeapMeter {
     this.heapLimitBytes = oldSpaceLimit({ limit: this.#v8.getHeapStatistics().heap_size_limit, version: versions.v8 ?? '', flags });
     // If the system sets no limit, `constrainedMemory` returns 0 or more than any machine has.
     this.systemBytes = Math.min(process.constrainedMemory?.() || Number.POSITIVE_INFINITY, process.getBuiltinModule('node:os').totalmem());
-    this.live = this.#read();
+    this.#live = this.#read();
     new PerformanceObserver((list) => {
-      if (list.getEntries().some((entry: GcEntry) => entry.detail?.kind === MAJOR_GC_KIND)) this.live = this.#read();
+      if (list.getEntries().some((entry: GcEntry) => entry.detail?.kind === MAJOR_GC_KIND)) this.#live = this.#read();
     }).observe({ entryTypes: ['gc'] });
+  }
+
+  get live(): HeapUsage {
+    return withNativeMemory(this.#live);
   }
 
   sample(): HeapUsage {
     const usage = this.#read();
-    const { heap, external } = this.live;
+    const { heap, external } = this.#live;
     // V8 releases dead buffers some time after the collection that found them, so a later sample may tighten the bound.
     if (usage.heap < heap || usage.external < external)
-      this.live = { heap: Math.min(heap, usage.heap), external: Math.min(external, usage.external) };
-    return usage;
+      this.#live = { heap: Math.min(heap, usage.heap), external: Math.min(external, usage.external) };
+    return withNativeMemory(usage);
   }
 
   collect(): void {
@@ -85,7 +92,7 @@ class V8HeapMeter implements HeapMeter {
     collect();
     // The next collection completes the release of dead buffers. It also promotes the young objects that survived.
     collect({ type: 'minor' });
-    this.live = this.#read();
+    this.#live = this.#read();
   }
 
   now(): number {
