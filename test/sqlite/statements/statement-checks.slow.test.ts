@@ -59,10 +59,7 @@ test.each([true, false])(
   'statements that cannot be replicated are refused with a reason, and have no effect (on disk: %s)',
   async (onDisk) => {
     const db = (await startVirtual([shop], { onDisk })).node('a').of(shop);
-    await db.batch([
-      'CREATE TABLE items (id INTEGER PRIMARY KEY, name UNIQUE)',
-      'CREATE VIEW internal AS SELECT next, come FROM _synod',
-    ]);
+    await db.batch(['CREATE TABLE items (id INTEGER PRIMARY KEY, name UNIQUE)', 'CREATE VIEW internal AS SELECT next, come FROM _synod']);
     const contents = async () => (await db.batch(['SELECT * FROM sqlite_schema', 'SELECT * FROM items'])).map(({ values }) => values);
     const before = await contents();
     for (const [reason, statements] of Object.entries(REFUSED))

@@ -3,8 +3,8 @@ import type { SchedulerLike } from 'rxjs';
 import { CHILD_REPLICA_URL } from './child-replica.js';
 import { canStartProcess } from './sql-process.js';
 
-/** Time in ms after a failed start during which that kind of child is not started again. */
-const RETRY_PAUSE_MS = 10_000;
+/** Time in ms after a failed start during which that kind of child is not started again. It doubles, because a start may hang. */
+const RETRY_PAUSE_MS = { min: 10_000, max: 300_000 };
 
 /** A process that loads Synod, or a process or thread that needs only the driver, and can only read a file. */
 export type ChildKind = 'replica' | 'process' | 'thread';
@@ -34,8 +34,8 @@ const obstacleTo = (kind: ChildKind): string | undefined => {
 
 /** Tracks which kinds of children a replica can start, and warns once about each kind until it works again. */
 export class ChildAvailability {
-  /** For each kind whose last start failed, the time of the next attempt. */
-  readonly #retryAt = new Map<ChildKind, number>();
+  /** For each kind whose last start failed, the length and the end of its pause. */
+  readonly #pauses = new Map<ChildKind, { readonly ms: number; readonly endsAt: number }>();
   #isRealTime: boolean | undefined;
 
   /** `warn` logs a warning for the operator. */
@@ -50,18 +50,21 @@ export class ChildAvailability {
   }
 
   mayStart(kind: ChildKind): boolean {
-    if (performance.now() < (this.#retryAt.get(kind) ?? 0)) return false;
+    if (performance.now() < (this.#pauses.get(kind)?.endsAt ?? 0)) return false;
     const obstacle = obstacleTo(kind);
     if (obstacle !== undefined) this.onFailure(kind, obstacle);
     return obstacle === undefined;
   }
 
   onFailure(kind: ChildKind, reason: string): void {
-    if (!this.#retryAt.has(kind)) this.warn(`${FALLBACKS[kind]}: ${reason}. The node tries again every ${RETRY_PAUSE_MS / 1000} s`);
-    this.#retryAt.set(kind, performance.now() + RETRY_PAUSE_MS);
+    const [last, now] = [this.#pauses.get(kind), performance.now()];
+    if (last === undefined) this.warn(`${FALLBACKS[kind]}: ${reason}. The node tries again later`);
+    else if (now < last.endsAt) return;
+    const ms = last === undefined ? RETRY_PAUSE_MS.min : Math.min(RETRY_PAUSE_MS.max, 2 * last.ms);
+    this.#pauses.set(kind, { ms, endsAt: now + ms });
   }
 
   onStarted(kind: ChildKind): void {
-    this.#retryAt.delete(kind);
+    this.#pauses.delete(kind);
   }
 }
