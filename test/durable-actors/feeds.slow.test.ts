@@ -67,7 +67,7 @@ test.each(['web', 'b'])('subscribers on node %s that are up to date receive ever
     .Room.state$('r')
     .subscribe((state) => states.push(state?.posts));
   await cluster.sleep(1000);
-  const reads = () => cluster.running.flatMap((id) => cluster.node(id).measures().counts).filter(({ name }) => name.startsWith('queries'));
+  const reads = () => cluster.running.flatMap((id) => cluster.node(id).measures().counts).filter(({ name }) => name.startsWith('reads.'));
   const before = reads();
   for (const post of range(20)) await room.post(post + 1).then(() => cluster.sleep(100));
   await cluster.sleep(5000);
