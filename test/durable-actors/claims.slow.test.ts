@@ -1,4 +1,4 @@
-import { MEMORY } from '@synod/core';
+import { colocated, MEMORY } from '@synod/core';
 import { between, calm, SeededRandom } from '@synod/core/simulation';
 import { DurableActor, type DurableActorsOptions, durableActors } from '@synod/durable-actors';
 import { describe, expect, test } from 'vitest';
@@ -39,6 +39,9 @@ const start = (options: Omit<DurableActorsOptions, 'actors'> = {}, clusterOption
       hitIn(ms: number) {
         this.after(ms).hit();
       }
+      poke(keys: string[]) {
+        for (const key of keys) this.send(this.constructor as typeof Job, key).hit();
+      }
       post(keys: string[], ms: number) {
         for (const key of keys) this.send(this.constructor as typeof Job, key).work(ms);
       }
@@ -72,8 +75,11 @@ const start = (options: Omit<DurableActorsOptions, 'actors'> = {}, clusterOption
     return owners.flatMap((owner, i) => (owner === node ? [`k${i}`] : [])).slice(0, count);
   };
   const drained = async (): Promise<void> => {
-    do await cluster.sleep(500);
-    while (await stats(LONG).then(({ messages, timers }) => messages + timers > 0));
+    for (const _ of range(400)) {
+      await cluster.sleep(500);
+      if (await stats(LONG).then(({ messages, timers }) => messages + timers === 0)) return;
+    }
+    throw new Error('messages or timers are stuck');
   };
   const crashAndRestart = (node: string): void => {
     if (!cluster.running.includes(node)) return;
@@ -175,6 +181,51 @@ test('timers leave a node whose link to the leader is broken', async () => {
   expect(await Promise.all(keys.map((key) => onLeader.state(key)))).toMatchObject(keys.map(() => ({ hits: 2 })));
 });
 
+test('the timers of a dead node move within a second, although more inboxes wait for a retry than one tick scans', async () => {
+  const { cluster, hooks, Job, keysOn } = start({ minBackoff: 600_000, maxBackoff: 600_000 });
+  const node = cluster.follower();
+  const [key] = (await keysOn(node, 1)) as [string];
+  hooks.onHit = (_, hit) => {
+    if (hit.startsWith('failing')) throw new Error('the service is down');
+  };
+  for (const batch of range(6)) await Job('sender', LONG).poke(range(1000).map((i) => `failing ${batch} ${i}`));
+  await cluster.sleep(2000);
+  await Job(key, LONG).hitIn(50);
+  cluster.crash(node);
+  await cluster.sleep(1200);
+  expect(await Job.state(key)).toMatchObject({ hits: 2 });
+});
+
+describe('with a maxConcurrency of 1', () => {
+  test('a claim that waits for a stopping node leaves the permit to other actors', async () => {
+    const { cluster, runs, Job, keysOn } = start({ maxConcurrency: 1 });
+    const node = cluster.follower();
+    const [key] = (await keysOn(node, 1)) as [string];
+    await Job('sender', LONG).post([key], 8000);
+    await cluster.until(() => runs.length === 1);
+    const stopping = cluster.stopGracefullyAsync(node);
+    await cluster.sleep(500);
+    await Promise.all(range(8).map((i) => Job(`idle ${i}`, { deadline: 2000 }).work(10)));
+    await stopping;
+    expect(runs).toHaveLength(9);
+  });
+
+  test('turns that must run in isolation finish, although a call has expired in front of one', async () => {
+    const options = { maxConcurrency: 5 };
+    const { cluster, runs, Job, drained, deadKeys } = start(options, { topology: colocated(['a']) });
+    await Job('sender', LONG).post(['p', 'q', 'r'], 3000);
+    await cluster.until(() => runs.length === 3);
+    cluster.restart('a');
+    await cluster.until(() => runs.length === 6);
+    options.maxConcurrency = 1;
+    cluster.restart('a');
+    await cluster.until(() => runs.length === 7);
+    await Promise.allSettled(['p', 'q', 'r'].map((key) => Job(key, { deadline: 1000 }).work(10)));
+    await drained();
+    expect([runs.length, await deadKeys()]).toEqual([9, []]);
+  });
+});
+
 describe('blame', () => {
   test('falls only on the async message that crashes its process', async () => {
     const { runs, hooks, Job, drained, crashAndRestart, deadKeys, cluster } = start();
@@ -257,7 +308,7 @@ describe('a request that is delayed', () => {
   });
 });
 
-test('an async call costs two commands on an idle actor, and a write one and a read none on a busy actor', async () => {
+test('an async read costs two commands on an idle actor, and none on a busy one', async () => {
   const { cluster, Job, commands } = start();
   const cost = async (count: number, call: () => Promise<unknown>): Promise<number> => {
     const before = commands();

@@ -129,6 +129,15 @@ describe('maxConcurrency', () => {
     expect([runs.length, await stats()]).toMatchObject([30, { messages: 0 }]);
   });
 
+  test('lets the calls of an actor continue once the deadline of a waiting one has passed', async () => {
+    const { Boss, Worker, advance } = await start({ maxConcurrency: 1 });
+    await Boss('boss').order(['hanging']);
+    await advance(10, NO_WAIT);
+    const calls = Promise.allSettled([Worker('x', { deadline: 1000 }).fetch(3), Worker('x').count()]);
+    await advance(1200, NO_WAIT);
+    expect(await calls).toMatchObject([{ status: 'rejected' }, { value: 1 }]);
+  });
+
   test('lets a call overtake a backlog of messages', async () => {
     const { Boss, Worker, advance, runs, gate } = await start({ maxConcurrency: 2 });
     await Boss('boss').order(keysOf(30));

@@ -118,7 +118,7 @@ test('code without an effect gets one warning per method, and correct code gets 
     await Promise.all([order.forgetTimer(), order.forgetMessage(), order.start()]);
   await advance(10);
   expect(warnings.map((line) => line.split(',')[0]).sort()).toEqual([
-    'Order.forgetMessage called this.send(…) without a method',
+    'Order.forgetMessage called send(…) without a method',
     'Order.forgetTimer called this.after(…) without a method',
     'Order.generate returned a generator',
     'Order.generateLater returned a generator',

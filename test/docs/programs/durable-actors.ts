@@ -2,11 +2,29 @@ import type { Program } from '../program.js';
 import { TEST_PLACES } from '../snippets.js';
 
 const OBSERVED = 'export const observed: unknown[] = [];';
+const TEST_BED = "import { durableActors } from '@synod/durable-actors';\nimport { testActors } from '@synod/durable-actors/testing';";
 const PRINTS = { 'console.log(': 'observed.push(' };
 
 export const DURABLE_ACTORS_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
   'packages/durable-actors/README.md': [
     { before: OBSERVED, replace: PRINTS, expected: [100, 'OVERDRAWN'] },
+    { before: OBSERVED, replace: PRINTS, expected: ['hello'] },
+    {
+      before: TEST_BED,
+      after: `const { actors, advance } = await testActors(durableActors({ actors: { Show, Booking } }));
+for (const key of ['first', 'second']) await actors.Booking(key).book('Hamlet').then(() => advance());
+export const observed = [await actors.Booking.state('first'), await actors.Booking.state('second')];`,
+      expected: [{ status: 'seat 1 in Hamlet' }, { status: 'SOLD_OUT' }],
+    },
+    {
+      before: `${TEST_BED}
+async function* streamAnswer(prompt: string, _signal: AbortSignal) { yield prompt; }`,
+      after: `const { actors, advance } = await testActors(durableActors({ actors: { Conversation } }));
+await actors.Conversation('c').ask('echo');
+await advance();
+export const observed = [await actors.Conversation.state('c'), (await actors.Conversation.history('c', 'chunks').next()).value.entry];`,
+      expected: [{ isAnswering: false }, { attempt: 1, text: 'echo' }],
+    },
     {
       before: [
         "import { DurableActor, durableActors } from '@synod/durable-actors';",

@@ -1,0 +1,52 @@
+import { DurableActor, durableActors, history } from '@synod/durable-actors';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { ActorStore } from '../../packages/durable-actors/src/store/actor-store.js';
+import { ActorCluster } from './actor-cluster.js';
+
+const KEYS = Array.from({ length: 9 }, (_, i) => `k${i}`);
+
+/** Starts nodes whose store stays in version 1, as it does beside a node of release 0.6, until `allowSwitch` is called. */
+const start = async () => {
+  const trial = vi.spyOn(ActorStore.prototype, 'tryNewest').mockImplementation(() => {
+    throw new Error('not yet');
+  });
+  onTestFinished(() => trial.mockRestore());
+  const runs: string[] = [];
+  class Job extends DurableActor {
+    state = { done: 0 };
+    readonly notes = history<string>(this, 'notes');
+
+    post(ms: number) {
+      this.send(Job, this.key).work(ms);
+    }
+    async work(ms: number) {
+      runs.push(this.key);
+      await cluster.sleep(ms);
+      return ++this.state.done;
+    }
+    note() {
+      return this.notes.append('note');
+    }
+  }
+  const cluster = new ActorCluster(() => durableActors({ actors: { Job } }));
+  const version = () => cluster.node('a').status().groups.actors?.version ?? 1;
+  await cluster.sleep(5000);
+  return { cluster, runs, version, Job: cluster.actors('a').Job, allowSwitch: () => trial.mockRestore() };
+};
+
+test('in version 1, an async call works although the store has seen no command yet', async () => {
+  const { Job, version } = await start();
+  expect([await Job('x').work(10), version()]).toEqual([1, 1]);
+});
+
+test('turns that run during the switch to version 2 run once, and only then can actors use histories', async () => {
+  const { cluster, runs, Job, version, allowSwitch } = await start();
+  await expect(Job('x').note()).rejects.toMatchObject({ code: 'NEWER_VERSION' });
+  await Promise.all(KEYS.map((key) => Job(key).post(20_000)));
+  await cluster.until(() => runs.length === KEYS.length);
+  allowSwitch();
+  await cluster.sleep(16_000);
+  expect([version(), await Job('x').note()]).toEqual([2, 0]);
+  await cluster.sleep(5000);
+  expect([runs.toSorted(), await Promise.all(KEYS.map((key) => Job.state(key)))]).toEqual([KEYS, KEYS.map(() => ({ done: 1 }))]);
+});
