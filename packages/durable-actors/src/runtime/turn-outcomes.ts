@@ -15,6 +15,8 @@ const EXPIRED = encodeFailure(
   new RefusedError('UNAVAILABLE', 'the call expired in log time before it could commit; nothing happened. Check the clocks of the nodes'),
 );
 
+export const isTooLarge = (result: unknown): result is RefusedError => result instanceof RefusedError && result.code === 'TOO_LARGE';
+
 /** Returns the result of a turn that failed without running its method, or whose commit the log has refused. */
 export const failedTurn = (error: RefusedError, isFinal?: true): TurnResult => ({
   outcome: encodeFailure(error),

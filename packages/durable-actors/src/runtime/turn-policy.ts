@@ -1,8 +1,10 @@
 import { RefusedError } from '@synod/core';
-import { type ActorId, classNameOf, isLane } from '../actor-id.js';
+import { type ActorId, actorOf, classNameOf, isLane } from '../actor-id.js';
 import type { ActorMethod, RegisteredClass, StoredState } from '../registered-class.js';
+import type { OperationResult } from '../store/commands.js';
+import type { StoredMessage } from '../store/message-table.js';
 import type { RuntimeContext } from './runtime-context.js';
-import { invocationOf, isCall, isRetry, type Work } from './work-queue.js';
+import { invocationOf, isCall, isRetry, type QueuedCall, type Work } from './work-queue.js';
 
 /** The number of crashes after which a turn runs apart from other such turns, so that a further crash is not blamed on them. */
 export const CRASHES_TO_ISOLATE = 2;
@@ -29,9 +31,36 @@ export class TurnPolicy {
 
   /** Returns the reason why this node's code cannot run the work, if there is one. */
   checkCode(work: Work, stored: StoredState | undefined): RefusedError | undefined {
-    if (this.methodOf(work) !== undefined) return this.actorClass?.checkStateVersion(stored);
+    const state = this.isLane ? this.context.replica.tables.actors.get(actorOf(this.actor)).state : stored;
+    if (this.methodOf(work) !== undefined) return this.actorClass?.checkStateVersion(state);
     const method = `${classNameOf(this.actor)}.${invocationOf(work).method}`;
     return new RefusedError('NO_SUCH_METHOD', `no live node has the method ${method}. Deploy code that has it`);
+  }
+
+  /** Returns true if a host with other code could try the work. */
+  hasOtherCode(work: Work): boolean {
+    if (isCall(work)) return work.request.canMove === true;
+    const { replica, options } = this.context;
+    return replica.tables.hosts.ownerOf(this.actor, [...(work.unsupportedBy ?? []), options.code]) !== undefined;
+  }
+
+  isDue(message: StoredMessage): boolean {
+    return this.context.replica.tables.queues.findDueMessage(this.actor, message) !== undefined;
+  }
+
+  /** Under a claim, the replica shows all outcomes from before the grant, and no other host can add one. */
+  checkCallHasEnded({ request }: QueuedCall): Exclude<OperationResult, 'done' | 'conflict'> | undefined {
+    const { tables } = this.context.replica;
+    const ended = tables.checkCallHasEnded(request);
+    if (typeof ended === 'object') return ended;
+    // Without a claim in the log, the replica's time may be hours old, and makes a valid deadline look too distant.
+    const isExpired = tables.version > 1 && ended === 'expired';
+    return isExpired || tables.time > Math.min(request.startBy ?? request.expiresAt, request.expiresAt) ? 'expired' : undefined;
+  }
+
+  isFromEndedTask(work: Work): boolean {
+    const fence = isCall(work) ? work.request.fence : undefined;
+    return fence !== undefined && !this.context.replica.tables.queues.isCurrentStart(this.actor, fence);
   }
 
   /** Only a synchronous method may run on uncommitted or stale state. Any other may have effects outside the cluster. */

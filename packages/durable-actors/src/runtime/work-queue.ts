@@ -1,7 +1,9 @@
+import type { ActorId } from '../actor-id.js';
 import type { EncodedOutcome } from '../outcome.js';
 import type { TurnEffects } from '../store/commands.js';
 import { endsWithActor, type StoredMessage } from '../store/message-table.js';
 import type { CallReply, CallRequest } from './packets.js';
+import type { RuntimeContext } from './runtime-context.js';
 
 /** A call that waits for its turn, or for the end of its turn. */
 export interface QueuedCall {
@@ -25,6 +27,10 @@ export const isRetry = (work: Work): boolean => isCall(work) && work.request.inc
 
 /** The position among the calls at which the inbox is read. */
 export const INBOX = 'inbox';
+/** Max number of messages that are read from an inbox at once, and of synchronous turns that share a claim. */
+export const MAX_BATCH_TURNS = 100;
+/** Time for which an actor receives no messages after the log has refused an operation, so that it does not retry in a tight loop. */
+const PAUSE_AFTER_REFUSAL_MS = 1000;
 
 /** The calls and messages that wait for one actor on one host. */
 export class WorkQueue {
@@ -32,6 +38,16 @@ export class WorkQueue {
   messages: StoredMessage[] = [];
   readonly #calls: (QueuedCall | typeof INBOX)[] = [];
   #isInboxQueued = false;
+  #pausedUntil: number | undefined;
+
+  constructor(
+    private readonly context: RuntimeContext,
+    private readonly actor: ActorId,
+  ) {}
+
+  get isPaused(): boolean {
+    return this.#pausedUntil !== undefined && this.context.scheduler.now() < this.#pausedUntil;
+  }
 
   get isEmpty(): boolean {
     return this.#calls.length + this.messages.length === 0;
@@ -56,14 +72,30 @@ export class WorkQueue {
     return (end < 0 ? upcoming : upcoming.slice(0, Math.max(1, end))) as Work[];
   }
 
+  /** Answers a retry at once if the replica has its outcome. */
   addCall(call: QueuedCall): void {
-    this.#calls.push(call);
+    const record = isRetry(call) ? this.context.replica.tables.calls.get(call.request) : undefined;
+    if (typeof record === 'string') call.reply('logged', record);
+    else this.#calls.push(call);
   }
 
   /** Makes the inbox follow the calls that are waiting. */
   addInbox(): void {
-    if (!this.#isInboxQueued) this.#calls.push(INBOX);
+    if (this.#isInboxQueued || this.isPaused) return;
+    this.#calls.push(INBOX);
     this.#isInboxQueued = true;
+  }
+
+  pauseInbox(): void {
+    this.#pausedUntil = this.context.scheduler.now() + PAUSE_AFTER_REFUSAL_MS;
+  }
+
+  /** Replaces `messages` with the first deliverable ones in the replica. */
+  readMessages(maxCount: number): void {
+    this.messages = [];
+    if (maxCount === 0) return;
+    for (const message of this.context.replica.tables.queues.listDeliverable(this.actor))
+      if (this.messages.push(message) === maxCount) return;
   }
 
   /** Drops the timers and callbacks that a turn has cancelled or replaced, and the messages of the sender that its failure holds back. */
