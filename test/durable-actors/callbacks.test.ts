@@ -82,6 +82,10 @@ const start = async (options: Omit<DurableActorsOptions, 'actors'> = {}) => {
       this.after(1, { onError: 'heard' });
       // @ts-expect-error: the callback expects another result.
       this.ctx.startTask('t', { onResult: 'heard' }).note();
+      // @ts-expect-error: the method expects a number.
+      this.ctx.call.heard('42');
+      // @ts-expect-error: this is not a method.
+      this.ctx.call.state();
     }
   }
   const bed = await testActors(durableActors({ actors: { Show, Booking }, ...options }));
