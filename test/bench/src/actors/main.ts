@@ -14,11 +14,12 @@ const HELP = `Benchmarks durable actors: node test/bench/dist/actors/main.js MOD
 
   speed         calls per second, on three nodes
   failover      the longest call while each of three nodes is killed in turn
+  streaming     the cost of appends, their delay until subscribers, and the rate of tasks
   size          memory per idle actor, idle CPU and restart time, on one node
   timers        the same for pending timers
 
   --seconds N   the duration of each load. Default: 6
-  --count N     the number of actors for "size", or of timers. Default: 1,000,000`;
+  --count N     the number of actors for "size", of timers, or of history entries. Default: 1,000,000`;
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -86,6 +87,11 @@ const LOADS = [
   ['async reads, one actor', 'readAsync', 10, 1],
 ] as const;
 
+const APPENDS = 5000;
+const APPEND_ROUNDS = 6;
+const POSTS = 500;
+const POST_PAUSE_MS = 5;
+
 /** Longer than a call's outcome is kept. */
 const EXPIRY_MS = 27_000;
 
@@ -127,6 +133,35 @@ const MODES: Readonly<Record<string, (nodes: NodeProcess[]) => Promise<void>>> =
         const longestMs = Math.max(...(await loads).map((load) => load.longestMs));
         console.log(`${settings.self} killed: the longest ${method === 'hit' ? 'synchronous' : 'async'} call took ${longestMs} ms`);
       }
+  },
+
+  async streaming(nodes) {
+    const [writer, reader] = nodes as [NodeProcess, NodeProcess];
+    await writer.ask('fillHistory', 'long', count);
+    await writer.ask('append', 'warm-up', 100, APPENDS, 0);
+    const cpuSeconds = { long: 0, empty: 0 };
+    for (let round = 0; round < APPEND_ROUNDS; round++)
+      for (const kind of ['long', 'empty'] as const) {
+        const before = await cpuSecondsOf(nodes);
+        await writer.ask('append', kind === 'long' ? kind : `empty ${round}`, 100, APPENDS, 0);
+        cpuSeconds[kind] += (await cpuSecondsOf(nodes)) - before;
+      }
+    const [long, empty] = Object.values(cpuSeconds).map((total) => Math.round((1e6 * total) / (APPEND_ROUNDS * APPENDS)));
+    console.log(`append: ${long} µs of CPU with ${count} entries, and ${empty} µs with an empty history`);
+
+    for (const subscribers of [1, 1000]) {
+      await reader.ask('subscribe', 'long', subscribers);
+      await writer.ask('append', 'long', 1, POSTS, POST_PAUSE_MS);
+      await sleep(1000);
+      const { delaysMs, reads } = await reader.ask('unsubscribe');
+      const [p50, p99] = [0.5, 0.99].map((quantile) =>
+        delaysMs.toSorted((a, b) => a - b)[Math.floor(quantile * delaysMs.length)]?.toFixed(1),
+      );
+      console.log(
+        `${subscribers} subscribers: p50 ${p50} ms, p99 ${p99} ms; ${POSTS} posts caused ${reads} reads and ${delaysMs.length} decodings`,
+      );
+    }
+    console.log(`100 tasks: ${Math.round((await writer.ask('stream', 100, seconds)) / seconds)} chunks per second`);
   },
 
   size: (nodes) => measureSize(nodes, 'idle actor', 'createActors'),

@@ -4,6 +4,7 @@ import { colocated, logger, silentLogger, startNode } from '@synod/core';
 import { DurableActor, durableActors } from '@synod/durable-actors';
 import { fileStorage } from '@synod/storage-file';
 import { tcpTransport } from '@synod/transport-tcp';
+import { Room, streamingRequests } from './streaming.js';
 
 export interface NodeSettings {
   readonly self: string;
@@ -36,7 +37,7 @@ const TIMERS_PER_ACTOR = 1000;
 type Method = 'hit' | 'read' | 'hitAsync' | 'readAsync';
 
 const { self, peers, directory } = JSON.parse(process.argv[2] as string) as NodeSettings;
-const bank = durableActors({ actors: { Account } });
+const bank = durableActors({ actors: { Account, Room } });
 const node = await startNode(
   { self, cluster: colocated(Object.keys(peers)) },
   tcpTransport({ listen: peers[self] as string, peers }),
@@ -47,7 +48,11 @@ const node = await startNode(
 const call = (key: number, method: Method, deadline = 15_000): Promise<unknown> => node.of(bank).Account(`k${key}`, { deadline })[method]();
 const concurrently = (callers: number, caller: () => Promise<void>) => Promise.all(Array.from({ length: callers }, caller));
 
+const readCount = (): number => node.measures().counts.reduce((sum, { name, value }) => sum + (name.startsWith('reads.') ? value : 0), 0);
+
 const requests = {
+  ...streamingRequests(node.of(bank), readCount),
+
   ready: async () => void (await call(0, 'read', 300_000)),
 
   /** Calls random actors in a closed loop. */
