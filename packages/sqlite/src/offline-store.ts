@@ -71,8 +71,8 @@ export class OfflineStore implements DatabaseStore {
   }
 
   #storeFor(firstChunk: Uint8Array): DatabaseStore {
-    // A checkpoint refers to a file of another node, which the memory store reports.
-    if (checkpointIn(firstChunk) !== undefined) return this.#memory;
+    // A checkpoint refers to a file, which was copied into the directory if the data had it. The memory store reports that there is none.
+    if (checkpointIn(firstChunk) !== undefined) return this.directory === undefined ? this.#memory : (this.#files as DirectoryStore);
     if (this.directory === undefined && firstChunk[WAL_FLAG_OFFSETS.first] === 1) return this.#memory;
     if (this.#files !== undefined) return this.#files;
     this.#temporary = mkdtempSync(join(tmpdir(), 'synod-sqlite-'));
