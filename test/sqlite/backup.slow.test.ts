@@ -1,8 +1,9 @@
-import { existsSync, readdirSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { backupCopy, colocated, MemoryNetwork, memoryTransport, type RunningNode, readData, restoreNode, startNode } from '@synod/core';
 import { sqlite, sqliteDatabase } from '@synod/sqlite';
 import { fileCopy, fileStorage } from '@synod/storage-file';
+import { lastValueFrom } from 'rxjs';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { directory } from '../support/machine.js';
 import { RealTimeNodes } from '../support/real-time-nodes.js';
@@ -45,6 +46,27 @@ test('after a majority is lost, a new cluster starts from a backup and accepts w
   expect(await c.of(items).names(undefined, LONG_DEADLINE)).toEqual(['pen', 'ink', 'paper']);
 });
 
+test('a new cluster starts from the data directories of a majority, which were copied without a final checkpoint', async () => {
+  const [shop, folder] = [sqliteDatabase(), await directory()];
+  const storageOf = (name: string, self: string) => fileStorage({ directory: join(folder, name, self) });
+  const nodesOf = (name: string) =>
+    new RealTimeNodes({ name, parts: (self, network) => [memoryTransport(network), storageOf(name, self), shop] });
+  const [old, next] = [nodesOf('shop'), nodesOf('shop-2')];
+  const execute = async (node: RunningNode, sql: string) => (await node.of(shop).execute(sql, [], LONG_DEADLINE)).values;
+  await old.startAll();
+  await execute(old.node('a'), 'CREATE TABLE t AS SELECT 1 AS n');
+  for (let i = 0; i < 10; i++) await execute(old.node('a'), 'UPDATE t SET n = n + 1');
+  // Unlike `stop`, `stop$` saves no state.
+  for (const node of old.running.values()) await lastValueFrom(node.stop$(), { defaultValue: undefined });
+
+  const copies = ['b', 'c'].map((self) => fileCopy({ directory: join(folder, 'shop', self) }));
+  await restoreNode({ self: 'a', name: 'shop-2', cluster: colocated(['a', 'b', 'c']) }, copies, storageOf('shop-2', 'a'), shop);
+  await next.startAll();
+  await execute(next.node('b'), 'UPDATE t SET n = n + 1');
+  await next.stopAll();
+  for (const node of await next.startAll()) expect(await execute(node, 'SELECT n FROM t')).toEqual([[12]]);
+});
+
 test('a restore streams the database into its final file, and leaves nothing if it fails', async () => {
   const [shop, folder, cluster] = [sqliteDatabase(), await directory(), colocated(['a'])];
   const [old, target] = [join(folder, 'old'), join(folder, 'new/a')];
@@ -69,7 +91,8 @@ test('a restore streams the database into its final file, and leaves nothing if 
   const backup = backupCopy('backup', watched);
   await expect(restore(backupCopy('backup', () => pieces.slice(0, -1)))).rejects.toMatchObject({ code: 'BACKUP_TRUNCATED' });
   await expect(restore(backup, { confirm: () => false })).rejects.toMatchObject({ code: 'NOT_CONFIRMED' });
-  await expect(restore(fileCopy({ directory: old }))).rejects.toMatchObject({ code: 'STATE_ELSEWHERE' });
+  rmSync(join(old, 'state'), { recursive: true });
+  await expect(restore(fileCopy({ directory: old }))).rejects.toMatchObject({ code: 'STATE_LOST', message: expect.stringContaining(old) });
   expect([stagedBytes > 1e6, existsSync(join(folder, 'new'))]).toEqual([true, false]);
 
   const interrupt = (progress: object): void => void ('writing' in progress && expect.unreachable('interrupted'));

@@ -35,6 +35,12 @@ test('nodes with and without threads form one cluster, and may restart with a di
   expect(await run(data, 0, 3, 2)).toEqual(found(2));
 });
 
+test('nodes with threads are restored from a backup, and from their data directories', async () => {
+  const program = fileURLToPath(new URL('restored-nodes.js', import.meta.url));
+  const { stdout } = await promisify(execFile)(process.execPath, [program, await directory()], { timeout: 120_000 });
+  expect(JSON.parse(stdout)).toEqual([[1], [2], [3]]);
+});
+
 test('a program may be the module of its own threads', async () => {
   const program = fileURLToPath(new URL('self-starting.js', import.meta.url));
   expect((await promisify(execFile)(process.execPath, [program])).stdout).toBe('worker\n');

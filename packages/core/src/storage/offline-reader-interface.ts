@@ -7,6 +7,10 @@ export interface PersistedData extends Recovered {
   readonly node: string;
   /** True if this is a backup of the cluster's group states instead of one node's data. See `RecoveredGroupData.isBackup`. */
   readonly isBackup?: boolean;
+  /** The groups that the cluster had, but that this backup leaves out. */
+  readonly omittedGroups?: readonly string[];
+  /** The directory with the files of the node's on-disk state machines (`Storage.stateDirectory`). It is only read, and need not exist. */
+  readonly stateDirectory?: string;
 }
 
 /** Read-only access to the data of a stopped node, or to a copy of it. Each storage has its own implementation. */

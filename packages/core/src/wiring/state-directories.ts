@@ -1,4 +1,6 @@
-import { ConfigurationError } from '../errors.js';
+import { ConfigurationError, errorFrom, StorageError } from '../errors.js';
+
+const OWNER_WRITE_MODE = 0o200;
 
 /** The Node.js built-ins that are loaded at run time. Core also runs in browsers, so it cannot import `node:` modules. */
 interface Builtins {
@@ -10,7 +12,11 @@ interface Builtins {
     readdirSync(path: string): string[];
     existsSync(path: string): boolean;
     renameSync(from: string, to: string): void;
-    openSync(path: string, flags: 'r'): number;
+    statSync(path: string): { readonly mode: number; isDirectory(): boolean; isFile(): boolean };
+    copyFileSync(from: string, to: string, mode: number): void;
+    chmodSync(path: string, mode: number): void;
+    readonly constants: { readonly COPYFILE_FICLONE: number };
+    openSync(path: string, flags: 'r' | 'r+'): number;
     fsyncSync(descriptor: number): void;
     closeSync(descriptor: number): void;
   };
@@ -39,14 +45,58 @@ export const createDurableDirectory = (stateDirectory: string, name: string): st
   const fs = builtin('node:fs');
   const path = `${stateDirectory}/${name}`;
   fs.mkdirSync(path, { recursive: true });
-  // Windows cannot sync a directory.
-  for (const parent of builtin('node:os').platform() === 'win32' ? [] : [stateDirectory, `${stateDirectory}/..`]) {
-    const descriptor = fs.openSync(parent, 'r');
-    try {
-      fs.fsyncSync(descriptor);
-    } finally {
-      fs.closeSync(descriptor);
-    }
-  }
+  for (const parent of [stateDirectory, `${stateDirectory}/..`]) syncDirectory(parent);
   return path;
+};
+
+/** Returns the names of a group's directories in a state directory, one for each version of its state machine. */
+export const groupDirectories = (stateDirectory: string, group: string): readonly string[] => {
+  const fs = builtin('node:fs');
+  const names = fs.existsSync(stateDirectory) ? fs.readdirSync(stateDirectory) : [];
+  return names.filter((name) => name === group || name.startsWith(`${group}@`));
+};
+
+/** Replaces a group's directories in the state directory `target` with durable copies of those in `source`. Throws `StorageError`. */
+export const copyGroupDirectories = (source: string, target: string, group: string): void => {
+  try {
+    for (const name of groupDirectories(target, group)) removeDirectory(`${target}/${name}`);
+    for (const name of groupDirectories(source, group)) copyDurably(`${source}/${name}`, `${target}/${name}`);
+  } catch (cause) {
+    throw new StorageError(
+      'STORAGE_FAILED',
+      `the files of group ${group} cannot be copied from ${source} to ${target}: ${errorFrom(cause).message}. Check the permissions and the free space`,
+      { cause },
+    );
+  }
+};
+
+/** Copies a file or directory. It follows symbolic links, so that writing to the copy never changes the source. */
+const copyDurably = (source: string, target: string): void => {
+  const fs = builtin('node:fs');
+  const stats = fs.statSync(source);
+  if (stats.isDirectory()) {
+    fs.mkdirSync(target, { recursive: true });
+    for (const name of fs.readdirSync(source)) copyDurably(`${source}/${name}`, `${target}/${name}`);
+    syncDirectory(target);
+  } else if (stats.isFile()) {
+    fs.copyFileSync(source, target, fs.constants.COPYFILE_FICLONE);
+    // The source may have been made read-only to protect it.
+    fs.chmodSync(target, stats.mode | OWNER_WRITE_MODE);
+    syncPath(target, 'r+');
+  }
+};
+
+const syncDirectory = (path: string): void => {
+  // Windows cannot sync a directory.
+  if (builtin('node:os').platform() !== 'win32') syncPath(path, 'r');
+};
+
+const syncPath = (path: string, flags: 'r' | 'r+'): void => {
+  const fs = builtin('node:fs');
+  const descriptor = fs.openSync(path, flags);
+  try {
+    fs.fsyncSync(descriptor);
+  } finally {
+    fs.closeSync(descriptor);
+  }
 };

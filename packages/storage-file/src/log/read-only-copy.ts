@@ -13,7 +13,9 @@ export const copyOn = (disk: Disk, label: string): DataCopy => ({
       // Opening the storage validates the rest of the identity file, and all other files.
       const storage = new FileStorage(disk, { label });
       try {
-        return { ...(yield* wait(storage.open({ ...owner, newGeneration: '' }))), ...owner };
+        const recovered = yield* wait(storage.open({ ...owner, newGeneration: '' }));
+        const { stateDirectory } = storage;
+        return { ...recovered, ...owner, ...(stateDirectory !== undefined && { stateDirectory }) };
       } finally {
         yield* wait(storage.close());
       }

@@ -21,6 +21,13 @@ import type { MembershipView } from './members/membership-view.js';
 import type { MultiPaxosOptions } from './options.js';
 import { describeMismatch, replayDivergedError, SlotDigests } from './replay/slot-digests.js';
 
+/**
+ * Number of slots that a restored log skips if its state comes from a node's files. The files may include slots that no copy has an entry
+ * for, and the state machine would take new commands in those slots for replays. A node keeps every slot since its checkpoint in its log, so
+ * the files cannot be this far ahead.
+ */
+const SKIPPED_SLOTS_AFTER_FILES = 1_000_000_000;
+
 /** The acceptor state recovered from one node's disk. */
 interface RecoveredAcceptor {
   readonly node: string;
@@ -50,6 +57,8 @@ interface RecoveredVotes {
  */
 export class LogSalvage implements Salvage {
   #snapshot: { readonly node: string; readonly next: number; readonly install: () => void } | undefined;
+  /** The data that holds the newest snapshot, unless that was streamed from a backup. */
+  #base: RecoveredGroupData | undefined;
   /** The node whose snapshot was the newest. */
   #restoredFrom: string | undefined;
   readonly #copies: RecoveredAcceptor[] = [];
@@ -74,14 +83,19 @@ export class LogSalvage implements Salvage {
     private readonly onClusterRestore: () => void = () => {},
   ) {}
 
-  add({ node, generation, roles, isBackup = false }: RecoveredGroupData): void {
+  add(data: RecoveredGroupData): void {
+    const { node, generation, roles, isBackup = false } = data;
     this.#hasBackup ||= isBackup;
     // Read the acceptor's records first, because they reveal if another protocol wrote the data.
     const acceptor = roles.get('acceptor');
     if (acceptor !== undefined) this.#copies.push(this.#recoverCopy(node, generation, acceptor));
     const { checkpoint, records = [], aside } = recoveredOf(roles, 'learner') ?? {};
     if (this.changedReplay === 'refuse') this.#digests.push(new SlotDigests(aside));
-    if (checkpoint !== undefined) this.#addSnapshot(node, [...checkpoint], divergedCommandsIn(records));
+    if (checkpoint !== undefined) this.#addSnapshot(data, [...checkpoint], divergedCommandsIn(records));
+  }
+
+  base(): RecoveredGroupData | undefined {
+    return this.#base;
   }
 
   backupChunkSink(node: string, role: string): ((chunk: Uint8Array) => void) | undefined {
@@ -95,6 +109,7 @@ export class LogSalvage implements Salvage {
     if (next < (this.#snapshot?.next ?? 1)) return () => {};
     const restoring = this.replica.restoring();
     this.#snapshot = { node, next, install: () => restoring.finish() };
+    this.#base = undefined;
     return (chunk) => restoring.add(chunk);
   }
 
@@ -169,12 +184,14 @@ export class LogSalvage implements Salvage {
 
   /**
    * Keeps the snapshot if it is the newest so far. `diverged` lists commands that only this node executed; a restore never starts from a
-   * snapshot that contains them.
+   * snapshot that contains them, or from files that may.
    */
-  #addSnapshot(node: string, chunks: readonly Uint8Array[], diverged: readonly SkippedCommands[]): void {
+  #addSnapshot(data: RecoveredGroupData, chunks: readonly Uint8Array[], diverged: readonly SkippedCommands[]): void {
     const { next } = decodeSnapshotHeader(chunks[0] ?? new Uint8Array(0));
-    if (this.purpose === 'restore' && diverged.some(({ slot }) => slot < next)) return;
-    if (next > (this.#snapshot?.next ?? 0)) this.#snapshot = { node, next, install: () => this.replica.restore(chunks) };
+    if (this.purpose === 'restore' && diverged.some(({ slot }) => slot < next || data.hasFiles)) return;
+    if (next <= (this.#snapshot?.next ?? 0)) return;
+    this.#snapshot = { node: data.node, next, install: () => this.replica.restore(chunks) };
+    this.#base = data;
   }
 
   /** Records a membership found in the data. Only a restore needs it; reading one node's data does not involve the other members. */
@@ -279,6 +296,7 @@ export class LogSalvage implements Salvage {
    * slots below the snapshot are chosen and truncated.
    */
   #initialCheckpoints(keepsFiles: boolean): ReadonlyMap<string, Iterable<Uint8Array>> {
+    if (this.#base?.hasFiles) this.replica.skipSlots(SKIPPED_SLOTS_AFTER_FILES);
     const log = new VotedLog();
     log.learnCommit(NO_BALLOT, this.replica.next);
     log.truncate(this.replica.next);

@@ -57,7 +57,8 @@ const readBackup = async (label: string, chunks: AsyncIterable<Uint8Array>, begi
   }
   const backup = reader.finish();
   if (backup.founding.length > 0) roles.set(IDENTITY_KEY, { checkpoint: [backup.founding], records: [] });
-  return dataOf(backup);
+  const included = new Set(backup.states.map(({ name }) => name));
+  return { ...dataOf(backup), omittedGroups: backup.groups.filter((group) => !included.has(group)) };
 };
 
 /**

@@ -31,7 +31,7 @@ export interface BackupMetadata {
   readonly node: string;
   /** Start time of the backup, in ms since 1970, on the clock of the node that made it. */
   readonly time: number;
-  /** The names of all groups in the backup. */
+  /** The names of all groups of the node, including any that the backup leaves out. Releases up to 0.6 list only the included ones. */
   readonly groups: readonly string[];
 }
 

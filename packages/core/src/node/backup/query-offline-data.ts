@@ -49,11 +49,11 @@ export const readData = async (copy: DataCopy, ...parts: readonly Part[]): Promi
   });
   const salvagedOf = (part: GroupLike<unknown>) => {
     const { name } = groupOf(part);
-    const salvaged = recovered.groups.get(name);
+    const salvaged = recovered.groups.get(name)?.salvaged;
     if (salvaged === undefined) throw new ConfigurationError('UNKNOWN_GROUP', `group ${name} was not given when the data was read`);
     return salvaged;
   };
-  const { groups: _, machines: __, ...origin } = recovered;
+  const { groups: _, ...origin } = recovered;
   return {
     ...origin,
     extractOf: salvagedOf,

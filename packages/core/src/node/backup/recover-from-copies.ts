@@ -2,16 +2,13 @@ import type { ContainerModule } from 'inversify';
 import { from, lastValueFrom } from 'rxjs';
 import type { RecoveredRole } from '../../actor/actor.js';
 import { ConfigurationError, StorageError } from '../../errors.js';
-import type { StateMachine } from '../../replication/state-machine.js';
-import { MemoryStorage } from '../../storage/memory-storage.js';
 import type { DataCopy, PersistedData } from '../../storage/offline-reader-interface.js';
-import type { Storage } from '../../storage/storage.js';
 import type { ContainerScope } from '../../wiring/container-scope.js';
+import { INITIAL_MEMBERS } from '../../wiring/initial-members.js';
 import { LIMITS, NODE_IDENTITY, type NodeIdentity, STATE_MACHINES, STORAGE } from '../../wiring/injection-tokens.js';
 import { loadParts } from '../../wiring/load-parts.js';
-import type { Purpose, Salvage, Salvaged } from '../../wiring/salvage-interfaces.js';
+import type { Purpose } from '../../wiring/salvage-interfaces.js';
 import { runAsync } from '../../wiring/setup-steps.js';
-import { claimMachine, unclaimMachine } from '../../wiring/state-machine-reuse-check.js';
 import { NODES } from '../directory/messages.js';
 import { type BootstrapSet, formatClusterId, isSameCluster } from '../identity/founding-nodes.js';
 import { storedBootstrapSet } from '../identity/stored-identity.js';
@@ -20,7 +17,9 @@ import { refuseEncrypted } from '../startup/refuse-encrypted-data.js';
 import type { WiredGroup } from '../startup/resolved-group.js';
 import { ACTORS } from '../user-actors/messages.js';
 import { streamOf } from './backup-source.js';
+import { GroupRecovery, type LabelledCopy, type RecoveredGroup, type RecoveryContext } from './group-recovery.js';
 import { refuseHalfRestored } from './restore-mark.js';
+import { storageWithDirectory } from './staging-directory.js';
 
 /** The cluster and nodes whose data was read. */
 export interface SourceCluster {
@@ -34,9 +33,7 @@ export interface SourceCluster {
 /** The groups recovered from data copies, and their origin. */
 export interface RecoveredGroups extends SourceCluster {
   /** The recovered groups by name, in the order in which they were given. */
-  readonly groups: ReadonlyMap<string, Salvaged>;
-  /** The state machine of each group that has one. */
-  readonly machines: ReadonlyMap<string, StateMachine>;
+  readonly groups: ReadonlyMap<string, RecoveredGroup>;
 }
 
 /** The inputs of `recoverFromCopies`. */
@@ -44,8 +41,8 @@ export interface Recovery {
   readonly purpose: Purpose;
   /** Returns the identity to resolve the groups for. It is called with the first copy's data, preferring a node's data to a backup. */
   identityOf(first: PersistedData, label: string): NodeIdentity;
-  /** Returns the storage that the state machines see, once the parts are loaded. Default: one without a directory. */
-  storage?(): Promise<Storage>;
+  /** Called once the parts are loaded. Returns the directories for the state machines' files, which are temporary by default. */
+  stateDirectories?(): Promise<RecoveryContext['stateDirectoryOf']>;
   onReading?(label: string): void;
 }
 
@@ -59,8 +56,7 @@ export const recoverFromCopies = async (
   groups: readonly ContainerModule[],
   recovery: Recovery,
 ): Promise<RecoveredGroups> => {
-  let salvages: ReadonlyMap<string, Salvage> | undefined;
-  const machines = new Map<string, StateMachine>();
+  let recoveries: ReadonlyMap<string, GroupRecovery> | undefined;
   let first: LabelledCopy | undefined;
   const nodes: string[] = [];
   let firstIdentified: { readonly founding: BootstrapSet; readonly label: string } | undefined;
@@ -73,8 +69,8 @@ export const recoverFromCopies = async (
         `${first.label} holds data of cluster "${first.data.cluster}", and ${label} of cluster "${data.cluster}". Use copies from a single cluster`,
       );
   };
-  const openSalvages = async ({ label, data }: LabelledCopy): Promise<ReadonlyMap<string, Salvage>> =>
-    (salvages ??= await salvagesOf(scope, recovery.identityOf(data, label), groups, recovery, machines));
+  const openRecoveries = async ({ label, data }: LabelledCopy): Promise<ReadonlyMap<string, GroupRecovery>> =>
+    (recoveries ??= await recoveriesOf(scope, recovery.identityOf(data, label), groups, recovery));
   // Read the backups last. They stream into the state machines, and creating those needs the cluster's initial topology, which only a
   // node's data may record.
   const ordered = [...copies.entries()].sort(([, a], [, b]) => Number(streamOf(a) !== undefined) - Number(streamOf(b) !== undefined));
@@ -83,9 +79,9 @@ export const recoverFromCopies = async (
     recovery.onReading?.(label);
     const streamed = streamOf(copy)?.(async (origin) => {
       checkCluster({ label, data: origin });
-      const opened = await openSalvages({ label, data: origin });
+      const opened = await openRecoveries({ label, data: origin });
       // Discard the chunks of a group that was not given, which `addTo` then reports.
-      return (group, role) => (opened.has(group) ? opened.get(group)?.backupChunkSink?.(origin.node, role) : () => {});
+      return (group, role) => (opened.has(group) ? opened.get(group)?.backupChunkSink(origin.node, role) : () => {});
     });
     const data = await (streamed ?? lastValueFrom(from(copy.read())));
     refuseEncrypted(data.node, data);
@@ -98,20 +94,16 @@ export const recoverFromCopies = async (
     nodes[index] = data.node;
     waiting.push({ label, data });
     // For the same reason, hold back a backup that the caller has wrapped in another copy.
-    if (salvages === undefined && data.isBackup && nth < copies.length - 1) continue;
-    const opened = await openSalvages({ label, data });
+    if (recoveries === undefined && data.isBackup && nth < copies.length - 1) continue;
+    const opened = await openRecoveries({ label, data });
     for (const each of waiting.splice(0)) addTo(opened, each);
   }
-  if (salvages === undefined || first === undefined) throw new ConfigurationError('MISSING_PART', 'no backup or data copy was given');
+  if (recoveries === undefined || first === undefined) throw new ConfigurationError('MISSING_PART', 'no backup or data copy was given');
   const { cluster } = first.data;
   const identity = firstIdentified && formatClusterId(firstIdentified.founding);
-  return {
-    cluster,
-    ...(identity !== undefined && { identity }),
-    nodes,
-    machines,
-    groups: new Map([...salvages].map(([group, salvage]) => [group, salvage.finish()])),
-  };
+  const recovered = new Map<string, RecoveredGroup>();
+  for (const [group, each] of recoveries) recovered.set(group, await each.finish());
+  return { cluster, ...(identity !== undefined && { identity }), nodes, groups: recovered };
 };
 
 const differentClustersError = (cluster: string, one: string, another: string): StorageError =>
@@ -120,61 +112,43 @@ const differentClustersError = (cluster: string, one: string, another: string): 
     `${one} and ${another} hold data of different clusters, though both are named "${cluster}". Use copies from a single cluster`,
   );
 
-interface LabelledCopy {
-  readonly label: string;
-  readonly data: PersistedData;
-}
-
-const addTo = (salvages: ReadonlyMap<string, Salvage>, { label, data }: LabelledCopy): void => {
+const addTo = (recoveries: ReadonlyMap<string, GroupRecovery>, { label, data }: LabelledCopy): void => {
   const roles = byGroup(data);
   for (const group of roles.keys())
-    if (!salvages.has(group))
+    if (!recoveries.has(group))
       throw new ConfigurationError(
         'UNKNOWN_GROUP',
-        `${label} holds group ${JSON.stringify(group)} too, which was not given; the given groups are ${[...salvages.keys()].join(', ')}`,
+        `${label} holds group ${JSON.stringify(group)} too, which was not given; the given groups are ${[...recoveries.keys()].join(', ')}`,
       );
-  for (const [group, salvage] of salvages) {
-    const { node, generation, isBackup = false } = data;
-    salvage.add({ node, generation, roles: roles.get(group) ?? new Map(), isBackup: isBackup && roles.has(group) });
-  }
+  for (const [group, each] of recoveries) each.add({ label, data }, roles.get(group));
 };
 
-const salvagesOf = async (
+const recoveriesOf = async (
   scope: ContainerScope,
   identity: NodeIdentity,
   parts: readonly ContainerModule[],
-  { purpose, storage }: Recovery,
-  machines: Map<string, StateMachine>,
-): Promise<ReadonlyMap<string, Salvage>> => {
+  { purpose, stateDirectories }: Recovery,
+): Promise<ReadonlyMap<string, GroupRecovery>> => {
   const { container } = scope;
   container.bind(NODE_IDENTITY).toConstantValue(identity);
   // Recovery from copies sends no network frames, so their size needs no limit.
   container.bind(LIMITS).toConstantValue({ maxFrameBytes: Number.POSITIVE_INFINITY });
   await runAsync(loadParts(scope, 'the groups', parts));
-  const ownStorage = (await storage?.()) ?? new MemoryStorage();
+  const stateDirectoryOf = (await stateDirectories?.()) ?? (() => undefined);
   // Shadow any storage in the parent container, so that the recovered state machines do not get the directory of the node that owns that
   // storage.
-  if (!container.isCurrentBound(STORAGE)) container.bind(STORAGE).toConstantValue(ownStorage);
+  if (!container.isCurrentBound(STORAGE))
+    container
+      .bind(STORAGE)
+      .toDynamicValue((group) => {
+        const initialMembers = group.get(INITIAL_MEMBERS, { optional: true });
+        return storageWithDirectory(() => stateDirectoryOf(initialMembers));
+      })
+      .inTransientScope();
   const groups = await runAsync(groupsOf(scope, identity));
   if (purpose === 'read') refuseOwnFiles(groups);
-  return new Map(
-    groups.map(({ group, protocol, machine }) => {
-      if (machine !== undefined) {
-        claimMachine(machine, `the state of group ${group.name} that is read from a copy`);
-        machines.set(group.name, machine);
-        scope.onClose(() => {
-          unclaimMachine(machine);
-          machine.onDisk?.close();
-        });
-      }
-      const salvage = protocol.salvage?.(purpose);
-      if (salvage !== undefined) return [group.name, salvage];
-      throw new ConfigurationError(
-        'NO_SALVAGE',
-        `group ${group.name} uses ${protocol.name}, which cannot be recovered from copies; only replicated logs can`,
-      );
-    }),
-  );
+  const context = { scope, identity, purpose, stateDirectoryOf };
+  return new Map(groups.map((wired) => [wired.group.name, new GroupRecovery(context, wired)]));
 };
 
 /**

@@ -1,10 +1,14 @@
 import { MemoryStorage } from '../../storage/memory-storage.js';
 import type { Storage } from '../../storage/storage.js';
-import { builtin, createDurableDirectory, removeDirectory } from '../../wiring/state-directories.js';
+import { builtin, createDurableDirectory, groupDirectories, removeDirectory } from '../../wiring/state-directories.js';
 
 /** No group name contains `@` at its start. */
 const NAME = '@restore';
 const PRIVATE_MODE = 0o700;
+
+/** Returns the storage that state machines see during a recovery. `stateDirectory` is called when one of them needs a directory. */
+export const storageWithDirectory = (stateDirectory: () => string | undefined): Storage =>
+  Object.defineProperty(new MemoryStorage(), 'stateDirectory', { get: stateDirectory });
 
 /**
  * The directory in which on-disk state machines are rebuilt during a restore. It is inside the state directory of the new node, so that
@@ -14,12 +18,13 @@ export class StagingDirectory {
   /** The node's state directory, and the outermost directory that was created on the way, once a state machine has asked for a directory. */
   #created: { readonly parent: string; readonly outermost: string } | undefined;
 
-  /** Returns the storage to show to the state machines. `stateDirectory` is that of the new node's storage, if it has one. */
-  stagingStorage(stateDirectory: string | undefined): Storage {
-    return Object.defineProperty(new MemoryStorage(), 'stateDirectory', { get: () => stateDirectory && this.#create(stateDirectory) });
-  }
+  /** `parent` is the state directory of the new node's storage, if it has one. */
+  constructor(private readonly parent: string | undefined) {}
 
-  #create(parent: string): string {
+  /** Creates the directory if necessary, and returns its path. Returns undefined if the storage has no state directory. */
+  create(): string | undefined {
+    const { parent } = this;
+    if (parent === undefined) return undefined;
     const path = `${parent}/${NAME}`;
     if (this.#created !== undefined) return path;
     // A restore that was killed leaves its files behind.
@@ -30,9 +35,7 @@ export class StagingDirectory {
 
   /** Returns the directories of a group, one for each version of its state machine. */
   #directoriesOf(group: string): readonly string[] {
-    if (this.#created === undefined) return [];
-    const names = builtin('node:fs').readdirSync(`${this.#created.parent}/${NAME}`);
-    return names.filter((name) => name === group || name.startsWith(`${group}@`));
+    return this.#created === undefined ? [] : groupDirectories(`${this.#created.parent}/${NAME}`, group);
   }
 
   has(group: string): boolean {

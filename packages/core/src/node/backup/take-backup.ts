@@ -17,7 +17,7 @@ export interface BackupSource {
 
 /** Streams a backup of these groups, producing the bytes on demand. See `Node.backup`. */
 export async function* takeBackup(
-  metadata: Omit<BackupMetadata, 'groups'>,
+  metadata: BackupMetadata,
   bootstrapSet: BootstrapSet | undefined,
   groups: readonly BackupSource[],
 ): AsyncGenerator<Uint8Array, void, undefined> {
@@ -30,7 +30,7 @@ export async function* takeBackup(
     sources.map(({ name, source }) => source.reached(LOG_POSITION_TIMEOUT_MS).catch((error) => rethrowForGroup(name, error))),
   );
   const writer = new BackupWriter();
-  yield writer.encodeHeader({ ...metadata, groups: sources.map(({ name }) => name) });
+  yield writer.encodeHeader(metadata);
   for (const [i, { name, protocol, source }] of sources.entries()) {
     let hasWrittenHeader = false;
     try {

@@ -1,6 +1,9 @@
 import { ConfigurationError } from '../../errors.js';
+import type { Recovered } from '../../storage/storage.js';
 import { isPlainName } from '../../wiring/name-validation.js';
+import { restoredGroupsIn } from '../backup/restore-mark.js';
 import type { GroupMembers } from '../directory/messages.js';
+import { storedBootstrapSet } from '../identity/stored-identity.js';
 import type { ResolvedGroup } from './resolved-group.js';
 
 /**
@@ -87,6 +90,16 @@ const removedAcceptorWarnings = ({ group: { name }, topology }: ResolvedGroup, c
   if (changed.length === 0 || removed.length === 0) return [];
   return [
     `group ${name} is new on this node and has the initial members ${initialAcceptors.join(', ')}, but the cluster no longer has ${removed.join(', ')}. If no node has the group yet, set its initial members by adding this part to it: beginsWith(${JSON.stringify(members)})`,
+  ];
+};
+
+/** Returns a warning, at the first start of a restored node, if the program has groups that the restore did not include. */
+export const unrestoredGroupWarnings = (groups: readonly ResolvedGroup[], recovered: Recovered): readonly string[] => {
+  const restored = storedBootstrapSet(recovered) === undefined ? restoredGroupsIn(recovered) : undefined;
+  const empty = groups.map(({ group }) => group.name).filter((name) => restored?.has(name) === false);
+  if (empty.length === 0) return [];
+  return [
+    `this node was restored without data of ${formatGroups(empty)}, which ${empty.length === 1 ? 'starts' : 'start'} empty. If the old cluster had such data, stop all nodes and restore again from copies that include it`,
   ];
 };
 

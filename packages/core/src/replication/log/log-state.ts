@@ -124,6 +124,11 @@ export abstract class LogState {
     this.#leaderFence.ballot = undefined;
   }
 
+  /** Advances the log position without executing anything, for a new cluster that continues from this state. */
+  skipSlots(count: number): void {
+    this.#next += count;
+  }
+
   /** The replica's log position, time, format, leader ballot, membership and record of skipped commands, for a snapshot header. */
   protected get headerFields(): Pick<SnapshotHeader, 'format' | 'next' | 'time' | 'ballot' | 'membership' | 'passed'> {
     const { format, next, time, ballot, membership } = this;
