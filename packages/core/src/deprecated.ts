@@ -79,6 +79,10 @@ export type {
   TransferLeadershipOptions as HandOverOptions,
 } from './node/admin/options.js';
 export type {
+  /** @deprecated Write verification exists only for the deprecated named writes of SQLite. */
+  WriteVerification,
+} from './replication/divergence/write-verification.js';
+export type {
   /** @deprecated Import it from `@synod/core/storage` instead. */
   Disk,
   /** @deprecated Import it from `@synod/core/storage` instead. */
