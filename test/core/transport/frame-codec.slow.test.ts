@@ -1,9 +1,6 @@
 import { AddressBook, type Envelope, fields, type Message, type MessageCodec } from '@synod/core/consensus';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { laterWire } from '../../../packages/core/src/consensus/multi-paxos/messages.js';
-import { laterWire as registerWire } from '../../../packages/core/src/consensus/register/wire.js';
-import { laterWire as synodWire } from '../../../packages/core/src/consensus/synod/wire.js';
 import { FrameCodec, senderOf } from '../../../packages/core/src/transport/frame-codec.js';
 import { type Addressed, addressed, groupWire, WIRED } from './arbitraries.js';
 
@@ -298,28 +295,4 @@ describe('a message with fields from a later release', () => {
     ]);
     expect(readBy(third, ...sent)).toEqual(sent.map(({ message }) => message));
   });
-});
-
-test('a new message kind needs a `since` above every released one, so that older nodes keep the rest of its frame', () => {
-  /** The highest `since` that a release knows. */
-  const released = 10;
-  const known = (wire: Readonly<Record<string, Readonly<Record<string, MessageCodec>>>>) =>
-    Object.entries(wire).map(([role, codecs]) => {
-      const kinds = Object.entries(codecs).flatMap(([kind, { since = 1 }]) =>
-        since <= released ? [`${kind}${since > 1 ? since : ''}`] : [],
-      );
-      return `${role}: ${kinds.join(' ')}`;
-    });
-  // Never add a kind to this list.
-  expect([laterWire, registerWire, synodWire].flatMap(known)).toEqual([
-    'acceptor: askNode enrolled probe members askLease2 endLease2 askEnd6 askTime6',
-    'leader: askNode enrolled tellNode logTime switchFormat request progress noRoom promise probed members takeOver newcomer changeMembers leaseGranted2 wake3 canExecute5 passOver5 timeVoted6 timeReckoned7 requestUnder7 reignIs7 wantsTick7 goesOn7 slower7 extendLog8 cancelBatch8',
-    'learner: askNode members saveBelow stateRequest4 executedRequest5 throwsAt5 hasExecuted5 stateToCompare7 howFar7 snapshotAhead7 snapshotSize7 askStance8 stanceIs8 contentDigest9 checksumReport10',
-    'proposer: askNode readFor formatIs reply noRoom members membersAre snapshotFragment4 stateRefused4 executed5 endIs6 lateAt7 reignIs7',
-    'acceptor: enrolled survey list',
-    'proposer: promise surveyed members listed request7',
-    'caller: clockIs7',
-    'acceptor: enrolled probe',
-    'proposer: enrolled promise probed members',
-  ]);
 });

@@ -1,0 +1,51 @@
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import type { MessageCodec } from '@synod/core/consensus';
+import { expect, test } from 'vitest';
+import { laterWire as multiPaxos } from '../../packages/core/src/consensus/multi-paxos/messages.js';
+import { laterWire as register } from '../../packages/core/src/consensus/register/wire.js';
+import { laterWire as synod } from '../../packages/core/src/consensus/synod/wire.js';
+import { NODES_WIRE } from '../../packages/core/src/node/directory/messages.js';
+import { laterLeaderWire as epaxosLeader } from '../../packages/epaxos/src/wire.js';
+import { laterWire as speculativePaxos } from '../../packages/speculative-paxos/src/wire.js';
+
+/** For each role, the message kinds that were added after its first release, in wire order, each with its `since`. */
+type WireVersions = Readonly<Record<string, Readonly<Record<string, number>>>>;
+
+const nodes = Object.fromEntries(NODES_WIRE.roles.map(({ name, later = [] }) => [name, Object.fromEntries(later)]));
+const PROTOCOLS: Readonly<Record<string, Readonly<Record<string, Readonly<Record<string, MessageCodec>>>>>> = {
+  multiPaxos,
+  register,
+  synod,
+  epaxos: { leader: epaxosLeader },
+  speculativePaxos,
+  nodes,
+};
+
+/** Returns the current message kinds whose `since` is at most `maxVersion`. */
+const kindsUpTo = (maxVersion: number): WireVersions =>
+  Object.fromEntries(
+    Object.entries(PROTOCOLS).flatMap(([protocol, roles]) =>
+      Object.entries(roles).flatMap(([role, codecs]) => {
+        const kinds = Object.entries(codecs).flatMap(([kind, { since = 1 }]) => (since <= maxVersion ? [[kind, since] as const] : []));
+        return kinds.length === 0 ? [] : [[`${protocol} ${role}`, Object.fromEntries(kinds)] as const];
+      }),
+    ),
+  );
+
+const inOrder = (versions: WireVersions) =>
+  Object.fromEntries(Object.entries(versions).map(([role, kinds]) => [role, Object.entries(kinds)]));
+
+const { RECORD_WIRE_OF } = process.env;
+if (RECORD_WIRE_OF !== undefined)
+  writeFileSync(
+    new URL(`wire-${RECORD_WIRE_OF}.json`, import.meta.url),
+    `${JSON.stringify(kindsUpTo(Number.POSITIVE_INFINITY), null, 2)}\n`,
+  );
+
+const records = readdirSync(new URL('.', import.meta.url)).filter((name) => /^wire-.+\.json$/.test(name));
+
+test.each(records)('a new message kind has a `since` above all in %s, so that this release keeps the rest of its frame', (name) => {
+  const recorded: WireVersions = JSON.parse(readFileSync(new URL(name, import.meta.url), 'utf8'));
+  const released = Math.max(...Object.values(recorded).flatMap((kinds) => Object.values(kinds)));
+  expect(inOrder(kindsUpTo(released))).toEqual(inOrder(recorded));
+});
