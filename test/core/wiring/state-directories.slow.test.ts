@@ -15,7 +15,7 @@ import {
   stateMachine,
 } from '@synod/core';
 import { encrypted } from '@synod/encryption';
-import { fileStorage } from '@synod/storage-file';
+import { fileCopy, fileStorage } from '@synod/storage-file';
 import { decorate, inject, unmanaged } from 'inversify';
 import { expect, onTestFinished, test } from 'vitest';
 import { copyDirectory } from '../../support/copy-directory.js';
@@ -83,7 +83,7 @@ test('a second node on a locked data directory does not open the files of the fi
   expect(opened.filter((path) => path.startsWith(data))).toHaveLength(1);
 });
 
-test('a new version migrates into its own directory, also after a crash before the next checkpoint', async () => {
+test('a new version migrates into its own directory, and survives a crash before the next checkpoint and a restore', async () => {
   const [data, crashed] = [await newDirectory(), await newDirectory()];
   const [old, counter] = [group('counter', quickPaxos(), first()), group('counter', quickPaxos(), second())];
   const before = await startAlone(fileStorage({ directory: data }), old);
@@ -100,6 +100,14 @@ test('a new version migrates into its own directory, also after a crash before t
   await changes.return();
   await node.stop();
   expect(readdirSync(join(data, 'state'))).toEqual(['counter@2']);
+
+  const restored = await newDirectory();
+  await restoreNode({ ...ALONE, name: 'restored' }, [fileCopy({ directory: crashed })], fileStorage({ directory: restored }), counter);
+  for (const directory of [data, restored]) {
+    const copy = await readData(fileCopy({ directory }), counter);
+    expect(copy.queryOf(counter)(undefined)).toBe(30);
+    await copy.close();
+  }
 
   for (const directory of [data, crashed])
     expect(await (await startAlone(fileStorage({ directory }), counter)).of(counter).submit(1, LONG_DEADLINE)).toBe(40);
