@@ -17,6 +17,12 @@ export type Changeable = Pick<LogClient, 'changeMembers$'>;
 /** The roles of each member, in the order in which the log lists the members. */
 type RolesByMember = ReadonlyMap<string, readonly MemberRole[]>;
 
+/** The acceptors of a log, and their quorum rule. */
+export interface Electorate {
+  readonly acceptors: readonly string[];
+  readonly rule: Quorums;
+}
+
 const ROLES: readonly MemberRole[] = ['acceptor', 'leader', 'learner', 'proposer'];
 
 const playing = (members: RolesByMember, role: MemberRole): readonly string[] =>
@@ -88,7 +94,7 @@ export const changeMembers =
     beginWith: readonly string[],
     first: Quorums,
     quorumsOf?: typeof drawQuorums,
-    request?: (change: MemberChanges, then: () => void) => void,
+    request?: (change: MemberChanges, then: () => void, result: Electorate) => void,
   ) =>
   (world: World, of: (host: Host) => Changeable): (() => void) => {
     const random = world.random.split('operator');
@@ -178,7 +184,7 @@ export const changeMembers =
       }
       // The node may be down already, which is why it is removed.
       for (const id of remove) if (random.chance(300) && canSpare(members, id, rule)) world.crash(id);
-      (request ?? carryOut)(change, () => {
+      const onDone = (): void => {
         members = after(members, change);
         rule = nextRule;
         // A removed machine may be wiped. Otherwise it may rejoin with its data.
@@ -191,7 +197,9 @@ export const changeMembers =
           world.scheduler.schedule(() => world.restart(id), WIPED_DOWNTIME_MS(random));
         }
         later(CHANGE_INTERVAL_MS(random), next);
-      });
+      };
+      if (request === undefined) carryOut(change, onDone);
+      else request(change, onDone, { acceptors, rule: nextRule });
     };
     later(1000, next);
     return () => {

@@ -1,7 +1,7 @@
 import { decorate, type LogClient, type MemberChanges, majority, type Node, type SynodError } from '@synod/core';
 import type { Host, NodeParts, SeededRandom, World } from '@synod/core/simulation';
 import { finalize, ignoreElements, Observable, Subject, take, takeUntil, tap } from 'rxjs';
-import { changeMembers, drawQuorums } from './changing-members.js';
+import { canDecideWithout, changeMembers, drawQuorums, type Electorate } from './changing-members.js';
 
 /** The client-only nodes that send the requests. They send no commands, so a request must find the leader by itself. */
 const OPERATOR_NODES = ['operator-1', 'operator-2'] as const;
@@ -42,12 +42,15 @@ class RequestingOperator {
   readonly #pending = new Set<string>();
   /** The members that a completed request has added or replaced. */
   readonly #admitted = new Set<string>();
+  /** The acceptors and quorums after the last completed change. */
+  #electorate: Electorate;
 
   constructor(
     private readonly world: World,
     private readonly of: (host: Host) => AdminClient,
   ) {
     this.#random = world.random.split('requests');
+    this.#electorate = { acceptors: world.members, rule: majority };
   }
 
   /** Returns the function to call when the faults have ended. */
@@ -63,7 +66,12 @@ class RequestingOperator {
         world.restartSoon(id);
       }, this.#random.below(RESTART_WINDOW_MS));
     this.#upgrade(OPERATOR_NODES[1]);
-    const stopChanges = changeMembers(world.members, majority, drawQuorums, (change, then) => this.#change(change, then))(world, this.of);
+    const request = (change: MemberChanges, then: () => void, result: Electorate): void =>
+      this.#change(change, () => {
+        this.#electorate = result;
+        then();
+      });
+    const stopChanges = changeMembers(world.members, majority, drawQuorums, request)(world, this.of);
     return () => {
       stopChanges();
       world.heal();
@@ -151,10 +159,12 @@ class RequestingOperator {
     const leader = world.up.find((node) => this.#statusOf(node)?.phase === 'active');
     if (leader === undefined) return;
     world.crash(leader);
-    // The remaining members may be unable to elect a leader. Without peer discovery, a client needs one of the nodes that it knows.
+    // With flexible quorums, the remaining members may be able to elect a leader, but not to choose an entry.
+    const canDecide = canDecideWithout([leader], this.#electorate.acceptors, this.#electorate.rule);
+    // None of them may have the leader role. Without peer discovery, a client needs one of the nodes that it knows.
     const isReplaced = (): boolean => world.up.some((node) => this.#statusOf(node)?.phase === 'active');
     const knowsOthers = this.#statusOf(id)?.membersVersion === this.#newestMembersVersion;
-    if (knowsOthers && world.runUntil(isReplaced, 5000, 50)) {
+    if (canDecide && knowsOthers && world.runUntil(isReplaced, 5000, 50)) {
       request();
       this.#awaitRequests(`while ${leader} was down`);
     }
