@@ -30,9 +30,13 @@ describe('under every fault, in all cluster sizes', () => {
     ['multi-paxos-connected', 12],
     ['multi-paxos-threads', 12],
     ['multi-paxos-cut-off', 4],
+    ['multi-paxos-retries', 12],
+    ['multi-paxos-streams', 24],
+    ['multi-paxos-streams-members', 12],
     ['multi-paxos-replaced-parts', 8],
     ['fast-paxos', 16],
     ['fast-paxos-members', 12],
+    ['fast-paxos-interrupted', 12],
     ['fast-paxos-apart', 8],
     ['fast-paxos-replaced-parts', 8],
     ['synod', 8],
@@ -100,7 +104,7 @@ describe('under every fault, in all cluster sizes', () => {
   });
 
   test('the counted situations occurred', () => {
-    const common = ['leader change', 'torn tail', 'snapshot install', 'session retry executed once'];
+    const common = ['leader change', 'torn tail', 'snapshot install', 'session retry executed once', 'batchTimer', 'lagPermit'];
     // Rare situations need all histories of the deep tier.
     expect(byTier(common, Object.keys(all.coverage)).filter((situation) => !all.coverage[situation])).toEqual([]);
     expect(Object.keys(all.refusals)).toEqual(expect.arrayContaining(byTier([], ['DAMAGED_LOG', 'OLD_DATA', 'STORAGE_FAILED'])));

@@ -2,7 +2,6 @@ import { colocated, majority } from '@synod/core';
 import {
   always,
   between,
-  type Coverage,
   calm,
   listWorkload,
   type NodeParts,
@@ -18,6 +17,7 @@ import { nodesOf } from '../simulator/src/protocols.js';
 import { fastListOn } from '../simulator/src/subjects/fast-lists.js';
 import { spared } from '../simulator/src/subjects/idle-clients.js';
 import { changingListOn, listOn } from '../simulator/src/subjects/lists.js';
+import { streamCoverage } from '../simulator/src/subjects/streams.js';
 import { seeds } from '../support/tier.js';
 
 /** One client without think time, on a fast network and fast disks. Ordinary histories are too slow to count as a sustained stream. */
@@ -35,12 +35,6 @@ const FAULT_TIMING = { pause: between(400, 700), lasts: between(20, 150) };
 const STREAM_OPERATIONS = 1200;
 const SETTINGS = { election: { least: 150, most: 1500 }, retry: 60, snapshot: { slots: 200, bytes: 20_000 }, tail: 50 };
 
-const received = (role: string, kind: string): Coverage => ({
-  name: kind,
-  overhears: [role],
-  watch: (seen) => ({ traces: [], hears: [kind], received: () => seen() }),
-});
-
 /** Runs a history with `reads` reads per 1000 operations. As in production, the schedulers have `defer`, which lone calls use. */
 const runStream = (subject: Subject<unknown>, seed: number, reads: number) => {
   let operations = 0;
@@ -55,7 +49,7 @@ const runStream = (subject: Subject<unknown>, seed: number, reads: number) => {
       return subject.group(life);
     },
     workload: listWorkload(reads) as Subject<unknown>['workload'],
-    coverage: [spared, received('learner', 'batchTimer'), received('leader', 'lagPermit'), received('leader', 'replicaAwaited')],
+    coverage: streamCoverage,
   });
 };
 

@@ -2,7 +2,7 @@ import { topology } from '@synod/core';
 import { EntryType, emptyEntry } from '@synod/core/consensus';
 import { fastCounts } from '@synod/fast-paxos';
 import { describe, expect, test } from 'vitest';
-import type { FastPropose } from '../../../packages/fast-paxos/src/log/messages.js';
+import type { FastAccepted, FastPropose } from '../../../packages/fast-paxos/src/log/messages.js';
 import { fastPaxosLog } from '../../../packages/fast-paxos/src/log/protocol.js';
 import { ScriptedCluster } from '../../core/consensus/scripted-cluster.js';
 import { everywhere, executed, opened } from './opened.js';
@@ -25,6 +25,16 @@ describe('a learner', () => {
     expect(t.applied('P').slice(1)).toEqual(['x', 'y', 'z']);
     t.restart('P').runFor(8000);
     expect(t.applied('P').slice(1)).toEqual(['x', 'y', 'z']);
+  });
+
+  test('does not add up the fast votes of two ballots', () => {
+    const t = opened(['B']);
+    const first = Number(t.gauges('B', 'learner').applied);
+    for (const [node, round] of Object.entries({ A: 1, C: 1, D: 2, E: 2 })) {
+      const vote: FastAccepted = { kind: 'fastAccepted', at: { round, node: 'A', step: -1 }, first, entries: [NOOP] };
+      t.send(`${node}→B`, 'acceptor', 'learner', vote);
+    }
+    expect(t.gauges('B', 'learner').applied).toBe(first);
   });
 
   test('that needs votes which an acceptor has lost catches up through the next ballot', () => {

@@ -7,7 +7,7 @@ import { connectedListOn } from './subjects/connected-lists.js';
 import { changingDecreeOn, decreeOn, fastDecreeOn, QUICK } from './subjects/decrees.js';
 import { accountsOn } from './subjects/durable-actors.js';
 import { anyWithEverybodys, egalitarianListOn, egalitarianListsOn } from './subjects/epaxos.js';
-import { changingFastListOn, fastListOn } from './subjects/fast-lists.js';
+import { changingFastListOn, fastListOn, interruptedFastListOn } from './subjects/fast-lists.js';
 import { changingLeasedListOn, changingQuorumReadListOn, leasedListOn, quorumReadListOn } from './subjects/leased-lists.js';
 import {
   changingListOn,
@@ -16,6 +16,7 @@ import {
   listOn,
   listOnDisk,
   operatedListOn,
+  retriedListOn,
   smallLog,
   upgradedListOn,
 } from './subjects/lists.js';
@@ -25,6 +26,7 @@ import { replacedFastListOn } from './subjects/replaced-fast-parts.js';
 import { replacedListOn } from './subjects/replaced-parts.js';
 import { speculativeListOn } from './subjects/speculative-paxos.js';
 import { storeOn } from './subjects/store.js';
+import { withLowStreamThresholds } from './subjects/streams.js';
 import { valueListOn } from './subjects/value-lists.js';
 import { throwingListOn, versionedListOn } from './subjects/versioned-lists.js';
 
@@ -53,9 +55,13 @@ export const PROTOCOLS: Readonly<Record<string, (nodes: readonly string[]) => Su
   'multi-paxos-connected': (nodes) => connectedListOn(colocated(nodes)),
   'multi-paxos-threads': (nodes) => listInThreads(colocated(nodes)),
   'multi-paxos-cut-off': (nodes) => cutOffListOn(colocated(nodes)),
+  'multi-paxos-retries': (nodes) => retriedListOn(colocated(nodes)),
+  'multi-paxos-streams': (nodes) => withLowStreamThresholds(listOn(colocated(nodes))),
+  'multi-paxos-streams-members': (nodes) => withLowStreamThresholds(changingListOn(colocated(nodes))),
   'multi-paxos-replaced-parts': replacedListOn,
   'fast-paxos': (nodes) => fastListOn(colocated(nodes)),
   'fast-paxos-members': (nodes) => changingFastListOn(colocated(nodes)),
+  'fast-paxos-interrupted': (nodes) => interruptedFastListOn(colocated(nodes)),
   'fast-paxos-apart': (nodes) => {
     const placed = apart(nodes);
     return fastListOn(placed, { ...small(placed), fast: { steps: 3, patience: 60 } }, flexibleFast);

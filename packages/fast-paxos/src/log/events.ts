@@ -1,7 +1,7 @@
 import type { Ballot, Entry, Step, TraceEvent } from '@synod/core/consensus';
 
-/** The events that coordinators and acceptors trace in addition to the Multi-Paxos events. */
-export type FastEvent = OpenEvent | FastChooseEvent | CollidedEvent | LostEvent | FallBackEvent | RecoverEvent;
+/** The events that coordinators, acceptors and learners trace in addition to the Multi-Paxos events. */
+export type FastEvent = OpenEvent | FastChooseEvent | CollidedEvent | LostEvent | FallBackEvent | RecoverEvent | ConflictingVoteEvent;
 
 // ── of a coordinator ─────────────────────────────────────────────────────────────────────────────────────────────────
 
@@ -58,4 +58,14 @@ export interface RecoverEvent extends TraceEvent {
   readonly event: 'recover';
   readonly ballot: Step;
   readonly slot: number;
+}
+
+// ── of a learner ─────────────────────────────────────────────────────────────────────────────────────────────────────
+
+/** A learner's tally for this slot and step already has another value of the acceptor `by`. This never happens in a correct cluster. */
+export interface ConflictingVoteEvent extends TraceEvent {
+  readonly event: 'conflictingVote';
+  readonly ballot: Step;
+  readonly slot: number;
+  readonly by: string;
 }

@@ -17,6 +17,7 @@ export const fastPaxosPhrases: Phrasebook = {
     lost: 'reproposes the entries that lost their slots',
     fallBack: 'closes {ballot}: {reason}',
     recover: 'recovers at {ballot} in slot {slot}',
+    conflictingVote: 'already has another vote of {by} at {ballot} in slot {slot}',
   },
   routine: {
     messages: [...(multiPaxosPhrases.routine?.messages ?? []), 'any', 'opened'],

@@ -5,7 +5,6 @@ import type { Mutant } from './mutant.js';
  * - A coordinator waits until earlier ballots are settled: it opens only slots in which it has proposed nothing.
  * - Uncoordinated recovery waits for a collision: the value picked from a phase-1 quorum of votes is always safe.
  * - Losing commands are proposed again: their proposers send them to the leader after a timeout.
- * - Learners count the votes of each ballot separately: an entry is proposed only once at a fast step.
  * - Votes are counted by the quorums of their era: after a membership change, the next ballot starts within milliseconds. test/fast-paxos
  *   covers it.
  * - Acceptors refuse expired proposals: without a leader, only the replica that executed one could notice. test/fast-paxos/log covers it.
@@ -187,6 +186,14 @@ export const fastPaxosMutants: readonly Mutant[] = [
     replace: 'this.#talliesOf(slot, voters.quorum).at({ step: 0 })',
     nodes: 4,
     breaks: 'a learner counts the votes of one step',
+  },
+  {
+    name: 'fast-votes-counted-across-ballots',
+    protocol: 'fast-paxos-interrupted',
+    file: `${log}/fast-learner.ts`,
+    find: 'this.#tallies.clear();',
+    replace: '',
+    breaks: 'a learner counts the votes of one ballot',
   },
   {
     name: 'fast-recovers-twice',

@@ -3,6 +3,7 @@ import { type ListClient, multiPaxosCoverage, type NodeParts, RecordingMachine, 
 import { type FastPaxosSettings, type FastQuorums, fastMajority, fastPaxos, fastPaxosPhrases } from '@synod/fast-paxos';
 import { fastPaxosCoverage, fastPaxosInvariants } from '@synod/fast-paxos/simulation';
 import { type Changeable, changeMembers, newQuorums } from '../changing-members.js';
+import { fastVotesAtTwoBallots, interruptFastVotes } from '../interrupted-fast-votes.js';
 
 import { small, tornTail } from './common.js';
 import { changingListOn, listInvariants, listOn, type Parts } from './lists.js';
@@ -45,4 +46,10 @@ export const changingFastListOn = (placed: Topology): Subject<ListClient & Chang
     coverage: [...fastPaxosCoverage, ...(subject.coverage ?? []).filter((one) => one !== newQuorums)],
     operate: changeMembers(placed.nodes, fastMajority),
   };
+};
+
+/** The list over Fast Paxos, with ballots that change during fast votes. No session is evicted, so that commands take the fast path. */
+export const interruptedFastListOn = (placed: Topology): Subject<ListClient> => {
+  const subject = fastListOn(placed, { ...small(placed), sessions: { sessions: 100, outstanding: 64 } });
+  return { ...subject, coverage: [...(subject.coverage ?? []), fastVotesAtTwoBallots], operate: interruptFastVotes };
 };

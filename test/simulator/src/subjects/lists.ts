@@ -32,6 +32,7 @@ import { MachineDisks, MachineOnDisk } from '../machine-on-disk.js';
 import { type AdminClient, observeUpgrades, sendOperatorRequests } from '../operator-requests.js';
 import { cutOffLeaders } from '../partitioned-leaders.js';
 import { outlives } from '../placements.js';
+import { retryBatches } from '../retried-batches.js';
 import { commandsOfBothFormats, replaceAndUpgrade, type Upgradable } from '../upgrade.js';
 
 import { OUTSIDE, SMALL_LOG, small, tornTail } from './common.js';
@@ -164,3 +165,9 @@ export const cutOffListOn = (placed: Topology): Subject<ListClient> => {
     operate: cutOffLeaders,
   };
 };
+
+/** The list, while callers retry several commands of one batch. No session is evicted, so that each retry can get its result. */
+export const retriedListOn = (placed: Topology): Subject<ListClient> => ({
+  ...listOn(placed, { ...small(placed), sessions: { sessions: 100, outstanding: 64 } }),
+  operate: retryBatches,
+});

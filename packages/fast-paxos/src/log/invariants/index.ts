@@ -7,6 +7,7 @@ import { type FastQuorumSystem, type FastQuorums, fastQuorumsOf } from '../../qu
 import type { FastMessage } from '../messages.js';
 import { withFastDefaults } from '../options.js';
 import type { FastPaxosSettings } from '../protocol.js';
+import { tallySound } from './tally-sound.js';
 
 /** The group configuration that the invariants of `fastPaxos()` need. */
 export interface FastPaxosInvariantsOptions {
@@ -53,5 +54,6 @@ export const fastPaxosInvariants = ({
     ...logInvariants(placement, logOptions(log), evidence, changes),
     fastQuorumValid(quorum, changes),
     asSpecified(quorum, evidence, changes, specifiedWith(withFastDefaults(fast ?? {}).steps)),
+    tallySound,
   ];
 };

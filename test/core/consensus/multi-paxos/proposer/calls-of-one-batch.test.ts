@@ -1,4 +1,4 @@
-import { group, multiPaxos, type ProtocolPart, type ReplicatedClient, stateMachine } from '@synod/core';
+import { group, multiPaxos, type ProtocolPart, type ReplicatedClient, stateMachine, type UnknownOutcomeError } from '@synod/core';
 import { always, calm } from '@synod/core/simulation';
 import { epaxos } from '@synod/epaxos';
 import { speculativePaxos } from '@synod/speculative-paxos';
@@ -76,4 +76,15 @@ test('multiPaxos: an undecodable command or result does not affect the other cal
     'it is bad',
     'did three',
   ]);
+});
+
+test('multiPaxos: each command of a batch gets its own result if they are retried one after another', () => {
+  const handle = group('totals', multiPaxos(), totals);
+  const cluster = new VirtualCluster({ parts: [handle], network: { ...calm, delay: always(20) } }).startAll(['a', 'b', 'c', 'client']);
+  const client = cluster.node('client').of(handle);
+  cluster.outcome(client.submit$({ to: 'other', add: 1 }));
+  const calls = [1, 10, 100].map((add) => follow(client.submit$({ to: 'x', add }, { deadline: 900 })));
+  cluster.run(30).isolate('client');
+  cluster.run(1500).network.heal();
+  expect(calls.map(({ error }) => cluster.outcome((error as UnknownOutcomeError<number>).retry$()))).toEqual([1, 11, 111]);
 });
