@@ -66,6 +66,17 @@ groups:
             All nodes are down or still starting, or Prometheus has lost its targets. Check the processes and their logs, then the scrape
             configuration. If the cluster was deleted on purpose, silence this alert for a day.
 
+      - alert: SynodReplicasDiffer
+        expr: max by (namespace, job, group) (synod_group_check{check="agreement"}) == 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: The replicas of group {{ $labels.group }} hold different states, and no majority agrees
+          description: >-
+            Callers get different results from different nodes. Start any node that is down, and check that all run the same deterministic
+            program. Run "synod why" for details.
+
       - alert: SynodNodeCutOff
         expr: >-
           synod_group_check{check="quorum"} == 0 and on (namespace, job, group) synod_group_check{check="quorum"} == 1

@@ -11,6 +11,7 @@ import {
   snapshotSpecification,
 } from '@synod/core/specification';
 import { expect, test } from 'vitest';
+import { comparisonSpecification } from '../../../packages/core/src/specification/multi-paxos/comparison-specification.js';
 import { healthSpecification } from '../../../packages/core/src/specification/multi-paxos/health-specification.js';
 import { skipSpecification } from '../../../packages/core/src/specification/multi-paxos/skip-specification.js';
 import { commitSpecification } from '../../durable-actors/specification/commit-specification.js';
@@ -62,6 +63,7 @@ const IMPLEMENTATIONS: Readonly<Record<string, Implementation>> = {
   },
   'skipping a batch': { rules: rulesOf(skipSpecification([])), in: [`${MULTI_PAXOS}/quarantine`] },
   'replica health': { rules: rulesOf(healthSpecification([])), in: [MULTI_PAXOS, 'core/src/replication/log'] },
+  'comparing states': { rules: rulesOf(comparisonSpecification([])), in: [`${MULTI_PAXOS}/features/divergence`] },
   'forwarded register requests': {
     rules: rulesOf(lateWorkSpecification(0)),
     in: [`${CALLS}/remote-deadline.ts`, 'core/src/consensus/register/proposer'],

@@ -29,6 +29,7 @@ const CASES: readonly (readonly [alert: string, series: readonly Series[]])[] = 
   ['SynodGroupReadOnly', check('memory', '0x240')],
   ['SynodGroupReadOnly', check('disk', '_x240', '0x240')],
   ['SynodClusterDown', series('synod_node_running', '1x20 stale', '1x20 stale', '')],
+  ['SynodReplicasDiffer', check('agreement', '_x240', '0x240')],
   ['SynodNodeCutOff', [...series('synod_group_blocked', '0x240', '1x240'), ...check('quorum', '1x240', '0x240')]],
   ['SynodNodeNotServing', check('replica', '1x240', '0x240')],
   ['SynodNodeNotServing', check('memory', '1x240', '0x240')],

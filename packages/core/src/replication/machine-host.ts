@@ -1,6 +1,7 @@
 import type { ObservableInput } from 'rxjs';
 import { StorageError } from '../errors.js';
 import { ApplyError, formatThrown } from './apply-errors.js';
+import type { StateArchive } from './divergence/state-archive.js';
 import type { StateRepair } from './divergence/state-repair.js';
 import { LogState } from './log/log-state.js';
 import type { At, StateMachine, WriteTurnStatus } from './state-machine.js';
@@ -11,6 +12,8 @@ const ADVANCE_RESUME_DELAY_MS = 10;
 
 /** The part of a replica that holds its state machine, and exposes the machine's optional capabilities: versions, timers, repair and files. */
 export abstract class MachineHost extends LogState {
+  /** Keeps the states that repairs replace. Undefined for a replica that belongs to no node. */
+  archive: StateArchive | undefined;
   #timesSetAside = 0;
 
   constructor(protected readonly machine: StateMachine) {
@@ -50,10 +53,7 @@ export abstract class MachineHost extends LogState {
     return this.machine.verification;
   }
 
-  /**
-   * The state machine's hooks for replacing a diverged state with another node's snapshot. Undefined unless it has opted into automatic
-   * repair.
-   */
+  /** The state machine's hooks for detecting damage and comparing its contents, if it has any. */
   get repair(): Omit<StateRepair, 'setAside'> | undefined {
     return this.machine.repair;
   }
@@ -77,8 +77,8 @@ export abstract class MachineHost extends LogState {
   }
 
   /**
-   * Dry-runs the migration to the newest version on a copy of the current state, and propagates its error. It takes as long as the real
-   * migration.
+   * Dry-runs the migration to the newest version on a copy of the current state, and propagates its error. It takes twice as long as the
+   * real migration.
    */
   tryNewestVersion(): void {
     this.machine.versions?.tryNewest();

@@ -5,11 +5,14 @@
 
 /** The conditions for serving, in the order in which a node checks them. It stops at the first one that fails. */
 const CHECKS = ['running', 'quorum', 'replica', 'disk', 'log', 'memory'] as const;
+const SPLIT_WARNING = 'the replicas differ, and no majority agrees on a state, so callers get different results from different nodes';
 /** The checks that only writes depend on. */
 const WRITE_CHECKS: readonly VerdictCheck[] = ['disk', 'log', 'memory'];
 
-/** A condition that must hold for a group to serve. */
-export type VerdictCheck = (typeof CHECKS)[number];
+type OutageCheck = (typeof CHECKS)[number];
+
+/** A condition that must hold for a group to serve, or `agreement`, without which it serves but is degraded. */
+export type VerdictCheck = OutageCheck | 'agreement';
 
 /** Why a group does not serve writes, or serves nothing. */
 export type OutageCause =
@@ -34,7 +37,9 @@ export interface Verdict {
   readonly cause?: OutageCause;
   /** The human-readable form of `cause`. */
   readonly reason?: string;
-  /** The result of each check that was performed. A node omits the checks that its roles cannot perform. */
+  /** Set if and only if the check `agreement` fails. That does not affect `writes` and `reads`. */
+  readonly warning?: string;
+  /** The result of each check that was performed. A node omits the checks that its roles cannot perform, and `agreement` unless it fails. */
   readonly checks: Readonly<Partial<Record<VerdictCheck, boolean>>>;
 }
 
@@ -56,6 +61,8 @@ export interface VerdictEvidence {
   readonly unreachableReplicas?: readonly string[] | undefined;
   readonly quarantined?: { readonly slot: number } | undefined;
   readonly health?: { readonly state: string; readonly cause?: string | undefined } | undefined;
+  /** True if the replica's last comparison found different states, and no majority. */
+  readonly isSplit?: boolean | undefined;
   /** A chosen slot that the replica has not executed for several seconds. */
   readonly stalledAt?: number | undefined;
   /** The nodes whose full disks block new commands. Only the leader knows them. */
@@ -75,7 +82,7 @@ const HEALTH_CAUSES: Readonly<Record<string, OutageCause>> = {
   quarantined: 'COMMAND_QUARANTINED',
 };
 
-const PERFORM: Readonly<Record<VerdictCheck, (evidence: VerdictEvidence) => CheckResult>> = {
+const PERFORM: Readonly<Record<OutageCheck, (evidence: VerdictEvidence) => CheckResult>> = {
   running: ({ state, blockedThread }) => {
     if (state !== 'running') return ['NOT_RUNNING', `the node is ${state}`];
     return blockedThread === undefined || ['THREAD_BLOCKED', blockedThread];
@@ -114,8 +121,13 @@ const PERFORM: Readonly<Record<VerdictCheck, (evidence: VerdictEvidence) => Chec
   },
 };
 
+const withSplit = (verdict: Verdict, isSplit: boolean | undefined): Verdict =>
+  isSplit ? { ...verdict, warning: SPLIT_WARNING, checks: { ...verdict.checks, agreement: false } } : verdict;
+
 /** Returns the verdict of one node: whether the group can serve that node's callers. */
-export const nodeVerdict = (evidence: VerdictEvidence): Verdict => {
+export const nodeVerdict = (evidence: VerdictEvidence): Verdict => withSplit(performChecks(evidence), evidence.isSplit);
+
+const performChecks = (evidence: VerdictEvidence): Verdict => {
   const checks: Partial<Record<VerdictCheck, boolean>> = {};
   for (const check of CHECKS) {
     const result = PERFORM[check](evidence);
@@ -130,7 +142,13 @@ export const nodeVerdict = (evidence: VerdictEvidence): Verdict => {
  * Combines the verdicts of a group's nodes: a check fails for the group if it fails on every node that performs it. So a node without a
  * replica cannot hide that all replicas have stopped. The alert rules apply the same rule to the metric `synod_group_check`.
  */
-export const groupVerdict = (verdicts: readonly Verdict[]): Verdict => {
+export const groupVerdict = (verdicts: readonly Verdict[]): Verdict =>
+  withSplit(
+    combineChecks(verdicts),
+    verdicts.some(({ checks }) => checks.agreement === false),
+  );
+
+const combineChecks = (verdicts: readonly Verdict[]): Verdict => {
   const checks: Partial<Record<VerdictCheck, boolean>> = {};
   for (const check of CHECKS) {
     const performed = verdicts.filter((verdict) => verdict.checks[check] !== undefined);

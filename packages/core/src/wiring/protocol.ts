@@ -68,7 +68,8 @@ export interface GroupStatus {
 }
 
 /** The subset of `GroupStatus` that nodes poll continuously. */
-export interface BriefStatus extends Pick<VerdictEvidence, 'quarantined' | 'health' | 'stallReason' | 'fullDisks' | 'isLogFull'> {
+export interface BriefStatus
+  extends Pick<VerdictEvidence, 'quarantined' | 'health' | 'isSplit' | 'stallReason' | 'fullDisks' | 'isLogFull'> {
   readonly leader?: string | undefined;
   readonly obstacle?: string | undefined;
   readonly obstacleDiagnosis?: ObstacleDiagnosis | undefined;

@@ -8,6 +8,7 @@ interface Builtins {
     mkdirSync(path: string, options: { recursive: true; mode?: number }): string | undefined;
     mkdtempSync(prefix: string): string;
     rmSync(path: string, options: { recursive: true; force: true }): void;
+    appendFileSync(path: string, data: Uint8Array): void;
     rmdirSync(path: string): void;
     readdirSync(path: string): string[];
     existsSync(path: string): boolean;

@@ -1,5 +1,4 @@
 import { group, multiPaxos, type Part, type RunningNode, replicated, type StateMachine, state, stateMachine } from '@synod/core';
-import { firstValueFrom } from 'rxjs';
 import { expect, test } from 'vitest';
 import { VirtualCluster } from '../../../support/virtual-cluster.js';
 
@@ -27,6 +26,14 @@ const deployed = async (...programs: readonly Part[]) => {
   return { cluster, nodes };
 };
 
+/** Waits until a node has replaced its state, and returns its report of the difference. */
+const repairReport = async (cluster: VirtualCluster): Promise<string | undefined> => {
+  await cluster.until(() => isRepaired(cluster));
+  return cluster.log.find((line) => line.includes('sets its state aside'));
+};
+
+const isRepaired = ({ log }: VirtualCluster): boolean => log.some((line) => line.includes('has replaced its state'));
+
 const submit = (node: RunningNode | undefined, program: ReturnType<typeof ledger>, kind: string) =>
   (node as RunningNode).of(program).submit({ kind, tenant: 't', owner: 'ada' });
 
@@ -36,7 +43,7 @@ const claimOrRelease = (owners: Record<string, string>, { kind, tenant, owner }:
   return kind;
 };
 
-test('a node whose state diverges while its results match stops, and the others keep running', async () => {
+test('a node whose state diverges while its results match is repaired, and the others keep running', async () => {
   const old = ledger(claimOrRelease);
   // This program has one more command, but no new version.
   const now = ledger((owners, command) => {
@@ -45,17 +52,13 @@ test('a node whose state diverges while its results match stops, and the others 
     return command.kind;
   });
   const { nodes, cluster } = await deployed(old, old, now);
-  const failure = firstValueFrom((nodes[2] as RunningNode).failure$);
   await submit(nodes[2], now, 'transfer');
-  await expect(failure).resolves.toMatchObject({
-    code: 'ANSWERED_ALONE',
-    message: expect.stringMatching(
-      /diverged from a and b at .* and is stopping. The states differ first at value.owners: it is { t: "ada" } here, and {} at a.*needs a new state machine version/,
-    ),
-  });
+  expect(await repairReport(cluster)).toEqual(
+    expect.stringMatching(/differently from a and b. The states differ first at value.owners.t: it is "ada" here, and nothing at a/),
+  );
   expect(await submit(nodes[0], old, 'claim')).toBe('claim');
   await cluster.sleep(COMPARISON_MS);
-  expect(nodes[0]?.status().groups.ledger?.alone).toEqual({ c: expect.stringMatching(/^slots? \d/) });
+  expect(cluster.failures).toEqual([]);
 });
 
 test('a node that differs only in its results keeps running, and the slot and the command are logged', async () => {
@@ -122,50 +125,34 @@ test.each([
   ['small enough for a digest', 500, undefined],
   ['too large for a digest', 5000, undefined],
   ['in a log of format 6', 500, 6],
-])('a node whose state was changed by a query stops, and reports it, if the state is %s', async (_, size, format) => {
-  const { nodes, at } = await scoreboards(size, undefined, format);
-  const failure = firstValueFrom((nodes[2] as RunningNode).failure$);
+])('a node whose state was changed by a query is repaired, and reports it, if the state is %s', async (_, size, format) => {
+  const { cluster, at } = await scoreboards(size, undefined, format);
   await sortAt(at(2));
   await at(0).first();
   // A periodic comparison may find the difference one slot before that command does.
   const last = size - 1;
-  await expect(failure).resolves.toMatchObject({
-    code: 'ANSWERED_ALONE',
-    message: expect.stringMatching(
-      new RegExp(
-        `first at value\\.scores\\[0\\]\\.who: it is "player ${last}" here, and "player 0" at [ab]\\. .*a query that modifies the state`,
-      ),
-    ),
-  });
-  expect(await at(0).first()).toBe('player 0');
+  expect(await repairReport(cluster)).toEqual(
+    expect.stringMatching(new RegExp(`first at value\\.scores\\[0\\]\\.who: it is "player ${last}" here, and "player 0" at [ab]\\.`)),
+  );
+  expect(await at(2).first()).toBe('player 0');
 });
 
-test('if queries have changed most nodes, the last one stops, and reports that its own state may be the right one', async () => {
-  const { nodes, at } = await scoreboards(500);
-  const failure = firstValueFrom((nodes[2] as RunningNode).failure$);
+test('if queries have changed most nodes, the last one is outvoted', async () => {
+  const { cluster, at } = await scoreboards(500);
   await sortAt(at(0));
   await sortAt(at(1));
   await at(2).first();
-  await expect(failure).resolves.toMatchObject({
-    code: 'ANSWERED_ALONE',
-    message: expect.stringMatching(
-      /who: it is "player 0" here, and "player 499" at [ab]\. .*If the fault may be on the other nodes, keep this node's data/,
-    ),
-  });
+  expect(await repairReport(cluster)).toEqual(expect.stringMatching(/who: it is "player 0" here, and "player 499" at [ab]\./));
 });
 
 /** Differing results start a comparison of the states. The command of `sortAt` must not, or the comparison would race with the sort. */
 const randomAboveOne = (points: number): unknown => (points > 1 ? Math.random() : 'added');
 
 test('if results never match, the node whose state differs from the majority is still found', async () => {
-  const { nodes, at } = await scoreboards(5000, randomAboveOne);
-  const failure = firstValueFrom((nodes[2] as RunningNode).failure$);
+  const { nodes, cluster, at } = await scoreboards(5000, randomAboveOne);
   await sortAt(at(2));
   await at(0).add(2);
-  await expect(failure).resolves.toMatchObject({
-    code: 'ANSWERED_ALONE',
-    message: expect.stringContaining('The states differ first at value.scores'),
-  });
+  expect(await repairReport(cluster)).toEqual(expect.stringContaining('The states differ first at value.scores'));
   expect(nodes.slice(0, 2).map((node) => node.status().state)).toEqual(['running', 'running']);
 });
 
@@ -179,7 +166,7 @@ test('if results never match in a log of an older format, no node stops: other v
   expect(nodes.map((node) => node.status().state)).toEqual(['running', 'running', 'running']);
 });
 
-test('for a state machine that is not a value, the error lists the usual causes', async () => {
+test('a state machine that is not a value is repaired too', async () => {
   class Counter implements StateMachine<number, number, string, number> {
     #total = 0;
     apply = (amount: number): number => (this.#total += amount);
@@ -194,15 +181,13 @@ test('for a state machine that is not a value, the error lists the usual causes'
     multiPaxos(),
     stateMachine(() => new Counter()),
   );
-  const { nodes } = await deployed(counter, counter, counter);
-  const failure = firstValueFrom((nodes[2] as RunningNode).failure$);
+  const { nodes, cluster } = await deployed(counter, counter, counter);
   await nodes[2]?.of(counter).submit(1);
   await nodes[2]?.of(counter).query('total', HERE);
   await nodes[0]?.of(counter).submit(1);
-  await expect(failure).resolves.toMatchObject({
-    code: 'ANSWERED_ALONE',
-    message: expect.stringMatching(/diverged from .* at slot \d+ \(1\) .*usual causes are .*a query that modifies the state/),
-  });
+  expect(await repairReport(cluster)).toEqual(
+    expect.stringMatching(/executed slot \d+ \(1\) differently from a and b. The states differ in their hash/),
+  );
 });
 
 test('a clock that affects only results stops no node, and each node warns once', async () => {
@@ -227,23 +212,23 @@ const orders = (pay: (all: { paid: boolean }[], id: number) => unknown) =>
   });
 const markPaid = (all: { paid: boolean }[], id: number): void => void Object.assign(all[id] as object, { paid: true });
 
-test.each<[string, Parameters<typeof orders>[0], string]>([
-  ['makes the same write to another object', (all, id) => markPaid(all, 1 - id), 'failed'],
-  ['reaches the same state by other writes', (all, id) => void all.splice(id, 1, { paid: true }), 'running'],
-  ['returns another result', (all, id) => markPaid(all, id) ?? 'paid', 'running'],
-])('with a large value, a node that %s is noticed, and its state decides whether it stops', async (_, changed, expected) => {
+test.each<[string, Parameters<typeof orders>[0], boolean]>([
+  ['makes the same write to another object', (all, id) => markPaid(all, 1 - id), true],
+  ['reaches the same state by other writes', (all, id) => void all.splice(id, 1, { paid: true }), false],
+  ['returns another result', (all, id) => markPaid(all, id) ?? 'paid', false],
+])('with a large value, a node that %s is noticed, and its state decides whether it is repaired', async (_, changed, expected) => {
   const right = orders(markPaid);
   const { nodes, cluster } = await deployed(right, right, orders(changed));
   await nodes[0]?.of(right).pay(0);
   await cluster.sleep(COMPARISON_MS);
   expect(cluster.log.join('\n')).toContain('c diverged from a and b');
-  expect(nodes.map((node) => node.status().state)).toEqual(['running', 'running', expected]);
+  expect(isRepaired(cluster)).toBe(expected);
 });
 
 test.each([
-  ['a missing write', 'failed', (all: { paid: boolean }[]) => all],
-  ['another harmless one', 'running', (all: { paid: boolean }[]) => all[1]?.paid || all.splice(1, 1, { paid: true })],
-])('after a harmless difference in writes, %s is examined after the cooldown: the node is %s', async (_, expected, second) => {
+  ['a missing write', true, (all: { paid: boolean }[]) => all],
+  ['another harmless one', false, (all: { paid: boolean }[]) => all[1]?.paid || all.splice(1, 1, { paid: true })],
+])('after a harmless difference in writes, %s is examined after the cooldown: repaired is %s', async (_, expected, second) => {
   const right = orders(markPaid);
   const changed = orders((all, id) => void (id === 0 ? all.splice(0, 1, { paid: true }) : second(all)));
   const { nodes, cluster } = await deployed(right, right, changed);
@@ -255,10 +240,10 @@ test.each([
   // This command writes nothing on any node. It wakes the idle group.
   await nodes[0]?.of(right).pay(1);
   await cluster.sleep(COMPARISON_MS);
-  expect(nodes.map((node) => node.status().state)).toEqual(['running', 'running', expected]);
+  expect(isRepaired(cluster)).toBe(expected);
 });
 
-test('a node that executes a slot wrongly after a restart stops, although it never received the digests of that slot', async () => {
+test('a node that executes a slot wrongly after a restart is repaired, although it never received the digests of that slot', async () => {
   const right = orders(markPaid);
   const { nodes, cluster } = await deployed(right, right, right);
   await cluster.sleep(COMPARISON_MS);
@@ -266,11 +251,9 @@ test('a node that executes a slot wrongly after a restart stops, although it nev
   await cluster.sleep(COMPARISON_MS);
   await nodes[0]?.of(right).pay(0);
   await cluster.sleep(COMPARISON_MS);
-  const late = await cluster.startAsync('c', { parts: [orders((all, id) => markPaid(all, 1 - id))] });
-  const failure = firstValueFrom(late.failure$);
+  await cluster.startAsync('c', { parts: [orders((all, id) => markPaid(all, 1 - id))] });
   await cluster.sleep(12 * COMPARISON_MS);
-  expect([...nodes.slice(0, 2), late].map((node) => node.status().state)).toEqual(['running', 'running', 'failed']);
-  await expect(failure).resolves.toMatchObject({ code: 'ANSWERED_ALONE' });
+  expect(isRepaired(cluster)).toBe(true);
 });
 
 test('a difference in writes that a cooldown hides is found although its node restarts meanwhile', async () => {
@@ -283,9 +266,9 @@ test('a difference in writes that a cooldown hides is found although its node re
   }
   await nodes[2]?.stop();
   cluster.crash('c');
-  const restarted = await cluster.startAsync('c', { parts: [changed] });
+  await cluster.startAsync('c', { parts: [changed] });
   await cluster.sleep(1_200_000);
-  expect([...nodes.slice(0, 2), restarted].map((node) => node.status().state)).toEqual(['running', 'running', 'failed']);
+  expect(isRepaired(cluster)).toBe(true);
 });
 
 test('a custom state machine whose results differ on one node keeps running if its snapshots match', async () => {

@@ -119,7 +119,7 @@ test('throws take no time and no log entry while a node is down, and replay afte
   expect(await Promise.all(nodes.map((node) => node.of(accounts).query('balance', { deadline: 30_000 })))).toEqual([2, 2, 2]);
 });
 
-test('a node whose writes differ stops although the value is large, and results always differ', async () => {
+test('a node whose writes differ is repaired although the value is large, and results always differ', async () => {
   const program = (fee: number) =>
     replicated({
       initial: { ballast: 'x'.repeat(2 << 20), balance: 1000 },
@@ -129,14 +129,11 @@ test('a node whose writes differ stops although the value is large, and results 
   const cluster = new VirtualCluster({ mayFail: true }).autoAdvance();
   const right = program(1);
   const nodes = await Promise.all([right, right, program(2)].map((part, i) => cluster.startAsync('abc'[i] as string, { parts: [part] })));
-  const failures: unknown[] = [];
-  for (const node of nodes) node.failure$.subscribe((error) => failures.push(error));
   for (const command of ['stamp', 'charge'] as const) {
     await nodes[0]?.of(right)[command]();
     await cluster.sleep(5000);
   }
-  expect(failures).toMatchObject([{ code: 'ANSWERED_ALONE' }]);
-  expect(nodes[2]?.status().state).toBe('failed');
+  expect(cluster.log.join('\n')).toMatch(/differently from a and b.*has replaced its state/s);
 });
 
 test('the writes of a node from before it joined are compared', async () => {
@@ -151,15 +148,13 @@ test('the writes of a node from before it joined are compared', async () => {
   const [a] = await Promise.all(['a', 'b', 'c'].map((id) => cluster.startAsync(id, { parts: [right] })));
   await a?.of(right).charge();
   await cluster.sleep(3000);
-  const d = await cluster.startAsync('d', { parts: [program(2)], joins: true });
-  const failures: unknown[] = [];
-  d.failure$.subscribe((error) => failures.push(error));
+  await cluster.startAsync('d', { parts: [program(2)], joins: true });
   await a?.of(right.group).changeMembers({ add: ['d'] });
   await cluster.sleep(10_000);
-  expect(failures).toMatchObject([{ code: 'ANSWERED_ALONE', message: expect.stringContaining('charge') }]);
+  expect(cluster.log.join('\n')).toMatch(/charge.* differently from a and b.*has replaced its state/s);
 });
 
-test('a node whose migration of a large value differs stops', async () => {
+test('a node whose migration of a large value differs is repaired', async () => {
   const v1 = replicated({ initial: { ballast: 'x'.repeat(100_000), fee: 0 }, commands: { noop: () => {} }, reads: {} });
   const cluster = new VirtualCluster({ mayFail: true }).autoAdvance();
   const before = await Promise.all(['a', 'b', 'c'].map((id) => cluster.startAsync(id, { parts: [v1] })));
@@ -167,9 +162,9 @@ test('a node whose migration of a large value differs stops', async () => {
   await Promise.all(before.map((node) => node.stop()));
   const start = (id: string) =>
     cluster.startAsync(id, { parts: [v1.next({ migrate: (value) => ({ ...value, fee: id === 'c' ? 2 : 1 }) })] });
-  const nodes = await Promise.all(['a', 'b', 'c'].map(start));
+  await Promise.all(['a', 'b', 'c'].map(start));
   await cluster.sleep(10_000);
-  expect(nodes.map((node) => node.status().state)).toEqual(['running', 'running', 'failed']);
+  expect(cluster.log.join('\n')).toMatch(/value\.fee: it is 2 here, and 1 at [ab].*has replaced its state/s);
 });
 
 test('a group in format 9 recommends the upgrade, after which its callers receive their errors', async () => {

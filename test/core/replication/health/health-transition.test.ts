@@ -15,10 +15,11 @@ const confirmed = (cause: HealthCause, donors = ['b']): Evidence => ({ kind: 'co
 const cleared = (cause: HealthCause): Evidence => ({ kind: 'cleared', cause });
 const HALTED: Evidence = { kind: 'halted', ...finding('crashed') };
 const FATAL: Evidence = { kind: 'fatal', ...finding('replay differs'), error: 'stop' };
+const tied = (time: number, donor?: string): Evidence => ({ kind: 'split', ...finding('tied'), tieBreak: { time, donor } });
 const INSTALLED: Evidence = { kind: 'installed' };
 
-const after = (evidence: readonly Evidence[], { hasRepairHooks = true, now = 0, from = HEALTHY } = {}): Health =>
-  evidence.reduce((health, each) => transition(health, each, { now, next: 7, hasRepairHooks }), from);
+const after = (evidence: readonly Evidence[], { time = 0, now = 0, from = HEALTHY } = {}): Health =>
+  evidence.reduce((health, each) => transition(health, each, { now, next: 7, time }), from);
 
 test.each<[string, Evidence[], string, boolean]>([
   ['a throw blocks only the next slot', [suspected('threw')], 'checking threw', true],
@@ -31,6 +32,12 @@ test.each<[string, Evidence[], string, boolean]>([
   ['a quarantine ends with a later snapshot', [HALTED, INSTALLED], 'serving', true],
   ['a repair ends only with a snapshot', [confirmed('outvoted'), cleared('outvoted'), suspected('damaged')], 'repairing outvoted', false],
   ['a wrong state replaces the repair of a throw', [confirmed('threw'), confirmed('outvoted')], 'repairing outvoted', false],
+  ['a split alone replaces nothing', [{ kind: 'split', ...finding('tied') }], 'serving', true],
+  ['the leader keeps its state in a tie', [tied(0)], 'serving', true],
+  ['another replica copies it, and may still be read', [tied(0, 'b')], 'repairing tied', true],
+  ['a tie-break can be abandoned', [tied(0, 'b'), cleared('tied')], 'serving', true],
+  ['a second tie within ten minutes is not broken', [tied(0), tied(599_999, 'b')], 'serving', true],
+  ['a later one is', [tied(0), tied(600_000, 'b')], 'repairing tied', true],
   ['a repair needs a donor', [confirmed('threw', [])], 'failed threw', false],
   ['a failure is final', [FATAL, INSTALLED, cleared('replay differs'), confirmed('outvoted')], 'failed replay differs', false],
 ])('%s', (_, evidence, expected, trusted) => {
@@ -38,9 +45,14 @@ test.each<[string, Evidence[], string, boolean]>([
   expect([`${health.status.state} ${health.status.cause ?? ''}`.trim(), isTrusted(health)]).toEqual([expected, trusted]);
 });
 
-test('without repair hooks, a wrong state fails, and an intact one is repaired', () => {
-  const states = [confirmed('outvoted'), confirmed('threw')].map((evidence) => after([evidence], { hasRepairHooks: false }).status.state);
-  expect(states).toEqual(['failed', 'repairing']);
+test("a tie-break has a durable record only from the installation of the leader's state until that is saved", () => {
+  const evidence: Evidence[] = [tied(0, 'b'), INSTALLED, { kind: 'saved' }];
+  expect([1, 2, 3].map((count) => after(evidence.slice(0, count)).record)).toEqual([undefined, { next: 7, donors: ['b'] }, undefined]);
+});
+
+test('for twenty minutes after a tie, no number of repairs stops an outvoted replica', () => {
+  const repairs = [confirmed('outvoted'), INSTALLED, confirmed('outvoted'), INSTALLED, confirmed('outvoted')];
+  expect([1_199_999, 1_200_000].map((time) => after([tied(0), ...repairs], { time }).status.state)).toEqual(['repairing', 'failed']);
 });
 
 test('a wrong state has a durable record until its replacement is saved, and an intact one has none', () => {

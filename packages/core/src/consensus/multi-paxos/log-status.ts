@@ -34,7 +34,7 @@ const executedBy = (progress: Progress): Readonly<Record<string, number>> =>
 /** Builds the subset of the status that is polled frequently. */
 export const briefLogStatus = (gauges: Gauges, leaderlessReason: string, maxLogBytes: number): BriefStatus => {
   const { leader = {}, learner = {} } = gauges;
-  const { chosen, applied, quarantined, health, stallReason }: Gauges[string] = learner.isDormant ? {} : learner;
+  const { chosen, applied, quarantined, health, isSplit, stallReason }: Gauges[string] = learner.isDormant ? {} : learner;
   return {
     ...leadershipStatus(gauges, leaderlessReason),
     mayLead: canDetectLeader(leader),
@@ -43,6 +43,7 @@ export const briefLogStatus = (gauges: Gauges, leaderlessReason: string, maxLogB
     unexecutedSlot: Number(chosen) > Number(applied) ? applied : undefined,
     quarantined,
     health,
+    isSplit,
     stallReason,
   } as BriefStatus;
 };

@@ -1,8 +1,8 @@
-import { digestBytes, extendDigest } from '../../encoding/digest.js';
+import { extendDigest } from '../../encoding/digest.js';
 import type { StateMachine } from '../state-machine.js';
 import { digestOf, unwrapManagedState } from '../versioned-machine.js';
 import { DigestSeries } from './digest-series.js';
-import type { ContentScan } from './state-repair.js';
+import { type StateScan, scanSnapshot } from './state-scan.js';
 
 /** The digest of one executed slot. The replay check and the comparison of replicas both use it. */
 export interface SlotDigest {
@@ -34,14 +34,6 @@ export interface Digest {
   readonly digest: string;
 }
 
-/** A scan that hashes a whole state. */
-export interface StateScan extends ContentScan {
-  /** The snapshot of a small replicated value, once the scan is complete. */
-  readonly value?: readonly Uint8Array[];
-}
-
-/** Max size in bytes of a `StateScan.value`, which must fit in one message. */
-const MAX_VALUE_BYTES = 256 * 1024;
 /** Max number of slots in a report. If there are more, only the newest are reported. */
 const MAX_REPORTED_SLOTS = 4096;
 /** Interval in slots between the digests in a node's status. Two nodes that are at most this far apart have one in common. */
@@ -111,20 +103,7 @@ export class DigestLog {
     if (machine.repair !== undefined) return machine.repair.scan();
     const digest = machine.digest?.();
     if (digest !== undefined) return digest === '' ? undefined : { step: () => digest, close: () => {} };
-    const contents = unwrapManagedState(machine)?.contents?.();
-    const chunks = (contents ?? machine.snapshot())[Symbol.iterator]();
-    const value: Uint8Array[] = [];
-    let [hash, bytes] = [0, 0];
-    const step = (): string | undefined => {
-      const chunk = chunks.next();
-      if (chunk.done) return hash.toString(16);
-      hash = extendDigest(hash, digestBytes(chunk.value));
-      bytes += chunk.value.length;
-      if (contents !== undefined && bytes <= MAX_VALUE_BYTES) value.push(chunk.value);
-      else value.length = 0;
-      return undefined;
-    };
-    return { step, close: () => void chunks.return?.(), value };
+    return scanSnapshot(machine, unwrapManagedState(machine));
   }
 
   /** True if equal states always have equal hashes. A custom machine may write different snapshots of the same state. */

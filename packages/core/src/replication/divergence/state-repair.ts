@@ -7,8 +7,8 @@ export interface ContentScan {
 }
 
 /**
- * Opts a state machine into automatic repair under Multi-Paxos. A replica that differs from the majority then replaces its state with a
- * snapshot from one of them, instead of stopping its node. Replicas also compare their whole contents periodically.
+ * Hooks for a state that can be damaged, under Multi-Paxos. Replicas then compare their whole contents periodically, and a damaged one
+ * copies the state of the majority, as any outvoted replica does. If no state has a majority, none is replaced.
  */
 export interface StateRepair {
   /**

@@ -1,7 +1,7 @@
 import { sameBytes } from '../../encoding/byte-reader-writer.js';
+import { type Difference, firstDifference } from '../divergence/first-difference.js';
 import type { StateMachine } from '../state-machine.js';
 import { unwrapManagedState } from '../versioned-machine.js';
-import { type Difference, firstDifference } from './first-difference.js';
 
 /** The result of a divergence check: how the states of two replicas compare after executing the same slots. */
 export interface StateDifference {

@@ -86,7 +86,7 @@ export const healthSpecification = (names: readonly string[]): Specification<Sta
     status: { state, ...(cause && { cause }) },
   });
   const report = (replica: ReplicaState, evidence: Evidence): void => {
-    const { status, verifiedEnd } = transition(healthOf(replica), evidence, { now: 0, next: 0, hasRepairHooks: true });
+    const { status, verifiedEnd } = transition(healthOf(replica), evidence, { now: 0, next: 0, time: 0 });
     replica.state = status.state;
     replica.cause = status.cause;
     replica.verifiedEnd = verifiedEnd;

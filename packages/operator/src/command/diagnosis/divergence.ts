@@ -9,10 +9,34 @@ interface Digest {
 
 /**
  * Reports replica divergence: nodes that executed the same slots as the majority but have a different state, or returned different results.
- * The protocols cannot see divergence, so they do not repair it.
  */
-export const divergedReplicas: Check = ({ nodes, groups }) => {
+export const divergedReplicas: Check = (view) => [...splitGroups(view), ...differingDigests(view)];
+
+const isSplit = ({ verdict }: GroupView): boolean => verdict.checks.agreement === false;
+
+/** Reports the groups whose replicas have compared their states, and found no majority. */
+const splitGroups: Check = ({ groups }) => {
+  const split = groups.filter(isSplit);
+  if (split.length === 0) return [];
+  const names = split.map(({ name }) => name);
+  return [
+    {
+      code: 'REPLICAS_DIFFER',
+      weight: 'may soon',
+      text: `The replicas of ${groupsText(names)} hold different states, and no majority agrees, so callers get different results from different nodes. The nodes' logs name a difference. Usually the program is not deterministic, or a command changed without a new version.`,
+      advice:
+        'Start any node that is down, and deploy one deterministic program on all nodes. Once all have reported, they copy the state of the leader, at most once in ten minutes. SQLite replicas do not: run "synod backup" with --at of each node, and restore the correct one with "synod restore".',
+      short: 'diverged',
+      nodes: [...new Set(split.flatMap(({ told }) => [...told].flatMap(([node, { verdict }]) => (verdict.warning ? [node] : []))))],
+      groups: names,
+    },
+  ];
+};
+
+/** Reports differences in the digests of the nodes' statuses. Some protocols do not compare their replicas, and so do not repair them. */
+const differingDigests: Check = ({ nodes, groups }) => {
   const found = groups.flatMap((group): [string, string][] => {
+    if (isSplit(group)) return [];
     const factions = partitionByDigest(group, nodes);
     return factions === undefined ? [] : [[group.name, JSON.stringify(factions)]];
   });

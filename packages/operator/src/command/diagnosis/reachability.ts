@@ -52,7 +52,7 @@ export const unreachableMembers: Check = (view) => {
 
 /**
  * Describes the slots and group in which the results of node `name` differed from those of a responding node, or returns null. This
- * explains why it is down: a node that diverges from the majority stops itself.
+ * explains why it is down: a node that keeps diverging from the majority stops itself.
  */
 const divergenceOf = ({ groups }: ClusterView, name: string): string | null => {
   for (const group of groups)
@@ -67,7 +67,7 @@ const divergedFinding = (found: Finding, where: string): Finding => ({
   ...found,
   code: 'ANSWERED_ALONE',
   text: `${found.text} It diverged from the other nodes at ${where}, and stopped itself.`,
-  advice: `Its log shows where its state differs and what changed it. Usually its program has different rules from the other nodes, a query modifies the state, or "apply" uses a clock or randomness. Fix that. Its state may be wrong: start it with an empty directory, and run "synod members replace ${found.nodes.join(' ')}".`,
+  advice: `Its log shows where its state differs and what changed it. Usually its program has different rules from the other nodes, a query modifies the state, or "apply" uses a clock or randomness. Fix that, and start it again: it then copies the state of the others. With Synod 0.6 or earlier, start it with an empty directory instead, and run "synod members replace ${found.nodes.join(' ')}".`,
   short: 'diverged and stopped',
 });
 

@@ -13,13 +13,14 @@ const repairOf = (nodes = 'abc') => {
   const machine = new RepairableMachine();
   const replica = replicaOf(machine);
   for (const entry of LOG) replica.execute(entry);
-  const catchUp = { isFetching: false, fetchSnapshotFrom: () => {} };
+  const catchUp = { isFetching: false, fetchedFragments: 0, fetchSnapshotFrom: () => {}, abandonSnapshot: () => {} };
   const repair = new ReplicaRepair(
     new HealthContext(t.context, t.effects, rosterOf(colocated([...nodes])), 100, replica, () => false),
     catchUp,
+    { stateBytes: () => 0, abandoned: () => {} },
   );
   t.role = { repairTimer: () => repair.poll() };
-  repair.start();
+  repair.start(false);
   return { t, machine, health: replica.health, catchUp, repair };
 };
 

@@ -27,18 +27,19 @@ describe('a learner that others contradict in log format 9', () => {
   };
 
   test.each([
-    [2, 2, /diverged from b and c at slot 2 \(.*x.*\)/],
-    [2, 3, /diverged from b and c at slots 2 to 3 \(.*x.*y.*\)/],
-  ])('stops in a later turn, after sending its pending messages, if states cannot be compared (slots %i to %i)', (from, to, message) => {
-    const { learner, timers } = learning();
-    learner.chosen({ kind: 'chosen', first: 0, entries: log, commit: 4 });
-    learner.contradicted({ ...contradicted, from, to });
-    expect(timers.has('doubt')).toBe(true);
-    learner.digestsDiscarded();
-    expect(() => learner.doubtTimer()).toThrow(
-      expect.objectContaining({ code: 'ANSWERED_ALONE', message: expect.stringMatching(message) }),
-    );
-  });
+    [2, 2, /executed slot 2 \(.*x.*\) differently from b and c/],
+    [2, 3, /executed slots 2 to 3 \(.*x.*y.*\) differently from b and c/],
+  ])(
+    'is repaired in a later turn, after sending its pending messages, if states cannot be compared (slots %i to %i)',
+    (from, to, message) => {
+      const { learner, timers, gauges } = learning();
+      learner.chosen({ kind: 'chosen', first: 0, entries: log, commit: 4 });
+      learner.contradicted({ ...contradicted, from, to });
+      expect(timers.has('doubt')).toBe(true);
+      learner.doubtTimer();
+      expect(gauges.health).toMatchObject({ state: 'repairing', reason: expect.stringMatching(message) });
+    },
+  );
 
   test('serves no requests until the comparison clears it, and then processes the queued work', () => {
     const { learner, sent, machine } = learning({ comparable: true });
@@ -79,18 +80,17 @@ describe('a learner that others contradict in log format 9', () => {
     expect(answered()).toBe(1);
   });
 
-  test('stops on the evidence of the results if its peers do not send their states in time', () => {
+  test('is repaired on the evidence of the results if its peers do not send their states in time', () => {
     let now = 0;
-    const { learner } = learning({ comparable: true, now: () => now });
+    const { learner, gauges } = learning({ comparable: true, now: () => now });
     learner.chosen({ kind: 'chosen', first: 0, entries: log, commit: 4 });
     learner.contradicted({ ...contradicted, from: 2, to: 2 });
     for (; now < 2000; now += 100) learner.doubtTimer();
     learner.doubtTimer();
-    // The node stops once the digests of its wrong execution are discarded durably.
-    expect(() => learner.digestsDiscarded()).toThrow(/diverged from b and c/);
+    expect(gauges.health).toMatchObject({ state: 'repairing', cause: 'outvoted' });
   });
 
-  test('names the slot in its error even if it installed a snapshot and never had that entry', () => {
+  test('names the slot in its report even if it installed a snapshot and never had that entry', () => {
     const { learner, sent, gauges } = learning();
     learner.chosen({ kind: 'chosen', first: 0, entries: [], commit: 3 });
     learner.snapshotOffer({ kind: 'snapshotOffer', next: 3 }, addressOf('b', 'learner'));
@@ -99,6 +99,7 @@ describe('a learner that others contradict in log format 9', () => {
     for (const fragment of [0, 1]) learner.snapshotFragment(answer({ ...request, fragment }), addressOf('b', 'learner'));
     expect(gauges.applied).toBe(3);
     learner.contradicted({ ...contradicted, from: 2, to: 2 });
-    expect(() => learner.doubtTimer()).toThrow(/diverged from b and c at slot 2 and is stopping/);
+    learner.doubtTimer();
+    expect(gauges.health).toMatchObject({ reason: expect.stringContaining('executed slot 2 differently from b and c') });
   });
 });

@@ -1,5 +1,5 @@
-import { ascii, index, list, oneOf, structure, u32 } from '../../../encoding/field-codecs.js';
-import type { RepairSource } from '../../../replication/health/health-transition.js';
+import { ascii, flag, index, list, oneOf, orNone, structure, u32 } from '../../../encoding/field-codecs.js';
+import type { RepairSource, Split } from '../../../replication/health/health-transition.js';
 import { type SkippedCommands, skippedCommandsField } from '../../../replication/log/skipped-commands.js';
 import { recordOf, recordsIn, unknownRecord } from '../../storage-records.js';
 import type { HealthContext } from './health-context.js';
@@ -21,24 +21,27 @@ export interface Attempt {
 export const IDLE: Attempt = { stage: 'idle', slot: 0, attempts: 0 };
 const NO_REPAIR: RepairSource = { next: 0, donors: [] };
 
-/** The first bytes that distinguish the three parts from the learner's other storage records. */
-const [DIVERGED_TAG, ATTEMPT_TAG, REPAIR_TAG] = [1, 3, 4];
+/** The first bytes that distinguish the four parts from the learner's other storage records. */
+const [DIVERGED_TAG, ATTEMPT_TAG, REPAIR_TAG, SPLIT_TAG] = [1, 3, 4, 7];
 const attemptField = structure<Attempt>({
   stage: oneOf('idle', 'replaying', 'attempting', 'promised', 'threw'),
   slot: index,
   attempts: u32,
 });
 const repairField = structure<RepairSource>({ next: index, donors: list(ascii, 1) });
+const splitField = structure<Split>({ isOpen: flag, brokenAt: orNone(index) });
 
 /** Decodes a learner's records of the commands that it executed and other replicas skipped. Throws `StorageError` and `MalformedError`. */
 export const divergedCommandsIn = (records: Iterable<Uint8Array>): readonly SkippedCommands[] =>
   recordsIn(records, DIVERGED_TAG, skippedCommandsField, unknownRecord);
 
-/** The part of a replica's health that its next start needs. Its parts are written separately, and the last attempt and repair win. */
+/** The part of a replica's health that its next start needs. Its parts are written separately, and the last record of each wins. */
 export class HealthRecord {
   attempt: Attempt;
   /** Present while the state on disk is known to be wrong. */
   repair: RepairSource | undefined;
+  /** Present once a comparison has found no majority. */
+  split: Split | undefined;
   #pendingWrites = 0;
 
   /** Throws `MalformedError`. */
@@ -46,6 +49,7 @@ export class HealthRecord {
     this.attempt = recordsIn(shared.context.recovered.aside, ATTEMPT_TAG, attemptField).at(-1) ?? IDLE;
     this.repair = recordsIn(shared.context.recovered.aside, REPAIR_TAG, repairField).at(-1);
     if (this.repair?.donors.length === 0) this.repair = undefined;
+    this.split = recordsIn(shared.context.recovered.aside, SPLIT_TAG, splitField).at(-1);
   }
 
   get isWriting(): boolean {
@@ -54,8 +58,11 @@ export class HealthRecord {
 
   /** The storage records that must be kept when `clearAside` deletes the others. */
   get retained(): readonly Uint8Array[] {
-    const attempt = this.attempt.stage === 'idle' ? [] : [recordOf(ATTEMPT_TAG, attemptField, this.attempt)];
-    return this.repair === undefined ? attempt : [...attempt, recordOf(REPAIR_TAG, repairField, this.repair)];
+    return [
+      ...(this.attempt.stage === 'idle' ? [] : [recordOf(ATTEMPT_TAG, attemptField, this.attempt)]),
+      ...(this.repair === undefined ? [] : [recordOf(REPAIR_TAG, repairField, this.repair)]),
+      ...(this.split === undefined ? [] : [recordOf(SPLIT_TAG, splitField, this.split)]),
+    ];
   }
 
   writeAttempt(attempt: Attempt): void {
@@ -64,6 +71,10 @@ export class HealthRecord {
 
   writeRepair(repair: RepairSource | undefined): void {
     this.#write(recordOf(REPAIR_TAG, repairField, (this.repair = repair) ?? NO_REPAIR));
+  }
+
+  writeSplit(split: Split): void {
+    this.#write(recordOf(SPLIT_TAG, splitField, (this.split = split)));
   }
 
   /** Records commands that this replica has executed although the log cancels them. */

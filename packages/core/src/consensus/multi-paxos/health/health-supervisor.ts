@@ -1,5 +1,6 @@
 import type { Address } from '../../../actor/address.js';
 import { ApplyError } from '../../../replication/apply-errors.js';
+import { DIVERGENCE_CAUSES } from '../../../replication/divergence/divergence-report.js';
 import { type Health, isTrusted, MAX_CONSECUTIVE_REPAIRS, needsSnapshot } from '../../../replication/health/health-transition.js';
 import type { HealthObserver } from '../../../replication/health/replica-health.js';
 import type { Reply } from '../messages.js';
@@ -30,9 +31,11 @@ export class HealthSupervisor implements HealthObserver {
     shared.replica.health.observer = this;
   }
 
-  /** Continues a repair that a restart has interrupted. */
+  /** Restores the verdicts from before a restart, and so continues an interrupted repair. */
   start(): void {
-    if (this.record.repair !== undefined) this.shared.replica.health.report({ kind: 'recovered', record: this.record.repair });
+    const [{ health }, { split, repair }] = [this.shared.replica, this.record];
+    if (split !== undefined) health.report({ kind: 'splitRecovered', split });
+    if (repair !== undefined) health.report({ kind: 'recovered', record: repair });
   }
 
   now(): number {
@@ -61,8 +64,9 @@ export class HealthSupervisor implements HealthObserver {
     const becameWrong = isWrong(health) && !isWrong(before);
     if (becameWrong || health.loadedEnd !== before.loadedEnd) this.#withheld = [];
     if (becameWrong) replica.setAside();
-    if (becameWrong || (needsSnapshot(health) && !needsSnapshot(before))) this.host.needsSnapshot(becameWrong);
+    if (becameWrong || (needsSnapshot(health) && !needsSnapshot(before))) this.host.needsSnapshot(becameWrong || status.cause === 'tied');
     if (record !== before.record && !isResumed) this.record.writeRepair(record);
+    if (health.split !== before.split && health.split !== this.record.split) this.record.writeSplit(health.split);
     this.#releaseReplies();
     if (status === before.status) return;
     effects.notify({ event: 'replica health', ...status });
@@ -77,7 +81,7 @@ export class HealthSupervisor implements HealthObserver {
   stopIfFailed(): void {
     const { status, error } = this.shared.replica.health.current;
     if (status.state !== 'failed' || ((this.record.isWriting || this.replay.isDiscarding) && !this.shared.isDiskLow())) return;
-    const repeated = `${status.reason}. It was repaired ${MAX_CONSECUTIVE_REPAIRS} times in a row and has diverged again, so it is stopping. Give it the same program and library versions as the others, check its disk, and start it again: it then fetches their state`;
+    const repeated = `${status.reason}. It was repaired ${MAX_CONSECUTIVE_REPAIRS} times in a row and has diverged again, so it is stopping. ${DIVERGENCE_CAUSES}. Changed logic needs a new state machine version (docs/upgrade-your-application.md). Give this node the same program and library versions as the others, check its disk, and start it again: it then fetches their state`;
     throw error ?? new ApplyError('ANSWERED_ALONE', repeated);
   }
 

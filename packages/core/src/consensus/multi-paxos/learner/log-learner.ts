@@ -158,7 +158,8 @@ export class LogLearner {
   protected onRepairStart(isWrong = true): void {
     if (isWrong) this.parts.donor.abortTransfers();
     if (isWrong && this.#hasStarted) this.parts.catchUp.abandonSnapshot();
-    this.parts.repair.start();
+    // After a restart, the state is only the last checkpoint of the one that diverged.
+    this.parts.repair.start(isWrong && this.#hasStarted);
     this.parts.reports.repairing();
   }
 

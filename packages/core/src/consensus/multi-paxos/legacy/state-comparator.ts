@@ -1,4 +1,5 @@
-import type { Difference } from '../../../replication/legacy/first-difference.js';
+import { formatDifference } from '../../../replication/divergence/divergence-report.js';
+import type { Difference } from '../../../replication/divergence/first-difference.js';
 import { hasExactSnapshots, isLegacyFormat } from '../../../replication/legacy/format-rules.js';
 import { impliesCapability } from '../../../replication/legacy/peer-capabilities.js';
 import type { Entry } from '../../../replication/log/entry.js';
@@ -24,12 +25,17 @@ export class StateComparator {
   constructor(
     private readonly shared: HealthContext,
     private readonly log: RecentLog,
-    private readonly handler: Pick<DivergenceHandler, 'suspendIfOutvoted' | 'conclude'>,
+    private readonly handler: Pick<DivergenceHandler, 'suspendIfOutvoted' | 'conclude' | 'reportSplit'>,
   ) {}
+
+  /** True if the log has no marks, so that states can be compared only by this class. */
+  get applies(): boolean {
+    return isLegacyFormat(this.shared.replica.format);
+  }
 
   /** Starts a comparison, or updates the running one. Returns false in a later format. */
   compare(dispute: DigestMismatch): boolean {
-    if (!isLegacyFormat(this.shared.replica.format)) return false;
+    if (!this.applies) return false;
     if (dispute.most === 'differed earlier') return true;
     this.#current ??= { dispute, comparator: this.#fetch(dispute.others), since: this.shared.context.now() };
     if (dispute.most !== 'differ') this.#current.dispute = dispute;
@@ -59,9 +65,9 @@ export class StateComparator {
     this.#current = undefined;
     // Only a format whose snapshots preserve the whole state proves a difference. Other nodes may run a release whose snapshots do not.
     const isProven = verdict !== 'minority' || hasExactSnapshots(this.shared.replica.format);
-    const difference =
-      found && ` The states differ first at value${found.path}: it is ${found.one} here, and ${found.other} at ${found.node}.`;
-    this.handler.conclude((isProven && verdict) || 'unknown', dispute, majority, difference);
+    this.handler.conclude((isProven && verdict) || 'unknown', dispute, majority, found && formatDifference(found, found.node));
+    // Without marks, the learners cannot agree on whose state to copy. The tie is broken once the log format has been upgraded.
+    if (verdict === 'split' && hasExactSnapshots(this.shared.replica.format)) this.handler.reportSplit();
   }
 
   #wait(dispute: DigestMismatch): void {

@@ -14,7 +14,7 @@ describe('a client that reads a whole state', () => {
     const replica = {
       next,
       snapshot: () => [new Uint8Array(10), new Uint8Array(10)],
-      health: new ReplicaHealth({ next, repair: undefined }),
+      health: new ReplicaHealth({ next, time: 0 }),
       stallReason: undefined,
       timesSetAside: 0,
     };

@@ -32,29 +32,67 @@ describe('a learner that others contradict', () => {
     expect(gauges.health).toEqual({ state: 'serving' });
   });
 
-  test('stops if a majority has another hash', () => {
-    const { learner, own } = disputed();
-    learner.digestsDiscarded();
-    learner.stateDigest({ ...own, digest: 'other' }, b);
-    expect(() => learner.stateDigest({ ...own, digest: 'other' }, c)).toThrow(expect.objectContaining({ code: 'ANSWERED_ALONE' }));
+  test('is repaired if a majority has another hash', () => {
+    const { learner, gauges, own } = disputed();
+    for (const peer of [b, c]) learner.stateDigest({ ...own, digest: 'other' }, peer);
+    expect(gauges.health).toMatchObject({ state: 'repairing' });
   });
 
-  test('serves again if the hashes are late, and stops once they show that its state differs', () => {
+  test('serves again if the hashes are late, and is repaired once they show that its state differs', () => {
     const { learner, gauges, clock, machine, own } = disputed();
     Object.assign(machine, { digest: () => own.digest });
-    learner.digestsDiscarded();
     clock.now = 10_000;
     learner.comparisonTimer();
     expect(gauges.health).toEqual({ state: 'serving' });
-    learner.stateDigest({ ...own, digest: 'other' }, b);
-    expect(() => learner.stateDigest({ ...own, digest: 'other' }, c)).toThrow(expect.objectContaining({ code: 'ANSWERED_ALONE' }));
+    for (const peer of [b, c]) learner.stateDigest({ ...own, digest: 'other' }, peer);
+    expect(gauges.health).toMatchObject({ state: 'repairing', reason: expect.stringContaining(`${own.digest} here, and other at b`) });
   });
 
-  test('stops on the evidence of the digests if the log never gets a mark', () => {
+  test('is repaired on the evidence of the digests if the log never gets a mark', () => {
     const { learner, gauges, clock } = disputed(false);
     expect(gauges.health).toEqual({ state: 'serving' });
     clock.now = 10_000;
     learner.comparisonTimer();
-    expect(() => learner.digestsDiscarded()).toThrow(/diverged from b and c at slot 2/);
+    expect(gauges.health).toMatchObject({ state: 'repairing', slot: 2 });
+  });
+});
+
+describe('a learner that has executed two marks', () => {
+  const twiceMarked = () => {
+    const clock = { now: 0 };
+    const { learner, gauges, machine } = learning({ now: () => clock.now });
+    Object.assign(machine, { digest: () => 'own' });
+    const mark = skippedCommandsEntry(0, '1.a', { slot: 0, commands: [] });
+    learner.chosen({ kind: 'chosen', first: 0, entries: [begun('1.b'), opened, mark, mark], commit: 4 });
+    for (let step = 0; step < 2; step++) learner.scanTimer();
+    const receive = (at: number, ...digests: readonly string[]): void => {
+      for (const [i, digest] of digests.entries())
+        learner.stateDigest({ kind: 'stateDigest', at, digest, value: [], wantsReply: false }, addressOf('bc'[i] as string, 'learner'));
+    };
+    return { learner, gauges, clock, receive };
+  };
+
+  test('breaks no tie at the first, but one at the second', () => {
+    const { gauges, receive } = twiceMarked();
+    receive(3, 'one', 'other');
+    expect(gauges.health).toEqual({ state: 'serving' });
+    receive(4, 'one', 'other');
+    expect(gauges.health).toMatchObject({ state: 'repairing', cause: 'tied' });
+  });
+
+  test('waits for the second if it is outvoted at the first, and serves again if a majority agrees there', () => {
+    const { gauges, receive } = twiceMarked();
+    receive(3, 'other', 'other');
+    expect(gauges.health).toMatchObject({ state: 'checking' });
+    receive(4, 'own', 'other');
+    expect(gauges.health).toEqual({ state: 'serving' });
+  });
+
+  test('is repaired if it is outvoted at the first, and the second gets no verdict', () => {
+    const { learner, gauges, clock, receive } = twiceMarked();
+    receive(3, 'other', 'other');
+    clock.now = 10_000;
+    learner.comparisonTimer();
+    expect(gauges.health).toMatchObject({ state: 'repairing', cause: 'outvoted' });
   });
 });

@@ -23,7 +23,7 @@ interface Setup {
  */
 const verifying = ({ learners = IDS, acceptors = learners, isCopy = false }: Setup = {}) => {
   const verification = { end: () => END, checksum: () => OWN, slotDigest: () => OWN };
-  const replica = { next: 0, repair: {}, verification };
+  const replica = { next: 0, time: 0, repair: {}, verification };
   const health = new ReplicaHealth(replica);
   const reported = vi.spyOn(health, 'report');
   const [clock, warn, abandonFetch] = [{ now: 0 }, vi.fn(), vi.fn()];

@@ -1,4 +1,4 @@
-import type { StateScan } from '../../../../replication/divergence/digest-log.js';
+import type { StateScan } from '../../../../replication/divergence/state-scan.js';
 import type { HealthContext } from '../../health/health-context.js';
 
 /** Pause in ms between two steps of a scan, so that the node can do its other work. */

@@ -14,10 +14,29 @@ const ABSENT = Symbol('nothing');
 
 /**
  * Returns the first difference between two values, or undefined if they are equal. A difference in key order is reported only if nothing
- * else differs, because it is rarely the root cause.
+ * else differs, because it is rarely the root cause. The values may differ in which objects they share: see `firstSharingDifference`.
  */
 export const firstDifference = (one: unknown, other: unknown): Difference | undefined =>
   new DeepComparison('in any order').of(one, other, '') ?? new DeepComparison('in this order').of(one, other, '');
+
+/** Returns the first place at which only one of two otherwise equal values refers to an object that it holds elsewhere too. */
+export const firstSharingDifference = (one: unknown, other: unknown): Difference | undefined => {
+  const [paths, otherPaths] = [new Map<object, string>(), new Map<object, string>()];
+  const text = (first: string | undefined): string => (first === undefined ? 'a separate object' : `the same object as value${first}`);
+  const pending = [{ path: '', here: one, there: other }];
+  for (const { path, here, there } of pending) {
+    if (!isObject(here) || !isObject(there)) continue;
+    const [first, otherFirst] = [paths.get(here), otherPaths.get(there)];
+    if (first !== otherFirst) return { path, one: text(first), other: text(otherFirst) };
+    if (first !== undefined) continue;
+    paths.set(here, path);
+    otherPaths.set(there, path);
+    const counterparts = [...childrenOf(there)];
+    for (const [i, [step, part]] of [...childrenOf(here)].entries())
+      pending.push({ path: path + step, here: part, there: counterparts[i]?.[1] });
+  }
+  return undefined;
+};
 
 class DeepComparison {
   /** The pairs that have been or are being compared. Tracked because a value may be cyclic. */
@@ -32,7 +51,9 @@ class DeepComparison {
     if (this.#checkAndMarkVisited(one, other)) return undefined;
     if (ArrayBuffer.isView(one) || one instanceof ArrayBuffer) return this.#compareParts(itemsOf(one), itemsOf(other), path);
     if (one instanceof Set) return this.#compareSets(one, other as ReadonlySet<unknown>, path);
-    return this.#compareParts(namedParts(one), namedParts(other), path);
+    const found = this.#compareParts(namedParts(one), namedParts(other), path);
+    // Arrays with equal elements may end in different numbers of holes.
+    return found ?? (Array.isArray(one) ? this.of(one.length, (other as unknown[]).length, `${path}.length`) : undefined);
   }
 
   #checkAndMarkVisited(one: object, other: object): boolean {

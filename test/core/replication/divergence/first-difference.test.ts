@@ -1,6 +1,6 @@
 import { entries } from '@synod/core';
 import { expect, test } from 'vitest';
-import { firstDifference } from '../../../../packages/core/src/replication/legacy/first-difference.js';
+import { firstDifference } from '../../../../packages/core/src/replication/divergence/first-difference.js';
 import { byTier } from '../../../support/tier.js';
 
 const found = (one: unknown, other: unknown): string | undefined => {
