@@ -132,6 +132,13 @@ describe('a world', () => {
     expect(clocks()[0]).toBe(before! + 5000);
   });
 
+  test('ends the run if a replica is outvoted, although it would repair itself', () => {
+    const { world, greeters } = setUp();
+    world.boot();
+    greeters.get('c')?.trace$.next({ at: 0, node: 'c', event: 'outvoted', reason: 'it executed slot 4 differently' });
+    expect(() => world.runFor(1000)).toThrow(/NoFailure does not hold: node c failed: .*slot 4 differently/s);
+  });
+
   test('ends the run with the cause if a node fails', () => {
     const { world, greeters } = setUp();
     world.boot();

@@ -7,6 +7,7 @@ import type { Clocks, Crash, LogLevel, Observer } from '../consensus/simulation-
 import { digestBytes, digestText, extendDigest } from '../encoding/digest.js';
 import { errorFrom } from '../errors.js';
 import type { Node } from '../node/node.js';
+import { ApplyError } from '../replication/apply-errors.js';
 import type { StateMachine } from '../replication/state-machine.js';
 import { unwrapManagedState } from '../replication/versioned-machine.js';
 import type { Disk } from '../storage/disk.js';
@@ -196,6 +197,8 @@ export class Host {
         if (isMessageEvent(event)) return this.trace.emitNodeEvent(event);
         this.trace.record(event.event, id, undefined, undefined, event);
         observers.traced(id, event);
+        // No injected fault makes a replica diverge, so its repair would hide a bug.
+        if (event.event === 'outvoted') scheduler.schedule(() => fail(new ApplyError('ANSWERED_ALONE', String(event.reason))));
       }),
     );
     const ended = (): void => {
