@@ -35,9 +35,9 @@ export const versionedListMachine = (newest: number): StateMachine =>
     { version: 1, create: () => new ListMachine() as StateMachine },
     ...Array.from({ length: newest - 1 }, (_, i) => ({
       version: i + 2,
-      create: (before?: StateMachine) => {
+      create: (migration?: { readonly before: StateMachine }) => {
         const now = new ListMachine(undefined, String(i + 2));
-        now.applied = [...((before as ListMachine | undefined)?.applied ?? [])];
+        now.applied = [...((migration?.before as ListMachine | undefined)?.applied ?? [])];
         return now as StateMachine;
       },
     })),

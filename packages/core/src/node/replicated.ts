@@ -75,9 +75,9 @@ export interface NextReplicatedOptions<Before, State, Changes, Asked, Reads = No
   /** @deprecated Use `activation`. */
   readonly inForce?: NonNullable<NextVersion<unknown, never>['inForce']>;
   /**
-   * Converts a copy of the old value into the value for the new commands. Must be deterministic, so that every node gets the same result.
+   * Converts a copy of the old value into the value for the new commands. Must be deterministic: take time and randomness from `context`.
    */
-  migrate(before: Before): State;
+  migrate(before: Before, context: CommandContext): State;
   readonly initial?: never;
   readonly name?: string;
   readonly protocol?: ProtocolPart<ReplicatesStateMachine>;
@@ -93,7 +93,7 @@ export interface VersionChanges<Before, State, Changes, Reads, Removed> {
   /** When the cluster switches to this version. Defaults to `automatic`, whatever the previous version chose. */
   readonly activation?: NonNullable<NextVersion<unknown, never>['activation']>;
   /** Converts a copy of the old value, deterministically. The result must still suit the inherited functions. Defaults to no change. */
-  migrate?(before: Before): State;
+  migrate?(before: Before, context: CommandContext): State;
   /** New commands, and replacements for inherited ones. */
   readonly commands?: Changes & Commands<NotInferred<State>> & NoPromises<Changes, NoAsyncCommand>;
   /** New reads, and replacements for inherited ones. */

@@ -27,7 +27,7 @@ export const deferredMachine = (template: StateMachine, open: () => StateMachine
           return current().inForce;
         },
         switchTo: (version, at) => current().switchTo(version, at),
-        tryNewest: () => current().tryNewest(),
+        tryNewest: (at) => current().tryNewest(at),
       },
     }),
   };

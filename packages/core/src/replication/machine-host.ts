@@ -81,7 +81,7 @@ export abstract class MachineHost extends LogState {
    * real migration.
    */
   tryNewestVersion(): void {
-    this.machine.versions?.tryNewest();
+    this.machine.versions?.tryNewest({ index: this.next, time: this.time });
   }
 
   /**

@@ -1,6 +1,6 @@
 import { wrapOnDisk } from './machine-forwarding.js';
 import type { StateMachine, StateOnDisk } from './state-machine.js';
-import type { Version } from './version-definition.js';
+import type { Migration, Version } from './version-definition.js';
 
 /**
  * Manages the open machines of a versioned on-disk state. Each version has its own directory, so a migration never changes the files that
@@ -51,14 +51,14 @@ export class VersionDirectories {
   }
 
   /**
-   * Opens the state machine of `version` in an emptied directory, with the state migrated from `before`, the previous version's machine.
+   * Opens the state machine of `version` in an emptied directory, with the state migrated from the previous version's machine.
    */
-  migrate(before: StateMachine, version: number): StateMachine {
+  migrate(migration: Migration, version: number): StateMachine {
     const { open, remove, release } = this.#definitionOf(version);
     const abandoned = this.#open.get(version);
     if (abandoned !== undefined) release(abandoned);
     remove();
-    const machine = open(before);
+    const machine = open(migration);
     this.#open.set(version, machine);
     return machine;
   }

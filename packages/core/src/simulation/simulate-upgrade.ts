@@ -141,9 +141,9 @@ const resultReporter = ({ id, scheduler }: NodeParts, program: string, answers: 
       const { versions } = machine;
       if (versions !== undefined) {
         const tryNewest = versions.tryNewest.bind(versions);
-        versions.tryNewest = () => {
+        versions.tryNewest = (at) => {
           try {
-            tryNewest();
+            tryNewest(at);
           } catch (error) {
             answers.report(`"migrate" throws at ${program.slice(0, -1)}: ${formatThrown(error)}`);
             throw error;

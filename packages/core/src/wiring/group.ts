@@ -2,12 +2,14 @@ import { ContainerModule, type ServiceIdentifier } from 'inversify';
 import { sharedByCopies } from '../duplicate-package-support.js';
 import { ConfigurationError } from '../errors.js';
 import type { LogClient } from '../replication/client-types-and-errors.js';
+import { type CommandContext, contextOf } from '../replication/command-context.js';
 import type { StateMachine } from '../replication/state-machine.js';
 import { Entries } from '../replication/values/entries.js';
 import { type ApiStyle, checkInitialValue } from '../replication/values/initial-value.js';
 import type { OwnCopy } from '../replication/values/read-only-types.js';
 import { VALUE_CODECS } from '../replication/values/value-codecs.js';
 import { managedStateOf, type ValueMachine, valueMachine } from '../replication/values/value-machine.js';
+import type { Migration } from '../replication/version-definition.js';
 import { checkFirst, checkVersion } from '../replication/versioned-machine.js';
 import type { MachineSource } from './instantiate-state-machine.js';
 import { bindMachines, type MachineChain, type MachineDefinition } from './machine-bindings.js';
@@ -89,21 +91,21 @@ export function stateMachine<Command, Result, Query, Answer>(
 export function stateMachine<Machine extends StateMachine<Command, Result, Query, Answer>, Command, Result, Query, Answer>(
   create: MachineSource<Machine & StateMachine<Command, Result, Query, Answer>>,
   next: NextVersion<ContainerModule, Command> & {
-    migrate(before: StateMachine, now: Machine): void;
+    migrate(before: StateMachine, now: Machine, context: CommandContext): void;
   },
 ): StateMachinePart<Command, Result, Query, Answer>;
 export function stateMachine(
   create: MachineSource,
-  next?: NextVersion<object, never> & { migrate(before: StateMachine, now: never): void },
+  next?: NextVersion<object, never> & { migrate(before: StateMachine, now: never, context: CommandContext): void },
 ): StateMachinePart<unknown, unknown, unknown, unknown> {
   if (typeof create !== 'function')
     throw new ConfigurationError(
       'BAD_STATE_MACHINE',
       `stateMachine(…): found ${create === null ? 'null' : typeof create}. Pass a function that creates a new state machine, such as () => new Counter(), or a class`,
     );
-  const factory: MachineDefinition['factory'] = (_warn, instance) => (before) => {
+  const factory: MachineDefinition['factory'] = (_warn, instance) => (migration) => {
     const now = instance();
-    if (before !== undefined) next?.migrate(before, now as never);
+    if (migration !== undefined) next?.migrate(migration.before, now as never, migration.context);
     return now;
   };
   return partOf(next ?? 1, factory, '', create);
@@ -129,8 +131,8 @@ export class StatePart<State, Command, Result, Query, Answer>
 export interface NextValue<Before, State, Command, Result, Query, Answer>
   extends Omit<ValueMachine<State, Command, Result, Query, Answer>, 'initial'>,
     NextVersion<HasState<Before>, Command> {
-  /** Returns the new version's state, given a copy of the old state. Must be deterministic, so that every node gets the same result. */
-  migrate(before: Before): State;
+  /** Returns the new version's state, given a copy of the old state. Must be deterministic: take time and randomness from `context`. */
+  migrate(before: Before, context: CommandContext): State;
 }
 
 /**
@@ -200,12 +202,12 @@ export const valuePart = (
     next === undefined && machine.stateCodec === undefined ? checkInitialValue(`${maker}({ … }): initial`, machine.initial, apiStyle) : '';
   const codecs = { ...VALUE_CODECS[apiStyle], ...machine.codecs };
   let isEntries: boolean | undefined;
-  const create = (logWarning: LogWarning | undefined) => (before: StateMachine | undefined) => {
-    const isBlank = next !== undefined && before === undefined;
-    const initial = next === undefined ? machine.initial : before === undefined ? {} : runMigration(next, managedStateOf(before)?.copy());
+  const create = (logWarning: LogWarning | undefined) => (migration: Migration | undefined) => {
+    const isBlank = next !== undefined && migration === undefined;
+    const initial = next === undefined ? machine.initial : migration === undefined ? {} : runMigration(next, migration);
     const warn = (message: string): void => logWarning?.(`${maker}({ … }): ${message}`);
     const instance = valueMachine({ ...machine, query, initial, codecs }, warn, {
-      before: before && managedStateOf(before),
+      before: migration && managedStateOf(migration.before),
       written: apiStyle,
       blank: isBlank ? { holdsEntries: () => (isEntries ??= holdsEntries(part)) } : undefined,
     }) as StateMachine;
@@ -225,7 +227,8 @@ const holdsEntries = (part: object): boolean => {
   const ignore = (): never => undefined as never;
   let machine: StateMachine | undefined;
   try {
-    for (const { factory } of MACHINE_CHAINS.get(part) ?? []) machine = factory(ignore, ignore)(machine);
+    for (const { factory } of MACHINE_CHAINS.get(part) ?? [])
+      machine = factory(ignore, ignore)(machine && { before: machine, context: contextOf({ index: 0, time: 0 }, 0) });
   } catch {}
   return machine !== undefined && managedStateOf(machine)?.value instanceof Entries;
 };
@@ -234,8 +237,9 @@ const holdsEntries = (part: object): boolean => {
  * Runs the user's `migrate` function, which converts the state to a new version. Throws `ConfigurationError` (`BAD_STATE_MACHINE`) if it
  * returns no usable state: an upgrade is never rolled back, so all data would be lost.
  */
-const runMigration = ({ migrate }: { migrate(before: unknown): unknown }, before: unknown): unknown => {
-  const newState = migrate(before);
+const runMigration = ({ migrate }: { migrate(before: unknown, context: CommandContext): unknown }, migration: Migration): unknown => {
+  const before = managedStateOf(migration.before)?.copy();
+  const newState = migrate(before, migration.context);
   const isObject = (value: unknown): boolean => typeof value === 'object' && value !== null;
   if (isObject(newState) ? !(newState instanceof Promise) : !isObject(before)) return newState;
   const found = newState instanceof Promise ? 'a Promise, which is never awaited' : String(newState);

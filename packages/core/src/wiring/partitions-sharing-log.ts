@@ -50,13 +50,14 @@ export const sharedLogPart = (owner: string, parts: readonly ContainerModule[], 
         const { partition, call } = command as PartitionCall;
         return definitions[Math.floor(partition / logs)]?.isNew?.(call) ?? false;
       },
-      factory: (warn, instance) => (before) => {
+      factory: (warn, instance) => (migration) => {
         const machines = definitions.map(({ factory, source }, index) => {
           const own = factory(
             (message) => warn(`partition ${log + index * logs}: ${message}`),
             () => create(index, () => instance(source)),
           );
-          return requireShareable(own((before as SharedMachine | undefined)?.machines[index]));
+          const before = (migration?.before as SharedMachine | undefined)?.machines[index];
+          return requireShareable(own(migration && before && { before, context: migration.context }));
         });
         return new SharedMachine(machines, log, logs) as StateMachine;
       },

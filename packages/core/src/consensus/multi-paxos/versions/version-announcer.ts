@@ -90,7 +90,7 @@ export class VersionAnnouncer {
       this.replica.tryNewestVersion();
       this.#trialSucceeded = true;
     } catch (error) {
-      const reason = `the state machine stays at version ${this.replica.version}, because "migrate" throws on a copy of the state: ${formatThrown(error)}`;
+      const reason = `the state machine stays at version ${this.replica.version}, because "migrate" fails on a copy of the state: ${formatThrown(error)}`;
       this.effects.notify({ event: 'migration failed', reason });
       this.context.logger.warn(reason);
     }
