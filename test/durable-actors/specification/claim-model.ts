@@ -9,8 +9,8 @@ export interface ClaimBounds {
   readonly sessionLoss?: 'lapse' | 'broken lease';
   /** True if the first call may expire. */
   readonly hasExpiry?: boolean;
-  /** True if the first call may be a suspect. */
-  readonly hasSuspects?: boolean;
+  /** True if the first call may be retried. */
+  readonly hasRetries?: boolean;
 }
 
 type Host = State['hosts'][number];
@@ -21,19 +21,20 @@ const hostsWhere = ({ hosts }: State, isWanted: (host: Host, index: number) => b
 const submittedCommits = ({ hosts }: State): Steps['commit'][] =>
   hosts.flatMap(({ submitted }, host) => submitted.map((_, index) => ({ host, index })));
 
-/** Bounded model for checking `claimSpecification`. Any host may receive any call at any time, also again. */
+/** Bounded model for checking `claimSpecification`. Any host may receive a call at any time. As `commitSpecification` requires, a first attempt runs at most once. */
 export const claimModel = (bounds: ClaimBounds): BoundedModel<State, Steps> => {
-  const { sessionLoss, hasExpiry = false, hasSuspects = false } = bounds;
+  const { sessionLoss, hasExpiry = false, hasRetries = false } = bounds;
   const hasTurnsLeft = ({ turns }: State): boolean => turns < bounds.turns;
 
   function* nextTurns(state: State): Iterable<Steps['runSync']> {
     if (!hasTurnsLeft(state)) return;
-    for (const [host, { version, replica }] of state.hosts.entries())
-      for (const call of state.calls.keys()) {
-        // Calls that neither expire nor are suspects are interchangeable.
-        if (call > state.turns && !hasExpiry && !hasSuspects) continue;
-        for (const reloads of version === replica.version ? [true] : [true, false]) yield { host, call, reloads };
-      }
+    for (const host of state.hosts.keys()) {
+      if (hasRetries) yield { host, call: 0, isRetry: true };
+      // Calls that are not retried are interchangeable, so they run in order.
+      const next = state.hasRunFirstAttempt.indexOf(false, Number(hasRetries));
+      for (const call of hasRetries && !state.hasRunFirstAttempt[0] ? [0, next] : [next])
+        if (call >= 0) yield { host, call, isRetry: false };
+    }
   }
 
   /** Tries a step of the first host, during its first session, in a model with this kind of session loss. */
@@ -47,17 +48,17 @@ export const claimModel = (bounds: ClaimBounds): BoundedModel<State, Steps> => {
       *claim(state) {
         if (state.claims >= bounds.claims || !hasTurnsLeft(state)) return;
         for (const { host } of hostsWhere(state, ({ claim }) => claim === undefined))
-          for (const suspect of hasSuspects ? [undefined, 0] : [undefined])
-            for (let position = 0; position <= state.queue.length; position++) yield { host, suspect, position };
+          for (let position = 0; position <= state.queue.length; position++) yield { host, position };
       },
       release: (state) =>
         hostsWhere(state, ({ claim }) => claim !== undefined).flatMap(({ host: owner }) => state.hosts.map((_, host) => ({ host, owner }))),
       catchUp: (state) => hostsWhere(state, () => hasTurnsLeft(state)),
-      *start(state) {
-        for (const step of nextTurns(state))
-          if (state.hosts[step.host]?.turn === undefined)
-            for (const isRetry of hasSuspects && step.call === 0 ? [false, true] : [false]) yield { ...step, isRetry };
-      },
+      reload: (state) => hostsWhere(state, () => hasTurnsLeft(state)),
+      grant: (state) =>
+        hostsWhere(state, ({ claim, grant }) => claim !== undefined && grant === undefined && hasTurnsLeft(state)).flatMap(({ host }) =>
+          [true, false].map((reloads) => ({ host, reloads })),
+        ),
+      start: (state) => [...nextTurns(state)].filter(({ host }) => state.hosts[host]?.turn === undefined),
       finish: ({ hosts }) =>
         hosts.flatMap(({ turn }, host) =>
           turn === undefined ? [] : (sessionLoss === 'broken lease' ? [true, false] : [true]).map((isLogged) => ({ host, isLogged })),

@@ -4,22 +4,21 @@ import { byTier } from '../../support/tier.js';
 import { type ClaimBounds, claimModel } from './claim-model.js';
 import { claimSpecification } from './claim-specification.js';
 
-const specification = claimSpecification(2, 2);
+const specification = claimSpecification(2, 3);
 
 const MODELS = {
-  'two claims': { turns: byTier(2, 3), claims: 2 },
-  'a call that is a suspect': { turns: 2, claims: byTier(1, 2), hasSuspects: true },
-  'a call that expires': { turns: 2, claims: byTier(1, 2), hasExpiry: true },
+  'three turns': { turns: 3, claims: byTier(1, 2) },
+  'a call that is retried and expires': { turns: 2, claims: byTier(1, 2), hasRetries: true, hasExpiry: true },
+  'a call that is retried': { turns: 2, claims: 2, hasRetries: true },
   'a lease that lapses': { turns: 2, claims: byTier(2, 3), sessionLoss: 'lapse' },
   'a pause beyond the lease': { turns: 2, claims: byTier(2, 3), sessionLoss: 'broken lease' },
 } satisfies Record<string, ClaimBounds>;
 
 /** Returns the model that has the event against which a rule guards. */
 const modelFor = (rule: string): ClaimBounds => {
-  if (/names/.test(rule)) return MODELS['a call that is a suspect'];
-  if (/expired/.test(rule)) return MODELS['a call that expires'];
+  if (/expired/.test(rule)) return MODELS['a call that is retried and expires'];
   if (/confirmRead/.test(rule)) return MODELS['a pause beyond the lease'];
-  return MODELS[/session|\blease|lapse/.test(rule) ? 'a lease that lapses' : 'two claims'];
+  return MODELS[/session|\blease|lapse/.test(rule) ? 'a lease that lapses' : 'a call that is retried'];
 };
 
 test.each(Object.entries(MODELS))('with two hosts and %s, every interleaving keeps the invariants', (_, bounds) => {

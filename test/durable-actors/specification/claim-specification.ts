@@ -5,15 +5,12 @@ interface Claim {
   readonly id: number;
   readonly host: number;
   readonly session: number;
-  /** The call that is blamed if the session is lost. */
-  readonly suspect: number | undefined;
 }
 
 /** One execution of a method. A state of the actor is identified by the `id` of the turn that produced it, or by 0. */
 interface Turn {
   readonly id: number;
   readonly call: number;
-  readonly isRetry: boolean;
   /** The state on which the turn ran. */
   readonly base: number;
   readonly claim: number | undefined;
@@ -40,9 +37,12 @@ interface Host {
   renewal: 'recent' | 'late' | undefined;
   /** The claim that the host has requested, and not released. */
   claim: Claim | undefined;
+  /** Undefined until that claim is granted. It is `kept` after a turn has run under it, and `closed` after a retry has. */
+  grant: 'new' | 'kept' | 'closed' | undefined;
   replica: Replica;
-  /** The state that the host holds in memory. */
+  /** The state that the host holds in memory, including its commits in flight. */
   version: number;
+  hasCommitFailed: boolean;
   /** The async turn that is running. */
   turn: Turn | undefined;
   /** The commits that the log has not decided. They may arrive in any order, or never. */
@@ -66,6 +66,7 @@ export interface State {
   turns: number;
   claims: number;
   commitsByCall: number[];
+  hasRunFirstAttempt: boolean[];
   /** True once a session has ended although its host still relied on its lease. */
   isLeaseBroken: boolean;
   hasLostUpdate: boolean;
@@ -78,8 +79,7 @@ interface HostStep {
 
 interface TurnStep extends HostStep {
   readonly call: number;
-  /** True if the host first reads the actor from its replica. */
-  readonly reloads: boolean;
+  readonly isRetry: boolean;
 }
 
 interface CommitStep extends HostStep {
@@ -90,18 +90,22 @@ interface CommitStep extends HostStep {
 /** The steps that the specification allows, with their arguments. */
 export interface Steps {
   /** The store adds a claim to the queue. */
-  readonly claim: HostStep & { readonly suspect: number | undefined; readonly position: number };
+  readonly claim: HostStep & { readonly position: number };
   /** A host removes the claim of `owner`. */
   readonly release: HostStep & { readonly owner: number };
   /** A host's replica executes the log up to its end. */
   readonly catchUp: HostStep;
-  /** An async turn starts. */
-  readonly start: TurnStep & { readonly isRetry: boolean };
+  /** A host reads the actor from its replica. */
+  readonly reload: HostStep;
+  /** A host concludes that its claim holds the actor. */
+  readonly grant: HostStep & { readonly reloads: boolean };
+  /** An async turn starts. Under a kept claim, it does not wait for the replica to execute the previous commit. */
+  readonly start: TurnStep;
   /** An async turn ends. It submits a commit if it `isLogged`, and otherwise waits for `confirmRead`. */
   readonly finish: HostStep & { readonly isLogged: boolean };
   /** The signal of an async turn fires, or its process dies. */
   readonly abort: HostStep;
-  /** A synchronous turn runs and submits its commit, under the host's claim if it has one. */
+  /** A synchronous turn runs and submits its commit, under the host's claim if that is granted. */
   readonly runSync: TurnStep;
   /** A commit succeeds by compare-and-set, which `commitSpecification` describes in detail. */
   readonly commit: CommitStep;
@@ -138,10 +142,19 @@ const runningTurns = ({ hosts }: State): Turn[] => hosts.flatMap(({ turn }) => t
 const replicaOf = ({ queue, version, calls }: Pick<State, 'queue' | 'version' | 'calls'>, host: number): Replica =>
   Object.freeze({ firstClaim: queue[0]?.host === host ? queue[0].id : undefined, version, calls: [...calls] });
 
-const beginTurn = (state: State, step: TurnStep, kind: Pick<Turn, 'isRetry' | 'isExclusive'>): Turn => {
+const reload = (host: Host): void => {
+  host.version = host.replica.version;
+  host.hasCommitFailed = false;
+};
+
+const hasNoCommitInFlight = (state: State, step: HostStep): boolean => hostOf(state, step).submitted.length === 0;
+
+const beginTurn = (state: State, step: TurnStep, isExclusive: boolean): Turn => {
   const host = hostOf(state, step);
-  if (step.reloads) host.version = host.replica.version;
-  return Object.freeze({ id: ++state.turns, call: step.call, base: host.version, claim: host.claim?.id, ...kind });
+  const { call, isRetry } = step;
+  if (!isRetry) state.hasRunFirstAttempt[call] = true;
+  if (host.grant !== undefined && host.grant !== 'closed') host.grant = isRetry ? 'closed' : 'kept';
+  return Object.freeze({ id: ++state.turns, call, base: host.version, claim: host.grant && host.claim?.id, isExclusive });
 };
 
 const submit = (host: Host, turn: Turn): void => {
@@ -185,8 +198,10 @@ export const claimSpecification = (hosts: number, calls: number): Specification<
         isLeaseValid: true,
         renewal: undefined,
         claim: undefined,
+        grant: undefined,
         replica: replicaOf(store, host),
         version: 0,
+        hasCommitFailed: false,
         turn: undefined,
         submitted: [],
         isReplicaBehindCommit: false,
@@ -195,6 +210,7 @@ export const claimSpecification = (hosts: number, calls: number): Specification<
       turns: 0,
       claims: 0,
       commitsByCall: Array.from({ length: calls }, () => 0),
+      hasRunFirstAttempt: Array.from({ length: calls }, () => false),
       isLeaseBroken: false,
       hasLostUpdate: false,
       hasStaleRead: false,
@@ -209,7 +225,7 @@ export const claimSpecification = (hosts: number, calls: number): Specification<
       },
       does: (state, step) => {
         const host = hostOf(state, step);
-        host.claim = Object.freeze({ id: ++state.claims, host: step.host, session: host.session, suspect: step.suspect });
+        host.claim = Object.freeze({ id: ++state.claims, host: step.host, session: host.session });
         state.queue.splice(step.position, 0, host.claim);
       },
     },
@@ -222,7 +238,7 @@ export const claimSpecification = (hosts: number, calls: number): Specification<
       does: (state, step) => {
         const { claim } = at(state.hosts, step.owner);
         state.queue = state.queue.filter(({ id }) => id !== claim?.id);
-        if (step.host === step.owner) hostOf(state, step).claim = undefined;
+        if (step.host === step.owner) Object.assign(hostOf(state, step), { claim: undefined, grant: undefined });
       },
     },
 
@@ -235,28 +251,43 @@ export const claimSpecification = (hosts: number, calls: number): Specification<
       },
     },
 
+    reload: {
+      when: {
+        'no commit is in flight': hasNoCommitInFlight,
+        'the replica has executed the earlier commits': (state, step) => !hostOf(state, step).isReplicaBehindCommit,
+      },
+      does: (state, step) => reload(hostOf(state, step)),
+    },
+
+    grant: {
+      when: {
+        'the replica shows the claim first': (state, step) => hostOf(state, step).claim?.id === hostOf(state, step).replica.firstClaim,
+        'the state is reloaded from that replica': (_, { reloads }) => reloads,
+      },
+      does: (state, step) => {
+        const host = hostOf(state, step);
+        host.grant = 'new';
+        if (step.reloads) reload(host);
+      },
+    },
+
     start: {
       when: {
-        'the replica shows the claim first': (state, step) => {
-          const { claim, replica } = hostOf(state, step);
-          return claim !== undefined && claim.id === replica.firstClaim;
-        },
+        'the claim is granted': (state, step) => hostOf(state, step).grant !== undefined,
         'the claim belongs to the current session': (state, step) => {
           const { claim, session } = hostOf(state, step);
           return claim === undefined || claim.session === session;
         },
         'the lease is valid': (state, step) => hostOf(state, step).isLeaseValid,
-        'no commit is in flight': (state, step) => hostOf(state, step).submitted.length === 0,
-        'the replica has executed the earlier commits': (state, step) => !hostOf(state, step).isReplicaBehindCommit,
-        'the state is reloaded from the replica': (_, { reloads }) => reloads,
+        'no commit is in flight': hasNoCommitInFlight,
+        'no commit has failed since the load': (state, step) => !hostOf(state, step).hasCommitFailed,
         'the call has no outcome': (state, step) => !at(hostOf(state, step).replica.calls, step.call).hasOutcome,
         'the call has not expired': (state, step) => !at(hostOf(state, step).replica.calls, step.call).isExpired,
-        'a retry has a claim that names it': (state, step) => !step.isRetry || hostOf(state, step).claim?.suspect === step.call,
-        'a claim that names a call is not kept for others': (state, step) =>
-          (hostOf(state, step).claim?.suspect ?? step.call) === step.call,
+        'a retry gets a new claim': (state, step) => !step.isRetry || (hostOf(state, step).grant ?? 'new') === 'new',
+        'the claim of a retry is not kept': (state, step) => hostOf(state, step).grant !== 'closed',
       },
       does: (state, step) => {
-        hostOf(state, step).turn = beginTurn(state, step, { isRetry: step.isRetry, isExclusive: true });
+        hostOf(state, step).turn = beginTurn(state, step, true);
       },
     },
 
@@ -279,12 +310,8 @@ export const claimSpecification = (hosts: number, calls: number): Specification<
     },
 
     runSync: {
-      when: {
-        'no async turn is running on the host': isIdle,
-        'the state is not reloaded while an exclusive commit is in flight': (state, step) =>
-          !step.reloads || !hostOf(state, step).submitted.some(({ isExclusive }) => isExclusive),
-      },
-      does: (state, step) => submit(hostOf(state, step), beginTurn(state, step, { isRetry: false, isExclusive: false })),
+      when: { 'no async turn is running on the host': isIdle },
+      does: (state, step) => submit(hostOf(state, step), beginTurn(state, step, false)),
     },
 
     commit: {
@@ -309,7 +336,9 @@ export const claimSpecification = (hosts: number, calls: number): Specification<
     reject: {
       when: {},
       does: (state, step) => {
-        hostOf(state, step).submitted.splice(step.index, 1);
+        const host = hostOf(state, step);
+        host.submitted.splice(step.index, 1);
+        host.hasCommitFailed = true;
       },
     },
 
@@ -391,7 +420,5 @@ export const claimSpecification = (hosts: number, calls: number): Specification<
     'an unlogged read is current': ({ hasStaleRead }) => !hasStaleRead,
     'every claim has a live session, whose end would remove it': ({ queue, sessions }) =>
       queue.every(({ host, session }) => sessions[host] === session),
-    'a crash would be blamed on the running retry, and on no other call': ({ hosts }) =>
-      hosts.every(({ turn, claim }) => turn === undefined || (claim?.suspect ?? (turn.isRetry ? -1 : turn.call)) === turn.call),
   },
 });
