@@ -5,6 +5,7 @@ import { logStorage } from '@synod/storage-file/log';
 import { ContainerModule, decorate, inject } from 'inversify';
 import { firstValueFrom, timer } from 'rxjs';
 import { expect, test } from 'vitest';
+import { runCampaign } from '../simulation/campaigns.js';
 
 type Payments = (idempotencyKey: string) => Promise<unknown>;
 
@@ -59,4 +60,11 @@ test('the simulator runs async methods unchanged under all faults, and the seed 
   expect(verdict).toEqual({ verdict: 'passed' });
   expect(operations.filter(({ op, outcome }) => op === 'addLater' && outcome === 'done').length).toBeGreaterThan(10);
   expect((await run()).hash).toBe(hash);
+});
+
+// Competing claims have stalled this history in two earlier designs.
+test('hosts that all believe that they own every actor serve again after the faults', async () => {
+  const { failures, totals } = await runCampaign('durable-actors-wrong-owners', 1, 10_000, { seed: 10, sizes: [3] });
+  expect(failures).toEqual([]);
+  expect(totals.commits).toBeGreaterThan(50);
 });

@@ -65,8 +65,8 @@ describe('under every fault, in all cluster sizes', () => {
   test.each(shares)('%s holds every invariant and serves again, in %i histories', async (protocol, runs) => {
     const { totals, failures } = await runCampaign(protocol, runs, 4000);
     expect(failures).toEqual([]);
-    // The clients of the actors complete only about 150 operations without faults, and fewest in the sizes that only the deep tier reaches.
-    expect(totals.commits / runs).toBeGreaterThan(isDeep && protocol === 'durable-actors' ? 50 : 100);
+    // The clients of the actors complete only about 100 operations, because they also wait for async methods and deploys.
+    expect(totals.commits / runs).toBeGreaterThan(protocol.startsWith('durable-actors') ? 50 : 100);
     addTo(all, totals);
   });
 

@@ -51,6 +51,6 @@ export const ABOUT: Readonly<Record<string, string>> = {
   'register-flexible': 'the same, with quorums that are not majorities',
   'register-members': 'registers beside a log, while members are added, removed and replaced, and lose their disks',
   'register-members-flexible': 'the same, with quorums that are not majorities',
-  'durable-actors': 'durable actors that exchange money by messages, and set timers',
+  'durable-actors': 'durable actors with messages, timers, deletions, slow methods and deploys',
   'durable-actors-wrong-owners': 'durable actors, while every node believes that it owns all of them',
 };

@@ -5,7 +5,7 @@ import { apart, decreeApart, flexible, flexibleFast } from './placements.js';
 import { small } from './subjects/common.js';
 import { connectedListOn } from './subjects/connected-lists.js';
 import { changingDecreeOn, decreeOn, fastDecreeOn, QUICK } from './subjects/decrees.js';
-import { accountsOn } from './subjects/durable-actors.js';
+import { durableActorsOn } from './subjects/durable-actors.js';
 import { anyWithEverybodys, egalitarianListOn, egalitarianListsOn } from './subjects/epaxos.js';
 import { changingFastListOn, fastListOn, interruptedFastListOn } from './subjects/fast-lists.js';
 import { changingLeasedListOn, changingQuorumReadListOn, leasedListOn, quorumReadListOn } from './subjects/leased-lists.js';
@@ -84,8 +84,8 @@ export const PROTOCOLS: Readonly<Record<string, (nodes: readonly string[]) => Su
   'register-flexible': (nodes) => registersOn(colocated(nodes), flexible),
   'register-members': (nodes) => changingRegistersOn(colocated(nodes)),
   'register-members-flexible': (nodes) => changingRegistersOn(colocated(nodes), flexible),
-  'durable-actors': (nodes) => accountsOn(colocated(nodes)),
-  'durable-actors-wrong-owners': (nodes) => accountsOn(colocated(nodes), 'wrong'),
+  'durable-actors': (nodes) => durableActorsOn(colocated(nodes)),
+  'durable-actors-wrong-owners': (nodes) => durableActorsOn(colocated(nodes), 'wrong'),
 };
 
 /** Nodes are named a, b, c and so on. */

@@ -8,6 +8,8 @@ export interface DirectedTest {
 }
 
 const LOG = 'core/consensus/multi-paxos';
+const LEASE_RULES = 'durable-actors/runtime/lease-rules.test.ts';
+const CLAIM_RULES = 'durable-actors/store/claim-rules.test.ts';
 
 const ROWS: readonly (readonly [mutant: string, file: string, title: string])[] = [
   ['slots-counted-again', `${LOG}/snapshots/log-truncation-policy.test.ts`, 'counts a slot once'],
@@ -24,6 +26,15 @@ const ROWS: readonly (readonly [mutant: string, file: string, title: string])[] 
   ['fast-picked-by-the-newest-quorums', 'fast-paxos/log/fast-value-picker.test.ts', 'by the acceptors of its own era'],
   ['speculative-counts-any-view', 'speculative-paxos/acceptor/acceptor.test.ts', 'ignores sync replies from another view'],
   ['speculative-writes-while-installing', 'speculative-paxos/acceptor/acceptor.test.ts', 'until an installed snapshot is durable'],
+  ['actor-token-is-a-revision', 'durable-actors/store/actor-store.test.ts', 'a pipelined commit fails if its predecessor lost'],
+  ['actor-commit-ignores-claims', CLAIM_RULES, 'only a commit under the first claim'],
+  ['actor-exclusive-without-claim', CLAIM_RULES, 'only while its claim holds'],
+  ['actor-release-ends-other-claim', CLAIM_RULES, 'only the claim of its own session'],
+  ['actor-claim-without-session', CLAIM_RULES, 'whose lease has expired cannot claim'],
+  ['actor-delayed-join', CLAIM_RULES, 'a delayed join does not end'],
+  ['actor-turn-without-lease', LEASE_RULES, 'is not granted while the lease has lapsed'],
+  ['actor-turn-outlives-lease', 'durable-actors/claims.slow.test.ts', 'aborts its turns before they run elsewhere'],
+  ['actor-lease-counts-from-result', LEASE_RULES, 'however late its result arrives'],
 ];
 
 /** The tests for the mutants that no simulated scenario is known to catch. */

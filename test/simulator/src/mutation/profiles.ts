@@ -49,6 +49,7 @@ export const PROFILES = {
   },
   overload: { ...HEAVY, durationMs: 1500, faults: ['retry storm', 'slow disk', ...DELAYS] },
   outages: { ...HEAVY, durationMs: 3000, maxGapMs: 700, maxFaultMs: 4000, faults: ['crash'] },
+  'long-cuts': { ...MEDIUM, maxGapMs: 900, maxFaultMs: 3000, faults: ['partition', 'one-way cut', 'pause', 'delay burst'] },
   drift: { ...LIGHT, faults: ['clock drift', 'partition', 'crash'] },
   idle: { ...LIGHT, durationMs: 10_000, maxGapMs: 1000, maxFaultMs: 2500, faults: ['lull', 'wiped disk'] },
   'all-faults': { ...LIGHT, durationMs: 10_000, maxGapMs: 800, maxFaultMs: 2000 },
