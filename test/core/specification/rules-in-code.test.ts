@@ -14,6 +14,7 @@ import { expect, test } from 'vitest';
 import { comparisonSpecification } from '../../../packages/core/src/specification/multi-paxos/comparison-specification.js';
 import { healthSpecification } from '../../../packages/core/src/specification/multi-paxos/health-specification.js';
 import { skipSpecification } from '../../../packages/core/src/specification/multi-paxos/skip-specification.js';
+import { claimSpecification } from '../../durable-actors/specification/claim-specification.js';
 import { commitSpecification } from '../../durable-actors/specification/commit-specification.js';
 
 const PACKAGES = fileURLToPath(new URL('../../../packages/', import.meta.url));
@@ -72,7 +73,7 @@ const IMPLEMENTATIONS: Readonly<Record<string, Implementation>> = {
     rules: rulesOf(lateWorkSpecification(0)),
     in: [`${CALLS}/remote-deadline.ts`, 'epaxos/src/leader/forwarded-command-handler.ts'],
   },
-  'durable actors': { rules: rulesOf(commitSpecification(0, 0)), in: ['durable-actors/src'] },
+  'durable actors': { rules: [...rulesOf(commitSpecification(0, 0)), ...rulesOf(claimSpecification(0, 0))], in: ['durable-actors/src'] },
   'call outcomes': {
     rules: rulesOf(outcomeSpecification),
     in: [...['batched-calls', 'call-client', 'unknown-outcome'].map((name) => `${CALLS}/${name}.ts`), 'core/src/replication'],

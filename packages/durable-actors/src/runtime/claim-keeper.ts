@@ -57,6 +57,7 @@ export class ClaimKeeper {
       },
     });
     // The first attempt of a retried call may still arrive. Only the replica of a new grant is sure to show that the call has ended.
+    // Spec rule "start: the claim of a retry is not kept"
     claim.isClosing ||= policy.isSuspect(first) || policy.isLane;
     [this.current, this.#isContended] = [claim, false];
     this.onChange(true);
@@ -67,6 +68,7 @@ export class ClaimKeeper {
     const { pipeline, queue } = this.parts;
     if (!pipeline.isEmpty || !claim.tryGrant()) return false;
     pipeline.onReplicaCaughtUp();
+    // Spec rule "grant: the state is reloaded from that replica"
     pipeline.reloadIfChanged();
     queue.readMessages(claim.isForMessages ? Math.max(1, queue.messages.length) : 0);
     return true;
@@ -75,6 +77,7 @@ export class ClaimKeeper {
   /** Returns true if a claim is still of use when this is the next work. */
   covers(claim: Claim, work: Work | typeof INBOX | undefined): boolean {
     if (claim.turns.size > 0) return typeof work === 'object' && claim.turns.has(invocationOf(work).id);
+    // Spec rule "start: a retry gets a new claim"
     return this.mayKeep(claim) && !(typeof work === 'object' && this.parts.policy.isSuspect(work));
   }
 

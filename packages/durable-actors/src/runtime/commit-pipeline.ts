@@ -57,6 +57,8 @@ export class CommitPipeline {
   /** Returns true if it has read the actor from the replica. */
   reloadIfChanged(): boolean {
     const { actors } = this.context.replica.tables;
+    // Spec rule "reload: no commit is in flight"
+    // Spec rule "reload: the replica has executed the earlier commits"
     if (!this.isReplicaCurrent || (this.view !== undefined && actors.isCurrent(this.actor, this.view.token))) return false;
     this.view = new ActorView(this.context, this.actor);
     return true;
@@ -77,6 +79,7 @@ export class CommitPipeline {
       const isDone = result === 'done';
       this.#bytes -= bytes;
       this.requireCommands(appliedCommands);
+      // Spec rule "start: no commit has failed since the load"
       if (!isDone) this.view = undefined;
       if (view.readers === readers) view.readers = undefined;
       listener.onEnd(result);
@@ -91,6 +94,7 @@ export class CommitPipeline {
     const { token, writer, readers } = view;
     const onBarrier = (isReplicaCurrent: boolean): void => {
       const { actors } = replica.tables;
+      // Spec rule "confirmRead: a read shows that the claim still holds"
       if (claim?.isExclusive) {
         if (isReplicaCurrent) onEnd(claim.isHolder ? 'current' : 'stale');
         else claim.confirm((holds) => onEnd(holds ? 'current' : 'unknown'));
