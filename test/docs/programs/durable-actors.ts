@@ -42,13 +42,25 @@ export const observed = await (await old.deploy(durableActors({ actors: { User }
     {
       before: "import { durableActors } from '@synod/durable-actors';\nimport { testActors } from '@synod/durable-actors/testing';",
       replace: { 'sleep(20_000': 'sleep(1', 'console.log(': 'void (' },
-      after: `const { actors, advance } = await testActors(durableActors({ actors: { Order } }));
-await Promise.all([actors.Order('o-1').place(25), actors.Order('o-2').place(40), actors.Order('o-1').pay()]);
-await advance(60_000);
-export const observed = [await actors.Order.state('o-1'), await actors.Order.state('o-2')];`,
+      after: `const { actors, advance } = await testActors(durableActors({ actors: { Order, Stock } }));
+const statusOf = async (key: string) => (await actors.Order.state(key))?.status;
+for (const key of ['o-1', 'o-2', 'o-3', 'o-4']) {
+  await actors.Order(key).place('lamp');
+  await advance(0);
+}
+await actors.Order('o-1').pay('declined');
+await advance(0);
+export const observed: unknown[] = [await statusOf('o-4'), await statusOf('o-1'), await actors.Stock.state('lamp')];
+await actors.Order('o-2').pay('valid');
+await advance(120_000);
+observed.push(await statusOf('o-2'), await statusOf('o-3'), await actors.Stock.state('lamp'));`,
       expected: [
-        { status: 'paid', total: 25 },
-        { status: 'expired', total: 40 },
+        'rejected: sold out',
+        'cancelled: card declined',
+        { available: 1 },
+        'paid',
+        'cancelled: not paid in time',
+        { available: 2 },
       ],
     },
     {
@@ -59,8 +71,8 @@ export const observed = [await actors.Order.state('o-1'), await actors.Order.sta
         TEST_PLACES.replace('peers =', 'endpoints ='),
       ].join('\n'),
       replace: {
-        "import { Order } from './order.js';":
-          'class Order extends DurableActor { state = { total: 0 }; place(total: number) { return (this.state = { total }); } pay() { return this.state; } }',
+        "import { Order, Stock } from './order.js';": `class Stock extends DurableActor { state = {}; }
+class Order extends DurableActor { state = { item: '' }; place(item: string) { return (this.state = { item }); } pay(_card: string) { return this.state; } }`,
         "{ a: '127.0.0.1:7121', b: '127.0.0.1:7122', c: '127.0.0.1:7123' }": '{ a: new URL(endpoints.a).host }',
         'process.env.NODE_ID': "'a'",
         "colocated(['a', 'b', 'c'])": "colocated(['a'])",
@@ -69,14 +81,14 @@ export const observed = [await actors.Order.state('o-1'), await actors.Order.sta
         'console.log(': 'void (',
       },
       after: `await once(server, 'listening');
-await orders('first call', { deadline: 120_000 }).pay();
+await actors.Order('first call', { deadline: 120_000 }).pay('valid');
 const url = 'http://127.0.0.1:' + (server.address() as AddressInfo).port;
-await (await fetch(url + '/o-1/place/25', { method: 'POST' })).text();
-export const observed = await (await fetch(url + '/o-1')).json();
+await (await fetch(url + '/orders/o-1/place/lamp', { method: 'POST' })).text();
+export const observed = await (await fetch(url + '/orders/o-1')).json();
 server.close();
 await node.stop();
 await place.remove();`,
-      expected: { total: 25 },
+      expected: { item: 'lamp' },
     },
   ],
 };
