@@ -122,6 +122,34 @@ importers:
         specifier: 12.9.0
         version: 12.9.0
 
+  examples/chat:
+    dependencies:
+      '@synod/core':
+        specifier: workspace:^
+        version: link:../../packages/core
+      '@synod/durable-actors':
+        specifier: workspace:^
+        version: link:../../packages/durable-actors
+      '@synod/example-processes':
+        specifier: workspace:^
+        version: link:../processes
+      '@synod/storage-file':
+        specifier: workspace:^
+        version: link:../../packages/storage-file
+      '@synod/transport-tcp':
+        specifier: workspace:^
+        version: link:../../packages/transport-tcp
+      inversify:
+        specifier: ^8.2.3
+        version: 8.2.3(reflect-metadata@0.2.2)
+      ws:
+        specifier: ^8.23.0
+        version: 8.23.4
+    devDependencies:
+      '@types/ws':
+        specifier: ^8.18.1
+        version: 8.18.2
+
   examples/custom-actor:
     dependencies:
       '@synod/core':
