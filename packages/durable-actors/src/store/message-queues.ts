@@ -54,6 +54,8 @@ export class MessageQueues {
 
   /** Returns true if this start of an actor's task is its current one. */
   isCurrentStart(actor: ActorId, fence: TaskFence): boolean {
+    // Spec rule "commitTaskCall: the task is still stored"
+    // Spec rule "commitTaskCall: the attempt is the current one"
     return this.findDueMessage(laneOf(actor, fence.key), fence)?.starts === fence.attempt;
   }
 
@@ -97,6 +99,7 @@ export class MessageQueues {
       reruns: NO_RERUNS,
       sequence: isTimer && this.lastSequence !== undefined ? ++this.lastSequence : undefined,
     };
+    // Spec rule "replaceTask: the callback of the previous task is removed"
     if (!isMessage) this.cancel(actor, key);
     // Most messages have no settings, and need no memory for them. No incarnation of a deleted sender receives a callback.
     const senderIncarnation = sender.state === undefined ? -1 : sender.incarnation;
@@ -117,6 +120,7 @@ export class MessageQueues {
     this.inboxes.delete(actor, key);
     if (this.lastSequence === undefined) return;
     this.deadLetters.cancel(actor, key);
+    // Spec rule "cancelTask: the task is removed"
     if (key.startsWith(TASK_MARK)) this.remove({ actor: laneOf(actor, key), key });
   }
 
