@@ -53,4 +53,5 @@ export const ABOUT: Readonly<Record<string, string>> = {
   'register-members-flexible': 'the same, with quorums that are not majorities',
   'durable-actors': 'durable actors with messages, timers, deletions, slow methods and deploys',
   'durable-actors-wrong-owners': 'durable actors, while every node believes that it owns all of them',
+  'durable-actors-rooms': 'durable actors with histories, subscribers on all nodes, callbacks and tasks',
 };

@@ -24,6 +24,7 @@ import { locksOn } from './subjects/locks.js';
 import { changingRegistersOn, registersOn } from './subjects/registers.js';
 import { replacedFastListOn } from './subjects/replaced-fast-parts.js';
 import { replacedListOn } from './subjects/replaced-parts.js';
+import { roomsOn } from './subjects/rooms.js';
 import { speculativeListOn } from './subjects/speculative-paxos.js';
 import { storeOn } from './subjects/store.js';
 import { withLowStreamThresholds } from './subjects/streams.js';
@@ -86,6 +87,7 @@ export const PROTOCOLS: Readonly<Record<string, (nodes: readonly string[]) => Su
   'register-members-flexible': (nodes) => changingRegistersOn(colocated(nodes), flexible),
   'durable-actors': (nodes) => durableActorsOn(colocated(nodes)),
   'durable-actors-wrong-owners': (nodes) => durableActorsOn(colocated(nodes), 'wrong'),
+  'durable-actors-rooms': (nodes) => roomsOn(colocated(nodes)),
 };
 
 /** Nodes are named a, b, c and so on. */

@@ -1,0 +1,114 @@
+import { Group, type Topology } from '@synod/core';
+import { STATE_MACHINE } from '@synod/core/consensus';
+import { boundedQueues, multiPaxosInvariants, type NodeParts, type Subject } from '@synod/core/simulation';
+import { multiPaxosPhrases } from '@synod/core/tracing';
+import { type DurableActorsClient, durableActors } from '@synod/durable-actors';
+import { logStorage } from '@synod/storage-file/log';
+import { ContainerModule } from 'inversify';
+import { catchError, defer, last, map, type Observable, repeat, takeWhile, throwError } from 'rxjs';
+import type { ActorStore } from '../../../../packages/durable-actors/dist/store/actor-store.js';
+import { timingOutCommands } from '../actors/faults.js';
+import { ActorOperator } from '../actors/operator.js';
+import { LogFollower } from '../rooms/log-follower.js';
+import { Reporter, type RoomInvariant } from '../rooms/reporter.js';
+import { AUDIT_ROUND_MS, HISTORY_NAMES, ROOM_KEYS, roomClassesOn } from '../rooms/room.js';
+import { Subscriber } from '../rooms/subscriber.js';
+import { SubscriberChecker } from '../rooms/subscriber-checker.js';
+import { OUTSIDE, SMALL_LOG, small } from './common.js';
+
+type Client = DurableActorsClient<ReturnType<typeof roomClassesOn>>;
+
+/** The relative frequency of each call. */
+const METHODS = Object.entries({ post: 10, order: 8, ask: 6, stop: 3, trim: 2, close: 1 }).flatMap(([method, weight]) =>
+  Array.from({ length: weight }, () => method),
+);
+const SUBSCRIBERS_PER_HISTORY = 2;
+/** The shortest lease, which most faults outlast. */
+const LEASE_MS = 1000;
+/** Shorter than most tasks, so that a restart also aborts some. */
+const DRAIN_TIMEOUT_MS = 200;
+/** The time after the faults within which all requests must end, and all subscribers must catch up. */
+const MAX_AUDIT_MS = 12_000;
+
+/**
+ * Rooms with histories, subscribers on all nodes, messages with callbacks, and tasks. With `iterates`, subscribers also use the async
+ * iterator, which needs `simulateAsync`.
+ */
+export const roomsOn = (placed: Topology, { iterates = false } = {}): Subject<Client> => {
+  const operator = new ActorOperator();
+  const reporter: Reporter = new Reporter(() => {
+    [log, subscribers] = [new LogFollower(reporter), []];
+  });
+  let log = new LogFollower(reporter);
+  let subscribers: SubscriberChecker[] = [];
+  // Every host writes, and one whose log session is evicted again and again cannot keep a lease.
+  const settings = { ...small(placed), sessions: { sessions: placed.nodes.length + OUTSIDE.length, outstanding: 8 } };
+
+  const partOf = (life: NodeParts) => {
+    const timing = { leaseTimeout: LEASE_MS, drainTimeout: DRAIN_TIMEOUT_MS, minBackoff: 20, maxBackoff: 100 };
+    const part = durableActors({ actors: roomClassesOn(life), log: settings, maxAttempts: 1000, ...timing });
+    const observer = new ContainerModule(({ onActivation }) =>
+      onActivation(STATE_MACHINE, (_context, machine) => {
+        log.observeReplica(machine as ActorStore);
+        return machine;
+      }),
+    );
+    const { innerGroup, companions } = part;
+    const parts = [...innerGroup.parts, observer, timingOutCommands(life, () => operator.isActive)];
+    return { innerGroup: new Group(innerGroup.name, parts), companions, on: part.on.bind(part) };
+  };
+
+  const listBacklog = (): (readonly [RoomInvariant, string])[] => [
+    ...log.requests.backlog.map((problem) => ['ActorCallbackOnce', problem] as const),
+    ...subscribers.flatMap(({ backlog }) => (backlog === undefined ? [] : [['ActorHistoryInOrder', backlog] as const])),
+  ];
+
+  /** Waits until the checkers expect nothing more, and otherwise reports the rest. */
+  const audit$ = ({ Room }: Client, key: string, deadline: number): Observable<string> =>
+    defer(() => Room.call$(key, 'pause', [], { deadline })).pipe(
+      repeat(MAX_AUDIT_MS / AUDIT_ROUND_MS),
+      map(listBacklog),
+      takeWhile((backlog) => backlog.length > 0, true),
+      last(),
+      map((backlog) => {
+        for (const [invariant, problem] of backlog) reporter.report(invariant, `${MAX_AUDIT_MS} ms after the faults, ${problem}`);
+        return 'audited';
+      }),
+      // The simulated client would retry only the failed step of an audit.
+      catchError((error: Error) => throwError(() => new Error(`the audit failed: ${error.message}`))),
+    );
+
+  return {
+    topology: placed,
+    // `simulate` accepts the whole part, although `Subject` declares only groups.
+    group: partOf as never,
+    storage: ({ disk }) => logStorage({ disk, ...SMALL_LOG }),
+    workload: {
+      next: (random) => ({ op: random.pick(METHODS), key: random.pick(ROOM_KEYS) }),
+      ask: (client, { op, key = '' }, deadline) =>
+        op === 'audit' ? audit$(client, key, deadline) : client.Room.call$(key, op as 'post', [], { deadline }),
+      probe: (id) => ({ op: 'audit', key: id }),
+    },
+    operate: (world, of) => {
+      const common = {
+        world,
+        reporter,
+        iterates,
+        roomsOn: (node: string) => of(world.host(node)).Room,
+        isRoaming: () => operator.isActive,
+      };
+      for (const key of ROOM_KEYS)
+        for (const name of HISTORY_NAMES)
+          for (let i = 0; i < SUBSCRIBERS_PER_HISTORY; i++) {
+            const checker = new SubscriberChecker(log.histories, reporter, `Room/${key}`, name);
+            const random = world.random.split(`subscriber ${subscribers.push(checker)}`);
+            new Subscriber({ ...common, random, checker, key, name }).connectSoon();
+          }
+      return operator.operate(world);
+    },
+    phrasebook: multiPaxosPhrases,
+    invariants: [...reporter.invariants, boundedQueues(), ...multiPaxosInvariants({ topology: placed, settings })],
+    coverage: reporter.coverage,
+    clientNodes: OUTSIDE,
+  };
+};
