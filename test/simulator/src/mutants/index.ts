@@ -19,6 +19,7 @@ import type { Mutant } from './mutant.js';
 import { restMutants } from './quiescence.js';
 import { quorumReadMutants } from './quorum-reads.js';
 import { registerMutants } from './register.js';
+import { roomMutants } from './rooms.js';
 import { sessionMutants } from './sessions.js';
 import { speculativePaxosMutants } from './speculative-paxos.js';
 import { stateMachineMutants } from './state-machines.js';
@@ -52,6 +53,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...epaxosMutants,
   ...speculativePaxosMutants,
   ...durableActorMutants,
+  ...roomMutants,
 ];
 
 /** Throws a `UsageError` about `option` if there is no such mutant. */
