@@ -1,0 +1,79 @@
+import { type ActorId, isLane } from '../actor-id.js';
+import type { Activation } from '../runtime/activation.js';
+import type { RuntimeContext } from '../runtime/runtime-context.js';
+import { addressOf } from './describe-stored.js';
+import type { TurnReport } from './reports.js';
+
+/** The figures by which monitoring detects actors that make no progress. */
+export interface LoadStatus {
+  /** The version of the store. It switches to 2 once every member runs a release after 0.6. */
+  readonly storeVersion: number;
+  /** The number of messages, timers and tasks that have failed, and have attempts left. */
+  readonly failingMessages: number;
+  /** The number of messages that wait because the store has reached `maxStoredBytes`. */
+  readonly waitingForRoom: number;
+  /** The growth of `messages` in the last minute, or 0 unless it has grown in both halves of that minute. */
+  readonly backlogGrowth: number;
+  /** The number of turns on this node that have run for more than half of `turnTimeout`. Tasks are not counted. */
+  readonly stuckTurns: number;
+  /** The duration so far of the oldest turn on this node, or 0. Tasks are not counted. */
+  readonly longestTurnMs: number;
+}
+
+const STUCK_TIMEOUT_FRACTION = 0.5;
+const GROWTH_WINDOW_MS = 60_000;
+const SAMPLE_INTERVAL_MS = 5000;
+
+/** Observes a node's running turns and the size of the backlog. Its cost does not depend on the number of stored actors or messages. */
+export class LoadMonitor {
+  /** The last number of messages in each interval that had a tick, oldest first. The inboxes grow only while the runtime ticks. */
+  readonly #samples: { readonly since: number; messages: number }[] = [];
+
+  constructor(
+    private readonly context: RuntimeContext,
+    private readonly activations: ReadonlyMap<ActorId, Activation>,
+  ) {}
+
+  get status(): LoadStatus {
+    const { replica, options, store } = this.context;
+    const { version, queues } = replica.tables;
+    const now = store.logTime;
+    let [stuckTurns, longestTurnMs] = [0, 0];
+    for (const { actor, turn } of this.activations.values()) {
+      if (turn === undefined || isLane(actor)) continue;
+      longestTurnMs = Math.max(longestTurnMs, now - turn.now);
+      if (now - turn.now > STUCK_TIMEOUT_FRACTION * options.turnTimeout) stuckTurns++;
+    }
+    const { failing: failingMessages, waitingForRoom } = queues.inboxes;
+    return { storeVersion: version, failingMessages, waitingForRoom, backlogGrowth: this.#backlogGrowth, stuckTurns, longestTurnMs };
+  }
+
+  /** The turns and tasks that this node is running, oldest first. */
+  get runningTurns(): TurnReport[] {
+    const { self: node, store } = this.context;
+    const now = store.logTime;
+    const turns = [...this.activations.values()].flatMap(({ actor, turn }): TurnReport[] => {
+      if (turn === undefined) return [];
+      const { id, method } = turn.invocation;
+      return [{ ...addressOf(actor), id, node, method, isTask: isLane(actor), runningMs: Math.max(0, now - turn.now) }];
+    });
+    return turns.sort((a, b) => b.runningMs - a.runningMs);
+  }
+
+  tick(): void {
+    const now = this.context.scheduler.now();
+    const messages = this.context.replica.tables.queues.inboxes.size;
+    const last = this.#samples.at(-1);
+    if (last !== undefined && now - last.since < SAMPLE_INTERVAL_MS) last.messages = messages;
+    else if (this.#samples.push({ since: now, messages }) > GROWTH_WINDOW_MS / SAMPLE_INTERVAL_MS + 1) this.#samples.shift();
+  }
+
+  get #backlogGrowth(): number {
+    const { scheduler, replica } = this.context;
+    const messages = replica.tables.queues.inboxes.size;
+    const messagesBefore = (ms: number): number =>
+      (this.#samples.findLast(({ since }) => since <= scheduler.now() - ms) ?? this.#samples[0])?.messages ?? messages;
+    const [start, middle] = [messagesBefore(GROWTH_WINDOW_MS), messagesBefore(GROWTH_WINDOW_MS / 2)];
+    return start < middle && middle < messages ? messages - start : 0;
+  }
+}
