@@ -505,6 +505,9 @@ importers:
       '@synod/core':
         specifier: workspace:^
         version: link:../core
+      '@synod/durable-actors':
+        specifier: workspace:^
+        version: link:../durable-actors
       '@synod/encryption':
         specifier: workspace:^
         version: link:../encryption

@@ -78,6 +78,9 @@ export const spanText = (ms: number): string => {
 
 export const countText = (count: number): string => count.toLocaleString('en-US');
 
+/** Formats a count with its noun, such as "1 message" or "1,200 messages". */
+export const counted = (count: number, noun: string): string => `${countText(count)} ${noun}${count === 1 ? '' : 's'}`;
+
 /** Adapts a node's message to the CLI: replaces API calls with the equivalent `synod` commands, and removes options that the CLI lacks. */
 export const withCommands = (text: string): string =>
   legacyText

@@ -8,7 +8,7 @@ export const OPTIONS = {
   token: {
     type: 'string',
     value: 'TOKEN',
-    help: 'the admin token, needed for changes, backups and SQL; default: SYNOD_TOKEN, or the file that SYNOD_TOKEN_FILE names',
+    help: 'the admin token, needed for changes, backups, SQL and actors; default: SYNOD_TOKEN, or the file that SYNOD_TOKEN_FILE names',
   },
   json: { type: 'boolean', help: 'print the result as JSON' },
   watch: { type: 'boolean', help: 'refresh every second, until Ctrl-C' },
@@ -24,6 +24,7 @@ export const OPTIONS = {
   last: { type: 'string', value: 'N', help: 'show the newest N records; default: 20' },
   database: { type: 'string', value: 'NAME', help: 'the SQLite database, if there are several' },
   from: { type: 'string', value: 'BACKUP', help: 'read this backup file instead of a running cluster' },
+  all: { type: 'boolean', help: 'every dead letter' },
   yes: { type: 'boolean', help: 'do not ask for confirmation' },
   help: { type: 'boolean', short: 'h', help: 'this text' },
   version: { type: 'boolean', help: 'the version of this command' },

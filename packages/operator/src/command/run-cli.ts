@@ -1,3 +1,4 @@
+import { actors } from './actors/actors.js';
 import { parseAddresses } from './admin-address.js';
 import { backup } from './backup.js';
 import { CliError, EXIT, type Exit, usageError } from './cli-error.js';
@@ -32,6 +33,7 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   record,
   log,
   sqlite,
+  actors,
 };
 
 /** The CLI's output streams and confirmation prompt. */

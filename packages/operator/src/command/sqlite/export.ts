@@ -2,11 +2,11 @@ import { createReadStream } from 'node:fs';
 import type { Readable } from 'node:stream';
 import { oneLine } from '@synod/core/text';
 import type { Exported } from '@synod/sqlite';
-import { secretIn } from '../../secrets.js';
 import type { AdminAddress } from '../admin-address.js';
 import { jsonFrom, sendRequest } from '../admin-http-client.js';
 import { CliError, ConnectionLostError, EXIT, isTransient, usageError } from '../cli-error.js';
 import type { Command, Invocation } from '../command-interface.js';
+import { decryptedBackup, KEY_HELP } from '../decrypted-backup.js';
 import { bytesText } from '../format.js';
 import { interruptible } from '../interrupt.js';
 import { asCliError, interruptedError } from './file-errors.js';
@@ -18,7 +18,6 @@ import { findReplicas } from './remote-database.js';
  * before it sends the first byte.
  */
 const IDLE_TIMEOUT_MS = 30_000;
-const KEY_VARIABLE = 'SYNOD_KEY';
 
 /**
  * A function that extracts a database from the bytes of a backup, and writes it to the output file. `label` names the backup in messages.
@@ -35,7 +34,7 @@ file gets its name only when it is complete and checked, and is never encrypted.
   synod sqlite export shop.sqlite
   synod sqlite export shop.sqlite --from shop.backup      needs no node
 
-For an encrypted backup, set ${KEY_VARIABLE} to its key in base64, or ${KEY_VARIABLE}_FILE to a file that holds that text.`,
+${KEY_HELP}`,
   options: ['at', 'token', 'database', 'from', 'json', 'help'],
   words: 1,
   run: async (call) => {
@@ -109,25 +108,5 @@ const fromCluster = async (call: Invocation, write: Write): Promise<Exported> =>
 
 const fromFile = (call: Invocation, backup: string, write: Write): Promise<Exported> => {
   const stream = createReadStream(backup);
-  return consume(stream, () => write(decrypted(stream, backup, call.env), backup, call.values.database));
+  return consume(stream, () => write(decryptedBackup(stream, backup, call.env), backup, call.values.database));
 };
-
-/** Yields the bytes of a backup file, decrypted if necessary. It reads the file only once, so the file may be a pipe. */
-async function* decrypted(stream: AsyncIterable<Uint8Array>, label: string, env: NodeJS.ProcessEnv): AsyncGenerator<Uint8Array> {
-  const { decryptedStream, streamKeyName } = await import('@synod/encryption');
-  const chunks = stream[Symbol.asyncIterator]();
-  const first = await chunks.next();
-  if (first.done) return;
-  const bytes = (async function* () {
-    yield first.value;
-    yield* { [Symbol.asyncIterator]: () => chunks };
-  })();
-  const name = streamKeyName(first.value);
-  if (name === undefined) return yield* bytes;
-  const key = secretIn(env, KEY_VARIABLE, (message) => {
-    throw usageError(message);
-  });
-  if (key === undefined)
-    throw new CliError(EXIT.failure, `${label} is encrypted with key ${name}; set ${KEY_VARIABLE} to that key, in base64`, 'UNKNOWN_KEY');
-  yield* decryptedStream(bytes, { current: name, keys: { [name]: Buffer.from(key, 'base64') } });
-}

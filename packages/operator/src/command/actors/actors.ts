@@ -1,0 +1,70 @@
+import type { OverviewReport } from '@synod/durable-actors';
+import { classTable, messageTable, turnTable } from '../../actor-tables.js';
+import { EXIT, usageError } from '../cli-error.js';
+import type { Command } from '../command-interface.js';
+import { bytesText, table } from '../format.js';
+import { nearest } from '../suggest-name.js';
+import { actorsCancel, actorsDiscard, actorsRetry } from './amend-message.js';
+import { actorsDeadLetters } from './dead-letters.js';
+import { actorsExport } from './export.js';
+import { caveatsOf, jsonLine, tablesText } from './output.js';
+import { RemoteActors } from './remote-actors.js';
+import { actorsShow } from './show.js';
+
+const SUBCOMMANDS = {
+  show: actorsShow,
+  'dead-letters': actorsDeadLetters,
+  retry: actorsRetry,
+  discard: actorsDiscard,
+  cancel: actorsCancel,
+  export: actorsExport,
+};
+const MAX_LISTED_TURNS = 10;
+
+const unknownSubcommand = (word: string): Error => {
+  const names = Object.keys(SUBCOMMANDS);
+  const suggestion = nearest(word, names);
+  const hint = suggestion === undefined ? '' : `. Did you mean "synod actors ${suggestion}"?`;
+  return usageError(`"synod actors" has no command ${JSON.stringify(word)}; it has ${names.join(', ')}${hint}`);
+};
+
+/** The `synod actors` command, which prints an overview of the durable actors, and groups the commands for them. */
+export const actors: Command = {
+  usage: 'actors [COMMAND]',
+  summary: 'inspects, repairs and exports durable actors',
+  help: `Without a command, it lists the classes with their counts, the oldest running turns, and the messages that wait or keep failing.
+
+${table(Object.values(SUBCOMMANDS).map(({ usage, summary }) => [`  synod ${usage}`, summary])).join('\n')}
+
+Each has its own --help. Except for export, they need nodes that have a token.`,
+  options: ['at', 'token', 'group', 'json', 'help'],
+  hiddenOptions: ['all', 'yes', 'from'],
+  words: Number.POSITIVE_INFINITY,
+  subcommands: SUBCOMMANDS,
+  run: async (call) => {
+    const { words, values, print } = call;
+    if (words[0] !== undefined) throw unknownSubcommand(words[0]);
+    if (values.from !== undefined) throw usageError('only "synod actors export" reads a backup');
+    const remote = await RemoteActors.connect(call);
+    const overview = await remote.get<OverviewReport>('/actors');
+    const { turns, unqueriedNodes } = await remote.runningTurns();
+    if (values.json) {
+      print(jsonLine({ group: remote.group, ...overview, turns, unqueriedNodes }));
+      return EXIT.well;
+    }
+    const { bytes, maxStoredBytes, storeVersion, waiting, retrying, time } = overview;
+    const oldest = (isTask: boolean): typeof turns => turns.filter((turn) => turn.isTask === isTask).slice(0, MAX_LISTED_TURNS);
+    print(`Group ${remote.group} stores ${bytesText(bytes)} of at most ${bytesText(maxStoredBytes)}.`);
+    if (storeVersion === 1) print('Its store still has version 1, so histories, callbacks and tasks are unavailable: run "synod why".');
+    for (const caveat of caveatsOf(overview, unqueriedNodes)) print(caveat);
+    const tables = [
+      classTable(overview),
+      turnTable('Oldest running turns', oldest(false)),
+      turnTable('Oldest running tasks', oldest(true)),
+      messageTable('Oldest waiting messages', waiting, time),
+      messageTable('Messages between attempts', retrying, time),
+    ];
+    print(`\n${tablesText(tables)}`);
+    return EXIT.well;
+  },
+};

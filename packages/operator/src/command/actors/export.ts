@@ -1,0 +1,92 @@
+import { once } from 'node:events';
+import { createReadStream } from 'node:fs';
+import type { IncomingMessage } from 'node:http';
+import { jsonFrom, sendRequest } from '../admin-http-client.js';
+import { ConnectionLostError, EXIT, usageError } from '../cli-error.js';
+import type { Command, Invocation } from '../command-interface.js';
+import { decryptedBackup, KEY_HELP } from '../decrypted-backup.js';
+import { countText } from '../format.js';
+import { asCliError } from '../sqlite/file-errors.js';
+import { ProgressLine } from '../sqlite/progress-line.js';
+import { jsonLine } from './output.js';
+import { findActorReplicas } from './remote-actors.js';
+
+/** Time in ms without data after which an export gives up on a node. The node first consults its peers, which takes up to 10 s. */
+const IDLE_TIMEOUT_MS = 30_000;
+
+/** Prints the durable actors in a backup, no faster than standard output is read. */
+const printRecords = async (call: Invocation, label: string, bytes: AsyncIterable<Uint8Array>): Promise<void> => {
+  // Import lazily, so that no other command loads the package.
+  const { exportActors } = await import('@synod/durable-actors');
+  const progress = new ProgressLine(call.printError);
+  let printed = 0;
+  try {
+    for await (const records of exportActors(label, bytes, call.values.group ?? [])) {
+      call.print(records.map(jsonLine).join('\n'));
+      printed += records.length;
+      if (!process.stdout.isTTY) progress.show(`${countText(printed)} records written`);
+      if (process.stdout.writableNeedDrain) await once(process.stdout, 'drain');
+    }
+  } catch (error) {
+    throw asCliError(error, (reason) => `${printed === 0 ? 'nothing was exported' : 'the export is incomplete'}: ${reason}`);
+  } finally {
+    progress.clear();
+  }
+};
+
+/** Yields the body of a response. The idle timeout does not run while a slow reader of the output holds the export back. */
+async function* bodyOf(response: IncomingMessage, connectionLost: Error): AsyncGenerator<Uint8Array> {
+  const startTimeout = (): NodeJS.Timeout => setTimeout(() => response.destroy(connectionLost), IDLE_TIMEOUT_MS);
+  let timeout = startTimeout();
+  try {
+    for await (const chunk of response) {
+      clearTimeout(timeout);
+      yield chunk;
+      timeout = startTimeout();
+    }
+  } catch {
+    throw connectionLost;
+  } finally {
+    clearTimeout(timeout);
+  }
+}
+
+const fromCluster = async (call: Invocation): Promise<void> => {
+  const replicas = await findActorReplicas(call);
+  const [{ address }] = replicas;
+  const groups = [...new Set(replicas.map(({ group }) => group))].map((group): [string, string] => ['group', group]);
+  const response = await sendRequest(address, `/backup?${new URLSearchParams(groups)}`, { token: call.token, within: IDLE_TIMEOUT_MS });
+  if (response.statusCode !== 200) await jsonFrom(address, response);
+  const problem = `the node at ${address.text} closed the connection during the transfer; try again`;
+  await printRecords(
+    call,
+    `the backup from ${address.text}`,
+    bodyOf(response, new ConnectionLostError(EXIT.failure, problem, 'NOBODY_ANSWERS')),
+  );
+};
+
+/** Opens the file only once it is read, so that its errors reach the reader. */
+async function* fileBytes(path: string): AsyncGenerator<Uint8Array> {
+  yield* createReadStream(path);
+}
+
+/** The `synod actors export` command, which converts an online backup or a backup file to JSON lines. */
+export const actorsExport: Command = {
+  usage: 'actors export [--from BACKUP]',
+  summary: 'prints one consistent snapshot of all actors, as JSON lines',
+  help: `It includes states, histories, messages, timers, tasks and dead letters. The nodes keep serving. The output is never encrypted, and is
+complete only if its last line has the type "end".
+
+  synod actors export > actors.jsonl
+  synod actors export --from shop.backup      needs no node
+
+${KEY_HELP}`,
+  options: ['at', 'token', 'group', 'from', 'json', 'help'],
+  words: 0,
+  run: async (call) => {
+    const { from, at } = call.values;
+    if (from !== undefined && at !== undefined) throw usageError('actors export: pass either --from or --at');
+    await (from === undefined ? fromCluster(call) : printRecords(call, from, decryptedBackup(fileBytes(from), from, call.env)));
+    return EXIT.well;
+  },
+};

@@ -1,0 +1,17 @@
+import { oneLine } from '@synod/core/text';
+import { STALE_REPLICA_WARNING, type TextTable } from '../../actor-tables.js';
+import { formatList, table } from '../format.js';
+
+/** Formats one line of JSON. It also escapes the control characters that JSON allows, which does not change the value. */
+export const jsonLine = (value: unknown): string => oneLine(JSON.stringify(value));
+
+const linesOf = ({ title, columns, rows }: TextTable): readonly string[] =>
+  rows.length === 0 ? [`${title}: none`] : [title, ...table(columns === undefined ? rows : [columns, ...rows]).map((line) => `  ${line}`)];
+
+export const tablesText = (tables: readonly TextTable[]): string => tables.map((each) => linesOf(each).join('\n')).join('\n\n');
+
+/** Returns the reasons why a report may be incomplete. */
+export const caveatsOf = ({ isStale }: { readonly isStale: boolean }, unqueriedNodes: readonly string[] = []): readonly string[] => [
+  ...(isStale ? [STALE_REPLICA_WARNING] : []),
+  ...(unqueriedNodes.length > 0 ? [`The turns that run on ${formatList(unqueriedNodes)} are not shown: pass all ports in --at.`] : []),
+];

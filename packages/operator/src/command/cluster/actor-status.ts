@@ -1,0 +1,20 @@
+import type { GroupStatus } from '@synod/core';
+import type { DurableActorsStatus, StoreStats } from '@synod/durable-actors';
+import type { GroupView } from './cluster-view.js';
+
+/** The durable actors of a node. Release 0.6 reports only the totals of the store. */
+export type ActorStatus = StoreStats & Partial<DurableActorsStatus>;
+
+/** Returns undefined unless the node has a replica of a group of durable actors. */
+export const actorStatusOf = ({ durableActors }: GroupStatus): ActorStatus | undefined => durableActors as ActorStatus | undefined;
+
+export type NodeActors = ActorStatus & { readonly node: string };
+
+/** Returns the nodes' reports, that of the most advanced replica first. */
+export const actorReportsOf = ({ told }: GroupView): readonly NodeActors[] =>
+  [...told]
+    .sort(([, a], [, b]) => (b.applied ?? -1) - (a.applied ?? -1))
+    .flatMap(([node, report]) => {
+      const actors = actorStatusOf(report);
+      return actors === undefined ? [] : [{ ...actors, node }];
+    });

@@ -1,0 +1,75 @@
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { ActorAddress, ActorsAdmin } from '@synod/durable-actors';
+import type { ServiceIdentifier } from 'inversify';
+import { BadRequest, fieldsOf, json, stringArrayField, stringField } from './http-helpers.js';
+
+/** The token under which each `durableActors()` binds its admin interface. It is redeclared, so that other nodes never load that package. */
+export const ACTORS_ADMIN = Symbol.for('@synod/durable-actors/admin') as ServiceIdentifier<ActorsAdmin>;
+
+const parametersOf = (request: IncomingMessage): Readonly<Record<string, string>> =>
+  Object.fromEntries(new URL(request.url ?? '/', 'http://node').searchParams);
+
+const required = (fields: Readonly<Record<string, unknown>>, name: string): string => {
+  const value = stringField(fields, name);
+  if (value === undefined) throw new BadRequest(400, `${name} is missing`);
+  return value;
+};
+
+const addressIn = (fields: Readonly<Record<string, unknown>>): ActorAddress => ({
+  class: required(fields, 'class'),
+  key: required(fields, 'key'),
+});
+
+const actionIn = ({ action }: Readonly<Record<string, unknown>>): 'retry' | 'discard' => {
+  if (action === 'retry' || action === 'discard') return action;
+  throw new BadRequest(400, 'action must be "retry" or "discard"');
+};
+
+/** The routes through which `synod actors` and the live page reach the node's durable actors. Each takes `?group=NAME`. */
+export class ActorRoutes {
+  constructor(private readonly groups: readonly ActorsAdmin[]) {}
+
+  /** `GET /actors`: counts the actors by class, and lists the messages that have waited longest. */
+  async overview(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    json(response, 200, await this.#groupOf(request).overview());
+  }
+
+  /** `GET /actors/turns[?class=CLASS&key=KEY]`: lists the turns and tasks that this node is running. */
+  turns(request: IncomingMessage, response: ServerResponse): void {
+    const parameters = parametersOf(request);
+    json(response, 200, { turns: this.#groupOf(request).runningTurns('class' in parameters ? addressIn(parameters) : undefined) });
+  }
+
+  /** `GET /actors/show?class=CLASS&key=KEY`: describes one actor. */
+  async show(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    json(response, 200, await this.#groupOf(request).actor(addressIn(parametersOf(request))));
+  }
+
+  /** `GET /actors/dead-letters[?limit=N][&id=ID]`: lists dead letters, newest first. */
+  async deadLetters(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const { limit, id } = parametersOf(request);
+    if (limit !== undefined && !/^\d+$/.test(limit)) throw new BadRequest(400, 'limit must be a whole number');
+    json(response, 200, await this.#groupOf(request).deadLetters(Number(limit ?? Number.POSITIVE_INFINITY), id));
+  }
+
+  /** `POST /actors/amend-dead-letters`: retries or discards dead letters. */
+  async amendDeadLetters(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const fields = await fieldsOf(request, ['action', 'ids']);
+    const ids = stringArrayField(fields, 'ids');
+    if (ids === undefined) throw new BadRequest(400, 'ids is missing; pass a list of the ids of dead letters');
+    json(response, 200, { ids: await this.#groupOf(request).amendDeadLetters(actionIn(fields), ids) });
+  }
+
+  /** `POST /actors/amend`: retries or discards a pending message, timer or task. */
+  async amend(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const fields = await fieldsOf(request, ['action', 'class', 'key', 'id']);
+    json(response, 200, await this.#groupOf(request).amendMessage(actionIn(fields), addressIn(fields), required(fields, 'id')));
+  }
+
+  #groupOf(request: IncomingMessage): ActorsAdmin {
+    const { group = 'actors' } = parametersOf(request);
+    const found = this.groups.find(({ name }) => name === group);
+    if (found === undefined) throw new BadRequest(404, `this node has no durable actors named ${JSON.stringify(group)}`);
+    return found;
+  }
+}
