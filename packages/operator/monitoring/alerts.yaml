@@ -269,3 +269,51 @@ groups:
           summary: "{{ $labels.instance }} stalls for {{ $value | humanizeDuration }} at a time"
           description: >-
             The process lacks CPU, or blocks the event loop for too long. The other nodes may consider it dead.
+
+      - alert: SynodActorDeadLetters
+        expr: max by (namespace, job, group) (synod_actors_dead_letters) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: Group {{ $labels.group }} has {{ $value }} dead letters
+          description: >-
+            Messages, timers or tasks of durable actors have used up their attempts. Run "synod actors dead-letters" to see the errors.
+            Fix their cause, and then retry or discard the dead letters.
+
+      # A stuck turn ends at its timeout, and hangs again after a backoff of up to 5 minutes. The range bridges that pause.
+      - alert: SynodActorTurnsStuck
+        expr: max by (namespace, job, group) (max_over_time(synod_actors_stuck_turns[6m])) > 0
+        for: 8m
+        labels:
+          severity: warning
+        annotations:
+          summary: Turns of group {{ $labels.group }} keep running for over half of their timeout
+          description: >-
+            Each blocks the calls and messages of its actor. Run "synod actors" to see the actors and methods. Give their requests a
+            timeout, or move long work into a task.
+
+      # The minimum of a window ignores bursts that drain.
+      - alert: SynodActorBacklogGrows
+        expr: >-
+          max by (namespace, job, group) (min_over_time(synod_actors_inbox_messages[5m]))
+          - max by (namespace, job, group) (min_over_time(synod_actors_inbox_messages[5m] offset 5m)) > 100
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: The inboxes of group {{ $labels.group }} grow by {{ $value }} messages in 5 minutes
+          description: >-
+            Messages arrive faster than the actors handle them. Run "synod actors" to see the oldest. Fix failing or slow methods, spread
+            the work over more actors, or raise maxConcurrency.
+
+      - alert: SynodActorStoreFull
+        expr: max by (namespace, job, group) (synod_actors_messages_waiting_for_room) > 0
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} messages of group {{ $labels.group }} wait for room"
+          description: >-
+            The durable actors have reached maxStoredBytes, so turns that need more room cannot commit. Delete actors, trim histories, or
+            raise the limit on every node.

@@ -57,6 +57,10 @@ const CASES: readonly (readonly [alert: string, series: readonly Series[]])[] = 
     ],
   ],
   ['SynodNodeHeldUp', slow('synod_event_loop_lag_seconds')],
+  ['SynodActorDeadLetters', series('synod_actors_dead_letters', '1x240')],
+  ['SynodActorTurnsStuck', series('synod_actors_stuck_turns', '0x240', '1 0x9 '.repeat(20).trim())],
+  ['SynodActorBacklogGrows', series('synod_actors_inbox_messages', '0+20x240')],
+  ['SynodActorStoreFull', series('synod_actors_messages_waiting_for_room', '3x240')],
 ];
 
 const HEALTHY = [
@@ -66,6 +70,9 @@ const HEALTHY = [
   ...series('synod_group_blocked', '0x240'),
   ...['running', 'quorum', 'replica', 'memory'].flatMap((name) => check(name, '1x240')),
   ...series('synod_group_members', '3x240'),
+  // One slow turn, and one burst of messages that drains.
+  ...series('synod_actors_stuck_turns', '0x240', '0x58 1 0x180'),
+  ...series('synod_actors_inbox_messages', '5x50 9000-500x17 5x170'),
   ...series('synod_group_has_vote', '1x240'),
   ...series('synod_group_changing_members', '0x240'),
   ...series('synod_leader_changes_total', '1x240'),

@@ -1,8 +1,9 @@
+import { actorReportsOf } from './cluster/actor-status.js';
 import { type ClusterView, type GroupView, isGroupWide, isUp, type NodeView, unqueriedNodes } from './cluster/cluster-view.js';
 import { unresponsiveText } from './cluster/unresponsive-text.js';
 import { type Finding, groupByValue } from './diagnosis/finding.js';
 import { writeTurnOf } from './diagnosis/long-write-locks.js';
-import { bytesText, CAUSE_LABELS, countText, formatList, groupsText, msText, table } from './format.js';
+import { bytesText, CAUSE_LABELS, counted, countText, formatList, groupsText, msText, table } from './format.js';
 
 /** Max number of groups that are listed one per line. More are summarized. */
 const MAX_LISTED_GROUPS = 12;
@@ -18,6 +19,7 @@ export const statusText = (clusterView: ClusterView, findings: readonly Finding[
       ? table([GROUP_HEADERS, ...clusterView.groups.map((group) => groupCells(group, clusterView))])
       : groupsSummary(clusterView)),
     ...clusterView.groups.flatMap(writeTurnLines),
+    ...clusterView.groups.flatMap(actorLines),
     ...(clusterView.silent.length > 0 ? ['', ...unresponsiveText(clusterView.silent)] : []),
     ...(others.length > 0
       ? [
@@ -32,6 +34,13 @@ export const statusText = (clusterView: ClusterView, findings: readonly Finding[
 const writeTurnLines = (group: GroupView): readonly string[] => {
   const turn = writeTurnOf(group);
   return turn === undefined ? [] : [`${group.name}: ${turn.holder} has held the write turn for ${msText(turn.heldMs)}`];
+};
+
+const actorLines = (group: GroupView): readonly string[] => {
+  const [actors] = actorReportsOf(group);
+  if (actors === undefined) return [];
+  const version = actors.storeVersion === 1 ? '; the store has not switched to version 2' : '';
+  return [`${group.name}: ${counted(actors.messages, 'message')} in inboxes, ${counted(actors.deadLetters, 'dead letter')}${version}`];
 };
 
 const NODE_HEADERS = ['NODE', 'STATE', 'READY', 'LEADS', 'BEHIND', 'SYNC', 'SLOWEST', 'FREE', 'VERSION', 'PROBLEMS'];

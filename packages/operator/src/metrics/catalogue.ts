@@ -1,4 +1,5 @@
 import type { Durations, GroupStatus, Measures, NodeStatus } from '@synod/core';
+import type { DurableActorsStatus } from '@synod/durable-actors';
 import { isPlacedElsewhere } from '../group-placement.js';
 
 /** A snapshot of a node's status and measurements, from which metrics are read. */
@@ -80,8 +81,11 @@ const distributionsOf =
       .map(({ group, ...durations }) => ({ labels: group === undefined ? {} : { group }, durations }));
 
 /** Returns a function that reads one figure of each group of durable actors. */
-const ofActors = (field: string): ScalarMetric['read'] =>
-  perGroup(({ durableActors }) => number((durableActors as Readonly<Record<string, unknown>> | undefined)?.[field]));
+const ofActors = (field: keyof DurableActorsStatus, divisor = 1): ScalarMetric['read'] =>
+  perGroup(({ durableActors }) => {
+    const value = number((durableActors as DurableActorsStatus | undefined)?.[field]);
+    return value === undefined ? undefined : value / divisor;
+  });
 
 const GROUP = ['group'];
 
@@ -275,6 +279,15 @@ export const METRICS: readonly Metric[] = [
   gauge('synod_actors_inbox_messages', 'Messages in the inboxes of durable actors', GROUP, ofActors('messages')),
   gauge('synod_actors_timers', 'Pending timers of durable actors', GROUP, ofActors('timers')),
   gauge('synod_actors_dead_letters', 'Messages and timers of durable actors that have failed too often', GROUP, ofActors('deadLetters')),
+  gauge(
+    'synod_actors_failing_messages',
+    'Messages of durable actors that have failed and will be retried',
+    GROUP,
+    ofActors('failingMessages'),
+  ),
+  gauge('synod_actors_messages_waiting_for_room', 'Messages that wait because the actor store is full', GROUP, ofActors('waitingForRoom')),
+  gauge('synod_actors_stuck_turns', 'Turns on this node that have used over half of their timeout', GROUP, ofActors('stuckTurns')),
+  gauge('synod_actors_longest_turn_seconds', 'Age of the oldest running turn on this node', GROUP, ofActors('longestTurnMs', 1000)),
   counter('synod_actors_turns_total', 'Turns of durable actors on this node', ['group', 'event'], countsByPrefix('actors', 'event')),
   seconds('synod_command_duration_seconds', 'Latency of commands, as seen by callers', GROUP, 'command'),
   seconds('synod_read_duration_seconds', 'Latency of reads, as seen by callers', GROUP, 'read'),

@@ -54,6 +54,32 @@ test('a healthy cluster has no findings', () => {
   expect(foundIn(answer('a'), answer('b'), answer('c'))).toEqual([]);
 });
 
+/** Returns the status of a node with healthy durable actors, with changes. */
+const withActors = (node: string, changed: object, versions = {}): StatusResult => {
+  const durableActors = { actors: 1, messages: 0, timers: 0, deadLetters: 0, bytes: 0, storeVersion: 2, ...changed };
+  return answer(node, { groups: { actors: { ...counters, ...versions, durableActors } } });
+};
+
+test.each([
+  ['DEAD_LETTERS', { deadLetters: 1 }, true],
+  ['ACTOR_STORE_FULL', { messages: 2, waitingForRoom: 2 }, true],
+  ['STUCK_TURNS', { stuckTurns: 1, longestTurnMs: 20_000 }, true],
+  ['GROWING_BACKLOG', { messages: 5000, backlogGrowth: 100 }, true],
+  ['LARGE_BACKLOG', { messages: 5000 }, false],
+  ['FAILING_MESSAGES', { messages: 1, failingMessages: 1 }, false],
+])('durable actors raise the finding %s', (code, changed, isProblem) => {
+  const findings = foundIn(withActors('a', changed), withActors('b', {}), withActors('c', {}));
+  expect(findings).toMatchObject([{ code, groups: ['actors'] }]);
+  expect(hasProblems(findings)).toBe(isProblem);
+});
+
+test('an actor store of version 1 is explained once, with the nodes of release 0.6', () => {
+  const upgraded = (node: string) => withActors(node, { storeVersion: 1 }, { version: 1, newestVersion: 2 });
+  expect(foundIn(upgraded('a'), upgraded('b'), withActors('c', { storeVersion: undefined }))).toMatchObject([
+    { code: 'OLDER_PROGRAMS', weight: 'note', nodes: ['c'], text: expect.stringContaining('has not switched to version 2') },
+  ]);
+});
+
 test('a command that is quarantined because it throws comes with the way out', () => {
   const quarantined = { slot: 7, commands: 'withdraw(100)', threw: 'Error: insufficient funds.', executedBy: [] };
   const groups = { counters: { ...counters, quarantined, health: { state: 'quarantined' } } as GroupStatus };

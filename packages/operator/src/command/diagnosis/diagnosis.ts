@@ -1,6 +1,7 @@
 import type { ClusterView } from '../cluster/cluster-view.js';
 import { divergedReplicas } from './divergence.js';
 import { duplicateNodes } from './duplicate-nodes.js';
+import { actorProblems } from './durable-actors.js';
 import { engineMismatches } from './engine-versions.js';
 import { type Check, type Finding, SEVERITIES } from './finding.js';
 import { hungNodes } from './hung-nodes.js';
@@ -32,6 +33,7 @@ const CHECKS: readonly Check[] = [
   overloadedNodes,
   laggingNodes,
   longWriteTurns,
+  actorProblems,
   frequentElections,
   refusals,
   longLogs,

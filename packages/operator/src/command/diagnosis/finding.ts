@@ -1,7 +1,7 @@
 import type { ClusterView } from '../cluster/cluster-view.js';
 
 /** The severity levels of a finding, most severe first. */
-export const SEVERITIES = ['nothing commits', 'may soon', 'slow', 'note'] as const;
+export const SEVERITIES = ['nothing commits', 'may soon', 'work fails', 'slow', 'note'] as const;
 export type Severity = (typeof SEVERITIES)[number];
 
 /** A problem that `synod why` has diagnosed. */

@@ -1,4 +1,5 @@
 import type { DurationStats } from '../../http/stats-window.js';
+import { actorStatusOf } from '../cluster/actor-status.js';
 import type { NodeView } from '../cluster/cluster-view.js';
 import { formatList, msText } from '../format.js';
 import type { Check, Finding } from './finding.js';
@@ -139,7 +140,8 @@ export const blockedUpgrades: Check = ({ groups }) =>
     const activeVersion = Math.max(...versions.map(({ version }) => version));
     const newest = Math.max(...versions.map(({ newestVersion }) => newestVersion));
     const old = versions.filter(({ newestVersion }) => newestVersion < newest).map(({ node }) => node);
-    if (versions.length === 0 || activeVersion >= newest) return [];
+    // `actorProblems` explains the versions of an actor store.
+    if (versions.length === 0 || activeVersion >= newest || [...reports.values()].some(actorStatusOf)) return [];
     return [
       {
         code: 'OLDER_PROGRAMS',
