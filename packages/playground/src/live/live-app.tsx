@@ -4,6 +4,7 @@ import type { Roles } from '../history/circle-layout.js';
 import { useAddress } from '../page/use-url-fragment.js';
 import { PlaybackController } from '../viewer/playback-controller.js';
 import { Viewer } from '../viewer/viewer.js';
+import { ActorInspector } from './actor-inspector.js';
 import { ActorsPanel } from './actors-panel.js';
 import { Curves } from './charts.js';
 import { linesIn } from './event-lines.js';
@@ -74,6 +75,7 @@ export const LiveApp = () => {
   if (newest === undefined || seen === undefined)
     return <p class="caption">{isLost ? `No data from the node: ${lost}. Retrying.` : 'Waiting for data from the node.'}</p>;
   const isNow = replay.isAtEnd;
+  const hasActors = newest.view.groups.some(({ name, told }) => name === group && [...told.values()].some((each) => each.durableActors));
   return (
     <div class={isLost && isNow ? 'stale' : ''}>
       <header>
@@ -91,6 +93,7 @@ export const LiveApp = () => {
           {isLost ? '✗ not live' : isNow ? `● live from node ${newest.self}` : `state ${spanText(newest.now - seen.now)} ago`}
         </span>
       </header>
+      {group !== undefined && hasActors && <ActorInspector key={group} group={group} />}
       <Viewer
         shown={shown}
         replay={replay}
