@@ -4,6 +4,10 @@
  */
 
 /** @internal */
+export type { ActorReport, DeadLetterReport, TurnReport } from '@synod/durable-actors';
+/** @internal */
+export { actorTables, messageTable, STALE_REPLICA_WARNING, type TextTable } from '../actor-tables.js';
+/** @internal */
 export { CliError, EXIT } from '../command/cli-error.js';
 /** @internal */
 export { type ClusterView, type GroupView, isUp, type NodeView, viewOf } from '../command/cluster/cluster-view.js';

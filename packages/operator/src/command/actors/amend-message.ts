@@ -38,7 +38,7 @@ export const actorsRetry = amendCommand(
   'starts the next attempt of a failed message, timer or task now',
   `It ends the delay between two attempts. The count of failures is kept. "synod actors show" lists the ids.
 
-  synod actors retry Order o-17 5f0c9a7e41d2b386`,
+  synod actors retry Order o-17 5f0c9a7e41d2b38690ce77a1`,
 );
 
 export const actorsDiscard = amendCommand(
@@ -47,7 +47,7 @@ export const actorsDiscard = amendCommand(
   'removes a message from an inbox',
   `The later messages of its sender are then delivered. If the message has an onError callback, that receives the code DISCARDED.
 
-  synod actors discard Order o-17 5f0c9a7e41d2b386`,
+  synod actors discard Order o-17 5f0c9a7e41d2b38690ce77a1`,
 );
 
 export const actorsCancel = amendCommand(

@@ -68,10 +68,10 @@ export const actorsDeadLetters: Command = {
   summary: 'lists, retries or discards the messages that have used up their attempts',
   help: `A retried dead letter returns to the end of its inbox, with all its attempts. Discarding, and retrying with --all, ask for confirmation.
 
-  synod actors dead-letters                       lists them, newest first
-  synod actors dead-letters 5f0c9a7e41d2b386      shows one, with its arguments and its whole error
+  synod actors dead-letters                               lists them, newest first
+  synod actors dead-letters 5f0c9a7e41d2b38690ce77a1      shows one, with its arguments and its whole error
   synod actors dead-letters retry --all
-  synod actors dead-letters discard 5f0c9a7e41d2b386`,
+  synod actors dead-letters discard 5f0c9a7e41d2b38690ce77a1`,
   options: ['at', 'token', 'group', 'all', 'yes', 'json', 'help'],
   words: 2,
   run: async (call) => {
