@@ -5,7 +5,8 @@ import { memoryStorage, memoryTransport } from '@synod/core';
 import { type ActorError, actorContext, DurableActor, durableActors, FinalError, history } from '@synod/durable-actors';
 import { encryptedStream } from '@synod/encryption';
 import { operator } from '@synod/operator';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { ActorStore } from '../../../../packages/durable-actors/src/store/actor-store.js';
 import { CliError, EXIT } from '../../../../packages/operator/src/command/cli-error.js';
 import { run } from '../../../../packages/operator/src/command/run-cli.js';
 import { directory } from '../../../support/machine.js';
@@ -37,8 +38,11 @@ class Order extends DurableActor {
     if (!this.state.isFixed) throw new Error(`declined ${UNSAFE_TEXT}`);
     this.state.log.push(amount);
   }
-  begin() {
+  remind() {
     this.after(HOUR_MS, { name: 'reminder' }).fix();
+  }
+  begin() {
+    this.remind();
     this.ctx.startTask('ship', { onError: 'failed' }).wait();
   }
   async wait() {
@@ -52,7 +56,7 @@ class Order extends DurableActor {
 }
 
 /** Starts nodes with operator ports, and returns functions that run `synod` against them. */
-const cluster = async ({ ids = ['a'], hasToken = true } = {}) => {
+const cluster = async ({ ids = ['a'], hasToken = true, storeVersion = 2 } = {}) => {
   const part = durableActors({ actors: { Order }, minBackoff: HOUR_MS, maxBackoff: HOUR_MS, drainTimeout: 0, turnTimeout: HOUR_MS });
   const urls: string[] = [];
   const port = () => operator({ listen: '127.0.0.1:0', listening: (url) => void urls.push(url), ...(hasToken && { token: TOKEN }) });
@@ -60,7 +64,7 @@ const cluster = async ({ ids = ['a'], hasToken = true } = {}) => {
   await nodes.startAll();
   const node = nodes.node('a');
   const actors = node.of(part);
-  await expect.poll(() => node.status().groups.actors?.durableActors, POLL).toMatchObject({ storeVersion: 2 });
+  await expect.poll(() => node.status().groups.actors?.durableActors, POLL).toMatchObject({ storeVersion });
   const synod = async (args: readonly string[], env: NodeJS.ProcessEnv = {}) => {
     const [out, errors]: [string[], string[]] = [[], []];
     const confirm = (question: string) => Promise.reject(new CliError(EXIT.failure, question, 'NOT_CONFIRMED'));
@@ -71,7 +75,7 @@ const cluster = async ({ ids = ['a'], hasToken = true } = {}) => {
   const json = async (...args: readonly string[]) => JSON.parse((await synod(['actors', ...args, '--json'])).out);
   const codeOf = async (...args: readonly string[]): Promise<unknown> => (await json(...args)).error?.code;
   const logOf = async (key: string) => (await actors.Order.state(key))?.log;
-  return { node, actors, order: (key: string) => actors.Order(key, LONG_DEADLINE), synod, json, codeOf, logOf, url: urls[0] };
+  return { nodes, node, actors, order: (key: string) => actors.Order(key, LONG_DEADLINE), synod, json, codeOf, logOf, url: urls[0] };
 };
 
 const expectSafeForTerminal = (text: string): void => {
@@ -227,4 +231,32 @@ test('a node without a token allows only the export', async () => {
   const { synod, codeOf } = await cluster({ hasToken: false });
   expect(await codeOf('dead-letters')).toBe('NOT_ALLOWED');
   expect(await synod(['actors', 'export'])).toMatchObject({ exit: 0 });
+});
+
+test('a node without a quorum shows its own replica with a warning, and changes nothing', async () => {
+  const { nodes, order, synod, codeOf } = await cluster({ ids: ['a', 'b'] });
+  await order('o-1').remind();
+  await expect.poll(() => nodes.node('a').status().groups.actors?.durableActors, POLL).toMatchObject({ timers: 1 });
+  await nodes.stop('b');
+  const [{ out }, code] = await Promise.all([
+    synod(['actors', 'show', 'Order', 'o-1']),
+    codeOf('cancel', 'Order', 'o-1', 'reminder', '--yes'),
+  ]);
+  for (const text of ['timer reminder', 'may be out of date', 'The turns that run on b are not shown']) expect(out).toContain(text);
+  expect(code).toBe('UNAVAILABLE');
+});
+
+test('a store of version 1 can be inspected and exported, and refuses to change a timer', async () => {
+  const blocked = vi.spyOn(ActorStore.prototype, 'tryNewest').mockImplementation(() => {
+    throw new Error('the test prevents the switch');
+  });
+  onTestFinished(() => blocked.mockRestore());
+  const { actors, order, synod, json, codeOf } = await cluster({ storeVersion: 1 });
+  // A store of version 1 learns the log time only from a command.
+  await actors.deadLetters.discard('absent', LONG_DEADLINE);
+  await order('o-1').remind();
+  expect(await json('show', 'Order', 'o-1')).toMatchObject({ owner: 'a', timers: { total: 1 } });
+  expect((await synod(['actors', 'export'])).out).toContain('"name":"reminder"');
+  expect(await codeOf('cancel', 'Order', 'o-1', 'reminder', '--yes')).toBe('CANNOT_AMEND');
+  for (const command of ['why', 'status']) expect((await synod([command])).out).toContain('has not switched to version 2');
 });
