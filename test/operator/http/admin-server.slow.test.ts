@@ -178,7 +178,17 @@ test('without a token only programs on this machine may act, and no web page', a
 
 const TOKEN = 'the-right-one';
 const PUBLIC_PATHS = ['/livez', '/readyz', '/startupz', '/metrics', '/status', '/hour', '/events', '/', '/live'];
-const SQL_ROUTES = { '/sqlite': 'GET', '/sqlite/execute': 'POST', '/sqlite/import': 'POST' };
+const TOKEN_ONLY_ROUTES = {
+  '/sqlite': 'GET',
+  '/sqlite/execute': 'POST',
+  '/sqlite/import': 'POST',
+  '/actors': 'GET',
+  '/actors/turns': 'GET',
+  '/actors/show': 'GET',
+  '/actors/dead-letters': 'GET',
+  '/actors/amend': 'POST',
+  '/actors/amend-dead-letters': 'POST',
+};
 const ACTION_ROUTES = { '/backup': 'GET', '/traces': 'GET', '/transfer': 'POST', '/clocks': 'POST', '/skip': 'POST', '/members': 'POST' };
 
 /** Resolves with the status of each route. POST requests have an invalid body, so that an authorized one changes nothing. */
@@ -196,7 +206,7 @@ const allWith = (routes: object, status: unknown) => Object.fromEntries(Object.k
 
 test('with a token, every route requires it except the public ones', async () => {
   const url = (await threeNodes({ token: TOKEN })).url('a');
-  const routes = { ...ACTION_ROUTES, ...SQL_ROUTES };
+  const routes = { ...ACTION_ROUTES, ...TOKEN_ONLY_ROUTES };
   const listed = (await (await fetch(`${url}/nothing`)).text()).trim().split('there are ')[1]?.split(', ');
   expect(listed).toEqual([...PUBLIC_PATHS, ...Object.keys(routes)]);
 
@@ -219,6 +229,6 @@ test('a request without the token has no effect, whatever its method and query',
 
 test('without a token, SQL is refused even from this machine, and every action from a web page', async () => {
   const url = (await threeNodes()).url('a');
-  expect(await statusesOf(url, SQL_ROUTES)).toEqual(allWith(SQL_ROUTES, 403));
+  expect(await statusesOf(url, TOKEN_ONLY_ROUTES)).toEqual(allWith(TOKEN_ONLY_ROUTES, 403));
   expect(await statusesOf(url, ACTION_ROUTES, { origin: 'http://localhost:3000' })).toEqual(allWith(ACTION_ROUTES, 403));
 });
