@@ -49,6 +49,10 @@ const start = async (options: Omit<DurableActorsOptions, 'actors'> = {}) => {
     note() {
       this.state.log.push(this.ctx.now);
     }
+    /** The type of a send without options does not depend on the sender, so a getter can infer it. */
+    get show() {
+      return this.send(Show, 'show');
+    }
     askSelf() {
       this.ctx.send({ onResult: 'heard' }).answer();
     }
@@ -84,6 +88,10 @@ const start = async (options: Omit<DurableActorsOptions, 'actors'> = {}) => {
       this.ctx.startTask('t', { onResult: 'heard' }).note();
       // @ts-expect-error: the method expects a number.
       this.ctx.call.heard('42');
+      // @ts-expect-error: only the class's own methods are callbacks.
+      this.ctx.send({ onResult: 'deleteSelf' });
+      // @ts-expect-error: only the class's own methods receive messages.
+      this.ctx.send().deleteSelf();
       // @ts-expect-error: this is not a method.
       this.ctx.call.state();
     }

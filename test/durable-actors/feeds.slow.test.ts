@@ -145,6 +145,26 @@ describe('a task', () => {
     },
   );
 
+  test('does not delay the stop of a cluster, in which no host would accept its calls', async () => {
+    const { cluster, starts, room } = start();
+    await room.ask(20);
+    await cluster.until(() => starts.length === 1);
+    const stoppingAt = cluster.scheduler.now();
+    await Promise.all(NODES.map((node) => cluster.stopGracefullyAsync(node)));
+    expect(cluster.scheduler.now() - stoppingAt).toBeLessThan(15_000);
+  });
+
+  test('that meets two crashes runs beside the others that met them', async () => {
+    const { cluster, starts, Room } = start();
+    await Promise.all(range(9).map((i) => Room(`r${i}`, LONG).ask(3000)));
+    for (const round of [1, 2]) {
+      await cluster.until(() => starts.length === 9 * round);
+      for (const node of NODES) cluster.restart(node);
+    }
+    await cluster.sleep(12_000);
+    expect(starts.filter(({ attempt }) => attempt === 3)).toHaveLength(9);
+  });
+
   test('stays on its node when the owner of its actor returns', async () => {
     const { cluster, starts, room, answered } = start();
     const owner = await room.post('first');

@@ -167,7 +167,7 @@ describe('history$', () => {
     expect([live.entries(), live.error, resumed.entries(), resumed.error]).toMatchObject([['old'], reset, [], reset]);
   });
 
-  test.each(['', '12', 7, null])('refuses the cursor %j', async (after) => {
+  test.each(['', '12', 7])('refuses the cursor %j', async (after) => {
     const { Room } = await start();
     expect(follow(Room.history$('r', 'posts', { after: after as string })).error).toMatchObject({ code: 'BAD_OPTION' });
   });

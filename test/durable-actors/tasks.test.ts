@@ -81,6 +81,29 @@ describe('a task', () => {
     expect([await log(), turnIds.size]).toEqual([[1, 2, 3, { code: 'DOWN' }], 1]);
   });
 
+  test('ends only after the calls that it has not awaited', async () => {
+    const { agent, advance, log } = await start(({ ctx }) => [1, 2, 3].map((chunk) => ctx.call.note(chunk)).length);
+    await agent.begin('goal');
+    await advance();
+    expect(await log()).toEqual([1, 2, 3, { result: 3 }]);
+  });
+
+  test('waits at a full store, without using up an attempt', async () => {
+    const text = 'x'.repeat(6000);
+    const {
+      Agent: agents,
+      agent,
+      advance,
+      log,
+    } = await start(({ ctx }) => ctx.call.note(text).then(() => ctx.attempt), { maxStoredBytes: 12_000 });
+    await agents('large').note(text);
+    await agent.begin('goal');
+    await advance(10_000, NO_WAIT);
+    await agents.delete('large');
+    await advance(10_000, NO_WAIT);
+    expect(await log()).toEqual([text, { result: 1 }]);
+  });
+
   test('has its own timeout', async () => {
     const { agent, advance, log } = await start(({ signal }) => once(signal, 'abort'), { turnTimeout: 100 });
     await agent.begin('goal', 'work', 2000);

@@ -1,14 +1,6 @@
 import { checkInteger, checkOptionNames } from './check-options.js';
-import { type DurableActor, turnIfAny, turnOf } from './durable-actor.js';
+import { type DurableActor, type HistoryOptions, turnIfAny, turnOf } from './durable-actor.js';
 import { checkName } from './registered-class.js';
-
-/** The bounds of a history. They apply from its next append on. */
-export interface HistoryOptions {
-  /** The number of entries to keep. An append removes the oldest ones beyond it. */
-  readonly maxEntries?: number;
-  /** The time in ms for which entries are kept. A timer removes them. */
-  readonly maxAge?: number;
-}
 
 /** Selects entries of a history. Without options, it selects all of them. */
 export interface HistoryReadOptions {

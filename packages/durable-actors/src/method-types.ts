@@ -34,13 +34,18 @@ export type ActorStub<Actor> = {
 /** Makes TypeScript infer the members of a subclass from `this`. It would leave `Sender<this>` unresolved. */
 export type Members<Self> = { [Name in keyof Self]: Self[Name] };
 
+/** The members of an actor without the methods of `DurableActor`, which `Members` also infers. */
+export type Own<Self> = Omit<Self, 'send' | 'after' | 'cancelTimer' | 'stateOf' | 'deleteSelf'>;
+
+export type OwnMethodName<Self> = MethodName<Own<Self>>;
+
 /** The error that an `onError` callback receives. It has the `code`, the `message` and the plain properties of the error that was thrown. */
 export type ActorError = RefusedError & { readonly [property: string]: unknown };
 
 /** The names of the methods that accept an error and a context. */
 export type ErrorCallbackName<Self> = {
-  [Name in keyof Self]: Self[Name] extends (error: ActorError, context: never) => void ? Name : never;
-}[keyof Self] &
+  [Name in keyof Own<Self>]: Self[Name] extends (error: ActorError, context: never) => void ? Name : never;
+}[keyof Own<Self>] &
   string;
 
 /** The second parameter of a callback. */

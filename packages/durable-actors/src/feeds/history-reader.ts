@@ -45,7 +45,7 @@ export class HistoryReader {
     checkName('the name of a history', name);
     checkOptionNames('a stream of a history', options, ['after', 'last']);
     this.#last = checkInteger('last', options.last, 0) ?? null;
-    if (options.after === undefined) return;
+    if (options.after === undefined || options.after === null) return;
     const [, epoch, number] = (typeof options.after === 'string' && CURSOR.exec(options.after)) || [];
     if (epoch === undefined)
       throw badOption(`after is ${JSON.stringify(String(options.after))}. Pass the cursor of an entry, or undefined`);
@@ -141,7 +141,7 @@ export class HistoryReader {
     if ((this.#epoch ??= bounds?.epoch) !== bounds?.epoch || next > (bounds?.next ?? 0))
       throw new RefusedError(
         'HISTORY_RESET',
-        `${subject} was deleted, or restored from a backup. Discard its entries, and start without a cursor`,
+        `${subject} was deleted or restored from a backup, or the cursor is not its own. Discard its entries, and start without a cursor`,
       );
     if (bounds !== undefined && next < bounds.first)
       throw new RefusedError(

@@ -56,7 +56,8 @@ export class MessageQueues {
   isCurrentStart(actor: ActorId, fence: TaskFence): boolean {
     // Spec rule "commitTaskCall: the task is still stored"
     // Spec rule "commitTaskCall: the attempt is the current one"
-    return this.findDueMessage(laneOf(actor, fence.key), fence)?.starts === fence.attempt;
+    const task = this.findDueMessage(laneOf(actor, fence.key), fence);
+    return task?.starts === fence.attempt && task.failedStart !== fence.attempt;
   }
 
   /** Returns an actor's messages, timers and tasks, without its dead letters. */
@@ -145,7 +146,7 @@ export class MessageQueues {
 
   /** Schedules the next attempt of a message, or makes it a dead letter if `retryInMs` is undefined. Never drops it. */
   retryOrDeadLetter(message: StoredMessage, lastFailure: EncodedOutcome, retryInMs: number | undefined, time: number): void {
-    const failed = { ...message, failures: message.failures + 1, lastFailure, isDue: false };
+    const failed = { ...message, failures: message.failures + 1, lastFailure, isDue: false, failedStart: message.starts };
     if (retryInMs === undefined && this.deadLetters.size < MAX_DEAD_LETTERS) {
       this.removeFromInbox(message);
       this.deadLetters.add({ ...failed, dueAt: time });

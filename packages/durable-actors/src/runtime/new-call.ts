@@ -1,0 +1,18 @@
+import type { ActorId } from '../actor-id.js';
+import type { RegisteredClass } from '../registered-class.js';
+import type { TaskFence } from '../store/commands.js';
+
+/** Receives the end of a call. */
+export interface CallResolver {
+  resolve(value: unknown): void;
+  reject(error: Error): void;
+}
+
+export interface NewCall {
+  readonly actorClass: RegisteredClass;
+  readonly actor: ActorId;
+  readonly method: string;
+  readonly args: unknown[];
+  /** Defined for a call from a task. */
+  readonly fence?: TaskFence;
+}
