@@ -102,12 +102,12 @@ export const roomClassesOn = ({ id, life, random, scheduler }: NodeParts): { Roo
       this.ctx.cancelTask(task);
     }
 
-    /** Does not wait for its calls, so it needs no `simulateAsync`, and some of them are still in flight when it ends. */
+    /** Does not wait for its calls, so it needs no `simulateAsync`, and some of them are still in flight when it returns. */
     generate(request: string): Observable<string> {
       const { attempt, call } = this.ctx;
       return range(0, random.between(2, MAX_CHUNKS)).pipe(
         concatMap(() => timer(random.between(1, MAX_CHUNK_INTERVAL_MS), scheduler)),
-        tap(() => void call[random.chance(200) ? 'addChunkSlowly' : 'addChunk'](request, attempt)),
+        tap(() => void (random.chance(200) ? call.addChunkSlowly(request, attempt) : call.addChunk(request, attempt))),
         takeLast(1),
         map(drawOutcome),
       );

@@ -1,13 +1,12 @@
 import type { SeededRandom, World } from '@synod/core/simulation';
-import type { ActorCollection, HistoryItem, HistoryStreamOptions } from '@synod/durable-actors';
-import { Observable, takeUntil, timer } from 'rxjs';
+import type { ActorCollection, HistoryItem } from '@synod/durable-actors';
+import { takeUntil, timer } from 'rxjs';
 import type { Reporter } from './reporter.js';
 import type { ChatRoom, HISTORY_NAMES, RoomEntry } from './room.js';
 import type { SubscriberChecker } from './subscriber-checker.js';
 
 const MAX_RECONNECT_DELAY_MS = 400;
 const MAX_CONNECTION_MS = 3000;
-const MAX_CONSUME_MS = 30;
 
 export interface SubscriberOptions {
   readonly world: World;
@@ -16,8 +15,6 @@ export interface SubscriberOptions {
   readonly checker: SubscriberChecker;
   readonly key: string;
   readonly name: (typeof HISTORY_NAMES)[number];
-  /** True if half of the connections use the async iterator, which needs `simulateAsync`. */
-  readonly iterates: boolean;
   roomsOn(node: string): ActorCollection<ChatRoom>;
   /** Returns true while connections are also closed at random. A new connection would otherwise hide a stream that is stuck. */
   isRoaming(): boolean;
@@ -36,12 +33,12 @@ export class Subscriber {
   }
 
   #connect(): void {
-    const { world, random, checker, key, name, iterates, roomsOn, isRoaming } = this.options;
+    const { world, random, checker, key, name, roomsOn, isRoaming } = this.options;
     const { id: node, running, paused, ended$ } = random.pick([...world.hosts.values()]);
     if (!running || paused) return this.connectSoon();
     const options = { after: this.#cursor, last: random.chance(300) ? random.between(1, 5) : undefined };
     checker.onSubscribe(options.last);
-    const items$ = iterates && random.chance(500) ? this.#iterate$(node, options) : roomsOn(node).history$(key, name, options);
+    const items$ = roomsOn(node).history$(key, name, options);
     const connection = items$.pipe(takeUntil(ended$)).subscribe({
       next: (item) => this.#onItem(node, item),
       error: (error) => {
@@ -59,22 +56,5 @@ export class Subscriber {
     if (this.#cursor !== undefined && this.#cursorNode !== node) reporter.count('a subscriber resumes on another node');
     if (!world.members.includes(node)) reporter.count('a subscriber on a client node receives an entry');
     [this.#cursor, this.#cursorNode] = [cursor, node];
-  }
-
-  /** Consumes the async iterator, and takes some time for each entry. */
-  #iterate$(node: string, options: HistoryStreamOptions): Observable<HistoryItem<RoomEntry>> {
-    const { world, random, key, name, roomsOn } = this.options;
-    return new Observable((subscriber) => {
-      const items = roomsOn(node).history(key, name, options);
-      const consume = async (): Promise<void> => {
-        for await (const item of items) {
-          subscriber.next(item);
-          await new Promise<void>((resolve) => world.scheduler.schedule(() => resolve(), random.between(0, MAX_CONSUME_MS)));
-        }
-        subscriber.complete();
-      };
-      consume().catch((error) => subscriber.error(error));
-      return () => void items.return?.();
-    });
   }
 }

@@ -7,8 +7,8 @@ import { logStorage } from '@synod/storage-file/log';
 import { ContainerModule } from 'inversify';
 import { catchError, defer, last, map, type Observable, repeat, takeWhile, throwError } from 'rxjs';
 import type { ActorStore } from '../../../../packages/durable-actors/dist/store/actor-store.js';
+import { ActorOperator } from '../actors/actor-operator.js';
 import { timingOutCommands } from '../actors/faults.js';
-import { ActorOperator } from '../actors/operator.js';
 import { LogFollower } from '../rooms/log-follower.js';
 import { Reporter, type RoomInvariant } from '../rooms/reporter.js';
 import { AUDIT_ROUND_MS, HISTORY_NAMES, ROOM_KEYS, roomClassesOn } from '../rooms/room.js';
@@ -30,11 +30,8 @@ const DRAIN_TIMEOUT_MS = 200;
 /** The time after the faults within which all requests must end, and all subscribers must catch up. */
 const MAX_AUDIT_MS = 12_000;
 
-/**
- * Rooms with histories, subscribers on all nodes, messages with callbacks, and tasks. With `iterates`, subscribers also use the async
- * iterator, which needs `simulateAsync`.
- */
-export const roomsOn = (placed: Topology, { iterates = false } = {}): Subject<Client> => {
+/** Rooms with histories, subscribers on all nodes, messages with callbacks, and tasks. */
+export const roomsOn = (placed: Topology): Subject<Client> => {
   const operator = new ActorOperator();
   const reporter: Reporter = new Reporter(() => {
     [log, subscribers] = [new LogFollower(reporter), []];
@@ -93,7 +90,6 @@ export const roomsOn = (placed: Topology, { iterates = false } = {}): Subject<Cl
       const common = {
         world,
         reporter,
-        iterates,
         roomsOn: (node: string) => of(world.host(node)).Room,
         isRoaming: () => operator.isActive,
       };
