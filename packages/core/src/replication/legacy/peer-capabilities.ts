@@ -26,6 +26,8 @@ const FIRST_FORMAT = {
   checksumRequests: 10,
   /** A replica takes the initial state of a value from the log, and restores a snapshot without `initial`. */
   recordedInitialState: 10,
+  /** A learner hashes its state at a mark in the log, for a comparison. */
+  stateHashes: 10,
   /** A leader accepts `lagPermit` and `replicaAwaited`. */
   lagPermits: 10,
 } as const;
