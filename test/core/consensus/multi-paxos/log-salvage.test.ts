@@ -1,6 +1,7 @@
 import { colocated, msgpack, type StateMachine } from '@synod/core';
 import type { Purpose } from '@synod/core/consensus';
 import { describe, expect, test } from 'vitest';
+import { HealthRecord } from '../../../../packages/core/src/consensus/multi-paxos/health/health-record.js';
 import { HighestVotes } from '../../../../packages/core/src/consensus/multi-paxos/leader/phase-1/highest-votes.js';
 import type { LogProtocol } from '../../../../packages/core/src/consensus/multi-paxos/log-protocol-interface.js';
 import { LogSalvage } from '../../../../packages/core/src/consensus/multi-paxos/log-salvage.js';
@@ -18,7 +19,12 @@ import { ScriptedCluster } from '../scripted-cluster.js';
 const any = msgpack();
 
 /** Salvages copies of the named disks, and returns the result with the executed commands. The initial members are A, B and C. */
-const salvaged = (disks: readonly (readonly [string, Disk])[], protocol: LogProtocol = multiPaxosLog, purpose: Purpose = 'restore') => {
+const salvaged = (
+  disks: readonly (readonly [string, Disk])[],
+  protocol: LogProtocol = multiPaxosLog,
+  purpose: Purpose = 'restore',
+  onBase = (_node?: string): unknown => undefined,
+) => {
   const machine = new ListMachine();
   const began = colocated(purpose === 'read' ? disks.map(([node]) => node) : ['A', 'B', 'C']);
   const roster = new MembershipView(placed(began, protocol.quorumsOf), began, groupQuorums(protocol.quorumsOf, {}));
@@ -36,7 +42,9 @@ const salvaged = (disks: readonly (readonly [string, Disk])[], protocol: LogProt
     salvage.add({ node, generation: disk.generation, roles });
   }
   const { isQuorum, missing } = salvage.finish();
-  return { isQuorum, isWhole: missing === 0, applied: machine.applied };
+  const result = { isQuorum, isWhole: missing === 0, applied: machine.applied };
+  onBase(salvage.base()?.node);
+  return result;
 };
 
 const of = (t: ScriptedCluster, nodes: string, protocol?: LogProtocol) =>
@@ -176,4 +184,23 @@ test('copies are refused if the newest snapshot has such an effect, and its node
     ]),
   ).toThrow(expect.objectContaining({ code: 'EXECUTED_ALONE', message: expect.stringContaining('node C has executed') }));
   expect(of(t, 'AB')).toEqual({ isQuorum: true, isWhole: true, applied: ['hello from A'] });
+});
+
+test('a restore does not start from the snapshot of a replica that awaits its repair', () => {
+  const t = ScriptedCluster.withLeader('A', [...'ABC'], { options: { snapshot: { slots: 2, bytes: 2 ** 30 } } });
+  for (const command of ['one', 'two', 'three', 'four']) submitted(t, command);
+  const aside: Uint8Array[] = [];
+  const shared = { context: { recovered: {} }, effects: { setAside: (record: Uint8Array) => aside.push(record) } };
+  const recovered = (role: string) => ({ ...t.disk('B').recovered(role), ...(role === 'log/learner' && { aside }) });
+  const bases: unknown[] = [];
+  const restore = () => {
+    const disks = [
+      ['B', { generation: t.disk('B').generation, recovered } as Disk],
+      ['A', t.disk('A')],
+    ] as const;
+    return salvaged(disks, multiPaxosLog, 'restore', (node) => bases.push(node));
+  };
+  const before = restore();
+  new HealthRecord(shared as never).writeRepair({ next: 3, donors: ['A', 'C'] });
+  expect([restore(), bases]).toEqual([before, ['B', 'A']]);
 });

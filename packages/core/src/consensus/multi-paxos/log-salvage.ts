@@ -15,7 +15,7 @@ import { noAdmission } from '../enrolment/admission-log.js';
 import { type JointQuorum, voterKey } from '../membership/joint-quorum.js';
 import { acceptorCheckpoint, recoverAcceptor } from './acceptor/acceptor-log.js';
 import { VotedLog } from './acceptor/voted-log.js';
-import { divergedCommandsIn } from './health/health-record.js';
+import { divergedCommandsIn, pendingRepairIn } from './health/health-record.js';
 import type { Picks } from './leader/phase-1/highest-votes.js';
 import type { MembershipView } from './members/membership-view.js';
 import type { MultiPaxosOptions } from './options.js';
@@ -91,7 +91,8 @@ export class LogSalvage implements Salvage {
     if (acceptor !== undefined) this.#copies.push(this.#recoverCopy(node, generation, acceptor));
     const { checkpoint, records = [], aside } = recoveredOf(roles, 'learner') ?? {};
     if (this.changedReplay === 'refuse') this.#digests.push(new SlotDigests(aside));
-    if (checkpoint !== undefined) this.#addSnapshot(data, [...checkpoint], divergedCommandsIn(records));
+    const isKnownWrong = this.purpose === 'restore' && pendingRepairIn(aside) !== undefined;
+    if (checkpoint !== undefined && !isKnownWrong) this.#addSnapshot(data, [...checkpoint], divergedCommandsIn(records));
   }
 
   base(): RecoveredGroupData | undefined {

@@ -35,6 +35,12 @@ const splitField = structure<Split>({ isOpen: flag, brokenAt: orNone(index) });
 export const divergedCommandsIn = (records: Iterable<Uint8Array>): readonly SkippedCommands[] =>
   recordsIn(records, DIVERGED_TAG, skippedCommandsField, unknownRecord);
 
+/** Returns the pending repair in a learner's aside records. Its state on disk is then known to be wrong. Throws `MalformedError`. */
+export const pendingRepairIn = (aside: Iterable<Uint8Array> | undefined): RepairSource | undefined => {
+  const repair = recordsIn(aside, REPAIR_TAG, repairField).at(-1);
+  return repair?.donors.length === 0 ? undefined : repair;
+};
+
 /** The part of a replica's health that its next start needs. Its parts are written separately, and the last record of each wins. */
 export class HealthRecord {
   attempt: Attempt;
@@ -47,8 +53,7 @@ export class HealthRecord {
   /** Throws `MalformedError`. */
   constructor(private readonly shared: Pick<HealthContext, 'context' | 'effects'>) {
     this.attempt = recordsIn(shared.context.recovered.aside, ATTEMPT_TAG, attemptField).at(-1) ?? IDLE;
-    this.repair = recordsIn(shared.context.recovered.aside, REPAIR_TAG, repairField).at(-1);
-    if (this.repair?.donors.length === 0) this.repair = undefined;
+    this.repair = pendingRepairIn(shared.context.recovered.aside);
     this.split = recordsIn(shared.context.recovered.aside, SPLIT_TAG, splitField).at(-1);
   }
 
