@@ -187,7 +187,7 @@ test('copies are refused if the newest snapshot has such an effect, and its node
 });
 
 test('a restore does not start from the snapshot of a replica that awaits its repair', () => {
-  const t = ScriptedCluster.withLeader('A', [...'ABC'], { options: { snapshot: { slots: 2, bytes: 2 ** 30 } } });
+  const t = ScriptedCluster.withLeader('A', [...'ABC'], { options: { snapshot: { slots: 2, bytes: 2 ** 20 } } });
   for (const command of ['one', 'two', 'three', 'four']) submitted(t, command);
   const aside: Uint8Array[] = [];
   const shared = { context: { recovered: {} }, effects: { setAside: (record: Uint8Array) => aside.push(record) } };
