@@ -104,6 +104,17 @@ describe('a task', () => {
     expect(await log()).toEqual([text, { result: 1 }]);
   });
 
+  test('does not repeat an async method whose commit finds the store full', async () => {
+    let runs = 0;
+    const { agent, advance, log } = await start(
+      async ({ ctx, state }) => (++runs === 1 ? ctx.call.work().catch(({ code }) => code) : state.log.push('x'.repeat(9000))),
+      { maxStoredBytes: 5000 },
+    );
+    await agent.begin('goal');
+    await advance(5000, NO_WAIT);
+    expect([runs, await log()]).toEqual([2, [{ result: 'STORE_FULL' }]]);
+  });
+
   test('has its own timeout', async () => {
     const { agent, advance, log } = await start(({ signal }) => once(signal, 'abort'), { turnTimeout: 100 });
     await agent.begin('goal', 'work', 2000);

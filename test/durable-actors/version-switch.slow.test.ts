@@ -50,3 +50,20 @@ test('turns that run during the switch to version 2 run once, and only then can 
   await cluster.sleep(5000);
   expect([runs.toSorted(), await Promise.all(KEYS.map((key) => Job.state(key)))]).toEqual([KEYS, KEYS.map(() => ({ done: 1 }))]);
 });
+
+test('the node that is upgraded last does not repeat the turns that began while it was down', async () => {
+  const { cluster, runs, Job, version, allowSwitch } = await start();
+  await cluster.stopGracefullyAsync('c');
+  allowSwitch();
+  await cluster.sleep(11_000);
+  await Promise.all(KEYS.map((key) => Job(key).post(15_000)));
+  await cluster.until(() => runs.length === KEYS.length);
+  expect(version()).toBe(1);
+  cluster.start('c');
+  await cluster.sleep(16_000);
+  expect([version(), runs.toSorted(), await Promise.all(KEYS.map((key) => Job.state(key)))]).toEqual([
+    2,
+    KEYS,
+    KEYS.map(() => ({ done: 1 })),
+  ]);
+});

@@ -25,6 +25,8 @@ export class ClaimKeeper {
   /** True from a conflict until the next claim. */
   #isContended = false;
   #maxTurnsPerClaim = MAX_BATCH_TURNS;
+  /** The claim that was requested for a running turn of version 1, until it is granted. */
+  #adopting: Claim | undefined;
 
   /** `onChange` is called when the actor gets a claim, and when it gives that up. */
   constructor(
@@ -61,6 +63,17 @@ export class ClaimKeeper {
     claim.isClosing ||= policy.isSuspect(first) || policy.isLane;
     [this.current, this.#isContended] = [claim, false];
     this.onChange(true);
+  }
+
+  /** Gives a claim in the log to a turn that began in version 1 of the store, so that no other host starts it again. Call while it runs. */
+  adopt(work: Work): void {
+    const { context, actor, wake } = this.parts;
+    if (this.current?.isExclusive !== false || context.store.session === undefined) return;
+    this.#adopting ??= new Claim(context, actor, [work], 0, { onConfirm: wake, onRefusal: () => (this.#adopting = undefined) });
+    if (!this.#adopting.tryGrant()) return;
+    [this.current, this.#adopting] = [this.#adopting, undefined];
+    this.current.turns.clear();
+    this.close();
   }
 
   /** Returns true if the claim is granted now. The actor and its messages have then been read again. */
@@ -115,6 +128,8 @@ export class ClaimKeeper {
   }
 
   forget(): void {
+    this.#adopting?.release();
+    this.#adopting = undefined;
     this.current = undefined;
     this.onChange(false);
   }
