@@ -192,6 +192,21 @@ describe('a restore of groups on different nodes', () => {
     expect(disaster.next.log).toContainEqual(expect.stringContaining('restored without data of group west'));
   });
 
+  test.each(['a', 'd'])('refuses node %s while it runs without its restored data', async (node) => {
+    const disaster = new Disaster(SIX, [east, west]);
+    const copies = [await disaster.backup('a')];
+    await disaster.restore('ad', copies);
+    const { next } = disaster;
+    next.storages.delete(node);
+    next.startAll([...SIX.nodes, 'client'], { name: 'new' }).run(5000);
+    expect(next.log).toContainEqual(expect.stringContaining(`node ${node} was restored together with this node`));
+    expect(SIX.nodes.flatMap((each) => next.node(each).status().identity ?? [])).toEqual([]);
+    next.stop(...next.running);
+    next.storages.clear();
+    await disaster.restore('ad', copies);
+    expect(await disaster.totals('ad')).toEqual([2]);
+  });
+
   test('leaves no node that starts if it is interrupted, and can be repeated', async () => {
     const disaster = new Disaster(SIX, [east, west]);
     const copies = [await disaster.backup('a')];

@@ -13,19 +13,27 @@ export const IN_PROGRESS = Uint8Array.of(0);
 /** The first byte of the record that completes a restore. Earlier releases wrote only this byte. */
 const DONE = 1;
 
-/** Returns the record that completes a restore of these groups. */
-export const doneMark = (groups: readonly string[]): Uint8Array =>
-  concatBytes([Uint8Array.of(DONE), new TextEncoder().encode(JSON.stringify(groups))]);
+/** The extent of a restore. Every node that it writes has the same manifest. */
+export interface RestoreManifest {
+  /** The groups whose data was restored, to any node. */
+  readonly groups: readonly string[];
+  /** The nodes that were written, each with the id of its data directory. */
+  readonly generations: readonly (readonly [node: string, generation: string])[];
+}
+
+/** Returns the record that completes a restore. */
+export const doneMark = (manifest: RestoreManifest): Uint8Array =>
+  concatBytes([Uint8Array.of(DONE), new TextEncoder().encode(JSON.stringify(manifest))]);
 
 const lastMarkIn = ({ roles }: Pick<Recovered, 'roles'>): Uint8Array | undefined => {
   const mark = roles.get(RESTORE_ROLE);
   return mark && [...(mark.checkpoint ?? []), ...mark.records].at(-1);
 };
 
-/** Returns the groups that were restored into the node's cluster. Undefined if no restore has recorded them in this data. */
-export const restoredGroupsIn = (recovered: Pick<Recovered, 'roles'>): ReadonlySet<string> | undefined => {
+/** Returns the manifest of the restore that wrote this data, if there was one and it recorded a manifest. */
+export const restoreManifestIn = (recovered: Pick<Recovered, 'roles'>): RestoreManifest | undefined => {
   const mark = lastMarkIn(recovered);
-  return mark === undefined || mark.length === 1 ? undefined : new Set(JSON.parse(new TextDecoder().decode(mark.subarray(1))));
+  return mark === undefined || mark.length === 1 ? undefined : JSON.parse(new TextDecoder().decode(mark.subarray(1)));
 };
 
 /** True if a restore was started but not finished, so the data is incomplete. */

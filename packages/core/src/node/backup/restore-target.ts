@@ -3,7 +3,7 @@ import { randomHex, systemRandom } from '../../actor/random.js';
 import { StorageError } from '../../errors.js';
 import type { StateOnDisk } from '../../replication/state-machine.js';
 import type { Recovered, Storage } from '../../storage/storage.js';
-import { doneMark, IN_PROGRESS, isHalfRestored, RESTORE_ROLE } from './restore-mark.js';
+import { doneMark, IN_PROGRESS, isHalfRestored, RESTORE_ROLE, type RestoreManifest } from './restore-mark.js';
 import { StagingDirectory } from './staging-directory.js';
 
 /** One node of the new cluster whose data a restore writes. */
@@ -30,10 +30,10 @@ export class RestoreTarget {
   }
 
   /**
-   * Opens the storage. Throws `StorageError` (`NOT_EMPTY`) unless it is empty or holds only data of an interrupted restore. With
+   * Opens the storage, and returns its generation. Throws `StorageError` (`NOT_EMPTY`) unless it is empty or holds only data of an interrupted restore. With
    * `wasInterrupted`, that restore may have completed this node.
    */
-  async open(cluster: string, wasInterrupted: boolean): Promise<void> {
+  async open(cluster: string, wasInterrupted: boolean): Promise<string> {
     this.#wasOpened = true;
     const recovered = await awaitLast(this.storage.open({ node: this.node, cluster, newGeneration: randomHex(systemRandom(), 16) }));
     if (recovered === undefined) throw new StorageError('STORAGE_FAILED', 'the storage opened without returning its recovered data');
@@ -42,6 +42,7 @@ export class RestoreTarget {
     this.#isRetry = (isHalfRestored(recovered) || (wasInterrupted && roles.has(RESTORE_ROLE))) && this.#overwritesAll(recovered);
     if (!this.#isRetry && (position > 0 || roles.size > 0))
       throw new StorageError('NOT_EMPTY', `the storage already contains data of node ${this.node}. Restore into an empty storage`);
+    return recovered.generation;
   }
 
   /** Marks the data as incomplete, so that the node refuses to start until `markDone`. */
@@ -61,9 +62,8 @@ export class RestoreTarget {
     }
   }
 
-  /** `groups` are the groups whose data the restore has written, to any node. */
-  async markDone(groups: readonly string[]): Promise<void> {
-    await awaitLast(this.storage.checkpoint(RESTORE_ROLE, this.#position + 1, [doneMark(groups)]));
+  async markDone(manifest: RestoreManifest): Promise<void> {
+    await awaitLast(this.storage.checkpoint(RESTORE_ROLE, this.#position + 1, [doneMark(manifest)]));
   }
 
   async close(): Promise<void> {

@@ -1,7 +1,7 @@
 import { ConfigurationError } from '../../errors.js';
 import type { Recovered } from '../../storage/storage.js';
 import { isPlainName } from '../../wiring/name-validation.js';
-import { restoredGroupsIn } from '../backup/restore-mark.js';
+import { restoreManifestIn } from '../backup/restore-mark.js';
 import type { GroupMembers } from '../directory/messages.js';
 import { storedBootstrapSet } from '../identity/stored-identity.js';
 import type { ResolvedGroup } from './resolved-group.js';
@@ -95,8 +95,8 @@ const removedAcceptorWarnings = ({ group: { name }, topology }: ResolvedGroup, c
 
 /** Returns a warning, at the first start of a restored node, if the program has groups that the restore did not include. */
 export const unrestoredGroupWarnings = (groups: readonly ResolvedGroup[], recovered: Recovered): readonly string[] => {
-  const restored = storedBootstrapSet(recovered) === undefined ? restoredGroupsIn(recovered) : undefined;
-  const empty = groups.map(({ group }) => group.name).filter((name) => restored?.has(name) === false);
+  const restored = storedBootstrapSet(recovered) === undefined ? restoreManifestIn(recovered) : undefined;
+  const empty = groups.map(({ group }) => group.name).filter((name) => restored?.groups.includes(name) === false);
   if (empty.length === 0) return [];
   return [
     `this node was restored without data of ${formatGroups(empty)}, which ${empty.length === 1 ? 'starts' : 'start'} empty. If the old cluster had such data, stop all nodes and restore again from copies that include it`,
