@@ -120,6 +120,18 @@ test('the overview and show describe the turns of all nodes, and a timer and a t
   await expect.poll(() => json('show', 'Order', 'o-1'), POLL).toMatchObject({ turns: [], tasks: { total: 0 }, timers: { total: 1 } });
 });
 
+test('cancelling a task twice by name keeps its waiting callback', async () => {
+  const { order, json, codeOf } = await cluster();
+  await order('o-1').begin();
+  order('o-1')
+    .wait()
+    .catch(() => {});
+  await expect.poll(async () => (await json()).turns.length, POLL).toBe(2);
+  expect(await json('cancel', 'Order', 'o-1', 'ship', '--yes')).toMatchObject({ cancelled: { name: 'ship' } });
+  expect(await codeOf('cancel', 'Order', 'o-1', 'ship', '--yes')).toBe('NOT_STORED');
+  expect(await json()).toMatchObject({ classes: [{ class: 'Order', messages: 1, tasks: 0 }] });
+});
+
 test('a message between attempts is listed with its error, and can be retried or discarded', async () => {
   const { order, json, logOf } = await cluster();
   await order('o-1').pay([1, 2, 3], 5);
