@@ -58,10 +58,11 @@ class Disaster {
   constructor(
     cluster: Topology,
     private readonly counters: readonly Counters[],
+    mayFail = false,
   ) {
     const parts = counters.map(({ part }) => part);
     this.old = new VirtualCluster({ topology: cluster, parts }).startAll([...cluster.nodes, 'client']);
-    this.next = new VirtualCluster({ topology: cluster, parts, seed: 2 });
+    this.next = new VirtualCluster({ topology: cluster, parts, seed: 2, mayFail });
   }
 
   async increment(cluster: VirtualCluster): Promise<readonly unknown[]> {
@@ -192,15 +193,15 @@ describe('a restore of groups on different nodes', () => {
     expect(disaster.next.log).toContainEqual(expect.stringContaining('restored without data of group west'));
   });
 
-  test.each(['a', 'd'])('refuses node %s while it runs without its restored data', async (node) => {
-    const disaster = new Disaster(SIX, [east, west]);
+  test.each(['ad', 'da'])('stops one of the nodes %s if the other runs without its restored data', async ([node = '', other = '']) => {
+    const disaster = new Disaster(SIX, [east, west], true);
     const copies = [await disaster.backup('a')];
     await disaster.restore('ad', copies);
     const { next } = disaster;
     next.storages.delete(node);
     next.startAll([...SIX.nodes, 'client'], { name: 'new' }).run(5000);
-    expect(next.log).toContainEqual(expect.stringContaining(`node ${node} was restored together with this node`));
-    expect(SIX.nodes.flatMap((each) => next.node(each).status().identity ?? [])).toEqual([]);
+    expect(next.failures).toMatchObject([{ code: 'HALF_RESTORED', message: expect.stringContaining(`node ${node} was`) }]);
+    expect(next.node(other).status().state).toBe('failed');
     next.stop(...next.running);
     next.storages.clear();
     await disaster.restore('ad', copies);

@@ -48,3 +48,10 @@ export const refuseHalfRestored = (node: string, recovered: Recovered): void => 
       `the data of node ${node} is incomplete, because its restore was interrupted. Restore it again from the same copies`,
     );
 };
+
+/** The error of a restored node that finds `node`, which was restored with it, running on another data directory. */
+export const missingRestoredDataError = (node: string): StorageError =>
+  new StorageError(
+    'HALF_RESTORED',
+    `node ${node} was restored together with this node, but runs without its restored data, so its groups have started empty. Stop all nodes, empty all their directories, and restore again. Put every restored directory in place before you start any node`,
+  );
