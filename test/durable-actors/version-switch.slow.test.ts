@@ -2,6 +2,7 @@ import { DurableActor, durableActors, history } from '@synod/durable-actors';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { ActorStore } from '../../packages/durable-actors/src/store/actor-store.js';
 import { ActorCluster } from './actor-cluster.js';
+import { deferred } from './deferred.js';
 
 const KEYS = Array.from({ length: 9 }, (_, i) => `k${i}`);
 
@@ -12,6 +13,7 @@ const start = async () => {
   });
   onTestFinished(() => trial.mockRestore());
   const runs: string[] = [];
+  const gate = deferred();
   class Job extends DurableActor {
     state = { done: 0 };
     readonly notes = history<string>(this, 'notes');
@@ -19,8 +21,12 @@ const start = async () => {
     post(ms: number) {
       this.send(Job, this.key).work(ms);
     }
-    async work(ms: number) {
+    postGated(ms: number) {
+      this.send(Job, this.key).work(ms, true);
+    }
+    async work(ms: number, isGated = false) {
       runs.push(this.key);
+      if (isGated) await gate.promise;
       await cluster.sleep(ms);
       return ++this.state.done;
     }
@@ -31,7 +37,7 @@ const start = async () => {
   const cluster = new ActorCluster(() => durableActors({ actors: { Job } }));
   const version = () => cluster.node('a').status().groups.actors?.version ?? 1;
   await cluster.sleep(5000);
-  return { cluster, runs, version, Job: cluster.actors('a').Job, allowSwitch: () => trial.mockRestore() };
+  return { cluster, runs, gate, version, Job: cluster.actors('a').Job, allowSwitch: () => trial.mockRestore() };
 };
 
 test('in version 1, an async call works although the store has seen no command yet', async () => {
@@ -49,6 +55,18 @@ test('turns that run during the switch to version 2 run once, and only then can 
   expect([version(), await Job('x').note()]).toEqual([2, 0]);
   await cluster.sleep(5000);
   expect([runs.toSorted(), await Promise.all(KEYS.map((key) => Job.state(key)))]).toEqual([KEYS, KEYS.map(() => ({ done: 1 }))]);
+});
+
+test('turns that end while their claims are requested at the switch run once', async () => {
+  const { cluster, runs, Job, version, allowSwitch, gate } = await start();
+  const keys = Array.from({ length: 60 }, (_, i) => `k${i}`);
+  await Promise.all(keys.map((key, i) => Job(key).postGated(i / 2)));
+  await cluster.until(() => runs.length === keys.length);
+  allowSwitch();
+  while (version() === 1) await cluster.sleep(1);
+  gate.resolve();
+  await cluster.sleep(5000);
+  expect([runs.length, await Promise.all(keys.map((key) => Job.state(key)))]).toEqual([keys.length, keys.map(() => ({ done: 1 }))]);
 });
 
 test('the node that is upgraded last does not repeat the turns that began while it was down', async () => {

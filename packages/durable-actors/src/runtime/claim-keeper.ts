@@ -27,6 +27,8 @@ export class ClaimKeeper {
   #maxTurnsPerClaim = MAX_BATCH_TURNS;
   /** The claim that was requested for a running turn of version 1, until it is granted. */
   #adopting: Claim | undefined;
+  /** Set while a turn that has ended waits for the result of that request. */
+  #onAdoptionResult: (() => void) | undefined;
 
   /** `onChange` is called when the actor gets a claim, and when it gives that up. */
   constructor(
@@ -69,10 +71,31 @@ export class ClaimKeeper {
   adopt(work: Work): void {
     const { context, actor, wake } = this.parts;
     if (this.current?.isExclusive !== false || context.store.session === undefined) return;
-    this.#adopting ??= new Claim(context, actor, [work], 0, { onConfirm: wake, onRefusal: () => (this.#adopting = undefined) });
-    if (!this.#adopting.tryGrant()) return;
-    [this.current, this.#adopting] = [this.#adopting, undefined];
-    this.current.turns.clear();
+    const onResult = (): void => {
+      this.#onAdoptionResult?.();
+      wake();
+    };
+    const onRefusal = (): void => {
+      this.#adopting = undefined;
+      onResult();
+    };
+    this.#adopting ??= new Claim(context, actor, [work], 0, { onConfirm: onResult, onRefusal });
+    if (this.#adopting.tryGrant()) this.#completeAdoption(this.#adopting);
+  }
+
+  /** Calls `commit` once the turn that has just ended can name its adopted claim. Without that, it would conflict with the claim. */
+  afterAdoption(commit: () => void): void {
+    const claim = this.#adopting;
+    this.#onAdoptionResult = claim?.isRequested ? () => this.afterAdoption(commit) : undefined;
+    if (claim?.isRequested) return;
+    if (claim !== undefined) this.#completeAdoption(claim);
+    commit();
+  }
+
+  #completeAdoption(claim: Claim): void {
+    [this.current, this.#adopting] = [claim, undefined];
+    claim.isAdopted = true;
+    claim.turns.clear();
     this.close();
   }
 
