@@ -88,6 +88,39 @@ describe('a task', () => {
     expect(await log()).toEqual([1, 2, 3, { result: 3 }]);
   });
 
+  test.each([
+    ['fails if it ignores', (call: Promise<unknown>) => void call, { code: 'NOT_PLAIN_DATA' }],
+    ['succeeds if it handles', (call: Promise<unknown>) => void call.catch(() => {}), { result: 'done' }],
+  ])('%s the error of a call that it has not awaited', async (_, use, end) => {
+    const { agent, advance, log } = await start(({ ctx }) => use(ctx.call.note(() => {})) ?? 'done');
+    await agent.begin('goal');
+    await advance(HOUR_MS);
+    expect(await log()).toEqual([end]);
+  });
+
+  test('that is not async times out while its call waits for room', async () => {
+    class Writer extends DurableActor {
+      state = { text: '' };
+      readonly ctx = actorContext(this);
+      begin() {
+        this.ctx.startTask('write', { timeout: 2000, maxAttempts: 1, onError: 'fail' }).write();
+      }
+      write() {
+        void this.ctx.call.set('x'.repeat(9000));
+      }
+      set(text: string) {
+        this.state.text = text;
+      }
+      fail({ code }: ActorError) {
+        this.state.text = code;
+      }
+    }
+    const { actors, advance } = await testActors(durableActors({ actors: { Writer }, maxStoredBytes: 5000 }));
+    await actors.Writer('a').begin();
+    await advance(10_000, NO_WAIT);
+    expect(await actors.Writer.state('a')).toEqual({ text: 'TURN_TIMEOUT' });
+  });
+
   test('waits at a full store, without using up an attempt', async () => {
     const text = 'x'.repeat(6000);
     const {
