@@ -98,6 +98,13 @@ describe('a task', () => {
     expect(await log()).toEqual([end]);
   });
 
+  test('ends only after the calls that the handlers of its calls make', async () => {
+    const { agent, advance, log } = await start(({ ctx }) => void ctx.call.note('first').then(() => ctx.call.note('second')));
+    await agent.begin('goal');
+    await advance();
+    expect(await log()).toEqual(['first', 'second', {}]);
+  });
+
   test('that is not async times out while its call waits for room', async () => {
     class Writer extends DurableActor {
       state = { text: '' };
