@@ -71,15 +71,16 @@ export class ClaimKeeper {
   adopt(work: Work): void {
     const { context, actor, wake } = this.parts;
     if (this.current?.isExclusive !== false || context.store.session === undefined) return;
-    const onResult = (): void => {
-      this.#onAdoptionResult?.();
-      wake();
-    };
-    const onRefusal = (): void => {
-      this.#adopting = undefined;
-      onResult();
-    };
-    this.#adopting ??= new Claim(context, actor, [work], 0, { onConfirm: onResult, onRefusal });
+    this.#adopting ??= new Claim(context, actor, [work], 0, {
+      onConfirm: () => {
+        this.#onAdoptionResult?.();
+        wake();
+      },
+      onRefusal: () => {
+        this.#adopting = undefined;
+        this.#onAdoptionResult?.();
+      },
+    });
     if (this.#adopting.tryGrant()) this.#completeAdoption(this.#adopting);
   }
 
