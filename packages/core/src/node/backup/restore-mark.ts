@@ -53,5 +53,5 @@ export const refuseHalfRestored = (node: string, recovered: Recovered): void => 
 export const missingRestoredDataError = (node: string): StorageError =>
   new StorageError(
     'HALF_RESTORED',
-    `node ${node} was restored together with this node, but runs without its restored data, so its groups have started empty. Stop all nodes, empty all their directories, and restore again. Put every restored directory in place before you start any node`,
+    `node ${node} was restored together with this node, but runs without its restored data, so its groups may have started empty. Stop all nodes and restore again into empty directories, all in place before any node starts. If the data was in place and has been lost since, first take a new backup, and restore that`,
   );
