@@ -189,6 +189,8 @@ export { losslessData } from '../replication/values/value-codecs.js';
 /** @internal */
 export { checkKnown } from '../replication/versioned-machine.js';
 /** @internal */
+export { SCOPE } from '../wiring/container-scope.js';
+/** @internal */
 export { ONE_OF_MANY, QUORUMS_AT_FIRST, STATE_MACHINES, type StateMachines } from '../wiring/injection-tokens.js';
 /** @internal */
 export type { GivesState, StateFragment } from '../wiring/snapshot-stream-interface.js';

@@ -41,7 +41,7 @@ export const scanStore = async (
   pause: () => Promise<unknown>,
 ): Promise<Pick<OverviewReport, 'classes' | 'waiting' | 'retrying'>> => {
   const { actors, queues } = tables;
-  const [records, messages, timers, letters] = [actors.allRecords(), queues.inboxes.all(), queues.timers.all(), queues.deadLetters.all()];
+  const [messages, letters] = [queues.inboxes.all(), queues.deadLetters.all()];
   const classes = new Map<string, ClassCounts>();
   const countsOf = (name: string): ClassCounts => {
     let counts = classes.get(name);
@@ -57,13 +57,13 @@ export const scanStore = async (
   const [waiting, retrying] = [new RankedMessages(({ dueAt }) => dueAt), new RankedMessages(({ failures }) => -failures)];
 
   for (const name of classNames) countsOf(name);
+  for (const [name, count] of actors.sizeByClass) if (count > 0) countsOf(name).actors = count;
+  for (const [name, count] of queues.timers.totals[1]) if (count > 0) countsOf(name).timers = count;
   await scan(messages, (message) => {
     countsOf(classNameOf(message.actor))[isLane(message.actor) ? 'tasks' : 'messages']++;
     const status = liveStatusOf(tables, message);
     if (status !== 'running') (status === 'retrying' ? retrying : waiting).add(message);
   });
-  await scan(records, ({ actor, state }) => state !== undefined && countsOf(classNameOf(actor)).actors++);
-  await scan(timers, ({ actor }) => countsOf(classNameOf(actor)).timers++);
   await scan(letters, ({ actor }) => countsOf(classNameOf(actor)).deadLetters++);
   return {
     classes: [...classes.keys()].sort().map((name) => ({ class: name, ...countsOf(name) })),

@@ -1,80 +1,98 @@
 import type { ActorId } from '../actor-id.js';
+import { shardKey, shardOf } from './actor-table.js';
 import type { HistoryChange, HistoryRange, StoredEntry } from './commands.js';
+import { EntryTable, sizeOfEntries } from './entry-table.js';
+import type { CapturedChanges } from './file/row-file.js';
+import type { RowReader } from './file/row-reader.js';
+import { type FileHolder, type RowFormat, RowTable } from './row-table.js';
 
-/** Consecutive entries. Trimming replaces a page, and appending only extends it, so that snapshots can share it. */
-interface Page {
-  /** The number of the first entry. */
-  readonly first: number;
-  readonly entries: StoredEntry[];
-  bytes: number;
+/** A history without its entries. It is immutable, so that snapshots can share it. */
+interface HistoryHead {
+  readonly range: HistoryRange;
+  /** Identifies the history's entries. Like the offsets, it may differ between replicas. */
+  readonly serial: number;
+  /** The offsets of the entries `range.first` and `range.next`. */
+  readonly start: number;
+  readonly end: number;
 }
 
-interface StoredHistory {
-  range: HistoryRange;
-  /** By the number of an entry, divided by `PAGE_ENTRIES`. */
-  readonly pages: Map<number, Page>;
+interface ActorHistories {
+  readonly actor: ActorId;
+  readonly heads: readonly HistoryHead[];
 }
 
 /** A part of a history in a snapshot. */
 export type HistoryRow = readonly [actor: ActorId, range: HistoryRange, from: number, entries: readonly StoredEntry[]];
 
-const PAGE_ENTRIES = 64;
+/** The totals that a checkpoint records, because they cover the file. */
+export type HistoryTotals = readonly [actors: number, bytes: number, lastSerial: number];
+
 /** The approximate memory that a history needs besides its name and entries. */
 const HISTORY_OVERHEAD_BYTES = 600;
-const ENTRY_OVERHEAD_BYTES = 32;
+const NO_HEADS: readonly HistoryHead[] = [];
 const NO_RANGES: readonly HistoryRange[] = [];
 
-const pageIndexOf = (entry: number): number => Math.floor(entry / PAGE_ENTRIES);
-const sizeOfEntries = (entries: readonly StoredEntry[]): number =>
-  entries.reduce((sum, { length }) => sum + ENTRY_OVERHEAD_BYTES + length, 0);
+const FORMAT: RowFormat<number, ActorHistories> = {
+  letter: 'h',
+  groupKey: shardKey,
+  sizeOf: ({ actor, heads }) => actor.length + heads.length * HISTORY_OVERHEAD_BYTES,
+  toRow: ({ actor, heads }) => [actor, heads],
+  fromRow: ([actor, heads]) => ({ actor, heads: heads as HistoryHead[] }),
+};
+
 const overheadOf = (actor: ActorId, name: string): number => HISTORY_OVERHEAD_BYTES + actor.length + name.length;
 /** Returns the appended entries of a change that it does not also trim. */
 const keptEntriesOf = ({ first, next, entries }: HistoryChange): readonly StoredEntry[] =>
   entries.slice(Math.max(0, entries.length - (next - first)));
 
-/** Returns the size of the entries whose numbers are below `before`. */
-const bytesBefore = ({ pages }: StoredHistory, before: number): number => {
-  let bytes = 0;
-  for (const page of pages.values()) {
-    if (page.first + page.entries.length > before) return bytes + sizeOfEntries(page.entries.slice(0, Math.max(0, before - page.first)));
-    bytes += page.bytes;
-  }
-  return bytes;
-};
-
 /** The histories of all actors. Only the commits of an actor change its histories, so its token guards them too. */
 export class HistoryTable {
   bytes = 0;
-  readonly #byActor = new Map<ActorId, Map<string, StoredHistory>>();
+  readonly #byActor: RowTable<number, ActorHistories>;
+  readonly #entries: EntryTable;
+  #lastSerial = 0;
+
+  constructor(holder: FileHolder) {
+    this.#byActor = new RowTable(holder, FORMAT);
+    this.#entries = new EntryTable(holder);
+  }
+
+  get residentBytes(): number {
+    return this.#byActor.residentBytes + this.#entries.residentBytes;
+  }
+
+  get totals(): HistoryTotals {
+    return [this.#byActor.size, this.bytes, this.#lastSerial];
+  }
+
+  set totals(totals: HistoryTotals) {
+    [this.#byActor.size, this.bytes, this.#lastSerial] = totals;
+  }
 
   rangesOf(actor: ActorId): readonly HistoryRange[] {
-    const histories = this.#byActor.size > 0 ? this.#byActor.get(actor) : undefined;
-    return histories === undefined ? NO_RANGES : Array.from(histories.values(), ({ range }) => range);
+    const heads = this.#headsOf(actor);
+    return heads === NO_HEADS ? NO_RANGES : heads.map(({ range }) => range);
   }
 
   rangeOf(actor: ActorId, name: string): HistoryRange | undefined {
-    return this.#byActor.get(actor)?.get(name)?.range;
+    return this.#headOf(actor, name)?.range;
   }
 
   /** Returns undefined if the entry is not stored, or if the history now has another id. */
   entryAt(actor: ActorId, { name, id }: Pick<HistoryRange, 'name' | 'id'>, number: number): StoredEntry | undefined {
-    const history = this.#byActor.get(actor)?.get(name);
-    const page = history?.range.id === id ? history.pages.get(pageIndexOf(number)) : undefined;
-    return page?.entries[number - page.first];
+    const head = this.#headOf(actor, name);
+    const isStored = head?.range.id === id && number >= head.range.first && number < head.range.next;
+    return isStored ? this.#entries.entryAt(head.serial, number) : undefined;
   }
 
   bytesOf(actor: ActorId): number {
-    let bytes = 0;
-    for (const [name, history] of this.#byActor.get(actor) ?? [])
-      bytes += overheadOf(actor, name) + bytesBefore(history, history.range.next);
-    return bytes;
+    return this.#headsOf(actor).reduce((bytes, { range, start, end }) => bytes + overheadOf(actor, range.name) + end - start, 0);
   }
 
   growthOf(actor: ActorId, change: HistoryChange): number {
-    const history = this.#byActor.get(actor)?.get(change.name);
-    return (
-      sizeOfEntries(keptEntriesOf(change)) + (history === undefined ? overheadOf(actor, change.name) : -bytesBefore(history, change.first))
-    );
+    const head = this.#headOf(actor, change.name);
+    const added = sizeOfEntries(keptEntriesOf(change));
+    return added + (head === undefined ? overheadOf(actor, change.name) : head.start - this.#offsetAt(head, change.first));
   }
 
   apply(actor: ActorId, change: HistoryChange): void {
@@ -85,56 +103,54 @@ export class HistoryTable {
 
   /** Sets the range of a history, and appends entries from the number `from` on. */
   putRow([actor, range, from, entries]: HistoryRow): void {
-    const history = this.#findOrCreate(actor, range);
-    history.range = range;
-    this.#trim(history);
-    for (const [offset, entry] of entries.entries()) {
-      const index = pageIndexOf(from + offset);
-      let page = history.pages.get(index);
-      if (page === undefined) history.pages.set(index, (page = { first: from + offset, entries: [], bytes: 0 }));
-      page.entries.push(entry);
-      page.bytes += ENTRY_OVERHEAD_BYTES + entry.length;
-      this.bytes += ENTRY_OVERHEAD_BYTES + entry.length;
-    }
+    const heads = this.#headsOf(actor);
+    const found = heads.find((head) => head.range.name === range.name);
+    const before = found ?? { range, serial: ++this.#lastSerial, start: 0, end: 0 };
+    const { serial } = before;
+    const head = { range, serial, start: this.#offsetAt(before, range.first), end: before.end + sizeOfEntries(entries) };
+    if (range.first > before.range.first) this.#entries.removeBefore(serial, range.first);
+    this.#entries.append(serial, from, before.end, entries);
+    this.bytes += head.end - before.end - (head.start - before.start) + (found === undefined ? overheadOf(actor, range.name) : 0);
+    const changed = found === undefined ? [...heads, head] : heads.with(heads.indexOf(found), head);
+    this.#byActor.set(shardOf(actor), actor, { actor, heads: changed });
   }
 
   deleteAll(actor: ActorId): void {
     this.bytes -= this.bytesOf(actor);
-    this.#byActor.delete(actor);
+    for (const { serial, range } of this.#byActor.set(shardOf(actor), actor, undefined)?.heads ?? NO_HEADS)
+      this.#entries.removeBefore(serial, range.next);
   }
 
-  /** Captures the histories now, and yields them later, in rows of at most one page. */
-  allRows(): Iterable<HistoryRow> {
-    const parts: [ActorId, HistoryRange, Page | undefined][] = [];
-    for (const [actor, histories] of this.#byActor)
-      for (const { range, pages } of histories.values()) {
-        if (pages.size === 0) parts.push([actor, range, undefined]);
-        for (const page of pages.values()) parts.push([actor, range, page]);
-      }
+  /** Captures the histories now, and yields them later. `pinned` must read the file as it is now. */
+  capture(pinned: RowReader | undefined): Iterable<HistoryRow> {
+    const [histories, pagesOf] = [this.#byActor.capture(pinned), this.#entries.capture(pinned)];
     return (function* () {
-      for (const [actor, range, page] of parts)
-        yield [actor, range, page?.first ?? range.next, page?.entries.slice(0, range.next - page.first) ?? []];
+      for (const { actor, heads } of histories)
+        for (const { range, serial } of heads) {
+          if (range.first === range.next) yield [actor, range, range.next, []];
+          for (const [from, entries] of pagesOf(serial, range)) yield [actor, range, from, entries];
+        }
     })();
   }
 
-  #findOrCreate(actor: ActorId, range: HistoryRange): StoredHistory {
-    let histories = this.#byActor.get(actor);
-    if (histories === undefined) this.#byActor.set(actor, (histories = new Map()));
-    let history = histories.get(range.name);
-    if (history !== undefined) return history;
-    histories.set(range.name, (history = { range, pages: new Map() }));
-    this.bytes += overheadOf(actor, range.name);
-    return history;
+  captureChanges(): CapturedChanges {
+    const [heads, entries] = [this.#byActor.captureChanges(), this.#entries.captureChanges()];
+    return function* (onlyPending) {
+      yield* heads(onlyPending);
+      yield* entries(onlyPending);
+    };
   }
 
-  #trim({ range: { first }, pages }: StoredHistory): void {
-    for (const [index, page] of pages) {
-      if (page.first >= first) return;
-      const entries = page.entries.slice(first - page.first);
-      const bytes = sizeOfEntries(entries);
-      this.bytes -= page.bytes - bytes;
-      if (entries.length === 0) pages.delete(index);
-      else pages.set(index, { first, entries, bytes });
-    }
+  #headsOf(actor: ActorId): readonly HistoryHead[] {
+    return this.#byActor.size === 0 ? NO_HEADS : (this.#byActor.get(shardOf(actor), actor)?.heads ?? NO_HEADS);
+  }
+
+  #headOf(actor: ActorId, name: string): HistoryHead | undefined {
+    return this.#headsOf(actor).find(({ range }) => range.name === name);
+  }
+
+  #offsetAt({ range, serial, start, end }: HistoryHead, number: number): number {
+    if (number <= range.first) return start;
+    return number >= range.next ? end : this.#entries.offsetAt(serial, number);
   }
 }

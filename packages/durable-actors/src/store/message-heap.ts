@@ -4,26 +4,35 @@ import type { StoredMessage } from './message-table.js';
 /** Min number of stale entries at which the heap is rebuilt without them. */
 const MIN_GARBAGE_TO_REBUILD = 1024;
 
+type Comparator = (a: StoredMessage, b: StoredMessage) => number;
+
+/** Returns a total order, so that it is the same after a restore from a snapshot. */
+export const orderBy =
+  (priorityOf: (message: StoredMessage) => number): Comparator =>
+  (a, b) =>
+    priorityOf(a) - priorityOf(b) || (a.sequence ?? 0) - (b.sequence ?? 0) || (a.id < b.id ? -1 : Number(a.id > b.id));
+
+export const byDueTime = orderBy(({ dueAt }) => dueAt);
+
+export const earlierOf = (a: StoredMessage | undefined, b: StoredMessage | undefined): StoredMessage | undefined =>
+  a === undefined || (b !== undefined && byDueTime(b, a) < 0) ? b : a;
+
 /** A priority queue of messages. A message that was removed or replaced stays in it until it reaches the top. */
 export class MessageHeap {
-  readonly #compare: (a: StoredMessage, b: StoredMessage) => number;
   #entries: TinyQueue<StoredMessage>;
 
-  /** The order is total, so that it is the same after a restore from a snapshot. */
   constructor(
-    priorityOf: (message: StoredMessage) => number,
+    private readonly compare: Comparator,
     private readonly isCurrent: (message: StoredMessage) => boolean,
   ) {
-    this.#compare = (a, b) =>
-      priorityOf(a) - priorityOf(b) || (a.sequence ?? 0) - (b.sequence ?? 0) || (a.id < b.id ? -1 : Number(a.id > b.id));
-    this.#entries = new TinyQueue([], this.#compare);
+    this.#entries = new TinyQueue([], compare);
   }
 
   /** `maxCurrent` is an upper bound on the number of entries that are not stale. */
   push(message: StoredMessage, maxCurrent: number): void {
     this.#entries.push(message);
     if (this.#entries.length > 2 * maxCurrent + MIN_GARBAGE_TO_REBUILD)
-      this.#entries = new TinyQueue(this.#entries.data.filter(this.isCurrent), this.#compare);
+      this.#entries = new TinyQueue(this.#entries.data.filter(this.isCurrent), this.compare);
   }
 
   peek(): StoredMessage | undefined {

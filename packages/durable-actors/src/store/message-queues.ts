@@ -3,13 +3,17 @@ import type { EncodedOutcome } from '../outcome.js';
 import type { ActorRecord } from './actor-table.js';
 import type { MessageId, OutgoingMessage, TaskFence } from './commands.js';
 import { DeadLetterTable, MAX_DEAD_LETTERS } from './dead-letter-table.js';
-import { MessageHeap } from './message-heap.js';
+import { byDueTime, earlierOf, MessageHeap, orderBy } from './message-heap.js';
 import { endsWithActor, MessageTable, type StoredMessage } from './message-table.js';
+import type { FileHolder } from './row-table.js';
+import { TimerTable } from './timer-table.js';
 
 /** Delay between attempts of a message that would be a dead letter, if that list were not full. */
 const OVERFLOW_RETRY_MS = 60_000;
 /** Max number of timers that fire in one step, so that the node stays responsive if many are due at once. */
 const MAX_FIRED_PER_STEP = 2000;
+/** Max number of fired timers of one class that wait for their turns. Further due ones stay pending, and so can stay on disk. */
+export const MAX_DUE_TIMERS_PER_CLASS = 50_000;
 
 const NO_RERUNS: readonly string[] = [];
 
@@ -22,19 +26,28 @@ export const withNewAttempt = ({ neededBytes: _, unsupportedBy: __, ...message }
 /** The inboxes, pending timers and dead letters of all actors. A timer that fires moves to its actor's inbox. */
 export class MessageQueues {
   readonly inboxes = new MessageTable();
-  readonly timers = new MessageTable();
+  readonly timers: TimerTable;
   readonly deadLetters = new DeadLetterTable();
   /** The `sequence` of the last timer. Undefined in version 1, which does not order timers, and does not cancel dead letters. */
   lastSequence: number | undefined;
-  readonly #isStored = (message: StoredMessage): boolean =>
-    this.timers.forActor(message.actor).get(message.key) === message || this.inboxes.forActor(message.actor).get(message.key) === message;
-  /** The pending timers, and the messages that wait for a retry. */
-  readonly #byDueTime = new MessageHeap(({ dueAt }) => dueAt, this.#isStored);
+  readonly #isStored = (message: StoredMessage): boolean => this.inboxes.forActor(message.actor).get(message.key) === message;
+  /** The messages that wait for a retry. */
+  readonly #byDueTime = new MessageHeap(byDueTime, this.#isStored);
   /** The messages that wait for room. The smallest is first, so that one that never fits does not hold back the others. */
-  readonly #byNeededBytes = new MessageHeap(({ neededBytes = 0 }) => neededBytes, this.#isStored);
+  readonly #byNeededBytes = new MessageHeap(
+    orderBy(({ neededBytes = 0 }) => neededBytes),
+    this.#isStored,
+  );
+  readonly #mayFire = (className: string): boolean =>
+    this.lastSequence === undefined || (this.inboxes.dueTimers.get(className) ?? 0) < MAX_DUE_TIMERS_PER_CLASS;
 
   /** `onInboxChange` is called when an inbox may have a new message to deliver, or has lost one whose turn may be running. */
-  constructor(private readonly onInboxChange: (actor: ActorId) => void) {}
+  constructor(
+    holder: FileHolder,
+    private readonly onInboxChange: (actor: ActorId) => void,
+  ) {
+    this.timers = new TimerTable(holder);
+  }
 
   get bytes(): number {
     return this.inboxes.bytes + this.timers.bytes + this.deadLetters.bytes;
@@ -43,8 +56,8 @@ export class MessageQueues {
   /** Numbers the pending timers of version 1. Those of one actor are stored in the order in which they were set. */
   switchToVersion2(): void {
     this.lastSequence = 0;
-    for (const timer of this.timers.all())
-      if (this.timers.forActor(timer.actor).size > 1) this.insertMessage(this.timers, { ...timer, sequence: ++this.lastSequence });
+    for (const timer of this.timers.capture(undefined))
+      if (this.timers.hasSeveral(timer.actor)) this.timers.set({ ...timer, sequence: ++this.lastSequence });
   }
 
   findDueMessage(actor: ActorId, { key, id }: MessageId): StoredMessage | undefined {
@@ -62,7 +75,7 @@ export class MessageQueues {
 
   /** Returns an actor's messages, timers and tasks, without its dead letters. */
   allOf(actor: ActorId): StoredMessage[] {
-    return [...this.inboxes.forActor(actor).values(), ...this.timers.forActor(actor).values(), ...this.inboxes.tasksOf(actor)];
+    return [...this.inboxes.forActor(actor).values(), ...this.timers.of(actor), ...this.inboxes.tasksOf(actor)];
   }
 
   /** Returns true if no earlier message of the same sender is in the inbox. */
@@ -105,13 +118,15 @@ export class MessageQueues {
     // Most messages have no settings, and need no memory for them. No incarnation of a deleted sender receives a callback.
     const senderIncarnation = sender.state === undefined ? -1 : sender.incarnation;
     const settings = (callbacks ?? maxAttempts ?? timeoutMs) !== undefined && { callbacks, maxAttempts, timeoutMs, senderIncarnation };
-    this.insertMessage(isTimer ? this.timers : this.inboxes, settings ? { ...message, ...settings } : message);
+    const stored = settings ? { ...message, ...settings } : message;
+    if (isTimer) this.timers.set(stored);
+    else this.addToInbox(stored);
   }
 
-  insertMessage(table: MessageTable, message: StoredMessage): void {
-    table.set(message);
+  addToInbox(message: StoredMessage): void {
+    this.inboxes.set(message);
     if (message.isDue) this.onInboxChange(message.actor);
-    else if (message.neededBytes === undefined) this.#byDueTime.push(message, this.timers.size + this.inboxes.size);
+    else if (message.neededBytes === undefined) this.#byDueTime.push(message, this.inboxes.size);
     else this.#byNeededBytes.push(message, this.inboxes.size);
   }
 
@@ -150,7 +165,7 @@ export class MessageQueues {
     if (retryInMs === undefined && this.deadLetters.size < MAX_DEAD_LETTERS) {
       this.removeFromInbox(message);
       this.deadLetters.add({ ...failed, dueAt: time });
-    } else this.insertMessage(this.inboxes, { ...failed, dueAt: time + (retryInMs ?? OVERFLOW_RETRY_MS) });
+    } else this.addToInbox({ ...failed, dueAt: time + (retryInMs ?? OVERFLOW_RETRY_MS) });
   }
 
   /** Removes a dead letter, and appends it to its inbox if `requeues` is true. Returns false if there is no such letter. */
@@ -159,23 +174,27 @@ export class MessageQueues {
     if (letter === undefined || !requeues) return letter !== undefined;
     // A timer keeps its name, so that it can still be cancelled. Version 1 gave up the name, and kept the letters of replaced timers.
     const key = this.lastSequence === undefined ? id : letter.key;
-    const isReplaced = this.timers.forActor(letter.actor).has(key) || this.inboxes.forActor(letter.actor).has(key);
+    const isReplaced = this.timers.get(letter.actor, key) !== undefined || this.inboxes.forActor(letter.actor).has(key);
     if (isReplaced && key !== id) return false;
-    this.insertMessage(this.inboxes, { ...withNewAttempt(letter), key, dueAt: time, isDue: true, failures: 0 });
+    this.addToInbox({ ...withNewAttempt(letter), key, dueAt: time, isDue: true, failures: 0 });
     return true;
   }
 
   /** The log time at which the next timer or retry is due, or Infinity if there is none. */
   get nextDueAt(): number {
-    return this.#byDueTime.peek()?.dueAt ?? Number.POSITIVE_INFINITY;
+    return this.#nextDue?.dueAt ?? Number.POSITIVE_INFINITY;
+  }
+
+  get #nextDue(): StoredMessage | undefined {
+    return earlierOf(this.#byDueTime.peek(), this.timers.first(this.#mayFire));
   }
 
   fireDueTimers(time: number): void {
     for (let i = 0; i < MAX_FIRED_PER_STEP; i++) {
-      const message = this.#byDueTime.peek();
+      const message = this.#nextDue;
       if (message === undefined || message.dueAt > time) return;
       this.timers.delete(message.actor, message.key);
-      this.insertMessage(this.inboxes, { ...message, isDue: true });
+      this.addToInbox({ ...message, isDue: true });
     }
   }
 
@@ -185,12 +204,12 @@ export class MessageQueues {
 
   /** Suspends a message whose turn needs more room than the store has. That does not count as a failure. */
   waitForRoom(message: StoredMessage, neededBytes: number, lastFailure: EncodedOutcome): void {
-    this.insertMessage(this.inboxes, { ...withNewAttempt(message), isDue: false, lastFailure, neededBytes });
+    this.addToInbox({ ...withNewAttempt(message), isDue: false, lastFailure, neededBytes });
   }
 
   /** Resumes the messages for which there is room. Each reserves that room, so that its turn does not run in vain again. */
   resumeWaiting(makeRoom: (bytes: number) => boolean): void {
     for (let next = this.#byNeededBytes.peek(); next !== undefined && makeRoom(next.neededBytes ?? 0); next = this.#byNeededBytes.peek())
-      this.insertMessage(this.inboxes, { ...next, isDue: true });
+      this.addToInbox({ ...next, isDue: true });
   }
 }

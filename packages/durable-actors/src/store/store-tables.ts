@@ -1,11 +1,13 @@
 import type { ActorId } from '../actor-id.js';
 import type { StoreVersion } from '../format.js';
-import { ActorTable } from './actor-table.js';
+import { ActorTable, type ActorTotals } from './actor-table.js';
 import { CallOutcomeTable } from './call-outcome-table.js';
 import type { CallId, Commit, HistoryRange, OperationResult } from './commands.js';
-import { HistoryTable } from './history-table.js';
+import type { CapturedChanges, RowFile } from './file/row-file.js';
+import { HistoryTable, type HistoryTotals } from './history-table.js';
 import { HostTable } from './host-table.js';
 import { MessageQueues } from './message-queues.js';
+import type { TimerTotals } from './timer-table.js';
 
 /** Max time for which a call's outcome is kept. A caller that asks for more has a wrong clock. */
 export const MAX_CALL_LIFETIME_MS = 7_200_000;
@@ -38,10 +40,12 @@ export class StoreTables {
   maxStoredBytes = 0;
   /** Changes with each restore from a backup, which may have undone entries of histories. */
   restoreId = '';
-  readonly actors = new ActorTable();
-  readonly histories = new HistoryTable();
+  /** Holds the actors, histories and timers that are not in memory. */
+  file: RowFile | undefined;
+  readonly actors = new ActorTable(this);
+  readonly histories = new HistoryTable(this);
   readonly calls = new CallOutcomeTable();
-  readonly queues = new MessageQueues((actor) => this.observer?.onInboxChange(actor));
+  readonly queues = new MessageQueues(this, (actor) => this.observer?.onInboxChange(actor));
   hosts = this.newHostTable();
 
   constructor(private readonly store: { readonly observer: StoreObserver | undefined }) {}
@@ -54,6 +58,27 @@ export class StoreTables {
   get bytes(): number {
     const { actors, histories, calls, queues } = this;
     return actors.bytes + histories.bytes + queues.bytes + (this.version === 1 ? 0 : actors.tombstoneBytes + calls.bytes);
+  }
+
+  /** The estimated memory of the rows that a file can hold instead. */
+  get residentBytes(): number {
+    return this.actors.residentBytes + this.histories.residentBytes + this.queues.timers.residentBytes;
+  }
+
+  get totals(): readonly [ActorTotals, HistoryTotals, TimerTotals] {
+    return [this.actors.totals, this.histories.totals, this.queues.timers.totals];
+  }
+
+  set totals(totals) {
+    [this.actors.totals, this.histories.totals, this.queues.timers.totals] = totals;
+  }
+
+  /** Captures the differences between the tables and their file. */
+  captureChanges(): CapturedChanges {
+    const captured = [this.actors, this.histories, this.queues.timers].map((table) => table.captureChanges());
+    return function* (onlyPending) {
+      for (const changes of captured) yield* changes(onlyPending);
+    };
   }
 
   /** Returns the part of a history's cursors that changes when its numbers may be used again. */

@@ -1,0 +1,174 @@
+import { KEY_END, type Row, textKey } from './file/row-encoding.js';
+import type { CapturedChanges, Change, RowFile } from './file/row-file.js';
+import type { RowReader } from './file/row-reader.js';
+
+/** Refers to the file behind a store's tables. Without one, all their rows are in memory. */
+export interface FileHolder {
+  readonly file: RowFile | undefined;
+}
+
+/** How the values of a table are stored in the file. */
+export interface RowFormat<Group, Value> {
+  /** The first letter of the table's keys. */
+  readonly letter: string;
+  /** Returns the next part of a group's keys. It is no prefix of that of another group. */
+  groupKey(group: Group): string;
+  /** Returns the approximate memory of a value. */
+  sizeOf(value: Value): number;
+  toRow(value: Value): Row;
+  fromRow(row: Row): Value;
+}
+
+const MAX_CACHED_BYTES = 4 * 1024 * 1024;
+/** The approximate memory that marks a key as absent. */
+const ABSENT_BYTES = 150;
+
+/** Immutable values by group and key. With a file, only those that differ from it stay in memory, and a lookup tries memory first. */
+export class RowTable<Group extends string | number, Value extends object> {
+  size = 0;
+  residentRows = 0;
+  residentBytes = 0;
+  /** Null marks a deleted value that the file may still have. */
+  readonly #groups = new Map<Group, Map<string, Value | null>>();
+  /** The last lookups in the file, by its keys. A turn and its commit look their actor up several times. */
+  readonly #cache = new Map<string, Value | null>();
+  #cachedBytes = 0;
+
+  constructor(
+    private readonly holder: FileHolder,
+    private readonly format: RowFormat<Group, Value>,
+  ) {}
+
+  get(group: Group, key: string): Value | undefined {
+    const resident = this.#groups.get(group)?.get(key);
+    return (resident === undefined ? this.#read(group, key) : resident) ?? undefined;
+  }
+
+  /** Returns the values of a group that are in memory, in the order of their insertion. */
+  residentIn(group: Group): ReadonlyMap<string, Value | null> | undefined {
+    return this.#groups.get(group);
+  }
+
+  /** Sets or deletes a value, and returns the previous one. */
+  set(group: Group, key: string, value: Value | undefined): Value | undefined {
+    let rows = this.#groups.get(group);
+    const resident = rows?.get(key);
+    const before = (resident === undefined ? this.#read(group, key) : resident) ?? undefined;
+    if (before === value) return before;
+    this.size += Number(value !== undefined) - Number(before !== undefined);
+    if (value === undefined && this.holder.file === undefined) this.#drop(group, key);
+    else {
+      if (rows === undefined) this.#groups.set(group, (rows = new Map()));
+      rows.set(key, value ?? null);
+      this.residentBytes += this.#sizeOf(value ?? null) - (resident === undefined ? 0 : this.#sizeOf(resident));
+      if (resident === undefined) this.residentRows++;
+    }
+    return before;
+  }
+
+  /** Lists the values of a group whose keys have a short `prefix` and are not before `start`, in the order of `textKey`. */
+  *list(group: Group, prefix = '', start = prefix): Iterable<Value> {
+    const [first, end] = [this.#fileKey(group, start), this.#fileKey(group, prefix) + KEY_END];
+    const resident: (readonly [string, Value | null])[] = [];
+    for (const [key, value] of this.#groups.get(group) ?? []) if (key.startsWith(prefix)) resident.push([this.#fileKey(group, key), value]);
+    // Descending, so that the next one is last.
+    const pending = resident.filter(([key]) => key >= first).sort(([a], [b]) => (a < b ? 1 : -1));
+    for (const [key, row] of this.holder.file?.reader.range(first, end) ?? []) {
+      let isReplaced = false;
+      for (let next = pending.at(-1); next !== undefined && next[0] <= key; next = pending.at(-1)) {
+        pending.pop();
+        isReplaced = next[0] === key;
+        if (next[1] !== null) yield next[1];
+      }
+      if (!isReplaced) yield this.format.fromRow(row);
+    }
+    for (const [, value] of pending.reverse()) if (value !== null) yield value;
+  }
+
+  /** Captures all values now, and yields them later. `pinned` must read the file as it is now. */
+  capture(pinned: RowReader | undefined): Iterable<Value> {
+    const { size, format } = this;
+    const resident: Value[] = [];
+    for (const [, rows] of this.#sortedGroups) for (const value of rows.values()) if (value !== null) resident.push(value);
+    if (pinned === undefined) return resident;
+    const changes = this.#captureResident();
+    const fileKey = this.#fileKey.bind(this);
+    return (function* () {
+      const replaced = new Set(changes.map(([group, key]) => fileKey(group, key)));
+      let count = resident.length;
+      for (const [key, row] of pinned.range(format.letter, format.letter + KEY_END))
+        if (!replaced.has(key)) {
+          count++;
+          yield format.fromRow(row);
+        }
+      if (count !== size) pinned.fail(new Error(`a table has ${count} records instead of ${size}`));
+      yield* resident;
+    })();
+  }
+
+  /** `changeBefore` returns a further change that a value needs in the file, before the value may leave memory. */
+  captureChanges(changeBefore?: (value: Value) => Change): CapturedChanges {
+    const captured = this.#captureResident();
+    const isPending = (group: Group, key: string, value: Value | null): boolean => this.#groups.get(group)?.get(key) === value;
+    const changeOf = (group: Group, key: string, value: Value | null): Change => {
+      const fileKey = this.#fileKey(group, key);
+      const onWritten = (): void => {
+        this.#cache.delete(fileKey);
+        if (isPending(group, key, value)) this.#drop(group, key);
+      };
+      return { key: fileKey, row: value === null ? undefined : this.format.toRow(value), onWritten };
+    };
+    return function* (onlyPending) {
+      for (const [group, key, value] of captured) {
+        if (onlyPending && !isPending(group, key, value)) continue;
+        if (value !== null && changeBefore !== undefined) yield changeBefore(value);
+        yield changeOf(group, key, value);
+      }
+    };
+  }
+
+  /** Numbered groups are sorted, and others keep the order of their insertion. */
+  get #sortedGroups(): Iterable<[Group, Map<string, Value | null>]> {
+    const [first] = this.#groups.keys();
+    return typeof first === 'number' ? [...this.#groups].sort(([a], [b]) => Number(a) - Number(b)) : this.#groups;
+  }
+
+  #captureResident(): (readonly [Group, string, Value | null])[] {
+    const captured: (readonly [Group, string, Value | null])[] = [];
+    for (const [group, rows] of this.#sortedGroups) for (const [key, value] of rows) captured.push([group, key, value]);
+    return captured;
+  }
+
+  #fileKey(group: Group, key: string): string {
+    return this.format.letter + this.format.groupKey(group) + textKey(key);
+  }
+
+  #sizeOf(value: Value | null): number {
+    return value === null ? ABSENT_BYTES : this.format.sizeOf(value);
+  }
+
+  #read(group: Group, key: string): Value | null {
+    const { file } = this.holder;
+    if (file === undefined || this.size === 0) return null;
+    const fileKey = this.#fileKey(group, key);
+    let value = this.#cache.get(fileKey);
+    if (value !== undefined) return value;
+    const row = file.reader.get(fileKey);
+    value = row === undefined ? null : this.format.fromRow(row);
+    if (this.#cachedBytes > MAX_CACHED_BYTES) {
+      this.#cache.clear();
+      this.#cachedBytes = 0;
+    }
+    this.#cache.set(fileKey, value);
+    this.#cachedBytes += this.#sizeOf(value) + fileKey.length;
+    return value;
+  }
+
+  #drop(group: Group, key: string): void {
+    const rows = this.#groups.get(group) as Map<string, Value | null>;
+    this.residentBytes -= this.#sizeOf(rows.get(key) as Value | null);
+    this.residentRows--;
+    rows.delete(key);
+    if (rows.size === 0) this.#groups.delete(group);
+  }
+}
