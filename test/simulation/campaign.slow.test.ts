@@ -59,6 +59,7 @@ describe('under every fault, in all cluster sizes', () => {
     ['durable-actors', 16],
     ['durable-actors-wrong-owners', 16],
     ['durable-actors-rooms', 16],
+    ['durable-actors-on-disk', 16],
   ];
 
   const shares = deepRuns.map(([protocol, runs]) => [protocol, byTier(Math.max(2, Math.ceil(runs / 8)), runs)] as const);

@@ -3,6 +3,7 @@ import { SeededRandom } from '@synod/core/simulation';
 import { expect, test } from 'vitest';
 import { ActorStore } from '../../../packages/durable-actors/src/store/actor-store.js';
 import { byTier, FIRST_SEED } from '../../support/tier.js';
+import { DiskReplica } from './disk-replica.js';
 import { StoreModel } from './store-model.js';
 import { ACTORS, StoreWorkload } from './store-workload.js';
 
@@ -37,6 +38,8 @@ const SITUATIONS_OF_VERSION_2 = [
   'two leases expire together',
   'a message is blamed',
   'a call is blamed',
+  'all rows are in the file',
+  'a crash interrupts a write',
 ];
 
 const observeStore = (store: ActorStore) => {
@@ -80,10 +83,11 @@ const observeModel = (model: StoreModel): ReturnType<typeof observeStore> => {
 
 const textOf = (snapshot: Iterable<Uint8Array>): string => Buffer.concat([...snapshot]).toString();
 
-/** Executes one random log on the model and on two replicas, one of which keeps restarting from its own snapshots. */
+/** Executes one random log on the model and on three replicas. One keeps restarting from its own snapshots, and one has a file. */
 const runHistory = (random: SeededRandom, switchesAt: number, onSituation: (name: string) => void): void => {
   const steady = new ActorStore();
   let restarted = new ActorStore();
+  const onDisk = new DiskReplica(random.split('disk'), onSituation);
   const model = new StoreModel(onSituation, (message) => steady.tables.queues.findDueMessage(message.actor, message) !== undefined);
   const workload = new StoreWorkload(random, model, (actor) => steady.tables.actors.get(actor));
   const { command: codec } = steady.codecs;
@@ -92,25 +96,28 @@ const runHistory = (random: SeededRandom, switchesAt: number, onSituation: (name
     const time = workload.nextTime();
     const deadline = steady.deadline() ?? Number.POSITIVE_INFINITY;
     ok(deadline <= Math.max(model.latestDeadline, model.time), `step ${index}: the deadline ${deadline} is after ${model.latestDeadline}`);
-    deepStrictEqual(restarted.deadline(), steady.deadline());
+    for (const store of [restarted, onDisk.store]) deepStrictEqual(store.deadline(), steady.deadline());
     if (deadline <= time) {
       for (const each of [steady, restarted, model]) each.advance(time);
+      onDisk.execute((store) => store.advance(time));
       ok((steady.deadline() ?? Number.POSITIVE_INFINITY) > time, `step ${index}: the store asks to advance again`);
     }
     model.time = time;
 
     if (index === switchesAt) {
       for (const store of [steady, restarted]) store.versions.switchTo(2, { index, time });
+      onDisk.execute((store) => store.switchTo(2, { index, time }));
       model.version = 2;
     } else if (deadline > time || random.chance(700)) {
       const command = workload.nextCommand();
-      const [result, resultAfterRestart] = [steady, restarted].map((store) =>
-        store.apply(codec.decode(codec.encode(command)), { index, time }),
-      );
-      deepStrictEqual({ index, command, results: result?.[2] }, { index, command, results: model.apply(command, time) });
-      deepStrictEqual(resultAfterRestart, result);
+      const apply = (store: ActorStore) => store.apply(codec.decode(codec.encode(command)), { index, time });
+      const result = apply(steady);
+      deepStrictEqual({ index, command, results: result[2] }, { index, command, results: model.apply(command, time) });
+      deepStrictEqual([apply(restarted), onDisk.execute(apply)], [result, result]);
     }
-    deepStrictEqual({ index, ...observeStore(steady) }, { index, ...observeModel(model) });
+    onDisk.disturb(steady);
+    const expected = { index, ...observeModel(model) };
+    for (const store of [steady, onDisk.store]) deepStrictEqual({ index, ...observeStore(store) }, expected);
 
     if (!random.chance(50)) continue;
     const snapshot = restarted.snapshot();

@@ -54,4 +54,5 @@ export const ABOUT: Readonly<Record<string, string>> = {
   'durable-actors': 'durable actors with messages, timers, deletions, slow methods and deploys',
   'durable-actors-wrong-owners': 'durable actors, while every node believes that it owns all of them',
   'durable-actors-rooms': 'durable actors with histories, subscribers on all nodes, callbacks and tasks',
+  'durable-actors-on-disk': 'the same, with their states, histories and timers in a file',
 };

@@ -88,6 +88,7 @@ export const PROTOCOLS: Readonly<Record<string, (nodes: readonly string[]) => Su
   'durable-actors': (nodes) => durableActorsOn(colocated(nodes)),
   'durable-actors-wrong-owners': (nodes) => durableActorsOn(colocated(nodes), 'wrong'),
   'durable-actors-rooms': (nodes) => roomsOn(colocated(nodes)),
+  'durable-actors-on-disk': (nodes) => roomsOn(colocated(nodes), 'on disk'),
 };
 
 /** Nodes are named a, b, c and so on. */

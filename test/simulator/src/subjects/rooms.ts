@@ -1,4 +1,4 @@
-import { Group, type Topology } from '@synod/core';
+import { Group, silentLogger, type Topology } from '@synod/core';
 import { STATE_MACHINE } from '@synod/core/consensus';
 import { boundedQueues, multiPaxosInvariants, type NodeParts, type Subject } from '@synod/core/simulation';
 import { multiPaxosPhrases } from '@synod/core/tracing';
@@ -6,9 +6,12 @@ import { type DurableActorsClient, durableActors } from '@synod/durable-actors';
 import { logStorage } from '@synod/storage-file/log';
 import { ContainerModule } from 'inversify';
 import { catchError, defer, last, map, type Observable, repeat, takeWhile, throwError } from 'rxjs';
+import { DISK_OPTIONS } from '../../../../packages/durable-actors/dist/create-store.js';
 import type { ActorStore } from '../../../../packages/durable-actors/dist/store/actor-store.js';
 import { ActorOperator } from '../actors/actor-operator.js';
 import { timingOutCommands } from '../actors/faults.js';
+import { MemoryDirectory, type MemoryFiles } from '../actors/memory-directory.js';
+import { contentsOf } from '../actors/snapshot-contents.js';
 import { LogFollower } from '../rooms/log-follower.js';
 import { Reporter, type RoomInvariant } from '../rooms/reporter.js';
 import { AUDIT_ROUND_MS, HISTORY_NAMES, ROOM_KEYS, roomClassesOn } from '../rooms/room.js';
@@ -30,16 +33,32 @@ const DRAIN_TIMEOUT_MS = 200;
 /** The time after the faults within which all requests must end, and all subscribers must catch up. */
 const MAX_AUDIT_MS = 12_000;
 
+const MAX_WRITE_MS = 40;
+/** So small that commands wait for the file, and that snapshots move to it in steps. */
+const MAX_RESIDENT_BYTES = 4000;
+/** The chance in thousandths that a node restarts without `onDisk`. */
+const MEMORY_CHANCE = 200;
+
 /** Rooms with histories, subscribers on all nodes, messages with callbacks, and tasks. */
-export const roomsOn = (placed: Topology): Subject<Client> => {
+export const roomsOn = (placed: Topology, place: 'in memory' | 'on disk' = 'in memory'): Subject<Client> => {
   const operator = new ActorOperator();
   const reporter: Reporter = new Reporter(() => {
     [log, subscribers] = [new LogFollower(reporter), []];
+    filesByNode.clear();
   });
+  const filesByNode = new Map<string, MemoryFiles>();
   let log = new LogFollower(reporter);
   let subscribers: SubscriberChecker[] = [];
   // Every host writes, and one whose log session is evicted again and again cannot keep a lease.
   const settings = { ...small(placed), sessions: { sessions: placed.nodes.length + OUTSIDE.length, outstanding: 8 } };
+
+  const diskOf = ({ id, scheduler, random }: NodeParts): ContainerModule => {
+    const files: MemoryFiles = filesByNode.get(id) ?? new Map();
+    filesByNode.set(id, files);
+    const directory = new MemoryDirectory(files, (step) => scheduler.schedule(() => step(), random.between(0, MAX_WRITE_MS)));
+    const options = { directory, keepsRows: !random.chance(MEMORY_CHANCE), logger: silentLogger, maxResidentBytes: MAX_RESIDENT_BYTES };
+    return new ContainerModule(({ bind }) => void bind(DISK_OPTIONS).toConstantValue(options));
+  };
 
   const partOf = (life: NodeParts) => {
     const timing = { leaseTimeout: LEASE_MS, drainTimeout: DRAIN_TIMEOUT_MS, minBackoff: 20, maxBackoff: 100 };
@@ -47,11 +66,15 @@ export const roomsOn = (placed: Topology): Subject<Client> => {
     const observer = new ContainerModule(({ onActivation }) =>
       onActivation(STATE_MACHINE, (_context, machine) => {
         log.observeReplica(machine as ActorStore);
+        // The order of a snapshot depends on which rows are in the file. This replaces the machine that the simulation compares.
+        if (place === 'on disk')
+          life.scheduler.schedule(() => void life.watch({ snapshot: () => [Buffer.from(contentsOf(machine.snapshot()).join())] }));
         return machine;
       }),
     );
     const { innerGroup, companions } = part;
     const parts = [...innerGroup.parts, observer, timingOutCommands(life, () => operator.isActive)];
+    if (place === 'on disk') parts.push(diskOf(life));
     return { innerGroup: new Group(innerGroup.name, parts), companions, on: part.on.bind(part) };
   };
 
