@@ -1,7 +1,8 @@
 import { type Actor, decorate, type Envelope, type Node, type Part } from '@synod/core';
 import type { ActorClasses, DurableActors, DurableActorsClient } from '@synod/durable-actors';
 import { filter, lastValueFrom, merge, Subject } from 'rxjs';
-import { type PacketItem, packetCodec } from '../../packages/durable-actors/src/runtime/packets.js';
+import { packetCodec } from '../../packages/durable-actors/src/runtime/packet-codec.js';
+import type { PacketItem } from '../../packages/durable-actors/src/runtime/packets.js';
 import { VirtualCluster, type VirtualClusterOptions } from '../support/virtual-cluster.js';
 
 /** A packet between the durable actors of two nodes. */

@@ -3,6 +3,7 @@ import { PROTOCOL } from '@synod/core/consensus';
 import type { NodeParts } from '@synod/core/simulation';
 import { ContainerModule } from 'inversify';
 import { concatMap, filter, groupBy, map, mergeMap, type Observable, of, timer } from 'rxjs';
+import { packetCodec } from '../../../../packages/durable-actors/dist/runtime/packet-codec.js';
 
 /** Longer than a client node waits for a silent host. */
 const STALL_MS = 800;
@@ -20,10 +21,11 @@ export const stallingClients =
   (actor: Actor): Actor =>
   (mailbox$, context) => {
     const stall = (packet: Envelope): Observable<Envelope> => {
-      const content = Buffer.from((packet.message as unknown as { bytes: Uint8Array }).bytes);
-      const isFirstAttempt = content.includes('"incarnation"', content.indexOf('"items"'));
-      const stalls =
-        !placed.nodes.includes(packet.from.node) && isFirstAttempt && /"pay|"addSlowly/.test(String(content)) && random.chance(500);
+      const { items } = packetCodec.decode((packet.message as unknown as { bytes: Uint8Array }).bytes);
+      const requests = items.filter((item) => item.kind === 'request');
+      const hasFirstAttempt = requests.some(({ incarnation }) => incarnation !== undefined);
+      const hasWrite = requests.some(({ method }) => /^(pay|addSlowly)/.test(method));
+      const stalls = !placed.nodes.includes(packet.from.node) && hasFirstAttempt && hasWrite && random.chance(500);
       return stalls ? timer(STALL_MS, context.scheduler).pipe(map(() => packet)) : of(packet);
     };
     const packets$ = mailbox$.pipe(

@@ -1,0 +1,157 @@
+import { MalformedError } from '@synod/core/consensus';
+import fc from 'fast-check';
+import { describe, expect, test } from 'vitest';
+import { encodedSize } from '../../packages/durable-actors/src/format.js';
+import { jsonPacketCodec, packetCodec } from '../../packages/durable-actors/src/runtime/packet-codec.js';
+import { PacketEncoder } from '../../packages/durable-actors/src/runtime/packet-encoder.js';
+import { type Packet, type PacketHeader, type PacketItem, sizeOfItem } from '../../packages/durable-actors/src/runtime/packets.js';
+import { commandCodec } from '../../packages/durable-actors/src/store/command-codec.js';
+import type { Command, Commit, Operation } from '../../packages/durable-actors/src/store/commands.js';
+
+const LARGEST = Number.MAX_SAFE_INTEGER;
+const STRINGS = {
+  empty: '',
+  JSON: '0:{"a":"\\"\\n"}',
+  'control characters': '\0\n\x7f',
+  'Latin-1': 'ÿ\x80é',
+  'a byte order mark': '\ufeffx',
+  'a surrogate pair': 'x😀',
+  'lone surrogates': '\udc00 "😀" \ud800',
+  'large ASCII': '"x"'.repeat(50_000),
+  'large Unicode': '語é'.repeat(50_000),
+};
+
+/** Returns every kind of operation, both with and without its optional fields. */
+const operationsWith = (s: string): Operation[] => {
+  const least: Commit = { kind: 'commit', actor: s, base: { writer: 0, revision: 0 }, writer: LARGEST, outcome: s };
+  const [call, message] = [
+    { id: s, expiresAt: 1.8e12 },
+    { key: s, id: s },
+  ];
+  const fence = { ...message, attempt: 2 };
+  const outgoing = { ...message, actor: s, method: s, args: s, delayMs: undefined };
+  const history = { name: s, id: s, first: 0, next: 2, entries: [s, s] };
+  return [
+    least,
+    { ...least, state: s, call },
+    { ...least, histories: [], cancels: [], outgoing: [], retryInMs: 0, claim: 0 },
+    {
+      ...least,
+      ...{ deletes: true, state: s, cancels: [s], call, fence, message, retryInMs: 750, claim: 7, isExclusive: true, releases: true },
+      histories: [history, { ...history, maxAgeMs: LARGEST, entries: [] }],
+      outgoing: [
+        outgoing,
+        { ...outgoing, delayMs: 0, dueAt: -1, maxAttempts: LARGEST, timeoutMs: 1, callbacks: { onResult: s, onError: undefined, args: s } },
+        { ...outgoing, callbacks: { onResult: undefined, onError: s, args: s } },
+      ],
+    },
+    { kind: 'claim', id: 1, actor: s, turns: [call, message], crashes: 3 },
+    { kind: 'release', actor: s, claim: 1 },
+    { kind: 'join', node: s, code: s, leaseMs: 4000, replaces: s, acquits: undefined },
+    { kind: 'startTask', actor: s, claim: 1, fence },
+    { kind: 'pass', actor: s, message },
+    { kind: 'bypass', session: s, commands: 5 },
+    { kind: 'renew' },
+  ];
+};
+
+const itemsWith = (s: string): PacketItem[] => {
+  const request = { kind: 'request', id: 'c1', expiresAt: 1.8e12, attempt: 1, actor: s, method: s, args: s, timeoutMs: 0 } as const;
+  const token = { writer: LARGEST, revision: 1 };
+  const update = { kind: 'update', actor: s, appliedCommands: 9, token, record: undefined, histories: [], appends: [] } as const;
+  return [
+    { ...request, incarnation: undefined },
+    { ...request, incarnation: 'ab', startBy: 0, canMove: true, fence: { key: s, id: 'm1', attempt: 1 } },
+    { kind: 'reply', id: 'c1', attempt: 0, status: 'logged', outcome: s },
+    { kind: 'reply', id: 'c1', attempt: 1, status: 'unknown', outcome: undefined },
+    update,
+    { ...update, record: { state: undefined } },
+    {
+      ...update,
+      record: { state: s },
+      histories: [{ name: s, epoch: 'e', first: 0, next: 1 }],
+      appends: [{ appliedCommands: 9, name: s, epoch: 'e', from: 0, entries: [s] }],
+    },
+    { kind: 'watch', actor: s, wantsState: true, seen: token },
+    { kind: 'unwatch', actor: s },
+    { kind: 'ping' },
+  ];
+};
+
+const commandOf = (operations: Operation[]): Command => ({ maxInboxMessages: 10, maxStoredBytes: LARGEST, operations, session: 's1' });
+
+const OLD_HEADER: PacketHeader = { incarnation: 'ab', isServing: true, time: 1.8e12, hosts: ['a', 'b'] };
+const HEADER: PacketHeader = { ...OLD_HEADER, code: 'cd', position: 3, appliedCommands: 2 };
+const packetOf = (items: PacketItem[], header = HEADER): Packet => ({ header, items });
+
+const expectRoundTrip = (s: string): void => {
+  const [command, packet] = [commandOf(operationsWith(s)), packetOf(itemsWith(s))];
+  expect(commandCodec.decode(commandCodec.encode(command))).toEqual(command);
+  expect(packetCodec.decode(packetCodec.encode(packet))).toEqual(packet);
+};
+
+test.each(Object.entries(STRINGS))('commands and packets preserve strings: %s', (_, s) => expectRoundTrip(s));
+
+test('commands and packets preserve any sequence of UTF-16 code units', () => {
+  const unit = fc.oneof(fc.nat(0xff), fc.nat(0xffff), fc.integer({ min: 0xd800, max: 0xdfff })).map((code) => String.fromCharCode(code));
+  fc.assert(fc.property(fc.string({ unit, maxLength: 80, size: 'max' }), expectRoundTrip), { numRuns: 50 });
+});
+
+test.each(Object.entries(STRINGS))('the limits on sizes also hold for bytes: %s', (_, s) => {
+  const sizeWith = (state: string): number =>
+    commandCodec.encode(commandOf([{ kind: 'commit', actor: '', base: { writer: 0, revision: 0 }, writer: 1, outcome: '', state }])).length;
+  expect(sizeWith(s) - sizeWith('')).toBeLessThanOrEqual(encodedSize(s));
+  const headerBytes = packetCodec.encode(packetOf([])).length;
+  for (const item of itemsWith(s)) expect(packetCodec.encode(packetOf([item])).length - headerBytes).toBeLessThanOrEqual(sizeOfItem(item));
+});
+
+test('a state is not escaped in version 2, and a command without a session keeps the encoding of release 0.6', () => {
+  const command = commandOf(operationsWith(STRINGS.JSON).slice(1, 2));
+  expect(Buffer.from(commandCodec.encode(command)).includes(STRINGS.JSON)).toBe(true);
+  const quoted = JSON.stringify(STRINGS.JSON);
+  expect(String(commandCodec.encode({ ...command, session: undefined }))).toBe(
+    `1[10,${LARGEST},[[${quoted},0,0,${LARGEST},${quoted},${quoted},${quoted},1800000000000]]]`,
+  );
+});
+
+describe.each([
+  ['a command', commandCodec.decode, commandCodec.encode(commandOf(operationsWith('語')))],
+  ['a packet', packetCodec.decode, packetCodec.encode(packetOf(itemsWith('語')))],
+])('%s', (_, decode, bytes) => {
+  test('is refused if it is truncated, or has further bytes', () => {
+    for (let length = 0; length < bytes.length; length++) expect(() => decode(bytes.subarray(0, length))).toThrow(MalformedError);
+    expect(() => decode(Buffer.concat([bytes, Buffer.of(0)]))).toThrow('1 bytes too many');
+  });
+
+  test('causes no other error than MalformedError if a byte is wrong', () => {
+    const errors = new Set<string>();
+    for (let at = 1; at < bytes.length; at++)
+      try {
+        decode(bytes.with(at, 0xff));
+      } catch (error) {
+        errors.add((error as Error).name);
+      }
+    expect([...errors]).toEqual(['MalformedError']);
+  });
+
+  test('of a newer version is refused', () => {
+    expect(() => decode(bytes.with(0, '3'.charCodeAt(0)))).toThrow(expect.objectContaining({ code: 'NEWER_FORMAT' }));
+  });
+});
+
+test('a peer gets bytes only while it cannot run release 0.6', () => {
+  const encoder = new PacketEncoder();
+  const versionFor = (peer: string): string => String.fromCharCode(encoder.encode(peer, packetOf([]))[0] as number);
+  const versionAfter = (bytes: Uint8Array, storeVersion: 1 | 2): string => {
+    encoder.decode('b', bytes, storeVersion);
+    return versionFor('b');
+  };
+  const [old, json, binary] = [
+    jsonPacketCodec.encode(packetOf([], OLD_HEADER)),
+    jsonPacketCodec.encode(packetOf([])),
+    packetCodec.encode(packetOf([])),
+  ];
+  expect([versionFor('b'), versionAfter(json, 1), versionAfter(json, 2), versionFor('c')]).toEqual(['1', '1', '2', '1']);
+  // A client node returns to 0.6, and another one, which has no replica, follows the member that it calls.
+  expect([versionAfter(old, 2), versionAfter(binary, 1)]).toEqual(['1', '2']);
+});
