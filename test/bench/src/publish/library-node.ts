@@ -62,17 +62,24 @@ class Cell extends DurableActor {
     this.state.value = value;
     this.state.writes++;
   }
+
+  async setAsync(value: string): Promise<void> {
+    this.set(value);
+  }
 }
+
+const cells = (method: 'set' | 'setAsync'): Application => {
+  const part = durableActors({ actors: { Cell } });
+  return { part, writerAt: (node, value) => (key) => node.of(part).Cell(key, LONG_DEADLINE)[method](value) };
+};
 
 const APPLICATIONS = {
   multiPaxos: () => replicatedMap(),
   fastPaxos: () => replicatedMap(fastPaxos()),
   epaxos: () => stateMap('epaxos'),
   speculativePaxos: () => stateMap('speculative'),
-  actors: (): Application => {
-    const part = durableActors({ actors: { Cell } });
-    return { part, writerAt: (node, value) => (key) => node.of(part).Cell(key, LONG_DEADLINE).set(value) };
-  },
+  actors: () => cells('set'),
+  asyncActors: () => cells('setAsync'),
   sqlite: (): Application => ({
     part: databaseOf('statements'),
     writerAt: (node, value) => targetOf(node, 'statements', value.length).put,
