@@ -7,25 +7,38 @@ import type { TaskFence, VersionToken } from './store/commands.js';
 
 type Field<T> = fields.Field<T>;
 
-/** The forms of a string. UTF-8 cannot hold a lone surrogate, so a string that has one is escaped as JSON. */
-const [LATIN1, UTF8, ESCAPED] = [0, 1, 2];
-const TEXT_HEADER_BYTES = 5;
+/**
+ * The first byte of a string is its length, if it is short and in Latin-1. Otherwise it is one of these forms, and a blob follows. UTF-8
+ * cannot hold a lone surrogate, so a string that has one is escaped as JSON.
+ */
+const [LATIN1, UTF8, ESCAPED] = [0xfd, 0xfe, 0xff];
+const BLOB_HEADER_BYTES = 4;
 /** Max length of a string that a loop copies faster than a native call does. */
-const MAX_LOOP_CHARACTERS = 48;
+const MAX_SHORT_CHARACTERS = 48;
 
 const BEYOND_LATIN1 = /[^\0-\xff]/;
 const LONE_SURROGATE = /\p{Surrogate}/u;
 const strictUtf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+
+/** For each length of a short string, an array for its character codes. */
+const codesByLength = Array.from({ length: MAX_SHORT_CHARACTERS + 1 }, (_, length) => new Array<number>(length).fill(0));
+
+const isShortLatin1 = (value: string): boolean => {
+  if (value.length > MAX_SHORT_CHARACTERS) return false;
+  for (let i = 0; i < value.length; i++) if (value.charCodeAt(i) > 0xff) return false;
+  return true;
+};
 
 const formOf = (value: string): number => {
   if (!BEYOND_LATIN1.test(value)) return LATIN1;
   return LONE_SURROGATE.test(value) ? ESCAPED : UTF8;
 };
 
-const decodeUnicode = (form: number, bytes: Uint8Array): string => {
+const decodeBlob = (form: number, bytes: Uint8Array): string => {
+  if (form === LATIN1) return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1');
   try {
     const value: unknown = form === UTF8 ? strictUtf8.decode(bytes) : JSON.parse(strictUtf8.decode(bytes));
-    if (form <= ESCAPED && typeof value === 'string') return value;
+    if (form >= UTF8 && typeof value === 'string') return value;
   } catch {}
   throw new MalformedError(`${bytes.length} bytes are not a string of form ${form}`);
 };
@@ -33,37 +46,38 @@ const decodeUnicode = (form: number, bytes: Uint8Array): string => {
 /** Preserves any string, unlike `fields.text`. Most strings are copied as V8 holds them, with one byte for each character. */
 export const text: Field<string> = {
   size(value) {
+    if (isShortLatin1(value)) return 1 + value.length;
     const form = formOf(value);
-    return TEXT_HEADER_BYTES + (form === LATIN1 ? value.length : Buffer.byteLength(form === UTF8 ? value : JSON.stringify(value)));
+    return 1 + BLOB_HEADER_BYTES + (form === LATIN1 ? value.length : Buffer.byteLength(form === UTF8 ? value : JSON.stringify(value)));
   },
   write(value, writer) {
+    if (isShortLatin1(value)) return writer.ascii(value);
     const form = formOf(value);
     writer.u8(form);
-    if (form !== LATIN1) return writer.blob(Buffer.from(form === UTF8 ? value : JSON.stringify(value)));
-    if (value.length > MAX_LOOP_CHARACTERS) return writer.blob(Buffer.from(value, 'latin1'));
-    writer.u32(value.length);
-    for (let i = 0; i < value.length; i++) writer.u8(value.charCodeAt(i));
+    writer.blob(Buffer.from(form === ESCAPED ? JSON.stringify(value) : value, form === LATIN1 ? 'latin1' : 'utf8'));
   },
   read(reader) {
-    const form = reader.u8();
-    const bytes = reader.blob();
-    return form === LATIN1 ? Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1') : decodeUnicode(form, bytes);
+    const first = reader.u8();
+    if (first > MAX_SHORT_CHARACTERS) return decodeBlob(first, reader.blob());
+    const codes = codesByLength[first] as number[];
+    for (let i = 0; i < first; i++) codes[i] = reader.u8();
+    return String.fromCharCode.apply(undefined, codes);
   },
 };
 
 export const number: Field<number> = { size: () => 8, write: (value, writer) => writer.f64(value), read: (reader) => reader.f64() };
 
-/** A field that is either true or absent. */
-export const mark: Field<true | undefined> = {
-  size: () => 1,
-  write: (value, writer) => writer.u8(value ? 1 : 0),
-  read: (reader) => (reader.u8() === 0 ? undefined : true),
-};
-
 export const optionalText = fields.orNone(text);
 export const optionalNumber = fields.orNone(number);
 export const listOf = <T>(item: Field<T>): Field<T[]> => fields.list(item, 1) as Field<T[]>;
-export const token = fields.structure<VersionToken>({ writer: fields.index, revision: fields.index });
+export const token: Field<VersionToken> = {
+  size: () => 16,
+  write({ writer: id, revision }, writer) {
+    writer.f64(id);
+    writer.f64(revision);
+  },
+  read: (reader) => ({ writer: reader.index(), revision: reader.index() }),
+};
 export const fence = fields.structure<TaskFence>({ key: text, id: text, attempt: fields.index });
 
 /**
