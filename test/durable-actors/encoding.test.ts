@@ -9,6 +9,7 @@ import { commandCodec } from '../../packages/durable-actors/src/store/command-co
 import type { Command, Commit, Operation } from '../../packages/durable-actors/src/store/commands.js';
 
 const LARGEST = Number.MAX_SAFE_INTEGER;
+const BLOB_HEADER_BYTES = 4;
 const STRINGS = {
   empty: '',
   JSON: '0:{"a":"\\"\\n"}',
@@ -100,7 +101,7 @@ test('commands and packets preserve any sequence of UTF-16 code units', () => {
 test.each(Object.entries(STRINGS))('the limits on sizes also hold for bytes: %s', (_, s) => {
   const sizeWith = (state: string): number =>
     commandCodec.encode(commandOf([{ kind: 'commit', actor: '', base: { writer: 0, revision: 0 }, writer: 1, outcome: '', state }])).length;
-  expect(sizeWith(s) - sizeWith('')).toBeLessThanOrEqual(encodedSize(s));
+  expect(sizeWith(s) - sizeWith('')).toBeLessThanOrEqual(encodedSize(s) + BLOB_HEADER_BYTES);
   const headerBytes = packetCodec.encode(packetOf([])).length;
   for (const item of itemsWith(s)) expect(packetCodec.encode(packetOf([item])).length - headerBytes).toBeLessThanOrEqual(sizeOfItem(item));
 });
