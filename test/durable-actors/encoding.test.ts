@@ -142,7 +142,8 @@ describe.each([
 
 test('a peer gets bytes only while it cannot run release 0.6', () => {
   const encoder = new PacketEncoder();
-  const versionFor = (peer: string): string => String.fromCharCode(encoder.encode(peer, packetOf([]))[0] as number);
+  const versionFor = (peer: string): string =>
+    String.fromCharCode(encoder.encode(peer, packetOf([{ kind: 'ping' }]), 1000)[0]?.[0] as number);
   const versionAfter = (bytes: Uint8Array, storeVersion: 1 | 2): string => {
     encoder.decode('b', bytes, storeVersion);
     return versionFor('b');
@@ -155,4 +156,14 @@ test('a peer gets bytes only while it cannot run release 0.6', () => {
   expect([versionFor('b'), versionAfter(json, 1), versionAfter(json, 2), versionFor('c')]).toEqual(['1', '1', '2', '1']);
   // A client node returns to 0.6, and another one, which has no replica, follows the member that it calls.
   expect([versionAfter(old, 2), versionAfter(binary, 1)]).toEqual(['1', '2']);
+});
+
+test.each([
+  [1, [2, 2, 2, 2, 2, 2, 1]],
+  [2, [13]],
+] as const)('a packet of version %i has as many items as are sure to fit', (storeVersion, counts) => {
+  const encoder = new PacketEncoder();
+  encoder.decode('b', jsonPacketCodec.encode(packetOf([])), storeVersion);
+  const items = new Array<PacketItem>(13).fill({ kind: 'reply', id: 'c1', attempt: 1, status: 'logged', outcome: 'x'.repeat(10_000) });
+  expect(encoder.encode('b', packetOf(items), 128 * 1024).map((bytes) => packetCodec.decode(bytes).items.length)).toEqual(counts);
 });

@@ -34,8 +34,10 @@ const formOf = (value: string): number => {
   return LONE_SURROGATE.test(value) ? ESCAPED : UTF8;
 };
 
+const bufferOf = (bytes: Uint8Array): Buffer => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+
 const decodeBlob = (form: number, bytes: Uint8Array): string => {
-  if (form === LATIN1) return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1');
+  if (form === LATIN1) return bufferOf(bytes).toString('latin1');
   try {
     const value: unknown = form === UTF8 ? strictUtf8.decode(bytes) : JSON.parse(strictUtf8.decode(bytes));
     if (form >= UTF8 && typeof value === 'string') return value;
@@ -54,7 +56,9 @@ export const text: Field<string> = {
     if (isShortLatin1(value)) return writer.ascii(value);
     const form = formOf(value);
     writer.u8(form);
-    writer.blob(Buffer.from(form === ESCAPED ? JSON.stringify(value) : value, form === LATIN1 ? 'latin1' : 'utf8'));
+    // The string is encoded where its blob will be, because a temporary buffer makes V8 collect the heap sooner.
+    const room = bufferOf(writer.bytes.subarray(writer.length + BLOB_HEADER_BYTES));
+    writer.blob(room.subarray(0, room.write(form === ESCAPED ? JSON.stringify(value) : value, form === LATIN1 ? 'latin1' : 'utf8')));
   },
   read(reader) {
     const first = reader.u8();

@@ -89,11 +89,10 @@ const header = structure<PacketHeader>({
   appliedCommands: orNone(index),
 });
 
+export const itemField = unionOf<PacketItem>({ request: requestField, reply: replyField, update });
+
 /** The encoding that every release reads. */
 export const jsonPacketCodec = versionedJsonCodec<Packet>();
 
 /** Writes bytes, and reads both encodings. */
-export const packetCodec = version2Codec(
-  structure<Packet>({ header, items: listOf(unionOf<PacketItem>({ request: requestField, reply: replyField, update })) }),
-  jsonPacketCodec,
-);
+export const packetCodec = version2Codec(structure<Packet>({ header, items: listOf(itemField) }), jsonPacketCodec);

@@ -1,6 +1,7 @@
+import { batchesOf } from '../batches.js';
 import { type StoreVersion, versionOf } from '../format.js';
-import { jsonPacketCodec, packetCodec } from './packet-codec.js';
-import type { Packet } from './packets.js';
+import { itemField, jsonPacketCodec, packetCodec } from './packet-codec.js';
+import { type Packet, sizeOfItem } from './packets.js';
 
 const MAX_BINARY_PEERS = 10_000;
 
@@ -11,8 +12,13 @@ const MAX_BINARY_PEERS = 10_000;
 export class PacketEncoder {
   readonly #binaryPeers = new Set<string>();
 
-  encode(to: string, packet: Packet): Uint8Array {
-    return (this.#binaryPeers.has(to) ? packetCodec : jsonPacketCodec).encode(packet);
+  /** Returns packets whose items take at most `maxBytes`, unless a single item is larger. */
+  encode(to: string, { header, items }: Packet, maxBytes: number): Uint8Array[] {
+    const isBinary = this.#binaryPeers.has(to);
+    const codec = isBinary ? packetCodec : jsonPacketCodec;
+    return Array.from(batchesOf(items, isBinary ? itemField.size : sizeOfItem, maxBytes), (batch) =>
+      codec.encode({ header, items: batch }),
+    );
   }
 
   /** `storeVersion` is that of this node's replica. Throws if the bytes are not a packet. */
