@@ -9,6 +9,7 @@ import { findProgram } from '../../packages/redis-store/src/cluster/find-program
 import { freePorts } from '../../packages/redis-store/src/cluster/reserve-ports.js';
 import { ProcessCluster } from '../support/process-cluster.js';
 import { BUNDLED, type Program, programCalled } from '../support/program.js';
+import { withRegistryAccess } from '../support/registry-access.js';
 import { byTier } from '../support/tier.js';
 import { RIVALS, type Rival } from './src/connections/rivals.js';
 import { SECTION_NAMES } from './src/publish/results.js';
@@ -68,7 +69,7 @@ test('npm run bench -- --publish writes the measured sections into the page', as
   writeFileSync(page, sections.map((name) => `<!-- ${name} -->\n<!-- end -->\n`).join(''));
   writeFileSync(join(root, 'README.md'), '');
   const options = ['--publish', '--only', sections.join(), '--seconds', '0.1', '--warmup', '0'];
-  const bench = processes.spawn(programCalled('bench/main.js', ...options), {}, root);
+  const bench = withRegistryAccess(() => processes.spawn(programCalled('bench/main.js', ...options), {}, root));
   expect(await bench.code, bench.output).toBe(0);
   const written = readFileSync(page, 'utf8');
   expect(written.match(/-->\n\n\|/g)).toHaveLength(sections.length);

@@ -19,6 +19,7 @@ const RESULTS: Results = {
     ...pointsOf('etcd 9.9.9', 250, { isRead: false }),
     ...pointsOf(STORE, 10, { isRead: true }),
   ],
+  actors: pointsOf('workerd 9.9.9, async', 20),
   networks: pointsOf('carrier pigeon', 2, { delayMs: 30 }),
   failover: [...pointsOf(FAILURES.crash, 1, { longestMs: 123 }), ...pointsOf(FAILURES.hang, 1, { longestMs: 456 })],
 };

@@ -28,9 +28,9 @@ export interface Target {
   get(key: string): Promise<unknown>;
 }
 
-const KEYS = 1_000;
+export const KEYS = 1_000;
 
-/** Runs a load, each client on its own target, and times every command. */
+/** Runs a load, each client on its own target, and times every command. `workerd` runs its source, so it may use only `KEYS` and globals. */
 export const closedLoop = async (load: Load, targets: readonly Target[]): Promise<Measured> => {
   const times: number[] = [];
   let sent = 0;

@@ -1,12 +1,13 @@
 import { spawnSync } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { findProgram } from '../../../../packages/redis-store/dist/cluster/find-program.js';
-import type { Load, Measured } from '../closed-loop.js';
+import { KEYS, type Load, type Measured } from '../closed-loop.js';
 import { ServedContender } from '../connections/contender.js';
 import { RIVALS, type Rival } from '../connections/rivals.js';
 import type { BenchOptions } from '../options.js';
 import { buildDriver } from '../sqlite/build-driver.js';
 import { WorkerProcess } from '../worker-process.js';
+import { DurableObjects } from './durable-objects.js';
 import { type Deployment, LibraryCluster } from './library-cluster.js';
 import {
   CALLERS,
@@ -35,6 +36,7 @@ export interface Run extends Pick<BenchOptions, 'seconds' | 'warmup' | 'pairs' |
 const WARM_UP_CALLERS = 4;
 /** The part of `seconds` for which each load runs before it is measured. */
 const RAMP_UP = 0.2;
+const MAX_FILL_SECONDS = 60;
 const FAILOVER_TRIALS = 3;
 /** A load that runs only once runs for this multiple of `seconds`. */
 const SINGLE_ROUND_FACTOR = 2;
@@ -128,6 +130,31 @@ export const SECTIONS: Readonly<Record<SectionName, (run: Run) => Promise<void>>
               run.record({ system, callers, isRead, perSecond: opsPerSecond, p50ms, p99ms });
             });
     await Promise.all([...contenders.values()].map((contender) => contender.stop()));
+  },
+
+  /** Synod and `workerd` take turns under each load. */
+  async actors(run) {
+    for (const [kind, application, method] of [
+      ['synchronous', 'actors', 'set'],
+      ['async', 'asyncActors', 'setAsync'],
+    ] as const)
+      await withCluster(run, `${kind} methods`, { ...DEFAULT, application }, (cluster) =>
+        DurableObjects.use(run.newDirectory(), async (objects) => {
+          const targets = Object.entries({
+            [`Durable actors, ${kind}`]: { run: async (load: Load) => cluster.node((await cluster.roles()).leader).run(load) },
+            [`\`workerd\` ${objects.version}, unreplicated, ${kind}`]: { run: (load: Load) => objects.run(method, load) },
+          });
+          for (const [, target] of targets) {
+            // `workerd` creates a database at the first call to each object.
+            await target.run({ ...loadOf(run, WARM_UP_CALLERS, MAX_FILL_SECONDS), commands: KEYS });
+            await target.run(loadOf(run, WARM_UP_CALLERS, run.warmup));
+          }
+          for (let round = 0; round < run.pairs; round++)
+            for (const callers of CALLERS)
+              for (const [system, target] of targets)
+                run.record({ system, callers, ...figuresOf(await measure(target, loadOf(run, callers, run.seconds))) });
+        }),
+      );
   },
 
   async networks(run) {
