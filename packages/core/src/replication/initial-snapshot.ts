@@ -1,7 +1,7 @@
 import { ConfigurationError, StorageError } from '../errors.js';
-import { impliesCapability } from './legacy/peer-capabilities.js';
 import { type Entry, EntryType, NEWEST_FORMAT } from './log/entry.js';
 import { type InitialSnapshot, initialPartOf } from './log/initial-state-assembler.js';
+import { impliesCapability } from './peer-capabilities.js';
 import type { StateMachine } from './state-machine.js';
 import { unwrapManagedState } from './versioned-machine.js';
 

@@ -1,4 +1,4 @@
-import { needsLegacyState } from './legacy/format-rules.js';
+import { needsLegacyState } from './format-rules.js';
 import type { MachineCall } from './machine-call.js';
 import type { Restoring, StateMachine } from './state-machine.js';
 import { checkState, unwrapManagedState } from './versioned-machine.js';

@@ -41,9 +41,9 @@ test('a group in format 9 runs both', async () => {
   expect(await legacyCallsOf(9)).toEqual(['stateOf', 'prepare', 'execute']);
 });
 
-test('only legacy code names the formats that changed the rules of execution', () => {
+test('only the format rules and legacy code name the formats that changed the rules of execution', () => {
   const root = new URL('../../../../packages/core/src/', import.meta.url);
-  const isExempt = (file: string): boolean => /legacy|simulation|(entry|index|internal|deprecated)\.ts$/.test(file);
+  const isExempt = (file: string): boolean => /legacy|simulation|(entry|format-rules|index|internal|deprecated)\.ts$/.test(file);
   const files = readdirSync(root, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.ts') && !isExempt(file));
   expect(files.filter((file) => /\b(EXACT|TRACKED|THROWN_RESULT)_FORMAT\b/.test(readFileSync(new URL(file, root), 'utf8')))).toEqual([]);
 });

@@ -3,7 +3,7 @@ import type { Address } from '../../actor/address.js';
 import type { Effects } from '../../actor/effect.js';
 import { index, message, since } from '../../encoding/field-codecs.js';
 import type { WireMessages } from '../../encoding/message-codec.js';
-import { formatAnnouncing, impliesCapability } from '../../replication/legacy/peer-capabilities.js';
+import { formatAnnouncing, impliesCapability } from '../../replication/peer-capabilities.js';
 import type { AdmissionState } from './admission-log.js';
 import type { AdmissionMessage, DataDirectoryRecorded, RecordDataDirectory } from './messages.js';
 import { type AdmittedAmong, VoterAdmission } from './voter-admission.js';

@@ -1,4 +1,4 @@
-import { impliesCapability } from '../../replication/legacy/peer-capabilities.js';
+import { impliesCapability } from '../../replication/peer-capabilities.js';
 import { ALL_ROLES, type Topology } from '../../wiring/topology.js';
 import type { DirectoryView } from '../directory/messages.js';
 import type { VoterSource } from './cluster-identity.js';

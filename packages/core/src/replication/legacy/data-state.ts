@@ -1,12 +1,12 @@
 import { digestBytes, extendDigest } from '../../encoding/digest.js';
 import { msgpack } from '../codec.js';
 import { decodeData, encodeData } from '../values/compatible-data-encoding.js';
+import type { LegacyState } from '../values/legacy-state.js';
 import { isOrdinary, treeOf } from '../values/lossless-encoding.js';
 import type { WarnOnce } from '../values/managed-state.js';
 import { NotPlainError } from '../values/plain-data.js';
 import { pathTo } from '../values/property-paths.js';
 import { type CopyResult, deepCopy, droppedValueMessage, type SharingPolicy } from './deep-copy.js';
-import type { LegacyState } from './legacy-state.js';
 import { QueryRunner } from './query-runner.js';
 import type { ReadonlyProxy } from './readonly-proxy.js';
 

@@ -1,9 +1,9 @@
 import type { Entries } from '../values/entries.js';
+import type { LegacyState } from '../values/legacy-state.js';
 import type { WarnOnce } from '../values/managed-state.js';
 import type { NotPlainError } from '../values/plain-data.js';
 import { deepCopy, droppedValueMessage } from './deep-copy.js';
 import { EntriesView } from './entries-view.js';
-import type { LegacyState } from './legacy-state.js';
 import { NormalizedEntries } from './normalized-entries.js';
 import { QueryRunner } from './query-runner.js';
 

@@ -1,8 +1,8 @@
 import { BatchExecutor } from '../batch-executor.js';
 import type { Executor, ExecutorParts } from '../executor.js';
+import { isLegacyFormat } from '../format-rules.js';
 import { type Entry, EXACT_FORMAT, formatOf } from '../log/entry.js';
 import type { MachineCall } from '../machine-call.js';
-import { isLegacyFormat } from './format-rules.js';
 import { LegacyExecutor } from './legacy-executor.js';
 
 /** Creates the executor for the slots of a log format. */

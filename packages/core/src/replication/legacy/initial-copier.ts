@@ -3,12 +3,12 @@ import { EXACT_FORMAT } from '../log/entry.js';
 import { Adopter } from '../values/adopter.js';
 import { Entries } from '../values/entries.js';
 import type { ApiStyle } from '../values/initial-value.js';
+import type { LegacyState } from '../values/legacy-state.js';
 import type { WarnOnce } from '../values/managed-state.js';
 import { SnapshotWriter } from '../values/snapshot.js';
 import { DataState } from './data-state.js';
 import type { SharingPolicy } from './deep-copy.js';
 import { EntriesState } from './entries-state.js';
-import type { LegacyState } from './legacy-state.js';
 import { losesMethods, msgpackCopy } from './msgpack-copy.js';
 
 const AMBIGUOUS_INITIAL =

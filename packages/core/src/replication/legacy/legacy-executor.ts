@@ -5,9 +5,10 @@ import type { Codec } from '../codec.js';
 import { describeBatch, describeCommand, MAX_DESCRIPTION_CHARACTERS } from '../describe-commands.js';
 import { describeValue } from '../describe-value.js';
 import type { BatchOutcome, Executor, ExecutorParts } from '../executor.js';
+import { isLegacyFormat } from '../format-rules.js';
 import type { Outcome } from '../log/batch-encoding.js';
 import { EXACT_FORMAT, TRACKED_FORMAT } from '../log/entry.js';
-import type { MachineCall } from '../machine-call.js';
+import type { ExecutionRules, MachineCall } from '../machine-call.js';
 import type { CopyInterval } from '../rollback-log.js';
 import { indexesThatFit } from '../select-by-size.js';
 import type { At } from '../state-machine.js';
@@ -18,8 +19,6 @@ import { isNotPlain } from '../values/plain-data.js';
 import { hasOwnState } from '../values/wrapper-registry.js';
 import { unwrapManagedState } from '../versioned-machine.js';
 import { decodeCalls, encodeCalls } from './call-encoding.js';
-import type { ExecutionRules } from './execution-rules.js';
-import { isLegacyFormat } from './format-rules.js';
 
 /**
  * How often the state is copied when snapshots consist of the last copy plus the commands since, as for large values in log format 7. It is

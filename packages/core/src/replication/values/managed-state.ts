@@ -1,6 +1,6 @@
 import type { Codec } from '../codec.js';
-import type { LegacyState } from '../legacy/legacy-state.js';
 import type { Restoring } from '../state-machine.js';
+import type { LegacyState } from './legacy-state.js';
 
 /** A transaction over all commands of one slot: their writes are committed or rolled back together. */
 export interface SlotTransaction {

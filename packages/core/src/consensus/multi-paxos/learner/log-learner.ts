@@ -1,8 +1,8 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
-import { impliesCapability } from '../../../replication/legacy/peer-capabilities.js';
 import type { Entry } from '../../../replication/log/entry.js';
+import { impliesCapability } from '../../../replication/peer-capabilities.js';
 import type { Replica } from '../../../replication/replica.js';
 import type { ConsensusEvent } from '../../trace-events.js';
 import { PROGRESS_REPORT_INTERVAL_MS } from '../leader/learner-tracker.js';

@@ -1,4 +1,4 @@
-import { impliesCapability } from '../../../replication/legacy/peer-capabilities.js';
+import { impliesCapability } from '../../../replication/peer-capabilities.js';
 import type { HealthContext } from '../health/health-context.js';
 import type { MultiPaxosMessage, SnapshotSize, SnapshotWindow } from '../messages.js';
 

@@ -1,8 +1,8 @@
 import { formatDifference } from '../../../replication/divergence/divergence-report.js';
 import type { Difference } from '../../../replication/divergence/first-difference.js';
-import { hasExactSnapshots, isLegacyFormat } from '../../../replication/legacy/format-rules.js';
-import { impliesCapability } from '../../../replication/legacy/peer-capabilities.js';
+import { hasExactSnapshots, isLegacyFormat } from '../../../replication/format-rules.js';
 import type { Entry } from '../../../replication/log/entry.js';
+import { impliesCapability } from '../../../replication/peer-capabilities.js';
 import type { Replica } from '../../../replication/replica.js';
 import type { DivergenceHandler, StateVerdict } from '../features/divergence/divergence-handler.js';
 import type { HealthContext } from '../health/health-context.js';

@@ -1,5 +1,5 @@
 import { replayFailedError, threwAloneError } from '../../../replication/apply-errors.js';
-import { isLegacyFormat } from '../../../replication/legacy/format-rules.js';
+import { isLegacyFormat } from '../../../replication/format-rules.js';
 import type { Replica } from '../../../replication/replica.js';
 import { MajorityPoll, type ThrowingBatch } from '../apply-errors/majority-poll.js';
 import type { HealthContext } from '../health/health-context.js';

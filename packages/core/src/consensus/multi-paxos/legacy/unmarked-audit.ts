@@ -1,4 +1,4 @@
-import { isLegacyFormat } from '../../../replication/legacy/format-rules.js';
+import { isLegacyFormat } from '../../../replication/format-rules.js';
 import type { DivergenceHandler } from '../features/divergence/divergence-handler.js';
 import type { StateHasher } from '../features/divergence/state-hasher.js';
 import type { HealthContext } from '../health/health-context.js';

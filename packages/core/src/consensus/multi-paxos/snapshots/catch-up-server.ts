@@ -1,9 +1,9 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
-import { impliesCapability } from '../../../replication/legacy/peer-capabilities.js';
 import type { Entry } from '../../../replication/log/entry.js';
 import { initialPartOf } from '../../../replication/log/initial-state-assembler.js';
+import { impliesCapability } from '../../../replication/peer-capabilities.js';
 import type { Replica } from '../../../replication/replica.js';
 import type { MembershipView } from '../members/membership-view.js';
 import { MESSAGE_CHUNK_BYTES } from '../message-size-limits.js';

@@ -1,5 +1,5 @@
-import { impliesCapability } from '../../../replication/legacy/peer-capabilities.js';
 import { isLowerBallot } from '../../../replication/log/entry.js';
+import { impliesCapability } from '../../../replication/peer-capabilities.js';
 import { ballotNamed } from '../../ballot.js';
 import type { LeaderClock, Request } from '../messages.js';
 import type { MultiPaxosOptions } from '../options.js';

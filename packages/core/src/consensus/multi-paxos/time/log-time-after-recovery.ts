@@ -1,4 +1,4 @@
-import { logTimeOf } from '../../../replication/legacy/format-rules.js';
+import { logTimeOf } from '../../../replication/format-rules.js';
 import { EntryType, formatOf, isLowerBallot, isSuperseded } from '../../../replication/log/entry.js';
 import type { Phase1Result } from '../leader/phase-1/phase-1.js';
 import type { LearnerState } from '../messages/leader.js';

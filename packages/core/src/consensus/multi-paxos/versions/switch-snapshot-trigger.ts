@@ -1,4 +1,4 @@
-import { impliesCapability } from '../../../replication/legacy/peer-capabilities.js';
+import { impliesCapability } from '../../../replication/peer-capabilities.js';
 import type { Replica } from '../../../replication/replica.js';
 import type { SnapshotWriter } from '../snapshots/snapshot-writer.js';
 

@@ -1,4 +1,3 @@
-import { impliesCapability } from '../../../../replication/legacy/peer-capabilities.js';
 import {
   barrierEntry,
   type Entry,
@@ -9,6 +8,7 @@ import {
   VERSIONS_FORMAT,
 } from '../../../../replication/log/entry.js';
 import { type InitialSnapshot, initialPartOf, initialStateEntries } from '../../../../replication/log/initial-state-assembler.js';
+import { impliesCapability } from '../../../../replication/peer-capabilities.js';
 import { ballotName } from '../../../ballot.js';
 import { MESSAGE_CHUNK_BYTES } from '../../message-size-limits.js';
 import type { LearnerState } from '../../messages.js';

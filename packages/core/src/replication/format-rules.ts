@@ -1,8 +1,8 @@
-import { type Entry, EXACT_FORMAT, isSuperseded, THROWN_RESULT_FORMAT, TRACKED_FORMAT } from '../log/entry.js';
-import type { ManagedState } from '../values/managed-state.js';
+import { type Entry, EXACT_FORMAT, isSuperseded, THROWN_RESULT_FORMAT, TRACKED_FORMAT } from './log/entry.js';
+import type { ManagedState } from './values/managed-state.js';
 
 /*
- * The ways in which execution differs between log formats. Only `legacy/` folders compare execution formats. Other code follows the newest
+ * The ways in which execution differs between log formats. Only this file and `legacy/` compare execution formats. Other code follows the newest
  * rules, and passes through the functions below wherever an older format departs from them.
  */
 

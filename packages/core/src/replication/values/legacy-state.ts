@@ -1,4 +1,4 @@
-import type { NotPlainError } from '../values/plain-data.js';
+import type { NotPlainError } from './plain-data.js';
 
 /**
  * A value under the rules of log formats 1 to 7. Commands mutate it directly, and may store anything: objects that the program also
