@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { DEFAULTS } from '../../packages/core/src/consensus/multi-paxos/options.js';
+import { DEFAULTS } from '../../packages/core/src/consensus/multi-paxos/shared/options.js';
 import { STANDARD_OPTION_NAMES } from '../../packages/core/src/consensus/option-aliases.js';
 import { DEFAULTS as REGISTER } from '../../packages/core/src/consensus/register/options.js';
 import { DEFAULTS as SYNOD } from '../../packages/core/src/consensus/synod/options.js';

@@ -15,10 +15,10 @@ import type { RecordDataDirectory } from '../../../packages/core/src/consensus/e
 import { admitted } from '../../../packages/core/src/consensus/enrolment/voter-admission.js';
 import { Acceptor } from '../../../packages/core/src/consensus/multi-paxos/acceptor/acceptor.js';
 import { VotingState } from '../../../packages/core/src/consensus/multi-paxos/acceptor/voting-state.js';
-import { MembershipView } from '../../../packages/core/src/consensus/multi-paxos/members/membership-view.js';
 import type { AcceptorMessage, MultiPaxosMessage, Promise1b, Vote } from '../../../packages/core/src/consensus/multi-paxos/messages.js';
-import { DEFAULTS, type MultiPaxosOptions } from '../../../packages/core/src/consensus/multi-paxos/options.js';
-import { placementOf } from '../../../packages/core/src/consensus/multi-paxos/role-placement.js';
+import { MembershipView } from '../../../packages/core/src/consensus/multi-paxos/shared/membership-view.js';
+import { DEFAULTS, type MultiPaxosOptions } from '../../../packages/core/src/consensus/multi-paxos/shared/options.js';
+import { placementOf } from '../../../packages/core/src/consensus/multi-paxos/shared/role-placement.js';
 import { majority } from '../../../packages/core/src/consensus/quorums/majority.js';
 import { addressOf, ballotOf, entryOf, payloadOf } from './fixtures.js';
 

@@ -1,8 +1,8 @@
 import { colocated, type Topology } from '@synod/core';
 import { type Address, AddressBook } from '@synod/core/consensus';
 import type { Ballot } from '../../../packages/core/src/consensus/ballot.js';
-import { MembershipView } from '../../../packages/core/src/consensus/multi-paxos/members/membership-view.js';
-import { placementOf } from '../../../packages/core/src/consensus/multi-paxos/role-placement.js';
+import { MembershipView } from '../../../packages/core/src/consensus/multi-paxos/shared/membership-view.js';
+import { placementOf } from '../../../packages/core/src/consensus/multi-paxos/shared/role-placement.js';
 import { majority } from '../../../packages/core/src/consensus/quorums/majority.js';
 import { type Entry, EntryType, emptyEntry } from '../../../packages/core/src/replication/log/entry.js';
 import { type Configuration, FOUNDER_GENERATION, type Membership } from '../../../packages/core/src/replication/log/membership.js';

@@ -1,7 +1,7 @@
 import { backupCopy, colocated, group, memoryStorage, multiPaxos as multiPaxosProtocol, replicated, restoreNode, state } from '@synod/core';
 import { listWorkload, SimulatedCluster } from '@synod/core/simulation';
 import { describe, expect, test } from 'vitest';
-import { withDefaults as multiPaxos } from '../../../packages/core/src/consensus/multi-paxos/options.js';
+import { withDefaults as multiPaxos } from '../../../packages/core/src/consensus/multi-paxos/shared/options.js';
 import { withDefaults as register } from '../../../packages/core/src/consensus/register/options.js';
 import { withDefaults as synod } from '../../../packages/core/src/consensus/synod/options.js';
 import { chainOf } from '../../../packages/core/src/wiring/group.js';

@@ -1,9 +1,9 @@
 import { majority } from '@synod/core';
 import type { Message } from '@synod/core/consensus';
 import { SeededRandom } from '@synod/core/simulation';
-import { QueryCall } from '../../../packages/core/src/consensus/multi-paxos/client/pending-calls.js';
-import { type MultiPaxosOptions, withDefaults } from '../../../packages/core/src/consensus/multi-paxos/options.js';
-import { PendingReads } from '../../../packages/core/src/consensus/multi-paxos/reads/pending-reads.js';
+import { QueryCall } from '../../../packages/core/src/consensus/multi-paxos/messages/calls.js';
+import { PendingReads } from '../../../packages/core/src/consensus/multi-paxos/proposer/reads/pending-reads.js';
+import { type MultiPaxosOptions, withDefaults } from '../../../packages/core/src/consensus/multi-paxos/shared/options.js';
 
 type Given = ConstructorParameters<typeof PendingReads>;
 

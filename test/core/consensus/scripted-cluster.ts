@@ -3,7 +3,7 @@ import { type Address, AddressBook, type Envelope, type Message, type TraceEvent
 import { type Invariant, multiPaxosInvariants, SeededRandom, VirtualScheduler } from '@synod/core/simulation';
 import type { Observable } from 'rxjs';
 import type { LogProtocol } from '../../../packages/core/src/consensus/multi-paxos/log-protocol-interface.js';
-import { type MultiPaxosOptions, withDefaults } from '../../../packages/core/src/consensus/multi-paxos/options.js';
+import { type MultiPaxosOptions, withDefaults } from '../../../packages/core/src/consensus/multi-paxos/shared/options.js';
 import type { MemberChanges } from '../../../packages/core/src/replication/client-types-and-errors.js';
 import type { ObserverDispatcher } from '../../../packages/core/src/simulation/observer-dispatcher.js';
 import { Checker } from './checker.js';

@@ -1,6 +1,6 @@
 import { type Phase1Result, Scout } from '../../../packages/core/src/consensus/multi-paxos/leader/phase-1/phase-1.js';
 import { Commander } from '../../../packages/core/src/consensus/multi-paxos/leader/phase-2/commander.js';
-import { DEFAULTS } from '../../../packages/core/src/consensus/multi-paxos/options.js';
+import { DEFAULTS } from '../../../packages/core/src/consensus/multi-paxos/shared/options.js';
 import { majority } from '../../../packages/core/src/consensus/quorums/majority.js';
 import type { Entry } from '../../../packages/core/src/replication/log/entry.js';
 import { AcceptorBench } from './acceptor-bench.js';

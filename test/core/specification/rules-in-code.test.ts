@@ -51,9 +51,18 @@ const IMPLEMENTATIONS: Readonly<Record<string, Implementation>> = {
     ],
     // Disaster recovery enforces the rule of `restore`.
     in: [
-      ...['acceptor', 'leader', 'learner', 'proposer', 'members', 'reads', 'snapshots', 'time', 'log-salvage.ts'].map(
-        (name) => `${MULTI_PAXOS}/${name}`,
-      ),
+      ...[
+        'acceptor',
+        'leader',
+        'learner',
+        'proposer',
+        'offline',
+        'shared',
+        'replica/catch-up',
+        'replica/snapshots',
+        'replica/apply-loop.ts',
+        'replica/query-executor.ts',
+      ].map((name) => `${MULTI_PAXOS}/${name}`),
       'core/src/consensus/log-clock.ts',
     ],
     except: [
@@ -63,7 +72,10 @@ const IMPLEMENTATIONS: Readonly<Record<string, Implementation>> = {
       ...['fail', 'goOn', 'pass: a leader that is up gets done what it has proposed', 'pass: a silent leader is replaced in time'],
     ],
   },
-  'skipping a batch': { rules: rulesOf(skipSpecification([])), in: [`${MULTI_PAXOS}/quarantine`] },
+  'skipping a batch': {
+    rules: rulesOf(skipSpecification([])),
+    in: [`${MULTI_PAXOS}/features/quarantine`, `${MULTI_PAXOS}/replica/health/crash-guard.ts`],
+  },
   'replica health': { rules: rulesOf(healthSpecification([])), in: [MULTI_PAXOS, 'core/src/replication/log'] },
   'comparing states': { rules: rulesOf(comparisonSpecification([])), in: [`${MULTI_PAXOS}/features/divergence`] },
   'forwarded register requests': {

@@ -2,7 +2,7 @@ import { colocated, type Node } from '@synod/core';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { DivergenceDetector } from '../../../../packages/core/src/consensus/multi-paxos/features/divergence/divergence-detector.js';
 import { DivergenceHandler } from '../../../../packages/core/src/consensus/multi-paxos/features/divergence/divergence-handler.js';
-import { CatchUpServer } from '../../../../packages/core/src/consensus/multi-paxos/snapshots/catch-up-server.js';
+import { CatchUpServer } from '../../../../packages/core/src/consensus/multi-paxos/replica/catch-up/catch-up-server.js';
 import { follow } from '../../../support/follow.js';
 import { seeds } from '../../../support/tier.js';
 import { Deployment, IDS } from './verified-deployment.js';

@@ -8,7 +8,7 @@ import {
   votesRecord,
 } from '../../../../packages/core/src/consensus/multi-paxos/acceptor/acceptor-log.js';
 import { VotedLog } from '../../../../packages/core/src/consensus/multi-paxos/acceptor/voted-log.js';
-import type { MultiPaxosSettings } from '../../../../packages/core/src/consensus/multi-paxos/options.js';
+import type { MultiPaxosSettings } from '../../../../packages/core/src/consensus/multi-paxos/shared/options.js';
 import type { ConsensusEvent } from '../../../../packages/core/src/consensus/trace-events.js';
 import { type Entry, EntryType, emptyEntry } from '../../../../packages/core/src/replication/log/entry.js';
 import { topology } from '../../../../packages/core/src/wiring/topology.js';

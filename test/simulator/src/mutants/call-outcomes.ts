@@ -77,7 +77,7 @@ export const callOutcomeMutants: readonly Mutant[] = [
   },
   {
     name: 'outage-forgotten',
-    file: 'packages/core/src/consensus/multi-paxos/time/log-time-estimator.ts',
+    file: 'packages/core/src/consensus/multi-paxos/acceptor/log-time-estimator.ts',
     find: 'this.context.wallClock() + (this.state.ahead ?? 0)',
     replace: '0',
     breaks: 'log time advances while nodes are down',

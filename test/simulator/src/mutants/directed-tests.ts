@@ -12,15 +12,15 @@ const LEASE_RULES = 'durable-actors/runtime/lease-rules.test.ts';
 const CLAIM_RULES = 'durable-actors/store/claim-rules.test.ts';
 
 const ROWS: readonly (readonly [mutant: string, file: string, title: string])[] = [
-  ['slots-counted-again', `${LOG}/snapshots/log-truncation-policy.test.ts`, 'counts a slot once'],
-  ['older-snapshot-installed', `${LOG}/snapshots/catch-up-client.test.ts`, 'if a fetched snapshot is older than its state'],
+  ['slots-counted-again', `${LOG}/leader/log-truncation-policy.test.ts`, 'counts a slot once'],
+  ['older-snapshot-installed', `${LOG}/replica/catch-up/catch-up-client.test.ts`, 'if a fetched snapshot is older than its state'],
   ['silent-donor-kept', 'simulation/snapshot-transfer.slow.test.ts', 'switches to another donor'],
   ['snapshot-of-what-comes-later', 'core/replication/replica.test.ts', 'later slots do not change'],
-  ['counted-by-name', `${LOG}/members/members.slow.test.ts`, 'does not count as its predecessor'],
-  ['new-log-taken-for-free', `${LOG}/members/log-voting-eligibility.test.ts`, 'settled era as its truncation point'],
-  ['round-again', `${LOG}/members/member-elections.slow.test.ts`, 'reuses none of them'],
-  ['endless-change', `${LOG}/members/members.slow.test.ts`, 'needs the state of a crashed learner waits'],
-  ['move-without-electors', `${LOG}/members/member-quorums.slow.test.ts`, 'too few nodes respond to elect the next one'],
+  ['counted-by-name', `${LOG}/leader/members/members.slow.test.ts`, 'does not count as its predecessor'],
+  ['new-log-taken-for-free', `${LOG}/acceptor/log-voting-eligibility.test.ts`, 'settled era as its truncation point'],
+  ['round-again', `${LOG}/leader/members/member-elections.slow.test.ts`, 'reuses none of them'],
+  ['endless-change', `${LOG}/leader/members/members.slow.test.ts`, 'needs the state of a crashed learner waits'],
+  ['move-without-electors', `${LOG}/leader/members/member-quorums.slow.test.ts`, 'too few nodes respond to elect the next one'],
   ['callers-sent-to-and-fro', `${LOG}/leader/request-forwarder.test.ts`, 'does not bounce requests'],
   ['segment-dropped-with-its-last-record', 'storage-file/log/segment.test.ts', 'all but the last record of a segment'],
   ['fast-picked-by-the-newest-quorums', 'fast-paxos/log/fast-value-picker.test.ts', 'by the acceptors of its own era'],

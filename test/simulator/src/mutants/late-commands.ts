@@ -1,7 +1,7 @@
 import type { Mutant, Piece } from './mutant.js';
 
 const MEDIAN_OF_ALL: Piece = {
-  file: 'packages/core/src/consensus/multi-paxos/time/new-leader-log-time.ts',
+  file: 'packages/core/src/consensus/multi-paxos/leader/time/new-leader-log-time.ts',
   find: 'return Math.min(median, ',
   replace: 'return median; Math.min(',
 };
@@ -13,13 +13,13 @@ const EXPIRES_BY_LOG_TIME: Piece = {
 };
 
 /*
- * These guards have no mutant, because no invariant can observe them. The tests in test/core/consensus/multi-paxos/time cover them:
+ * These guards have no mutant, because no invariant can observe them. The tests in test/core/consensus/multi-paxos/leader/time cover them:
  * - An entry has no effect after its expiry in log time: only older versions rely on that, and Fast Paxos while it has no leader.
  * - A late batch is not proposed again for callers that no longer wait: they time out a moment later anyway.
  */
 
 const reign = 'packages/core/src/replication/log/leader-fence.ts';
-const leaderAge = 'packages/core/src/consensus/multi-paxos/time/leader-deadline-enforcer.ts';
+const leaderAge = 'packages/core/src/consensus/multi-paxos/leader/time/leader-deadline-enforcer.ts';
 
 export const lateCommandMutants: readonly Mutant[] = [
   {
@@ -59,7 +59,7 @@ export const lateCommandMutants: readonly Mutant[] = [
   },
   {
     name: 'late-at-a-lower-ballot',
-    file: 'packages/core/src/consensus/multi-paxos/time/batch-deadlines.ts',
+    file: 'packages/core/src/consensus/multi-paxos/proposer/batch-deadlines.ts',
     find: '(lateAt === undefined || isLowerBallot(lateAt, last.ballot))',
     replace: 'lateAt === undefined',
     breaks: 'a late copy of a command does not settle the copies sent to higher ballots',
@@ -73,7 +73,7 @@ export const lateCommandMutants: readonly Mutant[] = [
   },
   {
     name: 'last-moment-after-the-deadline',
-    file: 'packages/core/src/consensus/multi-paxos/time/proposal-deadlines.ts',
+    file: 'packages/core/src/consensus/multi-paxos/shared/proposal-deadlines.ts',
     find: 'until: tenure.time',
     replace: 'until: tenure.time + 1000',
     breaks: 'a request expires no later than the deadline of its callers',
@@ -87,14 +87,14 @@ export const lateCommandMutants: readonly Mutant[] = [
   },
   {
     name: 'late-proposal-tells-time',
-    file: 'packages/core/src/consensus/multi-paxos/time/log-time-estimator.ts',
+    file: 'packages/core/src/consensus/multi-paxos/acceptor/log-time-estimator.ts',
     find: ' && first + i >= end',
     replace: '',
     breaks: 'an acceptor takes no log time from a proposal that comes again, or late',
   },
   {
     name: 'latest-clock-counts',
-    file: 'packages/core/src/consensus/multi-paxos/time/new-leader-log-time.ts',
+    file: 'packages/core/src/consensus/multi-paxos/leader/time/new-leader-log-time.ts',
     find: 'return Math.min(median, ',
     replace: 'return Math.max(...estimates.map(({ time }) => time), ',
     breaks: 'a new leader starts at the lower median of the estimates of acceptors, so that one wrong clock has no effect',

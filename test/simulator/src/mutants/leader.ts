@@ -98,7 +98,7 @@ export const leaderMutants: readonly Mutant[] = [
   },
   {
     name: 'read-at-index-zero',
-    file: 'packages/core/src/consensus/multi-paxos/reads/linearizable-reads.ts',
+    file: 'packages/core/src/consensus/multi-paxos/leader/reads/linearizable-reads.ts',
     find: 'this.#rounds.begin(reads, commit)',
     replace: 'this.#rounds.begin(reads, 0)',
     breaks: 'a read is served at or above the commit index at its arrival',
@@ -162,7 +162,7 @@ export const leaderMutants: readonly Mutant[] = [
   },
   {
     name: 'read-confirmed-by-an-older-answer',
-    file: 'packages/core/src/consensus/multi-paxos/reads/read-index-rounds.ts',
+    file: 'packages/core/src/consensus/multi-paxos/leader/reads/read-index-rounds.ts',
     find: 'if (answer.round >= oldest.round)',
     replace: 'if (true)',
     also: NO_CHECK_QUORUM,
@@ -170,7 +170,7 @@ export const leaderMutants: readonly Mutant[] = [
   },
   {
     name: 'read-confirmed-by-one',
-    file: 'packages/core/src/consensus/multi-paxos/reads/read-index-rounds.ts',
+    file: 'packages/core/src/consensus/multi-paxos/leader/reads/read-index-rounds.ts',
     find: 'if (!this.isReadQuorum(nodes))',
     replace: 'if (false)',
     also: NO_CHECK_QUORUM,
@@ -178,14 +178,14 @@ export const leaderMutants: readonly Mutant[] = [
   },
   {
     name: 'one-snapshot-suffices',
-    file: 'packages/core/src/consensus/multi-paxos/snapshots/log-truncation-policy.ts',
+    file: 'packages/core/src/consensus/multi-paxos/leader/log-truncation-policy.ts',
     find: 'snapshotSlots[this.needed - 1]',
     replace: 'snapshotSlots[0]',
     breaks: 'only slots in the durable snapshots of a majority are truncated',
   },
   {
     name: 'forgotten-bytes-still-counted',
-    file: 'packages/core/src/consensus/multi-paxos/snapshots/log-truncation-policy.ts',
+    file: 'packages/core/src/consensus/multi-paxos/leader/log-truncation-policy.ts',
     find: 'this.#truncatedBytes = this.#marks.shift().bytes;',
     replace: 'this.#marks.shift();',
     protocol: 'multi-paxos-apart',
@@ -193,7 +193,7 @@ export const leaderMutants: readonly Mutant[] = [
   },
   {
     name: 'slots-counted-again',
-    file: 'packages/core/src/consensus/multi-paxos/snapshots/log-truncation-policy.ts',
+    file: 'packages/core/src/consensus/multi-paxos/leader/log-truncation-policy.ts',
     find: 'this.#rewindTo(slot);',
     replace: '',
     protocol: 'multi-paxos-apart',

@@ -8,7 +8,7 @@ import type { Mutant } from './mutant.js';
  */
 
 const acceptor = 'packages/core/src/consensus/multi-paxos/acceptor/acceptor.ts';
-const lease = 'packages/core/src/consensus/multi-paxos/reads/leader-lease.ts';
+const lease = 'packages/core/src/consensus/multi-paxos/leader/reads/leader-lease.ts';
 
 /** Acceptors support a candidate only after a full lease period without a leader, so few nodes campaign earlier. */
 const NO_PRE_VOTE = {
@@ -28,7 +28,7 @@ export const leaseMutants: readonly Mutant[] = [
   },
   {
     name: 'lease-without-room-for-drift',
-    file: 'packages/core/src/consensus/multi-paxos/options.ts',
+    file: 'packages/core/src/consensus/multi-paxos/shared/options.ts',
     find: '(election.least * (1 - clockDrift)) / (1 + clockDrift)',
     replace: 'election.least',
     also: NO_PRE_VOTE,
@@ -62,7 +62,7 @@ export const leaseMutants: readonly Mutant[] = [
   },
   {
     name: 'lease-forgotten-at-start',
-    file: 'packages/core/src/consensus/multi-paxos/reads/granted-lease.ts',
+    file: 'packages/core/src/consensus/multi-paxos/acceptor/granted-lease.ts',
     find: 'this.#until = context.now() + longestMs;',
     replace: 'this.#until = 0;',
     protocol,

@@ -15,14 +15,14 @@ import type { Mutant } from './mutant.js';
 const protocol = 'multi-paxos-members';
 /** Here two phase-1 quorums need not intersect, and phase-2 quorums are smaller. With majorities these mutants have no effect. */
 const flexible = 'multi-paxos-members-flexible';
-const roster = 'packages/core/src/consensus/multi-paxos/members/membership-view.ts';
+const roster = 'packages/core/src/consensus/multi-paxos/shared/membership-view.ts';
 const electorate = 'packages/core/src/consensus/membership/joint-quorum.ts';
 const voting = 'packages/core/src/consensus/multi-paxos/acceptor/voting-state.ts';
 const standing = 'packages/core/src/consensus/membership/voting-eligibility.ts';
-const settling = 'packages/core/src/consensus/multi-paxos/members/reconfiguration-finalizer.ts';
-const memberChanges = 'packages/core/src/consensus/multi-paxos/members/reconfiguration-coordinator.ts';
+const settling = 'packages/core/src/consensus/multi-paxos/leader/members/reconfiguration-finalizer.ts';
+const memberChanges = 'packages/core/src/consensus/multi-paxos/leader/members/reconfiguration-coordinator.ts';
 const state = 'packages/core/src/consensus/multi-paxos/leader/leader-state.ts';
-const salvage = 'packages/core/src/consensus/multi-paxos/log-salvage.ts';
+const salvage = 'packages/core/src/consensus/multi-paxos/offline/log-salvage.ts';
 const phase1 = 'packages/core/src/consensus/multi-paxos/leader/phase-1/phase-1.ts';
 
 /** A second guard against the same bug. */
@@ -187,7 +187,7 @@ export const memberMutants: readonly Mutant[] = [
   {
     name: 'unready-replacement',
     protocol,
-    file: 'packages/core/src/consensus/multi-paxos/leader/learner-tracker.ts',
+    file: 'packages/core/src/consensus/multi-paxos/leader/peers/learner-tracker.ts',
     find: '(data === FOUNDER_GENERATION || data === (report.by ?? data))',
     replace: 'true',
     breaks: 'a new machine is added only after it has caught up itself',
@@ -195,7 +195,7 @@ export const memberMutants: readonly Mutant[] = [
   {
     name: 'snapshot-of-another-machine',
     protocol,
-    file: 'packages/core/src/consensus/multi-paxos/learner/progress-reporter.ts',
+    file: 'packages/core/src/consensus/multi-paxos/replica/progress-reporter.ts',
     find: 'const snapshot = this.#isAdmitted',
     replace: 'const snapshot = true',
     breaks: 'only snapshots of members count for settling and truncation, not those of other machines with their names',
@@ -203,7 +203,7 @@ export const memberMutants: readonly Mutant[] = [
   {
     name: 'endless-change',
     protocol,
-    file: 'packages/core/src/consensus/multi-paxos/members/member-change-validator.ts',
+    file: 'packages/core/src/consensus/multi-paxos/leader/members/member-change-validator.ts',
     find: 'next.era === newest.era ? undefined : ',
     replace: 'true ? undefined : ',
     breaks: 'a change starts only if the nodes that it needs are responding',
@@ -212,7 +212,7 @@ export const memberMutants: readonly Mutant[] = [
     name: 'move-without-electors',
     protocol: flexible,
     nodes: 4,
-    file: 'packages/core/src/consensus/multi-paxos/members/reconfiguration-readiness.ts',
+    file: 'packages/core/src/consensus/multi-paxos/leader/members/reconfiguration-readiness.ts',
     find: 'return this.#isNextReady && this.#isPreviousReady;',
     replace: 'return this.#isNextReady;',
     breaks: 'a leader stays in its era until enough acceptors of both eras respond to elect it in the next',

@@ -9,8 +9,8 @@ import type { Mutant } from './mutant.js';
  * - Reads go to the leader during a membership change: the learner does not reply then either.
  */
 
-const read = 'packages/core/src/consensus/multi-paxos/reads/quorum-read.ts';
-const queries = 'packages/core/src/consensus/multi-paxos/reads/query-executor.ts';
+const read = 'packages/core/src/consensus/multi-paxos/proposer/reads/quorum-read.ts';
+const queries = 'packages/core/src/consensus/multi-paxos/replica/query-executor.ts';
 const protocol = 'multi-paxos-quorum-reads';
 
 export const quorumReadMutants: readonly Mutant[] = [

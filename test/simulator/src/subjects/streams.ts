@@ -1,6 +1,6 @@
 import { decorate } from '@synod/core';
 import type { Coverage, Subject } from '@synod/core/simulation';
-import { STREAM_THRESHOLDS, type StreamThresholds } from '../../../../packages/core/dist/consensus/multi-paxos/stream-limits.js';
+import { STREAM_THRESHOLDS, type StreamThresholds } from '../../../../packages/core/dist/consensus/multi-paxos/shared/stream-limits.js';
 import { spared } from './idle-clients.js';
 
 /** Thresholds under which the load of an ordinary history is a sustained stream, which resumes soon after each read. */

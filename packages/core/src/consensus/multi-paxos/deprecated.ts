@@ -4,28 +4,22 @@ import { aliasMembers } from '../../member-aliases.js';
 import { Replica } from '../../replication/replica.js';
 import { DependentGroups } from '../membership/dependent-groups.js';
 import { VotingEligibility } from '../membership/voting-eligibility.js';
+import { GrantedLease } from './acceptor/granted-lease.js';
+import { LogVotingEligibility } from './acceptor/log-voting-eligibility.js';
 import { VotedLog } from './acceptor/voted-log.js';
 import { VotingState } from './acceptor/voting-state.js';
+import { LogTruncationPolicy } from './leader/log-truncation-policy.js';
 import { Commander } from './leader/phase-2/commander.js';
-import { LogVotingEligibility } from './members/log-voting-eligibility.js';
-import { MembershipView } from './members/membership-view.js';
 import { ClientSession } from './proposer/client-session.js';
 import { LeaderHint } from './proposer/leader-hint.js';
-import { GrantedLease } from './reads/granted-lease.js';
-import { CatchUpServer } from './snapshots/catch-up-server.js';
-import { DiskHeadroom } from './snapshots/disk-headroom.js';
-import { LogTruncationPolicy } from './snapshots/log-truncation-policy.js';
+import { CatchUpServer } from './replica/catch-up/catch-up-server.js';
+import { DiskHeadroom } from './shared/disk-headroom.js';
+import { MembershipView } from './shared/membership-view.js';
 
 export {
   /** @deprecated Use `JointQuorum`. */
   JointQuorum as Electorate,
 } from '../membership/joint-quorum.js';
-export {
-  /** @deprecated Use `AcceptorLogDump`. */
-  type AcceptorLogDump as LeftLog,
-  /** @deprecated Use `readAcceptorLog`. */
-  readAcceptorLog as readLeftLog,
-} from './acceptor/acceptor-log-dump.js';
 export {
   /** @deprecated Use `VotingState`. */
   VotingState as Voting,
@@ -40,10 +34,6 @@ export {
   /** @deprecated Use `LeaderStrategies`. */
   type LeaderStrategies as LeaderWays,
 } from './leader/strategies.js';
-export {
-  /** @deprecated Use `MembershipView`. */
-  MembershipView as Roster,
-} from './members/membership-view.js';
 export type {
   /** @deprecated Use `BatchExecuted`. */
   BatchExecuted as HasExecuted,
@@ -198,12 +188,22 @@ export type {
   /** @deprecated Use `VotedTimeResponse`. */
   VotedTimeResponse as TimeVoted,
 } from './messages.js';
+export {
+  /** @deprecated Use `AcceptorLogDump`. */
+  type AcceptorLogDump as LeftLog,
+  /** @deprecated Use `readAcceptorLog`. */
+  readAcceptorLog as readLeftLog,
+} from './offline/acceptor-log-dump.js';
 export type {
   /** @deprecated Use `RoleExtension`. */
   RoleExtension as Besides,
 } from './protocol-variant.js';
+export {
+  /** @deprecated Use `MembershipView`. */
+  MembershipView as Roster,
+} from './shared/membership-view.js';
 
-declare module './snapshots/catch-up-server.js' {
+declare module './replica/catch-up/catch-up-server.js' {
   interface CatchUpServer {
     /** @deprecated */ allow: this['updateSendWindow'];
     /** @deprecated */ letGo: this['releaseIdle'];
@@ -256,14 +256,14 @@ aliasMembers(DependentGroups, {
   answered: 'onMigrationReply',
 });
 
-declare module './snapshots/disk-headroom.js' {
+declare module './shared/disk-headroom.js' {
   interface DiskHeadroom {
     /** @deprecated */ isShort: this['isLow'];
   }
 }
 aliasMembers(DiskHeadroom, { isShort: 'isLow' });
 
-declare module './reads/granted-lease.js' {
+declare module './acceptor/granted-lease.js' {
   interface GrantedLease {
     /** @deprecated */ bars: this['blocks'];
   }
@@ -291,7 +291,7 @@ aliasMembers(LeaderHint, {
   doubt: 'suspectLeader',
 });
 
-declare module './snapshots/log-truncation-policy.js' {
+declare module './leader/log-truncation-policy.js' {
   interface LogTruncationPolicy {
     /** @deprecated */ judgeBy: this['setLearners'];
     /** @deprecated */ forgetTail: this['truncateTail'];
@@ -299,14 +299,14 @@ declare module './snapshots/log-truncation-policy.js' {
 }
 aliasMembers(LogTruncationPolicy, { judgeBy: 'setLearners', forgetTail: 'truncateTail' });
 
-declare module './members/log-voting-eligibility.js' {
+declare module './acceptor/log-voting-eligibility.js' {
   interface LogVotingEligibility {
     /** @deprecated */ tell: this['sendMembership'];
   }
 }
 aliasMembers(LogVotingEligibility, { tell: 'sendMembership' });
 
-declare module './members/membership-view.js' {
+declare module './shared/membership-view.js' {
   interface MembershipView {
     /** @deprecated */ ask: this['sendWithMembership'];
     /** @deprecated */ checked: this['validatedVoters'];

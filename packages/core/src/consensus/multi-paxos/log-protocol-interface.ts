@@ -8,8 +8,8 @@ import type { QuorumSystem, Quorums } from '../quorum.js';
 import type { Rules } from '../quorums/rule-serialization.js';
 import type { Picks } from './leader/phase-1/highest-votes.js';
 import type { LeaderStrategies } from './leader/strategies.js';
-import type { MultiPaxosOptions } from './options.js';
-import type { Placement } from './role-placement.js';
+import type { MultiPaxosOptions } from './shared/options.js';
+import type { Placement } from './shared/role-placement.js';
 
 /**
  * A factory for one of the four roles of a log protocol. `Given` lists the further arguments that this role needs. Its `Effects` may send

@@ -11,7 +11,7 @@ import type { LeaderStrategies } from './leader/strategies.js';
 import type { LogProtocol } from './log-protocol-interface.js';
 import { type AcceptorMessage, acceptorWire, leaderWire, learnerWire, proposerWire } from './messages.js';
 import { Proposer } from './proposer/proposer.js';
-import { Leader, Learner } from './roles.js';
+import { Leader, Learner } from './roles/roles.js';
 
 /**
  * Factory for a role extension, which handles additional messages. The extension may call the role's methods, as if their messages had

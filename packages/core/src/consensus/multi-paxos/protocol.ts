@@ -1,8 +1,8 @@
 import type { ProtocolPart, ReplicatesStateMachine } from '../../wiring/group.js';
 import type { LogProtocol } from './log-protocol-interface.js';
-import type { MultiPaxosSettings } from './options.js';
 import { completeVariant } from './protocol-variant.js';
 import { replicatedLog } from './replicated-log-assembly.js';
+import type { MultiPaxosSettings } from './shared/options.js';
 
 /** The `LogProtocol` that `multiPaxos` is built from. */
 export const multiPaxosLog: LogProtocol = completeVariant({

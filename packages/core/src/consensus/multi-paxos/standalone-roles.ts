@@ -8,13 +8,14 @@ import type { StateMachine } from '../../replication/state-machine.js';
 import { plainData } from '../../replication/values/plain-data-codec.js';
 import type { Topology } from '../../wiring/topology.js';
 import type { Quorums } from '../quorum.js';
-import { CommandCall, PendingCalls } from './client/pending-calls.js';
+import { PendingCalls } from './client/pending-calls.js';
+import { CommandCall } from './messages/calls.js';
 import type { ProposerMessage } from './messages.js';
-import { type MultiPaxosOptions, type MultiPaxosSettings, withDefaults } from './options.js';
 import { Proposer } from './proposer/proposer.js';
 import { multiPaxosLog } from './protocol.js';
 import { replicaOf, withCommonHandlers } from './replicated-log-assembly.js';
-import { type Placement, placementOf } from './role-placement.js';
+import { type MultiPaxosOptions, type MultiPaxosSettings, withDefaults } from './shared/options.js';
+import { type Placement, placementOf } from './shared/role-placement.js';
 
 /** Options for running one Multi-Paxos role outside a node. */
 export interface LogAgent extends AgentOptions {

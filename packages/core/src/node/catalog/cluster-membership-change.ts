@@ -15,7 +15,7 @@ import {
   throwError,
   timer,
 } from 'rxjs';
-import { CHANGE_TIMEOUT_MS } from '../../consensus/multi-paxos/members/member-change-client.js';
+import { CHANGE_TIMEOUT_MS } from '../../consensus/multi-paxos/client/member-change-client.js';
 import { RefusedError } from '../../errors.js';
 import type { CatalogChannel } from './catalog-channel.js';
 import { type ChangeProgress, fixedMembers, GroupRefusedError } from './change-status.js';

@@ -1,4 +1,4 @@
-import { checkChanges } from '../../consensus/multi-paxos/members/member-change-client.js';
+import { checkChanges } from '../../consensus/multi-paxos/client/member-change-client.js';
 import { RULES } from '../../consensus/quorums/built-in-rules.js';
 import { ruleOf } from '../../consensus/quorums/rule-serialization.js';
 import type { MemberChanges, MemberRole } from '../../replication/client-types-and-errors.js';

@@ -8,7 +8,7 @@ import {
 } from '../../../../../packages/core/src/consensus/enrolment/data-epochs.js';
 import type { RecordDataDirectory } from '../../../../../packages/core/src/consensus/enrolment/messages.js';
 import { recoverAcceptor } from '../../../../../packages/core/src/consensus/multi-paxos/acceptor/acceptor-log.js';
-import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
+import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/shared/options.js';
 import { byTier, FIRST_SEED } from '../../../../support/tier.js';
 import { AcceptorBench, promised, votesOf } from '../../acceptor-bench.js';
 import { addressOf } from '../../fixtures.js';

@@ -7,7 +7,7 @@ import {
 } from '../../../../../packages/core/src/consensus/multi-paxos/acceptor/acceptor-log.js';
 import { VotedLog } from '../../../../../packages/core/src/consensus/multi-paxos/acceptor/voted-log.js';
 import type { Accept, AcceptorMessage, PreVote } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
-import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
+import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/shared/options.js';
 import { barrierEntry } from '../../../../../packages/core/src/replication/log/entry.js';
 import type { Membership } from '../../../../../packages/core/src/replication/log/membership.js';
 import { AcceptorBench, promised, votesOf } from '../../acceptor-bench.js';

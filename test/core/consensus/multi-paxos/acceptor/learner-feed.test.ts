@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { LearnerFeed } from '../../../../../packages/core/src/consensus/multi-paxos/acceptor/learner-feed.js';
 import { VotedLog } from '../../../../../packages/core/src/consensus/multi-paxos/acceptor/voted-log.js';
-import { MESSAGE_CHUNK_BYTES } from '../../../../../packages/core/src/consensus/multi-paxos/message-size-limits.js';
+import { MESSAGE_CHUNK_BYTES } from '../../../../../packages/core/src/consensus/multi-paxos/shared/message-size-limits.js';
 import { skippedCommandsEntry } from '../../../../../packages/core/src/replication/log/skipped-commands.js';
 import { AcceptorBench } from '../../acceptor-bench.js';
 import { addressOf, ballotOf, entryOf, kindsOf } from '../../fixtures.js';

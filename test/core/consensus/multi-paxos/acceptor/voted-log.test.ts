@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { VotedLog } from '../../../../../packages/core/src/consensus/multi-paxos/acceptor/voted-log.js';
-import { MESSAGE_CHUNK_BYTES } from '../../../../../packages/core/src/consensus/multi-paxos/message-size-limits.js';
+import { MESSAGE_CHUNK_BYTES } from '../../../../../packages/core/src/consensus/multi-paxos/shared/message-size-limits.js';
 import { sizeOfEntry } from '../../../../../packages/core/src/replication/log/entry.js';
 import { AcceptorBench } from '../../acceptor-bench.js';
 import { addressOf, ballotOf, entryOf } from '../../fixtures.js';

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { beginOf } from '../../../../../packages/core/src/consensus/ballot.js';
 import { recoverAcceptor } from '../../../../../packages/core/src/consensus/multi-paxos/acceptor/acceptor-log.js';
 import { VotingState } from '../../../../../packages/core/src/consensus/multi-paxos/acceptor/voting-state.js';
-import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
+import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/shared/options.js';
 import { barrierEntry, EXACT_FORMAT } from '../../../../../packages/core/src/replication/log/entry.js';
 import { settledEntry } from '../../../../../packages/core/src/replication/log/member-entries.js';
 import { AcceptorBench } from '../../acceptor-bench.js';

@@ -2,7 +2,7 @@ import { colocated } from '@synod/core';
 import { describe, expect, test } from 'vitest';
 import { acceptorCheckpoint, recoverAcceptor } from '../../../../../packages/core/src/consensus/multi-paxos/acceptor/acceptor-log.js';
 import type { VotedLog } from '../../../../../packages/core/src/consensus/multi-paxos/acceptor/voted-log.js';
-import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
+import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/shared/options.js';
 import { AcceptorBench } from '../../acceptor-bench.js';
 import { ballotOf } from '../../fixtures.js';
 import { ScriptedCluster } from '../../scripted-cluster.js';

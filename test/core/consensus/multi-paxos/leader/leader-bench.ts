@@ -10,8 +10,8 @@ import type {
   ReadIndexRequest,
   Request,
 } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
-import { DEFAULTS, type MultiPaxosOptions } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
-import { Leader } from '../../../../../packages/core/src/consensus/multi-paxos/roles.js';
+import { Leader } from '../../../../../packages/core/src/consensus/multi-paxos/roles/roles.js';
+import { DEFAULTS, type MultiPaxosOptions } from '../../../../../packages/core/src/consensus/multi-paxos/shared/options.js';
 import { type Entry, NEWEST_FORMAT } from '../../../../../packages/core/src/replication/log/entry.js';
 import { ballotOf, rosterOf } from '../../fixtures.js';
 import { RoleBench } from '../../role-bench.js';

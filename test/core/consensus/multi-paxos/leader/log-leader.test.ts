@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
-import { Leader } from '../../../../../packages/core/src/consensus/multi-paxos/roles.js';
+import { Leader } from '../../../../../packages/core/src/consensus/multi-paxos/roles/roles.js';
+import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/shared/options.js';
 import { formatOf, NEWEST_FORMAT, VERSIONS_FORMAT, versionOf } from '../../../../../packages/core/src/replication/log/entry.js';
 import { changingTo, configurationOf, rosterOf, settledAt } from '../../fixtures.js';
 import { RoleBench } from '../../role-bench.js';

@@ -2,8 +2,8 @@ import { colocated } from '@synod/core';
 import { type Address, type Effect, Effects } from '@synod/core/consensus';
 import type { Phase2Context } from '../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/phase-2-context.js';
 import type { MultiPaxosMessage, Request } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
-import { DEFAULTS, type MultiPaxosOptions } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
-import { type Placement, placementOf } from '../../../../../packages/core/src/consensus/multi-paxos/role-placement.js';
+import { DEFAULTS, type MultiPaxosOptions } from '../../../../../packages/core/src/consensus/multi-paxos/shared/options.js';
+import { type Placement, placementOf } from '../../../../../packages/core/src/consensus/multi-paxos/shared/role-placement.js';
 import type { Entry } from '../../../../../packages/core/src/replication/log/entry.js';
 import { addressOf, ballotOf, entryOf } from '../../fixtures.js';
 

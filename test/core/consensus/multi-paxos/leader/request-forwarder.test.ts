@@ -2,9 +2,9 @@ import { colocated } from '@synod/core';
 import { type ActorContext, Effects } from '@synod/core/consensus';
 import { describe, expect, test } from 'vitest';
 import { RequestForwarder } from '../../../../../packages/core/src/consensus/multi-paxos/leader/request-forwarder.js';
-import { MembershipView } from '../../../../../packages/core/src/consensus/multi-paxos/members/membership-view.js';
 import type { ReadIndexRequest, Request } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
-import { placementOf } from '../../../../../packages/core/src/consensus/multi-paxos/role-placement.js';
+import { MembershipView } from '../../../../../packages/core/src/consensus/multi-paxos/shared/membership-view.js';
+import { placementOf } from '../../../../../packages/core/src/consensus/multi-paxos/shared/role-placement.js';
 import { addressOf } from '../../fixtures.js';
 import { clusterOf } from '../../membership-helpers.js';
 

@@ -4,7 +4,7 @@ import { simulate } from '@synod/core/simulation';
 import { fastPaxos } from '@synod/fast-paxos';
 import { describe, expect, test } from 'vitest';
 import { multiPaxosLog } from '../../../../../packages/core/src/consensus/multi-paxos/protocol.js';
-import { Leader } from '../../../../../packages/core/src/consensus/multi-paxos/roles.js';
+import { Leader } from '../../../../../packages/core/src/consensus/multi-paxos/roles/roles.js';
 import { listOn } from '../../../../simulator/src/subjects/lists.js';
 import {
   DoublingTimeout,

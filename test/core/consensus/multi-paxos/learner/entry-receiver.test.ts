@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { ANNOUNCEMENT_TTL_MS } from '../../../../../packages/core/src/consensus/multi-paxos/members/joining-nodes.js';
 import type { MultiPaxosMessage } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
-import { MIN_STREAM_SLOTS } from '../../../../../packages/core/src/consensus/multi-paxos/stream-limits.js';
+import { ANNOUNCEMENT_TTL_MS } from '../../../../../packages/core/src/consensus/multi-paxos/shared/report-intervals.js';
+import { MIN_STREAM_SLOTS } from '../../../../../packages/core/src/consensus/multi-paxos/shared/stream-limits.js';
 import { dormantLearner, feed, LOG, outvote, RepairableMachine, startLearner, storedAttempt, upToDate } from './learner-bench.js';
 import { batchOf, NOOP, replicaOf } from './log-fixtures.js';
 

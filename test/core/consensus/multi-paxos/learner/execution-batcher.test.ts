@@ -2,7 +2,7 @@ import { group, multiPaxos, type StateMachine, stateMachine, type Tracing, traci
 import { always, calm } from '@synod/core/simulation';
 import { describe, expect, test } from 'vitest';
 import { ExecutionBatcher } from '../../../../../packages/core/src/consensus/multi-paxos/learner/execution-batcher.js';
-import { LAG_PERMIT_INTERVAL_MS } from '../../../../../packages/core/src/consensus/multi-paxos/stream-limits.js';
+import { LAG_PERMIT_INTERVAL_MS } from '../../../../../packages/core/src/consensus/multi-paxos/shared/stream-limits.js';
 import { type Entry, EntryType } from '../../../../../packages/core/src/replication/log/entry.js';
 import { VirtualCluster } from '../../../../support/virtual-cluster.js';
 import { entryOf } from '../../fixtures.js';

@@ -1,7 +1,7 @@
 import type { StateMachine, Topology } from '@synod/core';
-import { HealthRecord } from '../../../../../packages/core/src/consensus/multi-paxos/health/health-record.js';
-import { DEFAULTS, type MultiPaxosOptions } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
-import { Learner } from '../../../../../packages/core/src/consensus/multi-paxos/roles.js';
+import { HealthRecord } from '../../../../../packages/core/src/consensus/multi-paxos/replica/health/health-record.js';
+import { Learner } from '../../../../../packages/core/src/consensus/multi-paxos/roles/roles.js';
+import { DEFAULTS, type MultiPaxosOptions } from '../../../../../packages/core/src/consensus/multi-paxos/shared/options.js';
 import type { Entry } from '../../../../../packages/core/src/replication/log/entry.js';
 import type { Replica } from '../../../../../packages/core/src/replication/replica.js';
 import { changingTo, rosterOf, settledAt } from '../../fixtures.js';

@@ -1,8 +1,8 @@
 import { colocated, msgpack, type StateMachine, silentLogger } from '@synod/core';
 import { type ActorContext, type Effect, Effects, type TraceEvent } from '@synod/core/consensus';
-import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
-import { type Placement, placementOf } from '../../../../../packages/core/src/consensus/multi-paxos/role-placement.js';
-import { Learner } from '../../../../../packages/core/src/consensus/multi-paxos/roles.js';
+import { Learner } from '../../../../../packages/core/src/consensus/multi-paxos/roles/roles.js';
+import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/shared/options.js';
+import { type Placement, placementOf } from '../../../../../packages/core/src/consensus/multi-paxos/shared/role-placement.js';
 import { encodeCommands } from '../../../../../packages/core/src/replication/log/batch-encoding.js';
 import { barrierEntry, type Entry, EntryType, emptyEntry, NEWEST_FORMAT } from '../../../../../packages/core/src/replication/log/entry.js';
 import { NONCE_BYTES } from '../../../../../packages/core/src/replication/log/session-table.js';

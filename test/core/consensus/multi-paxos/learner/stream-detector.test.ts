@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { MAX_STREAM_PAUSE_MS, StreamDetector } from '../../../../../packages/core/src/consensus/multi-paxos/learner/stream-detector.js';
-import { MIN_STREAM_SLOTS } from '../../../../../packages/core/src/consensus/multi-paxos/stream-limits.js';
+import { MIN_STREAM_SLOTS } from '../../../../../packages/core/src/consensus/multi-paxos/shared/stream-limits.js';
 
 const create = () => {
   const detector = new StreamDetector();

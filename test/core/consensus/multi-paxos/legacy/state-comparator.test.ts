@@ -5,8 +5,8 @@ import type {
   SnapshotFragment,
   SnapshotRequest,
 } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
-import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
-import { SnapshotSender } from '../../../../../packages/core/src/consensus/multi-paxos/snapshots/snapshot-transfer.js';
+import { SnapshotSender } from '../../../../../packages/core/src/consensus/multi-paxos/replica/catch-up/snapshot-transfer.js';
+import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/shared/options.js';
 import type { Entry } from '../../../../../packages/core/src/replication/log/entry.js';
 import { Replica } from '../../../../../packages/core/src/replication/replica.js';
 import { addressOf } from '../../fixtures.js';

@@ -1,9 +1,9 @@
 import { SeededRandom } from '@synod/core/simulation';
 import { describe, expect, test } from 'vitest';
-import { CommandCall } from '../../../../../packages/core/src/consensus/multi-paxos/client/pending-calls.js';
+import { CommandCall } from '../../../../../packages/core/src/consensus/multi-paxos/messages/calls.js';
 import type { LeaderClock, Reply } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
-import { DEFAULTS, type MultiPaxosOptions } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
 import { Proposer } from '../../../../../packages/core/src/consensus/multi-paxos/proposer/proposer.js';
+import { DEFAULTS, type MultiPaxosOptions } from '../../../../../packages/core/src/consensus/multi-paxos/shared/options.js';
 import { decodeCommands, encodeCommands } from '../../../../../packages/core/src/replication/log/batch-encoding.js';
 import { NEWEST_FORMAT } from '../../../../../packages/core/src/replication/log/entry.js';
 import { NONCE_BYTES } from '../../../../../packages/core/src/replication/log/session-table.js';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { CommandCall } from '../../../../../packages/core/src/consensus/multi-paxos/client/pending-calls.js';
+import { CommandCall } from '../../../../../packages/core/src/consensus/multi-paxos/messages/calls.js';
 import { type Batch, InFlightBatches } from '../../../../../packages/core/src/consensus/multi-paxos/proposer/in-flight-batches.js';
 import { encodeCommands } from '../../../../../packages/core/src/replication/log/batch-encoding.js';
 

@@ -1,7 +1,8 @@
 import { msgpack, OverloadedError, topology, UnknownOutcomeError } from '@synod/core';
 import type { Envelope } from '@synod/core/consensus';
 import { describe, expect, test } from 'vitest';
-import { CommandCall } from '../../../../../packages/core/src/consensus/multi-paxos/client/pending-calls.js';
+import { MultiPaxosClient } from '../../../../../packages/core/src/consensus/multi-paxos/client/multi-paxos-client.js';
+import { CommandCall } from '../../../../../packages/core/src/consensus/multi-paxos/messages/calls.js';
 import type {
   Reply,
   Request,
@@ -9,7 +10,6 @@ import type {
   Submit,
   SubmitQueries,
 } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
-import { MultiPaxosClient } from '../../../../../packages/core/src/consensus/multi-paxos/multi-paxos-client.js';
 import { InFlightBatches } from '../../../../../packages/core/src/consensus/multi-paxos/proposer/in-flight-batches.js';
 import { encodeCommands } from '../../../../../packages/core/src/replication/log/batch-encoding.js';
 import { NEWEST_FORMAT } from '../../../../../packages/core/src/replication/log/entry.js';

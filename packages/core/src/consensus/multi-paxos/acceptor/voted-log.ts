@@ -1,8 +1,8 @@
 import { type Entry, sameEntry, sizeOfEntry } from '../../../replication/log/entry.js';
 import { type Ballot, ballotOf, compareBallots, compareSteps, NO_BALLOT, type Step, sameBallot, sameStep } from '../../ballot.js';
-import { assertSameChosen } from '../assert-same-chosen.js';
-import { MESSAGE_CHUNK_BYTES } from '../message-size-limits.js';
 import type { Vote } from '../messages.js';
+import { assertSameChosen } from '../shared/assert-same-chosen.js';
+import { MESSAGE_CHUNK_BYTES } from '../shared/message-size-limits.js';
 
 /**
  * How proposals for consecutive slots compare with this acceptor's stored votes. `repetition` means that it has already voted for all of

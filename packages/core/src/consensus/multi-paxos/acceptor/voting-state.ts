@@ -23,16 +23,13 @@ import {
 import { NOT_ADMITTED, VoterAdmission } from '../../enrolment/voter-admission.js';
 import { noVoteReason } from '../../membership/no-vote-reason.js';
 import { type ConsensusEvent, tracesEntries } from '../../trace-events.js';
-import { LogVotingEligibility } from '../members/log-voting-eligibility.js';
-import { MembershipView } from '../members/membership-view.js';
 import type { LogTimeSourceVote } from '../messages/leader.js';
 import type { MultiPaxosMessage } from '../messages.js';
-import type { MultiPaxosOptions } from '../options.js';
-import { GrantedLease } from '../reads/granted-lease.js';
-import type { Placement } from '../role-placement.js';
-import { DiskHeadroom } from '../snapshots/disk-headroom.js';
-import { withinRetentionBudget } from '../snapshots/log-memory.js';
-import { LogTimeEstimator } from '../time/log-time-estimator.js';
+import { DiskHeadroom } from '../shared/disk-headroom.js';
+import { withinRetentionBudget } from '../shared/log-memory.js';
+import { MembershipView } from '../shared/membership-view.js';
+import type { MultiPaxosOptions } from '../shared/options.js';
+import type { Placement } from '../shared/role-placement.js';
 import {
   type AcceptorState,
   acceptorCheckpoint,
@@ -48,6 +45,9 @@ import {
   votesRecordChunks,
 } from './acceptor-log.js';
 import { DeferredCheckpoint } from './deferred-checkpoint.js';
+import { GrantedLease } from './granted-lease.js';
+import { LogTimeEstimator } from './log-time-estimator.js';
+import { LogVotingEligibility } from './log-voting-eligibility.js';
 import type { VotedLog } from './voted-log.js';
 
 /** Time in ms without a vote after which the commit index is persisted in a write of its own. */

@@ -11,9 +11,10 @@ import { callDeadline, consistencyOf, positionOf } from '../../call-options.js';
 import { encodeWithinLimit, resolveAs, resolveWith, type Settle } from '../../calls/call-completion.js';
 import { type InDoubtOperation, unknownOutcome } from '../../calls/unknown-outcome.js';
 import type { StopErrors } from '../../stop-errors.js';
+import { CommandCall, QueryCall } from '../messages/calls.js';
 import type { CallsSettled, RetryUnknownCall, Submit, SubmitQueries } from '../messages.js';
 import { type FailedSettlement, failureError, refusalError } from './call-errors.js';
-import { CommandCall, PendingCalls, QueryCall } from './pending-calls.js';
+import { PendingCalls } from './pending-calls.js';
 
 /** The node interface that `CallDispatcher` needs. */
 interface CallDispatcherPort extends Pick<ClientPort, 'now' | 'soon' | 'obstacle' | 'failure' | 'meter'> {

@@ -3,8 +3,8 @@ import type { Outcome } from '../../../replication/log/batch-encoding.js';
 import { commandThrewError } from '../../../replication/thrown-errors.js';
 import type { ClientPort } from '../../../wiring/protocol.js';
 import { errorOf } from '../../calls/call-completion.js';
+import type { CommandCall, QueryCall } from '../messages/calls.js';
 import type { Settlement } from '../messages.js';
-import type { CommandCall, QueryCall } from './pending-calls.js';
 
 /** The proposer's report that calls ended without a result, because they were refused or their outcome is unknown, with the reason. */
 export type FailedSettlement = Extract<Settlement, { readonly status: string }>;

@@ -2,7 +2,7 @@ import type { ActorContext } from '../../../actor/actor.js';
 import { exposeGauges } from '../../../actor/expose-computed-gauges.js';
 import { formatBallot } from '../../ballot.js';
 import type { LeaderState } from './leader-state.js';
-import type { PeerTracker } from './peer-tracker.js';
+import type { PeerTracker } from './peers/peer-tracker.js';
 
 /** Exposes the leader role's gauges in the node's status, whether or not it is the active leader. */
 export const exposeLeaderGauges = (

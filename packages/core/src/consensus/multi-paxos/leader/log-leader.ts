@@ -6,7 +6,6 @@ import type { Ballot } from '../../ballot.js';
 import type { DataDirectoryRecorded } from '../../enrolment/messages.js';
 import type { MigrateStateResponse } from '../../membership/dependent-groups.js';
 import { voterKey } from '../../membership/joint-quorum.js';
-import { MembershipView } from '../members/membership-view.js';
 import type {
   Accepted,
   CampaignNow,
@@ -39,13 +38,14 @@ import type {
   VersionSupported,
   VotedTimeResponse,
 } from '../messages.js';
-import type { MultiPaxosOptions } from '../options.js';
-import type { LeaderPart, LeaderPartClass } from '../parts.js';
-import type { Placement } from '../role-placement.js';
+import { MembershipView } from '../shared/membership-view.js';
+import type { MultiPaxosOptions } from '../shared/options.js';
+import type { Placement } from '../shared/role-placement.js';
 import type { ActiveLeader } from './active-leader.js';
 import { exposeLeaderGauges } from './gauges.js';
 import { LeaderState } from './leader-state.js';
-import { PeerTracker } from './peer-tracker.js';
+import type { LeaderPart, LeaderPartClass } from './parts.js';
+import { PeerTracker } from './peers/peer-tracker.js';
 import type { LeaderStrategies } from './strategies.js';
 
 /**

@@ -1,8 +1,8 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
 import { randomBelow } from '../../../actor/random.js';
-import type { MembershipView } from '../members/membership-view.js';
 import type { ChangeMembers, LeaderClock, MultiPaxosMessage, ReadIndexRequest, Request, SwitchFormat } from '../messages.js';
+import type { MembershipView } from '../shared/membership-view.js';
 import { ReadQueue, RequestQueue } from './phase-2/backlog.js';
 
 /** Max number of times that a message is forwarded, so that two nodes which each consider the other the leader cannot bounce it forever. */

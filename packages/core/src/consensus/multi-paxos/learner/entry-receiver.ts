@@ -1,8 +1,34 @@
+import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
+import type { Effects } from '../../../actor/effect.js';
 import type { Entry } from '../../../replication/log/entry.js';
-import type { CatchUpResponse, Chosen, Decided } from '../messages.js';
+import type { Replica } from '../../../replication/replica.js';
+import type { CatchUpResponse, Chosen, Decided, MultiPaxosMessage } from '../messages.js';
+import type { ApplyLoop } from '../replica/apply-loop.js';
+import type { CatchUpClient } from '../replica/catch-up/catch-up-client.js';
+import type { CrashGuard } from '../replica/health/crash-guard.js';
+import type { ReplicaRepair } from '../replica/health/replica-repair.js';
+import type { ProgressReporter } from '../replica/progress-reporter.js';
+import type { ReplicaRetentionPolicy } from '../replica/replica-retention-policy.js';
+import type { SnapshotWriter } from '../replica/snapshots/snapshot-writer.js';
+import type { MembershipView } from '../shared/membership-view.js';
 import { ExecutionBatcher } from './execution-batcher.js';
-import type { LearnerComponents } from './learner-components.js';
+
+/** The learner's components that the receiver uses. */
+interface ReceiverDependencies {
+  readonly context: ActorContext;
+  readonly effects: Effects<MultiPaxosMessage>;
+  readonly roster: MembershipView;
+  readonly replica: Replica;
+  readonly applyLoop: ApplyLoop;
+  readonly catchUp: CatchUpClient;
+  readonly demand: ReplicaRetentionPolicy;
+  readonly repair: ReplicaRepair;
+  readonly guard: CrashGuard;
+  readonly snapshots: SnapshotWriter;
+  readonly reports: ProgressReporter;
+  readonly hasAcceptor: boolean;
+}
 
 /** The callbacks of the learner that owns the receiver. */
 interface EntryReceiverHost {
@@ -17,7 +43,7 @@ export class EntryReceiver {
   readonly batcher: ExecutionBatcher;
 
   constructor(
-    private readonly learner: LearnerComponents,
+    private readonly learner: ReceiverDependencies,
     private readonly host: EntryReceiverHost,
   ) {
     this.batcher = new ExecutionBatcher(learner.context, learner.effects, learner.roster, learner.replica, {

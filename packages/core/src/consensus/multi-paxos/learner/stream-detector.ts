@@ -1,4 +1,4 @@
-import { DEFAULT_STREAM_THRESHOLDS } from '../stream-limits.js';
+import { DEFAULT_STREAM_THRESHOLDS } from '../shared/stream-limits.js';
 
 /** A pause longer than this, in ms, ends a stream. */
 export const MAX_STREAM_PAUSE_MS = 5000;

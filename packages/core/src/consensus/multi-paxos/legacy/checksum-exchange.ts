@@ -1,6 +1,6 @@
 import { impliesCapability } from '../../../replication/peer-capabilities.js';
-import type { HealthContext } from '../health/health-context.js';
 import type { MultiPaxosMessage, SnapshotSize, SnapshotWindow } from '../messages.js';
+import type { HealthContext } from '../replica/health/health-context.js';
 
 /**
  * The request for a `ChecksumReport` below log format 10. Releases without verification drop unknown messages, which would look like a node

@@ -2,7 +2,7 @@ import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
 import type { Replica } from '../../../replication/replica.js';
 import type { MultiPaxosMessage, SnapshotFragment } from '../messages.js';
-import { SnapshotReceiver } from '../snapshots/snapshot-transfer.js';
+import { SnapshotReceiver } from '../replica/catch-up/snapshot-transfer.js';
 
 /** Time in ms after which an unanswered request for a fragment of another learner's state is repeated. */
 const FRAGMENT_RETRY_MS = 250;

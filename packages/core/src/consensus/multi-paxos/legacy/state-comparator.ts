@@ -5,10 +5,10 @@ import type { Entry } from '../../../replication/log/entry.js';
 import { impliesCapability } from '../../../replication/peer-capabilities.js';
 import type { Replica } from '../../../replication/replica.js';
 import type { DivergenceHandler, StateVerdict } from '../features/divergence/divergence-handler.js';
-import type { HealthContext } from '../health/health-context.js';
-import { majorityOf } from '../health/majority.js';
 import type { DigestMismatch, SnapshotFragment } from '../messages.js';
-import type { RecentLog } from '../parts.js';
+import type { HealthContext } from '../replica/health/health-context.js';
+import type { RecentLog } from '../replica/recent-log.js';
+import { majorityOf } from '../shared/majority.js';
 import { PeerStateFetcher } from './peer-state-fetcher.js';
 
 /** Max time in ms to wait for the states of other nodes. */

@@ -1,11 +1,11 @@
 import { replayFailedError, threwAloneError } from '../../../replication/apply-errors.js';
 import { isLegacyFormat } from '../../../replication/format-rules.js';
-import type { Replica } from '../../../replication/replica.js';
-import { MajorityPoll, type ThrowingBatch } from '../apply-errors/majority-poll.js';
-import type { HealthContext } from '../health/health-context.js';
-import { IDLE } from '../health/health-record.js';
 import type { ThrowReport } from '../messages.js';
-import type { CrashGuard } from '../quarantine/crash-guard.js';
+import type { ThrowRules } from '../replica/apply-errors/apply-error-handler.js';
+import { MajorityPoll, type ThrowingBatch } from '../replica/apply-errors/majority-poll.js';
+import type { CrashGuard } from '../replica/health/crash-guard.js';
+import type { HealthContext } from '../replica/health/health-context.js';
+import { IDLE } from '../replica/health/health-record.js';
 
 /** The advice in the log message about a command that was skipped in a format below 10. */
 const UPGRADE_ADVICE =
@@ -110,10 +110,8 @@ const threwBefore = ({ recovered, replay }: CrashGuard, slot: number): boolean =
 const recoveredEnd = ({ roster, self }: HealthContext, { votedEnd }: CrashGuard): number =>
   votedEnd ?? (roster.runsRole(self, 'acceptor') ? Number.POSITIVE_INFINITY : 0);
 
-/** Returns the poll about a batch that throws in the replica's log format, or undefined if the current rules apply. */
-export const legacyThrowPoll = (shared: HealthContext, batch: ThrowingBatch, guard: CrashGuard): MajorityPoll | undefined =>
-  isLegacyFormat(shared.replica.format) ? new ThrowAgreement(shared, batch, guard) : undefined;
-
-/** Returns false if the report that `slot` was executed would stop its receiver, and rests only on a snapshot. */
-export const mayReportExecuted = ({ format, health }: Replica, slot: number): boolean =>
-  !isLegacyFormat(format) || slot >= health.current.loadedEnd;
+/** The rules for batches that throw in log formats 1 to 9. They change nothing in later formats. */
+export const LEGACY_THROW_RULES: ThrowRules = {
+  pollOn: (shared, batch, guard) => (isLegacyFormat(shared.replica.format) ? new ThrowAgreement(shared, batch, guard) : undefined),
+  mayReportExecuted: ({ format, health }, slot) => !isLegacyFormat(format) || slot >= health.current.loadedEnd,
+};

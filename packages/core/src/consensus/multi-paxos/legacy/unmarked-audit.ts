@@ -1,7 +1,7 @@
 import { isLegacyFormat } from '../../../replication/format-rules.js';
 import type { DivergenceHandler } from '../features/divergence/divergence-handler.js';
 import type { StateHasher } from '../features/divergence/state-hasher.js';
-import type { HealthContext } from '../health/health-context.js';
+import type { HealthContext } from '../replica/health/health-context.js';
 
 /**
  * Schedules the periodic hashes of a state machine with `repair` in log formats 1 to 9, which have no marks. Learners hash at the same slot

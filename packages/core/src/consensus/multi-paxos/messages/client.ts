@@ -1,6 +1,6 @@
 import type { Outcome } from '../../../replication/log/batch-encoding.js';
-import type { CommandCall, QueryCall } from '../client/pending-calls.js';
-import type { ChangeFeedCursor, ChangePageResult, StateCursor, StateFragmentResult } from '../features/change-feed/cursor-types.js';
+import type { CommandCall, QueryCall } from './calls.js';
+import type { ChangeFeedCursor, ChangePageResult, StateCursor, StateFragmentResult } from './cursors.js';
 import type { FormatStatus, MemberChangeStatus } from './proposer.js';
 
 // Messages from the local proposer to the client. None of them leaves the node.

@@ -1,5 +1,5 @@
-import type { CommandCall } from '../client/pending-calls.js';
-import type { ProposalDeadline } from '../time/proposal-deadlines.js';
+import type { CommandCall } from '../messages/calls.js';
+import type { ProposalDeadline } from '../shared/proposal-deadlines.js';
 
 /** A numbered batch of commands. It is retried as a unit and executed once as a unit. */
 export interface Batch {

@@ -1,6 +1,6 @@
 import { type Random, randomBelow } from '../../../actor/random.js';
-import { DEFAULTS } from '../options.js';
-import type { Placement } from '../role-placement.js';
+import { DEFAULTS } from '../shared/options.js';
+import type { Placement } from '../shared/role-placement.js';
 
 /**
  * Time in ms for which an unresponsive leader is avoided, even if other nodes report that it leads. It may be unreachable only from this

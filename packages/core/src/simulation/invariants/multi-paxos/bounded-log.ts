@@ -1,6 +1,6 @@
 import type { TraceEvent } from '../../../actor/effect.js';
 import { MAX_BACKLOG_WINDOWS, MAX_QUEUED_REQUESTS } from '../../../consensus/multi-paxos/leader/phase-2/backlog.js';
-import type { MultiPaxosOptions } from '../../../consensus/multi-paxos/options.js';
+import type { MultiPaxosOptions } from '../../../consensus/multi-paxos/shared/options.js';
 import type { Invariant, Observer, Report, Sample } from '../../../consensus/simulation-observer-types.js';
 import type { ConsensusEvent, ProposeEvent } from '../../../consensus/trace-events.js';
 import { EntryType, sizeOfEntry } from '../../../replication/log/entry.js';

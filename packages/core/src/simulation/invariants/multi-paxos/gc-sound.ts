@@ -2,7 +2,7 @@ import type { RecoveredRole } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { TraceEvent } from '../../../actor/effect.js';
 import { membersWithRole } from '../../../consensus/membership/configuration-helpers.js';
-import { type Placement, snapshotsOf } from '../../../consensus/multi-paxos/role-placement.js';
+import { type Placement, snapshotsOf } from '../../../consensus/multi-paxos/shared/role-placement.js';
 import type { Invariant, Observer, Report } from '../../../consensus/simulation-observer-types.js';
 import type { ConsensusEvent } from '../../../consensus/trace-events.js';
 import { type ChangingMembers, following, MembershipTracker } from '../ballots/membership-tracker.js';

@@ -1,5 +1,5 @@
-import { type MultiPaxosOptions, type MultiPaxosSettings, withDefaults } from '../../../consensus/multi-paxos/options.js';
-import { type Placement, placementOf } from '../../../consensus/multi-paxos/role-placement.js';
+import { type MultiPaxosOptions, type MultiPaxosSettings, withDefaults } from '../../../consensus/multi-paxos/shared/options.js';
+import { type Placement, placementOf } from '../../../consensus/multi-paxos/shared/role-placement.js';
 import type { Quorums } from '../../../consensus/quorum.js';
 import { RULES } from '../../../consensus/quorums/built-in-rules.js';
 import { quorumsOf } from '../../../consensus/quorums/quorum-module.js';

@@ -3,7 +3,7 @@ import type { Envelope } from '../../../actor/envelope.js';
 import type { TracedEvent } from '../../../actor/tracer.js';
 import { ballotName, ballotNamed } from '../../../consensus/ballot.js';
 import type { MultiPaxosMessage } from '../../../consensus/multi-paxos/messages.js';
-import type { MultiPaxosOptions } from '../../../consensus/multi-paxos/options.js';
+import type { MultiPaxosOptions } from '../../../consensus/multi-paxos/shared/options.js';
 import type { Invariant, Observer, ReadClocks, Report } from '../../../consensus/simulation-observer-types.js';
 import type { ChooseEvent, ConsensusEvent, LeadEvent, NeverEvent, ProposeEvent, SendEvent } from '../../../consensus/trace-events.js';
 import { type Entry, EntryType, isLowerBallot } from '../../../replication/log/entry.js';

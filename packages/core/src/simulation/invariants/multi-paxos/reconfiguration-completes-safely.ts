@@ -1,6 +1,6 @@
 import { ballotName, eraOf } from '../../../consensus/ballot.js';
 import { membersWithRole } from '../../../consensus/membership/configuration-helpers.js';
-import { snapshotsOf } from '../../../consensus/multi-paxos/role-placement.js';
+import { snapshotsOf } from '../../../consensus/multi-paxos/shared/role-placement.js';
 import type { Invariant, Observer, Report } from '../../../consensus/simulation-observer-types.js';
 import type { ConsensusEvent, ProposeEvent } from '../../../consensus/trace-events.js';
 import { EntryType } from '../../../replication/log/entry.js';

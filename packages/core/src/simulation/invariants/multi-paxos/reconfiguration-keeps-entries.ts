@@ -1,7 +1,7 @@
 import type { TraceEvent } from '../../../actor/effect.js';
 import { eraOf } from '../../../consensus/ballot.js';
 import { membersWithRole } from '../../../consensus/membership/configuration-helpers.js';
-import { placed } from '../../../consensus/multi-paxos/role-placement.js';
+import { placed } from '../../../consensus/multi-paxos/shared/role-placement.js';
 import type { Invariant, Observer, Report } from '../../../consensus/simulation-observer-types.js';
 import type { ChooseEvent, ConsensusEvent } from '../../../consensus/trace-events.js';
 import { EntryType } from '../../../replication/log/entry.js';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { LONG_POLL_TIMEOUT_MS } from '../../../../../../packages/core/src/consensus/multi-paxos/features/change-feed/change-feed-server.js';
 import { ChangePageFetcher } from '../../../../../../packages/core/src/consensus/multi-paxos/features/change-feed/change-page-fetcher.js';
-import { ChangeFeedCursor } from '../../../../../../packages/core/src/consensus/multi-paxos/features/change-feed/cursor-types.js';
+import { ChangeFeedCursor } from '../../../../../../packages/core/src/consensus/multi-paxos/messages/cursors.js';
 import type { ChangePageChunk, ChangePageRequest } from '../../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { addressOf } from '../../../fixtures.js';
 import { proposer, RETRY_MS } from './fetcher-bench.js';

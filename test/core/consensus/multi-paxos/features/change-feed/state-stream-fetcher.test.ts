@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { StateCursor } from '../../../../../../packages/core/src/consensus/multi-paxos/features/change-feed/cursor-types.js';
 import { StateStreamFetcher } from '../../../../../../packages/core/src/consensus/multi-paxos/features/change-feed/state-stream-fetcher.js';
+import { StateCursor } from '../../../../../../packages/core/src/consensus/multi-paxos/messages/cursors.js';
 import type { StateRefused, StateRequest } from '../../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { addressOf } from '../../../fixtures.js';
 import { proposer, RETRY_MS } from './fetcher-bench.js';

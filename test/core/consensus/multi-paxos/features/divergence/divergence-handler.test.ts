@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { CancelBatch, StateDigest } from '../../../../../../packages/core/src/consensus/multi-paxos/messages.js';
-import { DEFAULTS } from '../../../../../../packages/core/src/consensus/multi-paxos/options.js';
+import { DEFAULTS } from '../../../../../../packages/core/src/consensus/multi-paxos/shared/options.js';
 import { skippedCommandsEntry } from '../../../../../../packages/core/src/replication/log/skipped-commands.js';
 import { addressOf } from '../../../fixtures.js';
 import { begun, command, learning, opened } from '../../learner/learner-fixtures.js';

@@ -2,8 +2,8 @@ import { describe, expect, test, vi } from 'vitest';
 import type { Address } from '../../../../../../packages/core/src/actor/address.js';
 import { ChecksumLog } from '../../../../../../packages/core/src/consensus/multi-paxos/features/verification/checksum-log.js';
 import { WriteVerifier } from '../../../../../../packages/core/src/consensus/multi-paxos/features/verification/write-verifier.js';
-import type { HealthContext } from '../../../../../../packages/core/src/consensus/multi-paxos/health/health-context.js';
 import type { ChecksumReport } from '../../../../../../packages/core/src/consensus/multi-paxos/messages.js';
+import type { HealthContext } from '../../../../../../packages/core/src/consensus/multi-paxos/replica/health/health-context.js';
 import { ReplicaHealth } from '../../../../../../packages/core/src/replication/health/replica-health.js';
 
 const IDS = ['a', 'b', 'c'];

@@ -1,7 +1,7 @@
 import { colocated } from '@synod/core';
 import { expect, test } from 'vitest';
 import { CheckQuorum } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/election/check-quorum.js';
-import { placementOf } from '../../../../../../packages/core/src/consensus/multi-paxos/role-placement.js';
+import { placementOf } from '../../../../../../packages/core/src/consensus/multi-paxos/shared/role-placement.js';
 
 test('a quorum must have replied within the timeout, and the local acceptor within four timeouts', () => {
   const check = new CheckQuorum('a', placementOf(colocated(['a', 'b', 'c'])), 0);

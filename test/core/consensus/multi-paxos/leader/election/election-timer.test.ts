@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { ElectionTimeout } from '../../../../../../packages/core/src/consensus/election/election-timeout.js';
 import { ElectionTimer } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/election/election-timer.js';
-import { DEFAULTS } from '../../../../../../packages/core/src/consensus/multi-paxos/options.js';
+import { DEFAULTS } from '../../../../../../packages/core/src/consensus/multi-paxos/shared/options.js';
 import { RoleBench } from '../../../role-bench.js';
 
 /** Returns the timer of node a, given the preferred leaders in order. */

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { beginOf } from '../../../../../../packages/core/src/consensus/ballot.js';
 import { BallotAllocator } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/election/ballot-allocator.js';
 import { PreVoteRound } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/election/pre-vote-round.js';
-import { DEFAULTS } from '../../../../../../packages/core/src/consensus/multi-paxos/options.js';
+import { DEFAULTS } from '../../../../../../packages/core/src/consensus/multi-paxos/shared/options.js';
 import { changingTo, rosterOf } from '../../../fixtures.js';
 import { RoleBench } from '../../../role-bench.js';
 

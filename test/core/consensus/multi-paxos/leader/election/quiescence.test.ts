@@ -1,8 +1,8 @@
 import { colocated, topology } from '@synod/core';
 import { expect, test } from 'vitest';
 import { Quiescence } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/election/quiescence.js';
-import { DEFAULTS } from '../../../../../../packages/core/src/consensus/multi-paxos/options.js';
-import { placementOf } from '../../../../../../packages/core/src/consensus/multi-paxos/role-placement.js';
+import { DEFAULTS } from '../../../../../../packages/core/src/consensus/multi-paxos/shared/options.js';
+import { placementOf } from '../../../../../../packages/core/src/consensus/multi-paxos/shared/role-placement.js';
 import { RoleBench } from '../../../role-bench.js';
 
 /** Returns the state of leader a, created at time 1000. `idleAt` reports an idle heartbeat interval. */

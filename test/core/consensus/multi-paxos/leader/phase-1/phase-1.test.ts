@@ -7,9 +7,9 @@ import {
   type Phase1Result,
   Scout,
 } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/phase-1/phase-1.js';
-import { MembershipView } from '../../../../../../packages/core/src/consensus/multi-paxos/members/membership-view.js';
 import type { Promise1b, Vote } from '../../../../../../packages/core/src/consensus/multi-paxos/messages.js';
-import { DEFAULTS } from '../../../../../../packages/core/src/consensus/multi-paxos/options.js';
+import { MembershipView } from '../../../../../../packages/core/src/consensus/multi-paxos/shared/membership-view.js';
+import { DEFAULTS } from '../../../../../../packages/core/src/consensus/multi-paxos/shared/options.js';
 import { majority } from '../../../../../../packages/core/src/consensus/quorums/majority.js';
 import { EntryType } from '../../../../../../packages/core/src/replication/log/entry.js';
 import { ballotOf, changingTo, entryOf, payloadOf, rosterOf, settledAt } from '../../../fixtures.js';

@@ -6,7 +6,7 @@ import {
   RequestQueue,
 } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/backlog.js';
 import type { ReadIndexRequest } from '../../../../../../packages/core/src/consensus/multi-paxos/messages.js';
-import { DEFAULTS } from '../../../../../../packages/core/src/consensus/multi-paxos/options.js';
+import { DEFAULTS } from '../../../../../../packages/core/src/consensus/multi-paxos/shared/options.js';
 import { sizeOfEntry } from '../../../../../../packages/core/src/replication/log/entry.js';
 import { addressOf } from '../../../fixtures.js';
 import { RoleBench } from '../../../role-bench.js';

@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
-import type { NodeInfoPoller } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/node-info-poller.js';
+import type { NodeInfoPoller } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/peers/node-info-poller.js';
 import { Backlog } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/backlog.js';
 import { BarrierEntryProposer } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/barrier-entry-proposer.js';
 import type { Phase2Context } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/phase-2-context.js';
 import type { Phase2 } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/proposals.js';
 import type { LearnerState } from '../../../../../../packages/core/src/consensus/multi-paxos/messages.js';
-import { DEFAULTS, type MultiPaxosOptions } from '../../../../../../packages/core/src/consensus/multi-paxos/options.js';
+import { DEFAULTS, type MultiPaxosOptions } from '../../../../../../packages/core/src/consensus/multi-paxos/shared/options.js';
 import {
   barrierEntry,
   type Entry,

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { Commander } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/commander.js';
-import { MESSAGE_CHUNK_BYTES } from '../../../../../../packages/core/src/consensus/multi-paxos/message-size-limits.js';
+import { MESSAGE_CHUNK_BYTES } from '../../../../../../packages/core/src/consensus/multi-paxos/shared/message-size-limits.js';
 import { majority } from '../../../../../../packages/core/src/consensus/quorums/majority.js';
 import { entryOf, payloadOf } from '../../../fixtures.js';
 import { ABC_PLACEMENT, entryOfBytes } from '../phase-2-bench.js';

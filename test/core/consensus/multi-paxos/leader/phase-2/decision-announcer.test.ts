@@ -6,7 +6,7 @@ import type { Backlog } from '../../../../../../packages/core/src/consensus/mult
 import { DecisionAnnouncer } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/decision-announcer.js';
 import type { Phase2Context } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/phase-2-context.js';
 import type { Phase2 } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/proposals.js';
-import { placementOf } from '../../../../../../packages/core/src/consensus/multi-paxos/role-placement.js';
+import { placementOf } from '../../../../../../packages/core/src/consensus/multi-paxos/shared/role-placement.js';
 import { entryOf } from '../../../fixtures.js';
 import { ABC_PLACEMENT, Phase2Bench } from '../phase-2-bench.js';
 

@@ -4,8 +4,8 @@ import type { Effects } from '../../../../actor/effect.js';
 import type { Role } from '../../../../actor/role-to-actor.js';
 import { encodeBatches } from '../../../../replication/log/executed-batch-codec.js';
 import type { Replica } from '../../../../replication/replica.js';
-import { MESSAGE_CHUNK_BYTES } from '../../message-size-limits.js';
 import type { ChangePageRequest, LongPollTimer, MoreExecuted, MultiPaxosMessage } from '../../messages.js';
+import { MESSAGE_CHUNK_BYTES } from '../../shared/message-size-limits.js';
 
 /** Max time in ms that a long poll is held. The reader then gets an empty page, which shows that this learner is alive. */
 export const LONG_POLL_TIMEOUT_MS = 1000;

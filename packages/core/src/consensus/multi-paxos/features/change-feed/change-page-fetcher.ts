@@ -3,10 +3,10 @@ import type { Address } from '../../../../actor/address.js';
 import type { Effects } from '../../../../actor/effect.js';
 import type { Role } from '../../../../actor/role-to-actor.js';
 import { concatBytes } from '../../../../encoding/concat-bytes.js';
+import type { ChangeFeedCursor } from '../../messages/cursors.js';
 import type { ChangeFeedTimer, ChangePageChunk, ChangePageRead, MultiPaxosMessage, ReadChanges } from '../../messages.js';
-import type { Placement } from '../../role-placement.js';
+import type { Placement } from '../../shared/role-placement.js';
 import { LONG_POLL_TIMEOUT_MS } from './change-feed-server.js';
-import type { ChangeFeedCursor } from './cursor-types.js';
 
 /** Time in ms without a reply from any learner after which a read fails. */
 const READ_TIMEOUT_MS = 30_000;

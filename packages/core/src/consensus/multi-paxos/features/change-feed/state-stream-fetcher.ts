@@ -2,9 +2,9 @@ import type { ActorContext } from '../../../../actor/actor.js';
 import type { Address } from '../../../../actor/address.js';
 import type { Effects } from '../../../../actor/effect.js';
 import type { Role } from '../../../../actor/role-to-actor.js';
+import type { StateCursor } from '../../messages/cursors.js';
 import type { MultiPaxosMessage, ReadStateFragment, ReadTimer, SnapshotFragment, StateFragmentRead, StateRefused } from '../../messages.js';
-import type { Placement } from '../../role-placement.js';
-import type { StateCursor } from './cursor-types.js';
+import type { Placement } from '../../shared/role-placement.js';
 
 /** Max time in ms to wait for a fragment. */
 const FRAGMENT_TIMEOUT_MS = 10_000;

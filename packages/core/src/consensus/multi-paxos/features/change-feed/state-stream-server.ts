@@ -4,7 +4,7 @@ import type { Effects } from '../../../../actor/effect.js';
 import type { Role } from '../../../../actor/role-to-actor.js';
 import type { Replica } from '../../../../replication/replica.js';
 import type { MultiPaxosMessage, SnapshotIdleTimer, StateRequest } from '../../messages.js';
-import { SnapshotSender } from '../../snapshots/snapshot-transfer.js';
+import { SnapshotSender } from '../../replica/catch-up/snapshot-transfer.js';
 
 /**
  * Time in ms without a request after which an open snapshot is dropped, because it retains in memory the values changed since it was taken.

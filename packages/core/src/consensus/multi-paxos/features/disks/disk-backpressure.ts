@@ -1,5 +1,5 @@
+import type { LeaderContext, LeaderPart } from '../../leader/parts.js';
 import type { Request } from '../../messages.js';
-import type { LeaderContext, LeaderPart } from '../../parts.js';
 
 /** Number of heartbeat intervals without a disk-full report (`DiskFull`) after which an acceptor counts as having disk space again. */
 const DISK_FULL_TTL_HEARTBEATS = 10;

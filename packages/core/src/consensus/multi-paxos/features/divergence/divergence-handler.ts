@@ -8,11 +8,11 @@ import type { Finding, TieBreak } from '../../../../replication/health/health-tr
 import type { Entry } from '../../../../replication/log/entry.js';
 import { skippedCommandsIn } from '../../../../replication/log/skipped-commands.js';
 import { ballotNamed } from '../../../ballot.js';
-import { DigestTable } from '../../health/digest-table.js';
-import type { HealthContext } from '../../health/health-context.js';
-import type { Vote } from '../../health/majority.js';
 import type { DigestMismatch, StateDigest } from '../../messages.js';
-import type { RecentLog } from '../../parts.js';
+import type { HealthContext } from '../../replica/health/health-context.js';
+import type { RecentLog } from '../../replica/recent-log.js';
+import { DigestTable } from '../../shared/digest-table.js';
+import type { Vote } from '../../shared/majority.js';
 import type { StateHasher } from './state-hasher.js';
 
 /** Asks the leader for the entry at which all replicas hash their state. It is an empty verdict on slot 0, which never holds a batch. */

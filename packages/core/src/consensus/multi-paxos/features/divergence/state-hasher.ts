@@ -1,5 +1,5 @@
 import type { StateScan } from '../../../../replication/divergence/state-scan.js';
-import type { HealthContext } from '../../health/health-context.js';
+import type { HealthContext } from '../../replica/health/health-context.js';
 
 /** Pause in ms between two steps of a scan, so that the node can do its other work. */
 const STEP_PAUSE_MS = 2;

@@ -1,6 +1,6 @@
-import { DigestTable } from '../../health/digest-table.js';
-import type { HealthContext } from '../../health/health-context.js';
 import type { ChecksumReport, Standing } from '../../messages.js';
+import type { HealthContext } from '../../replica/health/health-context.js';
+import { DigestTable } from '../../shared/digest-table.js';
 import { addChanges, type ChecksumLog, MAX_CHECKSUMS } from './checksum-log.js';
 
 /** Time in ms without a heartbeat after which a learner counts as down. */

@@ -1,5 +1,5 @@
-import type { HealthContext } from '../../health/health-context.js';
-import { availableMajority, isMajority } from '../../health/majority.js';
+import type { HealthContext } from '../../replica/health/health-context.js';
+import { availableMajority, isMajority } from '../../shared/majority.js';
 import type { ChecksumLog } from './checksum-log.js';
 import type { Peer, PeerChecksums } from './peer-checksums.js';
 

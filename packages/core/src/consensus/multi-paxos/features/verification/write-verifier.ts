@@ -3,9 +3,9 @@ import { formatSlots } from '../../../../replication/divergence/divergence-repor
 import type { WriteVerification } from '../../../../replication/divergence/write-verification.js';
 import { isOutOfRepairs } from '../../../../replication/health/health-transition.js';
 import type { ReplicaHealth } from '../../../../replication/health/replica-health.js';
-import type { HealthContext } from '../../health/health-context.js';
-import { availableMajority, isMajority } from '../../health/majority.js';
 import type { ChecksumAt, ChecksumReport, MultiPaxosMessage, Standing } from '../../messages.js';
+import type { HealthContext } from '../../replica/health/health-context.js';
+import { availableMajority, isMajority } from '../../shared/majority.js';
 import { ChecksumLog } from './checksum-log.js';
 import { type Peer, PeerChecksums } from './peer-checksums.js';
 import { SnapshotGuard } from './snapshot-guard.js';

@@ -2,9 +2,9 @@ import type { ActorContext } from '../../../../actor/actor.js';
 import type { Effects } from '../../../../actor/effect.js';
 import { type Ballot, beginOf, eraOf, higherBallot, isPlausible, NO_BALLOT } from '../../../ballot.js';
 import { RoundAllocator } from '../../../round-allocator.js';
-import type { MembershipView } from '../../members/membership-view.js';
 import type { MultiPaxosMessage } from '../../messages.js';
-import type { MultiPaxosOptions } from '../../options.js';
+import type { MembershipView } from '../../shared/membership-view.js';
+import type { MultiPaxosOptions } from '../../shared/options.js';
 
 /** Tracks the highest ballot that this node has seen, and allocates its own ballots above it. */
 export class BallotAllocator {

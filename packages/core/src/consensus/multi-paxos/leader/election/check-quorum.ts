@@ -1,5 +1,5 @@
 import { LastSeen } from '../../../election/last-seen.js';
-import type { Placement } from '../../role-placement.js';
+import type { Placement } from '../../shared/role-placement.js';
 
 /**
  * A leader steps down if its own node's acceptor is silent for this multiple of the quorum's timeout. It is longer than that timeout,

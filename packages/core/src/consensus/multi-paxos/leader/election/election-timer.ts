@@ -4,7 +4,7 @@ import { randomBelow } from '../../../../actor/random.js';
 import type { TimeoutPolicy } from '../../../election/election-timeout.js';
 import { lagAllowanceMs } from '../../../lag-timeout-extension.js';
 import type { MultiPaxosMessage } from '../../messages.js';
-import type { MultiPaxosOptions } from '../../options.js';
+import type { MultiPaxosOptions } from '../../shared/options.js';
 import { isNodeAlive } from './quiescence.js';
 
 /**

@@ -2,7 +2,7 @@ import type { ActorContext } from '../../../../actor/actor.js';
 import { randomBelow } from '../../../../actor/random.js';
 import { type Ballot, sameBallot } from '../../../ballot.js';
 import { lagAllowanceMs } from '../../../lag-timeout-extension.js';
-import type { MultiPaxosOptions } from '../../options.js';
+import type { MultiPaxosOptions } from '../../shared/options.js';
 import type { ElectionTimer } from './election-timer.js';
 import { isNodeAlive, MAX_FOLLOWER_QUIESCE_MS } from './quiescence.js';
 

@@ -4,7 +4,7 @@ import { oneLine } from '../../../../text/sanitize-line.js';
 import type { TransferBlockedReason, TransferLeadership } from '../../../../wiring/protocol.js';
 import type { MultiPaxosMessage } from '../../messages.js';
 import type { ActiveLeader } from '../active-leader.js';
-import type { PeerTracker } from '../peer-tracker.js';
+import type { PeerTracker } from '../peers/peer-tracker.js';
 import { PendingTransfer } from './pending-transfer.js';
 import { isNodeAlive } from './quiescence.js';
 

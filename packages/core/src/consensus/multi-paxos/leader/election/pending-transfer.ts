@@ -1,5 +1,5 @@
 import type { TransferLeadership } from '../../../../wiring/protocol.js';
-import type { LastReport } from '../learner-tracker.js';
+import type { LastReport } from '../peers/learner-tracker.js';
 
 /** Max lag in ms of the target of a leadership transfer. The group is unavailable for this long while the new leader catches up. */
 const MAX_SUCCESSOR_LAG_MS = 500;

@@ -1,8 +1,8 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import type { Effects } from '../../../../actor/effect.js';
 import type { JointQuorum } from '../../../membership/joint-quorum.js';
-import type { MembershipView } from '../../members/membership-view.js';
 import type { MultiPaxosMessage } from '../../messages.js';
+import type { MembershipView } from '../../shared/membership-view.js';
 import type { BallotAllocator } from './ballot-allocator.js';
 
 /**

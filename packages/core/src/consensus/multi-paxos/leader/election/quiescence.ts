@@ -1,6 +1,6 @@
 import type { ActorContext } from '../../../../actor/actor.js';
-import type { MultiPaxosOptions } from '../../options.js';
-import type { Placement } from '../../role-placement.js';
+import type { MultiPaxosOptions } from '../../shared/options.js';
+import type { Placement } from '../../shared/role-placement.js';
 
 /** Number of heartbeat intervals without activity after which a leader may stop sending heartbeats (quiesce). */
 const QUIESCE_AFTER_HEARTBEATS = 8;

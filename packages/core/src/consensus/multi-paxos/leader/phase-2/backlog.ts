@@ -2,9 +2,9 @@ import type { Address } from '../../../../actor/address.js';
 import type { Effects } from '../../../../actor/effect.js';
 import { sizeOfEntry } from '../../../../replication/log/entry.js';
 import type { MultiPaxosMessage, ReadIndexRequest, Request } from '../../messages.js';
-import type { MultiPaxosOptions } from '../../options.js';
-import { ProposalThrottle } from '../../snapshots/proposal-throttle.js';
+import type { MultiPaxosOptions } from '../../shared/options.js';
 import { batchKey } from './batch-key.js';
+import { ProposalThrottle } from './proposal-throttle.js';
 import type { Phase2 } from './proposals.js';
 
 /** Max total size and max number of waiting requests. */

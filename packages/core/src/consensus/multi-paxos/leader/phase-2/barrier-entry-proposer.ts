@@ -10,11 +10,11 @@ import {
 import { type InitialSnapshot, initialPartOf, initialStateEntries } from '../../../../replication/log/initial-state-assembler.js';
 import { impliesCapability } from '../../../../replication/peer-capabilities.js';
 import { ballotName } from '../../../ballot.js';
-import { MESSAGE_CHUNK_BYTES } from '../../message-size-limits.js';
 import type { LearnerState } from '../../messages.js';
-import { InitialFormatNegotiation } from '../../versions/initial-format-negotiation.js';
-import type { VersionTracker } from '../../versions/version-tracker.js';
-import type { NodeInfoPoller } from '../node-info-poller.js';
+import { MESSAGE_CHUNK_BYTES } from '../../shared/message-size-limits.js';
+import type { NodeInfoPoller } from '../peers/node-info-poller.js';
+import { InitialFormatNegotiation } from '../versions/initial-format-negotiation.js';
+import type { VersionTracker } from '../versions/version-tracker.js';
 import type { Backlog } from './backlog.js';
 import type { Phase2Context } from './phase-2-context.js';
 import type { Phase2 } from './proposals.js';

@@ -1,6 +1,6 @@
 import { type Entry, sizeOfEntry } from '../../../../replication/log/entry.js';
 import type { QuorumSystem } from '../../../quorum.js';
-import { BURST_BYTES, MESSAGE_CHUNK_BYTES } from '../../message-size-limits.js';
+import { BURST_BYTES, MESSAGE_CHUNK_BYTES } from '../../shared/message-size-limits.js';
 import { batchKey } from './batch-key.js';
 
 interface Proposal {

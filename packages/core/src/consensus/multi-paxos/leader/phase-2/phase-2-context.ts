@@ -3,9 +3,9 @@ import type { Effects } from '../../../../actor/effect.js';
 import type { Entry } from '../../../../replication/log/entry.js';
 import type { Ballot } from '../../../ballot.js';
 import type { MultiPaxosMessage, Request } from '../../messages.js';
-import type { MultiPaxosOptions } from '../../options.js';
-import type { Placement } from '../../role-placement.js';
-import type { LogTruncationPolicy } from '../../snapshots/log-truncation-policy.js';
+import type { MultiPaxosOptions } from '../../shared/options.js';
+import type { Placement } from '../../shared/role-placement.js';
+import type { LogTruncationPolicy } from '../log-truncation-policy.js';
 
 /** The active leader's interface that phase 2 needs. */
 export interface Phase2Context {

@@ -1,7 +1,7 @@
 import { type Entry, sizeOfEntry } from '../../../../replication/log/entry.js';
 import { type ConsensusEvent, tracesEntries } from '../../../trace-events.js';
-import { BURST_BYTES, MESSAGE_CHUNK_BYTES } from '../../message-size-limits.js';
 import type { Accept, Request } from '../../messages.js';
+import { BURST_BYTES, MESSAGE_CHUNK_BYTES } from '../../shared/message-size-limits.js';
 import { Commander, type Range } from './commander.js';
 import type { Phase2Context } from './phase-2-context.js';
 import { SpareAcceptors } from './spare-acceptors.js';

@@ -1,0 +1,79 @@
+import type { ActorContext } from '../../../actor/actor.js';
+import type { Address } from '../../../actor/address.js';
+import type { Effects } from '../../../actor/effect.js';
+import type { Membership } from '../../../replication/log/membership.js';
+import type { VoterAdmission } from '../../enrolment/voter-admission.js';
+import { VotingEligibility } from '../../membership/voting-eligibility.js';
+import type { MultiPaxosMessage } from '../messages.js';
+import type { MembershipView } from '../shared/membership-view.js';
+
+/** Interval in ms between announcements of an acceptor that has a member's name, but other data. */
+const ANNOUNCE_INTERVAL_MS = 1000;
+
+/**
+ * Voting eligibility of a log's acceptor during reconfiguration. An acceptor that cannot vote announces itself to the leaders, but only
+ * when its learner asks it to if the membership does not name its node.
+ */
+export class LogVotingEligibility extends VotingEligibility {
+  #isRefused = false;
+
+  constructor(
+    context: ActorContext,
+    private readonly effects: Effects<MultiPaxosMessage>,
+    private readonly roster: MembershipView,
+    admission: () => VoterAdmission,
+    isFormed: () => boolean,
+  ) {
+    super(context, roster, admission, isFormed);
+  }
+
+  start(): void {
+    // Share a changed membership with this node's other roles. The learner's snapshot may predate the change, in which case it would not
+    // know which nodes to catch up from.
+    if (this.changes > 0) this.roster.shareMembership(this.context, this.effects);
+    if (this.#isNamed) this.announce();
+  }
+
+  override refused(): void {
+    if (this.#isRefused) return;
+    this.#isRefused = true;
+    this.announce();
+  }
+
+  admitted(): void {
+    if (this.roster.runsRole(this.context.self.node, 'learner')) this.effects.send(this.context.address('learner'), { kind: 'admitted' });
+  }
+
+  /** Announces this acceptor to the leaders, unless it is a voting member. */
+  announce(): void {
+    if (!this.roster.canChange || this.#isMember) return;
+    const { context, effects } = this;
+    for (const node of this.roster.mayLead)
+      effects.send(context.address('leader', node), { kind: 'newcomer', generation: context.generation });
+    // Only a member that has lost its data repeats the announcement. Other nodes are prompted by the leader when they are to become voters.
+    if (this.#isNamed && !this.isAmong(this.membership.newest.members))
+      effects.startTimer('newcomer', ANNOUNCE_INTERVAL_MS, { kind: 'newcomerTimer' });
+  }
+
+  override learn(membership: Membership): boolean {
+    const isNew = super.learn(membership);
+    const { obstacle } = this.roster;
+    if (isNew && obstacle !== undefined)
+      this.context.logger.warn(`node ${this.context.self.node} no longer votes or leads: ${obstacle}. Run a version that does`);
+    if (this.#isNamed || !this.roster.runsRole(this.context.self.node, 'learner')) this.announce();
+    return isNew;
+  }
+
+  /** Sends the known membership to `to`, if the membership has ever changed. */
+  sendMembership(to: Address): void {
+    if (this.changes > 0) this.effects.send(to, { kind: 'members', membership: this.membership });
+  }
+
+  get #isNamed(): boolean {
+    return this.roster.members.includes(this.context.self.node);
+  }
+
+  get #isMember(): boolean {
+    return this.isIn(this.membership.newest) && !(this.changes === 0 && this.#isRefused);
+  }
+}

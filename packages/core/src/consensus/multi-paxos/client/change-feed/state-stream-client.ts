@@ -1,0 +1,75 @@
+import { OverloadedError, RefusedError, StoppedError } from '../../../../errors.js';
+import { snapshotPositionOf } from '../../../../replication/log/snapshot-header.js';
+import type { StateFragment } from '../../../../wiring/snapshot-stream-interface.js';
+import type { Settle } from '../../../calls/call-completion.js';
+import { StateCursor } from '../../messages/cursors.js';
+import type { ReadStateFragment, SnapshotFragment, StateFragmentRead } from '../../messages.js';
+import { type ReadCursorPort, ReadCursors } from './read-cursors.js';
+
+/** Max number of fragments read per event-loop iteration. */
+const MAX_FRAGMENTS_PER_ITERATION = 4;
+
+/**
+ * Waits for a linearizable query, which `ask` makes, only to bring the client's log position up to date. Any answer does that, even an
+ * error that the query is not understood. Rejects only if the query was refused or the node has stopped.
+ */
+export const awaitReadBarrier = (ask: (settle: Settle) => void): Promise<void> =>
+  new Promise((resolve, reject) => {
+    const failed = (error: Error): void => (error instanceof RefusedError || error instanceof StoppedError ? reject(error) : resolve());
+    ask({ resolve: () => resolve(), reject: failed });
+  });
+
+/** Client side of reading a group's whole state. Each reader pulls one fragment at a time. */
+export class StateStreamClient {
+  readonly #readCursors: ReadCursors<ReadStateFragment, StateFragmentRead['found']>;
+
+  constructor(port: ReadCursorPort<ReadStateFragment>) {
+    this.#readCursors = new ReadCursors(port);
+  }
+
+  async *read(atLeast: number): AsyncGenerator<StateFragment, void, undefined> {
+    const reading = new StateCursor(atLeast);
+    try {
+      let logTime = 0;
+      for (let fragment = 0, isLast = false; !isLast; fragment++) {
+        const found = await this.#readCursors.request(
+          reading,
+          { kind: 'readOn', reading, fragment },
+          fragment % MAX_FRAGMENTS_PER_ITERATION === 0 ? 'soon' : 'now',
+        );
+        if (found === undefined) return;
+        if ('why' in found) throw errorOf(found);
+        const { next, bytes, ends, last } = found;
+        if (fragment === 0) logTime = snapshotPositionOf(bytes).time;
+        yield { next, logTime, bytes, ends };
+        isLast = last;
+      }
+    } finally {
+      this.#readCursors.closeCursor(reading, { kind: 'readOn', reading, fragment: undefined });
+    }
+  }
+
+  /** Passes the proposer's reply to its reader. */
+  onResponse({ reading, found }: StateFragmentRead): void {
+    reading.settle?.resolve(found);
+  }
+
+  /** Fails all readers because the node is stopping. */
+  stop(error: Error): void {
+    this.#readCursors.stop(error);
+  }
+}
+
+const errorOf = ({ node, why }: Exclude<StateFragmentRead['found'], SnapshotFragment>): RefusedError => {
+  switch (why) {
+    case 'busy':
+      return new OverloadedError(`node ${node} is already streaming its state to the maximum number of readers`);
+    case 'gone':
+      return new RefusedError(
+        'STATE_GONE',
+        `node ${node} no longer has the state that was being read: it is discarded after a minute without requests, and on restart. Start again, and read without long pauses`,
+      );
+    case 'silent':
+      return new RefusedError('UNAVAILABLE', `node ${node} stopped sending its state. Start again`);
+  }
+};

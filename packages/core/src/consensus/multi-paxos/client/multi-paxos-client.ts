@@ -1,0 +1,199 @@
+import { catchError, concatMap, ignoreElements, lastValueFrom, type Observable, of, type SchedulerLike } from 'rxjs';
+import type { Change, ChangedState, Changes, ChangesOptions } from '../../../replication/change-feed-types.js';
+import {
+  type LogClient,
+  type MemberChanges,
+  QueryError,
+  type QueryOptions,
+  type SubmitOptions,
+} from '../../../replication/client-types-and-errors.js';
+import { type BatchCodec, lengthPrefixed } from '../../../replication/codec.js';
+import type { Replica } from '../../../replication/replica.js';
+import type { StateMachineCodecs } from '../../../replication/state-machine.js';
+import { VERSION_CODEC, VERSION_QUERY } from '../../../replication/versioned-machine.js';
+import type { ClientPort } from '../../../wiring/protocol.js';
+import type { GivesState, StateFragment } from '../../../wiring/snapshot-stream-interface.js';
+import { outcome$, type Settle } from '../../calls/call-completion.js';
+import { StopErrors } from '../../stop-errors.js';
+import type {
+  CallsSettled,
+  ChangePageRead,
+  MemberChangeRequest,
+  MemberChangeUpdate,
+  ReadChanges,
+  ReadStateFragment,
+  RetryUnknownCall,
+  StateFragmentRead,
+  Submit,
+  SubmitQueries,
+  Upgrade,
+  Upgraded,
+} from '../messages.js';
+import { awaitVersion } from './await-version.js';
+import { CallDispatcher } from './call-dispatcher.js';
+import { ChangeFeedClient } from './change-feed/change-feed-client.js';
+import { awaitReadBarrier, StateStreamClient } from './change-feed/state-stream-client.js';
+import { toObservable } from './change-feed/to-observable.js';
+import { FormatUpgradeClient } from './format-upgrade-client.js';
+import { MemberChangeClient } from './member-change-client.js';
+import { VersionGate } from './version-gate.js';
+
+const EMPTY_BYTES = new Uint8Array(0);
+
+/** The services that the client needs from its node, such as a clock and a way to send requests to the local proposer. */
+export interface MultiPaxosClientPort extends Pick<ClientPort, 'now' | 'soon' | 'logs' | 'obstacle' | 'failure' | 'meter'> {
+  send(message: Submit | RetryUnknownCall | SubmitQueries | Upgrade | MemberChangeRequest | ReadStateFragment | ReadChanges): void;
+}
+
+/** The messages from the proposer to the client. */
+export type ProposerResponse = CallsSettled | Upgraded | MemberChangeUpdate | StateFragmentRead | ChangePageRead;
+
+/**
+ * The Multi-Paxos client: the application's interface to a log, through the proposer on its node. It delegates each kind of request to a
+ * separate class.
+ */
+export class MultiPaxosClient implements LogClient, GivesState {
+  readonly stateOf = 'learner';
+  readonly #calls: CallDispatcher;
+  readonly #upgrades: FormatUpgradeClient;
+  readonly #members: MemberChangeClient;
+  readonly #states: StateStreamClient;
+  readonly #changes: ChangeFeedClient;
+  readonly #versions: VersionGate | undefined;
+
+  /** `validate` throws if a command must not be sent. `commandBytes` is the max size of an encoded command. */
+  constructor(
+    private readonly multiPaxosClientPort: MultiPaxosClientPort,
+    codecs: StateMachineCodecs,
+    validate: (command: unknown, now: number) => void,
+    commandBytes: number,
+    results: BatchCodec<unknown> = lengthPrefixed(codecs.result),
+    commands: BatchCodec<unknown> = lengthPrefixed(codecs.command),
+    newReplica?: () => Replica,
+    /** Returns the state machine version that a command requires. Absent if there is only one version. */
+    requiredVersion?: (command: unknown) => number,
+    /** The newest state machine version in this program, which `upgrade` waits for. */
+    private readonly newestVersion = 1,
+    private readonly scheduler?: SchedulerLike,
+  ) {
+    if (requiredVersion !== undefined) this.#versions = new VersionGate(requiredVersion, (options) => this.#activeVersion(options));
+    this.#calls = new CallDispatcher(multiPaxosClientPort, codecs, validate, commandBytes, results);
+    this.#upgrades = new FormatUpgradeClient(multiPaxosClientPort);
+    this.#members = new MemberChangeClient(multiPaxosClientPort);
+    this.#states = new StateStreamClient(multiPaxosClientPort);
+    this.#changes = new ChangeFeedClient(
+      multiPaxosClientPort,
+      { codecs, batches: { commands, results }, newReplica },
+      {
+        logEnd: () => this.#awaitSlot(0).then(() => this.position),
+        state: (atLeast) => this.state(atLeast),
+        awaitSlot: (slot) => this.#awaitSlot(slot),
+      },
+    );
+  }
+
+  get position(): number {
+    return this.#calls.position;
+  }
+
+  submit(command: unknown, options?: SubmitOptions): Promise<unknown> {
+    if (this.#versions?.blocks(command))
+      return lastValueFrom(this.#versions.open$(command, options)).then(() => this.submit(command, options));
+    return new Promise((resolve, reject) => {
+      this.#calls.submit(command, options, { resolve, reject });
+    });
+  }
+
+  query(query: unknown, options?: QueryOptions): Promise<unknown> {
+    return new Promise((resolve, reject) => {
+      this.#calls.query(query, options, { resolve, reject });
+    });
+  }
+
+  submit$(command: unknown, options?: SubmitOptions): Observable<unknown> {
+    const versions = this.#versions;
+    if (versions?.blocks(command)) return versions.open$(command, options).pipe(concatMap(() => this.submit$(command, options)));
+    return this.#callAsObservable((settle) => this.#calls.submit(command, options, settle));
+  }
+
+  query$(query: unknown, options?: QueryOptions): Observable<unknown> {
+    return this.#callAsObservable((settle) => this.#calls.query(query, options, settle));
+  }
+
+  upgrade(options?: SubmitOptions): Promise<number> {
+    if (this.newestVersion === 1) return this.#upgrades.start(options);
+    return awaitVersion(this.newestVersion, options, {
+      now: () => this.multiPaxosClientPort.now(),
+      requestUpgrade: (deadline) => this.#upgrades.start({ deadline }),
+      readVersion: (deadline) => lastValueFrom(this.#activeVersion({ deadline })),
+      scheduler: this.scheduler,
+    });
+  }
+
+  changeMembers(changes: MemberChanges, options?: SubmitOptions): Promise<void> {
+    return lastValueFrom(this.changeMembers$(changes, options).pipe(ignoreElements()), { defaultValue: undefined });
+  }
+
+  changeMembers$(changes: MemberChanges, options?: SubmitOptions): Observable<string> {
+    return this.#members.change$(changes, options);
+  }
+
+  changes(options?: ChangesOptions): Changes {
+    return this.#changes.read(options);
+  }
+
+  changes$(options?: ChangesOptions): Observable<Change | ChangedState> {
+    return toObservable(() => this.changes(options));
+  }
+
+  reached(deadline: number): Promise<number> {
+    return this.#awaitSlot(0, deadline).then(() => this.position);
+  }
+
+  state(atLeast: number): AsyncIterable<StateFragment> {
+    return this.#states.read(atLeast);
+  }
+
+  onResponse(message: ProposerResponse): void {
+    if (message.kind === 'settled') this.#calls.settled(message);
+    else if (message.kind === 'readSoFar') this.#states.onResponse(message);
+    else if (message.kind === 'changesRead') this.#changes.onResponse(message);
+    else if (message.kind === 'upgraded') this.#upgrades.onResponse(message);
+    else this.#members.onResponse(message);
+  }
+
+  /** Fails all pending calls, because the node is stopping or has failed. */
+  stop(): void {
+    const errors = new StopErrors(this.multiPaxosClientPort);
+    this.#upgrades.stop(errors.stopped('before it could answer'));
+    this.#states.stop(errors.stopped('before the state was read'));
+    this.#changes.stop(errors.stopped('before it delivered more changes. Resume from the last position'));
+    this.#members.stop(errors.stopped('before the membership change completed; the change may still be in progress'));
+    this.#calls.stop(errors);
+  }
+
+  /** Resolves once a linearizable read has seen all slots below `slot`. */
+  #awaitSlot(slot: number, deadline?: number): Promise<void> {
+    return awaitReadBarrier((settle) => this.#calls.read(EMPTY_BYTES, deadline, slot, settle));
+  }
+
+  #activeVersion({ deadline }: SubmitOptions = {}): Observable<number> {
+    const version$ = this.#callAsObservable((settle) =>
+      this.#calls.read(VERSION_QUERY, deadline, 0, settle, VERSION_CODEC),
+    ) as Observable<number>;
+    return version$.pipe(
+      catchError((error) => {
+        // Older Synod releases do not know state machine versions and reject the version query. Their active version is always 1.
+        if (error instanceof QueryError) return of(1);
+        throw error;
+      }),
+    );
+  }
+
+  #callAsObservable(begin: (settle: Settle) => Parameters<CallDispatcher['stopWaitingFor']>[0]): Observable<unknown> {
+    return outcome$((settle) => {
+      const call = begin(settle);
+      return () => this.#calls.stopWaitingFor(call);
+    });
+  }
+}

@@ -1,0 +1,228 @@
+import type { ActorContext } from '../../../../actor/actor.js';
+import { errorFrom } from '../../../../errors.js';
+import type { Configuration, Member } from '../../../../replication/log/membership.js';
+import { ALL_ROLES } from '../../../../wiring/topology.js';
+import { hasRole, membersWithRole } from '../../../membership/configuration-helpers.js';
+import { type Voters, voterKey } from '../../../membership/joint-quorum.js';
+import type { ChangeMembers, MemberChangeStatus } from '../../messages.js';
+import type { MembershipView } from '../../shared/membership-view.js';
+import type { MultiPaxosOptions } from '../../shared/options.js';
+import { snapshotsOf } from '../../shared/role-placement.js';
+import type { LearnerTracker } from '../peers/learner-tracker.js';
+import type { NodeInfoPoller } from '../peers/node-info-poller.js';
+import type { JoiningNodes } from './joining-nodes.js';
+
+/** The leader's response to a membership change request: done, waiting or refused, with a reason. */
+export type MemberChangeResponse = Pick<MemberChangeStatus, 'status' | 'reason'>;
+
+export const waiting = (reason: string): MemberChangeResponse => ({ status: 'waiting', reason });
+export const refused = (reason: string): MemberChangeResponse => ({ status: 'refused', reason });
+
+/** Computes the configuration that a requested membership change would produce, and validates that the cluster could operate with it. */
+export class MemberChangeValidator {
+  constructor(
+    private readonly context: ActorContext,
+    private readonly roster: MembershipView,
+    private readonly learners: LearnerTracker,
+    private readonly nodeInfo: NodeInfoPoller,
+    private readonly joiningNodes: JoiningNodes,
+    private readonly options: Pick<MultiPaxosOptions, 'tail'>,
+  ) {}
+
+  /**
+   * Returns the requested configuration, `newest` itself if nothing changes, or a string with the reason why it cannot be computed yet.
+   * `since` is when the request first arrived, and `canVote` returns true if a member has shown since then that it can vote.
+   */
+  nextConfiguration(
+    newest: Configuration,
+    request: ChangeMembers,
+    since: number,
+    canVote: (node: string) => boolean,
+  ): Configuration | string {
+    const { add, remove, replace, roles, quorums = newest.quorums } = request;
+    const staying = newest.members.filter(({ node }) => !remove.includes(node));
+    for (const node of [...add, ...replace]) {
+      const at = staying.findIndex((member) => member.node === node);
+      const existing = staying[at];
+      // Use only a data directory id (generation) that the node announced after the request arrived. An earlier directory may since have
+      // been lost.
+      const generation = this.joiningNodes.generationOf(node, since);
+      // The node is already a member, and has announced no other data directory. It must still show that it has the listed one.
+      if (existing !== undefined && (generation ?? existing.data) === existing.data) {
+        const votes = membersWithRole({ ...newest, members: [existing] }, 'acceptor').length > 0;
+        const isAdded = add.includes(node);
+        if (votes ? canVote(node) : generation !== undefined || (isAdded && !this.roster.runsRole(node, 'acceptor'))) continue;
+        if (isAdded && votes) return notVotingReason(node);
+        if (generation === undefined)
+          return `${node} does not answer yet. If its data is lost, start it with an empty data directory; otherwise there is nothing to replace. To replace it with a node of another name, add that node, and remove ${node}`;
+        return `${node} still reports the data directory that the cluster has on record. If that data is lost, start it with an empty data directory, or wait a few seconds if it already runs with one. Otherwise there is nothing to replace`;
+      }
+      if (generation === undefined) return notAnnouncedReason(node);
+      const member: Member = { node, data: generation, roles: staying[at]?.roles ?? [ALL_ROLES], at: '' };
+      if (at >= 0) staying[at] = member;
+      else staying.push(member);
+    }
+    const members = withRoles(staying, newest, roles, (node) => this.joiningNodes.generationOf(node, since));
+    if (typeof members === 'string') return `${members} must answer`;
+    const { followers } = this.roster;
+    const isNew = isNewEra(newest, { members, quorums }) || followers?.needNewEra(newest, { members }) === true;
+    const isSame = members.length === newest.members.length && members.every((member) => newest.members.includes(member));
+    if (isSame && !isNew) return newest;
+    return {
+      ...{ version: newest.version + 1, era: newest.era + (isNew ? 1 : 0), members },
+      ...(quorums && { quorums, began: this.roster.initialFingerprint }),
+      ...(followers && { followers: followers.groupsAfter(newest) }),
+    };
+  }
+
+  /**
+   * Returns a "waiting" or "refused" response if the cluster cannot move from configuration `newest` to `next` yet or at all; otherwise
+   * undefined.
+   */
+  blockingResponse(newest: Configuration, next: Configuration, { force, quorums }: ChangeMembers): MemberChangeResponse | undefined {
+    for (const role of ['acceptor', 'leader', 'learner'])
+      if (membersWithRole(next, role).length === 0) return refused(`no remaining node would have the role ${role}`);
+    const leaders = membersWithRole(next, 'leader').map(({ node }) => node);
+    // A node that is not a member yet counts as reachable if it has recently announced that it could join.
+    const isReachable = (node: string): boolean =>
+      node === this.context.self.node || this.nodeInfo.isResponsive(node) || this.joiningNodes.generationOf(node) !== undefined;
+    if (!leaders.some(isReachable)) return waiting(`no node could lead: ${leaders.join(', ')} must answer first`);
+    const acceptors = membersWithRole(next, 'acceptor');
+    let voters: Voters;
+    try {
+      voters = this.roster.validatedVoters(next);
+    } catch (error) {
+      const { message } = errorFrom(error);
+      return refused(
+        quorums ? message : `${message}. Give quorums for the new voting nodes in the same change: { …, quorums: counts({ … }) }`,
+      );
+    }
+    const isIn = ({ node, data }: Member, role: string): boolean =>
+      membersWithRole(newest, role).some((member) => member.node === node && member.data === data);
+    const newcomers = (['acceptor', 'learner'] as const).flatMap((role) =>
+      membersWithRole(next, role).filter((member) => !isIn(member, role)),
+    );
+    for (const member of newcomers) {
+      const { node } = member;
+      if (!this.roster.runsRole(node, 'learner')) continue;
+      const behind = this.learners.lagOf(member);
+      // The new member must be within the log tail that acceptors retain. That tail is bounded in bytes as well as in slots, since a few
+      // slots may hold a gigabyte.
+      if (behind > this.options.tail || this.learners.reportOf(node)?.isBelowTail)
+        return waiting(`${node} must catch up first${Number.isFinite(behind) ? `: it is ${behind} slots behind` : ''}`);
+    }
+    // Require the members to respond first, because a change in the log cannot be rolled back, and blocks all other changes until it
+    // completes. A member that joined recently is still tracked as a joining node, and counts if it announced its listed data directory.
+    const responds = ({ node, data }: Member): boolean =>
+      isReachable(node) && [undefined, data].includes(this.joiningNodes.generationOf(node));
+    const waitsFor = next.era === newest.era ? undefined : this.#completionBlocker(newest, next, responds);
+    if (waitsFor !== undefined) return waiting(waitsFor);
+    const stay = acceptors.filter((member) => isIn(member, 'acceptor'));
+    const staying = new Set(stay.map(({ node, data }) => voterKey(node, data)));
+    // The members that stay must be a majority whatever the quorum system, because a restarted acceptor needs confirmation from a majority
+    // before it votes again.
+    const isMajority = 2 * staying.size > acceptors.length;
+    if (!force && !(isMajority && voters.isPhase1(staying) && voters.isPhase2(staying)))
+      return refused(
+        `the nodes that stay (${nodesOf(stay) || 'none'}) would not be both a quorum and a majority of the new members: if the new nodes failed during the change, the membership could never change again. Change fewer nodes at a time`,
+      );
+    const unresponsive = stay.filter((member) => !responds(member));
+    const reachable = acceptors.filter((member) => !unresponsive.includes(member));
+    const answering = new Set(reachable.map(({ node, data }) => voterKey(node, data)));
+    if (2 * reachable.length <= acceptors.length || !voters.isPhase1(answering) || !voters.isPhase2(answering))
+      return waiting(
+        `${nodesOf(unresponsive)} must answer first: too few of the new voting nodes do. If one is permanently gone, replace or remove it`,
+      );
+    const refusal = this.roster.followers?.refusalReason(newest, next, force ? acceptors : stay);
+    return refusal === undefined ? undefined : refused(refusal);
+  }
+
+  /** Returns a human-readable reason if unresponsive nodes would prevent the reconfiguration from starting or from completing. */
+  #completionBlocker(newest: Configuration, next: Configuration, responds: (member: Member) => boolean): string | undefined {
+    const voting = membersWithRole(newest, 'acceptor');
+    const promising = new Set(voting.filter(responds).map(({ node, data }) => voterKey(node, data)));
+    const unresponsive = voting.filter((member) => !responds(member));
+    if (!this.roster.voters(newest.era).isPhase1(promising))
+      return `${nodesOf(unresponsive)} must answer first: a leader of the new voting nodes needs promises from more of the current ones`;
+    const learning = membersWithRole(next, 'learner');
+    const { learners, needed: eraKey } = snapshotsOf(namesOf(membersWithRole(next, 'acceptor')), namesOf(learning));
+    const unreachable = learning.filter((member) => learners.includes(member.node) && !responds(member));
+    if (learners.length - unreachable.length >= eraKey) return undefined;
+    return `${nodesOf(unreachable)} must answer first: the change completes once enough nodes hold the state on disk. If one is permanently gone, replace or remove it`;
+  }
+}
+
+const namesOf = (members: readonly Member[]): readonly string[] => members.map(({ node }) => node);
+const nodesOf = (members: readonly Member[]): string => namesOf(members).join(', ');
+
+const notAnnouncedReason = (node: string): string =>
+  `${node} has not contacted the cluster yet. Start it with an empty data directory, or wait a few seconds if it is running`;
+
+export const notVotingReason = (node: string): string =>
+  `${node} is a member, but has not confirmed that it can vote. If its data is lost, start it with an empty data directory, and replace it`;
+
+const ROLES = ['proposer', 'leader', 'acceptor', 'learner'] as const;
+
+/** Returns a human-readable reason if a node cannot take the requested roles. */
+export const invalidRolesReason = (
+  { members }: Configuration,
+  { add, replace, remove, roles: requestedRoles = [] }: ChangeMembers,
+  roster: Pick<MembershipView, 'runsRole'>,
+): string | undefined => {
+  for (const { node, roles } of requestedRoles) {
+    const isMember = members.some((member) => member.node === node) && !remove.includes(node);
+    if (!isMember && !add.includes(node) && !replace.includes(node))
+      return `cannot assign roles to ${node}: it is not a member. List it in "add" as well`;
+    const runningRoles = ROLES.filter((role) => roster.runsRole(node, role));
+    const missing = ROLES.filter((role) => hasRole({ roles }, role) && !runningRoles.includes(role));
+    if (missing.length > 0)
+      return `${node} cannot have the role ${missing.join(', ')}: it runs only its initial roles, ${runningRoles.join(', ')}. Start a new node under another name, and add that node`;
+  }
+  return undefined;
+};
+
+/**
+ * Returns `members` with the requested roles applied. A member promoted to voter is listed with the id of its current data directory
+ * (`generationOf`). If that id is not known yet, returns that node's name instead of the list.
+ */
+export const withRoles = (
+  members: readonly Member[],
+  newest: Configuration,
+  requestedRoles: ChangeMembers['roles'] = [],
+  generationOf: (node: string) => string | undefined,
+): readonly Member[] | string => {
+  const changed = [...members];
+  for (const { node, roles } of requestedRoles) {
+    const at = members.findIndex((member) => member.node === node);
+    const member = members[at];
+    if (member === undefined || ROLES.every((role) => hasRole(member, role) === hasRole({ roles }, role))) continue;
+    const isPromoted = newest.members.includes(member) && hasRole({ roles }, 'acceptor') && !hasRole(member, 'acceptor');
+    const data = isPromoted ? generationOf(node) : member.data;
+    if (data === undefined) return node;
+    changed[at] = { ...member, data, roles: ROLES.every((role) => hasRole({ roles }, role)) ? [ALL_ROLES] : roles };
+  }
+  return changed;
+};
+
+/**
+ * True if a membership change needs a new range of ballots (an era), so that no ballot belongs to both configurations. It does if it
+ * changes the voters, the quorums, or the learners whose snapshots allow log truncation. Any other change takes effect as soon as it is
+ * executed. (`RULES.md` §4.5, C4)
+ */
+export const isNewEra = (before: QuorumConfiguration, after: QuorumConfiguration): boolean => eraKey(before) !== eraKey(after);
+
+type QuorumConfiguration = Pick<Configuration, 'members' | 'quorums'>;
+
+/**
+ * Returns a string that differs between two configurations if they need separate ballot ranges (eras). It encodes the voters, the quorum
+ * rule, and the learners whose snapshots allow log truncation.
+ */
+const eraKey = (configuration: QuorumConfiguration): string => {
+  const voterKeys = new Map(configuration.members.map(({ node, data }) => [node, voterKey(node, data)]));
+  const [acceptors, learners] = (['acceptor', 'learner'] as const).map((role) =>
+    membersWithRole(configuration, role).map(({ node }) => node),
+  );
+  const snapshots = snapshotsOf(acceptors ?? [], learners ?? []);
+  const keys = [acceptors ?? [], snapshots.learners].map((nodes) => nodes.map((node) => voterKeys.get(node)));
+  return JSON.stringify([...keys, snapshots.needed, configuration.quorums]);
+};

@@ -1,0 +1,332 @@
+import type { ActorContext } from '../../../../actor/actor.js';
+import type { Address } from '../../../../actor/address.js';
+import type { Effects } from '../../../../actor/effect.js';
+import { formatOfMembers } from '../../../../replication/log/entry.js';
+import { membersEntry, settledEntry } from '../../../../replication/log/member-entries.js';
+import { type Configuration, FOUNDER_GENERATION, type Membership } from '../../../../replication/log/membership.js';
+import { ballotName, compareBallots } from '../../../ballot.js';
+import { hasRole, membersWithRole } from '../../../membership/configuration-helpers.js';
+import { voterKey } from '../../../membership/joint-quorum.js';
+import type { ChangeMembers, JoinAnnouncement, MultiPaxosMessage, PreVoteResponse, Progress } from '../../messages.js';
+import type { MembershipView } from '../../shared/membership-view.js';
+import type { MultiPaxosOptions } from '../../shared/options.js';
+import { ANNOUNCEMENT_TTL_MS } from '../../shared/report-intervals.js';
+import type { Placement } from '../../shared/role-placement.js';
+import type { LearnerTracker } from '../peers/learner-tracker.js';
+import type { NodeInfoPoller } from '../peers/node-info-poller.js';
+import type { PeerTable } from '../peers/peer-table.js';
+import { JoiningNodes } from './joining-nodes.js';
+import {
+  invalidRolesReason,
+  type MemberChangeResponse,
+  MemberChangeValidator,
+  notVotingReason,
+  refused,
+  waiting,
+} from './member-change-validator.js';
+import { ReconfigurationReadiness } from './reconfiguration-readiness.js';
+import type { ReconfiguringLeader } from './reconfiguring-leader-interface.js';
+import { type VoterProbe, VoterProbes } from './voter-probes.js';
+
+/**
+ * Leader-side reconfiguration (membership changes; `ConfChange` in etcd). Writes a change to the log if it is feasible, starts a ballot
+ * under the new configuration once its acceptors are ready, and records in the log when the old acceptors may be shut down.
+ * (`RULES.md` §4.5)
+ */
+export class ReconfigurationCoordinator {
+  readonly #joiningNodes: JoiningNodes;
+  #readiness: ReconfigurationReadiness | undefined;
+  /**
+   * The number (era) of the last configuration whose reconfiguration is complete, according to the log that learners have executed.
+   * Acceptors report completion earlier, as soon as they have voted for the entry that records it.
+   */
+  #settledEra = 0;
+  /**
+   * The last change written to the log, with its slot and leader. Avoids a duplicate when a proposer retries before the entry is chosen.
+   */
+  #written:
+    | { readonly by: ReconfiguringLeader; readonly slot: number; readonly onChangeRequest: ChangeMembers; readonly next: Configuration }
+    | undefined;
+  /**
+   * The id of each proposer's last membership change that took effect, so that a repeated request is answered as done even if another
+   * operator has since undone it. Otherwise two opposite changes could undo each other forever.
+   */
+  readonly #lastAppliedIds = new Map<string, number>();
+  readonly #voterProbes: VoterProbes;
+  readonly #validator: MemberChangeValidator;
+  /**
+   * When the last membership change request was answered, and what it is waiting for, for the node's status. Cleared when the membership
+   * changes.
+   */
+  #lastResponse: { readonly at: number; readonly reason: string | undefined } | undefined;
+
+  constructor(
+    private readonly context: ActorContext,
+    private readonly effects: Effects<MultiPaxosMessage>,
+    private readonly roster: MembershipView,
+    private readonly learners: LearnerTracker,
+    private readonly nodeInfo: NodeInfoPoller,
+    private readonly options: Pick<MultiPaxosOptions, 'tail' | 'format'>,
+    peers: PeerTable,
+  ) {
+    this.#joiningNodes = new JoiningNodes(context, peers);
+    this.#voterProbes = new VoterProbes(context, effects, roster);
+    this.#validator = new MemberChangeValidator(context, roster, learners, nodeInfo, this.#joiningNodes, options);
+  }
+
+  /** Handles an acceptor's announcement that it could join, because it is not a member with its current data directory. */
+  onJoinAnnouncement({ generation }: JoinAnnouncement, { node }: Address): void {
+    if (this.#joiningNodes.onAnnouncement(node, generation)) this.learners.onGenerationChange(node);
+  }
+
+  /**
+   * Returns a learner's progress report with `snapshot` set to 0 if that snapshot must not allow log truncation: the node has a voting
+   * member's name, but another data directory than the log lists. Reports of non-voting learners are unchanged: all their snapshots may be
+   * needed to complete a membership change, so a new machine may substitute for a lost one.
+   */
+  withoutUntrustedSnapshot(node: string, progress: Progress): Progress {
+    const { by } = progress;
+    const member = this.roster.membership.newest.members.find((one) => one.node === node);
+    if (by === undefined || member === undefined || !hasRole(member, 'acceptor')) return progress;
+    return member.data === FOUNDER_GENERATION || member.data === by ? progress : { ...progress, snapshot: 0 };
+  }
+
+  /**
+   * Sends the membership to a lagging node that is not a member. A node that was removed while it was down receives nothing else, and does
+   * not ask to catch up until it knows of the change.
+   */
+  notifyLaggingNode(node: string): void {
+    const { membership } = this.roster;
+    if (membership.newest.members.some((member) => member.node === node) || !this.roster.runsRole(node, 'acceptor')) return;
+    this.effects.send(this.context.address('acceptor', node), { kind: 'members', membership });
+  }
+
+  /**
+   * Returns `placement` with additional learners: the local one, which may no longer be a member, and joining nodes, which receive
+   * decisions so that they keep up. Nodes that have been removed since receive nothing.
+   */
+  withAllLearners(placement: Placement): Placement {
+    const remote = (): readonly string[] =>
+      this.#joiningNodes.addToLearners(placement.remoteLearners, this.roster.membership.newest.members);
+    const { node } = this.context.self;
+    const { learners } = placement;
+    const { roster } = this;
+    return {
+      ...placement,
+      get leaders() {
+        return roster.mayLead;
+      },
+      learners: learners.includes(node) || !this.roster.runsRole(node, 'learner') ? learners : [...learners, node],
+      get remoteLearners() {
+        return remote();
+      },
+    };
+  }
+
+  /** Records the membership that a learner has reached by executing the log. */
+  onMembershipExecuted({ newest, settled }: Membership): void {
+    this.#settledEra = Math.max(this.#settledEra, settled.era);
+    this.#lastResponse = undefined;
+    const { onChangeRequest: changeRequest, next } = this.#written ?? {};
+    if (changeRequest !== undefined && next !== undefined && isSame(newest, next))
+      this.#lastAppliedIds.set(changeRequest.origin, changeRequest.id);
+  }
+
+  /** True if the membership lists this node with the id of its current data directory, so that the loss of its data would be detected. */
+  get isListed(): boolean {
+    const { self, generation } = this.context;
+    return this.roster.membership.newest.members.some(({ node, data }) => node === self.node && data === generation);
+  }
+
+  /** True if this node may lead: it is a member with the leader role, or was one before a reconfiguration that is still in progress. */
+  get mayLead(): boolean {
+    const { newest, before, settled } = this.roster.membership;
+    const { self, generation } = this.context;
+    return [newest, settled.era < newest.era ? before : undefined].some(
+      (each) =>
+        each &&
+        membersWithRole(each, 'leader').some(
+          ({ node, data }) => node === self.node && (data === FOUNDER_GENERATION || data === generation),
+        ),
+    );
+  }
+
+  /** True if, according to the log, the cluster no longer needs this node. */
+  get isRetired(): boolean {
+    return !this.mayLead && this.#settledEra >= this.roster.membership.newest.era;
+  }
+
+  /**
+   * Advances a pending reconfiguration. Called on each heartbeat of an active leader. Returns true if the leader must start a new ballot
+   * immediately.
+   */
+  advance(activeLeader: ReconfiguringLeader): boolean {
+    const { newest } = this.roster.membership;
+    if (!activeLeader.barrier.isChosen || newest.version === 0) return false;
+    if (this.#settledEra < activeLeader.era) {
+      // Groups without a log of their own, such as registers, inherit this membership. Wait until they have moved their state to the new
+      // acceptors, because they need the old ones until then.
+      if (this.roster.followers?.haveMigrated(this.roster.membership) === false) return false;
+      this.#finalize(activeLeader);
+      return false;
+    }
+    if (newest.version === activeLeader.version) return false;
+    if (newest.era === activeLeader.era) return true;
+    if (this.#readiness?.membership.newest.version !== newest.version)
+      this.#readiness = new ReconfigurationReadiness(
+        this.context,
+        this.effects,
+        this.roster.membership,
+        this.roster.voters(newest.era),
+        this.roster.voters(newest.era - 1),
+      );
+    this.#readiness.sendProbes();
+    return false;
+  }
+
+  /**
+   * Writes the entry that completes a reconfiguration, once enough learners have snapshots of all slots chosen under the previous
+   * configuration.
+   */
+  #finalize(activeLeader: ReconfiguringLeader): void {
+    // Complete the reconfiguration only once this leader's first entry (barrier) is chosen, and snapshots cover all slots below it.
+    // Spec rule "propose: the end of an era once all that was chosen before it is known, and below its floor"
+    const settled = activeLeader.reconfigurationFinalizer.tryFinalize(activeLeader.era, activeLeader.barrier.slot, (node) =>
+      this.learners.snapshottedBelow(node),
+    );
+    if (settled !== undefined) activeLeader.write((time) => settledEntry(time, ballotName(activeLeader.ballot), settled));
+  }
+
+  /**
+   * Handles an acceptor's reply to the readiness probe of a reconfiguration. Returns true once enough acceptors are ready for a ballot in
+   * the new configuration.
+   */
+  onReadinessReply({ nonce, by }: PreVoteResponse, node: string): boolean {
+    if (this.#readiness?.hasNonce(nonce) !== true || !this.#readiness.onReply(voterKey(node, by))) return false;
+    // Enough acceptors are ready, so end the readiness probe. Otherwise each later reply would trigger another ballot.
+    this.#readiness = undefined;
+    return true;
+  }
+
+  /** Handles an acceptor's reply to the probe of a change request, and reports the change as done if it waited only for that reply. */
+  onProbeReply(answer: PreVoteResponse, node: string, activeLeader: ReconfiguringLeader | undefined): void {
+    if (activeLeader === undefined || compareBallots(answer.promised, activeLeader.ballot) > 0) return;
+    const probe = this.#voterProbes.onReply(answer, node);
+    if (probe !== undefined && this.#evaluateRequest(probe, activeLeader) === DONE) this.#respond(probe.request, DONE);
+  }
+
+  /** True if `nonce` belongs to the probe that checks whether the acceptors are ready for the new configuration. */
+  hasNonce(nonce: number): boolean {
+    return this.#readiness?.hasNonce(nonce) ?? false;
+  }
+
+  /**
+   * Handles an operator's membership change request, and replies with its status. The proposer repeats the request until it is reported as
+   * done.
+   */
+  onChangeRequest(changeRequest: ChangeMembers, activeLeader: ReconfiguringLeader): void {
+    // Send the membership to the nodes named in the request, which prompts a non-member to announce itself and to catch up.
+    const { membership } = this.roster;
+    for (const node of nodesNamedIn(changeRequest))
+      for (const role of ['acceptor', 'learner'] as const)
+        if (this.roster.runsRole(node, role)) this.effects.send(this.context.address(role, node), { kind: 'members', membership });
+    const probe = this.#voterProbes.probeFor(changeRequest);
+    this.#voterProbes.send(probe, nodesNamedIn(changeRequest));
+    const next = this.#evaluateRequest(probe, activeLeader);
+    if (next !== undefined) this.#respond(changeRequest, 'status' in next ? next : this.#propose(next, changeRequest, activeLeader));
+  }
+
+  #respond({ origin, id }: ChangeMembers, response: MemberChangeResponse): void {
+    const { membership } = this.roster;
+    const { version } = membership.newest;
+    const proposer = this.context.address('proposer', origin);
+    // The operator may now shut down the removed nodes, which may be the only ones that a client without peer discovery knows.
+    if (response === DONE) this.effects.send(proposer, { kind: 'members', membership });
+    this.#lastResponse = { at: this.context.now(), reason: response.status === 'waiting' ? response.reason : undefined };
+    this.effects.send(proposer, { kind: 'membersAre', id, version, ...response });
+  }
+
+  /**
+   * Returns the configuration that a request still needs, or else the response to it. Returns undefined while a quorum must confirm that
+   * this node leads; if it does not, the missing response makes the proposer try another node.
+   */
+  #evaluateRequest(probe: VoterProbe, activeLeader: ReconfiguringLeader): Configuration | MemberChangeResponse | undefined {
+    const { request: changeRequest, since, present } = probe;
+    if (!this.roster.canChange) return refused('the members of this group cannot change: its protocol does not support membership changes');
+    const format = formatOfMembers(changeRequest);
+    if (this.options.format < format)
+      return refused(
+        `multiPaxos({ format: ${this.options.format} }) keeps the log below format ${format}, in which ${changeRequest.quorums ? 'quorums' : 'members'} can change`,
+      );
+    const { acceptors, quorum } = this.roster;
+    const { newest } = this.roster.membership;
+    if (this.#settledEra < newest.era || newest.version > activeLeader.version) return waiting(this.#waitReasonOf(activeLeader));
+    // A leader that was removed reports the change as done only after handing over. If it were shut down earlier, the group would be
+    // unavailable until another node campaigned.
+    if (!this.mayLead) return waiting('leadership is moving to another node');
+    const wasApplied = this.#lastAppliedIds.get(changeRequest.origin) === changeRequest.id;
+    const obstacleOfRoles = invalidRolesReason(newest, changeRequest, this.roster);
+    if (obstacleOfRoles !== undefined) return wasApplied ? DONE : refused(obstacleOfRoles);
+    // If the request was applied, this leader's ballot is younger than the request, so any reply to that ballot is recent enough.
+    const canVote = (node: string): boolean => present.has(node) || (wasApplied && activeLeader.hasReplied(node, activeLeader.since + 1));
+    const next = this.#validator.nextConfiguration(newest, changeRequest, since, canVote);
+    if (typeof next === 'string') return waiting(next);
+    // Report a repeated request as done if its membership change took effect, even though a later change has overridden it.
+    if (next !== newest) return wasApplied ? DONE : next;
+    const silent = nodesNamedIn(changeRequest).find((node) => acceptors.includes(node) && !canVote(node));
+    if (silent !== undefined) return waiting(notVotingReason(silent));
+    // A request that changes nothing is a read of the membership, which a deposed leader would answer from an outdated one.
+    if (wasApplied || quorum.isPhase2(new Set(acceptors.filter((node) => present.has(node))))) return DONE;
+    this.#voterProbes.send(probe, acceptors);
+    return undefined;
+  }
+
+  /** Writes configuration `next` to the log, unless it must wait or is refused. */
+  #propose(next: Configuration, changeRequest: ChangeMembers, activeLeader: ReconfiguringLeader): MemberChangeResponse {
+    const { membership } = this.roster;
+    const { newest, settled } = membership;
+    const obstacle = this.#validator.blockingResponse(newest, next, changeRequest);
+    if (obstacle !== undefined) return obstacle;
+    const missing = activeLeader.nodesWithoutFormat(formatOfMembers(changeRequest), [...changeRequest.remove, ...changeRequest.replace]);
+    if (missing.length > 0)
+      return waiting(
+        `${missing.join(', ')} did not report support for changing the ${changeRequest.quorums ? 'quorums' : 'members'}: they run an older version`,
+      );
+    if (this.#written?.by !== activeLeader || this.#written.slot < activeLeader.commit) {
+      const before = next.era === newest.era ? membership.before : newest;
+      const slot = activeLeader.write((time) => membersEntry(time, ballotName(activeLeader.ballot), { newest: next, before, settled }));
+      if (slot !== undefined) this.#written = { by: activeLeader, slot, onChangeRequest: changeRequest, next };
+    }
+    return waiting('the change is being written to the log');
+  }
+
+  /** Returns a human-readable reason why a running or requested change is pending; undefined if there is no such change. */
+  waitReason(activeLeader: ReconfiguringLeader): string | undefined {
+    const { newest } = this.roster.membership;
+    if (this.#settledEra < newest.era || newest.version > activeLeader.version) return this.#waitReasonOf(activeLeader);
+    const { at, reason } = this.#lastResponse ?? { at: 0 };
+    return this.context.now() - at < ANNOUNCEMENT_TTL_MS ? reason : undefined;
+  }
+
+  /** Returns a human-readable reason why the running change has not completed. */
+  #waitReasonOf(activeLeader: ReconfiguringLeader): string {
+    const { newest } = this.roster.membership;
+    if (newest.era > activeLeader.era)
+      return `voting nodes must answer: waiting for ${this.#readiness?.unresponsiveAcceptors((node) => this.nodeInfo.isResponsive(node)).join(', ') || 'them'}`;
+    const follower = this.roster.followers?.waitsFor(this.roster.membership);
+    if (follower !== undefined) return follower;
+    const learners = activeLeader.reconfigurationFinalizer.awaitedLearners;
+    return learners.length > 0 ? `waiting until ${learners.join(', ')} hold the state on disk` : 'a change is in progress';
+  }
+}
+
+const DONE: MemberChangeResponse = { status: 'done', reason: '' };
+
+/** True if the configurations are equal. The version is not enough: a different change with the same version may have been chosen. */
+const isSame = (one: Configuration, other: Configuration): boolean =>
+  one.version === other.version && JSON.stringify([one.members, one.quorums]) === JSON.stringify([other.members, other.quorums]);
+
+/** Returns the nodes that a request adds, replaces or assigns roles to. */
+const nodesNamedIn = ({ add, replace, roles = [] }: ChangeMembers): readonly string[] => [
+  ...new Set([...add, ...replace, ...roles.map(({ node }) => node)]),
+];

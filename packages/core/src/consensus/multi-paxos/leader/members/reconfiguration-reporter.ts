@@ -1,0 +1,29 @@
+import type { ActorContext } from '../../../../actor/actor.js';
+import type { Effects } from '../../../../actor/effect.js';
+
+/** Time in ms that a reconfiguration must wait for the same condition before an event is emitted. Most steps take less. */
+const SLOW_RECONFIGURATION_MS = 1000;
+
+/** Reports to operators the condition that a slow reconfiguration is waiting for. */
+export class ReconfigurationReporter {
+  #waits: { readonly what: string; readonly since: number; told: boolean } | undefined;
+
+  constructor(
+    private readonly context: Pick<ActorContext, 'now'>,
+    private readonly effects: Effects,
+  ) {}
+
+  /**
+   * Emits an event if a membership change has been waiting for the same condition, `waitsFor`, for too long. Called with each heartbeat;
+   * `waitsFor` is undefined if no change is in progress.
+   */
+  reportIfStalled(waitsFor: string | undefined): void {
+    // Strip the numbers from the reason for waiting, so that a changing count of missing slots does not look like a new reason.
+    const what = waitsFor?.replace(/\d+/g, '');
+    const now = this.context.now();
+    if (this.#waits?.what !== what) this.#waits = what === undefined ? undefined : { what, since: now, told: false };
+    if (this.#waits === undefined || this.#waits.told || now - this.#waits.since < SLOW_RECONFIGURATION_MS) return;
+    this.#waits.told = true;
+    this.effects.notify({ event: 'change waits', reason: waitsFor });
+  }
+}

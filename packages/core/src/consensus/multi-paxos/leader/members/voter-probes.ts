@@ -1,0 +1,62 @@
+import type { ActorContext } from '../../../../actor/actor.js';
+import type { Effects } from '../../../../actor/effect.js';
+import { membersWithRole } from '../../../membership/configuration-helpers.js';
+import { voterKey } from '../../../membership/joint-quorum.js';
+import type { ChangeMembers, MultiPaxosMessage, PreVoteResponse } from '../../messages.js';
+import type { MembershipView } from '../../shared/membership-view.js';
+
+/** Max number of change requests to track. Few proposers request changes concurrently. */
+const MAX_TRACKED_REQUESTS = 16;
+
+/** The leader's record of which voters have responded since it received a membership change request. */
+export interface VoterProbe {
+  readonly request: ChangeMembers;
+  readonly nonce: number;
+  /** When this leader first received the request. */
+  readonly since: number;
+  /** The members that have shown since then that they can vote, with the data directory that the configuration lists for them. */
+  readonly present: Set<string>;
+}
+
+/**
+ * Checks which members can vote, so that a membership change is not reported as done on outdated evidence. Each change request uses its own
+ * nonce, so that a message sent before a member lost its data cannot count as a response.
+ */
+export class VoterProbes {
+  readonly #probes = new Map<number, VoterProbe>();
+
+  constructor(
+    private readonly context: ActorContext,
+    private readonly effects: Effects<MultiPaxosMessage>,
+    private readonly roster: MembershipView,
+  ) {}
+
+  /** Returns the probe of a request, which is the same for all its copies. */
+  probeFor(request: ChangeMembers): VoterProbe {
+    let probe = this.#probes.get(request.id);
+    if (probe === undefined) {
+      probe = { request, nonce: this.context.random.uint32(), since: this.context.now(), present: new Set() };
+      this.#probes.set(request.id, probe);
+      for (const old of this.#probes.keys()) if (this.#probes.size > MAX_TRACKED_REQUESTS) this.#probes.delete(old);
+    }
+    return probe;
+  }
+
+  /** Probes the voters among `nodes` that have not responded yet. */
+  send({ nonce, present }: VoterProbe, nodes: readonly string[]): void {
+    const era = this.roster.membership.newest.era || undefined;
+    for (const node of this.roster.acceptors)
+      if (nodes.includes(node) && !present.has(node))
+        this.effects.send(this.context.address('acceptor', node), { kind: 'probe', nonce, silence: 0, era });
+  }
+
+  /** Records a response. Returns its probe if this is the first valid response of that voter. */
+  onReply({ nonce, by }: PreVoteResponse, node: string): VoterProbe | undefined {
+    const probe = [...this.#probes.values()].find((each) => each.nonce === nonce);
+    const member = membersWithRole(this.roster.membership.newest, 'acceptor').find((each) => each.node === node);
+    if (probe === undefined || probe.present.has(node)) return undefined;
+    if (member === undefined || voterKey(node, member.data) !== voterKey(node, by)) return undefined;
+    probe.present.add(node);
+    return probe;
+  }
+}

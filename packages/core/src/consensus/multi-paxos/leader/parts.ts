@@ -1,0 +1,48 @@
+import type { ActorContext } from '../../../actor/actor.js';
+import type { Effects } from '../../../actor/effect.js';
+import type { Entry } from '../../../replication/log/entry.js';
+import type { MultiPaxosMessage, Request } from '../messages.js';
+import type { MembershipView } from '../shared/membership-view.js';
+import type { MultiPaxosOptions } from '../shared/options.js';
+import type { Placement } from '../shared/role-placement.js';
+import type { LogTruncationPolicy } from './log-truncation-policy.js';
+
+/*
+ * The plug-in interface between an active leader and its features. The leader knows no specific feature: it calls the hooks below on its
+ * parts, in the order in which `roles.ts` lists them. Messages from other nodes to a feature go directly to a method of its part.
+ */
+
+/** What an active leader provides to its plug-in components (`LeaderPart`), such as disk backpressure. */
+export interface LeaderContext {
+  readonly context: ActorContext;
+  readonly effects: Effects<MultiPaxosMessage>;
+  readonly options: MultiPaxosOptions;
+  /** The role assignment under the leader's ballot. */
+  readonly placement: Placement;
+  readonly roster: MembershipView;
+  readonly truncation: LogTruncationPolicy;
+  /** The commit index: all slots below it are chosen. */
+  readonly commit: number;
+  /** Proposes an internal entry, one that no client requested. Returns its slot, or undefined if the leader may not write yet. */
+  write(entry: (time: number, firstBallot: string | undefined) => Entry): number | undefined;
+}
+
+/**
+ * A plug-in component of an active leader, such as disk backpressure. A new instance is created for each ballot, so no state needs
+ * resetting. All hooks are optional, because some components only handle messages.
+ */
+export type LeaderPart = object & {
+  /**
+   * Returns true if this component lets the leader accept the request now. Otherwise the proposer gets a `busy` reply, and retries shortly.
+   */
+  acceptsRequest?(request: Request): boolean;
+  /** Called before each heartbeat is sent. `alive` holds the acceptors that responded recently. */
+  onHeartbeat?(alive: ReadonlySet<string>): void;
+  /**
+   * True if the component has work to do on each heartbeat, which keeps the leader from stopping its heartbeats while the group is idle.
+   */
+  readonly isBusy?: boolean;
+};
+
+/** The constructor of a `LeaderPart`. */
+export type LeaderPartClass<Part extends LeaderPart = LeaderPart> = new (leader: LeaderContext) => Part;

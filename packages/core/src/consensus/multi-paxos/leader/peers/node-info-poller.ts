@@ -1,0 +1,125 @@
+import type { ActorContext } from '../../../../actor/actor.js';
+import type { Address } from '../../../../actor/address.js';
+import type { Effects } from '../../../../actor/effect.js';
+import { NEWEST_FORMAT } from '../../../../replication/log/entry.js';
+import type { MultiPaxosMessage, NodeInfoRequest, NodeInfoResponse } from '../../messages.js';
+import type { Placement } from '../../shared/role-placement.js';
+import { SKEW_WARNING_MS } from '../time/cluster-clock.js';
+import { type Peer, PeerTable } from './peer-table.js';
+
+/** Time in ms for which a node's reply about its supported formats is trusted. After that, the node may be running another release. */
+const NODE_INFO_TTL_MS = 5000;
+/** Min interval in ms between two requests to a node. */
+const MIN_POLL_INTERVAL_MS = 100;
+/** Time in ms after which an unanswered poll for a node's log formats and clock is sent again. */
+const POLL_RETRY_MS = 500;
+
+/** The roles that can answer a poll, in order of preference: it is sent to the first of these that the node has. */
+const ROLES = ['acceptor', 'learner', 'leader', 'proposer'] as const;
+
+/**
+ * Polls the nodes of the topology for the log formats that they support and for their wall clocks. Nodes whose version does not know the
+ * request do not reply.
+ */
+export class NodeInfoPoller {
+  constructor(
+    private readonly context: ActorContext,
+    private readonly effects: Effects<MultiPaxosMessage>,
+    private readonly placement: Pick<Placement, 'acceptors' | 'learners' | 'leaders' | 'proposers'>,
+    private readonly peers = new PeerTable(),
+  ) {}
+
+  /** All nodes with a role in the group. */
+  get nodes(): readonly string[] {
+    const { acceptors, learners, leaders, proposers } = this.placement;
+    return [...new Set([...acceptors, ...learners, ...leaders, ...proposers])];
+  }
+
+  onNodeInfo(node: string, { format, clock }: Pick<NodeInfoResponse, 'format' | 'clock'>): void {
+    const at = this.context.now();
+    const peer = this.peers.of(node);
+    // A reply that was long in transit, for example from a busy node, carries a stale clock reading.
+    const isPrompt = at - (peer.unansweredSince ?? Number.NEGATIVE_INFINITY) < SKEW_WARNING_MS / 2;
+    peer.unansweredSince = undefined;
+    peer.nodeInfo = { format, clock: clock - at, at, isPrompt, incarnation: this.#incarnationOf(node) };
+  }
+
+  /** Returns true if the node has replied recently. */
+  isResponsive(node: string): boolean {
+    return this.#recentInfo(node) !== undefined;
+  }
+
+  hasReportedProgress(node: string): boolean {
+    return this.peers.of(node).learner !== undefined;
+  }
+
+  /** Returns the nodes among `nodes` that have not recently confirmed support for `format`, and polls them. */
+  nodesWithoutFormat(nodes: readonly string[], format: number): readonly string[] {
+    const missing = nodes.filter((node) => this.#confirmedFormat(node) < format);
+    this.#poll(missing, MIN_POLL_INTERVAL_MS);
+    return missing;
+  }
+
+  /** Returns the newest format that all of `nodes` have recently confirmed, or format 1 if one of them has not replied. */
+  commonFormat(nodes: readonly string[]): number {
+    return Math.min(...nodes.map((node) => Math.max(1, this.#confirmedFormat(node))));
+  }
+
+  /** Polls the nodes whose last reply is old, and retries the ones that have not replied, because a reconfiguration waits for them. */
+  pollStaleNodes(): void {
+    const { nodes } = this;
+    const openSince = (node: string): number => this.peers.of(node).unansweredSince ?? Number.POSITIVE_INFINITY;
+    const open = nodes.filter((node) => Number.isFinite(openSince(node)));
+    // Poll the nodes that have not replied again, starting with the one whose reply has been outstanding the longest.
+    this.#poll(
+      open.sort((a, b) => openSince(a) - openSince(b)),
+      POLL_RETRY_MS,
+    );
+    this.#poll(nodes, NODE_INFO_TTL_MS / 2);
+  }
+
+  /** Polls all acceptors for their clocks, however recently they replied. */
+  pollClocks(): void {
+    this.#poll(this.placement.acceptors, 0);
+  }
+
+  /** Returns the newest format that the node has recently confirmed, or 0. A node that has restarted since may run an older version. */
+  #confirmedFormat(node: string): number {
+    const info = this.#recentInfo(node);
+    return info !== undefined && info.incarnation === this.#incarnationOf(node) ? info.format : 0;
+  }
+
+  #incarnationOf(node: string): number | undefined {
+    return this.context.pulseOf?.(node)?.life;
+  }
+
+  #recentInfo(node: string): Peer['nodeInfo'] {
+    const { nodeInfo } = this.peers.of(node);
+    return nodeInfo !== undefined && nodeInfo.at >= this.context.now() - NODE_INFO_TTL_MS ? nodeInfo : undefined;
+  }
+
+  #poll(nodes: readonly string[], minIntervalMs: number): void {
+    const now = this.context.now();
+    for (const node of nodes) {
+      const peer = this.peers.of(node);
+      if (now - (peer.askedAt ?? Number.NEGATIVE_INFINITY) < minIntervalMs) continue;
+      peer.askedAt = now;
+      peer.unansweredSince ??= now;
+      const role = ROLES.find((each) => this.placement[`${each}s`].includes(node));
+      if (role !== undefined) this.effects.send(this.context.address(role, node), { kind: 'askNode' });
+    }
+  }
+}
+
+/** Lets any role of a log answer the polls of `NodeInfoPoller`. `format` is the newest format that its node may use. */
+export class NodeInfoResponder {
+  constructor(
+    private readonly context: ActorContext,
+    private readonly effects: Effects<MultiPaxosMessage>,
+    private readonly format: number = NEWEST_FORMAT,
+  ) {}
+
+  askNode(_request: NodeInfoRequest, sender: Address): void {
+    this.effects.send(sender, { kind: 'tellNode', format: this.format, clock: Math.max(0, Math.floor(this.context.wallClock())) });
+  }
+}

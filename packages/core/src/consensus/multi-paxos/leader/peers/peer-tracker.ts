@@ -1,0 +1,48 @@
+import type { ActorContext } from '../../../../actor/actor.js';
+import type { Effects } from '../../../../actor/effect.js';
+import type { MultiPaxosMessage } from '../../messages.js';
+import { logShareBytes } from '../../shared/log-memory.js';
+import type { MembershipView } from '../../shared/membership-view.js';
+import type { MultiPaxosOptions } from '../../shared/options.js';
+import { LogTruncationPolicy } from '../log-truncation-policy.js';
+import { ReconfigurationCoordinator } from '../members/reconfiguration-coordinator.js';
+import { ClusterClock } from '../time/cluster-clock.js';
+import { VersionTracker } from '../versions/version-tracker.js';
+import { LearnerTracker } from './learner-tracker.js';
+import { NodeInfoPoller } from './node-info-poller.js';
+import { PeerTable } from './peer-table.js';
+
+/**
+ * The leader role's trackers of other nodes: learner progress, snapshots, log formats, clocks, state machine versions and membership
+ * changes. They run whether or not this node leads.
+ */
+export class PeerTracker {
+  readonly learners: LearnerTracker;
+  readonly truncation: LogTruncationPolicy;
+  readonly nodeInfo: NodeInfoPoller;
+  readonly clocks: ClusterClock;
+  readonly versions: VersionTracker;
+  readonly changes: ReconfigurationCoordinator;
+
+  constructor(
+    context: ActorContext,
+    effects: Effects<MultiPaxosMessage>,
+    readonly roster: MembershipView,
+    options: MultiPaxosOptions,
+  ) {
+    const { learners, needed } = roster.snapshots;
+    const peers = new PeerTable();
+    this.learners = new LearnerTracker(context, effects, roster, peers);
+    this.truncation = new LogTruncationPolicy(
+      learners,
+      needed,
+      options.tail,
+      options.logBytes,
+      logShareBytes(context, options.snapshot.bytes) / 2,
+    );
+    this.nodeInfo = new NodeInfoPoller(context, effects, roster, peers);
+    this.clocks = new ClusterClock(context, effects, roster, peers);
+    this.versions = new VersionTracker(context, roster, peers);
+    this.changes = new ReconfigurationCoordinator(context, effects, roster, this.learners, this.nodeInfo, options, peers);
+  }
+}

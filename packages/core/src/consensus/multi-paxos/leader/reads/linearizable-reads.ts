@@ -1,0 +1,96 @@
+import type { ConsensusEvent } from '../../../trace-events.js';
+import type { ReadIndexRequest } from '../../messages.js';
+import type { DecisionAnnouncer } from '../phase-2/decision-announcer.js';
+import type { Phase2Context } from '../phase-2/phase-2-context.js';
+import type { Phase2 } from '../phase-2/proposals.js';
+import type { Confirmation } from '../strategies.js';
+import { LeaderLease } from './leader-lease.js';
+import { type ConfirmedReads, ReadIndexRounds } from './read-index-rounds.js';
+
+/**
+ * Linearizable reads at an active leader: determines the log index from which they may be served. With a lease, the index is known
+ * immediately; otherwise a quorum must confirm that the leader still leads. (`RULES.md` §4.3)
+ */
+export class LinearizableReads {
+  readonly #rounds: ReadIndexRounds;
+  readonly #lease: LeaderLease;
+  /** Round-robin counter for the reads sent to remote learners, so that a retried read goes to a different learner. */
+  #roundRobin = 0;
+
+  constructor(
+    private readonly leader: Phase2Context,
+    private readonly phase2: Phase2,
+    private readonly decisions: DecisionAnnouncer,
+    private readonly confirmation: Confirmation,
+  ) {
+    const isReadQuorum = (nodes: ReadonlySet<string>): boolean => phase2.isReadQuorum(nodes);
+    this.#rounds = new ReadIndexRounds(isReadQuorum);
+    this.#lease = new LeaderLease(leader, isReadQuorum);
+  }
+
+  /**
+   * Starts a batch of linearizable reads that arrived together. The leader must already know all entries that earlier leaders may have
+   * chosen.
+   */
+  begin(reads: readonly ReadIndexRequest[]): void {
+    if (reads.length === 0) return;
+    const { commit } = this.phase2;
+    const { context, effects, ballot } = this.leader;
+    for (const { origin } of reads) if (origin !== context.self.node) this.phase2.onReplicaAwaited?.(origin);
+    if (!this.#lease.isHeld || this.confirmation() === 'index') {
+      const round = this.#rounds.begin(reads, commit);
+      if (context.tracing) effects.trace({ event: 'ask', ballot, round } satisfies ConsensusEvent);
+      return this.decisions.heartbeat(round, commit);
+    }
+    if (context.tracing) effects.trace({ event: 'read by lease', ballot, index: commit } satisfies ConsensusEvent);
+    // If a read came from another node, announce the commit index now: that node's learner cannot answer until it knows those slots are
+    // chosen.
+    if (reads.some(({ origin }) => origin !== context.self.node)) this.decisions.announce();
+    for (const read of reads) this.#serve(read, commit);
+  }
+
+  /**
+   * Sends the acceptors a heartbeat that requires a response, and renews the lease. `invitesToQuiesce` returns whether heartbeat `round`
+   * invites a node to quiesce, that is, to expect no heartbeats while the group is idle.
+   */
+  heartbeat(invitesToQuiesce: (node: string, round: number) => true | undefined): void {
+    const round = this.#rounds.begin([], 0);
+    this.decisions.heartbeat(round, this.phase2.commit, (node) => invitesToQuiesce(node, round));
+    this.#lease.renew();
+  }
+
+  /** Handles a response to heartbeat `round`. Returns false if it is stale or a duplicate. */
+  onHeartbeatAck(node: string, round: number, end: number): boolean {
+    const confirmed = this.#rounds.onHeartbeatAck(node, round, end);
+    for (const each of confirmed ?? []) this.#onLeadershipConfirmed(each);
+    return confirmed !== undefined;
+  }
+
+  #onLeadershipConfirmed({ reads, round, commit, by, end }: ConfirmedReads): void {
+    const { context, effects, ballot } = this.leader;
+    const index = this.phase2.readIndex(commit, end);
+    if (context.tracing) effects.trace({ event: 'read', ballot, round, by: [...by], index } satisfies ConsensusEvent);
+    for (const read of reads) this.#serve(read, index);
+  }
+
+  get lease(): boolean | undefined {
+    return this.#lease.status;
+  }
+
+  leaseGranted(node: string, asked: number): void {
+    this.#lease.onGranted(node, asked);
+  }
+
+  end(): void {
+    this.#lease.end();
+  }
+
+  #serve({ origin, id, queries }: ReadIndexRequest, index: number): void {
+    const { context, effects, placement } = this.leader;
+    if (queries.length === 0) return effects.send(context.address('proposer', origin), { kind: 'readIndex', id, index });
+    const { learners } = placement;
+    const own = context.self.node;
+    const node = learners.includes(own) ? own : learners[this.#roundRobin++ % learners.length];
+    effects.send(context.address('learner', node), { kind: 'query', origin, id, index, queries });
+  }
+}

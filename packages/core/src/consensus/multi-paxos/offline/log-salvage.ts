@@ -1,0 +1,311 @@
+import type { RecoveredRole } from '../../../actor/actor.js';
+import { recoveredOf } from '../../../actor/actor-system.js';
+import { ConfigurationError } from '../../../errors.js';
+import type { CommandFailure } from '../../../replication/apply-errors.js';
+import { describeCommandPosition, divergedSnapshotError, replayFailedError } from '../../../replication/apply-errors.js';
+import type { SlotDigest } from '../../../replication/divergence/digest-log.js';
+import { type Entry, sameEntry } from '../../../replication/log/entry.js';
+import type { Membership } from '../../../replication/log/membership.js';
+import { type SkippedCommands, skippedCommandsIn } from '../../../replication/log/skipped-commands.js';
+import { decodeSnapshotHeader } from '../../../replication/log/snapshot-header.js';
+import type { Replica } from '../../../replication/replica.js';
+import type { Purpose, RecoveredGroupData, Salvage, Salvaged } from '../../../wiring/salvage-interfaces.js';
+import { type Ballot, eraOf, NO_BALLOT, sameStep } from '../../ballot.js';
+import { noAdmission } from '../../enrolment/admission-log.js';
+import { type JointQuorum, voterKey } from '../../membership/joint-quorum.js';
+import { acceptorCheckpoint, recoverAcceptor } from '../acceptor/acceptor-log.js';
+import { VotedLog } from '../acceptor/voted-log.js';
+import type { Picks } from '../leader/phase-1/highest-votes.js';
+import { divergedCommandsIn, pendingRepairIn } from '../replica/health/health-record.js';
+import { describeMismatch, replayDivergedError, SlotDigests } from '../replica/replay/slot-digests.js';
+import type { MembershipView } from '../shared/membership-view.js';
+import type { MultiPaxosOptions } from '../shared/options.js';
+
+/**
+ * Number of slots that a restored log skips if its state comes from a node's files. The files may include slots that no copy has an entry
+ * for, and the state machine would take new commands in those slots for replays. A node keeps every slot since its checkpoint in its log, so
+ * the files cannot be this far ahead.
+ */
+const SKIPPED_SLOTS_AFTER_FILES = 1_000_000_000;
+
+/** The acceptor state recovered from one node's disk. */
+interface RecoveredAcceptor {
+  readonly node: string;
+  readonly generation: string | undefined;
+  /** True if this copy of a node's data belongs to one of the members that originally formed the cluster. */
+  readonly isFormed: boolean;
+  readonly promised: Ballot;
+  readonly log: VotedLog;
+}
+
+interface RecoveredVotes {
+  /** The entry that a new leader would propose for each slot. */
+  readonly voted: ReadonlyMap<number, Entry>;
+  readonly forgotten: number;
+  readonly isQuorum: boolean;
+}
+
+/**
+ * Disaster recovery: reconstructs a log from copies of nodes' data. It takes the newest snapshot, then the entries that votes prove to be
+ * chosen, then the entries that a new leader would propose if these copies had answered its phase 1. The log ends at the first slot for
+ * which no copy has an entry. The membership may have changed, so the copies themselves determine who counts in that phase 1. (`RULES.md`
+ * §4.5)
+ *
+ * Copies made at different times do not form a consistent cluster state, so no node may vote with them. But every entry chosen before the
+ * first copy was made is in every quorum of copies, either as a vote or in the snapshot that allowed the vote to be truncated. (`RULES.md`
+ * §10)
+ */
+export class LogSalvage implements Salvage {
+  #snapshot: { readonly node: string; readonly next: number; readonly install: () => void } | undefined;
+  /** The data that holds the newest snapshot, unless that was streamed from a backup. */
+  #base: RecoveredGroupData | undefined;
+  /** The node whose snapshot was the newest. */
+  #restoredFrom: string | undefined;
+  readonly #copies: RecoveredAcceptor[] = [];
+  /**
+   * The slots in which a copy's vote was at some point known to be for the chosen entry. They are collected while the copy is read, because
+   * a later commit index only shows that some entry is chosen, not which.
+   */
+  readonly #proven = new Set<number>();
+  #hasBackup = false;
+  /** The slots of batches that a later entry (a mark) may partly or wholly cancel. */
+  readonly #marked = new Set<number>();
+  /** For each data copy, the digests that its node stored when it first executed the slots. The replay is checked against them. */
+  readonly #digests: SlotDigests[] = [];
+
+  constructor(
+    private readonly purpose: Purpose,
+    private readonly roster: MembershipView,
+    private readonly picksOf: (electorate: JointQuorum) => Picks,
+    private readonly replica: Replica,
+    private readonly query: (query: unknown) => unknown,
+    private readonly changedReplay: MultiPaxosOptions['changedReplay'] = 'refuse',
+    private readonly onClusterRestore: () => void = () => {},
+  ) {}
+
+  add(data: RecoveredGroupData): void {
+    const { node, generation, roles, isBackup = false } = data;
+    this.#hasBackup ||= isBackup;
+    // Read the acceptor's records first, because they reveal if another protocol wrote the data.
+    const acceptor = roles.get('acceptor');
+    if (acceptor !== undefined) this.#copies.push(this.#recoverCopy(node, generation, acceptor));
+    const { checkpoint, records = [], aside } = recoveredOf(roles, 'learner') ?? {};
+    if (this.changedReplay === 'refuse') this.#digests.push(new SlotDigests(aside));
+    const isKnownWrong = this.purpose === 'restore' && pendingRepairIn(aside) !== undefined;
+    if (checkpoint !== undefined && !isKnownWrong) this.#addSnapshot(data, [...checkpoint], divergedCommandsIn(records));
+  }
+
+  base(): RecoveredGroupData | undefined {
+    return this.#base;
+  }
+
+  backupChunkSink(node: string, role: string): ((chunk: Uint8Array) => void) | undefined {
+    if (role !== 'learner') return undefined;
+    let add: ((chunk: Uint8Array) => void) | undefined;
+    return (chunk) => (add ??= this.#beginBackup(node, decodeSnapshotHeader(chunk).next))(chunk);
+  }
+
+  /** Returns the receiver of a backup's snapshot. It wins a tie, because a node's own snapshot may only refer to files on its disk. */
+  #beginBackup(node: string, next: number): (chunk: Uint8Array) => void {
+    if (next < (this.#snapshot?.next ?? 1)) return () => {};
+    const restoring = this.replica.restoring();
+    this.#snapshot = { node, next, install: () => restoring.finish() };
+    this.#base = undefined;
+    return (chunk) => restoring.add(chunk);
+  }
+
+  finish(): Salvaged {
+    const { replica } = this;
+    this.#snapshot?.install();
+    this.#restoredFrom = this.#snapshot?.node;
+    this.#snapshot = undefined;
+    // Look for skip marks (entries that cancel commands) in the votes of all copies. A mark may be in a different copy than its command,
+    // and may not be known to be chosen yet.
+    let likelyEntries: RecoveredVotes['voted'] | undefined;
+    const entryAt = (slot: number): Entry | undefined => {
+      likelyEntries ??= this.#simulatePhase1().voted;
+      return likelyEntries.get(slot);
+    };
+    for (let before = -1; before < replica.next; ) {
+      before = replica.next;
+      for (const { log } of this.#copies) this.#executeProven(log, entryAt);
+    }
+    let unproven = 0;
+    let { voted, forgotten: compactedBelow, isQuorum } = this.#simulatePhase1();
+    const next = (): Entry | undefined => (replica.next < compactedBelow ? undefined : voted.get(replica.next));
+    for (let entry = next(); entry !== undefined; entry = next()) {
+      if (!this.#proven.has(replica.next) && !this.#isChosen(replica.next, entry)) unproven++;
+      const { membership } = replica;
+      this.#executeEntry(entry, (slot) => voted.get(slot));
+      // If the entry changed the membership, repeat the simulated phase 1, because other nodes' data copies may now count towards a quorum.
+      if (replica.membership !== membership) ({ voted, forgotten: compactedBelow, isQuorum } = this.#simulatePhase1());
+    }
+    const chosen = Math.max(replica.next, compactedBelow, ...this.#copies.map(({ log }) => log.commit));
+    return {
+      next: replica.next,
+      time: replica.time,
+      unproven,
+      missing: chosen - replica.next,
+      leftOut: [...voted.keys()].filter((slot) => slot >= replica.next).length,
+      isQuorum: this.#hasBackup || isQuorum,
+      onlyUntilBackup: this.#hasBackup && !isQuorum,
+      query: this.query,
+      beginnings: (keepsFiles = false) => this.#initialCheckpoints(keepsFiles),
+    };
+  }
+
+  /**
+   * Executes the next entry of the recovered log, and checks it against the stored digests. `entryAt` looks up later entries, which may
+   * cancel its commands. Fails if the state machine throws, since the cluster may have executed that command.
+   */
+  #executeEntry(entry: Entry, entryAt: (slot: number) => Entry | undefined): void {
+    const { replica } = this;
+    const slot = replica.next;
+    const mark = replica.skippedBy(entry);
+    if (this.purpose === 'restore' && mark !== undefined && !replica.passed.has(mark.slot))
+      throw divergedSnapshotError(mark, this.#restoredFrom ?? 'one node');
+    const skipped = this.#marked.has(slot) ? replica.lookAhead().scan(entryAt) : undefined;
+    const outcome = replica.execute(entry, skipped?.length ? new Set(skipped) : undefined);
+    if (outcome?.outcome !== 'threw') return this.#verifyDigest(entry, replica.lastDigest);
+    const [{ command, cause, what }] = outcome.threw as [CommandFailure];
+    throw replayFailedError(describeCommandPosition(slot, command, what), cause);
+  }
+
+  /**
+   * Checks a digest against those of the copies. One match is enough, since the other nodes may have run a wrong program. Throws
+   * `ApplyError` (`REPLAY_DIFFERS`).
+   */
+  #verifyDigest(entry: Entry, digest: SlotDigest): void {
+    const verdicts = this.#digests.map((recorded) => recorded.compare(digest));
+    const mismatch = verdicts.find((verdict) => verdict === 'results' || verdict === 'writes');
+    if (mismatch !== undefined && !verdicts.includes('same'))
+      throw replayDivergedError(describeMismatch(this.replica, entry, mismatch), 'copy');
+    for (const [i, verdict] of verdicts.entries()) if (verdict !== 'same' && verdict !== 'unknown') this.#digests[i]?.dropFrom(digest.slot);
+  }
+
+  /**
+   * Keeps the snapshot if it is the newest so far. `diverged` lists commands that only this node executed; a restore never starts from a
+   * snapshot that contains them, or from files that may.
+   */
+  #addSnapshot(data: RecoveredGroupData, chunks: readonly Uint8Array[], diverged: readonly SkippedCommands[]): void {
+    const { next } = decodeSnapshotHeader(chunks[0] ?? new Uint8Array(0));
+    if (this.purpose === 'restore' && diverged.some(({ slot }) => slot < next || data.hasFiles)) return;
+    if (next <= (this.#snapshot?.next ?? 0)) return;
+    this.#snapshot = { node: data.node, next, install: () => this.replica.restore(chunks) };
+    this.#base = data;
+  }
+
+  /** Records a membership found in the data. Only a restore needs it; reading one node's data does not involve the other members. */
+  #recordMembership(membership: Membership | undefined): void {
+    if (this.purpose === 'restore' && membership !== undefined) this.roster.learn(membership);
+  }
+
+  /** Returns the result that a new leader would get if these copies answered its phase 1, under the membership known so far. */
+  #simulatePhase1(): RecoveredVotes {
+    this.#recordMembership(this.replica.membership);
+    const voters = new Set(this.#copies.flatMap((copy) => this.#voterOf(copy) ?? []));
+    const electorate = this.#requiredVoters(voters);
+    return {
+      voted: this.#highestVotes(electorate, voters),
+      // The highest truncation point. Lower slots are chosen, but votes there may be stale, so only a snapshot can restore those slots.
+      forgotten: Math.max(this.roster.membership.settled.floor, ...this.#copies.map(({ log }) => log.truncatedBelow)),
+      // The copies are sufficient if they form a phase-1 quorum of every configuration that a new leader would need.
+      // Spec rule "restore: they are a phase-1 quorum of each era that counts by now"
+      isQuorum: electorate.isPhase1(voters),
+    };
+  }
+
+  /**
+   * Returns the acceptors whose promises a new leader would need. Normally these are the acceptors of the newest configuration (era). They
+   * are those of the previous one if leading in the newest requires a promise from one of these data copies and none gave it.
+   */
+  #requiredVoters(voters: ReadonlySet<string>): JointQuorum {
+    const { roster } = this;
+    const { newest, settled } = roster.membership;
+    if (this.purpose === 'read') return roster.electorate(settled.era);
+    const hasBegun = settled.era === newest.era || this.#copies.some(({ promised }) => eraOf(promised) >= newest.era);
+    const needsCopyPromise = [newest.era, newest.era - 1].some((era) => roster.knows(era) && roster.voters(era).meetsEveryPhase1(voters));
+    return roster.electorate(hasBegun || !needsCopyPromise ? newest.era : settled.era);
+  }
+
+  #recoverCopy(node: string, generation: string | undefined, acceptor: RecoveredRole): RecoveredAcceptor {
+    let seen = 0;
+    const { log, admission, membership, promised } = recoverAcceptor(acceptor, (log) => {
+      for (seen = Math.max(seen, log.truncatedBelow); seen < log.commit; seen++) if (log.isProven(seen)) this.#proven.add(seen);
+    });
+    if (this.purpose === 'restore' && admission.formed && admission.quorums !== this.roster.initialFingerprint)
+      throw new ConfigurationError(
+        'CHANGED_ACCEPTORS',
+        `node ${node} voted under ${admission.quorums}, but the group is now given ${this.roster.initialFingerprint}. Restore the previous protocol, acceptors and quorums: the meaning of its votes depends on them`,
+        { diagnosis: { code: 'QUORUMS_CHANGED', before: String(admission.quorums), now: this.roster.initialFingerprint } },
+      );
+    for (const { entry } of log.votes) this.#marked.add(skippedCommandsIn(entry)?.slot ?? -1);
+    this.#recordMembership(membership);
+    return { node, generation, isFormed: admission.formed, promised, log };
+  }
+
+  /**
+   * Returns the id under which a data copy counts towards quorums (`voterKey`), or undefined if its node had lost its data. Such a node may
+   * never vote, so its missing votes prove nothing.
+   */
+  #voterOf({ node, generation, isFormed, promised }: RecoveredAcceptor): string | undefined {
+    if (this.purpose === 'read') return node;
+    const { newest, before } = this.roster.membership;
+    const isListed = [newest, before].some((each) => each?.members.some((one) => one.node === node && one.data === generation));
+    if (isListed || (!isFormed && promised.round > 0)) return voterKey(node, generation);
+    return isFormed ? node : undefined;
+  }
+
+  #executeProven(log: VotedLog, entryAt: (slot: number) => Entry | undefined): void {
+    for (let more = true; more; ) {
+      const decided = log.decidedFrom(this.replica.next);
+      for (const entry of decided.entries) this.#executeEntry(entry, entryAt);
+      more = decided.more;
+    }
+  }
+
+  #highestVotes(electorate: JointQuorum, voters: ReadonlySet<string>): ReadonlyMap<number, Entry> {
+    const picks = this.picksOf(electorate);
+    for (const copy of this.#copies) {
+      const voter = this.#voterOf(copy) ?? copy.node;
+      for (const vote of copy.log.votes) if (vote.slot >= this.replica.next) picks.add(voter, vote);
+    }
+    return picks.made(voters);
+  }
+
+  /**
+   * True if the data copies show that a phase-2 quorum voted for `entry` at the same ballot and step, so it is chosen. Always false when
+   * reading only one node's data.
+   */
+  #isChosen(slot: number, entry: Entry): boolean {
+    if (this.purpose === 'read') return false;
+    const votes = this.#copies.flatMap((copy) => {
+      const vote = copy.log.get(slot);
+      const voter = this.#voterOf(copy);
+      return vote !== undefined && voter !== undefined && sameEntry(vote.entry, entry) ? [{ voter, at: vote.ballot }] : [];
+    });
+    return votes.some(({ at }) => {
+      if (!this.roster.knows(eraOf(at))) return false;
+      const counted = this.roster.voters(eraOf(at));
+      const sameStepVoters = new Set(votes.filter((vote) => sameStep(vote.at, at)).map(({ voter }) => voter));
+      return counted.quorum.isPhase2(counted.among(sameStepVoters), at.step);
+    });
+  }
+
+  /**
+   * Returns the initial checkpoints of the restored cluster: a snapshot for the learners, and for the acceptors an empty log in which all
+   * slots below the snapshot are chosen and truncated.
+   */
+  #initialCheckpoints(keepsFiles: boolean): ReadonlyMap<string, Iterable<Uint8Array>> {
+    if (this.#base?.hasFiles) this.replica.skipSlots(SKIPPED_SLOTS_AFTER_FILES);
+    const log = new VotedLog();
+    log.learnCommit(NO_BALLOT, this.replica.next);
+    log.truncate(this.replica.next);
+    this.replica.clearMembership();
+    this.onClusterRestore();
+    return new Map([
+      ['learner', keepsFiles ? [...this.replica.checkpoint()] : this.replica.snapshot()],
+      ['acceptor', acceptorCheckpoint({ promised: NO_BALLOT, log, admission: noAdmission() })],
+    ]);
+  }
+}

@@ -1,0 +1,94 @@
+import type { ObstacleDiagnosis } from '../../../text/diagnosis-codes.js';
+import type { BriefStatus, Gauges } from '../../../wiring/protocol.js';
+import type { LeaderStrategies } from '../leader/strategies.js';
+
+/**
+ * Builds the full status of a log group from the current values (gauges) that its roles on this node expose. `leaderlessReason` is the
+ * message to report if there is no leader.
+ */
+export const logStatus = (gauges: Gauges, leaderlessReason: string): Readonly<Record<string, unknown>> => {
+  const { learner: { saving: __, saveProgress: ____, isDormant, ...replica } = {}, acceptor = {}, proposer = {} } = gauges;
+  // A node that keeps no replica reports none, like a client.
+  const learner = isDormant ? {} : replica;
+  const { whyStays: ___, ...leader } = gauges.leader ?? {};
+  const { underWay: _, ...proposerGauges } = proposer;
+  const digests = (learner.digests as (() => unknown) | undefined)?.();
+  return {
+    ...acceptor,
+    ...learner,
+    ...proposerGauges,
+    ...leader,
+    ...(leader.executed !== undefined && { executed: executedBy(leader.executed as Progress) }),
+    ...leadershipStatus(gauges, leaderlessReason),
+    digests,
+    format: highest(replica.format, proposer.format) ?? 1,
+    chosen: highest(leader.chosen, learner.chosen, acceptor.chosen),
+  };
+};
+
+type Progress = ReadonlyMap<string, { readonly applied: number }>;
+
+const executedBy = (progress: Progress): Readonly<Record<string, number>> =>
+  Object.fromEntries([...progress].map(([node, { applied }]) => [node, applied]));
+
+/** Builds the subset of the status that is polled frequently. */
+export const briefLogStatus = (gauges: Gauges, leaderlessReason: string, maxLogBytes: number): BriefStatus => {
+  const { leader = {}, learner = {} } = gauges;
+  const { chosen, applied, quarantined, health, isSplit, stallReason }: Gauges[string] = learner.isDormant ? {} : learner;
+  return {
+    ...leadershipStatus(gauges, leaderlessReason),
+    mayLead: canDetectLeader(leader),
+    fullDisks: leader.phase === 'active' ? leader.fullDisks : undefined,
+    isLogFull: leader.phase === 'active' ? Number(leader.unforgettableBytes) > maxLogBytes : undefined,
+    unexecutedSlot: Number(chosen) > Number(applied) ? applied : undefined,
+    quarantined,
+    health,
+    isSplit,
+    stallReason,
+  } as BriefStatus;
+};
+
+const leadershipStatus = ({ leader = {}, acceptor = {}, proposer = {} }: Gauges, leaderlessReason: string): BriefStatus => {
+  const { members, membersVersion, unknownQuorums, underWay, change = underWay } = proposer;
+  const detectsLeader = canDetectLeader(leader);
+  const noLeaderText = detectsLeader ? [leaderlessReason, underWay].filter(Boolean).join('; ') : undefined;
+  // Report why this node's acceptor cannot vote yet only if it is meant to be a voter. A non-voting node is served by the voters
+  // regardless.
+  const waiting = acceptor.noVote === undefined && acceptor.obstacle !== undefined ? acceptor : leader;
+  const [obstacle, obstacleDiagnosis]: readonly [unknown, ObstacleDiagnosis | undefined] =
+    unknownQuorums !== undefined
+      ? [unknownQuorums, { code: 'UNKNOWN_QUORUMS' }]
+      : waiting.obstacle !== undefined
+        ? [waiting.obstacle, waiting.obstacleDiagnosis]
+        : [noLeaderText, detectsLeader ? { code: 'NO_LEADER' } : undefined];
+  return {
+    // Prefer the leader role's view of who leads, because a proposer with nothing to send does not notice that its leader is gone.
+    leader: detectsLeader ? leader.leader : proposer.leader,
+    obstacle,
+    obstacleDiagnosis,
+    change: leader.change ?? change,
+    ...(members !== undefined && { members, membersVersion }),
+  } as BriefStatus;
+};
+
+/**
+ * True if this node can detect that there is no leader, which only members with the `leader` role can. Other nodes notice only when they
+ * send requests.
+ */
+const canDetectLeader = (leader: Readonly<Record<string, unknown>>): boolean => 'phase' in leader && leader.mayLead !== false;
+
+/**
+ * Returns the status message for a group without a leader. If the group has a custom rule for which nodes may lead (`election`), the
+ * message adds that one of those nodes must be up.
+ */
+export const leaderlessReason = (election: LeaderStrategies['election']): string =>
+  `no node leads: a quorum of the voting nodes must be up and connected${election === undefined ? '' : ', and election(…) must name one that is up'}`;
+
+/**
+ * Returns the highest of the given numbers. Each role learns the commit index separately and all values are valid, so the highest is the
+ * most recent.
+ */
+const highest = (...values: readonly unknown[]): number | undefined => {
+  const numbers = values.filter((value) => typeof value === 'number');
+  return numbers.length > 0 ? Math.max(...numbers) : undefined;
+};

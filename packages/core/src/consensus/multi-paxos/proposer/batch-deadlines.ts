@@ -1,0 +1,124 @@
+import { isLowerBallot } from '../../../replication/log/entry.js';
+import { impliesCapability } from '../../../replication/peer-capabilities.js';
+import { ballotNamed } from '../../ballot.js';
+import type { LeaderClock, Request } from '../messages.js';
+import type { MultiPaxosOptions } from '../shared/options.js';
+import { LogTimeDeadlines, type ProposalDeadline, ProposalDeadlines } from '../shared/proposal-deadlines.js';
+import type { Batch } from './in-flight-batches.js';
+
+/** The payload of a request, with the ballot and deadline under which it may be proposed. */
+export type TimedPayload = Pick<Request, 'payload' | 'ballot' | 'until'>;
+
+const EMPTY_BYTES = new Uint8Array();
+
+/**
+ * Computes the deadlines after which a proposer's batches can no longer take effect. Each request carries its deadline, either on the
+ * target leader's clock or in log time. Log time is used by older leaders and by receivers other than the leader. (`RULES.md` §4.6)
+ */
+export class BatchDeadlines {
+  readonly #proposalDeadlines: ProposalDeadlines;
+  readonly #logTimeDeadlines: LogTimeDeadlines;
+  /** The leaders that have reported the time since their election, and so can check deadlines on their own clock. */
+  readonly #reportingNodes = new Set<string>();
+  /** The leaders that left a request unanswered and never reported their clock. They may run a release that only checks log time. */
+  readonly #legacyNodes = new Set<string>();
+  /** True if the log's format is so new that every node able to run it supports deadlines on the leader's clock. */
+  #excludesLegacyNodes = false;
+
+  constructor(options: Pick<MultiPaxosOptions, 'clockDrift' | 'election'>) {
+    this.#proposalDeadlines = new ProposalDeadlines(options);
+    this.#logTimeDeadlines = new LogTimeDeadlines(options);
+  }
+
+  /** Time in ms after a caller's deadline by which its command has either taken effect or never will. */
+  get settledIn(): number {
+    return this.#proposalDeadlines.settledIn;
+  }
+
+  /** True if replies carry the log time (the leader's timestamp in the log), which they do from log format 2 on. */
+  get hasLogTime(): boolean {
+    return this.#logTimeDeadlines.hasLogTime;
+  }
+
+  /** Records the log time from a reply received at `at`. */
+  recordLogTime(time: number, at: number): void {
+    this.#logTimeDeadlines.recordLogTime(time, at);
+  }
+
+  /** Records a leader's report of the time since its election, received at local time `at`. Returns false if a later leader is known. */
+  recordLeaderClock(clock: LeaderClock, at: number): boolean {
+    const { node } = ballotNamed(clock.ballot);
+    this.#reportingNodes.add(node);
+    this.#legacyNodes.delete(node);
+    this.#excludesLegacyNodes ||= impliesCapability(clock.format, 'leaderClockDeadlines');
+    return this.#proposalDeadlines.recordLeaderClock(clock, at);
+  }
+
+  /**
+   * Records that `leader` did not respond. Unless it has reported its clock before, it may run an older version, so requests to it may fall
+   * back to deadlines in log time.
+   */
+  markLeaderSilent(leader: string): void {
+    if (!this.#reportingNodes.has(leader)) this.#legacyNodes.add(leader);
+  }
+
+  /**
+   * True if every transmission of the batch has a deadline after which it cannot take effect. Log format 1, whose replies carry no log
+   * time, has no deadlines, so a batch sent under it may take effect at any time.
+   */
+  canExpire({ until }: Batch): boolean {
+    return this.hasLogTime && until !== Number.POSITIVE_INFINITY;
+  }
+
+  /**
+   * Returns the request fields for a leader that checks deadlines on its own clock; undefined if it uses log time. After the batch's
+   * deadline, the request only asks for the outcome.
+   */
+  fieldsForLeaderClock(batch: Batch): (TimedPayload & ProposalDeadline) | undefined {
+    const proposalDeadline = this.#proposalDeadlines.toLeaderDeadline(batch.deadline);
+    const usesLogTime = !this.canExpire(batch) || (this.#legacyNodes.has(batch.sentTo) && !this.#excludesLegacyNodes);
+    if (proposalDeadline === undefined || usesLogTime) return undefined;
+    const until = batch.last?.ballot === proposalDeadline.ballot ? batch.last.until : 0;
+    // Send the commands only until the batch's deadline. After it, send an empty payload, which only asks for the outcome.
+    // Spec rule "send: until its deadline"
+    // Spec rule "ask: once it sends no commands any more"
+    if (batch.sentAt >= batch.deadline) return { payload: EMPTY_BYTES, ballot: proposalDeadline.ballot, until };
+    // Remember the latest deadline with which the batch was sent to this ballot's leader. A later request that asks for the batch's outcome
+    // must name that deadline.
+    // Spec rule "ask: with the latest moment that it gave this ballot"
+    batch.last = { ballot: proposalDeadline.ballot, until: Math.max(until, proposalDeadline.until) };
+    return { payload: batch.payload, ...batch.last };
+  }
+
+  /**
+   * Returns the request fields for receivers that check deadlines against log time. Well after the batch's deadline, `until` is set to 0,
+   * so that the request counts as expired even if log time has moved backwards since.
+   */
+  fieldsForLogTime(batch: Batch): TimedPayload {
+    // Fix the batch's deadline in log time at its first transmission. If no log time was known then, the batch never gets such a deadline.
+    batch.until ??= this.#logTimeDeadlines.toLogTimeDeadline(batch.deadline) ?? Number.POSITIVE_INFINITY;
+    if (batch.until === Number.POSITIVE_INFINITY) return { payload: batch.payload };
+    const isExpired = batch.sentAt >= batch.deadline + this.settledIn / 2;
+    return { payload: batch.payload, until: isExpired ? 0 : batch.until };
+  }
+
+  /**
+   * True if the leader's report of its ballot and time since election shows that it refused the batch's last request. Either the request
+   * named another ballot, or it was sent before the callers' deadline but has expired on the leader's clock.
+   */
+  isRefused({ named, sentAt, deadline }: Batch, { ballot, time }: LeaderClock): boolean {
+    return named !== undefined && (named.ballot !== ballot || (named.until < time && sentAt < deadline));
+  }
+
+  /**
+   * True if no copy of the batch that was sent can still take effect, given that one copy missed its deadline at log time `time`. False if
+   * the batch was also sent to a later ballot, or with a deadline in log time that has not passed.
+   */
+  isExpired({ last, lateAt, until }: Batch, time: number): boolean {
+    // The batch may still take effect if its commands were sent to a higher ballot than the one under which a learner saw it miss its
+    // deadline.
+    // Spec rule "conclude: it has sent the commands to no higher ballot than the answer tells"
+    if (last !== undefined && (lateAt === undefined || isLowerBallot(lateAt, last.ballot))) return false;
+    return until === undefined || time > until;
+  }
+}

@@ -1,0 +1,234 @@
+import type { ActorContext } from '../../../../actor/actor.js';
+import type { Effects } from '../../../../actor/effect.js';
+import { MalformedError } from '../../../../encoding/byte-reader-writer.js';
+import { decodeOutcomes, type Outcome } from '../../../../replication/log/batch-encoding.js';
+import type { QueryCall } from '../../messages/calls.js';
+import type { LogEndResponse, MultiPaxosMessage, QueryResults, QuorumReadConfirmation, SettleCalls } from '../../messages.js';
+import type { MultiPaxosOptions } from '../../shared/options.js';
+import type { LeaderHint } from '../leader-hint.js';
+import type { PendingRequests } from '../request-retrier.js';
+import { type KnownMembers, QuorumRead } from './quorum-read.js';
+
+/** Max number of read rounds (batches of queries that are sent together) in flight. */
+const MAX_PENDING_ROUNDS = 1024;
+
+interface Round {
+  readonly calls: readonly QueryCall[];
+  /**
+   * True if this batch of queries must see all completed writes, and so first needs a read index: the slot up to which the log must be
+   * executed.
+   */
+  readonly isLinearizable: boolean;
+  readonly waiting: Set<QueryCall>;
+  /** True if the round is on behalf of another node's proposer. */
+  readonly isForOther: boolean;
+  sentAt: number;
+  sent: number;
+  /** The attempt to get this batch's read index directly from a quorum of acceptors, kept until enough of them have responded. */
+  asked: QuorumRead | undefined;
+  /** True if this batch of queries was sent only to the acceptors, as a quorum read, and not to the leader as well. */
+  bypassesLeader: boolean;
+}
+
+/**
+ * A proposer's in-flight reads. Queries that are submitted together form one batch, called a round. Linearizable queries first get a read
+ * index from the leader or a quorum, and then go to a learner; all others go to the learner directly. (Read index: `RULES.md` §4.3)
+ */
+export class PendingReads implements PendingRequests {
+  readonly #rounds = new Map<number, Round>();
+  /**
+   * The id for the next batch of queries. Starts at a random number, so that responses sent before this node restarted match no current
+   * batch.
+   */
+  #nextId: number;
+  /** Local callers have observed all slots below this index. */
+  #observedBelow = 0;
+  /**
+   * True if the last attempt to get a read index directly from the acceptors succeeded, so the next one need not ask the leader in
+   * parallel.
+   */
+  #bypassLeader = false;
+
+  constructor(
+    private readonly context: ActorContext,
+    private readonly effects: Effects<MultiPaxosMessage>,
+    private readonly leaderHint: LeaderHint,
+    private readonly members: KnownMembers,
+    private readonly options: MultiPaxosOptions,
+    private readonly settle: SettleCalls,
+  ) {
+    this.#nextId = context.random.uint32() * 2 ** 20 + 1;
+  }
+
+  get isBusy(): boolean {
+    return this.#rounds.size > 0;
+  }
+
+  /** Starts the queries that local callers submitted together, batching those with the same consistency level. */
+  start(calls: readonly QueryCall[]): void {
+    this.#admitWithinCapacity(calls, false);
+  }
+
+  /** Starts queries on behalf of a node that gets no response from the leader. */
+  startProxied(calls: readonly QueryCall[]): void {
+    this.#admitWithinCapacity(calls, true);
+  }
+
+  #admitWithinCapacity(calls: readonly QueryCall[], isProxied: boolean): void {
+    const capacity = this.#rounds.size < MAX_PENDING_ROUNDS ? this.options.queue.commands : 0;
+    if (calls.length > capacity)
+      this.settle(calls.slice(capacity), { status: 'overloaded', reason: 'too many queries are already queued in the proposer' });
+    const taken = calls.slice(0, capacity);
+    // Each consistency level gets its own round, so that a local read does not wait for entries that a stricter read must see.
+    for (const consistency of ['linearizable', 'sequential', 'local'] as const)
+      this.#startRounds(
+        taken.filter((call) => call.consistency === consistency),
+        consistency === 'linearizable',
+        isProxied,
+      );
+  }
+
+  /** How far this node's callers have seen the log: their results reflect all slots below this one, and later reads must too. */
+  get observedPosition(): number {
+    return this.#observedBelow;
+  }
+
+  /**
+   * Records that a caller has received a result that reflects all slots below `index`. Later reads at this node must see at least as much.
+   */
+  recordObservedIndex(index: number): void {
+    this.#observedBelow = Math.max(this.#observedBelow, index);
+  }
+
+  /** Handles the leader's read index: a learner that has executed all slots below `index` may answer. */
+  readIndex(id: number, index: number, from?: string): void {
+    const round = this.#rounds.get(id);
+    if (round === undefined) return;
+    if (from !== undefined) this.leaderHint.recordResponse(from, round.sent === 1 ? this.context.now() - round.sentAt : undefined);
+    this.#query(id, round, index);
+  }
+
+  /** Handles an acceptor's response to a quorum read. */
+  onLogEnd(answer: LogEndResponse, node: string): void {
+    const round = this.#rounds.get(answer.id);
+    const quorumRead = round?.asked;
+    if (round === undefined || quorumRead?.onResponse(answer, node) !== true) return;
+    round.asked = undefined;
+    this.#bypassLeader = true;
+    this.#query(answer.id, round, quorumRead.end, quorumRead);
+  }
+
+  onQueryResults({ id, index, first, outcomes }: QueryResults): void {
+    const round = this.#rounds.get(id);
+    if (round === undefined) return;
+    this.recordObservedIndex(index);
+    const answered = readOutcomes(outcomes);
+    if (answered === undefined) return;
+    const behind: QueryCall[] = [];
+    const calls = answered.map((_, i) => {
+      const call = round.calls[first + i];
+      if (call === undefined || !round.waiting.delete(call)) return undefined;
+      if (call.atLeast <= index) return call;
+      behind.push(call);
+      return undefined;
+    });
+    if (round.waiting.size === 0) this.#rounds.delete(id);
+    this.settle(calls, { outcomes: answered });
+    if (behind.length === 0) return;
+    // Fail linearizable queries whose caller demands a log position beyond the read index. Every position ever returned to a caller is
+    // below that index, so the demanded one never existed.
+    if (round.isLinearizable) this.settle(behind, { status: 'beyond the log', end: index });
+    else this.#startRounds(behind, true, round.isForOther);
+  }
+
+  newLeader(): void {
+    for (const [id, round] of this.#rounds) if (!round.bypassesLeader) this.#send(id, round);
+  }
+
+  isOverdue(now: number): boolean {
+    for (const { sentAt, bypassesLeader } of this.#rounds.values())
+      if (!bypassesLeader && sentAt + this.leaderHint.timeoutMs <= now) return true;
+    return false;
+  }
+
+  resendOverdue(now: number): void {
+    for (const [id, round] of this.#rounds) {
+      if (round.sentAt + this.leaderHint.timeoutMs > now) continue;
+      if (round.bypassesLeader) this.#bypassLeader = false;
+      this.#send(id, round);
+    }
+  }
+
+  giveUp(now: number): void {
+    for (const [id, { waiting }] of this.#rounds) {
+      const late = [...waiting].filter(({ deadline }) => deadline <= now);
+      if (late.length === 0) continue;
+      for (const call of late) waiting.delete(call);
+      if (waiting.size === 0) this.#rounds.delete(id);
+      this.settle(late, { status: 'refused', reason: 'no answer in time' });
+    }
+  }
+
+  /** Sends the queries as one batch (a round), or as several if they do not fit in one message. */
+  #startRounds(all: readonly QueryCall[], isLinearizable: boolean, isProxied: boolean): void {
+    for (let at = 0; at < all.length; ) {
+      const first = at;
+      for (let bytes = 0; at < all.length && bytes < this.options.batchBytes; at++) bytes += (all[at] as QueryCall).bytes.length + 4;
+      const calls = all.slice(first, at);
+      const id = this.#nextId++;
+      const round = {
+        calls,
+        isLinearizable,
+        waiting: new Set(calls),
+        isForOther: isProxied,
+        sentAt: 0,
+        sent: 0,
+        asked: undefined,
+        bypassesLeader: false,
+      };
+      this.#rounds.set(id, round);
+      this.#send(id, round);
+    }
+  }
+
+  #send(id: number, round: Round): void {
+    round.sentAt = this.context.now();
+    round.sent++;
+    if (!round.isLinearizable) {
+      const sequential = round.calls.some(({ consistency }) => consistency === 'sequential');
+      return this.#query(id, round, sequential ? this.#observedBelow : 0);
+    }
+    if (round.sent === 1 && this.options.reads === 'quorum')
+      round.asked = QuorumRead.begin(id, Math.floor(this.options.election.most), this.members, this.context, this.effects);
+    round.bypassesLeader = round.sent === 1 && round.asked !== undefined && this.#bypassLeader;
+    if (round.bypassesLeader) return;
+    const hasReplica = this.leaderHint.hasLocalReplica || this.members.learners.includes(this.context.self.node);
+    const queries = hasReplica ? [] : round.calls.map(({ bytes }) => bytes);
+    const read = { kind: 'read', origin: this.context.self.node, id, hops: 0, queries } as const;
+    this.effects.send(this.context.address('leader', this.leaderHint.leader), read);
+    const { relay } = this.leaderHint;
+    // Never forward a proxied read: two nodes without leader contact would pass it back and forth forever.
+    if (relay === undefined || round.isForOther) return;
+    // The leader's response would not reach this node, so another proposer performs the read.
+    const proxiedQueries = round.calls.map(({ bytes }) => bytes);
+    this.effects.send(this.context.address('proposer', relay), { kind: 'readFor', id, queries: proxiedQueries });
+  }
+
+  #query(id: number, { calls, isLinearizable }: Round, index: number, told?: QuorumReadConfirmation): void {
+    const queries = calls.map(({ bytes }) => bytes);
+    const query = { kind: 'query', origin: this.context.self.node, id, index, queries, told, isSequential: !isLinearizable } as const;
+    // A quorum read must go to the local learner, because the details of its quorum (`told`) are not encoded on the wire.
+    const learner = told === undefined ? this.leaderHint.learner : this.context.self.node;
+    this.effects.send(this.context.address('learner', learner), query);
+  }
+}
+
+/** Decodes query outcomes. Returns undefined for malformed bytes, which no correct replica sends; they are ignored. */
+const readOutcomes = (bytes: Uint8Array): readonly [Outcome, ...Outcome[]] | undefined => {
+  try {
+    return decodeOutcomes(bytes);
+  } catch (error) {
+    if (error instanceof MalformedError) return undefined;
+    throw error;
+  }
+};

@@ -1,0 +1,62 @@
+import { type CommandFailure, describeCommandPosition, formatThrown } from '../../../../replication/apply-errors.js';
+import type { HealthContext } from '../health/health-context.js';
+
+/** Intervals in ms within which an error is not reported again. */
+const [EVENT_INTERVAL_MS, LOG_INTERVAL_MS] = [1000, 60_000];
+/** Max number of distinct errors per interval. A message may contain the command's arguments, so that each is distinct. */
+const MAX_ERRORS_PER_INTERVAL = 100;
+
+/** The names of the errors that JavaScript and assertions throw. A command rejects a request with another error. */
+const BUG_NAME = /^(Type|Range|Reference|Syntax|URI|Eval|Assertion)Error\b/;
+/** Matches the name in the description of a named command, such as `["add", 1]`. */
+const COMMAND_NAME = /^\["[^"]*"/;
+
+/** Admits each distinct error once per interval. */
+class ErrorSampler {
+  readonly #seen = new Set<string>();
+  #endsAt = Number.NEGATIVE_INFINITY;
+
+  constructor(private readonly intervalMs: number) {}
+
+  admits(error: string, now: number): boolean {
+    if (now >= this.#endsAt) {
+      this.#seen.clear();
+      this.#endsAt = now + this.intervalMs;
+    }
+    if (this.#seen.has(error) || this.#seen.size >= MAX_ERRORS_PER_INTERVAL) return false;
+    this.#seen.add(error);
+    return true;
+  }
+}
+
+/**
+ * Reports the commands whose error is their result. Each distinct error becomes an event, and one that indicates a bug is also logged. Bugs
+ * have their own limits, so that ordinary rejections cannot hide them.
+ */
+export class ThrowReporter {
+  readonly #rejectionEvents = new ErrorSampler(EVENT_INTERVAL_MS);
+  readonly #bugEvents = new ErrorSampler(EVENT_INTERVAL_MS);
+  readonly #bugWarnings = new ErrorSampler(LOG_INTERVAL_MS);
+
+  constructor(private readonly shared: Pick<HealthContext, 'context' | 'effects' | 'replica'>) {}
+
+  /** Reports the commands that threw in the batch `payload`. */
+  report(slot: number, payload: Uint8Array, failures: readonly CommandFailure[]): void {
+    const { context, effects, replica } = this.shared;
+    const now = context.now();
+    let descriptions: readonly string[] | undefined;
+    const describe = (command: number): string | undefined => (descriptions ??= replica.describeEach(payload))[command];
+    for (const { command, cause } of failures) {
+      const thrown = formatThrown(cause);
+      const isBug = BUG_NAME.test(thrown);
+      // Bugs in different commands often have the same message.
+      const error = isBug ? `${COMMAND_NAME.exec(describe(command) ?? '')} ${thrown}` : thrown;
+      const isEmitted = (isBug ? this.#bugEvents : this.#rejectionEvents).admits(error, now);
+      const isLogged = isBug && this.#bugWarnings.admits(error, now);
+      if (!isEmitted && !isLogged) continue;
+      const reason = `the state machine threw at ${describeCommandPosition(slot, command, describe(command))}: ${thrown}`;
+      if (isEmitted) effects.notify({ event: 'command threw', reason });
+      if (isLogged) context.logger.warn(`${reason} The command has no effect, and its caller gets the error. Check the command for a bug`);
+    }
+  }
+}

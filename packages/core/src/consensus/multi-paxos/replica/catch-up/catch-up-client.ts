@@ -1,0 +1,236 @@
+import type { ActorContext } from '../../../../actor/actor.js';
+import type { Address } from '../../../../actor/address.js';
+import type { Effects } from '../../../../actor/effect.js';
+import type { Replica } from '../../../../replication/replica.js';
+import type { Restoring } from '../../../../replication/state-machine.js';
+import type { FragmentDurable, MultiPaxosMessage, SnapshotFragment, SnapshotSize } from '../../messages.js';
+import type { MembershipView } from '../../shared/membership-view.js';
+import { EtaEstimator } from './eta-estimator.js';
+import { LagDetector } from './lag-detector.js';
+import { type FetchedState, SnapshotFetcher } from './snapshot-fetcher.js';
+
+/**
+ * Catch-up for a lagging learner. Requests the missing entries from the other learners and then the acceptors, one at a time. A learner
+ * that no longer has the entries offers a snapshot instead, which `SnapshotFetcher` transfers. (`RULES.md` §4.2)
+ */
+export class CatchUpClient {
+  #peerRotation = 0;
+  #commit: number;
+  /** True while the catch-up timer is running; the missing entries may still be in flight. */
+  #isTimerRunning = false;
+  /**
+   * The replica's next slot when the catch-up timer was last started or a peer was last asked. Shows whether the learner has advanced
+   * since.
+   */
+  #nextAtLastCheck: number;
+  /** The peer that last sent entries or a snapshot. It has the subsequent entries, which other peers may have truncated. */
+  #source: Address | undefined;
+  /** The error message describing how this node's on-disk state was lost, if it was. */
+  #lostStateMessage: string | undefined;
+  readonly #snapshotFetcher: SnapshotFetcher;
+  readonly #lagDetector = new LagDetector();
+  readonly #etaEstimator = new EtaEstimator();
+
+  /** `retryMs` is the time in ms before a request is retried. `snapshotBytes` is the snapshot interval in bytes of log. */
+  constructor(
+    private readonly context: ActorContext,
+    private readonly effects: Effects<MultiPaxosMessage>,
+    private readonly roster: Pick<MembershipView, 'catchUpSources'>,
+    private readonly retryMs: number,
+    private readonly replica: Pick<Replica, 'next' | 'restoring'>,
+    /**
+     * Returns the first slot whose entry is not available locally. Earlier entries may be present but unexecuted, waiting for a later log
+     * entry.
+     */
+    private readonly missing: () => number = () => replica.next,
+    snapshotBytes = 0,
+    /** The learner's other auxiliary storage records, which must be kept when the fetched snapshot fragments are deleted. */
+    retained?: Iterable<Uint8Array>,
+    private readonly demand: { readonly isDormant: boolean } = { isDormant: false },
+  ) {
+    this.#snapshotFetcher = new SnapshotFetcher(context, effects, replica, retryMs, snapshotBytes, (ms) => this.#armTimer(ms), retained);
+    this.#commit = replica.next;
+    this.#nextAtLastCheck = replica.next;
+  }
+
+  /** The target of the catch-up: the highest known commit index, unless the learner is dormant. */
+  get commit(): number {
+    return this.#commit > this.replica.next && this.demand.isDormant ? this.replica.next : this.#commit;
+  }
+
+  /** Records that all slots below `commit` are chosen. */
+  learnCommit(commit: number): void {
+    this.#commit = Math.max(this.#commit, commit);
+    this.#updateLag();
+  }
+
+  /**
+   * Records the commit index of a leader that this node has just learned of, and marks the learner as lagging if it is far behind that
+   * index.
+   */
+  learnLeaderCommit(commit: number): void {
+    this.learnCommit(commit);
+    this.#lagDetector.checkLeaderCommit(commit, this.replica.next, this.context.now());
+  }
+
+  /** Like `learnCommit`, for entries that are about to be executed. A learner that keeps up measures its lag only in `executed`. */
+  beforeExecution(commit: number): void {
+    this.#commit = Math.max(this.#commit, commit);
+    if (!this.#lagDetector.isLevel) this.#updateLag();
+  }
+
+  /** Updates the lag detector, so that it knows when the learner caught up. Call after executing entries. */
+  executed(): void {
+    if (this.#lagDetector.isLevel && this.replica.next >= this.#commit) return;
+    this.#lagDetector.update(this.#commit, this.replica.next, this.context.now());
+  }
+
+  lostState(how: string): void {
+    this.#lostStateMessage = how;
+  }
+
+  get behind(): number {
+    return Math.max(0, this.commit - this.replica.next);
+  }
+
+  get hasFragmentsOnDisk(): boolean {
+    return this.#snapshotFetcher.hasFragmentsOnDisk;
+  }
+
+  /** Total number of snapshot fragments received, across all transfers. */
+  get fetchedFragments(): number {
+    return this.#snapshotFetcher.fetched;
+  }
+
+  /** Human-readable description of what this learner must still fetch to catch up; undefined if it is keeping up. */
+  get status(): string | undefined {
+    this.#updateLag();
+    if (this.#snapshotFetcher.isActive) return this.#snapshotFetcher.status;
+    if (this.#lostStateMessage !== undefined && this.replica.next === 0)
+      return `${this.#lostStateMessage}, and no other node has offered the state yet. If none has it, put it back and restart that node, or restore a backup`;
+    if (!this.#lagDetector.isBehind(this.context.now())) return undefined;
+    if (!this.#lagDetector.isLagging) return 'it has just reached the known end of the log, and must keep up for a moment';
+    const time = this.#etaEstimator.estimate(this.behind, this.context.now());
+    return `it lacks ${this.behind} slots of the log${time ? `, which takes ${time}` : ''}`;
+  }
+
+  #updateLag(): void {
+    const now = this.context.now();
+    this.#lagDetector.update(this.#commit, this.replica.next, now);
+    if (this.#lagDetector.isLagging && !this.#snapshotFetcher.isActive) this.#etaEstimator.sample(this.behind, now);
+    else this.#etaEstimator.reset();
+  }
+
+  /** Schedules a catch-up request after a short delay, since the missing entries usually arrive without one. */
+  requestSoon(): void {
+    if (this.#isTimerRunning || this.behind === 0) return;
+    this.#armTimer(this.retryMs / 6);
+  }
+
+  /** Requests more entries from `source`, which answered the previous request. */
+  continueFrom(source: Address): void {
+    this.#source = source;
+    this.requestEntries(source);
+    this.#armTimer(this.retryMs);
+  }
+
+  /** Makes `source` the peer to ask next for missing entries, unless one is already selected, because it is known to have them. */
+  preferSource(source: Address): void {
+    this.#source ??= source;
+  }
+
+  requestFromNextPeer(): void {
+    const others = (role: string, nodes: readonly string[]): readonly Address[] =>
+      nodes.filter((node) => node !== this.context.self.node).map((node) => this.context.address(role, node));
+    const { learners, acceptors } = this.roster.catchUpSources;
+    const peers = [...others('learner', learners), ...others('acceptor', acceptors)];
+    const peer = peers[this.#peerRotation++ % peers.length];
+    if (peer !== undefined) this.requestEntries(peer);
+    else if (acceptors.includes(this.context.self.node)) this.requestEntries(this.context.address('acceptor'));
+  }
+
+  requestEntries(peer: Address): void {
+    if (this.demand.isDormant) return;
+    this.#nextAtLastCheck = this.replica.next;
+    this.effects.send(peer, { kind: 'catchUp', next: this.missing() });
+  }
+
+  /** Handles the catch-up timer: retries if the response did not arrive or was insufficient. */
+  onTimer(): void {
+    this.#isTimerRunning = false;
+    // Retry an active snapshot transfer. If its sender has stopped responding, abandon it and try another peer.
+    if (this.#snapshotFetcher.isActive && this.#snapshotFetcher.retryOrAbandon()) return;
+    const source = this.#source;
+    this.#source = undefined;
+    if (this.behind === 0) return;
+    // The learner is advancing without a peer's help, as when the local acceptor replays its log after a restart. Keep waiting, since peers
+    // may have truncated those entries and would offer a full snapshot.
+    if (source === undefined && this.replica.next > this.#nextAtLastCheck) return this.requestSoon();
+    this.#lagDetector.markLagging(this.#commit, this.context.now());
+    if (source === undefined) {
+      this.requestFromNextPeer();
+      return this.requestSoon();
+    }
+    // Ask the peer that last supplied entries once more before trying the other peers.
+    this.requestEntries(source);
+    this.#armTimer(this.retryMs);
+  }
+
+  /** Handles a learner's offer of a snapshot of all slots below `next`. */
+  onSnapshotOffer(next: number, { node }: Address): void {
+    if (next <= this.replica.next || this.#snapshotFetcher.isActive) return;
+    if (this.#source !== undefined && this.#source.node !== node) return;
+    if (this.#source === undefined && this.replica.next > this.#nextAtLastCheck) return this.requestSoon();
+    this.fetchSnapshotFrom(node, next);
+  }
+
+  /** Starts to fetch a snapshot from `node`, which has executed all slots below `next`. */
+  fetchSnapshotFrom(node: string, next: number): void {
+    this.effects.notify({ event: 'snapshot transfer', from: node, next });
+    this.#snapshotFetcher.begin(node);
+  }
+
+  get isFetching(): boolean {
+    return this.#snapshotFetcher.isActive;
+  }
+
+  /** Abandons the snapshot that this learner is fetching, if any, and deletes the fragments received so far. */
+  abandonSnapshot(): void {
+    this.#snapshotFetcher.discardTransfer();
+  }
+
+  /** Resumes the snapshot transfer that an earlier incarnation started. Returns the state if all its fragments are already on disk. */
+  resumeSnapshot(): FetchedState | undefined {
+    return this.#snapshotFetcher.resume();
+  }
+
+  /** Handles a snapshot fragment. Returns the restored state if the fragment was the last one. */
+  onFragment(fragment: SnapshotFragment, { node }: Address): Restoring | undefined {
+    const state = this.#snapshotFetcher.onFragment(fragment, node);
+    if (state === undefined) return undefined;
+    this.#isTimerRunning = false;
+    this.effects.stopTimer('catchUp');
+    return state;
+  }
+
+  onFragmentDurable(message: FragmentDurable): void {
+    this.#snapshotFetcher.onFragmentDurable(message);
+  }
+
+  snapshotSize(message: SnapshotSize, { node }: Address): void {
+    if (!this.#snapshotFetcher.isGone(message, node)) return;
+    this.#isTimerRunning = false;
+    this.requestSoon();
+  }
+
+  /** Releases the fetched fragments, once this learner's state is in a durable snapshot or is ahead of the fetched one. */
+  onStateSaved(): void {
+    if (!this.#snapshotFetcher.isActive) this.#snapshotFetcher.discardTransfer();
+  }
+
+  #armTimer(ms: number): void {
+    this.#isTimerRunning = true;
+    this.#nextAtLastCheck = this.replica.next;
+    this.effects.startTimer('catchUp', ms, { kind: 'catchUpTimer' });
+  }
+}

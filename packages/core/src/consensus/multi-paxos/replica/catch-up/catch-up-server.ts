@@ -1,0 +1,119 @@
+import type { ActorContext } from '../../../../actor/actor.js';
+import type { Address } from '../../../../actor/address.js';
+import type { Effects } from '../../../../actor/effect.js';
+import type { Entry } from '../../../../replication/log/entry.js';
+import { initialPartOf } from '../../../../replication/log/initial-state-assembler.js';
+import { impliesCapability } from '../../../../replication/peer-capabilities.js';
+import type { Replica } from '../../../../replication/replica.js';
+import type { CatchUpRequest, MultiPaxosMessage, SnapshotRequest, SnapshotWindow } from '../../messages.js';
+import type { MembershipView } from '../../shared/membership-view.js';
+import { MESSAGE_CHUNK_BYTES } from '../../shared/message-size-limits.js';
+import type { SnapshotWriter } from '../snapshots/snapshot-writer.js';
+import type { LogTail } from './log-tail.js';
+import { SnapshotSender } from './snapshot-transfer.js';
+
+/** Min interval in ms between the requests to throttle proposals that a learner sends to the leaders while it serves a snapshot. */
+const RATE_LIMIT_INTERVAL_MS = 250;
+
+/**
+ * The serving side of catch-up. Sends a lagging learner the entries that this learner still retains, or else a snapshot followed by the
+ * entries executed since. (`RULES.md` §4.2)
+ */
+export class CatchUpServer {
+  #sender: SnapshotSender;
+  #throttledAt = Number.NEGATIVE_INFINITY;
+  /** True if a `sendAhead` message to this learner itself is pending. */
+  #isSending = false;
+
+  constructor(
+    private readonly context: ActorContext,
+    private readonly effects: Effects<MultiPaxosMessage>,
+    private readonly replica: Replica,
+    private readonly tail: LogTail,
+    private readonly snapshots: Pick<SnapshotWriter, 'estimate'>,
+  ) {
+    this.#sender = new SnapshotSender(context.random);
+  }
+
+  /** Answers a learner that has all slots below `next`, with entries or a snapshot offer. */
+  catchUp({ next }: CatchUpRequest, requester: Address): void {
+    const retained = next < this.tail.first ? [] : this.tail.from(next, MESSAGE_CHUNK_BYTES);
+    const entries = next === 0 && this.#dependsOnInitial(retained[0]) ? [] : retained;
+    this.tail.onCatchUpRequest(requester.node, next, entries.length, this.context.now());
+    if (next >= this.replica.next) return;
+    if (entries.length === 0 && (!this.replica.health.isTrusted || this.replica.stallReason !== undefined)) return;
+    if (entries.length === 0) return this.effects.send(requester, { kind: 'snapshotOffer', next: this.replica.next });
+    this.effects.send(requester, { kind: 'caughtUp', first: next, entries, commit: this.replica.next });
+  }
+
+  /** True if the log was upgraded, and a replay from its `first` entry would start from the requester's own `initial`. */
+  #dependsOnInitial(first: Entry | undefined): boolean {
+    const { format, isValue } = this.replica;
+    return first !== undefined && impliesCapability(format, 'recordedInitialState') && initialPartOf(first) === undefined && isValue;
+  }
+
+  /** Sends the requested snapshot fragment. `read` creates a point-in-time view of the state. */
+  send({ transfer, fragment }: Omit<SnapshotRequest, 'kind'>, requester: Address, read = () => this.replica.snapshot()): void {
+    if (this.replica.stallReason !== undefined) return;
+    const now = this.context.now();
+    const found = this.#sender.fragment(requester.node, transfer, fragment, now, () => ({ next: this.replica.next, pieces: read() }));
+    if (found === undefined) return;
+    this.tail.retainFor(requester.node, found.next, now);
+    if (this.#sender.isAllowed(requester.node)) {
+      this.effects.send(requester, { kind: 'snapshotSize', transfer, bytes: Math.max(1, this.snapshots.estimate) });
+      this.#sendSoon();
+    }
+    this.effects.send(requester, found);
+  }
+
+  updateSendWindow(ahead: SnapshotWindow, requester: Address): void {
+    const now = this.context.now();
+    if (!this.#sender.updateSendWindow(requester.node, ahead, now))
+      return this.effects.send(requester, { kind: 'snapshotSize', transfer: ahead.transfer, bytes: 0 });
+    const next = this.#sender.snapshotEndSlotFor(requester.node);
+    if (next !== undefined) this.tail.retainFor(requester.node, next, now);
+    this.#sendSoon();
+  }
+
+  /**
+   * Sends the next fragment that a receiver's window allows. Sending one at a time lets other messages be handled in between, without
+   * letting them starve the transfer.
+   */
+  sendAhead(): void {
+    this.#isSending = false;
+    const found = this.#sender.nextUnrequested();
+    if (found === undefined) return;
+    this.effects.send(this.context.address('learner', found.node), found.fragment);
+    this.#sendSoon();
+  }
+
+  #sendSoon(): void {
+    if (!this.#isSending) this.effects.send(this.context.self, { kind: 'sendAhead' });
+    this.#isSending = true;
+  }
+
+  /** Releases the snapshots and entries retained for idle receivers. Called periodically. */
+  releaseIdle(): void {
+    const now = this.context.now();
+    this.#sender.releaseIdle(now);
+    this.tail.releaseIdle(now);
+  }
+
+  /** Aborts all outgoing snapshot transfers. Receivers must start over. */
+  abortTransfers(): void {
+    this.#sender.endAll();
+    this.#sender = new SnapshotSender(this.context.random);
+  }
+
+  /**
+   * Asks the leaders to throttle proposals if the entries retained for snapshot receivers are approaching their limit. Call after executing
+   * entries.
+   */
+  throttleLeaders({ mayLead }: Pick<MembershipView, 'mayLead'>): void {
+    const now = this.context.now();
+    const bytes = this.tail.maxBytesPerSecond(now);
+    if (bytes === undefined || now < this.#throttledAt + RATE_LIMIT_INTERVAL_MS) return;
+    this.#throttledAt = now;
+    for (const node of mayLead) this.effects.send(this.context.address('leader', node), { kind: 'slower', bytes });
+  }
+}

@@ -1,0 +1,175 @@
+import type { ActorContext } from '../../../../actor/actor.js';
+import { type Entry, sizeOfEntry } from '../../../../replication/log/entry.js';
+import type { Replica } from '../../../../replication/replica.js';
+import { logShareBytes, withinRetentionBudget } from '../../shared/log-memory.js';
+import type { MultiPaxosOptions } from '../../shared/options.js';
+
+interface Bounds {
+  readonly slots: number;
+  readonly bytes: number;
+  /** Max bytes of executed entries to retain while another learner installs a snapshot, after which it needs those entries. */
+  readonly bytesForReceivers: number;
+}
+
+/** Min number of executed entries that a learner keeps in memory, so that lagging learners can catch up from it without a snapshot. */
+const MIN_TAIL_SLOTS = 10_000;
+/**
+ * Beyond the min number, a learner keeps executed entries for lagging learners while their size is at most this fraction of its last
+ * snapshot. A large state justifies more: a node then takes longer to restart, and fetching the state instead of the entries costs more.
+ */
+const TAIL_SNAPSHOT_FRACTION = 1 / 8;
+/** Approximate memory overhead of an entry in bytes, excluding its payload. */
+const ENTRY_OVERHEAD_BYTES = 250;
+/**
+ * Time in ms after which a snapshot receiver that has not requested entries counts as gone. It is long because a large state takes long to
+ * install.
+ */
+const RECEIVER_IDLE_TIMEOUT_MS = 120_000;
+
+/** Time in ms without a request after which a learner that was sent a snapshot no longer makes the leader throttle its proposals. */
+const RECEIVER_THROTTLE_TTL_MS = 5000;
+/**
+ * When to throttle proposals while entries are retained for a learner that is fetching a snapshot: once the fraction `from` of the
+ * retention limit is used. The rate makes the rest of that limit last `lasts` ms, but is at least `least` bytes per second.
+ */
+const THROTTLE_POLICY = { from: 1 / 2, lasts: 30_000, least: 1024 * 1024 };
+
+/**
+ * An in-memory buffer of the most recently executed entries, for slightly lagging learners. A learner that lags further needs a snapshot,
+ * and then all entries executed since that snapshot. The buffer retains these too, or else under load that learner would need one snapshot
+ * after another and never catch up.
+ */
+export class LogTail {
+  readonly #entries = new Map<number, Entry>();
+  #first: number;
+  #next: number;
+  #bytes = 0;
+  /** The learners that were sent a snapshot and still need the entries after it: the next slot that each needs, and when it last asked. */
+  readonly #receivers = new Map<string, { readonly next: number; readonly askedAt: number }>();
+  /** The lowest slot still needed by a learner that was sent a snapshot; infinite if there is no such learner. */
+  #retainedFrom = Number.POSITIVE_INFINITY;
+
+  constructor(
+    next: number,
+    private readonly bounds: Bounds,
+    /** Returns a total size in bytes up to which more entries may be retained than `bounds.slots` allows. */
+    private readonly extraBytesLimit: () => number = () => 0,
+  ) {
+    this.#first = next;
+    this.#next = next;
+  }
+
+  /** The oldest slot whose executed entry is still in this buffer. */
+  get first(): number {
+    return this.#first;
+  }
+
+  /** The slot after the last executed entry. */
+  get next(): number {
+    return this.#next;
+  }
+
+  /** Returns the executed entry of a slot, if it is still retained. */
+  get(slot: number): Entry | undefined {
+    return this.#entries.get(slot);
+  }
+
+  push(entry: Entry): void {
+    this.#entries.set(this.#next++, entry);
+    this.#bytes += weightOf(entry);
+    while (this.#isTooLong) {
+      this.#bytes -= weightOf(this.#entries.get(this.#first) as Entry);
+      this.#entries.delete(this.#first++);
+    }
+  }
+
+  /** Retains the entries from `next` on for `node`, which was sent a snapshot of all slots below `next`. */
+  retainFor(node: string, next: number, now: number): void {
+    this.#receivers.set(node, { next, askedAt: now });
+    this.#updateRetention();
+  }
+
+  /**
+   * Updates which entries are retained for `node`, if it was sent a snapshot. It has all slots below `next`, and is being sent `count`
+   * more.
+   */
+  onCatchUpRequest(node: string, next: number, count: number, now: number): void {
+    if (!this.#receivers.has(node)) return;
+    const isBehind = next >= this.#first && next + count < this.#next;
+    if (isBehind) return this.retainFor(node, next, now);
+    // Stop retaining entries for this learner: it has either caught up, or fallen so far behind that it needs another snapshot.
+    this.#receivers.delete(node);
+    this.#updateRetention();
+  }
+
+  /** Stops retaining entries for learners that were sent a snapshot but have requested nothing for a long time. */
+  releaseIdle(now: number): void {
+    for (const [node, { askedAt: requestedAt }] of this.#receivers)
+      if (now - requestedAt > RECEIVER_IDLE_TIMEOUT_MS) this.#receivers.delete(node);
+    this.#updateRetention();
+  }
+
+  /**
+   * Returns the rate in bytes per second to which proposals must be limited, so that this buffer can retain all entries for the learners
+   * that are fetching a snapshot; undefined if no limit is needed.
+   */
+  maxBytesPerSecond(now: number): number | undefined {
+    const { bytesForReceivers } = this.bounds;
+    if (this.#first < this.#retainedFrom || this.#bytes < bytesForReceivers * THROTTLE_POLICY.from) return undefined;
+    if (![...this.#receivers.values()].some(({ askedAt: requestedAt }) => now - requestedAt < RECEIVER_THROTTLE_TTL_MS)) return undefined;
+    return Math.max(THROTTLE_POLICY.least, Math.floor(((bytesForReceivers - this.#bytes) * 1000) / THROTTLE_POLICY.lasts));
+  }
+
+  /** Empties the tail after a snapshot of all slots below `next` was installed. */
+  reset(next: number): void {
+    this.#entries.clear();
+    this.#bytes = 0;
+    this.#first = next;
+    this.#next = next;
+  }
+
+  /** Returns the retained executed entries from `slot` on, up to a total size of about `bytes`. */
+  from(slot: number, bytes: number): readonly Entry[] {
+    const entries: Entry[] = [];
+    for (let size = 0; size < bytes && slot < this.#next; slot++) {
+      const entry = this.#entries.get(slot) as Entry;
+      entries.push(entry);
+      size += sizeOfEntry(entry);
+    }
+    return entries;
+  }
+
+  get #isTooLong(): boolean {
+    const { slots, bytes, bytesForReceivers } = this.bounds;
+    if (this.#entries.size <= 1) return false;
+    if (this.#first >= this.#retainedFrom) return this.#bytes > bytesForReceivers;
+    return this.#bytes > bytes || (this.#entries.size > slots && this.#bytes > this.extraBytesLimit());
+  }
+
+  #updateRetention(): void {
+    this.#retainedFrom = Number.POSITIVE_INFINITY;
+    for (const { next } of this.#receivers.values()) this.#retainedFrom = Math.min(this.#retainedFrom, next);
+  }
+}
+
+/** Creates a learner's tail, and fits it and the replica's change feed buffer into the group's share of the memory budget. */
+export const logTailFor = (
+  context: Pick<ActorContext, 'memory'>,
+  { tail, snapshot, logBytes }: Pick<MultiPaxosOptions, 'snapshot' | 'tail' | 'logBytes'>,
+  replica: Pick<Replica, 'next' | 'changes'>,
+  snapshots: { readonly size: number },
+): LogTail => {
+  const shareBytes = logShareBytes(context, snapshot.bytes);
+  const bytesForState = (): number => withinRetentionBudget(context, snapshots.size * TAIL_SNAPSHOT_FRACTION);
+  const bounds = {
+    slots: Math.max(tail, MIN_TAIL_SLOTS),
+    get bytes() {
+      return shareBytes >= snapshot.bytes ? snapshot.bytes / 2 : Math.min(snapshot.bytes / 2, Math.max(shareBytes / 2, bytesForState()));
+    },
+    bytesForReceivers: withinRetentionBudget(context, logBytes / 4),
+  };
+  replica.changes.limitTo(shareBytes);
+  return new LogTail(replica.next, bounds, bytesForState);
+};
+
+const weightOf = (entry: Entry): number => sizeOfEntry(entry) + ENTRY_OVERHEAD_BYTES;

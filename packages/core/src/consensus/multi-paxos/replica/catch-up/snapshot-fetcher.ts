@@ -1,0 +1,251 @@
+import type { ActorContext } from '../../../../actor/actor.js';
+import type { Effects } from '../../../../actor/effect.js';
+import type { Replica } from '../../../../replication/replica.js';
+import type { Restoring } from '../../../../replication/state-machine.js';
+import type { FragmentDurable, MultiPaxosMessage, SnapshotFragment, SnapshotSize } from '../../messages.js';
+import { EtaEstimator } from './eta-estimator.js';
+import { FragmentStore } from './fragment-store.js';
+import { SnapshotReceiver } from './snapshot-transfer.js';
+
+/**
+ * Flow-control windows in bytes: the max in flight on the link, and the max waiting for this node's disk. On a busy machine messages and
+ * disks are slow, so fetching one fragment at a time would take minutes for a large state. Heartbeats queue after the fragments on the
+ * link.
+ */
+const WINDOW_BYTES = { link: 2 * 1024 * 1024, disk: 16 * 1024 * 1024 };
+/** Max number of fragments in a window, since fragments may be tiny. */
+const MAX_WINDOW_FRAGMENTS = 256;
+/**
+ * Timeout for a snapshot sender that has gone silent: ten times `retryMs` or, if longer, half the duration of the transfer so far, capped
+ * at `most` ms. It grows because switching to another sender loses all fragments received so far.
+ */
+const DONOR_TIMEOUT = { retries: 10, part: 1 / 2, most: 20_000 };
+/**
+ * Max interval between repeats of an unanswered request for a snapshot fragment, as a multiple of `retryMs`. Without this backoff, a slow
+ * sender would send every fragment twice.
+ */
+const MAX_RETRY_BACKOFF_FACTOR = 4;
+
+/** A completely received snapshot of all slots below `next`, sent by node `donor`, which has not replaced this replica's state yet. */
+export interface FetchedState {
+  readonly state: Restoring;
+  readonly donor: string;
+  readonly next: number;
+}
+
+/** An incoming snapshot transfer. */
+interface Transfer {
+  readonly receiver: SnapshotReceiver;
+  /** The snapshot fragments below this number are acknowledged: the sender need not resend them, even if this node restarts. */
+  ackedBelow: number;
+  /**
+   * Approximate size of the snapshot in bytes. It is 0 if the sender has not reported it, because it runs a version that sends fragments
+   * only on request.
+   */
+  size: number;
+  /** Min time in ms for which the snapshot's sender may be silent before the transfer is abandoned. */
+  readonly patience: number;
+  readonly startedAt: number;
+  lastResponseAt: number;
+  /** Number of requests sent since the snapshot's sender last responded. */
+  asked: number;
+}
+
+/**
+ * The receiving side of a snapshot transfer: fetches another learner's state fragment by fragment. A sliding window limits how far the
+ * donor may run ahead of this node's disk. The donor sends a fragment between any two of its other tasks, so every transfer finishes
+ * regardless of load. (`RULES.md` §4.2)
+ */
+export class SnapshotFetcher {
+  #transfer: Transfer | undefined;
+  readonly #store: FragmentStore;
+  readonly #etaEstimator = new EtaEstimator();
+  /** Total number of snapshot fragments received, across all transfers. */
+  fetched = 0;
+
+  /**
+   * `retryMs` is the time before a fragment is requested again, and `wait` schedules a call of `retryOrAbandon` after the given ms.
+   * `snapshotBytes` is the amount of log between two snapshots. For `retained`, see `FragmentStore`.
+   */
+  constructor(
+    private readonly context: ActorContext,
+    private readonly effects: Effects<MultiPaxosMessage>,
+    private readonly replica: Pick<Replica, 'next' | 'restoring'>,
+    private readonly retryMs: number,
+    snapshotBytes: number,
+    private readonly wait: (ms: number) => void,
+    retained?: Iterable<Uint8Array>,
+  ) {
+    this.#store = new FragmentStore(context, effects, snapshotBytes, retained);
+  }
+
+  get hasFragmentsOnDisk(): boolean {
+    return !this.#store.isEmpty;
+  }
+
+  get isActive(): boolean {
+    return this.#transfer !== undefined;
+  }
+
+  /** Human-readable description of how much of the transfer remains. */
+  get status(): string | undefined {
+    if (this.#transfer === undefined) return undefined;
+    const { receiver, size } = this.#transfer;
+    const { donor, bytes } = receiver;
+    if (size <= bytes) return `it is fetching the state of ${donor}, and has ${Math.floor(bytes / 1e6)} MB of it`;
+    const time = this.#etaEstimator.estimate(size - bytes, this.context.now());
+    return `${Math.ceil((size - bytes) / 1e6)} MB behind${time ? `, ${time}` : ''}; it is fetching the state of ${donor}`;
+  }
+
+  begin(donor: string): void {
+    this.#store.startNewSnapshot();
+    this.#start(new SnapshotReceiver(donor, this.context.random.uint32(), this.replica.restoring()));
+    this.#requestMissing();
+  }
+
+  /** Resumes the transfer that an earlier incarnation started. Returns the state if all its fragments are already on disk. */
+  resume(): FetchedState | undefined {
+    const found = this.#recovered();
+    if (found === undefined || found.next <= this.replica.next) {
+      this.#store.clear();
+      return undefined;
+    }
+    const { receiver, last } = found;
+    if (last) return { state: receiver.into, donor: receiver.donor, next: found.next };
+    this.#store.resume();
+    // Give the snapshot's sender the max time to respond, since just after a restart the connection to it may not be established yet.
+    this.#start(receiver, DONOR_TIMEOUT.most);
+    this.#requestMissing();
+    return undefined;
+  }
+
+  /** Handles a fragment. Returns the restored state if the fragment was the last one. */
+  onFragment(fragment: SnapshotFragment, donor: string): Restoring | undefined {
+    const transfer = this.#transfer;
+    if (transfer?.receiver.donor !== donor || !transfer.receiver.acceptFragment(fragment)) return undefined;
+    this.fetched++;
+    transfer.lastResponseAt = this.context.now();
+    transfer.asked = 0;
+    const { receiver, size } = transfer;
+    if (this.#store.add(donor, fragment, Math.max(size, receiver.bytes))) transfer.ackedBelow = receiver.expected;
+    if (!fragment.last) {
+      this.#advanceWindow(transfer);
+      return undefined;
+    }
+    this.#transfer = undefined;
+    return receiver.into;
+  }
+
+  /** Advances the window once a fragment and all earlier ones are durable on this node. */
+  onFragmentDurable({ transfer: number, fragment }: FragmentDurable): void {
+    const transfer = this.#transfer;
+    if (transfer?.receiver.transfer !== number || fragment < transfer.ackedBelow) return;
+    transfer.ackedBelow = fragment + 1;
+    this.#advanceWindow(transfer);
+  }
+
+  /**
+   * Records the snapshot size that the donor reported. Returns true if the donor no longer has the snapshot, so that another must be
+   * fetched.
+   */
+  isGone({ transfer: number, bytes }: SnapshotSize, donor: string): boolean {
+    const transfer = this.#transfer;
+    if (transfer?.receiver.transfer !== number || transfer.receiver.donor !== donor) return false;
+    transfer.size = bytes;
+    this.#etaEstimator.sample(bytes - transfer.receiver.bytes, this.context.now());
+    if (bytes === 0) this.discardTransfer();
+    return bytes === 0;
+  }
+
+  /** Retries after a period without fragments. Returns false if the donor timed out and the transfer was abandoned. */
+  retryOrAbandon(): boolean {
+    const transfer = this.#transfer as Transfer;
+    const { receiver, startedAt, lastResponseAt, size } = transfer;
+    if (transfer.ackedBelow < receiver.expected) {
+      // Received fragments are still waiting for the local disk, so the sender is not at fault. If the disk lacks space, stop persisting
+      // them.
+      if (!this.#store.hasDiskSpace(Math.max(size, receiver.bytes))) {
+        this.#store.clear();
+        transfer.ackedBelow = receiver.expected;
+      }
+      this.#advanceWindow(transfer);
+      return true;
+    }
+    const timeoutMs = Math.max(transfer.patience, Math.min((lastResponseAt - startedAt) * DONOR_TIMEOUT.part, DONOR_TIMEOUT.most));
+    if (this.context.now() - lastResponseAt < timeoutMs) this.#requestMissing();
+    else this.discardTransfer();
+    return this.isActive;
+  }
+
+  /** Ends the transfer and releases its fragments, because they are covered by a durable snapshot or another snapshot must be fetched. */
+  discardTransfer(): void {
+    this.#transfer = undefined;
+    this.#store.clear();
+  }
+
+  /**
+   * Rebuilds a transfer from the fragments on disk. Returns undefined if there are none or they are unreadable; they can be fetched again,
+   * so that must not prevent startup.
+   */
+  #recovered(): { readonly receiver: SnapshotReceiver; readonly next: number; readonly last: boolean } | undefined {
+    let found: { readonly receiver: SnapshotReceiver; readonly next: number; readonly last: boolean } | undefined;
+    try {
+      for (const { donor, fragment } of this.#store.recovered()) {
+        const { transfer, next, last } = fragment;
+        const receiver = fragment.fragment === 0 ? new SnapshotReceiver(donor, transfer, this.replica.restoring()) : found?.receiver;
+        if (receiver?.acceptFragment(fragment)) found = { receiver, next, last };
+      }
+      return found;
+    } catch (error) {
+      this.context.logger.warn('the partly downloaded snapshot is unreadable and will be fetched again', { error });
+      return undefined;
+    }
+  }
+
+  /**
+   * Starts tracking an incoming transfer. `minTimeoutMs` is the min time in ms for which the sender may be silent before the transfer is
+   * abandoned.
+   */
+  #start(receiver: SnapshotReceiver, minTimeoutMs = DONOR_TIMEOUT.retries * this.retryMs): void {
+    const now = this.context.now();
+    this.#etaEstimator.reset();
+    this.#transfer = {
+      receiver,
+      ackedBelow: receiver.expected,
+      size: 0,
+      patience: minTimeoutMs,
+      startedAt: now,
+      lastResponseAt: now,
+      asked: 0,
+    };
+  }
+
+  /** Requests all fragments from the first missing one on, since later ones may have been lost too. */
+  #requestMissing(): void {
+    const transfer = this.#transfer as Transfer;
+    this.#sendWindow(transfer);
+    // Also request the first missing fragment explicitly, which all releases understand. Senders that support the sliding window continue
+    // from that fragment.
+    this.#request(transfer);
+    this.wait(this.retryMs * Math.min(++transfer.asked, MAX_RETRY_BACKOFF_FACTOR));
+  }
+
+  #advanceWindow(transfer: Transfer): void {
+    if (transfer.size > 0) this.#sendWindow(transfer);
+    else if (transfer.ackedBelow === transfer.receiver.expected) this.#request(transfer);
+    this.wait(this.retryMs);
+  }
+
+  #request({ receiver }: Transfer): void {
+    const { donor, transfer, expected: fragment } = receiver;
+    this.effects.send(this.context.address('learner', donor), { kind: 'snapshotRequest', transfer, fragment });
+  }
+
+  #sendWindow({ receiver, ackedBelow }: Transfer): void {
+    const { donor, transfer, expected, bytes } = receiver;
+    // Convert a flow-control window from bytes to a number of fragments, assuming that the next fragments have the average size so far.
+    const fitting = (window: number): number => Math.max(1, Math.min(MAX_WINDOW_FRAGMENTS, Math.floor((window * expected) / (bytes + 1))));
+    const end = expected === 0 ? 1 : Math.min(expected + fitting(WINDOW_BYTES.link), ackedBelow + fitting(WINDOW_BYTES.disk));
+    this.effects.send(this.context.address('learner', donor), { kind: 'snapshotAhead', transfer, from: ackedBelow, end });
+  }
+}

@@ -1,0 +1,96 @@
+import type { ActorContext } from '../../../../actor/actor.js';
+import type { Address } from '../../../../actor/address.js';
+import type { Effects } from '../../../../actor/effect.js';
+import type { Replica } from '../../../../replication/replica.js';
+import type { Restoring } from '../../../../replication/state-machine.js';
+import type { ConsensusEvent } from '../../../trace-events.js';
+import type { MultiPaxosMessage, SnapshotFragment } from '../../messages.js';
+import type { ApplyLoop } from '../apply-loop.js';
+import type { ReplicaRepair } from '../health/replica-repair.js';
+import type { ProgressReporter } from '../progress-reporter.js';
+import type { ReplayCheck } from '../replay/replay-check.js';
+import type { ShutdownSnapshot } from '../snapshots/shutdown-snapshot.js';
+import type { SnapshotWriter } from '../snapshots/snapshot-writer.js';
+import type { CatchUpClient } from './catch-up-client.js';
+
+/** The learner's components that the installer uses. */
+interface InstallerDependencies {
+  readonly context: ActorContext;
+  readonly effects: Effects<MultiPaxosMessage>;
+  readonly replica: Replica;
+  readonly applyLoop: ApplyLoop;
+  readonly replay: ReplayCheck;
+  readonly catchUp: CatchUpClient;
+  readonly repair: ReplicaRepair;
+  readonly reports: ProgressReporter;
+  readonly snapshots: SnapshotWriter;
+  readonly finalSnapshot: ShutdownSnapshot;
+}
+
+/** The learner's reactions to an installed snapshot. */
+export interface InstallerHost {
+  /** Called when the state has been replaced, before the replica serves again. */
+  installed(): void;
+  proceed(): void;
+}
+
+/** Replaces a learner's state with another learner's snapshot, to catch up or to repair it. */
+export class SnapshotInstaller {
+  constructor(
+    private readonly learner: InstallerDependencies,
+    private readonly host: InstallerHost,
+  ) {}
+
+  /** Continues a transfer that a restart has interrupted. */
+  resume(): void {
+    const { context, catchUp, repair } = this.learner;
+    const fetched = catchUp.resumeSnapshot();
+    if (fetched === undefined) return;
+    if (repair.accepts(fetched.next)) this.#install(fetched.state, context.address('learner', fetched.donor));
+    else catchUp.abandonSnapshot();
+  }
+
+  onOffer(next: number, peer: Address): void {
+    const { replica, catchUp, repair, finalSnapshot } = this.learner;
+    repair.peerReached(next, peer);
+    if (replica.health.isTrusted && !replica.health.needsSnapshot && !finalSnapshot.isFrozen) catchUp.onSnapshotOffer(next, peer);
+  }
+
+  onFragment(fragment: SnapshotFragment, peer: Address): void {
+    const { replica, catchUp, repair, finalSnapshot } = this.learner;
+    const { health } = replica;
+    repair.checkDamage();
+    if (!(health.isTrusted || health.needsSnapshot) || finalSnapshot.isFrozen) return;
+    const state = catchUp.onFragment(fragment, peer);
+    if (state === undefined) return;
+    if (health.needsSnapshot) return repair.accepts(fragment.next) ? this.#install(state, peer) : catchUp.abandonSnapshot();
+    // Install the snapshot only if it is ahead of this replica, so that the state never moves backwards.
+    // Spec rule "install: it is ahead of what was executed"
+    if (fragment.next > replica.next) return this.#install(state, peer);
+    // The learner reached the snapshot's slot by other means during the transfer. It may still lag, so keep catching up.
+    catchUp.onStateSaved();
+    catchUp.requestSoon();
+  }
+
+  #install(state: Restoring, donor: Address): void {
+    const { context, effects, replica, applyLoop, replay, catchUp, repair, reports, snapshots } = this.learner;
+    state.finish();
+    const { next, health } = replica;
+    applyLoop.installed();
+    // The stored digests of the slots after the snapshot may stem from a different history, which a replay would not match.
+    replay.discardFrom(next);
+    catchUp.learnCommit(next);
+    this.host.installed();
+    if (health.needsSnapshot) {
+      repair.installed(donor.node);
+      reports.repaired(snapshots.next);
+    } else health.report({ kind: 'installed' });
+    effects.notify({ event: 'snapshot installed', from: donor.node, next });
+    if (context.tracing) effects.trace({ event: 'install', next, state: replica.metadata } satisfies ConsensusEvent);
+    // Opening an on-disk state is slow, so in that case yield to the event loop before executing further entries.
+    if (replica.bytesOnDisk === undefined) this.host.proceed();
+    else effects.startTimer('busy', 0, { kind: 'proceed' });
+    reports.resumeAcceptor();
+    catchUp.continueFrom(donor);
+  }
+}

@@ -1,0 +1,58 @@
+import type { ActorContext } from '../../../../actor/actor.js';
+import type { Effects } from '../../../../actor/effect.js';
+import type { Replica } from '../../../../replication/replica.js';
+import type { MultiPaxosMessage } from '../../messages.js';
+import type { MembershipView } from '../../shared/membership-view.js';
+
+/** Notifies the operator that replicas differ. Each `topic` is reported once, because repeats presumably have the same cause. */
+export type ReportDifference = (reason: string, topic?: string) => void;
+
+export const differenceReporter = (context: ActorContext, effects: Effects<MultiPaxosMessage>): ReportDifference => {
+  const reported = new Set<string | undefined>();
+  return (reason, topic) => {
+    if (topic !== undefined && reported.has(topic)) return;
+    reported.add(topic);
+    effects.notify({ event: 'replicas differ', reason });
+    context.logger.error(reason);
+  };
+};
+
+/** The objects that all detectors of one learner share, and their connection to the other learners. */
+export class HealthContext {
+  readonly self: string;
+  readonly reportDifference: ReportDifference;
+  /** When each other learner last failed to answer a poll in time. */
+  readonly timedOutAt = new Map<string, number>();
+
+  constructor(
+    readonly context: ActorContext,
+    readonly effects: Effects<MultiPaxosMessage>,
+    readonly roster: MembershipView,
+    /** The interval in ms at which unanswered messages are resent. */
+    readonly retryMs: number,
+    readonly replica: Replica,
+    /** Returns true if the disk is so full that a record might never become durable. */
+    readonly isDiskLow: () => boolean,
+  ) {
+    this.self = context.self.node;
+    this.reportDifference = differenceReporter(context, effects);
+  }
+
+  /** The other learners. */
+  get peers(): readonly string[] {
+    return this.roster.learners.filter((node) => node !== this.self);
+  }
+
+  sendToLearners(message: MultiPaxosMessage, nodes = this.peers): void {
+    for (const node of nodes) this.effects.send(this.context.address('learner', node), message);
+  }
+
+  sendToLeaders(message: MultiPaxosMessage): void {
+    for (const node of this.roster.mayLead) this.effects.send(this.context.address('leader', node), message);
+  }
+
+  /** Makes the learner try to execute again in a later turn. */
+  wake(): void {
+    this.effects.send(this.context.self, { kind: 'proceed' });
+  }
+}

@@ -1,0 +1,105 @@
+import type { Address } from '../../../../actor/address.js';
+import { ApplyError } from '../../../../replication/apply-errors.js';
+import { DIVERGENCE_CAUSES } from '../../../../replication/divergence/divergence-report.js';
+import { type Health, isTrusted, MAX_CONSECUTIVE_REPAIRS, needsSnapshot } from '../../../../replication/health/health-transition.js';
+import type { HealthObserver } from '../../../../replication/health/replica-health.js';
+import type { Reply } from '../../messages.js';
+import type { ReplayCheck } from '../replay/replay-check.js';
+import type { CrashGuard } from './crash-guard.js';
+import type { HealthContext } from './health-context.js';
+import type { HealthRecord } from './health-record.js';
+
+/** Max number of withheld replies. Beyond that the oldest is dropped, and its proposer retries. */
+const MAX_WITHHELD_REPLIES = 4096;
+
+/**
+ * Carries out the transitions of a replica's health: withholds unverified replies, writes the durable record, notifies the operator, and
+ * stops a failed node.
+ */
+export class HealthSupervisor implements HealthObserver {
+  /** The replies that wait until the slots below `end` are verified. */
+  #withheld: { readonly proposer: Address; readonly reply: Reply; readonly end: number }[] = [];
+
+  /** `host.needsSnapshot` is called when the replica starts to need a peer's snapshot. `isWrong` is false if its state is only behind. */
+  constructor(
+    private readonly shared: HealthContext,
+    private readonly record: HealthRecord,
+    private readonly guard: Pick<CrashGuard, 'abandonAttempt'>,
+    private readonly replay: Pick<ReplayCheck, 'discardFrom' | 'isDiscarding'>,
+    private readonly host: { distrusted(): void; needsSnapshot(isWrong: boolean): void },
+  ) {
+    shared.replica.health.observer = this;
+  }
+
+  /** Restores the verdicts from before a restart, and so continues an interrupted repair. */
+  start(): void {
+    const [{ health }, { split, repair }] = [this.shared.replica, this.record];
+    if (split !== undefined) health.report({ kind: 'splitRecovered', split });
+    if (repair !== undefined) health.report({ kind: 'recovered', record: repair });
+  }
+
+  now(): number {
+    return this.shared.context.now();
+  }
+
+  /** Sends the results of the slot just executed, or withholds them until the slot is verified. */
+  sendOrWithholdReply(proposer: Address, reply: Reply): void {
+    const { context, effects, roster, replica, self } = this.shared;
+    // Spec rule "reply: the slot is verified"
+    if (replica.health.isVerified(replica.next)) return effects.send(proposer, reply);
+    if (this.#withheld.push({ proposer, reply, end: replica.health.requiredEnd }) > MAX_WITHHELD_REPLIES) this.#withheld.shift();
+    // The other learners would otherwise learn of this slot only with the next proposal, which its callers are waiting to make.
+    if (roster.runsRole(self, 'leader')) effects.send(context.address('leader'), { kind: 'announceCommit' });
+  }
+
+  onHealthChanged(health: Health, before: Health): void {
+    const { effects, replica } = this.shared;
+    const { status, record } = health;
+    const isResumed = record !== before.record && record === this.record.repair;
+    if (isTrusted(before) && !isTrusted(health)) {
+      this.host.distrusted();
+      // A restart with the correct program must not be checked against the digests of a wrong execution.
+      if (status.cause === 'outvoted' && !isResumed) this.replay.discardFrom(status.slot as number);
+    }
+    const becameWrong = isWrong(health) && !isWrong(before);
+    if (becameWrong || health.loadedEnd !== before.loadedEnd) this.#withheld = [];
+    if (becameWrong) replica.setAside();
+    if (becameWrong || (needsSnapshot(health) && !needsSnapshot(before))) this.host.needsSnapshot(becameWrong || status.cause === 'tied');
+    if (record !== before.record && !isResumed) this.record.writeRepair(record);
+    if (health.split !== before.split && health.split !== this.record.split) this.record.writeSplit(health.split);
+    this.#releaseReplies();
+    if (status === before.status) return;
+    effects.notify({ event: 'replica health', ...status });
+    if (health.source !== undefined) this.#reportRepair(health, `a snapshot from ${health.source.donors.join(' or ')}`, isResumed);
+    if (status.state !== 'failed') return;
+    // Otherwise the next start would blame the batch that was running.
+    this.guard.abandonAttempt();
+    this.stopIfFailed();
+  }
+
+  /** Throws the error of a failed replica, once the records that its next start needs are durable. */
+  stopIfFailed(): void {
+    const { status, error } = this.shared.replica.health.current;
+    if (status.state !== 'failed' || ((this.record.isWriting || this.replay.isDiscarding) && !this.shared.isDiskLow())) return;
+    const repeated = `${status.reason}. It was repaired ${MAX_CONSECUTIVE_REPAIRS} times in a row and has diverged again, so it is stopping. ${DIVERGENCE_CAUSES}. Changed logic needs a new state machine version (docs/upgrade-your-application.md). Give this node the same program and library versions as the others, check its disk, and start it again: it then fetches their state`;
+    throw error ?? new ApplyError('ANSWERED_ALONE', repeated);
+  }
+
+  #releaseReplies(): void {
+    const { effects, replica } = this.shared;
+    if (!replica.health.isTrusted) return;
+    const waiting = this.#withheld.findIndex(({ end }) => !replica.health.isVerified(end));
+    for (const { proposer, reply } of this.#withheld.splice(0, waiting < 0 ? MAX_WITHHELD_REPLIES : waiting)) effects.send(proposer, reply);
+  }
+
+  #reportRepair({ status }: Health, snapshot: string, isResumed: boolean): void {
+    const { logger } = this.shared.context;
+    if (isResumed) logger.warn(`${status.reason}. It is fetching ${snapshot}`);
+    else if (status.cause === 'threw') logger.warn(`${status.reason} It stops serving until it has ${snapshot}`);
+    else this.shared.reportDifference(`${status.reason}. It stops serving, sets its state aside and fetches ${snapshot}`);
+  }
+}
+
+/** Returns true if the state must be replaced, now or after a restart. */
+const isWrong = (health: Health): boolean =>
+  !isTrusted(health) && (needsSnapshot(health) || (health.status.state === 'failed' && health.error === undefined));

@@ -1,0 +1,82 @@
+import type { Effects } from '../../../../actor/effect.js';
+import type { Replica } from '../../../../replication/replica.js';
+import type { MultiPaxosMessage } from '../../messages.js';
+import type { CatchUpClient } from '../catch-up/catch-up-client.js';
+import type { CrashGuard } from '../health/crash-guard.js';
+import type { ReplicaRepair } from '../health/replica-repair.js';
+import type { ProgressReporter } from '../progress-reporter.js';
+import type { ReplayCheck } from '../replay/replay-check.js';
+import type { ShutdownSnapshot } from './shutdown-snapshot.js';
+import type { SnapshotWriter } from './snapshot-writer.js';
+
+/** The learner's components that the scheduler uses. */
+interface SchedulerDependencies {
+  readonly effects: Effects<MultiPaxosMessage>;
+  readonly replica: Replica;
+  readonly replay: ReplayCheck;
+  readonly guard: CrashGuard;
+  readonly catchUp: CatchUpClient;
+  readonly repair: ReplicaRepair;
+  readonly reports: ProgressReporter;
+  readonly snapshots: SnapshotWriter;
+  readonly finalSnapshot: ShutdownSnapshot;
+  readonly hasAcceptor: boolean;
+  readonly retained: Iterable<Uint8Array>;
+}
+
+/** Decides when a learner may write a snapshot of its replica, and releases the records that a durable snapshot makes unnecessary. */
+export class CheckpointScheduler {
+  /** The first slot not covered by the last snapshot installed from another node. */
+  #installedEnd = 0;
+
+  /** `isDisputed` returns true while the state may turn out to be wrong, so that no snapshot of it may be written. */
+  constructor(
+    private readonly learner: SchedulerDependencies,
+    private readonly isDisputed: () => boolean,
+  ) {}
+
+  /** True while a state that was installed from another node is not in a durable snapshot. */
+  get isInstallUnsaved(): boolean {
+    return this.learner.snapshots.next < this.#installedEnd;
+  }
+
+  installed(): void {
+    this.#installedEnd = this.learner.replica.next;
+    this.learner.snapshots.onStateInstalled();
+  }
+
+  writeIfDue(): void {
+    const { replica, repair, replay, snapshots, finalSnapshot, catchUp } = this.learner;
+    // Check for damage first: a query may have found the state corrupted, and a snapshot of a corrupted state would fail.
+    repair.checkDamage();
+    const { isTrusted } = replica.health;
+    const isDisputed = this.isDisputed() && !this.isInstallUnsaved && !finalSnapshot.isFrozen;
+    finalSnapshot.startIfDrained(isTrusted, isDisputed);
+    if (!isTrusted || isDisputed || replay.isDiscarding) return;
+    if (!replay.isVerifying || finalSnapshot.isFrozen) snapshots.writeIfDue(catchUp.behind > 0);
+  }
+
+  /** Starts the final snapshot of a stopping node. */
+  stop(): void {
+    const { replay, guard, finalSnapshot, catchUp, hasAcceptor } = this.learner;
+    // Write the replay digests now, because the process may be killed before the final snapshot is durable.
+    replay.sync();
+    guard.onOrderlyStop();
+    finalSnapshot.begin(Math.max(catchUp.commit, replay.end), hasAcceptor);
+    this.writeIfDue();
+  }
+
+  /** Called when a snapshot is durable. */
+  written(): void {
+    const { effects, replica, replay, snapshots, catchUp, reports, retained } = this.learner;
+    snapshots.onDurable();
+    if (snapshots.hasSavedInstalled) replica.health.report({ kind: 'saved' });
+    // Delete the replay digests that the snapshot covers, unless fragments of an incoming snapshot are on disk. Both share the auxiliary
+    // storage, so the digests are then deleted later, with the fragments.
+    if (replay.compact(snapshots.next) && !catchUp.hasFragmentsOnDisk) effects.clearAside(retained);
+    if (!this.isInstallUnsaved) catchUp.onStateSaved();
+    reports.reportSnapshot(snapshots.next);
+    reports.broadcastProgress(snapshots.next);
+    this.writeIfDue();
+  }
+}

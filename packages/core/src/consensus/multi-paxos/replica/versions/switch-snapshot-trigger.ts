@@ -1,0 +1,45 @@
+import { impliesCapability } from '../../../../replication/peer-capabilities.js';
+import type { Replica } from '../../../../replication/replica.js';
+import type { SnapshotWriter } from '../snapshots/snapshot-writer.js';
+
+/**
+ * Requests a snapshot of a replicated value when it switches to a new version, or when a log that does not record its initial state is
+ * upgraded. Once that snapshot is durable, a restart needs neither the earlier versions nor `initial`.
+ */
+export class SwitchSnapshotTrigger {
+  #version: number;
+  #recordsInitialState: boolean;
+  /** The slot after the last switch. */
+  #switchedBelow = 0;
+
+  constructor(
+    private readonly replica: Replica,
+    private readonly snapshots: Pick<SnapshotWriter, 'next' | 'request'>,
+  ) {
+    this.#version = replica.version;
+    this.#recordsInitialState = impliesCapability(replica.format, 'recordedInitialState');
+  }
+
+  /** Call after executing entries. */
+  executed(): void {
+    const { replica } = this;
+    const { version, initial } = replica;
+    const recordsInitialState = impliesCapability(replica.format, 'recordedInitialState');
+    if ((version === this.#version && recordsInitialState === this.#recordsInitialState) || initial.isIncomplete) return;
+    const isUpgraded = recordsInitialState && !this.#recordsInitialState && initial.version === undefined;
+    const hasSwitched = version > Math.max(this.#version, initial.version ?? 1);
+    this.#version = version;
+    this.#recordsInitialState = recordsInitialState;
+    if (!(isUpgraded || hasSwitched) || !replica.isValue) return;
+    this.#switchedBelow = replica.next;
+    this.snapshots.request(replica.next);
+  }
+
+  /** True if this node can restart with only the newest version of its program. Undefined unless that is a value with earlier versions. */
+  get canDeleteBefore(): boolean | undefined {
+    const { replica } = this;
+    if (replica.oldestVersion === replica.newestVersion || !replica.isValue) return undefined;
+    // In an older format, a snapshot may consist of an earlier state and the calls since, including a migration.
+    return this.#recordsInitialState && this.#version === replica.newestVersion && this.snapshots.next >= this.#switchedBelow;
+  }
+}

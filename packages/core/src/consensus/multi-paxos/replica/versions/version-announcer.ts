@@ -1,0 +1,103 @@
+import type { ActorContext } from '../../../../actor/actor.js';
+import type { Effects } from '../../../../actor/effect.js';
+import { formatThrown } from '../../../../replication/apply-errors.js';
+import type { Replica } from '../../../../replication/replica.js';
+import type { MultiPaxosMessage } from '../../messages.js';
+import type { MembershipView } from '../../shared/membership-view.js';
+
+/**
+ * Interval in ms between announcements that this program supports a newer version than the active one: for the first `FAST_ANNOUNCEMENT_COUNT` announcements,
+ * and for later ones.
+ */
+const ANNOUNCE_INTERVAL_MS = { first: 500, later: 5000 };
+const FAST_ANNOUNCEMENT_COUNT = 20;
+/**
+ * Delay in ms after a start with existing data before the state machine's migration is first tried on a copy of the state. Until then, the
+ * learner may not know of all chosen entries.
+ */
+const TRIAL_MIGRATION_DELAY_MS = 2000;
+/**
+ * Interval in ms between trial runs of the state machine's migration on a copy of the state. They repeat whatever their outcome, since the
+ * state may have changed. Migrating a large state stalls the node briefly, as the real version switch will.
+ */
+const TRIAL_MIGRATION_INTERVAL_MS = { small: 10_000, large: 60_000 };
+
+/** Announces to the leaders that this program supports a newer state machine version than the active one, until the log switches to it. */
+export class VersionAnnouncer {
+  /** True if the last trial of migrating a copy of the state to the newer state machine version did not throw. */
+  #trialSucceeded = false;
+  #announcements = 0;
+  #nextTrialAt: number;
+  /** The slot after the last one in the log that the local acceptor recovered at startup. Undefined until it has reported that. */
+  #recoveredEnd: number | undefined;
+
+  constructor(
+    private readonly context: ActorContext,
+    private readonly effects: Effects<MultiPaxosMessage>,
+    private readonly roster: MembershipView,
+    private readonly replica: Replica,
+    private readonly catchingUp: { readonly behind: number },
+  ) {
+    this.#nextTrialAt = replica.next === 0 ? Number.NEGATIVE_INFINITY : context.now() + TRIAL_MIGRATION_DELAY_MS;
+  }
+
+  /** Handles the local acceptor's report that the log on its disk ends before slot `end`. */
+  found(end: number): void {
+    const wasUnknown = this.#isStateUnknown;
+    this.#recoveredEnd = end;
+    if (end > 0 && wasUnknown) this.#nextTrialAt = this.context.now() + TRIAL_MIGRATION_DELAY_MS;
+    else if (wasUnknown) this.announce();
+  }
+
+  /** True while a replicated value holds an initial state that may not be the group's state, so that `migrate` must not run on it. */
+  get #isStateUnknown(): boolean {
+    const { replica, roster } = this;
+    if (!replica.isValue) return false;
+    if (replica.next > 0) return replica.initial.isIncomplete;
+    const { node } = this.context.self;
+    return !roster.learners.includes(node) || (roster.acceptors.includes(node) && this.#recoveredEnd !== 0);
+  }
+
+  /**
+   * Announces to the leaders that this program supports a newer state machine version, provided that migrating a copy of the state to it
+   * succeeds. Repeats on a timer.
+   */
+  announce(): void {
+    const { version, newestVersion } = this.replica;
+    if (newestVersion <= version) return;
+    this.effects.startTimer(
+      'version',
+      this.#announcements++ < FAST_ANNOUNCEMENT_COUNT ? ANNOUNCE_INTERVAL_MS.first : ANNOUNCE_INTERVAL_MS.later,
+      {
+        kind: 'versionTimer',
+      },
+    );
+    if (this.#isStateUnknown || !this.#canMigrate) return;
+    const waits = this.replica.waitsForOperator;
+    for (const node of this.roster.mayLead)
+      this.effects.send(this.context.address('leader', node), { kind: 'canExecute', version: newestVersion, waits });
+  }
+
+  /**
+   * True if migrating a copy of the state to the newer state machine version succeeds. An exception in the real migration would stop every
+   * node.
+   */
+  get #canMigrate(): boolean {
+    const now = this.context.now();
+    if (now < this.#nextTrialAt || this.catchingUp.behind > 0) return this.#trialSucceeded;
+    this.#trialSucceeded = false;
+    try {
+      this.replica.tryNewestVersion();
+      this.#trialSucceeded = true;
+    } catch (error) {
+      const reason = `the state machine stays at version ${this.replica.version}, because "migrate" fails on a copy of the state: ${formatThrown(error)}`;
+      this.effects.notify({ event: 'migration failed', reason });
+      this.context.logger.warn(reason);
+    }
+    const intervalMs = this.replica.isSmall ? TRIAL_MIGRATION_INTERVAL_MS.small : TRIAL_MIGRATION_INTERVAL_MS.large;
+    // If nothing is executed yet, repeat the trial migration soon: the log may only seem empty, and have entries that are still to be
+    // fetched.
+    this.#nextTrialAt = now + (this.replica.next === 0 ? TRIAL_MIGRATION_DELAY_MS : intervalMs);
+    return this.#trialSucceeded;
+  }
+}

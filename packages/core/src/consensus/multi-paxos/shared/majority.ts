@@ -1,0 +1,50 @@
+import type { MembershipView } from './membership-view.js';
+
+type Learners = { readonly learners: { readonly length: number } };
+
+/** Returns the number of learners that form a majority. Every decision about the health of a replica counts with this function. */
+export const majorityOf = ({ learners }: Learners): number => Math.floor(learners.length / 2) + 1;
+
+export const isMajority = (count: number, roster: Learners): boolean => count >= majorityOf(roster);
+
+/** The learners' digests of one position. */
+export interface Vote {
+  /** The learners whose digest is known. */
+  readonly voters: readonly string[];
+  /** The voters grouped by digest, largest group first. */
+  readonly groups: readonly (readonly string[])[];
+  readonly majority: readonly string[] | undefined;
+  /** True if there is a majority, or if all learners have voted, so that no later report can create one. */
+  readonly isDecided: boolean;
+}
+
+/** Counts the learners' digests. `digestOf` returns undefined for a learner that has reported none. */
+export const vote = (roster: Pick<MembershipView, 'learners'>, digestOf: (node: string) => unknown): Vote => {
+  const voters = roster.learners.filter((node) => digestOf(node) !== undefined);
+  const groups = Array.from(new Set(voters.map(digestOf)), (digest) => voters.filter((node) => digestOf(node) === digest));
+  groups.sort((a, b) => b.length - a.length);
+  const majority = groups.find(({ length }) => isMajority(length, roster));
+  return { voters, groups, majority, isDecided: majority !== undefined || voters.length === roster.learners.length };
+};
+
+/**
+ * Returns how many learners must agree before callers get a reply: a majority, because no other majority can then contradict them.
+ *
+ * Fewer suffice if the learners that are `down` or `behind` leave no majority, but the group is meant to be available without them:
+ * learners that do not vote, members that are being added, and as many voters as the acceptors can lose.
+ */
+export const availableMajority = (
+  { learners, acceptors, membership, quorum }: Pick<MembershipView, 'learners' | 'acceptors' | 'membership' | 'quorum'>,
+  down: readonly string[],
+  behind: readonly string[],
+): number => {
+  const isBeingAdded = (node: string): boolean =>
+    membership.settled.era !== membership.newest.era && membership.before?.members.some((member) => member.node === node) === false;
+  const votersIn = (nodes: readonly string[]): number => nodes.filter((node) => acceptors.includes(node) && !isBeingAdded(node)).length;
+  const absent = [...new Set([...down, ...behind])];
+  const minority = Math.floor((acceptors.length - 1) / 2);
+  // Weighted and flexible quorums can decide without a majority of the voters.
+  const decidesWithout = votersIn(down) > minority && quorum.isPhase2(new Set(acceptors.filter((node) => !down.includes(node))));
+  const tolerated = absent.length - votersIn(absent) + (decidesWithout ? votersIn(down) : Math.min(votersIn(absent), minority));
+  return Math.min(majorityOf({ learners }), learners.length - tolerated);
+};

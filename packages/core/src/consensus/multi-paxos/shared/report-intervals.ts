@@ -1,0 +1,4 @@
+/** Interval in ms between a learner's progress reports. */
+export const PROGRESS_REPORT_INTERVAL_MS = 2000;
+/** Time in ms after which a joining node's announcement expires, because the node may be gone. */
+export const ANNOUNCEMENT_TTL_MS = 5000;

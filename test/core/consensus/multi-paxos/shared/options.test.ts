@@ -1,0 +1,51 @@
+import { describe, expect, test } from 'vitest';
+import {
+  DEFAULTS,
+  fitToFrameSize,
+  type MultiPaxosSettings,
+  withDefaults,
+} from '../../../../../packages/core/src/consensus/multi-paxos/shared/options.js';
+
+const MIB = 1024 * 1024;
+
+const on = (maxFrameBytes: number, settings: MultiPaxosSettings = {}) => {
+  const { commandBytes, batchBytes, resultBytes } = fitToFrameSize(withDefaults(settings), settings, maxFrameBytes);
+  return { commandBytes, batchBytes, resultBytes };
+};
+
+describe('the sizes of messages', () => {
+  test('are the defaults on a transport that carries them', () => {
+    expect(on(16 * MIB)).toEqual({ commandBytes: MIB, batchBytes: 65_536, resultBytes: 2 * MIB });
+  });
+
+  test('shrink to fit a transport with small frames, such as NATS with its defaults', () => {
+    expect(on(MIB)).toEqual({ commandBytes: 640 * 1024, batchBytes: 65_536, resultBytes: 704 * 1024 });
+  });
+
+  test('are left alone where they were set, and refused if they do not fit', () => {
+    expect(on(MIB, { commandBytes: 1000 })).toEqual({ commandBytes: 1000, batchBytes: 65_536, resultBytes: 704 * 1024 });
+    expect(on(MIB, { batchBytes: 128 * 1024 }).commandBytes).toBe(576 * 1024);
+    for (const settings of [{ commandBytes: MIB }, { resultBytes: MIB }, { batchBytes: MIB }])
+      expect(() => on(MIB, settings)).toThrow(/allow messages of up to \d+ bytes, but the transport carries at most 1048576\. Lower them/);
+  });
+
+  test('are rejected if the frames of the transport are too small even for the minimum', () => {
+    const least = MIB - 639 * 1024;
+    expect(on(least).commandBytes).toBe(1024);
+    expect(() => on(least - 1)).toThrow(`commandBytes 1024, batchBytes 65536`);
+    expect(() => on(100_000)).toThrow('the transport carries at most 100000');
+  });
+});
+
+describe('options', () => {
+  test('that are partly given keep the remaining defaults, at any depth', () => {
+    const whole = withDefaults({ retry: 200.5, window: { slots: 8 }, election: { most: 9000 } });
+    expect(whole).toEqual({
+      ...DEFAULTS,
+      retry: 200.5,
+      window: { slots: 8, bytes: DEFAULTS.window.bytes },
+      election: { least: DEFAULTS.election.least, most: 9000 },
+    });
+    expect(withDefaults({})).toEqual(DEFAULTS);
+  });
+});
