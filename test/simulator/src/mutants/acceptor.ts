@@ -152,9 +152,10 @@ export const acceptorMutants: readonly Mutant[] = [
           "const { truncatedBelow: below } = this.#log;\n        if (first < below) return this.effects.send(leader, { kind: 'truncated', ballot, below });\n        const comparison =",
       },
       {
-        file: 'packages/core/src/consensus/multi-paxos/leader/log-leader.ts',
-        find: 'if (leading !== undefined && leading.commit < below)\n',
-        replace: 'for (const node of this.#peerTracker.roster.acceptors) leading?.accepted(node, 0, below);\n if (false)\n',
+        file: 'packages/core/src/consensus/multi-paxos/leader/leader.ts',
+        find: 'if (activeLeader.commit < below)\n',
+        replace:
+          'for (const node of this.known.roster.acceptors) activeLeader.onAccepted({ ballot, first: 0, count: below }, { node });\n if (false)\n',
       },
     ],
     nodes: 5,

@@ -33,7 +33,7 @@ const NO_CHECK_QUORUM = {
 export const leaderMutants: readonly Mutant[] = [
   {
     name: 'phase-1-from-the-commit-index',
-    file: 'packages/core/src/consensus/multi-paxos/leader/leader-state.ts',
+    file: 'packages/core/src/consensus/multi-paxos/leader/leader.ts',
     find: 'Math.min(learners.executed, learners.strandedAt)',
     replace: 'learners.localState.next + learners.localState.behind',
     breaks: 'phase 1 begins where the learner of the leader stands',
@@ -201,14 +201,14 @@ export const leaderMutants: readonly Mutant[] = [
   },
   {
     name: 'vote-at-an-earlier-ballot',
-    file: 'packages/core/src/consensus/multi-paxos/leader/log-leader.ts',
-    find: 'this.#state.activeLeaderAt(ballot)?.accepted(node, first, count);',
-    replace: 'this.#activeLeader?.accepted(node, first, count);',
+    file: 'packages/core/src/consensus/multi-paxos/leader/active-leader.ts',
+    find: 'if (!sameBallot(ballot, this.ballot))',
+    replace: 'if (false)',
     breaks: 'a vote counts only at its own ballot',
   },
   {
     name: 'promise-of-an-earlier-ballot',
-    file: 'packages/core/src/consensus/multi-paxos/leader/leader-state.ts',
+    file: 'packages/core/src/consensus/multi-paxos/leader/leader.ts',
     find: 'phase1 === undefined || !sameBallot(message.ballot, phase1.ballot)',
     replace: 'phase1 === undefined',
     also: { file: scout, find: 'nonce !== this.nonce', replace: 'false' },

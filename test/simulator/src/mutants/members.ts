@@ -21,7 +21,7 @@ const voting = 'packages/core/src/consensus/multi-paxos/acceptor/voting-state.ts
 const standing = 'packages/core/src/consensus/membership/voting-eligibility.ts';
 const settling = 'packages/core/src/consensus/multi-paxos/leader/members/reconfiguration-finalizer.ts';
 const memberChanges = 'packages/core/src/consensus/multi-paxos/leader/members/reconfiguration-coordinator.ts';
-const state = 'packages/core/src/consensus/multi-paxos/leader/leader-state.ts';
+const state = 'packages/core/src/consensus/multi-paxos/leader/leader.ts';
 const salvage = 'packages/core/src/consensus/multi-paxos/offline/log-salvage.ts';
 const phase1 = 'packages/core/src/consensus/multi-paxos/leader/phase-1/phase-1.ts';
 

@@ -7,11 +7,12 @@ import { RULES } from '../quorums/built-in-rules.js';
 import { quorumsOf } from '../quorums/quorum-module.js';
 import { Acceptor } from './acceptor/acceptor.js';
 import { VotingState } from './acceptor/voting-state.js';
+import { LeaderFacade } from './compat/leader-facade.js';
 import type { LeaderStrategies } from './leader/strategies.js';
 import type { LogProtocol } from './log-protocol-interface.js';
 import { type AcceptorMessage, acceptorWire, leaderWire, learnerWire, proposerWire } from './messages.js';
 import { Proposer } from './proposer/proposer.js';
-import { Leader, Learner } from './roles/roles.js';
+import { Learner } from './roles/roles.js';
 
 /**
  * Factory for a role extension, which handles additional messages. The extension may call the role's methods, as if their messages had
@@ -33,7 +34,7 @@ export interface LogVariant extends Partial<Omit<LogProtocol, 'name' | 'wire'>> 
   /** Handlers, by role, for the additional messages. Ignored for roles that the variant replaces. */
   readonly besides?: {
     readonly proposer?: RoleExtension<Proposer>;
-    readonly leader?: RoleExtension<Leader>;
+    readonly leader?: RoleExtension<LeaderFacade>;
     readonly acceptor?: RoleExtension<Acceptor>;
     readonly learner?: RoleExtension<Learner>;
   };
@@ -45,7 +46,7 @@ export const completeVariant = ({ wire = {}, phase2, besides = {}, ...overrides 
     withExtension(new Proposer(context, effects, placement, options, join), besides.proposer, context, effects),
   leader: (context, effects, placement, options, strategies) =>
     withExtension(
-      new Leader(context, effects, placement, options, { ...(phase2 && { phase2 }), ...strategies }),
+      new LeaderFacade(context, effects, placement, options, { ...(phase2 && { phase2 }), ...strategies }),
       besides.leader,
       context,
       effects,

@@ -1,4 +1,5 @@
 import type { Topology } from '@synod/core';
+import { Leader } from '@synod/core/multi-paxos';
 import { NO_BALLOT } from '../../../../../packages/core/src/consensus/ballot.js';
 import type { LeaderStrategies } from '../../../../../packages/core/src/consensus/multi-paxos/leader/strategies.js';
 import type {
@@ -10,7 +11,6 @@ import type {
   ReadIndexRequest,
   Request,
 } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
-import { Leader } from '../../../../../packages/core/src/consensus/multi-paxos/roles/roles.js';
 import { DEFAULTS, type MultiPaxosOptions } from '../../../../../packages/core/src/consensus/multi-paxos/shared/options.js';
 import { type Entry, NEWEST_FORMAT } from '../../../../../packages/core/src/replication/log/entry.js';
 import { ballotOf, rosterOf } from '../../fixtures.js';
@@ -34,6 +34,7 @@ interface LeaderBenchOptions {
   readonly topology?: Topology;
   readonly options?: Partial<MultiPaxosOptions>;
   readonly strategies?: LeaderStrategies;
+  readonly leaderClass?: typeof Leader;
   /** The state of the local learner. By default it has executed 10 slots, so the first entry of a leader goes into slot 10. */
   readonly learner?: Partial<LearnerState>;
 }
@@ -43,9 +44,9 @@ export class LeaderBench extends RoleBench {
   /** The ballot of the last phase 1. */
   ballot = NO_BALLOT;
 
-  constructor({ topology, options, strategies, learner }: LeaderBenchOptions = {}) {
+  constructor({ topology, options, strategies, learner, leaderClass = Leader }: LeaderBenchOptions = {}) {
     super('leader', 'a', { records: [new Uint8Array(8)] });
-    const leader = new Leader(this.context, this.effects, rosterOf(topology), { ...DEFAULTS, ...options }, strategies);
+    const leader = new leaderClass(this.context, this.effects, rosterOf(topology), { ...DEFAULTS, ...options }, strategies);
     this.role = leader;
     leader.start();
     this.receive(learnerStateOf(learner));

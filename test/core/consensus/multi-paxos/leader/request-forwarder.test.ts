@@ -39,8 +39,8 @@ describe('a request to a node that is not the leader', () => {
   test('is forwarded to the known leader, and the proposer receives a hint', () => {
     const { sent, watch, waits } = forwarding();
     watch.freshLeader = 'b';
-    waits.request(request(7));
-    waits.read(read(3));
+    waits.onRequest(request(7));
+    waits.onReadIndexRequest(read(3));
     const leaderIs = ['proposer of p', { kind: 'leaderIs', node: 'b' }];
     expect(sent).toEqual([['leader of b', { ...request(7), hops: 1 }], leaderIs, ['leader of b', { ...read(3), hops: 1 }], leaderIs]);
     expect(waits.waiting).toBe(0);
@@ -49,20 +49,20 @@ describe('a request to a node that is not the leader', () => {
   test('is forwarded at most twice', () => {
     const { sent, watch, waits } = forwarding();
     watch.freshLeader = 'b';
-    waits.request(request(7, 1));
+    waits.onRequest(request(7, 1));
     expect(sent).toMatchObject([
       ['leader of b', { hops: 2 }],
       ['proposer of p', {}],
     ]);
-    waits.request(request(7, 2));
+    waits.onRequest(request(7, 2));
     expect(sent.length).toBe(2);
     expect(waits.waiting).toBe(0);
   });
 
   test('waits while no leader is known, and is then forwarded in order', () => {
     const { sent, watch, waits } = forwarding();
-    waits.read(read(1));
-    for (const seq of [7, 8, 7]) waits.request(request(seq));
+    waits.onReadIndexRequest(read(1));
+    for (const seq of [7, 8, 7]) waits.onRequest(request(seq));
     waits.drainToLeader();
     expect([sent, waits.waiting]).toEqual([[], 2]);
     watch.freshLeader = 'c';
@@ -77,10 +77,10 @@ describe('a request to a node that is not the leader', () => {
     const { sent, waits } = forwarding();
     const taken: (Request | ReadIndexRequest)[] = [];
     const take = (asked: Request | ReadIndexRequest): unknown => taken.push(asked);
-    for (const seq of [7, 8]) waits.request(request(seq));
-    waits.read(read(1));
-    waits.drainToLeader({ request: take, read: take });
-    waits.drainToLeader({ request: take, read: take });
+    for (const seq of [7, 8]) waits.onRequest(request(seq));
+    waits.onReadIndexRequest(read(1));
+    waits.drainToLeader({ onRequest: take, onReadIndexRequest: take });
+    waits.drainToLeader({ onRequest: take, onReadIndexRequest: take });
     expect([taken, sent]).toEqual([[request(7), request(8), read(1)], []]);
   });
 });

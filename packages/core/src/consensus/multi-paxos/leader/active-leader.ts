@@ -1,9 +1,19 @@
 import type { ActorContext } from '../../../actor/actor.js';
+import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
 import { type Entry, EntryType, emptyEntry, VERSIONS_FORMAT } from '../../../replication/log/entry.js';
-import { type Ballot, eraOf } from '../../ballot.js';
+import { type Ballot, eraOf, sameBallot } from '../../ballot.js';
 import type { ConsensusEvent } from '../../trace-events.js';
-import type { MultiPaxosMessage, ReadIndexRequest, Request } from '../messages.js';
+import type {
+  Accepted,
+  HeartbeatAck,
+  LagPermit,
+  MultiPaxosMessage,
+  ReadIndexRequest,
+  ReplicaAwaited,
+  Request,
+  ThrottleRequest,
+} from '../messages.js';
 import type { MembershipView } from '../shared/membership-view.js';
 import type { MultiPaxosOptions } from '../shared/options.js';
 import type { Placement } from '../shared/role-placement.js';
@@ -96,7 +106,7 @@ export class ActiveLeader implements LeaderContext {
     const leader: Phase2Context = {
       ...{ context, effects, placement, options, truncation, ballot, first: phase1.first },
       chosen: (first, entries, answer) => this.decisions.chosen(first, entries, answer),
-      request: (request) => this.request(request),
+      request: (request) => this.onRequest(request),
       stamp: () => this.logTime.stamp(),
       tick: (time) => this.#tickEntry(time),
       format: () => this.barrier.format,
@@ -151,7 +161,7 @@ export class ActiveLeader implements LeaderContext {
 
   // ── commands ───────────────────────────────────────────────────────────────────────────────────────────────────────
 
-  request(request: Request): void {
+  onRequest(request: Request): void {
     this.endQuiescence();
     if (!this.#age.isForThisLeader(request)) return;
     const { session, seq, origin } = request;
@@ -167,7 +177,7 @@ export class ActiveLeader implements LeaderContext {
   }
 
   /** Proposes the queued requests together in one Accept, and starts the queued reads as one batch. */
-  flush(): void {
+  onFlush(): void {
     this.backlog.onFlushStarted();
     if (!this.barrier.isWaiting) {
       const entries: Entry[] = [];
@@ -193,9 +203,29 @@ export class ActiveLeader implements LeaderContext {
     return { type, time, session, seq, floor, origin, learner, payload: commands, firstBallot, until };
   }
 
-  accepted(node: string, first: number, count: number): void {
+  /** Counts an acceptor's vote (phase 2b), but only at this leader's ballot. */
+  onAccepted({ ballot, first, count }: Accepted, { node }: Address): void {
+    if (!sameBallot(ballot, this.ballot)) return;
     this.#checkQuorum.markSeen(node, this.context.now());
     this.phase2.accepted(node, first, count);
+  }
+
+  onThrottleRequest({ bytes }: ThrottleRequest): void {
+    this.backlog.throttle.setLimit(bytes, this.context.now());
+  }
+
+  // The optional methods of `Phase2`, a public interface, do not have the signatures of handlers.
+
+  onSpareTimer(): void {
+    this.phase2.spareTimer?.();
+  }
+
+  onLagPermit(_: LagPermit, { node }: Address): void {
+    this.phase2.onLagPermit?.(node);
+  }
+
+  onReplicaAwaited(_: ReplicaAwaited, { node }: Address): void {
+    this.phase2.onReplicaAwaited?.(node);
   }
 
   // ── features ───────────────────────────────────────────────────────────────────────────────────────────────────────
@@ -244,13 +274,13 @@ export class ActiveLeader implements LeaderContext {
 
   // ── reads ──────────────────────────────────────────────────────────────────────────────────────────────────────────
 
-  read(read: ReadIndexRequest): void {
+  onReadIndexRequest(read: ReadIndexRequest): void {
     this.endQuiescence();
     this.backlog.queueRead(read);
   }
 
-  onHeartbeatAck(node: string, round: number, end: number): void {
-    if (!this.reads.onHeartbeatAck(node, round, end)) return;
+  onHeartbeatAck({ ballot, round, end }: HeartbeatAck, { node }: Address): void {
+    if (!sameBallot(ballot, this.ballot) || !this.reads.onHeartbeatAck(node, round, end)) return;
     this.#quiescence.onHeartbeatAck(node, round);
     this.barrier.onHeartbeatAck(node);
     this.#checkQuorum.markSeen(node, this.context.now());
@@ -360,7 +390,7 @@ export class ActiveLeader implements LeaderContext {
   }
 
   /** Makes log time, the timestamp on new entries, jump forward to the nodes' wall clocks, which an operator has confirmed as correct. */
-  resyncLogTime(): void {
+  onResyncLogTime(): void {
     this.endQuiescence();
     this.#logTimeResync.start();
   }

@@ -9,7 +9,7 @@ import type { LogTruncationPolicy } from './log-truncation-policy.js';
 
 /*
  * The plug-in interface between an active leader and its features. The leader knows no specific feature: it calls the hooks below on its
- * parts, in the order in which `roles.ts` lists them. Messages from other nodes to a feature go directly to a method of its part.
+ * parts, in the order in which `roles/leader-components.ts` lists them. Messages to a feature are routed directly to its part.
  */
 
 /** What an active leader provides to its plug-in components (`LeaderPart`), such as disk backpressure. */

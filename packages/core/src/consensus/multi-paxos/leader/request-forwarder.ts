@@ -12,8 +12,8 @@ const MAX_HELD_READS = 4096;
 
 /** Receives proposers' command batches and reads: either the active leader, or the forwarder that passes them on to it. */
 export interface RequestHandler {
-  request(request: Request): void;
-  read(read: ReadIndexRequest): void;
+  onRequest(request: Request): void;
+  onReadIndexRequest(read: ReadIndexRequest): void;
 }
 
 /**
@@ -37,11 +37,11 @@ export class RequestForwarder implements RequestHandler {
     return this.#requests.size;
   }
 
-  request(request: Request): void {
+  onRequest(request: Request): void {
     if (!this.#tryForward(request)) this.#requests.add(request);
   }
 
-  read(read: ReadIndexRequest): void {
+  onReadIndexRequest(read: ReadIndexRequest): void {
     if (!this.#tryForward(read)) this.#reads.add(read);
   }
 
@@ -55,8 +55,8 @@ export class RequestForwarder implements RequestHandler {
 
   /** Drains the queues once there is a leader. Passes the requests to `requestHandler`, this node's active leader, or else forwards them. */
   drainToLeader(requestHandler: RequestHandler = this): void {
-    for (const request of this.#requests.takeAll()) requestHandler.request(request);
-    for (const read of this.#reads.takeAll()) requestHandler.read(read);
+    for (const request of this.#requests.takeAll()) requestHandler.onRequest(request);
+    for (const read of this.#reads.takeAll()) requestHandler.onReadIndexRequest(read);
   }
 
   /** If this node may not lead, returns a random node that may, and sends the membership to the requesting proposer. */

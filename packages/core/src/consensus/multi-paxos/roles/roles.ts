@@ -4,41 +4,26 @@ import type { Effects } from '../../../actor/effect.js';
 import { exposeGauges } from '../../../actor/expose-computed-gauges.js';
 import type { Role } from '../../../actor/role-to-actor.js';
 import { type Entry, EntryType } from '../../../replication/log/entry.js';
-import { impliesCapability } from '../../../replication/peer-capabilities.js';
 import type { Replica } from '../../../replication/replica.js';
 import type { SkipBatch } from '../../../wiring/quarantined-batch.js';
-import type { Ballot } from '../../ballot.js';
-import { DiskBackpressure } from '../features/disks/disk-backpressure.js';
-import { DivergenceDetector } from '../features/divergence/divergence-detector.js';
-import { DivergenceHandler, MARK_REQUEST } from '../features/divergence/divergence-handler.js';
+import { DivergenceHandler } from '../features/divergence/divergence-handler.js';
 import { StateHasher } from '../features/divergence/state-hasher.js';
 import { QuarantineCoordinator } from '../features/quarantine/quarantine-coordinator.js';
-import { SkipMarkWriter } from '../features/skip-marks/skip-mark-writer.js';
 import { WriteVerifier } from '../features/verification/write-verifier.js';
-import { LogLeader } from '../leader/log-leader.js';
-import type { LeaderStrategies } from '../leader/strategies.js';
 import { ChecksumExchange, isLegacyRequest } from '../legacy/checksum-exchange.js';
 import { StateComparator } from '../legacy/state-comparator.js';
 import { UnmarkedAudit } from '../legacy/unmarked-audit.js';
 import type {
   BatchStatusRequest,
   BatchStatusResponse,
-  CancelBatch,
   CatchUpRequest,
   ChecksumReport,
   ChecksumRequest,
   ChecksumsDurable,
   ContentDigest,
   DigestMismatch,
-  DiskFull,
-  ExtendLog,
-  LeaderMessage,
-  LearnerContinues,
   LearnerMessage,
-  LearnerState,
   MultiPaxosMessage,
-  Progress,
-  SkipCommandsRequest,
   SnapshotFragment,
   SnapshotRequest,
   SnapshotSize,
@@ -49,99 +34,6 @@ import { DEFAULT_COMPARE_INTERVAL_MS, type MultiPaxosOptions } from '../shared/o
 import type { Placement } from '../shared/role-placement.js';
 import type { LearnerOptions } from './learner-components.js';
 import { LogLearner } from './log-learner.js';
-
-/*
- * The Multi-Paxos roles, each composed of its core and its optional features. Only this file and `messages/` refer to both the core and the
- * features. This file defines which parts a leader has, the order in which it calls them, and which part handles each feature message.
- */
-
-/**
- * Max time in ms that a leader waits for a successor to catch up, when it transfers leadership because its own replica is being repaired.
- */
-const REPAIR_TRANSFER_TIMEOUT_MS = 10_000;
-
-/**
- * The Multi-Paxos leader role: monitors the active leader, campaigns when that leader is silent, and then leads until a higher ballot
- * appears. (Paxos Made Moderately Complex §2.2 and §3)
- */
-export class Leader extends LogLeader implements Role<LeaderMessage> {
-  readonly #divergenceDetector: DivergenceDetector;
-  /**
-   * The ballot at which this leader has already requested a leadership transfer because its replica is being repaired. Prevents repeated
-   * requests.
-   */
-  #transferredAt: Ballot | undefined;
-  /** The log format in the last report of a learner. */
-  #reportedFormat = 1;
-
-  constructor(
-    context: ActorContext,
-    effects: Effects<MultiPaxosMessage>,
-    placement: Placement,
-    options: MultiPaxosOptions,
-    strategies: LeaderStrategies = {},
-  ) {
-    super(context, effects, placement, options, strategies, [DiskBackpressure, SkipMarkWriter]);
-    this.#divergenceDetector = new DivergenceDetector(context, effects, this.roster, () => {
-      if (impliesCapability(this.#reportedFormat, 'stateMarks')) this.cancelBatch(MARK_REQUEST);
-    });
-    exposeGauges(context.gauges, { fullDisks: () => this.part(DiskBackpressure)?.nodes ?? [] });
-  }
-
-  noRoom(_: DiskFull, { node }: Address): void {
-    this.part(DiskBackpressure)?.recordFullDisk(node);
-  }
-
-  /**
-   * Notifies `proposer` if disks are full. Called in Fast Paxos, where a proposer sends its entries to other nodes directly instead of
-   * through this leader.
-   */
-  goesElsewhere(proposer: string): void {
-    this.part(DiskBackpressure)?.notifyIfFull(proposer);
-  }
-
-  /** Handles a learner's request to log that the commands which throw are skipped. */
-  passOver(skipped: SkipCommandsRequest, from: Address): void {
-    this.part(SkipMarkWriter)?.onSkipRequest(skipped, from);
-  }
-
-  cancelBatch(request: CancelBatch): void {
-    this.part(SkipMarkWriter)?.cancelBatch(request);
-  }
-
-  extendLog(request: ExtendLog): void {
-    this.part(SkipMarkWriter)?.extendLog(request);
-  }
-
-  override progress(report: Progress, from: Address): void {
-    this.#reportedFormat = report.format ?? 1;
-    if (report.answers !== undefined) this.#divergenceDetector.onDigests(from.node, { ...report.answers, writes: report.writes });
-    this.#divergenceDetector.recheck();
-    super.progress(report, from);
-  }
-
-  /** Handles a learner's report that it has compared its state, and keeps running. */
-  goesOn(_: LearnerContinues, { node }: Address): void {
-    this.#divergenceDetector.onLearnerContinues(node);
-  }
-
-  /**
-   * Handles the local learner's status report. Transfers leadership if that learner is being repaired while commands wait, because the
-   * leader's learner is the one that answers them.
-   */
-  override learnerState(state: LearnerState): void {
-    super.learnerState(state);
-    const { leads } = this;
-    if (!state.isRepairing || state.behind === 0 || leads === undefined || leads === this.#transferredAt) return;
-    this.#transferredAt = leads;
-    this.handOver({ kind: 'handOver', to: undefined, within: REPAIR_TRANSFER_TIMEOUT_MS, otherwise: 'stay' });
-  }
-
-  repaired(): void {
-    this.#transferredAt = undefined;
-    this.#divergenceDetector.repaired();
-  }
-}
 
 /** The Multi-Paxos learner role: executes chosen entries in log order and snapshots the state. (Paxos Made Simple §2.3) */
 export class Learner extends LogLearner implements Role<LearnerMessage> {

@@ -102,7 +102,7 @@ describe('when disk space is low', () => {
 test('while disks are full, no session is opened, and a proposer that has not been refused yet may send one command', () => {
   const { context } = new Phase2Bench('a');
   const disks = new DiskBackpressure(context);
-  for (const node of ['b', 'c']) disks.recordFullDisk(node);
+  for (const node of ['b', 'c']) disks.onDiskFull({ kind: 'noRoom', nodes: [node] }, { group: 'g', role: 'acceptor', node });
   disks.onHeartbeat(new Set(['a', 'b', 'c']));
   expect([disks.acceptsRequest(batchRequest(0)), disks.acceptsRequest(batchRequest(1))]).toEqual([false, true]);
 });

@@ -14,7 +14,11 @@ describe('a leader that receives reads', () => {
     const phase2 = { commit: 5, isReadQuorum: ABC_PLACEMENT.quorum.isPhase2 } as unknown as Phase2;
     const asked: string[] = [];
     const decisions = { heartbeat: () => void asked.push('heartbeat'), announce: () => void asked.push('announce') };
-    return { reads: new LinearizableReads(leader.context, phase2, decisions as unknown as DecisionAnnouncer, () => 'lease'), asked };
+    return {
+      reads: new LinearizableReads(leader.context, phase2, decisions as unknown as DecisionAnnouncer, () => 'lease'),
+      asked,
+      ballot: leader.context.ballot,
+    };
   };
 
   test('confirms all reads of a turn with one heartbeat, and sends none without reads', () => {
@@ -25,8 +29,8 @@ describe('a leader that receives reads', () => {
   });
 
   test('sends no heartbeat while it has a lease, and announces the commit index only for remote reads', () => {
-    const { reads, asked } = readsOf({ reads: 'lease' });
-    for (const node of ['a', 'b']) reads.leaseGranted(node, 0);
+    const { reads, asked, ballot } = readsOf({ reads: 'lease' });
+    for (const node of ['a', 'b']) reads.onLeaseGranted({ kind: 'leaseGranted', ballot, asked: 0 }, { group: 'g', role: 'acceptor', node });
     reads.begin([localRead(1)]);
     expect(asked).toEqual([]);
     reads.begin([localRead(1, 'b')]);

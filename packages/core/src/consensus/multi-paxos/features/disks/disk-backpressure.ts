@@ -1,5 +1,6 @@
+import type { Address } from '../../../../actor/address.js';
 import type { LeaderContext, LeaderPart } from '../../leader/parts.js';
-import type { Request } from '../../messages.js';
+import type { DiskFull, Request } from '../../messages.js';
 
 /** Number of heartbeat intervals without a disk-full report (`DiskFull`) after which an acceptor counts as having disk space again. */
 const DISK_FULL_TTL_HEARTBEATS = 10;
@@ -33,7 +34,7 @@ export class DiskBackpressure implements LeaderPart {
   }
 
   /** Records that the acceptor's disk is nearly full. */
-  recordFullDisk(node: string): void {
+  onDiskFull(_: DiskFull, { node }: Address): void {
     this.#reportedFullAt.set(node, this.leader.context.now());
   }
 

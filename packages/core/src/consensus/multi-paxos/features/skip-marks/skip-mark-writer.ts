@@ -13,16 +13,16 @@ export class SkipMarkWriter {
   constructor(private readonly leader: Pick<LeaderContext, 'context' | 'roster' | 'options' | 'commit' | 'write'>) {}
 
   /** Handles a learner's request to cancel the commands at which the state machine throws. */
-  onSkipRequest({ slot, commands }: SkipCommandsRequest, { node }: Address): void {
+  onSkipCommandsRequest({ slot, commands }: SkipCommandsRequest, { node }: Address): void {
     const { context, roster } = this.leader;
     // If the leader's node has a learner, accept the request only from it. That learner replies to callers, so only its failure proves that
     // no caller was given a result.
     const own = context.self.node;
-    if (node === own || !roster.runsRole(own, 'learner')) this.cancelBatch({ slot, commands });
+    if (node === own || !roster.runsRole(own, 'learner')) this.onCancelBatch({ slot, commands });
   }
 
   /** Writes the mark that cancels these commands of the batch in `slot`. The log may get duplicates. */
-  cancelBatch({ slot, commands }: Omit<CancelBatch, 'kind'>): void {
+  onCancelBatch({ slot, commands }: Omit<CancelBatch, 'kind'>): void {
     if (this.#lastMarkSlot >= this.leader.commit) return;
     this.#lastMarkSlot =
       this.leader.write((time, firstBallot) => skippedCommandsEntry(time, firstBallot, { slot, commands })) ?? this.#lastMarkSlot;
@@ -32,7 +32,7 @@ export class SkipMarkWriter {
    * Fills the log with no-ops up to `slot`, for a learner that cannot continue until that slot is chosen. Writes at most `window.slots` at
    * a time; the learner repeats its request.
    */
-  extendLog({ slot }: ExtendLog): void {
+  onExtendLog({ slot }: ExtendLog): void {
     const { commit, options } = this.leader;
     if (slot < commit || this.#lastNoopSlot >= commit) return;
     const last = Math.min(slot, commit + options.window.slots - 1);

@@ -1,6 +1,8 @@
 import type { ActorContext } from '../../../../actor/actor.js';
+import type { Address } from '../../../../actor/address.js';
 import type { Effects } from '../../../../actor/effect.js';
 import { type Ballot, beginOf, eraOf, higherBallot, isPlausible, NO_BALLOT } from '../../../ballot.js';
+import type { DataDirectoryRecorded } from '../../../enrolment/messages.js';
 import { RoundAllocator } from '../../../round-allocator.js';
 import type { MultiPaxosMessage } from '../../messages.js';
 import type { MembershipView } from '../../shared/membership-view.js';
@@ -24,6 +26,18 @@ export class BallotAllocator {
     { retry }: Pick<MultiPaxosOptions, 'retry'>,
   ) {
     this.rounds = new RoundAllocator(context, effects, roster.acceptors, retry);
+  }
+
+  onEnrolTimer(): void {
+    if (this.roster.needs(this.context.self.node)) this.rounds.enrolTimer();
+  }
+
+  onDataDirectoryRecorded(answer: DataDirectoryRecorded, acceptor: Address): void {
+    this.rounds.enrolled(answer, acceptor);
+  }
+
+  onCheckpointed(): void {
+    this.rounds.checkpointed();
   }
 
   /** The highest ballot seen. */

@@ -77,6 +77,10 @@ export class DecisionAnnouncer {
     else this.heartbeat(NO_ANSWER, commit);
   }
 
+  onAnnounceCommit(): void {
+    this.announce();
+  }
+
   /** Sends the commit index to the acceptors now, if they do not have it yet. */
   announce(): void {
     const { commit, carried } = this.phase2;

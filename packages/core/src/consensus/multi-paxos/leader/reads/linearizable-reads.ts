@@ -1,5 +1,7 @@
+import type { Address } from '../../../../actor/address.js';
+import { sameBallot } from '../../../ballot.js';
 import type { ConsensusEvent } from '../../../trace-events.js';
-import type { ReadIndexRequest } from '../../messages.js';
+import type { LeaseGranted, ReadIndexRequest } from '../../messages.js';
 import type { DecisionAnnouncer } from '../phase-2/decision-announcer.js';
 import type { Phase2Context } from '../phase-2/phase-2-context.js';
 import type { Phase2 } from '../phase-2/proposals.js';
@@ -77,8 +79,8 @@ export class LinearizableReads {
     return this.#lease.status;
   }
 
-  leaseGranted(node: string, asked: number): void {
-    this.#lease.onGranted(node, asked);
+  onLeaseGranted({ ballot, asked }: LeaseGranted, { node }: Address): void {
+    if (sameBallot(ballot, this.leader.ballot)) this.#lease.onGranted(node, asked);
   }
 
   end(): void {

@@ -1,10 +1,10 @@
+import { Leader } from '@synod/core/multi-paxos';
 import { describe, expect, test } from 'vitest';
-import { Leader } from '../../../../../packages/core/src/consensus/multi-paxos/roles/roles.js';
 import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/shared/options.js';
 import { formatOf, NEWEST_FORMAT, VERSIONS_FORMAT, versionOf } from '../../../../../packages/core/src/replication/log/entry.js';
 import { changingTo, configurationOf, rosterOf, settledAt } from '../../fixtures.js';
 import { RoleBench } from '../../role-bench.js';
-import { ALL_ACCEPTORS, LeaderBench, learnerStateOf, requestOf } from './leader-bench.js';
+import { ALL_ACCEPTORS, LeaderBench, learnerStateOf, requestOf } from '../leader/leader-bench.js';
 
 const SWITCH_FORMAT = { kind: 'switchFormat', origin: 'p', hops: 0 } as const;
 const inFormat = (format: number) => LeaderBench.active({ learner: { format } });
@@ -105,4 +105,26 @@ test('a node with new data enrols until it is confirmed, or until the log lists 
   expect(t.records).toEqual([]);
   t.receive({ kind: 'members', membership: { ...settledAt(0, changingTo([])), newest: configurationOf(2, 'a/first', 'b') } });
   expect(t.records).toHaveLength(1);
+});
+
+test('a leader ignores the obsolete messages about log time', () => {
+  const t = LeaderBench.active()
+    .receive({ kind: 'logTime', time: 1e9 }, 'leader@b')
+    .receive({ kind: 'timeVoted', time: 1e9 }, 'acceptor@b');
+  expect([t.take(), t.gauges.phase]).toEqual([[], 'active']);
+});
+
+test('a leader fills the log up to the slot that a learner awaits, and a follower does not', () => {
+  const proposedBy = (t: LeaderBench): number => t.receive({ kind: 'extendLog', slot: 12 }, 'learner@b').proposed().length;
+  expect([LeaderBench.active(), new LeaderBench()].map(proposedBy)).toEqual([2, 0]);
+});
+
+test('a leader sends a new commit index at once if its learner asks for that, but only once', () => {
+  const t = LeaderBench.active();
+  const announced = (): number[] =>
+    t
+      .receive({ kind: 'announceCommit' })
+      .take('heartbeat')
+      .map(({ commit }) => commit);
+  expect([announced(), announced()]).toEqual([[11, 11, 11], []]);
 });

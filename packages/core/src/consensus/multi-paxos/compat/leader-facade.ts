@@ -1,0 +1,168 @@
+import type { ActorContext } from '../../../actor/actor.js';
+import type { Address } from '../../../actor/address.js';
+import type { Effects } from '../../../actor/effect.js';
+import type { Role } from '../../../actor/role-to-actor.js';
+import { addRoutedMethods, COMPONENTS } from '../../../actor/routes.js';
+import type { NodeLost, NodeSilent, ResyncLogTime, TransferLeadership } from '../../../wiring/protocol.js';
+import type { Ballot } from '../../ballot.js';
+import type { DataDirectoryRecorded } from '../../enrolment/messages.js';
+import type { MigrateStateResponse } from '../../membership/dependent-groups.js';
+import type { LeaderPart, LeaderPartClass } from '../leader/parts.js';
+import type { LeaderStrategies } from '../leader/strategies.js';
+import type {
+  Accepted,
+  CampaignNow,
+  CancelBatch,
+  ChangeMembers,
+  DiskFull,
+  ExtendLog,
+  HeartbeatAck,
+  JoinAnnouncement,
+  LagPermit,
+  LeaderClock,
+  LeaderHeartbeat,
+  LeaderMessage,
+  LearnerContinues,
+  LearnerState,
+  LeaseGranted,
+  LogTime,
+  LogTimeEstimateReport,
+  Members,
+  MultiPaxosMessage,
+  Nack,
+  NeedsInitialState,
+  NodeInfoResponse,
+  PreVoteResponse,
+  Progress,
+  Promise1b,
+  ReadIndexRequest,
+  ReplicaAwaited,
+  Request,
+  SkipCommandsRequest,
+  SnapshotRefused,
+  SwitchFormat,
+  ThrottleRequest,
+  TickRequest,
+  Truncated,
+  VersionSupported,
+  VotedTimeResponse,
+} from '../messages.js';
+import { LeaderComponents } from '../roles/leader-components.js';
+import { LEADER_ROUTES } from '../roles/leader-routes.js';
+import type { MembershipView } from '../shared/membership-view.js';
+import type { MultiPaxosOptions } from '../shared/options.js';
+import type { Placement } from '../shared/role-placement.js';
+
+// The signatures of the routed methods are written out, because a subclass cannot override a member of a mapped type.
+export interface LeaderFacade {
+  accepted(message: Accepted, from: Address): void;
+  announceCommit(): void;
+  believeClocks(message: ResyncLogTime): void;
+  canExecute(message: VersionSupported, from: Address): void;
+  cancelBatch(message: CancelBatch): void;
+  changeMembers(message: ChangeMembers): void;
+  checkpointed(): void;
+  commitTimer(): void;
+  electionTimer(): void;
+  enrolTimer(): void;
+  enrolled(message: DataDirectoryRecorded, from: Address): void;
+  extendLog(message: ExtendLog): void;
+  flush(): void;
+  goesOn(message: LearnerContinues, from: Address): void;
+  handOver(message: TransferLeadership): void;
+  heard(message: HeartbeatAck, from: Address): void;
+  heartbeatTimer(): void;
+  lagPermit(message: LagPermit, from: Address): void;
+  leading(message: LeaderHeartbeat): void;
+  learnerState(message: LearnerState): void;
+  leaseGranted(message: LeaseGranted, from: Address): void;
+  logTime(message: LogTime): void;
+  members(message: Members, from: Address): void;
+  nack(message: Nack): void;
+  needsInitialState(message: NeedsInitialState, from: Address): void;
+  newcomer(message: JoinAnnouncement, from: Address): void;
+  noRoom(message: DiskFull, from: Address): void;
+  nodeLost(message: NodeLost): void;
+  nodeSilent(message: NodeSilent): void;
+  passOver(message: SkipCommandsRequest, from: Address): void;
+  probed(message: PreVoteResponse, from: Address): void;
+  progress(message: Progress, from: Address): void;
+  promise(message: Promise1b, from: Address): void;
+  read(message: ReadIndexRequest): void;
+  reignIs(message: LeaderClock): void;
+  repaired(): void;
+  replicaAwaited(message: ReplicaAwaited, from: Address): void;
+  request(message: Request): void;
+  scoutTimer(): void;
+  slower(message: ThrottleRequest): void;
+  snapshotRefused(message: SnapshotRefused): void;
+  spareTimer(): void;
+  statesTaken(message: MigrateStateResponse): void;
+  switchFormat(message: SwitchFormat): void;
+  takeOver(message: CampaignNow): void;
+  tellNode(message: NodeInfoResponse, from: Address): void;
+  tickTimer(): void;
+  timeReckoned(message: LogTimeEstimateReport, from: Address): void;
+  timeVoted(message: VotedTimeResponse): void;
+  truncated(message: Truncated): void;
+  wake(): void;
+  wantsTick(message: TickRequest): void;
+}
+
+/**
+ * The Multi-Paxos leader role, exported as `Leader`: monitors the active leader, campaigns when that leader is silent, and then leads until
+ * a higher ballot appears. It has one method per message, named after the message's `kind`. (Paxos Made Moderately Complex §2.2 and §3)
+ */
+// biome-ignore lint/suspicious/noUnsafeDeclarationMerging: `addRoutedMethods` adds the methods.
+export class LeaderFacade implements Role<LeaderMessage> {
+  /** @internal */
+  readonly [COMPONENTS]: LeaderComponents;
+
+  constructor(
+    context: ActorContext,
+    effects: Effects<MultiPaxosMessage>,
+    placement: Placement,
+    options: MultiPaxosOptions,
+    strategies: LeaderStrategies = {},
+  ) {
+    this[COMPONENTS] = new LeaderComponents(context, effects, placement, options, strategies, {
+      campaignAgain: (reason) => this.standAgain(reason),
+      transferLeadership: (request) => this.handOver(request),
+    });
+  }
+
+  start(): void {
+    this[COMPONENTS].leader.start();
+  }
+
+  /** The ballot that this node leads under. */
+  get leads(): Ballot | undefined {
+    return this[COMPONENTS].activeLeader?.ballot;
+  }
+
+  /** The timestamp that this node would give a new entry now (log time), if it leads. */
+  get time(): number | undefined {
+    return this[COMPONENTS].activeLeader?.logTime.stamp();
+  }
+
+  /** If this node leads, steps down and immediately campaigns with a higher ballot, by default in the same configuration (`era`). */
+  standAgain(reason: string, era?: number): void {
+    this[COMPONENTS].leader.campaignAgain(reason, era);
+  }
+
+  /** Notifies `proposer` if disks are full. Called in Fast Paxos, where a proposer sends its entries directly to the other nodes. */
+  goesElsewhere(proposer: string): void {
+    this[COMPONENTS].disks?.notifyIfFull(proposer);
+  }
+
+  protected get roster(): MembershipView {
+    return this[COMPONENTS].roster;
+  }
+
+  /** Returns the leader's component of this class, while this node leads. */
+  protected part<Part extends LeaderPart>(kind: LeaderPartClass<Part>): Part | undefined {
+    return this[COMPONENTS].activeLeader?.componentOf(kind);
+  }
+}
+
+addRoutedMethods(LeaderFacade, LEADER_ROUTES);

@@ -1,0 +1,28 @@
+import type { Ballot } from '../../../ballot.js';
+import type { LearnerState } from '../../messages.js';
+import type { Leader, LeaderHooks } from '../leader.js';
+
+/** Max time in ms that the leader waits for a successor to catch up. */
+const TRANSFER_TIMEOUT_MS = 10_000;
+
+/** Transfers leadership if the local learner is being repaired while commands wait, because the leader's learner answers them. */
+export class RepairTransfer {
+  /** The ballot at which a transfer was requested. Prevents repeated requests. */
+  #requestedAt: Ballot | undefined;
+
+  constructor(
+    private readonly leader: Pick<Leader, 'activeLeader'>,
+    private readonly hooks: Pick<LeaderHooks, 'transferLeadership'>,
+  ) {}
+
+  onLearnerState({ isRepairing, behind }: LearnerState): void {
+    const ballot = this.leader.activeLeader?.ballot;
+    if (!isRepairing || behind === 0 || ballot === undefined || ballot === this.#requestedAt) return;
+    this.#requestedAt = ballot;
+    this.hooks.transferLeadership({ kind: 'handOver', to: undefined, within: TRANSFER_TIMEOUT_MS, otherwise: 'stay' });
+  }
+
+  onRepaired(): void {
+    this.#requestedAt = undefined;
+  }
+}

@@ -1,0 +1,52 @@
+import type { ActorContext } from '../../../../actor/actor.js';
+import type { Address } from '../../../../actor/address.js';
+import type { Effects } from '../../../../actor/effect.js';
+import type { MigrateStateResponse } from '../../../membership/dependent-groups.js';
+import type { ChangeMembers, JoinAnnouncement, Members, MultiPaxosMessage, PreVoteResponse } from '../../messages.js';
+import type { Leader } from '../leader.js';
+import type { PeerTracker } from '../peers/peer-tracker.js';
+
+/** Handles the leader role's messages about membership: requests to change it, joining nodes, and decided changes. */
+export class MembershipHandler {
+  constructor(
+    private readonly context: ActorContext,
+    private readonly effects: Effects<MultiPaxosMessage>,
+    private readonly leader: Leader,
+    private readonly peers: PeerTracker,
+  ) {}
+
+  onChangeMembers(request: ChangeMembers): void {
+    const { activeLeader, forwarding } = this.leader;
+    if (activeLeader === undefined) return forwarding.changeMembers(request);
+    activeLeader.endQuiescence();
+    this.peers.changes.onChangeRequest(request, activeLeader);
+  }
+
+  onJoinAnnouncement(announcement: JoinAnnouncement, from: Address): void {
+    if (this.peers.roster.needs(from.node)) this.leader.activeLeader?.endQuiescence();
+    this.peers.changes.onJoinAnnouncement(announcement, from);
+  }
+
+  /** Handles an acceptor's reply to a pre-vote that was sent for a membership change, and not for an election. */
+  onPreVoteResponse(answer: PreVoteResponse, { node }: Address): void {
+    const { changes, roster } = this.peers;
+    if (this.leader.isPreVoting(answer.nonce)) return;
+    if (!changes.hasNonce(answer.nonce)) return changes.onProbeReply(answer, node, this.leader.activeLeader);
+    const { era } = roster.membership.newest;
+    if (changes.onReadinessReply(answer, node)) this.leader.campaignAgain('the acceptors of the new configuration are ready', era);
+  }
+
+  onMembers({ membership }: Members, { role }: Address): void {
+    const { changes, roster } = this.peers;
+    if (role === 'learner') changes.onMembershipExecuted(membership);
+    if (!roster.learn(membership)) return;
+    roster.shareMembership(this.context, this.effects);
+    this.leader.onMembershipUpdate();
+    if (changes.isListed) this.leader.ballots.rounds.enableWithoutEnrolment();
+  }
+
+  /** Records how far a group that inherits this log's membership, such as a register, has moved its state to the new acceptors. */
+  onMigrateStateResponse(answer: MigrateStateResponse): void {
+    this.peers.roster.followers?.onMigrationReply(answer);
+  }
+}

@@ -1,0 +1,48 @@
+import type { ActorContext } from '../../../../actor/actor.js';
+import type { Address } from '../../../../actor/address.js';
+import type { LearnerState, Progress, TickRequest } from '../../messages.js';
+import type { Leader } from '../leader.js';
+import type { PeerTracker } from './peer-tracker.js';
+
+/** Handles the learners' reports of how far they have executed. Truncation, the log's format, ticks and campaigns depend on them. */
+export class LearnerReportHandler {
+  /** The highest executed position of any learner that has sent a `TickRequest`. */
+  #furthestTickRequest = 0;
+
+  constructor(
+    private readonly context: ActorContext,
+    private readonly leader: Leader,
+    private readonly peers: PeerTracker,
+  ) {}
+
+  onProgress(message: Progress, { node }: Address): void {
+    const { changes, learners, truncation } = this.peers;
+    const report = changes.withoutUntrustedSnapshot(node, message);
+    const { commit, activeLeader } = this.leader;
+    learners.onProgress(node, report, commit, truncation.isBelowTail(report.applied));
+    if (activeLeader !== undefined && report.applied < commit) changes.notifyLaggingNode(node);
+    activeLeader?.switchFormatTo(learners.format);
+    truncation.snapshotted(node, report.snapshot);
+    this.leader.onLearnerProgress();
+  }
+
+  onLearnerState(state: LearnerState): void {
+    const { learners } = this.peers;
+    const { activeLeader } = this.leader;
+    learners.onLocalState(state);
+    activeLeader?.switchFormatTo(learners.format);
+    this.leader.recordCommit(state.next);
+    activeLeader?.ticks.setDeadline(state.deadline);
+    this.leader.resumeCampaign();
+  }
+
+  /**
+   * Schedules a tick (an entry that only advances log time) for the state machine's next deadline, as reported by a remote learner. Only a
+   * leader without its own learner does this, and it uses the report of the learner that has executed the most.
+   */
+  onTickRequest({ applied, deadline }: TickRequest): void {
+    if (this.peers.roster.runsRole(this.context.self.node, 'learner') || applied < this.#furthestTickRequest) return;
+    this.#furthestTickRequest = applied;
+    this.leader.activeLeader?.ticks.setDeadline(deadline);
+  }
+}

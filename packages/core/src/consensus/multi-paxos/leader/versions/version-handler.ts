@@ -1,0 +1,53 @@
+import type { ActorContext } from '../../../../actor/actor.js';
+import type { Address } from '../../../../actor/address.js';
+import type { Effects } from '../../../../actor/effect.js';
+import type { MultiPaxosMessage, NeedsInitialState, NodeInfoResponse, SwitchFormat, VersionSupported } from '../../messages.js';
+import type { MultiPaxosOptions } from '../../shared/options.js';
+import type { Leader } from '../leader.js';
+import type { PeerTracker } from '../peers/peer-tracker.js';
+
+/** Handles the leader role's messages about the log's format, and about the state machine's version and initial state. */
+export class VersionHandler {
+  constructor(
+    private readonly context: ActorContext,
+    private readonly effects: Effects<MultiPaxosMessage>,
+    private readonly options: Pick<MultiPaxosOptions, 'format'>,
+    private readonly leader: Leader,
+    private readonly peers: PeerTracker,
+  ) {}
+
+  onNodeInfoResponse(response: NodeInfoResponse, { node }: Address): void {
+    const { nodeInfo, clocks, versions } = this.peers;
+    nodeInfo.onNodeInfo(node, response);
+    clocks.onClockReport(node);
+    this.leader.activeLeader?.barrier.chooseFormat(versions);
+  }
+
+  onVersionSupported(program: VersionSupported, { node }: Address): void {
+    const { versions } = this.peers;
+    versions.record(node, program);
+    if (!versions.waitsForOperator) this.leader.activeLeader?.activateVersion();
+  }
+
+  /** Proposes this node's initial state, unless its own learner may have moved on from it. */
+  onNeedsInitialState(_: NeedsInitialState, { node }: Address): void {
+    const own = this.context.self.node;
+    if (node !== own && this.peers.roster.runsRole(own, 'learner')) return;
+    this.leader.activeLeader?.endQuiescence();
+    this.leader.activeLeader?.barrier.proposeInitialState();
+  }
+
+  /** Handles a request to upgrade the log's format. Replies immediately; the proposer retries until the log has the format. */
+  onSwitchFormat(request: SwitchFormat): void {
+    const { activeLeader, forwarding } = this.leader;
+    if (activeLeader === undefined) return forwarding.switchFormat(request);
+    const { nodeInfo, learners } = this.peers;
+    const missing = nodeInfo.nodesWithoutFormat(nodeInfo.nodes, this.options.format);
+    // A new log must start with its initial state, and not with the barrier of an upgrade.
+    if (missing.length === 0 && !activeLeader.barrier.isWaiting) {
+      activeLeader.switchFormatTo(this.options.format);
+      activeLeader.activateVersion();
+    }
+    this.effects.send(this.context.address('proposer', request.origin), { kind: 'formatIs', format: learners.format, missing });
+  }
+}
