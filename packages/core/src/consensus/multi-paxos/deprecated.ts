@@ -12,7 +12,10 @@ import { LogTruncationPolicy } from './leader/log-truncation-policy.js';
 import { Commander } from './leader/phase-2/commander.js';
 import { ClientSession } from './proposer/client-session.js';
 import { LeaderHint } from './proposer/leader-hint.js';
+import { CatchUpClient } from './replica/catch-up/catch-up-client.js';
 import { CatchUpServer } from './replica/catch-up/catch-up-server.js';
+import { CheckpointScheduler } from './replica/snapshots/checkpoint-scheduler.js';
+import { InitialStateClient } from './replica/versions/initial-state-client.js';
 import { DiskHeadroom } from './shared/disk-headroom.js';
 import { MembershipView } from './shared/membership-view.js';
 
@@ -209,9 +212,37 @@ declare module './replica/catch-up/catch-up-server.js' {
     /** @deprecated */ letGo: this['releaseIdle'];
     /** @deprecated */ breakOff: this['abortTransfers'];
     /** @deprecated */ slowDown: this['throttleLeaders'];
+    /** @deprecated */ sendAhead: this['onSendAhead'];
   }
 }
-aliasMembers(CatchUpServer, { allow: 'updateSendWindow', letGo: 'releaseIdle', breakOff: 'abortTransfers', slowDown: 'throttleLeaders' });
+aliasMembers(CatchUpServer, {
+  allow: 'updateSendWindow',
+  letGo: 'releaseIdle',
+  breakOff: 'abortTransfers',
+  slowDown: 'throttleLeaders',
+  sendAhead: 'onSendAhead',
+});
+
+declare module './replica/catch-up/catch-up-client.js' {
+  interface CatchUpClient {
+    /** @deprecated */ snapshotSize: this['onSnapshotSize'];
+  }
+}
+aliasMembers(CatchUpClient, { snapshotSize: 'onSnapshotSize' });
+
+declare module './replica/snapshots/checkpoint-scheduler.js' {
+  interface CheckpointScheduler {
+    /** @deprecated */ written: this['onCheckpointed'];
+  }
+}
+aliasMembers(CheckpointScheduler, { written: 'onCheckpointed' });
+
+declare module './replica/versions/initial-state-client.js' {
+  interface InitialStateClient {
+    /** @deprecated */ onTimer: this['onInitialStateTimer'];
+  }
+}
+aliasMembers(InitialStateClient, { onTimer: 'onInitialStateTimer' });
 
 declare module './proposer/client-session.js' {
   interface ClientSession {

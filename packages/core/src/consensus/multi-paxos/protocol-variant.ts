@@ -8,11 +8,11 @@ import { quorumsOf } from '../quorums/quorum-module.js';
 import { Acceptor } from './acceptor/acceptor.js';
 import { VotingState } from './acceptor/voting-state.js';
 import { LeaderFacade } from './compat/leader-facade.js';
+import { LearnerFacade } from './compat/learner-facade.js';
 import type { LeaderStrategies } from './leader/strategies.js';
 import type { LogProtocol } from './log-protocol-interface.js';
 import { type AcceptorMessage, acceptorWire, leaderWire, learnerWire, proposerWire } from './messages.js';
 import { Proposer } from './proposer/proposer.js';
-import { Learner } from './roles/roles.js';
 
 /**
  * Factory for a role extension, which handles additional messages. The extension may call the role's methods, as if their messages had
@@ -36,7 +36,7 @@ export interface LogVariant extends Partial<Omit<LogProtocol, 'name' | 'wire'>> 
     readonly proposer?: RoleExtension<Proposer>;
     readonly leader?: RoleExtension<LeaderFacade>;
     readonly acceptor?: RoleExtension<Acceptor>;
-    readonly learner?: RoleExtension<Learner>;
+    readonly learner?: RoleExtension<LearnerFacade>;
   };
 }
 
@@ -57,7 +57,7 @@ export const completeVariant = ({ wire = {}, phase2, besides = {}, ...overrides 
     return besides.acceptor === undefined ? role : extended(role, besides.acceptor(acceptor, context, effects));
   },
   learner: (context, effects, placement, options, replica) =>
-    withExtension(new Learner(context, effects, placement, options, replica), besides.learner, context, effects),
+    withExtension(new LearnerFacade(context, effects, placement, options, replica), besides.learner, context, effects),
   quorumsOf,
   rules: RULES,
   changesMembers: true,

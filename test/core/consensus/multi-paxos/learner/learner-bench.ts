@@ -1,6 +1,6 @@
 import type { StateMachine, Topology } from '@synod/core';
+import { Learner } from '@synod/core/multi-paxos';
 import { HealthRecord } from '../../../../../packages/core/src/consensus/multi-paxos/replica/health/health-record.js';
-import { Learner } from '../../../../../packages/core/src/consensus/multi-paxos/roles/roles.js';
 import { DEFAULTS, type MultiPaxosOptions } from '../../../../../packages/core/src/consensus/multi-paxos/shared/options.js';
 import type { Entry } from '../../../../../packages/core/src/replication/log/entry.js';
 import type { Replica } from '../../../../../packages/core/src/replication/replica.js';
@@ -17,6 +17,7 @@ export interface LearnerSetup {
   readonly aside?: readonly Uint8Array[];
   readonly placed?: Topology;
   readonly replica?: Replica;
+  readonly learnerClass?: typeof Learner;
   /** The end of the log that the local acceptor has recovered. Default: 0. */
   readonly logEnd?: number;
 }
@@ -29,9 +30,10 @@ export const startLearner = ({
   placed,
   replica = replicaOf(),
   logEnd = 0,
+  learnerClass = Learner,
 }: LearnerSetup = {}): RoleBench => {
   const t = new RoleBench('learner', 'a', { records: [], aside: [...aside], ...(checkpoint && { checkpoint }) });
-  const learner = new Learner(t.context, t.effects, rosterOf(placed), { ...DEFAULTS, ...options }, replica);
+  const learner = new learnerClass(t.context, t.effects, rosterOf(placed), { ...DEFAULTS, ...options }, replica);
   t.role = learner;
   learner.start();
   return t.receive({ kind: 'found', end: logEnd, marked: new Map() }, 'acceptor@a');

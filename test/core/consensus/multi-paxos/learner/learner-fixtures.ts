@@ -1,6 +1,6 @@
 import { colocated, msgpack, type StateMachine, silentLogger } from '@synod/core';
 import { type ActorContext, type Effect, Effects, type TraceEvent } from '@synod/core/consensus';
-import { Learner } from '../../../../../packages/core/src/consensus/multi-paxos/roles/roles.js';
+import { Learner } from '@synod/core/multi-paxos';
 import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/shared/options.js';
 import { type Placement, placementOf } from '../../../../../packages/core/src/consensus/multi-paxos/shared/role-placement.js';
 import { encodeCommands } from '../../../../../packages/core/src/replication/log/batch-encoding.js';

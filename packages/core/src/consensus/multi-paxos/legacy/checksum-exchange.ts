@@ -1,4 +1,5 @@
 import { impliesCapability } from '../../../replication/peer-capabilities.js';
+import type { PeerAdapter } from '../features/verification/verification-handler.js';
 import type { MultiPaxosMessage, SnapshotSize, SnapshotWindow } from '../messages.js';
 import type { HealthContext } from '../replica/health/health-context.js';
 
@@ -9,10 +10,8 @@ import type { HealthContext } from '../replica/health/health-context.js';
  */
 const LEGACY_REQUEST: SnapshotWindow = { kind: 'snapshotAhead', transfer: 0, from: 1, end: 0 };
 
-export const isLegacyRequest = ({ transfer, end }: SnapshotWindow): boolean => transfer === 0 && end === 0;
-
 /** Adapts write verification to the peers of older releases. */
-export class ChecksumExchange {
+export class ChecksumExchange implements PeerAdapter {
   /** The learners that run a release without verification. */
   readonly #unverifying = new Set<string>();
 
@@ -27,7 +26,10 @@ export class ChecksumExchange {
     return this.#unverifying.size > 0 && this.shared.peers.some((node) => this.#unverifying.has(node));
   }
 
-  /** Returns true if the message rejects a request for a report. */
+  isRequest({ transfer, end }: SnapshotWindow): boolean {
+    return transfer === 0 && end === 0;
+  }
+
   onSnapshotSize({ transfer, bytes }: SnapshotSize, node: string): boolean {
     if (transfer !== 0 || bytes !== 0) return false;
     this.#unverifying.add(node);

@@ -1,6 +1,7 @@
+import type { Address } from '../../../actor/address.js';
 import { formatDifference } from '../../../replication/divergence/divergence-report.js';
 import type { Difference } from '../../../replication/divergence/first-difference.js';
-import { hasExactSnapshots, isLegacyFormat } from '../../../replication/format-rules.js';
+import { hasExactSnapshots } from '../../../replication/format-rules.js';
 import type { Entry } from '../../../replication/log/entry.js';
 import { impliesCapability } from '../../../replication/peer-capabilities.js';
 import type { Replica } from '../../../replication/replica.js';
@@ -28,31 +29,24 @@ export class StateComparator {
     private readonly handler: Pick<DivergenceHandler, 'suspendIfOutvoted' | 'conclude' | 'reportSplit'>,
   ) {}
 
-  /** True if the log has no marks, so that states can be compared only by this class. */
-  get applies(): boolean {
-    return isLegacyFormat(this.shared.replica.format);
-  }
-
-  /** Starts a comparison, or updates the running one. Returns false in a later format. */
-  compare(dispute: DigestMismatch): boolean {
-    if (!this.applies) return false;
-    if (dispute.most === 'differed earlier') return true;
+  /** Starts a comparison, or updates the running one. */
+  compare(dispute: DigestMismatch): void {
+    if (dispute.most === 'differed earlier') return;
     this.#current ??= { dispute, comparator: this.#fetch(dispute.others), since: this.shared.context.now() };
     if (dispute.most !== 'differ') this.#current.dispute = dispute;
     this.#wait(this.#current.dispute);
-    return true;
   }
 
   cancel(): void {
     this.#current = undefined;
   }
 
-  onFragment(fragment: SnapshotFragment, node: string): void {
+  onSnapshotFragment(fragment: SnapshotFragment, { node }: Address): void {
     this.#current?.comparator?.onFragment(fragment, node);
   }
 
-  /** Timer handler. */
-  poll(): void {
+  /** Concludes the comparison if its verdict is known, or if it has timed out. */
+  onLegacyComparisonTimer(): void {
     if (this.#current === undefined) return;
     const { dispute, comparator, since } = this.#current;
     const verdict = comparator === undefined ? 'unknown' : comparator.poll();

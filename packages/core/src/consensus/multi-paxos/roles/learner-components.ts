@@ -1,25 +1,42 @@
 import type { ActorContext } from '../../../actor/actor.js';
-import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
 import { exposeGauges } from '../../../actor/expose-computed-gauges.js';
 import { StorageError } from '../../../errors.js';
-import type { Entry } from '../../../replication/log/entry.js';
 import type { Replica } from '../../../replication/replica.js';
+import { DivergenceHandler } from '../features/divergence/divergence-handler.js';
+import type { UnmarkedComparisons } from '../features/divergence/state-auditor.js';
+import { StateAuditor } from '../features/divergence/state-auditor.js';
+import { StateHasher } from '../features/divergence/state-hasher.js';
+import { QuarantineCoordinator } from '../features/quarantine/quarantine-coordinator.js';
+import { VerificationHandler } from '../features/verification/verification-handler.js';
+import { WriteVerifier } from '../features/verification/write-verifier.js';
+import type { ExecutionBatcher } from '../learner/execution-batcher.js';
+import { Housekeeping } from '../learner/housekeeping.js';
+import { Learner } from '../learner/learner.js';
+import type { LearnerHooks } from '../learner/learner-hooks.js';
+import { QueryAdmission } from '../learner/query-admission.js';
+import { ChecksumExchange } from '../legacy/checksum-exchange.js';
+import { StateComparator } from '../legacy/state-comparator.js';
 import { LEGACY_THROW_RULES } from '../legacy/throw-agreement.js';
-import type { MultiPaxosMessage, Reply } from '../messages.js';
+import { UnmarkedAudit } from '../legacy/unmarked-audit.js';
+import type { MultiPaxosMessage } from '../messages.js';
 import type { ApplyLoopHost } from '../replica/apply-loop.js';
 import { ApplyLoop } from '../replica/apply-loop.js';
+import { CatchUpAdmission } from '../replica/catch-up/catch-up-admission.js';
 import { CatchUpClient } from '../replica/catch-up/catch-up-client.js';
 import { CatchUpServer } from '../replica/catch-up/catch-up-server.js';
+import { SnapshotInstaller } from '../replica/catch-up/snapshot-installer.js';
 import { CrashGuard } from '../replica/health/crash-guard.js';
 import { HealthContext } from '../replica/health/health-context.js';
 import { HealthRecord } from '../replica/health/health-record.js';
 import { HealthSupervisor } from '../replica/health/health-supervisor.js';
+import { RecoveryHandler } from '../replica/health/recovery-handler.js';
 import { ReplicaRepair } from '../replica/health/replica-repair.js';
 import { ProgressReporter } from '../replica/progress-reporter.js';
 import { QueryExecutor } from '../replica/query-executor.js';
 import { ReplayCheck } from '../replica/replay/replay-check.js';
 import { ReplicaRetentionPolicy } from '../replica/replica-retention-policy.js';
+import { CheckpointScheduler } from '../replica/snapshots/checkpoint-scheduler.js';
 import { ShutdownSnapshot } from '../replica/snapshots/shutdown-snapshot.js';
 import { SnapshotWriter, withByteCount } from '../replica/snapshots/snapshot-writer.js';
 import { InitialStateClient } from '../replica/versions/initial-state-client.js';
@@ -27,22 +44,18 @@ import { SwitchSnapshotTrigger } from '../replica/versions/switch-snapshot-trigg
 import { VersionAnnouncer } from '../replica/versions/version-announcer.js';
 import { MembershipView } from '../shared/membership-view.js';
 import type { MultiPaxosOptions } from '../shared/options.js';
+import { DEFAULT_COMPARE_INTERVAL_MS } from '../shared/options.js';
 import type { Placement } from '../shared/role-placement.js';
 
-export type LearnerOptions = Pick<MultiPaxosOptions, 'retry' | 'snapshot' | 'tail' | 'logBytes' | 'resultBytes' | 'changedReplay'>;
+export type LearnerOptions = Pick<
+  MultiPaxosOptions,
+  'retry' | 'snapshot' | 'tail' | 'logBytes' | 'resultBytes' | 'changedReplay' | 'compareInterval'
+>;
 
-/** The learner's reactions to the events of its components. */
-export interface LearnerHooks {
-  slotExecuted(entry: Entry): void;
-  sendResults(proposer: Address, reply: Reply): void;
-  isReadable(index: number): boolean;
-  /** The replica starts to replace its state with a peer's. `isWrong` is true if that state is damaged or has diverged. */
-  repairStarted(isWrong: boolean): void;
-  /** Returns the auxiliary storage records of the optional features. */
-  featureRecords(): readonly Uint8Array[];
-}
-
-/** Restores a learner's replica from its checkpoint, creates the learner's components, and exposes their state as gauges. */
+/**
+ * Restores a learner's replica from its checkpoint, creates and starts the components that `LEARNER_ROUTES` names, and exposes their state
+ * as gauges. A component that uses several others declares them in an interface of its own, which this class satisfies.
+ */
 export class LearnerComponents {
   readonly roster: MembershipView;
   readonly shared: HealthContext;
@@ -62,6 +75,21 @@ export class LearnerComponents {
   readonly versionAnnouncer: VersionAnnouncer;
   readonly initialState: InitialStateClient;
   readonly switchSnapshots: SwitchSnapshotTrigger;
+  readonly checkpoints: CheckpointScheduler;
+  readonly installer: SnapshotInstaller;
+  readonly recovery: RecoveryHandler;
+  readonly learner: Learner;
+  readonly batcher: ExecutionBatcher;
+  readonly housekeeping: Housekeeping;
+  readonly queryAdmission: QueryAdmission;
+  readonly catchUpAdmission: CatchUpAdmission;
+  readonly hasher: StateHasher;
+  readonly divergence: DivergenceHandler;
+  readonly auditor: StateAuditor;
+  readonly quarantine: QuarantineCoordinator;
+  /** Present only if the state machine has `verification`. */
+  readonly verification: VerificationHandler | undefined;
+  readonly stateComparator: StateComparator;
   /** The auxiliary storage records that must be kept when `clearAside` deletes the rest. Evaluated only when the storage reads them. */
   readonly retained: Iterable<Uint8Array>;
 
@@ -71,7 +99,7 @@ export class LearnerComponents {
     placement: Placement,
     options: LearnerOptions,
     readonly replica: Replica,
-    hooks: LearnerHooks,
+    private readonly hooks: LearnerHooks,
   ) {
     const { checkpoint } = context.recovered;
     let restoredBytes = 0;
@@ -113,7 +141,7 @@ export class LearnerComponents {
     const loopHost: ApplyLoopHost = {
       isFrozen: () => this.finalSnapshot.isFrozen || this.demand.isDormant,
       sendResults: hooks.sendResults,
-      executed: hooks.slotExecuted,
+      executed: hooks.afterSlot,
       recoversFrom: (error) => this.initialState.recoversFrom(error) || this.repair.checkDamage(error),
     };
     this.applyLoop = new ApplyLoop(shared, options, this.snapshots, this.replay, this.guard, loopHost, LEGACY_THROW_RULES);
@@ -128,12 +156,39 @@ export class LearnerComponents {
     });
     this.supervisor = new HealthSupervisor(shared, this.record, this.guard, this.replay, {
       distrusted: () => this.donor.abortTransfers(),
-      needsSnapshot: hooks.repairStarted,
+      needsSnapshot: hooks.onRepairStart,
     });
     this.versionAnnouncer = new VersionAnnouncer(context, effects, roster, replica, this.catchUp);
     this.initialState = new InitialStateClient(context, effects, roster, replica, this.catchUp);
     this.switchSnapshots = new SwitchSnapshotTrigger(replica, this.snapshots);
+    this.checkpoints = new CheckpointScheduler(this, hooks.isDisputed);
+    this.installer = new SnapshotInstaller(this, hooks);
+    this.recovery = new RecoveryHandler(this, hooks);
+    this.learner = new Learner(this, hooks);
+    this.batcher = this.learner.batcher;
+    this.housekeeping = new Housekeeping(this);
+    this.queryAdmission = new QueryAdmission(this);
+
+    const { compareInterval = DEFAULT_COMPARE_INTERVAL_MS } = options;
+    const mayBeOutvotedBy = (voters: readonly string[], at: number): boolean =>
+      this.verification?.verifier.mayBeOutvotedBy(voters, at) ?? true;
+    this.hasher = new StateHasher(shared, () => this.repair.checkDamage());
+    this.divergence = new DivergenceHandler(shared, this.applyLoop, this.hasher, compareInterval, mayBeOutvotedBy);
+    this.stateComparator = new StateComparator(shared, this.applyLoop, this.divergence);
+    this.auditor = new StateAuditor(this, this.#unmarkedComparisons(compareInterval), mayBeOutvotedBy);
+    this.verification = this.#createVerification();
+    this.catchUpAdmission = new CatchUpAdmission(this, this.verification);
+    this.quarantine = new QuarantineCoordinator(shared, this.applyLoop, this.guard);
     this.#registerGauges();
+  }
+
+  start(): void {
+    this.verification?.verifier.start();
+    this.recovery.start();
+    this.housekeeping.start();
+    this.hooks.announceVersion();
+    this.installer.resume();
+    this.divergence.scheduleAudit();
   }
 
   /** True if this node's acceptor is a cluster member, and so delivers chosen entries to this learner. */
@@ -163,6 +218,31 @@ export class LearnerComponents {
     }
   }
 
+  #unmarkedComparisons(intervalMs: number): UnmarkedComparisons {
+    const { shared, replica, hasher, divergence } = this;
+    return {
+      audit: replica.repair && new UnmarkedAudit(shared, intervalMs, hasher, divergence),
+      compare: (dispute) => this.stateComparator.compare(dispute),
+      cancel: () => this.stateComparator.cancel(),
+    };
+  }
+
+  #createVerification(): VerificationHandler | undefined {
+    const { shared, replica, applyLoop, replay, catchUp, checkpoints } = this;
+    if (replica.verification === undefined) return undefined;
+    const exchange = new ChecksumExchange(shared);
+    const verifier = new WriteVerifier(shared, replica.verification, {
+      isUnsaved: () => checkpoints.isInstallUnsaved,
+      describe: (from, to) => applyLoop.describe(from, to),
+      flushDigests: () => replay.flush(),
+      abandonFetch: () => {
+        if (catchUp.isFetching) catchUp.abandonSnapshot();
+      },
+      exchange,
+    });
+    return new VerificationHandler(verifier, exchange, this.hooks);
+  }
+
   #registerGauges(): void {
     const { replica, catchUp, snapshots, finalSnapshot } = this;
     exposeGauges(this.context.gauges, {
@@ -185,8 +265,9 @@ export class LearnerComponents {
       catchingUp: () => (catchUp.isFetching ? undefined : this.repair.status) ?? catchUp.status,
       health: () => replica.health.current.status,
       isSplit: () => replica.health.current.split.isOpen || undefined,
-      stallReason: () => replica.stallReason,
+      stallReason: () => replica.stallReason ?? this.verification?.verifier.stallReason,
       writeTurn: () => replica.writeTurn,
+      quarantined: () => this.quarantine.status,
     });
   }
 }

@@ -79,7 +79,7 @@ export class DivergenceHandler {
     if (isOutvoted(this.#dispute) || (this.#dispute !== undefined && !isUrgent)) return;
     this.#dispute = dispute;
     this.#noteProgress(0);
-    this.onTimer();
+    this.onComparisonTimer();
   }
 
   /** True if the states are compared periodically: until a split ends, and with `repair` to find differences in data that no command touches. */
@@ -117,7 +117,7 @@ export class DivergenceHandler {
   }
 
   /** Timer handler: repeats the request for the mark or for the peers' hashes, until the comparison times out. */
-  onTimer(): void {
+  onComparisonTimer(): void {
     if (this.#comparison === undefined) return;
     const { context, effects, replica, retryMs } = this.shared;
     const { at, next, progressedAt } = this.#comparison;

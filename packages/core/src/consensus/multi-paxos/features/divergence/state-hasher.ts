@@ -29,8 +29,8 @@ export class StateHasher {
     if (scan) this.shared.effects.startTimer('scan', STEP_PAUSE_MS, { kind: 'scanTimer' });
   }
 
-  /** Timer handler. */
-  step(): void {
+  /** Performs the next step of the newest scan. */
+  onScanTimer(): void {
     const running = this.#scans.at(-1);
     const digest = running && this.#attempt(() => running.scan.step());
     if (digest !== undefined) this.#scans.pop()?.scan.close();

@@ -1,3 +1,4 @@
+import type { Address } from '../../../../actor/address.js';
 import { formatThrown } from '../../../../replication/apply-errors.js';
 import type { Entry } from '../../../../replication/log/entry.js';
 import type { QuarantinedBatch, SkipBatch, SkipOutcome } from '../../../../wiring/quarantined-batch.js';
@@ -48,8 +49,8 @@ export class QuarantineCoordinator {
     return isProvisional ? Math.max(0, this.#lastActivity + RETRY_AFTER_MS - this.shared.context.now()) : undefined;
   }
 
-  /** Detects the start or end of a quarantine. Call after executing entries. */
-  update(): void {
+  /** Detects the start or end of a quarantine, after the learner has executed entries. */
+  onContinueExecution(): void {
     const { quarantinedSlot: slot, throwing } = this.guard;
     if (this.#quarantine !== undefined && this.#quarantine.batch.slot !== slot) this.#endQuarantine(this.#quarantine.batch);
     const entry = slot === undefined || this.#quarantine !== undefined ? undefined : this.log.entryAt(slot);
@@ -72,11 +73,15 @@ export class QuarantineCoordinator {
     this.#quarantine = { batch, size: each.length, reason };
     effects.notify({ event: 'command quarantined', slot, reason });
     context.logger.error(reason);
-    this.poll();
+    this.#sendRequests();
   }
 
-  /** Asks the other replicas about the quarantined batch or, in a skip's last phase, asks the leader for the mark. Called periodically. */
-  poll(): void {
+  onQuarantineTimer(): void {
+    this.#sendRequests();
+  }
+
+  /** Asks the other replicas about the quarantined batch or, in a skip's last phase, asks the leader for the mark. */
+  #sendRequests(): void {
     if (this.#quarantine === undefined) return;
     const { slot } = this.#quarantine.batch;
     this.#advanceSkip();
@@ -87,7 +92,7 @@ export class QuarantineCoordinator {
     this.shared.effects.startTimer('quarantine', this.shared.retryMs, { kind: 'quarantineTimer' });
   }
 
-  onStatusRequest({ slot, promise }: BatchStatusRequest, node: string): void {
+  onBatchStatusRequest({ slot, promise }: BatchStatusRequest, { node }: Address): void {
     if (promise) this.#promiseNotToRetry(slot);
     this.shared.sendToLearners({ kind: 'stanceIs', slot, stance: this.#ownBatchStatus(slot) }, [node]);
   }
@@ -98,10 +103,10 @@ export class QuarantineCoordinator {
     if (slot === quarantinedSlot && record.attempt.stage !== 'promised') this.guard.write({ ...record.attempt, stage: 'promised', slot });
   }
 
-  onStatusResponse({ slot, stance }: BatchStatusResponse, node: string): void {
+  onBatchStatusResponse({ slot, stance }: BatchStatusResponse, { node }: Address): void {
     if (slot !== this.#quarantine?.batch.slot || this.#skip?.phase === 'marking') return;
     this.#poll.set(node, stance);
-    if (this.#advanceSkip()) this.poll();
+    if (this.#advanceSkip()) this.#sendRequests();
     if (stance === 'running') this.#lastActivity = this.shared.context.now();
     if (stance !== 'executed') return;
     // This node may have died for another reason, and the batch can no longer be skipped.
@@ -110,7 +115,7 @@ export class QuarantineCoordinator {
     else if (slot === quarantinedSlot && record.attempt.stage === 'promised') this.guard.write({ ...record.attempt, stage: 'attempting' });
   }
 
-  skipBatch(request: SkipBatch): void {
+  onSkipBatch(request: SkipBatch): void {
     const { batch, size = 0 } = this.#quarantine ?? {};
     if (request.slot !== batch?.slot) {
       const reason = `node ${this.shared.self} has not quarantined slot ${request.slot}${batch ? `, but slot ${batch.slot}` : ''}`;
@@ -123,7 +128,7 @@ export class QuarantineCoordinator {
       return this.#reportOutcome(request.slot, 'bad commands', `slot ${request.slot} has only the commands 0 to ${size - 1}`);
     this.#poll = new Poll(this.shared);
     this.#skip = { ...request, phase: 'polling' };
-    this.poll();
+    this.#sendRequests();
   }
 
   #ownBatchStatus(slot: number): BatchStatus {

@@ -217,7 +217,7 @@ export class CatchUpClient {
     this.#snapshotFetcher.onFragmentDurable(message);
   }
 
-  snapshotSize(message: SnapshotSize, { node }: Address): void {
+  onSnapshotSize(message: SnapshotSize, { node }: Address): void {
     if (!this.#snapshotFetcher.isGone(message, node)) return;
     this.#isTimerRunning = false;
     this.requestSoon();

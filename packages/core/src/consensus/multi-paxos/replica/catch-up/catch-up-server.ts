@@ -79,7 +79,7 @@ export class CatchUpServer {
    * Sends the next fragment that a receiver's window allows. Sending one at a time lets other messages be handled in between, without
    * letting them starve the transfer.
    */
-  sendAhead(): void {
+  onSendAhead(): void {
     this.#isSending = false;
     const found = this.#sender.nextUnrequested();
     if (found === undefined) return;

@@ -4,7 +4,7 @@ import type { Effects } from '../../../../actor/effect.js';
 import type { Replica } from '../../../../replication/replica.js';
 import type { Restoring } from '../../../../replication/state-machine.js';
 import type { ConsensusEvent } from '../../../trace-events.js';
-import type { MultiPaxosMessage, SnapshotFragment } from '../../messages.js';
+import type { MultiPaxosMessage, SnapshotFragment, SnapshotOffer } from '../../messages.js';
 import type { ApplyLoop } from '../apply-loop.js';
 import type { ReplicaRepair } from '../health/replica-repair.js';
 import type { ProgressReporter } from '../progress-reporter.js';
@@ -30,7 +30,7 @@ interface InstallerDependencies {
 /** The learner's reactions to an installed snapshot. */
 export interface InstallerHost {
   /** Called when the state has been replaced, before the replica serves again. */
-  installed(): void;
+  afterInstall(): void;
   proceed(): void;
 }
 
@@ -50,13 +50,13 @@ export class SnapshotInstaller {
     else catchUp.abandonSnapshot();
   }
 
-  onOffer(next: number, peer: Address): void {
+  onSnapshotOffer({ next }: SnapshotOffer, peer: Address): void {
     const { replica, catchUp, repair, finalSnapshot } = this.learner;
     repair.peerReached(next, peer);
     if (replica.health.isTrusted && !replica.health.needsSnapshot && !finalSnapshot.isFrozen) catchUp.onSnapshotOffer(next, peer);
   }
 
-  onFragment(fragment: SnapshotFragment, peer: Address): void {
+  onSnapshotFragment(fragment: SnapshotFragment, peer: Address): void {
     const { replica, catchUp, repair, finalSnapshot } = this.learner;
     const { health } = replica;
     repair.checkDamage();
@@ -80,7 +80,7 @@ export class SnapshotInstaller {
     // The stored digests of the slots after the snapshot may stem from a different history, which a replay would not match.
     replay.discardFrom(next);
     catchUp.learnCommit(next);
-    this.host.installed();
+    this.host.afterInstall();
     if (health.needsSnapshot) {
       repair.installed(donor.node);
       reports.repaired(snapshots.next);

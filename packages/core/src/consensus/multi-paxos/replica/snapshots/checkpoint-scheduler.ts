@@ -1,11 +1,14 @@
+import type { Address } from '../../../../actor/address.js';
 import type { Effects } from '../../../../actor/effect.js';
 import type { Replica } from '../../../../replication/replica.js';
-import type { MultiPaxosMessage } from '../../messages.js';
+import type { MultiPaxosMessage, SaveSnapshotRequest, VotedEndAtShutdown } from '../../messages.js';
 import type { CatchUpClient } from '../catch-up/catch-up-client.js';
 import type { CrashGuard } from '../health/crash-guard.js';
+import type { HealthSupervisor } from '../health/health-supervisor.js';
 import type { ReplicaRepair } from '../health/replica-repair.js';
 import type { ProgressReporter } from '../progress-reporter.js';
 import type { ReplayCheck } from '../replay/replay-check.js';
+import type { ReplicaRetentionPolicy } from '../replica-retention-policy.js';
 import type { ShutdownSnapshot } from './shutdown-snapshot.js';
 import type { SnapshotWriter } from './snapshot-writer.js';
 
@@ -20,6 +23,10 @@ interface SchedulerDependencies {
   readonly reports: ProgressReporter;
   readonly snapshots: SnapshotWriter;
   readonly finalSnapshot: ShutdownSnapshot;
+  readonly demand: ReplicaRetentionPolicy;
+  readonly supervisor: HealthSupervisor;
+  /** Holds the entries whose execution is deferred. */
+  readonly batcher: { flush(): void; markAwaited(): void };
   readonly hasAcceptor: boolean;
   readonly retained: Iterable<Uint8Array>;
 }
@@ -56,6 +63,28 @@ export class CheckpointScheduler {
     if (!replay.isVerifying || finalSnapshot.isFrozen) snapshots.writeIfDue(catchUp.behind > 0);
   }
 
+  /** Handles a leader's request for a snapshot, which lets it truncate the log. */
+  onSaveSnapshotRequest({ below }: SaveSnapshotRequest, leader: Address): void {
+    const { batcher, demand, snapshots, reports } = this.learner;
+    batcher.flush();
+    demand.assumeMember();
+    snapshots.request(below);
+    this.writeIfDue();
+    reports.replyToFormerLeader(leader, snapshots.next);
+  }
+
+  onDigestsDiscarded(): void {
+    this.learner.replay.onDigestsDiscarded();
+    this.learner.supervisor.stopIfFailed();
+    this.writeIfDue();
+  }
+
+  /** Handles the node's notice that it is stopping. */
+  onSaveState(): void {
+    this.learner.batcher.markAwaited();
+    this.stop();
+  }
+
   /** Starts the final snapshot of a stopping node. */
   stop(): void {
     const { replay, guard, finalSnapshot, catchUp, hasAcceptor } = this.learner;
@@ -66,8 +95,18 @@ export class CheckpointScheduler {
     this.writeIfDue();
   }
 
-  /** Called when a snapshot is durable. */
-  written(): void {
+  onVotedEndAtShutdown({ end }: VotedEndAtShutdown): void {
+    this.learner.finalSnapshot.onVotedEnd(end);
+    this.writeIfDue();
+  }
+
+  onShutdownTimer(): void {
+    this.learner.finalSnapshot.checkProgress();
+    this.writeIfDue();
+  }
+
+  /** Handles the confirmation that a snapshot is durable. */
+  onCheckpointed(): void {
     const { effects, replica, replay, snapshots, catchUp, reports, retained } = this.learner;
     snapshots.onDurable();
     if (snapshots.hasSavedInstalled) replica.health.report({ kind: 'saved' });

@@ -49,7 +49,7 @@ export class InitialStateClient {
     if (this.replica.initial.isIncomplete) this.#startTimer();
   }
 
-  onTimer(): void {
+  onInitialStateTimer(): void {
     this.#isTimerRunning = false;
     this.#request();
   }

@@ -1,10 +1,10 @@
 import { msgpack } from '@synod/core';
 import { describe, expect, test } from 'vitest';
-import type { MultiPaxosMessage } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
-import { kindsOf } from '../../fixtures.js';
-import type { RoleBench } from '../../role-bench.js';
-import { type LearnerSetup, LOG, RepairableMachine, startLearner, transfer, upToDate } from '../learner/learner-bench.js';
-import { LOG_START, replicaOf } from '../learner/log-fixtures.js';
+import type { MultiPaxosMessage } from '../../../../../../packages/core/src/consensus/multi-paxos/messages.js';
+import { kindsOf } from '../../../fixtures.js';
+import type { RoleBench } from '../../../role-bench.js';
+import { type LearnerSetup, LOG, RepairableMachine, startLearner, transfer, upToDate } from '../../learner/learner-bench.js';
+import { LOG_START, replicaOf } from '../../learner/log-fixtures.js';
 
 /** A list machine whose commands all need verification. Its checksum is the number of commands, which follow `LOG_START`. */
 class VerifiedMachine extends RepairableMachine {

@@ -1,9 +1,8 @@
-import { type Address, colocated, msgpack, StorageError, type Topology, topology } from '@synod/core';
+import { colocated, msgpack, StorageError, type Topology, topology } from '@synod/core';
 import { describe, expect, test, vi } from 'vitest';
 import type { MultiPaxosMessage, Progress, Reply } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { divergedCommandsIn } from '../../../../../packages/core/src/consensus/multi-paxos/replica/health/health-record.js';
 import { SlotDigests } from '../../../../../packages/core/src/consensus/multi-paxos/replica/replay/slot-digests.js';
-import { Learner } from '../../../../../packages/core/src/consensus/multi-paxos/roles/roles.js';
 import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/shared/options.js';
 import { PROGRESS_REPORT_INTERVAL_MS } from '../../../../../packages/core/src/consensus/multi-paxos/shared/report-intervals.js';
 import { placementOf } from '../../../../../packages/core/src/consensus/multi-paxos/shared/role-placement.js';
@@ -44,30 +43,6 @@ test('each applied command is traced as executed, repeated, late or refused', ()
     { ...nothing, refused: true },
   ]);
   expect(machine.applied).toEqual(['x']);
-});
-
-test('a subclass can withhold results and delay queries', () => {
-  const withheld: Reply[] = [];
-  let isOpen = false;
-  class GatedLearner extends Learner {
-    protected override sendResults(_proposer: Address, reply: Reply): void {
-      withheld.push(reply);
-    }
-
-    protected override isReadable(index: number): boolean {
-      return isOpen && super.isReadable(index);
-    }
-  }
-  const { learner, sent } = learning({ learnerClass: GatedLearner });
-  learner.decided({ kind: 'decided', first: 0, entries: [begun('1.a'), opened, command('x')], answer: true });
-  expect(withheld).toMatchObject([{ status: 'executed', seq: 1 }]);
-  expect(sent).not.toContainEqual(withheld[0]);
-
-  learner.query({ kind: 'query', origin: 'b', id: 1, index: 3, queries: [msgpack().encode('all')] });
-  expect(sent.map(({ kind }) => kind)).not.toContain('answers');
-  isOpen = true;
-  learner.proceed();
-  expect(sent.map(({ kind }) => kind)).toContain('answers');
 });
 
 describe('a learner replies', () => {

@@ -1,0 +1,241 @@
+import type { ActorContext } from '../../../actor/actor.js';
+import type { Address } from '../../../actor/address.js';
+import type { Effects } from '../../../actor/effect.js';
+import type { Role } from '../../../actor/role-to-actor.js';
+import { addRoutedMethods, COMPONENTS } from '../../../actor/routes.js';
+import type { Entry } from '../../../replication/log/entry.js';
+import type { Replica } from '../../../replication/replica.js';
+import type { SkipBatch } from '../../../wiring/quarantined-batch.js';
+import type {
+  BatchExecuted,
+  BatchStatusRequest,
+  BatchStatusResponse,
+  CatchUpRequest,
+  CatchUpResponse,
+  ChecksumReport,
+  ChecksumRequest,
+  ChecksumsDurable,
+  Chosen,
+  ComparisonStateRequest,
+  ContentDigest,
+  Decided,
+  DigestMismatch,
+  FragmentDurable,
+  LearnerMessage,
+  LogRecovered,
+  Members,
+  MultiPaxosMessage,
+  OtherLeaderCommit,
+  ProgressRequest,
+  Query,
+  Reply,
+  SaveSnapshotRequest,
+  SnapshotFragment,
+  SnapshotOffer,
+  SnapshotRequest,
+  SnapshotSize,
+  SnapshotWindow,
+  StateDigest,
+  ThrowReport,
+  VotedEndAtShutdown,
+} from '../messages.js';
+import type { CheckpointScheduler } from '../replica/snapshots/checkpoint-scheduler.js';
+import type { LearnerOptions } from '../roles/learner-components.js';
+import { LearnerComponents } from '../roles/learner-components.js';
+import { LEARNER_ROUTES } from '../roles/learner-routes.js';
+import type { MembershipView } from '../shared/membership-view.js';
+import type { Placement } from '../shared/role-placement.js';
+
+// The signatures of the routed methods are written out, because a subclass cannot override a member of a mapped type.
+export interface LearnerFacade {
+  admitted(): void;
+  askStance(message: BatchStatusRequest, from: Address): void;
+  auditTimer(): void;
+  batchTimer(): void;
+  catchUp(message: CatchUpRequest, from: Address): void;
+  catchUpTimer(): void;
+  caughtUp(message: CatchUpResponse, from: Address): void;
+  checkpointed(): void;
+  checksumReport(message: ChecksumReport, from: Address): void;
+  checksumRequest(message: ChecksumRequest, from: Address): void;
+  checksumsDurable(message: ChecksumsDurable): void;
+  chosen(message: Chosen): void;
+  comparisonTimer(): void;
+  contentDigest(message: ContentDigest, from: Address): void;
+  contradicted(message: DigestMismatch): void;
+  decided(message: Decided, from?: Address): void;
+  digestsDiscarded(): void;
+  doubtTimer(): void;
+  found(message: LogRecovered): void;
+  fragmentKept(message: FragmentDurable): void;
+  hasExecuted(message: BatchExecuted, from: Address): void;
+  howFar(message: ProgressRequest, from: Address): void;
+  initialStateTimer(): void;
+  leaderChose(message: OtherLeaderCommit): void;
+  locate(): void;
+  members(message: Members, from: Address): void;
+  proceed(): void;
+  progressRecorded(): void;
+  quarantineTimer(): void;
+  query(message: Query, from?: Address): void;
+  repairTimer(): void;
+  reportTimer(): void;
+  saveBelow(message: SaveSnapshotRequest, from: Address): void;
+  saveState(): void;
+  scanTimer(): void;
+  sendAhead(): void;
+  skipBatch(message: SkipBatch): void;
+  snapshotAhead(message: SnapshotWindow, from: Address): void;
+  snapshotFragment(message: SnapshotFragment, from: Address): void;
+  snapshotOffer(message: SnapshotOffer, from: Address): void;
+  snapshotRequest(message: SnapshotRequest, from: Address): void;
+  snapshotSize(message: SnapshotSize, from: Address): void;
+  stanceIs(message: BatchStatusResponse, from: Address): void;
+  stateDigest(message: StateDigest, from: Address): void;
+  stateToCompare(message: ComparisonStateRequest, from: Address): void;
+  stopTimer(): void;
+  throwsAt(message: ThrowReport, from: Address): void;
+  throwsTimer(): void;
+  verificationTimer(): void;
+  versionTimer(): void;
+  votedEnd(message: VotedEndAtShutdown): void;
+}
+
+/**
+ * The Multi-Paxos learner role, exported as `Learner`: executes chosen entries in log order and snapshots the state. It has one method per
+ * message, named after the message's `kind`. (Paxos Made Simple §2.3)
+ */
+// biome-ignore lint/suspicious/noUnsafeDeclarationMerging: `addRoutedMethods` adds the methods.
+export class LearnerFacade implements Role<LearnerMessage> {
+  /** @internal */
+  readonly [COMPONENTS]: LearnerComponents;
+  protected readonly parts: LearnerComponents;
+  protected readonly checkpoints: CheckpointScheduler;
+
+  constructor(
+    context: ActorContext,
+    effects: Effects<MultiPaxosMessage>,
+    placement: Placement,
+    options: LearnerOptions,
+    protected readonly replica: Replica,
+  ) {
+    this.parts = this[COMPONENTS] = new LearnerComponents(context, effects, placement, options, replica, {
+      proceed: () => this.proceed(),
+      afterSlot: (entry) => this.afterSlot(entry),
+      afterExecution: () => this.afterExecution(),
+      afterInstall: () => this.afterInstall(),
+      onRepairStart: (isWrong) => this.onRepairStart(isWrong),
+      sendResults: (proposer, reply) => this.sendResults(proposer, reply),
+      isReadable: (index) => this.isReadable(index),
+      isDisputed: () => this.isDisputed,
+      featureRecords: () => this.featureRecords,
+      announceVersion: () => this.versionTimer(),
+      reportChecksum: (requester) => this.checksumRequest({ kind: 'checksumRequest' }, requester),
+    });
+    this.checkpoints = this.parts.checkpoints;
+  }
+
+  start(): void {
+    this.parts.start();
+  }
+
+  /** Number of slots that are known to be chosen but not yet executed. */
+  get behind(): number {
+    return this.parts.catchUp.behind;
+  }
+
+  /** @deprecated Use `progressRecorded`, which confirms the record of a repair too. */
+  repairRecorded(): void {
+    this.progressRecorded();
+  }
+
+  /** @deprecated Use `progressRecorded`, which confirms the record of cancelled commands too. */
+  wentAstray(_?: unknown): void {
+    this.progressRecorded();
+  }
+
+  protected get roster(): MembershipView {
+    return this.parts.roster;
+  }
+
+  /** @deprecated Use `parts.donor`. */
+  protected get donor(): LearnerComponents['donor'] {
+    return this.parts.donor;
+  }
+
+  /** @deprecated Use `parts.repair`. */
+  protected get repair(): LearnerComponents['repair'] {
+    return this.parts.repair;
+  }
+
+  /** @deprecated Use `parts.applyLoop`. */
+  protected get execution(): LearnerComponents['applyLoop'] {
+    return this.parts.applyLoop;
+  }
+
+  /** @deprecated Use `parts.replay`. */
+  protected get replay(): LearnerComponents['replay'] {
+    return this.parts.replay;
+  }
+
+  /** @deprecated Use `parts.guard`. */
+  protected get guard(): LearnerComponents['guard'] {
+    return this.parts.guard;
+  }
+
+  /** @deprecated Use `checkpoints.isInstallUnsaved`. */
+  protected get isInstallUnsaved(): boolean {
+    return this.checkpoints.isInstallUnsaved;
+  }
+
+  /** Sends the results of a batch, once the replica's health allows it. */
+  protected sendResults(proposer: Address, reply: Reply): void {
+    this.parts.supervisor.sendOrWithholdReply(proposer, reply);
+  }
+
+  /** Returns false if a linearizable query must wait although the slots below its read index are executed. */
+  protected isReadable(index: number): boolean {
+    return this.replica.health.isVerified(index);
+  }
+
+  /** Called after each executed slot. */
+  protected afterSlot(entry?: Entry): void {
+    this.parts.auditor.afterSlot(entry);
+    this.parts.verification?.verifier.executed();
+  }
+
+  /** Called after a snapshot from another learner has replaced the state. */
+  protected afterInstall(): void {
+    this.checkpoints.installed();
+    this.parts.verification?.afterInstall();
+    this.parts.auditor.afterInstall();
+  }
+
+  /** Called after a run of entries has been executed, before waiting queries are answered. */
+  protected afterExecution(): void {
+    this.parts.verification?.verifier.update();
+  }
+
+  /** True while the state may turn out to be wrong, so that no snapshot of it may be written. */
+  protected get isDisputed(): boolean {
+    return this.parts.verification?.verifier.isDisputed ?? false;
+  }
+
+  /** The auxiliary storage records of the optional features. */
+  protected get featureRecords(): readonly Uint8Array[] {
+    return this.parts.verification ? [this.parts.verification.verifier.log.retained] : [];
+  }
+
+  /**
+   * Called when this replica starts to replace its state with a copy from another node. `isWrong` is true if the state is damaged or has
+   * diverged.
+   */
+  protected onRepairStart(isWrong = true): void {
+    this.parts.recovery.startRepair(isWrong);
+    if (!isWrong) return;
+    this.parts.auditor.cancel();
+    this.parts.verification?.verifier.reset('repairing');
+  }
+}
+
+addRoutedMethods(LearnerFacade, LEARNER_ROUTES);

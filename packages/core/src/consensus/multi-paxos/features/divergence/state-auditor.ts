@@ -1,0 +1,88 @@
+import type { Address } from '../../../../actor/address.js';
+import type { Entry } from '../../../../replication/log/entry.js';
+import { EntryType } from '../../../../replication/log/entry.js';
+import { impliesCapability } from '../../../../replication/peer-capabilities.js';
+import type { Replica } from '../../../../replication/replica.js';
+import type { ContentDigest, DigestMismatch, StateDigest } from '../../messages.js';
+import type { HealthContext } from '../../replica/health/health-context.js';
+import type { ReplicaRepair } from '../../replica/health/replica-repair.js';
+import type { ReplicaRetentionPolicy } from '../../replica/replica-retention-policy.js';
+import type { DivergenceHandler } from './divergence-handler.js';
+import type { StateHasher } from './state-hasher.js';
+
+/** The learner's components that the auditor uses. */
+interface AuditorDependencies {
+  readonly shared: HealthContext;
+  readonly replica: Replica;
+  readonly demand: ReplicaRetentionPolicy;
+  readonly repair: ReplicaRepair;
+  readonly divergence: DivergenceHandler;
+  readonly hasher: StateHasher;
+}
+
+/** The comparisons that replace the hashes at marks in log formats 1 to 9, which have no marks. */
+export interface UnmarkedComparisons {
+  /** Present if the state machine is audited periodically. `onTimer` returns false in a later format. */
+  readonly audit: { afterSlot(): void; startPeriod(): void; onTimer(): boolean } | undefined;
+  compare(dispute: DigestMismatch): void;
+  cancel(): void;
+}
+
+/** Decides when the learners compare their states: after their digests have differed, after a repair during a split, and periodically. */
+export class StateAuditor {
+  constructor(
+    private readonly learner: AuditorDependencies,
+    private readonly unmarked: UnmarkedComparisons,
+    private readonly mayBeOutvotedBy: (voters: readonly string[], at: number) => boolean,
+  ) {}
+
+  afterSlot(entry?: Entry): void {
+    if (entry?.type === EntryType.Tick) this.learner.divergence.hashIfMarked(entry);
+    this.unmarked.audit?.afterSlot();
+  }
+
+  afterInstall(): void {
+    const { replica, divergence } = this.learner;
+    this.cancel();
+    this.unmarked.audit?.startPeriod();
+    if (replica.health.current.split.isOpen && this.#hasMarks) divergence.compare();
+  }
+
+  /** Abandons the comparisons, because the state is replaced. */
+  cancel(): void {
+    this.learner.divergence.reset();
+    this.unmarked.cancel();
+  }
+
+  /** Handles the local leader role's finding that the learners' digests differ. */
+  onDigestMismatch(dispute: DigestMismatch): void {
+    const { replica, repair, divergence } = this.learner;
+    const { status, repairs } = replica.health.current;
+    if (repair.checkDamage() || status.cause === 'tied' || dispute.to < repairs.next) return;
+    if (dispute.most === 'hold the same') return divergence.conclude('majority', dispute);
+    if (dispute.most !== 'differed earlier' && !this.mayBeOutvotedBy(dispute.others, dispute.to + 1)) return;
+    if (this.#hasMarks) divergence.compare(dispute);
+    else this.unmarked.compare(dispute);
+  }
+
+  onAuditTimer(): void {
+    const { shared, replica, demand, divergence, hasher } = this.learner;
+    divergence.scheduleAudit();
+    if (this.unmarked.audit?.onTimer() || hasher.isBusy || demand.isDormant) return;
+    const { isServing, current } = replica.health;
+    const isUseful = current.split.isOpen || (divergence.isAudited && shared.peers.length > 0);
+    if (isServing && isUseful && this.#hasMarks) divergence.compare();
+  }
+
+  onStateDigest(hash: StateDigest, { node }: Address): void {
+    this.learner.divergence.onHash(hash, node);
+  }
+
+  onContentDigest(hash: ContentDigest, { node }: Address): void {
+    this.learner.divergence.onHash(hash, node);
+  }
+
+  get #hasMarks(): boolean {
+    return impliesCapability(this.learner.replica.format, 'stateMarks');
+  }
+}

@@ -1,0 +1,68 @@
+import type { Address } from '../../../../actor/address.js';
+import type { LearnerHooks } from '../../learner/learner-hooks.js';
+import type { ChecksumReport, ChecksumRequest, ChecksumsDurable, SnapshotSize, SnapshotWindow } from '../../messages.js';
+import type { SnapshotVeto } from '../../replica/catch-up/catch-up-admission.js';
+import type { WriteVerifier } from './write-verifier.js';
+
+/** Adapts write verification to peers that run a release without it. */
+export interface PeerAdapter {
+  /** Returns true if the window stands for a `ChecksumRequest`. */
+  isRequest(window: SnapshotWindow): boolean;
+  /** Returns true if the message rejects such a request. */
+  onSnapshotSize(message: SnapshotSize, node: string): boolean;
+  onReport(node: string): void;
+}
+
+/** Connects a `WriteVerifier` to its learner. Each message may release results or a snapshot, so the learner proceeds after it. */
+export class VerificationHandler implements SnapshotVeto {
+  constructor(
+    readonly verifier: WriteVerifier,
+    private readonly peers: PeerAdapter,
+    private readonly hooks: Pick<LearnerHooks, 'proceed' | 'reportChecksum'>,
+  ) {}
+
+  afterInstall(): void {
+    this.verifier.reset('verifiable');
+    this.verifier.start();
+  }
+
+  maySendSnapshotTo(node: string, next?: number): boolean {
+    return this.verifier.maySendSnapshotTo(node, next);
+  }
+
+  interceptWindow(window: SnapshotWindow, sender: Address): boolean {
+    const isRequest = this.peers.isRequest(window);
+    if (isRequest) this.hooks.reportChecksum(sender);
+    return isRequest;
+  }
+
+  onChecksumReport(report: ChecksumReport, { node }: Address): void {
+    this.peers.onReport(node);
+    this.verifier.onReport(report, node);
+    this.hooks.proceed();
+  }
+
+  onChecksumRequest(_: ChecksumRequest, sender: Address): void {
+    this.verifier.onReportRequest(sender);
+    this.hooks.proceed();
+  }
+
+  onChecksumsDurable({ end }: ChecksumsDurable): void {
+    this.verifier.onDurable(end);
+    this.hooks.proceed();
+  }
+
+  onVerificationTimer(): void {
+    this.verifier.onTimer();
+    this.hooks.proceed();
+  }
+
+  onSnapshotSize(message: SnapshotSize, { node }: Address): void {
+    if (this.peers.onSnapshotSize(message, node)) this.hooks.proceed();
+  }
+
+  /** An installed state can be verified only once it is in a durable snapshot. */
+  onCheckpointed(): void {
+    this.hooks.proceed();
+  }
+}

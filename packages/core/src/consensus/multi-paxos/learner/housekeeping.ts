@@ -1,0 +1,131 @@
+import type { ActorContext } from '../../../actor/actor.js';
+import type { Address } from '../../../actor/address.js';
+import type { Effects } from '../../../actor/effect.js';
+import type { Replica } from '../../../replication/replica.js';
+import type { ConsensusEvent } from '../../trace-events.js';
+import type { LogRecovered, Members, MultiPaxosMessage, ProgressRequest } from '../messages.js';
+import type { ApplyLoop } from '../replica/apply-loop.js';
+import type { CatchUpClient } from '../replica/catch-up/catch-up-client.js';
+import type { CatchUpServer } from '../replica/catch-up/catch-up-server.js';
+import type { CrashGuard } from '../replica/health/crash-guard.js';
+import type { HealthContext } from '../replica/health/health-context.js';
+import type { ProgressReporter } from '../replica/progress-reporter.js';
+import type { ReplayCheck } from '../replica/replay/replay-check.js';
+import type { ReplicaRetentionPolicy } from '../replica/replica-retention-policy.js';
+import type { CheckpointScheduler } from '../replica/snapshots/checkpoint-scheduler.js';
+import type { SnapshotWriter } from '../replica/snapshots/snapshot-writer.js';
+import type { VersionAnnouncer } from '../replica/versions/version-announcer.js';
+import type { MembershipView } from '../shared/membership-view.js';
+import type { ExecutionBatcher } from './execution-batcher.js';
+
+/** Interval in ms at which a dormant learner releases the snapshots that it served before. */
+const DORMANT_CLEANUP_INTERVAL_MS = 60_000;
+
+/** The learner's components that housekeeping uses. */
+interface HousekeepingDependencies {
+  readonly context: ActorContext;
+  readonly effects: Effects<MultiPaxosMessage>;
+  readonly shared: HealthContext;
+  readonly roster: MembershipView;
+  readonly replica: Replica;
+  readonly batcher: ExecutionBatcher;
+  readonly applyLoop: ApplyLoop;
+  readonly catchUp: CatchUpClient;
+  readonly demand: ReplicaRetentionPolicy;
+  readonly donor: CatchUpServer;
+  readonly guard: CrashGuard;
+  readonly replay: ReplayCheck;
+  readonly reports: ProgressReporter;
+  readonly snapshots: SnapshotWriter;
+  readonly checkpoints: CheckpointScheduler;
+  readonly versionAnnouncer: VersionAnnouncer;
+  readonly hasAcceptor: boolean;
+  announceVersion(): void;
+}
+
+/** A learner's work outside execution: its first and its periodic reports, the requests for them, and news of the membership. */
+export class Housekeeping {
+  constructor(private readonly learner: HousekeepingDependencies) {}
+
+  /** Reports the recovered state to the other roles, and starts the periodic work. */
+  start(): void {
+    const { context, effects, shared, replica, reports, demand } = this.learner;
+    reports.start();
+    const { next } = replica;
+    if (context.tracing && next > 0) effects.trace({ event: 'snapshotted', next, state: replica.metadata } satisfies ConsensusEvent);
+    reports.reportSnapshot(next);
+    effects.startTimer('report', shared.retryMs, { kind: 'reportTimer' });
+    demand.start();
+  }
+
+  /** Handles the local acceptor's report of the log that it recovered at startup. */
+  onLogRecovered({ marked, end }: LogRecovered): void {
+    const { applyLoop, guard, versionAnnouncer } = this.learner;
+    for (const [slot, by] of marked) applyLoop.throws.onSkipMark(slot, by);
+    guard.onLogRecovered(end);
+    versionAnnouncer.found(end);
+  }
+
+  /**
+   * Handles the local acceptor's notification that it may vote. That proves that this node's data is a member's, so its snapshots are
+   * included in progress reports from now on.
+   */
+  onAdmitted(): void {
+    const { reports, snapshots } = this.learner;
+    reports.admitted();
+    reports.broadcastProgress(snapshots.next);
+  }
+
+  /**
+   * Handles a membership update, which may be ahead of this learner's log. Until the learner reaches it in the log, the update determines
+   * which nodes it fetches from and reports to.
+   */
+  onMembers({ membership }: Members, { node }: Address): void {
+    const { context, demand, reports, snapshots } = this.learner;
+    const isFromLeader = node !== context.self.node;
+    demand.adoptMembership(membership, isFromLeader);
+    if (isFromLeader) reports.broadcastProgress(snapshots.next);
+  }
+
+  onLearnerStateRequest(): void {
+    this.learner.reports.reportState();
+  }
+
+  onProgressRequest(_: ProgressRequest, leader: Address): void {
+    const { batcher, reports, snapshots } = this.learner;
+    batcher.flush();
+    reports.sendProgress(leader, snapshots.next);
+  }
+
+  onVersionTimer(): void {
+    this.learner.announceVersion();
+  }
+
+  onReportTimer(): void {
+    const { effects, demand, donor, reports, snapshots, checkpoints, replay, catchUp } = this.learner;
+    if (demand.isDormant) {
+      donor.releaseIdle();
+      return effects.startTimer('report', DORMANT_CLEANUP_INTERVAL_MS, { kind: 'reportTimer' });
+    }
+    demand.renew();
+    reports.broadcastProgress(snapshots.next);
+    // Check periodically whether a snapshot is due: low disk space can make one due even though no command was executed.
+    checkpoints.writeIfDue();
+    donor.releaseIdle();
+    // The digests that verify a replay after a restart normally share a disk write with votes. A node without an acceptor casts no votes,
+    // so write them now.
+    if (!this.learner.hasAcceptor) replay.sync();
+    // A learner without a local acceptor is sent each decision only once, so it polls in case one was lost.
+    if (!this.#isFedByAcceptor) catchUp.requestFromNextPeer();
+    effects.startTimer('report', reports.intervalMs, { kind: 'reportTimer' });
+  }
+
+  /**
+   * True if this node's acceptor can be relied on to deliver chosen entries. False during a membership change, because an acceptor that was
+   * just added may not be receiving any yet.
+   */
+  get #isFedByAcceptor(): boolean {
+    const { settled, newest } = this.learner.roster.membership;
+    return this.learner.hasAcceptor && settled.era === newest.era;
+  }
+}

@@ -1,0 +1,34 @@
+import type { Address } from '../../../actor/address.js';
+import type { Query } from '../messages.js';
+import type { CatchUpClient } from '../replica/catch-up/catch-up-client.js';
+import type { ReplicaRepair } from '../replica/health/replica-repair.js';
+import type { QueryExecutor } from '../replica/query-executor.js';
+import type { ReplicaRetentionPolicy } from '../replica/replica-retention-policy.js';
+import type { ExecutionBatcher } from './execution-batcher.js';
+
+/** The learner's components that query admission uses. */
+interface AdmissionDependencies {
+  readonly batcher: ExecutionBatcher;
+  readonly catchUp: CatchUpClient;
+  readonly demand: ReplicaRetentionPolicy;
+  readonly queries: QueryExecutor;
+  readonly repair: ReplicaRepair;
+}
+
+/** Brings a learner up to date for a query, and passes the query to its `QueryExecutor`. */
+export class QueryAdmission {
+  constructor(private readonly learner: AdmissionDependencies) {}
+
+  onQuery(query: Query, sender?: Address): void {
+    const { batcher, catchUp, demand, queries, repair } = this.learner;
+    // A dormant replica never advances, so it answers only at a read index that a leader has just confirmed.
+    if (demand.isDormant && sender?.role !== 'leader') return demand.redirectProposer(query.origin);
+    batcher.markAwaited();
+    repair.checkDamage();
+    // If the query must wait, catch up to its read index, unless that came from a quorum read: such an index reflects only votes, which may
+    // not be chosen, so it is no commit index.
+    if (queries.answerOrQueue(query) || query.told !== undefined) return;
+    catchUp.learnCommit(query.index);
+    catchUp.requestSoon();
+  }
+}

@@ -1,0 +1,74 @@
+import type { Address } from '../../../../actor/address.js';
+import type { BatchExecuted, ThrowReport } from '../../messages.js';
+import type { ApplyLoop } from '../apply-loop.js';
+import type { CatchUpClient } from '../catch-up/catch-up-client.js';
+import type { CatchUpServer } from '../catch-up/catch-up-server.js';
+import type { ProgressReporter } from '../progress-reporter.js';
+import type { CrashGuard } from './crash-guard.js';
+import type { HealthRecord } from './health-record.js';
+import type { HealthSupervisor } from './health-supervisor.js';
+import type { ReplicaRepair } from './replica-repair.js';
+
+/** The learner's components that recovery uses. */
+interface RecoveryDependencies {
+  readonly applyLoop: ApplyLoop;
+  readonly catchUp: CatchUpClient;
+  readonly donor: CatchUpServer;
+  readonly guard: CrashGuard;
+  readonly record: HealthRecord;
+  readonly repair: ReplicaRepair;
+  readonly reports: ProgressReporter;
+  readonly supervisor: HealthSupervisor;
+}
+
+/** Handles the events by which a stalled replica resumes: its peers' reports on a batch that throws, its repair, and its health record. */
+export class RecoveryHandler {
+  /** False while the learner recovers. A repair that it resumes then keeps the snapshot fragments on disk. */
+  #hasStarted = false;
+
+  constructor(
+    private readonly learner: RecoveryDependencies,
+    private readonly host: { proceed(): void },
+  ) {}
+
+  /** Continues a repair that a restart has interrupted. */
+  start(): void {
+    this.learner.supervisor.start();
+    this.#hasStarted = true;
+  }
+
+  /** Starts to replace the state with a peer's. `isWrong` is true if the state is damaged or has diverged. */
+  startRepair(isWrong: boolean): void {
+    const { catchUp, donor, repair, reports } = this.learner;
+    if (isWrong) donor.abortTransfers();
+    if (isWrong && this.#hasStarted) catchUp.abandonSnapshot();
+    // After a restart, the state is only the last checkpoint of the one that diverged.
+    repair.start(isWrong && this.#hasStarted);
+    reports.repairing();
+  }
+
+  onRepairTimer(): void {
+    this.learner.repair.poll();
+    this.learner.applyLoop.throws.failIfAllPeersThrow();
+  }
+
+  onHealthRecordDurable(): void {
+    const { record, guard, supervisor } = this.learner;
+    record.onDurable();
+    const mayProceed = guard.onRecordDurable();
+    supervisor.stopIfFailed();
+    if (mayProceed) this.host.proceed();
+  }
+
+  onThrowReport(report: ThrowReport, { node }: Address): void {
+    this.learner.applyLoop.throws.onThrowReport(report, node);
+  }
+
+  onBatchExecuted(report: BatchExecuted, { node }: Address): void {
+    this.learner.applyLoop.throws.onPeerExecuted(report, node);
+  }
+
+  onThrowReportTimer(): void {
+    this.learner.applyLoop.throws.resend();
+  }
+}

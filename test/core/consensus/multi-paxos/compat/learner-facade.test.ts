@@ -1,0 +1,92 @@
+import { type Address, msgpack } from '@synod/core';
+import { Learner, type Reply } from '@synod/core/multi-paxos';
+import { expect, test } from 'vitest';
+import type { Entry } from '../../../../../packages/core/src/replication/log/entry.js';
+import { LOG, outvote, RepairableMachine, transfer, upToDate } from '../learner/learner-bench.js';
+import { begun, command, learning, opened } from '../learner/learner-fixtures.js';
+import { replicaOf } from '../learner/log-fixtures.js';
+
+test('a subclass can withhold results and delay queries', () => {
+  const withheld: Reply[] = [];
+  let isOpen = false;
+  class GatedLearner extends Learner {
+    protected override sendResults(_proposer: Address, reply: Reply): void {
+      withheld.push(reply);
+    }
+
+    protected override isReadable(index: number): boolean {
+      return isOpen && super.isReadable(index);
+    }
+  }
+  const { learner, sent } = learning({ learnerClass: GatedLearner });
+  learner.decided({ kind: 'decided', first: 0, entries: [begun('1.a'), opened, command('x')], answer: true });
+  expect(withheld).toMatchObject([{ status: 'executed', seq: 1 }]);
+  expect(sent).not.toContainEqual(withheld[0]);
+
+  learner.query({ kind: 'query', origin: 'b', id: 1, index: 3, queries: [msgpack().encode('all')] });
+  expect(sent.map(({ kind }) => kind)).not.toContain('answers');
+  isOpen = true;
+  learner.proceed();
+  expect(sent.map(({ kind }) => kind)).toContain('answers');
+});
+
+test('the learner calls the overrides of a subclass when it starts, executes and is repaired', () => {
+  const calls: string[] = [];
+  class ObservingLearner extends Learner {
+    override versionTimer(): void {
+      calls.push('versionTimer');
+      super.versionTimer();
+    }
+
+    override proceed(): void {
+      calls.push('proceed');
+      super.proceed();
+    }
+
+    protected override afterSlot(entry?: Entry): void {
+      calls.push('afterSlot');
+      super.afterSlot(entry);
+    }
+
+    protected override afterExecution(): void {
+      calls.push('afterExecution');
+      super.afterExecution();
+    }
+
+    protected override onRepairStart(isWrong?: boolean): void {
+      calls.push('onRepairStart');
+      super.onRepairStart(isWrong);
+    }
+
+    protected override afterInstall(): void {
+      calls.push('afterInstall');
+      super.afterInstall();
+    }
+  }
+  const replica = replicaOf(new RepairableMachine());
+  const t = upToDate({ replica, learnerClass: ObservingLearner });
+  expect(calls.splice(0)).toEqual(['versionTimer', ...LOG.map(() => 'afterSlot'), 'proceed', 'afterExecution']);
+  outvote(replica);
+  transfer(upToDate(), t);
+  expect(calls).toEqual(['onRepairStart', 'afterInstall', 'proceed', 'afterExecution']);
+});
+
+test('a subclass can prevent snapshots, and add records to those that the learner retains', () => {
+  const record = Uint8Array.of(255);
+  class DisputedLearner extends Learner {
+    protected override get isDisputed(): boolean {
+      return true;
+    }
+
+    protected override get featureRecords(): readonly Uint8Array[] {
+      return [record];
+    }
+
+    get retained(): readonly Uint8Array[] {
+      return [...this.parts.retained];
+    }
+  }
+  const t = upToDate({ learnerClass: DisputedLearner }).receive({ kind: 'saveBelow', below: LOG.length });
+  expect(t.checkpoints).toEqual([]);
+  expect((t.role as DisputedLearner).retained).toContain(record);
+});
