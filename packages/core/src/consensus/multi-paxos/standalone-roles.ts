@@ -10,6 +10,7 @@ import type { Topology } from '../../wiring/topology.js';
 import type { Quorums } from '../quorum.js';
 import { PendingCalls } from './client/pending-calls.js';
 import { CommandCall } from './messages/calls.js';
+import { Kind } from './messages/kinds.js';
 import type { ProposerMessage } from './messages.js';
 import { Proposer } from './proposer/proposer.js';
 import { multiPaxosLog } from './protocol.js';
@@ -92,7 +93,7 @@ export const proposer = (
     const start = (): void => {
       const calls = commands.map((command) => new CommandCall(codec.encode(command), Number.POSITIVE_INFINITY, settle));
       for (const call of calls) waiting.add(call);
-      role.submit({ kind: 'submit', calls });
+      role.submit({ kind: Kind.submit, calls });
     };
     return extended<ProposerMessage, never>(role, { start });
   });

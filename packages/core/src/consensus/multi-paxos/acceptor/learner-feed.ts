@@ -1,6 +1,7 @@
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
 import { skippedCommandsIn } from '../../../replication/log/skipped-commands.js';
+import { Kind } from '../messages/kinds.js';
 import type { LogRecovered, MultiPaxosMessage } from '../messages.js';
 import type { VotedLog } from './voted-log.js';
 
@@ -44,11 +45,11 @@ export class LearnerFeed {
     const first = this.#next;
     const { entries, more } = this.log.decidedFrom(first);
     this.#next += entries.length;
-    this.effects.send(this.learner, { kind: 'chosen', first, entries, commit });
+    this.effects.send(this.learner, { kind: Kind.chosen, first, entries, commit });
     if (!more) return;
     // Hand over a long log in chunks with pauses, so that it does not stall the node.
     this.#isPaused = true;
-    this.effects.startTimer('hand', 1, { kind: 'handTimer' });
+    this.effects.startTimer('hand', 1, { kind: Kind.feedTimer });
   }
 }
 
@@ -60,5 +61,5 @@ const recoveryReportOf = ({ commit, votes }: VotedLog): LogRecovered => {
     const skipped = skippedCommandsIn(entry);
     if (skipped !== undefined) marked.set(skipped.slot, Math.max(slot, marked.get(skipped.slot) ?? 0));
   }
-  return { kind: 'found', end, marked };
+  return { kind: Kind.logRecovered, end, marked };
 };

@@ -4,6 +4,7 @@ import type { Effects } from '../../../actor/effect.js';
 import type { Membership } from '../../../replication/log/membership.js';
 import type { VoterAdmission } from '../../enrolment/voter-admission.js';
 import { VotingEligibility } from '../../membership/voting-eligibility.js';
+import { Kind } from '../messages/kinds.js';
 import type { MultiPaxosMessage } from '../messages.js';
 import type { MembershipView } from '../shared/membership-view.js';
 
@@ -41,7 +42,8 @@ export class LogVotingEligibility extends VotingEligibility {
   }
 
   admitted(): void {
-    if (this.roster.runsRole(this.context.self.node, 'learner')) this.effects.send(this.context.address('learner'), { kind: 'admitted' });
+    if (this.roster.runsRole(this.context.self.node, 'learner'))
+      this.effects.send(this.context.address('learner'), { kind: Kind.admitted });
   }
 
   /** Announces this acceptor to the leaders, unless it is a voting member. */
@@ -49,10 +51,10 @@ export class LogVotingEligibility extends VotingEligibility {
     if (!this.roster.canChange || this.#isMember) return;
     const { context, effects } = this;
     for (const node of this.roster.mayLead)
-      effects.send(context.address('leader', node), { kind: 'newcomer', generation: context.generation });
+      effects.send(context.address('leader', node), { kind: Kind.joinAnnouncement, generation: context.generation });
     // Only a member that has lost its data repeats the announcement. Other nodes are prompted by the leader when they are to become voters.
     if (this.#isNamed && !this.isAmong(this.membership.newest.members))
-      effects.startTimer('newcomer', ANNOUNCE_INTERVAL_MS, { kind: 'newcomerTimer' });
+      effects.startTimer('newcomer', ANNOUNCE_INTERVAL_MS, { kind: Kind.joinTimer });
   }
 
   override learn(membership: Membership): boolean {
@@ -66,7 +68,7 @@ export class LogVotingEligibility extends VotingEligibility {
 
   /** Sends the known membership to `to`, if the membership has ever changed. */
   sendMembership(to: Address): void {
-    if (this.changes > 0) this.effects.send(to, { kind: 'members', membership: this.membership });
+    if (this.changes > 0) this.effects.send(to, { kind: Kind.members, membership: this.membership });
   }
 
   get #isNamed(): boolean {

@@ -23,6 +23,7 @@ import {
 import { NOT_ADMITTED, VoterAdmission } from '../../enrolment/voter-admission.js';
 import { noVoteReason } from '../../membership/no-vote-reason.js';
 import { type ConsensusEvent, tracesEntries } from '../../trace-events.js';
+import { Kind } from '../messages/kinds.js';
 import type { LogTimeSourceVote } from '../messages/leader.js';
 import type { MultiPaxosMessage } from '../messages.js';
 import { DiskHeadroom } from '../shared/disk-headroom.js';
@@ -184,7 +185,7 @@ export class VotingState {
     if (eraOf(ballot) < settled.era) {
       this.rights.sendMembership(leader);
       this.effects.send(leader, {
-        kind: 'nack',
+        kind: Kind.nack,
         ballot,
         promised: higherBallot(promised, { round: beginOf(settled.era), node: leader.node }),
       });
@@ -196,7 +197,7 @@ export class VotingState {
     }
     if (compareBallots(ballot, promised) >= 0) return false;
     this.rights.sendMembership(leader);
-    this.effects.send(leader, { kind: 'nack', ballot, promised });
+    this.effects.send(leader, { kind: Kind.nack, ballot, promised });
     return true;
   }
 
@@ -328,8 +329,8 @@ export class VotingState {
     const deferred = this.#shouldDefer ? new DeferredCheckpoint(this.#state, this.#loggedBytes) : undefined;
     this.#deferred = deferred;
     this.#loggedBytes = 0;
-    if (deferred === undefined) this.effects.checkpoint(acceptorCheckpoint(this.#state), { kind: 'checkpointed' });
-    else this.effects.checkpoint(deferred, { kind: 'checkpointed' }, () => deferred.released$);
+    if (deferred === undefined) this.effects.checkpoint(acceptorCheckpoint(this.#state), { kind: Kind.checkpointed });
+    else this.effects.checkpoint(deferred, { kind: Kind.checkpointed }, () => deferred.released$);
   }
 
   /** True if a checkpoint would rewrite many votes now, and the records that it replaces can stay on disk for another snapshot interval. */

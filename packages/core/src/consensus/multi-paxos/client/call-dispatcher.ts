@@ -12,6 +12,7 @@ import { encodeWithinLimit, resolveAs, resolveWith, type Settle } from '../../ca
 import { type InDoubtOperation, unknownOutcome } from '../../calls/unknown-outcome.js';
 import type { StopErrors } from '../../stop-errors.js';
 import { CommandCall, QueryCall } from '../messages/calls.js';
+import { Kind } from '../messages/kinds.js';
 import type { CallsSettled, RetryUnknownCall, Submit, SubmitQueries } from '../messages.js';
 import { type FailedSettlement, failureError, refusalError } from './call-errors.js';
 import { PendingCalls } from './pending-calls.js';
@@ -138,8 +139,8 @@ export class CallDispatcher {
     this.#loneBatches = commands.length + queries.length === 1 ? this.#loneBatches + 1 : 0;
     this.#commands = [];
     this.#queries = [];
-    if (commands.length > 0) this.#sendToProposer({ kind: 'submit', calls: commands });
-    if (queries.length > 0) this.#sendToProposer({ kind: 'ask', calls: queries });
+    if (commands.length > 0) this.#sendToProposer({ kind: Kind.submit, calls: commands });
+    if (queries.length > 0) this.#sendToProposer({ kind: Kind.submitQueries, calls: queries });
   }
 
   #sendToProposer(message: Submit | SubmitQueries): void {
@@ -265,7 +266,7 @@ export class CallDispatcher {
         const now = this.logCallsPort.now();
         const next = new CommandCall(call.bytes, callDeadline(now, deadline), settle);
         next.begun = now;
-        this.logCallsPort.send({ kind: 'retry', call: next, unknown: lastAttempt });
+        this.logCallsPort.send({ kind: Kind.retryUnknownCall, call: next, unknown: lastAttempt });
         this.#waiting.add(next);
         lastAttempt = next;
         return () => this.#waiting.remove(next);

@@ -2,6 +2,7 @@ import { RefusedError } from '../../../errors.js';
 import type { SubmitOptions } from '../../../replication/client-types-and-errors.js';
 import { callDeadline } from '../../call-options.js';
 import type { Settle } from '../../calls/call-completion.js';
+import { Kind } from '../messages/kinds.js';
 import type { Upgrade, Upgraded } from '../messages.js';
 
 /** The clock and send function that `FormatUpgradeClient` needs from its node. */
@@ -18,7 +19,7 @@ export class FormatUpgradeClient {
 
   start({ deadline }: SubmitOptions = {}): Promise<number> {
     return new Promise((resolve, reject) => {
-      this.port.send({ kind: 'upgrade', deadline: callDeadline(this.port.now(), deadline) });
+      this.port.send({ kind: Kind.upgrade, deadline: callDeadline(this.port.now(), deadline) });
       this.#waiting.push({ resolve: resolve as Settle['resolve'], reject });
     });
   }

@@ -6,6 +6,7 @@ import { isPlainName, PLAIN_NAME } from '../../../wiring/name-validation.js';
 import { callDeadline } from '../../call-options.js';
 import type { Quorums } from '../../quorum.js';
 import { nameOf } from '../../quorums/rule-serialization.js';
+import { Kind } from '../messages/kinds.js';
 import type { MemberChangeRequest, MemberChangeUpdate } from '../messages.js';
 
 /** Default timeout in ms for a membership change. It is long enough to copy a large state. */
@@ -31,7 +32,7 @@ export class MemberChangeClient {
       if (this.#caller !== undefined)
         throw new RefusedError('BUSY', 'another membership change is in progress on this node. Wait until it completes');
       this.memberCallsPort.send({
-        kind: 'membersWish',
+        kind: Kind.memberChangeRequest,
         call: ++this.#call,
         ...checked,
         deadline: callDeadline(this.memberCallsPort.now(), deadline),

@@ -15,6 +15,7 @@ import type { ClientPort } from '../../../wiring/protocol.js';
 import type { GivesState, StateFragment } from '../../../wiring/snapshot-stream-interface.js';
 import { outcome$, type Settle } from '../../calls/call-completion.js';
 import { StopErrors } from '../../stop-errors.js';
+import { Kind } from '../messages/kinds.js';
 import type {
   CallsSettled,
   ChangePageRead,
@@ -155,10 +156,10 @@ export class MultiPaxosClient implements LogClient, GivesState {
   }
 
   onResponse(message: ProposerResponse): void {
-    if (message.kind === 'settled') this.#calls.settled(message);
-    else if (message.kind === 'readSoFar') this.#states.onResponse(message);
-    else if (message.kind === 'changesRead') this.#changes.onResponse(message);
-    else if (message.kind === 'upgraded') this.#upgrades.onResponse(message);
+    if (message.kind === Kind.callsSettled) this.#calls.settled(message);
+    else if (message.kind === Kind.stateFragmentRead) this.#states.onResponse(message);
+    else if (message.kind === Kind.changePageRead) this.#changes.onResponse(message);
+    else if (message.kind === Kind.upgraded) this.#upgrades.onResponse(message);
     else this.#members.onResponse(message);
   }
 

@@ -6,6 +6,7 @@ import { addRoutedMethods, COMPONENTS } from '../../../actor/routes.js';
 import type { Entry } from '../../../replication/log/entry.js';
 import type { Replica } from '../../../replication/replica.js';
 import type { SkipBatch } from '../../../wiring/quarantined-batch.js';
+import { Kind } from '../messages/kinds.js';
 import type {
   BatchExecuted,
   BatchStatusRequest,
@@ -130,7 +131,7 @@ export class LearnerFacade implements Role<LearnerMessage> {
       isDisputed: () => this.isDisputed,
       featureRecords: () => this.featureRecords,
       announceVersion: () => this.versionTimer(),
-      reportChecksum: (requester) => this.checksumRequest({ kind: 'checksumRequest' }, requester),
+      reportChecksum: (requester) => this.checksumRequest({ kind: Kind.checksumRequest }, requester),
     });
     this.checkpoints = this.parts.checkpoints;
   }

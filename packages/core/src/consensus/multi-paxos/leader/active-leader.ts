@@ -4,6 +4,7 @@ import type { Effects } from '../../../actor/effect.js';
 import { type Entry, EntryType, emptyEntry, VERSIONS_FORMAT } from '../../../replication/log/entry.js';
 import { type Ballot, eraOf, sameBallot } from '../../ballot.js';
 import type { ConsensusEvent } from '../../trace-events.js';
+import { Kind } from '../messages/kinds.js';
 import type {
   Accepted,
   HeartbeatAck,
@@ -168,7 +169,7 @@ export class ActiveLeader implements LeaderContext {
     if (seq > 0 && this.phase2.isOpen(session, seq)) return;
     const isFull = this.backlog.isFull || this.peerTracker.truncation.bytes > this.options.logBytes;
     if (isFull || !this.#parts.every((part) => part.acceptsRequest?.(request) ?? true) || !this.backlog.queueRequest(request))
-      this.effects.send(this.context.address('proposer', origin), { kind: 'busy', session, seq });
+      this.effects.send(this.context.address('proposer', origin), { kind: Kind.busy, session, seq });
   }
 
   /** Removes and returns the requests to hand over to the next leader: the queued ones, and proposed ones that its phase 1 may not find. */
@@ -432,11 +433,11 @@ export class ActiveLeader implements LeaderContext {
       if (node === this.context.self.node) continue;
       const leader = this.context.address('leader', node);
       if (leaderClock !== undefined) this.effects.send(leader, leaderClock);
-      this.effects.send(leader, { kind: 'leading', ballot: this.ballot, commit, rests: this.#quiescence.announcesIdleTo(node) });
+      this.effects.send(leader, { kind: Kind.leaderHeartbeat, ballot: this.ballot, commit, rests: this.#quiescence.announcesIdleTo(node) });
     }
   }
 
   #startHeartbeatTimer(): void {
-    this.effects.startTimer('heartbeat', this.#quiescence.heartbeatDelayMs, { kind: 'heartbeatTimer' });
+    this.effects.startTimer('heartbeat', this.#quiescence.heartbeatDelayMs, { kind: Kind.heartbeatTimer });
   }
 }

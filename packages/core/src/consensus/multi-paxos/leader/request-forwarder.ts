@@ -1,6 +1,7 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
 import { randomBelow } from '../../../actor/random.js';
+import { Kind } from '../messages/kinds.js';
 import type { ChangeMembers, LeaderClock, MultiPaxosMessage, ReadIndexRequest, Request, SwitchFormat } from '../messages.js';
 import type { MembershipView } from '../shared/membership-view.js';
 import { ReadQueue, RequestQueue } from './phase-2/backlog.js';
@@ -63,7 +64,7 @@ export class RequestForwarder implements RequestHandler {
   #fallbackLeader(origin: string): string | undefined {
     const { mayLead: leaders, membership } = this.roster;
     if (leaders.includes(this.context.self.node)) return undefined;
-    this.effects.send(this.context.address('proposer', origin), { kind: 'members', membership });
+    this.effects.send(this.context.address('proposer', origin), { kind: Kind.members, membership });
     return leaders[randomBelow(this.context.random, leaders.length)];
   }
 
@@ -75,11 +76,11 @@ export class RequestForwarder implements RequestHandler {
     this.context.watchNodes?.();
     if (message.hops < MAX_HOPS) {
       this.effects.send(this.context.address('leader', leader), { ...message, hops: message.hops + 1 });
-      if (knownLeader !== undefined && message.kind === 'request') this.#sendLeaderClock(message);
+      if (knownLeader !== undefined && message.kind === Kind.request) this.#sendLeaderClock(message);
       // Redirect only to a known leader. A merely eligible node might redirect back, and the proposer would alternate between the two
       // without a pause.
       if (knownLeader !== undefined)
-        this.effects.send(this.context.address('proposer', message.origin), { kind: 'leaderIs', node: knownLeader });
+        this.effects.send(this.context.address('proposer', message.origin), { kind: Kind.leaderRedirect, node: knownLeader });
     }
     return true;
   }
@@ -91,6 +92,6 @@ export class RequestForwarder implements RequestHandler {
   #sendLeaderClock({ origin, ballot, until = 0 }: Request): void {
     const { reign } = this.state;
     if (reign === undefined || (ballot === reign.ballot && until >= reign.time)) return;
-    this.effects.send(this.context.address('proposer', origin), { kind: 'reignIs', ...reign });
+    this.effects.send(this.context.address('proposer', origin), { kind: Kind.leaderClock, ...reign });
   }
 }

@@ -3,6 +3,7 @@ import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
 import type { Replica } from '../../../replication/replica.js';
 import type { ConsensusEvent } from '../../trace-events.js';
+import { Kind } from '../messages/kinds.js';
 import type { LogRecovered, Members, MultiPaxosMessage, ProgressRequest } from '../messages.js';
 import type { ApplyLoop } from '../replica/apply-loop.js';
 import type { CatchUpClient } from '../replica/catch-up/catch-up-client.js';
@@ -54,7 +55,7 @@ export class Housekeeping {
     const { next } = replica;
     if (context.tracing && next > 0) effects.trace({ event: 'snapshotted', next, state: replica.metadata } satisfies ConsensusEvent);
     reports.reportSnapshot(next);
-    effects.startTimer('report', shared.retryMs, { kind: 'reportTimer' });
+    effects.startTimer('report', shared.retryMs, { kind: Kind.reportTimer });
     demand.start();
   }
 
@@ -105,7 +106,7 @@ export class Housekeeping {
     const { effects, demand, donor, reports, snapshots, checkpoints, replay, catchUp } = this.learner;
     if (demand.isDormant) {
       donor.releaseIdle();
-      return effects.startTimer('report', DORMANT_CLEANUP_INTERVAL_MS, { kind: 'reportTimer' });
+      return effects.startTimer('report', DORMANT_CLEANUP_INTERVAL_MS, { kind: Kind.reportTimer });
     }
     demand.renew();
     reports.broadcastProgress(snapshots.next);
@@ -117,7 +118,7 @@ export class Housekeeping {
     if (!this.learner.hasAcceptor) replay.sync();
     // A learner without a local acceptor is sent each decision only once, so it polls in case one was lost.
     if (!this.#isFedByAcceptor) catchUp.requestFromNextPeer();
-    effects.startTimer('report', reports.intervalMs, { kind: 'reportTimer' });
+    effects.startTimer('report', reports.intervalMs, { kind: Kind.reportTimer });
   }
 
   /**

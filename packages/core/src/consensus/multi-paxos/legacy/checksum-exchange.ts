@@ -1,5 +1,6 @@
 import { impliesCapability } from '../../../replication/peer-capabilities.js';
 import type { PeerAdapter } from '../features/verification/verification-handler.js';
+import { Kind } from '../messages/kinds.js';
 import type { MultiPaxosMessage, SnapshotSize, SnapshotWindow } from '../messages.js';
 import type { HealthContext } from '../replica/health/health-context.js';
 
@@ -8,7 +9,7 @@ import type { HealthContext } from '../replica/health/health-context.js';
  * that is down. It is therefore a message that they know: an empty flow-control window of no snapshot transfer, which they reject with
  * `SnapshotSize`.
  */
-const LEGACY_REQUEST: SnapshotWindow = { kind: 'snapshotAhead', transfer: 0, from: 1, end: 0 };
+const LEGACY_REQUEST: SnapshotWindow = { kind: Kind.snapshotWindow, transfer: 0, from: 1, end: 0 };
 
 /** Adapts write verification to the peers of older releases. */
 export class ChecksumExchange implements PeerAdapter {
@@ -18,7 +19,7 @@ export class ChecksumExchange implements PeerAdapter {
   constructor(private readonly shared: HealthContext) {}
 
   get request(): MultiPaxosMessage {
-    return impliesCapability(this.shared.replica.format, 'checksumRequests') ? { kind: 'checksumRequest' } : LEGACY_REQUEST;
+    return impliesCapability(this.shared.replica.format, 'checksumRequests') ? { kind: Kind.checksumRequest } : LEGACY_REQUEST;
   }
 
   /** True while a member runs a release without verification, which may answer callers by itself. */

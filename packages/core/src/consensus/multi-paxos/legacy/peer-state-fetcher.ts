@@ -1,7 +1,7 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
 import type { Replica } from '../../../replication/replica.js';
-import type { MultiPaxosMessage, SnapshotFragment } from '../messages.js';
+import type { ComparisonStateRequest, MultiPaxosMessage, SnapshotFragment, SnapshotRequest } from '../messages.js';
 import { SnapshotReceiver } from '../replica/catch-up/snapshot-transfer.js';
 
 /** Time in ms after which an unanswered request for a fragment of another learner's state is repeated. */
@@ -23,7 +23,7 @@ export class PeerStateFetcher {
     private readonly effects: Effects<MultiPaxosMessage>,
     readonly node: string,
     readonly replica: Replica,
-    private readonly kind: 'stateToCompare' | 'snapshotRequest',
+    private readonly kind: (ComparisonStateRequest | SnapshotRequest)['kind'],
   ) {
     this.#receiver = new SnapshotReceiver(node, context.random.uint32(), replica.restoring());
   }

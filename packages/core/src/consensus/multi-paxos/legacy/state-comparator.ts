@@ -6,6 +6,7 @@ import type { Entry } from '../../../replication/log/entry.js';
 import { impliesCapability } from '../../../replication/peer-capabilities.js';
 import type { Replica } from '../../../replication/replica.js';
 import type { DivergenceHandler, StateVerdict } from '../features/divergence/divergence-handler.js';
+import { Kind } from '../messages/kinds.js';
 import type { DigestMismatch, SnapshotFragment } from '../messages.js';
 import type { HealthContext } from '../replica/health/health-context.js';
 import type { RecentLog } from '../replica/recent-log.js';
@@ -66,14 +67,14 @@ export class StateComparator {
 
   #wait(dispute: DigestMismatch): void {
     this.handler.suspendIfOutvoted(dispute);
-    this.shared.effects.startTimer('doubt', POLL_INTERVAL_MS, { kind: 'doubtTimer' });
+    this.shared.effects.startTimer('doubt', POLL_INTERVAL_MS, { kind: Kind.legacyComparisonTimer });
   }
 
   #fetch(others: readonly string[]): FetchedStates | undefined {
     const { context, effects, roster, replica } = this.shared;
     const [own, { another }] = [copyOf(replica), replica];
     if (own === undefined || another === undefined) return undefined;
-    const kind = impliesCapability(replica.format, 'stateComparison') ? 'stateToCompare' : 'snapshotRequest';
+    const kind = impliesCapability(replica.format, 'stateComparison') ? Kind.comparisonStateRequest : Kind.snapshotRequest;
     const states = others.map((node) => new PeerStateFetcher(context, effects, node, another(), kind));
     const comparator = new FetchedStates(own, states, majorityOf(roster), (slot) => this.log.entryAt(slot));
     comparator.requestFragments();

@@ -1,5 +1,6 @@
 import { replayFailedError, threwAloneError } from '../../../replication/apply-errors.js';
 import { isLegacyFormat } from '../../../replication/format-rules.js';
+import { Kind } from '../messages/kinds.js';
 import type { ThrowReport } from '../messages.js';
 import type { ThrowRules } from '../replica/apply-errors/apply-error-handler.js';
 import { MajorityPoll, type ThrowingBatch } from '../replica/apply-errors/majority-poll.js';
@@ -67,7 +68,7 @@ class ThrowAgreement extends MajorityPoll {
     if (!this.shared.replica.health.isTrusted) return;
     const { slot, commands } = this.ownReport;
     this.shared.sendToLearners(this.ownReport);
-    if (this.#mayRequestMark) this.shared.sendToLeaders({ kind: 'passOver', slot, commands });
+    if (this.#mayRequestMark) this.shared.sendToLeaders({ kind: Kind.skipCommandsRequest, slot, commands });
   }
 
   #count(node: string, { commands, found }: ThrowReport): void {

@@ -1,5 +1,6 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
+import { Kind } from '../messages/kinds.js';
 import type { MultiPaxosMessage } from '../messages.js';
 
 /** Delaying a batch pays off only with at least this many concurrent callers. */
@@ -48,7 +49,7 @@ export class BatchLinger {
     if (until <= now) return false;
     if (until < this.#timerDeadline) {
       this.#timerDeadline = until;
-      this.effects.startTimer('gather', until - now, { kind: 'gatherTimer' });
+      this.effects.startTimer('gather', until - now, { kind: Kind.lingerTimer });
     }
     return true;
   }

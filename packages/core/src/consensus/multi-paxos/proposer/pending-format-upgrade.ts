@@ -1,5 +1,6 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
+import { Kind } from '../messages/kinds.js';
 import type { FormatStatus, MultiPaxosMessage, SwitchFormat, Upgrade, Upgraded } from '../messages.js';
 import type { LeaderHint } from './leader-hint.js';
 import { OperatorRequestTracker } from './operator-request-tracker.js';
@@ -21,7 +22,7 @@ export class PendingFormatUpgrade {
 
   /** Starts an upgrade. A second request joins the pending one. */
   start({ deadline }: Upgrade): void {
-    const message = { kind: 'switchFormat', origin: this.context.self.node, hops: 0 } as const;
+    const message = { kind: Kind.switchFormat, origin: this.context.self.node, hops: 0 } as const;
     this.request.start(message, Math.max(deadline, this.request.pending?.deadline ?? 0));
   }
 
@@ -36,7 +37,7 @@ export class PendingFormatUpgrade {
 
   #finish(isDone: boolean): void {
     this.request.end();
-    this.effects.send(this.context.address('client'), { kind: 'upgraded', isDone, known: this.#lastResponse });
+    this.effects.send(this.context.address('client'), { kind: Kind.upgraded, isDone, known: this.#lastResponse });
     this.#lastResponse = undefined;
   }
 }

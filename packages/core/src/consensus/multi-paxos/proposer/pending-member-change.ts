@@ -1,5 +1,6 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
+import { Kind } from '../messages/kinds.js';
 import type { ChangeMembers, MemberChangeRequest, MemberChangeStatus, MemberChangeUpdate, MultiPaxosMessage } from '../messages.js';
 import type { LeaderHint } from './leader-hint.js';
 import { OperatorRequestTracker } from './operator-request-tracker.js';
@@ -32,7 +33,7 @@ export class PendingMemberChange {
     const { self, random } = this.context;
     this.#call = call;
     this.#reason = NO_RESPONSE;
-    this.request.start({ kind: 'changeMembers', origin: self.node, id: random.uint32(), hops: 0, ...changes }, deadline);
+    this.request.start({ kind: Kind.changeMembers, origin: self.node, id: random.uint32(), hops: 0, ...changes }, deadline);
   }
 
   /** Handles a response from the leader on `node`: ends the request, or passes a new reason for waiting on to the client. */
@@ -46,6 +47,6 @@ export class PendingMemberChange {
   }
 
   #notifyClient(status: MemberChangeUpdate['status'], reason: string): void {
-    this.effects.send(this.context.address('client'), { kind: 'changeTold', call: this.#call, status, reason });
+    this.effects.send(this.context.address('client'), { kind: Kind.memberChangeUpdate, call: this.#call, status, reason });
   }
 }

@@ -1,6 +1,7 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
 import { lagAllowanceMs } from '../../lag-timeout-extension.js';
+import { Kind } from '../messages/kinds.js';
 import type { MultiPaxosMessage } from '../messages.js';
 import type { LeaderHint } from './leader-hint.js';
 
@@ -66,7 +67,7 @@ export class RequestRetrier {
   startTimer(): void {
     if (this.#isTimerRunning || !this.#isBusy) return;
     this.#isTimerRunning = true;
-    this.effects.startTimer('retry', RETRY_CHECK_INTERVAL_MS + 2 * lagAllowanceMs(this.context), { kind: 'retryTimer' });
+    this.effects.startTimer('retry', RETRY_CHECK_INTERVAL_MS + 2 * lagAllowanceMs(this.context), { kind: Kind.retryTimer });
   }
 
   get #isBusy(): boolean {

@@ -8,6 +8,7 @@ import { skippedCommandsIn } from '../../../replication/log/skipped-commands.js'
 import type { Replica } from '../../../replication/replica.js';
 import type { SlotOutcome } from '../../../replication/slot-outcome.js';
 import { type ConsensusEvent, tracesEntries } from '../../trace-events.js';
+import { Kind } from '../messages/kinds.js';
 import type { MultiPaxosMessage, Reply } from '../messages.js';
 import { assertSameChosen } from '../shared/assert-same-chosen.js';
 import type { MultiPaxosOptions } from '../shared/options.js';
@@ -129,7 +130,8 @@ export class ApplyLoop {
       mustWait = !this.#execute(entry);
       if (!mustWait) this.#reorderBuffer.take(slot);
     }
-    if (!mustWait && this.#reorderBuffer.get(this.replica.next) !== undefined) this.effects.send(this.context.self, { kind: 'proceed' });
+    if (!mustWait && this.#reorderBuffer.get(this.replica.next) !== undefined)
+      this.effects.send(this.context.self, { kind: Kind.continueExecution });
     // Evict buffered entries that have since been executed from another source.
     this.#reorderBuffer.evictBelow(this.replica.next);
   }
@@ -231,7 +233,7 @@ export class ApplyLoop {
 
   #retrySoon(): false {
     const delayMs = this.replica.stallReason === undefined ? BUSY_POLL_INTERVAL_MS : STALLED_POLL_INTERVAL_MS;
-    this.effects.startTimer('busy', delayMs, { kind: 'proceed' });
+    this.effects.startTimer('busy', delayMs, { kind: Kind.continueExecution });
     return false;
   }
 
@@ -246,9 +248,9 @@ export class ApplyLoop {
     // expired by log time proves nothing about copies whose deadline a leader checks on its own clock.
     // Spec rule "choose: with a ballot only if nothing below that has an effect any more"
     if (outcome.outcome === 'late' && firstBallot !== undefined && until === 0 && this.replica.hasExecutedBarrier(firstBallot))
-      this.effects.send(proposer, { kind: 'lateAt', session, seq, ballot: firstBallot });
+      this.effects.send(proposer, { kind: Kind.deadlineMissed, session, seq, ballot: firstBallot });
     const reply: Reply = {
-      kind: 'reply',
+      kind: Kind.reply,
       session,
       seq,
       status: outcome.outcome,

@@ -4,6 +4,7 @@ import type { Effects } from '../../../actor/effect.js';
 import type { Membership } from '../../../replication/log/membership.js';
 import { impliesCapability } from '../../../replication/peer-capabilities.js';
 import type { Replica } from '../../../replication/replica.js';
+import { Kind } from '../messages/kinds.js';
 import type { MultiPaxosMessage } from '../messages.js';
 import { changeOf } from '../shared/change-description.js';
 import type { MembershipView } from '../shared/membership-view.js';
@@ -66,13 +67,13 @@ export class ProgressReporter {
   resumeAcceptor(): void {
     const { next, format } = this.replica;
     if (this.roster.runsRole(this.context.self.node, 'acceptor'))
-      this.effects.send(this.context.address('acceptor'), { kind: 'resume', next, format });
+      this.effects.send(this.context.address('acceptor'), { kind: Kind.resumeLearnerFeed, next, format });
   }
 
   /** Notifies the local acceptor that a snapshot covers all slots below `next`, so that it need not retain them for this learner. */
   reportSnapshot(next: number): void {
     if (this.roster.runsRole(this.context.self.node, 'acceptor'))
-      this.effects.send(this.context.address('acceptor'), { kind: 'saved', next });
+      this.effects.send(this.context.address('acceptor'), { kind: Kind.snapshotSaved, next });
   }
 
   /** Sends this learner's state to the local leader role. */
@@ -84,7 +85,7 @@ export class ProgressReporter {
     this.#format = format;
     const state = { next, behind, fetched, time, format, deadline, ballot, ...(this.#isRepairing && { isRepairing: true as const }) };
     if (this.roster.runsRole(this.context.self.node, 'leader'))
-      this.effects.send(this.context.address('leader'), { kind: 'learnerState', ...state });
+      this.effects.send(this.context.address('leader'), { kind: Kind.learnerState, ...state });
   }
 
   /** Notifies the local leader role that this learner is replacing its damaged or diverged state, and so cannot serve entries to others. */
@@ -100,7 +101,7 @@ export class ProgressReporter {
   repaired(snapshotEnd: number): void {
     this.#isRepairing = false;
     this.reportState();
-    if (this.roster.runsRole(this.context.self.node, 'leader')) this.effects.send(this.context.address('leader'), { kind: 'repaired' });
+    if (this.roster.runsRole(this.context.self.node, 'leader')) this.effects.send(this.context.address('leader'), { kind: Kind.repaired });
     this.#lastReport.applied = -1;
     // Discard the result digests that are not reported yet, because they came from the faulty state that was just replaced.
     this.replica.digestLog.discard(this.replica.next);
@@ -110,7 +111,7 @@ export class ProgressReporter {
   /** Notifies the local leader role that this learner has refused its snapshot to `node`, which needs the entries from `next` on instead. */
   snapshotRefused(node: string, next: number): void {
     if (this.roster.runsRole(this.context.self.node, 'leader'))
-      this.effects.send(this.context.address('leader'), { kind: 'snapshotRefused', node, next });
+      this.effects.send(this.context.address('leader'), { kind: Kind.snapshotRefused, node, next });
   }
 
   /** Records that the local acceptor may vote, so that progress reports may include this node's snapshot from now on. */
@@ -130,7 +131,8 @@ export class ProgressReporter {
     for (const node of this.roster.mayLead) {
       const leader = this.context.address('leader', node);
       this.effects.send(leader, { ...progress, answers, writes: answers?.writes });
-      if (!this.roster.runsRole(node, 'learner')) this.effects.send(leader, { kind: 'wantsTick', applied, deadline: this.#wantedTick });
+      if (!this.roster.runsRole(node, 'learner'))
+        this.effects.send(leader, { kind: Kind.tickRequest, applied, deadline: this.#wantedTick });
     }
   }
 
@@ -161,7 +163,7 @@ export class ProgressReporter {
     const { next: applied, format } = this.replica;
     const snapshot = this.#isAdmitted || !this.roster.acceptors.includes(this.context.self.node) ? snapshotEnd : 0;
     const by = impliesCapability(format, 'generationInProgress') ? this.context.generation : undefined;
-    return { kind: 'progress', applied, snapshot, format: format > 1 ? format : undefined, by } as const;
+    return { kind: Kind.progress, applied, snapshot, format: format > 1 ? format : undefined, by } as const;
   }
 
   /** Time in ms until the next report to all leaders. The interval backs off while nothing changes. */
@@ -198,7 +200,7 @@ export class ProgressReporter {
     this.roster.learn(membership);
     const { learners, acceptors } = this.roster;
     const own = this.context.self.node;
-    const update = { kind: 'members', membership } as const;
+    const update = { kind: Kind.members, membership } as const;
     for (const role of ['acceptor', 'leader', 'proposer'] as const)
       if (this.roster.runsRole(own, role)) this.effects.send(this.context.address(role), update);
     for (const node of mayLead) if (!learners.includes(node)) this.effects.send(this.context.address('leader', node), update);

@@ -6,6 +6,7 @@ import type { Replica } from '../../../replication/replica.js';
 import { outcomeWithin, sizeOfOutcome } from '../../../replication/values/lossless-results.js';
 import { type Ballot, ballotName, ballotNamed } from '../../ballot.js';
 import type { ConsensusEvent } from '../../trace-events.js';
+import { Kind } from '../messages/kinds.js';
 import type { MultiPaxosMessage, Query, QuorumReadConfirmation } from '../messages.js';
 
 /**
@@ -110,7 +111,7 @@ export class QueryExecutor {
     let bytes = 0;
     const send = (): void => {
       const encoded = encodeOutcomes(outcomes.reverse());
-      this.effects.send(proposer, { kind: 'answers', id, index: this.replica.next, first, outcomes: encoded });
+      this.effects.send(proposer, { kind: Kind.queryResults, id, index: this.replica.next, first, outcomes: encoded });
       outcomes = [];
       bytes = 0;
     };

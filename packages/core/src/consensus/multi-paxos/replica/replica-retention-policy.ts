@@ -2,6 +2,7 @@ import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
 import { FOUNDER_GENERATION, type Member, type Membership } from '../../../replication/log/membership.js';
 import type { Replica } from '../../../replication/replica.js';
+import { Kind } from '../messages/kinds.js';
 import type { MultiPaxosMessage } from '../messages.js';
 import type { MembershipView } from '../shared/membership-view.js';
 import { ANNOUNCEMENT_TTL_MS } from '../shared/report-intervals.js';
@@ -94,7 +95,7 @@ export class ReplicaRetentionPolicy {
   /** Sends the membership to the proposer on `node`, which has taken this dormant learner for a member. */
   redirectProposer(node: string): void {
     this.#directReads();
-    this.effects.send(this.context.address('proposer', node), { kind: 'members', membership: this.roster.membership });
+    this.effects.send(this.context.address('proposer', node), { kind: Kind.members, membership: this.roster.membership });
   }
 
   /** True if the group's policy requires a replica on this node, whether or not it is a member. */
@@ -114,7 +115,7 @@ export class ReplicaRetentionPolicy {
   #directReads(): void {
     if (this.#readsLocally === this.#isKeptByPolicy || !this.roster.runsRole(this.context.self.node, 'proposer')) return;
     this.#readsLocally = !this.#readsLocally;
-    this.effects.send(this.context.address('proposer'), { kind: 'readLocally', isEnabled: this.#readsLocally });
+    this.effects.send(this.context.address('proposer'), { kind: Kind.localReplicaAvailable, isEnabled: this.#readsLocally });
   }
 
   #inviteUntil(version: number): void {
@@ -125,6 +126,6 @@ export class ReplicaRetentionPolicy {
   #announceToLeaders(): void {
     const { node } = this.context.self;
     if (!this.roster.members.includes(node) && this.roster.runsRole(node, 'acceptor'))
-      this.effects.send(this.context.address('acceptor'), { kind: 'newcomerTimer' });
+      this.effects.send(this.context.address('acceptor'), { kind: Kind.joinTimer });
   }
 }

@@ -1,80 +1,81 @@
 import type { Routes } from '../../../actor/routes.js';
+import { Kind } from '../messages/kinds.js';
 import type { LeaderMessage } from '../messages.js';
 import type { LeaderComponents } from './leader-components.js';
 
 /** The handler of each message of the leader role. */
 export const LEADER_ROUTES: Routes<LeaderComponents, LeaderMessage> = {
   // Election: pre-vote and phase 1
-  leading: 'leader.onLeaderHeartbeat',
-  electionTimer: 'leader.onElectionTimer',
-  probed: ['members.onPreVoteResponse', 'leader.onPreVoteResponse'],
-  scoutTimer: 'phase1.onScoutTimer',
-  promise: 'leader.onPromise',
-  nack: 'leader.onNack',
-  truncated: 'leader.onTruncated',
-  heartbeatTimer: 'leader.onHeartbeatTimer',
-  handOver: 'leader.onTransferLeadership',
-  takeOver: 'leader.onCampaignNow',
+  [Kind.leaderHeartbeat]: 'leader.onLeaderHeartbeat',
+  [Kind.electionTimer]: 'leader.onElectionTimer',
+  [Kind.preVoteResponse]: ['members.onPreVoteResponse', 'leader.onPreVoteResponse'],
+  [Kind.scoutTimer]: 'phase1.onScoutTimer',
+  [Kind.promise]: 'leader.onPromise',
+  [Kind.nack]: 'leader.onNack',
+  [Kind.truncated]: 'leader.onTruncated',
+  [Kind.heartbeatTimer]: 'leader.onHeartbeatTimer',
+  [Kind.transferLeadership]: 'leader.onTransferLeadership',
+  [Kind.campaignNow]: 'leader.onCampaignNow',
 
   // Phase 2
-  request: 'activeLeaderOrForwarder.onRequest',
-  flush: 'activeLeader.onFlush',
-  accepted: 'activeLeader.onAccepted',
-  heard: 'activeLeader.onHeartbeatAck',
-  commitTimer: 'decisions.onCommitTimer',
-  announceCommit: 'decisions.onAnnounceCommit',
-  slower: 'activeLeader.onThrottleRequest',
-  spareTimer: 'activeLeader.onSpareTimer',
-  lagPermit: 'activeLeader.onLagPermit',
-  replicaAwaited: 'activeLeader.onReplicaAwaited',
+  [Kind.request]: 'activeLeaderOrForwarder.onRequest',
+  [Kind.flush]: 'activeLeader.onFlush',
+  [Kind.accepted]: 'activeLeader.onAccepted',
+  [Kind.heartbeatAck]: 'activeLeader.onHeartbeatAck',
+  [Kind.commitTimer]: 'decisions.onCommitTimer',
+  [Kind.announceCommit]: 'decisions.onAnnounceCommit',
+  [Kind.throttleRequest]: 'activeLeader.onThrottleRequest',
+  [Kind.spareTimer]: 'activeLeader.onSpareTimer',
+  [Kind.lagPermit]: 'activeLeader.onLagPermit',
+  [Kind.replicaAwaited]: 'activeLeader.onReplicaAwaited',
 
   // The durable record of this node's ballots
-  enrolled: 'ballots.onDataDirectoryRecorded',
-  enrolTimer: 'ballots.onEnrolTimer',
-  checkpointed: 'ballots.onCheckpointed',
+  [Kind.dataDirectoryRecorded]: 'ballots.onDataDirectoryRecorded',
+  [Kind.enrolTimer]: 'ballots.onEnrolTimer',
+  [Kind.checkpointed]: 'ballots.onCheckpointed',
 
   // Idle groups and lost nodes
-  wake: 'leader.onEndQuiescence',
-  nodeSilent: 'leader.onNodeSilent',
-  nodeLost: 'follower.onNodeLost',
+  [Kind.endQuiescence]: 'leader.onEndQuiescence',
+  [Kind.nodeSilent]: 'leader.onNodeSilent',
+  [Kind.nodeLost]: 'follower.onNodeLost',
 
   // Reads and leases
-  read: 'activeLeaderOrForwarder.onReadIndexRequest',
-  leaseGranted: 'reads.onLeaseGranted',
+  [Kind.readIndexRequest]: 'activeLeaderOrForwarder.onReadIndexRequest',
+  [Kind.leaseGranted]: 'reads.onLeaseGranted',
 
   // The learners' reports
-  progress: ['divergence.onProgress', 'learnerReports.onProgress'],
-  learnerState: ['learnerReports.onLearnerState', 'repairTransfer.onLearnerState'],
-  snapshotRefused: 'leader.onSnapshotRefused',
+  [Kind.progress]: ['divergence.onProgress', 'learnerReports.onProgress'],
+  [Kind.learnerState]: ['learnerReports.onLearnerState', 'repairTransfer.onLearnerState'],
+  [Kind.snapshotRefused]: 'leader.onSnapshotRefused',
 
   // Log time
-  reignIs: 'leader.onLeaderClock',
-  timeReckoned: 'phase1.onLogTimeEstimateReport',
-  believeClocks: 'activeLeader.onResyncLogTime',
-  tickTimer: 'activeLeader.onTickTimer',
-  wantsTick: 'learnerReports.onTickRequest',
+  [Kind.leaderClock]: 'leader.onLeaderClock',
+  [Kind.logTimeEstimateReport]: 'phase1.onLogTimeEstimateReport',
+  [Kind.resyncLogTime]: 'activeLeader.onResyncLogTime',
+  [Kind.tickTimer]: 'activeLeader.onTickTimer',
+  [Kind.tickRequest]: 'learnerReports.onTickRequest',
 
   // Formats and versions
-  tellNode: 'versions.onNodeInfoResponse',
-  canExecute: 'versions.onVersionSupported',
-  needsInitialState: 'versions.onNeedsInitialState',
-  switchFormat: 'versions.onSwitchFormat',
+  [Kind.nodeInfoResponse]: 'versions.onNodeInfoResponse',
+  [Kind.versionSupported]: 'versions.onVersionSupported',
+  [Kind.needsInitialState]: 'versions.onNeedsInitialState',
+  [Kind.switchFormat]: 'versions.onSwitchFormat',
 
   // Members
-  members: 'members.onMembers',
-  newcomer: 'members.onJoinAnnouncement',
-  changeMembers: 'members.onChangeMembers',
-  statesTaken: 'members.onMigrateStateResponse',
+  [Kind.members]: 'members.onMembers',
+  [Kind.joinAnnouncement]: 'members.onJoinAnnouncement',
+  [Kind.changeMembers]: 'members.onChangeMembers',
+  [Kind.migrateStateResponse]: 'members.onMigrateStateResponse',
 
   // Features
-  noRoom: 'disks.onDiskFull',
-  passOver: 'skipMarks.onSkipCommandsRequest',
-  cancelBatch: 'skipMarks.onCancelBatch',
-  extendLog: 'skipMarks.onExtendLog',
-  goesOn: 'divergence.onLearnerContinues',
-  repaired: ['repairTransfer.onRepaired', 'divergence.onRepaired'],
+  [Kind.diskFull]: 'disks.onDiskFull',
+  [Kind.skipCommandsRequest]: 'skipMarks.onSkipCommandsRequest',
+  [Kind.cancelBatch]: 'skipMarks.onCancelBatch',
+  [Kind.extendLog]: 'skipMarks.onExtendLog',
+  [Kind.learnerContinues]: 'divergence.onLearnerContinues',
+  [Kind.repaired]: ['repairTransfer.onRepaired', 'divergence.onRepaired'],
 
   // Sent only for older releases, which do not depend on a reply
-  logTime: [],
-  timeVoted: [],
+  [Kind.logTime]: [],
+  [Kind.votedTimeResponse]: [],
 };

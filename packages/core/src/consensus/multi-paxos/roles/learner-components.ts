@@ -19,6 +19,7 @@ import { ChecksumExchange } from '../legacy/checksum-exchange.js';
 import { StateComparator } from '../legacy/state-comparator.js';
 import { LEGACY_THROW_RULES } from '../legacy/throw-agreement.js';
 import { UnmarkedAudit } from '../legacy/unmarked-audit.js';
+import { Kind } from '../messages/kinds.js';
 import type { MultiPaxosMessage } from '../messages.js';
 import type { ApplyLoopHost } from '../replica/apply-loop.js';
 import { ApplyLoop } from '../replica/apply-loop.js';
@@ -115,7 +116,7 @@ export class LearnerComponents {
     this.demand = new ReplicaRetentionPolicy(context, effects, roster, options.retry, replica, () => {
       this.catchUp.requestFromNextPeer();
       // Report the progress before the pending change is repeated, so that it need not wait for another round.
-      effects.startTimer('report', options.retry / 3, { kind: 'reportTimer' });
+      effects.startTimer('report', options.retry / 3, { kind: Kind.reportTimer });
       this.announceVersion();
     });
     this.replay = new ReplayCheck(shared, options.changedReplay, (end) => this.snapshots.request(end));

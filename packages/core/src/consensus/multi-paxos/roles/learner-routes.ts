@@ -1,75 +1,76 @@
 import type { Routes } from '../../../actor/routes.js';
+import { Kind } from '../messages/kinds.js';
 import type { LearnerMessage } from '../messages.js';
 import type { LearnerComponents } from './learner-components.js';
 
 /** The handler of each message of the learner role. No learner sends `wentAstray` any more, so only the facade has it. */
 export const LEARNER_ROUTES: Routes<LearnerComponents, Exclude<LearnerMessage, { readonly kind: 'wentAstray' }>> = {
   // Chosen entries and their execution
-  decided: 'learner.onDecided',
-  chosen: 'learner.onChosen',
-  proceed: ['learner.onContinueExecution', 'quarantine.onContinueExecution'],
-  batchTimer: 'batcher.onBatchTimer',
-  query: 'queryAdmission.onQuery',
+  [Kind.decided]: 'learner.onDecided',
+  [Kind.chosen]: 'learner.onChosen',
+  [Kind.continueExecution]: ['learner.onContinueExecution', 'quarantine.onContinueExecution'],
+  [Kind.batchTimer]: 'batcher.onBatchTimer',
+  [Kind.query]: 'queryAdmission.onQuery',
 
   // Catching up
-  leaderChose: 'learner.onOtherLeaderCommit',
-  catchUpTimer: 'learner.onCatchUpTimer',
-  caughtUp: 'learner.onCatchUpResponse',
-  snapshotOffer: 'installer.onSnapshotOffer',
-  snapshotFragment: ['stateComparator.onSnapshotFragment', 'installer.onSnapshotFragment'],
-  snapshotSize: ['catchUp.onSnapshotSize', 'verification.onSnapshotSize'],
-  fragmentKept: 'catchUp.onFragmentDurable',
+  [Kind.otherLeaderCommit]: 'learner.onOtherLeaderCommit',
+  [Kind.catchUpTimer]: 'learner.onCatchUpTimer',
+  [Kind.catchUpResponse]: 'learner.onCatchUpResponse',
+  [Kind.snapshotOffer]: 'installer.onSnapshotOffer',
+  [Kind.snapshotFragment]: ['stateComparator.onSnapshotFragment', 'installer.onSnapshotFragment'],
+  [Kind.snapshotSize]: ['catchUp.onSnapshotSize', 'verification.onSnapshotSize'],
+  [Kind.fragmentDurable]: 'catchUp.onFragmentDurable',
 
   // Serving peers that catch up
-  catchUp: 'catchUpAdmission.onCatchUpRequest',
-  snapshotRequest: 'catchUpAdmission.onSnapshotRequest',
-  snapshotAhead: 'catchUpAdmission.onSnapshotWindow',
-  stateToCompare: 'catchUpAdmission.onComparisonStateRequest',
-  sendAhead: 'donor.onSendAhead',
+  [Kind.catchUpRequest]: 'catchUpAdmission.onCatchUpRequest',
+  [Kind.snapshotRequest]: 'catchUpAdmission.onSnapshotRequest',
+  [Kind.snapshotWindow]: 'catchUpAdmission.onSnapshotWindow',
+  [Kind.comparisonStateRequest]: 'catchUpAdmission.onComparisonStateRequest',
+  [Kind.sendAhead]: 'donor.onSendAhead',
 
   // Writing snapshots
-  saveBelow: 'checkpoints.onSaveSnapshotRequest',
-  checkpointed: ['checkpoints.onCheckpointed', 'verification.onCheckpointed'],
-  digestsDiscarded: 'checkpoints.onDigestsDiscarded',
-  saveState: 'checkpoints.onSaveState',
-  votedEnd: 'checkpoints.onVotedEndAtShutdown',
-  stopTimer: 'checkpoints.onShutdownTimer',
+  [Kind.saveSnapshotRequest]: 'checkpoints.onSaveSnapshotRequest',
+  [Kind.checkpointed]: ['checkpoints.onCheckpointed', 'verification.onCheckpointed'],
+  [Kind.digestsDiscarded]: 'checkpoints.onDigestsDiscarded',
+  [Kind.saveState]: 'checkpoints.onSaveState',
+  [Kind.votedEndAtShutdown]: 'checkpoints.onVotedEndAtShutdown',
+  [Kind.shutdownTimer]: 'checkpoints.onShutdownTimer',
 
   // Reports, members and versions
-  found: 'housekeeping.onLogRecovered',
-  admitted: 'housekeeping.onAdmitted',
-  reportTimer: 'housekeeping.onReportTimer',
-  howFar: 'housekeeping.onProgressRequest',
-  locate: 'housekeeping.onLearnerStateRequest',
-  members: 'housekeeping.onMembers',
-  versionTimer: 'housekeeping.onVersionTimer',
-  initialStateTimer: 'initialState.onInitialStateTimer',
+  [Kind.logRecovered]: 'housekeeping.onLogRecovered',
+  [Kind.admitted]: 'housekeeping.onAdmitted',
+  [Kind.reportTimer]: 'housekeeping.onReportTimer',
+  [Kind.progressRequest]: 'housekeeping.onProgressRequest',
+  [Kind.learnerStateRequest]: 'housekeeping.onLearnerStateRequest',
+  [Kind.members]: 'housekeeping.onMembers',
+  [Kind.versionTimer]: 'housekeeping.onVersionTimer',
+  [Kind.initialStateTimer]: 'initialState.onInitialStateTimer',
 
   // Batches that throw, and repairs
-  throwsAt: 'recovery.onThrowReport',
-  hasExecuted: 'recovery.onBatchExecuted',
-  throwsTimer: 'recovery.onThrowReportTimer',
-  repairTimer: 'recovery.onRepairTimer',
-  progressRecorded: 'recovery.onHealthRecordDurable',
+  [Kind.throwReport]: 'recovery.onThrowReport',
+  [Kind.batchExecuted]: 'recovery.onBatchExecuted',
+  [Kind.throwReportTimer]: 'recovery.onThrowReportTimer',
+  [Kind.repairTimer]: 'recovery.onRepairTimer',
+  [Kind.healthRecordDurable]: 'recovery.onHealthRecordDurable',
 
   // Divergence
-  contradicted: 'auditor.onDigestMismatch',
-  auditTimer: 'auditor.onAuditTimer',
-  stateDigest: 'auditor.onStateDigest',
-  contentDigest: 'auditor.onContentDigest',
-  comparisonTimer: 'divergence.onComparisonTimer',
-  scanTimer: 'hasher.onScanTimer',
-  doubtTimer: 'stateComparator.onLegacyComparisonTimer',
+  [Kind.digestMismatch]: 'auditor.onDigestMismatch',
+  [Kind.auditTimer]: 'auditor.onAuditTimer',
+  [Kind.stateDigest]: 'auditor.onStateDigest',
+  [Kind.contentDigest]: 'auditor.onContentDigest',
+  [Kind.comparisonTimer]: 'divergence.onComparisonTimer',
+  [Kind.scanTimer]: 'hasher.onScanTimer',
+  [Kind.legacyComparisonTimer]: 'stateComparator.onLegacyComparisonTimer',
 
   // Quarantine
-  askStance: 'quarantine.onBatchStatusRequest',
-  stanceIs: 'quarantine.onBatchStatusResponse',
-  skipBatch: 'quarantine.onSkipBatch',
-  quarantineTimer: 'quarantine.onQuarantineTimer',
+  [Kind.batchStatusRequest]: 'quarantine.onBatchStatusRequest',
+  [Kind.batchStatusResponse]: 'quarantine.onBatchStatusResponse',
+  [Kind.skipBatch]: 'quarantine.onSkipBatch',
+  [Kind.quarantineTimer]: 'quarantine.onQuarantineTimer',
 
   // Write verification
-  checksumReport: 'verification.onChecksumReport',
-  checksumRequest: 'verification.onChecksumRequest',
-  checksumsDurable: 'verification.onChecksumsDurable',
-  verificationTimer: 'verification.onVerificationTimer',
+  [Kind.checksumReport]: 'verification.onChecksumReport',
+  [Kind.checksumRequest]: 'verification.onChecksumRequest',
+  [Kind.checksumsDurable]: 'verification.onChecksumsDurable',
+  [Kind.verificationTimer]: 'verification.onVerificationTimer',
 };

@@ -11,6 +11,7 @@ import { Members } from '../../membership/members.js';
 import type { QuorumSystem } from '../../quorum.js';
 import type { GroupQuorums } from '../../quorums/rule-serialization.js';
 import { UnknownQuorumSystem } from '../../quorums/unknown-quorum-system.js';
+import { Kind } from '../messages/kinds.js';
 import type { Prepare, PreVote } from '../messages.js';
 import { preferredLeaders } from './preferred-leaders.js';
 import { type Placement, placed } from './role-placement.js';
@@ -131,7 +132,7 @@ export class MembershipView extends Members implements Placement {
     const { membership } = this;
     const { self } = context;
     for (const role of ['acceptor', 'leader', 'learner', 'proposer'] as const)
-      if (role !== self.role && this.runsRole(self.node, role)) effects.send(context.address(role), { kind: 'members', membership });
+      if (role !== self.role && this.runsRole(self.node, role)) effects.send(context.address(role), { kind: Kind.members, membership });
   }
 
   /**
@@ -146,7 +147,7 @@ export class MembershipView extends Members implements Placement {
   ): void {
     const { membership } = this;
     const acceptor = context.address('acceptor', node);
-    if (membership.newest.version > 0) effects.send(acceptor, { kind: 'members', membership });
+    if (membership.newest.version > 0) effects.send(acceptor, { kind: Kind.members, membership });
     effects.send(acceptor, request);
   }
 

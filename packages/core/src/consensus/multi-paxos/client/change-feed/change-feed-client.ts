@@ -23,6 +23,7 @@ import type { ClientPort } from '../../../../wiring/protocol.js';
 import type { GivesState } from '../../../../wiring/snapshot-stream-interface.js';
 import { ChunkAssembler } from '../../../state-transfer/chunk-assembler.js';
 import { ChangeFeedCursor } from '../../messages/cursors.js';
+import { Kind } from '../../messages/kinds.js';
 import type { ChangePage, ChangePageRead, ReadChanges } from '../../messages.js';
 import { MigrationReporter } from './migration-reporter.js';
 import { type ReadCursorPort, ReadCursors } from './read-cursors.js';
@@ -180,7 +181,7 @@ export class ChangeFeedClient {
 
   /** Fetches the page of batches executed from `slot` on. Undefined if the reader has ended. */
   async #fetchPage(reading: ChangeFeedCursor, slot: number): Promise<ChangePage | 'forgotten' | undefined> {
-    const found = await this.#readCursors.request(reading, { kind: 'readChanges', reading, slot }, 'soon');
+    const found = await this.#readCursors.request(reading, { kind: Kind.readChanges, reading, slot }, 'soon');
     if (found === 'silent') throw noReplyError();
     return found;
   }
@@ -229,7 +230,7 @@ export class ChangeFeedClient {
   }
 
   #closeCursor(reading: ChangeFeedCursor): void {
-    this.#readCursors.closeCursor(reading, { kind: 'readChanges', reading, slot: undefined });
+    this.#readCursors.closeCursor(reading, { kind: Kind.readChanges, reading, slot: undefined });
   }
 }
 

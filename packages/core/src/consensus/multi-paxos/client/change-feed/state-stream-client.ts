@@ -3,6 +3,7 @@ import { snapshotPositionOf } from '../../../../replication/log/snapshot-header.
 import type { StateFragment } from '../../../../wiring/snapshot-stream-interface.js';
 import type { Settle } from '../../../calls/call-completion.js';
 import { StateCursor } from '../../messages/cursors.js';
+import { Kind } from '../../messages/kinds.js';
 import type { ReadStateFragment, SnapshotFragment, StateFragmentRead } from '../../messages.js';
 import { type ReadCursorPort, ReadCursors } from './read-cursors.js';
 
@@ -34,7 +35,7 @@ export class StateStreamClient {
       for (let fragment = 0, isLast = false; !isLast; fragment++) {
         const found = await this.#readCursors.request(
           reading,
-          { kind: 'readOn', reading, fragment },
+          { kind: Kind.readStateFragment, reading, fragment },
           fragment % MAX_FRAGMENTS_PER_ITERATION === 0 ? 'soon' : 'now',
         );
         if (found === undefined) return;
@@ -45,7 +46,7 @@ export class StateStreamClient {
         isLast = last;
       }
     } finally {
-      this.#readCursors.closeCursor(reading, { kind: 'readOn', reading, fragment: undefined });
+      this.#readCursors.closeCursor(reading, { kind: Kind.readStateFragment, reading, fragment: undefined });
     }
   }
 

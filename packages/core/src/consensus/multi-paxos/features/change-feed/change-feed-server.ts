@@ -4,6 +4,7 @@ import type { Effects } from '../../../../actor/effect.js';
 import type { Role } from '../../../../actor/role-to-actor.js';
 import { encodeBatches } from '../../../../replication/log/executed-batch-codec.js';
 import type { Replica } from '../../../../replication/replica.js';
+import { Kind } from '../../messages/kinds.js';
 import type { ChangePageRequest, LongPollTimer, MoreExecuted, MultiPaxosMessage } from '../../messages.js';
 import { MESSAGE_CHUNK_BYTES } from '../../shared/message-size-limits.js';
 
@@ -32,7 +33,7 @@ export class ChangeFeedServer implements Role<ChangePageRequest | MoreExecuted |
     private readonly replica: Pick<Replica, 'next' | 'changes' | 'health'>,
   ) {}
 
-  executedRequest(request: ChangePageRequest, sender: Address): void {
+  [Kind.changePageRequest](request: ChangePageRequest, sender: Address): void {
     // Ignore the request while this replica may have diverged. The reader retries, here or elsewhere.
     if (!this.replica.health.isTrusted) return;
     const key = `${sender.node} ${request.reader}`;
@@ -41,7 +42,7 @@ export class ChangeFeedServer implements Role<ChangePageRequest | MoreExecuted |
     this.#waiting.set(key, { sender, request, since: this.context.now() });
     if (this.#waiting.size > 1) return;
     this.#awaitNextBatch();
-    this.effects.startTimer('nothing', LONG_POLL_TIMEOUT_MS, { kind: 'nothingTimer' });
+    this.effects.startTimer('nothing', LONG_POLL_TIMEOUT_MS, { kind: Kind.longPollTimer });
   }
 
   moreExecuted(): void {
@@ -50,10 +51,10 @@ export class ChangeFeedServer implements Role<ChangePageRequest | MoreExecuted |
     if (this.#waiting.size > 0) this.#awaitNextBatch();
   }
 
-  nothingTimer(): void {
+  [Kind.longPollTimer](): void {
     const latest = this.context.now() - LONG_POLL_TIMEOUT_MS / 2;
     this.#answerDuePolls(({ since }) => since <= latest);
-    if (this.#waiting.size > 0) this.effects.startTimer('nothing', LONG_POLL_TIMEOUT_MS / 2, { kind: 'nothingTimer' });
+    if (this.#waiting.size > 0) this.effects.startTimer('nothing', LONG_POLL_TIMEOUT_MS / 2, { kind: Kind.longPollTimer });
   }
 
   #mustWait({ slot }: ChangePageRequest): boolean {
@@ -62,7 +63,7 @@ export class ChangeFeedServer implements Role<ChangePageRequest | MoreExecuted |
   }
 
   #awaitNextBatch(): void {
-    this.replica.changes.onNextBatch(() => this.effects.send(this.context.self, { kind: 'moreExecuted' }));
+    this.replica.changes.onNextBatch(() => this.effects.send(this.context.self, { kind: Kind.moreExecuted }));
   }
 
   #answerDuePolls(isDue: (pendingPoll: PendingPoll) => boolean): void {
@@ -84,6 +85,6 @@ export class ChangeFeedServer implements Role<ChangePageRequest | MoreExecuted |
     const next = hasMore ? last + 1 : Math.max(slot, end);
     const page = encodeBatches(batches);
     const bytes = page.subarray(at, at + MESSAGE_CHUNK_BYTES);
-    this.effects.send(sender, { kind: 'executed', reader, slot, at, size: page.length, first, next, end, bytes });
+    this.effects.send(sender, { kind: Kind.changePageChunk, reader, slot, at, size: page.length, first, next, end, bytes });
   }
 }

@@ -4,6 +4,7 @@ import type { Effects } from '../../../../actor/effect.js';
 import type { Role } from '../../../../actor/role-to-actor.js';
 import { concatBytes } from '../../../../encoding/concat-bytes.js';
 import type { ChangeFeedCursor } from '../../messages/cursors.js';
+import { Kind } from '../../messages/kinds.js';
 import type { ChangeFeedTimer, ChangePageChunk, ChangePageRead, MultiPaxosMessage, ReadChanges } from '../../messages.js';
 import type { Placement } from '../../shared/role-placement.js';
 import { LONG_POLL_TIMEOUT_MS } from './change-feed-server.js';
@@ -69,7 +70,7 @@ export class ChangePageFetcher implements Role<ReadChanges | ChangePageChunk | C
     this.#requestFromAny(request, reader.donor);
   }
 
-  executed({ reader, slot, at, size, first, next, end, bytes }: ChangePageChunk, { node }: Address): void {
+  [Kind.changePageChunk]({ reader, slot, at, size, first, next, end, bytes }: ChangePageChunk, { node }: Address): void {
     const request = this.#requests.get(reader);
     if (request?.slot !== slot || request.donor !== node || request.at !== at) return;
     if (first > slot) {
@@ -86,7 +87,7 @@ export class ChangePageFetcher implements Role<ReadChanges | ChangePageChunk | C
     this.#finish(request, { next, end, bytes: concatBytes(request.parts) });
   }
 
-  followTimer(): void {
+  [Kind.changeFeedTimer](): void {
     this.#isTimerRunning = false;
     const now = this.context.now();
     for (const request of this.#requests.values()) {
@@ -122,7 +123,7 @@ export class ChangePageFetcher implements Role<ReadChanges | ChangePageChunk | C
     request.donor = donor;
     request.askedAt = this.context.now();
     const { id: reader, slot, at } = request;
-    this.effects.send(this.context.address('learner', donor), { kind: 'executedRequest', reader, slot, at });
+    this.effects.send(this.context.address('learner', donor), { kind: Kind.changePageRequest, reader, slot, at });
   }
 
   #nextLearner(node: string): string | undefined {
@@ -132,12 +133,12 @@ export class ChangePageFetcher implements Role<ReadChanges | ChangePageChunk | C
 
   #finish(request: PageRequest, found: ChangePageRead['found']): void {
     this.#requests.delete(request.id);
-    this.effects.send(this.context.address('client'), { kind: 'changesRead', reading: request.reading, found });
+    this.effects.send(this.context.address('client'), { kind: Kind.changePageRead, reading: request.reading, found });
   }
 
   #armTimer(): void {
     if (this.#isTimerRunning || this.#requests.size === 0) return;
     this.#isTimerRunning = true;
-    this.effects.startTimer('follow', LONG_POLL_TIMEOUT_MS, { kind: 'followTimer' });
+    this.effects.startTimer('follow', LONG_POLL_TIMEOUT_MS, { kind: Kind.changeFeedTimer });
   }
 }

@@ -3,6 +3,7 @@ import type { Address } from '../../../../actor/address.js';
 import type { Effects } from '../../../../actor/effect.js';
 import type { Role } from '../../../../actor/role-to-actor.js';
 import type { StateCursor } from '../../messages/cursors.js';
+import { Kind } from '../../messages/kinds.js';
 import type { MultiPaxosMessage, ReadStateFragment, ReadTimer, SnapshotFragment, StateFragmentRead, StateRefused } from '../../messages.js';
 import type { Placement } from '../../shared/role-placement.js';
 
@@ -49,7 +50,7 @@ export class StateStreamFetcher implements Role<ReadStateFragment | SnapshotFrag
     private readonly retryMs: number,
   ) {}
 
-  readOn({ reading, fragment }: ReadStateFragment): void {
+  [Kind.readStateFragment]({ reading, fragment }: ReadStateFragment): void {
     const transfer = this.#transfers.get(reading) ?? (fragment === 0 ? this.#startTransfer(reading) : undefined);
     if (transfer === undefined) return;
     transfer.wanted = fragment;
@@ -112,17 +113,17 @@ export class StateStreamFetcher implements Role<ReadStateFragment | SnapshotFrag
     transfer.asked++;
     const { id, wanted: fragment, donors, reading } = transfer;
     const learner = this.context.address('learner', donors[0]);
-    this.effects.send(learner, { kind: 'stateRequest', transfer: id, fragment, atLeast: reading.atLeast });
+    this.effects.send(learner, { kind: Kind.stateRequest, transfer: id, fragment, atLeast: reading.atLeast });
   }
 
   #replyToClient(transfer: Transfer, found: StateFragmentRead['found']): void {
     this.#waiting.delete(transfer.id);
-    this.effects.send(this.context.address('client'), { kind: 'readSoFar', reading: transfer.reading, found });
+    this.effects.send(this.context.address('client'), { kind: Kind.stateFragmentRead, reading: transfer.reading, found });
   }
 
   #armTimer(): void {
     if (this.#isTimerRunning || this.#waiting.size === 0) return;
     this.#isTimerRunning = true;
-    this.effects.startTimer('read', this.retryMs, { kind: 'readTimer' });
+    this.effects.startTimer('read', this.retryMs, { kind: Kind.readTimer });
   }
 }

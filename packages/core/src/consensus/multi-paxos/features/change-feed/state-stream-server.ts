@@ -3,6 +3,7 @@ import type { Address } from '../../../../actor/address.js';
 import type { Effects } from '../../../../actor/effect.js';
 import type { Role } from '../../../../actor/role-to-actor.js';
 import type { Replica } from '../../../../replication/replica.js';
+import { Kind } from '../../messages/kinds.js';
 import type { MultiPaxosMessage, SnapshotIdleTimer, StateRequest } from '../../messages.js';
 import { SnapshotSender } from '../../replica/catch-up/snapshot-transfer.js';
 
@@ -36,11 +37,11 @@ export class StateStreamServer implements Role<StateRequest | SnapshotIdleTimer>
     const found = this.#sender.fragment(reader, transfer, fragment, this.context.now(), takeSnapshot);
     if (found !== undefined) this.effects.send(requester, found);
     else if (!this.#sender.has(reader))
-      this.effects.send(requester, { kind: 'stateRefused', transfer, why: fragment === 0 ? 'busy' : 'gone' });
+      this.effects.send(requester, { kind: Kind.stateRefused, transfer, why: fragment === 0 ? 'busy' : 'gone' });
     this.#armIdleTimer();
   }
 
-  letGoTimer(): void {
+  [Kind.snapshotIdleTimer](): void {
     this.#isTimerRunning = false;
     this.#sender.releaseIdle(this.context.now());
     this.#armIdleTimer();
@@ -49,6 +50,6 @@ export class StateStreamServer implements Role<StateRequest | SnapshotIdleTimer>
   #armIdleTimer(): void {
     if (this.#isTimerRunning || this.#sender.size === 0) return;
     this.#isTimerRunning = true;
-    this.effects.startTimer('letGo', SNAPSHOT_IDLE_TIMEOUT_MS / 4, { kind: 'letGoTimer' });
+    this.effects.startTimer('letGo', SNAPSHOT_IDLE_TIMEOUT_MS / 4, { kind: Kind.snapshotIdleTimer });
   }
 }

@@ -1,5 +1,6 @@
 import type { Address } from '../../../../actor/address.js';
 import type { LeaderContext, LeaderPart } from '../../leader/parts.js';
+import { Kind } from '../../messages/kinds.js';
 import type { DiskFull, Request } from '../../messages.js';
 
 /** Number of heartbeat intervals without a disk-full report (`DiskFull`) after which an acceptor counts as having disk space again. */
@@ -72,7 +73,7 @@ export class DiskBackpressure implements LeaderPart {
   notifyIfFull(proposer: string): boolean {
     if (!this.isBusy) return false;
     const { context, effects } = this.leader;
-    effects.send(context.address('proposer', proposer), { kind: 'noRoom', nodes: this.#nodes });
+    effects.send(context.address('proposer', proposer), { kind: Kind.diskFull, nodes: this.#nodes });
     return true;
   }
 

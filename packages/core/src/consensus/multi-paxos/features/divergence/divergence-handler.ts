@@ -8,6 +8,7 @@ import type { Finding, TieBreak } from '../../../../replication/health/health-tr
 import type { Entry } from '../../../../replication/log/entry.js';
 import { skippedCommandsIn } from '../../../../replication/log/skipped-commands.js';
 import { ballotNamed } from '../../../ballot.js';
+import { Kind } from '../../messages/kinds.js';
 import type { DigestMismatch, StateDigest } from '../../messages.js';
 import type { HealthContext } from '../../replica/health/health-context.js';
 import type { RecentLog } from '../../replica/recent-log.js';
@@ -16,7 +17,7 @@ import type { Vote } from '../../shared/majority.js';
 import type { StateHasher } from './state-hasher.js';
 
 /** Asks the leader for the entry at which all replicas hash their state. It is an empty verdict on slot 0, which never holds a batch. */
-export const MARK_REQUEST = { kind: 'cancelBatch', slot: 0, commands: [] } as const;
+export const MARK_REQUEST = { kind: Kind.cancelBatch, slot: 0, commands: [] } as const;
 /** Time in ms without progress after which a comparison ends undecided. */
 const TIMEOUT_MS = 10_000;
 /** Number of hashes retained per learner, which bounds how many scans one learner may be ahead of another. */
@@ -93,7 +94,7 @@ export class DivergenceHandler {
     const { effects, replica, roster, retryMs, self } = this.shared;
     // The learners' timers are staggered, so that the first one's mark restarts the others.
     const delayMs = (replica.repair ? this.auditMs : SPLIT_AUDIT_INTERVAL_MS) + Math.max(0, roster.learners.indexOf(self)) * retryMs;
-    if (this.isAudited) effects.startTimer('audit', Math.min(delayMs, MAX_TIMER_MS), { kind: 'auditTimer' });
+    if (this.isAudited) effects.startTimer('audit', Math.min(delayMs, MAX_TIMER_MS), { kind: Kind.auditTimer });
   }
 
   /** Call after each slot. */
@@ -103,11 +104,11 @@ export class DivergenceHandler {
     const at = replica.next;
     this.#lastMark = { at, time: Math.floor(replica.time), leader: ballotNamed(replica.barrier ?? '').node };
     this.hasher.hash((digest, value) => {
-      this.shared.sendToLearners({ kind: 'stateDigest', at, digest, value, wantsReply: false });
+      this.shared.sendToLearners({ kind: Kind.stateDigest, at, digest, value, wantsReply: false });
       this.onHash({ at, digest, value }, self);
     });
     this.#noteProgress(at);
-    effects.startTimer('comparison', retryMs, { kind: 'comparisonTimer' });
+    effects.startTimer('comparison', retryMs, { kind: Kind.comparisonTimer });
     if (this.#dispute !== undefined) this.suspendIfOutvoted(this.#dispute);
     this.scheduleAudit();
   }
@@ -125,7 +126,7 @@ export class DivergenceHandler {
     else if (context.now() - progressedAt >= TIMEOUT_MS) return this.#onTimeout(at);
     if (at === 0) this.shared.sendToLeaders(MARK_REQUEST);
     else this.#sendHash(at, true);
-    effects.startTimer('comparison', retryMs, { kind: 'comparisonTimer' });
+    effects.startTimer('comparison', retryMs, { kind: Kind.comparisonTimer });
   }
 
   /** Late hashes still count, and the detector asks for another mark. Without them, only digests that no hash could refute decide. */
@@ -187,7 +188,7 @@ export class DivergenceHandler {
 
   #onOutvoted(at: number, majority: readonly string[]): void {
     if (!this.mayBeOutvotedBy(majority, at)) return;
-    const dispute = this.#dispute ?? { kind: 'contradicted', from: at - 1, to: at - 1, others: [], most: 'differed earlier' };
+    const dispute = this.#dispute ?? { kind: Kind.digestMismatch, from: at - 1, to: at - 1, others: [], most: 'differed earlier' };
     const difference = this.#differenceAt(at, majority);
     const concede = (): void => {
       this.#reportAgreement();
@@ -225,7 +226,7 @@ export class DivergenceHandler {
   #sendHash(at: number, wantsReply: boolean, nodes?: readonly string[]): void {
     const digest = this.hashes.of(this.shared.self).at(at);
     const value = wantsReply ? [] : (this.#values.of(this.shared.self).at(at) ?? []);
-    if (digest !== undefined) this.shared.sendToLearners({ kind: 'stateDigest', at, digest, value, wantsReply }, nodes);
+    if (digest !== undefined) this.shared.sendToLearners({ kind: Kind.stateDigest, at, digest, value, wantsReply }, nodes);
   }
 
   #endComparison(verdict: StateVerdict, difference?: string): void {
@@ -253,7 +254,7 @@ export class DivergenceHandler {
     if (verdict === 'majority') this.shared.reportDifference(resultsDivergedMessage(nodes, where), 'results');
     else this.shared.reportDifference(allDivergedMessage(nodes, where, difference), 'states');
     if (dispute.most === 'hold the same') return;
-    this.shared.sendToLeaders({ kind: 'goesOn' });
+    this.shared.sendToLeaders({ kind: Kind.learnerContinues });
     this.#resume();
   }
 
@@ -270,7 +271,7 @@ export class DivergenceHandler {
     if (!replica.health.current.split.isOpen) return;
     replica.health.report({ kind: 'agreed' });
     // The detector's cooldown would otherwise hide the next difference.
-    if (roster.runsRole(self, 'leader')) effects.send(context.address('leader'), { kind: 'repaired' });
+    if (roster.runsRole(self, 'leader')) effects.send(context.address('leader'), { kind: Kind.repaired });
   }
 
   #outvotedFinding({ from, to, most }: DigestMismatch, others: readonly string[]): Finding {

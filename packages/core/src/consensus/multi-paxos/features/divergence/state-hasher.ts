@@ -1,4 +1,5 @@
 import type { StateScan } from '../../../../replication/divergence/state-scan.js';
+import { Kind } from '../../messages/kinds.js';
 import type { HealthContext } from '../../replica/health/health-context.js';
 
 /** Pause in ms between two steps of a scan, so that the node can do its other work. */
@@ -26,7 +27,7 @@ export class StateHasher {
   hash(onHash: OnHash): void {
     const scan = this.#attempt(() => this.shared.replica.digestLog.scanState());
     if (scan && this.#scans.push({ scan, onHash }) > MAX_SCANS) this.#scans.shift()?.scan.close();
-    if (scan) this.shared.effects.startTimer('scan', STEP_PAUSE_MS, { kind: 'scanTimer' });
+    if (scan) this.shared.effects.startTimer('scan', STEP_PAUSE_MS, { kind: Kind.scanTimer });
   }
 
   /** Performs the next step of the newest scan. */
@@ -34,7 +35,7 @@ export class StateHasher {
     const running = this.#scans.at(-1);
     const digest = running && this.#attempt(() => running.scan.step());
     if (digest !== undefined) this.#scans.pop()?.scan.close();
-    if (this.isBusy) this.shared.effects.startTimer('scan', STEP_PAUSE_MS, { kind: 'scanTimer' });
+    if (this.isBusy) this.shared.effects.startTimer('scan', STEP_PAUSE_MS, { kind: Kind.scanTimer });
     if (typeof digest === 'string') running?.onHash(digest, running.scan.value ?? []);
   }
 

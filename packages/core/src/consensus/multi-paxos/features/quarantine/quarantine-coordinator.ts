@@ -2,6 +2,7 @@ import type { Address } from '../../../../actor/address.js';
 import { formatThrown } from '../../../../replication/apply-errors.js';
 import type { Entry } from '../../../../replication/log/entry.js';
 import type { QuarantinedBatch, SkipBatch, SkipOutcome } from '../../../../wiring/quarantined-batch.js';
+import { Kind } from '../../messages/kinds.js';
 import type { BatchStatus, BatchStatusRequest, BatchStatusResponse } from '../../messages.js';
 import type { CrashGuard } from '../../replica/health/crash-guard.js';
 import type { HealthContext } from '../../replica/health/health-context.js';
@@ -87,14 +88,14 @@ export class QuarantineCoordinator {
     this.#advanceSkip();
     if (this.#skip === undefined && this.#retryInMs === 0) this.guard.retry();
     const { phase, commands = [] } = this.#skip ?? {};
-    if (phase === 'marking') this.shared.sendToLeaders({ kind: 'cancelBatch', slot, commands });
-    else this.shared.sendToLearners({ kind: 'askStance', slot, promise: phase === 'promising' });
-    this.shared.effects.startTimer('quarantine', this.shared.retryMs, { kind: 'quarantineTimer' });
+    if (phase === 'marking') this.shared.sendToLeaders({ kind: Kind.cancelBatch, slot, commands });
+    else this.shared.sendToLearners({ kind: Kind.batchStatusRequest, slot, promise: phase === 'promising' });
+    this.shared.effects.startTimer('quarantine', this.shared.retryMs, { kind: Kind.quarantineTimer });
   }
 
   onBatchStatusRequest({ slot, promise }: BatchStatusRequest, { node }: Address): void {
     if (promise) this.#promiseNotToRetry(slot);
-    this.shared.sendToLearners({ kind: 'stanceIs', slot, stance: this.#ownBatchStatus(slot) }, [node]);
+    this.shared.sendToLearners({ kind: Kind.batchStatusResponse, slot, stance: this.#ownBatchStatus(slot) }, [node]);
   }
 
   #promiseNotToRetry(slot: number): void {

@@ -3,6 +3,7 @@ import { formatSlots } from '../../../../replication/divergence/divergence-repor
 import type { WriteVerification } from '../../../../replication/divergence/write-verification.js';
 import { isOutOfRepairs } from '../../../../replication/health/health-transition.js';
 import type { ReplicaHealth } from '../../../../replication/health/replica-health.js';
+import { Kind } from '../../messages/kinds.js';
 import type { ChecksumAt, ChecksumReport, MultiPaxosMessage, Standing } from '../../messages.js';
 import type { HealthContext } from '../../replica/health/health-context.js';
 import { availableMajority, isMajority } from '../../shared/majority.js';
@@ -156,7 +157,7 @@ export class WriteVerifier {
     this.#waitingSince = this.#health.isVerified(replica.next) ? undefined : (this.#waitingSince ?? context.now());
     if (this.#isTimerRunning || (this.#waitingSince === undefined && !this.#isOutnumbered)) return;
     this.#isTimerRunning = true;
-    effects.startTimer('verification', this.shared.retryMs, { kind: 'verificationTimer' });
+    effects.startTimer('verification', this.shared.retryMs, { kind: Kind.verificationTimer });
   }
 
   /** Makes the current position durable and reports it, if it includes slots that need verification. (rule 1) */
@@ -174,7 +175,7 @@ export class WriteVerifier {
       if (this.machine.end() > next) this.host.abandonFetch();
       if (this.#standing === 'waived') this.log.waivedEnd = last.next;
       this.host.flushDigests();
-      this.shared.effects.setAside(this.log.takeRecord(), { kind: 'checksumsDurable', end: last.next });
+      this.shared.effects.setAside(this.log.takeRecord(), { kind: Kind.checksumsDurable, end: last.next });
     }
   }
 
@@ -191,7 +192,7 @@ export class WriteVerifier {
     if (!isFirstOfCopy) return;
     // An idle log brings no further record, and a restart would again find an unverified copy that this node may not donate.
     this.host.flushDigests();
-    this.shared.effects.setAside(this.log.takeRecord(), { kind: 'proceed' });
+    this.shared.effects.setAside(this.log.takeRecord(), { kind: Kind.continueExecution });
   }
 
   /**
@@ -287,7 +288,7 @@ export class WriteVerifier {
     const { verifiedEnd } = this.log;
     const [recorded, verifiedChecksum] = this.#health.isTrusted ? [this.#recorded, this.log.at(verifiedEnd)] : [];
     const changes = this.#isOutnumbered ? this.log.changes(0, (recorded?.next ?? -1) + 1) : [];
-    return { kind: 'checksumReport', recorded, verifiedEnd, verifiedChecksum, standing: this.#standing, changes };
+    return { kind: Kind.checksumReport, recorded, verifiedEnd, verifiedChecksum, standing: this.#standing, changes };
   }
 
   /** True if the others have verified slots that this replica lacks, so it waits for its catch-up rather than for them. */

@@ -3,6 +3,7 @@ import type { Effects } from '../../../../actor/effect.js';
 import { randomBelow } from '../../../../actor/random.js';
 import type { TimeoutPolicy } from '../../../election/election-timeout.js';
 import { lagAllowanceMs } from '../../../lag-timeout-extension.js';
+import { Kind } from '../../messages/kinds.js';
 import type { MultiPaxosMessage } from '../../messages.js';
 import type { MultiPaxosOptions } from '../../shared/options.js';
 import { isNodeAlive } from './quiescence.js';
@@ -84,7 +85,7 @@ export class ElectionTimer {
 
   expireIn(ms: number): void {
     const delay = ms + (this.options.election.least / STAGGER_DIVISOR + lagAllowanceMs(this.context)) * this.#rank;
-    this.effects.startTimer('election', delay, { kind: 'electionTimer' });
+    this.effects.startTimer('election', delay, { kind: Kind.electionTimer });
   }
 
   stop(): void {
@@ -136,7 +137,7 @@ export class ElectionTimer {
     if (defersToPreferred) this.restart();
     // An existing leader may have stopped its heartbeats because the group is idle. Wake the possible leaders, so that it announces itself.
     if (!isLagging)
-      for (const other of preferred) if (other !== node) this.effects.send(context.address('leader', other), { kind: 'wake' });
+      for (const other of preferred) if (other !== node) this.effects.send(context.address('leader', other), { kind: Kind.endQuiescence });
     return true;
   }
 

@@ -2,6 +2,7 @@ import type { ActorContext } from '../../../../actor/actor.js';
 import type { Effects } from '../../../../actor/effect.js';
 import { oneLine } from '../../../../text/sanitize-line.js';
 import type { TransferBlockedReason, TransferLeadership } from '../../../../wiring/protocol.js';
+import { Kind } from '../../messages/kinds.js';
 import type { MultiPaxosMessage } from '../../messages.js';
 import type { ActiveLeader } from '../active-leader.js';
 import type { PeerTracker } from '../peers/peer-tracker.js';
@@ -59,7 +60,7 @@ export class LeadershipTransfer {
     this.completeIfReady(leading);
     if (this.#pending === undefined) return;
     for (const node of this.#candidates(this.#pending.request.to))
-      this.effects.send(this.context.address('learner', node), { kind: 'howFar' });
+      this.effects.send(this.context.address('learner', node), { kind: Kind.progressRequest });
   }
 
   /**
@@ -90,7 +91,7 @@ export class LeadershipTransfer {
     const successor = this.#mostAdvancedSuccessor;
     this.#transferTo(successor, leading, 'this node is no longer a member');
     // Redirect the local proposer, because no other node notifies a non-member.
-    this.effects.send(this.context.address('proposer'), { kind: 'leaderIs', node: successor ?? '' });
+    this.effects.send(this.context.address('proposer'), { kind: Kind.leaderRedirect, node: successor ?? '' });
   }
 
   /** Transfers leadership to the preferred node while the group is idle, so that leaders are spread over the nodes. */
@@ -104,7 +105,7 @@ export class LeadershipTransfer {
     this.stepDown(reason);
     if (successor === undefined) return;
     const next = this.context.address('leader', successor);
-    this.effects.send(next, { kind: 'takeOver', ballot: leading.ballot });
+    this.effects.send(next, { kind: Kind.campaignNow, ballot: leading.ballot });
     for (const request of waiting) this.effects.send(next, { ...request, hops: request.hops + 1 });
   }
 

@@ -1,6 +1,7 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import type { Effects } from '../../../../actor/effect.js';
 import type { JointQuorum } from '../../../membership/joint-quorum.js';
+import { Kind } from '../../messages/kinds.js';
 import type { MultiPaxosMessage } from '../../messages.js';
 import type { MembershipView } from '../../shared/membership-view.js';
 import type { BallotAllocator } from './ballot-allocator.js';
@@ -42,7 +43,7 @@ export class PreVoteRound {
     this.#jointQuorum = this.roster.electorate(this.#era);
     const supporters = this.#supporters();
     // Round up the time for which an acceptor must have had no leader contact, because the message encodes it as whole ms.
-    const probe = { kind: 'probe', nonce: this.#nonce, silence: Math.ceil(silence), era: this.#era || undefined } as const;
+    const probe = { kind: Kind.preVote, nonce: this.#nonce, silence: Math.ceil(silence), era: this.#era || undefined } as const;
     for (const node of this.#jointQuorum.nodes)
       if (!this.#jointQuorum.hasAnswered(node, supporters)) this.roster.sendWithMembership(node, probe, this.context, this.effects);
   }

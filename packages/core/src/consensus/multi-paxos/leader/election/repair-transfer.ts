@@ -1,4 +1,5 @@
 import type { Ballot } from '../../../ballot.js';
+import { Kind } from '../../messages/kinds.js';
 import type { LearnerState } from '../../messages.js';
 import type { Leader, LeaderHooks } from '../leader.js';
 
@@ -19,7 +20,7 @@ export class RepairTransfer {
     const ballot = this.leader.activeLeader?.ballot;
     if (!isRepairing || behind === 0 || ballot === undefined || ballot === this.#requestedAt) return;
     this.#requestedAt = ballot;
-    this.hooks.transferLeadership({ kind: 'handOver', to: undefined, within: TRANSFER_TIMEOUT_MS, otherwise: 'stay' });
+    this.hooks.transferLeadership({ kind: Kind.transferLeadership, to: undefined, within: TRANSFER_TIMEOUT_MS, otherwise: 'stay' });
   }
 
   onRepaired(): void {

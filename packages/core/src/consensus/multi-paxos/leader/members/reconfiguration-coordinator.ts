@@ -7,6 +7,7 @@ import { type Configuration, FOUNDER_GENERATION, type Membership } from '../../.
 import { ballotName, compareBallots } from '../../../ballot.js';
 import { hasRole, membersWithRole } from '../../../membership/configuration-helpers.js';
 import { voterKey } from '../../../membership/joint-quorum.js';
+import { Kind } from '../../messages/kinds.js';
 import type { ChangeMembers, JoinAnnouncement, MultiPaxosMessage, PreVoteResponse, Progress } from '../../messages.js';
 import type { MembershipView } from '../../shared/membership-view.js';
 import type { MultiPaxosOptions } from '../../shared/options.js';
@@ -98,7 +99,7 @@ export class ReconfigurationCoordinator {
   notifyLaggingNode(node: string): void {
     const { membership } = this.roster;
     if (membership.newest.members.some((member) => member.node === node) || !this.roster.runsRole(node, 'acceptor')) return;
-    this.effects.send(this.context.address('acceptor', node), { kind: 'members', membership });
+    this.effects.send(this.context.address('acceptor', node), { kind: Kind.members, membership });
   }
 
   /**
@@ -229,7 +230,7 @@ export class ReconfigurationCoordinator {
     const { membership } = this.roster;
     for (const node of nodesNamedIn(changeRequest))
       for (const role of ['acceptor', 'learner'] as const)
-        if (this.roster.runsRole(node, role)) this.effects.send(this.context.address(role, node), { kind: 'members', membership });
+        if (this.roster.runsRole(node, role)) this.effects.send(this.context.address(role, node), { kind: Kind.members, membership });
     const probe = this.#voterProbes.probeFor(changeRequest);
     this.#voterProbes.send(probe, nodesNamedIn(changeRequest));
     const next = this.#evaluateRequest(probe, activeLeader);
@@ -241,9 +242,9 @@ export class ReconfigurationCoordinator {
     const { version } = membership.newest;
     const proposer = this.context.address('proposer', origin);
     // The operator may now shut down the removed nodes, which may be the only ones that a client without peer discovery knows.
-    if (response === DONE) this.effects.send(proposer, { kind: 'members', membership });
+    if (response === DONE) this.effects.send(proposer, { kind: Kind.members, membership });
     this.#lastResponse = { at: this.context.now(), reason: response.status === 'waiting' ? response.reason : undefined };
-    this.effects.send(proposer, { kind: 'membersAre', id, version, ...response });
+    this.effects.send(proposer, { kind: Kind.memberChangeStatus, id, version, ...response });
   }
 
   /**

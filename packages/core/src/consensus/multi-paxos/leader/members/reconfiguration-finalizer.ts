@@ -1,4 +1,5 @@
 import type { Membership } from '../../../../replication/log/membership.js';
+import { Kind } from '../../messages/kinds.js';
 import type { Phase2Context } from '../phase-2/phase-2-context.js';
 
 /** Interval in ms between requests that a learner take a snapshot. */
@@ -42,7 +43,7 @@ export class ReconfigurationFinalizer {
     const now = context.now();
     if (now - this.#requestedAt < SNAPSHOT_REQUEST_INTERVAL_MS) return undefined;
     this.#requestedAt = now;
-    for (const node of this.#missing) effects.send(context.address('learner', node), { kind: 'saveBelow', below: floor });
+    for (const node of this.#missing) effects.send(context.address('learner', node), { kind: Kind.saveSnapshotRequest, below: floor });
     return undefined;
   }
 }

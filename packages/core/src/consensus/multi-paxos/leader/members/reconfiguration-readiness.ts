@@ -2,6 +2,7 @@ import type { ActorContext } from '../../../../actor/actor.js';
 import type { Effects } from '../../../../actor/effect.js';
 import type { Membership } from '../../../../replication/log/membership.js';
 import type { Voters } from '../../../membership/joint-quorum.js';
+import { Kind } from '../../messages/kinds.js';
 import type { MultiPaxosMessage } from '../../messages.js';
 
 /**
@@ -44,8 +45,8 @@ export class ReconfigurationReadiness {
     const { membership } = this;
     for (const node of this.awaitedAcceptors) {
       const acceptor = this.context.address('acceptor', node);
-      this.effects.send(acceptor, { kind: 'members', membership });
-      this.effects.send(acceptor, { kind: 'probe', nonce: this.#nonce, silence: 0, era: membership.newest.era });
+      this.effects.send(acceptor, { kind: Kind.members, membership });
+      this.effects.send(acceptor, { kind: Kind.preVote, nonce: this.#nonce, silence: 0, era: membership.newest.era });
     }
   }
 

@@ -2,6 +2,7 @@ import type { ActorContext } from '../../../../actor/actor.js';
 import type { Effects } from '../../../../actor/effect.js';
 import { membersWithRole } from '../../../membership/configuration-helpers.js';
 import { voterKey } from '../../../membership/joint-quorum.js';
+import { Kind } from '../../messages/kinds.js';
 import type { ChangeMembers, MultiPaxosMessage, PreVoteResponse } from '../../messages.js';
 import type { MembershipView } from '../../shared/membership-view.js';
 
@@ -47,7 +48,7 @@ export class VoterProbes {
     const era = this.roster.membership.newest.era || undefined;
     for (const node of this.roster.acceptors)
       if (nodes.includes(node) && !present.has(node))
-        this.effects.send(this.context.address('acceptor', node), { kind: 'probe', nonce, silence: 0, era });
+        this.effects.send(this.context.address('acceptor', node), { kind: Kind.preVote, nonce, silence: 0, era });
   }
 
   /** Records a response. Returns its probe if this is the first valid response of that voter. */

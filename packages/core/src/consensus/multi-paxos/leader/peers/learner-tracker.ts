@@ -1,6 +1,7 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import type { Effects } from '../../../../actor/effect.js';
 import { FOUNDER_GENERATION, type Member } from '../../../../replication/log/membership.js';
+import { Kind } from '../../messages/kinds.js';
 import type { LearnerState, MultiPaxosMessage, Progress } from '../../messages.js';
 import type { MembershipView } from '../../shared/membership-view.js';
 import { PROGRESS_REPORT_INTERVAL_MS } from '../../shared/report-intervals.js';
@@ -29,7 +30,7 @@ export interface LastReport {
  * decrease.
  */
 export class LearnerTracker {
-  #own: LearnerState = { kind: 'learnerState', next: 0, behind: 0, fetched: 0, time: 0, format: 1, deadline: undefined };
+  #own: LearnerState = { kind: Kind.learnerState, next: 0, behind: 0, fetched: 0, time: 0, format: 1, deadline: undefined };
   /** The log's format: the highest that any learner has reported. */
   #format = 1;
   /**
@@ -57,7 +58,7 @@ export class LearnerTracker {
 
   /** Asks the local learner for its state. Returns false if there is none. */
   requestLocalState(): boolean {
-    if (this.#hasOwn) this.effects.send(this.context.address('learner'), { kind: 'locate' });
+    if (this.#hasOwn) this.effects.send(this.context.address('learner'), { kind: Kind.learnerStateRequest });
     return this.#hasOwn;
   }
 
@@ -67,7 +68,8 @@ export class LearnerTracker {
    * be up to date.
    */
   sendCommit(commit: number): void {
-    if (this.#hasOwn && commit > this.#own.next) this.effects.send(this.context.address('learner'), { kind: 'leaderChose', commit });
+    if (this.#hasOwn && commit > this.#own.next)
+      this.effects.send(this.context.address('learner'), { kind: Kind.otherLeaderCommit, commit });
   }
 
   /** Records the state reported by the local learner. */

@@ -2,6 +2,7 @@ import type { ActorContext } from '../../../../actor/actor.js';
 import type { Address } from '../../../../actor/address.js';
 import type { Effects } from '../../../../actor/effect.js';
 import { NEWEST_FORMAT } from '../../../../replication/log/entry.js';
+import { Kind } from '../../messages/kinds.js';
 import type { MultiPaxosMessage, NodeInfoRequest, NodeInfoResponse } from '../../messages.js';
 import type { Placement } from '../../shared/role-placement.js';
 import { SKEW_WARNING_MS } from '../time/cluster-clock.js';
@@ -106,7 +107,7 @@ export class NodeInfoPoller {
       peer.askedAt = now;
       peer.unansweredSince ??= now;
       const role = ROLES.find((each) => this.placement[`${each}s`].includes(node));
-      if (role !== undefined) this.effects.send(this.context.address(role, node), { kind: 'askNode' });
+      if (role !== undefined) this.effects.send(this.context.address(role, node), { kind: Kind.nodeInfoRequest });
     }
   }
 }
@@ -120,6 +121,10 @@ export class NodeInfoResponder {
   ) {}
 
   askNode(_request: NodeInfoRequest, sender: Address): void {
-    this.effects.send(sender, { kind: 'tellNode', format: this.format, clock: Math.max(0, Math.floor(this.context.wallClock())) });
+    this.effects.send(sender, {
+      kind: Kind.nodeInfoResponse,
+      format: this.format,
+      clock: Math.max(0, Math.floor(this.context.wallClock())),
+    });
   }
 }

@@ -1,6 +1,7 @@
 import type { Address } from '../../../../actor/address.js';
 import type { Effects } from '../../../../actor/effect.js';
 import { sizeOfEntry } from '../../../../replication/log/entry.js';
+import { Kind } from '../../messages/kinds.js';
 import type { MultiPaxosMessage, ReadIndexRequest, Request } from '../../messages.js';
 import type { MultiPaxosOptions } from '../../shared/options.js';
 import { batchKey } from './batch-key.js';
@@ -173,6 +174,6 @@ export class Backlog {
   #flushLater(): void {
     if (this.#isFlushPending) return;
     this.#isFlushPending = true;
-    this.effects.send(this.self, { kind: 'flush' });
+    this.effects.send(this.self, { kind: Kind.flush });
   }
 }

@@ -2,6 +2,7 @@ import type { Address } from '../../../../actor/address.js';
 import { SlowHandlers } from '../../../../actor/slow-handlers.js';
 import type { Entry } from '../../../../replication/log/entry.js';
 import { type ConsensusEvent, tracesEntries } from '../../../trace-events.js';
+import { Kind } from '../../messages/kinds.js';
 import { NO_ANSWER } from '../../messages.js';
 import type { Backlog } from './backlog.js';
 import type { Phase2Context } from './phase-2-context.js';
@@ -41,10 +42,10 @@ export class DecisionAnnouncer {
     const { context, effects, placement, ballot } = this.leader;
     if (tracesEntries(context, first, entries)) effects.trace({ event: 'choose', ballot, first, entries } satisfies ConsensusEvent);
     const learner = this.#learner;
-    if (learner !== undefined) effects.send(learner, { kind: 'decided', first, entries, answer });
+    if (learner !== undefined) effects.send(learner, { kind: Kind.decided, first, entries, answer });
     for (const node of placement.remoteLearners)
-      if (node !== context.self.node) effects.send(context.address('learner', node), { kind: 'decided', first, entries, answer: false });
-    if (learner !== undefined && this.#slowHandlers?.isSlow(learner, 'decided')) this.announce();
+      if (node !== context.self.node) effects.send(context.address('learner', node), { kind: Kind.decided, first, entries, answer: false });
+    if (learner !== undefined && this.#slowHandlers?.isSlow(learner, Kind.decided)) this.announce();
     else this.#announceLater();
     this.backlog.scheduleFlush();
   }
@@ -59,7 +60,7 @@ export class DecisionAnnouncer {
     const truncate = truncation.below;
     for (const node of placement.acceptors)
       effects.send(context.address('acceptor', node), {
-        kind: 'heartbeat',
+        kind: Kind.heartbeat,
         ballot,
         round,
         commit,
@@ -90,6 +91,6 @@ export class DecisionAnnouncer {
   #announceLater(): void {
     if (this.#isTimerRunning) return;
     this.#isTimerRunning = true;
-    this.leader.effects.startTimer('commit', this.leader.options.commitDelay, { kind: 'commitTimer' });
+    this.leader.effects.startTimer('commit', this.leader.options.commitDelay, { kind: Kind.commitTimer });
   }
 }

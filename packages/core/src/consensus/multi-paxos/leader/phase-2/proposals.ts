@@ -1,5 +1,6 @@
 import { type Entry, sizeOfEntry } from '../../../../replication/log/entry.js';
 import { type ConsensusEvent, tracesEntries } from '../../../trace-events.js';
+import { Kind } from '../../messages/kinds.js';
 import type { Accept, Request } from '../../messages.js';
 import { BURST_BYTES, MESSAGE_CHUNK_BYTES } from '../../shared/message-size-limits.js';
 import { Commander, type Range } from './commander.js';
@@ -139,7 +140,7 @@ export class Proposals implements Phase2 {
     // Let acceptors truncate only below this Accept's first slot. An acceptor that had truncated one of the Accept's slots would not vote
     // in the others.
     const truncate = Math.min(truncation.below, first);
-    this.deliver(nodes, { kind: 'accept', ballot, first, entries, commit: this.commander.commit, truncate });
+    this.deliver(nodes, { kind: Kind.accept, ballot, first, entries, commit: this.commander.commit, truncate });
   }
 
   /** Delivers an Accept to the acceptors. A lost one is later resent to each acceptor individually. */

@@ -1,3 +1,4 @@
+import { Kind } from '../../messages/kinds.js';
 import { leaseTime } from '../../shared/options.js';
 import type { Phase2Context } from '../phase-2/phase-2-context.js';
 
@@ -43,7 +44,7 @@ export class LeaderLease {
     if (!this.#isEnabled) return;
     const { context, effects, placement, ballot, options } = this.leader;
     const now = context.now();
-    const message = { kind: 'askLease', ballot, asked: Math.floor(now), lasts: Math.ceil(options.election.least) } as const;
+    const message = { kind: Kind.leaseRequest, ballot, asked: Math.floor(now), lasts: Math.ceil(options.election.least) } as const;
     for (const node of placement.acceptors) {
       // Ask an acceptor that has granted no lease recently only once per retry interval: it may run a release without leases.
       const isSilent = now - (this.#granted.get(node) ?? Number.NEGATIVE_INFINITY) > options.election.least;
@@ -71,6 +72,6 @@ export class LeaderLease {
   end(): void {
     this.#since = Number.NEGATIVE_INFINITY;
     const { context, effects, ballot } = this.leader;
-    for (const node of this.#granted.keys()) effects.send(context.address('acceptor', node), { kind: 'endLease', ballot });
+    for (const node of this.#granted.keys()) effects.send(context.address('acceptor', node), { kind: Kind.leaseRelease, ballot });
   }
 }

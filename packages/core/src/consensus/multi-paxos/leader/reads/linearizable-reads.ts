@@ -1,6 +1,7 @@
 import type { Address } from '../../../../actor/address.js';
 import { sameBallot } from '../../../ballot.js';
 import type { ConsensusEvent } from '../../../trace-events.js';
+import { Kind } from '../../messages/kinds.js';
 import type { LeaseGranted, ReadIndexRequest } from '../../messages.js';
 import type { DecisionAnnouncer } from '../phase-2/decision-announcer.js';
 import type { Phase2Context } from '../phase-2/phase-2-context.js';
@@ -89,10 +90,10 @@ export class LinearizableReads {
 
   #serve({ origin, id, queries }: ReadIndexRequest, index: number): void {
     const { context, effects, placement } = this.leader;
-    if (queries.length === 0) return effects.send(context.address('proposer', origin), { kind: 'readIndex', id, index });
+    if (queries.length === 0) return effects.send(context.address('proposer', origin), { kind: Kind.readIndex, id, index });
     const { learners } = placement;
     const own = context.self.node;
     const node = learners.includes(own) ? own : learners[this.#roundRobin++ % learners.length];
-    effects.send(context.address('learner', node), { kind: 'query', origin, id, index, queries });
+    effects.send(context.address('learner', node), { kind: Kind.query, origin, id, index, queries });
   }
 }

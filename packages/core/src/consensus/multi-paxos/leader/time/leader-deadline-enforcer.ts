@@ -1,4 +1,5 @@
 import { ballotName } from '../../../ballot.js';
+import { Kind } from '../../messages/kinds.js';
 import type { LeaderClock, Request } from '../../messages.js';
 import type { BarrierEntryProposer } from '../phase-2/barrier-entry-proposer.js';
 import type { Phase2Context } from '../phase-2/phase-2-context.js';
@@ -36,7 +37,7 @@ export class LeaderDeadlineEnforcer {
   }
 
   get #message(): LeaderClock {
-    return { kind: 'reignIs', ballot: ballotName(this.leader.ballot), time: this.#age, format: this.barrier.format };
+    return { kind: Kind.leaderClock, ballot: ballotName(this.leader.ballot), time: this.#age, format: this.barrier.format };
   }
 
   /**

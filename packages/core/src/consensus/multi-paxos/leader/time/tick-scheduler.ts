@@ -1,4 +1,5 @@
 import type { Effects } from '../../../../actor/effect.js';
+import { Kind } from '../../messages/kinds.js';
 import type { MultiPaxosMessage } from '../../messages.js';
 
 /** Max delay in ms of the timer for the state machine's next deadline. For a later deadline, the timer checks log time and is set again. */
@@ -42,6 +43,6 @@ export class TickScheduler {
   }
 
   #startTimerFor(deadline: number, time: number): void {
-    this.effects.startTimer('tick', Math.min(Math.max(1, deadline - time), MAX_TIMER_DELAY_MS), { kind: 'tickTimer' });
+    this.effects.startTimer('tick', Math.min(Math.max(1, deadline - time), MAX_TIMER_DELAY_MS), { kind: Kind.tickTimer });
   }
 }

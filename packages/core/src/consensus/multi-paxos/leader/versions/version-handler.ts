@@ -1,6 +1,7 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import type { Address } from '../../../../actor/address.js';
 import type { Effects } from '../../../../actor/effect.js';
+import { Kind } from '../../messages/kinds.js';
 import type { MultiPaxosMessage, NeedsInitialState, NodeInfoResponse, SwitchFormat, VersionSupported } from '../../messages.js';
 import type { MultiPaxosOptions } from '../../shared/options.js';
 import type { Leader } from '../leader.js';
@@ -48,6 +49,6 @@ export class VersionHandler {
       activeLeader.switchFormatTo(this.options.format);
       activeLeader.activateVersion();
     }
-    this.effects.send(this.context.address('proposer', request.origin), { kind: 'formatIs', format: learners.format, missing });
+    this.effects.send(this.context.address('proposer', request.origin), { kind: Kind.formatStatus, format: learners.format, missing });
   }
 }

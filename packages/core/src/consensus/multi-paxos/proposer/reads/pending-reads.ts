@@ -3,6 +3,7 @@ import type { Effects } from '../../../../actor/effect.js';
 import { MalformedError } from '../../../../encoding/byte-reader-writer.js';
 import { decodeOutcomes, type Outcome } from '../../../../replication/log/batch-encoding.js';
 import type { QueryCall } from '../../messages/calls.js';
+import { Kind } from '../../messages/kinds.js';
 import type { LogEndResponse, MultiPaxosMessage, QueryResults, QuorumReadConfirmation, SettleCalls } from '../../messages.js';
 import type { MultiPaxosOptions } from '../../shared/options.js';
 import type { LeaderHint } from '../leader-hint.js';
@@ -204,19 +205,19 @@ export class PendingReads implements PendingRequests {
     if (round.bypassesLeader) return;
     const hasReplica = this.leaderHint.hasLocalReplica || this.members.learners.includes(this.context.self.node);
     const queries = hasReplica ? [] : round.calls.map(({ bytes }) => bytes);
-    const read = { kind: 'read', origin: this.context.self.node, id, hops: 0, queries } as const;
+    const read = { kind: Kind.readIndexRequest, origin: this.context.self.node, id, hops: 0, queries } as const;
     this.effects.send(this.context.address('leader', this.leaderHint.leader), read);
     const { relay } = this.leaderHint;
     // Never forward a proxied read: two nodes without leader contact would pass it back and forth forever.
     if (relay === undefined || round.isForOther) return;
     // The leader's response would not reach this node, so another proposer performs the read.
     const proxiedQueries = round.calls.map(({ bytes }) => bytes);
-    this.effects.send(this.context.address('proposer', relay), { kind: 'readFor', id, queries: proxiedQueries });
+    this.effects.send(this.context.address('proposer', relay), { kind: Kind.proxyReadRequest, id, queries: proxiedQueries });
   }
 
   #query(id: number, { calls, isLinearizable }: Round, index: number, told?: QuorumReadConfirmation): void {
     const queries = calls.map(({ bytes }) => bytes);
-    const query = { kind: 'query', origin: this.context.self.node, id, index, queries, told, isSequential: !isLinearizable } as const;
+    const query = { kind: Kind.query, origin: this.context.self.node, id, index, queries, told, isSequential: !isLinearizable } as const;
     // A quorum read must go to the local learner, because the details of its quorum (`told`) are not encoded on the wire.
     const learner = told === undefined ? this.leaderHint.learner : this.context.self.node;
     this.effects.send(this.context.address('learner', learner), query);

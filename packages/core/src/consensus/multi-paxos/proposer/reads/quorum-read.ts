@@ -3,6 +3,7 @@ import type { Effects } from '../../../../actor/effect.js';
 import { type Ballot, higherBallot, NO_BALLOT } from '../../../ballot.js';
 import type { QuorumSystem } from '../../../quorum.js';
 import type { ConsensusEvent } from '../../../trace-events.js';
+import { Kind } from '../../messages/kinds.js';
 import type { LogEndResponse, MultiPaxosMessage, QuorumReadConfirmation } from '../../messages.js';
 import type { MembershipView } from '../../shared/membership-view.js';
 
@@ -40,7 +41,8 @@ export class QuorumRead implements QuorumReadConfirmation {
     // Spec rule "readByQuorum: that era is settled"
     if (settled.era < newest.era || !learners.includes(context.self.node)) return undefined;
     if (context.tracing) effects.trace({ event: 'ask quorum', round: id } satisfies ConsensusEvent);
-    for (const node of acceptors) effects.send(context.address('acceptor', node), { kind: 'askEnd', id, era: newest.era, silence });
+    for (const node of acceptors)
+      effects.send(context.address('acceptor', node), { kind: Kind.logEndRequest, id, era: newest.era, silence });
     return new QuorumRead(newest.era, quorum);
   }
 

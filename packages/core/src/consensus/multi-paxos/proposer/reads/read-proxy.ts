@@ -2,6 +2,7 @@ import type { Address } from '../../../../actor/address.js';
 import type { Effects } from '../../../../actor/effect.js';
 import { encodeOutcomes } from '../../../../replication/log/batch-encoding.js';
 import { QueryCall } from '../../messages/calls.js';
+import { Kind } from '../../messages/kinds.js';
 import type { MultiPaxosMessage, ProxyReadRequest, SettleCalls, Settlement } from '../../messages.js';
 
 /** Timeout in ms for a read on behalf of another node. It is short because that node retries soon. */
@@ -59,6 +60,6 @@ export class ReadProxy {
   #answer({ requester, id, index: first }: ProxiedCall, settlement: Settlement, i: number): void {
     const outcome = 'outcomes' in settlement ? settlement.outcomes[i] : undefined;
     if (outcome === undefined) return;
-    this.effects.send(requester, { kind: 'answers', id, index: this.observedBelow(), first, outcomes: encodeOutcomes([outcome]) });
+    this.effects.send(requester, { kind: Kind.queryResults, id, index: this.observedBelow(), first, outcomes: encodeOutcomes([outcome]) });
   }
 }

@@ -9,6 +9,7 @@ import {
 import type { Entry } from '../../../../replication/log/entry.js';
 import type { LookAhead, SkippedCommands } from '../../../../replication/log/skipped-commands.js';
 import type { Replica } from '../../../../replication/replica.js';
+import { Kind } from '../../messages/kinds.js';
 import type { BatchExecuted, ThrowReport } from '../../messages.js';
 import type { CrashGuard } from '../health/crash-guard.js';
 import type { HealthContext } from '../health/health-context.js';
@@ -134,10 +135,10 @@ export class ApplyErrorHandler {
   resend(): void {
     if (this.#paused === undefined) return;
     const { upTo, poll } = this.#paused;
-    this.shared.effects.startTimer('throws', this.shared.retryMs, { kind: 'throwsTimer' });
+    this.shared.effects.startTimer('throws', this.shared.retryMs, { kind: Kind.throwReportTimer });
     if (poll !== undefined) return poll.send();
     // This node voted for a verdict in slot `upTo`. That entry may have been abandoned, and an idle log would never reach the slot.
-    this.shared.sendToLeaders({ kind: 'extendLog', slot: upTo });
+    this.shared.sendToLeaders({ kind: Kind.extendLog, slot: upTo });
   }
 
   /** Handles another learner's report that a batch throws there. */
@@ -148,7 +149,7 @@ export class ApplyErrorHandler {
     if (slot === next && report.found) this.#donorPoll?.set(node, report);
     if (slot === next) this.#paused?.poll?.onThrowReport(report, node);
     else if (slot < next && !passed.has(slot) && health.isTrusted && this.rules?.mayReportExecuted(this.#replica, slot) !== false)
-      this.shared.sendToLearners({ kind: 'hasExecuted', slot, answered: this.log.repliesFor(slot) }, [node]);
+      this.shared.sendToLearners({ kind: Kind.batchExecuted, slot, answered: this.log.repliesFor(slot) }, [node]);
   }
 
   onPeerExecuted({ slot, answered }: BatchExecuted, node: string): void {
@@ -173,7 +174,7 @@ export class ApplyErrorHandler {
 
   #pause(upTo: number, poll?: MajorityPoll): void {
     this.#paused = { upTo, poll, ahead: this.#replica.lookAhead() };
-    this.shared.effects.startTimer('throws', this.shared.retryMs, { kind: 'throwsTimer' });
+    this.shared.effects.startTimer('throws', this.shared.retryMs, { kind: Kind.throwReportTimer });
   }
 
   #unpause(): void {

@@ -1,5 +1,6 @@
 import { type CommandFailure, replayFailedError, threwEverywhereError } from '../../../../replication/apply-errors.js';
 import type { Finding } from '../../../../replication/health/health-transition.js';
+import { Kind } from '../../messages/kinds.js';
 import type { ThrowReport } from '../../messages.js';
 import { availableMajority, vote } from '../../shared/majority.js';
 import type { HealthContext } from '../health/health-context.js';
@@ -39,7 +40,7 @@ export class MajorityPoll extends Poll<Pick<ThrowReport, 'found'> & Partial<Thro
     found: boolean,
   ) {
     super(shared);
-    this.ownReport = { kind: 'throwsAt', slot: batch.slot, commands: batch.threw.map(({ command }) => command), found };
+    this.ownReport = { kind: Kind.throwReport, slot: batch.slot, commands: batch.threw.map(({ command }) => command), found };
     this.set(shared.self, this.ownReport);
   }
 
@@ -84,7 +85,11 @@ export class MajorityPoll extends Poll<Pick<ThrowReport, 'found'> & Partial<Thro
     const commands = this.#hasRequested ? undefined : this.#verdict();
     if (commands === undefined) return;
     this.#hasRequested = true;
-    this.shared.sendToLeaders({ kind: commands.length === 0 ? 'cancelBatch' : 'passOver', slot: this.batch.slot, commands });
+    this.shared.sendToLeaders({
+      kind: commands.length === 0 ? Kind.cancelBatch : Kind.skipCommandsRequest,
+      slot: this.batch.slot,
+      commands,
+    });
   }
 
   /** Returns the commands to skip, which are none if the batch stands. */

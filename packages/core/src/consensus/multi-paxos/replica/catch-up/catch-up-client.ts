@@ -3,6 +3,7 @@ import type { Address } from '../../../../actor/address.js';
 import type { Effects } from '../../../../actor/effect.js';
 import type { Replica } from '../../../../replication/replica.js';
 import type { Restoring } from '../../../../replication/state-machine.js';
+import { Kind } from '../../messages/kinds.js';
 import type { FragmentDurable, MultiPaxosMessage, SnapshotFragment, SnapshotSize } from '../../messages.js';
 import type { MembershipView } from '../../shared/membership-view.js';
 import { EtaEstimator } from './eta-estimator.js';
@@ -152,7 +153,7 @@ export class CatchUpClient {
   requestEntries(peer: Address): void {
     if (this.demand.isDormant) return;
     this.#nextAtLastCheck = this.replica.next;
-    this.effects.send(peer, { kind: 'catchUp', next: this.missing() });
+    this.effects.send(peer, { kind: Kind.catchUpRequest, next: this.missing() });
   }
 
   /** Handles the catch-up timer: retries if the response did not arrive or was insufficient. */
@@ -231,6 +232,6 @@ export class CatchUpClient {
   #armTimer(ms: number): void {
     this.#isTimerRunning = true;
     this.#nextAtLastCheck = this.replica.next;
-    this.effects.startTimer('catchUp', ms, { kind: 'catchUpTimer' });
+    this.effects.startTimer('catchUp', ms, { kind: Kind.catchUpTimer });
   }
 }

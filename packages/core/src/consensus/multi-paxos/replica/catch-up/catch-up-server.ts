@@ -5,6 +5,7 @@ import type { Entry } from '../../../../replication/log/entry.js';
 import { initialPartOf } from '../../../../replication/log/initial-state-assembler.js';
 import { impliesCapability } from '../../../../replication/peer-capabilities.js';
 import type { Replica } from '../../../../replication/replica.js';
+import { Kind } from '../../messages/kinds.js';
 import type { CatchUpRequest, MultiPaxosMessage, SnapshotRequest, SnapshotWindow } from '../../messages.js';
 import type { MembershipView } from '../../shared/membership-view.js';
 import { MESSAGE_CHUNK_BYTES } from '../../shared/message-size-limits.js';
@@ -42,8 +43,8 @@ export class CatchUpServer {
     this.tail.onCatchUpRequest(requester.node, next, entries.length, this.context.now());
     if (next >= this.replica.next) return;
     if (entries.length === 0 && (!this.replica.health.isTrusted || this.replica.stallReason !== undefined)) return;
-    if (entries.length === 0) return this.effects.send(requester, { kind: 'snapshotOffer', next: this.replica.next });
-    this.effects.send(requester, { kind: 'caughtUp', first: next, entries, commit: this.replica.next });
+    if (entries.length === 0) return this.effects.send(requester, { kind: Kind.snapshotOffer, next: this.replica.next });
+    this.effects.send(requester, { kind: Kind.catchUpResponse, first: next, entries, commit: this.replica.next });
   }
 
   /** True if the log was upgraded, and a replay from its `first` entry would start from the requester's own `initial`. */
@@ -60,7 +61,7 @@ export class CatchUpServer {
     if (found === undefined) return;
     this.tail.retainFor(requester.node, found.next, now);
     if (this.#sender.isAllowed(requester.node)) {
-      this.effects.send(requester, { kind: 'snapshotSize', transfer, bytes: Math.max(1, this.snapshots.estimate) });
+      this.effects.send(requester, { kind: Kind.snapshotSize, transfer, bytes: Math.max(1, this.snapshots.estimate) });
       this.#sendSoon();
     }
     this.effects.send(requester, found);
@@ -69,7 +70,7 @@ export class CatchUpServer {
   updateSendWindow(ahead: SnapshotWindow, requester: Address): void {
     const now = this.context.now();
     if (!this.#sender.updateSendWindow(requester.node, ahead, now))
-      return this.effects.send(requester, { kind: 'snapshotSize', transfer: ahead.transfer, bytes: 0 });
+      return this.effects.send(requester, { kind: Kind.snapshotSize, transfer: ahead.transfer, bytes: 0 });
     const next = this.#sender.snapshotEndSlotFor(requester.node);
     if (next !== undefined) this.tail.retainFor(requester.node, next, now);
     this.#sendSoon();
@@ -88,7 +89,7 @@ export class CatchUpServer {
   }
 
   #sendSoon(): void {
-    if (!this.#isSending) this.effects.send(this.context.self, { kind: 'sendAhead' });
+    if (!this.#isSending) this.effects.send(this.context.self, { kind: Kind.sendAhead });
     this.#isSending = true;
   }
 
@@ -114,6 +115,6 @@ export class CatchUpServer {
     const bytes = this.tail.maxBytesPerSecond(now);
     if (bytes === undefined || now < this.#throttledAt + RATE_LIMIT_INTERVAL_MS) return;
     this.#throttledAt = now;
-    for (const node of mayLead) this.effects.send(this.context.address('leader', node), { kind: 'slower', bytes });
+    for (const node of mayLead) this.effects.send(this.context.address('leader', node), { kind: Kind.throttleRequest, bytes });
   }
 }

@@ -4,6 +4,7 @@ import { ByteReader } from '../../../../encoding/byte-reader-writer.js';
 import { ascii, structure } from '../../../../encoding/field-codecs.js';
 import { recordOf } from '../../../storage-records.js';
 import { snapshotFragment } from '../../messages/any-role.js';
+import { Kind } from '../../messages/kinds.js';
 import type { MultiPaxosMessage, SnapshotFragment } from '../../messages.js';
 
 /** A stored snapshot fragment, and the node that sent it (`donor`). */
@@ -114,7 +115,7 @@ export class FragmentStore {
     this.#isEmpty = false;
     const { transfer, fragment: number } = fragment;
     this.effects.setAside(recordOf(FRAGMENT_RECORD_TAG, storedFragmentField, { donor, fragment }), {
-      kind: 'fragmentKept',
+      kind: Kind.fragmentDurable,
       transfer,
       fragment: number,
     });

@@ -2,6 +2,7 @@ import type { ActorContext } from '../../../../actor/actor.js';
 import type { Effects } from '../../../../actor/effect.js';
 import type { Replica } from '../../../../replication/replica.js';
 import type { Restoring } from '../../../../replication/state-machine.js';
+import { Kind } from '../../messages/kinds.js';
 import type { FragmentDurable, MultiPaxosMessage, SnapshotFragment, SnapshotSize } from '../../messages.js';
 import { EtaEstimator } from './eta-estimator.js';
 import { FragmentStore } from './fragment-store.js';
@@ -238,7 +239,7 @@ export class SnapshotFetcher {
 
   #request({ receiver }: Transfer): void {
     const { donor, transfer, expected: fragment } = receiver;
-    this.effects.send(this.context.address('learner', donor), { kind: 'snapshotRequest', transfer, fragment });
+    this.effects.send(this.context.address('learner', donor), { kind: Kind.snapshotRequest, transfer, fragment });
   }
 
   #sendWindow({ receiver, ackedBelow }: Transfer): void {
@@ -246,6 +247,6 @@ export class SnapshotFetcher {
     // Convert a flow-control window from bytes to a number of fragments, assuming that the next fragments have the average size so far.
     const fitting = (window: number): number => Math.max(1, Math.min(MAX_WINDOW_FRAGMENTS, Math.floor((window * expected) / (bytes + 1))));
     const end = expected === 0 ? 1 : Math.min(expected + fitting(WINDOW_BYTES.link), ackedBelow + fitting(WINDOW_BYTES.disk));
-    this.effects.send(this.context.address('learner', donor), { kind: 'snapshotAhead', transfer, from: ackedBelow, end });
+    this.effects.send(this.context.address('learner', donor), { kind: Kind.snapshotWindow, transfer, from: ackedBelow, end });
   }
 }

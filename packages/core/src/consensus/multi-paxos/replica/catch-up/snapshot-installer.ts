@@ -4,6 +4,7 @@ import type { Effects } from '../../../../actor/effect.js';
 import type { Replica } from '../../../../replication/replica.js';
 import type { Restoring } from '../../../../replication/state-machine.js';
 import type { ConsensusEvent } from '../../../trace-events.js';
+import { Kind } from '../../messages/kinds.js';
 import type { MultiPaxosMessage, SnapshotFragment, SnapshotOffer } from '../../messages.js';
 import type { ApplyLoop } from '../apply-loop.js';
 import type { ReplicaRepair } from '../health/replica-repair.js';
@@ -89,7 +90,7 @@ export class SnapshotInstaller {
     if (context.tracing) effects.trace({ event: 'install', next, state: replica.metadata } satisfies ConsensusEvent);
     // Opening an on-disk state is slow, so in that case yield to the event loop before executing further entries.
     if (replica.bytesOnDisk === undefined) this.host.proceed();
-    else effects.startTimer('busy', 0, { kind: 'proceed' });
+    else effects.startTimer('busy', 0, { kind: Kind.continueExecution });
     reports.resumeAcceptor();
     catchUp.continueFrom(donor);
   }

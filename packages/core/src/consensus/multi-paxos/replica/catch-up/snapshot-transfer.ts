@@ -1,6 +1,7 @@
 import type { Random } from '../../../../actor/random.js';
 import type { Restoring } from '../../../../replication/state-machine.js';
 import { ChunkAssembler, type Fragment, fragmentsOf } from '../../../state-transfer/chunk-assembler.js';
+import { Kind } from '../../messages/kinds.js';
 import type { SnapshotFragment, SnapshotWindow } from '../../messages.js';
 import { MESSAGE_CHUNK_BYTES } from '../../shared/message-size-limits.js';
 
@@ -90,7 +91,7 @@ class FragmentCursor {
     if (fragment === this.#first + this.#buffered.length && read !== undefined) {
       this.#upcoming = this.#fragments.next().value;
       const { transfer, cut, next } = this;
-      this.#buffered.push({ kind: 'snapshotFragment', transfer, cut, next, fragment, last: this.isSent, ...read });
+      this.#buffered.push({ kind: Kind.snapshotFragment, transfer, cut, next, fragment, last: this.isSent, ...read });
     }
     return this.#buffered[fragment - this.#first];
   }

@@ -1,3 +1,4 @@
+import { Kind } from '../../messages/kinds.js';
 import type { ThrowingBatch } from '../apply-errors/majority-poll.js';
 import type { ReplayCheck } from '../replay/replay-check.js';
 import { AttemptLock } from './attempt-lock.js';
@@ -173,7 +174,7 @@ export class CrashGuard {
     this.#attempt = 'none';
     const waiting = this.#lock.release(this.shared.context.self);
     if (waiting.length === 0) return true;
-    for (const learner of [...waiting, this.shared.context.self]) this.shared.effects.send(learner, { kind: 'proceed' });
+    for (const learner of [...waiting, this.shared.context.self]) this.shared.effects.send(learner, { kind: Kind.continueExecution });
     return false;
   }
 
@@ -215,7 +216,7 @@ export class CrashGuard {
     const now = this.shared.context.now();
     this.#quietUntil ??= now + Math.round(QUIET_PERIOD_MS * (1 + this.shared.context.random.uint32() / 2 ** 32));
     if (now >= this.#quietUntil) return false;
-    this.shared.effects.startTimer('quiet', this.#quietUntil - now, { kind: 'proceed' });
+    this.shared.effects.startTimer('quiet', this.#quietUntil - now, { kind: Kind.continueExecution });
     return true;
   }
 

@@ -1,6 +1,7 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import type { Effects } from '../../../../actor/effect.js';
 import type { Replica } from '../../../../replication/replica.js';
+import { Kind } from '../../messages/kinds.js';
 import type { MultiPaxosMessage } from '../../messages.js';
 import type { MembershipView } from '../../shared/membership-view.js';
 
@@ -53,6 +54,6 @@ export class HealthContext {
 
   /** Makes the learner try to execute again in a later turn. */
   wake(): void {
-    this.effects.send(this.context.self, { kind: 'proceed' });
+    this.effects.send(this.context.self, { kind: Kind.continueExecution });
   }
 }

@@ -2,6 +2,7 @@ import { ascii, flag, index, list, oneOf, orNone, structure, u32 } from '../../.
 import type { RepairSource, Split } from '../../../../replication/health/health-transition.js';
 import { type SkippedCommands, skippedCommandsField } from '../../../../replication/log/skipped-commands.js';
 import { recordOf, recordsIn, unknownRecord } from '../../../storage-records.js';
+import { Kind } from '../../messages/kinds.js';
 import type { HealthContext } from './health-context.js';
 
 /** The crash guard's note of what the learner is executing. */
@@ -85,7 +86,7 @@ export class HealthRecord {
   /** Records commands that this replica has executed although the log cancels them. */
   writeDiverged({ slot, commands }: SkippedCommands): void {
     this.#pendingWrites++;
-    this.shared.effects.persist(recordOf(DIVERGED_TAG, skippedCommandsField, { slot, commands }), { kind: 'progressRecorded' });
+    this.shared.effects.persist(recordOf(DIVERGED_TAG, skippedCommandsField, { slot, commands }), { kind: Kind.healthRecordDurable });
   }
 
   /** Called when a write is durable. */
@@ -95,6 +96,6 @@ export class HealthRecord {
 
   #write(record: Uint8Array): void {
     this.#pendingWrites++;
-    this.shared.effects.setAside(record, { kind: 'progressRecorded' });
+    this.shared.effects.setAside(record, { kind: Kind.healthRecordDurable });
   }
 }

@@ -3,6 +3,7 @@ import { ApplyError } from '../../../../replication/apply-errors.js';
 import { DIVERGENCE_CAUSES } from '../../../../replication/divergence/divergence-report.js';
 import { type Health, isTrusted, MAX_CONSECUTIVE_REPAIRS, needsSnapshot } from '../../../../replication/health/health-transition.js';
 import type { HealthObserver } from '../../../../replication/health/replica-health.js';
+import { Kind } from '../../messages/kinds.js';
 import type { Reply } from '../../messages.js';
 import type { ReplayCheck } from '../replay/replay-check.js';
 import type { CrashGuard } from './crash-guard.js';
@@ -49,7 +50,7 @@ export class HealthSupervisor implements HealthObserver {
     if (replica.health.isVerified(replica.next)) return effects.send(proposer, reply);
     if (this.#withheld.push({ proposer, reply, end: replica.health.requiredEnd }) > MAX_WITHHELD_REPLIES) this.#withheld.shift();
     // The other learners would otherwise learn of this slot only with the next proposal, which its callers are waiting to make.
-    if (roster.runsRole(self, 'leader')) effects.send(context.address('leader'), { kind: 'announceCommit' });
+    if (roster.runsRole(self, 'leader')) effects.send(context.address('leader'), { kind: Kind.announceCommit });
   }
 
   onHealthChanged(health: Health, before: Health): void {

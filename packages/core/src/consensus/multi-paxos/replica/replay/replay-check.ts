@@ -1,5 +1,6 @@
 import type { SlotDigest } from '../../../../replication/divergence/digest-log.js';
 import type { Entry } from '../../../../replication/log/entry.js';
+import { Kind } from '../../messages/kinds.js';
 import type { MultiPaxosOptions } from '../../shared/options.js';
 import type { HealthContext } from '../health/health-context.js';
 import { describeMismatch, digestRecord, replayDivergedError, SlotDigests } from './slot-digests.js';
@@ -93,7 +94,7 @@ export class ReplayCheck extends SlotDigests {
   /** Writes the digests immediately, for a node that may have no further log write. */
   sync(): void {
     this.flush();
-    if (this.#isUnsynced) this.shared.effects.setAside(digestRecord(this.end, []), { kind: 'proceed' });
+    if (this.#isUnsynced) this.shared.effects.setAside(digestRecord(this.end, []), { kind: Kind.continueExecution });
     this.#isUnsynced = false;
   }
 
@@ -102,7 +103,7 @@ export class ReplayCheck extends SlotDigests {
     if (slot >= this.end) return;
     this.flush();
     this.dropFrom(slot);
-    this.shared.effects.setAside(digestRecord(slot, []), { kind: 'digestsDiscarded' });
+    this.shared.effects.setAside(digestRecord(slot, []), { kind: Kind.digestsDiscarded });
     this.#hasRecords = true;
     this.#pendingDiscards++;
   }

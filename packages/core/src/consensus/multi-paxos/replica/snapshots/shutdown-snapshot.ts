@@ -1,6 +1,7 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import type { Effects } from '../../../../actor/effect.js';
 import type { Replica } from '../../../../replication/replica.js';
+import { Kind } from '../../messages/kinds.js';
 import type { MultiPaxosMessage } from '../../messages.js';
 import type { SnapshotWriter } from './snapshot-writer.js';
 
@@ -54,7 +55,7 @@ export class ShutdownSnapshot {
     this.#chosenEnd = chosenEnd;
     if (hasAcceptor) {
       this.#votedEnd = Number.POSITIVE_INFINITY;
-      this.effects.send(this.context.address('acceptor'), { kind: 'resume', next: this.replica.next, wantsVotedEnd: true });
+      this.effects.send(this.context.address('acceptor'), { kind: Kind.resumeLearnerFeed, next: this.replica.next, wantsVotedEnd: true });
     }
     this.#armTimer();
   }
@@ -109,6 +110,6 @@ export class ShutdownSnapshot {
   #armTimer(): void {
     const { progress } = this;
     if (progress !== this.#last.progress) this.#last = { progress, at: this.context.now() };
-    this.effects.startTimer('stop', this.retryMs, { kind: 'stopTimer' });
+    this.effects.startTimer('stop', this.retryMs, { kind: Kind.shutdownTimer });
   }
 }

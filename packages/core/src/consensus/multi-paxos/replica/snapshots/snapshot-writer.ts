@@ -2,6 +2,7 @@ import type { ActorContext } from '../../../../actor/actor.js';
 import type { Effects } from '../../../../actor/effect.js';
 import type { Replica } from '../../../../replication/replica.js';
 import type { ConsensusEvent } from '../../../trace-events.js';
+import { Kind } from '../../messages/kinds.js';
 import type { MultiPaxosMessage } from '../../messages.js';
 import { DiskHeadroom } from '../../shared/disk-headroom.js';
 import { LogMemory } from '../../shared/log-memory.js';
@@ -161,7 +162,7 @@ export class SnapshotWriter {
     // For a state machine that syncs its own files, serialize now rather than lazily. The sync covers only the commands applied so far, so
     // later ones must stay out of the snapshot.
     const state = checkpointSync === undefined ? { [Symbol.iterator]: () => this.#serialize() } : [...this.#serialize()];
-    this.effects.checkpoint(state, { kind: 'checkpointed' }, checkpointSync);
+    this.effects.checkpoint(state, { kind: Kind.checkpointed }, checkpointSync);
     if (this.context.tracing) this.effects.trace({ event: 'snapshot', next: this.replica.next } satisfies ConsensusEvent);
   }
 

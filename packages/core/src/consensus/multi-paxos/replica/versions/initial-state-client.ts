@@ -2,6 +2,7 @@ import type { ActorContext } from '../../../../actor/actor.js';
 import type { Effects } from '../../../../actor/effect.js';
 import { DeletedVersionError } from '../../../../replication/initial-snapshot.js';
 import type { Replica } from '../../../../replication/replica.js';
+import { Kind } from '../../messages/kinds.js';
 import type { MultiPaxosMessage } from '../../messages.js';
 import type { MembershipView } from '../../shared/membership-view.js';
 import type { CatchUpClient } from '../catch-up/catch-up-client.js';
@@ -57,7 +58,7 @@ export class InitialStateClient {
   #request(): void {
     const { context, replica, catchUpClient } = this;
     if (replica.initial.isIncomplete)
-      for (const node of this.roster.mayLead) this.effects.send(context.address('leader', node), { kind: 'needsInitialState' });
+      for (const node of this.roster.mayLead) this.effects.send(context.address('leader', node), { kind: Kind.needsInitialState });
     else if (this.#blockedAt !== replica.next) return;
     else if (!catchUpClient.isFetching) {
       const peers = this.#peers;
@@ -68,7 +69,7 @@ export class InitialStateClient {
   }
 
   #startTimer(): void {
-    if (!this.#isTimerRunning) this.effects.startTimer('initialState', RETRY_INTERVAL_MS, { kind: 'initialStateTimer' });
+    if (!this.#isTimerRunning) this.effects.startTimer('initialState', RETRY_INTERVAL_MS, { kind: Kind.initialStateTimer });
     this.#isTimerRunning = true;
   }
 

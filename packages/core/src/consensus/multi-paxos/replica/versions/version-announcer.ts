@@ -2,6 +2,7 @@ import type { ActorContext } from '../../../../actor/actor.js';
 import type { Effects } from '../../../../actor/effect.js';
 import { formatThrown } from '../../../../replication/apply-errors.js';
 import type { Replica } from '../../../../replication/replica.js';
+import { Kind } from '../../messages/kinds.js';
 import type { MultiPaxosMessage } from '../../messages.js';
 import type { MembershipView } from '../../shared/membership-view.js';
 
@@ -69,13 +70,13 @@ export class VersionAnnouncer {
       'version',
       this.#announcements++ < FAST_ANNOUNCEMENT_COUNT ? ANNOUNCE_INTERVAL_MS.first : ANNOUNCE_INTERVAL_MS.later,
       {
-        kind: 'versionTimer',
+        kind: Kind.versionTimer,
       },
     );
     if (this.#isStateUnknown || !this.#canMigrate) return;
     const waits = this.replica.waitsForOperator;
     for (const node of this.roster.mayLead)
-      this.effects.send(this.context.address('leader', node), { kind: 'canExecute', version: newestVersion, waits });
+      this.effects.send(this.context.address('leader', node), { kind: Kind.versionSupported, version: newestVersion, waits });
   }
 
   /**

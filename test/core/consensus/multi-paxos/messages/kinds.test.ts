@@ -1,0 +1,39 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { Kind } from '../../../../../packages/core/src/consensus/multi-paxos/messages/kinds.js';
+import { LEADER_ROUTES } from '../../../../../packages/core/src/consensus/multi-paxos/roles/leader-routes.js';
+import { LEARNER_ROUTES } from '../../../../../packages/core/src/consensus/multi-paxos/roles/learner-routes.js';
+
+const FOLDER = new URL('../../../../../packages/core/src/consensus/multi-paxos/', import.meta.url);
+const textOf = (path: string): string => readFileSync(new URL(path, FOLDER), 'utf8');
+
+const DECLARATION = /^export (?:interface|type) (\w+)(?:[^{;]*\{\s*readonly kind: | = KindOnly<)'(\w+)'/gm;
+
+/** The name of each kind's constant, with the capital letter that its type and its handler have. */
+const NAMES = new Map<string, string>(Object.entries(Kind).map(([name, kind]) => [kind, name.charAt(0).toUpperCase() + name.slice(1)]));
+
+test('no kind has two constants', () => {
+  expect(NAMES.size).toBe(Object.keys(Kind).length);
+});
+
+test('the constant of each message is named after its type', () => {
+  const declared = readdirSync(new URL('messages', FOLDER)).flatMap((file) => [...textOf(`messages/${file}`).matchAll(DECLARATION)]);
+  expect(declared.length).toBeGreaterThan(100);
+  const misnamed = declared.filter(([, type, kind = '']) => NAMES.get(kind) !== type).map(([, type]) => type);
+  // JavaScript has taken the name `Promise`.
+  expect(misnamed).toEqual(['Promise1b']);
+});
+
+test.each([
+  ['leader', LEADER_ROUTES],
+  ['learner', LEARNER_ROUTES],
+])('each handler of the %s is named after its message', (_, table) => {
+  const routes = Object.entries(table).flatMap(([kind, route]) => [route].flat().map((each) => ({ kind, route: each })));
+  expect(routes.length).toBeGreaterThan(50);
+  expect(routes.filter(({ kind, route }) => !route.endsWith(`.on${NAMES.get(kind)}`))).toEqual([]);
+});
+
+test.each(['acceptor/acceptor.ts', 'proposer/proposer.ts'])('each handler in %s is declared under the name of its message', (file) => {
+  const methods = [...textOf(file).matchAll(/^ {2}(?:\[Kind\.)?(\w+)\]?\(.*\): void \{$/gm)].map(([, name = '']) => name);
+  expect(methods.filter((name) => !(name in Kind))).toEqual(file.startsWith('acceptor') ? ['start'] : []);
+});
