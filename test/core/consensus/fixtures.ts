@@ -31,7 +31,7 @@ const book = new AddressBook();
 export const addressOf = (node: string, role: string): Address => book.of(node, 'log', role);
 
 /** Returns a roster whose membership can change. Default: a, b and c, each with every role. */
-export const rosterOf = (initial: Topology = colocated(['a', 'b', 'c'])): MembershipView =>
+export const membershipViewOf = (initial: Topology = colocated(['a', 'b', 'c'])): MembershipView =>
   new MembershipView(placementOf(initial), initial, majority);
 
 /** Returns a configuration of nodes with every role. A node is a founding member, unless it is written as `name/generation`. */

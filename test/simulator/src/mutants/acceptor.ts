@@ -155,7 +155,7 @@ export const acceptorMutants: readonly Mutant[] = [
         file: 'packages/core/src/consensus/multi-paxos/leader/leader.ts',
         find: 'if (activeLeader.commit < below)\n',
         replace:
-          'for (const node of this.known.roster.acceptors) activeLeader.onAccepted({ ballot, first: 0, count: below }, { node });\n if (false)\n',
+          'for (const node of this.peers.membershipView.acceptors) activeLeader.onAccepted({ ballot, first: 0, count: below }, { node });\n if (false)\n',
       },
     ],
     nodes: 5,

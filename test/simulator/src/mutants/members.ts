@@ -15,7 +15,7 @@ import type { Mutant } from './mutant.js';
 const protocol = 'multi-paxos-members';
 /** Here two phase-1 quorums need not intersect, and phase-2 quorums are smaller. With majorities these mutants have no effect. */
 const flexible = 'multi-paxos-members-flexible';
-const roster = 'packages/core/src/consensus/multi-paxos/shared/membership-view.ts';
+const membershipView = 'packages/core/src/consensus/multi-paxos/shared/membership-view.ts';
 const electorate = 'packages/core/src/consensus/membership/joint-quorum.ts';
 const voting = 'packages/core/src/consensus/multi-paxos/acceptor/voting-state.ts';
 const standing = 'packages/core/src/consensus/membership/voting-eligibility.ts';
@@ -44,7 +44,7 @@ export const memberMutants: readonly Mutant[] = [
   {
     name: 'old-acceptors-not-asked',
     protocol,
-    file: roster,
+    file: membershipView,
     find: 'this.membership.settled.era < era ? [era, era - 1] : [era]',
     replace: '[era]',
     breaks: 'phase 1 needs a quorum of the era before, too, until its own is settled',
@@ -111,7 +111,7 @@ export const memberMutants: readonly Mutant[] = [
     file: memberChanges,
     find: 'this.#written = { by: activeLeader, slot, onChangeRequest: changeRequest, next };',
     replace:
-      'this.#written = { by: activeLeader, slot, onChangeRequest: changeRequest, next, early: this.roster.learn({ newest: next, before, settled }) };',
+      'this.#written = { by: activeLeader, slot, onChangeRequest: changeRequest, next, early: this.membershipView.learn({ newest: next, before, settled }) };',
     breaks: 'other members count once the log has decided on them',
   },
   {
@@ -135,7 +135,7 @@ export const memberMutants: readonly Mutant[] = [
     protocol,
     file: state,
     find: 'truncation.setLearners(placement.snapshots);',
-    replace: 'truncation.setLearners((eraOf(ballot) > 0 ? roster.of(eraOf(ballot) - 1) : placement).snapshots);',
+    replace: 'truncation.setLearners((eraOf(ballot) > 0 ? membershipView.of(eraOf(ballot) - 1) : placement).snapshots);',
     breaks: 'the log is forgotten once the members of the era hold it',
   },
   {
@@ -150,11 +150,11 @@ export const memberMutants: readonly Mutant[] = [
     name: 'forgotten-era',
     protocol,
     file: state,
-    find: 'eraOf(ballot) < this.known.roster.membership.settled.era',
+    find: 'eraOf(ballot) < this.peers.membershipView.membership.settled.era',
     replace: 'false',
     breaks: 'a ballot ends with its era, and never leads by the members of another',
     also: {
-      file: roster,
+      file: membershipView,
       find: 'const found = configurationOf(this.membership, era)',
       replace: 'const found = configurationOf(this.membership, era) ?? this.membership.newest',
     },
@@ -163,7 +163,7 @@ export const memberMutants: readonly Mutant[] = [
     name: 'own-floor',
     protocol,
     file: phase1,
-    find: 'this.#scout.raiseFloor(this.roster.membership.settled.floor);',
+    find: 'this.#scout.raiseFloor(this.membershipView.membership.settled.floor);',
     replace: '',
     breaks: 'a candidate proposes nothing below the floor that it knows, whatever acceptors know',
   },

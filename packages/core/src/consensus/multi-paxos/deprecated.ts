@@ -14,8 +14,10 @@ import { ClientSession } from './proposer/client-session.js';
 import { LeaderHint } from './proposer/leader-hint.js';
 import { CatchUpClient } from './replica/catch-up/catch-up-client.js';
 import { CatchUpServer } from './replica/catch-up/catch-up-server.js';
+import { HealthContext } from './replica/health/health-context.js';
 import { CheckpointScheduler } from './replica/snapshots/checkpoint-scheduler.js';
 import { InitialStateClient } from './replica/versions/initial-state-client.js';
+import { LearnerComponents } from './roles/learner-components.js';
 import { DiskHeadroom } from './shared/disk-headroom.js';
 import { MembershipView } from './shared/membership-view.js';
 
@@ -243,6 +245,21 @@ declare module './replica/versions/initial-state-client.js' {
   }
 }
 aliasMembers(InitialStateClient, { onTimer: 'onInitialStateTimer' });
+
+declare module './roles/learner-components.js' {
+  interface LearnerComponents {
+    /** @deprecated */ readonly donor: this['catchUpServer'];
+    /** @deprecated */ readonly roster: this['membershipView'];
+  }
+}
+aliasMembers(LearnerComponents, { donor: 'catchUpServer', roster: 'membershipView' });
+
+declare module './replica/health/health-context.js' {
+  interface HealthContext {
+    /** @deprecated */ readonly roster: this['membershipView'];
+  }
+}
+aliasMembers(HealthContext, { roster: 'membershipView' });
 
 declare module './proposer/client-session.js' {
   interface ClientSession {

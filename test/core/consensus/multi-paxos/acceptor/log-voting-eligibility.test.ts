@@ -76,11 +76,11 @@ describe('the voting eligibility of an acceptor in a cluster founded by a, b and
     });
     const began = colocated(['a', 'b', 'c']);
     const admission = { enrolInConfiguration: () => {}, settled: () => {}, mayVoteIn: () => true } as unknown as VoterAdmission;
-    const roster = new MembershipView(placementOf(began), began, quorums === 'of the same nodes' ? undefined : quorums);
+    const membershipView = new MembershipView(placementOf(began), began, quorums === 'of the same nodes' ? undefined : quorums);
     const rights = new LogVotingEligibility(
       context,
       effects as Effects<never>,
-      roster,
+      membershipView,
       () => admission,
       () => true,
     );

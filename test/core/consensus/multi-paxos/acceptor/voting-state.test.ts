@@ -6,7 +6,7 @@ import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos
 import { barrierEntry, EXACT_FORMAT } from '../../../../../packages/core/src/replication/log/entry.js';
 import { settledEntry } from '../../../../../packages/core/src/replication/log/member-entries.js';
 import { AcceptorBench } from '../../acceptor-bench.js';
-import { addressOf, ballotOf, changingTo, entryOf, kindsOf, rosterOf, settledAt } from '../../fixtures.js';
+import { addressOf, ballotOf, changingTo, entryOf, kindsOf, membershipViewOf, settledAt } from '../../fixtures.js';
 import { RoleBench } from '../../role-bench.js';
 
 describe('an acceptor writes a checkpoint', () => {
@@ -67,7 +67,7 @@ describe('the commit index is persisted', () => {
 
   test('only for a promised ballot, because a restart would recover its record as a promise', () => {
     const t = new RoleBench('acceptor');
-    const voting = new VotingState(t.context, t.effects, rosterOf(), DEFAULTS);
+    const voting = new VotingState(t.context, t.effects, membershipViewOf(), DEFAULTS);
     voting.log.learnCommit(ballotOf('5.B'), 3);
     voting.promise(ballotOf('2.A'));
     expect(recoverAcceptor({ records: t.records }).promised).toEqual(ballotOf('2.A'));
@@ -109,7 +109,7 @@ test.each([
 
 test('a promise cannot be lowered, even by a protocol that asks for it', () => {
   const t = new RoleBench('acceptor');
-  const voting = new VotingState(t.context, t.effects, rosterOf(), DEFAULTS);
+  const voting = new VotingState(t.context, t.effects, membershipViewOf(), DEFAULTS);
   voting.promise(ballotOf('2.B'));
   expect(() => voting.promise(ballotOf('1.A'))).toThrow('a promise never decreases');
 });
@@ -245,7 +245,7 @@ test('a lease blocks the ballots of other nodes from the moment it is granted un
 
 test('a small vote is copied out of the received frame, and a large one is not', () => {
   const t = new RoleBench('acceptor');
-  const voting = new VotingState(t.context, t.effects, rosterOf(), DEFAULTS);
+  const voting = new VotingState(t.context, t.effects, membershipViewOf(), DEFAULTS);
   const isCopied = [10, 100_000].map((bytes, slot) => {
     const payload = new Uint8Array(bytes);
     voting.vote(ballotOf('1.A'), slot, [{ ...entryOf('x'), payload }], 0);

@@ -13,7 +13,7 @@ import type {
 } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { DEFAULTS, type MultiPaxosOptions } from '../../../../../packages/core/src/consensus/multi-paxos/shared/options.js';
 import { type Entry, NEWEST_FORMAT } from '../../../../../packages/core/src/replication/log/entry.js';
-import { ballotOf, rosterOf } from '../../fixtures.js';
+import { ballotOf, membershipViewOf } from '../../fixtures.js';
 import { RoleBench } from '../../role-bench.js';
 
 export const ALL_ACCEPTORS = ['acceptor@a', 'acceptor@b', 'acceptor@c'];
@@ -46,7 +46,7 @@ export class LeaderBench extends RoleBench {
 
   constructor({ topology, options, strategies, learner, leaderClass = Leader }: LeaderBenchOptions = {}) {
     super('leader', 'a', { records: [new Uint8Array(8)] });
-    const leader = new leaderClass(this.context, this.effects, rosterOf(topology), { ...DEFAULTS, ...options }, strategies);
+    const leader = new leaderClass(this.context, this.effects, membershipViewOf(topology), { ...DEFAULTS, ...options }, strategies);
     this.role = leader;
     leader.start();
     this.receive(learnerStateOf(learner));

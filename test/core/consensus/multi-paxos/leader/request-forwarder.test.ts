@@ -23,7 +23,7 @@ const read = (id: number): ReadIndexRequest => ({ kind: 'read', origin: 'p', id,
 /** Returns a forwarder on a node that considers `watch.freshLeader` the leader. */
 const forwarding = () => {
   const sent: unknown[] = [];
-  const watch: { freshLeader: string | undefined; reign: undefined } = { freshLeader: undefined, reign: undefined };
+  const watch: { freshLeader: string | undefined; leaderClock: undefined } = { freshLeader: undefined, leaderClock: undefined };
   const effects = new Effects((effect) => {
     if (effect.effect === 'send') sent.push([`${effect.to.role} of ${effect.to.node}`, effect.message]);
   });

@@ -4,7 +4,7 @@ import { HealthRecord } from '../../../../../packages/core/src/consensus/multi-p
 import { DEFAULTS, type MultiPaxosOptions } from '../../../../../packages/core/src/consensus/multi-paxos/shared/options.js';
 import type { Entry } from '../../../../../packages/core/src/replication/log/entry.js';
 import type { Replica } from '../../../../../packages/core/src/replication/replica.js';
-import { changingTo, rosterOf, settledAt } from '../../fixtures.js';
+import { changingTo, membershipViewOf, settledAt } from '../../fixtures.js';
 import { ListMachine } from '../../list-machine.js';
 import { RoleBench } from '../../role-bench.js';
 import { batchOf, LOG_START, replicaOf } from './log-fixtures.js';
@@ -33,7 +33,7 @@ export const startLearner = ({
   learnerClass = Learner,
 }: LearnerSetup = {}): RoleBench => {
   const t = new RoleBench('learner', 'a', { records: [], aside: [...aside], ...(checkpoint && { checkpoint }) });
-  const learner = new learnerClass(t.context, t.effects, rosterOf(placed), { ...DEFAULTS, ...options }, replica);
+  const learner = new learnerClass(t.context, t.effects, membershipViewOf(placed), { ...DEFAULTS, ...options }, replica);
   t.role = learner;
   learner.start();
   return t.receive({ kind: 'found', end: logEnd, marked: new Map() }, 'acceptor@a');

@@ -27,13 +27,13 @@ const salvaged = (
 ) => {
   const machine = new ListMachine();
   const began = colocated(purpose === 'read' ? disks.map(([node]) => node) : ['A', 'B', 'C']);
-  const roster = new MembershipView(placed(began, protocol.quorumsOf), began, groupQuorums(protocol.quorumsOf, {}));
+  const membershipView = new MembershipView(placed(began, protocol.quorumsOf), began, groupQuorums(protocol.quorumsOf, {}));
   const replica = new Replica(machine as StateMachine, { command: any, result: any, query: any, answer: any });
   const picksOf = protocol.picksOf ?? (() => new HighestVotes());
   const salvage = new LogSalvage(
     purpose,
-    roster,
-    (electorate) => picksOf(roster.quorum, electorate),
+    membershipView,
+    (electorate) => picksOf(membershipView.quorum, electorate),
     replica,
     () => machine.applied,
   );

@@ -7,7 +7,7 @@ import { DEFAULTS, type MultiPaxosOptions } from '../../../../../packages/core/s
 import { decodeCommands, encodeCommands } from '../../../../../packages/core/src/replication/log/batch-encoding.js';
 import { NEWEST_FORMAT } from '../../../../../packages/core/src/replication/log/entry.js';
 import { NONCE_BYTES } from '../../../../../packages/core/src/replication/log/session-table.js';
-import { rosterOf } from '../../fixtures.js';
+import { membershipViewOf } from '../../fixtures.js';
 import { RoleBench, type Sent } from '../../role-bench.js';
 
 const NO_BYTES = new Uint8Array(0);
@@ -17,7 +17,7 @@ class ProposerBench extends RoleBench {
   constructor(options: Partial<MultiPaxosOptions> = {}) {
     super('proposer', 'b');
     const random = new SeededRandom(1);
-    this.role = new Proposer({ ...this.context, random }, this.effects, rosterOf(), { ...DEFAULTS, ...options });
+    this.role = new Proposer({ ...this.context, random }, this.effects, membershipViewOf(), { ...DEFAULTS, ...options });
     this.receive({ kind: 'leaderIs', node: 'a' });
   }
 

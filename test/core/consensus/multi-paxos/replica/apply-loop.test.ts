@@ -6,7 +6,7 @@ import type { Evidence } from '../../../../../packages/core/src/replication/heal
 import { type Entry, sizeOfEntry } from '../../../../../packages/core/src/replication/log/entry.js';
 import { NONCE_BYTES } from '../../../../../packages/core/src/replication/log/session-table.js';
 import { skippedCommandsEntry } from '../../../../../packages/core/src/replication/log/skipped-commands.js';
-import { addressOf, kindsOf, rosterOf } from '../../fixtures.js';
+import { addressOf, kindsOf, membershipViewOf } from '../../fixtures.js';
 import { ListMachine } from '../../list-machine.js';
 import { RoleBench } from '../../role-bench.js';
 import { batchOf, LOG_START, NOOP, replicaOf } from '../learner/log-fixtures.js';
@@ -23,7 +23,7 @@ const executionOf = (commandMs = 0) => {
   const replay = { executed: vi.fn(), at: () => undefined };
   const guard = { awaitsMark: false, isBlocking: false, mayExecuteNextBatch: () => true, onBatchReturned: vi.fn(), replay };
   const host = { isFrozen: () => false, sendResults: vi.fn(), executed: vi.fn(), recoversFrom: () => false };
-  const shared = new HealthContext(t.context, t.effects, rosterOf(), DEFAULTS.retry, replica, () => false);
+  const shared = new HealthContext(t.context, t.effects, membershipViewOf(), DEFAULTS.retry, replica, () => false);
   const execution = new ApplyLoop(shared, DEFAULTS, snapshots, replay, guard as never, host);
   const proceed = vi.fn(() => execution.proceed());
   t.role = { proceed };

@@ -4,7 +4,7 @@ import { ProgressReporter } from '../../../../../packages/core/src/consensus/mul
 import { GIVEN_UP_FORMAT, NEWEST_FORMAT } from '../../../../../packages/core/src/replication/log/entry.js';
 import type { Membership } from '../../../../../packages/core/src/replication/log/membership.js';
 import type { Replica } from '../../../../../packages/core/src/replication/replica.js';
-import { addressOf, changingTo, rosterOf, settledAt } from '../../fixtures.js';
+import { addressOf, changingTo, membershipViewOf, settledAt } from '../../fixtures.js';
 import { RoleBench } from '../../role-bench.js';
 
 const LEARNER_ONLY = topology({ a: ['learner'], b: ['*'], c: ['leader', 'acceptor'], d: ['*'] });
@@ -17,7 +17,7 @@ const reportsOf = (placed?: Topology) => {
     digestLog: { takeReport: vi.fn(() => 'digests'), discard: vi.fn() },
   };
   const catchUp = { behind: 0, fetchedFragments: 0 };
-  const reports = new ProgressReporter(t.context, t.effects, rosterOf(placed), replica as unknown as Replica, catchUp);
+  const reports = new ProgressReporter(t.context, t.effects, membershipViewOf(placed), replica as unknown as Replica, catchUp);
   const progress = (snapshot = 0) => {
     reports.broadcastProgress(snapshot);
     return t.take('progress')[0];

@@ -2,7 +2,7 @@ import { Leader } from '@synod/core/multi-paxos';
 import { describe, expect, test } from 'vitest';
 import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/shared/options.js';
 import { formatOf, NEWEST_FORMAT, VERSIONS_FORMAT, versionOf } from '../../../../../packages/core/src/replication/log/entry.js';
-import { changingTo, configurationOf, rosterOf, settledAt } from '../../fixtures.js';
+import { changingTo, configurationOf, membershipViewOf, settledAt } from '../../fixtures.js';
 import { RoleBench } from '../../role-bench.js';
 import { ALL_ACCEPTORS, LeaderBench, learnerStateOf, requestOf } from '../leader/leader-bench.js';
 
@@ -97,7 +97,7 @@ test('a follower wakes a quiescent leader whose node falls silent, and campaigns
 
 test('a node with new data enrols until it is confirmed, or until the log lists that data', () => {
   const t = new RoleBench('leader');
-  const leader = new Leader(t.context, t.effects, rosterOf(), DEFAULTS);
+  const leader = new Leader(t.context, t.effects, membershipViewOf(), DEFAULTS);
   t.role = leader;
   leader.start();
   expect([t.receiversOf('enrol'), t.receive({ kind: 'enrolTimer' }).receiversOf('enrol')]).toEqual([ALL_ACCEPTORS, ALL_ACCEPTORS]);

@@ -21,17 +21,17 @@ export class LogVotingEligibility extends VotingEligibility {
   constructor(
     context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
-    private readonly roster: MembershipView,
+    private readonly membershipView: MembershipView,
     admission: () => VoterAdmission,
     isFormed: () => boolean,
   ) {
-    super(context, roster, admission, isFormed);
+    super(context, membershipView, admission, isFormed);
   }
 
   start(): void {
     // Share a changed membership with this node's other roles. The learner's snapshot may predate the change, in which case it would not
     // know which nodes to catch up from.
-    if (this.changes > 0) this.roster.shareMembership(this.context, this.effects);
+    if (this.changes > 0) this.membershipView.shareMembership(this.context, this.effects);
     if (this.#isNamed) this.announce();
   }
 
@@ -42,15 +42,15 @@ export class LogVotingEligibility extends VotingEligibility {
   }
 
   admitted(): void {
-    if (this.roster.runsRole(this.context.self.node, 'learner'))
+    if (this.membershipView.runsRole(this.context.self.node, 'learner'))
       this.effects.send(this.context.address('learner'), { kind: Kind.admitted });
   }
 
   /** Announces this acceptor to the leaders, unless it is a voting member. */
   announce(): void {
-    if (!this.roster.canChange || this.#isMember) return;
+    if (!this.membershipView.canChange || this.#isMember) return;
     const { context, effects } = this;
-    for (const node of this.roster.mayLead)
+    for (const node of this.membershipView.mayLead)
       effects.send(context.address('leader', node), { kind: Kind.joinAnnouncement, generation: context.generation });
     // Only a member that has lost its data repeats the announcement. Other nodes are prompted by the leader when they are to become voters.
     if (this.#isNamed && !this.isAmong(this.membership.newest.members))
@@ -59,10 +59,10 @@ export class LogVotingEligibility extends VotingEligibility {
 
   override learn(membership: Membership): boolean {
     const isNew = super.learn(membership);
-    const { obstacle } = this.roster;
+    const { obstacle } = this.membershipView;
     if (isNew && obstacle !== undefined)
       this.context.logger.warn(`node ${this.context.self.node} no longer votes or leads: ${obstacle}. Run a version that does`);
-    if (this.#isNamed || !this.roster.runsRole(this.context.self.node, 'learner')) this.announce();
+    if (this.#isNamed || !this.membershipView.runsRole(this.context.self.node, 'learner')) this.announce();
     return isNew;
   }
 
@@ -72,7 +72,7 @@ export class LogVotingEligibility extends VotingEligibility {
   }
 
   get #isNamed(): boolean {
-    return this.roster.members.includes(this.context.self.node);
+    return this.membershipView.members.includes(this.context.self.node);
   }
 
   get #isMember(): boolean {

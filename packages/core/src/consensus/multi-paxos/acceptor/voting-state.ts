@@ -75,7 +75,7 @@ export class VotingState {
   readonly admission: VoterAdmission;
   readonly rights: LogVotingEligibility;
   readonly lease: GrantedLease;
-  private readonly roster: MembershipView;
+  private readonly membershipView: MembershipView;
   readonly room: DiskHeadroom;
   /** Bytes that votes have added to the node's log since the last checkpoint. */
   #loggedBytes: number;
@@ -112,17 +112,26 @@ export class VotingState {
     this.#recordedCommit = this.log.commit;
     this.room = new DiskHeadroom(context, options.snapshot);
     this.lease = new GrantedLease(context, () => this.promised, this.#state.longestLease);
-    this.roster = MembershipView.of(placement);
-    const { roster } = this;
+    this.membershipView = MembershipView.of(placement);
+    const { membershipView } = this;
     this.rights = new LogVotingEligibility(
       context,
       effects,
-      roster,
+      membershipView,
       () => this.admission,
       () => this.#state.admission.formed,
     );
     const log = { truncatedBelow: () => this.log.truncatedBelow, beginAt: (first: number) => this.#startLogAt(first) };
-    this.admission = new VoterAdmission(context, effects, roster, options.retry, this.#state.admission, undefined, log, this.rights);
+    this.admission = new VoterAdmission(
+      context,
+      effects,
+      membershipView,
+      options.retry,
+      this.#state.admission,
+      undefined,
+      log,
+      this.rights,
+    );
     if (this.#state.membership !== undefined) this.rights.learn(this.#state.membership);
     this.registerGauges(context.gauges);
   }
@@ -149,7 +158,7 @@ export class VotingState {
     if (previousGeneration === undefined && this.rights.by !== undefined) this.#resetEnrolmentRecords();
     this.#state.membership = this.rights.membership;
     this.effects.persist(membersRecord(this.rights.membership));
-    this.roster.shareMembership(this.context, this.effects);
+    this.membershipView.shareMembership(this.context, this.effects);
   }
 
   /**

@@ -156,7 +156,7 @@ export class LeaderFacade implements Role<LeaderMessage> {
   }
 
   protected get roster(): MembershipView {
-    return this[COMPONENTS].roster;
+    return this[COMPONENTS].membershipView;
   }
 
   /** Returns the leader's component of this class, while this node leads. */

@@ -156,12 +156,12 @@ export class LearnerFacade implements Role<LearnerMessage> {
   }
 
   protected get roster(): MembershipView {
-    return this.parts.roster;
+    return this.parts.membershipView;
   }
 
-  /** @deprecated Use `parts.donor`. */
-  protected get donor(): LearnerComponents['donor'] {
-    return this.parts.donor;
+  /** @deprecated Use `parts.catchUpServer`. */
+  protected get donor(): LearnerComponents['catchUpServer'] {
+    return this.parts.catchUpServer;
   }
 
   /** @deprecated Use `parts.repair`. */

@@ -231,8 +231,8 @@ export class ActiveLeader implements LeaderContext {
 
   // ── features ───────────────────────────────────────────────────────────────────────────────────────────────────────
 
-  get roster(): MembershipView {
-    return this.peerTracker.roster;
+  get membershipView(): MembershipView {
+    return this.peerTracker.membershipView;
   }
 
   get truncation(): LogTruncationPolicy {

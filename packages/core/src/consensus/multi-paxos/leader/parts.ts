@@ -19,7 +19,7 @@ export interface LeaderContext {
   readonly options: MultiPaxosOptions;
   /** The role assignment under the leader's ballot. */
   readonly placement: Placement;
-  readonly roster: MembershipView;
+  readonly membershipView: MembershipView;
   readonly truncation: LogTruncationPolicy;
   /** The commit index: all slots below it are chosen. */
   readonly commit: number;

@@ -28,9 +28,9 @@ export class RequestForwarder implements RequestHandler {
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
-    /** Provides the leader's node, if it has made contact recently (`freshLeader`), and its ballot and time in office (`reign`). */
-    private readonly state: { readonly freshLeader: string | undefined; readonly reign: Omit<LeaderClock, 'kind'> | undefined },
-    private readonly roster: MembershipView,
+    /** Provides the leader's node, if it has made contact recently (`freshLeader`), and its ballot and time in office (`leaderClock`). */
+    private readonly state: { readonly freshLeader: string | undefined; readonly leaderClock: Omit<LeaderClock, 'kind'> | undefined },
+    private readonly membershipView: MembershipView,
   ) {}
 
   /** Number of requests waiting for a leader. */
@@ -62,7 +62,7 @@ export class RequestForwarder implements RequestHandler {
 
   /** If this node may not lead, returns a random node that may, and sends the membership to the requesting proposer. */
   #fallbackLeader(origin: string): string | undefined {
-    const { mayLead: leaders, membership } = this.roster;
+    const { mayLead: leaders, membership } = this.membershipView;
     if (leaders.includes(this.context.self.node)) return undefined;
     this.effects.send(this.context.address('proposer', origin), { kind: Kind.members, membership });
     return leaders[randomBelow(this.context.random, leaders.length)];
@@ -90,8 +90,8 @@ export class RequestForwarder implements RequestHandler {
    * request, and may be unable to reach the proposer.
    */
   #sendLeaderClock({ origin, ballot, until = 0 }: Request): void {
-    const { reign } = this.state;
-    if (reign === undefined || (ballot === reign.ballot && until >= reign.time)) return;
-    this.effects.send(this.context.address('proposer', origin), { kind: Kind.leaderClock, ...reign });
+    const { leaderClock } = this.state;
+    if (leaderClock === undefined || (ballot === leaderClock.ballot && until >= leaderClock.time)) return;
+    this.effects.send(this.context.address('proposer', origin), { kind: Kind.leaderClock, ...leaderClock });
   }
 }

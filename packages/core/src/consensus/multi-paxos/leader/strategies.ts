@@ -81,8 +81,8 @@ export interface LeaderStrategies {
 }
 
 /** Returns the default strategies, used where neither the group nor its protocol provides one. */
-export const defaultStrategies = (roster: MembershipView): Required<LeaderStrategies> => ({
-  election: ({ group }) => roster.preferredLeaders(group),
+export const defaultStrategies = (membershipView: MembershipView): Required<LeaderStrategies> => ({
+  election: ({ group }) => membershipView.preferredLeaders(group),
   backOff: ({ least, most }, random) => new ElectionTimeout(least, most, random),
   picks: () => new HighestVotes(),
   phase2: (leader) => new Proposals(leader, 'sparing'),

@@ -27,13 +27,13 @@ interface HousekeepingDependencies {
   readonly context: ActorContext;
   readonly effects: Effects<MultiPaxosMessage>;
   readonly shared: HealthContext;
-  readonly roster: MembershipView;
+  readonly membershipView: MembershipView;
   readonly replica: Replica;
   readonly batcher: ExecutionBatcher;
   readonly applyLoop: ApplyLoop;
   readonly catchUp: CatchUpClient;
   readonly demand: ReplicaRetentionPolicy;
-  readonly donor: CatchUpServer;
+  readonly catchUpServer: CatchUpServer;
   readonly guard: CrashGuard;
   readonly replay: ReplayCheck;
   readonly reports: ProgressReporter;
@@ -103,16 +103,16 @@ export class Housekeeping {
   }
 
   onReportTimer(): void {
-    const { effects, demand, donor, reports, snapshots, checkpoints, replay, catchUp } = this.learner;
+    const { effects, demand, catchUpServer, reports, snapshots, checkpoints, replay, catchUp } = this.learner;
     if (demand.isDormant) {
-      donor.releaseIdle();
+      catchUpServer.releaseIdle();
       return effects.startTimer('report', DORMANT_CLEANUP_INTERVAL_MS, { kind: Kind.reportTimer });
     }
     demand.renew();
     reports.broadcastProgress(snapshots.next);
     // Check periodically whether a snapshot is due: low disk space can make one due even though no command was executed.
     checkpoints.writeIfDue();
-    donor.releaseIdle();
+    catchUpServer.releaseIdle();
     // The digests that verify a replay after a restart normally share a disk write with votes. A node without an acceptor casts no votes,
     // so write them now.
     if (!this.learner.hasAcceptor) replay.sync();
@@ -126,7 +126,7 @@ export class Housekeeping {
    * just added may not be receiving any yet.
    */
   get #isFedByAcceptor(): boolean {
-    const { settled, newest } = this.learner.roster.membership;
+    const { settled, newest } = this.learner.membershipView.membership;
     return this.learner.hasAcceptor && settled.era === newest.era;
   }
 }

@@ -71,12 +71,12 @@ export class StateComparator {
   }
 
   #fetch(others: readonly string[]): FetchedStates | undefined {
-    const { context, effects, roster, replica } = this.shared;
+    const { context, effects, membershipView, replica } = this.shared;
     const [own, { another }] = [copyOf(replica), replica];
     if (own === undefined || another === undefined) return undefined;
     const kind = impliesCapability(replica.format, 'stateComparison') ? Kind.comparisonStateRequest : Kind.snapshotRequest;
     const states = others.map((node) => new PeerStateFetcher(context, effects, node, another(), kind));
-    const comparator = new FetchedStates(own, states, majorityOf(roster), (slot) => this.log.entryAt(slot));
+    const comparator = new FetchedStates(own, states, majorityOf(membershipView), (slot) => this.log.entryAt(slot));
     comparator.requestFragments();
     return comparator;
   }

@@ -84,9 +84,10 @@ class ThrowAgreement extends MajorityPoll {
    * results, it stops this node or quarantines the batch.
    */
   #exclude(node: string, hasReplied: boolean): void {
-    const { roster } = this.shared;
+    const { membershipView } = this.shared;
     this.#agrees.set(node, false);
-    if (!hasReplied && roster.quorum.isPhase1(new Set(roster.acceptors.filter((each) => this.#agrees.get(each) !== false)))) return;
+    if (!hasReplied && membershipView.quorum.isPhase1(new Set(membershipView.acceptors.filter((each) => this.#agrees.get(each) !== false))))
+      return;
     // A stored digest shows that this node has executed the batch before.
     if (!this.#isDisputed && this.batch.slot >= this.guard.replay.end) return this.guard.quarantine(this.batch);
     // Callers may already have the batch's results. Withdraw the record that the batch threw here before stopping, so that after a restart
@@ -98,7 +99,7 @@ class ThrowAgreement extends MajorityPoll {
 
   /** True if enough nodes throw, and any reachable node that executed the batch has had time to report it. */
   get #mayRequestMark(): boolean {
-    const { acceptors, quorum } = this.shared.roster;
+    const { acceptors, quorum } = this.shared.membershipView;
     return this.unresponsiveLearners() !== undefined && quorum.isPhase1(new Set(acceptors.filter((node) => this.#agrees.get(node))));
   }
 }
@@ -108,8 +109,8 @@ const threwBefore = ({ recovered, replay }: CrashGuard, slot: number): boolean =
   recovered.stage === 'threw' && recovered.slot === slot && slot >= replay.end;
 
 /** Returns the end of the log that this node found at startup. Infinite until the local acceptor reports it, since peers may be ready sooner. */
-const recoveredEnd = ({ roster, self }: HealthContext, { votedEnd }: CrashGuard): number =>
-  votedEnd ?? (roster.runsRole(self, 'acceptor') ? Number.POSITIVE_INFINITY : 0);
+const recoveredEnd = ({ membershipView, self }: HealthContext, { votedEnd }: CrashGuard): number =>
+  votedEnd ?? (membershipView.runsRole(self, 'acceptor') ? Number.POSITIVE_INFINITY : 0);
 
 /** The rules for batches that throw in log formats 1 to 9. They change nothing in later formats. */
 export const LEGACY_THROW_RULES: ThrowRules = {

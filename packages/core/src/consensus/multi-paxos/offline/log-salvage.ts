@@ -75,7 +75,7 @@ export class LogSalvage implements Salvage {
 
   constructor(
     private readonly purpose: Purpose,
-    private readonly roster: MembershipView,
+    private readonly membershipView: MembershipView,
     private readonly picksOf: (electorate: JointQuorum) => Picks,
     private readonly replica: Replica,
     private readonly query: (query: unknown) => unknown,
@@ -197,7 +197,7 @@ export class LogSalvage implements Salvage {
 
   /** Records a membership found in the data. Only a restore needs it; reading one node's data does not involve the other members. */
   #recordMembership(membership: Membership | undefined): void {
-    if (this.purpose === 'restore' && membership !== undefined) this.roster.learn(membership);
+    if (this.purpose === 'restore' && membership !== undefined) this.membershipView.learn(membership);
   }
 
   /** Returns the result that a new leader would get if these copies answered its phase 1, under the membership known so far. */
@@ -208,7 +208,7 @@ export class LogSalvage implements Salvage {
     return {
       voted: this.#highestVotes(electorate, voters),
       // The highest truncation point. Lower slots are chosen, but votes there may be stale, so only a snapshot can restore those slots.
-      forgotten: Math.max(this.roster.membership.settled.floor, ...this.#copies.map(({ log }) => log.truncatedBelow)),
+      forgotten: Math.max(this.membershipView.membership.settled.floor, ...this.#copies.map(({ log }) => log.truncatedBelow)),
       // The copies are sufficient if they form a phase-1 quorum of every configuration that a new leader would need.
       // Spec rule "restore: they are a phase-1 quorum of each era that counts by now"
       isQuorum: electorate.isPhase1(voters),
@@ -220,12 +220,14 @@ export class LogSalvage implements Salvage {
    * are those of the previous one if leading in the newest requires a promise from one of these data copies and none gave it.
    */
   #requiredVoters(voters: ReadonlySet<string>): JointQuorum {
-    const { roster } = this;
-    const { newest, settled } = roster.membership;
-    if (this.purpose === 'read') return roster.electorate(settled.era);
+    const { membershipView } = this;
+    const { newest, settled } = membershipView.membership;
+    if (this.purpose === 'read') return membershipView.electorate(settled.era);
     const hasBegun = settled.era === newest.era || this.#copies.some(({ promised }) => eraOf(promised) >= newest.era);
-    const needsCopyPromise = [newest.era, newest.era - 1].some((era) => roster.knows(era) && roster.voters(era).meetsEveryPhase1(voters));
-    return roster.electorate(hasBegun || !needsCopyPromise ? newest.era : settled.era);
+    const needsCopyPromise = [newest.era, newest.era - 1].some(
+      (era) => membershipView.knows(era) && membershipView.voters(era).meetsEveryPhase1(voters),
+    );
+    return membershipView.electorate(hasBegun || !needsCopyPromise ? newest.era : settled.era);
   }
 
   #recoverCopy(node: string, generation: string | undefined, acceptor: RecoveredRole): RecoveredAcceptor {
@@ -233,11 +235,11 @@ export class LogSalvage implements Salvage {
     const { log, admission, membership, promised } = recoverAcceptor(acceptor, (log) => {
       for (seen = Math.max(seen, log.truncatedBelow); seen < log.commit; seen++) if (log.isProven(seen)) this.#proven.add(seen);
     });
-    if (this.purpose === 'restore' && admission.formed && admission.quorums !== this.roster.initialFingerprint)
+    if (this.purpose === 'restore' && admission.formed && admission.quorums !== this.membershipView.initialFingerprint)
       throw new ConfigurationError(
         'CHANGED_ACCEPTORS',
-        `node ${node} voted under ${admission.quorums}, but the group is now given ${this.roster.initialFingerprint}. Restore the previous protocol, acceptors and quorums: the meaning of its votes depends on them`,
-        { diagnosis: { code: 'QUORUMS_CHANGED', before: String(admission.quorums), now: this.roster.initialFingerprint } },
+        `node ${node} voted under ${admission.quorums}, but the group is now given ${this.membershipView.initialFingerprint}. Restore the previous protocol, acceptors and quorums: the meaning of its votes depends on them`,
+        { diagnosis: { code: 'QUORUMS_CHANGED', before: String(admission.quorums), now: this.membershipView.initialFingerprint } },
       );
     for (const { entry } of log.votes) this.#marked.add(skippedCommandsIn(entry)?.slot ?? -1);
     this.#recordMembership(membership);
@@ -250,7 +252,7 @@ export class LogSalvage implements Salvage {
    */
   #voterOf({ node, generation, isFormed, promised }: RecoveredAcceptor): string | undefined {
     if (this.purpose === 'read') return node;
-    const { newest, before } = this.roster.membership;
+    const { newest, before } = this.membershipView.membership;
     const isListed = [newest, before].some((each) => each?.members.some((one) => one.node === node && one.data === generation));
     if (isListed || (!isFormed && promised.round > 0)) return voterKey(node, generation);
     return isFormed ? node : undefined;
@@ -285,8 +287,8 @@ export class LogSalvage implements Salvage {
       return vote !== undefined && voter !== undefined && sameEntry(vote.entry, entry) ? [{ voter, at: vote.ballot }] : [];
     });
     return votes.some(({ at }) => {
-      if (!this.roster.knows(eraOf(at))) return false;
-      const counted = this.roster.voters(eraOf(at));
+      if (!this.membershipView.knows(eraOf(at))) return false;
+      const counted = this.membershipView.voters(eraOf(at));
       const sameStepVoters = new Set(votes.filter((vote) => sameStep(vote.at, at)).map(({ voter }) => voter));
       return counted.quorum.isPhase2(counted.among(sameStepVoters), at.step);
     });

@@ -41,7 +41,7 @@ export class ProgressReporter {
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
-    private readonly roster: MembershipView,
+    private readonly membershipView: MembershipView,
     private readonly replica: Replica,
     private readonly catchUpClient: Pick<CatchUpClient, 'behind' | 'fetchedFragments'>,
   ) {}
@@ -66,13 +66,13 @@ export class ProgressReporter {
   /** Sends the local acceptor the slot from which to deliver chosen entries. */
   resumeAcceptor(): void {
     const { next, format } = this.replica;
-    if (this.roster.runsRole(this.context.self.node, 'acceptor'))
+    if (this.membershipView.runsRole(this.context.self.node, 'acceptor'))
       this.effects.send(this.context.address('acceptor'), { kind: Kind.resumeLearnerFeed, next, format });
   }
 
   /** Notifies the local acceptor that a snapshot covers all slots below `next`, so that it need not retain them for this learner. */
   reportSnapshot(next: number): void {
-    if (this.roster.runsRole(this.context.self.node, 'acceptor'))
+    if (this.membershipView.runsRole(this.context.self.node, 'acceptor'))
       this.effects.send(this.context.address('acceptor'), { kind: Kind.snapshotSaved, next });
   }
 
@@ -84,7 +84,7 @@ export class ProgressReporter {
     this.#behind = behind;
     this.#format = format;
     const state = { next, behind, fetched, time, format, deadline, ballot, ...(this.#isRepairing && { isRepairing: true as const }) };
-    if (this.roster.runsRole(this.context.self.node, 'leader'))
+    if (this.membershipView.runsRole(this.context.self.node, 'leader'))
       this.effects.send(this.context.address('leader'), { kind: Kind.learnerState, ...state });
   }
 
@@ -101,7 +101,8 @@ export class ProgressReporter {
   repaired(snapshotEnd: number): void {
     this.#isRepairing = false;
     this.reportState();
-    if (this.roster.runsRole(this.context.self.node, 'leader')) this.effects.send(this.context.address('leader'), { kind: Kind.repaired });
+    if (this.membershipView.runsRole(this.context.self.node, 'leader'))
+      this.effects.send(this.context.address('leader'), { kind: Kind.repaired });
     this.#lastReport.applied = -1;
     // Discard the result digests that are not reported yet, because they came from the faulty state that was just replaced.
     this.replica.digestLog.discard(this.replica.next);
@@ -110,7 +111,7 @@ export class ProgressReporter {
 
   /** Notifies the local leader role that this learner has refused its snapshot to `node`, which needs the entries from `next` on instead. */
   snapshotRefused(node: string, next: number): void {
-    if (this.roster.runsRole(this.context.self.node, 'leader'))
+    if (this.membershipView.runsRole(this.context.self.node, 'leader'))
       this.effects.send(this.context.address('leader'), { kind: Kind.snapshotRefused, node, next });
   }
 
@@ -128,10 +129,10 @@ export class ProgressReporter {
     this.#lastReport = { applied, snapshot, times: repeats };
     if (this.#mayBackOff && repeats > MAX_BACKOFF_STEPS && repeats % IDLE_REPORT_DIVISOR > 0) return;
     const answers = hasChanged && impliesCapability(format, 'digestReports') ? this.replica.digestLog.takeReport(applied) : undefined;
-    for (const node of this.roster.mayLead) {
+    for (const node of this.membershipView.mayLead) {
       const leader = this.context.address('leader', node);
       this.effects.send(leader, { ...progress, answers, writes: answers?.writes });
-      if (!this.roster.runsRole(node, 'learner'))
+      if (!this.membershipView.runsRole(node, 'learner'))
         this.effects.send(leader, { kind: Kind.tickRequest, applied, deadline: this.#wantedTick });
     }
   }
@@ -151,7 +152,7 @@ export class ProgressReporter {
    * unaware of that. It gets no periodic reports, and would otherwise wait forever.
    */
   replyToFormerLeader(leader: Address, snapshotEnd: number): void {
-    if (!this.roster.mayLead.includes(leader.node)) this.sendProgress(leader, snapshotEnd);
+    if (!this.membershipView.mayLead.includes(leader.node)) this.sendProgress(leader, snapshotEnd);
   }
 
   /**
@@ -161,7 +162,7 @@ export class ProgressReporter {
    */
   #progress(snapshotEnd: number) {
     const { next: applied, format } = this.replica;
-    const snapshot = this.#isAdmitted || !this.roster.acceptors.includes(this.context.self.node) ? snapshotEnd : 0;
+    const snapshot = this.#isAdmitted || !this.membershipView.acceptors.includes(this.context.self.node) ? snapshotEnd : 0;
     const by = impliesCapability(format, 'generationInProgress') ? this.context.generation : undefined;
     return { kind: Kind.progress, applied, snapshot, format: format > 1 ? format : undefined, by } as const;
   }
@@ -178,7 +179,9 @@ export class ProgressReporter {
    * a leader depends on regular reports.
    */
   get #mayBackOff(): boolean {
-    return this.catchUpClient.behind === 0 && !this.roster.namesLearner && this.roster.acceptors.includes(this.context.self.node);
+    return (
+      this.catchUpClient.behind === 0 && !this.membershipView.namesLearner && this.membershipView.acceptors.includes(this.context.self.node)
+    );
   }
 
   /**
@@ -196,13 +199,13 @@ export class ProgressReporter {
     const { membership } = this.replica;
     this.#membership = membership;
     if (membership === undefined) return;
-    const { mayLead } = this.roster;
-    this.roster.learn(membership);
-    const { learners, acceptors } = this.roster;
+    const { mayLead } = this.membershipView;
+    this.membershipView.learn(membership);
+    const { learners, acceptors } = this.membershipView;
     const own = this.context.self.node;
     const update = { kind: Kind.members, membership } as const;
     for (const role of ['acceptor', 'leader', 'proposer'] as const)
-      if (this.roster.runsRole(own, role)) this.effects.send(this.context.address(role), update);
+      if (this.membershipView.runsRole(own, role)) this.effects.send(this.context.address(role), update);
     for (const node of mayLead) if (!learners.includes(node)) this.effects.send(this.context.address('leader', node), update);
     if (acceptors.includes(own)) this.resumeAcceptor();
   }

@@ -32,7 +32,7 @@ export class ReplicaRetentionPolicy {
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
-    private readonly roster: MembershipView,
+    private readonly membershipView: MembershipView,
     private readonly retryMs: number,
     private readonly replica: Pick<Replica, 'next' | 'membership'>,
     private readonly onStart: () => void,
@@ -43,21 +43,23 @@ export class ReplicaRetentionPolicy {
   }
 
   get isDormant(): boolean {
-    const { roster, replica } = this;
+    const { membershipView, replica } = this;
     const { node } = this.context.self;
-    if (roster.needs(node) || this.#isKeptByPolicy || replica.next < this.#decidedBelow) return false;
+    if (membershipView.needs(node) || this.#isKeptByPolicy || replica.next < this.#decidedBelow) return false;
     // A removed node executes the log up to its own removal, so that it emits the event that allows its shutdown.
-    if (replica.next > 0 && roster.needs(node, replica.membership ?? roster.initial)) return false;
+    if (replica.next > 0 && membershipView.needs(node, replica.membership ?? membershipView.initial)) return false;
     const invitation = this.#invitation;
-    return invitation === undefined || invitation.version < roster.membership.newest.version || invitation.until <= this.context.now();
+    return (
+      invitation === undefined || invitation.version < membershipView.membership.newest.version || invitation.until <= this.context.now()
+    );
   }
 
   /** Adopts a membership. A leader on another node sends one only to the nodes that a pending change names, which invites them. */
   adoptMembership(membership: Membership, isFromLeader: boolean): void {
     const wasDormant = this.isDormant;
-    this.roster.learn(membership);
+    this.membershipView.learn(membership);
     if (isFromLeader) {
-      this.#inviteUntil(this.roster.membership.newest.version);
+      this.#inviteUntil(this.membershipView.membership.newest.version);
       this.#announceToLeaders();
     }
     if (wasDormant && !this.isDormant) this.onStart();
@@ -95,12 +97,12 @@ export class ReplicaRetentionPolicy {
   /** Sends the membership to the proposer on `node`, which has taken this dormant learner for a member. */
   redirectProposer(node: string): void {
     this.#directReads();
-    this.effects.send(this.context.address('proposer', node), { kind: Kind.members, membership: this.roster.membership });
+    this.effects.send(this.context.address('proposer', node), { kind: Kind.members, membership: this.membershipView.membership });
   }
 
   /** True if the group's policy requires a replica on this node, whether or not it is a member. */
   get #isKeptByPolicy(): boolean {
-    const { localReplica, initial, membership, joins } = this.roster;
+    const { localReplica, initial, membership, joins } = this.membershipView;
     if (localReplica !== 'until removed') return localReplica === 'always';
     const { self, generation } = this.context;
     const isSelf = ({ node, data }: Member): boolean => node === self.node && (data === FOUNDER_GENERATION ? !joins : data === generation);
@@ -113,7 +115,7 @@ export class ReplicaRetentionPolicy {
 
   /** Directs this node's reads to this replica for as long as the policy keeps it. */
   #directReads(): void {
-    if (this.#readsLocally === this.#isKeptByPolicy || !this.roster.runsRole(this.context.self.node, 'proposer')) return;
+    if (this.#readsLocally === this.#isKeptByPolicy || !this.membershipView.runsRole(this.context.self.node, 'proposer')) return;
     this.#readsLocally = !this.#readsLocally;
     this.effects.send(this.context.address('proposer'), { kind: Kind.localReplicaAvailable, isEnabled: this.#readsLocally });
   }
@@ -125,7 +127,7 @@ export class ReplicaRetentionPolicy {
   /** Makes the local acceptor announce this node to the leaders. On a node that the membership names, the acceptor does so by itself. */
   #announceToLeaders(): void {
     const { node } = this.context.self;
-    if (!this.roster.members.includes(node) && this.roster.runsRole(node, 'acceptor'))
+    if (!this.membershipView.members.includes(node) && this.membershipView.runsRole(node, 'acceptor'))
       this.effects.send(this.context.address('acceptor'), { kind: Kind.joinTimer });
   }
 }

@@ -32,7 +32,7 @@ const LEADER_PARTS: readonly LeaderPartClass[] = [DiskBackpressure, SkipMarkWrit
 
 /** Creates the components of a leader role, which `LEADER_ROUTES` names. The getters return the ones that exist only in some states. */
 export class LeaderComponents {
-  readonly roster: MembershipView;
+  readonly membershipView: MembershipView;
   readonly leader: Leader;
   readonly ballots: BallotAllocator;
   readonly members: MembershipHandler;
@@ -49,15 +49,15 @@ export class LeaderComponents {
     strategies: LeaderStrategies,
     hooks: LeaderHooks,
   ) {
-    const roster = (this.roster = MembershipView.of(placement));
-    const peers = new PeerTracker(context, effects, roster, options);
+    const membershipView = (this.membershipView = MembershipView.of(placement));
+    const peers = new PeerTracker(context, effects, membershipView, options);
     const leader = (this.leader = new Leader(context, effects, options, peers, strategies, LEADER_PARTS, hooks));
     this.ballots = leader.ballots;
     this.members = new MembershipHandler(context, effects, leader, peers);
     this.versions = new VersionHandler(context, effects, options, leader, peers);
     this.learnerReports = new LearnerReportHandler(context, leader, peers);
     this.repairTransfer = new RepairTransfer(leader, hooks);
-    this.divergence = new DivergenceDetector(context, effects, roster, () => this.skipMarks?.onCancelBatch(MARK_REQUEST));
+    this.divergence = new DivergenceDetector(context, effects, membershipView, () => this.skipMarks?.onCancelBatch(MARK_REQUEST));
     exposeLeaderGauges(context, leader, peers);
     exposeGauges(context.gauges, { fullDisks: () => this.disks?.nodes ?? [] });
   }

@@ -58,7 +58,7 @@ export type LearnerOptions = Pick<
  * as gauges. A component that uses several others declares them in an interface of its own, which this class satisfies.
  */
 export class LearnerComponents {
-  readonly roster: MembershipView;
+  readonly membershipView: MembershipView;
   readonly shared: HealthContext;
   readonly record: HealthRecord;
   readonly demand: ReplicaRetentionPolicy;
@@ -70,7 +70,7 @@ export class LearnerComponents {
   readonly snapshots: SnapshotWriter;
   readonly finalSnapshot: ShutdownSnapshot;
   readonly applyLoop: ApplyLoop;
-  readonly donor: CatchUpServer;
+  readonly catchUpServer: CatchUpServer;
   readonly repair: ReplicaRepair;
   readonly supervisor: HealthSupervisor;
   readonly versionAnnouncer: VersionAnnouncer;
@@ -108,12 +108,19 @@ export class LearnerComponents {
       restoredBytes = bytes;
     };
     const lostStateMessage = checkpoint && this.#restore(withByteCount(checkpoint, count), placement);
-    const roster = (this.roster = MembershipView.of(placement));
-    if (replica.membership !== undefined) roster.learn(replica.membership);
-    const shared = (this.shared = new HealthContext(context, effects, roster, options.retry, replica, () => this.snapshots.isDiskSpaceLow));
+    const membershipView = (this.membershipView = MembershipView.of(placement));
+    if (replica.membership !== undefined) membershipView.learn(replica.membership);
+    const shared = (this.shared = new HealthContext(
+      context,
+      effects,
+      membershipView,
+      options.retry,
+      replica,
+      () => this.snapshots.isDiskSpaceLow,
+    ));
     this.record = new HealthRecord(shared);
     this.retained = { [Symbol.iterator]: () => [...this.record.retained, ...this.replay.retained(), ...hooks.featureRecords()].values() };
-    this.demand = new ReplicaRetentionPolicy(context, effects, roster, options.retry, replica, () => {
+    this.demand = new ReplicaRetentionPolicy(context, effects, membershipView, options.retry, replica, () => {
       this.catchUp.requestFromNextPeer();
       // Report the progress before the pending change is repeated, so that it need not wait for another round.
       effects.startTimer('report', options.retry / 3, { kind: Kind.reportTimer });
@@ -125,7 +132,7 @@ export class LearnerComponents {
     this.catchUp = new CatchUpClient(
       context,
       effects,
-      roster,
+      membershipView,
       options.retry,
       replica,
       missing,
@@ -134,7 +141,7 @@ export class LearnerComponents {
       this.demand,
     );
     if (lostStateMessage !== undefined) this.catchUp.lostState(lostStateMessage);
-    this.reports = new ProgressReporter(context, effects, roster, replica, this.catchUp);
+    this.reports = new ProgressReporter(context, effects, membershipView, replica, this.catchUp);
     const isReadable = (index: number): boolean => !this.initialState.isWaiting && hooks.isReadable(index);
     this.queries = new QueryExecutor(context, effects, replica, options.resultBytes, isReadable);
     this.snapshots = new SnapshotWriter(context, effects, options.snapshot, replica, options.logBytes, restoredBytes);
@@ -146,7 +153,7 @@ export class LearnerComponents {
       recoversFrom: (error) => this.initialState.recoversFrom(error) || this.repair.checkDamage(error),
     };
     this.applyLoop = new ApplyLoop(shared, options, this.snapshots, this.replay, this.guard, loopHost, LEGACY_THROW_RULES);
-    this.donor = new CatchUpServer(context, effects, replica, this.applyLoop.tail, this.snapshots);
+    this.catchUpServer = new CatchUpServer(context, effects, replica, this.applyLoop.tail, this.snapshots);
     this.repair = new ReplicaRepair(shared, this.catchUp, {
       stateBytes: () => this.snapshots.estimate,
       abandoned: () => {
@@ -156,11 +163,11 @@ export class LearnerComponents {
       },
     });
     this.supervisor = new HealthSupervisor(shared, this.record, this.guard, this.replay, {
-      distrusted: () => this.donor.abortTransfers(),
+      distrusted: () => this.catchUpServer.abortTransfers(),
       needsSnapshot: hooks.onRepairStart,
     });
-    this.versionAnnouncer = new VersionAnnouncer(context, effects, roster, replica, this.catchUp);
-    this.initialState = new InitialStateClient(context, effects, roster, replica, this.catchUp);
+    this.versionAnnouncer = new VersionAnnouncer(context, effects, membershipView, replica, this.catchUp);
+    this.initialState = new InitialStateClient(context, effects, membershipView, replica, this.catchUp);
     this.switchSnapshots = new SwitchSnapshotTrigger(replica, this.snapshots);
     this.checkpoints = new CheckpointScheduler(this, hooks.isDisputed);
     this.installer = new SnapshotInstaller(this, hooks);
@@ -194,7 +201,7 @@ export class LearnerComponents {
 
   /** True if this node's acceptor is a cluster member, and so delivers chosen entries to this learner. */
   get hasAcceptor(): boolean {
-    return this.roster.acceptors.includes(this.context.self.node);
+    return this.membershipView.acceptors.includes(this.context.self.node);
   }
 
   announceVersion(): void {

@@ -26,7 +26,7 @@ export const LEARNER_ROUTES: Routes<LearnerComponents, Exclude<LearnerMessage, {
   [Kind.snapshotRequest]: 'catchUpAdmission.onSnapshotRequest',
   [Kind.snapshotWindow]: 'catchUpAdmission.onSnapshotWindow',
   [Kind.comparisonStateRequest]: 'catchUpAdmission.onComparisonStateRequest',
-  [Kind.sendAhead]: 'donor.onSendAhead',
+  [Kind.sendAhead]: 'catchUpServer.onSendAhead',
 
   // Writing snapshots
   [Kind.saveSnapshotRequest]: 'checkpoints.onSaveSnapshotRequest',

@@ -8,27 +8,27 @@ export class DigestTable<Digest> {
 
   /** `capacity` is the max number of digests per learner. */
   constructor(
-    private readonly roster: Pick<MembershipView, 'learners'>,
+    private readonly membershipView: Pick<MembershipView, 'learners'>,
     private readonly capacity: number,
   ) {}
 
   of(node: string): DigestSeries<Digest> {
     let series = this.#series.get(node);
     if (series !== undefined) return series;
-    for (const known of this.#series.keys()) if (!this.roster.learners.includes(known)) this.#series.delete(known);
+    for (const known of this.#series.keys()) if (!this.membershipView.learners.includes(known)) this.#series.delete(known);
     this.#series.set(node, (series = new DigestSeries(this.capacity)));
     return series;
   }
 
   /** Returns the first position from `from` on at which another learner contradicts `node`. */
   firstDispute(node: string, from: number): number | undefined {
-    const [own, { learners }] = [this.of(node), this.roster];
+    const [own, { learners }] = [this.of(node), this.membershipView];
     if (own.end <= from || !learners.includes(node)) return undefined;
     const first = Math.min(...learners.map((other) => (other === node ? Infinity : own.firstDifference(this.of(other), from))));
     return first < Infinity ? first : undefined;
   }
 
   vote(position: number): Vote {
-    return vote(this.roster, (node) => this.#series.get(node)?.at(position));
+    return vote(this.membershipView, (node) => this.#series.get(node)?.at(position));
   }
 }

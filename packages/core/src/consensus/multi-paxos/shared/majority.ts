@@ -5,7 +5,7 @@ type Learners = { readonly learners: { readonly length: number } };
 /** Returns the number of learners that form a majority. Every decision about the health of a replica counts with this function. */
 export const majorityOf = ({ learners }: Learners): number => Math.floor(learners.length / 2) + 1;
 
-export const isMajority = (count: number, roster: Learners): boolean => count >= majorityOf(roster);
+export const isMajority = (count: number, membershipView: Learners): boolean => count >= majorityOf(membershipView);
 
 /** The learners' digests of one position. */
 export interface Vote {
@@ -19,12 +19,12 @@ export interface Vote {
 }
 
 /** Counts the learners' digests. `digestOf` returns undefined for a learner that has reported none. */
-export const vote = (roster: Pick<MembershipView, 'learners'>, digestOf: (node: string) => unknown): Vote => {
-  const voters = roster.learners.filter((node) => digestOf(node) !== undefined);
+export const vote = (membershipView: Pick<MembershipView, 'learners'>, digestOf: (node: string) => unknown): Vote => {
+  const voters = membershipView.learners.filter((node) => digestOf(node) !== undefined);
   const groups = Array.from(new Set(voters.map(digestOf)), (digest) => voters.filter((node) => digestOf(node) === digest));
   groups.sort((a, b) => b.length - a.length);
-  const majority = groups.find(({ length }) => isMajority(length, roster));
-  return { voters, groups, majority, isDecided: majority !== undefined || voters.length === roster.learners.length };
+  const majority = groups.find(({ length }) => isMajority(length, membershipView));
+  return { voters, groups, majority, isDecided: majority !== undefined || voters.length === membershipView.learners.length };
 };
 
 /**

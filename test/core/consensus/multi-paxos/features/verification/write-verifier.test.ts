@@ -32,7 +32,7 @@ const verifying = ({ learners = IDS, acceptors = learners, isCopy = false }: Set
     self: 'a',
     peers: learners.slice(1),
     replica: Object.assign(replica, { health }),
-    roster: { learners, acceptors, quorum: { isPhase2: () => false }, membership },
+    membershipView: { learners, acceptors, quorum: { isPhase2: () => false }, membership },
     context: { now: () => clock.now, recovered: {}, logger: { warn } },
     effects: { setAside: ignore, startTimer: ignore },
     sendToLearners: ignore,

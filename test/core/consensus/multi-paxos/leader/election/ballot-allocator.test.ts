@@ -2,13 +2,13 @@ import { expect, test } from 'vitest';
 import { beginOf } from '../../../../../../packages/core/src/consensus/ballot.js';
 import { BallotAllocator } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/election/ballot-allocator.js';
 import { DEFAULTS } from '../../../../../../packages/core/src/consensus/multi-paxos/shared/options.js';
-import { ballotOf, changingTo, rosterOf, settledAt } from '../../../fixtures.js';
+import { ballotOf, changingTo, membershipViewOf, settledAt } from '../../../fixtures.js';
 import { RoleBench } from '../../../role-bench.js';
 
 const ballotsOf = (records: readonly Uint8Array[] = []) => {
   const t = new RoleBench('leader', 'a', { records });
-  const roster = rosterOf();
-  return { t, roster, ballots: new BallotAllocator(t.context, t.effects, roster, DEFAULTS) };
+  const membershipView = membershipViewOf();
+  return { t, membershipView, ballots: new BallotAllocator(t.context, t.effects, membershipView, DEFAULTS) };
 };
 
 test('a ballot is above every ballot that was seen, and is not used again after a restart', () => {
@@ -30,17 +30,17 @@ test('an implausibly high ballot is ignored', () => {
 
 test('the era is that of the highest ballot, or the settled one if that is later', () => {
   const [bySeen, bySettled] = [ballotsOf(), ballotsOf()];
-  bySeen.roster.learn(changingTo(['a', 'b']));
+  bySeen.membershipView.learn(changingTo(['a', 'b']));
   expect(bySeen.ballots.era).toBe(0);
   bySeen.ballots.observe({ round: beginOf(1) + 1, node: 'b' });
-  bySettled.roster.learn(settledAt(0, changingTo(['a', 'b'])));
+  bySettled.membershipView.learn(settledAt(0, changingTo(['a', 'b'])));
   expect([bySeen.ballots.era, bySettled.ballots.era, bySettled.ballots.allocate()?.round]).toEqual([1, 1, beginOf(1) + 1]);
 });
 
 test('no ballot is taken in an unknown era, even if this node used one there before a restart', () => {
-  const { t, roster, ballots } = ballotsOf();
+  const { t, membershipView, ballots } = ballotsOf();
   expect(ballots.allocate(1)).toBeUndefined();
-  roster.learn(changingTo(['a', 'b']));
+  membershipView.learn(changingTo(['a', 'b']));
   expect(ballots.allocate(1)?.round).toBe(beginOf(1) + 1);
   expect(ballotsOf(t.records).ballots.allocate()).toBeUndefined();
 });

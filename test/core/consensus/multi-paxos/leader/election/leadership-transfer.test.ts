@@ -4,7 +4,7 @@ import type { ActiveLeader } from '../../../../../../packages/core/src/consensus
 import { LeadershipTransfer } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/election/leadership-transfer.js';
 import type { PeerTracker } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/peers/peer-tracker.js';
 import type { TransferLeadership } from '../../../../../../packages/core/src/wiring/protocol.js';
-import { ballotOf, rosterOf } from '../../../fixtures.js';
+import { ballotOf, membershipViewOf } from '../../../fixtures.js';
 import { RoleBench } from '../../../role-bench.js';
 import { LeaderBench, requestOf } from '../leader-bench.js';
 
@@ -123,7 +123,7 @@ test('a retiring leader passes leadership to the furthest other node that the el
   const retire = (...preferred: string[]) => {
     const t = new RoleBench('leader');
     const learners = { executedBy: (node: string) => ({ a: 9, b: 5, c: 7 })[node] };
-    const peers = { roster: rosterOf(), learners } as unknown as PeerTracker;
+    const peers = { membershipView: membershipViewOf(), learners } as unknown as PeerTracker;
     const leading = { takeQueuedRequests: () => [], ballot: ballotOf('1.a') } as unknown as ActiveLeader;
     new LeadershipTransfer(
       t.context,

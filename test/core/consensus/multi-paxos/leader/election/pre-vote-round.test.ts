@@ -3,16 +3,16 @@ import { beginOf } from '../../../../../../packages/core/src/consensus/ballot.js
 import { BallotAllocator } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/election/ballot-allocator.js';
 import { PreVoteRound } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/election/pre-vote-round.js';
 import { DEFAULTS } from '../../../../../../packages/core/src/consensus/multi-paxos/shared/options.js';
-import { changingTo, rosterOf } from '../../../fixtures.js';
+import { changingTo, membershipViewOf } from '../../../fixtures.js';
 import { RoleBench } from '../../../role-bench.js';
 
 const probing = () => {
   const t = new RoleBench('leader');
-  const roster = rosterOf();
-  const ballots = new BallotAllocator(t.context, t.effects, roster, DEFAULTS);
-  const round = new PreVoteRound(t.context, t.effects, roster, ballots);
+  const membershipView = membershipViewOf();
+  const ballots = new BallotAllocator(t.context, t.effects, membershipView, DEFAULTS);
+  const round = new PreVoteRound(t.context, t.effects, membershipView, ballots);
   round.requestVotes(400, 99.5);
-  return { t, roster, ballots, round };
+  return { t, membershipView, ballots, round };
 };
 
 test('a pre-vote probes again only the acceptors that do not support it, and rounds the silence up', () => {
@@ -34,9 +34,9 @@ test.each([
 });
 
 test('a pre-vote starts over with the quorums of both eras once it learns of a ballot in the next era', () => {
-  const { t, roster, ballots, round } = probing();
+  const { t, membershipView, ballots, round } = probing();
   round.onReply('a', true);
-  roster.learn(changingTo(['c', 'd', 'e']));
+  membershipView.learn(changingTo(['c', 'd', 'e']));
   ballots.observe({ round: beginOf(1) + 1, node: 'c' });
   t.clear();
   expect(round.onReply('b', true)).toBe(false);

@@ -4,7 +4,7 @@ import { LearnerTracker } from '../../../../../../packages/core/src/consensus/mu
 import { PeerTable } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/peers/peer-table.js';
 import type { LearnerState, Progress } from '../../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { FOUNDER_GENERATION } from '../../../../../../packages/core/src/replication/log/membership.js';
-import { rosterOf } from '../../../fixtures.js';
+import { membershipViewOf } from '../../../fixtures.js';
 import { RoleBench } from '../../../role-bench.js';
 import { learnerStateOf } from '../leader-bench.js';
 
@@ -12,7 +12,7 @@ const WITHOUT_LEARNER = topology({ a: ['leader', 'acceptor'], b: ['*'], c: ['*']
 
 const trackerOf = (placed?: Topology) => {
   const t = new RoleBench('leader');
-  const tracker = new LearnerTracker(t.context, t.effects, rosterOf(placed), new PeerTable());
+  const tracker = new LearnerTracker(t.context, t.effects, membershipViewOf(placed), new PeerTable());
   const report = (node: string, applied: number, fields: Partial<Progress> = {}): void =>
     tracker.onProgress(node, { kind: 'progress', applied, snapshot: 0, ...fields }, 20, false);
   return { t, tracker, report };

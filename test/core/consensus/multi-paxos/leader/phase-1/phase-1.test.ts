@@ -12,7 +12,7 @@ import { MembershipView } from '../../../../../../packages/core/src/consensus/mu
 import { DEFAULTS } from '../../../../../../packages/core/src/consensus/multi-paxos/shared/options.js';
 import { majority } from '../../../../../../packages/core/src/consensus/quorums/majority.js';
 import { EntryType } from '../../../../../../packages/core/src/replication/log/entry.js';
-import { ballotOf, changingTo, entryOf, payloadOf, rosterOf, settledAt } from '../../../fixtures.js';
+import { ballotOf, changingTo, entryOf, membershipViewOf, payloadOf, settledAt } from '../../../fixtures.js';
 import { RoleBench, type Sent } from '../../../role-bench.js';
 import { LeaderBench } from '../leader-bench.js';
 import { ABC_PLACEMENT, Phase2Bench } from '../phase-2-bench.js';
@@ -148,11 +148,11 @@ describe('a new leader', () => {
 
   test('of an unsettled era needs a quorum of promises in both eras', () => {
     const t = new RoleBench('leader');
-    const roster = rosterOf();
-    roster.learn(changingTo(['c', 'd', 'e']));
+    const membershipView = membershipViewOf();
+    membershipView.learn(changingTo(['c', 'd', 'e']));
     const ballot = { round: beginOf(1) + 1, node: 'a' };
     const succeeds = (nodes: string): boolean => {
-      const phase1 = new Phase1(t.context, t.effects, roster, DEFAULTS, ballot, 0, () => new HighestVotes());
+      const phase1 = new Phase1(t.context, t.effects, membershipView, DEFAULTS, ballot, 0, () => new HighestVotes());
       phase1.sendPrepares();
       const [{ nonce }] = t.take('prepare') as [Sent<'prepare'>];
       const promise = { kind: 'promise', ballot, nonce, life: 1, chunk: 0, chunks: 1, chosen: 0, truncated: 0, votes: [] } as const;

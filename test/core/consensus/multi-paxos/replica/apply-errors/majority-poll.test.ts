@@ -3,7 +3,7 @@ import type { Message } from '@synod/core/consensus';
 import { describe, expect, test } from 'vitest';
 import { MajorityPoll } from '../../../../../../packages/core/src/consensus/multi-paxos/replica/apply-errors/majority-poll.js';
 import { HealthContext } from '../../../../../../packages/core/src/consensus/multi-paxos/replica/health/health-context.js';
-import { rosterOf } from '../../../fixtures.js';
+import { membershipViewOf } from '../../../fixtures.js';
 import { RoleBench } from '../../../role-bench.js';
 import { ScriptedCluster } from '../../../scripted-cluster.js';
 import { replicaOf } from '../../learner/log-fixtures.js';
@@ -51,7 +51,7 @@ describe('a batch that throws on a majority', () => {
     ['the whole batch if the replicas throw at different commands', [[1], [2]], [0, 1, 2]],
   ])('loses %s', (_, [atB = [], atC = []], skipped) => {
     const t = new RoleBench('learner');
-    const shared = new HealthContext(t.context, t.effects, rosterOf(), 300, replicaOf(), () => false);
+    const shared = new HealthContext(t.context, t.effects, membershipViewOf(), 300, replicaOf(), () => false);
     const batch = { cause: 'threw', slot: 2, reason: '', where: '', size: 3, threw: [{ command: 0, cause: 'overflow' }] } as const;
     const poll = new MajorityPoll(shared, batch, false);
     poll.send();

@@ -5,7 +5,7 @@ import { HealthRecord } from '../../../../../../packages/core/src/consensus/mult
 import { HealthSupervisor } from '../../../../../../packages/core/src/consensus/multi-paxos/replica/health/health-supervisor.js';
 import type { Evidence } from '../../../../../../packages/core/src/replication/health/health-transition.js';
 import { ReplicaHealth } from '../../../../../../packages/core/src/replication/health/replica-health.js';
-import { addressOf, rosterOf } from '../../../fixtures.js';
+import { addressOf, membershipViewOf } from '../../../fixtures.js';
 import { RoleBench } from '../../../role-bench.js';
 
 const OUTVOTED = { cause: 'outvoted', slot: 2, reason: '' } as const;
@@ -18,7 +18,14 @@ const supervisorOf = (aside: Uint8Array[] = []) => {
   const replica = { next: 0, repair: {}, verification: { end: (): number => replica.next }, setAside: vi.fn() };
   const health = new ReplicaHealth(replica as never);
   const disk = { isLow: false };
-  const shared = new HealthContext(t.context, t.effects, rosterOf(), 100, Object.assign(replica, { health }) as never, () => disk.isLow);
+  const shared = new HealthContext(
+    t.context,
+    t.effects,
+    membershipViewOf(),
+    100,
+    Object.assign(replica, { health }) as never,
+    () => disk.isLow,
+  );
   const record = new HealthRecord(shared);
   const guard = { abandonAttempt: vi.fn() };
   const replay = { discardFrom: vi.fn(), isDiscarding: false };

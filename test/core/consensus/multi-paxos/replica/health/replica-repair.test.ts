@@ -2,7 +2,7 @@ import { colocated } from '@synod/core';
 import { describe, expect, test } from 'vitest';
 import { HealthContext } from '../../../../../../packages/core/src/consensus/multi-paxos/replica/health/health-context.js';
 import { ReplicaRepair } from '../../../../../../packages/core/src/consensus/multi-paxos/replica/health/replica-repair.js';
-import { addressOf, rosterOf } from '../../../fixtures.js';
+import { addressOf, membershipViewOf } from '../../../fixtures.js';
 import { RoleBench } from '../../../role-bench.js';
 import { LOG, RepairableMachine } from '../../learner/learner-bench.js';
 import { replicaOf } from '../../learner/log-fixtures.js';
@@ -15,7 +15,7 @@ const repairOf = (nodes = 'abc') => {
   for (const entry of LOG) replica.execute(entry);
   const catchUp = { isFetching: false, fetchedFragments: 0, fetchSnapshotFrom: () => {}, abandonSnapshot: () => {} };
   const repair = new ReplicaRepair(
-    new HealthContext(t.context, t.effects, rosterOf(colocated([...nodes])), 100, replica, () => false),
+    new HealthContext(t.context, t.effects, membershipViewOf(colocated([...nodes])), 100, replica, () => false),
     catchUp,
     { stateBytes: () => 0, abandoned: () => {} },
   );

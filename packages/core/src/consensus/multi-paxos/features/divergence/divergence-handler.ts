@@ -61,8 +61,8 @@ export class DivergenceHandler {
     private readonly auditMs: number,
     private readonly mayBeOutvotedBy: (voters: readonly string[], at: number) => boolean,
   ) {
-    this.hashes = new DigestTable(shared.roster, MAX_HASHES_PER_LEARNER);
-    this.#values = new DigestTable(shared.roster, 2);
+    this.hashes = new DigestTable(shared.membershipView, MAX_HASHES_PER_LEARNER);
+    this.#values = new DigestTable(shared.membershipView, 2);
   }
 
   /** Abandons the comparison and the hashes, because this replica's state is replaced. */
@@ -91,9 +91,10 @@ export class DivergenceHandler {
 
   /** Restarts the interval until the next periodic comparison. */
   scheduleAudit(): void {
-    const { effects, replica, roster, retryMs, self } = this.shared;
+    const { effects, replica, membershipView, retryMs, self } = this.shared;
     // The learners' timers are staggered, so that the first one's mark restarts the others.
-    const delayMs = (replica.repair ? this.auditMs : SPLIT_AUDIT_INTERVAL_MS) + Math.max(0, roster.learners.indexOf(self)) * retryMs;
+    const delayMs =
+      (replica.repair ? this.auditMs : SPLIT_AUDIT_INTERVAL_MS) + Math.max(0, membershipView.learners.indexOf(self)) * retryMs;
     if (this.isAudited) effects.startTimer('audit', Math.min(delayMs, MAX_TIMER_MS), { kind: Kind.auditTimer });
   }
 
@@ -267,11 +268,11 @@ export class DivergenceHandler {
   }
 
   #reportAgreement(): void {
-    const { context, effects, replica, roster, self } = this.shared;
+    const { context, effects, replica, membershipView, self } = this.shared;
     if (!replica.health.current.split.isOpen) return;
     replica.health.report({ kind: 'agreed' });
     // The detector's cooldown would otherwise hide the next difference.
-    if (roster.runsRole(self, 'leader')) effects.send(context.address('leader'), { kind: Kind.repaired });
+    if (membershipView.runsRole(self, 'leader')) effects.send(context.address('leader'), { kind: Kind.repaired });
   }
 
   #outvotedFinding({ from, to, most }: DigestMismatch, others: readonly string[]): Finding {

@@ -10,15 +10,15 @@ export class SkipMarkWriter {
   #lastMarkSlot = -1;
   #lastNoopSlot = -1;
 
-  constructor(private readonly leader: Pick<LeaderContext, 'context' | 'roster' | 'options' | 'commit' | 'write'>) {}
+  constructor(private readonly leader: Pick<LeaderContext, 'context' | 'membershipView' | 'options' | 'commit' | 'write'>) {}
 
   /** Handles a learner's request to cancel the commands at which the state machine throws. */
   onSkipCommandsRequest({ slot, commands }: SkipCommandsRequest, { node }: Address): void {
-    const { context, roster } = this.leader;
+    const { context, membershipView } = this.leader;
     // If the leader's node has a learner, accept the request only from it. That learner replies to callers, so only its failure proves that
     // no caller was given a result.
     const own = context.self.node;
-    if (node === own || !roster.runsRole(own, 'learner')) this.onCancelBatch({ slot, commands });
+    if (node === own || !membershipView.runsRole(own, 'learner')) this.onCancelBatch({ slot, commands });
   }
 
   /** Writes the mark that cancels these commands of the batch in `slot`. The log may get duplicates. */

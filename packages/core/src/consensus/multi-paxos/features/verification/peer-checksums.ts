@@ -31,7 +31,7 @@ export class PeerChecksums {
     private readonly ownLog: () => ChecksumLog,
   ) {
     this.#startedAt = shared.context.now();
-    this.#checksums = new DigestTable(shared.roster, MAX_CHECKSUMS);
+    this.#checksums = new DigestTable(shared.membershipView, MAX_CHECKSUMS);
   }
 
   /** The latest report of each learner, including removed ones. */
@@ -79,7 +79,7 @@ export class PeerChecksums {
 
   /** Drops the checksum histories, and keeps the latest reports. */
   dropHistories(): void {
-    this.#checksums = new DigestTable(this.shared.roster, MAX_CHECKSUMS);
+    this.#checksums = new DigestTable(this.shared.membershipView, MAX_CHECKSUMS);
   }
 
   dropRemovedLearners(): void {

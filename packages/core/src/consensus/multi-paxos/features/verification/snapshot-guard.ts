@@ -17,7 +17,7 @@ export class SnapshotGuard {
    * is the position in its request, which is beyond its last report if later reports were lost.
    */
   maySendTo(node: string, next: number): boolean {
-    const { replica, roster } = this.shared;
+    const { replica, membershipView } = this.shared;
     const requester = this.peers.compareWith(node);
     if (requester.standing === 'repairing') return true;
     if (replica.health.isVerified(replica.next) && Math.max(requester.recordedEnd, next) <= replica.next) return true;
@@ -25,10 +25,11 @@ export class SnapshotGuard {
     const suspects = (requester.differsAt ?? 0) > this.ownLog().verifiedEnd ? this.peers.down : [];
     const mayDiffer = (peer: Peer) => suspects.includes(peer.node) || this.#mayHaveOtherWrites(peer, peer.node === node ? next : 0);
     const differing = this.peers.all.filter(mayDiffer).map((peer) => peer.node);
-    if (!isMajority(differing.length, roster)) return true;
+    if (!isMajority(differing.length, membershipView)) return true;
     if (differing.includes(node)) return false;
     const isMember = this.shared.peers.includes(node);
-    const couldVerifyCopy = !isMember || roster.learners.length - differing.length >= availableMajority(roster, differing, []);
+    const couldVerifyCopy =
+      !isMember || membershipView.learners.length - differing.length >= availableMajority(membershipView, differing, []);
     return !couldVerifyCopy || !(this.peers.hasContradiction || this.#isUnverifiedCopy);
   }
 

@@ -140,11 +140,14 @@ export class WriteVerifier {
   /** Records and compares checksums. Call after executing entries, and after each event. */
   update(): void {
     if (!this.#health.isTrusted) return;
-    const { context, effects, roster, replica, self } = this.shared;
+    const { context, effects, membershipView, replica, self } = this.shared;
     this.#persistChecksums();
     const peers = this.#peers.all;
     const quorum = this.#quorumOf(peers);
-    const ends = [...peers.map(({ agreedEnd }) => agreedEnd), ...(roster.learners.includes(self) ? [this.#recorded?.next ?? 0] : [])];
+    const ends = [
+      ...peers.map(({ agreedEnd }) => agreedEnd),
+      ...(membershipView.learners.includes(self) ? [this.#recorded?.next ?? 0] : []),
+    ];
     // Spec rule "verify: a majority has recorded the same digest"
     const agreedEnd = ends.sort((a, b) => b - a)[quorum - 1] ?? 0;
     const overruling = this.host.exchange.cannotVerify ? [] : this.#overrulingPeers(agreedEnd);
@@ -182,7 +185,7 @@ export class WriteVerifier {
   #quorumOf(peers: readonly Peer[]): number {
     const reached = Math.max(this.log.verifiedEnd, this.#health.current.loadedEnd);
     const behind = peers.flatMap(({ node, standing, recordedEnd }) => (standing !== undefined && recordedEnd < reached ? [node] : []));
-    return availableMajority(this.shared.roster, this.#peers.down, behind);
+    return availableMajority(this.shared.membershipView, this.#peers.down, behind);
   }
 
   #advanceVerifiedEnd(verifiedEnd: number): void {
@@ -200,16 +203,16 @@ export class WriteVerifier {
    * removed, or this replica is about to verify the position of one, since a quorum agrees with it up to `agreedEnd`. (rules 4 and 8)
    */
   #overrulingPeers(agreedEnd: number): readonly string[] {
-    const { peers, roster } = this.shared;
+    const { peers, membershipView } = this.shared;
     const claims = [...this.#peers.reports].flatMap(([node, { verifiedEnd: end, verifiedChecksum }]) => {
-      const isKnown = peers.includes(node) || roster.membership.before?.members.some((member) => member.node === node);
+      const isKnown = peers.includes(node) || membershipView.membership.before?.members.some((member) => member.node === node);
       const own = this.log.at(end);
       return isKnown && own !== undefined && verifiedChecksum !== undefined ? [{ node, end, isSame: own === verifiedChecksum }] : [];
     });
     const confirmedEnd = Math.max(this.log.verifiedEnd, ...claims.map(({ end, isSame }) => (isSame ? end : 0)));
     const rivals = claims.filter(({ end, isSame }) => !isSame && end >= confirmedEnd);
     const isDecisive = rivals.some(({ node, end }) => end > confirmedEnd && (end <= agreedEnd || !peers.includes(node)));
-    return isDecisive || isMajority(rivals.length, roster) ? rivals.map(({ node }) => node).sort() : [];
+    return isDecisive || isMajority(rivals.length, membershipView) ? rivals.map(({ node }) => node).sort() : [];
   }
 
   /** Once all learners are outnumbered, and know each other's checksums, the highest verified position wins. (rules 5 and 7) */
@@ -235,7 +238,7 @@ export class WriteVerifier {
 
   #repairFrom(donors: readonly string[], isTieBreak: boolean): void {
     const reason = isTieBreak
-      ? `${this.shared.roster.learners.toSorted().join(', ')} all diverged from each other at ${this.#disputedSlots}, so a command was changed, or uses a clock or randomness. This node may lack acknowledged writes`
+      ? `${this.shared.membershipView.learners.toSorted().join(', ')} all diverged from each other at ${this.#disputedSlots}, so a command was changed, or uses a clock or randomness. This node may lack acknowledged writes`
       : `this node executed ${this.#disputedSlots} differently from ${donors.join(' and ')}`;
     this.#health.report({ kind: 'confirmed', cause: 'outvoted', slot: this.log.verifiedEnd, reason, donors, isTie: this.#isTied });
   }
@@ -243,7 +246,7 @@ export class WriteVerifier {
   #waiveVerification(): void {
     if (this.#standing === 'waived') return;
     this.#announceStanding('waived');
-    const reason = `${this.shared.roster.learners.toSorted().join(', ')} wrote different data in ${this.#disputedSlots}, and no majority agrees. All keep running, but acknowledged writes are no longer verified. Check that all nodes run the same program, and that its commands are deterministic`;
+    const reason = `${this.shared.membershipView.learners.toSorted().join(', ')} wrote different data in ${this.#disputedSlots}, and no majority agrees. All keep running, but acknowledged writes are no longer verified. Check that all nodes run the same program, and that its commands are deterministic`;
     this.shared.reportDifference(reason, 'waived');
   }
 

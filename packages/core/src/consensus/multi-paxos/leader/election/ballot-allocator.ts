@@ -22,14 +22,14 @@ export class BallotAllocator {
   constructor(
     private readonly context: ActorContext,
     effects: Effects<MultiPaxosMessage>,
-    private readonly roster: MembershipView,
+    private readonly membershipView: MembershipView,
     { retry }: Pick<MultiPaxosOptions, 'retry'>,
   ) {
-    this.rounds = new RoundAllocator(context, effects, roster.acceptors, retry);
+    this.rounds = new RoundAllocator(context, effects, membershipView.acceptors, retry);
   }
 
   onEnrolTimer(): void {
-    if (this.roster.needs(this.context.self.node)) this.rounds.enrolTimer();
+    if (this.membershipView.needs(this.context.self.node)) this.rounds.enrolTimer();
   }
 
   onDataDirectoryRecorded(answer: DataDirectoryRecorded, acceptor: Address): void {
@@ -50,7 +50,7 @@ export class BallotAllocator {
    * if that is later. A reconfiguration that no leader has started thus does not block an election.
    */
   get era(): number {
-    return Math.max(eraOf(this.#highest), this.roster.membership.settled.era);
+    return Math.max(eraOf(this.#highest), this.membershipView.membership.settled.era);
   }
 
   /** True if this node has allocated a ballot since it started. */
@@ -62,7 +62,7 @@ export class BallotAllocator {
    * Records a ballot seen in a message, so that this node's next ballot is higher. Ignores it and returns false if it is implausibly high.
    */
   observe(ballot: Ballot): boolean {
-    if (!isPlausible(ballot, this.#highest, this.roster.membership.newest.era)) return false;
+    if (!isPlausible(ballot, this.#highest, this.membershipView.membership.newest.era)) return false;
     this.#highest = higherBallot(this.#highest, ballot);
     return true;
   }
@@ -74,7 +74,7 @@ export class BallotAllocator {
   allocate(era = 0): Ballot | undefined {
     const seen = Math.max(this.#highest.round, beginOf(Math.max(era, this.era)));
     // Take no ballot in an unknown configuration (era). After a restart, this node may not yet have relearned one in which it used ballots.
-    if (!this.roster.knows(eraOf({ round: Math.max(seen, this.rounds.last) }))) return undefined;
+    if (!this.membershipView.knows(eraOf({ round: Math.max(seen, this.rounds.last) }))) return undefined;
     this.#highest = { round: this.rounds.allocate(seen), node: this.context.self.node };
     this.#hasAllocated = true;
     return this.#highest;

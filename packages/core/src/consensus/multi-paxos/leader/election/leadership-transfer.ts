@@ -27,7 +27,7 @@ export class LeadershipTransfer {
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
-    private readonly peerTracker: Pick<PeerTracker, 'roster' | 'learners' | 'truncation'>,
+    private readonly peerTracker: Pick<PeerTracker, 'membershipView' | 'learners' | 'truncation'>,
     /** Returns the preferred leaders, best first, or an empty list if there is no preference. */
     private readonly preferred: () => readonly string[],
     private readonly stepDown: (reason: string) => void,
@@ -130,12 +130,12 @@ export class LeadershipTransfer {
 
   get #successors(): readonly string[] {
     const preferred = this.preferred();
-    return preferred.length > 0 ? preferred : this.peerTracker.roster.mayLead;
+    return preferred.length > 0 ? preferred : this.peerTracker.membershipView.mayLead;
   }
 
   /** Returns true if the node need not catch up, because it has no learner. */
   #hasNoLearner(node: string): boolean {
-    return !this.peerTracker.roster.runsRole(node, 'learner');
+    return !this.peerTracker.membershipView.runsRole(node, 'learner');
   }
 
   #mostAdvancedOf([first, ...more]: readonly string[]): string | undefined {
@@ -160,7 +160,7 @@ export class LeadershipTransfer {
   /** The node to which a leader that was removed from the cluster hands over: the eligible member that has executed the most of the log. */
   get #mostAdvancedSuccessor(): string | undefined {
     const preferred = this.preferred();
-    const others = this.peerTracker.roster.leaders.filter(
+    const others = this.peerTracker.membershipView.leaders.filter(
       (node) => node !== this.context.self.node && (preferred.length === 0 || preferred.includes(node)),
     );
     return others.sort((a, b) => this.peerTracker.learners.executedBy(b) - this.peerTracker.learners.executedBy(a))[0];

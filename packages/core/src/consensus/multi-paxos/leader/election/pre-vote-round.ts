@@ -23,11 +23,11 @@ export class PreVoteRound {
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
-    private readonly roster: MembershipView,
+    private readonly membershipView: MembershipView,
     private readonly ballots: BallotAllocator,
   ) {
     this.#era = ballots.era;
-    this.#jointQuorum = roster.electorate(this.#era);
+    this.#jointQuorum = membershipView.electorate(this.#era);
     this.#nonce = context.random.uint32();
   }
 
@@ -40,12 +40,12 @@ export class PreVoteRound {
     this.#replyTtlMs = replyTtlMs;
     this.#silenceMs = silence;
     this.#era = this.ballots.era;
-    this.#jointQuorum = this.roster.electorate(this.#era);
+    this.#jointQuorum = this.membershipView.electorate(this.#era);
     const supporters = this.#supporters();
     // Round up the time for which an acceptor must have had no leader contact, because the message encodes it as whole ms.
     const probe = { kind: Kind.preVote, nonce: this.#nonce, silence: Math.ceil(silence), era: this.#era || undefined } as const;
     for (const node of this.#jointQuorum.nodes)
-      if (!this.#jointQuorum.hasAnswered(node, supporters)) this.roster.sendWithMembership(node, probe, this.context, this.effects);
+      if (!this.#jointQuorum.hasAnswered(node, supporters)) this.membershipView.sendWithMembership(node, probe, this.context, this.effects);
   }
 
   /** Returns true if a reply with `nonce` belongs to this pre-vote. */

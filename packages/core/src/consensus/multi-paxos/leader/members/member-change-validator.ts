@@ -22,7 +22,7 @@ export const refused = (reason: string): MemberChangeResponse => ({ status: 'ref
 export class MemberChangeValidator {
   constructor(
     private readonly context: ActorContext,
-    private readonly roster: MembershipView,
+    private readonly membershipView: MembershipView,
     private readonly learners: LearnerTracker,
     private readonly nodeInfo: NodeInfoPoller,
     private readonly joiningNodes: JoiningNodes,
@@ -51,7 +51,7 @@ export class MemberChangeValidator {
       if (existing !== undefined && (generation ?? existing.data) === existing.data) {
         const votes = membersWithRole({ ...newest, members: [existing] }, 'acceptor').length > 0;
         const isAdded = add.includes(node);
-        if (votes ? canVote(node) : generation !== undefined || (isAdded && !this.roster.runsRole(node, 'acceptor'))) continue;
+        if (votes ? canVote(node) : generation !== undefined || (isAdded && !this.membershipView.runsRole(node, 'acceptor'))) continue;
         if (isAdded && votes) return notVotingReason(node);
         if (generation === undefined)
           return `${node} does not answer yet. If its data is lost, start it with an empty data directory; otherwise there is nothing to replace. To replace it with a node of another name, add that node, and remove ${node}`;
@@ -64,13 +64,13 @@ export class MemberChangeValidator {
     }
     const members = withRoles(staying, newest, roles, (node) => this.joiningNodes.generationOf(node, since));
     if (typeof members === 'string') return `${members} must answer`;
-    const { followers } = this.roster;
+    const { followers } = this.membershipView;
     const isNew = isNewEra(newest, { members, quorums }) || followers?.needNewEra(newest, { members }) === true;
     const isSame = members.length === newest.members.length && members.every((member) => newest.members.includes(member));
     if (isSame && !isNew) return newest;
     return {
       ...{ version: newest.version + 1, era: newest.era + (isNew ? 1 : 0), members },
-      ...(quorums && { quorums, began: this.roster.initialFingerprint }),
+      ...(quorums && { quorums, began: this.membershipView.initialFingerprint }),
       ...(followers && { followers: followers.groupsAfter(newest) }),
     };
   }
@@ -90,7 +90,7 @@ export class MemberChangeValidator {
     const acceptors = membersWithRole(next, 'acceptor');
     let voters: Voters;
     try {
-      voters = this.roster.validatedVoters(next);
+      voters = this.membershipView.validatedVoters(next);
     } catch (error) {
       const { message } = errorFrom(error);
       return refused(
@@ -104,7 +104,7 @@ export class MemberChangeValidator {
     );
     for (const member of newcomers) {
       const { node } = member;
-      if (!this.roster.runsRole(node, 'learner')) continue;
+      if (!this.membershipView.runsRole(node, 'learner')) continue;
       const behind = this.learners.lagOf(member);
       // The new member must be within the log tail that acceptors retain. That tail is bounded in bytes as well as in slots, since a few
       // slots may hold a gigabyte.
@@ -133,7 +133,7 @@ export class MemberChangeValidator {
       return waiting(
         `${nodesOf(unresponsive)} must answer first: too few of the new voting nodes do. If one is permanently gone, replace or remove it`,
       );
-    const refusal = this.roster.followers?.refusalReason(newest, next, force ? acceptors : stay);
+    const refusal = this.membershipView.followers?.refusalReason(newest, next, force ? acceptors : stay);
     return refusal === undefined ? undefined : refused(refusal);
   }
 
@@ -142,7 +142,7 @@ export class MemberChangeValidator {
     const voting = membersWithRole(newest, 'acceptor');
     const promising = new Set(voting.filter(responds).map(({ node, data }) => voterKey(node, data)));
     const unresponsive = voting.filter((member) => !responds(member));
-    if (!this.roster.voters(newest.era).isPhase1(promising))
+    if (!this.membershipView.voters(newest.era).isPhase1(promising))
       return `${nodesOf(unresponsive)} must answer first: a leader of the new voting nodes needs promises from more of the current ones`;
     const learning = membersWithRole(next, 'learner');
     const { learners, needed: eraKey } = snapshotsOf(namesOf(membersWithRole(next, 'acceptor')), namesOf(learning));
@@ -167,13 +167,13 @@ const ROLES = ['proposer', 'leader', 'acceptor', 'learner'] as const;
 export const invalidRolesReason = (
   { members }: Configuration,
   { add, replace, remove, roles: requestedRoles = [] }: ChangeMembers,
-  roster: Pick<MembershipView, 'runsRole'>,
+  membershipView: Pick<MembershipView, 'runsRole'>,
 ): string | undefined => {
   for (const { node, roles } of requestedRoles) {
     const isMember = members.some((member) => member.node === node) && !remove.includes(node);
     if (!isMember && !add.includes(node) && !replace.includes(node))
       return `cannot assign roles to ${node}: it is not a member. List it in "add" as well`;
-    const runningRoles = ROLES.filter((role) => roster.runsRole(node, role));
+    const runningRoles = ROLES.filter((role) => membershipView.runsRole(node, role));
     const missing = ROLES.filter((role) => hasRole({ roles }, role) && !runningRoles.includes(role));
     if (missing.length > 0)
       return `${node} cannot have the role ${missing.join(', ')}: it runs only its initial roles, ${runningRoles.join(', ')}. Start a new node under another name, and add that node`;

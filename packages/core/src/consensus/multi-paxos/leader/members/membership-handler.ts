@@ -23,30 +23,30 @@ export class MembershipHandler {
   }
 
   onJoinAnnouncement(announcement: JoinAnnouncement, from: Address): void {
-    if (this.peers.roster.needs(from.node)) this.leader.activeLeader?.endQuiescence();
+    if (this.peers.membershipView.needs(from.node)) this.leader.activeLeader?.endQuiescence();
     this.peers.changes.onJoinAnnouncement(announcement, from);
   }
 
   /** Handles an acceptor's reply to a pre-vote that was sent for a membership change, and not for an election. */
   onPreVoteResponse(answer: PreVoteResponse, { node }: Address): void {
-    const { changes, roster } = this.peers;
+    const { changes, membershipView } = this.peers;
     if (this.leader.isPreVoting(answer.nonce)) return;
     if (!changes.hasNonce(answer.nonce)) return changes.onProbeReply(answer, node, this.leader.activeLeader);
-    const { era } = roster.membership.newest;
+    const { era } = membershipView.membership.newest;
     if (changes.onReadinessReply(answer, node)) this.leader.campaignAgain('the acceptors of the new configuration are ready', era);
   }
 
   onMembers({ membership }: Members, { role }: Address): void {
-    const { changes, roster } = this.peers;
+    const { changes, membershipView } = this.peers;
     if (role === 'learner') changes.onMembershipExecuted(membership);
-    if (!roster.learn(membership)) return;
-    roster.shareMembership(this.context, this.effects);
+    if (!membershipView.learn(membership)) return;
+    membershipView.shareMembership(this.context, this.effects);
     this.leader.onMembershipUpdate();
     if (changes.isListed) this.leader.ballots.rounds.enableWithoutEnrolment();
   }
 
   /** Records how far a group that inherits this log's membership, such as a register, has moved its state to the new acceptors. */
   onMigrateStateResponse(answer: MigrateStateResponse): void {
-    this.peers.roster.followers?.onMigrationReply(answer);
+    this.peers.membershipView.followers?.onMigrationReply(answer);
   }
 }

@@ -64,15 +64,15 @@ export class ReconfigurationCoordinator {
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
-    private readonly roster: MembershipView,
+    private readonly membershipView: MembershipView,
     private readonly learners: LearnerTracker,
     private readonly nodeInfo: NodeInfoPoller,
     private readonly options: Pick<MultiPaxosOptions, 'tail' | 'format'>,
     peers: PeerTable,
   ) {
     this.#joiningNodes = new JoiningNodes(context, peers);
-    this.#voterProbes = new VoterProbes(context, effects, roster);
-    this.#validator = new MemberChangeValidator(context, roster, learners, nodeInfo, this.#joiningNodes, options);
+    this.#voterProbes = new VoterProbes(context, effects, membershipView);
+    this.#validator = new MemberChangeValidator(context, membershipView, learners, nodeInfo, this.#joiningNodes, options);
   }
 
   /** Handles an acceptor's announcement that it could join, because it is not a member with its current data directory. */
@@ -87,7 +87,7 @@ export class ReconfigurationCoordinator {
    */
   withoutUntrustedSnapshot(node: string, progress: Progress): Progress {
     const { by } = progress;
-    const member = this.roster.membership.newest.members.find((one) => one.node === node);
+    const member = this.membershipView.membership.newest.members.find((one) => one.node === node);
     if (by === undefined || member === undefined || !hasRole(member, 'acceptor')) return progress;
     return member.data === FOUNDER_GENERATION || member.data === by ? progress : { ...progress, snapshot: 0 };
   }
@@ -97,8 +97,8 @@ export class ReconfigurationCoordinator {
    * not ask to catch up until it knows of the change.
    */
   notifyLaggingNode(node: string): void {
-    const { membership } = this.roster;
-    if (membership.newest.members.some((member) => member.node === node) || !this.roster.runsRole(node, 'acceptor')) return;
+    const { membership } = this.membershipView;
+    if (membership.newest.members.some((member) => member.node === node) || !this.membershipView.runsRole(node, 'acceptor')) return;
     this.effects.send(this.context.address('acceptor', node), { kind: Kind.members, membership });
   }
 
@@ -108,16 +108,16 @@ export class ReconfigurationCoordinator {
    */
   withAllLearners(placement: Placement): Placement {
     const remote = (): readonly string[] =>
-      this.#joiningNodes.addToLearners(placement.remoteLearners, this.roster.membership.newest.members);
+      this.#joiningNodes.addToLearners(placement.remoteLearners, this.membershipView.membership.newest.members);
     const { node } = this.context.self;
     const { learners } = placement;
-    const { roster } = this;
+    const { membershipView } = this;
     return {
       ...placement,
       get leaders() {
-        return roster.mayLead;
+        return membershipView.mayLead;
       },
-      learners: learners.includes(node) || !this.roster.runsRole(node, 'learner') ? learners : [...learners, node],
+      learners: learners.includes(node) || !this.membershipView.runsRole(node, 'learner') ? learners : [...learners, node],
       get remoteLearners() {
         return remote();
       },
@@ -136,12 +136,12 @@ export class ReconfigurationCoordinator {
   /** True if the membership lists this node with the id of its current data directory, so that the loss of its data would be detected. */
   get isListed(): boolean {
     const { self, generation } = this.context;
-    return this.roster.membership.newest.members.some(({ node, data }) => node === self.node && data === generation);
+    return this.membershipView.membership.newest.members.some(({ node, data }) => node === self.node && data === generation);
   }
 
   /** True if this node may lead: it is a member with the leader role, or was one before a reconfiguration that is still in progress. */
   get mayLead(): boolean {
-    const { newest, before, settled } = this.roster.membership;
+    const { newest, before, settled } = this.membershipView.membership;
     const { self, generation } = this.context;
     return [newest, settled.era < newest.era ? before : undefined].some(
       (each) =>
@@ -154,7 +154,7 @@ export class ReconfigurationCoordinator {
 
   /** True if, according to the log, the cluster no longer needs this node. */
   get isRetired(): boolean {
-    return !this.mayLead && this.#settledEra >= this.roster.membership.newest.era;
+    return !this.mayLead && this.#settledEra >= this.membershipView.membership.newest.era;
   }
 
   /**
@@ -162,12 +162,12 @@ export class ReconfigurationCoordinator {
    * immediately.
    */
   advance(activeLeader: ReconfiguringLeader): boolean {
-    const { newest } = this.roster.membership;
+    const { newest } = this.membershipView.membership;
     if (!activeLeader.barrier.isChosen || newest.version === 0) return false;
     if (this.#settledEra < activeLeader.era) {
       // Groups without a log of their own, such as registers, inherit this membership. Wait until they have moved their state to the new
       // acceptors, because they need the old ones until then.
-      if (this.roster.followers?.haveMigrated(this.roster.membership) === false) return false;
+      if (this.membershipView.followers?.haveMigrated(this.membershipView.membership) === false) return false;
       this.#finalize(activeLeader);
       return false;
     }
@@ -177,9 +177,9 @@ export class ReconfigurationCoordinator {
       this.#readiness = new ReconfigurationReadiness(
         this.context,
         this.effects,
-        this.roster.membership,
-        this.roster.voters(newest.era),
-        this.roster.voters(newest.era - 1),
+        this.membershipView.membership,
+        this.membershipView.voters(newest.era),
+        this.membershipView.voters(newest.era - 1),
       );
     this.#readiness.sendProbes();
     return false;
@@ -227,10 +227,11 @@ export class ReconfigurationCoordinator {
    */
   onChangeRequest(changeRequest: ChangeMembers, activeLeader: ReconfiguringLeader): void {
     // Send the membership to the nodes named in the request, which prompts a non-member to announce itself and to catch up.
-    const { membership } = this.roster;
+    const { membership } = this.membershipView;
     for (const node of nodesNamedIn(changeRequest))
       for (const role of ['acceptor', 'learner'] as const)
-        if (this.roster.runsRole(node, role)) this.effects.send(this.context.address(role, node), { kind: Kind.members, membership });
+        if (this.membershipView.runsRole(node, role))
+          this.effects.send(this.context.address(role, node), { kind: Kind.members, membership });
     const probe = this.#voterProbes.probeFor(changeRequest);
     this.#voterProbes.send(probe, nodesNamedIn(changeRequest));
     const next = this.#evaluateRequest(probe, activeLeader);
@@ -238,7 +239,7 @@ export class ReconfigurationCoordinator {
   }
 
   #respond({ origin, id }: ChangeMembers, response: MemberChangeResponse): void {
-    const { membership } = this.roster;
+    const { membership } = this.membershipView;
     const { version } = membership.newest;
     const proposer = this.context.address('proposer', origin);
     // The operator may now shut down the removed nodes, which may be the only ones that a client without peer discovery knows.
@@ -253,20 +254,21 @@ export class ReconfigurationCoordinator {
    */
   #evaluateRequest(probe: VoterProbe, activeLeader: ReconfiguringLeader): Configuration | MemberChangeResponse | undefined {
     const { request: changeRequest, since, present } = probe;
-    if (!this.roster.canChange) return refused('the members of this group cannot change: its protocol does not support membership changes');
+    if (!this.membershipView.canChange)
+      return refused('the members of this group cannot change: its protocol does not support membership changes');
     const format = formatOfMembers(changeRequest);
     if (this.options.format < format)
       return refused(
         `multiPaxos({ format: ${this.options.format} }) keeps the log below format ${format}, in which ${changeRequest.quorums ? 'quorums' : 'members'} can change`,
       );
-    const { acceptors, quorum } = this.roster;
-    const { newest } = this.roster.membership;
+    const { acceptors, quorum } = this.membershipView;
+    const { newest } = this.membershipView.membership;
     if (this.#settledEra < newest.era || newest.version > activeLeader.version) return waiting(this.#waitReasonOf(activeLeader));
     // A leader that was removed reports the change as done only after handing over. If it were shut down earlier, the group would be
     // unavailable until another node campaigned.
     if (!this.mayLead) return waiting('leadership is moving to another node');
     const wasApplied = this.#lastAppliedIds.get(changeRequest.origin) === changeRequest.id;
-    const obstacleOfRoles = invalidRolesReason(newest, changeRequest, this.roster);
+    const obstacleOfRoles = invalidRolesReason(newest, changeRequest, this.membershipView);
     if (obstacleOfRoles !== undefined) return wasApplied ? DONE : refused(obstacleOfRoles);
     // If the request was applied, this leader's ballot is younger than the request, so any reply to that ballot is recent enough.
     const canVote = (node: string): boolean => present.has(node) || (wasApplied && activeLeader.hasReplied(node, activeLeader.since + 1));
@@ -284,7 +286,7 @@ export class ReconfigurationCoordinator {
 
   /** Writes configuration `next` to the log, unless it must wait or is refused. */
   #propose(next: Configuration, changeRequest: ChangeMembers, activeLeader: ReconfiguringLeader): MemberChangeResponse {
-    const { membership } = this.roster;
+    const { membership } = this.membershipView;
     const { newest, settled } = membership;
     const obstacle = this.#validator.blockingResponse(newest, next, changeRequest);
     if (obstacle !== undefined) return obstacle;
@@ -303,7 +305,7 @@ export class ReconfigurationCoordinator {
 
   /** Returns a human-readable reason why a running or requested change is pending; undefined if there is no such change. */
   waitReason(activeLeader: ReconfiguringLeader): string | undefined {
-    const { newest } = this.roster.membership;
+    const { newest } = this.membershipView.membership;
     if (this.#settledEra < newest.era || newest.version > activeLeader.version) return this.#waitReasonOf(activeLeader);
     const { at, reason } = this.#lastResponse ?? { at: 0 };
     return this.context.now() - at < ANNOUNCEMENT_TTL_MS ? reason : undefined;
@@ -311,10 +313,10 @@ export class ReconfigurationCoordinator {
 
   /** Returns a human-readable reason why the running change has not completed. */
   #waitReasonOf(activeLeader: ReconfiguringLeader): string {
-    const { newest } = this.roster.membership;
+    const { newest } = this.membershipView.membership;
     if (newest.era > activeLeader.era)
       return `voting nodes must answer: waiting for ${this.#readiness?.unresponsiveAcceptors((node) => this.nodeInfo.isResponsive(node)).join(', ') || 'them'}`;
-    const follower = this.roster.followers?.waitsFor(this.roster.membership);
+    const follower = this.membershipView.followers?.waitsFor(this.membershipView.membership);
     if (follower !== undefined) return follower;
     const learners = activeLeader.reconfigurationFinalizer.awaitedLearners;
     return learners.length > 0 ? `waiting until ${learners.join(', ')} hold the state on disk` : 'a change is in progress';

@@ -29,7 +29,7 @@ export class VoterProbes {
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
-    private readonly roster: MembershipView,
+    private readonly membershipView: MembershipView,
   ) {}
 
   /** Returns the probe of a request, which is the same for all its copies. */
@@ -45,8 +45,8 @@ export class VoterProbes {
 
   /** Probes the voters among `nodes` that have not responded yet. */
   send({ nonce, present }: VoterProbe, nodes: readonly string[]): void {
-    const era = this.roster.membership.newest.era || undefined;
-    for (const node of this.roster.acceptors)
+    const era = this.membershipView.membership.newest.era || undefined;
+    for (const node of this.membershipView.acceptors)
       if (nodes.includes(node) && !present.has(node))
         this.effects.send(this.context.address('acceptor', node), { kind: Kind.preVote, nonce, silence: 0, era });
   }
@@ -54,7 +54,7 @@ export class VoterProbes {
   /** Records a response. Returns its probe if this is the first valid response of that voter. */
   onReply({ nonce, by }: PreVoteResponse, node: string): VoterProbe | undefined {
     const probe = [...this.#probes.values()].find((each) => each.nonce === nonce);
-    const member = membersWithRole(this.roster.membership.newest, 'acceptor').find((each) => each.node === node);
+    const member = membersWithRole(this.membershipView.membership.newest, 'acceptor').find((each) => each.node === node);
     if (probe === undefined || probe.present.has(node)) return undefined;
     if (member === undefined || voterKey(node, member.data) !== voterKey(node, by)) return undefined;
     probe.present.add(node);

@@ -41,7 +41,7 @@ export class LearnerReportHandler {
    * leader without its own learner does this, and it uses the report of the learner that has executed the most.
    */
   onTickRequest({ applied, deadline }: TickRequest): void {
-    if (this.peers.roster.runsRole(this.context.self.node, 'learner') || applied < this.#furthestTickRequest) return;
+    if (this.peers.membershipView.runsRole(this.context.self.node, 'learner') || applied < this.#furthestTickRequest) return;
     this.#furthestTickRequest = applied;
     this.leader.activeLeader?.ticks.setDeadline(deadline);
   }

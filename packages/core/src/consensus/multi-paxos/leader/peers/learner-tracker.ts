@@ -47,13 +47,13 @@ export class LearnerTracker {
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
-    private readonly roster: MembershipView,
+    private readonly membershipView: MembershipView,
     private readonly peers: PeerTable,
   ) {}
 
   /** True if this node runs a learner, even while the node is not a member. */
   get #hasOwn(): boolean {
-    return this.roster.runsRole(this.context.self.node, 'learner');
+    return this.membershipView.runsRole(this.context.self.node, 'learner');
   }
 
   /** Asks the local learner for its state. Returns false if there is none. */
@@ -102,7 +102,7 @@ export class LearnerTracker {
   /** The lowest position at which a learner gets neither entries nor a snapshot, or Infinity. Phase 1 must start there. (`RULES.md` §4.10) */
   get strandedAt(): number {
     const now = this.context.now();
-    const refusals = this.roster.learners.flatMap((node) => this.peers.of(node).refusal ?? []);
+    const refusals = this.membershipView.learners.flatMap((node) => this.peers.of(node).refusal ?? []);
     const lasting = refusals.filter(({ since, at }) => at - since >= STRANDED_AFTER_MS && now - at < LEARNER_SILENCE_TIMEOUT_MS);
     return Math.min(...lasting.map(({ next }) => next));
   }
@@ -156,7 +156,7 @@ export class LearnerTracker {
     // While the local learner is replacing a wrong state, count only slots that another learner has executed too. The rest must be proposed
     // again, or no other learner could get far enough to supply the replacement snapshot.
     if (this.#own.isRepairing) return Math.min(this.#own.next, Math.max(0, ...this.#sources.map((node) => this.executedBy(node))));
-    return this.#hasOwn ? this.#own.next : Math.min(...this.roster.learners.map((node) => this.executedBy(node)));
+    return this.#hasOwn ? this.#own.next : Math.min(...this.membershipView.learners.map((node) => this.executedBy(node)));
   }
 
   /**
@@ -219,7 +219,7 @@ export class LearnerTracker {
 
   /** The learners from which others can catch up. */
   get #sources(): readonly string[] {
-    const { learners } = this.roster;
+    const { learners } = this.membershipView;
     return this.#own.isRepairing ? learners.filter((node) => node !== this.context.self.node) : learners;
   }
 }

@@ -27,12 +27,12 @@ export class PeerTracker {
   constructor(
     context: ActorContext,
     effects: Effects<MultiPaxosMessage>,
-    readonly roster: MembershipView,
+    readonly membershipView: MembershipView,
     options: MultiPaxosOptions,
   ) {
-    const { learners, needed } = roster.snapshots;
+    const { learners, needed } = membershipView.snapshots;
     const peers = new PeerTable();
-    this.learners = new LearnerTracker(context, effects, roster, peers);
+    this.learners = new LearnerTracker(context, effects, membershipView, peers);
     this.truncation = new LogTruncationPolicy(
       learners,
       needed,
@@ -40,9 +40,9 @@ export class PeerTracker {
       options.logBytes,
       logShareBytes(context, options.snapshot.bytes) / 2,
     );
-    this.nodeInfo = new NodeInfoPoller(context, effects, roster, peers);
-    this.clocks = new ClusterClock(context, effects, roster, peers);
-    this.versions = new VersionTracker(context, roster, peers);
-    this.changes = new ReconfigurationCoordinator(context, effects, roster, this.learners, this.nodeInfo, options, peers);
+    this.nodeInfo = new NodeInfoPoller(context, effects, membershipView, peers);
+    this.clocks = new ClusterClock(context, effects, membershipView, peers);
+    this.versions = new VersionTracker(context, membershipView, peers);
+    this.changes = new ReconfigurationCoordinator(context, effects, membershipView, this.learners, this.nodeInfo, options, peers);
   }
 }

@@ -33,7 +33,7 @@ export class VersionHandler {
   /** Proposes this node's initial state, unless its own learner may have moved on from it. */
   onNeedsInitialState(_: NeedsInitialState, { node }: Address): void {
     const own = this.context.self.node;
-    if (node !== own && this.peers.roster.runsRole(own, 'learner')) return;
+    if (node !== own && this.peers.membershipView.runsRole(own, 'learner')) return;
     this.leader.activeLeader?.endQuiescence();
     this.leader.activeLeader?.barrier.proposeInitialState();
   }

@@ -13,7 +13,7 @@ const ANNOUNCEMENT_TTL_MS = 10_000;
 export class VersionTracker {
   constructor(
     private readonly context: Pick<ActorContext, 'now' | 'pulseOf'>,
-    private readonly roster: Pick<Placement, 'learners'>,
+    private readonly membershipView: Pick<Placement, 'learners'>,
     private readonly peers: PeerTable,
   ) {}
 
@@ -43,7 +43,7 @@ export class VersionTracker {
 
   get #supportedVersions(): readonly number[] {
     const since = this.context.now() - ANNOUNCEMENT_TTL_MS;
-    return this.roster.learners.map((node) => {
+    return this.membershipView.learners.map((node) => {
       const { program } = this.peers.of(node);
       return program !== undefined && program.at >= since && program.incarnation === this.#incarnationOf(node) ? program.version : 1;
     });

@@ -96,13 +96,13 @@ export class MajorityPoll extends Poll<Pick<ThrowReport, 'found'> & Partial<Thro
   #verdict(): readonly number[] | undefined {
     // Spec rule "uphold: a replica has executed the batch"
     if (this.#isExecuted) return [];
-    const { voters, groups } = vote(this.shared.roster, (node) => this.get(node)?.commands?.join());
+    const { voters, groups } = vote(this.shared.membershipView, (node) => this.get(node)?.commands?.join());
     const absent = this.unresponsiveLearners();
     if (this.ownReport.found && this.#doAllThrow) this.fail(replayFailedError);
     // Callers may have the results of a batch that a replica has executed at any time.
     // Spec rule "cancel: no replica that responds has executed the batch"
     if (absent === undefined || [...this.values()].some(({ found }) => found)) return undefined;
-    const quorum = Math.max(1, availableMajority(this.shared.roster, absent, []));
+    const quorum = Math.max(1, availableMajority(this.shared.membershipView, absent, []));
     // Spec rule "cancel: a majority has thrown"
     if (voters.length < quorum) return undefined;
     const [agreeing] = groups.find(({ length }) => length >= quorum) ?? [];

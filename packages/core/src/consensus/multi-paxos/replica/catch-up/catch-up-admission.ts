@@ -11,7 +11,7 @@ import type { CatchUpServer } from './catch-up-server.js';
 interface AdmissionDependencies {
   readonly replica: Replica;
   readonly applyLoop: ApplyLoop;
-  readonly donor: CatchUpServer;
+  readonly catchUpServer: CatchUpServer;
   readonly repair: ReplicaRepair;
   readonly reports: ProgressReporter;
 }
@@ -32,11 +32,11 @@ export class CatchUpAdmission {
   ) {}
 
   onCatchUpRequest(request: CatchUpRequest, sender: Address): void {
-    const { replica, applyLoop, donor, reports } = this.learner;
+    const { replica, applyLoop, catchUpServer, reports } = this.learner;
     const needsSnapshot = request.next < applyLoop.tail.first;
     if (needsSnapshot && this.veto?.maySendSnapshotTo(sender.node, request.next) === false)
       reports.snapshotRefused(sender.node, request.next);
-    else if (replica.health.isTrusted || !replica.health.needsSnapshot) donor.catchUp(request, sender);
+    else if (replica.health.isTrusted || !replica.health.needsSnapshot) catchUpServer.catchUp(request, sender);
   }
 
   onSnapshotRequest(request: SnapshotRequest, sender: Address): void {
@@ -47,16 +47,16 @@ export class CatchUpAdmission {
     // Spec rule "copy: the donor's state is trusted"
     const isSuspect =
       this.learner.repair.checkDamage() || (!health.isTrusted && (repair !== undefined || impliesCapability(format, 'stateComparison')));
-    if (!isSuspect) this.learner.donor.send(request, sender);
+    if (!isSuspect) this.learner.catchUpServer.send(request, sender);
   }
 
   /** Handles the flow-control window of a learner that is fetching this one's snapshot. */
   onSnapshotWindow(window: SnapshotWindow, sender: Address): void {
-    if (!this.veto?.interceptWindow(window, sender)) this.learner.donor.updateSendWindow(window, sender);
+    if (!this.veto?.interceptWindow(window, sender)) this.learner.catchUpServer.updateSendWindow(window, sender);
   }
 
   onComparisonStateRequest(request: ComparisonStateRequest, sender: Address): void {
-    const { replica, donor, repair } = this.learner;
-    if (!repair.checkDamage()) donor.send(request, sender, () => replica.snapshotOfLiveState());
+    const { replica, catchUpServer, repair } = this.learner;
+    if (!repair.checkDamage()) catchUpServer.send(request, sender, () => replica.snapshotOfLiveState());
   }
 }

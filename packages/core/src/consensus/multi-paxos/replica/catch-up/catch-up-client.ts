@@ -36,7 +36,7 @@ export class CatchUpClient {
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
-    private readonly roster: Pick<MembershipView, 'catchUpSources'>,
+    private readonly membershipView: Pick<MembershipView, 'catchUpSources'>,
     private readonly retryMs: number,
     private readonly replica: Pick<Replica, 'next' | 'restoring'>,
     /**
@@ -143,7 +143,7 @@ export class CatchUpClient {
   requestFromNextPeer(): void {
     const others = (role: string, nodes: readonly string[]): readonly Address[] =>
       nodes.filter((node) => node !== this.context.self.node).map((node) => this.context.address(role, node));
-    const { learners, acceptors } = this.roster.catchUpSources;
+    const { learners, acceptors } = this.membershipView.catchUpSources;
     const peers = [...others('learner', learners), ...others('acceptor', acceptors)];
     const peer = peers[this.#peerRotation++ % peers.length];
     if (peer !== undefined) this.requestEntries(peer);

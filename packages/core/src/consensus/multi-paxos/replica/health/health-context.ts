@@ -28,7 +28,7 @@ export class HealthContext {
   constructor(
     readonly context: ActorContext,
     readonly effects: Effects<MultiPaxosMessage>,
-    readonly roster: MembershipView,
+    readonly membershipView: MembershipView,
     /** The interval in ms at which unanswered messages are resent. */
     readonly retryMs: number,
     readonly replica: Replica,
@@ -41,7 +41,7 @@ export class HealthContext {
 
   /** The other learners. */
   get peers(): readonly string[] {
-    return this.roster.learners.filter((node) => node !== this.self);
+    return this.membershipView.learners.filter((node) => node !== this.self);
   }
 
   sendToLearners(message: MultiPaxosMessage, nodes = this.peers): void {
@@ -49,7 +49,7 @@ export class HealthContext {
   }
 
   sendToLeaders(message: MultiPaxosMessage): void {
-    for (const node of this.roster.mayLead) this.effects.send(this.context.address('leader', node), message);
+    for (const node of this.membershipView.mayLead) this.effects.send(this.context.address('leader', node), message);
   }
 
   /** Makes the learner try to execute again in a later turn. */

@@ -45,12 +45,12 @@ export class HealthSupervisor implements HealthObserver {
 
   /** Sends the results of the slot just executed, or withholds them until the slot is verified. */
   sendOrWithholdReply(proposer: Address, reply: Reply): void {
-    const { context, effects, roster, replica, self } = this.shared;
+    const { context, effects, membershipView, replica, self } = this.shared;
     // Spec rule "reply: the slot is verified"
     if (replica.health.isVerified(replica.next)) return effects.send(proposer, reply);
     if (this.#withheld.push({ proposer, reply, end: replica.health.requiredEnd }) > MAX_WITHHELD_REPLIES) this.#withheld.shift();
     // The other learners would otherwise learn of this slot only with the next proposal, which its callers are waiting to make.
-    if (roster.runsRole(self, 'leader')) effects.send(context.address('leader'), { kind: Kind.announceCommit });
+    if (membershipView.runsRole(self, 'leader')) effects.send(context.address('leader'), { kind: Kind.announceCommit });
   }
 
   onHealthChanged(health: Health, before: Health): void {

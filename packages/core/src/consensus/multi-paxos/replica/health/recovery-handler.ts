@@ -13,7 +13,7 @@ import type { ReplicaRepair } from './replica-repair.js';
 interface RecoveryDependencies {
   readonly applyLoop: ApplyLoop;
   readonly catchUp: CatchUpClient;
-  readonly donor: CatchUpServer;
+  readonly catchUpServer: CatchUpServer;
   readonly guard: CrashGuard;
   readonly record: HealthRecord;
   readonly repair: ReplicaRepair;
@@ -39,8 +39,8 @@ export class RecoveryHandler {
 
   /** Starts to replace the state with a peer's. `isWrong` is true if the state is damaged or has diverged. */
   startRepair(isWrong: boolean): void {
-    const { catchUp, donor, repair, reports } = this.learner;
-    if (isWrong) donor.abortTransfers();
+    const { catchUp, catchUpServer, repair, reports } = this.learner;
+    if (isWrong) catchUpServer.abortTransfers();
     if (isWrong && this.#hasStarted) catchUp.abandonSnapshot();
     // After a restart, the state is only the last checkpoint of the one that diverged.
     repair.start(isWrong && this.#hasStarted);

@@ -62,7 +62,7 @@ export class ReplicaRepair {
     const { health, next, repair } = this.shared.replica;
     if (health.needsSnapshot && !health.isTrusted) return true;
     const damage = repair?.damage();
-    if (damage === undefined || !isMajority(this.shared.peers.length, this.shared.roster)) return false;
+    if (damage === undefined || !isMajority(this.shared.peers.length, this.shared.membershipView)) return false;
     const reason = `the state of this node is damaged (${damage.message})`;
     health.report({ kind: 'suspected', cause: 'damaged', slot: next, reason });
     const stop = error ?? new ApplyError('STATE_NOT_KEPT', `the state of this node is damaged: ${damage.message}`, { cause: damage });
@@ -80,7 +80,7 @@ export class ReplicaRepair {
     if (this.#damage !== undefined) {
       const { poll, reason } = this.#damage;
       const donors = poll.set(node, 'intact').peersWith('intact');
-      if (!isMajority(donors.length, this.shared.roster)) return;
+      if (!isMajority(donors.length, this.shared.membershipView)) return;
       this.#damage = undefined;
       health.report({ kind: 'confirmed', cause: 'damaged', slot: this.shared.replica.next, reason, donors });
     } else if (this.#donors.includes(node) && !this.catchUp.isFetching) this.catchUp.fetchSnapshotFrom(node, next);

@@ -22,7 +22,7 @@ export class InitialStateClient {
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
-    private readonly roster: MembershipView,
+    private readonly membershipView: MembershipView,
     private readonly replica: Replica,
     private readonly catchUpClient: Pick<CatchUpClient, 'commit' | 'isFetching' | 'fetchSnapshotFrom' | 'lostState'>,
   ) {}
@@ -58,7 +58,7 @@ export class InitialStateClient {
   #request(): void {
     const { context, replica, catchUpClient } = this;
     if (replica.initial.isIncomplete)
-      for (const node of this.roster.mayLead) this.effects.send(context.address('leader', node), { kind: Kind.needsInitialState });
+      for (const node of this.membershipView.mayLead) this.effects.send(context.address('leader', node), { kind: Kind.needsInitialState });
     else if (this.#blockedAt !== replica.next) return;
     else if (!catchUpClient.isFetching) {
       const peers = this.#peers;
@@ -74,6 +74,6 @@ export class InitialStateClient {
   }
 
   get #peers(): readonly string[] {
-    return this.roster.catchUpSources.learners.filter((node) => node !== this.context.self.node);
+    return this.membershipView.catchUpSources.learners.filter((node) => node !== this.context.self.node);
   }
 }

@@ -35,7 +35,7 @@ export class VersionAnnouncer {
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
-    private readonly roster: MembershipView,
+    private readonly membershipView: MembershipView,
     private readonly replica: Replica,
     private readonly catchingUp: { readonly behind: number },
   ) {
@@ -52,11 +52,11 @@ export class VersionAnnouncer {
 
   /** True while a replicated value holds an initial state that may not be the group's state, so that `migrate` must not run on it. */
   get #isStateUnknown(): boolean {
-    const { replica, roster } = this;
+    const { replica, membershipView } = this;
     if (!replica.isValue) return false;
     if (replica.next > 0) return replica.initial.isIncomplete;
     const { node } = this.context.self;
-    return !roster.learners.includes(node) || (roster.acceptors.includes(node) && this.#recoveredEnd !== 0);
+    return !membershipView.learners.includes(node) || (membershipView.acceptors.includes(node) && this.#recoveredEnd !== 0);
   }
 
   /**
@@ -75,7 +75,7 @@ export class VersionAnnouncer {
     );
     if (this.#isStateUnknown || !this.#canMigrate) return;
     const waits = this.replica.waitsForOperator;
-    for (const node of this.roster.mayLead)
+    for (const node of this.membershipView.mayLead)
       this.effects.send(this.context.address('leader', node), { kind: Kind.versionSupported, version: newestVersion, waits });
   }
 
