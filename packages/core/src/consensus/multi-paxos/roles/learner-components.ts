@@ -2,6 +2,7 @@ import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
 import { exposeGauges } from '../../../actor/expose-computed-gauges.js';
 import { StorageError } from '../../../errors.js';
+import { impliesCapability } from '../../../replication/peer-capabilities.js';
 import type { Replica } from '../../../replication/replica.js';
 import { DivergenceHandler } from '../features/divergence/divergence-handler.js';
 import type { UnmarkedComparisons } from '../features/divergence/state-auditor.js';
@@ -90,7 +91,8 @@ export class LearnerComponents {
   readonly quarantine: QuarantineCoordinator;
   /** Present only if the state machine has `verification`. */
   readonly verification: VerificationHandler | undefined;
-  readonly stateComparator: StateComparator;
+  /** Created at the first dispute in a log format without marks. */
+  stateComparator: StateComparator | undefined;
   /** The auxiliary storage records that must be kept when `clearAside` deletes the rest. Evaluated only when the storage reads them. */
   readonly retained: Iterable<Uint8Array>;
 
@@ -182,7 +184,6 @@ export class LearnerComponents {
       this.verification?.verifier.mayBeOutvotedBy(voters, at) ?? true;
     this.hasher = new StateHasher(shared, () => this.repair.checkDamage());
     this.divergence = new DivergenceHandler(shared, this.applyLoop, this.hasher, compareInterval, mayBeOutvotedBy);
-    this.stateComparator = new StateComparator(shared, this.applyLoop, this.divergence);
     this.auditor = new StateAuditor(this, this.#unmarkedComparisons(compareInterval), mayBeOutvotedBy);
     this.verification = this.#createVerification();
     this.catchUpAdmission = new CatchUpAdmission(this, this.verification);
@@ -227,11 +228,12 @@ export class LearnerComponents {
   }
 
   #unmarkedComparisons(intervalMs: number): UnmarkedComparisons {
-    const { shared, replica, hasher, divergence } = this;
+    const { shared, replica, applyLoop, hasher, divergence } = this;
+    const isAudited = replica.repair !== undefined && !impliesCapability(replica.format, 'stateMarks');
     return {
-      audit: replica.repair && new UnmarkedAudit(shared, intervalMs, hasher, divergence),
-      compare: (dispute) => this.stateComparator.compare(dispute),
-      cancel: () => this.stateComparator.cancel(),
+      audit: isAudited ? new UnmarkedAudit(shared, intervalMs, hasher, divergence) : undefined,
+      compare: (dispute) => (this.stateComparator ??= new StateComparator(shared, applyLoop, divergence)).compare(dispute),
+      cancel: () => this.stateComparator?.cancel(),
     };
   }
 

@@ -1,0 +1,23 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { ROOT } from './checkout.js';
+
+/** The files through which current code reaches the behaviour of older formats and releases. This list may only shrink. */
+const LEGACY_IMPORTERS = [
+  'core/src/consensus/multi-paxos/roles/learner-components.ts',
+  'core/src/replication/replica.ts',
+  'core/src/replication/values/value-state.ts',
+  'sqlite/src/statements/sqlite-database.ts',
+];
+
+test('only the listed files import from a legacy folder', () => {
+  const packages = join(ROOT, 'packages');
+  const importers = readdirSync(packages)
+    .flatMap((name) =>
+      readdirSync(join(packages, name, 'src'), { recursive: true }).map((path) => `${name}/src/${path}`.replaceAll('\\', '/')),
+    )
+    .filter((path) => /\.tsx?$/.test(path) && !/\/legacy\/|\/deprecated\.ts$/.test(path))
+    .filter((path) => /from '[^']*\/legacy\//.test(readFileSync(join(packages, path), 'utf8')));
+  expect(importers.sort()).toEqual(LEGACY_IMPORTERS);
+});
