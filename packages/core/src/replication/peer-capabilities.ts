@@ -30,8 +30,6 @@ const FIRST_FORMAT = {
   stateHashes: 10,
   /** A leader accepts `lagPermit` and `replicaAwaited`. */
   lagPermits: 10,
-  /** A learner hashes its state at the marks in the log. */
-  stateMarks: 10,
 } as const;
 
 export type PeerCapability = keyof typeof FIRST_FORMAT;

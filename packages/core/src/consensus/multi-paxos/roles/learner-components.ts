@@ -229,7 +229,7 @@ export class LearnerComponents {
 
   #unmarkedComparisons(intervalMs: number): UnmarkedComparisons {
     const { shared, replica, applyLoop, hasher, divergence } = this;
-    const isAudited = replica.repair !== undefined && !impliesCapability(replica.format, 'stateMarks');
+    const isAudited = replica.repair !== undefined && !impliesCapability(replica.format, 'stateHashes');
     return {
       audit: isAudited ? new UnmarkedAudit(shared, intervalMs, hasher, divergence) : undefined,
       compare: (dispute) => (this.stateComparator ??= new StateComparator(shared, applyLoop, divergence)).compare(dispute),

@@ -83,6 +83,6 @@ export class StateAuditor {
   }
 
   get #hasMarks(): boolean {
-    return impliesCapability(this.learner.replica.format, 'stateMarks');
+    return impliesCapability(this.learner.replica.format, 'stateHashes');
   }
 }
