@@ -71,6 +71,20 @@ test('the learner calls the overrides of a subclass when it starts, executes and
   expect(calls).toEqual(['onRepairStart', 'afterInstall', 'proceed', 'afterExecution']);
 });
 
+test('a learner without write verification proceeds after a message of that feature', () => {
+  let calls = 0;
+  class ObservingLearner extends Learner {
+    override proceed(): void {
+      calls++;
+      super.proceed();
+    }
+  }
+  const t = upToDate({ learnerClass: ObservingLearner });
+  calls = 0;
+  t.receive({ kind: 'checksumRequest' }).receive({ kind: 'verificationTimer' });
+  expect(calls).toBe(2);
+});
+
 test('a subclass can prevent snapshots, and add records to those that the learner retains', () => {
   const record = Uint8Array.of(255);
   class DisputedLearner extends Learner {

@@ -128,6 +128,7 @@ export class LeaderFacade implements Role<LeaderMessage> {
     this[COMPONENTS] = new LeaderComponents(context, effects, placement, options, strategies, {
       campaignAgain: (reason) => this.standAgain(reason),
       transferLeadership: (request) => this.handOver(request),
+      cancelBatch: (request) => this.cancelBatch(request),
     });
   }
 

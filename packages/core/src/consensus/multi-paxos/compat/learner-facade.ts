@@ -202,29 +202,31 @@ export class LearnerFacade implements Role<LearnerMessage> {
   /** Called after each executed slot. */
   protected afterSlot(entry?: Entry): void {
     this.parts.auditor.afterSlot(entry);
-    this.parts.verification?.verifier.executed();
+    this.parts.verification.verifier?.executed();
   }
 
   /** Called after a snapshot from another learner has replaced the state. */
   protected afterInstall(): void {
     this.checkpoints.installed();
-    this.parts.verification?.afterInstall();
-    this.parts.auditor.afterInstall();
+    this.parts.auditor.restart();
+    this.parts.verification.afterInstall();
+    this.parts.auditor.compareIfSplit();
   }
 
   /** Called after a run of entries has been executed, before waiting queries are answered. */
   protected afterExecution(): void {
-    this.parts.verification?.verifier.update();
+    this.parts.verification.verifier?.update();
   }
 
   /** True while the state may turn out to be wrong, so that no snapshot of it may be written. */
   protected get isDisputed(): boolean {
-    return this.parts.verification?.verifier.isDisputed ?? false;
+    return this.parts.verification.verifier?.isDisputed ?? false;
   }
 
   /** The auxiliary storage records of the optional features. */
   protected get featureRecords(): readonly Uint8Array[] {
-    return this.parts.verification ? [this.parts.verification.verifier.log.retained] : [];
+    const { verifier } = this.parts.verification;
+    return verifier ? [verifier.log.retained] : [];
   }
 
   /**
@@ -235,7 +237,7 @@ export class LearnerFacade implements Role<LearnerMessage> {
     this.parts.recovery.startRepair(isWrong);
     if (!isWrong) return;
     this.parts.auditor.cancel();
-    this.parts.verification?.verifier.reset('repairing');
+    this.parts.verification.verifier?.reset('repairing');
   }
 }
 

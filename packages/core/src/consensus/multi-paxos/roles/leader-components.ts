@@ -57,7 +57,7 @@ export class LeaderComponents {
     this.versions = new VersionHandler(context, effects, options, leader, peers);
     this.learnerReports = new LearnerReportHandler(context, leader, peers);
     this.repairTransfer = new RepairTransfer(leader, hooks);
-    this.divergence = new DivergenceDetector(context, effects, membershipView, () => this.skipMarks?.onCancelBatch(MARK_REQUEST));
+    this.divergence = new DivergenceDetector(context, effects, membershipView, () => hooks.cancelBatch(MARK_REQUEST));
     exposeLeaderGauges(context, leader, peers);
     exposeGauges(context.gauges, { fullDisks: () => this.disks?.nodes ?? [] });
   }

@@ -2,7 +2,6 @@ import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
 import { exposeGauges } from '../../../actor/expose-computed-gauges.js';
 import { StorageError } from '../../../errors.js';
-import { impliesCapability } from '../../../replication/peer-capabilities.js';
 import type { Replica } from '../../../replication/replica.js';
 import { DivergenceHandler } from '../features/divergence/divergence-handler.js';
 import type { UnmarkedComparisons } from '../features/divergence/state-auditor.js';
@@ -89,8 +88,7 @@ export class LearnerComponents {
   readonly divergence: DivergenceHandler;
   readonly auditor: StateAuditor;
   readonly quarantine: QuarantineCoordinator;
-  /** Present only if the state machine has `verification`. */
-  readonly verification: VerificationHandler | undefined;
+  readonly verification: VerificationHandler;
   /** Created at the first dispute in a log format without marks. */
   stateComparator: StateComparator | undefined;
   /** The auxiliary storage records that must be kept when `clearAside` deletes the rest. Evaluated only when the storage reads them. */
@@ -181,7 +179,7 @@ export class LearnerComponents {
 
     const { compareInterval = DEFAULT_COMPARE_INTERVAL_MS } = options;
     const mayBeOutvotedBy = (voters: readonly string[], at: number): boolean =>
-      this.verification?.verifier.mayBeOutvotedBy(voters, at) ?? true;
+      this.verification.verifier?.mayBeOutvotedBy(voters, at) ?? true;
     this.hasher = new StateHasher(shared, () => this.repair.checkDamage());
     this.divergence = new DivergenceHandler(shared, this.applyLoop, this.hasher, compareInterval, mayBeOutvotedBy);
     this.auditor = new StateAuditor(this, this.#unmarkedComparisons(compareInterval), mayBeOutvotedBy);
@@ -192,7 +190,7 @@ export class LearnerComponents {
   }
 
   start(): void {
-    this.verification?.verifier.start();
+    this.verification.verifier?.start();
     this.recovery.start();
     this.housekeeping.start();
     this.hooks.announceVersion();
@@ -229,17 +227,17 @@ export class LearnerComponents {
 
   #unmarkedComparisons(intervalMs: number): UnmarkedComparisons {
     const { shared, replica, applyLoop, hasher, divergence } = this;
-    const isAudited = replica.repair !== undefined && !impliesCapability(replica.format, 'stateHashes');
     return {
-      audit: isAudited ? new UnmarkedAudit(shared, intervalMs, hasher, divergence) : undefined,
+      // Created in every format, because a repair can install a snapshot of an older one.
+      audit: replica.repair && new UnmarkedAudit(shared, intervalMs, hasher, divergence),
       compare: (dispute) => (this.stateComparator ??= new StateComparator(shared, applyLoop, divergence)).compare(dispute),
       cancel: () => this.stateComparator?.cancel(),
     };
   }
 
-  #createVerification(): VerificationHandler | undefined {
+  #createVerification(): VerificationHandler {
     const { shared, replica, applyLoop, replay, catchUp, checkpoints } = this;
-    if (replica.verification === undefined) return undefined;
+    if (replica.verification === undefined) return new VerificationHandler(this.hooks);
     const exchange = new ChecksumExchange(shared);
     const verifier = new WriteVerifier(shared, replica.verification, {
       isUnsaved: () => checkpoints.isInstallUnsaved,
@@ -250,7 +248,7 @@ export class LearnerComponents {
       },
       exchange,
     });
-    return new VerificationHandler(verifier, exchange, this.hooks);
+    return new VerificationHandler(this.hooks, verifier, exchange);
   }
 
   #registerGauges(): void {
@@ -275,7 +273,7 @@ export class LearnerComponents {
       catchingUp: () => (catchUp.isFetching ? undefined : this.repair.status) ?? catchUp.status,
       health: () => replica.health.current.status,
       isSplit: () => replica.health.current.split.isOpen || undefined,
-      stallReason: () => replica.stallReason ?? this.verification?.verifier.stallReason,
+      stallReason: () => replica.stallReason ?? this.verification.verifier?.stallReason,
       writeTurn: () => replica.writeTurn,
       quarantined: () => this.quarantine.status,
     });

@@ -41,10 +41,14 @@ export class StateAuditor {
     this.unmarked.audit?.afterSlot();
   }
 
-  afterInstall(): void {
-    const { replica, divergence } = this.learner;
+  /** Abandons the comparisons of the previous state, and starts a new audit period. Call after a snapshot was installed. */
+  restart(): void {
     this.cancel();
     this.unmarked.audit?.startPeriod();
+  }
+
+  compareIfSplit(): void {
+    const { replica, divergence } = this.learner;
     if (replica.health.current.split.isOpen && this.#hasMarks) divergence.compare();
   }
 

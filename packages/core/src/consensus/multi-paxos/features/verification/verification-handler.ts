@@ -13,56 +13,59 @@ export interface PeerAdapter {
   onReport(node: string): void;
 }
 
-/** Connects a `WriteVerifier` to its learner. Each message may release results or a snapshot, so the learner proceeds after it. */
+/**
+ * Connects a `WriteVerifier` to its learner. Each message may release results or a snapshot, so the learner proceeds after it. `verifier`
+ * and `peers` are absent unless the state machine has `verification`.
+ */
 export class VerificationHandler implements SnapshotVeto {
   constructor(
-    readonly verifier: WriteVerifier,
-    private readonly peers: PeerAdapter,
     private readonly hooks: Pick<LearnerHooks, 'proceed' | 'reportChecksum'>,
+    readonly verifier?: WriteVerifier,
+    private readonly peers?: PeerAdapter,
   ) {}
 
   afterInstall(): void {
-    this.verifier.reset('verifiable');
-    this.verifier.start();
+    this.verifier?.reset('verifiable');
+    this.verifier?.start();
   }
 
   maySendSnapshotTo(node: string, next?: number): boolean {
-    return this.verifier.maySendSnapshotTo(node, next);
+    return this.verifier?.maySendSnapshotTo(node, next) ?? true;
   }
 
   interceptWindow(window: SnapshotWindow, sender: Address): boolean {
-    const isRequest = this.peers.isRequest(window);
+    const isRequest = this.peers?.isRequest(window) ?? false;
     if (isRequest) this.hooks.reportChecksum(sender);
     return isRequest;
   }
 
   onChecksumReport(report: ChecksumReport, { node }: Address): void {
-    this.peers.onReport(node);
-    this.verifier.onReport(report, node);
+    this.peers?.onReport(node);
+    this.verifier?.onReport(report, node);
     this.hooks.proceed();
   }
 
   onChecksumRequest(_: ChecksumRequest, sender: Address): void {
-    this.verifier.onReportRequest(sender);
+    this.verifier?.onReportRequest(sender);
     this.hooks.proceed();
   }
 
   onChecksumsDurable({ end }: ChecksumsDurable): void {
-    this.verifier.onDurable(end);
+    this.verifier?.onDurable(end);
     this.hooks.proceed();
   }
 
   onVerificationTimer(): void {
-    this.verifier.onTimer();
+    this.verifier?.onTimer();
     this.hooks.proceed();
   }
 
   onSnapshotSize(message: SnapshotSize, { node }: Address): void {
-    if (this.peers.onSnapshotSize(message, node)) this.hooks.proceed();
+    if (this.peers?.onSnapshotSize(message, node)) this.hooks.proceed();
   }
 
   /** An installed state can be verified only once it is in a durable snapshot. */
   onCheckpointed(): void {
-    this.hooks.proceed();
+    if (this.verifier !== undefined) this.hooks.proceed();
   }
 }

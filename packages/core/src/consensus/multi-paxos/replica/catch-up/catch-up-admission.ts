@@ -28,19 +28,18 @@ export interface SnapshotVeto {
 export class CatchUpAdmission {
   constructor(
     private readonly learner: AdmissionDependencies,
-    private readonly veto: SnapshotVeto | undefined,
+    private readonly veto: SnapshotVeto,
   ) {}
 
   onCatchUpRequest(request: CatchUpRequest, sender: Address): void {
     const { replica, applyLoop, catchUpServer, reports } = this.learner;
     const needsSnapshot = request.next < applyLoop.tail.first;
-    if (needsSnapshot && this.veto?.maySendSnapshotTo(sender.node, request.next) === false)
-      reports.snapshotRefused(sender.node, request.next);
+    if (needsSnapshot && !this.veto.maySendSnapshotTo(sender.node, request.next)) reports.snapshotRefused(sender.node, request.next);
     else if (replica.health.isTrusted || !replica.health.needsSnapshot) catchUpServer.catchUp(request, sender);
   }
 
   onSnapshotRequest(request: SnapshotRequest, sender: Address): void {
-    if (this.veto?.maySendSnapshotTo(sender.node) === false) return;
+    if (!this.veto.maySendSnapshotTo(sender.node)) return;
     // Serve no snapshot of a state that may be wrong. The check is needed here because a learner under repair requests a snapshot without
     // waiting for an offer. Older formats also compare states through this request.
     const { health, repair, format } = this.learner.replica;
@@ -52,7 +51,7 @@ export class CatchUpAdmission {
 
   /** Handles the flow-control window of a learner that is fetching this one's snapshot. */
   onSnapshotWindow(window: SnapshotWindow, sender: Address): void {
-    if (!this.veto?.interceptWindow(window, sender)) this.learner.catchUpServer.updateSendWindow(window, sender);
+    if (!this.veto.interceptWindow(window, sender)) this.learner.catchUpServer.updateSendWindow(window, sender);
   }
 
   onComparisonStateRequest(request: ComparisonStateRequest, sender: Address): void {
