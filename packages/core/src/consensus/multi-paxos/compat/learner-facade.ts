@@ -3,7 +3,7 @@ import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
 import type { Role } from '../../../actor/role-to-actor.js';
 import { addRoutedMethods, COMPONENTS } from '../../../actor/routes.js';
-import type { Entry } from '../../../replication/log/entry.js';
+import { type Entry, EntryType } from '../../../replication/log/entry.js';
 import type { Replica } from '../../../replication/replica.js';
 import type { SkipBatch } from '../../../wiring/quarantined-batch.js';
 import { Kind } from '../messages/kinds.js';
@@ -201,8 +201,10 @@ export class LearnerFacade implements Role<LearnerMessage> {
 
   /** Called after each executed slot. */
   protected afterSlot(entry?: Entry): void {
-    this.parts.auditor.afterSlot(entry);
-    this.parts.verification.verifier?.executed();
+    const { divergence, auditor, verification } = this.parts;
+    if (entry?.type === EntryType.Tick) divergence.hashIfMarked(entry);
+    auditor.unmarked.audit?.afterSlot();
+    verification.verifier?.executed();
   }
 
   /** Called after a snapshot from another learner has replaced the state. */

@@ -1,6 +1,4 @@
 import type { Address } from '../../../../actor/address.js';
-import type { Entry } from '../../../../replication/log/entry.js';
-import { EntryType } from '../../../../replication/log/entry.js';
 import { impliesCapability } from '../../../../replication/peer-capabilities.js';
 import type { Replica } from '../../../../replication/replica.js';
 import type { ContentDigest, DigestMismatch, StateDigest } from '../../messages.js';
@@ -32,14 +30,9 @@ export interface UnmarkedComparisons {
 export class StateAuditor {
   constructor(
     private readonly learner: AuditorDependencies,
-    private readonly unmarked: UnmarkedComparisons,
+    readonly unmarked: UnmarkedComparisons,
     private readonly mayBeOutvotedBy: (voters: readonly string[], at: number) => boolean,
   ) {}
-
-  afterSlot(entry?: Entry): void {
-    if (entry?.type === EntryType.Tick) this.learner.divergence.hashIfMarked(entry);
-    this.unmarked.audit?.afterSlot();
-  }
 
   /** Abandons the comparisons of the previous state, and starts a new audit period. Call after a snapshot was installed. */
   restart(): void {
