@@ -21,7 +21,7 @@ with file and offset. If the node is running, the command reports that: copy the
     if (!(Number.isInteger(last) && last >= 0)) throw usageError('--last needs a non-negative integer');
     // Import lazily: only this command needs the storages, which are slow to load.
     const [{ traceLine }, { readNode }, { nodeText }] = await Promise.all([
-      import('@synod/core'),
+      import('@synod/core/tracing'),
       import('./data/read-data-directory.js'),
       import('./data/data-summary-text.js'),
     ]);
