@@ -40,6 +40,25 @@ const isValue = (kinds, kind) => [kinds.Class, kinds.Enum, kinds.Function, kinds
 /** For instance `synod type Address: group node role`. */
 const lineOf = (entry, kind, name, members) => `${entry} ${kind} ${name}${members.length === 0 ? '' : `: ${members.join(' ')}`}`;
 
+/** The exported roles of Multi-Paxos have a method for each message, and the messages are not public. */
+const ROLES = ['Acceptor', 'Leader', 'Learner', 'Proposer'].map((name) => `synod/core/multi-paxos ${name}`);
+
+/**
+ * Returns `lines` without the internals that `released` lacks, so that a release does not commit to them. An export is internal unless
+ * `visible` has it, as in `synod Address`. All members of an internal export or of a role are internal.
+ */
+export const withoutNewInternals = (lines, released, visible) => {
+  const recorded = byExport(released);
+  return [...byExport(lines)].flatMap(([of, members]) => {
+    const [entry, kind, name] = of.split(' ');
+    const isVisible = visible.has(`${entry} ${name}`);
+    if (isVisible && !ROLES.includes(`${entry} ${name}`)) return lineOf(entry, kind, name, members);
+    const known = recorded.get(of);
+    const kept = members.filter((member) => known?.includes(member));
+    return known === undefined && !isVisible ? [] : lineOf(entry, kind, name, kept);
+  });
+};
+
 export const apiNow = async () => {
   const { project, kinds } = await reference();
   const lines = project.children.flatMap((module) =>
@@ -52,7 +71,9 @@ export const apiNow = async () => {
       return lineOf(module.name, isValue(kinds, target.kind) ? 'value' : 'type', one.name, [...new Set(members)].sort());
     }),
   );
-  return [...new Set(lines)].sort();
+  const { readExports } = await import('./website/exports.js');
+  const visible = new Set(readExports().flatMap((entry) => entry.exports.map(({ name }) => `${entry.name} ${name}`)));
+  return withoutNewInternals([...new Set(lines)].sort(), apiReleased().lines, visible);
 };
 
 /** The version of the last release, and its API. */

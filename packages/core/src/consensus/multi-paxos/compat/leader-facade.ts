@@ -54,6 +54,7 @@ import type { MultiPaxosOptions } from '../shared/options.js';
 import type { Placement } from '../shared/role-placement.js';
 
 // The signatures of the routed methods are written out, because a subclass cannot override a member of a mapped type.
+// Tag a new one as internal, so that the API reference omits it.
 export interface LeaderFacade {
   accepted(message: Accepted, from: Address): void;
   announceCommit(): void;
@@ -72,6 +73,7 @@ export interface LeaderFacade {
   handOver(message: TransferLeadership): void;
   heard(message: HeartbeatAck, from: Address): void;
   heartbeatTimer(): void;
+  /** @internal */
   lagPermit(message: LagPermit, from: Address): void;
   leading(message: LeaderHeartbeat): void;
   learnerState(message: LearnerState): void;
@@ -95,6 +97,7 @@ export interface LeaderFacade {
   request(message: Request): void;
   scoutTimer(): void;
   slower(message: ThrottleRequest): void;
+  /** @internal */
   snapshotRefused(message: SnapshotRefused): void;
   spareTimer(): void;
   statesTaken(message: MigrateStateResponse): void;

@@ -48,6 +48,7 @@ import type { MembershipView } from '../shared/membership-view.js';
 import type { Placement } from '../shared/role-placement.js';
 
 // The signatures of the routed methods are written out, because a subclass cannot override a member of a mapped type.
+// Tag a new one as internal, so that the API reference omits it.
 export interface LearnerFacade {
   admitted(): void;
   askStance(message: BatchStatusRequest, from: Address): void;
