@@ -1,5 +1,5 @@
-import { Leader } from '@synod/core/multi-paxos';
-import { describe, expect, test } from 'vitest';
+import { Leader, Proposals } from '@synod/core/multi-paxos';
+import { describe, expect, test, vi } from 'vitest';
 import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/shared/options.js';
 import { formatOf, NEWEST_FORMAT, VERSIONS_FORMAT, versionOf } from '../../../../../packages/core/src/replication/log/entry.js';
 import { changingTo, configurationOf, membershipViewOf, settledAt } from '../../fixtures.js';
@@ -127,4 +127,21 @@ test('a leader sends a new commit index at once if its learner asks for that, bu
       .take('heartbeat')
       .map(({ commit }) => commit);
   expect([announced(), announced()]).toEqual([[11, 11, 11], []]);
+});
+
+test("a leader passes a learner's lag permit and its withdrawal to phase 2", () => {
+  const spies = { onLagPermit: vi.fn(), onReplicaAwaited: vi.fn() };
+  const t = LeaderBench.active({ strategies: { phase2: (leader) => Object.assign(new Proposals(leader), spies) } });
+  t.receive({ kind: 'lagPermit' }, 'learner@b').receive({ kind: 'replicaAwaited' }, 'learner@c');
+  expect([spies.onLagPermit.mock.calls, spies.onReplicaAwaited.mock.calls]).toEqual([[['b']], [['c']]]);
+});
+
+test('a leader with a learner looks for the initial state only at the request of that learner', () => {
+  const initialState = vi.fn(() => undefined);
+  const t = LeaderBench.active({ strategies: { initialState } });
+  initialState.mockClear();
+  t.receive({ kind: 'needsInitialState' }, 'learner@b');
+  expect(initialState).not.toHaveBeenCalled();
+  t.receive({ kind: 'needsInitialState' }, 'learner@a');
+  expect(initialState).toHaveBeenCalledOnce();
 });
