@@ -15,14 +15,14 @@ import type { Mutant } from './mutant.js';
 const protocol = 'multi-paxos-members';
 /** Here two phase-1 quorums need not intersect, and phase-2 quorums are smaller. With majorities these mutants have no effect. */
 const flexible = 'multi-paxos-members-flexible';
-const roster = 'packages/core/src/consensus/multi-paxos/members/membership-view.ts';
+const membershipView = 'packages/core/src/consensus/multi-paxos/shared/membership-view.ts';
 const electorate = 'packages/core/src/consensus/membership/joint-quorum.ts';
 const voting = 'packages/core/src/consensus/multi-paxos/acceptor/voting-state.ts';
 const standing = 'packages/core/src/consensus/membership/voting-eligibility.ts';
-const settling = 'packages/core/src/consensus/multi-paxos/members/reconfiguration-finalizer.ts';
-const memberChanges = 'packages/core/src/consensus/multi-paxos/members/reconfiguration-coordinator.ts';
-const state = 'packages/core/src/consensus/multi-paxos/leader/leader-state.ts';
-const salvage = 'packages/core/src/consensus/multi-paxos/log-salvage.ts';
+const settling = 'packages/core/src/consensus/multi-paxos/leader/members/reconfiguration-finalizer.ts';
+const memberChanges = 'packages/core/src/consensus/multi-paxos/leader/members/reconfiguration-coordinator.ts';
+const state = 'packages/core/src/consensus/multi-paxos/leader/leader.ts';
+const salvage = 'packages/core/src/consensus/multi-paxos/offline/log-salvage.ts';
 const phase1 = 'packages/core/src/consensus/multi-paxos/leader/phase-1/phase-1.ts';
 
 /** A second guard against the same bug. */
@@ -44,7 +44,7 @@ export const memberMutants: readonly Mutant[] = [
   {
     name: 'old-acceptors-not-asked',
     protocol,
-    file: roster,
+    file: membershipView,
     find: 'this.membership.settled.era < era ? [era, era - 1] : [era]',
     replace: '[era]',
     breaks: 'phase 1 needs a quorum of the era before, too, until its own is settled',
@@ -111,7 +111,7 @@ export const memberMutants: readonly Mutant[] = [
     file: memberChanges,
     find: 'this.#written = { by: activeLeader, slot, onChangeRequest: changeRequest, next };',
     replace:
-      'this.#written = { by: activeLeader, slot, onChangeRequest: changeRequest, next, early: this.roster.learn({ newest: next, before, settled }) };',
+      'this.#written = { by: activeLeader, slot, onChangeRequest: changeRequest, next, early: this.membershipView.learn({ newest: next, before, settled }) };',
     breaks: 'other members count once the log has decided on them',
   },
   {
@@ -135,7 +135,7 @@ export const memberMutants: readonly Mutant[] = [
     protocol,
     file: state,
     find: 'truncation.setLearners(placement.snapshots);',
-    replace: 'truncation.setLearners((eraOf(ballot) > 0 ? roster.of(eraOf(ballot) - 1) : placement).snapshots);',
+    replace: 'truncation.setLearners((eraOf(ballot) > 0 ? membershipView.of(eraOf(ballot) - 1) : placement).snapshots);',
     breaks: 'the log is forgotten once the members of the era hold it',
   },
   {
@@ -150,11 +150,11 @@ export const memberMutants: readonly Mutant[] = [
     name: 'forgotten-era',
     protocol,
     file: state,
-    find: 'eraOf(ballot) < this.known.roster.membership.settled.era',
+    find: 'eraOf(ballot) < this.peers.membershipView.membership.settled.era',
     replace: 'false',
     breaks: 'a ballot ends with its era, and never leads by the members of another',
     also: {
-      file: roster,
+      file: membershipView,
       find: 'const found = configurationOf(this.membership, era)',
       replace: 'const found = configurationOf(this.membership, era) ?? this.membership.newest',
     },
@@ -163,7 +163,7 @@ export const memberMutants: readonly Mutant[] = [
     name: 'own-floor',
     protocol,
     file: phase1,
-    find: 'this.#scout.raiseFloor(this.roster.membership.settled.floor);',
+    find: 'this.#scout.raiseFloor(this.membershipView.membership.settled.floor);',
     replace: '',
     breaks: 'a candidate proposes nothing below the floor that it knows, whatever acceptors know',
   },
@@ -187,7 +187,7 @@ export const memberMutants: readonly Mutant[] = [
   {
     name: 'unready-replacement',
     protocol,
-    file: 'packages/core/src/consensus/multi-paxos/leader/learner-tracker.ts',
+    file: 'packages/core/src/consensus/multi-paxos/leader/peers/learner-tracker.ts',
     find: '(data === FOUNDER_GENERATION || data === (report.by ?? data))',
     replace: 'true',
     breaks: 'a new machine is added only after it has caught up itself',
@@ -195,7 +195,7 @@ export const memberMutants: readonly Mutant[] = [
   {
     name: 'snapshot-of-another-machine',
     protocol,
-    file: 'packages/core/src/consensus/multi-paxos/learner/progress-reporter.ts',
+    file: 'packages/core/src/consensus/multi-paxos/replica/progress-reporter.ts',
     find: 'const snapshot = this.#isAdmitted',
     replace: 'const snapshot = true',
     breaks: 'only snapshots of members count for settling and truncation, not those of other machines with their names',
@@ -203,7 +203,7 @@ export const memberMutants: readonly Mutant[] = [
   {
     name: 'endless-change',
     protocol,
-    file: 'packages/core/src/consensus/multi-paxos/members/member-change-validator.ts',
+    file: 'packages/core/src/consensus/multi-paxos/leader/members/member-change-validator.ts',
     find: 'next.era === newest.era ? undefined : ',
     replace: 'true ? undefined : ',
     breaks: 'a change starts only if the nodes that it needs are responding',
@@ -212,7 +212,7 @@ export const memberMutants: readonly Mutant[] = [
     name: 'move-without-electors',
     protocol: flexible,
     nodes: 4,
-    file: 'packages/core/src/consensus/multi-paxos/members/reconfiguration-readiness.ts',
+    file: 'packages/core/src/consensus/multi-paxos/leader/members/reconfiguration-readiness.ts',
     find: 'return this.#isNextReady && this.#isPreviousReady;',
     replace: 'return this.#isNextReady;',
     breaks: 'a leader stays in its era until enough acceptors of both eras respond to elect it in the next',

@@ -8,13 +8,15 @@ import type { StateMachine } from '../../replication/state-machine.js';
 import { plainData } from '../../replication/values/plain-data-codec.js';
 import type { Topology } from '../../wiring/topology.js';
 import type { Quorums } from '../quorum.js';
-import { CommandCall, PendingCalls } from './client/pending-calls.js';
+import { PendingCalls } from './client/pending-calls.js';
+import { CommandCall } from './messages/calls.js';
+import { Kind } from './messages/kinds.js';
 import type { ProposerMessage } from './messages.js';
-import { type MultiPaxosOptions, type MultiPaxosSettings, withDefaults } from './options.js';
 import { Proposer } from './proposer/proposer.js';
 import { multiPaxosLog } from './protocol.js';
 import { replicaOf, withCommonHandlers } from './replicated-log-assembly.js';
-import { type Placement, placementOf } from './role-placement.js';
+import { type MultiPaxosOptions, type MultiPaxosSettings, withDefaults } from './shared/options.js';
+import { type Placement, placementOf } from './shared/role-placement.js';
 
 /** Options for running one Multi-Paxos role outside a node. */
 export interface LogAgent extends AgentOptions {
@@ -91,7 +93,7 @@ export const proposer = (
     const start = (): void => {
       const calls = commands.map((command) => new CommandCall(codec.encode(command), Number.POSITIVE_INFINITY, settle));
       for (const call of calls) waiting.add(call);
-      role.submit({ kind: 'submit', calls });
+      role.submit({ kind: Kind.submit, calls });
     };
     return extended<ProposerMessage, never>(role, { start });
   });

@@ -2,9 +2,9 @@ import { colocated } from '@synod/core';
 import { type ActorContext, Effects } from '@synod/core/consensus';
 import { describe, expect, test } from 'vitest';
 import { RequestForwarder } from '../../../../../packages/core/src/consensus/multi-paxos/leader/request-forwarder.js';
-import { MembershipView } from '../../../../../packages/core/src/consensus/multi-paxos/members/membership-view.js';
 import type { ReadIndexRequest, Request } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
-import { placementOf } from '../../../../../packages/core/src/consensus/multi-paxos/role-placement.js';
+import { MembershipView } from '../../../../../packages/core/src/consensus/multi-paxos/shared/membership-view.js';
+import { placementOf } from '../../../../../packages/core/src/consensus/multi-paxos/shared/role-placement.js';
 import { addressOf } from '../../fixtures.js';
 import { clusterOf } from '../../membership-helpers.js';
 
@@ -23,7 +23,7 @@ const read = (id: number): ReadIndexRequest => ({ kind: 'read', origin: 'p', id,
 /** Returns a forwarder on a node that considers `watch.freshLeader` the leader. */
 const forwarding = () => {
   const sent: unknown[] = [];
-  const watch: { freshLeader: string | undefined; reign: undefined } = { freshLeader: undefined, reign: undefined };
+  const watch: { freshLeader: string | undefined; leaderClock: undefined } = { freshLeader: undefined, leaderClock: undefined };
   const effects = new Effects((effect) => {
     if (effect.effect === 'send') sent.push([`${effect.to.role} of ${effect.to.node}`, effect.message]);
   });
@@ -39,8 +39,8 @@ describe('a request to a node that is not the leader', () => {
   test('is forwarded to the known leader, and the proposer receives a hint', () => {
     const { sent, watch, waits } = forwarding();
     watch.freshLeader = 'b';
-    waits.request(request(7));
-    waits.read(read(3));
+    waits.onRequest(request(7));
+    waits.onReadIndexRequest(read(3));
     const leaderIs = ['proposer of p', { kind: 'leaderIs', node: 'b' }];
     expect(sent).toEqual([['leader of b', { ...request(7), hops: 1 }], leaderIs, ['leader of b', { ...read(3), hops: 1 }], leaderIs]);
     expect(waits.waiting).toBe(0);
@@ -49,20 +49,20 @@ describe('a request to a node that is not the leader', () => {
   test('is forwarded at most twice', () => {
     const { sent, watch, waits } = forwarding();
     watch.freshLeader = 'b';
-    waits.request(request(7, 1));
+    waits.onRequest(request(7, 1));
     expect(sent).toMatchObject([
       ['leader of b', { hops: 2 }],
       ['proposer of p', {}],
     ]);
-    waits.request(request(7, 2));
+    waits.onRequest(request(7, 2));
     expect(sent.length).toBe(2);
     expect(waits.waiting).toBe(0);
   });
 
   test('waits while no leader is known, and is then forwarded in order', () => {
     const { sent, watch, waits } = forwarding();
-    waits.read(read(1));
-    for (const seq of [7, 8, 7]) waits.request(request(seq));
+    waits.onReadIndexRequest(read(1));
+    for (const seq of [7, 8, 7]) waits.onRequest(request(seq));
     waits.drainToLeader();
     expect([sent, waits.waiting]).toEqual([[], 2]);
     watch.freshLeader = 'c';
@@ -77,10 +77,10 @@ describe('a request to a node that is not the leader', () => {
     const { sent, waits } = forwarding();
     const taken: (Request | ReadIndexRequest)[] = [];
     const take = (asked: Request | ReadIndexRequest): unknown => taken.push(asked);
-    for (const seq of [7, 8]) waits.request(request(seq));
-    waits.read(read(1));
-    waits.drainToLeader({ request: take, read: take });
-    waits.drainToLeader({ request: take, read: take });
+    for (const seq of [7, 8]) waits.onRequest(request(seq));
+    waits.onReadIndexRequest(read(1));
+    waits.drainToLeader({ onRequest: take, onReadIndexRequest: take });
+    waits.drainToLeader({ onRequest: take, onReadIndexRequest: take });
     expect([taken, sent]).toEqual([[request(7), request(8), read(1)], []]);
   });
 });

@@ -23,16 +23,14 @@ import {
 import { NOT_ADMITTED, VoterAdmission } from '../../enrolment/voter-admission.js';
 import { noVoteReason } from '../../membership/no-vote-reason.js';
 import { type ConsensusEvent, tracesEntries } from '../../trace-events.js';
-import { LogVotingEligibility } from '../members/log-voting-eligibility.js';
-import { MembershipView } from '../members/membership-view.js';
+import { Kind } from '../messages/kinds.js';
 import type { LogTimeSourceVote } from '../messages/leader.js';
 import type { MultiPaxosMessage } from '../messages.js';
-import type { MultiPaxosOptions } from '../options.js';
-import { GrantedLease } from '../reads/granted-lease.js';
-import type { Placement } from '../role-placement.js';
-import { DiskHeadroom } from '../snapshots/disk-headroom.js';
-import { withinRetentionBudget } from '../snapshots/log-memory.js';
-import { LogTimeEstimator } from '../time/log-time-estimator.js';
+import { DiskHeadroom } from '../shared/disk-headroom.js';
+import { withinRetentionBudget } from '../shared/log-memory.js';
+import { MembershipView } from '../shared/membership-view.js';
+import type { MultiPaxosOptions } from '../shared/options.js';
+import type { Placement } from '../shared/role-placement.js';
 import {
   type AcceptorState,
   acceptorCheckpoint,
@@ -48,6 +46,9 @@ import {
   votesRecordChunks,
 } from './acceptor-log.js';
 import { DeferredCheckpoint } from './deferred-checkpoint.js';
+import { GrantedLease } from './granted-lease.js';
+import { LogTimeEstimator } from './log-time-estimator.js';
+import { LogVotingEligibility } from './log-voting-eligibility.js';
 import type { VotedLog } from './voted-log.js';
 
 /** Time in ms without a vote after which the commit index is persisted in a write of its own. */
@@ -74,7 +75,7 @@ export class VotingState {
   readonly admission: VoterAdmission;
   readonly rights: LogVotingEligibility;
   readonly lease: GrantedLease;
-  private readonly roster: MembershipView;
+  private readonly membershipView: MembershipView;
   readonly room: DiskHeadroom;
   /** Bytes that votes have added to the node's log since the last checkpoint. */
   #loggedBytes: number;
@@ -111,17 +112,26 @@ export class VotingState {
     this.#recordedCommit = this.log.commit;
     this.room = new DiskHeadroom(context, options.snapshot);
     this.lease = new GrantedLease(context, () => this.promised, this.#state.longestLease);
-    this.roster = MembershipView.of(placement);
-    const { roster } = this;
+    this.membershipView = MembershipView.of(placement);
+    const { membershipView } = this;
     this.rights = new LogVotingEligibility(
       context,
       effects,
-      roster,
+      membershipView,
       () => this.admission,
       () => this.#state.admission.formed,
     );
     const log = { truncatedBelow: () => this.log.truncatedBelow, beginAt: (first: number) => this.#startLogAt(first) };
-    this.admission = new VoterAdmission(context, effects, roster, options.retry, this.#state.admission, undefined, log, this.rights);
+    this.admission = new VoterAdmission(
+      context,
+      effects,
+      membershipView,
+      options.retry,
+      this.#state.admission,
+      undefined,
+      log,
+      this.rights,
+    );
     if (this.#state.membership !== undefined) this.rights.learn(this.#state.membership);
     this.registerGauges(context.gauges);
   }
@@ -148,7 +158,7 @@ export class VotingState {
     if (previousGeneration === undefined && this.rights.by !== undefined) this.#resetEnrolmentRecords();
     this.#state.membership = this.rights.membership;
     this.effects.persist(membersRecord(this.rights.membership));
-    this.roster.shareMembership(this.context, this.effects);
+    this.membershipView.shareMembership(this.context, this.effects);
   }
 
   /**
@@ -184,7 +194,7 @@ export class VotingState {
     if (eraOf(ballot) < settled.era) {
       this.rights.sendMembership(leader);
       this.effects.send(leader, {
-        kind: 'nack',
+        kind: Kind.nack,
         ballot,
         promised: higherBallot(promised, { round: beginOf(settled.era), node: leader.node }),
       });
@@ -196,7 +206,7 @@ export class VotingState {
     }
     if (compareBallots(ballot, promised) >= 0) return false;
     this.rights.sendMembership(leader);
-    this.effects.send(leader, { kind: 'nack', ballot, promised });
+    this.effects.send(leader, { kind: Kind.nack, ballot, promised });
     return true;
   }
 
@@ -328,8 +338,8 @@ export class VotingState {
     const deferred = this.#shouldDefer ? new DeferredCheckpoint(this.#state, this.#loggedBytes) : undefined;
     this.#deferred = deferred;
     this.#loggedBytes = 0;
-    if (deferred === undefined) this.effects.checkpoint(acceptorCheckpoint(this.#state), { kind: 'checkpointed' });
-    else this.effects.checkpoint(deferred, { kind: 'checkpointed' }, () => deferred.released$);
+    if (deferred === undefined) this.effects.checkpoint(acceptorCheckpoint(this.#state), { kind: Kind.checkpointed });
+    else this.effects.checkpoint(deferred, { kind: Kind.checkpointed }, () => deferred.released$);
   }
 
   /** True if a checkpoint would rewrite many votes now, and the records that it replaces can stay on disk for another snapshot interval. */

@@ -1,32 +1,43 @@
 import type { ActorContext } from '../../../actor/actor.js';
+import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
 import { type Entry, EntryType, emptyEntry, VERSIONS_FORMAT } from '../../../replication/log/entry.js';
-import { type Ballot, eraOf } from '../../ballot.js';
+import { type Ballot, eraOf, sameBallot } from '../../ballot.js';
 import type { ConsensusEvent } from '../../trace-events.js';
-import type { MembershipView } from '../members/membership-view.js';
-import { ReconfigurationFinalizer } from '../members/reconfiguration-finalizer.js';
-import { ReconfigurationReporter } from '../members/reconfiguration-reporter.js';
-import type { MultiPaxosMessage, ReadIndexRequest, Request } from '../messages.js';
-import type { MultiPaxosOptions } from '../options.js';
-import type { LeaderContext, LeaderPart, LeaderPartClass } from '../parts.js';
-import { LinearizableReads } from '../reads/linearizable-reads.js';
-import type { Placement } from '../role-placement.js';
-import type { LogTruncationPolicy } from '../snapshots/log-truncation-policy.js';
-import { LeaderDeadlineEnforcer } from '../time/leader-deadline-enforcer.js';
-import { LeaderLogTime } from '../time/leader-log-time.js';
-import { timeAfter } from '../time/log-time-after-recovery.js';
-import { LogTimeResync } from '../time/log-time-resync.js';
-import { TickScheduler } from '../time/tick-scheduler.js';
+import { Kind } from '../messages/kinds.js';
+import type {
+  Accepted,
+  HeartbeatAck,
+  LagPermit,
+  MultiPaxosMessage,
+  ReadIndexRequest,
+  ReplicaAwaited,
+  Request,
+  ThrottleRequest,
+} from '../messages.js';
+import type { MembershipView } from '../shared/membership-view.js';
+import type { MultiPaxosOptions } from '../shared/options.js';
+import type { Placement } from '../shared/role-placement.js';
 import { CheckQuorum, type UnresponsiveDependency } from './election/check-quorum.js';
 import { Quiescence } from './election/quiescence.js';
-import type { PeerTracker } from './peer-tracker.js';
+import type { LogTruncationPolicy } from './log-truncation-policy.js';
+import { ReconfigurationFinalizer } from './members/reconfiguration-finalizer.js';
+import { ReconfigurationReporter } from './members/reconfiguration-reporter.js';
+import type { LeaderContext, LeaderPart, LeaderPartClass } from './parts.js';
+import type { PeerTracker } from './peers/peer-tracker.js';
 import { entriesToRepropose, type Phase1Result } from './phase-1/phase-1.js';
 import { Backlog } from './phase-2/backlog.js';
 import { BarrierEntryProposer } from './phase-2/barrier-entry-proposer.js';
 import { DecisionAnnouncer } from './phase-2/decision-announcer.js';
 import type { Phase2Context } from './phase-2/phase-2-context.js';
 import type { Phase2 } from './phase-2/proposals.js';
+import { LinearizableReads } from './reads/linearizable-reads.js';
 import { guardAsPart, type LeaderStrategies } from './strategies.js';
+import { LeaderDeadlineEnforcer } from './time/leader-deadline-enforcer.js';
+import { LeaderLogTime } from './time/leader-log-time.js';
+import { timeAfter } from './time/log-time-after-recovery.js';
+import { LogTimeResync } from './time/log-time-resync.js';
+import { TickScheduler } from './time/tick-scheduler.js';
 
 const EMPTY_BYTES = new Uint8Array(0);
 
@@ -96,7 +107,7 @@ export class ActiveLeader implements LeaderContext {
     const leader: Phase2Context = {
       ...{ context, effects, placement, options, truncation, ballot, first: phase1.first },
       chosen: (first, entries, answer) => this.decisions.chosen(first, entries, answer),
-      request: (request) => this.request(request),
+      request: (request) => this.onRequest(request),
       stamp: () => this.logTime.stamp(),
       tick: (time) => this.#tickEntry(time),
       format: () => this.barrier.format,
@@ -151,14 +162,14 @@ export class ActiveLeader implements LeaderContext {
 
   // ── commands ───────────────────────────────────────────────────────────────────────────────────────────────────────
 
-  request(request: Request): void {
+  onRequest(request: Request): void {
     this.endQuiescence();
     if (!this.#age.isForThisLeader(request)) return;
     const { session, seq, origin } = request;
     if (seq > 0 && this.phase2.isOpen(session, seq)) return;
     const isFull = this.backlog.isFull || this.peerTracker.truncation.bytes > this.options.logBytes;
     if (isFull || !this.#parts.every((part) => part.acceptsRequest?.(request) ?? true) || !this.backlog.queueRequest(request))
-      this.effects.send(this.context.address('proposer', origin), { kind: 'busy', session, seq });
+      this.effects.send(this.context.address('proposer', origin), { kind: Kind.busy, session, seq });
   }
 
   /** Removes and returns the requests to hand over to the next leader: the queued ones, and proposed ones that its phase 1 may not find. */
@@ -167,7 +178,7 @@ export class ActiveLeader implements LeaderContext {
   }
 
   /** Proposes the queued requests together in one Accept, and starts the queued reads as one batch. */
-  flush(): void {
+  onFlush(): void {
     this.backlog.onFlushStarted();
     if (!this.barrier.isWaiting) {
       const entries: Entry[] = [];
@@ -193,15 +204,35 @@ export class ActiveLeader implements LeaderContext {
     return { type, time, session, seq, floor, origin, learner, payload: commands, firstBallot, until };
   }
 
-  accepted(node: string, first: number, count: number): void {
+  /** Counts an acceptor's vote (phase 2b), but only at this leader's ballot. */
+  onAccepted({ ballot, first, count }: Accepted, { node }: Address): void {
+    if (!sameBallot(ballot, this.ballot)) return;
     this.#checkQuorum.markSeen(node, this.context.now());
     this.phase2.accepted(node, first, count);
   }
 
+  onThrottleRequest({ bytes }: ThrottleRequest): void {
+    this.backlog.throttle.setLimit(bytes, this.context.now());
+  }
+
+  // The optional methods of `Phase2`, a public interface, do not have the signatures of handlers.
+
+  onSpareTimer(): void {
+    this.phase2.spareTimer?.();
+  }
+
+  onLagPermit(_: LagPermit, { node }: Address): void {
+    this.phase2.onLagPermit?.(node);
+  }
+
+  onReplicaAwaited(_: ReplicaAwaited, { node }: Address): void {
+    this.phase2.onReplicaAwaited?.(node);
+  }
+
   // ── features ───────────────────────────────────────────────────────────────────────────────────────────────────────
 
-  get roster(): MembershipView {
-    return this.peerTracker.roster;
+  get membershipView(): MembershipView {
+    return this.peerTracker.membershipView;
   }
 
   get truncation(): LogTruncationPolicy {
@@ -244,13 +275,13 @@ export class ActiveLeader implements LeaderContext {
 
   // ── reads ──────────────────────────────────────────────────────────────────────────────────────────────────────────
 
-  read(read: ReadIndexRequest): void {
+  onReadIndexRequest(read: ReadIndexRequest): void {
     this.endQuiescence();
     this.backlog.queueRead(read);
   }
 
-  onHeartbeatAck(node: string, round: number, end: number): void {
-    if (!this.reads.onHeartbeatAck(node, round, end)) return;
+  onHeartbeatAck({ ballot, round, end }: HeartbeatAck, { node }: Address): void {
+    if (!sameBallot(ballot, this.ballot) || !this.reads.onHeartbeatAck(node, round, end)) return;
     this.#quiescence.onHeartbeatAck(node, round);
     this.barrier.onHeartbeatAck(node);
     this.#checkQuorum.markSeen(node, this.context.now());
@@ -360,7 +391,7 @@ export class ActiveLeader implements LeaderContext {
   }
 
   /** Makes log time, the timestamp on new entries, jump forward to the nodes' wall clocks, which an operator has confirmed as correct. */
-  resyncLogTime(): void {
+  onResyncLogTime(): void {
     this.endQuiescence();
     this.#logTimeResync.start();
   }
@@ -402,11 +433,11 @@ export class ActiveLeader implements LeaderContext {
       if (node === this.context.self.node) continue;
       const leader = this.context.address('leader', node);
       if (leaderClock !== undefined) this.effects.send(leader, leaderClock);
-      this.effects.send(leader, { kind: 'leading', ballot: this.ballot, commit, rests: this.#quiescence.announcesIdleTo(node) });
+      this.effects.send(leader, { kind: Kind.leaderHeartbeat, ballot: this.ballot, commit, rests: this.#quiescence.announcesIdleTo(node) });
     }
   }
 
   #startHeartbeatTimer(): void {
-    this.effects.startTimer('heartbeat', this.#quiescence.heartbeatDelayMs, { kind: 'heartbeatTimer' });
+    this.effects.startTimer('heartbeat', this.#quiescence.heartbeatDelayMs, { kind: Kind.heartbeatTimer });
   }
 }

@@ -1,8 +1,9 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
 import { randomBelow } from '../../../actor/random.js';
-import type { MembershipView } from '../members/membership-view.js';
+import { Kind } from '../messages/kinds.js';
 import type { ChangeMembers, LeaderClock, MultiPaxosMessage, ReadIndexRequest, Request, SwitchFormat } from '../messages.js';
+import type { MembershipView } from '../shared/membership-view.js';
 import { ReadQueue, RequestQueue } from './phase-2/backlog.js';
 
 /** Max number of times that a message is forwarded, so that two nodes which each consider the other the leader cannot bounce it forever. */
@@ -12,8 +13,8 @@ const MAX_HELD_READS = 4096;
 
 /** Receives proposers' command batches and reads: either the active leader, or the forwarder that passes them on to it. */
 export interface RequestHandler {
-  request(request: Request): void;
-  read(read: ReadIndexRequest): void;
+  onRequest(request: Request): void;
+  onReadIndexRequest(read: ReadIndexRequest): void;
 }
 
 /**
@@ -27,9 +28,9 @@ export class RequestForwarder implements RequestHandler {
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
-    /** Provides the leader's node, if it has made contact recently (`freshLeader`), and its ballot and time in office (`reign`). */
-    private readonly state: { readonly freshLeader: string | undefined; readonly reign: Omit<LeaderClock, 'kind'> | undefined },
-    private readonly roster: MembershipView,
+    /** Provides the leader's node, if it has made contact recently (`freshLeader`), and its ballot and time in office (`leaderClock`). */
+    private readonly state: { readonly freshLeader: string | undefined; readonly leaderClock: Omit<LeaderClock, 'kind'> | undefined },
+    private readonly membershipView: MembershipView,
   ) {}
 
   /** Number of requests waiting for a leader. */
@@ -37,11 +38,11 @@ export class RequestForwarder implements RequestHandler {
     return this.#requests.size;
   }
 
-  request(request: Request): void {
+  onRequest(request: Request): void {
     if (!this.#tryForward(request)) this.#requests.add(request);
   }
 
-  read(read: ReadIndexRequest): void {
+  onReadIndexRequest(read: ReadIndexRequest): void {
     if (!this.#tryForward(read)) this.#reads.add(read);
   }
 
@@ -55,15 +56,15 @@ export class RequestForwarder implements RequestHandler {
 
   /** Drains the queues once there is a leader. Passes the requests to `requestHandler`, this node's active leader, or else forwards them. */
   drainToLeader(requestHandler: RequestHandler = this): void {
-    for (const request of this.#requests.takeAll()) requestHandler.request(request);
-    for (const read of this.#reads.takeAll()) requestHandler.read(read);
+    for (const request of this.#requests.takeAll()) requestHandler.onRequest(request);
+    for (const read of this.#reads.takeAll()) requestHandler.onReadIndexRequest(read);
   }
 
   /** If this node may not lead, returns a random node that may, and sends the membership to the requesting proposer. */
   #fallbackLeader(origin: string): string | undefined {
-    const { mayLead: leaders, membership } = this.roster;
+    const { mayLead: leaders, membership } = this.membershipView;
     if (leaders.includes(this.context.self.node)) return undefined;
-    this.effects.send(this.context.address('proposer', origin), { kind: 'members', membership });
+    this.effects.send(this.context.address('proposer', origin), { kind: Kind.members, membership });
     return leaders[randomBelow(this.context.random, leaders.length)];
   }
 
@@ -75,11 +76,11 @@ export class RequestForwarder implements RequestHandler {
     this.context.watchNodes?.();
     if (message.hops < MAX_HOPS) {
       this.effects.send(this.context.address('leader', leader), { ...message, hops: message.hops + 1 });
-      if (knownLeader !== undefined && message.kind === 'request') this.#sendLeaderClock(message);
+      if (knownLeader !== undefined && message.kind === Kind.request) this.#sendLeaderClock(message);
       // Redirect only to a known leader. A merely eligible node might redirect back, and the proposer would alternate between the two
       // without a pause.
       if (knownLeader !== undefined)
-        this.effects.send(this.context.address('proposer', message.origin), { kind: 'leaderIs', node: knownLeader });
+        this.effects.send(this.context.address('proposer', message.origin), { kind: Kind.leaderRedirect, node: knownLeader });
     }
     return true;
   }
@@ -89,8 +90,8 @@ export class RequestForwarder implements RequestHandler {
    * request, and may be unable to reach the proposer.
    */
   #sendLeaderClock({ origin, ballot, until = 0 }: Request): void {
-    const { reign } = this.state;
-    if (reign === undefined || (ballot === reign.ballot && until >= reign.time)) return;
-    this.effects.send(this.context.address('proposer', origin), { kind: 'reignIs', ...reign });
+    const { leaderClock } = this.state;
+    if (leaderClock === undefined || (ballot === leaderClock.ballot && until >= leaderClock.time)) return;
+    this.effects.send(this.context.address('proposer', origin), { kind: Kind.leaderClock, ...leaderClock });
   }
 }

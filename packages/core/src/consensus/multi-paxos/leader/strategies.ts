@@ -4,10 +4,10 @@ import { ConfigurationError } from '../../../errors.js';
 import type { InitialSnapshot } from '../../../replication/log/initial-state-assembler.js';
 import { ElectionTimeout, type TimeoutPolicy } from '../../election/election-timeout.js';
 import type { JointQuorum } from '../../membership/joint-quorum.js';
-import type { MembershipView } from '../members/membership-view.js';
 import type { Request } from '../messages.js';
-import type { MultiPaxosOptions } from '../options.js';
-import type { LeaderPart } from '../parts.js';
+import type { MembershipView } from '../shared/membership-view.js';
+import type { MultiPaxosOptions } from '../shared/options.js';
+import type { LeaderPart } from './parts.js';
 import { HighestVotes, type Picks } from './phase-1/highest-votes.js';
 import type { Phase2Context } from './phase-2/phase-2-context.js';
 import { type Phase2, Proposals } from './phase-2/proposals.js';
@@ -81,8 +81,8 @@ export interface LeaderStrategies {
 }
 
 /** Returns the default strategies, used where neither the group nor its protocol provides one. */
-export const defaultStrategies = (roster: MembershipView): Required<LeaderStrategies> => ({
-  election: ({ group }) => roster.preferredLeaders(group),
+export const defaultStrategies = (membershipView: MembershipView): Required<LeaderStrategies> => ({
+  election: ({ group }) => membershipView.preferredLeaders(group),
   backOff: ({ least, most }, random) => new ElectionTimeout(least, most, random),
   picks: () => new HighestVotes(),
   phase2: (leader) => new Proposals(leader, 'sparing'),

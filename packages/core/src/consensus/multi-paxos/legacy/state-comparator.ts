@@ -1,14 +1,16 @@
+import type { Address } from '../../../actor/address.js';
 import { formatDifference } from '../../../replication/divergence/divergence-report.js';
 import type { Difference } from '../../../replication/divergence/first-difference.js';
-import { hasExactSnapshots, isLegacyFormat } from '../../../replication/legacy/format-rules.js';
-import { impliesCapability } from '../../../replication/legacy/peer-capabilities.js';
+import { hasExactSnapshots } from '../../../replication/format-rules.js';
 import type { Entry } from '../../../replication/log/entry.js';
+import { impliesCapability } from '../../../replication/peer-capabilities.js';
 import type { Replica } from '../../../replication/replica.js';
 import type { DivergenceHandler, StateVerdict } from '../features/divergence/divergence-handler.js';
-import type { HealthContext } from '../health/health-context.js';
-import { majorityOf } from '../health/majority.js';
+import { Kind } from '../messages/kinds.js';
 import type { DigestMismatch, SnapshotFragment } from '../messages.js';
-import type { RecentLog } from '../parts.js';
+import type { HealthContext } from '../replica/health/health-context.js';
+import type { RecentLog } from '../replica/recent-log.js';
+import { majorityOf } from '../shared/majority.js';
 import { PeerStateFetcher } from './peer-state-fetcher.js';
 
 /** Max time in ms to wait for the states of other nodes. */
@@ -28,31 +30,24 @@ export class StateComparator {
     private readonly handler: Pick<DivergenceHandler, 'suspendIfOutvoted' | 'conclude' | 'reportSplit'>,
   ) {}
 
-  /** True if the log has no marks, so that states can be compared only by this class. */
-  get applies(): boolean {
-    return isLegacyFormat(this.shared.replica.format);
-  }
-
-  /** Starts a comparison, or updates the running one. Returns false in a later format. */
-  compare(dispute: DigestMismatch): boolean {
-    if (!this.applies) return false;
-    if (dispute.most === 'differed earlier') return true;
+  /** Starts a comparison, or updates the running one. */
+  compare(dispute: DigestMismatch): void {
+    if (dispute.most === 'differed earlier') return;
     this.#current ??= { dispute, comparator: this.#fetch(dispute.others), since: this.shared.context.now() };
     if (dispute.most !== 'differ') this.#current.dispute = dispute;
     this.#wait(this.#current.dispute);
-    return true;
   }
 
   cancel(): void {
     this.#current = undefined;
   }
 
-  onFragment(fragment: SnapshotFragment, node: string): void {
+  onSnapshotFragment(fragment: SnapshotFragment, { node }: Address): void {
     this.#current?.comparator?.onFragment(fragment, node);
   }
 
-  /** Timer handler. */
-  poll(): void {
+  /** Concludes the comparison if its verdict is known, or if it has timed out. */
+  onLegacyComparisonTimer(): void {
     if (this.#current === undefined) return;
     const { dispute, comparator, since } = this.#current;
     const verdict = comparator === undefined ? 'unknown' : comparator.poll();
@@ -72,16 +67,16 @@ export class StateComparator {
 
   #wait(dispute: DigestMismatch): void {
     this.handler.suspendIfOutvoted(dispute);
-    this.shared.effects.startTimer('doubt', POLL_INTERVAL_MS, { kind: 'doubtTimer' });
+    this.shared.effects.startTimer('doubt', POLL_INTERVAL_MS, { kind: Kind.legacyComparisonTimer });
   }
 
   #fetch(others: readonly string[]): FetchedStates | undefined {
-    const { context, effects, roster, replica } = this.shared;
+    const { context, effects, membershipView, replica } = this.shared;
     const [own, { another }] = [copyOf(replica), replica];
     if (own === undefined || another === undefined) return undefined;
-    const kind = impliesCapability(replica.format, 'stateComparison') ? 'stateToCompare' : 'snapshotRequest';
+    const kind = impliesCapability(replica.format, 'stateComparison') ? Kind.comparisonStateRequest : Kind.snapshotRequest;
     const states = others.map((node) => new PeerStateFetcher(context, effects, node, another(), kind));
-    const comparator = new FetchedStates(own, states, majorityOf(roster), (slot) => this.log.entryAt(slot));
+    const comparator = new FetchedStates(own, states, majorityOf(membershipView), (slot) => this.log.entryAt(slot));
     comparator.requestFragments();
     return comparator;
   }

@@ -1,11 +1,12 @@
 import { replayFailedError, threwAloneError } from '../../../replication/apply-errors.js';
-import { isLegacyFormat } from '../../../replication/legacy/format-rules.js';
-import type { Replica } from '../../../replication/replica.js';
-import { MajorityPoll, type ThrowingBatch } from '../apply-errors/majority-poll.js';
-import type { HealthContext } from '../health/health-context.js';
-import { IDLE } from '../health/health-record.js';
+import { isLegacyFormat } from '../../../replication/format-rules.js';
+import { Kind } from '../messages/kinds.js';
 import type { ThrowReport } from '../messages.js';
-import type { CrashGuard } from '../quarantine/crash-guard.js';
+import type { ThrowRules } from '../replica/apply-errors/apply-error-handler.js';
+import { MajorityPoll, type ThrowingBatch } from '../replica/apply-errors/majority-poll.js';
+import type { CrashGuard } from '../replica/health/crash-guard.js';
+import type { HealthContext } from '../replica/health/health-context.js';
+import { IDLE } from '../replica/health/health-record.js';
 
 /** The advice in the log message about a command that was skipped in a format below 10. */
 const UPGRADE_ADVICE =
@@ -67,7 +68,7 @@ class ThrowAgreement extends MajorityPoll {
     if (!this.shared.replica.health.isTrusted) return;
     const { slot, commands } = this.ownReport;
     this.shared.sendToLearners(this.ownReport);
-    if (this.#mayRequestMark) this.shared.sendToLeaders({ kind: 'passOver', slot, commands });
+    if (this.#mayRequestMark) this.shared.sendToLeaders({ kind: Kind.skipCommandsRequest, slot, commands });
   }
 
   #count(node: string, { commands, found }: ThrowReport): void {
@@ -83,9 +84,10 @@ class ThrowAgreement extends MajorityPoll {
    * results, it stops this node or quarantines the batch.
    */
   #exclude(node: string, hasReplied: boolean): void {
-    const { roster } = this.shared;
+    const { membershipView } = this.shared;
     this.#agrees.set(node, false);
-    if (!hasReplied && roster.quorum.isPhase1(new Set(roster.acceptors.filter((each) => this.#agrees.get(each) !== false)))) return;
+    if (!hasReplied && membershipView.quorum.isPhase1(new Set(membershipView.acceptors.filter((each) => this.#agrees.get(each) !== false))))
+      return;
     // A stored digest shows that this node has executed the batch before.
     if (!this.#isDisputed && this.batch.slot >= this.guard.replay.end) return this.guard.quarantine(this.batch);
     // Callers may already have the batch's results. Withdraw the record that the batch threw here before stopping, so that after a restart
@@ -97,7 +99,7 @@ class ThrowAgreement extends MajorityPoll {
 
   /** True if enough nodes throw, and any reachable node that executed the batch has had time to report it. */
   get #mayRequestMark(): boolean {
-    const { acceptors, quorum } = this.shared.roster;
+    const { acceptors, quorum } = this.shared.membershipView;
     return this.unresponsiveLearners() !== undefined && quorum.isPhase1(new Set(acceptors.filter((node) => this.#agrees.get(node))));
   }
 }
@@ -107,13 +109,11 @@ const threwBefore = ({ recovered, replay }: CrashGuard, slot: number): boolean =
   recovered.stage === 'threw' && recovered.slot === slot && slot >= replay.end;
 
 /** Returns the end of the log that this node found at startup. Infinite until the local acceptor reports it, since peers may be ready sooner. */
-const recoveredEnd = ({ roster, self }: HealthContext, { votedEnd }: CrashGuard): number =>
-  votedEnd ?? (roster.runsRole(self, 'acceptor') ? Number.POSITIVE_INFINITY : 0);
+const recoveredEnd = ({ membershipView, self }: HealthContext, { votedEnd }: CrashGuard): number =>
+  votedEnd ?? (membershipView.runsRole(self, 'acceptor') ? Number.POSITIVE_INFINITY : 0);
 
-/** Returns the poll about a batch that throws in the replica's log format, or undefined if the current rules apply. */
-export const legacyThrowPoll = (shared: HealthContext, batch: ThrowingBatch, guard: CrashGuard): MajorityPoll | undefined =>
-  isLegacyFormat(shared.replica.format) ? new ThrowAgreement(shared, batch, guard) : undefined;
-
-/** Returns false if the report that `slot` was executed would stop its receiver, and rests only on a snapshot. */
-export const mayReportExecuted = ({ format, health }: Replica, slot: number): boolean =>
-  !isLegacyFormat(format) || slot >= health.current.loadedEnd;
+/** The rules for batches that throw in log formats 1 to 9. They change nothing in later formats. */
+export const LEGACY_THROW_RULES: ThrowRules = {
+  pollOn: (shared, batch, guard) => (isLegacyFormat(shared.replica.format) ? new ThrowAgreement(shared, batch, guard) : undefined),
+  mayReportExecuted: ({ format, health }, slot) => !isLegacyFormat(format) || slot >= health.current.loadedEnd,
+};

@@ -1,6 +1,6 @@
-import { DigestTable } from '../../health/digest-table.js';
-import type { HealthContext } from '../../health/health-context.js';
 import type { ChecksumReport, Standing } from '../../messages.js';
+import type { HealthContext } from '../../replica/health/health-context.js';
+import { DigestTable } from '../../shared/digest-table.js';
 import { addChanges, type ChecksumLog, MAX_CHECKSUMS } from './checksum-log.js';
 
 /** Time in ms without a heartbeat after which a learner counts as down. */
@@ -31,7 +31,7 @@ export class PeerChecksums {
     private readonly ownLog: () => ChecksumLog,
   ) {
     this.#startedAt = shared.context.now();
-    this.#checksums = new DigestTable(shared.roster, MAX_CHECKSUMS);
+    this.#checksums = new DigestTable(shared.membershipView, MAX_CHECKSUMS);
   }
 
   /** The latest report of each learner, including removed ones. */
@@ -79,7 +79,7 @@ export class PeerChecksums {
 
   /** Drops the checksum histories, and keeps the latest reports. */
   dropHistories(): void {
-    this.#checksums = new DigestTable(this.shared.roster, MAX_CHECKSUMS);
+    this.#checksums = new DigestTable(this.shared.membershipView, MAX_CHECKSUMS);
   }
 
   dropRemovedLearners(): void {

@@ -1,10 +1,12 @@
 import type { ActorContext } from '../../../../actor/actor.js';
+import type { Address } from '../../../../actor/address.js';
 import type { Effects } from '../../../../actor/effect.js';
 import { type Ballot, beginOf, eraOf, higherBallot, isPlausible, NO_BALLOT } from '../../../ballot.js';
+import type { DataDirectoryRecorded } from '../../../enrolment/messages.js';
 import { RoundAllocator } from '../../../round-allocator.js';
-import type { MembershipView } from '../../members/membership-view.js';
 import type { MultiPaxosMessage } from '../../messages.js';
-import type { MultiPaxosOptions } from '../../options.js';
+import type { MembershipView } from '../../shared/membership-view.js';
+import type { MultiPaxosOptions } from '../../shared/options.js';
 
 /** Tracks the highest ballot that this node has seen, and allocates its own ballots above it. */
 export class BallotAllocator {
@@ -20,10 +22,22 @@ export class BallotAllocator {
   constructor(
     private readonly context: ActorContext,
     effects: Effects<MultiPaxosMessage>,
-    private readonly roster: MembershipView,
+    private readonly membershipView: MembershipView,
     { retry }: Pick<MultiPaxosOptions, 'retry'>,
   ) {
-    this.rounds = new RoundAllocator(context, effects, roster.acceptors, retry);
+    this.rounds = new RoundAllocator(context, effects, membershipView.acceptors, retry);
+  }
+
+  onEnrolTimer(): void {
+    if (this.membershipView.needs(this.context.self.node)) this.rounds.enrolTimer();
+  }
+
+  onDataDirectoryRecorded(answer: DataDirectoryRecorded, acceptor: Address): void {
+    this.rounds.enrolled(answer, acceptor);
+  }
+
+  onCheckpointed(): void {
+    this.rounds.checkpointed();
   }
 
   /** The highest ballot seen. */
@@ -36,7 +50,7 @@ export class BallotAllocator {
    * if that is later. A reconfiguration that no leader has started thus does not block an election.
    */
   get era(): number {
-    return Math.max(eraOf(this.#highest), this.roster.membership.settled.era);
+    return Math.max(eraOf(this.#highest), this.membershipView.membership.settled.era);
   }
 
   /** True if this node has allocated a ballot since it started. */
@@ -48,7 +62,7 @@ export class BallotAllocator {
    * Records a ballot seen in a message, so that this node's next ballot is higher. Ignores it and returns false if it is implausibly high.
    */
   observe(ballot: Ballot): boolean {
-    if (!isPlausible(ballot, this.#highest, this.roster.membership.newest.era)) return false;
+    if (!isPlausible(ballot, this.#highest, this.membershipView.membership.newest.era)) return false;
     this.#highest = higherBallot(this.#highest, ballot);
     return true;
   }
@@ -60,7 +74,7 @@ export class BallotAllocator {
   allocate(era = 0): Ballot | undefined {
     const seen = Math.max(this.#highest.round, beginOf(Math.max(era, this.era)));
     // Take no ballot in an unknown configuration (era). After a restart, this node may not yet have relearned one in which it used ballots.
-    if (!this.roster.knows(eraOf({ round: Math.max(seen, this.rounds.last) }))) return undefined;
+    if (!this.membershipView.knows(eraOf({ round: Math.max(seen, this.rounds.last) }))) return undefined;
     this.#highest = { round: this.rounds.allocate(seen), node: this.context.self.node };
     this.#hasAllocated = true;
     return this.#highest;

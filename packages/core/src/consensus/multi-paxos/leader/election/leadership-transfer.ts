@@ -2,9 +2,10 @@ import type { ActorContext } from '../../../../actor/actor.js';
 import type { Effects } from '../../../../actor/effect.js';
 import { oneLine } from '../../../../text/sanitize-line.js';
 import type { TransferBlockedReason, TransferLeadership } from '../../../../wiring/protocol.js';
+import { Kind } from '../../messages/kinds.js';
 import type { MultiPaxosMessage } from '../../messages.js';
 import type { ActiveLeader } from '../active-leader.js';
-import type { PeerTracker } from '../peer-tracker.js';
+import type { PeerTracker } from '../peers/peer-tracker.js';
 import { PendingTransfer } from './pending-transfer.js';
 import { isNodeAlive } from './quiescence.js';
 
@@ -26,7 +27,7 @@ export class LeadershipTransfer {
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
-    private readonly peerTracker: Pick<PeerTracker, 'roster' | 'learners' | 'truncation'>,
+    private readonly peerTracker: Pick<PeerTracker, 'membershipView' | 'learners' | 'truncation'>,
     /** Returns the preferred leaders, best first, or an empty list if there is no preference. */
     private readonly preferred: () => readonly string[],
     private readonly stepDown: (reason: string) => void,
@@ -59,7 +60,7 @@ export class LeadershipTransfer {
     this.completeIfReady(leading);
     if (this.#pending === undefined) return;
     for (const node of this.#candidates(this.#pending.request.to))
-      this.effects.send(this.context.address('learner', node), { kind: 'howFar' });
+      this.effects.send(this.context.address('learner', node), { kind: Kind.progressRequest });
   }
 
   /**
@@ -90,7 +91,7 @@ export class LeadershipTransfer {
     const successor = this.#mostAdvancedSuccessor;
     this.#transferTo(successor, leading, 'this node is no longer a member');
     // Redirect the local proposer, because no other node notifies a non-member.
-    this.effects.send(this.context.address('proposer'), { kind: 'leaderIs', node: successor ?? '' });
+    this.effects.send(this.context.address('proposer'), { kind: Kind.leaderRedirect, node: successor ?? '' });
   }
 
   /** Transfers leadership to the preferred node while the group is idle, so that leaders are spread over the nodes. */
@@ -104,7 +105,7 @@ export class LeadershipTransfer {
     this.stepDown(reason);
     if (successor === undefined) return;
     const next = this.context.address('leader', successor);
-    this.effects.send(next, { kind: 'takeOver', ballot: leading.ballot });
+    this.effects.send(next, { kind: Kind.campaignNow, ballot: leading.ballot });
     for (const request of waiting) this.effects.send(next, { ...request, hops: request.hops + 1 });
   }
 
@@ -129,12 +130,12 @@ export class LeadershipTransfer {
 
   get #successors(): readonly string[] {
     const preferred = this.preferred();
-    return preferred.length > 0 ? preferred : this.peerTracker.roster.mayLead;
+    return preferred.length > 0 ? preferred : this.peerTracker.membershipView.mayLead;
   }
 
   /** Returns true if the node need not catch up, because it has no learner. */
   #hasNoLearner(node: string): boolean {
-    return !this.peerTracker.roster.runsRole(node, 'learner');
+    return !this.peerTracker.membershipView.runsRole(node, 'learner');
   }
 
   #mostAdvancedOf([first, ...more]: readonly string[]): string | undefined {
@@ -159,7 +160,7 @@ export class LeadershipTransfer {
   /** The node to which a leader that was removed from the cluster hands over: the eligible member that has executed the most of the log. */
   get #mostAdvancedSuccessor(): string | undefined {
     const preferred = this.preferred();
-    const others = this.peerTracker.roster.leaders.filter(
+    const others = this.peerTracker.membershipView.leaders.filter(
       (node) => node !== this.context.self.node && (preferred.length === 0 || preferred.includes(node)),
     );
     return others.sort((a, b) => this.peerTracker.learners.executedBy(b) - this.peerTracker.learners.executedBy(a))[0];

@@ -1,8 +1,9 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import type { Effects } from '../../../../actor/effect.js';
 import type { JointQuorum } from '../../../membership/joint-quorum.js';
-import type { MembershipView } from '../../members/membership-view.js';
+import { Kind } from '../../messages/kinds.js';
 import type { MultiPaxosMessage } from '../../messages.js';
+import type { MembershipView } from '../../shared/membership-view.js';
 import type { BallotAllocator } from './ballot-allocator.js';
 
 /**
@@ -22,11 +23,11 @@ export class PreVoteRound {
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
-    private readonly roster: MembershipView,
+    private readonly membershipView: MembershipView,
     private readonly ballots: BallotAllocator,
   ) {
     this.#era = ballots.era;
-    this.#jointQuorum = roster.electorate(this.#era);
+    this.#jointQuorum = membershipView.electorate(this.#era);
     this.#nonce = context.random.uint32();
   }
 
@@ -39,12 +40,12 @@ export class PreVoteRound {
     this.#replyTtlMs = replyTtlMs;
     this.#silenceMs = silence;
     this.#era = this.ballots.era;
-    this.#jointQuorum = this.roster.electorate(this.#era);
+    this.#jointQuorum = this.membershipView.electorate(this.#era);
     const supporters = this.#supporters();
     // Round up the time for which an acceptor must have had no leader contact, because the message encodes it as whole ms.
-    const probe = { kind: 'probe', nonce: this.#nonce, silence: Math.ceil(silence), era: this.#era || undefined } as const;
+    const probe = { kind: Kind.preVote, nonce: this.#nonce, silence: Math.ceil(silence), era: this.#era || undefined } as const;
     for (const node of this.#jointQuorum.nodes)
-      if (!this.#jointQuorum.hasAnswered(node, supporters)) this.roster.sendWithMembership(node, probe, this.context, this.effects);
+      if (!this.#jointQuorum.hasAnswered(node, supporters)) this.membershipView.sendWithMembership(node, probe, this.context, this.effects);
   }
 
   /** Returns true if a reply with `nonce` belongs to this pre-vote. */

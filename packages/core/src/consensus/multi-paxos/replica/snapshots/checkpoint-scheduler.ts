@@ -1,0 +1,121 @@
+import type { Address } from '../../../../actor/address.js';
+import type { Effects } from '../../../../actor/effect.js';
+import type { Replica } from '../../../../replication/replica.js';
+import type { MultiPaxosMessage, SaveSnapshotRequest, VotedEndAtShutdown } from '../../messages.js';
+import type { CatchUpClient } from '../catch-up/catch-up-client.js';
+import type { CrashGuard } from '../health/crash-guard.js';
+import type { HealthSupervisor } from '../health/health-supervisor.js';
+import type { ReplicaRepair } from '../health/replica-repair.js';
+import type { ProgressReporter } from '../progress-reporter.js';
+import type { ReplayCheck } from '../replay/replay-check.js';
+import type { ReplicaRetentionPolicy } from '../replica-retention-policy.js';
+import type { ShutdownSnapshot } from './shutdown-snapshot.js';
+import type { SnapshotWriter } from './snapshot-writer.js';
+
+/** The learner's components that the scheduler uses. */
+interface SchedulerDependencies {
+  readonly effects: Effects<MultiPaxosMessage>;
+  readonly replica: Replica;
+  readonly replay: ReplayCheck;
+  readonly guard: CrashGuard;
+  readonly catchUp: CatchUpClient;
+  readonly repair: ReplicaRepair;
+  readonly reports: ProgressReporter;
+  readonly snapshots: SnapshotWriter;
+  readonly finalSnapshot: ShutdownSnapshot;
+  readonly demand: ReplicaRetentionPolicy;
+  readonly supervisor: HealthSupervisor;
+  /** Holds the entries whose execution is deferred. */
+  readonly batcher: { flush(): void; markAwaited(): void };
+  readonly hasAcceptor: boolean;
+  readonly retained: Iterable<Uint8Array>;
+}
+
+/** Decides when a learner may write a snapshot of its replica, and releases the records that a durable snapshot makes unnecessary. */
+export class CheckpointScheduler {
+  /** The first slot not covered by the last snapshot installed from another node. */
+  #installedEnd = 0;
+
+  /** `isDisputed` returns true while the state may turn out to be wrong, so that no snapshot of it may be written. */
+  constructor(
+    private readonly learner: SchedulerDependencies,
+    private readonly isDisputed: () => boolean,
+  ) {}
+
+  /** True while a state that was installed from another node is not in a durable snapshot. */
+  get isInstallUnsaved(): boolean {
+    return this.learner.snapshots.next < this.#installedEnd;
+  }
+
+  installed(): void {
+    this.#installedEnd = this.learner.replica.next;
+    this.learner.snapshots.onStateInstalled();
+  }
+
+  writeIfDue(): void {
+    const { replica, repair, replay, snapshots, finalSnapshot, catchUp } = this.learner;
+    // Check for damage first: a query may have found the state corrupted, and a snapshot of a corrupted state would fail.
+    repair.checkDamage();
+    const { isTrusted } = replica.health;
+    const isDisputed = this.isDisputed() && !this.isInstallUnsaved && !finalSnapshot.isFrozen;
+    finalSnapshot.startIfDrained(isTrusted, isDisputed);
+    if (!isTrusted || isDisputed || replay.isDiscarding) return;
+    if (!replay.isVerifying || finalSnapshot.isFrozen) snapshots.writeIfDue(catchUp.behind > 0);
+  }
+
+  /** Handles a leader's request for a snapshot, which lets it truncate the log. */
+  onSaveSnapshotRequest({ below }: SaveSnapshotRequest, leader: Address): void {
+    const { batcher, demand, snapshots, reports } = this.learner;
+    batcher.flush();
+    demand.assumeMember();
+    snapshots.request(below);
+    this.writeIfDue();
+    reports.replyToFormerLeader(leader, snapshots.next);
+  }
+
+  onDigestsDiscarded(): void {
+    this.learner.replay.onDigestsDiscarded();
+    this.learner.supervisor.stopIfFailed();
+    this.writeIfDue();
+  }
+
+  /** Handles the node's notice that it is stopping. */
+  onSaveState(): void {
+    this.learner.batcher.markAwaited();
+    this.stop();
+  }
+
+  /** Starts the final snapshot of a stopping node. */
+  stop(): void {
+    const { replay, guard, finalSnapshot, catchUp, hasAcceptor } = this.learner;
+    // Write the replay digests now, because the process may be killed before the final snapshot is durable.
+    replay.sync();
+    guard.onOrderlyStop();
+    finalSnapshot.begin(Math.max(catchUp.commit, replay.end), hasAcceptor);
+    this.writeIfDue();
+  }
+
+  onVotedEndAtShutdown({ end }: VotedEndAtShutdown): void {
+    this.learner.finalSnapshot.onVotedEnd(end);
+    this.writeIfDue();
+  }
+
+  onShutdownTimer(): void {
+    this.learner.finalSnapshot.checkProgress();
+    this.writeIfDue();
+  }
+
+  /** Handles the confirmation that a snapshot is durable. */
+  onCheckpointed(): void {
+    const { effects, replica, replay, snapshots, catchUp, reports, retained } = this.learner;
+    snapshots.onDurable();
+    if (snapshots.hasSavedInstalled) replica.health.report({ kind: 'saved' });
+    // Delete the replay digests that the snapshot covers, unless fragments of an incoming snapshot are on disk. Both share the auxiliary
+    // storage, so the digests are then deleted later, with the fragments.
+    if (replay.compact(snapshots.next) && !catchUp.hasFragmentsOnDisk) effects.clearAside(retained);
+    if (!this.isInstallUnsaved) catchUp.onStateSaved();
+    reports.reportSnapshot(snapshots.next);
+    reports.broadcastProgress(snapshots.next);
+    this.writeIfDue();
+  }
+}

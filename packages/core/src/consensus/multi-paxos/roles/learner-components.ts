@@ -1,0 +1,281 @@
+import type { ActorContext } from '../../../actor/actor.js';
+import type { Effects } from '../../../actor/effect.js';
+import { exposeGauges } from '../../../actor/expose-computed-gauges.js';
+import { StorageError } from '../../../errors.js';
+import type { Replica } from '../../../replication/replica.js';
+import { DivergenceHandler } from '../features/divergence/divergence-handler.js';
+import type { UnmarkedComparisons } from '../features/divergence/state-auditor.js';
+import { StateAuditor } from '../features/divergence/state-auditor.js';
+import { StateHasher } from '../features/divergence/state-hasher.js';
+import { QuarantineCoordinator } from '../features/quarantine/quarantine-coordinator.js';
+import { VerificationHandler } from '../features/verification/verification-handler.js';
+import { WriteVerifier } from '../features/verification/write-verifier.js';
+import type { ExecutionBatcher } from '../learner/execution-batcher.js';
+import { Housekeeping } from '../learner/housekeeping.js';
+import { Learner } from '../learner/learner.js';
+import type { LearnerHooks } from '../learner/learner-hooks.js';
+import { QueryAdmission } from '../learner/query-admission.js';
+import { ChecksumExchange } from '../legacy/checksum-exchange.js';
+import { StateComparator } from '../legacy/state-comparator.js';
+import { LEGACY_THROW_RULES } from '../legacy/throw-agreement.js';
+import { UnmarkedAudit } from '../legacy/unmarked-audit.js';
+import { Kind } from '../messages/kinds.js';
+import type { MultiPaxosMessage } from '../messages.js';
+import type { ApplyLoopHost } from '../replica/apply-loop.js';
+import { ApplyLoop } from '../replica/apply-loop.js';
+import { CatchUpAdmission } from '../replica/catch-up/catch-up-admission.js';
+import { CatchUpClient } from '../replica/catch-up/catch-up-client.js';
+import { CatchUpServer } from '../replica/catch-up/catch-up-server.js';
+import { SnapshotInstaller } from '../replica/catch-up/snapshot-installer.js';
+import { CrashGuard } from '../replica/health/crash-guard.js';
+import { HealthContext } from '../replica/health/health-context.js';
+import { HealthRecord } from '../replica/health/health-record.js';
+import { HealthSupervisor } from '../replica/health/health-supervisor.js';
+import { RecoveryHandler } from '../replica/health/recovery-handler.js';
+import { ReplicaRepair } from '../replica/health/replica-repair.js';
+import { ProgressReporter } from '../replica/progress-reporter.js';
+import { QueryExecutor } from '../replica/query-executor.js';
+import { ReplayCheck } from '../replica/replay/replay-check.js';
+import { ReplicaRetentionPolicy } from '../replica/replica-retention-policy.js';
+import { CheckpointScheduler } from '../replica/snapshots/checkpoint-scheduler.js';
+import { ShutdownSnapshot } from '../replica/snapshots/shutdown-snapshot.js';
+import { SnapshotWriter, withByteCount } from '../replica/snapshots/snapshot-writer.js';
+import { InitialStateClient } from '../replica/versions/initial-state-client.js';
+import { SwitchSnapshotTrigger } from '../replica/versions/switch-snapshot-trigger.js';
+import { VersionAnnouncer } from '../replica/versions/version-announcer.js';
+import { MembershipView } from '../shared/membership-view.js';
+import type { MultiPaxosOptions } from '../shared/options.js';
+import { DEFAULT_COMPARE_INTERVAL_MS } from '../shared/options.js';
+import type { Placement } from '../shared/role-placement.js';
+
+export type LearnerOptions = Pick<
+  MultiPaxosOptions,
+  'retry' | 'snapshot' | 'tail' | 'logBytes' | 'resultBytes' | 'changedReplay' | 'compareInterval'
+>;
+
+/**
+ * Restores a learner's replica from its checkpoint, creates and starts the components that `LEARNER_ROUTES` names, and exposes their state
+ * as gauges. A component that uses several others declares them in an interface of its own, which this class satisfies.
+ */
+export class LearnerComponents {
+  readonly membershipView: MembershipView;
+  readonly shared: HealthContext;
+  readonly record: HealthRecord;
+  readonly demand: ReplicaRetentionPolicy;
+  readonly replay: ReplayCheck;
+  readonly guard: CrashGuard;
+  readonly catchUp: CatchUpClient;
+  readonly reports: ProgressReporter;
+  readonly queries: QueryExecutor;
+  readonly snapshots: SnapshotWriter;
+  readonly finalSnapshot: ShutdownSnapshot;
+  readonly applyLoop: ApplyLoop;
+  readonly catchUpServer: CatchUpServer;
+  readonly repair: ReplicaRepair;
+  readonly supervisor: HealthSupervisor;
+  readonly versionAnnouncer: VersionAnnouncer;
+  readonly initialState: InitialStateClient;
+  readonly switchSnapshots: SwitchSnapshotTrigger;
+  readonly checkpoints: CheckpointScheduler;
+  readonly installer: SnapshotInstaller;
+  readonly recovery: RecoveryHandler;
+  readonly learner: Learner;
+  readonly batcher: ExecutionBatcher;
+  readonly housekeeping: Housekeeping;
+  readonly queryAdmission: QueryAdmission;
+  readonly catchUpAdmission: CatchUpAdmission;
+  readonly hasher: StateHasher;
+  readonly divergence: DivergenceHandler;
+  readonly auditor: StateAuditor;
+  readonly quarantine: QuarantineCoordinator;
+  readonly verification: VerificationHandler;
+  /** Created at the first dispute in a log format without marks. */
+  stateComparator: StateComparator | undefined;
+  /** The auxiliary storage records that must be kept when `clearAside` deletes the rest. Evaluated only when the storage reads them. */
+  readonly retained: Iterable<Uint8Array>;
+
+  constructor(
+    readonly context: ActorContext,
+    readonly effects: Effects<MultiPaxosMessage>,
+    placement: Placement,
+    options: LearnerOptions,
+    readonly replica: Replica,
+    private readonly hooks: LearnerHooks,
+  ) {
+    const { checkpoint } = context.recovered;
+    let restoredBytes = 0;
+    const count = (bytes: number): void => {
+      restoredBytes = bytes;
+    };
+    const lostStateMessage = checkpoint && this.#restore(withByteCount(checkpoint, count), placement);
+    const membershipView = (this.membershipView = MembershipView.of(placement));
+    if (replica.membership !== undefined) membershipView.learn(replica.membership);
+    const shared = (this.shared = new HealthContext(
+      context,
+      effects,
+      membershipView,
+      options.retry,
+      replica,
+      () => this.snapshots.isDiskSpaceLow,
+    ));
+    this.record = new HealthRecord(shared);
+    this.retained = { [Symbol.iterator]: () => [...this.record.retained, ...this.replay.retained(), ...hooks.featureRecords()].values() };
+    this.demand = new ReplicaRetentionPolicy(context, effects, membershipView, options.retry, replica, () => {
+      this.catchUp.requestFromNextPeer();
+      // Report the progress before the pending change is repeated, so that it need not wait for another round.
+      effects.startTimer('report', options.retry / 3, { kind: Kind.reportTimer });
+      this.announceVersion();
+    });
+    this.replay = new ReplayCheck(shared, options.changedReplay, (end) => this.snapshots.request(end));
+    this.guard = new CrashGuard(shared, this.record, this.replay);
+    const missing = (): number => this.applyLoop.missing;
+    this.catchUp = new CatchUpClient(
+      context,
+      effects,
+      membershipView,
+      options.retry,
+      replica,
+      missing,
+      options.snapshot.bytes,
+      this.retained,
+      this.demand,
+    );
+    if (lostStateMessage !== undefined) this.catchUp.lostState(lostStateMessage);
+    this.reports = new ProgressReporter(context, effects, membershipView, replica, this.catchUp);
+    const isReadable = (index: number): boolean => !this.initialState.isWaiting && hooks.isReadable(index);
+    this.queries = new QueryExecutor(context, effects, replica, options.resultBytes, isReadable);
+    this.snapshots = new SnapshotWriter(context, effects, options.snapshot, replica, options.logBytes, restoredBytes);
+    this.finalSnapshot = new ShutdownSnapshot(context, effects, options.retry, replica, this.snapshots);
+    const loopHost: ApplyLoopHost = {
+      isFrozen: () => this.finalSnapshot.isFrozen || this.demand.isDormant,
+      sendResults: hooks.sendResults,
+      executed: hooks.afterSlot,
+      recoversFrom: (error) => this.initialState.recoversFrom(error) || this.repair.checkDamage(error),
+    };
+    this.applyLoop = new ApplyLoop(shared, options, this.snapshots, this.replay, this.guard, loopHost, LEGACY_THROW_RULES);
+    this.catchUpServer = new CatchUpServer(context, effects, replica, this.applyLoop.tail, this.snapshots);
+    this.repair = new ReplicaRepair(shared, this.catchUp, {
+      stateBytes: () => this.snapshots.estimate,
+      abandoned: () => {
+        this.reports.repaired(this.snapshots.next);
+        this.reports.resumeAcceptor();
+        shared.wake();
+      },
+    });
+    this.supervisor = new HealthSupervisor(shared, this.record, this.guard, this.replay, {
+      distrusted: () => this.catchUpServer.abortTransfers(),
+      needsSnapshot: hooks.onRepairStart,
+    });
+    this.versionAnnouncer = new VersionAnnouncer(context, effects, membershipView, replica, this.catchUp);
+    this.initialState = new InitialStateClient(context, effects, membershipView, replica, this.catchUp);
+    this.switchSnapshots = new SwitchSnapshotTrigger(replica, this.snapshots);
+    this.checkpoints = new CheckpointScheduler(this, hooks.isDisputed);
+    this.installer = new SnapshotInstaller(this, hooks);
+    this.recovery = new RecoveryHandler(this, hooks);
+    this.learner = new Learner(this, hooks);
+    this.batcher = this.learner.batcher;
+    this.housekeeping = new Housekeeping(this);
+    this.queryAdmission = new QueryAdmission(this);
+
+    const { compareInterval = DEFAULT_COMPARE_INTERVAL_MS } = options;
+    const mayBeOutvotedBy = (voters: readonly string[], at: number): boolean =>
+      this.verification.verifier?.mayBeOutvotedBy(voters, at) ?? true;
+    this.hasher = new StateHasher(shared, () => this.repair.checkDamage());
+    this.divergence = new DivergenceHandler(shared, this.applyLoop, this.hasher, compareInterval, mayBeOutvotedBy);
+    this.auditor = new StateAuditor(this, this.#unmarkedComparisons(compareInterval), mayBeOutvotedBy);
+    this.verification = this.#createVerification();
+    this.catchUpAdmission = new CatchUpAdmission(this, this.verification);
+    this.quarantine = new QuarantineCoordinator(shared, this.applyLoop, this.guard);
+    this.#registerGauges();
+  }
+
+  start(): void {
+    this.verification.verifier?.start();
+    this.recovery.start();
+    this.housekeeping.start();
+    this.hooks.announceVersion();
+    this.installer.resume();
+    this.divergence.scheduleAudit();
+  }
+
+  /** True if this node's acceptor is a cluster member, and so delivers chosen entries to this learner. */
+  get hasAcceptor(): boolean {
+    return this.membershipView.acceptors.includes(this.context.self.node);
+  }
+
+  announceVersion(): void {
+    if (!this.demand.isDormant) this.versionAnnouncer.announce();
+  }
+
+  /**
+   * Restores the replica from the checkpoint. A state machine that keeps its own state on disk may lose that state while the log is intact.
+   * In that case this returns the error message, and the learner fetches the state from its peers as a new node would.
+   */
+  #restore(checkpoint: Iterable<Uint8Array>, { learners }: Placement): string | undefined {
+    try {
+      this.replica.restore(checkpoint);
+      return undefined;
+    } catch (error) {
+      const isLost = error instanceof StorageError && error.code === 'STATE_LOST';
+      if (!isLost || learners.length < 2) throw error;
+      this.context.logger.warn(
+        `${error.message}. This node fetches the state from another node. If none has it, the group is unavailable until the state is put back or a backup is restored`,
+      );
+      return error.message;
+    }
+  }
+
+  #unmarkedComparisons(intervalMs: number): UnmarkedComparisons {
+    const { shared, replica, applyLoop, hasher, divergence } = this;
+    return {
+      // Created in every format, because a repair can install a snapshot of an older one.
+      audit: replica.repair && new UnmarkedAudit(shared, intervalMs, hasher, divergence),
+      compare: (dispute) => (this.stateComparator ??= new StateComparator(shared, applyLoop, divergence)).compare(dispute),
+      cancel: () => this.stateComparator?.cancel(),
+    };
+  }
+
+  #createVerification(): VerificationHandler {
+    const { shared, replica, applyLoop, replay, catchUp, checkpoints } = this;
+    if (replica.verification === undefined) return new VerificationHandler(this.hooks);
+    const exchange = new ChecksumExchange(shared);
+    const verifier = new WriteVerifier(shared, replica.verification, {
+      isUnsaved: () => checkpoints.isInstallUnsaved,
+      describe: (from, to) => applyLoop.describe(from, to),
+      flushDigests: () => replay.flush(),
+      abandonFetch: () => {
+        if (catchUp.isFetching) catchUp.abandonSnapshot();
+      },
+      exchange,
+    });
+    return new VerificationHandler(this.hooks, verifier, exchange);
+  }
+
+  #registerGauges(): void {
+    const { replica, catchUp, snapshots, finalSnapshot } = this;
+    exposeGauges(this.context.gauges, {
+      isDormant: () => this.demand.isDormant,
+      chosen: () => Math.max(catchUp.commit, replica.next),
+      applied: () => replica.next,
+      logTime: () => replica.time,
+      format: () => replica.format,
+      version: () => replica.version,
+      newestVersion: () => replica.newestVersion,
+      canDeleteBefore: () => this.switchSnapshots.canDeleteBefore,
+      engine: () => replica.engine,
+      // Return a function, so that the replica's digests are computed only when the node's full status is requested.
+      digests: () => () => replica.digests,
+      sessions: () => replica.sessions,
+      snapshot: () => snapshots.next,
+      saving: () => !finalSnapshot.isDone || (this.record.isWriting && !snapshots.isDiskSpaceLow),
+      saveProgress: () => finalSnapshot.progress,
+      behind: () => catchUp.behind,
+      catchingUp: () => (catchUp.isFetching ? undefined : this.repair.status) ?? catchUp.status,
+      health: () => replica.health.current.status,
+      isSplit: () => replica.health.current.split.isOpen || undefined,
+      stallReason: () => replica.stallReason ?? this.verification.verifier?.stallReason,
+      writeTurn: () => replica.writeTurn,
+      quarantined: () => this.quarantine.status,
+    });
+  }
+}

@@ -1,0 +1,76 @@
+import type { Routes } from '../../../actor/routes.js';
+import { Kind } from '../messages/kinds.js';
+import type { LearnerMessage } from '../messages.js';
+import type { LearnerComponents } from './learner-components.js';
+
+/** The handler of each message of the learner role. No learner sends `wentAstray` any more, so only the facade has it. */
+export const LEARNER_ROUTES: Routes<LearnerComponents, Exclude<LearnerMessage, { readonly kind: 'wentAstray' }>> = {
+  // Chosen entries and their execution
+  [Kind.decided]: 'learner.onDecided',
+  [Kind.chosen]: 'learner.onChosen',
+  [Kind.continueExecution]: ['learner.onContinueExecution', 'quarantine.onContinueExecution'],
+  [Kind.batchTimer]: 'batcher.onBatchTimer',
+  [Kind.query]: 'queryAdmission.onQuery',
+
+  // Catching up
+  [Kind.otherLeaderCommit]: 'learner.onOtherLeaderCommit',
+  [Kind.catchUpTimer]: 'learner.onCatchUpTimer',
+  [Kind.catchUpResponse]: 'learner.onCatchUpResponse',
+  [Kind.snapshotOffer]: 'installer.onSnapshotOffer',
+  [Kind.snapshotFragment]: ['stateComparator.onSnapshotFragment', 'installer.onSnapshotFragment'],
+  [Kind.snapshotSize]: ['catchUp.onSnapshotSize', 'verification.onSnapshotSize'],
+  [Kind.fragmentDurable]: 'catchUp.onFragmentDurable',
+
+  // Serving peers that catch up
+  [Kind.catchUpRequest]: 'catchUpAdmission.onCatchUpRequest',
+  [Kind.snapshotRequest]: 'catchUpAdmission.onSnapshotRequest',
+  [Kind.snapshotWindow]: 'catchUpAdmission.onSnapshotWindow',
+  [Kind.comparisonStateRequest]: 'catchUpAdmission.onComparisonStateRequest',
+  [Kind.sendAhead]: 'catchUpServer.onSendAhead',
+
+  // Writing snapshots
+  [Kind.saveSnapshotRequest]: 'checkpoints.onSaveSnapshotRequest',
+  [Kind.checkpointed]: ['checkpoints.onCheckpointed', 'verification.onCheckpointed'],
+  [Kind.digestsDiscarded]: 'checkpoints.onDigestsDiscarded',
+  [Kind.saveState]: 'checkpoints.onSaveState',
+  [Kind.votedEndAtShutdown]: 'checkpoints.onVotedEndAtShutdown',
+  [Kind.shutdownTimer]: 'checkpoints.onShutdownTimer',
+
+  // Reports, members and versions
+  [Kind.logRecovered]: 'housekeeping.onLogRecovered',
+  [Kind.admitted]: 'housekeeping.onAdmitted',
+  [Kind.reportTimer]: 'housekeeping.onReportTimer',
+  [Kind.progressRequest]: 'housekeeping.onProgressRequest',
+  [Kind.learnerStateRequest]: 'housekeeping.onLearnerStateRequest',
+  [Kind.members]: 'housekeeping.onMembers',
+  [Kind.versionTimer]: 'housekeeping.onVersionTimer',
+  [Kind.initialStateTimer]: 'initialState.onInitialStateTimer',
+
+  // Batches that throw, and repairs
+  [Kind.throwReport]: 'recovery.onThrowReport',
+  [Kind.batchExecuted]: 'recovery.onBatchExecuted',
+  [Kind.throwReportTimer]: 'recovery.onThrowReportTimer',
+  [Kind.repairTimer]: 'recovery.onRepairTimer',
+  [Kind.healthRecordDurable]: 'recovery.onHealthRecordDurable',
+
+  // Divergence
+  [Kind.digestMismatch]: 'auditor.onDigestMismatch',
+  [Kind.auditTimer]: 'auditor.onAuditTimer',
+  [Kind.stateDigest]: 'auditor.onStateDigest',
+  [Kind.contentDigest]: 'auditor.onContentDigest',
+  [Kind.comparisonTimer]: 'divergence.onComparisonTimer',
+  [Kind.scanTimer]: 'hasher.onScanTimer',
+  [Kind.legacyComparisonTimer]: 'stateComparator.onLegacyComparisonTimer',
+
+  // Quarantine
+  [Kind.batchStatusRequest]: 'quarantine.onBatchStatusRequest',
+  [Kind.batchStatusResponse]: 'quarantine.onBatchStatusResponse',
+  [Kind.skipBatch]: 'quarantine.onSkipBatch',
+  [Kind.quarantineTimer]: 'quarantine.onQuarantineTimer',
+
+  // Write verification
+  [Kind.checksumReport]: 'verification.onChecksumReport',
+  [Kind.checksumRequest]: 'verification.onChecksumRequest',
+  [Kind.checksumsDurable]: 'verification.onChecksumsDurable',
+  [Kind.verificationTimer]: 'verification.onVerificationTimer',
+};

@@ -1,0 +1,31 @@
+import { type Entry, EXACT_FORMAT, isSuperseded, THROWN_RESULT_FORMAT, TRACKED_FORMAT } from './log/entry.js';
+import type { ManagedState } from './values/managed-state.js';
+
+/*
+ * The ways in which execution differs between log formats. Only this file and `legacy/` compare execution formats. Other code follows the newest
+ * rules, and passes through the functions below wherever an older format departs from them.
+ */
+
+/** Returns true for the formats that `legacy/` executes. In these, throws need an agreement, and replicas compare no writes and hash no state. */
+export const isLegacyFormat = (format: number): boolean => format < THROWN_RESULT_FORMAT;
+
+/** Returns true if a state equals what a snapshot of it would restore, so that states can be compared through snapshots. */
+export const hasExactSnapshots = (format: number): boolean => format >= EXACT_FORMAT;
+
+/** Returns true if a value is held as a `LegacyState`, without an undo log. */
+export const needsLegacyState = (format: number | undefined): boolean => format !== undefined && format < TRACKED_FORMAT;
+
+/** Call when a value switches to a format. From format 7 on, a `LegacyState` is normalized after commands. */
+export const startLegacyRules = (state: ManagedState<unknown>, format: number): void => {
+  if (hasExactSnapshots(format)) state.legacy?.track();
+};
+
+/** Returns the time to which an entry advances log time. Below format 8, even the entries of a deposed leader do. */
+export const logTimeOf = (entry: Entry, ballot: string | undefined, format: number): number =>
+  format >= TRACKED_FORMAT && isSuperseded(entry, ballot) ? 0 : entry.time;
+
+/** Returns the digest of writes as replicas compare it. Below format 10, they do not. */
+export const comparedWrites = (digest: number | undefined, format = 1): number | undefined => (isLegacyFormat(format) ? undefined : digest);
+
+/** The formats whose rules a value follows under a protocol without log formats, before and after its upgrade. */
+export const FORMATLESS = { before: EXACT_FORMAT, upgraded: TRACKED_FORMAT } as const;
