@@ -31,6 +31,9 @@ const readmesBelow = (folder: string): readonly string[] =>
 /** Every page that a user reads, relative to the root. */
 export const PAGES: readonly string[] = [...pagesIn('.'), ...pagesIn('docs'), ...readmesBelow('packages'), ...readmesBelow('examples')];
 
+/** Pages outside the navigation: the files that belong to the repository, and the page that a new user does not need. */
+export const UNLISTED_PAGES: readonly string[] = ['CHANGELOG.md', 'SECURITY.md', 'docs/deprecated.md'];
+
 /** The notes for maintainers that are kept beside the code. */
 export const NOTES: readonly string[] = [
   'packages/core/src/consensus/RULES.md',

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { NOTES, PAGES, textOf } from './blocks.js';
+import { NOTES, PAGES, textOf, UNLISTED_PAGES } from './blocks.js';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 
@@ -41,8 +41,8 @@ test('every link to a heading names an existing heading', () => {
   expect(links.filter(({ to, anchor }) => !anchorsOf(to).includes(anchor)).map(({ link }) => link)).toEqual([]);
 });
 
-test('every page of docs/ is in the table of README.md', () => {
-  const linked = linksOf('README.md');
+test('every current page of docs/ is in the table of README.md', () => {
+  const linked = [...linksOf('README.md'), ...UNLISTED_PAGES];
   expect(PAGES.filter((page) => page.startsWith('docs/') && !linked.includes(page))).toEqual([]);
 });
 
