@@ -141,6 +141,14 @@ export const TUTORIALS_PROGRAMS: Readonly<Record<string, readonly Program[]>> = 
       after: 'await Promise.all([node, ...(await Promise.all(others))].map((one) => one.stop()));\nawait place.remove();',
       expected: 1,
     },
+    {
+      before: "import { testActors } from '@synod/durable-actors/testing';",
+      after: `const { actors, advance } = await testActors(shop);
+const count = await actors.Cart('ada').add('lamp');
+await advance(3_600_000);
+export const observed = [count, await actors.Cart.state('ada')];`,
+      expected: [1, { items: [] }],
+    },
   ],
   'docs/getting-started.md': [GETTING_STARTED],
   'docs/tutorial-deployment.md': DEPLOYMENT_TUTORIAL,
