@@ -1,5 +1,6 @@
 import { once } from 'node:events';
-import type { AddressInfo } from 'node:net';
+import type { AddressInfo, Socket } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { connect as connectSecurely, createServer, TLSSocket, type TlsOptions } from 'node:tls';
 import { ControlFrames, type TransportStatus } from '@synod/core/transport';
 import type { TcpTls } from '@synod/transport-tcp';
@@ -166,11 +167,32 @@ test('both authorities are trusted during a rotation', async () => {
   }
 });
 
-test('a connection without a TLS handshake is closed after five heartbeats, and does not delay stop', async () => {
-  const a = await standalone('a', { tls: await signed(ours, 'a'), heartbeat: 20 });
-  await closed(await dial(addressOf(a)));
-  const silent = await dial(addressOf(a));
-  await a.transport.stop();
+/** Opens a connection that sends nothing, and resolves once the node has accepted it. */
+const silentConnection = async (node: Probe): Promise<Socket> => {
+  const [socket] = await Promise.all([dial(addressOf(node)), once(node.transport.unwrap().server!, 'connection')]);
+  return socket;
+};
+
+/** Resolves with the code of the next error in an inbound handshake. The transport reports it later, in a batch. */
+const handshakeFailure = async (node: Probe): Promise<string> => (await once(node.transport.unwrap().server!, 'tlsClientError'))[0].code;
+
+test('a connection without a TLS handshake is closed after five heartbeats', async () => {
+  const heartbeat = 100;
+  const a = await standalone('a', { tls: await signed(ours, 'a'), heartbeat });
+  // Timers fire in the order of their deadlines however busy the machine is, and the node's timer starts between these two.
+  const early = sleep(4.5 * heartbeat, 'early');
+  const silent = await silentConnection(a);
+  const late = sleep(5.5 * heartbeat, 'late');
+  const failure = handshakeFailure(a);
+  expect(await Promise.race([failure, early])).toBe('early');
+  expect(await Promise.race([failure, late])).toBe('ERR_TLS_HANDSHAKE_TIMEOUT');
+  await closed(silent);
+});
+
+test('stop closes a connection without a TLS handshake, instead of waiting for its timeout', async () => {
+  const a = await standalone('a', { tls: await signed(ours, 'a'), heartbeat: 20_000 });
+  const silent = await silentConnection(a);
+  expect(await Promise.race([handshakeFailure(a), a.transport.stop()])).not.toBe('ERR_TLS_HANDSHAKE_TIMEOUT');
   await closed(silent);
 });
 
