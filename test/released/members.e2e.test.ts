@@ -17,7 +17,7 @@ const REMOVED: Readonly<Record<string, readonly string[]>> = {
 
 const current = new Set(publicMembersOf(fileURLToPath(new URL('../../', import.meta.url))));
 
-test.each(['524464f', '8803312', '3ac3ade5', 'd4863737', '10b70c20'])('every export of %s still has its members', (commit) => {
+test.each(['524464f', '8803312', '3ac3ade5', 'd4863737', '10b70c20', '74f5653d'])('every export of %s still has its members', (commit) => {
   const released = publicMembersOf(fileURLToPath(ReleasedBuild.of(commit).url('.')));
   expect(released).toContain('core Node.status');
   const missing = released.filter((line) => !current.has(line)).map((line) => line.split(' ')[1]);

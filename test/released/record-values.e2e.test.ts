@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
@@ -13,7 +13,11 @@ const { RECORD_VALUES_OF: release, RELEASE_CHECKOUT: checkout = '.' } = process.
 
 const HISTORIES = 60;
 
-const load = (path: string): Promise<object> => import(pathToFileURL(join(resolve(checkout), 'packages/core/dist', path)).href);
+/** The modules of core that the recording needs. Release 0.5 moved those of the log into a folder. */
+const MODULES = [
+  ...['index.js', 'replication/replica.js', 'replication/batch.js', 'replication/entry.js'],
+  ...['replication/log/batch-encoding.js', 'replication/log/entry.js'],
+].map((path) => join(resolve(checkout), 'packages/core/dist', path));
 
 /** Format 6 came with versions, `entries()`, and commands that may throw. */
 const anyHistory = (format: number): fc.Arbitrary<History> => {
@@ -29,7 +33,7 @@ const anyHistory = (format: number): fc.Arbitrary<History> => {
 };
 
 test.runIf(release !== undefined)('records the results of random programs in a release', async () => {
-  const modules = await Promise.all(['index.js', 'replication/replica.js', 'replication/batch.js', 'replication/entry.js'].map(load));
+  const modules = await Promise.all(MODULES.filter(existsSync).map((path) => import(pathToFileURL(path).href)));
   const build: Build & { readonly NEWEST_FORMAT?: number } = Object.assign({}, ...modules);
   const format = build.NEWEST_FORMAT ?? 1;
   const record = (history: History): Recording => {

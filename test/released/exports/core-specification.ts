@@ -51,6 +51,7 @@ export {
   randomWalk,
   registerSpecification,
   registerWorld,
+  renameKeys,
   rulesOf,
   type SnapshotState,
   type SnapshotSteps,

@@ -1,4 +1,5 @@
 export {
+  aliasMembers,
   crc32,
   type DataCopy,
   type Disk,

@@ -7,8 +7,11 @@ export {
   stateMachineSuite,
   storageSuite,
   type TestRunner,
+  type TestValue,
+  type TestValueOptions,
   type TransportNetwork,
   type TransportSetting,
   type TransportUnderTest,
+  testValue,
   transportSuite,
 } from '@synod/core/testing';

@@ -6,6 +6,7 @@ export {
   ControlFrames,
   certificatesOf,
   checkLimits,
+  DnsResolver,
   DropCounter,
   describeDnsError,
   HostNames,

@@ -14,6 +14,7 @@ export {
   type RecorderOptions,
   recorder,
   secretIn,
+  systemdWatchdog,
   votersOf,
   whyNotReady,
 } from '@synod/operator';

@@ -1,0 +1,1 @@
+export { type ActorTestBed, type AdvanceOptions, type TestActorsOptions, testActors } from '@synod/durable-actors/testing';
