@@ -15,6 +15,8 @@ const HELP = `npm run release [-- OPTIONS]
 Says which version comes next, what is new in it, and what npm would receive. It changes and publishes nothing.
 
   --prepare          writes the next version, and its notes and API, into the repository; commit that, and tag it
+  --next VERSION     names the next version, instead of deriving it from the API
+  --record           records the API, the message kinds and the data of the repository's version in test/released, replacing earlier records
   --publish          publishes the version that is in the repository, and makes the website in the folder "site"
   --repository URL   where the sources are on the web; otherwise git's remote "origin", if that is on the web
   --provenance       have npm attest where they were built; in a workflow of GitHub or GitLab that may do so, it does anyway
@@ -23,6 +25,8 @@ Says which version comes next, what is new in it, and what npm would receive. It
 const { values } = parseArgs({
   options: {
     prepare: { type: 'boolean' },
+    next: { type: 'string' },
+    record: { type: 'boolean' },
     publish: { type: 'boolean' },
     repository: { type: 'string' },
     provenance: { type: 'boolean' },
@@ -40,6 +44,8 @@ const fail = (why) => {
   process.exit(1);
 };
 if (values.prepare && values.publish) fail('--prepare and --publish are two steps: commit between them');
+if (values.record && (values.prepare || values.publish)) fail('--record is a step of its own, between --prepare and --publish');
+if (values.next !== undefined && !/^\d+\.\d+\.\d+$/.test(values.next)) fail('--next needs a version such as 1.2.0');
 const repository = repositoryUrl(values.repository);
 if (values.provenance && repository === undefined) fail('--provenance needs a repository on the web: name it by --repository URL');
 
@@ -54,7 +60,23 @@ const prepare = (next, notes, api) => {
   writeFileSync(changes, [title.trimEnd(), notes.trimEnd().replace('## ', ''), ...older].join('\n\n## '));
   keepApi(next, api);
   console.log(`written. Now leave out of CHANGELOG.md what users do not notice. Then:
-  git add CHANGELOG.md && git commit --all --message "Release ${next}" && git tag v${next} && npm run release -- --publish`);
+  npm run release -- --record
+  git add --all && git commit --message "Release ${next}" && git tag v${next} && npm run release -- --publish`);
+};
+
+/** Writes what later versions are tested against. `test/released/README.md` describes the files. */
+const record = async () => {
+  keepApi(version, await apiNow());
+  const vitest = [
+    join(root, 'node_modules/vitest/vitest.mjs'),
+    'run',
+    '--mode',
+    'built',
+    'test/released/record-data',
+    'test/released/wire',
+  ];
+  const env = { ...process.env, KEEP_DATA_OF: version, RECORD_WIRE_OF: version, RELEASE_CHECKOUT: root };
+  execFileSync(process.execPath, vitest, { cwd: root, env, stdio: 'inherit' });
 };
 
 /** Workflows that may have an identity attested say so in these. */
@@ -84,7 +106,8 @@ const publish = async () => {
   }
 };
 
-if (values.publish) {
+if (values.record) await record();
+else if (values.publish) {
   if (apiReleased().version !== version) fail(`${version} is not prepared: run npm run release -- --prepare, and commit what it writes`);
   await publish();
   const site = ['--manual', '--build', join(root, 'site'), ...(repository === undefined ? [] : ['--repository', repository])];
@@ -92,7 +115,7 @@ if (values.publish) {
 } else {
   const [released, api] = [apiReleased(), await apiNow()];
   const changes = compareApis(released.lines, api);
-  const next = nextVersion(released.version, changes);
+  const next = values.next ?? nextVersion(released.version, changes);
   const notes = releaseNotes(next, changes, released.version);
   console.log(`last release: ${released.version}\nnext release: ${next}\n\n${notes}`);
   if (values.prepare) prepare(next, notes, api);

@@ -1,0 +1,176 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { inspect } from 'node:util';
+import type { ActorError, DurableActorsOptions } from '@synod/durable-actors';
+import { expect } from 'vitest';
+import { type DataSet, LONG_DEADLINE, type Nodes, type Packages, withNodes } from './data-set.js';
+
+const MINUTE_MS = 60_000;
+const YEAR_MS = 365 * 24 * 60 * MINUTE_MS;
+/** The nodes' clocks show these times, so that the same timers and retries are due whenever the test runs. */
+const WRITTEN_AT = Date.UTC(2026, 0, 1, 12);
+const READ_AT = WRITTEN_AT + 60 * MINUTE_MS;
+/** Each actor exists twice, with the place of its writes as its key. */
+const PLACES = ['snapshot', 'log'] as const;
+
+/** Release 0.6 has no histories, callbacks or tasks. */
+const hasHistories = (packages: Packages): boolean => 'history' in packages['durable-actors'];
+
+/** While the data are written, some messages fail and tasks hang. When they are read, both succeed. */
+const classesOf = (packages: Packages, isWriting: boolean) => {
+  const { actorContext, DurableActor, history } = packages['durable-actors'];
+
+  class Box extends DurableActor {
+    state: { content?: unknown } = { content: null };
+
+    put(content: unknown) {
+      this.state.content = content;
+    }
+  }
+
+  class Inbox extends DurableActor {
+    state = { items: [] as string[] };
+
+    take(item: string) {
+      if (isWriting && item === 'fails') throw Object.assign(new Error('not now'), { code: 'NOT_NOW' });
+      return this.state.items.push(item);
+    }
+  }
+
+  class Sender extends DurableActor {
+    post(to: string) {
+      for (const item of ['first', 'fails', 'last']) this.send(Inbox, to).take(item);
+    }
+  }
+
+  class Alarm extends DurableActor {
+    state = { rings: [] as unknown[] };
+
+    set() {
+      this.after(10 * MINUTE_MS, 'due').ring('replaced');
+      this.after(30 * MINUTE_MS, 'due').ring(new Set(['due']));
+      this.after(20 * MINUTE_MS, 'cancelled').ring('cancelled');
+      this.after(100 * YEAR_MS, 'far').ring('far');
+    }
+    cancel(name: string) {
+      this.cancelTimer(name);
+    }
+    ring(what: unknown) {
+      this.state.rings.push(what);
+    }
+  }
+
+  class Room extends DurableActor {
+    state = { outcomes: [] as string[] };
+    readonly posts = hasHistories(packages) ? history<unknown>(this, 'posts', { maxEntries: 3 }) : (undefined as never);
+    readonly ctx = hasHistories(packages) ? actorContext(this) : (undefined as never);
+
+    open() {
+      for (const post of ['trimmed', 'kept', new Map([[1, 2n]])]) this.posts.append(post);
+      this.send(Inbox, `${this.key} request`, { onResult: 'answered', onError: 'failed', context: 'request' }).take('fails');
+      this.ctx.startTask('work', { onResult: 'answered', context: 'task' }).work(7);
+    }
+    async work(result: number) {
+      await this.ctx.call.markStarted();
+      if (isWriting) await sleep(MINUTE_MS, undefined, { signal: this.signal });
+      return result;
+    }
+    markStarted() {
+      if (this.posts.next === 3) this.posts.append('started');
+    }
+    answered(result: number, context: string) {
+      this.state.outcomes = [...this.state.outcomes, `${context} ${result}`].sort();
+    }
+    failed(error: ActorError, context: string) {
+      this.state.outcomes.push(`${context} ${error.code}`);
+    }
+    entries() {
+      return { first: this.posts.first, entries: this.posts.read() };
+    }
+  }
+
+  return { Box, Inbox, Sender, Alarm, Room };
+};
+
+const partOf = (packages: Packages, isWriting: boolean, options: Omit<DurableActorsOptions<never>, 'actors'> = {}) =>
+  packages['durable-actors'].durableActors({ actors: classesOf(packages, isWriting), ...options });
+
+const clockFrom = ({ core }: Packages, time: number) => {
+  const offset = time - Date.now();
+  return core.clock(() => Date.now() + offset);
+};
+
+const isVersion2 = (nodes: Nodes): boolean => nodes.every((node) => node.status().groups.actors?.version === 2);
+
+const EVERY_TYPE = {
+  text: 'Zoë 日本 😀',
+  map: new Map<unknown, unknown>([['one', new Set([1, 'two'])]]).set(2, new Date(0)),
+  floats: Float64Array.of(0.1, Number.NEGATIVE_INFINITY),
+  big: -(2n ** 62n),
+  nothing: undefined,
+};
+
+/** Durable actors with every kind of pending work, in snapshots and in logs that end as after a crash. */
+export const ACTOR_DATA: DataSet = {
+  needs: ['core', 'durable-actors', 'storage-file'],
+
+  async write(packages, directory) {
+    const common = [clockFrom(packages, WRITTEN_AT), packages.core.logger(packages.core.silentLogger)];
+    for (const [i, place] of PLACES.entries()) {
+      const crashes = place === 'log';
+
+      // With one attempt, the failing message becomes a dead letter, and releases the next one.
+      const impatient = partOf(packages, true, { maxAttempts: 1, ...(hasHistories(packages) && { drainTimeout: 1 }) });
+      await withNodes(packages, { directory, crashes, parts: [impatient, ...common] }, async (nodes) => {
+        const actors = nodes[0].of(impatient);
+        await actors.stats(LONG_DEADLINE);
+        if (hasHistories(packages)) await expect.poll(() => isVersion2(nodes)).toBe(true);
+        await actors.Box(`${place} json`, LONG_DEADLINE).put({ list: [1, 2.5, null, '"'] });
+        await actors.Box(`${place} types`, LONG_DEADLINE).put(EVERY_TYPE);
+        await actors.Box(`${place} deleted`, LONG_DEADLINE).put(1);
+        await actors.Box.delete(`${place} deleted`, LONG_DEADLINE);
+        await actors.Alarm(place, LONG_DEADLINE).set();
+        await actors.Alarm(place, LONG_DEADLINE).cancel('cancelled');
+        await actors.Sender(place, LONG_DEADLINE).post(`${place} dead letter`);
+        await expect.poll(() => actors.Inbox.state(`${place} dead letter`)).toEqual({ items: ['first', 'last'] });
+        expect(await actors.stats(LONG_DEADLINE)).toMatchObject({ deadLetters: i + 1 });
+      });
+
+      // With a long backoff, it holds back the next one.
+      const backoff = { minBackoff: 20 * MINUTE_MS, maxBackoff: 20 * MINUTE_MS };
+      const patient = partOf(packages, true, { ...backoff, ...(hasHistories(packages) && { drainTimeout: 1 }) });
+      await withNodes(packages, { directory, crashes, parts: [patient, ...common] }, async (nodes) => {
+        const actors = nodes[1].of(patient);
+        await actors.Sender(place, LONG_DEADLINE).post(`${place} waiting`);
+        await expect.poll(() => actors.Inbox.state(`${place} waiting`)).toEqual({ items: ['first'] });
+        if (hasHistories(packages)) {
+          await actors.Room(place, LONG_DEADLINE).open();
+          await expect.poll(() => actors.Room(place, LONG_DEADLINE).entries()).toMatchObject({ first: 1 });
+        }
+        // No call reports the failed attempts, so give them time to reach the log.
+        await sleep(1000);
+        await Promise.all(nodes.map((node) => node.of(patient).stats(LONG_DEADLINE)));
+      });
+    }
+  },
+
+  read(packages, directory) {
+    const part = partOf(packages, false);
+    return withNodes(packages, { directory, parts: [part, clockFrom(packages, READ_AT)] }, async (nodes) => {
+      const actors = nodes[2].of(part);
+      const settled = (timers: number) => expect.poll(() => actors.stats(LONG_DEADLINE)).toMatchObject({ messages: 0, timers });
+      await settled(PLACES.length);
+      const letters = await actors.deadLetters.list();
+      for (const { id } of letters) await actors.deadLetters.retry(id);
+      for (const place of PLACES) await actors.Alarm(place, LONG_DEADLINE).cancel('far');
+      await settled(0);
+
+      const lines = letters.map(({ from, to, method, args, error }) => ['dead letter', from, to, method, args, error.code] as unknown[]);
+      for (const name of ['Box', 'Inbox', 'Alarm', 'Room'] as const)
+        for (const key of await actors[name].keys({ limit: 100 })) {
+          lines.push([name, key, await actors[name].state(key, LONG_DEADLINE)]);
+          if (name === 'Room') lines.push([name, key, await actors.Room(key, LONG_DEADLINE).entries()]);
+        }
+      return { lines: lines.map((line) => inspect(line, { depth: null, compact: true, breakLength: Number.POSITIVE_INFINITY })).sort() };
+    });
+  },
+};

@@ -1,0 +1,78 @@
+/* Data sets are written by this or by an earlier release, so they import only types of Synod. */
+import { rename, rm } from 'node:fs/promises';
+import type * as Core from '@synod/core';
+import type * as DurableActors from '@synod/durable-actors';
+import type * as FastPaxos from '@synod/fast-paxos';
+import type * as RedisStore from '@synod/redis-store';
+import type * as Sqlite from '@synod/sqlite';
+import type * as StorageFile from '@synod/storage-file';
+import type * as StorageLevel from '@synod/storage-level';
+import type { ContainerModule } from 'inversify';
+import { copyDirectory } from '../support/copy-directory.js';
+
+/** The exports of one release, by package. */
+export interface Packages {
+  readonly core: typeof Core;
+  readonly 'durable-actors': typeof DurableActors;
+  readonly 'fast-paxos': typeof FastPaxos;
+  readonly 'redis-store': typeof RedisStore;
+  readonly sqlite: typeof Sqlite;
+  readonly 'storage-file': typeof StorageFile;
+  readonly 'storage-level': typeof StorageLevel;
+}
+
+/** The data of a cluster of three nodes, below one directory. */
+export interface DataSet {
+  /** The packages that a release needs to write this set. */
+  readonly needs: readonly (keyof Packages)[];
+  write(packages: Packages, directory: string): Promise<void>;
+  /** Opens the data, checks that they are writable, and returns their contents as JSON values. This changes the directory. */
+  read(packages: Packages, directory: string): Promise<object>;
+}
+
+/** Only a call that hangs reaches this deadline. */
+export const LONG_DEADLINE = { deadline: 60_000 };
+
+export type Nodes = readonly [Core.RunningNode, Core.RunningNode, Core.RunningNode];
+
+export interface RunOptions {
+  readonly directory: string;
+  readonly parts: readonly ContainerModule[];
+  readonly storage?: 'file' | 'level';
+  /** Leaves the data as a crash does, with the last writes in the log instead of a final snapshot. */
+  readonly crashes?: boolean;
+}
+
+/** Runs `work` on three nodes in this process. */
+export const withNodes = async <Result>(
+  packages: Packages,
+  { directory, parts, storage = 'file', crashes = false }: RunOptions,
+  work: (nodes: Nodes) => Promise<Result>,
+): Promise<Result> => {
+  const { colocated, MemoryNetwork, memoryTransport, startNode } = packages.core;
+  const network = new MemoryNetwork();
+  const start = (self: string): Promise<Core.RunningNode> =>
+    startNode(
+      { self, name: 'released', cluster: colocated(['a', 'b', 'c']) },
+      memoryTransport(network),
+      storage === 'file'
+        ? // Segments are preallocated, so small ones keep the archives small.
+          packages['storage-file'].fileStorage({ directory: `${directory}/${self}`, segmentBytes: 65_536 })
+        : packages['storage-level'].levelStorage({ directory: `${directory}/${self}` }),
+      ...parts,
+    );
+  const nodes = await Promise.all([start('a'), start('b'), start('c')]);
+  const image = `${directory}-crashed`;
+  let result: Result;
+  try {
+    result = await work(nodes);
+    if (crashes) copyDirectory(directory, image);
+  } finally {
+    await Promise.all(nodes.map((node) => node.stop()));
+  }
+  if (crashes) {
+    await rm(directory, { recursive: true });
+    await rename(image, directory);
+  }
+  return result;
+};

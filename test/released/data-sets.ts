@@ -1,0 +1,12 @@
+import { ACTOR_DATA } from './actor-data.js';
+import type { DataSet } from './data-set.js';
+import { protocolData } from './protocol-data.js';
+import { SQLITE_DATA } from './sqlite-data.js';
+
+/** The data sets, by the names of their archives. */
+export const DATA_SETS: Readonly<Record<string, DataSet>> = {
+  file: protocolData('file'),
+  level: protocolData('level'),
+  sqlite: SQLITE_DATA,
+  actors: ACTOR_DATA,
+};
