@@ -45,7 +45,7 @@ test.each(['multi-paxos', 'fast-paxos'])('with %s, a changed replay stops the no
   expect(await count({ changedReplay: 'accept' })).toEqual(['3']);
 });
 
-test('changedReplay takes only its two values', () => {
+test('changedReplay must be "refuse" or "accept"', () => {
   expect(() => configWith({ changedReplay: true })).toThrow(/changedReplay.*"refuse" or "accept"/);
 });
 

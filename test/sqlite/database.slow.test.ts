@@ -19,7 +19,7 @@ beforeAll(buildDriver);
 const ITEMS = 'CREATE TABLE items (id INTEGER PRIMARY KEY, name UNIQUE)';
 const ADD = 'INSERT INTO items (name) VALUES (?)';
 
-test.each(['statements', 'named'] as const)('a call of one statement stays within the budget: %s', async (api) => {
+test.each(['statements', 'named'] as const)('a call of one statement stays within its budget of SQLite statements: %s', async (api) => {
   const { own } = await countStatements(api);
   expect(own).toBeGreaterThanOrEqual(1);
   expect(own).toBeLessThanOrEqual(STATEMENT_BUDGET);

@@ -9,7 +9,7 @@ test.each([
   expect(withRecursionLimit(before + after)).toBe(before + inserted + after);
 });
 
-test('the condition of a recursive term keeps its meaning', () => {
+test('adding the recursion limit does not change the condition of a recursive term', () => {
   expect(withRecursionLimit("WITH n AS (SELECT 1 i UNION SELECT i FROM n WHERE i < :limit OR ')' -- c\n) SELECT 1")).toBe(
     "WITH n AS (SELECT 1 i UNION SELECT i FROM n WHERE _synod_step() AND ( i < :limit OR ')' -- c\n) ) SELECT 1",
   );

@@ -118,7 +118,7 @@ test('a directory is free again once the process that held it was killed', async
   await done(own.close());
 });
 
-test('a suspended process keeps its directory', async () => {
+test('a directory stays locked while its process is suspended', async () => {
   const child = await holder();
   child.kill('SIGSTOP');
   await expect(done(storage().open(IDENTITY))).rejects.toMatchObject({ code: 'STORAGE_LOCKED' });

@@ -71,7 +71,7 @@ test('a working copy keeps the holes of a sparse array, and undoes filling or ma
   expect(Object.keys(copy.state.log)).toEqual(['1', '2']);
 });
 
-test('a frozen state is its own working copy', () => {
+test('the working copy of a frozen state is that state itself', () => {
   const copy = new WorkingCopy(SHARED);
   fingerprint('other data');
   expect(copy.fingerprint()).toBe(fingerprint(SHARED));

@@ -58,7 +58,7 @@ test('a later version migrates a copy of an earlier test value', () => {
   expect(() => testValue(v2)).toThrow(TypeError);
 });
 
-test('other arguments are refused', () => {
+test('testValue refuses a group in place of a value, and a definition in place of a test value', () => {
   expect(() => testValue(v1.group as never)).toThrow(failsWith('BAD_OPTION'));
   expect(() => testValue(v1, { from: v1 })).toThrow(failsWith('BAD_OPTION'));
 });

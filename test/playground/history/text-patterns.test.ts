@@ -76,7 +76,7 @@ for (const [protocol, kind, fields, label, paxosKind] of MESSAGES)
     expect([labelOf(description), paxosKindOf(description)]).toEqual([label, paxosKind]);
   });
 
-test('every simplification matches a current phrase', () => {
+test('every pattern that simplifies a transcript matches a phrase that transcripts still use', () => {
   const texts = [
     ...MESSAGES.map(([protocol, kind, fields]) => describeMessage(protocol, kind, fields)),
     lineOf('speculative-paxos', 'execute', { role: 'acceptor', slot: 3, view: 1, hash: 5 }),
@@ -105,9 +105,12 @@ test('every pattern for leadership matches a current transcript line', () => {
   expect(unmatched(LEADERSHIP_LINES, lines)).toEqual([]);
 });
 
-test.each(['boot', 'crash', 'failure', 'pause', 'wipe', 'damage'])('the line of the event "%s" is a fault of its node', (event) => {
-  expect(NODE_FAULT_LINE.exec(lineOf('multi-paxos', event, {}))?.[1]).toBe('b');
-});
+test.each(['boot', 'crash', 'failure', 'pause', 'wipe', 'damage'])(
+  'the transcript line of the event "%s" is recognized as a fault of its node',
+  (event) => {
+    expect(NODE_FAULT_LINE.exec(lineOf('multi-paxos', event, {}))?.[1]).toBe('b');
+  },
+);
 
 test('slots, batches and housekeeping entries are recognized by their current names', () => {
   const { cellsIn } = readingOf('multi-paxos');

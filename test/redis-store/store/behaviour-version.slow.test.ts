@@ -142,7 +142,7 @@ const EXPENSIVE_IN_C = [
   "local s = ('1'):rep(2e6) while true do tonumber(s) end",
 ];
 
-test.each(EXPENSIVE_IN_C)('work within the C library is charged: %s', (script) => {
+test.each(EXPENSIVE_IN_C)('work inside Lua’s library counts towards the step limit of a script: %s', (script) => {
   expect(new Replica().run('EVAL', script, 0)).toMatch('steps');
 });
 

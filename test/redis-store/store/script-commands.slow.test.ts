@@ -196,15 +196,18 @@ test('a script that fails in a transaction rolls back no other call, as in Redis
   expect(plain(replies!)).toEqual([1, expect.stringContaining('no'), 3]);
 });
 
-test.each([FIRST_SCRIPTS, SECOND_SCRIPTS])('released editions keep their steps, and the other calls of a transaction (%#)', (scripts) => {
-  const long = { ...rounds(3e6), command: scripts.get('EVAL')! };
-  const stopped = '(error) ERR the script took more than 5000000 steps, with those before it in its transaction; nothing happened';
-  const [replies] = new Replica().runAll({ transaction: [long, long, { ...long, args: ['return 1', '0'] }, call('INCR', 'a')] });
-  expect(plain(replies!)).toEqual([1, stopped, stopped, 1]);
-  const replica = new Replica();
-  const [lacking] = replica.runAll({ ...long, args: ["redis.call('SET', 'a', 1) return string.rep('x', 1e9)", '0'] });
-  expect([plain(lacking!), replica.ask('GET', 'a')]).toEqual([expect.stringContaining('not enough memory'), '1']);
-});
+test.each([FIRST_SCRIPTS, SECOND_SCRIPTS])(
+  'scripts in old log formats share 5 million steps per transaction, and a stopped one rolls back no other call (%#)',
+  (scripts) => {
+    const long = { ...rounds(3e6), command: scripts.get('EVAL')! };
+    const stopped = '(error) ERR the script took more than 5000000 steps, with those before it in its transaction; nothing happened';
+    const [replies] = new Replica().runAll({ transaction: [long, long, { ...long, args: ['return 1', '0'] }, call('INCR', 'a')] });
+    expect(plain(replies!)).toEqual([1, stopped, stopped, 1]);
+    const replica = new Replica();
+    const [lacking] = replica.runAll({ ...long, args: ["redis.call('SET', 'a', 1) return string.rep('x', 1e9)", '0'] });
+    expect([plain(lacking!), replica.ask('GET', 'a')]).toEqual([expect.stringContaining('not enough memory'), '1']);
+  },
+);
 
 test('earlier scripts do not affect the addresses, random numbers or memory of a script', () => {
   const before = [new Replica(), new Replica(1)] as const;

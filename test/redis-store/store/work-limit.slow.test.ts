@@ -51,7 +51,7 @@ test('large keys do not count if the command does not visit their elements', () 
   expect(replica.run(...wordsOf('SORT_RO set ALPHA LIMIT 0 1 [GET #]…'))).toHaveLength(3_000);
 });
 
-test('old log entries have no limit', () => {
+test('a command that was logged in format 7 is exempt from the work limit', () => {
   const newest = call(...wordsOf('SDIFF set [set]…'));
   expect(replica.runAll({ ...newest, command: commandForFormat(newest.command, TYPES_FORMAT)! })).toEqual([[]]);
 });

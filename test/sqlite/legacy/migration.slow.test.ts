@@ -165,7 +165,7 @@ test('in a trial, deferring foreign keys in one version does not affect the next
   expect(machine.inForce).toBe(2);
 });
 
-test.each(['a trial', 'a call that throws'])('queries are planned as at other nodes after an ANALYZE in %s', (where) => {
+test.each(['a trial', 'a call that throws'])('all nodes use the same query plan after an ANALYZE in %s', (where) => {
   const write = {
     analyze: (db: Db) => {
       db.prepare('ANALYZE').run();

@@ -13,7 +13,7 @@ import { turnSpecification, turnWorld } from '../turn-specification.js';
 
 const world = turnWorld(['x', 'y', 'z']);
 
-test('the base rule makes transactions serializable', () => {
+test('transactions are serializable in every state of the write turn specification', () => {
   expect(explore(turnSpecification, world)).toEqual({ states: expect.any(Number), exhaustive: true, dangers: [] });
 });
 

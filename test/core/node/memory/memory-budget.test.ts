@@ -62,7 +62,7 @@ test.each([
   expect(budget.usedBytes).toBeGreaterThan(budget.limitBytes);
 });
 
-test('other threads count against the budget', () => {
+test('the live memory of other threads counts against the budget', () => {
   const { heap, budget, isFull } = budgetOf100({ objects: 60 });
   budget.otherThreads = { live: 0, recent: 50 * MIB };
   // The other threads may hold only garbage, so each thread first finds out how much of its own memory is live.

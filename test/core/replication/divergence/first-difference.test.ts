@@ -28,7 +28,7 @@ test.each([
   expect(found(one, other)).toBe(expected);
 });
 
-test('a copy does not differ', () => {
+test('no difference is found between a value and an equal copy', () => {
   const value = () => ({
     list: [1, undefined, 'x'],
     map: new Map([[{ k: 1 }, new Set(['a', { b: 2 }])]]),

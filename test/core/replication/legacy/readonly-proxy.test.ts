@@ -67,7 +67,7 @@ test.each<[string, (value: Data) => unknown]>([
   expect(value).toEqual(data());
 });
 
-test('frozen data can be read, too', () => {
+test('frozen objects and arrays can be read through the proxy', () => {
   const view = new ReadonlyProxy();
   expect(view.of(Object.freeze({ list: Object.freeze([{ x: 1 }]) })).list[0]).toEqual({ x: 1 });
 });

@@ -23,7 +23,7 @@ test('the newest batches are kept, and `first` marks the end of the evicted ones
   expect(log.from(19, 1e6)).toEqual([]);
 });
 
-test('bytes are bounded, but the newest batch is there however large it is', () => {
+test('the change log keeps to its byte limit, but always retains the newest batch', () => {
   const log = new ChangeLog({ batches: 100, bytes: 1000 });
   for (let slot = 0; slot < 5; slot++) log.add(batch(slot, 300));
   expect(slots(log.from(0, 1e6))).toEqual([4]);

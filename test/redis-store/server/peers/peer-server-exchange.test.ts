@@ -19,7 +19,7 @@ import { RawClient } from '../../support/raw-client.js';
 import { startServer } from '../../support/server.js';
 import { Replica } from '../../support/store.js';
 
-test('both ways to restore a snapshot report a gap', () => {
+test('restoring a snapshot reports a gap, whether it is restored at once or in chunks', () => {
   const channel = new PeerChannel();
   const gap = vi.fn();
   channel.gaps$.subscribe(gap);
