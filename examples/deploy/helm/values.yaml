@@ -1,5 +1,5 @@
 # The image that examples/deploy/Dockerfile builds, in your registry.
-image: registry.example.com/synod-kv:0.6.0
+image: registry.example.com/synod-kv:0.7.0
 
 # The cluster's name. It is stored with the data, so it cannot change after the first start.
 cluster: shop
