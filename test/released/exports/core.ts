@@ -138,6 +138,7 @@ export {
   type NamedChange,
   type NamedGroups,
   type NamedQuery,
+  NativeMemory,
   type NextReadableValue,
   type NextReplicatedOptions,
   type NextValue,
