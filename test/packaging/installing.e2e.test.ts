@@ -70,6 +70,36 @@ const expectReadmeProgramToRun = async (project: Project, rename = (program: str
   await rm(join(project.folder, 'data'), { recursive: true });
 };
 
+/** Asks the chat example's actor a question on one of three nodes, and prints the answer that another one streams. */
+const CHAT = `
+  import { ContainerModule } from 'inversify';
+  import { colocated, MemoryNetwork, memoryStorage, memoryTransport, startNode } from 'synod';
+  import { chat, MODEL } from './conversation.mjs';
+  import { mockModel } from './mock-model.mjs';
+
+  const [cluster, network] = [colocated(['a', 'b', 'c']), new MemoryNetwork()];
+  const model = new ContainerModule(({ bind }) => void bind(MODEL).toConstantValue(mockModel('mock')));
+  const nodes = await Promise.all(cluster.nodes.map((self) => startNode({ self, cluster }, memoryTransport(network), memoryStorage(), model, chat)));
+  await nodes[0].of(chat).Conversation('lobby', { deadline: 60_000 }).ask('count to 3');
+  let answer;
+  for await (const { entry } of nodes[1].of(chat).Conversation.history('lobby', 'events')) {
+    if (entry.type === 'end') break;
+    answer = entry.type === 'chunk' ? answer + entry.text : '';
+  }
+  console.log(answer);
+  await Promise.all(nodes.map((node) => node.stop()));
+`;
+
+const expectChatToRun = async (project: Project): Promise<void> => {
+  for (const name of ['conversation', 'mock-model'])
+    await project.write(
+      `${name}.mjs`,
+      (await readFile(join(ROOT, `examples/chat/dist/${name}.js`), 'utf8')).replaceAll('@synod/', 'synod/'),
+    );
+  await project.write('chat.mjs', CHAT);
+  await expect(project.run('chat.mjs')).resolves.toBe('1 2 3\n');
+};
+
 const bytesIn = async (directory: string): Promise<number> => {
   const files = await Promise.all((await readdir(directory, { recursive: true })).map((path) => lstat(join(directory, path))));
   return files.reduce((sum, file) => sum + (file.isFile() ? file.size : 0), 0);
@@ -153,11 +183,12 @@ describe('the tarballs, with the current versions of their dependencies,', () =>
     });
   });
 
-  test("run the README's program from the tarball of synod, installed on Node 20.19.0 with no other tarball beside it", async () => {
+  test("run the README's program and the chat's actors from the tarball of synod, installed on Node 20.19.0 with no other tarball beside it", async () => {
     const project = await createProject();
     await cp(tarballs.synod, join(project.folder, 'vendor/synod.tgz'));
     await project.on(nodeExecutable('20.19.0')).install('./vendor/synod.tgz');
     await expectReadmeProgramToRun(project);
+    await expectChatToRun(project);
     const listed = await project.execute('npm', 'ls', '--all');
     for (const library of ['zeromq', 'classic-level', 'msgpackr']) expect(listed).toContain(` ${library}@`);
   });
@@ -194,6 +225,8 @@ describe('npm install git+URL', () => {
   });
 
   test("runs the README's program", () => expectReadmeProgramToRun(project));
+
+  test("runs the chat example's actors", () => expectChatToRun(project));
 
   test('installs everything that a program needs, even if the project has another version of RxJS', async () => {
     await project.write('main.mjs', (await quickstart()).replace('@synod/core', 'synod'));
