@@ -20,7 +20,7 @@ const RESULTS: Results = {
     ...pointsOf(STORE, 10, { isRead: true }),
   ],
   actors: pointsOf('workerd 9.9.9, async', 20),
-  networks: pointsOf('carrier pigeon', 2, { delayMs: 30 }),
+  networks: [...pointsOf('carrier pigeon', 2, { delayMs: 30 }), ...pointsOf('`multiPaxos`, TCP', 2, { delayMs: 0, p50ms: 3 })],
   failover: [...pointsOf(FAILURES.crash, 1, { longestMs: 123 }), ...pointsOf(FAILURES.hang, 1, { longestMs: 456 })],
 };
 
@@ -40,6 +40,7 @@ test('a full run replaces every block of the page and the README, and draws both
   for (const path of [PAGE, 'README.md']) expect(blocksOf(after(path)).filter((block) => before(path).includes(block))).toEqual([]);
   expect(after(PAGE)).toContain('| `replicated` | **1,000** (1.2 / 5.7) | **16,000** (1.2 / 5.7) |');
   expect(after(PAGE)).toContain('| carrier pigeon | not measured | not measured | **130** (1.2 / 5.7) |');
+  expect(after('README.md')).toContain("1.2 ms from the leader's process, and 3 ms from a follower's");
   expect(after('README.md')).toContain('2.0 times the rate of etcd 9.9.9');
   for (const chart of ['docs/throughput.svg', 'docs/rivals.svg']) {
     expect(after(chart).match(/<polyline points="(\d+,\d+ ?){4}"/g)).toHaveLength(4);

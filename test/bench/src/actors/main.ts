@@ -17,15 +17,25 @@ const HELP = `Benchmarks durable actors: node test/bench/dist/actors/main.js MOD
   streaming     the cost of appends, their delay until subscribers, and the rate of tasks
   size          memory per idle actor, idle CPU and restart time, on one node
   timers        the same for pending timers
+  capacity      the heap and the restart after a clean stop, with a timer for each actor, on one node
+  writes        the CPU time of a write to a random actor, on one node
 
   --seconds N   the duration of each load. Default: 6
-  --count N     the number of actors for "size", of timers, or of history entries. Default: 1,000,000`;
+  --count N     the number of actors, of timers, or of history entries. Default: 1,000,000
+  --bytes N     the size of a state for "writes". Default: 100
+  --on-disk     keep the actors on disk`;
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
-  options: { seconds: { type: 'string', default: '6' }, count: { type: 'string', default: '1000000' }, help: { type: 'boolean' } },
+  options: {
+    seconds: { type: 'string', default: '6' },
+    count: { type: 'string', default: '1000000' },
+    bytes: { type: 'string', default: '100' },
+    'on-disk': { type: 'boolean', default: false },
+    help: { type: 'boolean' },
+  },
 });
-const [seconds, count] = [Number(values.seconds), Number(values.count)];
+const [seconds, count, bytes] = [Number(values.seconds), Number(values.count), Number(values.bytes)];
 
 class NodeProcess {
   readonly #child: ChildProcess;
@@ -164,21 +174,42 @@ const MODES: Readonly<Record<string, (nodes: NodeProcess[]) => Promise<void>>> =
     console.log(`100 tasks: ${Math.round((await writer.ask('stream', 100, seconds)) / seconds)} chunks per second`);
   },
 
+  async capacity(nodes) {
+    const node = nodes[0] as NodeProcess;
+    await node.ask('createActors', count, 'open');
+    await sleep(EXPIRY_MS);
+    await node.ask('createActors', 1);
+    const { heapUsed, rss } = await node.ask('liveBytes');
+    console.log(`${count} actors: ${Math.round(heapUsed / 2 ** 20)} MiB of heap, and ${Math.round(rss / 2 ** 20)} MiB resident`);
+    await node.ask('stop');
+    const ms = await restart(nodes, 0);
+    console.log(`first call ${(ms / 1000).toFixed(1)} s after a restart, with ${(await cpuSecondsOf(nodes)).toFixed(1)} s of CPU`);
+  },
+
+  async writes(nodes) {
+    const node = nodes[0] as NodeProcess;
+    await node.ask('writeDocuments', count, bytes);
+    const before = await cpuSecondsOf(nodes);
+    const { calls, longestMs } = await node.ask('writeDocuments', count, bytes, seconds);
+    const cpuMicroseconds = Math.round((1e6 * ((await cpuSecondsOf(nodes)) - before)) / calls);
+    console.log(`${Math.round(calls / seconds)} writes per second, ${cpuMicroseconds} µs of CPU each; the longest took ${longestMs} ms`);
+  },
+
   size: (nodes) => measureSize(nodes, 'idle actor', 'createActors'),
   timers: (nodes) => measureSize(nodes, 'timer', 'setTimers'),
 };
 
 const [mode = ''] = positionals;
 const run = MODES[mode];
-if (run === undefined || values.help || !(seconds > 0 && count > 0)) {
+if (run === undefined || values.help || !(seconds > 0 && count > 0 && bytes >= 0)) {
   console.log(HELP);
   process.exit(values.help ? 0 : 2);
 }
 const folder = await mkdtemp(join(tmpdir(), 'synod-bench-actors-'));
 process.on('exit', () => rmSync(folder, { recursive: true, force: true, maxRetries: 5 }));
 const peers: Record<string, string> = {};
-for (const id of mode === 'size' || mode === 'timers' ? ['a'] : ['a', 'b', 'c']) peers[id] = await freeAddress();
-const nodes = Object.keys(peers).map((self) => new NodeProcess({ self, peers, directory: join(folder, self) }));
+for (const id of ['speed', 'failover', 'streaming'].includes(mode) ? ['a', 'b', 'c'] : ['a']) peers[id] = await freeAddress();
+const nodes = Object.keys(peers).map((self) => new NodeProcess({ self, peers, directory: join(folder, self), onDisk: values['on-disk'] }));
 await Promise.all(nodes.map((node) => node.ask('ready')));
 await run(nodes);
 await Promise.all(nodes.map((node) => node.kill()));

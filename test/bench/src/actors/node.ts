@@ -10,6 +10,7 @@ export interface NodeSettings {
   readonly self: string;
   readonly peers: Readonly<Record<string, string>>;
   readonly directory: string;
+  readonly onDisk: boolean;
 }
 
 class Account extends DurableActor {
@@ -27,17 +28,29 @@ class Account extends DurableActor {
   async readAsync() {
     return this.read();
   }
+  open() {
+    this.hit();
+    this.setTimers(1);
+  }
   setTimers(count: number) {
     for (let i = 0; i < count; i++) this.after(86_400_000).hit();
   }
 }
 
+class Document extends DurableActor {
+  state = { text: '' };
+
+  write(bytes: number) {
+    this.state.text = String(Math.random()).padEnd(bytes, 'x');
+  }
+}
+
 const TIMERS_PER_ACTOR = 1000;
 
-type Method = 'hit' | 'read' | 'hitAsync' | 'readAsync';
+type Method = 'hit' | 'open' | 'read' | 'hitAsync' | 'readAsync';
 
-const { self, peers, directory } = JSON.parse(process.argv[2] as string) as NodeSettings;
-const bank = durableActors({ actors: { Account, Room } });
+const { self, peers, directory, onDisk } = JSON.parse(process.argv[2] as string) as NodeSettings;
+const bank = durableActors({ actors: { Account, Document, Room }, onDisk, maxStoredBytes: Number.MAX_SAFE_INTEGER });
 const node = await startNode(
   { self, cluster: colocated(Object.keys(peers)) },
   tcpTransport({ listen: peers[self] as string, peers }),
@@ -70,12 +83,29 @@ const requests = {
   },
 
   /** Creates actors, with one call each. */
-  async createActors(count: number) {
+  async createActors(count: number, method: Method = 'hit') {
     let next = 0;
     await concurrently(1000, async () => {
-      while (next < count) await call(next++, 'hit');
+      while (next < count) await call(next++, method);
     });
   },
+
+  /** Writes `count` documents once, or random ones of them for `seconds`. */
+  async writeDocuments(count: number, bytes: number, seconds?: number) {
+    const end = Date.now() + (seconds ?? Number.POSITIVE_INFINITY) * 1000;
+    let [calls, longestMs] = [0, 0];
+    await concurrently(256, async () => {
+      for (let startedAt = Date.now(); startedAt < end && (seconds !== undefined || calls < count); startedAt = Date.now()) {
+        const key = seconds === undefined ? calls : Math.floor(Math.random() * count);
+        calls++;
+        await node.of(bank).Document(`k${key}`, { deadline: 60_000 }).write(bytes);
+        longestMs = Math.max(longestMs, Date.now() - startedAt);
+      }
+    });
+    return { calls, longestMs };
+  },
+
+  stop: () => node.stop(),
 
   async setTimers(count: number) {
     for (let done = 0; done < count; done += TIMERS_PER_ACTOR)

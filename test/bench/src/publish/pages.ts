@@ -42,19 +42,20 @@ const loadTableOf = (points: readonly Point[], title: string, loads: readonly nu
 const outagesOf = (points: readonly Point[], system: string): readonly number[] =>
   points.filter((point) => point.system === system).map(({ longestMs }) => longestMs!);
 
-const headlinesOf = ({ products = [], rivals = [], failover = [] }: Results): string | undefined => {
+const headlinesOf = ({ products = [], rivals = [], networks = [], failover = [] }: Results): string | undefined => {
   const most = CALLERS.at(-1)!;
   const [lone, busy] = [1, most].map((callers) => find(products, { system: REPLICATED, callers }));
+  const follower = find(networks, { system: '`multiPaxos`, TCP', callers: 1, delayMs: 0 });
   const etcd = rivals.find(({ system }) => system.startsWith('etcd'))?.system ?? 'etcd';
   const [loneRatio, busyRatio] = [1, most].map((callers) => {
     const [ours, theirs] = [STORE, etcd].map((system) => find(rivals, { system, callers, isRead: false }));
     return ours && theirs && (ours.perSecond / theirs.perSecond).toFixed(1);
   });
   const [crash, hang] = [outagesOf(failover, FAILURES.crash), outagesOf(failover, FAILURES.hang)];
-  if (!lone || !busy || !loneRatio || !busyRatio || hang.length === 0) return undefined;
+  if (!lone || !busy || !follower || !loneRatio || !busyRatio || hang.length === 0) return undefined;
   return [
-    `- A write to a \`replicated\` value takes ${figure(lone.p50ms)} ms, and ${most} concurrent callers reach ${figure(busy.perSecond)} writes per second.`,
-    `- The store writes at ${busyRatio} times the rate of ${etcd} with ${most} connections, and at ${loneRatio} times its rate with one.`,
+    `- A write to a \`replicated\` value takes ${figure(lone.p50ms)} ms from the leader's process, and ${figure(follower.p50ms)} ms from a follower's. In the leader's process, ${most} concurrent callers reach ${figure(busy.perSecond)} writes per second.`,
+    `- The store writes at ${busyRatio} times the rate of ${etcd} with ${most} connections, and at ${loneRatio} times its rate with one. This understates etcd, whose Node.js gRPC client takes more of the shared CPU time than the store's client.`,
     `- Failover takes ${figure(median(crash))} ms if the leader's process exits, and ${figure(median(hang))} ms if its machine stops responding.`,
   ].join('\n');
 };
