@@ -107,8 +107,8 @@ const checkModelMatchesDisk = (trace: readonly TraceEvent[], root: string, guara
   const { files } = model;
   const paths = readdirSync(root, { recursive: true, encoding: 'utf8' }).filter((path) => statSync(join(root, path)).isFile());
   for (const path of new Set([...paths, ...files.keys()])) {
-    // SQLite writes its WAL index through a memory map, and rebuilds it after a restart.
-    if (path.endsWith('-shm')) continue;
+    // SQLite's WAL index and LMDB's table of readers are written through memory maps, and rebuilt after a restart.
+    if (path.endsWith('-shm') || path.endsWith('.lmdb-lock')) continue;
     const file = files.get(path);
     if (!file || !readFileSync(join(root, path)).equals(file.read(0, file.size)))
       throw new Error(`the model of ${path} differs from the file`);

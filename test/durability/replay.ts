@@ -63,11 +63,14 @@ function* changeFile({ name, args, result }: SystemCall, file: OpenFile, model: 
   if (inode instanceof Directory) return;
   if (name === 'lseek') file.position = result;
   if (name === 'ftruncate') model.truncate(inode, Number(args[1]));
-  if (name !== 'write' && name !== 'pwrite64') return;
+  if (!name.includes('write')) return;
+  const isPositioned = name.startsWith('p');
+  // strace prints a vector as `[{iov_base="…", iov_len=1}, …]`.
+  const buffers = name.endsWith('v') ? args.flatMap((text) => /iov_base=(".*")/.exec(text)?.[1] ?? []) : [args[1]];
   if (flags.includes('O_APPEND')) file.position = inode.size;
-  const position = name === 'write' ? file.position : Number(args[3]);
-  if (name === 'write') file.position += result;
-  inode.write(position, bytesOf(args[1]).subarray(0, result));
+  const position = isPositioned ? Number(args.at(-1)) : file.position;
+  if (!isPositioned) file.position += result;
+  inode.write(position, Buffer.concat(buffers.map((buffer) => bytesOf(buffer))).subarray(0, result));
   if (!flags.includes('O_DSYNC') || !model.guarantees.hasDurableWrites) return yield { kind: 'after a change' };
   yield { kind: 'before a sync completes' };
   inode.completeSync(inode.writePoint(position, result));

@@ -18,7 +18,7 @@ export interface TraceEvent {
 
 /** The calls that change or sync files. `?` marks the calls that some processor architectures lack. */
 const TRACED_CALLS =
-  'openat,close,lseek,write,pwrite64,ftruncate,fsync,fdatasync,?rename,?renameat,renameat2,?unlink,unlinkat,?mkdir,mkdirat,?rmdir';
+  'openat,close,lseek,write,writev,pwrite64,pwritev,ftruncate,fsync,fdatasync,?rename,?renameat,renameat2,?unlink,unlinkat,?mkdir,mkdirat,?rmdir';
 const MAX_STRING_BYTES = 1 << 24;
 const PROGRAM_TIMEOUT_MS = 240_000;
 const UNFINISHED = ' <unfinished ...>';

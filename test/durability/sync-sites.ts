@@ -46,6 +46,12 @@ const WORKER_PRAGMAS =
 
 /** Every sync in the product. `sync-sites.test.ts` checks that the list is complete. */
 export const SYNC_SITES: Readonly<Record<string, SyncSite>> = {
+  'the sync of the directory of the actors': site(
+    'durable-actors/store/file/lmdb-directory',
+    'syncDirectory(this.path)',
+    '0',
+    'a node with durable actors on disk',
+  ),
   'the fsync of NodeDisk': site('storage-file/node-disk', 'promisify(fs.fsync)(handle.fd)', RESOLVED, FILES),
   'the sync of a directory by its path': site('storage-file/node-disk', 'sync(handle, directory)', RESOLVED, FILES),
   'the sync of the parents of a data directory': site('storage-file/node-disk', 'syncDirectory(dirname(made))', RESOLVED, FILES),

@@ -8,7 +8,7 @@ import {
   unlockedDiskWorkload,
 } from './file-storage.js';
 import { levelStorageWorkload } from './level-storage.js';
-import { clusterWorkload, encryptedFiles, files, levelDb, listInMemory, listInSqlite, listOnDisk } from './nodes.js';
+import { clusterWorkload, encryptedFiles, files, levelDb, listInActors, listInMemory, listInSqlite, listOnDisk } from './nodes.js';
 import { sqliteRestoreWorkload } from './restore.js';
 import { sqliteSnapshotWorkload, sqliteStoreWorkload, walReaderWorkload, walResetWorkload } from './sqlite-store.js';
 import { transportMarkerWorkload } from './transport-marker.js';
@@ -32,6 +32,7 @@ const workloads = {
   'a node on encrypted files': clusterWorkload(['a'], encryptedFiles, listInMemory),
   'a node on LevelDB': clusterWorkload(['a'], levelDb, listInMemory),
   'a node with SQLite': clusterWorkload(['a'], files, listInSqlite),
+  'a node with durable actors on disk': clusterWorkload(['a'], files, listInActors),
   'a node whose state machine has a directory': clusterWorkload(['a'], files, listOnDisk),
   'three nodes on files': clusterWorkload(['a', 'b', 'c'], files, listInMemory),
 };

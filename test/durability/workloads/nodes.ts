@@ -13,6 +13,7 @@ import {
   state,
   stateMachine,
 } from '@synod/core';
+import { DurableActor, durableActors, history } from '@synod/durable-actors';
 import { encrypted } from '@synod/encryption';
 import { sqlite } from '@synod/sqlite';
 import { fileStorage } from '@synod/storage-file';
@@ -100,6 +101,27 @@ export const listInSqlite: Application = {
   part: database,
   add: (node, item) => node.of(database).add(item, CALL),
   read: (node) => node.of(database).all(undefined, CALL),
+};
+
+class List extends DurableActor {
+  state = { length: 0 };
+  readonly items = history<number>(this, 'items');
+
+  add(item: number) {
+    this.items.append(item);
+    this.state.length++;
+  }
+  all() {
+    const items = this.items.read();
+    assert.equal(items.length, this.state.length);
+    return items;
+  }
+}
+const actors = durableActors({ actors: { List }, onDisk: true, log: SETTINGS });
+export const listInActors: Application = {
+  part: actors,
+  add: (node, item) => node.of(actors).List('a', CALL).add(item),
+  read: (node) => node.of(actors).List('a', CALL).all(),
 };
 
 export const files = (directory: string): Part => fileStorage({ directory, segmentBytes: 2048 });

@@ -51,7 +51,7 @@ export class DiskReplica {
       const hadFile = this.store.tables.file !== undefined;
       this.#restart(random.chance(850));
       if (hadFile && this.store.tables.file === undefined) this.onSituation('the rows return to memory');
-    } else if (random.chance(20)) {
+    } else if (random.chance(25)) {
       // A pause of the load, in which the file catches up.
       [this.#durable, this.#unsaved] = [{ next: this.#log.length, chunks: [...disk.checkpoint()] }, undefined];
       disk.saved();

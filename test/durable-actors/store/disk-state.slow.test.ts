@@ -31,7 +31,10 @@ const drawCommit = (random: SeededRandom, { tables }: ActorStore, serial: number
   const deletes = random.chance(120) || undefined;
   const changeOf = (name: string): HistoryChange => {
     const range = (deletes ? undefined : tables.histories.rangeOf(actor, name)) ?? { name, id: `h${serial}`, first: 0, next: 0 };
-    const entries = Array.from({ length: random.pick([0, 1, 1, 2, 3, 3, 70]) }, (_, i) => `${range.next + i}:${random.pick(TEXTS.slice(0, -1))}`);
+    const entries = Array.from(
+      { length: random.pick([0, 1, 1, 2, 3, 3, 70]) },
+      (_, i) => `${range.next + i}:${random.pick(TEXTS.slice(0, -1))}`,
+    );
     const next = range.next + entries.length;
     return { ...range, entries, next, first: random.chance(300) ? random.between(range.first, next) : range.first };
   };

@@ -15,6 +15,8 @@ export type { LogRecord, Recovered, Storage, StorageCapabilities, StorageIdentit
 
 /** @internal */
 export { aliasMembers } from '../member-aliases.js';
+/** @internal */
+export { createDurableDirectory, syncDirectory } from '../wiring/state-directories.js';
 
 // ── Deprecated.
 

@@ -87,7 +87,7 @@ const copyDurably = (source: string, target: string): void => {
   }
 };
 
-const syncDirectory = (path: string): void => {
+export const syncDirectory = (path: string): void => {
   // Windows cannot sync a directory.
   if (builtin('node:os').platform() !== 'win32') syncPath(path, 'r');
 };

@@ -54,7 +54,7 @@ export class StoreTables {
     return this.store.observer;
   }
 
-  /** The estimated memory that counts towards `maxStoredBytes`. */
+  /** The estimated size that counts towards `maxStoredBytes`. */
   get bytes(): number {
     const { actors, histories, calls, queues } = this;
     return actors.bytes + histories.bytes + queues.bytes + (this.version === 1 ? 0 : actors.tombstoneBytes + calls.bytes);

@@ -1,8 +1,9 @@
 import { randomUUID } from 'node:crypto';
-import { closeSync, existsSync, fsyncSync, mkdirSync, openSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { ConfigurationError } from '@synod/core';
+import { createDurableDirectory, syncDirectory } from '@synod/core/storage';
 import type { RootDatabase, Transaction } from 'lmdb';
 import type { FileDirectory, KeyValueFile, KeyValueReader, KeyWrite } from './key-value-file.js';
 
@@ -11,7 +12,6 @@ type Database = RootDatabase<Uint8Array, string>;
 const FILE_NAME = /^actors-[\da-f-]+\.lmdb$/;
 const LOCK_SUFFIX = '-lock';
 const DAMAGE_SUFFIX = '-damaged';
-const PRIVATE_MODE = 0o700;
 
 /** Throws `ConfigurationError` (`MISSING_PACKAGE`). */
 export const loadLmdb = (): typeof import('lmdb') => {
@@ -20,17 +20,6 @@ export const loadLmdb = (): typeof import('lmdb') => {
   } catch (cause) {
     const problem = 'durable actors on disk need the package lmdb, which cannot be loaded. Run "npm install lmdb@3"';
     throw new ConfigurationError('MISSING_PACKAGE', problem, { cause });
-  }
-};
-
-const syncDirectory = (path: string): void => {
-  // Windows cannot sync a directory.
-  if (process.platform === 'win32') return;
-  const descriptor = openSync(path, 'r');
-  try {
-    fsyncSync(descriptor);
-  } finally {
-    closeSync(descriptor);
   }
 };
 
@@ -47,7 +36,7 @@ export class LmdbDirectory implements FileDirectory {
 
   constructor(
     private readonly stateDirectory: string,
-    group: string,
+    private readonly group: string,
   ) {
     this.path = join(stateDirectory, group);
   }
@@ -57,10 +46,10 @@ export class LmdbDirectory implements FileDirectory {
   }
 
   create(): KeyValueFile {
-    mkdirSync(this.path, { recursive: true, mode: PRIVATE_MODE });
+    createDurableDirectory(this.stateDirectory, this.group);
     const name = `actors-${randomUUID()}.lmdb`;
     const file = this.#fileOf(name, this.#openDatabase(name));
-    for (const path of [this.path, this.stateDirectory, join(this.stateDirectory, '..')]) syncDirectory(path);
+    syncDirectory(this.path);
     return file;
   }
 
