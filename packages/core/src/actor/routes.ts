@@ -42,6 +42,7 @@ export const addRoutedMethods = (
     const value = function (this: RoutedRole, message: Message, from: Address): void {
       for (const { owner, handler } of targets) (this[COMPONENTS] as Owners)[owner]?.[handler]?.(message, from);
     };
+    Object.defineProperty(value, 'name', { value: kind });
     Object.defineProperty(role.prototype, kind, { value, writable: true, configurable: true });
   }
 };

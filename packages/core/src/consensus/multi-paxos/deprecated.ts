@@ -40,8 +40,6 @@ export {
   type LeaderStrategies as LeaderWays,
 } from './leader/strategies.js';
 export type {
-  /** @deprecated Use `BatchExecuted`. */
-  BatchExecuted as HasExecuted,
   /** @deprecated Use `BatchStatus`. */
   BatchStatus as Stance,
   /** @deprecated Use `BatchStatusRequest`. */
@@ -64,6 +62,10 @@ export type {
   ChangePageRead as ChangesRead,
   /** @deprecated Use `ChangePageRequest`. */
   ChangePageRequest as ExecutedRequest,
+  /** @deprecated Use `CommitIndexFromPeer`. */
+  CommitIndexFromPeer as LeaderChose,
+  /** @deprecated Use `CommitIndexFromPeer`. */
+  CommitIndexFromPeer as OtherLeaderCommit,
   /** @deprecated Use `ComparisonStateRequest`. */
   ComparisonStateRequest as StateToCompare,
   /** @deprecated Use `ContinueExecution`. */
@@ -136,8 +138,10 @@ export type {
   NodeInfoRequest as AskNode,
   /** @deprecated Use `NodeInfoResponse`. */
   NodeInfoResponse as TellNode,
-  /** @deprecated Use `OtherLeaderCommit`. */
-  OtherLeaderCommit as LeaderChose,
+  /** @deprecated Use `PeerExecutedBatch`. */
+  PeerExecutedBatch as BatchExecuted,
+  /** @deprecated Use `PeerExecutedBatch`. */
+  PeerExecutedBatch as HasExecuted,
   /** @deprecated Use `PreVote`. */
   PreVote as Probe,
   /** @deprecated Use `PreVoteResponse`. */
@@ -192,6 +196,8 @@ export type {
   VotedTimeRequest as AskTime,
   /** @deprecated Use `VotedTimeResponse`. */
   VotedTimeResponse as TimeVoted,
+  /** @deprecated Use `WriteSkipMark`. */
+  WriteSkipMark as CancelBatch,
 } from './messages.js';
 export {
   /** @deprecated Use `AcceptorLogDump`. */

@@ -12,7 +12,6 @@ import type { LeaderStrategies } from '../leader/strategies.js';
 import type {
   Accepted,
   CampaignNow,
-  CancelBatch,
   ChangeMembers,
   DiskFull,
   ExtendLog,
@@ -46,6 +45,7 @@ import type {
   Truncated,
   VersionSupported,
   VotedTimeResponse,
+  WriteSkipMark,
 } from '../messages.js';
 import { LeaderComponents } from '../roles/leader-components.js';
 import { LEADER_ROUTES } from '../roles/leader-routes.js';
@@ -60,7 +60,7 @@ export interface LeaderFacade {
   announceCommit(): void;
   believeClocks(message: ResyncLogTime): void;
   canExecute(message: VersionSupported, from: Address): void;
-  cancelBatch(message: CancelBatch): void;
+  cancelBatch(message: WriteSkipMark): void;
   changeMembers(message: ChangeMembers): void;
   checkpointed(): void;
   commitTimer(): void;
@@ -132,6 +132,8 @@ export class LeaderFacade implements Role<LeaderMessage> {
       campaignAgain: (reason) => this.standAgain(reason),
       transferLeadership: (request) => this.handOver(request),
       cancelBatch: (request) => this.cancelBatch(request),
+      leadingBallot: () => this.leads,
+      componentOf: (kind) => this.part(kind),
     });
   }
 

@@ -8,7 +8,6 @@ import type { Replica } from '../../../replication/replica.js';
 import type { SkipBatch } from '../../../wiring/quarantined-batch.js';
 import { Kind } from '../messages/kinds.js';
 import type {
-  BatchExecuted,
   BatchStatusRequest,
   BatchStatusResponse,
   CatchUpRequest,
@@ -17,6 +16,7 @@ import type {
   ChecksumRequest,
   ChecksumsDurable,
   Chosen,
+  CommitIndexFromPeer,
   ComparisonStateRequest,
   ContentDigest,
   Decided,
@@ -26,7 +26,7 @@ import type {
   LogRecovered,
   Members,
   MultiPaxosMessage,
-  OtherLeaderCommit,
+  PeerExecutedBatch,
   ProgressRequest,
   Query,
   Reply,
@@ -70,10 +70,10 @@ export interface LearnerFacade {
   doubtTimer(): void;
   found(message: LogRecovered): void;
   fragmentKept(message: FragmentDurable): void;
-  hasExecuted(message: BatchExecuted, from: Address): void;
+  hasExecuted(message: PeerExecutedBatch, from: Address): void;
   howFar(message: ProgressRequest, from: Address): void;
   initialStateTimer(): void;
-  leaderChose(message: OtherLeaderCommit): void;
+  leaderChose(message: CommitIndexFromPeer): void;
   locate(): void;
   members(message: Members, from: Address): void;
   proceed(): void;

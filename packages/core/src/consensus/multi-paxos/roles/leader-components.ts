@@ -47,7 +47,7 @@ export class LeaderComponents {
     placement: Placement,
     options: MultiPaxosOptions,
     strategies: LeaderStrategies,
-    hooks: LeaderHooks,
+    private readonly hooks: LeaderHooks,
   ) {
     const membershipView = (this.membershipView = MembershipView.of(placement));
     const peers = new PeerTracker(context, effects, membershipView, options);
@@ -56,7 +56,7 @@ export class LeaderComponents {
     this.members = new MembershipHandler(context, effects, leader, peers);
     this.versions = new VersionHandler(context, effects, options, leader, peers);
     this.learnerReports = new LearnerReportHandler(context, leader, peers);
-    this.repairTransfer = new RepairTransfer(leader, hooks);
+    this.repairTransfer = new RepairTransfer(hooks);
     this.divergence = new DivergenceDetector(context, effects, membershipView, () => hooks.cancelBatch(MARK_REQUEST));
     exposeLeaderGauges(context, leader, peers);
     exposeGauges(context.gauges, { fullDisks: () => this.disks?.nodes ?? [] });
@@ -87,10 +87,10 @@ export class LeaderComponents {
   }
 
   get disks(): DiskBackpressure | undefined {
-    return this.leader.activeLeader?.componentOf(DiskBackpressure);
+    return this.hooks.componentOf(DiskBackpressure);
   }
 
   get skipMarks(): SkipMarkWriter | undefined {
-    return this.leader.activeLeader?.componentOf(SkipMarkWriter);
+    return this.hooks.componentOf(SkipMarkWriter);
   }
 }

@@ -70,7 +70,7 @@ export const LEADER_ROUTES: Routes<LeaderComponents, LeaderMessage> = {
   // Features
   [Kind.diskFull]: 'disks.onDiskFull',
   [Kind.skipCommandsRequest]: 'skipMarks.onSkipCommandsRequest',
-  [Kind.cancelBatch]: 'skipMarks.onCancelBatch',
+  [Kind.writeSkipMark]: 'skipMarks.onWriteSkipMark',
   [Kind.extendLog]: 'skipMarks.onExtendLog',
   [Kind.learnerContinues]: 'divergence.onLearnerContinues',
   [Kind.repaired]: ['repairTransfer.onRepaired', 'divergence.onRepaired'],

@@ -13,7 +13,7 @@ export const LEARNER_ROUTES: Routes<LearnerComponents, Exclude<LearnerMessage, {
   [Kind.query]: 'queryAdmission.onQuery',
 
   // Catching up
-  [Kind.otherLeaderCommit]: 'learner.onOtherLeaderCommit',
+  [Kind.commitIndexFromPeer]: 'learner.onCommitIndexFromPeer',
   [Kind.catchUpTimer]: 'learner.onCatchUpTimer',
   [Kind.catchUpResponse]: 'learner.onCatchUpResponse',
   [Kind.snapshotOffer]: 'installer.onSnapshotOffer',
@@ -48,7 +48,7 @@ export const LEARNER_ROUTES: Routes<LearnerComponents, Exclude<LearnerMessage, {
 
   // Batches that throw, and repairs
   [Kind.throwReport]: 'recovery.onThrowReport',
-  [Kind.batchExecuted]: 'recovery.onBatchExecuted',
+  [Kind.peerExecutedBatch]: 'recovery.onPeerExecutedBatch',
   [Kind.throwReportTimer]: 'recovery.onThrowReportTimer',
   [Kind.repairTimer]: 'recovery.onRepairTimer',
   [Kind.healthRecordDurable]: 'recovery.onHealthRecordDurable',

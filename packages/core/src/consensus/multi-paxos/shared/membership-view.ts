@@ -18,7 +18,7 @@ import { type Placement, placed } from './role-placement.js';
 
 /**
  * One role's view of the membership: which node has which role. It is the `Placement` of the newest configuration, and also provides that
- * of every earlier configuration (era) that is still relevant. Each role has its own membershipView, and updates it from messages that carry the
+ * of every earlier configuration (era) that is still relevant. Each role has its own view, and updates it from messages that carry the
  * log's decisions.
  */
 export class MembershipView extends Members implements Placement {
@@ -209,7 +209,7 @@ export class MembershipView extends Members implements Placement {
     };
   }
 
-  /** True if this membershipView knows the acceptors and quorums of configuration number `era`. */
+  /** True if this view knows the acceptors and quorums of configuration number `era`. */
   override knows(era: number): boolean {
     const configuration = configurationOf(this.membership, era);
     return configuration !== undefined && !(this.#placementOf(configuration).quorum instanceof UnknownQuorumSystem);

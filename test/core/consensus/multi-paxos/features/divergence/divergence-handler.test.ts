@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { CancelBatch, StateDigest } from '../../../../../../packages/core/src/consensus/multi-paxos/messages.js';
+import type { WriteSkipMark, StateDigest } from '../../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { DEFAULTS } from '../../../../../../packages/core/src/consensus/multi-paxos/shared/options.js';
 import { skippedCommandsEntry } from '../../../../../../packages/core/src/replication/log/skipped-commands.js';
 import { addressOf } from '../../../fixtures.js';
@@ -15,7 +15,7 @@ describe('a learner that others contradict', () => {
     const { learner, sent } = bench;
     learner.chosen({ kind: 'chosen', first: 0, entries: [begun('1.a'), opened, command('x')], commit: 3 });
     learner.contradicted({ kind: 'contradicted', others: ['b', 'c'], most: 'answered otherwise', from: 2, to: 2 });
-    const request = sent.find(({ kind }) => kind === 'cancelBatch') as CancelBatch;
+    const request = sent.find(({ kind }) => kind === 'cancelBatch') as WriteSkipMark;
     if (isMarked) learner.chosen({ kind: 'chosen', first: 3, entries: [skippedCommandsEntry(0, '1.a', request)], commit: 4 });
     for (let step = 0; step < 3; step++) learner.scanTimer();
     const hashes = (): StateDigest[] => sent.filter(({ kind }) => kind === 'stateDigest') as StateDigest[];

@@ -17,7 +17,7 @@ import type { Vote } from '../../shared/majority.js';
 import type { StateHasher } from './state-hasher.js';
 
 /** Asks the leader for the entry at which all replicas hash their state. It is an empty verdict on slot 0, which never holds a batch. */
-export const MARK_REQUEST = { kind: Kind.cancelBatch, slot: 0, commands: [] } as const;
+export const MARK_REQUEST = { kind: Kind.writeSkipMark, slot: 0, commands: [] } as const;
 /** Time in ms without progress after which a comparison ends undecided. */
 const TIMEOUT_MS = 10_000;
 /** Number of hashes retained per learner, which bounds how many scans one learner may be ahead of another. */

@@ -88,7 +88,7 @@ export class QuarantineCoordinator {
     this.#advanceSkip();
     if (this.#skip === undefined && this.#retryInMs === 0) this.guard.retry();
     const { phase, commands = [] } = this.#skip ?? {};
-    if (phase === 'marking') this.shared.sendToLeaders({ kind: Kind.cancelBatch, slot, commands });
+    if (phase === 'marking') this.shared.sendToLeaders({ kind: Kind.writeSkipMark, slot, commands });
     else this.shared.sendToLearners({ kind: Kind.batchStatusRequest, slot, promise: phase === 'promising' });
     this.shared.effects.startTimer('quarantine', this.shared.retryMs, { kind: Kind.quarantineTimer });
   }

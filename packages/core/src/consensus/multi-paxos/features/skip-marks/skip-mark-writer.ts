@@ -2,7 +2,7 @@ import type { Address } from '../../../../actor/address.js';
 import { EntryType, emptyEntry } from '../../../../replication/log/entry.js';
 import { skippedCommandsEntry } from '../../../../replication/log/skipped-commands.js';
 import type { LeaderContext } from '../../leader/parts.js';
-import type { CancelBatch, ExtendLog, SkipCommandsRequest } from '../../messages.js';
+import type { ExtendLog, SkipCommandsRequest, WriteSkipMark } from '../../messages.js';
 
 /** The leader's side of `ApplyErrorHandler`: writes the log entry (mark) that cancels the commands at which the state machine throws. */
 export class SkipMarkWriter {
@@ -18,11 +18,11 @@ export class SkipMarkWriter {
     // If the leader's node has a learner, accept the request only from it. That learner replies to callers, so only its failure proves that
     // no caller was given a result.
     const own = context.self.node;
-    if (node === own || !membershipView.runsRole(own, 'learner')) this.onCancelBatch({ slot, commands });
+    if (node === own || !membershipView.runsRole(own, 'learner')) this.onWriteSkipMark({ slot, commands });
   }
 
   /** Writes the mark that cancels these commands of the batch in `slot`. The log may get duplicates. */
-  onCancelBatch({ slot, commands }: Omit<CancelBatch, 'kind'>): void {
+  onWriteSkipMark({ slot, commands }: Omit<WriteSkipMark, 'kind'>): void {
     if (this.#lastMarkSlot >= this.leader.commit) return;
     this.#lastMarkSlot =
       this.leader.write((time, firstBallot) => skippedCommandsEntry(time, firstBallot, { slot, commands })) ?? this.#lastMarkSlot;

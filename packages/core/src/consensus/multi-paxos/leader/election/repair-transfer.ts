@@ -1,7 +1,7 @@
 import type { Ballot } from '../../../ballot.js';
 import { Kind } from '../../messages/kinds.js';
 import type { LearnerState } from '../../messages.js';
-import type { Leader, LeaderHooks } from '../leader.js';
+import type { LeaderHooks } from '../leader.js';
 
 /** Max time in ms that the leader waits for a successor to catch up. */
 const TRANSFER_TIMEOUT_MS = 10_000;
@@ -11,13 +11,10 @@ export class RepairTransfer {
   /** The ballot at which a transfer was requested. Prevents repeated requests. */
   #requestedAt: Ballot | undefined;
 
-  constructor(
-    private readonly leader: Pick<Leader, 'activeLeader'>,
-    private readonly hooks: Pick<LeaderHooks, 'transferLeadership'>,
-  ) {}
+  constructor(private readonly hooks: Pick<LeaderHooks, 'leadingBallot' | 'transferLeadership'>) {}
 
   onLearnerState({ isRepairing, behind }: LearnerState): void {
-    const ballot = this.leader.activeLeader?.ballot;
+    const ballot = this.hooks.leadingBallot();
     if (!isRepairing || behind === 0 || ballot === undefined || ballot === this.#requestedAt) return;
     this.#requestedAt = ballot;
     this.hooks.transferLeadership({ kind: Kind.transferLeadership, to: undefined, within: TRANSFER_TIMEOUT_MS, otherwise: 'stay' });

@@ -69,7 +69,7 @@ export class LearnerTracker {
    */
   sendCommit(commit: number): void {
     if (this.#hasOwn && commit > this.#own.next)
-      this.effects.send(this.context.address('learner'), { kind: Kind.otherLeaderCommit, commit });
+      this.effects.send(this.context.address('learner'), { kind: Kind.commitIndexFromPeer, commit });
   }
 
   /** Records the state reported by the local learner. */

@@ -10,7 +10,7 @@ import type { Entry } from '../../../../replication/log/entry.js';
 import type { LookAhead, SkippedCommands } from '../../../../replication/log/skipped-commands.js';
 import type { Replica } from '../../../../replication/replica.js';
 import { Kind } from '../../messages/kinds.js';
-import type { BatchExecuted, ThrowReport } from '../../messages.js';
+import type { PeerExecutedBatch, ThrowReport } from '../../messages.js';
 import type { CrashGuard } from '../health/crash-guard.js';
 import type { HealthContext } from '../health/health-context.js';
 import { divergedCommandsIn } from '../health/health-record.js';
@@ -149,10 +149,10 @@ export class ApplyErrorHandler {
     if (slot === next && report.found) this.#donorPoll?.set(node, report);
     if (slot === next) this.#paused?.poll?.onThrowReport(report, node);
     else if (slot < next && !passed.has(slot) && health.isTrusted && this.rules?.mayReportExecuted(this.#replica, slot) !== false)
-      this.shared.sendToLearners({ kind: Kind.batchExecuted, slot, answered: this.log.repliesFor(slot) }, [node]);
+      this.shared.sendToLearners({ kind: Kind.peerExecutedBatch, slot, answered: this.log.repliesFor(slot) }, [node]);
   }
 
-  onPeerExecuted({ slot, answered }: BatchExecuted, node: string): void {
+  onPeerExecuted({ slot, answered }: PeerExecutedBatch, node: string): void {
     if (slot === this.#replica.next) this.#paused?.poll?.onExecuted(node, answered);
   }
 

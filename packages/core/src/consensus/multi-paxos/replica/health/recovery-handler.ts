@@ -1,5 +1,5 @@
 import type { Address } from '../../../../actor/address.js';
-import type { BatchExecuted, ThrowReport } from '../../messages.js';
+import type { PeerExecutedBatch, ThrowReport } from '../../messages.js';
 import type { ApplyLoop } from '../apply-loop.js';
 import type { CatchUpClient } from '../catch-up/catch-up-client.js';
 import type { CatchUpServer } from '../catch-up/catch-up-server.js';
@@ -64,7 +64,7 @@ export class RecoveryHandler {
     this.learner.applyLoop.throws.onThrowReport(report, node);
   }
 
-  onBatchExecuted(report: BatchExecuted, { node }: Address): void {
+  onPeerExecutedBatch(report: PeerExecutedBatch, { node }: Address): void {
     this.learner.applyLoop.throws.onPeerExecuted(report, node);
   }
 
