@@ -101,7 +101,6 @@ test('actors move to disk and back, and the file is deleted', async () => {
   ] as const) {
     await stop('a');
     await start('a', options, ['a']);
-    for (let i = 0; i < LOG.snapshot.slots; i++) await actorsOn('a').Room.delete(`absent ${i}`, CALL);
     await expectAllRooms('a');
     await expect.poll(() => filesOf('a').length, WAIT).toBe(files);
   }

@@ -82,6 +82,8 @@ export const wrapOnDisk = (target: () => StateMachine, overrides: Partial<StateO
     stalled: () => disk().stalled?.(),
     discard: () => disk().discard?.(),
     isRelocatable: () => disk().isRelocatable?.() ?? false,
+    needsCheckpoint: () => disk().needsCheckpoint?.() ?? false,
+    isInMemory: () => disk().isInMemory?.() ?? false,
     bytes: () => disk().bytes(),
     close: () => disk().close(),
     ...overrides,

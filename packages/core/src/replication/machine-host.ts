@@ -112,6 +112,11 @@ export abstract class MachineHost extends LogState {
     this.machine.onDisk?.saved();
   }
 
+  /** @internal */
+  get needsCheckpoint(): boolean {
+    return this.machine.onDisk?.needsCheckpoint?.() === true;
+  }
+
   /** True if `execute` would currently block on disk I/O. */
   get isBusy(): boolean {
     return this.machine.onDisk?.isBusy?.() === true;
@@ -124,7 +129,8 @@ export abstract class MachineHost extends LogState {
 
   /** Size in bytes of an on-disk state. Undefined if the state is in memory. */
   get bytesOnDisk(): number | undefined {
-    return this.machine.onDisk?.bytes();
+    const { onDisk } = this.machine;
+    return onDisk?.isInMemory?.() ? undefined : onDisk?.bytes();
   }
 
   /** Migrates the state machine to `version`. Throws `ApplyError` or `StorageError`. */

@@ -12,7 +12,7 @@ export interface DiskOptions {
   /** False if the store only reads a file that an earlier run has left, and deletes it. */
   readonly keepsRows: boolean;
   readonly logger: Pick<Logger, 'info' | 'warn'>;
-  /** The memory that rows may take while a write to the file is running or has failed. Beyond it, commands wait. */
+  /** The memory that rows may take while earlier ones are on their way to the file. Beyond it, commands wait. */
   readonly maxResidentBytes?: number;
 }
 
@@ -34,6 +34,8 @@ interface Flush {
 const MAX_RESIDENT_BYTES = 48 * 1024 * 1024;
 /** The part of that limit at which the rows of a snapshot that is being read move to the file. */
 const SPILL_FRACTION = 1 / 8;
+/** The part of that limit at which a checkpoint is due. */
+const CHECKPOINT_FRACTION = 1 / 2;
 const CHUNK_BYTES = 64 * 1024;
 const PROGRESS_INTERVAL_BYTES = 128 * 1024 * 1024;
 /** The first bytes of the chunks that only a checkpoint has. Those of a snapshot begin with a digit. */
@@ -69,6 +71,11 @@ export class DiskState implements StateOnDisk {
   #queued: Flush | undefined;
   #isWriting = false;
   #failure: string | undefined;
+  /** The file that the last durable checkpoint refers to. */
+  #durableName: string | undefined;
+  /** True if the last checkpoint that was taken or restored refers to a file. */
+  #hasCheckpointFile = false;
+  /** Above the limit only while a store that was in memory moves to its file. */
   #busyAboveBytes = 0;
   /** The file of a snapshot that is being received. A transfer may be abandoned without notice. */
   #incoming: { readonly file: RowFile; readonly transfer: WeakRef<Restoring> } | undefined;
@@ -85,7 +92,9 @@ export class DiskState implements StateOnDisk {
   checkpoint(): Iterable<Uint8Array> {
     const { tables } = this.store;
     this.#unsaved = undefined;
-    if (!this.#usesFile(tables)) return snapshotOf(tables);
+    this.#hasCheckpointFile = this.#usesFile(tables);
+    if (!this.#hasCheckpointFile) return snapshotOf(tables);
+    if (tables.file === undefined) this.#busyAboveBytes = Number.POSITIVE_INFINITY;
     const file = (tables.file ??= this.#createFile());
     const [reference, changes, rest] = [file.nextCheckpoint(), tables.captureChanges(), snapshotOf(tables, 'withoutRows')];
     this.#unsaved = { file, checkpoint: reference.checkpoint, changes };
@@ -101,24 +110,45 @@ export class DiskState implements StateOnDisk {
   saved(): void {
     const saved = this.#unsaved;
     this.#unsaved = undefined;
+    this.#durableName = saved?.file.name;
     if (this.#incoming?.transfer.deref() === undefined) this.#abandonIncoming();
-    const kept = [saved?.file.name, this.store.tables.file?.name, this.#incoming?.file.name];
-    for (const name of this.options.directory?.list() ?? []) if (!kept.includes(name)) this.#remove(name);
+    this.#removeUnusedFiles();
     this.#queued = saved;
     this.#flush();
   }
 
   /** Bounds the memory if the disk is full, or slower than the log. */
   isBusy(): boolean {
-    if ((!this.#isWriting && this.#failure === undefined) || this.store.tables.residentBytes <= this.#busyAboveBytes) return false;
+    if (!this.#isFlushPending || !this.#isOverLimit) return false;
     // No checkpoint follows while commands wait, so this call retries a failed write.
     this.#flush();
     return true;
   }
 
   stalled(): string | undefined {
-    const isStalled = this.damage === undefined && this.store.tables.residentBytes > this.#busyAboveBytes;
+    const isStalled = this.damage === undefined && this.#failure !== undefined && this.#isOverLimit;
     return isStalled ? this.#failure : undefined;
+  }
+
+  /** A short command can bring a large row into memory, so the size of the log does not bound them. */
+  needsCheckpoint(): boolean {
+    const { tables } = this.store;
+    if (this.#usesFile(tables) !== this.#hasCheckpointFile) return true;
+    return this.#hasCheckpointFile && !this.#isFlushPending && tables.residentBytes > this.#maxResidentBytes * CHECKPOINT_FRACTION;
+  }
+
+  isInMemory(): boolean {
+    return !this.#usesFile(this.store.tables);
+  }
+
+  get #isFlushPending(): boolean {
+    return this.#unsaved !== undefined || this.#isWriting || this.#failure !== undefined;
+  }
+
+  get #isOverLimit(): boolean {
+    const [limit, { residentBytes }] = [this.#maxResidentBytes, this.store.tables];
+    this.#busyAboveBytes = Math.max(limit, Math.min(this.#busyAboveBytes, residentBytes + limit * CHECKPOINT_FRACTION));
+    return residentBytes > this.#busyAboveBytes;
   }
 
   isRelocatable(): boolean {
@@ -181,7 +211,9 @@ export class DiskState implements StateOnDisk {
     const bytes = chunk.subarray(1);
     if (chunk[0] === CHANGES_TAG) return this.#writeSync(tables.file as RowFile, changesCodec.decode(bytes));
     const [reference, totals] = referenceCodec.decode(bytes);
+    this.#durableName = reference.name;
     [tables.file, tables.totals] = [this.#openFile(reference), totals];
+    this.#hasCheckpointFile = true;
   }
 
   #writeSync(file: RowFile, changes: Iterable<EncodedChange>): void {
@@ -193,19 +225,17 @@ export class DiskState implements StateOnDisk {
   }
 
   #writeProblem(cause: unknown): string {
-    return `the durable actors cannot be written to ${this.options.directory?.path} (${messageOf(cause)}). Free some disk space`;
+    return `the durable actors cannot be written to ${this.options.directory?.path} (${messageOf(cause)}). Check the disk and its free space`;
   }
 
   #flush(): void {
     const flush = this.#queued;
     if (flush === undefined || this.#isWriting) return;
     [this.#queued, this.#isWriting] = [undefined, true];
-    // A store that has just left memory is far above the limit. It then only must not grow.
-    if (this.#failure === undefined) this.#busyAboveBytes = Math.max(this.#maxResidentBytes, this.store.tables.residentBytes);
     flush.file.write(encodeChanges(flush.changes(true)), flush.checkpoint, (error) => {
       this.#isWriting = false;
       if (error === undefined || !flush.file.isInUse) {
-        this.#failure = undefined;
+        [this.#failure, this.#busyAboveBytes] = [undefined, 0];
         return this.#flush();
       }
       const problem = this.#writeProblem(error);
@@ -216,6 +246,7 @@ export class DiskState implements StateOnDisk {
   }
 
   #createFile(): RowFile {
+    this.#removeUnusedFiles();
     try {
       const file = this.#track(new RowFile((this.options.directory as FileDirectory).create(), this.#onDamage));
       file.initialize();
@@ -243,6 +274,7 @@ export class DiskState implements StateOnDisk {
   }
 
   #track(file: RowFile): RowFile {
+    for (const each of this.#openFiles) if (each.isClosed) this.#openFiles.delete(each);
     this.#openFiles.add(file);
     return file;
   }
@@ -268,6 +300,11 @@ export class DiskState implements StateOnDisk {
     this.#incoming = undefined;
     file?.close();
     if (file !== undefined) this.#remove(file.name);
+  }
+
+  #removeUnusedFiles(): void {
+    const used = [this.#durableName, this.#unsaved?.file.name, this.store.tables.file?.name, this.#incoming?.file.name];
+    for (const name of this.options.directory?.list() ?? []) if (!used.includes(name)) this.#remove(name);
   }
 
   #remove(name: string): void {

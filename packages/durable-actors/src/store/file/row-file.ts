@@ -71,6 +71,10 @@ export class RowFile {
     return this.#phase === 'open';
   }
 
+  get isClosed(): boolean {
+    return this.#phase === 'closed';
+  }
+
   get #openFile(): KeyValueFile {
     if (this.#phase !== 'closed') return this.file;
     throw new StorageError('STORAGE_FAILED', 'the file of the durable actors is closed, because its node has stopped');

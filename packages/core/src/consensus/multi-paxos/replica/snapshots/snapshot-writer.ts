@@ -74,7 +74,8 @@ export class SnapshotWriter {
     private readonly replica: Pick<
       Replica,
       'next' | 'checkpoint' | 'checkpointSync' | 'onCheckpointDurable' | 'bytesOnDisk' | 'verification'
-    >,
+    > &
+      Partial<Pick<Replica, 'needsCheckpoint'>>,
     private readonly logBytes = 0,
     lastSize = 0,
   ) {
@@ -204,7 +205,7 @@ export class SnapshotWriter {
     // log. Do the same under write verification, where a changed program might otherwise replay from another initial state.
     const isFirst = this.#next === 0 && this.#slots > 0 && (this.replica.bytesOnDisk ?? this.replica.verification) !== undefined;
     if (isFirst || closesGap || isRequested || this.#slots >= slots * factor || this.#bytes >= bytes * factor) return true;
-    if (this.#logMemory.isExceeded(this.#jitterFactor)) return true;
+    if (this.#logMemory.isExceeded(this.#jitterFactor) || this.replica.needsCheckpoint) return true;
     return this.#bytes >= Math.max(this.#headroom.leastLogged, this.size) && this.#headroom.isLow;
   }
 
