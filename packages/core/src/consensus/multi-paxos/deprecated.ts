@@ -40,6 +40,10 @@ export {
   type LeaderStrategies as LeaderWays,
 } from './leader/strategies.js';
 export type {
+  /** @deprecated Use `AcceptorAdmitted`. */
+  AcceptorAdmitted as Admitted,
+  /** @deprecated Use `AcceptorLogTruncated`. */
+  AcceptorLogTruncated as Truncated,
   /** @deprecated Use `BatchStatus`. */
   BatchStatus as Stance,
   /** @deprecated Use `BatchStatusRequest`. */
@@ -62,6 +66,8 @@ export type {
   ChangePageRead as ChangesRead,
   /** @deprecated Use `ChangePageRequest`. */
   ChangePageRequest as ExecutedRequest,
+  /** @deprecated Use `CommitAnnouncementTimer`. */
+  CommitAnnouncementTimer as CommitTimer,
   /** @deprecated Use `CommitIndexFromPeer`. */
   CommitIndexFromPeer as LeaderChose,
   /** @deprecated Use `CommitIndexFromPeer`. */
@@ -86,6 +92,8 @@ export type {
   EndQuiescence as Wake,
   /** @deprecated Use `FeedTimer`. */
   FeedTimer as HandTimer,
+  /** @deprecated Use `FlushProposals`. */
+  FlushProposals as Flush,
   /** @deprecated Use `FormatStatus`. */
   FormatStatus as FormatIs,
   /** @deprecated Use `FragmentDurable`. */
@@ -142,6 +150,8 @@ export type {
   PeerExecutedBatch as BatchExecuted,
   /** @deprecated Use `PeerExecutedBatch`. */
   PeerExecutedBatch as HasExecuted,
+  /** @deprecated Use `PrepareRetryTimer`. */
+  PrepareRetryTimer as ScoutTimer,
   /** @deprecated Use `PreVote`. */
   PreVote as Probe,
   /** @deprecated Use `PreVoteResponse`. */
@@ -166,6 +176,8 @@ export type {
   RetryUnknownCall as Retry,
   /** @deprecated Use `SaveSnapshotRequest`. */
   SaveSnapshotRequest as SaveBelow,
+  /** @deprecated Use `SendNextFragment`. */
+  SendNextFragment as SendAhead,
   /** @deprecated Use `SettleCalls`. */
   SettleCalls as Tell,
   /** @deprecated Use `SkipCommandsRequest`. */
@@ -176,6 +188,8 @@ export type {
   SnapshotSaved as Saved,
   /** @deprecated Use `SnapshotWindow`. */
   SnapshotWindow as SnapshotAhead,
+  /** @deprecated Use `SpareAcceptorTimer`. */
+  SpareAcceptorTimer as SpareTimer,
   /** @deprecated Use `StateFragmentRead`. */
   StateFragmentRead as ReadSoFar,
   /** @deprecated Use `SubmitQueries`. */
@@ -188,6 +202,8 @@ export type {
   ThrowReportTimer as ThrowsTimer,
   /** @deprecated Use `TickRequest`. */
   TickRequest as WantsTick,
+  /** @deprecated Use `VersionAnnouncementTimer`. */
+  VersionAnnouncementTimer as VersionTimer,
   /** @deprecated Use `VersionSupported`. */
   VersionSupported as CanExecute,
   /** @deprecated Use `VotedEndAtShutdown`. */
@@ -220,7 +236,7 @@ declare module './replica/catch-up/catch-up-server.js' {
     /** @deprecated */ letGo: this['releaseIdle'];
     /** @deprecated */ breakOff: this['abortTransfers'];
     /** @deprecated */ slowDown: this['throttleLeaders'];
-    /** @deprecated */ sendAhead: this['onSendAhead'];
+    /** @deprecated */ sendAhead: this['onSendNextFragment'];
   }
 }
 aliasMembers(CatchUpServer, {
@@ -228,7 +244,7 @@ aliasMembers(CatchUpServer, {
   letGo: 'releaseIdle',
   breakOff: 'abortTransfers',
   slowDown: 'throttleLeaders',
-  sendAhead: 'onSendAhead',
+  sendAhead: 'onSendNextFragment',
 });
 
 declare module './replica/catch-up/catch-up-client.js' {
@@ -247,10 +263,10 @@ aliasMembers(CheckpointScheduler, { written: 'onCheckpointed' });
 
 declare module './replica/versions/initial-state-client.js' {
   interface InitialStateClient {
-    /** @deprecated */ onTimer: this['onInitialStateTimer'];
+    /** @deprecated */ onTimer: this['onInitialStateRetryTimer'];
   }
 }
-aliasMembers(InitialStateClient, { onTimer: 'onInitialStateTimer' });
+aliasMembers(InitialStateClient, { onTimer: 'onInitialStateRetryTimer' });
 
 declare module './roles/learner-components.js' {
   interface LearnerComponents {

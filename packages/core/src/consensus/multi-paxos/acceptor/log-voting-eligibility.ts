@@ -43,7 +43,7 @@ export class LogVotingEligibility extends VotingEligibility {
 
   admitted(): void {
     if (this.membershipView.runsRole(this.context.self.node, 'learner'))
-      this.effects.send(this.context.address('learner'), { kind: Kind.admitted });
+      this.effects.send(this.context.address('learner'), { kind: Kind.acceptorAdmitted });
   }
 
   /** Announces this acceptor to the leaders, unless it is a voting member. */

@@ -11,13 +11,15 @@ import type { LeaderPart, LeaderPartClass } from '../leader/parts.js';
 import type { LeaderStrategies } from '../leader/strategies.js';
 import type {
   Accepted,
+  AcceptorLogTruncated,
   CampaignNow,
   ChangeMembers,
   DiskFull,
   ExtendLog,
+  FollowerMayLag,
+  FollowerMustKeepUp,
   HeartbeatAck,
   JoinAnnouncement,
-  LagPermit,
   LeaderClock,
   LeaderHeartbeat,
   LeaderMessage,
@@ -35,14 +37,12 @@ import type {
   Progress,
   Promise1b,
   ReadIndexRequest,
-  ReplicaAwaited,
   Request,
   SkipCommandsRequest,
   SnapshotRefused,
   SwitchFormat,
   ThrottleRequest,
   TickRequest,
-  Truncated,
   VersionSupported,
   VotedTimeResponse,
   WriteSkipMark,
@@ -74,7 +74,7 @@ export interface LeaderFacade {
   heard(message: HeartbeatAck, from: Address): void;
   heartbeatTimer(): void;
   /** @internal */
-  lagPermit(message: LagPermit, from: Address): void;
+  lagPermit(message: FollowerMayLag, from: Address): void;
   leading(message: LeaderHeartbeat): void;
   learnerState(message: LearnerState): void;
   leaseGranted(message: LeaseGranted, from: Address): void;
@@ -93,7 +93,7 @@ export interface LeaderFacade {
   read(message: ReadIndexRequest): void;
   reignIs(message: LeaderClock): void;
   repaired(): void;
-  replicaAwaited(message: ReplicaAwaited, from: Address): void;
+  replicaAwaited(message: FollowerMustKeepUp, from: Address): void;
   request(message: Request): void;
   scoutTimer(): void;
   slower(message: ThrottleRequest): void;
@@ -107,7 +107,7 @@ export interface LeaderFacade {
   tickTimer(): void;
   timeReckoned(message: LogTimeEstimateReport, from: Address): void;
   timeVoted(message: VotedTimeResponse): void;
-  truncated(message: Truncated): void;
+  truncated(message: AcceptorLogTruncated): void;
   wake(): void;
   wantsTick(message: TickRequest): void;
 }

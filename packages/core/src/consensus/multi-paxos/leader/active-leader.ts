@@ -7,11 +7,11 @@ import type { ConsensusEvent } from '../../trace-events.js';
 import { Kind } from '../messages/kinds.js';
 import type {
   Accepted,
+  FollowerMayLag,
+  FollowerMustKeepUp,
   HeartbeatAck,
-  LagPermit,
   MultiPaxosMessage,
   ReadIndexRequest,
-  ReplicaAwaited,
   Request,
   ThrottleRequest,
 } from '../messages.js';
@@ -178,7 +178,7 @@ export class ActiveLeader implements LeaderContext {
   }
 
   /** Proposes the queued requests together in one Accept, and starts the queued reads as one batch. */
-  onFlush(): void {
+  onFlushProposals(): void {
     this.backlog.onFlushStarted();
     if (!this.barrier.isWaiting) {
       const entries: Entry[] = [];
@@ -217,16 +217,16 @@ export class ActiveLeader implements LeaderContext {
 
   // The optional methods of `Phase2`, a public interface, do not have the signatures of handlers.
 
-  onSpareTimer(): void {
+  onSpareAcceptorTimer(): void {
     this.phase2.spareTimer?.();
   }
 
-  onLagPermit(_: LagPermit, { node }: Address): void {
-    this.phase2.onLagPermit?.(node);
+  onFollowerMayLag(_: FollowerMayLag, { node }: Address): void {
+    this.phase2.onFollowerMayLag?.(node);
   }
 
-  onReplicaAwaited(_: ReplicaAwaited, { node }: Address): void {
-    this.phase2.onReplicaAwaited?.(node);
+  onFollowerMustKeepUp(_: FollowerMustKeepUp, { node }: Address): void {
+    this.phase2.onFollowerMustKeepUp?.(node);
   }
 
   // ── features ───────────────────────────────────────────────────────────────────────────────────────────────────────

@@ -71,7 +71,7 @@ export class Housekeeping {
    * Handles the local acceptor's notification that it may vote. That proves that this node's data is a member's, so its snapshots are
    * included in progress reports from now on.
    */
-  onAdmitted(): void {
+  onAcceptorAdmitted(): void {
     const { reports, snapshots } = this.learner;
     reports.admitted();
     reports.broadcastProgress(snapshots.next);
@@ -98,7 +98,7 @@ export class Housekeeping {
     reports.sendProgress(leader, snapshots.next);
   }
 
-  onVersionTimer(): void {
+  onVersionAnnouncementTimer(): void {
     this.learner.announceVersion();
   }
 

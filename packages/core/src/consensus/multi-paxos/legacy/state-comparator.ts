@@ -47,7 +47,7 @@ export class StateComparator {
   }
 
   /** Concludes the comparison if its verdict is known, or if it has timed out. */
-  onLegacyComparisonTimer(): void {
+  onLegacyComparisonRetryTimer(): void {
     if (this.#current === undefined) return;
     const { dispute, comparator, since } = this.#current;
     const verdict = comparator === undefined ? 'unknown' : comparator.poll();
@@ -67,7 +67,7 @@ export class StateComparator {
 
   #wait(dispute: DigestMismatch): void {
     this.handler.suspendIfOutvoted(dispute);
-    this.shared.effects.startTimer('doubt', POLL_INTERVAL_MS, { kind: Kind.legacyComparisonTimer });
+    this.shared.effects.startTimer('doubt', POLL_INTERVAL_MS, { kind: Kind.legacyComparisonRetryTimer });
   }
 
   #fetch(others: readonly string[]): FetchedStates | undefined {

@@ -9,25 +9,25 @@ export const LEADER_ROUTES: Routes<LeaderComponents, LeaderMessage> = {
   [Kind.leaderHeartbeat]: 'leader.onLeaderHeartbeat',
   [Kind.electionTimer]: 'leader.onElectionTimer',
   [Kind.preVoteResponse]: ['members.onPreVoteResponse', 'leader.onPreVoteResponse'],
-  [Kind.scoutTimer]: 'phase1.onScoutTimer',
+  [Kind.prepareRetryTimer]: 'phase1.onPrepareRetryTimer',
   [Kind.promise]: 'leader.onPromise',
   [Kind.nack]: 'leader.onNack',
-  [Kind.truncated]: 'leader.onTruncated',
+  [Kind.acceptorLogTruncated]: 'leader.onAcceptorLogTruncated',
   [Kind.heartbeatTimer]: 'leader.onHeartbeatTimer',
   [Kind.transferLeadership]: 'leader.onTransferLeadership',
   [Kind.campaignNow]: 'leader.onCampaignNow',
 
   // Phase 2
   [Kind.request]: 'activeLeaderOrForwarder.onRequest',
-  [Kind.flush]: 'activeLeader.onFlush',
+  [Kind.flushProposals]: 'activeLeader.onFlushProposals',
   [Kind.accepted]: 'activeLeader.onAccepted',
   [Kind.heartbeatAck]: 'activeLeader.onHeartbeatAck',
-  [Kind.commitTimer]: 'decisions.onCommitTimer',
+  [Kind.commitAnnouncementTimer]: 'decisions.onCommitAnnouncementTimer',
   [Kind.announceCommit]: 'decisions.onAnnounceCommit',
   [Kind.throttleRequest]: 'activeLeader.onThrottleRequest',
-  [Kind.spareTimer]: 'activeLeader.onSpareTimer',
-  [Kind.lagPermit]: 'activeLeader.onLagPermit',
-  [Kind.replicaAwaited]: 'activeLeader.onReplicaAwaited',
+  [Kind.spareAcceptorTimer]: 'activeLeader.onSpareAcceptorTimer',
+  [Kind.followerMayLag]: 'activeLeader.onFollowerMayLag',
+  [Kind.followerMustKeepUp]: 'activeLeader.onFollowerMustKeepUp',
 
   // The durable record of this node's ballots
   [Kind.dataDirectoryRecorded]: 'ballots.onDataDirectoryRecorded',
@@ -73,7 +73,7 @@ export const LEADER_ROUTES: Routes<LeaderComponents, LeaderMessage> = {
   [Kind.writeSkipMark]: 'skipMarks.onWriteSkipMark',
   [Kind.extendLog]: 'skipMarks.onExtendLog',
   [Kind.learnerContinues]: 'divergence.onLearnerContinues',
-  [Kind.repaired]: ['repairTransfer.onRepaired', 'divergence.onRepaired'],
+  [Kind.replicaRepaired]: ['repairTransfer.onReplicaRepaired', 'divergence.onReplicaRepaired'],
 
   // Sent only for older releases, which do not depend on a reply
   [Kind.logTime]: [],

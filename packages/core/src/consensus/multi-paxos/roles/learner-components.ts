@@ -14,7 +14,7 @@ import type { ExecutionBatcher } from '../learner/execution-batcher.js';
 import { Housekeeping } from '../learner/housekeeping.js';
 import { Learner } from '../learner/learner.js';
 import type { LearnerHooks } from '../learner/learner-hooks.js';
-import { QueryAdmission } from '../learner/query-admission.js';
+import { QueryHandler } from '../learner/query-handler.js';
 import { ChecksumExchange } from '../legacy/checksum-exchange.js';
 import { StateComparator } from '../legacy/state-comparator.js';
 import { LEGACY_THROW_RULES } from '../legacy/throw-agreement.js';
@@ -23,8 +23,8 @@ import { Kind } from '../messages/kinds.js';
 import type { MultiPaxosMessage } from '../messages.js';
 import type { ApplyLoopHost } from '../replica/apply-loop.js';
 import { ApplyLoop } from '../replica/apply-loop.js';
-import { CatchUpAdmission } from '../replica/catch-up/catch-up-admission.js';
 import { CatchUpClient } from '../replica/catch-up/catch-up-client.js';
+import { CatchUpRequestHandler } from '../replica/catch-up/catch-up-request-handler.js';
 import { CatchUpServer } from '../replica/catch-up/catch-up-server.js';
 import { SnapshotInstaller } from '../replica/catch-up/snapshot-installer.js';
 import { CrashGuard } from '../replica/health/crash-guard.js';
@@ -82,8 +82,8 @@ export class LearnerComponents {
   readonly learner: Learner;
   readonly batcher: ExecutionBatcher;
   readonly housekeeping: Housekeeping;
-  readonly queryAdmission: QueryAdmission;
-  readonly catchUpAdmission: CatchUpAdmission;
+  readonly queryHandler: QueryHandler;
+  readonly catchUpRequests: CatchUpRequestHandler;
   readonly hasher: StateHasher;
   readonly divergence: DivergenceHandler;
   readonly auditor: StateAuditor;
@@ -175,7 +175,7 @@ export class LearnerComponents {
     this.learner = new Learner(this, hooks);
     this.batcher = this.learner.batcher;
     this.housekeeping = new Housekeeping(this);
-    this.queryAdmission = new QueryAdmission(this);
+    this.queryHandler = new QueryHandler(this);
 
     const { compareInterval = DEFAULT_COMPARE_INTERVAL_MS } = options;
     const mayBeOutvotedBy = (voters: readonly string[], at: number): boolean =>
@@ -184,7 +184,7 @@ export class LearnerComponents {
     this.divergence = new DivergenceHandler(shared, this.applyLoop, this.hasher, compareInterval, mayBeOutvotedBy);
     this.auditor = new StateAuditor(this, this.#unmarkedComparisons(compareInterval), mayBeOutvotedBy);
     this.verification = this.#createVerification();
-    this.catchUpAdmission = new CatchUpAdmission(this, this.verification);
+    this.catchUpRequests = new CatchUpRequestHandler(this, this.verification);
     this.quarantine = new QuarantineCoordinator(shared, this.applyLoop, this.guard);
     this.#registerGauges();
   }

@@ -9,8 +9,8 @@ export const LEARNER_ROUTES: Routes<LearnerComponents, Exclude<LearnerMessage, {
   [Kind.decided]: 'learner.onDecided',
   [Kind.chosen]: 'learner.onChosen',
   [Kind.continueExecution]: ['learner.onContinueExecution', 'quarantine.onContinueExecution'],
-  [Kind.batchTimer]: 'batcher.onBatchTimer',
-  [Kind.query]: 'queryAdmission.onQuery',
+  [Kind.deferredExecutionTimer]: 'batcher.onDeferredExecutionTimer',
+  [Kind.query]: 'queryHandler.onQuery',
 
   // Catching up
   [Kind.commitIndexFromPeer]: 'learner.onCommitIndexFromPeer',
@@ -22,35 +22,35 @@ export const LEARNER_ROUTES: Routes<LearnerComponents, Exclude<LearnerMessage, {
   [Kind.fragmentDurable]: 'catchUp.onFragmentDurable',
 
   // Serving peers that catch up
-  [Kind.catchUpRequest]: 'catchUpAdmission.onCatchUpRequest',
-  [Kind.snapshotRequest]: 'catchUpAdmission.onSnapshotRequest',
-  [Kind.snapshotWindow]: 'catchUpAdmission.onSnapshotWindow',
-  [Kind.comparisonStateRequest]: 'catchUpAdmission.onComparisonStateRequest',
-  [Kind.sendAhead]: 'catchUpServer.onSendAhead',
+  [Kind.catchUpRequest]: 'catchUpRequests.onCatchUpRequest',
+  [Kind.snapshotRequest]: 'catchUpRequests.onSnapshotRequest',
+  [Kind.snapshotWindow]: 'catchUpRequests.onSnapshotWindow',
+  [Kind.comparisonStateRequest]: 'catchUpRequests.onComparisonStateRequest',
+  [Kind.sendNextFragment]: 'catchUpServer.onSendNextFragment',
 
   // Writing snapshots
   [Kind.saveSnapshotRequest]: 'checkpoints.onSaveSnapshotRequest',
   [Kind.checkpointed]: ['checkpoints.onCheckpointed', 'verification.onCheckpointed'],
   [Kind.digestsDiscarded]: 'checkpoints.onDigestsDiscarded',
-  [Kind.saveState]: 'checkpoints.onSaveState',
+  [Kind.nodeStopping]: 'checkpoints.onNodeStopping',
   [Kind.votedEndAtShutdown]: 'checkpoints.onVotedEndAtShutdown',
-  [Kind.shutdownTimer]: 'checkpoints.onShutdownTimer',
+  [Kind.finalSnapshotProgressTimer]: 'checkpoints.onFinalSnapshotProgressTimer',
 
   // Reports, members and versions
   [Kind.logRecovered]: 'housekeeping.onLogRecovered',
-  [Kind.admitted]: 'housekeeping.onAdmitted',
+  [Kind.acceptorAdmitted]: 'housekeeping.onAcceptorAdmitted',
   [Kind.reportTimer]: 'housekeeping.onReportTimer',
   [Kind.progressRequest]: 'housekeeping.onProgressRequest',
   [Kind.learnerStateRequest]: 'housekeeping.onLearnerStateRequest',
   [Kind.members]: 'housekeeping.onMembers',
-  [Kind.versionTimer]: 'housekeeping.onVersionTimer',
-  [Kind.initialStateTimer]: 'initialState.onInitialStateTimer',
+  [Kind.versionAnnouncementTimer]: 'housekeeping.onVersionAnnouncementTimer',
+  [Kind.initialStateRetryTimer]: 'initialState.onInitialStateRetryTimer',
 
   // Batches that throw, and repairs
   [Kind.throwReport]: 'recovery.onThrowReport',
   [Kind.peerExecutedBatch]: 'recovery.onPeerExecutedBatch',
   [Kind.throwReportTimer]: 'recovery.onThrowReportTimer',
-  [Kind.repairTimer]: 'recovery.onRepairTimer',
+  [Kind.repairRetryTimer]: 'recovery.onRepairRetryTimer',
   [Kind.healthRecordDurable]: 'recovery.onHealthRecordDurable',
 
   // Divergence
@@ -58,19 +58,19 @@ export const LEARNER_ROUTES: Routes<LearnerComponents, Exclude<LearnerMessage, {
   [Kind.auditTimer]: 'auditor.onAuditTimer',
   [Kind.stateDigest]: 'auditor.onStateDigest',
   [Kind.contentDigest]: 'auditor.onContentDigest',
-  [Kind.comparisonTimer]: 'divergence.onComparisonTimer',
-  [Kind.scanTimer]: 'hasher.onScanTimer',
-  [Kind.legacyComparisonTimer]: 'stateComparator.onLegacyComparisonTimer',
+  [Kind.comparisonRetryTimer]: 'divergence.onComparisonRetryTimer',
+  [Kind.hashStepTimer]: 'hasher.onHashStepTimer',
+  [Kind.legacyComparisonRetryTimer]: 'stateComparator.onLegacyComparisonRetryTimer',
 
   // Quarantine
   [Kind.batchStatusRequest]: 'quarantine.onBatchStatusRequest',
   [Kind.batchStatusResponse]: 'quarantine.onBatchStatusResponse',
   [Kind.skipBatch]: 'quarantine.onSkipBatch',
-  [Kind.quarantineTimer]: 'quarantine.onQuarantineTimer',
+  [Kind.quarantinePollTimer]: 'quarantine.onQuarantinePollTimer',
 
   // Write verification
   [Kind.checksumReport]: 'verification.onChecksumReport',
   [Kind.checksumRequest]: 'verification.onChecksumRequest',
   [Kind.checksumsDurable]: 'verification.onChecksumsDurable',
-  [Kind.verificationTimer]: 'verification.onVerificationTimer',
+  [Kind.checksumRetryTimer]: 'verification.onChecksumRetryTimer',
 };

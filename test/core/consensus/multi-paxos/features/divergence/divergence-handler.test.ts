@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { WriteSkipMark, StateDigest } from '../../../../../../packages/core/src/consensus/multi-paxos/messages.js';
+import type { StateDigest, WriteSkipMark } from '../../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { DEFAULTS } from '../../../../../../packages/core/src/consensus/multi-paxos/shared/options.js';
 import { skippedCommandsEntry } from '../../../../../../packages/core/src/replication/log/skipped-commands.js';
 import { addressOf } from '../../../fixtures.js';

@@ -39,7 +39,7 @@ describe('a leader announces chosen entries', () => {
       leader.sent;
       decisions.announce();
       const atOnce = leader.sent.length;
-      if (atOnce === 0) decisions.onCommitTimer();
+      if (atOnce === 0) decisions.onCommitAnnouncementTimer();
       return [atOnce, leader.sent.length];
     };
     expect([heartbeats(5, 3), heartbeats(3, 5), heartbeats(3, 4)]).toEqual([
@@ -52,7 +52,7 @@ describe('a leader announces chosen entries', () => {
     for (let times = 0; times < 2; times++) decisions.chosen(0, [entryOf('x')]);
     expect(leader.timers).toHaveLength(1);
     leader.sent;
-    decisions.onCommitTimer();
+    decisions.onCommitAnnouncementTimer();
     expect(leader.sent).toHaveLength(3);
   });
 });

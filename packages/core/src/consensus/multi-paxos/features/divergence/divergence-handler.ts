@@ -80,7 +80,7 @@ export class DivergenceHandler {
     if (isOutvoted(this.#dispute) || (this.#dispute !== undefined && !isUrgent)) return;
     this.#dispute = dispute;
     this.#noteProgress(0);
-    this.onComparisonTimer();
+    this.onComparisonRetryTimer();
   }
 
   /** True if the states are compared periodically: until a split ends, and with `repair` to find differences in data that no command touches. */
@@ -109,7 +109,7 @@ export class DivergenceHandler {
       this.onHash({ at, digest, value }, self);
     });
     this.#noteProgress(at);
-    effects.startTimer('comparison', retryMs, { kind: Kind.comparisonTimer });
+    effects.startTimer('comparison', retryMs, { kind: Kind.comparisonRetryTimer });
     if (this.#dispute !== undefined) this.suspendIfOutvoted(this.#dispute);
     this.scheduleAudit();
   }
@@ -119,7 +119,7 @@ export class DivergenceHandler {
   }
 
   /** Timer handler: repeats the request for the mark or for the peers' hashes, until the comparison times out. */
-  onComparisonTimer(): void {
+  onComparisonRetryTimer(): void {
     if (this.#comparison === undefined) return;
     const { context, effects, replica, retryMs } = this.shared;
     const { at, next, progressedAt } = this.#comparison;
@@ -127,7 +127,7 @@ export class DivergenceHandler {
     else if (context.now() - progressedAt >= TIMEOUT_MS) return this.#onTimeout(at);
     if (at === 0) this.shared.sendToLeaders(MARK_REQUEST);
     else this.#sendHash(at, true);
-    effects.startTimer('comparison', retryMs, { kind: Kind.comparisonTimer });
+    effects.startTimer('comparison', retryMs, { kind: Kind.comparisonRetryTimer });
   }
 
   /** Late hashes still count, and the detector asks for another mark. Without them, only digests that no hash could refute decide. */
@@ -272,7 +272,7 @@ export class DivergenceHandler {
     if (!replica.health.current.split.isOpen) return;
     replica.health.report({ kind: 'agreed' });
     // The detector's cooldown would otherwise hide the next difference.
-    if (membershipView.runsRole(self, 'leader')) effects.send(context.address('leader'), { kind: Kind.repaired });
+    if (membershipView.runsRole(self, 'leader')) effects.send(context.address('leader'), { kind: Kind.replicaRepaired });
   }
 
   #outvotedFinding({ from, to, most }: DigestMismatch, others: readonly string[]): Finding {

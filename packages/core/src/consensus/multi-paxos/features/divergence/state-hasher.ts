@@ -27,15 +27,15 @@ export class StateHasher {
   hash(onHash: OnHash): void {
     const scan = this.#attempt(() => this.shared.replica.digestLog.scanState());
     if (scan && this.#scans.push({ scan, onHash }) > MAX_SCANS) this.#scans.shift()?.scan.close();
-    if (scan) this.shared.effects.startTimer('scan', STEP_PAUSE_MS, { kind: Kind.scanTimer });
+    if (scan) this.shared.effects.startTimer('scan', STEP_PAUSE_MS, { kind: Kind.hashStepTimer });
   }
 
   /** Performs the next step of the newest scan. */
-  onScanTimer(): void {
+  onHashStepTimer(): void {
     const running = this.#scans.at(-1);
     const digest = running && this.#attempt(() => running.scan.step());
     if (digest !== undefined) this.#scans.pop()?.scan.close();
-    if (this.isBusy) this.shared.effects.startTimer('scan', STEP_PAUSE_MS, { kind: Kind.scanTimer });
+    if (this.isBusy) this.shared.effects.startTimer('scan', STEP_PAUSE_MS, { kind: Kind.hashStepTimer });
     if (typeof digest === 'string') running?.onHash(digest, running.scan.value ?? []);
   }
 

@@ -77,7 +77,7 @@ export class QuarantineCoordinator {
     this.#sendRequests();
   }
 
-  onQuarantineTimer(): void {
+  onQuarantinePollTimer(): void {
     this.#sendRequests();
   }
 
@@ -90,7 +90,7 @@ export class QuarantineCoordinator {
     const { phase, commands = [] } = this.#skip ?? {};
     if (phase === 'marking') this.shared.sendToLeaders({ kind: Kind.writeSkipMark, slot, commands });
     else this.shared.sendToLearners({ kind: Kind.batchStatusRequest, slot, promise: phase === 'promising' });
-    this.shared.effects.startTimer('quarantine', this.shared.retryMs, { kind: Kind.quarantineTimer });
+    this.shared.effects.startTimer('quarantine', this.shared.retryMs, { kind: Kind.quarantinePollTimer });
   }
 
   onBatchStatusRequest({ slot, promise }: BatchStatusRequest, { node }: Address): void {

@@ -1,7 +1,7 @@
 import type { Address } from '../../../../actor/address.js';
 import type { LearnerHooks } from '../../learner/learner-hooks.js';
 import type { ChecksumReport, ChecksumRequest, ChecksumsDurable, SnapshotSize, SnapshotWindow } from '../../messages.js';
-import type { SnapshotVeto } from '../../replica/catch-up/catch-up-admission.js';
+import type { SnapshotVeto } from '../../replica/catch-up/catch-up-request-handler.js';
 import type { WriteVerifier } from './write-verifier.js';
 
 /** Adapts write verification to peers that run a release without it. */
@@ -55,7 +55,7 @@ export class VerificationHandler implements SnapshotVeto {
     this.hooks.proceed();
   }
 
-  onVerificationTimer(): void {
+  onChecksumRetryTimer(): void {
     this.verifier?.onTimer();
     this.hooks.proceed();
   }

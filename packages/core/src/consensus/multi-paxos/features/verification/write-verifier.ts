@@ -160,7 +160,7 @@ export class WriteVerifier {
     this.#waitingSince = this.#health.isVerified(replica.next) ? undefined : (this.#waitingSince ?? context.now());
     if (this.#isTimerRunning || (this.#waitingSince === undefined && !this.#isOutnumbered)) return;
     this.#isTimerRunning = true;
-    effects.startTimer('verification', this.shared.retryMs, { kind: Kind.verificationTimer });
+    effects.startTimer('verification', this.shared.retryMs, { kind: Kind.checksumRetryTimer });
   }
 
   /** Makes the current position durable and reports it, if it includes slots that need verification. (rule 1) */

@@ -20,7 +20,7 @@ export class RepairTransfer {
     this.hooks.transferLeadership({ kind: Kind.transferLeadership, to: undefined, within: TRANSFER_TIMEOUT_MS, otherwise: 'stay' });
   }
 
-  onRepaired(): void {
+  onReplicaRepaired(): void {
     this.#requestedAt = undefined;
   }
 }

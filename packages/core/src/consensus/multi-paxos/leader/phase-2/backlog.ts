@@ -174,6 +174,6 @@ export class Backlog {
   #flushLater(): void {
     if (this.#isFlushPending) return;
     this.#isFlushPending = true;
-    this.effects.send(this.self, { kind: Kind.flush });
+    this.effects.send(this.self, { kind: Kind.flushProposals });
   }
 }

@@ -69,7 +69,7 @@ export class DecisionAnnouncer {
       });
   }
 
-  onCommitTimer(): void {
+  onCommitAnnouncementTimer(): void {
     const { commit, carried, proposedAt } = this.phase2;
     this.#isTimerRunning = false;
     if (Math.max(this.#announced, carried) === commit) return;
@@ -91,6 +91,6 @@ export class DecisionAnnouncer {
   #announceLater(): void {
     if (this.#isTimerRunning) return;
     this.#isTimerRunning = true;
-    this.leader.effects.startTimer('commit', this.leader.options.commitDelay, { kind: Kind.commitTimer });
+    this.leader.effects.startTimer('commit', this.leader.options.commitDelay, { kind: Kind.commitAnnouncementTimer });
   }
 }

@@ -80,7 +80,7 @@ export class CatchUpServer {
    * Sends the next fragment that a receiver's window allows. Sending one at a time lets other messages be handled in between, without
    * letting them starve the transfer.
    */
-  onSendAhead(): void {
+  onSendNextFragment(): void {
     this.#isSending = false;
     const found = this.#sender.nextUnrequested();
     if (found === undefined) return;
@@ -89,7 +89,7 @@ export class CatchUpServer {
   }
 
   #sendSoon(): void {
-    if (!this.#isSending) this.effects.send(this.context.self, { kind: Kind.sendAhead });
+    if (!this.#isSending) this.effects.send(this.context.self, { kind: Kind.sendNextFragment });
     this.#isSending = true;
   }
 

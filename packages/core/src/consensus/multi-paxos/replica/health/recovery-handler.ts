@@ -47,7 +47,7 @@ export class RecoveryHandler {
     reports.repairing();
   }
 
-  onRepairTimer(): void {
+  onRepairRetryTimer(): void {
     this.learner.repair.poll();
     this.learner.applyLoop.throws.failIfAllPeersThrow();
   }

@@ -51,7 +51,7 @@ export class ReplicaRepair {
       if (context.tracing && cause === 'outvoted') effects.trace({ event: 'outvoted', reason });
     }
     this.#noteProgress();
-    effects.startTimer('repair', 0, { kind: Kind.repairTimer });
+    effects.startTimer('repair', 0, { kind: Kind.repairRetryTimer });
   }
 
   /**
@@ -98,7 +98,7 @@ export class ReplicaRepair {
     if (!replica.health.needsSnapshot) return;
     if (this.#saving !== undefined || this.catchUp.fetchedFragments !== this.#progress.fragments) this.#noteProgress();
     if (this.#saving?.next().done) this.#saving = undefined;
-    if (this.#saving !== undefined) return effects.startTimer('repair', SAVE_PAUSE_MS, { kind: Kind.repairTimer });
+    if (this.#saving !== undefined) return effects.startTimer('repair', SAVE_PAUSE_MS, { kind: Kind.repairRetryTimer });
     if (replica.health.current.status.cause === 'tied' && context.now() - this.#progress.at >= TIE_BREAK_TIMEOUT_MS) return this.#abandon();
     const damage = this.#damage;
     if (damage !== undefined && damage.poll.ageMs >= CONFIRMATION_TIMEOUT_MS)
@@ -106,7 +106,7 @@ export class ReplicaRepair {
     const donors = this.#donors;
     const targets = damage === undefined ? donors.slice(this.#round++ % donors.length).slice(0, 1) : this.shared.peers;
     if (!this.catchUp.isFetching) this.shared.sendToLearners({ kind: Kind.catchUpRequest, next: this.#minNext - 1 }, targets);
-    effects.startTimer('repair', this.shared.retryMs, { kind: Kind.repairTimer });
+    effects.startTimer('repair', this.shared.retryMs, { kind: Kind.repairRetryTimer });
   }
 
   /** Ends the repair, after the snapshot from node `donor` has replaced the state. */

@@ -80,7 +80,7 @@ export class CheckpointScheduler {
   }
 
   /** Handles the node's notice that it is stopping. */
-  onSaveState(): void {
+  onNodeStopping(): void {
     this.learner.batcher.markAwaited();
     this.stop();
   }
@@ -100,7 +100,7 @@ export class CheckpointScheduler {
     this.writeIfDue();
   }
 
-  onShutdownTimer(): void {
+  onFinalSnapshotProgressTimer(): void {
     this.learner.finalSnapshot.checkProgress();
     this.writeIfDue();
   }

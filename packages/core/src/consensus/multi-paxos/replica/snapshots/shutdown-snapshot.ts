@@ -110,6 +110,6 @@ export class ShutdownSnapshot {
   #armTimer(): void {
     const { progress } = this;
     if (progress !== this.#last.progress) this.#last = { progress, at: this.context.now() };
-    this.effects.startTimer('stop', this.retryMs, { kind: Kind.shutdownTimer });
+    this.effects.startTimer('stop', this.retryMs, { kind: Kind.finalSnapshotProgressTimer });
   }
 }

@@ -50,7 +50,7 @@ export class InitialStateClient {
     if (this.replica.initial.isIncomplete) this.#startTimer();
   }
 
-  onInitialStateTimer(): void {
+  onInitialStateRetryTimer(): void {
     this.#isTimerRunning = false;
     this.#request();
   }
@@ -69,7 +69,7 @@ export class InitialStateClient {
   }
 
   #startTimer(): void {
-    if (!this.#isTimerRunning) this.effects.startTimer('initialState', RETRY_INTERVAL_MS, { kind: Kind.initialStateTimer });
+    if (!this.#isTimerRunning) this.effects.startTimer('initialState', RETRY_INTERVAL_MS, { kind: Kind.initialStateRetryTimer });
     this.#isTimerRunning = true;
   }
 

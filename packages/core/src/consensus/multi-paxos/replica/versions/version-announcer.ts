@@ -70,7 +70,7 @@ export class VersionAnnouncer {
       'version',
       this.#announcements++ < FAST_ANNOUNCEMENT_COUNT ? ANNOUNCE_INTERVAL_MS.first : ANNOUNCE_INTERVAL_MS.later,
       {
-        kind: Kind.versionTimer,
+        kind: Kind.versionAnnouncementTimer,
       },
     );
     if (this.#isStateUnknown || !this.#canMigrate) return;

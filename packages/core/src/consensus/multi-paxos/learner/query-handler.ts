@@ -16,7 +16,7 @@ interface AdmissionDependencies {
 }
 
 /** Brings a learner up to date for a query, and passes the query to its `QueryExecutor`. */
-export class QueryAdmission {
+export class QueryHandler {
   constructor(private readonly learner: AdmissionDependencies) {}
 
   onQuery(query: Query, sender?: Address): void {

@@ -25,7 +25,7 @@ export interface SnapshotVeto {
 }
 
 /** Passes the peers' requests for entries and snapshots to the `CatchUpServer`, unless this replica's state must not be copied. */
-export class CatchUpAdmission {
+export class CatchUpRequestHandler {
   constructor(
     private readonly learner: AdmissionDependencies,
     private readonly veto: SnapshotVeto,
