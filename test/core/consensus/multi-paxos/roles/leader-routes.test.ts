@@ -130,10 +130,10 @@ test('a leader sends a new commit index at once if its learner asks for that, bu
 });
 
 test("a leader passes a learner's lag permit and its withdrawal to phase 2", () => {
-  const spies = { onFollowerMayLag: vi.fn(), onFollowerMustKeepUp: vi.fn() };
+  const spies = { onLagPermit: vi.fn(), onReplicaAwaited: vi.fn() };
   const t = LeaderBench.active({ strategies: { phase2: (leader) => Object.assign(new Proposals(leader), spies) } });
   t.receive({ kind: 'lagPermit' }, 'learner@b').receive({ kind: 'replicaAwaited' }, 'learner@c');
-  expect([spies.onFollowerMayLag.mock.calls, spies.onFollowerMustKeepUp.mock.calls]).toEqual([[['b']], [['c']]]);
+  expect([spies.onLagPermit.mock.calls, spies.onReplicaAwaited.mock.calls]).toEqual([[['b']], [['c']]]);
 });
 
 test('a leader with a learner looks for the initial state only at the request of that learner', () => {

@@ -16,10 +16,9 @@ import type {
   ChangeMembers,
   DiskFull,
   ExtendLog,
-  FollowerMayLag,
-  FollowerMustKeepUp,
   HeartbeatAck,
   JoinAnnouncement,
+  LagPermit,
   LeaderClock,
   LeaderHeartbeat,
   LeaderMessage,
@@ -37,6 +36,7 @@ import type {
   Progress,
   Promise1b,
   ReadIndexRequest,
+  ReplicaAwaited,
   Request,
   SkipCommandsRequest,
   SnapshotRefused,
@@ -74,7 +74,7 @@ export interface LeaderFacade {
   heard(message: HeartbeatAck, from: Address): void;
   heartbeatTimer(): void;
   /** @internal */
-  lagPermit(message: FollowerMayLag, from: Address): void;
+  lagPermit(message: LagPermit, from: Address): void;
   leading(message: LeaderHeartbeat): void;
   learnerState(message: LearnerState): void;
   leaseGranted(message: LeaseGranted, from: Address): void;
@@ -93,7 +93,7 @@ export interface LeaderFacade {
   read(message: ReadIndexRequest): void;
   reignIs(message: LeaderClock): void;
   repaired(): void;
-  replicaAwaited(message: FollowerMustKeepUp, from: Address): void;
+  replicaAwaited(message: ReplicaAwaited, from: Address): void;
   request(message: Request): void;
   scoutTimer(): void;
   slower(message: ThrottleRequest): void;

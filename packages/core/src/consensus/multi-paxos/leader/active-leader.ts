@@ -7,11 +7,11 @@ import type { ConsensusEvent } from '../../trace-events.js';
 import { Kind } from '../messages/kinds.js';
 import type {
   Accepted,
-  FollowerMayLag,
-  FollowerMustKeepUp,
   HeartbeatAck,
+  LagPermit,
   MultiPaxosMessage,
   ReadIndexRequest,
+  ReplicaAwaited,
   Request,
   ThrottleRequest,
 } from '../messages.js';
@@ -221,12 +221,12 @@ export class ActiveLeader implements LeaderContext {
     this.phase2.spareTimer?.();
   }
 
-  onFollowerMayLag(_: FollowerMayLag, { node }: Address): void {
-    this.phase2.onFollowerMayLag?.(node);
+  onLagPermit(_: LagPermit, { node }: Address): void {
+    this.phase2.onLagPermit?.(node);
   }
 
-  onFollowerMustKeepUp(_: FollowerMustKeepUp, { node }: Address): void {
-    this.phase2.onFollowerMustKeepUp?.(node);
+  onReplicaAwaited(_: ReplicaAwaited, { node }: Address): void {
+    this.phase2.onReplicaAwaited?.(node);
   }
 
   // ── features ───────────────────────────────────────────────────────────────────────────────────────────────────────

@@ -26,8 +26,8 @@ export const LEADER_ROUTES: Routes<LeaderComponents, LeaderMessage> = {
   [Kind.announceCommit]: 'decisions.onAnnounceCommit',
   [Kind.throttleRequest]: 'activeLeader.onThrottleRequest',
   [Kind.spareAcceptorTimer]: 'activeLeader.onSpareAcceptorTimer',
-  [Kind.followerMayLag]: 'activeLeader.onFollowerMayLag',
-  [Kind.followerMustKeepUp]: 'activeLeader.onFollowerMustKeepUp',
+  [Kind.lagPermit]: 'activeLeader.onLagPermit',
+  [Kind.replicaAwaited]: 'activeLeader.onReplicaAwaited',
 
   // The durable record of this node's ballots
   [Kind.dataDirectoryRecorded]: 'ballots.onDataDirectoryRecorded',

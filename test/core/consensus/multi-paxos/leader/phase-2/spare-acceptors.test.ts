@@ -179,7 +179,7 @@ describe('a spare acceptor, which no quorum needs,', () => {
       spare.onVotes();
       return recipients;
     };
-    for (const node of permitted) spare.onFollowerMayLag(node);
+    for (const node of permitted) spare.onLagPermit(node);
     expect([propose(), propose()]).toEqual(['ABC', 'ABC']);
     return { spare, sent, propose };
   };
@@ -195,9 +195,9 @@ describe('a spare acceptor, which no quorum needs,', () => {
   test('receives the delayed lone proposals, and all later ones, at once when its replica is awaited', () => {
     const { spare, sent, propose } = streaming('B', 'C');
     propose();
-    spare.onFollowerMustKeepUp('C');
+    spare.onReplicaAwaited('C');
     expect([propose(), sent]).toEqual(['AC', []]);
-    spare.onFollowerMustKeepUp('B');
+    spare.onReplicaAwaited('B');
     expect([sent, propose()]).toEqual([[[['B'], 2, 2]], 'ABC']);
   });
 

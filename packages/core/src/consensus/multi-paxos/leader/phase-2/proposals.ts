@@ -50,9 +50,9 @@ export interface Phase2 {
   /** Timer handler: sends the proposals that were held back for the spare acceptors, those not needed for a quorum. */
   spareTimer?(): void;
   /** Handles the permission to hold back a lone caller's proposals for `node`. */
-  onFollowerMayLag?(node: string): void;
+  onLagPermit?(node: string): void;
   /** Records that something on `node` waits for its replica, so that proposals should not be held back for it. */
-  onFollowerMustKeepUp?(node: string): void;
+  onReplicaAwaited?(node: string): void;
   /** Called when the leader steps down. */
   end(): void;
 }
@@ -160,12 +160,12 @@ export class Proposals implements Phase2 {
     this.#spare?.onTimer();
   }
 
-  onFollowerMayLag(node: string): void {
-    this.#spare?.onFollowerMayLag(node);
+  onLagPermit(node: string): void {
+    this.#spare?.onLagPermit(node);
   }
 
-  onFollowerMustKeepUp(node: string): void {
-    this.#spare?.onFollowerMustKeepUp(node);
+  onReplicaAwaited(node: string): void {
+    this.#spare?.onReplicaAwaited(node);
   }
 
   beat(now: number, alive: ReadonlySet<string> = new Set()): void {

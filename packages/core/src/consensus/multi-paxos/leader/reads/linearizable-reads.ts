@@ -39,7 +39,7 @@ export class LinearizableReads {
     if (reads.length === 0) return;
     const { commit } = this.phase2;
     const { context, effects, ballot } = this.leader;
-    for (const { origin } of reads) if (origin !== context.self.node) this.phase2.onFollowerMustKeepUp?.(origin);
+    for (const { origin } of reads) if (origin !== context.self.node) this.phase2.onReplicaAwaited?.(origin);
     if (!this.#lease.isHeld || this.confirmation() === 'index') {
       const round = this.#rounds.begin(reads, commit);
       if (context.tracing) effects.trace({ event: 'ask', ballot, round } satisfies ConsensusEvent);
