@@ -25,13 +25,14 @@ export const createStore = (context: ResolutionContext, { name, onDisk }: Resolv
       'BAD_OPTION',
       `durableActors: onDisk needs a directory, and the storage of this node offers none. An encrypted storage does not, because the file of the actors would be plaintext. Use fileStorage({ … }) without encrypted(…), or omit onDisk`,
     );
-  const directory = stateDirectory === undefined ? undefined : new LmdbDirectory(stateDirectory, name);
+  const logger = context.get(LOGGER, { optional: true }) ?? silentLogger;
+  const directory = stateDirectory === undefined ? undefined : new LmdbDirectory(stateDirectory, name, logger);
   // Without `onDisk`, a node reads the file of an earlier run into memory, and then deletes it.
   const hasFiles = directory !== undefined && (onDisk || directory.list().length > 0);
   if (!hasFiles && isRunning) return new ActorStore();
   if (hasFiles) loadLmdb();
 
-  const store = new ActorStore({ directory, keepsRows: onDisk, logger: context.get(LOGGER, { optional: true }) ?? silentLogger });
+  const store = new ActorStore({ directory, keepsRows: onDisk, logger });
   context.get(SCOPE, { optional: true })?.onClose(() => {
     store.onDisk?.close();
     return directory?.whenClosed();

@@ -1,10 +1,12 @@
-import { type Logger, msgpack, type Restoring, type StateOnDisk, StorageError, SynodError } from '@synod/core';
+import { type Logger, msgpack, type Restoring, type StateOnDisk, StorageError } from '@synod/core';
 import { batchesOf } from '../../batches.js';
 import { versionedJsonCodec } from '../../format.js';
 import { restoreChunk, snapshotOf } from '../snapshot.js';
 import type { StoreTables } from '../store-tables.js';
 import type { FileDirectory } from './key-value-file.js';
-import { type CapturedChanges, type EncodedChange, encodeChanges, type FileReference, RowFile, sizeOfChange } from './row-file.js';
+import { type EncodedChange, encodeChanges, type FileReference, type RowFile, sizeOfChange } from './row-file.js';
+import { RowFiles } from './row-files.js';
+import { type Flush, RowFlusher } from './row-flusher.js';
 
 /** Where and how a store keeps its rows. */
 export interface DiskOptions {
@@ -22,13 +24,6 @@ export interface DiskStateOwner {
   newTables(): StoreTables;
   install(tables: StoreTables): void;
   onDamage(error: StorageError): void;
-}
-
-/** The changes that a checkpoint contains, and that the file may get once the checkpoint is durable. */
-interface Flush {
-  readonly file: RowFile;
-  readonly checkpoint: number;
-  readonly changes: CapturedChanges;
 }
 
 const MAX_RESIDENT_BYTES = 48 * 1024 * 1024;
@@ -51,8 +46,6 @@ const tagged = (tag: number, bytes: Uint8Array): Uint8Array => {
   return chunk;
 };
 
-const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
-
 export const isFileChunk = (chunk: Uint8Array): boolean => chunk[0] === REFERENCE_TAG || chunk[0] === CHANGES_TAG;
 
 export const fileNeededError = (): StorageError =>
@@ -67,10 +60,6 @@ export class DiskState implements StateOnDisk {
   damage: StorageError | undefined;
   /** The last checkpoint, until it is durable. Undefined if it refers to no file. */
   #unsaved: Flush | undefined;
-  /** The newest durable checkpoint whose changes are not being written yet. */
-  #queued: Flush | undefined;
-  #isWriting = false;
-  #failure: string | undefined;
   /** The file that the last durable checkpoint refers to. */
   #durableName: string | undefined;
   /** True if the last checkpoint that was taken or restored refers to a file. */
@@ -79,7 +68,12 @@ export class DiskState implements StateOnDisk {
   #busyAboveBytes = 0;
   /** The file of a snapshot that is being received. A transfer may be abandoned without notice. */
   #incoming: { readonly file: RowFile; readonly transfer: WeakRef<Restoring> } | undefined;
-  readonly #openFiles = new Set<RowFile>();
+  /** Undefined if the storage has no directory. */
+  readonly #files: RowFiles | undefined;
+  readonly #flusher = new RowFlusher({
+    onWritten: () => (this.#busyAboveBytes = 0),
+    onFirstFailure: (cause) => this.damage ?? this.options.logger.warn(this.#requiredFiles.writeProblem(cause)),
+  });
   readonly #maxResidentBytes: number;
 
   constructor(
@@ -87,6 +81,11 @@ export class DiskState implements StateOnDisk {
     private readonly options: DiskOptions,
   ) {
     this.#maxResidentBytes = options.maxResidentBytes ?? MAX_RESIDENT_BYTES;
+    this.#files =
+      options.directory &&
+      new RowFiles(options.directory, options.logger, (file, error) => {
+        if (file === store.tables.file && this.damage === undefined) store.onDamage((this.damage = error));
+      });
   }
 
   checkpoint(): Iterable<Uint8Array> {
@@ -113,21 +112,24 @@ export class DiskState implements StateOnDisk {
     this.#durableName = saved?.file.name;
     if (this.#incoming?.transfer.deref() === undefined) this.#abandonIncoming();
     this.#removeUnusedFiles();
-    this.#queued = saved;
-    this.#flush();
+    this.#flusher.start(saved);
   }
 
   /** Bounds the memory if the disk is full, or slower than the log. */
   isBusy(): boolean {
-    if (!this.#isFlushPending || !this.#isOverLimit) return false;
-    // No checkpoint follows while commands wait, so this call retries a failed write.
-    this.#flush();
+    if (!this.#isFlushPending) return false;
+    const [limit, { residentBytes }] = [this.#maxResidentBytes, this.store.tables];
+    // A store that moves to its file begins far above the limit. It may grow a little beyond the lowest size that it has reached.
+    this.#busyAboveBytes = Math.max(limit, Math.min(this.#busyAboveBytes, residentBytes + limit * CHECKPOINT_FRACTION));
+    if (!this.#isOverLimit) return false;
+    // No checkpoint follows while commands wait, so this poll retries a failed write.
+    this.#flusher.resume();
     return true;
   }
 
   stalled(): string | undefined {
-    const isStalled = this.damage === undefined && this.#failure !== undefined && this.#isOverLimit;
-    return isStalled ? this.#failure : undefined;
+    const { failure } = this.#flusher;
+    return failure && this.damage === undefined && this.#isOverLimit ? this.#requiredFiles.writeProblem(failure.cause) : undefined;
   }
 
   /** A short command can bring a large row into memory, so the size of the log does not bound them. */
@@ -142,13 +144,16 @@ export class DiskState implements StateOnDisk {
   }
 
   get #isFlushPending(): boolean {
-    return this.#unsaved !== undefined || this.#isWriting || this.#failure !== undefined;
+    return this.#unsaved !== undefined || !this.#flusher.isIdle;
   }
 
   get #isOverLimit(): boolean {
-    const [limit, { residentBytes }] = [this.#maxResidentBytes, this.store.tables];
-    this.#busyAboveBytes = Math.max(limit, Math.min(this.#busyAboveBytes, residentBytes + limit * CHECKPOINT_FRACTION));
-    return residentBytes > this.#busyAboveBytes;
+    return this.store.tables.residentBytes > Math.max(this.#maxResidentBytes, this.#busyAboveBytes);
+  }
+
+  get #requiredFiles(): RowFiles {
+    if (this.#files === undefined) throw fileNeededError();
+    return this.#files;
   }
 
   isRelocatable(): boolean {
@@ -160,8 +165,7 @@ export class DiskState implements StateOnDisk {
   }
 
   close(): void {
-    for (const file of this.#openFiles) file.close();
-    this.#openFiles.clear();
+    this.#files?.close();
   }
 
   /** Reads a checkpoint or a snapshot. The rows of a snapshot move to a new file as they arrive. */
@@ -180,7 +184,7 @@ export class DiskState implements StateOnDisk {
         restoreChunk(tables, chunk);
         if (!this.#usesFile(tables) || tables.residentBytes < this.#maxResidentBytes * SPILL_FRACTION) return;
         if (tables.file === undefined) this.#incoming = { file: (tables.file = this.#createFile()), transfer: new WeakRef(transfer) };
-        this.#writeSync(tables.file, encodeChanges(tables.captureChanges()(false)));
+        this.#requiredFiles.writeSync(tables.file, encodeChanges(tables.captureChanges()(false)));
         logProgress('writing to disk');
       },
       finish: () => {
@@ -195,7 +199,8 @@ export class DiskState implements StateOnDisk {
           file.retire();
         }
         this.store.tables.file?.retire();
-        this.#incoming = this.#queued = this.#failure = this.damage = undefined;
+        this.#incoming = this.damage = undefined;
+        this.#flusher.reset();
         this.store.install(tables);
       },
     };
@@ -204,114 +209,32 @@ export class DiskState implements StateOnDisk {
 
   /** Version 1 stays in memory, so that release 0.6 can read its checkpoints until all nodes are upgraded. */
   #usesFile({ version }: StoreTables): boolean {
-    return this.options.keepsRows && this.options.directory !== undefined && version > 1;
+    return this.options.keepsRows && this.#files !== undefined && version > 1;
   }
 
   #addFileChunk(tables: StoreTables, chunk: Uint8Array): void {
     const bytes = chunk.subarray(1);
-    if (chunk[0] === CHANGES_TAG) return this.#writeSync(tables.file as RowFile, changesCodec.decode(bytes));
+    if (chunk[0] === CHANGES_TAG) return this.#requiredFiles.writeSync(tables.file as RowFile, changesCodec.decode(bytes));
     const [reference, totals] = referenceCodec.decode(bytes);
     this.#durableName = reference.name;
-    [tables.file, tables.totals] = [this.#openFile(reference), totals];
+    [tables.file, tables.totals] = [this.#requiredFiles.open(reference), totals];
     this.#hasCheckpointFile = true;
-  }
-
-  #writeSync(file: RowFile, changes: Iterable<EncodedChange>): void {
-    try {
-      file.writeSync(changes);
-    } catch (cause) {
-      throw cause instanceof StorageError ? cause : new StorageError('STORAGE_FAILED', this.#writeProblem(cause), { cause });
-    }
-  }
-
-  #writeProblem(cause: unknown): string {
-    return `the durable actors cannot be written to ${this.options.directory?.path} (${messageOf(cause)}). Check the disk and its free space`;
-  }
-
-  #flush(): void {
-    const flush = this.#queued;
-    if (flush === undefined || this.#isWriting) return;
-    [this.#queued, this.#isWriting] = [undefined, true];
-    flush.file.write(encodeChanges(flush.changes(true)), flush.checkpoint, (error) => {
-      this.#isWriting = false;
-      if (error === undefined || !flush.file.isInUse) {
-        [this.#failure, this.#busyAboveBytes] = [undefined, 0];
-        return this.#flush();
-      }
-      const problem = this.#writeProblem(error);
-      if (this.#failure === undefined && this.damage === undefined) this.options.logger.warn(problem);
-      this.#failure = problem;
-      this.#queued ??= flush;
-    });
   }
 
   #createFile(): RowFile {
     this.#removeUnusedFiles();
-    try {
-      const file = this.#track(new RowFile((this.options.directory as FileDirectory).create(), this.#onDamage));
-      file.initialize();
-      return file;
-    } catch (cause) {
-      throw new StorageError('STORAGE_FAILED', this.#writeProblem(cause), { cause });
-    }
+    return this.#requiredFiles.create();
   }
-
-  /** Throws `StorageError` (`STATE_LOST`), on which the node fetches the state from a peer. */
-  #openFile(reference: FileReference): RowFile {
-    const { directory } = this.options;
-    if (directory === undefined) throw fileNeededError();
-    let file: RowFile | undefined;
-    try {
-      file = this.#track(new RowFile(directory.open(reference.name), this.#onDamage));
-      if (file.resume(reference)) return file;
-      throw new Error("it does not belong to this node's checkpoint");
-    } catch (cause) {
-      file?.close();
-      if (cause instanceof SynodError) throw cause;
-      const problem = `the file ${reference.name} of the durable actors in ${directory.path} cannot be used: ${messageOf(cause)}`;
-      throw new StorageError('STATE_LOST', problem, { cause });
-    }
-  }
-
-  #track(file: RowFile): RowFile {
-    for (const each of this.#openFiles) if (each.isClosed) this.#openFiles.delete(each);
-    this.#openFiles.add(file);
-    return file;
-  }
-
-  readonly #onDamage = (file: RowFile, cause: unknown): never => {
-    const directory = this.options.directory as FileDirectory;
-    const error = new StorageError(
-      'STATE_LOST',
-      `the file ${file.name} of the durable actors in ${directory.path} is damaged (${messageOf(cause)}). When this node starts, it fetches the state from another node`,
-      { cause },
-    );
-    try {
-      directory.markDamaged(file.name);
-    } catch {
-      // The next run then finds the damage again.
-    }
-    if (file === this.store.tables.file && this.damage === undefined) this.store.onDamage((this.damage = error));
-    throw error;
-  };
 
   #abandonIncoming(): void {
     const file = this.#incoming?.file;
     this.#incoming = undefined;
-    file?.close();
-    if (file !== undefined) this.#remove(file.name);
+    if (file === undefined) return;
+    file.close();
+    this.#removeUnusedFiles();
   }
 
   #removeUnusedFiles(): void {
-    const used = [this.#durableName, this.#unsaved?.file.name, this.store.tables.file?.name, this.#incoming?.file.name];
-    for (const name of this.options.directory?.list() ?? []) if (!used.includes(name)) this.#remove(name);
-  }
-
-  #remove(name: string): void {
-    try {
-      this.options.directory?.remove(name);
-    } catch {
-      // Windows cannot delete a file that a snapshot still reads. The next checkpoint tries again.
-    }
+    this.#files?.removeAllExcept([this.#durableName, this.#unsaved?.file.name, this.store.tables.file?.name, this.#incoming?.file.name]);
   }
 }

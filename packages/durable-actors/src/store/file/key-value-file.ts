@@ -12,6 +12,9 @@ export interface KeyValueReader {
   read(start: string, limit: number): readonly KeyValue[];
 }
 
+/** The file is damaged, so that a retry cannot succeed. */
+export class DamagedFileError extends Error {}
+
 /** An ordered map on disk. Each write is atomic, and durable when it ends. */
 export interface KeyValueFile extends KeyValueReader {
   readonly name: string;
@@ -30,8 +33,8 @@ export interface FileDirectory {
   list(): readonly string[];
   /** Durably creates an empty file, with a name that no other replica uses. */
   create(): KeyValueFile;
-  /** Throws if the file is missing, unreadable or marked as damaged. */
-  open(name: string): KeyValueFile;
+  /** Throws if the file is missing, unreadable or marked as damaged. Calls `onDamage` if a check in the background finds damage later. */
+  open(name: string, onDamage: (cause: Error) => void): KeyValueFile;
   markDamaged(name: string): void;
   remove(name: string): void;
 }

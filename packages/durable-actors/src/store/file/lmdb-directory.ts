@@ -2,16 +2,28 @@ import { randomUUID } from 'node:crypto';
 import { existsSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { ConfigurationError } from '@synod/core';
+import { ConfigurationError, type Logger } from '@synod/core';
 import { createDurableDirectory, syncDirectory } from '@synod/core/storage';
 import type { RootDatabase, Transaction } from 'lmdb';
-import type { FileDirectory, KeyValueFile, KeyValueReader, KeyWrite } from './key-value-file.js';
+import { CrashCheck, LMDB_OPTIONS, MARKER_SUFFIXES } from './crash-check.js';
+import { DamagedFileError, type FileDirectory, type KeyValueFile, type KeyValueReader, type KeyWrite } from './key-value-file.js';
 
 type Database = RootDatabase<Uint8Array, string>;
 
 const FILE_NAME = /^actors-[\da-f-]+\.lmdb$/;
 const LOCK_SUFFIX = '-lock';
 const DAMAGE_SUFFIX = '-damaged';
+const DAMAGED_PAGES = 'its pages are corrupt';
+/** `MDB_PAGE_NOTFOUND`, `MDB_CORRUPTED`, `MDB_CURSOR_FULL`, `MDB_PAGE_FULL` and `MDB_PROBLEM`. */
+const DAMAGE_CODES: readonly unknown[] = [-30797, -30796, -30787, -30786, -30779];
+/** `MDB_BAD_TXN`, which the library reports in place of the error of an earlier operation. */
+const FAILED_TRANSACTION_CODE = -30782;
+
+const writeErrorOf = (error: unknown, check: CrashCheck): Error => {
+  const { code, message } = error as Error & { code?: unknown };
+  const isDamage = DAMAGE_CODES.includes(code) || (code === FAILED_TRANSACTION_CODE && check.failsTrialWrite());
+  return isDamage ? new DamagedFileError(message) : (error as Error);
+};
 
 /** Throws `ConfigurationError` (`MISSING_PACKAGE`). */
 export const loadLmdb = (): typeof import('lmdb') => {
@@ -37,6 +49,7 @@ export class LmdbDirectory implements FileDirectory {
   constructor(
     private readonly stateDirectory: string,
     private readonly group: string,
+    private readonly logger: Pick<Logger, 'info'>,
   ) {
     this.path = join(stateDirectory, group);
   }
@@ -47,22 +60,15 @@ export class LmdbDirectory implements FileDirectory {
 
   create(): KeyValueFile {
     createDurableDirectory(this.stateDirectory, this.group);
-    const name = `actors-${randomUUID()}.lmdb`;
-    const file = this.#fileOf(name, this.#openDatabase(name));
+    const file = this.#open(`actors-${randomUUID()}.lmdb`, () => {});
     syncDirectory(this.path);
     return file;
   }
 
-  open(name: string): KeyValueFile {
+  open(name: string, onDamage: (cause: Error) => void): KeyValueFile {
     const path = join(this.path, name);
     if (existsSync(path + DAMAGE_SUFFIX)) throw new Error('an earlier run has found it damaged');
-    const { size } = statSync(path);
-    const db = this.#openDatabase(name);
-    const file = this.#fileOf(name, db);
-    const { lastPageNumber, pageSize } = db.getStats() as { lastPageNumber: number; pageSize: number };
-    if (size >= (lastPageNumber + 1) * pageSize) return file;
-    file.close();
-    throw new Error('it is truncated');
+    return this.#open(name, onDamage, statSync(path).size);
   }
 
   markDamaged(name: string): void {
@@ -70,7 +76,7 @@ export class LmdbDirectory implements FileDirectory {
   }
 
   remove(name: string): void {
-    for (const suffix of [LOCK_SUFFIX, '', DAMAGE_SUFFIX]) rmSync(join(this.path, name + suffix), { force: true });
+    for (const suffix of [LOCK_SUFFIX, ...MARKER_SUFFIXES, '', DAMAGE_SUFFIX]) rmSync(join(this.path, name + suffix), { force: true });
   }
 
   /** Resolves once the closed files have no running write, so that another node in this process can open them. */
@@ -78,13 +84,40 @@ export class LmdbDirectory implements FileDirectory {
     await Promise.allSettled(this.#closing);
   }
 
-  #openDatabase(name: string): Database {
-    // With read-ahead, each lookup that misses the page cache reads 600 KB. The option is missing from the library's types.
-    const options = { encoding: 'binary', overlappingSync: false, eventTurnBatching: false, noReadAhead: true } as const;
-    return loadLmdb().open({ path: join(this.path, name), ...options });
+  /** `size` is that of an existing file. */
+  #open(name: string, onDamage: (cause: Error) => void, size = Number.POSITIVE_INFINITY): KeyValueFile {
+    const path = join(this.path, name);
+    const check = new CrashCheck(path);
+    if (check.hasLastStartFailed) {
+      this.logger.info(`the last start of this node has failed, so it first checks ${path} (${Math.ceil(size / 2 ** 20)} MiB)`);
+      if (check.findsDamageNow()) throw new DamagedFileError(DAMAGED_PAGES);
+    }
+    let db: Database | undefined;
+    check.start((isDamaged) => {
+      // A check that has crashed leaves its transaction open, and the file could reuse no page.
+      db?.readerCheck();
+      if (isDamaged) onDamage(new DamagedFileError(DAMAGED_PAGES));
+    });
+    try {
+      db = loadLmdb().open({ path, ...LMDB_OPTIONS });
+      const { lastPageNumber, pageSize } = db.getStats() as { lastPageNumber: number; pageSize: number };
+      if (size < (lastPageNumber + 1) * pageSize) throw new Error('it is truncated');
+      return this.#fileOf(name, db, check);
+    } catch (error) {
+      this.#closeAfter(undefined, db, check);
+      throw error;
+    }
   }
 
-  #fileOf(name: string, db: Database): KeyValueFile {
+  #closeAfter(writing: Promise<unknown> | undefined, db: Database | undefined, check: CrashCheck): void {
+    check.stop();
+    const closing = Promise.resolve(writing === undefined ? db?.close() : writing.then(() => db?.close()));
+    const forget = (): boolean => this.#closing.delete(closing);
+    this.#closing.add(closing);
+    closing.then(forget, forget);
+  }
+
+  #fileOf(name: string, db: Database, check: CrashCheck): KeyValueFile {
     let writing: Promise<unknown> | undefined;
     const writeAsync = async (writes: readonly KeyWrite[]): Promise<void> => {
       try {
@@ -108,18 +141,21 @@ export class LmdbDirectory implements FileDirectory {
         return { ...readerOf(db, { transaction }), release: () => transaction.done() };
       },
       write(writes, onEnd) {
-        writing = writeAsync(writes).then(() => onEnd(), onEnd);
+        writing = writeAsync(writes).then(
+          () => onEnd(),
+          (error) => onEnd(writeErrorOf(error, check)),
+        );
       },
-      writeSync: (writes) =>
-        db.transactionSync(() => {
-          for (const [key, value] of writes) value === null ? db.removeSync(key) : db.putSync(key, value);
-        }),
-      close: () => {
-        const closing = writing === undefined ? db.close() : writing.then(() => db.close());
-        const forget = (): boolean => this.#closing.delete(closing);
-        this.#closing.add(closing);
-        closing.then(forget, forget);
+      writeSync(writes) {
+        try {
+          db.transactionSync(() => {
+            for (const [key, value] of writes) value === null ? db.removeSync(key) : db.putSync(key, value);
+          });
+        } catch (error) {
+          throw writeErrorOf(error, check);
+        }
       },
+      close: () => this.#closeAfter(writing, db, check),
     };
   }
 }

@@ -1,6 +1,6 @@
 import { StorageError } from '@synod/core';
 import { batchesOf } from '../../batches.js';
-import type { KeyValueFile, KeyWrite } from './key-value-file.js';
+import { DamagedFileError, type KeyValueFile, type KeyWrite } from './key-value-file.js';
 import { encodeRow, type Row, SEPARATOR } from './row-encoding.js';
 import { RowReader } from './row-reader.js';
 
@@ -48,7 +48,9 @@ export const sizeOfChange = ([key, value]: readonly [string, { readonly length: 
 export class RowFile {
   readonly reader = new RowReader(
     () => this.#openFile,
-    (cause) => this.onDamage(this, cause),
+    (cause) => {
+      throw this.reportDamage(cause);
+    },
   );
   #writes = 0;
   /** The last checkpoint that was taken of this file. */
@@ -56,10 +58,9 @@ export class RowFile {
   readonly #releases = new Set<() => void>();
   #phase: 'open' | 'retired' | 'closed' = 'open';
 
-  /** `onDamage` throws. */
   constructor(
     private readonly file: KeyValueFile,
-    private readonly onDamage: (file: RowFile, cause: unknown) => never,
+    private readonly reportDamage: (cause: unknown) => Error,
   ) {}
 
   get name(): string {
@@ -111,7 +112,11 @@ export class RowFile {
   /** Writes changes of the last checkpoint, or those of a file that has none yet. */
   writeSync(changes: Iterable<EncodedChange>): void {
     for (const batch of this.#transactionsOf(changes, this.#checkpoint)) {
-      this.#openFile.writeSync(batch.writes);
+      try {
+        this.#openFile.writeSync(batch.writes);
+      } catch (error) {
+        throw this.#classify(error);
+      }
       batch.onWritten();
     }
   }
@@ -129,7 +134,7 @@ export class RowFile {
       if (batch === undefined) return onEnd();
       const { writes, onWritten } = batch;
       this.file.write(writes, (error) => {
-        if (error !== undefined) return onEnd(error);
+        if (error !== undefined) return onEnd(this.#classify(error));
         onWritten();
         writeNext();
       });
@@ -148,6 +153,10 @@ export class RowFile {
     this.#phase = 'closed';
     for (const release of this.#releases) release();
     this.file.close();
+  }
+
+  #classify(error: unknown): unknown {
+    return error instanceof DamagedFileError ? this.reportDamage(error) : error;
   }
 
   *#transactionsOf(changes: Iterable<EncodedChange>, checkpoint: number): Generator<{ writes: KeyWrite[]; onWritten(): void }, undefined> {

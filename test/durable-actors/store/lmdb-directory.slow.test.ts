@@ -1,0 +1,96 @@
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setImmediate as nextEventLoopTurn } from 'node:timers/promises';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { DamagedFileError, type KeyWrite } from '../../../packages/durable-actors/src/store/file/key-value-file.js';
+import { LmdbDirectory } from '../../../packages/durable-actors/src/store/file/lmdb-directory.js';
+
+const ROWS = Array.from({ length: 3000 }, (_, i): KeyWrite => [`key ${1000 + i}`, Buffer.from(`value of ${1000 + i}`)]);
+const WAIT = { timeout: 60_000 };
+/** Damage that starts at this offset keeps the header of a page, so that LMDB follows the wrong offsets behind it. */
+const PAGE_HEADER_BYTES = 32;
+
+let folder: string;
+let name: string;
+const info = vi.fn();
+const directoryOf = (node: string): LmdbDirectory => new LmdbDirectory(join(folder, node), 'actors', { info });
+const markersOf = (node: string): string[] =>
+  readdirSync(directoryOf(node).path)
+    .map((each) => each.slice(name.length))
+    .filter((suffix) => suffix.startsWith('-open'));
+
+/** Overwrites the page that has a record, or the last page, which lists the free ones. */
+const damage = (node: string, page: 'record' | 'free list'): void => {
+  const path = join(directoryOf(node).path, name);
+  const bytes = readFileSync(path);
+  const pageBytes = process.platform === 'darwin' && process.arch === 'arm64' ? 16_384 : 4096;
+  const start = Math.floor((page === 'record' ? bytes.indexOf('value of 2500') : bytes.length - 1) / pageBytes) * pageBytes;
+  writeFileSync(path, page === 'record' ? bytes.fill(0xfe, start + PAGE_HEADER_BYTES, start + pageBytes) : bytes.fill(0, start));
+};
+
+// Each copy is what a process leaves if it dies at that moment.
+beforeEach(async () => {
+  info.mockClear();
+  folder = mkdtempSync(join(tmpdir(), 'synod-lmdb-'));
+  const directory = directoryOf('stopped');
+  const file = directory.create();
+  name = file.name;
+  file.writeSync(ROWS);
+  file.writeSync([['last key', Buffer.from('frees a page')]]);
+  cpSync(join(folder, 'stopped'), join(folder, 'died starting'), { recursive: true });
+  await nextEventLoopTurn();
+  cpSync(join(folder, 'stopped'), join(folder, 'died running'), { recursive: true });
+  file.close();
+  await directory.whenClosed();
+});
+afterEach(() => rmSync(folder, { recursive: true, force: true }));
+
+test('a clean stop leaves no check due', () => {
+  expect([markersOf('stopped'), markersOf('died starting'), markersOf('died running')]).toEqual([[], ['-opening'], ['-open']]);
+});
+
+test('after a crash, a check in the background finds a damaged page that no lookup has read', async () => {
+  damage('died running', 'record');
+  const onDamage = vi.fn();
+  const file = directoryOf('died running').open(name, onDamage);
+  expect(info).not.toHaveBeenCalled();
+  await expect.poll(() => onDamage.mock.calls, WAIT).toEqual([[expect.any(DamagedFileError)]]);
+  file.close();
+});
+
+test.each(['record', 'free list'] as const)('after a crash at startup, the next start refuses a file with a damaged %s page', (page) => {
+  damage('died starting', page);
+  expect(() => directoryOf('died starting').open(name, expect.unreachable as () => never)).toThrow(DamagedFileError);
+});
+
+test('after a crash at startup, an intact file opens unchanged', () => {
+  const file = directoryOf('died starting').open(name, expect.unreachable as () => never);
+  expect(info).toHaveBeenCalledOnce();
+  expect(file.read('a', 2 * ROWS.length).length).toBe(ROWS.length + 1);
+  file.close();
+  expect(markersOf('died starting')).toEqual([]);
+});
+
+test('a check remains due until a run has finished it', async () => {
+  const directory = directoryOf('died running');
+  const onDamage = vi.fn();
+  const markersAfterRun = async (ms: number): Promise<string[]> => {
+    const file = directory.open(name, onDamage);
+    if (ms > 0) await new Promise((resolve) => setTimeout(resolve, ms));
+    file.close();
+    await directory.whenClosed();
+    return markersOf('died running');
+  };
+  expect(await markersAfterRun(0)).toEqual(['-open']);
+  let ms = 100;
+  await expect.poll(() => markersAfterRun((ms *= 2)), WAIT).toEqual([]);
+  expect(onDamage).not.toHaveBeenCalled();
+});
+
+test('a write that fails on a damaged list of free pages reports damage', async () => {
+  damage('stopped', 'free list');
+  const file = directoryOf('stopped').open(name, expect.unreachable as () => never);
+  expect(() => file.writeSync(ROWS)).toThrow(DamagedFileError);
+  file.close();
+});
