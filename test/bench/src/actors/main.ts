@@ -1,7 +1,7 @@
 /** Benchmarks durable actors on processes of this machine, over TCP and with files. */
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
-import { rmSync } from 'node:fs';
+import { readdirSync, rmSync, statSync } from 'node:fs';
 import { mkdtemp } from 'node:fs/promises';
 import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -19,10 +19,12 @@ const HELP = `Benchmarks durable actors: node test/bench/dist/actors/main.js MOD
   timers        the same for pending timers
   capacity      the heap and the restart after a clean stop, with a timer for each actor, on one node
   writes        the CPU time of a write to a random actor, on one node
+  cold          elections, errors and latencies while random actors are called, on three nodes. Limit the memory of the
+                whole command, as with "systemd-run --scope -p MemoryMax=2G", so that the files exceed it
 
   --seconds N   the duration of each load. Default: 6
   --count N     the number of actors, of timers, or of history entries. Default: 1,000,000
-  --bytes N     the size of a state for "writes". Default: 100
+  --bytes N     the size of a state for "writes" and "cold". Default: 100
   --on-disk     keep the actors on disk`;
 
 const { values, positionals } = parseArgs({
@@ -104,6 +106,7 @@ const POST_PAUSE_MS = 5;
 
 /** Longer than a call's outcome is kept. */
 const EXPIRY_MS = 27_000;
+const FLUSH_MS = 2000;
 
 /** Fills one node, waits until it has dropped the outcomes of the calls, and measures it. Then kills it and measures the restart. */
 const measureSize = async (nodes: NodeProcess[], subject: string, fill: 'createActors' | 'setTimers'): Promise<void> => {
@@ -191,8 +194,17 @@ const MODES: Readonly<Record<string, (nodes: NodeProcess[]) => Promise<void>>> =
     await node.ask('writeDocuments', count, bytes);
     const before = await cpuSecondsOf(nodes);
     const { calls, longestMs } = await node.ask('writeDocuments', count, bytes, seconds);
+    // The rows of the last checkpoint are still on their way to the file.
+    await sleep(FLUSH_MS);
     const cpuMicroseconds = Math.round((1e6 * ((await cpuSecondsOf(nodes)) - before)) / calls);
     console.log(`${Math.round(calls / seconds)} writes per second, ${cpuMicroseconds} µs of CPU each; the longest took ${longestMs} ms`);
+  },
+
+  async cold(nodes) {
+    await nodes[0]?.ask('writeDocuments', count, bytes);
+    const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.lmdb'));
+    console.log(`files of ${files.map((name) => Math.round(statSync(join(folder, name)).size / 2 ** 20)).join(', ')} MiB`);
+    for (const result of await Promise.all(nodes.map((node) => node.ask('mixDocuments', count, bytes, seconds)))) console.log(result);
   },
 
   size: (nodes) => measureSize(nodes, 'idle actor', 'createActors'),
@@ -208,7 +220,7 @@ if (run === undefined || values.help || !(seconds > 0 && count > 0 && bytes >= 0
 const folder = await mkdtemp(join(tmpdir(), 'synod-bench-actors-'));
 process.on('exit', () => rmSync(folder, { recursive: true, force: true, maxRetries: 5 }));
 const peers: Record<string, string> = {};
-for (const id of ['speed', 'failover', 'streaming'].includes(mode) ? ['a', 'b', 'c'] : ['a']) peers[id] = await freeAddress();
+for (const id of ['speed', 'failover', 'streaming', 'cold'].includes(mode) ? ['a', 'b', 'c'] : ['a']) peers[id] = await freeAddress();
 const nodes = Object.keys(peers).map((self) => new NodeProcess({ self, peers, directory: join(folder, self), onDisk: values['on-disk'] }));
 await Promise.all(nodes.map((node) => node.ask('ready')));
 await run(nodes);

@@ -43,9 +43,13 @@ class Document extends DurableActor {
   write(bytes: number) {
     this.state.text = String(Math.random()).padEnd(bytes, 'x');
   }
+  length() {
+    return this.state.text.length;
+  }
 }
 
 const TIMERS_PER_ACTOR = 1000;
+const CACHED_DOCUMENTS = 20;
 
 type Method = 'hit' | 'open' | 'read' | 'hitAsync' | 'readAsync';
 
@@ -58,6 +62,8 @@ const node = await startNode(
   logger({ ...silentLogger, error: (message) => console.error(self, message) }),
   bank,
 );
+let elections = 0;
+node.events$.subscribe(({ event }) => (elections += Number(event === 'leading')));
 const call = (key: number, method: Method, deadline = 15_000): Promise<unknown> => node.of(bank).Account(`k${key}`, { deadline })[method]();
 const concurrently = (callers: number, caller: () => Promise<void>) => Promise.all(Array.from({ length: callers }, caller));
 
@@ -103,6 +109,30 @@ const requests = {
       }
     });
     return { calls, longestMs };
+  },
+
+  /** Calls a few documents, and at the same time random ones of all `count`, of which half are writes. */
+  async mixDocuments(count: number, bytes: number, seconds: number) {
+    const [end, electionsBefore] = [Date.now() + seconds * 1000, elections];
+    const run = async (callers: number, keys: number) => {
+      const [latenciesMs, errors]: [number[], string[]] = [[], []];
+      await concurrently(callers, async () => {
+        for (let startedAt = Date.now(); startedAt < end; startedAt = Date.now()) {
+          const document = node.of(bank).Document(`k${Math.floor(Math.random() * keys)}`);
+          await (Math.random() < 0.5 ? document.write(bytes) : document.length()).catch((error) => errors.push(error.code));
+          latenciesMs.push(Date.now() - startedAt);
+        }
+      });
+      latenciesMs.sort((a, b) => a - b);
+      return {
+        calls: latenciesMs.length,
+        p99Ms: latenciesMs[Math.floor(0.99 * latenciesMs.length)],
+        longestMs: latenciesMs.at(-1),
+        errors,
+      };
+    };
+    const [cached, random] = await Promise.all([run(8, CACHED_DOCUMENTS), run(64, count)]);
+    return { cached, random, elections: elections - electionsBefore, majorFaults: process.resourceUsage().majorPageFault };
   },
 
   stop: () => node.stop(),
