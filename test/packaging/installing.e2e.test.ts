@@ -62,6 +62,26 @@ const IN_A_THREAD = `
   await node.stop();
 `;
 
+/** Counts with an actor on disk, or prints the error with which its node fails to start. */
+const ACTORS_ON_DISK = `
+  import { colocated, MemoryNetwork, memoryTransport, startNode } from 'synod';
+  import { DurableActor, durableActors } from 'synod/durable-actors';
+  import { fileStorage } from 'synod/storage-file';
+
+  class Counter extends DurableActor {
+    state = { total: 0 };
+    add() { return ++this.state.total; }
+  }
+  const counters = durableActors({ actors: { Counter }, onDisk: true });
+  try {
+    const node = await startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), fileStorage({ directory: 'actors' }), counters);
+    console.log(await node.of(counters).Counter('k', { deadline: 60_000 }).add());
+    await node.stop();
+  } catch (error) {
+    console.log(error.code, error.message);
+  }
+`;
+
 /** Three processes count over ZeroMQ, are killed, and continue over NATS with the same data. */
 const expectReadmeProgramToRun = async (project: Project, rename = (program: string) => program): Promise<void> => {
   await project.write('counter.mjs', rename(await readmeProgram()));
@@ -191,6 +211,11 @@ describe('the tarballs, with the current versions of their dependencies,', () =>
     await expectChatToRun(project);
     const listed = await project.execute('npm', 'ls', '--all');
     for (const library of ['zeromq', 'classic-level', 'msgpackr']) expect(listed).toContain(` ${library}@`);
+
+    await project.write('on-disk.mjs', ACTORS_ON_DISK);
+    await expect(project.run('on-disk.mjs')).resolves.toMatch(/^MISSING_PACKAGE .*"npm install lmdb@3"/);
+    await project.install('--ignore-scripts', 'lmdb@3');
+    for (const total of [1, 2]) await expect(project.run('on-disk.mjs')).resolves.toBe(`${total}\n`);
   });
 
   test('install their Synod dependencies when only one is named, and run without install scripts', async () => {

@@ -1,7 +1,7 @@
 /** One node with durable actors, from the build at the URL `root`. It reports each async turn, and makes the calls that its parent requests. */
 import { setTimeout as sleep } from 'node:timers/promises';
 
-const { root, self, peers, directory } = JSON.parse(process.argv[2]);
+const { root, self, peers, directory, onDisk } = JSON.parse(process.argv[2]);
 const load = (name) => import(new URL(`packages/${name}/dist/index.js`, root));
 const { colocated, logger, silentLogger, startNode } = await load('core');
 const { DurableActor, durableActors } = await load('durable-actors');
@@ -28,7 +28,7 @@ class Account extends DurableActor {
   }
 }
 
-const bank = durableActors({ actors: { Account } });
+const bank = durableActors({ actors: { Account }, ...(onDisk && { onDisk }) });
 const members = Object.keys(peers);
 const isMember = members.includes(self);
 const node = await startNode(

@@ -1,5 +1,6 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
+import { readdirSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, onTestFinished, test } from 'vitest';
 import { directory, freePorts } from '../support/machine.js';
@@ -48,7 +49,12 @@ test('durable actors of 0.6 lose and double nothing in a rolling upgrade, and it
   const [data, ports] = [await directory(), await freePorts(NODES.length)];
   const peers = Object.fromEntries(NODES.map((self, i) => [self, `127.0.0.1:${ports[i]}`]));
   const turnIds: string[] = [];
-  const start = (self: string, root: URL) => new ActorsNode({ root, self, peers, directory: `${data}/${self}` }, (id) => turnIds.push(id));
+  const start = (self: string, root: URL): ActorsNode => {
+    const onDisk = root === CURRENT && self !== 'c';
+    return new ActorsNode({ root, self, peers, directory: `${data}/${self}`, onDisk }, (id) => turnIds.push(id));
+  };
+  const fileCounts = (): number[] =>
+    NODES.map((self) => readdirSync(`${data}/${self}`, { recursive: true }).filter((name) => String(name).endsWith('.lmdb')).length);
   const members = NODES.map((self) => start(self, released));
   const clients = [start('old', released), start('new', CURRENT)];
 
@@ -73,8 +79,10 @@ test('durable actors of 0.6 lose and double nothing in a rolling upgrade, and it
   await replace(0, released);
   await replace(0, CURRENT);
   expect(await members[0]?.ask('version')).toBe(1);
+  expect(fileCounts()).toEqual([0, 0, 0]);
   await replace(2, CURRENT);
   for (const member of members) await expect.poll(() => member.ask('version')).toBe(2);
+  await expect.poll(fileCounts).toEqual([1, 1, 0]);
   await replace(1, CURRENT);
   isPaying = false;
   await Promise.all(paying);
