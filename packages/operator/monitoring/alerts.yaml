@@ -43,7 +43,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: Group {{ $labels.group }} refuses writes, because the {{ $labels.check }} is full
+          summary: Group {{ $labels.group }} accepts no writes, because the {{ $labels.check }} is full
           description: >-
             Reads still work. Run "synod why" for the remedy. Writes resume as soon as there is space, without a restart.
 

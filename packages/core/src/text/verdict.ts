@@ -113,7 +113,7 @@ const PERFORM: Readonly<Record<OutageCheck, (evidence: VerdictEvidence) => Check
   },
   log: ({ isLogFull }) => {
     if (isLogFull === undefined) return false;
-    return !isLogFull || ['LOG_FULL', 'the log is full, because too few replicas have saved a snapshot, so new commands are refused'];
+    return !isLogFull || ['LOG_FULL', 'the log is full, because too few replicas have saved a snapshot, so new commands time out'];
   },
   memory: ({ isMemoryFull }) => {
     if (isMemoryFull === undefined) return false;
