@@ -8,7 +8,7 @@ const { deprecatedUsesIn } = (await import(new URL('./deprecated-names.js', impo
   deprecatedUsesIn(files: readonly string[]): readonly { readonly file: string; readonly name: string }[];
 };
 
-test('a former export and a former member are found, and a current member of the same name is not', () => {
+test('the search finds uses of deprecated exports and members, but not an unrelated member of the same name', () => {
   const folder = mkdtempSync(join(tmpdir(), 'synod-deprecated-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const sources = {

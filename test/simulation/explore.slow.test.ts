@@ -105,7 +105,7 @@ test('the promises for a candidate can be delayed until another node leads', () 
   expect(events.findIndex((event, i) => i > stands && isPromised(event))).toBeGreaterThan(leads);
 });
 
-test.each(['fast-paxos', 'speculative-paxos'])('the promises of a candidate can be held in %s', (protocol) => {
+test.each(['fast-paxos', 'speculative-paxos'])('a campaign step can delay the promises to its candidate in %s', (protocol) => {
   const steps: readonly Step[] = [
     { do: 'campaign', node: 'b', silence: 500, isolated: false, late: 'promises' },
     // A release step is omitted from the walk if no frames are held.

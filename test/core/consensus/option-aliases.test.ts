@@ -63,7 +63,7 @@ describe('the activation of a later version', () => {
     [{ activation: 'manual' }, true],
     [{ inForce: 'by itself' }, false],
     [{ inForce: 'by call' }, true],
-  ])('with %o, waits for a call: %s', (option, waits) => {
+  ])('with %o, is manual: %s', (option, waits) => {
     expect(chainOf(next(option).machine)?.at(-1)?.waits).toBe(waits);
   });
 

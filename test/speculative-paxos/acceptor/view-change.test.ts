@@ -13,7 +13,7 @@ test('an acceptor that receives the start of a view late keeps the commands that
   expect(events).not.toContain('take back');
 });
 
-test.each(['yx', 'yxz'])('an acceptor that knows xy to be chosen does not enter an obsolete view that started with %s', (log) => {
+test.each(['yx', 'yxz'])('an acceptor does not enter an obsolete view whose log %s contradicts the chosen commands xy', (log) => {
   const nodes = new Acceptors('ABC').execute('C', 'xy').receiveChosen('C', 'xy', 2);
   nodes.receiveViewStart('C', log, 1);
   expect(nodes.gauges('C', 'acceptor')).toMatchObject({ view: 0, chosen: 2, takenBack: 0 });

@@ -229,7 +229,7 @@ describe('a speculative log', () => {
     return { accounts, entry, executor: new LogExecutor(accounts, codecs, 1000) };
   };
 
-  test('is undone across the upgrade, and across a command whose undo throws', () => {
+  test('can be rolled back past a format upgrade, and past a command whose undo function throws', () => {
     const { accounts, entry, executor } = executorOf();
     const undos = [entry(1, 'command'), entry(2, 'upgrade'), entry(3, 'command'), entry(4, 'command', 'missing')].map((one) =>
       executor.runSpeculatively(one),

@@ -43,7 +43,7 @@ test('if a part is lost, no session opens until a later leader has recorded its 
   expect(id()).toBe('other');
 });
 
-test('a snapshot between two parts keeps the earlier ones', () => {
+test('a snapshot of a partly received initial state keeps the parts received so far', () => {
   const parts = partsOf('first', '1.a');
   const { replica } = replicaAfter(parts.slice(0, 2));
   expect(replicaAfter(parts.slice(2), replica.snapshot()).id()).toBe('first');

@@ -22,7 +22,7 @@ test.each([1, TYPES_FORMAT, RULES_2_FORMAT, RULES_3_FORMAT - 1])('BITFIELD is no
   for (const name of ['BITFIELD', 'BITFIELD_RO']) expect(commandForFormat(call(name, 'k').command, format)).toBeUndefined();
 });
 
-test('a script can call BITFIELD only in entries that every node executes alike', () => {
+test('a script can call BITFIELD only from log format 10 on', () => {
   const script = call('EVAL', "local reply = redis.pcall('BITFIELD', 'k', 'INCRBY', 'u8', 0, 7) return reply.err or reply", 0);
   const replyAt = (format: number) => plain(new Replica().runAll({ ...script, command: commandForFormat(script.command, format)! })[0]!);
   for (const format of [TYPES_FORMAT, RULES_3_FORMAT - 1]) expect(replyAt(format)).toBe('ERR Unknown Redis command called from script');

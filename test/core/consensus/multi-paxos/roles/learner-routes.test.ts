@@ -409,7 +409,7 @@ describe('a learner', () => {
     expect([readsOfState(), readsOfState(new Error('a corrupt page'))]).toEqual([1, 0]);
   });
 
-  test('that needs a snapshot of a later slot refuses an earlier one', () => {
+  test('refuses a snapshot that is older than the slot which its repair needs', () => {
     const positionAfter = (next: number): unknown => {
       const replica = replicaOf();
       const t = startLearner({ replica });

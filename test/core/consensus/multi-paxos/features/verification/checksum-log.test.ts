@@ -21,7 +21,7 @@ test('a checksum that an earlier release lists once applies until the next chang
   expect(log.range(1, 7, 0)).toEqual([0, 7, 7, 9, 9, 0]);
 });
 
-test('the last recorded checksum survives a compaction, although the others have verified later ones', () => {
+test('compaction keeps the last persisted checksum, even if peers have verified later ones', () => {
   const log = extend(new ChecksumLog(), 3);
   log.takeRecord();
   extend(log, 6).verified(5);

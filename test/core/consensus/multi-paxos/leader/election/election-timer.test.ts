@@ -19,7 +19,7 @@ test('the first campaign is staggered by the rank among the preferred leaders', 
   expect(delays).toEqual([100, 100, 600, 1100]);
 });
 
-test('a restart subtracts the silence so far, and the last leader does not count for the rank', () => {
+test('restarting the timer subtracts the time already waited, and ranks the node without the previous leader', () => {
   const { t, timer } = timerOf('b', 'a');
   const delayAfter = (silence: number) => {
     timer.restart(silence);

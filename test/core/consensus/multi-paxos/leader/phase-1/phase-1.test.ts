@@ -86,7 +86,7 @@ describe('a scout', () => {
     expect(result?.votes.size).toBe(0);
   });
 
-  test('ignores promises to another phase 1, and starts at the floor of the settled era', () => {
+  test('ignores promises with another nonce, and recovers no slot that a completed reconfiguration found chosen', () => {
     const phase1 = scout();
     phase1.onPromise('a', promise({}));
     expect(phase1.onPromise('b', promise({ nonce: 8 }))).toBeUndefined();
