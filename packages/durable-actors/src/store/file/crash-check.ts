@@ -1,4 +1,4 @@
-import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+import { type ChildProcess, type SpawnOptions, spawn, spawnSync } from 'node:child_process';
 import { existsSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 
@@ -8,7 +8,8 @@ export const LMDB_OPTIONS = { encoding: 'binary', overlappingSync: false, eventT
 /** Empty files beside a file in use. The first remains if the process dies in the synchronous part of its start, and the second later. */
 export const MARKER_SUFFIXES = ['-opening', '-open'] as const;
 
-const CHILD_OPTIONS = { stdio: 'ignore', windowsHide: true } as const;
+const CHILD_OPTIONS = { stdio: ['ignore', 'pipe', 'ignore'], windowsHide: true } satisfies SpawnOptions;
+const OPENED = 'opened the file';
 const DAMAGE_EXIT_CODE = 65;
 const CRASH_SIGNALS: readonly (string | null)[] = ['SIGSEGV', 'SIGBUS', 'SIGABRT', 'SIGILL', 'SIGFPE', 'SIGTRAP'];
 
@@ -20,6 +21,8 @@ const PROGRAM = `
 const [library, path, ...steps] = process.argv.slice(1);
 const { open, ABORT } = require(library);
 const [db, parent] = [open({ path, ...${JSON.stringify(LMDB_OPTIONS)} }), process.ppid];
+db.useReadTransaction().done();
+require('node:fs').writeSync(1, '${OPENED}');
 try {
   for (let start, count = steps.includes('read') ? 2 : 0; count > 1 && process.ppid === parent; db.resetReadTxn()) {
     count = 0;
@@ -43,9 +46,9 @@ const argumentsFor = (path: string, ...steps: ('read' | 'write')[]): string[] =>
   ...steps,
 ];
 
-/** A check that was killed or could not start proves nothing. On Windows, a crash has an exit code above 255. */
-const isDamageExit = (code: number | null, signal: string | null): boolean =>
-  code === DAMAGE_EXIT_CODE || (code ?? 0) > 255 || CRASH_SIGNALS.includes(signal);
+/** A check that was killed, or could not open the file, proves nothing. On Windows, a crash has an exit code above 255. */
+const isDamageExit = (output: string, code: number | null, signal: string | null): boolean =>
+  output.includes(OPENED) && (code === DAMAGE_EXIT_CODE || (code ?? 0) > 255 || CRASH_SIGNALS.includes(signal));
 
 /** Markers only decide when a file is checked, so a full or read-only disk must not fail the caller. */
 const ignoringErrors = (changeMarker: () => void): void => {
@@ -94,13 +97,14 @@ export class CrashCheck {
       this.#markOpen();
       if (!this.#isDue) return;
       const child = (this.#child = spawn(process.execPath, argumentsFor(this.path, 'read'), CHILD_OPTIONS));
-      child.unref();
+      let output = '';
+      child.stdout?.on('data', (chunk) => (output += chunk));
       // A child that cannot start leaves the check due.
       child.on('error', () => {});
-      child.on('exit', (code, signal) => {
-        if (child.killed) return;
+      child.on('close', (code, signal) => {
+        if (child.killed || child.pid === undefined) return;
         this.#isDue = false;
-        onEnd(isDamageExit(code, signal));
+        onEnd(isDamageExit(output, code, signal));
       });
     });
   }
@@ -114,8 +118,8 @@ export class CrashCheck {
   }
 
   #fails(...steps: ('read' | 'write')[]): boolean {
-    const { status, signal } = spawnSync(process.execPath, argumentsFor(this.path, ...steps), CHILD_OPTIONS);
-    return isDamageExit(status, signal);
+    const { stdout, status, signal } = spawnSync(process.execPath, argumentsFor(this.path, ...steps), CHILD_OPTIONS);
+    return isDamageExit(String(stdout), status, signal);
   }
 
   #markOpen(): void {

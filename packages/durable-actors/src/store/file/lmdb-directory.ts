@@ -12,6 +12,7 @@ type Database = RootDatabase<Uint8Array, string>;
 
 const FILE_NAME = /^actors-[\da-f-]+\.lmdb$/;
 const LOCK_SUFFIX = '-lock';
+const LOCK_FILE_BYTES = 16 * 1024;
 const DAMAGE_SUFFIX = '-damaged';
 const DAMAGED_PAGES = 'its pages are corrupt';
 /** `MDB_PAGE_NOTFOUND`, `MDB_CORRUPTED`, `MDB_CURSOR_FULL`, `MDB_PAGE_FULL` and `MDB_PROBLEM`. */
@@ -87,6 +88,8 @@ export class LmdbDirectory implements FileDirectory {
   /** `size` is that of an existing file. */
   #open(name: string, onDamage: (cause: Error) => void, size = Number.POSITIVE_INFINITY): KeyValueFile {
     const path = join(this.path, name);
+    // LMDB would map a sparse file, and crash if the disk is full.
+    if (!statSync(path + LOCK_SUFFIX, { throwIfNoEntry: false })?.size) writeFileSync(path + LOCK_SUFFIX, Buffer.alloc(LOCK_FILE_BYTES));
     const check = new CrashCheck(path);
     if (check.hasLastStartFailed) {
       this.logger.info(`the last start of this node has failed, so it first checks ${path} (${Math.ceil(size / 2 ** 20)} MiB)`);
