@@ -49,6 +49,7 @@ class Document extends DurableActor {
 }
 
 const TIMERS_PER_ACTOR = 1000;
+const PROGRESS_ACTORS = 250_000;
 const CACHED_DOCUMENTS = 20;
 
 type Method = 'hit' | 'open' | 'read' | 'hitAsync' | 'readAsync';
@@ -59,7 +60,7 @@ const node = await startNode(
   { self, cluster: colocated(Object.keys(peers)) },
   tcpTransport({ listen: peers[self] as string, peers }),
   fileStorage({ directory }),
-  logger({ ...silentLogger, error: (message) => console.error(self, message) }),
+  logger({ ...silentLogger, warn: (message) => console.error(self, message), error: (message) => console.error(self, message) }),
   bank,
 );
 let elections = 0;
@@ -90,9 +91,16 @@ const requests = {
 
   /** Creates actors, with one call each. */
   async createActors(count: number, method: Method = 'hit') {
-    let next = 0;
+    let [next, longestMs] = [0, 0];
     await concurrently(1000, async () => {
-      while (next < count) await call(next++, method);
+      while (next < count) {
+        const [key, startedAt] = [next++, Date.now()];
+        await call(key, method);
+        longestMs = Math.max(longestMs, Date.now() - startedAt);
+        if ((key + 1) % PROGRESS_ACTORS !== 0) continue;
+        console.error(`created ${key + 1} actors; the longest call took ${longestMs} ms`);
+        longestMs = 0;
+      }
     });
   },
 
