@@ -89,7 +89,8 @@ const translateConfigurationError = (error: ConfigurationError, config: KvConfig
     return listenFailure((error.cause as NodeJS.ErrnoException | undefined)?.code ?? error.message, config, self, 'operator');
   if (error.code === 'BAD_TLS') return new ConfigError(`${file}: ${textOf(error.cause ?? error)}`);
   if (error.code === 'BAD_SERVER') return new ConfigError(`${file}: servers: ${textOf(error)}`);
-  if (error.code === 'CHANGED_ACCEPTORS' && isOtherProtocol(error)) return new ConfigError(`${file}: protocol: ${textOf(error)}`);
+  if (error.code === 'CHANGED_PROTOCOL' || (error.code === 'CHANGED_ACCEPTORS' && isOtherProtocol(error)))
+    return new ConfigError(`${file}: protocol: ${textOf(error)}`);
   const { option, peer } = legacyText.addressOption(error.message);
   const node = nodes.find(({ id }) => id === peer) ?? self;
   const key = option === undefined ? '' : `[${nodes.indexOf(node)}].${option === 'door' ? 'client' : 'address'}`;
