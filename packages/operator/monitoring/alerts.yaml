@@ -162,7 +162,7 @@ groups:
             The node is down, or has been slower than the group for a long time. Its reads wait until it has caught up.
 
       - alert: SynodLogGrows
-        expr: max by (namespace, job, group) (synod_group_unforgettable_log_bytes) > 1e9
+        expr: max by (namespace, job, group) (synod_group_unforgettable_log_bytes) > 5e8
         for: 10m
         labels:
           severity: warning
