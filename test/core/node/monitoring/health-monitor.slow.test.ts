@@ -15,7 +15,7 @@ describe('an unavailable group', () => {
     cluster.run(2500);
     expect(submitted.error).toMatchObject({
       code: 'UNAVAILABLE',
-      message: `no leader could be reached in time (${FIRST_START}; calls with a longer { deadline } wait for that); nothing happened`,
+      message: `no leader accepted the command in time (${FIRST_START}; calls with a longer { deadline } wait for that); nothing happened`,
     });
     expect(cluster.node('b').status().groups.counters?.obstacle).toBe(FIRST_START);
     const line = `group counters has been unavailable for 3 s: ${FIRST_START}`;
