@@ -2,7 +2,7 @@ import {
   type AdmissionMessage,
   type Ballot,
   ballotField,
-  type Checkpointed,
+  type CheckpointDurable,
   type DataDirectoryRecorded,
   enrolWire,
   fields,
@@ -63,7 +63,7 @@ export interface Settled {
   readonly outcome: Outcome;
 }
 
-export type AcceptorMessage = Query | Store | AdmissionMessage | Checkpointed;
+export type AcceptorMessage = Query | Store | AdmissionMessage | CheckpointDurable;
 export type CoordinatorMessage = Held | Stored | Ask | Timer;
 export type RegisterMessage = AcceptorMessage | CoordinatorMessage | Settled;
 

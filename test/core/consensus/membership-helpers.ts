@@ -2,7 +2,7 @@ import { colocated } from '@synod/core';
 import { expect } from 'vitest';
 import { type Ballot, eraOf } from '../../../packages/core/src/consensus/ballot.js';
 import { genesis } from '../../../packages/core/src/consensus/membership/configuration-helpers.js';
-import type { Members } from '../../../packages/core/src/consensus/multi-paxos/messages.js';
+import type { MembershipUpdate } from '../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { ScriptedCluster } from './scripted-cluster.js';
 
 /** Returns a cluster whose members are the letters of `first`, led by the first one. The letters of `later` are nodes that may join. */
@@ -17,7 +17,7 @@ export const clusterOf = (first: string, later: string): ScriptedCluster => {
 
 /** Lets the non-members in `nodes` catch up and report their progress, as if A had been asked to add them. */
 export const invite = (t: ScriptedCluster, nodes: string): ScriptedCluster => {
-  const invitation: Members = { kind: 'members', membership: genesis(colocated(['A'])) };
+  const invitation: MembershipUpdate = { kind: 'members', membership: genesis(colocated(['A'])) };
   // The second invitation prompts a report of the progress since the first.
   for (let i = 0; i < 2; i++) {
     for (const node of nodes) t.send(`A→${node}`, 'leader', 'learner', invitation);

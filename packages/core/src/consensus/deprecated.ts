@@ -55,6 +55,8 @@ export {
   CommandExecutor as CalledMachine,
 } from './command-executor.js';
 export {
+  /** @deprecated Use `CheckpointDurable`. */
+  type CheckpointDurable as Checkpointed,
   /** @deprecated Use `EagerCheckpointer`. */
   EagerCheckpointer as SmallState,
 } from './eager-checkpointer.js';
@@ -73,6 +75,8 @@ export type {
   NextDataEpochTimer as EpochTimer,
   /** @deprecated Use `RecordDataDirectory`. */
   RecordDataDirectory as Enrol,
+  /** @deprecated Use `RecordDataDirectoryRetryTimer`. */
+  RecordDataDirectoryRetryTimer as EnrolTimer,
 } from './enrolment/messages.js';
 export type {
   /** @deprecated Use `TruncatedLog`. */

@@ -1,7 +1,7 @@
 import type { Effects } from '../actor/effect.js';
 
 /** Local message to the role that started a checkpoint: the checkpoint is durable. */
-export interface Checkpointed {
+export interface CheckpointDurable {
   readonly kind: 'checkpointed';
 }
 
@@ -16,7 +16,7 @@ export class EagerCheckpointer {
 
   /** `state` encodes the role's current state: everything that it needs after a restart. */
   constructor(
-    private readonly effects: Effects<Checkpointed>,
+    private readonly effects: Effects<CheckpointDurable>,
     private readonly state: () => Uint8Array,
   ) {}
 

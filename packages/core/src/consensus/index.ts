@@ -76,7 +76,7 @@ export {
   initialChunksOf,
   isReplicatedValue,
 } from './command-executor.js';
-export { type Checkpointed, EagerCheckpointer } from './eager-checkpointer.js';
+export { type CheckpointDurable, EagerCheckpointer } from './eager-checkpointer.js';
 export { ElectionTimeout, type TimeoutPolicy } from './election/election-timeout.js';
 export { LastSeen } from './election/last-seen.js';
 export {
@@ -91,10 +91,10 @@ export { Enrolment } from './enrolment/enrolment.js';
 export {
   type AdmissionMessage,
   type DataDirectoryRecorded,
-  type EnrolTimer,
   enrolWire,
   type NextDataEpochTimer,
   type RecordDataDirectory,
+  type RecordDataDirectoryRetryTimer,
 } from './enrolment/messages.js';
 export { type SupportedFormat, supportedFormatWire, type Upgrader, UpgradingAdmission } from './enrolment/upgrading-admission.js';
 export {

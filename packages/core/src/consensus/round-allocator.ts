@@ -1,9 +1,9 @@
 import type { ActorContext } from '../actor/actor.js';
 import type { Address } from '../actor/address.js';
 import type { Effects } from '../actor/effect.js';
-import type { Checkpointed } from './eager-checkpointer.js';
+import type { CheckpointDurable } from './eager-checkpointer.js';
 import { Enrolment } from './enrolment/enrolment.js';
-import type { DataDirectoryRecorded, EnrolTimer, RecordDataDirectory } from './enrolment/messages.js';
+import type { DataDirectoryRecorded, RecordDataDirectory, RecordDataDirectoryRetryTimer } from './enrolment/messages.js';
 import { RoundLog } from './round-log.js';
 
 /**
@@ -18,7 +18,7 @@ export class RoundAllocator {
   /** `retry` is the time in ms before an unanswered request is resent. */
   constructor(
     context: ActorContext,
-    effects: Effects<RecordDataDirectory | EnrolTimer | Checkpointed>,
+    effects: Effects<RecordDataDirectory | RecordDataDirectoryRetryTimer | CheckpointDurable>,
     acceptors: readonly string[],
     retry: number,
   ) {

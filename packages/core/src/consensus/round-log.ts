@@ -1,7 +1,7 @@
 import type { RecoveredRole } from '../actor/actor.js';
 import type { Effects } from '../actor/effect.js';
 import { ByteReader, ByteWriter } from '../encoding/byte-reader-writer.js';
-import { type Checkpointed, EagerCheckpointer } from './eager-checkpointer.js';
+import { type CheckpointDurable, EagerCheckpointer } from './eager-checkpointer.js';
 
 /**
  * Durable record of the highest round that this node has used. Each round is persisted before use, so none is reused, however often the
@@ -21,7 +21,7 @@ export class RoundLog {
    * record.
    */
   constructor(
-    private readonly effects: Effects<Checkpointed>,
+    private readonly effects: Effects<CheckpointDurable>,
     { checkpoint = [], records }: RecoveredRole,
   ) {
     this.#checkpointer = new EagerCheckpointer(effects, () => roundRecord(this.#highestRound));

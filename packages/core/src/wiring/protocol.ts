@@ -103,7 +103,7 @@ export interface RoleDefinition {
    */
   readonly withCallers?: boolean;
   /**
-   * True if the role monitors other nodes. The local failure detector then sends it `NodeSilent` when heartbeats stop, and `NodeLost` when
+   * True if the role monitors other nodes. The local failure detector then sends it `NodeHeartbeatTimeout` when heartbeats stop, and `ConnectionLost` when
    * a connection breaks.
    */
   readonly hearsOfNodes?: boolean;
@@ -132,7 +132,7 @@ export interface RoleDefinition {
  * Local message to roles with `hearsOfNodes`: no node heartbeat has arrived from `node` for a while, or `node` has restarted. `at` is the
  * time of the last heartbeat (ms, as `ActorContext.now`).
  */
-export interface NodeSilent {
+export interface NodeHeartbeatTimeout {
   readonly kind: 'nodeSilent';
   readonly node: string;
   readonly at: number;
@@ -142,7 +142,7 @@ export interface NodeSilent {
  * Local message to roles with `hearsOfNodes`: the transport has lost its connection to `node`. Usually the peer's process has ended, but
  * the peer may also be alive across a network failure.
  */
-export interface NodeLost {
+export interface ConnectionLost {
   readonly kind: 'nodeLost';
   readonly node: string;
 }

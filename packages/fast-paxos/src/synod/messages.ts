@@ -1,4 +1,4 @@
-import type { AdmissionMessage, Ballot, Checkpointed, Step } from '@synod/core/consensus';
+import type { AdmissionMessage, Ballot, CheckpointDurable, Step } from '@synod/core/consensus';
 import type {
   Accept,
   BackOffTimer,
@@ -94,7 +94,7 @@ export type AcceptorMessage =
   | LastVoteRequest
   | PromisedBallotRequest
   | CollisionTimer
-  | Checkpointed
+  | CheckpointDurable
   | AdmissionMessage;
 export type CoordinatorMessage = Promise1b | Accepted | Nack | Request | RetryTimer | RecoverTimer | BackOffTimer | BallotMessage;
 export type LearnerMessage = Accepted | Chosen | SeekDecision | VoteQueryTimer;

@@ -4,7 +4,7 @@ import { lastEpochOf } from '../../../../packages/core/src/consensus/enrolment/d
 import type { RecordDataDirectory } from '../../../../packages/core/src/consensus/enrolment/messages.js';
 import { admitted } from '../../../../packages/core/src/consensus/enrolment/voter-admission.js';
 import { genesis } from '../../../../packages/core/src/consensus/membership/configuration-helpers.js';
-import type { MigrateStateResponse } from '../../../../packages/core/src/consensus/membership/dependent-groups.js';
+import type { GroupMigrationResponse } from '../../../../packages/core/src/consensus/membership/dependent-groups.js';
 import { Acceptor } from '../../../../packages/core/src/consensus/register/acceptor/acceptor.js';
 import { type Closures, type NamedFunctions, RegisterCall } from '../../../../packages/core/src/consensus/register/client/register-call.js';
 import type { AcceptorMessage, Settled, Settlement } from '../../../../packages/core/src/consensus/register/messages.js';
@@ -147,7 +147,7 @@ export class ScriptedRegisters {
   requestMigration(proposer: string): string | undefined {
     this.send(proposer, { kind: 'takeStates', membership: this.#membership }, proposer);
     const [answer] = this.wire.take(`${proposer}→${proposer}`, ['statesTaken']);
-    return (answer as { readonly message: Message } as { readonly message: MigrateStateResponse }).message.waitsFor;
+    return (answer as { readonly message: Message } as { readonly message: GroupMigrationResponse }).message.waitsFor;
   }
 
   /** Submits a change to a proposer. */

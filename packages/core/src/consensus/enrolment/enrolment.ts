@@ -4,7 +4,7 @@ import { StorageError } from '../../errors.js';
 import type { Diagnosed, ObstacleDiagnosis } from '../../text/diagnosis-codes.js';
 import { lagAllowanceMs } from '../lag-timeout-extension.js';
 import { type DataEpoch, type DataEpochs, includesEpoch, lastEpochOf, NO_EPOCHS } from './data-epochs.js';
-import type { DataDirectoryRecorded, EnrolTimer, RecordDataDirectory } from './messages.js';
+import type { DataDirectoryRecorded, RecordDataDirectory, RecordDataDirectoryRetryTimer } from './messages.js';
 
 /**
  * Max backoff in ms for resending this node's registration request (`RecordDataDirectory`) to acceptors that have not confirmed it, after enough others
@@ -62,7 +62,7 @@ export class Enrolment {
    */
   constructor(
     private readonly context: ActorContext,
-    private readonly effects: Effects<RecordDataDirectory | EnrolTimer>,
+    private readonly effects: Effects<RecordDataDirectory | RecordDataDirectoryRetryTimer>,
     private readonly acceptors: readonly string[],
     private readonly needs: EnrolmentQuorum,
     private readonly retryMs: number,

@@ -49,7 +49,7 @@ export interface DataDirectoryRecorded {
 }
 
 /** Local timer: resend `RecordDataDirectory` to the acceptors that have not replied. */
-export interface EnrolTimer {
+export interface RecordDataDirectoryRetryTimer {
   readonly kind: 'enrolTimer';
 }
 
@@ -61,7 +61,7 @@ export interface NextDataEpochTimer {
 }
 
 /** The messages and timers by which an acceptor determines which nodes may vote, including itself. */
-export type AdmissionMessage = RecordDataDirectory | DataDirectoryRecorded | EnrolTimer | NextDataEpochTimer;
+export type AdmissionMessage = RecordDataDirectory | DataDirectoryRecorded | RecordDataDirectoryRetryTimer | NextDataEpochTimer;
 
 /** Codecs of the messages by which a node registers its data directory with the acceptors, to get the right to vote or lead. */
 export const enrolWire: WireMessages<RecordDataDirectory | DataDirectoryRecorded> = {

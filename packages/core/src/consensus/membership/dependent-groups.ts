@@ -36,16 +36,16 @@ export interface MembershipUpdate {
  * Local message from the leader of the group that decides the membership to the proposer of a group that inherits it: the new members are
  * voting, so migrate the state from the previous ones. It is sent repeatedly, and answered each time.
  */
-export interface MigrateStateRequest {
+export interface GroupMigrationRequest {
   readonly kind: 'takeStates';
   readonly membership: Membership;
 }
 
 /**
- * A group's report on copying its state to the acceptors of configuration number `era`, in reply to `MigrateStateRequest`. `waitsFor`
+ * A group's report on copying its state to the acceptors of configuration number `era`, in reply to `GroupMigrationRequest`. `waitsFor`
  * describes what remains, and is undefined once the previous acceptors are no longer needed.
  */
-export interface MigrateStateResponse {
+export interface GroupMigrationResponse {
   readonly kind: 'statesTaken';
   readonly group: string;
   readonly era: number;
@@ -58,11 +58,11 @@ export interface MigrateStateResponse {
  * (`RULES.md` §3.6)
  */
 export class DependentGroups {
-  readonly #migrationReplies = new Map<string, MigrateStateResponse>();
+  readonly #migrationReplies = new Map<string, GroupMigrationResponse>();
 
   constructor(
     private readonly context: Pick<ActorContext, 'self' | 'address'>,
-    private readonly effects: Effects<MembershipUpdate | MigrateStateRequest>,
+    private readonly effects: Effects<MembershipUpdate | GroupMigrationRequest>,
     private readonly groups: readonly DependentGroup[],
   ) {}
 
@@ -126,7 +126,7 @@ export class DependentGroups {
     return undefined;
   }
 
-  onMigrationReply(answer: MigrateStateResponse): void {
+  onMigrationReply(answer: GroupMigrationResponse): void {
     this.#migrationReplies.set(answer.group, answer);
   }
 

@@ -52,8 +52,6 @@ export type {
   BatchStatusResponse as StanceIs,
   /** @deprecated Use `CallsSettled`. */
   CallsSettled as Settled,
-  /** @deprecated Use `CampaignNow`. */
-  CampaignNow as TakeOver,
   /** @deprecated Use `CatchUpRequest`. */
   CatchUpRequest as CatchUp,
   /** @deprecated Use `CatchUpResponse`. */
@@ -86,6 +84,10 @@ export type {
   DiskFull as NoRoom,
   /** @deprecated Use `DivergenceRecorded`. */
   DivergenceRecorded as WentAstray,
+  /** @deprecated Use `DivergenceSuspicionCleared`. */
+  DivergenceSuspicionCleared as LearnerContinues,
+  /** @deprecated Use `DivergenceSuspicionCleared`. */
+  DivergenceSuspicionCleared as GoesOn,
   /** @deprecated Use `DivergenceTimer`. */
   DivergenceTimer as DoubtTimer,
   /** @deprecated Use `EndQuiescence`. */
@@ -110,8 +112,6 @@ export type {
   LeaderHeartbeat as Leading,
   /** @deprecated Use `LeaderRedirect`. */
   LeaderRedirect as LeaderIs,
-  /** @deprecated Use `LearnerContinues`. */
-  LearnerContinues as GoesOn,
   /** @deprecated Use `LearnerStateRequest`. */
   LearnerStateRequest as Locate,
   /** @deprecated Use `LeaseRelease`. */
@@ -130,6 +130,12 @@ export type {
   LogTimeEstimateReport as TimeReckoned,
   /** @deprecated Use `LogTimeSourceVote`. */
   LogTimeSourceVote as TimeSource,
+  /** @deprecated Use `LogTimeTickRequest`. */
+  LogTimeTickRequest as TickRequest,
+  /** @deprecated Use `LogTimeTickRequest`. */
+  LogTimeTickRequest as WantsTick,
+  /** @deprecated Use `LogTimeTickTimer`. */
+  LogTimeTickTimer as TickTimer,
   /** @deprecated Use `LongPollTimer`. */
   LongPollTimer as NothingTimer,
   /** @deprecated Use `MemberChangeRequest`. */
@@ -142,10 +148,14 @@ export type {
   MemberChangeUpdate as ChangeTold,
   /** @deprecated Use `MemberRoles`. */
   MemberRoles as RolesOf,
+  /** @deprecated Use `MembershipUpdate`. */
+  MembershipUpdate as Members,
   /** @deprecated Use `NodeInfoRequest`. */
   NodeInfoRequest as AskNode,
   /** @deprecated Use `NodeInfoResponse`. */
   NodeInfoResponse as TellNode,
+  /** @deprecated Use `NoopFillRequest`. */
+  NoopFillRequest as ExtendLog,
   /** @deprecated Use `PeerExecutedBatch`. */
   PeerExecutedBatch as BatchExecuted,
   /** @deprecated Use `PeerExecutedBatch`. */
@@ -158,8 +168,14 @@ export type {
   PreVoteResponse as Probed,
   /** @deprecated Use `PreVoteResponse`. */
   PreVoteResponse as PreVoteAnswer,
-  /** @deprecated Use `ProgressRequest`. */
-  ProgressRequest as HowFar,
+  /** @deprecated Use `ProgressReport`. */
+  ProgressReport as Progress,
+  /** @deprecated Use `ProgressReportRequest`. */
+  ProgressReportRequest as ProgressRequest,
+  /** @deprecated Use `ProgressReportRequest`. */
+  ProgressReportRequest as HowFar,
+  /** @deprecated Use `ProgressReportTimer`. */
+  ProgressReportTimer as ReportTimer,
   /** @deprecated Use `ProxyReadRequest`. */
   ProxyReadRequest as ReadFor,
   /** @deprecated Use `QueryResults`. */
@@ -188,8 +204,8 @@ export type {
   SnapshotSaved as Saved,
   /** @deprecated Use `SnapshotWindow`. */
   SnapshotWindow as SnapshotAhead,
-  /** @deprecated Use `SpareAcceptorTimer`. */
-  SpareAcceptorTimer as SpareTimer,
+  /** @deprecated Use `SpareAcceptorFlushTimer`. */
+  SpareAcceptorFlushTimer as SpareTimer,
   /** @deprecated Use `StateFragmentRead`. */
   StateFragmentRead as ReadSoFar,
   /** @deprecated Use `SubmitQueries`. */
@@ -200,8 +216,10 @@ export type {
   ThrowReport as ThrowsAt,
   /** @deprecated Use `ThrowReportTimer`. */
   ThrowReportTimer as ThrowsTimer,
-  /** @deprecated Use `TickRequest`. */
-  TickRequest as WantsTick,
+  /** @deprecated Use `TimeoutNow`. */
+  TimeoutNow as TakeOver,
+  /** @deprecated Use `TimeoutNow`. */
+  TimeoutNow as CampaignNow,
   /** @deprecated Use `VersionAnnouncementTimer`. */
   VersionAnnouncementTimer as VersionTimer,
   /** @deprecated Use `VersionSupported`. */
@@ -256,10 +274,10 @@ aliasMembers(CatchUpClient, { snapshotSize: 'onSnapshotSize' });
 
 declare module './replica/snapshots/checkpoint-scheduler.js' {
   interface CheckpointScheduler {
-    /** @deprecated */ written: this['onCheckpointed'];
+    /** @deprecated */ written: this['onCheckpointDurable'];
   }
 }
-aliasMembers(CheckpointScheduler, { written: 'onCheckpointed' });
+aliasMembers(CheckpointScheduler, { written: 'onCheckpointDurable' });
 
 declare module './replica/versions/initial-state-client.js' {
   interface InitialStateClient {

@@ -1,7 +1,7 @@
 import type { Ballot } from '../ballot.js';
-import type { Checkpointed } from '../eager-checkpointer.js';
-import type { AdmissionMessage, DataDirectoryRecorded, EnrolTimer } from '../enrolment/messages.js';
-import type { MembershipUpdate, MigrateStateRequest, MigrateStateResponse } from '../membership/dependent-groups.js';
+import type { CheckpointDurable } from '../eager-checkpointer.js';
+import type { AdmissionMessage, DataDirectoryRecorded, RecordDataDirectoryRetryTimer } from '../enrolment/messages.js';
+import type { GroupMigrationRequest, GroupMigrationResponse, MembershipUpdate } from '../membership/dependent-groups.js';
 import type { Call } from './client/call.js';
 
 /**
@@ -166,7 +166,7 @@ export type AcceptorMessage =
   | LastVoteRequest
   | PromisedBallotRequest
   | MembershipUpdate
-  | Checkpointed
+  | CheckpointDurable
   | AdmissionMessage;
 export type ProposerMessage =
   | Promise1b
@@ -175,13 +175,13 @@ export type ProposerMessage =
   | PromisedBallotResponse
   | Request
   | DataDirectoryRecorded
-  | EnrolTimer
+  | RecordDataDirectoryRetryTimer
   | RetryTimer
   | BackOffTimer
   | ProbeTimer
   | MembershipUpdate
-  | MigrateStateRequest
-  | Checkpointed;
+  | GroupMigrationRequest
+  | CheckpointDurable;
 export type LearnerMessage =
   | Accepted
   | Chosen
@@ -195,4 +195,4 @@ export type LearnerMessage =
 /** Messages that a client receives from the roles of its node. */
 export type ClientMessage = Decided | CallsExpired;
 
-export type SynodMessage = AcceptorMessage | ProposerMessage | LearnerMessage | ClientMessage | MigrateStateResponse;
+export type SynodMessage = AcceptorMessage | ProposerMessage | LearnerMessage | ClientMessage | GroupMigrationResponse;

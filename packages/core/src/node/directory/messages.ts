@@ -1,4 +1,4 @@
-import type { Checkpointed } from '../../consensus/eager-checkpointer.js';
+import type { CheckpointDurable } from '../../consensus/eager-checkpointer.js';
 import { ascii, index, list, message, oneOf, structure, text } from '../../encoding/field-codecs.js';
 import { hash32 } from '../../encoding/hash32.js';
 import type { WireMessages } from '../../encoding/message-codec.js';
@@ -123,7 +123,7 @@ export type DirectoryMessage =
   | PeerReachabilityUpdate
   | AddressProbeResult
   | GossipTimer
-  | Checkpointed;
+  | CheckpointDurable;
 
 const news = {
   places: list(structure<PeerAddress>({ node: ascii, at: text, moves: index }), 13),

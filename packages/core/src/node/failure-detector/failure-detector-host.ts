@@ -3,7 +3,7 @@ import type { ActorSystem } from '../../actor/actor-system.js';
 import type { Address, AddressBook } from '../../actor/address.js';
 import { react } from '../../actor/role-to-actor.js';
 import type { NodeIdentity } from '../../wiring/injection-tokens.js';
-import type { NodeLost } from '../../wiring/protocol.js';
+import type { ConnectionLost } from '../../wiring/protocol.js';
 import { isMemberOrJoining, type ResolvedGroup, rolesOn } from '../startup/resolved-group.js';
 import { FailureDetector } from './failure-detector.js';
 import { FAILURE_DETECTOR, HEARTBEAT_GROUP, type HeartbeatMessage, type HeartbeatTimer } from './messages.js';
@@ -47,11 +47,11 @@ export class FailureDetectorHost {
     system.add(addresses.of(self, HEARTBEAT_GROUP, FAILURE_DETECTOR), actor as Parameters<ActorSystem['add']>[1], undefined, 'urgent');
   }
 
-  /** Handles a lost connection to `node`: speeds up failure detection, and sends `NodeLost` to the local roles that monitor other nodes. */
+  /** Handles a lost connection to `node`: speeds up failure detection, and sends `ConnectionLost` to the local roles that monitor other nodes. */
   onConnectionLost(node: string): void {
     this.#failureDetector?.onConnectionLost(node);
     this.requestFastDetection();
-    const message: NodeLost = { kind: 'nodeLost', node };
+    const message: ConnectionLost = { kind: 'nodeLost', node };
     for (const listener of this.#listeners) this.#system?.deliver({ from: listener, to: listener, message });
   }
 

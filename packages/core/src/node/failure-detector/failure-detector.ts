@@ -2,7 +2,7 @@ import type { ActorContext, NodeHeartbeat } from '../../actor/actor.js';
 import type { Address } from '../../actor/address.js';
 import type { Effects } from '../../actor/effect.js';
 import type { Role } from '../../actor/role-to-actor.js';
-import type { NodeSilent } from '../../wiring/protocol.js';
+import type { NodeHeartbeatTimeout } from '../../wiring/protocol.js';
 import { type BusyState, FAILURE_DETECTOR, type HeartbeatMessage, type HeartbeatTimer } from './messages.js';
 
 /**
@@ -70,7 +70,7 @@ export class FailureDetector implements Role<HeartbeatMessage | HeartbeatTimer> 
   /** `peers` are the initial peers. `listeners` are the local roles to notify when a peer falls silent. */
   constructor(
     private readonly context: ActorContext,
-    private readonly effects: Effects<HeartbeatMessage | HeartbeatTimer | NodeSilent>,
+    private readonly effects: Effects<HeartbeatMessage | HeartbeatTimer | NodeHeartbeatTimeout>,
     peers: readonly string[],
     private readonly listeners: readonly Address[],
     /** Called whenever the peers' liveness may have changed, such as after a heartbeat arrived or the heartbeat timer fired. */

@@ -1,4 +1,4 @@
-import type { Checkpointed } from '../../consensus/eager-checkpointer.js';
+import type { CheckpointDurable } from '../../consensus/eager-checkpointer.js';
 import { message } from '../../encoding/field-codecs.js';
 import type { MessageCodec } from '../../encoding/message-codec.js';
 
@@ -26,7 +26,7 @@ export interface ClusterIdWaitTimer {
   readonly kind: 'clusterIdWaitTimer';
 }
 
-export type AnnouncerMessage = ClusterIdAnnouncement | ClusterIdUpdate | ClusterIdWaitTimer | Checkpointed;
+export type AnnouncerMessage = ClusterIdAnnouncement | ClusterIdUpdate | ClusterIdWaitTimer | CheckpointDurable;
 
 export const announcerWire: Readonly<Record<'clusterIdAnnouncement', MessageCodec>> = {
   clusterIdAnnouncement: { ...message<ClusterIdAnnouncement>('clusterIdAnnouncement', {}), forStrangers: true },

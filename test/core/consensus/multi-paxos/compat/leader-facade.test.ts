@@ -1,5 +1,5 @@
 import { type Address, extended } from '@synod/core/consensus';
-import { Leader, type LeaderMessage, type Members } from '@synod/core/multi-paxos';
+import { Leader, type LeaderMessage, type MembershipUpdate } from '@synod/core/multi-paxos';
 import { expect, test } from 'vitest';
 import type { TransferLeadership } from '../../../../../packages/core/src/wiring/protocol.js';
 import { changingTo } from '../../fixtures.js';
@@ -8,7 +8,7 @@ import { LeaderBench, learnerStateOf } from '../leader/leader-bench.js';
 test.each([false, true])('a subclass overrides a handler, and calls it through super (extended: %s)', (isExtended) => {
   const eras: number[] = [];
   class ObservingLeader extends Leader {
-    override members(message: Members, from: Address): void {
+    override members(message: MembershipUpdate, from: Address): void {
       eras.push(this.roster.membership.newest.era);
       super.members(message, from);
       eras.push(this.roster.membership.newest.era);

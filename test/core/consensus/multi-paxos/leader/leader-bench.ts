@@ -6,7 +6,7 @@ import type {
   LearnerState,
   Prepare,
   PreVote,
-  Progress,
+  ProgressReport,
   Promise1b,
   ReadIndexRequest,
   Request,
@@ -122,7 +122,7 @@ export class LeaderBench extends RoleBench {
     return this.receive({ kind: 'leading', ballot: ballotOf(ballot), commit, rests });
   }
 
-  progress(node: string, applied: number, fields: Partial<Progress> = {}): this {
+  progress(node: string, applied: number, fields: Partial<ProgressReport> = {}): this {
     return this.receive({ kind: 'progress', applied, snapshot: 0, ...fields }, `learner@${node}`);
   }
 

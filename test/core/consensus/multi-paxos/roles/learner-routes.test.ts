@@ -1,6 +1,6 @@
 import { colocated, msgpack, StorageError, type Topology, topology } from '@synod/core';
 import { describe, expect, test, vi } from 'vitest';
-import type { MultiPaxosMessage, Progress, Reply } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
+import type { MultiPaxosMessage, ProgressReport, Reply } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { divergedCommandsIn } from '../../../../../packages/core/src/consensus/multi-paxos/replica/health/health-record.js';
 import { SlotDigests } from '../../../../../packages/core/src/consensus/multi-paxos/replica/replay/slot-digests.js';
 import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/shared/options.js';
@@ -156,7 +156,7 @@ describe('the progress reports of a learner', () => {
       const { learner, sent } = learning();
       learner.chosen({ kind: 'chosen', first: 0, entries: [barrierEntry(0, '1.a', format), opened, command('x')], commit: 3 });
       learner.reportTimer();
-      const { answers } = sent.findLast(({ kind }) => kind === 'progress') as Progress;
+      const { answers } = sent.findLast(({ kind }) => kind === 'progress') as ProgressReport;
       expect([format, answers !== undefined]).toEqual([format, format === VERSIONS_FORMAT]);
     }
   });

@@ -68,7 +68,7 @@ export class LogVotingEligibility extends VotingEligibility {
 
   /** Sends the known membership to `to`, if the membership has ever changed. */
   sendMembership(to: Address): void {
-    if (this.changes > 0) this.effects.send(to, { kind: Kind.members, membership: this.membership });
+    if (this.changes > 0) this.effects.send(to, { kind: Kind.membershipUpdate, membership: this.membership });
   }
 
   get #isNamed(): boolean {

@@ -338,8 +338,8 @@ export class VotingState {
     const deferred = this.#shouldDefer ? new DeferredCheckpoint(this.#state, this.#loggedBytes) : undefined;
     this.#deferred = deferred;
     this.#loggedBytes = 0;
-    if (deferred === undefined) this.effects.checkpoint(acceptorCheckpoint(this.#state), { kind: Kind.checkpointed });
-    else this.effects.checkpoint(deferred, { kind: Kind.checkpointed }, () => deferred.released$);
+    if (deferred === undefined) this.effects.checkpoint(acceptorCheckpoint(this.#state), { kind: Kind.checkpointDurable });
+    else this.effects.checkpoint(deferred, { kind: Kind.checkpointDurable }, () => deferred.released$);
   }
 
   /** True if a checkpoint would rewrite many votes now, and the records that it replaces can stay on disk for another snapshot interval. */

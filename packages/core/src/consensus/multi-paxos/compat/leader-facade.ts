@@ -3,46 +3,46 @@ import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
 import type { Role } from '../../../actor/role-to-actor.js';
 import { addRoutedMethods, COMPONENTS } from '../../../actor/routes.js';
-import type { NodeLost, NodeSilent, ResyncLogTime, TransferLeadership } from '../../../wiring/protocol.js';
+import type { ConnectionLost, NodeHeartbeatTimeout, ResyncLogTime, TransferLeadership } from '../../../wiring/protocol.js';
 import type { Ballot } from '../../ballot.js';
 import type { DataDirectoryRecorded } from '../../enrolment/messages.js';
-import type { MigrateStateResponse } from '../../membership/dependent-groups.js';
+import type { GroupMigrationResponse } from '../../membership/dependent-groups.js';
 import type { LeaderPart, LeaderPartClass } from '../leader/parts.js';
 import type { LeaderStrategies } from '../leader/strategies.js';
 import type {
   Accepted,
   AcceptorLogTruncated,
-  CampaignNow,
   ChangeMembers,
   DiskFull,
-  ExtendLog,
+  DivergenceSuspicionCleared,
+  FollowerMayLag,
+  FollowerMustKeepUp,
   HeartbeatAck,
+  InitialStateRequest,
   JoinAnnouncement,
-  LagPermit,
   LeaderClock,
   LeaderHeartbeat,
   LeaderMessage,
-  LearnerContinues,
   LearnerState,
   LeaseGranted,
   LogTime,
   LogTimeEstimateReport,
-  Members,
+  LogTimeTickRequest,
+  MembershipUpdate,
   MultiPaxosMessage,
   Nack,
-  NeedsInitialState,
   NodeInfoResponse,
+  NoopFillRequest,
   PreVoteResponse,
-  Progress,
+  ProgressReport,
   Promise1b,
   ReadIndexRequest,
-  ReplicaAwaited,
   Request,
   SkipCommandsRequest,
-  SnapshotRefused,
+  SnapshotWithheld,
   SwitchFormat,
   ThrottleRequest,
-  TickRequest,
+  TimeoutNow,
   VersionSupported,
   VotedTimeResponse,
   WriteSkipMark,
@@ -67,49 +67,49 @@ export interface LeaderFacade {
   electionTimer(): void;
   enrolTimer(): void;
   enrolled(message: DataDirectoryRecorded, from: Address): void;
-  extendLog(message: ExtendLog): void;
+  extendLog(message: NoopFillRequest): void;
   flush(): void;
-  goesOn(message: LearnerContinues, from: Address): void;
+  goesOn(message: DivergenceSuspicionCleared, from: Address): void;
   handOver(message: TransferLeadership): void;
   heard(message: HeartbeatAck, from: Address): void;
   heartbeatTimer(): void;
   /** @internal */
-  lagPermit(message: LagPermit, from: Address): void;
+  lagPermit(message: FollowerMayLag, from: Address): void;
   leading(message: LeaderHeartbeat): void;
   learnerState(message: LearnerState): void;
   leaseGranted(message: LeaseGranted, from: Address): void;
   logTime(message: LogTime): void;
-  members(message: Members, from: Address): void;
+  members(message: MembershipUpdate, from: Address): void;
   nack(message: Nack): void;
-  needsInitialState(message: NeedsInitialState, from: Address): void;
+  needsInitialState(message: InitialStateRequest, from: Address): void;
   newcomer(message: JoinAnnouncement, from: Address): void;
   noRoom(message: DiskFull, from: Address): void;
-  nodeLost(message: NodeLost): void;
-  nodeSilent(message: NodeSilent): void;
+  nodeLost(message: ConnectionLost): void;
+  nodeSilent(message: NodeHeartbeatTimeout): void;
   passOver(message: SkipCommandsRequest, from: Address): void;
   probed(message: PreVoteResponse, from: Address): void;
-  progress(message: Progress, from: Address): void;
+  progress(message: ProgressReport, from: Address): void;
   promise(message: Promise1b, from: Address): void;
   read(message: ReadIndexRequest): void;
   reignIs(message: LeaderClock): void;
   repaired(): void;
-  replicaAwaited(message: ReplicaAwaited, from: Address): void;
+  replicaAwaited(message: FollowerMustKeepUp, from: Address): void;
   request(message: Request): void;
   scoutTimer(): void;
   slower(message: ThrottleRequest): void;
   /** @internal */
-  snapshotRefused(message: SnapshotRefused): void;
+  snapshotRefused(message: SnapshotWithheld): void;
   spareTimer(): void;
-  statesTaken(message: MigrateStateResponse): void;
+  statesTaken(message: GroupMigrationResponse): void;
   switchFormat(message: SwitchFormat): void;
-  takeOver(message: CampaignNow): void;
+  takeOver(message: TimeoutNow): void;
   tellNode(message: NodeInfoResponse, from: Address): void;
   tickTimer(): void;
   timeReckoned(message: LogTimeEstimateReport, from: Address): void;
   timeVoted(message: VotedTimeResponse): void;
   truncated(message: AcceptorLogTruncated): void;
   wake(): void;
-  wantsTick(message: TickRequest): void;
+  wantsTick(message: LogTimeTickRequest): void;
 }
 
 /**

@@ -24,10 +24,10 @@ import type {
   FragmentDurable,
   LearnerMessage,
   LogRecovered,
-  Members,
+  MembershipUpdate,
   MultiPaxosMessage,
   PeerExecutedBatch,
-  ProgressRequest,
+  ProgressReportRequest,
   Query,
   Reply,
   SaveSnapshotRequest,
@@ -71,11 +71,11 @@ export interface LearnerFacade {
   found(message: LogRecovered): void;
   fragmentKept(message: FragmentDurable): void;
   hasExecuted(message: PeerExecutedBatch, from: Address): void;
-  howFar(message: ProgressRequest, from: Address): void;
+  howFar(message: ProgressReportRequest, from: Address): void;
   initialStateTimer(): void;
   leaderChose(message: CommitIndexFromPeer): void;
   locate(): void;
-  members(message: Members, from: Address): void;
+  members(message: MembershipUpdate, from: Address): void;
   proceed(): void;
   progressRecorded(): void;
   quarantineTimer(): void;

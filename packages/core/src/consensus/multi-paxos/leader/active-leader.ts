@@ -7,11 +7,11 @@ import type { ConsensusEvent } from '../../trace-events.js';
 import { Kind } from '../messages/kinds.js';
 import type {
   Accepted,
+  FollowerMayLag,
+  FollowerMustKeepUp,
   HeartbeatAck,
-  LagPermit,
   MultiPaxosMessage,
   ReadIndexRequest,
-  ReplicaAwaited,
   Request,
   ThrottleRequest,
 } from '../messages.js';
@@ -217,15 +217,15 @@ export class ActiveLeader implements LeaderContext {
 
   // The optional methods of `Phase2`, a public interface, do not have the signatures of handlers.
 
-  onSpareAcceptorTimer(): void {
+  onSpareAcceptorFlushTimer(): void {
     this.phase2.spareTimer?.();
   }
 
-  onLagPermit(_: LagPermit, { node }: Address): void {
+  onFollowerMayLag(_: FollowerMayLag, { node }: Address): void {
     this.phase2.onLagPermit?.(node);
   }
 
-  onReplicaAwaited(_: ReplicaAwaited, { node }: Address): void {
+  onFollowerMustKeepUp(_: FollowerMustKeepUp, { node }: Address): void {
     this.phase2.onReplicaAwaited?.(node);
   }
 
@@ -383,7 +383,7 @@ export class ActiveLeader implements LeaderContext {
     this.#quiescence.resume();
   }
 
-  onTickTimer(): void {
+  onLogTimeTickTimer(): void {
     const time = this.ticks.onTimer();
     if (time === undefined) return;
     this.endQuiescence();

@@ -64,7 +64,7 @@ export class RequestForwarder implements RequestHandler {
   #fallbackLeader(origin: string): string | undefined {
     const { mayLead: leaders, membership } = this.membershipView;
     if (leaders.includes(this.context.self.node)) return undefined;
-    this.effects.send(this.context.address('proposer', origin), { kind: Kind.members, membership });
+    this.effects.send(this.context.address('proposer', origin), { kind: Kind.membershipUpdate, membership });
     return leaders[randomBelow(this.context.random, leaders.length)];
   }
 

@@ -4,7 +4,7 @@ import type { Effects } from '../../../actor/effect.js';
 import type { Replica } from '../../../replication/replica.js';
 import type { ConsensusEvent } from '../../trace-events.js';
 import { Kind } from '../messages/kinds.js';
-import type { LogRecovered, Members, MultiPaxosMessage, ProgressRequest } from '../messages.js';
+import type { LogRecovered, MembershipUpdate, MultiPaxosMessage, ProgressReportRequest } from '../messages.js';
 import type { ApplyLoop } from '../replica/apply-loop.js';
 import type { CatchUpClient } from '../replica/catch-up/catch-up-client.js';
 import type { CatchUpServer } from '../replica/catch-up/catch-up-server.js';
@@ -55,7 +55,7 @@ export class Housekeeping {
     const { next } = replica;
     if (context.tracing && next > 0) effects.trace({ event: 'snapshotted', next, state: replica.metadata } satisfies ConsensusEvent);
     reports.reportSnapshot(next);
-    effects.startTimer('report', shared.retryMs, { kind: Kind.reportTimer });
+    effects.startTimer('report', shared.retryMs, { kind: Kind.progressReportTimer });
     demand.start();
   }
 
@@ -81,7 +81,7 @@ export class Housekeeping {
    * Handles a membership update, which may be ahead of this learner's log. Until the learner reaches it in the log, the update determines
    * which nodes it fetches from and reports to.
    */
-  onMembers({ membership }: Members, { node }: Address): void {
+  onMembershipUpdate({ membership }: MembershipUpdate, { node }: Address): void {
     const { context, demand, reports, snapshots } = this.learner;
     const isFromLeader = node !== context.self.node;
     demand.adoptMembership(membership, isFromLeader);
@@ -92,7 +92,7 @@ export class Housekeeping {
     this.learner.reports.reportState();
   }
 
-  onProgressRequest(_: ProgressRequest, leader: Address): void {
+  onProgressReportRequest(_: ProgressReportRequest, leader: Address): void {
     const { batcher, reports, snapshots } = this.learner;
     batcher.flush();
     reports.sendProgress(leader, snapshots.next);
@@ -102,11 +102,11 @@ export class Housekeeping {
     this.learner.announceVersion();
   }
 
-  onReportTimer(): void {
+  onProgressReportTimer(): void {
     const { effects, demand, catchUpServer, reports, snapshots, checkpoints, replay, catchUp } = this.learner;
     if (demand.isDormant) {
       catchUpServer.releaseIdle();
-      return effects.startTimer('report', DORMANT_CLEANUP_INTERVAL_MS, { kind: Kind.reportTimer });
+      return effects.startTimer('report', DORMANT_CLEANUP_INTERVAL_MS, { kind: Kind.progressReportTimer });
     }
     demand.renew();
     reports.broadcastProgress(snapshots.next);
@@ -118,7 +118,7 @@ export class Housekeeping {
     if (!this.learner.hasAcceptor) replay.sync();
     // A learner without a local acceptor is sent each decision only once, so it polls in case one was lost.
     if (!this.#isFedByAcceptor) catchUp.requestFromNextPeer();
-    effects.startTimer('report', reports.intervalMs, { kind: Kind.reportTimer });
+    effects.startTimer('report', reports.intervalMs, { kind: Kind.progressReportTimer });
   }
 
   /**

@@ -112,7 +112,7 @@ export class ProgressReporter {
   /** Notifies the local leader role that this learner has refused its snapshot to `node`, which needs the entries from `next` on instead. */
   snapshotRefused(node: string, next: number): void {
     if (this.membershipView.runsRole(this.context.self.node, 'leader'))
-      this.effects.send(this.context.address('leader'), { kind: Kind.snapshotRefused, node, next });
+      this.effects.send(this.context.address('leader'), { kind: Kind.snapshotWithheld, node, next });
   }
 
   /** Records that the local acceptor may vote, so that progress reports may include this node's snapshot from now on. */
@@ -133,7 +133,7 @@ export class ProgressReporter {
       const leader = this.context.address('leader', node);
       this.effects.send(leader, { ...progress, answers, writes: answers?.writes });
       if (!this.membershipView.runsRole(node, 'learner'))
-        this.effects.send(leader, { kind: Kind.tickRequest, applied, deadline: this.#wantedTick });
+        this.effects.send(leader, { kind: Kind.logTimeTickRequest, applied, deadline: this.#wantedTick });
     }
   }
 
@@ -164,7 +164,7 @@ export class ProgressReporter {
     const { next: applied, format } = this.replica;
     const snapshot = this.#isAdmitted || !this.membershipView.acceptors.includes(this.context.self.node) ? snapshotEnd : 0;
     const by = impliesCapability(format, 'generationInProgress') ? this.context.generation : undefined;
-    return { kind: Kind.progress, applied, snapshot, format: format > 1 ? format : undefined, by } as const;
+    return { kind: Kind.progressReport, applied, snapshot, format: format > 1 ? format : undefined, by } as const;
   }
 
   /** Time in ms until the next report to all leaders. The interval backs off while nothing changes. */
@@ -203,7 +203,7 @@ export class ProgressReporter {
     this.membershipView.learn(membership);
     const { learners, acceptors } = this.membershipView;
     const own = this.context.self.node;
-    const update = { kind: Kind.members, membership } as const;
+    const update = { kind: Kind.membershipUpdate, membership } as const;
     for (const role of ['acceptor', 'leader', 'proposer'] as const)
       if (this.membershipView.runsRole(own, role)) this.effects.send(this.context.address(role), update);
     for (const node of mayLead) if (!learners.includes(node)) this.effects.send(this.context.address('leader', node), update);

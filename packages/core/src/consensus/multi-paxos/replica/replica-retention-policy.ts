@@ -97,7 +97,7 @@ export class ReplicaRetentionPolicy {
   /** Sends the membership to the proposer on `node`, which has taken this dormant learner for a member. */
   redirectProposer(node: string): void {
     this.#directReads();
-    this.effects.send(this.context.address('proposer', node), { kind: Kind.members, membership: this.membershipView.membership });
+    this.effects.send(this.context.address('proposer', node), { kind: Kind.membershipUpdate, membership: this.membershipView.membership });
   }
 
   /** True if the group's policy requires a replica on this node, whether or not it is a member. */

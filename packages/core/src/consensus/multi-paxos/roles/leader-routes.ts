@@ -15,7 +15,7 @@ export const LEADER_ROUTES: Routes<LeaderComponents, LeaderMessage> = {
   [Kind.acceptorLogTruncated]: 'leader.onAcceptorLogTruncated',
   [Kind.heartbeatTimer]: 'leader.onHeartbeatTimer',
   [Kind.transferLeadership]: 'leader.onTransferLeadership',
-  [Kind.campaignNow]: 'leader.onCampaignNow',
+  [Kind.timeoutNow]: 'leader.onTimeoutNow',
 
   // Phase 2
   [Kind.request]: 'activeLeaderOrForwarder.onRequest',
@@ -25,54 +25,54 @@ export const LEADER_ROUTES: Routes<LeaderComponents, LeaderMessage> = {
   [Kind.commitAnnouncementTimer]: 'decisions.onCommitAnnouncementTimer',
   [Kind.announceCommit]: 'decisions.onAnnounceCommit',
   [Kind.throttleRequest]: 'activeLeader.onThrottleRequest',
-  [Kind.spareAcceptorTimer]: 'activeLeader.onSpareAcceptorTimer',
-  [Kind.lagPermit]: 'activeLeader.onLagPermit',
-  [Kind.replicaAwaited]: 'activeLeader.onReplicaAwaited',
+  [Kind.spareAcceptorFlushTimer]: 'activeLeader.onSpareAcceptorFlushTimer',
+  [Kind.followerMayLag]: 'activeLeader.onFollowerMayLag',
+  [Kind.followerMustKeepUp]: 'activeLeader.onFollowerMustKeepUp',
 
   // The durable record of this node's ballots
   [Kind.dataDirectoryRecorded]: 'ballots.onDataDirectoryRecorded',
-  [Kind.enrolTimer]: 'ballots.onEnrolTimer',
-  [Kind.checkpointed]: 'ballots.onCheckpointed',
+  [Kind.recordDataDirectoryRetryTimer]: 'ballots.onRecordDataDirectoryRetryTimer',
+  [Kind.checkpointDurable]: 'ballots.onCheckpointDurable',
 
   // Idle groups and lost nodes
   [Kind.endQuiescence]: 'leader.onEndQuiescence',
-  [Kind.nodeSilent]: 'leader.onNodeSilent',
-  [Kind.nodeLost]: 'follower.onNodeLost',
+  [Kind.nodeHeartbeatTimeout]: 'leader.onNodeHeartbeatTimeout',
+  [Kind.connectionLost]: 'follower.onConnectionLost',
 
   // Reads and leases
   [Kind.readIndexRequest]: 'activeLeaderOrForwarder.onReadIndexRequest',
   [Kind.leaseGranted]: 'reads.onLeaseGranted',
 
   // The learners' reports
-  [Kind.progress]: ['divergence.onProgress', 'learnerReports.onProgress'],
+  [Kind.progressReport]: ['divergence.onProgressReport', 'learnerReports.onProgressReport'],
   [Kind.learnerState]: ['learnerReports.onLearnerState', 'repairTransfer.onLearnerState'],
-  [Kind.snapshotRefused]: 'leader.onSnapshotRefused',
+  [Kind.snapshotWithheld]: 'leader.onSnapshotWithheld',
 
   // Log time
   [Kind.leaderClock]: 'leader.onLeaderClock',
   [Kind.logTimeEstimateReport]: 'phase1.onLogTimeEstimateReport',
   [Kind.resyncLogTime]: 'activeLeader.onResyncLogTime',
-  [Kind.tickTimer]: 'activeLeader.onTickTimer',
-  [Kind.tickRequest]: 'learnerReports.onTickRequest',
+  [Kind.logTimeTickTimer]: 'activeLeader.onLogTimeTickTimer',
+  [Kind.logTimeTickRequest]: 'learnerReports.onLogTimeTickRequest',
 
   // Formats and versions
   [Kind.nodeInfoResponse]: 'versions.onNodeInfoResponse',
   [Kind.versionSupported]: 'versions.onVersionSupported',
-  [Kind.needsInitialState]: 'versions.onNeedsInitialState',
+  [Kind.initialStateRequest]: 'versions.onInitialStateRequest',
   [Kind.switchFormat]: 'versions.onSwitchFormat',
 
   // Members
-  [Kind.members]: 'members.onMembers',
+  [Kind.membershipUpdate]: 'members.onMembershipUpdate',
   [Kind.joinAnnouncement]: 'members.onJoinAnnouncement',
   [Kind.changeMembers]: 'members.onChangeMembers',
-  [Kind.migrateStateResponse]: 'members.onMigrateStateResponse',
+  [Kind.groupMigrationResponse]: 'members.onGroupMigrationResponse',
 
   // Features
   [Kind.diskFull]: 'disks.onDiskFull',
   [Kind.skipCommandsRequest]: 'skipMarks.onSkipCommandsRequest',
   [Kind.writeSkipMark]: 'skipMarks.onWriteSkipMark',
-  [Kind.extendLog]: 'skipMarks.onExtendLog',
-  [Kind.learnerContinues]: 'divergence.onLearnerContinues',
+  [Kind.noopFillRequest]: 'skipMarks.onNoopFillRequest',
+  [Kind.divergenceSuspicionCleared]: 'divergence.onDivergenceSuspicionCleared',
   [Kind.replicaRepaired]: ['repairTransfer.onReplicaRepaired', 'divergence.onReplicaRepaired'],
 
   // Sent only for older releases, which do not depend on a reply

@@ -123,7 +123,7 @@ export class LearnerComponents {
     this.demand = new ReplicaRetentionPolicy(context, effects, membershipView, options.retry, replica, () => {
       this.catchUp.requestFromNextPeer();
       // Report the progress before the pending change is repeated, so that it need not wait for another round.
-      effects.startTimer('report', options.retry / 3, { kind: Kind.reportTimer });
+      effects.startTimer('report', options.retry / 3, { kind: Kind.progressReportTimer });
       this.announceVersion();
     });
     this.replay = new ReplayCheck(shared, options.changedReplay, (end) => this.snapshots.request(end));

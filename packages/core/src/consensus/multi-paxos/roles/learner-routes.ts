@@ -30,7 +30,7 @@ export const LEARNER_ROUTES: Routes<LearnerComponents, Exclude<LearnerMessage, {
 
   // Writing snapshots
   [Kind.saveSnapshotRequest]: 'checkpoints.onSaveSnapshotRequest',
-  [Kind.checkpointed]: ['checkpoints.onCheckpointed', 'verification.onCheckpointed'],
+  [Kind.checkpointDurable]: ['checkpoints.onCheckpointDurable', 'verification.onCheckpointDurable'],
   [Kind.digestsDiscarded]: 'checkpoints.onDigestsDiscarded',
   [Kind.nodeStopping]: 'checkpoints.onNodeStopping',
   [Kind.votedEndAtShutdown]: 'checkpoints.onVotedEndAtShutdown',
@@ -39,10 +39,10 @@ export const LEARNER_ROUTES: Routes<LearnerComponents, Exclude<LearnerMessage, {
   // Reports, members and versions
   [Kind.logRecovered]: 'housekeeping.onLogRecovered',
   [Kind.acceptorAdmitted]: 'housekeeping.onAcceptorAdmitted',
-  [Kind.reportTimer]: 'housekeeping.onReportTimer',
-  [Kind.progressRequest]: 'housekeeping.onProgressRequest',
+  [Kind.progressReportTimer]: 'housekeeping.onProgressReportTimer',
+  [Kind.progressReportRequest]: 'housekeeping.onProgressReportRequest',
   [Kind.learnerStateRequest]: 'housekeeping.onLearnerStateRequest',
-  [Kind.members]: 'housekeeping.onMembers',
+  [Kind.membershipUpdate]: 'housekeeping.onMembershipUpdate',
   [Kind.versionAnnouncementTimer]: 'housekeeping.onVersionAnnouncementTimer',
   [Kind.initialStateRetryTimer]: 'initialState.onInitialStateRetryTimer',
 

@@ -132,7 +132,8 @@ export class MembershipView extends Members implements Placement {
     const { membership } = this;
     const { self } = context;
     for (const role of ['acceptor', 'leader', 'learner', 'proposer'] as const)
-      if (role !== self.role && this.runsRole(self.node, role)) effects.send(context.address(role), { kind: Kind.members, membership });
+      if (role !== self.role && this.runsRole(self.node, role))
+        effects.send(context.address(role), { kind: Kind.membershipUpdate, membership });
   }
 
   /**
@@ -147,7 +148,7 @@ export class MembershipView extends Members implements Placement {
   ): void {
     const { membership } = this;
     const acceptor = context.address('acceptor', node);
-    if (membership.newest.version > 0) effects.send(acceptor, { kind: Kind.members, membership });
+    if (membership.newest.version > 0) effects.send(acceptor, { kind: Kind.membershipUpdate, membership });
     effects.send(acceptor, request);
   }
 

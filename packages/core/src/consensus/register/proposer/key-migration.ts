@@ -2,7 +2,7 @@ import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
 import type { Codec } from '../../../replication/codec.js';
-import type { MigrateStateRequest } from '../../membership/dependent-groups.js';
+import type { GroupMigrationRequest } from '../../membership/dependent-groups.js';
 import type { ConfigPhase, InheritedMembership } from '../../membership/inherited-membership.js';
 import { voterKey } from '../../membership/joint-quorum.js';
 import { baseRoundOfPhase, jointPhaseOf } from '../../membership/reconfiguration-phase-numbering.js';
@@ -103,7 +103,7 @@ export class KeyMigration {
    * Handles a request to copy all keys to the new acceptors: continues the copying, and reports what remains to the requesting leader,
    * whose log decides the membership.
    */
-  onMigrateRequest({ membership }: MigrateStateRequest, leader: Address): void {
+  onMigrateRequest({ membership }: GroupMigrationRequest, leader: Address): void {
     const { group } = this.context.self;
     this.effects.send(leader, { kind: 'statesTaken', group, era: membership.newest.era, waitsFor: this.#advance() });
   }

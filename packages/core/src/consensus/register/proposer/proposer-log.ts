@@ -2,7 +2,7 @@ import type { RecoveredRole } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
 import { ByteReader, ByteWriter } from '../../../encoding/byte-reader-writer.js';
 import { text } from '../../../encoding/field-codecs.js';
-import { type Checkpointed, EagerCheckpointer } from '../../eager-checkpointer.js';
+import { type CheckpointDurable, EagerCheckpointer } from '../../eager-checkpointer.js';
 
 /** Number of rounds reserved at a time, so that most changes need no storage record. */
 const ROUNDS_PER_RESERVATION = 4096;
@@ -21,7 +21,7 @@ export class ProposerLog {
   readonly #checkpointer: EagerCheckpointer;
 
   constructor(
-    private readonly effects: Effects<Checkpointed>,
+    private readonly effects: Effects<CheckpointDurable>,
     { checkpoint = [], records }: RecoveredRole,
   ) {
     this.#checkpointer = new EagerCheckpointer(effects, () => this.#encodeRecord());

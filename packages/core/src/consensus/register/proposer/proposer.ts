@@ -5,7 +5,7 @@ import type { Role } from '../../../actor/role-to-actor.js';
 import { errorFrom } from '../../../errors.js';
 import type { Codec } from '../../../replication/codec.js';
 import { ConfigPhaseTracker } from '../../membership/config-phase-tracker.js';
-import type { MembershipUpdate, MigrateStateRequest } from '../../membership/dependent-groups.js';
+import type { GroupMigrationRequest, MembershipUpdate } from '../../membership/dependent-groups.js';
 import { type ConfigPhase, InheritedMembership } from '../../membership/inherited-membership.js';
 import { type Closures, isNamed, type NamedFunctions } from '../client/register-call.js';
 import type { RegisterEvent } from '../events.js';
@@ -285,7 +285,7 @@ export class Proposer implements Role<ProposerMessage> {
     return `${this.context.self.node} is no longer a member`;
   }
 
-  takeStates(message: MigrateStateRequest, leader: Address): void {
+  takeStates(message: GroupMigrationRequest, leader: Address): void {
     this.members({ kind: 'members', membership: message.membership }, leader);
     this.#keyMigration.onMigrateRequest(message, leader);
   }

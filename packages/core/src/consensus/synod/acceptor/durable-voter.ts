@@ -3,7 +3,7 @@ import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
 import type { Membership } from '../../../replication/log/membership.js';
 import type { Ballot, Step } from '../../ballot.js';
-import { type Checkpointed, EagerCheckpointer } from '../../eager-checkpointer.js';
+import { type CheckpointDurable, EagerCheckpointer } from '../../eager-checkpointer.js';
 import type { AdmissionMessage } from '../../enrolment/messages.js';
 import { type AdmittedAmong, NOT_ADMITTED, VoterAdmission } from '../../enrolment/voter-admission.js';
 import type { MembershipUpdate } from '../../membership/dependent-groups.js';
@@ -40,7 +40,7 @@ export class DurableVoter implements AcceptorHooks {
    */
   constructor(
     context: ActorContext,
-    private readonly effects: Effects<Promise1b | Accepted | Nack | PromisedBallotResponse | Checkpointed | AdmissionMessage>,
+    private readonly effects: Effects<Promise1b | Accepted | Nack | PromisedBallotResponse | CheckpointDurable | AdmissionMessage>,
     among: AdmittedAmong,
     retry: number,
     private readonly members?: InheritedMembership,

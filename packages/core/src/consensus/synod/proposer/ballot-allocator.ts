@@ -5,8 +5,8 @@ import type { Message } from '../../../actor/envelope.js';
 import { extended, type Role } from '../../../actor/role-to-actor.js';
 import type { Membership } from '../../../replication/log/membership.js';
 import { type Ballot, higherBallot, NO_BALLOT } from '../../ballot.js';
-import type { Checkpointed } from '../../eager-checkpointer.js';
-import type { DataDirectoryRecorded, EnrolTimer, RecordDataDirectory } from '../../enrolment/messages.js';
+import type { CheckpointDurable } from '../../eager-checkpointer.js';
+import type { DataDirectoryRecorded, RecordDataDirectory, RecordDataDirectoryRetryTimer } from '../../enrolment/messages.js';
 import { ConfigPhaseTracker } from '../../membership/config-phase-tracker.js';
 import type { ConfigPhase, InheritedMembership } from '../../membership/inherited-membership.js';
 import { isPlausible } from '../../membership/reconfiguration-phase-numbering.js';
@@ -18,7 +18,7 @@ import { SLOT } from '../trace-helpers.js';
 import { StartupBallotDelay } from './startup-ballot-delay.js';
 
 /** The messages of `BallotAllocator`, which determine when a proposer may take a ballot. */
-export type BallotMessage = DataDirectoryRecorded | EnrolTimer | PromisedBallotResponse | ProbeTimer | Checkpointed;
+export type BallotMessage = DataDirectoryRecorded | RecordDataDirectoryRetryTimer | PromisedBallotResponse | ProbeTimer | CheckpointDurable;
 
 /**
  * Allocates a proposer's ballots, each higher than all ballots seen and used only once. To rule out reuse after a lost or restored disk, it
@@ -40,7 +40,9 @@ export class BallotAllocator implements Role<BallotMessage> {
    */
   constructor(
     private readonly context: ActorContext,
-    private readonly effects: Effects<RecordDataDirectory | EnrolTimer | PromisedBallotRequest | ProbeTimer | Checkpointed>,
+    private readonly effects: Effects<
+      RecordDataDirectory | RecordDataDirectoryRetryTimer | PromisedBallotRequest | ProbeTimer | CheckpointDurable
+    >,
     { acceptors, quorum }: Pick<Placement, 'acceptors' | 'quorum'>,
     private readonly retry: number,
     private readonly onReady: () => void,

@@ -4,7 +4,7 @@ import type { Effects } from '../../../actor/effect.js';
 import type { Role } from '../../../actor/role-to-actor.js';
 import { BackOff } from '../../back-off.js';
 import { compareBallots, formatBallot, sameBallot } from '../../ballot.js';
-import type { MembershipUpdate, MigrateStateRequest } from '../../membership/dependent-groups.js';
+import type { GroupMigrationRequest, MembershipUpdate } from '../../membership/dependent-groups.js';
 import { InheritedMembership } from '../../membership/inherited-membership.js';
 import { baseRoundOfPhase, jointPhaseOf } from '../../membership/reconfiguration-phase-numbering.js';
 import type { ConsensusEvent } from '../../trace-events.js';
@@ -72,7 +72,7 @@ export class Proposer<Own extends BallotSource = BallotAllocator> implements Rol
    * acceptors. A ballot promised by both the old and the new acceptors finds any value that the old ones decided, and has the new ones vote
    * for it. The old ones can decide nothing after that ballot.
    */
-  takeStates({ membership }: MigrateStateRequest, leader: Address): void {
+  takeStates({ membership }: GroupMigrationRequest, leader: Address): void {
     this.members({ kind: 'members', membership }, leader);
     const { newest, settled } = this.#members.membership;
     const term = jointPhaseOf(newest.era);

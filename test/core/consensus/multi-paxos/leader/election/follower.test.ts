@@ -40,16 +40,16 @@ test('a preempting ballot names no leader, but delays the next campaign', () => 
 describe('a lost connection', () => {
   test('to the leader ends its freshness and its timeout immediately, and one to another node does not', () => {
     const { t, follower } = following();
-    follower.onNodeLost({ node: 'c' });
+    follower.onConnectionLost({ node: 'c' });
     expect([follower.freshLeader, t.timers]).toEqual(['b', {}]);
-    follower.onNodeLost({ node: 'b' });
+    follower.onConnectionLost({ node: 'b' });
     expect([follower.freshLeader, t.timers.election, follower.onElectionTimeout()]).toEqual([undefined, 50, true]);
   });
 
   test('is forgotten at the next heartbeat or preemption', () => {
     for (const recover of ['onLeaderHeartbeat', 'yieldTo'] as const) {
       const { follower } = following();
-      follower.onNodeLost({ node: 'b' });
+      follower.onConnectionLost({ node: 'b' });
       follower[recover](ballotOf('1.b'));
       expect(follower.onElectionTimeout()).toBe(false);
     }

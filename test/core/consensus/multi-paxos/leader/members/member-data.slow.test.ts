@@ -1,7 +1,7 @@
 import { colocated } from '@synod/core';
 import type { Message } from '@synod/core/consensus';
 import { describe, expect, test } from 'vitest';
-import type { Progress } from '../../../../../../packages/core/src/consensus/multi-paxos/messages.js';
+import type { ProgressReport } from '../../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { Disk } from '../../../disk.js';
 import { lastEra, repeatUntil } from '../../../membership-helpers.js';
 import { ScriptedCluster } from '../../../scripted-cluster.js';
@@ -125,7 +125,7 @@ test('a learner reports its durable progress to a leader that does not yet know 
   t.runFor(8000);
   expect(t.outcome(change)).toBe('done');
   t.lose('*→*').send('D→B', 'leader', 'learner', { kind: 'saveBelow', below: 1 } as Message);
-  const snapshots = t.hold('B→D', 'progress').map(({ message }) => (message as Progress).snapshot);
+  const snapshots = t.hold('B→D', 'progress').map(({ message }) => (message as ProgressReport).snapshot);
   expect(snapshots).toEqual([expect.any(Number)]);
   expect(snapshots[0]).toBeGreaterThan(0);
 });

@@ -2,7 +2,7 @@ import { type Topology, topology } from '@synod/core';
 import { describe, expect, test } from 'vitest';
 import { LearnerTracker } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/peers/learner-tracker.js';
 import { PeerTable } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/peers/peer-table.js';
-import type { LearnerState, Progress } from '../../../../../../packages/core/src/consensus/multi-paxos/messages.js';
+import type { LearnerState, ProgressReport } from '../../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { FOUNDER_GENERATION } from '../../../../../../packages/core/src/replication/log/membership.js';
 import { membershipViewOf } from '../../../fixtures.js';
 import { RoleBench } from '../../../role-bench.js';
@@ -13,8 +13,8 @@ const WITHOUT_LEARNER = topology({ a: ['leader', 'acceptor'], b: ['*'], c: ['*']
 const trackerOf = (placed?: Topology) => {
   const t = new RoleBench('leader');
   const tracker = new LearnerTracker(t.context, t.effects, membershipViewOf(placed), new PeerTable());
-  const report = (node: string, applied: number, fields: Partial<Progress> = {}): void =>
-    tracker.onProgress(node, { kind: 'progress', applied, snapshot: 0, ...fields }, 20, false);
+  const report = (node: string, applied: number, fields: Partial<ProgressReport> = {}): void =>
+    tracker.onProgressReport(node, { kind: 'progress', applied, snapshot: 0, ...fields }, 20, false);
   return { t, tracker, report };
 };
 
@@ -113,7 +113,7 @@ test('a learner is stranded after two seconds of refusals at one position, until
   const { t, tracker } = trackerOf();
   const strandedAfter = ([ms, next]: readonly [number, number?]): number => {
     t.now += ms;
-    if (next !== undefined) tracker.onSnapshotRefused('b', next);
+    if (next !== undefined) tracker.onSnapshotWithheld('b', next);
     return tracker.strandedAt;
   };
   const steps: [number, number?][] = [[0, 5], [2000, 7], [1999, 7], [1, 7], [4999], [1], [0, 7]];

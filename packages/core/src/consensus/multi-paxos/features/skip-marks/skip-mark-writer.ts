@@ -2,7 +2,7 @@ import type { Address } from '../../../../actor/address.js';
 import { EntryType, emptyEntry } from '../../../../replication/log/entry.js';
 import { skippedCommandsEntry } from '../../../../replication/log/skipped-commands.js';
 import type { LeaderContext } from '../../leader/parts.js';
-import type { ExtendLog, SkipCommandsRequest, WriteSkipMark } from '../../messages.js';
+import type { NoopFillRequest, SkipCommandsRequest, WriteSkipMark } from '../../messages.js';
 
 /** The leader's side of `ApplyErrorHandler`: writes the log entry (mark) that cancels the commands at which the state machine throws. */
 export class SkipMarkWriter {
@@ -32,7 +32,7 @@ export class SkipMarkWriter {
    * Fills the log with no-ops up to `slot`, for a learner that cannot continue until that slot is chosen. Writes at most `window.slots` at
    * a time; the learner repeats its request.
    */
-  onExtendLog({ slot }: ExtendLog): void {
+  onNoopFillRequest({ slot }: NoopFillRequest): void {
     const { commit, options } = this.leader;
     if (slot < commit || this.#lastNoopSlot >= commit) return;
     const last = Math.min(slot, commit + options.window.slots - 1);

@@ -65,7 +65,7 @@ export class VerificationHandler implements SnapshotVeto {
   }
 
   /** An installed state can be verified only once it is in a durable snapshot. */
-  onCheckpointed(): void {
+  onCheckpointDurable(): void {
     if (this.verifier !== undefined) this.hooks.proceed();
   }
 }

@@ -28,7 +28,7 @@ export class BallotAllocator {
     this.rounds = new RoundAllocator(context, effects, membershipView.acceptors, retry);
   }
 
-  onEnrolTimer(): void {
+  onRecordDataDirectoryRetryTimer(): void {
     if (this.membershipView.needs(this.context.self.node)) this.rounds.enrolTimer();
   }
 
@@ -36,7 +36,7 @@ export class BallotAllocator {
     this.rounds.enrolled(answer, acceptor);
   }
 
-  onCheckpointed(): void {
+  onCheckpointDurable(): void {
     this.rounds.checkpointed();
   }
 

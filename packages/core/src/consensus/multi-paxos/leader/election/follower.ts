@@ -1,6 +1,6 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import { randomBelow } from '../../../../actor/random.js';
-import type { NodeLost } from '../../../../wiring/protocol.js';
+import type { ConnectionLost } from '../../../../wiring/protocol.js';
 import { type Ballot, sameBallot } from '../../../ballot.js';
 import { lagAllowanceMs } from '../../../lag-timeout-extension.js';
 import type { MultiPaxosOptions } from '../../shared/options.js';
@@ -95,7 +95,7 @@ export class Follower {
    * Notes that the connection to `node` was lost. If that node leads, its process has most likely exited, so it gets only a heartbeat
    * interval to show that it is alive.
    */
-  onNodeLost({ node }: Pick<NodeLost, 'node'>): void {
+  onConnectionLost({ node }: Pick<ConnectionLost, 'node'>): void {
     if (this.#watched?.ballot.node !== node) return;
     this.#isQuiesced = false;
     this.#isDisconnected = true;

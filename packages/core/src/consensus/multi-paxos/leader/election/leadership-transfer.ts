@@ -60,7 +60,7 @@ export class LeadershipTransfer {
     this.completeIfReady(leading);
     if (this.#pending === undefined) return;
     for (const node of this.#candidates(this.#pending.request.to))
-      this.effects.send(this.context.address('learner', node), { kind: Kind.progressRequest });
+      this.effects.send(this.context.address('learner', node), { kind: Kind.progressReportRequest });
   }
 
   /**
@@ -105,7 +105,7 @@ export class LeadershipTransfer {
     this.stepDown(reason);
     if (successor === undefined) return;
     const next = this.context.address('leader', successor);
-    this.effects.send(next, { kind: Kind.campaignNow, ballot: leading.ballot });
+    this.effects.send(next, { kind: Kind.timeoutNow, ballot: leading.ballot });
     for (const request of waiting) this.effects.send(next, { ...request, hops: request.hops + 1 });
   }
 

@@ -1,8 +1,8 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import type { Address } from '../../../../actor/address.js';
 import type { Effects } from '../../../../actor/effect.js';
-import type { MigrateStateResponse } from '../../../membership/dependent-groups.js';
-import type { ChangeMembers, JoinAnnouncement, Members, MultiPaxosMessage, PreVoteResponse } from '../../messages.js';
+import type { GroupMigrationResponse } from '../../../membership/dependent-groups.js';
+import type { ChangeMembers, JoinAnnouncement, MembershipUpdate, MultiPaxosMessage, PreVoteResponse } from '../../messages.js';
 import type { Leader } from '../leader.js';
 import type { PeerTracker } from '../peers/peer-tracker.js';
 
@@ -36,7 +36,7 @@ export class MembershipHandler {
     if (changes.onReadinessReply(answer, node)) this.leader.campaignAgain('the acceptors of the new configuration are ready', era);
   }
 
-  onMembers({ membership }: Members, { role }: Address): void {
+  onMembershipUpdate({ membership }: MembershipUpdate, { role }: Address): void {
     const { changes, membershipView } = this.peers;
     if (role === 'learner') changes.onMembershipExecuted(membership);
     if (!membershipView.learn(membership)) return;
@@ -46,7 +46,7 @@ export class MembershipHandler {
   }
 
   /** Records how far a group that inherits this log's membership, such as a register, has moved its state to the new acceptors. */
-  onMigrateStateResponse(answer: MigrateStateResponse): void {
+  onGroupMigrationResponse(answer: GroupMigrationResponse): void {
     this.peers.membershipView.followers?.onMigrationReply(answer);
   }
 }

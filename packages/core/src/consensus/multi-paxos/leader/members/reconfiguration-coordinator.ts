@@ -8,7 +8,7 @@ import { ballotName, compareBallots } from '../../../ballot.js';
 import { hasRole, membersWithRole } from '../../../membership/configuration-helpers.js';
 import { voterKey } from '../../../membership/joint-quorum.js';
 import { Kind } from '../../messages/kinds.js';
-import type { ChangeMembers, JoinAnnouncement, MultiPaxosMessage, PreVoteResponse, Progress } from '../../messages.js';
+import type { ChangeMembers, JoinAnnouncement, MultiPaxosMessage, PreVoteResponse, ProgressReport } from '../../messages.js';
 import type { MembershipView } from '../../shared/membership-view.js';
 import type { MultiPaxosOptions } from '../../shared/options.js';
 import { ANNOUNCEMENT_TTL_MS } from '../../shared/report-intervals.js';
@@ -85,7 +85,7 @@ export class ReconfigurationCoordinator {
    * member's name, but another data directory than the log lists. Reports of non-voting learners are unchanged: all their snapshots may be
    * needed to complete a membership change, so a new machine may substitute for a lost one.
    */
-  withoutUntrustedSnapshot(node: string, progress: Progress): Progress {
+  withoutUntrustedSnapshot(node: string, progress: ProgressReport): ProgressReport {
     const { by } = progress;
     const member = this.membershipView.membership.newest.members.find((one) => one.node === node);
     if (by === undefined || member === undefined || !hasRole(member, 'acceptor')) return progress;
@@ -99,7 +99,7 @@ export class ReconfigurationCoordinator {
   notifyLaggingNode(node: string): void {
     const { membership } = this.membershipView;
     if (membership.newest.members.some((member) => member.node === node) || !this.membershipView.runsRole(node, 'acceptor')) return;
-    this.effects.send(this.context.address('acceptor', node), { kind: Kind.members, membership });
+    this.effects.send(this.context.address('acceptor', node), { kind: Kind.membershipUpdate, membership });
   }
 
   /**
@@ -231,7 +231,7 @@ export class ReconfigurationCoordinator {
     for (const node of nodesNamedIn(changeRequest))
       for (const role of ['acceptor', 'learner'] as const)
         if (this.membershipView.runsRole(node, role))
-          this.effects.send(this.context.address(role, node), { kind: Kind.members, membership });
+          this.effects.send(this.context.address(role, node), { kind: Kind.membershipUpdate, membership });
     const probe = this.#voterProbes.probeFor(changeRequest);
     this.#voterProbes.send(probe, nodesNamedIn(changeRequest));
     const next = this.#evaluateRequest(probe, activeLeader);
@@ -243,7 +243,7 @@ export class ReconfigurationCoordinator {
     const { version } = membership.newest;
     const proposer = this.context.address('proposer', origin);
     // The operator may now shut down the removed nodes, which may be the only ones that a client without peer discovery knows.
-    if (response === DONE) this.effects.send(proposer, { kind: Kind.members, membership });
+    if (response === DONE) this.effects.send(proposer, { kind: Kind.membershipUpdate, membership });
     this.#lastResponse = { at: this.context.now(), reason: response.status === 'waiting' ? response.reason : undefined };
     this.effects.send(proposer, { kind: Kind.memberChangeStatus, id, version, ...response });
   }

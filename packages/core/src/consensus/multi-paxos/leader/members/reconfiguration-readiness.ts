@@ -45,7 +45,7 @@ export class ReconfigurationReadiness {
     const { membership } = this;
     for (const node of this.awaitedAcceptors) {
       const acceptor = this.context.address('acceptor', node);
-      this.effects.send(acceptor, { kind: Kind.members, membership });
+      this.effects.send(acceptor, { kind: Kind.membershipUpdate, membership });
       this.effects.send(acceptor, { kind: Kind.preVote, nonce: this.#nonce, silence: 0, era: membership.newest.era });
     }
   }

@@ -1,12 +1,12 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import type { Address } from '../../../../actor/address.js';
-import type { LearnerState, Progress, TickRequest } from '../../messages.js';
+import type { LearnerState, LogTimeTickRequest, ProgressReport } from '../../messages.js';
 import type { Leader } from '../leader.js';
 import type { PeerTracker } from './peer-tracker.js';
 
 /** Handles the learners' reports of how far they have executed. Truncation, the log's format, ticks and campaigns depend on them. */
 export class LearnerReportHandler {
-  /** The highest executed position of any learner that has sent a `TickRequest`. */
+  /** The highest executed position of any learner that has sent a `LogTimeTickRequest`. */
   #furthestTickRequest = 0;
 
   constructor(
@@ -15,11 +15,11 @@ export class LearnerReportHandler {
     private readonly peers: PeerTracker,
   ) {}
 
-  onProgress(message: Progress, { node }: Address): void {
+  onProgressReport(message: ProgressReport, { node }: Address): void {
     const { changes, learners, truncation } = this.peers;
     const report = changes.withoutUntrustedSnapshot(node, message);
     const { commit, activeLeader } = this.leader;
-    learners.onProgress(node, report, commit, truncation.isBelowTail(report.applied));
+    learners.onProgressReport(node, report, commit, truncation.isBelowTail(report.applied));
     if (activeLeader !== undefined && report.applied < commit) changes.notifyLaggingNode(node);
     activeLeader?.switchFormatTo(learners.format);
     truncation.snapshotted(node, report.snapshot);
@@ -40,7 +40,7 @@ export class LearnerReportHandler {
    * Schedules a tick (an entry that only advances log time) for the state machine's next deadline, as reported by a remote learner. Only a
    * leader without its own learner does this, and it uses the report of the learner that has executed the most.
    */
-  onTickRequest({ applied, deadline }: TickRequest): void {
+  onLogTimeTickRequest({ applied, deadline }: LogTimeTickRequest): void {
     if (this.peers.membershipView.runsRole(this.context.self.node, 'learner') || applied < this.#furthestTickRequest) return;
     this.#furthestTickRequest = applied;
     this.leader.activeLeader?.ticks.setDeadline(deadline);

@@ -2,7 +2,7 @@ import type { ActorContext } from '../../../../actor/actor.js';
 import type { Effects } from '../../../../actor/effect.js';
 import { FOUNDER_GENERATION, type Member } from '../../../../replication/log/membership.js';
 import { Kind } from '../../messages/kinds.js';
-import type { LearnerState, MultiPaxosMessage, Progress } from '../../messages.js';
+import type { LearnerState, MultiPaxosMessage, ProgressReport } from '../../messages.js';
 import type { MembershipView } from '../../shared/membership-view.js';
 import { PROGRESS_REPORT_INTERVAL_MS } from '../../shared/report-intervals.js';
 import type { Peer, PeerTable } from './peer-table.js';
@@ -79,7 +79,7 @@ export class LearnerTracker {
   }
 
   /** Records a learner's progress report. `commit` is the current commit index. */
-  onProgress(node: string, progress: Progress, commit: number, isBelowTail: boolean): void {
+  onProgressReport(node: string, progress: ProgressReport, commit: number, isBelowTail: boolean): void {
     const { applied, snapshot, by, format = 1 } = progress;
     this.#format = Math.max(this.#format, format);
     this.peers.of(node).learner = {
@@ -93,7 +93,7 @@ export class LearnerTracker {
   }
 
   /** Records that the local learner has refused its snapshot to `node`, which has executed the slots below `next`. */
-  onSnapshotRefused(node: string, next: number): void {
+  onSnapshotWithheld(node: string, next: number): void {
     const [peer, at] = [this.peers.of(node), this.context.now()];
     const isRepeated = peer.refusal?.next === next && at - peer.refusal.at < LEARNER_SILENCE_TIMEOUT_MS;
     peer.refusal = { next, since: (isRepeated ? peer.refusal?.since : undefined) ?? at, at };
@@ -108,7 +108,7 @@ export class LearnerTracker {
   }
 
   /** By node, the slot below which its learner has executed everything, as last reported. */
-  get progress(): ReadonlyMap<string, Pick<Progress, 'applied'>> {
+  get progress(): ReadonlyMap<string, Pick<ProgressReport, 'applied'>> {
     return new Map([...this.peers.all].flatMap(([node, { learner }]) => (learner === undefined ? [] : [[node, learner]])));
   }
 

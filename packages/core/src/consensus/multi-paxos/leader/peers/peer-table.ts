@@ -1,4 +1,4 @@
-import type { JoinAnnouncement, NodeInfoResponse, Progress, VersionSupported } from '../../messages.js';
+import type { JoinAnnouncement, NodeInfoResponse, ProgressReport, VersionSupported } from '../../messages.js';
 
 /** The fields of a message that a node sent to the leader role, plus its arrival time `at` in ms and any further fields in `More`. */
 type TimestampedReport<Message, More = unknown> = Omit<Message, 'kind'> & { readonly at: number } & More;
@@ -20,7 +20,7 @@ export interface Peer {
    * truncated some of the slots that it lacks.
    */
   learner?:
-    | TimestampedReport<Pick<Progress, 'applied' | 'snapshot' | 'by'>, { readonly behind: number; readonly isBelowTail: boolean }>
+    | TimestampedReport<Pick<ProgressReport, 'applied' | 'snapshot' | 'by'>, { readonly behind: number; readonly isBelowTail: boolean }>
     | undefined;
   /** The position at which this node's learner has refused the peer a snapshot, and the times of the first and last such refusal. */
   refusal?: { readonly next: number; readonly since: number; readonly at: number };

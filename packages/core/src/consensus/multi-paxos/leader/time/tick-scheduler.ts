@@ -43,6 +43,6 @@ export class TickScheduler {
   }
 
   #startTimerFor(deadline: number, time: number): void {
-    this.effects.startTimer('tick', Math.min(Math.max(1, deadline - time), MAX_TIMER_DELAY_MS), { kind: Kind.tickTimer });
+    this.effects.startTimer('tick', Math.min(Math.max(1, deadline - time), MAX_TIMER_DELAY_MS), { kind: Kind.logTimeTickTimer });
   }
 }

@@ -2,7 +2,7 @@ import type { ActorContext } from '../../../../actor/actor.js';
 import type { Address } from '../../../../actor/address.js';
 import type { Effects } from '../../../../actor/effect.js';
 import { Kind } from '../../messages/kinds.js';
-import type { MultiPaxosMessage, NeedsInitialState, NodeInfoResponse, SwitchFormat, VersionSupported } from '../../messages.js';
+import type { InitialStateRequest, MultiPaxosMessage, NodeInfoResponse, SwitchFormat, VersionSupported } from '../../messages.js';
 import type { MultiPaxosOptions } from '../../shared/options.js';
 import type { Leader } from '../leader.js';
 import type { PeerTracker } from '../peers/peer-tracker.js';
@@ -31,7 +31,7 @@ export class VersionHandler {
   }
 
   /** Proposes this node's initial state, unless its own learner may have moved on from it. */
-  onNeedsInitialState(_: NeedsInitialState, { node }: Address): void {
+  onInitialStateRequest(_: InitialStateRequest, { node }: Address): void {
     const own = this.context.self.node;
     if (node !== own && this.peers.membershipView.runsRole(own, 'learner')) return;
     this.leader.activeLeader?.endQuiescence();

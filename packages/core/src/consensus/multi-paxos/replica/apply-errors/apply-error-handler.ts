@@ -138,7 +138,7 @@ export class ApplyErrorHandler {
     this.shared.effects.startTimer('throws', this.shared.retryMs, { kind: Kind.throwReportTimer });
     if (poll !== undefined) return poll.send();
     // This node voted for a verdict in slot `upTo`. That entry may have been abandoned, and an idle log would never reach the slot.
-    this.shared.sendToLeaders({ kind: Kind.extendLog, slot: upTo });
+    this.shared.sendToLeaders({ kind: Kind.noopFillRequest, slot: upTo });
   }
 
   /** Handles another learner's report that a batch throws there. */

@@ -106,7 +106,7 @@ export class CheckpointScheduler {
   }
 
   /** Handles the confirmation that a snapshot is durable. */
-  onCheckpointed(): void {
+  onCheckpointDurable(): void {
     const { effects, replica, replay, snapshots, catchUp, reports, retained } = this.learner;
     snapshots.onDurable();
     if (snapshots.hasSavedInstalled) replica.health.report({ kind: 'saved' });

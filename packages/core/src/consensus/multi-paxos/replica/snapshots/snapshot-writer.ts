@@ -163,7 +163,7 @@ export class SnapshotWriter {
     // For a state machine that syncs its own files, serialize now rather than lazily. The sync covers only the commands applied so far, so
     // later ones must stay out of the snapshot.
     const state = checkpointSync === undefined ? { [Symbol.iterator]: () => this.#serialize() } : [...this.#serialize()];
-    this.effects.checkpoint(state, { kind: Kind.checkpointed }, checkpointSync);
+    this.effects.checkpoint(state, { kind: Kind.checkpointDurable }, checkpointSync);
     if (this.context.tracing) this.effects.trace({ event: 'snapshot', next: this.replica.next } satisfies ConsensusEvent);
   }
 

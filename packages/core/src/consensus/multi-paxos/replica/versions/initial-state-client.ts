@@ -58,7 +58,8 @@ export class InitialStateClient {
   #request(): void {
     const { context, replica, catchUpClient } = this;
     if (replica.initial.isIncomplete)
-      for (const node of this.membershipView.mayLead) this.effects.send(context.address('leader', node), { kind: Kind.needsInitialState });
+      for (const node of this.membershipView.mayLead)
+        this.effects.send(context.address('leader', node), { kind: Kind.initialStateRequest });
     else if (this.#blockedAt !== replica.next) return;
     else if (!catchUpClient.isFetching) {
       const peers = this.#peers;
