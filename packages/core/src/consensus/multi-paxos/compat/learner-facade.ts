@@ -202,33 +202,33 @@ export class LearnerFacade implements Role<LearnerMessage> {
 
   /** Called after each executed slot. */
   protected afterSlot(entry?: Entry): void {
-    const { divergence, auditor, verification } = this.parts;
+    const { divergence, auditor, writeVerification } = this.parts;
     if (entry?.type === EntryType.Tick) divergence.hashIfMarked(entry);
     auditor.unmarked.audit?.afterSlot();
-    verification.verifier?.executed();
+    writeVerification.verifier?.executed();
   }
 
   /** Called after a snapshot from another learner has replaced the state. */
   protected afterInstall(): void {
     this.checkpoints.installed();
     this.parts.auditor.restart();
-    this.parts.verification.afterInstall();
+    this.parts.writeVerification.afterInstall();
     this.parts.auditor.compareIfSplit();
   }
 
   /** Called after a run of entries has been executed, before waiting queries are answered. */
   protected afterExecution(): void {
-    this.parts.verification.verifier?.update();
+    this.parts.writeVerification.verifier?.update();
   }
 
   /** True while the state may turn out to be wrong, so that no snapshot of it may be written. */
   protected get isDisputed(): boolean {
-    return this.parts.verification.verifier?.isDisputed ?? false;
+    return this.parts.writeVerification.verifier?.isDisputed ?? false;
   }
 
   /** The auxiliary storage records of the optional features. */
   protected get featureRecords(): readonly Uint8Array[] {
-    const { verifier } = this.parts.verification;
+    const { verifier } = this.parts.writeVerification;
     return verifier ? [verifier.log.retained] : [];
   }
 
@@ -237,10 +237,10 @@ export class LearnerFacade implements Role<LearnerMessage> {
    * diverged.
    */
   protected onRepairStart(isWrong = true): void {
-    this.parts.recovery.startRepair(isWrong);
+    this.parts.replicaRecovery.startRepair(isWrong);
     if (!isWrong) return;
     this.parts.auditor.cancel();
-    this.parts.verification.verifier?.reset('repairing');
+    this.parts.writeVerification.verifier?.reset('repairing');
   }
 }
 

@@ -8,11 +8,12 @@ import { SkipMarkWriter } from '../features/skip-marks/skip-mark-writer.js';
 import type { ActiveLeader } from '../leader/active-leader.js';
 import type { BallotAllocator } from '../leader/election/ballot-allocator.js';
 import type { Follower } from '../leader/election/follower.js';
-import { RepairTransfer } from '../leader/election/repair-transfer.js';
+import { LeadershipTransferForRepair } from '../leader/election/leadership-transfer-for-repair.js';
+import { QuiescenceHandler } from '../leader/election/quiescence-handler.js';
 import { exposeLeaderGauges } from '../leader/gauges.js';
 import type { LeaderHooks } from '../leader/leader.js';
 import { Leader } from '../leader/leader.js';
-import { MembershipHandler } from '../leader/members/membership-handler.js';
+import { ReconfigurationHandler } from '../leader/members/reconfiguration-handler.js';
 import type { LeaderPartClass } from '../leader/parts.js';
 import { LearnerReportHandler } from '../leader/peers/learner-report-handler.js';
 import { PeerTracker } from '../leader/peers/peer-tracker.js';
@@ -34,12 +35,13 @@ const LEADER_PARTS: readonly LeaderPartClass[] = [DiskBackpressure, SkipMarkWrit
 export class LeaderComponents {
   readonly membershipView: MembershipView;
   readonly leader: Leader;
-  readonly ballots: BallotAllocator;
-  readonly members: MembershipHandler;
+  readonly ballotAllocator: BallotAllocator;
+  readonly reconfiguration: ReconfigurationHandler;
+  readonly quiescence: QuiescenceHandler;
   readonly versions: VersionHandler;
   readonly learnerReports: LearnerReportHandler;
-  readonly repairTransfer: RepairTransfer;
-  readonly divergence: DivergenceDetector;
+  readonly leadershipTransferForRepair: LeadershipTransferForRepair;
+  readonly divergenceDetector: DivergenceDetector;
 
   constructor(
     context: ActorContext,
@@ -52,12 +54,13 @@ export class LeaderComponents {
     const membershipView = (this.membershipView = MembershipView.of(placement));
     const peers = new PeerTracker(context, effects, membershipView, options);
     const leader = (this.leader = new Leader(context, effects, options, peers, strategies, LEADER_PARTS, hooks));
-    this.ballots = leader.ballots;
-    this.members = new MembershipHandler(context, effects, leader, peers);
+    this.ballotAllocator = leader.ballots;
+    this.quiescence = new QuiescenceHandler(context, effects, leader);
+    this.reconfiguration = new ReconfigurationHandler(context, effects, leader, peers);
     this.versions = new VersionHandler(context, effects, options, leader, peers);
     this.learnerReports = new LearnerReportHandler(context, leader, peers);
-    this.repairTransfer = new RepairTransfer(hooks);
-    this.divergence = new DivergenceDetector(context, effects, membershipView, () => hooks.cancelBatch(MARK_REQUEST));
+    this.leadershipTransferForRepair = new LeadershipTransferForRepair(hooks);
+    this.divergenceDetector = new DivergenceDetector(context, effects, membershipView, () => hooks.cancelBatch(MARK_REQUEST));
     exposeLeaderGauges(context, leader, peers);
     exposeGauges(context.gauges, { fullDisks: () => this.disks?.nodes ?? [] });
   }

@@ -8,7 +8,7 @@ export const LEADER_ROUTES: Routes<LeaderComponents, LeaderMessage> = {
   // Election: pre-vote and phase 1
   [Kind.leaderHeartbeat]: 'leader.onLeaderHeartbeat',
   [Kind.electionTimer]: 'leader.onElectionTimer',
-  [Kind.preVoteResponse]: ['members.onPreVoteResponse', 'leader.onPreVoteResponse'],
+  [Kind.preVoteResponse]: ['reconfiguration.onPreVoteResponse', 'leader.onPreVoteResponse'],
   [Kind.prepareRetryTimer]: 'phase1.onPrepareRetryTimer',
   [Kind.promise]: 'leader.onPromise',
   [Kind.nack]: 'leader.onNack',
@@ -30,13 +30,13 @@ export const LEADER_ROUTES: Routes<LeaderComponents, LeaderMessage> = {
   [Kind.followerMustKeepUp]: 'activeLeader.onFollowerMustKeepUp',
 
   // The durable record of this node's ballots
-  [Kind.dataDirectoryRecorded]: 'ballots.onDataDirectoryRecorded',
-  [Kind.recordDataDirectoryRetryTimer]: 'ballots.onRecordDataDirectoryRetryTimer',
-  [Kind.checkpointDurable]: 'ballots.onCheckpointDurable',
+  [Kind.dataDirectoryRecorded]: 'ballotAllocator.onDataDirectoryRecorded',
+  [Kind.recordDataDirectoryRetryTimer]: 'ballotAllocator.onRecordDataDirectoryRetryTimer',
+  [Kind.checkpointDurable]: 'ballotAllocator.onCheckpointDurable',
 
-  // Idle groups and lost nodes
-  [Kind.endQuiescence]: 'leader.onEndQuiescence',
-  [Kind.nodeHeartbeatTimeout]: 'leader.onNodeHeartbeatTimeout',
+  // Idle groups and lost connections
+  [Kind.endQuiescence]: 'quiescence.onEndQuiescence',
+  [Kind.nodeHeartbeatTimeout]: 'quiescence.onNodeHeartbeatTimeout',
   [Kind.connectionLost]: 'follower.onConnectionLost',
 
   // Reads and leases
@@ -44,8 +44,8 @@ export const LEADER_ROUTES: Routes<LeaderComponents, LeaderMessage> = {
   [Kind.leaseGranted]: 'reads.onLeaseGranted',
 
   // The learners' reports
-  [Kind.progressReport]: ['divergence.onProgressReport', 'learnerReports.onProgressReport'],
-  [Kind.learnerState]: ['learnerReports.onLearnerState', 'repairTransfer.onLearnerState'],
+  [Kind.progressReport]: ['divergenceDetector.onProgressReport', 'learnerReports.onProgressReport'],
+  [Kind.learnerState]: ['learnerReports.onLearnerState', 'leadershipTransferForRepair.onLearnerState'],
   [Kind.snapshotWithheld]: 'leader.onSnapshotWithheld',
 
   // Log time
@@ -62,18 +62,18 @@ export const LEADER_ROUTES: Routes<LeaderComponents, LeaderMessage> = {
   [Kind.switchFormat]: 'versions.onSwitchFormat',
 
   // Members
-  [Kind.membershipUpdate]: 'members.onMembershipUpdate',
-  [Kind.joinAnnouncement]: 'members.onJoinAnnouncement',
-  [Kind.changeMembers]: 'members.onChangeMembers',
-  [Kind.groupMigrationResponse]: 'members.onGroupMigrationResponse',
+  [Kind.membershipUpdate]: 'reconfiguration.onMembershipUpdate',
+  [Kind.joinAnnouncement]: 'reconfiguration.onJoinAnnouncement',
+  [Kind.changeMembers]: 'reconfiguration.onChangeMembers',
+  [Kind.groupMigrationResponse]: 'reconfiguration.onGroupMigrationResponse',
 
   // Features
   [Kind.diskFull]: 'disks.onDiskFull',
   [Kind.skipCommandsRequest]: 'skipMarks.onSkipCommandsRequest',
   [Kind.writeSkipMark]: 'skipMarks.onWriteSkipMark',
   [Kind.noopFillRequest]: 'skipMarks.onNoopFillRequest',
-  [Kind.divergenceSuspicionCleared]: 'divergence.onDivergenceSuspicionCleared',
-  [Kind.replicaRepaired]: ['repairTransfer.onReplicaRepaired', 'divergence.onReplicaRepaired'],
+  [Kind.divergenceSuspicionCleared]: 'divergenceDetector.onDivergenceSuspicionCleared',
+  [Kind.replicaRepaired]: ['leadershipTransferForRepair.onReplicaRepaired', 'divergenceDetector.onReplicaRepaired'],
 
   // Sent only for older releases, which do not depend on a reply
   [Kind.logTime]: [],

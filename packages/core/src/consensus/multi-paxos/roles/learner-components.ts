@@ -11,10 +11,10 @@ import { QuarantineCoordinator } from '../features/quarantine/quarantine-coordin
 import { VerificationHandler } from '../features/verification/verification-handler.js';
 import { WriteVerifier } from '../features/verification/write-verifier.js';
 import type { ExecutionBatcher } from '../learner/execution-batcher.js';
-import { Housekeeping } from '../learner/housekeeping.js';
 import { Learner } from '../learner/learner.js';
 import type { LearnerHooks } from '../learner/learner-hooks.js';
 import { QueryHandler } from '../learner/query-handler.js';
+import { StatusReportHandler } from '../learner/status-report-handler.js';
 import { ChecksumExchange } from '../legacy/checksum-exchange.js';
 import { StateComparator } from '../legacy/state-comparator.js';
 import { LEGACY_THROW_RULES } from '../legacy/throw-agreement.js';
@@ -31,7 +31,7 @@ import { CrashGuard } from '../replica/health/crash-guard.js';
 import { HealthContext } from '../replica/health/health-context.js';
 import { HealthRecord } from '../replica/health/health-record.js';
 import { HealthSupervisor } from '../replica/health/health-supervisor.js';
-import { RecoveryHandler } from '../replica/health/recovery-handler.js';
+import { ReplicaRecovery } from '../replica/health/replica-recovery.js';
 import { ReplicaRepair } from '../replica/health/replica-repair.js';
 import { ProgressReporter } from '../replica/progress-reporter.js';
 import { QueryExecutor } from '../replica/query-executor.js';
@@ -78,17 +78,17 @@ export class LearnerComponents {
   readonly switchSnapshots: SwitchSnapshotTrigger;
   readonly checkpoints: CheckpointScheduler;
   readonly installer: SnapshotInstaller;
-  readonly recovery: RecoveryHandler;
+  readonly replicaRecovery: ReplicaRecovery;
   readonly learner: Learner;
   readonly batcher: ExecutionBatcher;
-  readonly housekeeping: Housekeeping;
+  readonly statusReports: StatusReportHandler;
   readonly queryHandler: QueryHandler;
   readonly catchUpRequests: CatchUpRequestHandler;
   readonly hasher: StateHasher;
   readonly divergence: DivergenceHandler;
   readonly auditor: StateAuditor;
   readonly quarantine: QuarantineCoordinator;
-  readonly verification: VerificationHandler;
+  readonly writeVerification: VerificationHandler;
   /** Created at the first dispute in a log format without marks. */
   stateComparator: StateComparator | undefined;
   /** The auxiliary storage records that must be kept when `clearAside` deletes the rest. Evaluated only when the storage reads them. */
@@ -171,28 +171,28 @@ export class LearnerComponents {
     this.switchSnapshots = new SwitchSnapshotTrigger(replica, this.snapshots);
     this.checkpoints = new CheckpointScheduler(this, hooks.isDisputed);
     this.installer = new SnapshotInstaller(this, hooks);
-    this.recovery = new RecoveryHandler(this, hooks);
+    this.replicaRecovery = new ReplicaRecovery(this, hooks);
     this.learner = new Learner(this, hooks);
     this.batcher = this.learner.batcher;
-    this.housekeeping = new Housekeeping(this);
+    this.statusReports = new StatusReportHandler(this);
     this.queryHandler = new QueryHandler(this);
 
     const { compareInterval = DEFAULT_COMPARE_INTERVAL_MS } = options;
     const mayBeOutvotedBy = (voters: readonly string[], at: number): boolean =>
-      this.verification.verifier?.mayBeOutvotedBy(voters, at) ?? true;
+      this.writeVerification.verifier?.mayBeOutvotedBy(voters, at) ?? true;
     this.hasher = new StateHasher(shared, () => this.repair.checkDamage());
     this.divergence = new DivergenceHandler(shared, this.applyLoop, this.hasher, compareInterval, mayBeOutvotedBy);
     this.auditor = new StateAuditor(this, this.#unmarkedComparisons(compareInterval), mayBeOutvotedBy);
-    this.verification = this.#createVerification();
-    this.catchUpRequests = new CatchUpRequestHandler(this, this.verification);
+    this.writeVerification = this.#createVerification();
+    this.catchUpRequests = new CatchUpRequestHandler(this, this.writeVerification);
     this.quarantine = new QuarantineCoordinator(shared, this.applyLoop, this.guard);
     this.#registerGauges();
   }
 
   start(): void {
-    this.verification.verifier?.start();
-    this.recovery.start();
-    this.housekeeping.start();
+    this.writeVerification.verifier?.start();
+    this.replicaRecovery.start();
+    this.statusReports.start();
     this.hooks.announceVersion();
     this.installer.resume();
     this.divergence.scheduleAudit();
@@ -273,7 +273,7 @@ export class LearnerComponents {
       catchingUp: () => (catchUp.isFetching ? undefined : this.repair.status) ?? catchUp.status,
       health: () => replica.health.current.status,
       isSplit: () => replica.health.current.split.isOpen || undefined,
-      stallReason: () => replica.stallReason ?? this.verification.verifier?.stallReason,
+      stallReason: () => replica.stallReason ?? this.writeVerification.verifier?.stallReason,
       writeTurn: () => replica.writeTurn,
       quarantined: () => this.quarantine.status,
     });

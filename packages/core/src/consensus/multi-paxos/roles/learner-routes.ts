@@ -18,7 +18,7 @@ export const LEARNER_ROUTES: Routes<LearnerComponents, Exclude<LearnerMessage, {
   [Kind.catchUpResponse]: 'learner.onCatchUpResponse',
   [Kind.snapshotOffer]: 'installer.onSnapshotOffer',
   [Kind.snapshotFragment]: ['stateComparator.onSnapshotFragment', 'installer.onSnapshotFragment'],
-  [Kind.snapshotSize]: ['catchUp.onSnapshotSize', 'verification.onSnapshotSize'],
+  [Kind.snapshotSize]: ['catchUp.onSnapshotSize', 'writeVerification.onSnapshotSize'],
   [Kind.fragmentDurable]: 'catchUp.onFragmentDurable',
 
   // Serving peers that catch up
@@ -30,28 +30,28 @@ export const LEARNER_ROUTES: Routes<LearnerComponents, Exclude<LearnerMessage, {
 
   // Writing snapshots
   [Kind.saveSnapshotRequest]: 'checkpoints.onSaveSnapshotRequest',
-  [Kind.checkpointDurable]: ['checkpoints.onCheckpointDurable', 'verification.onCheckpointDurable'],
+  [Kind.checkpointDurable]: ['checkpoints.onCheckpointDurable', 'writeVerification.onCheckpointDurable'],
   [Kind.digestsDiscarded]: 'checkpoints.onDigestsDiscarded',
   [Kind.nodeStopping]: 'checkpoints.onNodeStopping',
   [Kind.votedEndAtShutdown]: 'checkpoints.onVotedEndAtShutdown',
   [Kind.finalSnapshotProgressTimer]: 'checkpoints.onFinalSnapshotProgressTimer',
 
   // Reports, members and versions
-  [Kind.logRecovered]: 'housekeeping.onLogRecovered',
-  [Kind.acceptorAdmitted]: 'housekeeping.onAcceptorAdmitted',
-  [Kind.progressReportTimer]: 'housekeeping.onProgressReportTimer',
-  [Kind.progressReportRequest]: 'housekeeping.onProgressReportRequest',
-  [Kind.learnerStateRequest]: 'housekeeping.onLearnerStateRequest',
-  [Kind.membershipUpdate]: 'housekeeping.onMembershipUpdate',
-  [Kind.versionAnnouncementTimer]: 'housekeeping.onVersionAnnouncementTimer',
+  [Kind.acceptorAdmitted]: 'statusReports.onAcceptorAdmitted',
+  [Kind.progressReportTimer]: 'statusReports.onProgressReportTimer',
+  [Kind.progressReportRequest]: 'statusReports.onProgressReportRequest',
+  [Kind.learnerStateRequest]: 'statusReports.onLearnerStateRequest',
+  [Kind.membershipUpdate]: 'learner.onMembershipUpdate',
+  [Kind.versionAnnouncementTimer]: 'statusReports.onVersionAnnouncementTimer',
   [Kind.initialStateRetryTimer]: 'initialState.onInitialStateRetryTimer',
 
-  // Batches that throw, and repairs
-  [Kind.throwReport]: 'recovery.onThrowReport',
-  [Kind.peerExecutedBatch]: 'recovery.onPeerExecutedBatch',
-  [Kind.throwReportTimer]: 'recovery.onThrowReportTimer',
-  [Kind.repairRetryTimer]: 'recovery.onRepairRetryTimer',
-  [Kind.healthRecordDurable]: 'recovery.onHealthRecordDurable',
+  // Restarts, batches that throw, and repairs
+  [Kind.logRecovered]: 'replicaRecovery.onLogRecovered',
+  [Kind.throwReport]: 'replicaRecovery.onThrowReport',
+  [Kind.peerExecutedBatch]: 'replicaRecovery.onPeerExecutedBatch',
+  [Kind.throwReportTimer]: 'replicaRecovery.onThrowReportTimer',
+  [Kind.repairRetryTimer]: 'replicaRecovery.onRepairRetryTimer',
+  [Kind.healthRecordDurable]: 'replicaRecovery.onHealthRecordDurable',
 
   // Divergence
   [Kind.digestMismatch]: 'auditor.onDigestMismatch',
@@ -69,8 +69,8 @@ export const LEARNER_ROUTES: Routes<LearnerComponents, Exclude<LearnerMessage, {
   [Kind.quarantinePollTimer]: 'quarantine.onQuarantinePollTimer',
 
   // Write verification
-  [Kind.checksumReport]: 'verification.onChecksumReport',
-  [Kind.checksumRequest]: 'verification.onChecksumRequest',
-  [Kind.checksumsDurable]: 'verification.onChecksumsDurable',
-  [Kind.checksumRetryTimer]: 'verification.onChecksumRetryTimer',
+  [Kind.checksumReport]: 'writeVerification.onChecksumReport',
+  [Kind.checksumRequest]: 'writeVerification.onChecksumRequest',
+  [Kind.checksumsDurable]: 'writeVerification.onChecksumsDurable',
+  [Kind.checksumRetryTimer]: 'writeVerification.onChecksumRetryTimer',
 };

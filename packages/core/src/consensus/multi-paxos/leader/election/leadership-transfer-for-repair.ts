@@ -7,7 +7,7 @@ import type { LeaderHooks } from '../leader.js';
 const TRANSFER_TIMEOUT_MS = 10_000;
 
 /** Transfers leadership if the local learner is being repaired while commands wait, because the leader's learner answers them. */
-export class RepairTransfer {
+export class LeadershipTransferForRepair {
   /** The ballot at which a transfer was requested. Prevents repeated requests. */
   #requestedAt: Ballot | undefined;
 

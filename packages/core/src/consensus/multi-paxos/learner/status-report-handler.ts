@@ -4,49 +4,43 @@ import type { Effects } from '../../../actor/effect.js';
 import type { Replica } from '../../../replication/replica.js';
 import type { ConsensusEvent } from '../../trace-events.js';
 import { Kind } from '../messages/kinds.js';
-import type { LogRecovered, MembershipUpdate, MultiPaxosMessage, ProgressReportRequest } from '../messages.js';
-import type { ApplyLoop } from '../replica/apply-loop.js';
+import type { MultiPaxosMessage, ProgressReportRequest } from '../messages.js';
 import type { CatchUpClient } from '../replica/catch-up/catch-up-client.js';
 import type { CatchUpServer } from '../replica/catch-up/catch-up-server.js';
-import type { CrashGuard } from '../replica/health/crash-guard.js';
 import type { HealthContext } from '../replica/health/health-context.js';
 import type { ProgressReporter } from '../replica/progress-reporter.js';
 import type { ReplayCheck } from '../replica/replay/replay-check.js';
 import type { ReplicaRetentionPolicy } from '../replica/replica-retention-policy.js';
 import type { CheckpointScheduler } from '../replica/snapshots/checkpoint-scheduler.js';
 import type { SnapshotWriter } from '../replica/snapshots/snapshot-writer.js';
-import type { VersionAnnouncer } from '../replica/versions/version-announcer.js';
 import type { MembershipView } from '../shared/membership-view.js';
 import type { ExecutionBatcher } from './execution-batcher.js';
 
 /** Interval in ms at which a dormant learner releases the snapshots that it served before. */
 const DORMANT_CLEANUP_INTERVAL_MS = 60_000;
 
-/** The learner's components that housekeeping uses. */
-interface HousekeepingDependencies {
+/** The learner's components that the reports and the periodic checks use. */
+interface StatusReportDependencies {
   readonly context: ActorContext;
   readonly effects: Effects<MultiPaxosMessage>;
   readonly shared: HealthContext;
   readonly membershipView: MembershipView;
   readonly replica: Replica;
   readonly batcher: ExecutionBatcher;
-  readonly applyLoop: ApplyLoop;
   readonly catchUp: CatchUpClient;
   readonly demand: ReplicaRetentionPolicy;
   readonly catchUpServer: CatchUpServer;
-  readonly guard: CrashGuard;
   readonly replay: ReplayCheck;
   readonly reports: ProgressReporter;
   readonly snapshots: SnapshotWriter;
   readonly checkpoints: CheckpointScheduler;
-  readonly versionAnnouncer: VersionAnnouncer;
   readonly hasAcceptor: boolean;
   announceVersion(): void;
 }
 
-/** A learner's work outside execution: its first and its periodic reports, the requests for them, and news of the membership. */
-export class Housekeeping {
-  constructor(private readonly learner: HousekeepingDependencies) {}
+/** Reports a learner's progress, state and version at startup, periodically and on request. Its timer also runs the periodic checks. */
+export class StatusReportHandler {
+  constructor(private readonly learner: StatusReportDependencies) {}
 
   /** Reports the recovered state to the other roles, and starts the periodic work. */
   start(): void {
@@ -59,14 +53,6 @@ export class Housekeeping {
     demand.start();
   }
 
-  /** Handles the local acceptor's report of the log that it recovered at startup. */
-  onLogRecovered({ marked, end }: LogRecovered): void {
-    const { applyLoop, guard, versionAnnouncer } = this.learner;
-    for (const [slot, by] of marked) applyLoop.throws.onSkipMark(slot, by);
-    guard.onLogRecovered(end);
-    versionAnnouncer.found(end);
-  }
-
   /**
    * Handles the local acceptor's notification that it may vote. That proves that this node's data is a member's, so its snapshots are
    * included in progress reports from now on.
@@ -75,17 +61,6 @@ export class Housekeeping {
     const { reports, snapshots } = this.learner;
     reports.admitted();
     reports.broadcastProgress(snapshots.next);
-  }
-
-  /**
-   * Handles a membership update, which may be ahead of this learner's log. Until the learner reaches it in the log, the update determines
-   * which nodes it fetches from and reports to.
-   */
-  onMembershipUpdate({ membership }: MembershipUpdate, { node }: Address): void {
-    const { context, demand, reports, snapshots } = this.learner;
-    const isFromLeader = node !== context.self.node;
-    demand.adoptMembership(membership, isFromLeader);
-    if (isFromLeader) reports.broadcastProgress(snapshots.next);
   }
 
   onLearnerStateRequest(): void {

@@ -7,7 +7,7 @@ import type { Leader } from '../leader.js';
 import type { PeerTracker } from '../peers/peer-tracker.js';
 
 /** Handles the leader role's messages about membership: requests to change it, joining nodes, and decided changes. */
-export class MembershipHandler {
+export class ReconfigurationHandler {
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,

@@ -1,9 +1,10 @@
 import type { Address } from '../../../../actor/address.js';
-import type { PeerExecutedBatch, ThrowReport } from '../../messages.js';
+import type { LogRecovered, PeerExecutedBatch, ThrowReport } from '../../messages.js';
 import type { ApplyLoop } from '../apply-loop.js';
 import type { CatchUpClient } from '../catch-up/catch-up-client.js';
 import type { CatchUpServer } from '../catch-up/catch-up-server.js';
 import type { ProgressReporter } from '../progress-reporter.js';
+import type { VersionAnnouncer } from '../versions/version-announcer.js';
 import type { CrashGuard } from './crash-guard.js';
 import type { HealthRecord } from './health-record.js';
 import type { HealthSupervisor } from './health-supervisor.js';
@@ -19,10 +20,14 @@ interface RecoveryDependencies {
   readonly repair: ReplicaRepair;
   readonly reports: ProgressReporter;
   readonly supervisor: HealthSupervisor;
+  readonly versionAnnouncer: VersionAnnouncer;
 }
 
-/** Handles the events by which a stalled replica resumes: its peers' reports on a batch that throws, its repair, and its health record. */
-export class RecoveryHandler {
+/**
+ * Handles the events by which a restarted or stalled replica resumes: the recovered log, its peers' reports on a batch that throws, its
+ * repair, and its health record.
+ */
+export class ReplicaRecovery {
   /** False while the learner recovers. A repair that it resumes then keeps the snapshot fragments on disk. */
   #hasStarted = false;
 
@@ -35,6 +40,14 @@ export class RecoveryHandler {
   start(): void {
     this.learner.supervisor.start();
     this.#hasStarted = true;
+  }
+
+  /** Handles the local acceptor's report of the log that it recovered at startup. */
+  onLogRecovered({ marked, end }: LogRecovered): void {
+    const { applyLoop, guard, versionAnnouncer } = this.learner;
+    for (const [slot, by] of marked) applyLoop.throws.onSkipMark(slot, by);
+    guard.onLogRecovered(end);
+    versionAnnouncer.found(end);
   }
 
   /** Starts to replace the state with a peer's. `isWrong` is true if the state is damaged or has diverged. */

@@ -1,0 +1,28 @@
+import type { ActorContext } from '../../../../actor/actor.js';
+import type { Effects } from '../../../../actor/effect.js';
+import type { NodeHeartbeatTimeout } from '../../../../wiring/protocol.js';
+import { Kind } from '../../messages/kinds.js';
+import type { MultiPaxosMessage } from '../../messages.js';
+import type { Leader } from '../leader.js';
+
+/** Handles the events that end a group's quiescence, the idle period in which node heartbeats replace the leader's heartbeats. */
+export class QuiescenceHandler {
+  constructor(
+    private readonly context: ActorContext,
+    private readonly effects: Effects<MultiPaxosMessage>,
+    private readonly leader: Pick<Leader, 'activeLeader' | 'follower'>,
+  ) {}
+
+  /** Ends quiescence, because another role doubts that there is a leader. */
+  onEndQuiescence(): void {
+    (this.leader.activeLeader ?? this.leader.follower)?.endQuiescence();
+  }
+
+  /** Ends quiescence if the silent node is the leader, or if the leader has no quorum without it. */
+  onNodeHeartbeatTimeout({ node, at }: NodeHeartbeatTimeout): void {
+    const { activeLeader, follower } = this.leader;
+    if (activeLeader !== undefined) activeLeader.nodeSilent();
+    // Wake the quiesced leader: if only its node heartbeats are late, it responds before any node campaigns.
+    else if (follower?.nodeSilent(node, at)) this.effects.send(this.context.address('leader', node), { kind: Kind.endQuiescence });
+  }
+}
