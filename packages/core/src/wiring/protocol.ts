@@ -103,8 +103,8 @@ export interface RoleDefinition {
    */
   readonly withCallers?: boolean;
   /**
-   * True if the role monitors other nodes. The local failure detector then sends it `NodeHeartbeatTimeout` when heartbeats stop, and `ConnectionLost` when
-   * a connection breaks.
+   * True if the role monitors other nodes. The local failure detector then sends it `NodeHeartbeatTimeout` when heartbeats stop, and
+   * `ConnectionLost` when a connection breaks.
    */
   readonly hearsOfNodes?: boolean;
   /** True if the role can lead its group, and accepts the local leadership transfer message `TransferLeadership`. */

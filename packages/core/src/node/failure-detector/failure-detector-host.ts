@@ -47,7 +47,9 @@ export class FailureDetectorHost {
     system.add(addresses.of(self, HEARTBEAT_GROUP, FAILURE_DETECTOR), actor as Parameters<ActorSystem['add']>[1], undefined, 'urgent');
   }
 
-  /** Handles a lost connection to `node`: speeds up failure detection, and sends `ConnectionLost` to the local roles that monitor other nodes. */
+  /**
+   * Handles a lost connection to `node`: speeds up failure detection, and sends `ConnectionLost` to the local roles that monitor other nodes.
+   */
   onConnectionLost(node: string): void {
     this.#failureDetector?.onConnectionLost(node);
     this.requestFastDetection();

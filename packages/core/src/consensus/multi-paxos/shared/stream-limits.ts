@@ -13,7 +13,7 @@ const AWAITED_MS = 600_000;
 export const MIN_DEFERRED_PROPOSAL_BYTES = 1024;
 /** Interval in ms at which a learner renews its `FollowerMayLag`. */
 export const LAG_PERMIT_INTERVAL_MS = 1000;
-/** Time in ms for which a `FollowerMayLag` is valid. It bounds the lag of an awaited replica if the revocation is lost, or its node restarts. */
+/** Time in ms for which `FollowerMayLag` is valid. It bounds an awaited replica's lag if the revocation is lost, or its node restarts. */
 export const LAG_PERMIT_TTL_MS = 2 * LAG_PERMIT_INTERVAL_MS;
 
 /** The thresholds that decide when batching starts. They affect only performance. */
