@@ -1,9 +1,13 @@
-import { type Address, extended } from '@synod/core/consensus';
-import { Leader, type LeaderMessage, type MembershipUpdate } from '@synod/core/multi-paxos';
-import { expect, test } from 'vitest';
+import { colocated } from '@synod/core';
+import { type Address, type Ballot, extended } from '@synod/core/consensus';
+import { Leader, type LeaderMessage, type MembershipUpdate, MembershipView } from '@synod/core/multi-paxos';
+import { describe, expect, test, vi } from 'vitest';
+import type { LeaderPart, LeaderPartClass } from '../../../../../packages/core/src/consensus/multi-paxos/leader/parts.js';
+import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/shared/options.js';
 import type { TransferLeadership } from '../../../../../packages/core/src/wiring/protocol.js';
-import { changingTo } from '../../fixtures.js';
-import { LeaderBench, learnerStateOf } from '../leader/leader-bench.js';
+import { changingTo, membershipViewOf } from '../../fixtures.js';
+import { RoleBench } from '../../role-bench.js';
+import { LeaderBench, learnerStateOf, requestOf } from '../leader/leader-bench.js';
 
 test.each([false, true])('a subclass overrides a handler, and calls it through super (extended: %s)', (isExtended) => {
   const eras: number[] = [];
@@ -45,4 +49,89 @@ test('a subclass intercepts the transfer that a repair of the local learner requ
   expect(requests).toMatchObject([{ otherwise: 'stay' }]);
   t.receive({ kind: 'repaired' }).receive(repairing);
   expect(requests).toHaveLength(2);
+});
+
+test('a subclass that hides its ballot prevents the transfer for a repair', () => {
+  class HidingLeader extends Leader {
+    override get leads(): Ballot | undefined {
+      return undefined;
+    }
+  }
+  const transfersOf = (leaderClass: typeof Leader): number => {
+    const t = LeaderBench.active({ leaderClass });
+    const handOver = vi.spyOn(t.role as Leader, 'handOver');
+    t.receive(learnerStateOf({ isRepairing: true, behind: 1 }));
+    return handOver.mock.calls.length;
+  };
+  expect([Leader, HidingLeader].map(transfersOf)).toEqual([1, 0]);
+});
+
+test('a message for a feature goes to the component that a subclass returns from part', () => {
+  class FeaturelessLeader extends Leader {
+    protected override part<Part extends LeaderPart>(_: LeaderPartClass<Part>): Part | undefined {
+      return undefined;
+    }
+  }
+  const proposedBy = (leaderClass: typeof Leader): number =>
+    LeaderBench.active({ leaderClass }).receive({ kind: 'extendLog', slot: 12 }, 'learner@b').proposed().length;
+  expect([Leader, FeaturelessLeader].map(proposedBy)).toEqual([2, 0]);
+});
+
+describe('a subclass that overrides roster', () => {
+  const withoutThisNode = membershipViewOf(colocated(['b', 'c', 'x']));
+  class OutsideLeader extends Leader {
+    protected override get roster(): MembershipView {
+      return withoutThisNode;
+    }
+  }
+
+  test('decides whether the node keeps enrolling', () => {
+    const retriesOf = (leaderClass: typeof Leader): number => {
+      const t = new RoleBench('leader');
+      const leader = new leaderClass(t.context, t.effects, membershipViewOf(), DEFAULTS);
+      t.role = leader;
+      leader.start();
+      return t.clear().receive({ kind: 'enrolTimer' }).take('enrol').length;
+    };
+    expect([Leader, OutsideLeader].map(retriesOf)).toEqual([3, 0]);
+  });
+
+  test('decides whether a joining node ends quiescence', () => {
+    const staysQuiescent = (leaderClass: typeof Leader): boolean =>
+      LeaderBench.active({ leaderClass }).quiesce().receive({ kind: 'newcomer', generation: 'new' }, 'acceptor@x').isQuiescent;
+    expect([Leader, OutsideLeader].map(staysQuiescent)).toEqual([true, false]);
+  });
+
+  test("decides whether another node's learner may request the initial state", () => {
+    class LearnerlessLeader extends Leader {
+      protected override get roster(): MembershipView {
+        return MembershipView.of({ acceptors: ['a', 'b', 'c'], learners: ['b'], quorum: super.roster.quorum });
+      }
+    }
+    const lookupsOf = (leaderClass: typeof Leader): number => {
+      const initialState = vi.fn(() => undefined);
+      const t = LeaderBench.active({ leaderClass, strategies: { initialState } });
+      initialState.mockClear();
+      t.receive({ kind: 'needsInitialState' }, 'learner@b');
+      return initialState.mock.calls.length;
+    };
+    expect([Leader, LearnerlessLeader].map(lookupsOf)).toEqual([0, 1]);
+  });
+
+  test('is consulted by the constructor, where it may call super, and not for a command', () => {
+    const views: MembershipView[] = [];
+    class ObservingLeader extends Leader {
+      protected override get roster(): MembershipView {
+        views.push(super.roster);
+        return super.roster;
+      }
+    }
+    const t = LeaderBench.active({ leaderClass: ObservingLeader });
+    expect(t.receive(requestOf(1)).receive({ kind: 'flush' }).proposed()).toHaveLength(1);
+    expect(views.map(({ learners }) => learners)).toEqual([['a', 'b', 'c']]);
+  });
+});
+
+test('the class has its exported name', () => {
+  expect(Leader.name).toBe('Leader');
 });

@@ -104,3 +104,7 @@ test('a subclass can prevent snapshots, and add records to those that the learne
   expect(t.checkpoints).toEqual([]);
   expect((t.role as DisputedLearner).retained).toContain(record);
 });
+
+test('the class has its exported name', () => {
+  expect(Learner.name).toBe('Learner');
+});

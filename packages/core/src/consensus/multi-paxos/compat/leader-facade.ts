@@ -49,7 +49,7 @@ import type {
 } from '../messages.js';
 import { LeaderComponents } from '../roles/leader-components.js';
 import { LEADER_ROUTES } from '../roles/leader-routes.js';
-import type { MembershipView } from '../shared/membership-view.js';
+import { MembershipView } from '../shared/membership-view.js';
 import type { MultiPaxosOptions } from '../shared/options.js';
 import type { Placement } from '../shared/role-placement.js';
 
@@ -120,6 +120,7 @@ export interface LeaderFacade {
 export class LeaderFacade implements Role<LeaderMessage> {
   /** @internal */
   readonly [COMPONENTS]: LeaderComponents;
+  readonly #membershipView: MembershipView;
 
   constructor(
     context: ActorContext,
@@ -128,7 +129,9 @@ export class LeaderFacade implements Role<LeaderMessage> {
     options: MultiPaxosOptions,
     strategies: LeaderStrategies = {},
   ) {
-    this[COMPONENTS] = new LeaderComponents(context, effects, placement, options, strategies, {
+    this.#membershipView = MembershipView.of(placement);
+    this[COMPONENTS] = new LeaderComponents(context, effects, this.#membershipView, options, strategies, {
+      membershipView: () => this.roster,
       campaignAgain: (reason) => this.standAgain(reason),
       transferLeadership: (request) => this.handOver(request),
       cancelBatch: (request) => this.cancelBatch(request),
@@ -161,8 +164,12 @@ export class LeaderFacade implements Role<LeaderMessage> {
     this[COMPONENTS].disks?.notifyIfFull(proposer);
   }
 
+  /**
+   * The membership. An override affects only enrolment retries, join announcements, requests for the initial state and, through one call
+   * from the constructor, divergence detection.
+   */
   protected get roster(): MembershipView {
-    return this[COMPONENTS].membershipView;
+    return this.#membershipView;
   }
 
   /** Returns the leader's component of this class, while this node leads. */
@@ -172,3 +179,4 @@ export class LeaderFacade implements Role<LeaderMessage> {
 }
 
 addRoutedMethods(LeaderFacade, LEADER_ROUTES);
+Object.defineProperty(LeaderFacade, 'name', { value: 'Leader' });

@@ -245,3 +245,4 @@ export class LearnerFacade implements Role<LearnerMessage> {
 }
 
 addRoutedMethods(LearnerFacade, LEARNER_ROUTES);
+Object.defineProperty(LearnerFacade, 'name', { value: 'Learner' });

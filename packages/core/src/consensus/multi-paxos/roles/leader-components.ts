@@ -24,16 +24,14 @@ import type { RequestHandler } from '../leader/request-forwarder.js';
 import type { LeaderStrategies } from '../leader/strategies.js';
 import { VersionHandler } from '../leader/versions/version-handler.js';
 import type { MultiPaxosMessage } from '../messages.js';
-import { MembershipView } from '../shared/membership-view.js';
+import type { MembershipView } from '../shared/membership-view.js';
 import type { MultiPaxosOptions } from '../shared/options.js';
-import type { Placement } from '../shared/role-placement.js';
 
 /** The features that an active leader has, in the order in which it calls them. */
 const LEADER_PARTS: readonly LeaderPartClass[] = [DiskBackpressure, SkipMarkWriter];
 
 /** Creates the components of a leader role, which `LEADER_ROUTES` names. The getters return the ones that exist only in some states. */
 export class LeaderComponents {
-  readonly membershipView: MembershipView;
   readonly leader: Leader;
   readonly ballotAllocator: BallotAllocator;
   readonly reconfiguration: ReconfigurationHandler;
@@ -46,21 +44,20 @@ export class LeaderComponents {
   constructor(
     context: ActorContext,
     effects: Effects<MultiPaxosMessage>,
-    placement: Placement,
+    membershipView: MembershipView,
     options: MultiPaxosOptions,
     strategies: LeaderStrategies,
     private readonly hooks: LeaderHooks,
   ) {
-    const membershipView = (this.membershipView = MembershipView.of(placement));
     const peers = new PeerTracker(context, effects, membershipView, options);
     const leader = (this.leader = new Leader(context, effects, options, peers, strategies, LEADER_PARTS, hooks));
     this.ballotAllocator = leader.ballots;
     this.quiescence = new QuiescenceHandler(context, effects, leader);
-    this.reconfiguration = new ReconfigurationHandler(context, effects, leader, peers);
-    this.versions = new VersionHandler(context, effects, options, leader, peers);
+    this.reconfiguration = new ReconfigurationHandler(context, effects, leader, peers, hooks);
+    this.versions = new VersionHandler(context, effects, options, leader, peers, hooks);
     this.learnerReports = new LearnerReportHandler(context, leader, peers);
     this.leadershipTransferForRepair = new LeadershipTransferForRepair(hooks);
-    this.divergenceDetector = new DivergenceDetector(context, effects, membershipView, () => hooks.cancelBatch(MARK_REQUEST));
+    this.divergenceDetector = new DivergenceDetector(context, effects, hooks.membershipView(), () => hooks.cancelBatch(MARK_REQUEST));
     exposeLeaderGauges(context, leader, peers);
     exposeGauges(context.gauges, { fullDisks: () => this.disks?.nodes ?? [] });
   }

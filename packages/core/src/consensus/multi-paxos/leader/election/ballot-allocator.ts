@@ -24,12 +24,14 @@ export class BallotAllocator {
     effects: Effects<MultiPaxosMessage>,
     private readonly membershipView: MembershipView,
     { retry }: Pick<MultiPaxosOptions, 'retry'>,
+    /** Returns false if the membership no longer needs this node, which then stops enrolling. */
+    private readonly isNeeded = () => membershipView.needs(context.self.node),
   ) {
     this.rounds = new RoundAllocator(context, effects, membershipView.acceptors, retry);
   }
 
   onRecordDataDirectoryRetryTimer(): void {
-    if (this.membershipView.needs(this.context.self.node)) this.rounds.enrolTimer();
+    if (this.isNeeded()) this.rounds.enrolTimer();
   }
 
   onDataDirectoryRecorded(answer: DataDirectoryRecorded, acceptor: Address): void {

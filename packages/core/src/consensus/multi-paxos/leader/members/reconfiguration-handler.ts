@@ -3,7 +3,7 @@ import type { Address } from '../../../../actor/address.js';
 import type { Effects } from '../../../../actor/effect.js';
 import type { GroupMigrationResponse } from '../../../membership/dependent-groups.js';
 import type { ChangeMembers, JoinAnnouncement, MembershipUpdate, MultiPaxosMessage, PreVoteResponse } from '../../messages.js';
-import type { Leader } from '../leader.js';
+import type { Leader, LeaderHooks } from '../leader.js';
 import type { PeerTracker } from '../peers/peer-tracker.js';
 
 /** Handles the leader role's messages about membership: requests to change it, joining nodes, and decided changes. */
@@ -13,6 +13,7 @@ export class ReconfigurationHandler {
     private readonly effects: Effects<MultiPaxosMessage>,
     private readonly leader: Leader,
     private readonly peers: PeerTracker,
+    private readonly hooks: Pick<LeaderHooks, 'membershipView'>,
   ) {}
 
   onChangeMembers(request: ChangeMembers): void {
@@ -23,7 +24,7 @@ export class ReconfigurationHandler {
   }
 
   onJoinAnnouncement(announcement: JoinAnnouncement, from: Address): void {
-    if (this.peers.membershipView.needs(from.node)) this.leader.activeLeader?.endQuiescence();
+    if (this.hooks.membershipView().needs(from.node)) this.leader.activeLeader?.endQuiescence();
     this.peers.changes.onJoinAnnouncement(announcement, from);
   }
 

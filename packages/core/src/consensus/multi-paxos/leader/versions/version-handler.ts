@@ -4,7 +4,7 @@ import type { Effects } from '../../../../actor/effect.js';
 import { Kind } from '../../messages/kinds.js';
 import type { InitialStateRequest, MultiPaxosMessage, NodeInfoResponse, SwitchFormat, VersionSupported } from '../../messages.js';
 import type { MultiPaxosOptions } from '../../shared/options.js';
-import type { Leader } from '../leader.js';
+import type { Leader, LeaderHooks } from '../leader.js';
 import type { PeerTracker } from '../peers/peer-tracker.js';
 
 /** Handles the leader role's messages about the log's format, and about the state machine's version and initial state. */
@@ -15,6 +15,7 @@ export class VersionHandler {
     private readonly options: Pick<MultiPaxosOptions, 'format'>,
     private readonly leader: Leader,
     private readonly peers: PeerTracker,
+    private readonly hooks: Pick<LeaderHooks, 'membershipView'>,
   ) {}
 
   onNodeInfoResponse(response: NodeInfoResponse, { node }: Address): void {
@@ -33,7 +34,7 @@ export class VersionHandler {
   /** Proposes this node's initial state, unless its own learner may have moved on from it. */
   onInitialStateRequest(_: InitialStateRequest, { node }: Address): void {
     const own = this.context.self.node;
-    if (node !== own && this.peers.membershipView.runsRole(own, 'learner')) return;
+    if (node !== own && this.hooks.membershipView().runsRole(own, 'learner')) return;
     this.leader.activeLeader?.endQuiescence();
     this.leader.activeLeader?.barrier.proposeInitialState();
   }
