@@ -8,11 +8,12 @@ import { SkipMarkWriter } from '../features/skip-marks/skip-mark-writer.js';
 import type { ActiveLeader } from '../leader/active-leader.js';
 import type { BallotAllocator } from '../leader/election/ballot-allocator.js';
 import type { Follower } from '../leader/election/follower.js';
-import { RepairTransfer } from '../leader/election/repair-transfer.js';
+import { LeadershipTransferForRepair } from '../leader/election/leadership-transfer-for-repair.js';
+import { QuiescenceHandler } from '../leader/election/quiescence-handler.js';
 import { exposeLeaderGauges } from '../leader/gauges.js';
 import type { LeaderHooks } from '../leader/leader.js';
 import { Leader } from '../leader/leader.js';
-import { MembershipHandler } from '../leader/members/membership-handler.js';
+import { ReconfigurationHandler } from '../leader/members/reconfiguration-handler.js';
 import type { LeaderPartClass } from '../leader/parts.js';
 import { LearnerReportHandler } from '../leader/peers/learner-report-handler.js';
 import { PeerTracker } from '../leader/peers/peer-tracker.js';
@@ -23,41 +24,40 @@ import type { RequestHandler } from '../leader/request-forwarder.js';
 import type { LeaderStrategies } from '../leader/strategies.js';
 import { VersionHandler } from '../leader/versions/version-handler.js';
 import type { MultiPaxosMessage } from '../messages.js';
-import { MembershipView } from '../shared/membership-view.js';
+import type { MembershipView } from '../shared/membership-view.js';
 import type { MultiPaxosOptions } from '../shared/options.js';
-import type { Placement } from '../shared/role-placement.js';
 
 /** The features that an active leader has, in the order in which it calls them. */
 const LEADER_PARTS: readonly LeaderPartClass[] = [DiskBackpressure, SkipMarkWriter];
 
 /** Creates the components of a leader role, which `LEADER_ROUTES` names. The getters return the ones that exist only in some states. */
 export class LeaderComponents {
-  readonly membershipView: MembershipView;
   readonly leader: Leader;
-  readonly ballots: BallotAllocator;
-  readonly members: MembershipHandler;
+  readonly ballotAllocator: BallotAllocator;
+  readonly reconfiguration: ReconfigurationHandler;
+  readonly quiescence: QuiescenceHandler;
   readonly versions: VersionHandler;
   readonly learnerReports: LearnerReportHandler;
-  readonly repairTransfer: RepairTransfer;
-  readonly divergence: DivergenceDetector;
+  readonly leadershipTransferForRepair: LeadershipTransferForRepair;
+  readonly divergenceDetector: DivergenceDetector;
 
   constructor(
     context: ActorContext,
     effects: Effects<MultiPaxosMessage>,
-    placement: Placement,
+    membershipView: MembershipView,
     options: MultiPaxosOptions,
     strategies: LeaderStrategies,
     private readonly hooks: LeaderHooks,
   ) {
-    const membershipView = (this.membershipView = MembershipView.of(placement));
     const peers = new PeerTracker(context, effects, membershipView, options);
     const leader = (this.leader = new Leader(context, effects, options, peers, strategies, LEADER_PARTS, hooks));
-    this.ballots = leader.ballots;
-    this.members = new MembershipHandler(context, effects, leader, peers);
-    this.versions = new VersionHandler(context, effects, options, leader, peers);
+    this.ballotAllocator = leader.ballots;
+    this.quiescence = new QuiescenceHandler(context, effects, leader);
+    this.reconfiguration = new ReconfigurationHandler(context, effects, leader, peers, hooks);
+    this.versions = new VersionHandler(context, effects, options, leader, peers, hooks);
     this.learnerReports = new LearnerReportHandler(context, leader, peers);
-    this.repairTransfer = new RepairTransfer(hooks);
-    this.divergence = new DivergenceDetector(context, effects, membershipView, () => hooks.cancelBatch(MARK_REQUEST));
+    this.leadershipTransferForRepair = new LeadershipTransferForRepair(hooks);
+    this.divergenceDetector = new DivergenceDetector(context, effects, hooks.membershipView(), () => hooks.cancelBatch(MARK_REQUEST));
     exposeLeaderGauges(context, leader, peers);
     exposeGauges(context.gauges, { fullDisks: () => this.disks?.nodes ?? [] });
   }

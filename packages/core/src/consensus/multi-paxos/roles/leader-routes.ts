@@ -8,14 +8,14 @@ export const LEADER_ROUTES: Routes<LeaderComponents, LeaderMessage> = {
   // Election: pre-vote and phase 1
   [Kind.leaderHeartbeat]: 'leader.onLeaderHeartbeat',
   [Kind.electionTimer]: 'leader.onElectionTimer',
-  [Kind.preVoteResponse]: ['members.onPreVoteResponse', 'leader.onPreVoteResponse'],
+  [Kind.preVoteResponse]: ['reconfiguration.onPreVoteResponse', 'leader.onPreVoteResponse'],
   [Kind.prepareRetryTimer]: 'phase1.onPrepareRetryTimer',
   [Kind.promise]: 'leader.onPromise',
   [Kind.nack]: 'leader.onNack',
   [Kind.acceptorLogTruncated]: 'leader.onAcceptorLogTruncated',
   [Kind.heartbeatTimer]: 'leader.onHeartbeatTimer',
   [Kind.transferLeadership]: 'leader.onTransferLeadership',
-  [Kind.campaignNow]: 'leader.onCampaignNow',
+  [Kind.timeoutNow]: 'leader.onTimeoutNow',
 
   // Phase 2
   [Kind.request]: 'activeLeaderOrForwarder.onRequest',
@@ -25,55 +25,55 @@ export const LEADER_ROUTES: Routes<LeaderComponents, LeaderMessage> = {
   [Kind.commitAnnouncementTimer]: 'decisions.onCommitAnnouncementTimer',
   [Kind.announceCommit]: 'decisions.onAnnounceCommit',
   [Kind.throttleRequest]: 'activeLeader.onThrottleRequest',
-  [Kind.spareAcceptorTimer]: 'activeLeader.onSpareAcceptorTimer',
-  [Kind.lagPermit]: 'activeLeader.onLagPermit',
-  [Kind.replicaAwaited]: 'activeLeader.onReplicaAwaited',
+  [Kind.spareAcceptorFlushTimer]: 'activeLeader.onSpareAcceptorFlushTimer',
+  [Kind.followerMayLag]: 'activeLeader.onFollowerMayLag',
+  [Kind.followerMustKeepUp]: 'activeLeader.onFollowerMustKeepUp',
 
   // The durable record of this node's ballots
-  [Kind.dataDirectoryRecorded]: 'ballots.onDataDirectoryRecorded',
-  [Kind.enrolTimer]: 'ballots.onEnrolTimer',
-  [Kind.checkpointed]: 'ballots.onCheckpointed',
+  [Kind.dataDirectoryRecorded]: 'ballotAllocator.onDataDirectoryRecorded',
+  [Kind.recordDataDirectoryRetryTimer]: 'ballotAllocator.onRecordDataDirectoryRetryTimer',
+  [Kind.checkpointDurable]: 'ballotAllocator.onCheckpointDurable',
 
-  // Idle groups and lost nodes
-  [Kind.endQuiescence]: 'leader.onEndQuiescence',
-  [Kind.nodeSilent]: 'leader.onNodeSilent',
-  [Kind.nodeLost]: 'follower.onNodeLost',
+  // Idle groups and lost connections
+  [Kind.endQuiescence]: 'quiescence.onEndQuiescence',
+  [Kind.nodeHeartbeatTimeout]: 'quiescence.onNodeHeartbeatTimeout',
+  [Kind.connectionLost]: 'follower.onConnectionLost',
 
   // Reads and leases
   [Kind.readIndexRequest]: 'activeLeaderOrForwarder.onReadIndexRequest',
   [Kind.leaseGranted]: 'reads.onLeaseGranted',
 
   // The learners' reports
-  [Kind.progress]: ['divergence.onProgress', 'learnerReports.onProgress'],
-  [Kind.learnerState]: ['learnerReports.onLearnerState', 'repairTransfer.onLearnerState'],
-  [Kind.snapshotRefused]: 'leader.onSnapshotRefused',
+  [Kind.progressReport]: ['divergenceDetector.onProgressReport', 'learnerReports.onProgressReport'],
+  [Kind.learnerState]: ['learnerReports.onLearnerState', 'leadershipTransferForRepair.onLearnerState'],
+  [Kind.snapshotWithheld]: 'leader.onSnapshotWithheld',
 
   // Log time
   [Kind.leaderClock]: 'leader.onLeaderClock',
   [Kind.logTimeEstimateReport]: 'phase1.onLogTimeEstimateReport',
   [Kind.resyncLogTime]: 'activeLeader.onResyncLogTime',
-  [Kind.tickTimer]: 'activeLeader.onTickTimer',
-  [Kind.tickRequest]: 'learnerReports.onTickRequest',
+  [Kind.logTimeTickTimer]: 'activeLeader.onLogTimeTickTimer',
+  [Kind.logTimeTickRequest]: 'learnerReports.onLogTimeTickRequest',
 
   // Formats and versions
   [Kind.nodeInfoResponse]: 'versions.onNodeInfoResponse',
   [Kind.versionSupported]: 'versions.onVersionSupported',
-  [Kind.needsInitialState]: 'versions.onNeedsInitialState',
+  [Kind.initialStateRequest]: 'versions.onInitialStateRequest',
   [Kind.switchFormat]: 'versions.onSwitchFormat',
 
   // Members
-  [Kind.members]: 'members.onMembers',
-  [Kind.joinAnnouncement]: 'members.onJoinAnnouncement',
-  [Kind.changeMembers]: 'members.onChangeMembers',
-  [Kind.migrateStateResponse]: 'members.onMigrateStateResponse',
+  [Kind.membershipUpdate]: 'reconfiguration.onMembershipUpdate',
+  [Kind.joinAnnouncement]: 'reconfiguration.onJoinAnnouncement',
+  [Kind.changeMembers]: 'reconfiguration.onChangeMembers',
+  [Kind.groupMigrationResponse]: 'reconfiguration.onGroupMigrationResponse',
 
   // Features
   [Kind.diskFull]: 'disks.onDiskFull',
   [Kind.skipCommandsRequest]: 'skipMarks.onSkipCommandsRequest',
   [Kind.writeSkipMark]: 'skipMarks.onWriteSkipMark',
-  [Kind.extendLog]: 'skipMarks.onExtendLog',
-  [Kind.learnerContinues]: 'divergence.onLearnerContinues',
-  [Kind.replicaRepaired]: ['repairTransfer.onReplicaRepaired', 'divergence.onReplicaRepaired'],
+  [Kind.noopFillRequest]: 'skipMarks.onNoopFillRequest',
+  [Kind.divergenceSuspicionCleared]: 'divergenceDetector.onDivergenceSuspicionCleared',
+  [Kind.replicaRepaired]: ['leadershipTransferForRepair.onReplicaRepaired', 'divergenceDetector.onReplicaRepaired'],
 
   // Sent only for older releases, which do not depend on a reply
   [Kind.logTime]: [],

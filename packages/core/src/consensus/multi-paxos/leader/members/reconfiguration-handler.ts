@@ -1,18 +1,19 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import type { Address } from '../../../../actor/address.js';
 import type { Effects } from '../../../../actor/effect.js';
-import type { MigrateStateResponse } from '../../../membership/dependent-groups.js';
-import type { ChangeMembers, JoinAnnouncement, Members, MultiPaxosMessage, PreVoteResponse } from '../../messages.js';
-import type { Leader } from '../leader.js';
+import type { GroupMigrationResponse } from '../../../membership/dependent-groups.js';
+import type { ChangeMembers, JoinAnnouncement, MembershipUpdate, MultiPaxosMessage, PreVoteResponse } from '../../messages.js';
+import type { Leader, LeaderHooks } from '../leader.js';
 import type { PeerTracker } from '../peers/peer-tracker.js';
 
 /** Handles the leader role's messages about membership: requests to change it, joining nodes, and decided changes. */
-export class MembershipHandler {
+export class ReconfigurationHandler {
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
     private readonly leader: Leader,
     private readonly peers: PeerTracker,
+    private readonly hooks: Pick<LeaderHooks, 'membershipView'>,
   ) {}
 
   onChangeMembers(request: ChangeMembers): void {
@@ -23,7 +24,7 @@ export class MembershipHandler {
   }
 
   onJoinAnnouncement(announcement: JoinAnnouncement, from: Address): void {
-    if (this.peers.membershipView.needs(from.node)) this.leader.activeLeader?.endQuiescence();
+    if (this.hooks.membershipView().needs(from.node)) this.leader.activeLeader?.endQuiescence();
     this.peers.changes.onJoinAnnouncement(announcement, from);
   }
 
@@ -36,7 +37,7 @@ export class MembershipHandler {
     if (changes.onReadinessReply(answer, node)) this.leader.campaignAgain('the acceptors of the new configuration are ready', era);
   }
 
-  onMembers({ membership }: Members, { role }: Address): void {
+  onMembershipUpdate({ membership }: MembershipUpdate, { role }: Address): void {
     const { changes, membershipView } = this.peers;
     if (role === 'learner') changes.onMembershipExecuted(membership);
     if (!membershipView.learn(membership)) return;
@@ -46,7 +47,7 @@ export class MembershipHandler {
   }
 
   /** Records how far a group that inherits this log's membership, such as a register, has moved its state to the new acceptors. */
-  onMigrateStateResponse(answer: MigrateStateResponse): void {
+  onGroupMigrationResponse(answer: GroupMigrationResponse): void {
     this.peers.membershipView.followers?.onMigrationReply(answer);
   }
 }
