@@ -42,8 +42,6 @@ export {
 export type {
   /** @deprecated Use `AcceptorAdmitted`. */
   AcceptorAdmitted as Admitted,
-  /** @deprecated Use `AcceptorLogTruncated`. */
-  AcceptorLogTruncated as Truncated,
   /** @deprecated Use `BatchStatus`. */
   BatchStatus as Stance,
   /** @deprecated Use `BatchStatusRequest`. */
@@ -66,10 +64,6 @@ export type {
   ChangePageRequest as ExecutedRequest,
   /** @deprecated Use `CommitAnnouncementTimer`. */
   CommitAnnouncementTimer as CommitTimer,
-  /** @deprecated Use `CommitIndexFromPeer`. */
-  CommitIndexFromPeer as LeaderChose,
-  /** @deprecated Use `CommitIndexFromPeer`. */
-  CommitIndexFromPeer as OtherLeaderCommit,
   /** @deprecated Use `ComparisonStateRequest`. */
   ComparisonStateRequest as StateToCompare,
   /** @deprecated Use `ContinueExecution`. */
@@ -118,6 +112,8 @@ export type {
   LeaseRelease as EndLease,
   /** @deprecated Use `LeaseRequest`. */
   LeaseRequest as AskLease,
+  /** @deprecated Use `LegacyAcceptRejected`. */
+  LegacyAcceptRejected as Truncated,
   /** @deprecated Use `LingerTimer`. */
   LingerTimer as GatherTimer,
   /** @deprecated Use `LogEndRequest`. */
@@ -150,6 +146,10 @@ export type {
   MemberRoles as RolesOf,
   /** @deprecated Use `MembershipUpdate`. */
   MembershipUpdate as Members,
+  /** @deprecated Use `NewLeaderCommitIndex`. */
+  NewLeaderCommitIndex as LeaderChose,
+  /** @deprecated Use `NewLeaderCommitIndex`. */
+  NewLeaderCommitIndex as OtherLeaderCommit,
   /** @deprecated Use `NodeInfoRequest`. */
   NodeInfoRequest as AskNode,
   /** @deprecated Use `NodeInfoResponse`. */
@@ -186,22 +186,28 @@ export type {
   ReadIndexRequest as Read,
   /** @deprecated Use `ReadStateFragment`. */
   ReadStateFragment as ReadOn,
+  /** @deprecated Use `ReconfigurationSnapshotRequest`. */
+  ReconfigurationSnapshotRequest as SaveSnapshotRequest,
+  /** @deprecated Use `ReconfigurationSnapshotRequest`. */
+  ReconfigurationSnapshotRequest as SaveBelow,
   /** @deprecated Use `ResumeLearnerFeed`. */
   ResumeLearnerFeed as Resume,
   /** @deprecated Use `RetryUnknownCall`. */
   RetryUnknownCall as Retry,
-  /** @deprecated Use `SaveSnapshotRequest`. */
-  SaveSnapshotRequest as SaveBelow,
   /** @deprecated Use `SendNextFragment`. */
   SendNextFragment as SendAhead,
   /** @deprecated Use `SettleCalls`. */
   SettleCalls as Tell,
-  /** @deprecated Use `SkipCommandsRequest`. */
-  SkipCommandsRequest as PassOver,
+  /** @deprecated Use `SkipThrowingCommandsRequest`. */
+  SkipThrowingCommandsRequest as SkipCommandsRequest,
+  /** @deprecated Use `SkipThrowingCommandsRequest`. */
+  SkipThrowingCommandsRequest as PassOver,
   /** @deprecated Use `SnapshotIdleTimer`. */
   SnapshotIdleTimer as LetGoTimer,
   /** @deprecated Use `SnapshotSaved`. */
   SnapshotSaved as Saved,
+  /** @deprecated Use `SnapshotTransferStatus`. */
+  SnapshotTransferStatus as SnapshotSize,
   /** @deprecated Use `SnapshotWindow`. */
   SnapshotWindow as SnapshotAhead,
   /** @deprecated Use `SpareAcceptorFlushTimer`. */
@@ -210,8 +216,10 @@ export type {
   StateFragmentRead as ReadSoFar,
   /** @deprecated Use `SubmitQueries`. */
   SubmitQueries as Ask,
-  /** @deprecated Use `ThrottleRequest`. */
-  ThrottleRequest as Slower,
+  /** @deprecated Use `ThrottleForSnapshotTransfer`. */
+  ThrottleForSnapshotTransfer as ThrottleRequest,
+  /** @deprecated Use `ThrottleForSnapshotTransfer`. */
+  ThrottleForSnapshotTransfer as Slower,
   /** @deprecated Use `ThrowReport`. */
   ThrowReport as ThrowsAt,
   /** @deprecated Use `ThrowReportTimer`. */
@@ -267,10 +275,10 @@ aliasMembers(CatchUpServer, {
 
 declare module './replica/catch-up/catch-up-client.js' {
   interface CatchUpClient {
-    /** @deprecated */ snapshotSize: this['onSnapshotSize'];
+    /** @deprecated */ snapshotSize: this['onSnapshotTransferStatus'];
   }
 }
-aliasMembers(CatchUpClient, { snapshotSize: 'onSnapshotSize' });
+aliasMembers(CatchUpClient, { snapshotSize: 'onSnapshotTransferStatus' });
 
 declare module './replica/snapshots/checkpoint-scheduler.js' {
   interface CheckpointScheduler {

@@ -11,12 +11,11 @@ import type { LeaderPart, LeaderPartClass } from '../leader/parts.js';
 import type { LeaderStrategies } from '../leader/strategies.js';
 import type {
   Accepted,
-  AcceptorLogTruncated,
   ChangeMembers,
   DiskFull,
   DivergenceSuspicionCleared,
-  FollowerMayLag,
   FollowerMustKeepUp,
+  FollowerPermitsLag,
   HeartbeatAck,
   InitialStateRequest,
   JoinAnnouncement,
@@ -25,6 +24,7 @@ import type {
   LeaderMessage,
   LearnerState,
   LeaseGranted,
+  LegacyAcceptRejected,
   LogTime,
   LogTimeEstimateReport,
   LogTimeTickRequest,
@@ -33,15 +33,15 @@ import type {
   Nack,
   NodeInfoResponse,
   NoopFillRequest,
+  PeerNeedsReproposal,
   PreVoteResponse,
   ProgressReport,
   Promise1b,
   ReadIndexRequest,
   Request,
-  SkipCommandsRequest,
-  SnapshotWithheld,
+  SkipThrowingCommandsRequest,
   SwitchFormat,
-  ThrottleRequest,
+  ThrottleForSnapshotTransfer,
   TimeoutNow,
   VersionSupported,
   VotedTimeResponse,
@@ -74,7 +74,7 @@ export interface LeaderFacade {
   heard(message: HeartbeatAck, from: Address): void;
   heartbeatTimer(): void;
   /** @internal */
-  lagPermit(message: FollowerMayLag, from: Address): void;
+  lagPermit(message: FollowerPermitsLag, from: Address): void;
   leading(message: LeaderHeartbeat): void;
   learnerState(message: LearnerState): void;
   leaseGranted(message: LeaseGranted, from: Address): void;
@@ -86,7 +86,7 @@ export interface LeaderFacade {
   noRoom(message: DiskFull, from: Address): void;
   nodeLost(message: ConnectionLost): void;
   nodeSilent(message: NodeHeartbeatTimeout): void;
-  passOver(message: SkipCommandsRequest, from: Address): void;
+  passOver(message: SkipThrowingCommandsRequest, from: Address): void;
   probed(message: PreVoteResponse, from: Address): void;
   progress(message: ProgressReport, from: Address): void;
   promise(message: Promise1b, from: Address): void;
@@ -96,9 +96,9 @@ export interface LeaderFacade {
   replicaAwaited(message: FollowerMustKeepUp, from: Address): void;
   request(message: Request): void;
   scoutTimer(): void;
-  slower(message: ThrottleRequest): void;
+  slower(message: ThrottleForSnapshotTransfer): void;
   /** @internal */
-  snapshotRefused(message: SnapshotWithheld): void;
+  snapshotRefused(message: PeerNeedsReproposal): void;
   spareTimer(): void;
   statesTaken(message: GroupMigrationResponse): void;
   switchFormat(message: SwitchFormat): void;
@@ -107,7 +107,7 @@ export interface LeaderFacade {
   tickTimer(): void;
   timeReckoned(message: LogTimeEstimateReport, from: Address): void;
   timeVoted(message: VotedTimeResponse): void;
-  truncated(message: AcceptorLogTruncated): void;
+  truncated(message: LegacyAcceptRejected): void;
   wake(): void;
   wantsTick(message: LogTimeTickRequest): void;
 }

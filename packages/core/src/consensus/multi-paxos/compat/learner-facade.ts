@@ -16,25 +16,25 @@ import type {
   ChecksumRequest,
   ChecksumsDurable,
   Chosen,
-  CommitIndexFromPeer,
   ComparisonStateRequest,
-  ContentDigest,
   Decided,
   DigestMismatch,
   FragmentDurable,
   LearnerMessage,
+  LegacyStateDigest,
   LogRecovered,
   MembershipUpdate,
   MultiPaxosMessage,
+  NewLeaderCommitIndex,
   PeerExecutedBatch,
   ProgressReportRequest,
   Query,
+  ReconfigurationSnapshotRequest,
   Reply,
-  SaveSnapshotRequest,
   SnapshotFragment,
   SnapshotOffer,
   SnapshotRequest,
-  SnapshotSize,
+  SnapshotTransferStatus,
   SnapshotWindow,
   StateDigest,
   ThrowReport,
@@ -63,7 +63,7 @@ export interface LearnerFacade {
   checksumsDurable(message: ChecksumsDurable): void;
   chosen(message: Chosen): void;
   comparisonTimer(): void;
-  contentDigest(message: ContentDigest, from: Address): void;
+  contentDigest(message: LegacyStateDigest, from: Address): void;
   contradicted(message: DigestMismatch): void;
   decided(message: Decided, from?: Address): void;
   digestsDiscarded(): void;
@@ -73,7 +73,7 @@ export interface LearnerFacade {
   hasExecuted(message: PeerExecutedBatch, from: Address): void;
   howFar(message: ProgressReportRequest, from: Address): void;
   initialStateTimer(): void;
-  leaderChose(message: CommitIndexFromPeer): void;
+  leaderChose(message: NewLeaderCommitIndex): void;
   locate(): void;
   members(message: MembershipUpdate, from: Address): void;
   proceed(): void;
@@ -82,7 +82,7 @@ export interface LearnerFacade {
   query(message: Query, from?: Address): void;
   repairTimer(): void;
   reportTimer(): void;
-  saveBelow(message: SaveSnapshotRequest, from: Address): void;
+  saveBelow(message: ReconfigurationSnapshotRequest, from: Address): void;
   saveState(): void;
   scanTimer(): void;
   sendAhead(): void;
@@ -91,7 +91,7 @@ export interface LearnerFacade {
   snapshotFragment(message: SnapshotFragment, from: Address): void;
   snapshotOffer(message: SnapshotOffer, from: Address): void;
   snapshotRequest(message: SnapshotRequest, from: Address): void;
-  snapshotSize(message: SnapshotSize, from: Address): void;
+  snapshotSize(message: SnapshotTransferStatus, from: Address): void;
   stanceIs(message: BatchStatusResponse, from: Address): void;
   stateDigest(message: StateDigest, from: Address): void;
   stateToCompare(message: ComparisonStateRequest, from: Address): void;

@@ -7,13 +7,13 @@ import type { ConsensusEvent } from '../../trace-events.js';
 import { Kind } from '../messages/kinds.js';
 import type {
   Accepted,
-  FollowerMayLag,
   FollowerMustKeepUp,
+  FollowerPermitsLag,
   HeartbeatAck,
   MultiPaxosMessage,
   ReadIndexRequest,
   Request,
-  ThrottleRequest,
+  ThrottleForSnapshotTransfer,
 } from '../messages.js';
 import type { MembershipView } from '../shared/membership-view.js';
 import type { MultiPaxosOptions } from '../shared/options.js';
@@ -211,7 +211,7 @@ export class ActiveLeader implements LeaderContext {
     this.phase2.accepted(node, first, count);
   }
 
-  onThrottleRequest({ bytes }: ThrottleRequest): void {
+  onThrottleForSnapshotTransfer({ bytes }: ThrottleForSnapshotTransfer): void {
     this.backlog.throttle.setLimit(bytes, this.context.now());
   }
 
@@ -221,7 +221,7 @@ export class ActiveLeader implements LeaderContext {
     this.phase2.spareTimer?.();
   }
 
-  onFollowerMayLag(_: FollowerMayLag, { node }: Address): void {
+  onFollowerPermitsLag(_: FollowerPermitsLag, { node }: Address): void {
     this.phase2.onLagPermit?.(node);
   }
 

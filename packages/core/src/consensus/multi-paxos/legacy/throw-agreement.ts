@@ -68,7 +68,7 @@ class ThrowAgreement extends MajorityPoll {
     if (!this.shared.replica.health.isTrusted) return;
     const { slot, commands } = this.ownReport;
     this.shared.sendToLearners(this.ownReport);
-    if (this.#mayRequestMark) this.shared.sendToLeaders({ kind: Kind.skipCommandsRequest, slot, commands });
+    if (this.#mayRequestMark) this.shared.sendToLeaders({ kind: Kind.skipThrowingCommandsRequest, slot, commands });
   }
 
   #count(node: string, { commands, found }: ThrowReport): void {

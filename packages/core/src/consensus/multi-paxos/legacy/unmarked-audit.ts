@@ -59,7 +59,7 @@ export class UnmarkedAudit {
       // On an idle log, learners hash the same slot at different times. If this replica's hash has changed, wait for fresh hashes from all:
       // the replica that a repair would copy from may have been damaged meanwhile too.
       if (isIdle && hashes.of(self).at(at) !== digest) for (const node of peers) hashes.of(node).dropFrom(at);
-      this.shared.sendToLearners({ kind: Kind.contentDigest, at, digest });
+      this.shared.sendToLearners({ kind: Kind.legacyStateDigest, at, digest });
       this.handler.onHash({ at, digest }, self);
     });
   }

@@ -12,7 +12,7 @@ export const LEADER_ROUTES: Routes<LeaderComponents, LeaderMessage> = {
   [Kind.prepareRetryTimer]: 'phase1.onPrepareRetryTimer',
   [Kind.promise]: 'leader.onPromise',
   [Kind.nack]: 'leader.onNack',
-  [Kind.acceptorLogTruncated]: 'leader.onAcceptorLogTruncated',
+  [Kind.legacyAcceptRejected]: 'leader.onLegacyAcceptRejected',
   [Kind.heartbeatTimer]: 'leader.onHeartbeatTimer',
   [Kind.transferLeadership]: 'leader.onTransferLeadership',
   [Kind.timeoutNow]: 'leader.onTimeoutNow',
@@ -24,9 +24,9 @@ export const LEADER_ROUTES: Routes<LeaderComponents, LeaderMessage> = {
   [Kind.heartbeatAck]: 'activeLeader.onHeartbeatAck',
   [Kind.commitAnnouncementTimer]: 'decisions.onCommitAnnouncementTimer',
   [Kind.announceCommit]: 'decisions.onAnnounceCommit',
-  [Kind.throttleRequest]: 'activeLeader.onThrottleRequest',
+  [Kind.throttleForSnapshotTransfer]: 'activeLeader.onThrottleForSnapshotTransfer',
   [Kind.spareAcceptorFlushTimer]: 'activeLeader.onSpareAcceptorFlushTimer',
-  [Kind.followerMayLag]: 'activeLeader.onFollowerMayLag',
+  [Kind.followerPermitsLag]: 'activeLeader.onFollowerPermitsLag',
   [Kind.followerMustKeepUp]: 'activeLeader.onFollowerMustKeepUp',
 
   // The durable record of this node's ballots
@@ -46,7 +46,7 @@ export const LEADER_ROUTES: Routes<LeaderComponents, LeaderMessage> = {
   // The learners' reports
   [Kind.progressReport]: ['divergenceDetector.onProgressReport', 'learnerReports.onProgressReport'],
   [Kind.learnerState]: ['learnerReports.onLearnerState', 'leadershipTransferForRepair.onLearnerState'],
-  [Kind.snapshotWithheld]: 'leader.onSnapshotWithheld',
+  [Kind.peerNeedsReproposal]: 'leader.onPeerNeedsReproposal',
 
   // Log time
   [Kind.leaderClock]: 'leader.onLeaderClock',
@@ -69,7 +69,7 @@ export const LEADER_ROUTES: Routes<LeaderComponents, LeaderMessage> = {
 
   // Features
   [Kind.diskFull]: 'disks.onDiskFull',
-  [Kind.skipCommandsRequest]: 'skipMarks.onSkipCommandsRequest',
+  [Kind.skipThrowingCommandsRequest]: 'skipMarks.onSkipThrowingCommandsRequest',
   [Kind.writeSkipMark]: 'skipMarks.onWriteSkipMark',
   [Kind.noopFillRequest]: 'skipMarks.onNoopFillRequest',
   [Kind.divergenceSuspicionCleared]: 'divergenceDetector.onDivergenceSuspicionCleared',

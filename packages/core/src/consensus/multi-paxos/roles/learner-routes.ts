@@ -13,12 +13,12 @@ export const LEARNER_ROUTES: Routes<LearnerComponents, Exclude<LearnerMessage, {
   [Kind.query]: 'queryHandler.onQuery',
 
   // Catching up
-  [Kind.commitIndexFromPeer]: 'learner.onCommitIndexFromPeer',
+  [Kind.newLeaderCommitIndex]: 'learner.onNewLeaderCommitIndex',
   [Kind.catchUpTimer]: 'learner.onCatchUpTimer',
   [Kind.catchUpResponse]: 'learner.onCatchUpResponse',
   [Kind.snapshotOffer]: 'installer.onSnapshotOffer',
   [Kind.snapshotFragment]: ['stateComparator.onSnapshotFragment', 'installer.onSnapshotFragment'],
-  [Kind.snapshotSize]: ['catchUp.onSnapshotSize', 'writeVerification.onSnapshotSize'],
+  [Kind.snapshotTransferStatus]: ['catchUp.onSnapshotTransferStatus', 'writeVerification.onSnapshotTransferStatus'],
   [Kind.fragmentDurable]: 'catchUp.onFragmentDurable',
 
   // Serving peers that catch up
@@ -29,9 +29,9 @@ export const LEARNER_ROUTES: Routes<LearnerComponents, Exclude<LearnerMessage, {
   [Kind.sendNextFragment]: 'catchUpServer.onSendNextFragment',
 
   // Writing snapshots
-  [Kind.saveSnapshotRequest]: 'checkpoints.onSaveSnapshotRequest',
+  [Kind.reconfigurationSnapshotRequest]: 'checkpoints.onReconfigurationSnapshotRequest',
   [Kind.checkpointDurable]: ['checkpoints.onCheckpointDurable', 'writeVerification.onCheckpointDurable'],
-  [Kind.digestsDiscarded]: 'checkpoints.onDigestsDiscarded',
+  [Kind.divergedDigestsDiscarded]: 'checkpoints.onDivergedDigestsDiscarded',
   [Kind.nodeStopping]: 'checkpoints.onNodeStopping',
   [Kind.votedEndAtShutdown]: 'checkpoints.onVotedEndAtShutdown',
   [Kind.finalSnapshotProgressTimer]: 'checkpoints.onFinalSnapshotProgressTimer',
@@ -57,7 +57,7 @@ export const LEARNER_ROUTES: Routes<LearnerComponents, Exclude<LearnerMessage, {
   [Kind.digestMismatch]: 'auditor.onDigestMismatch',
   [Kind.auditTimer]: 'auditor.onAuditTimer',
   [Kind.stateDigest]: 'auditor.onStateDigest',
-  [Kind.contentDigest]: 'auditor.onContentDigest',
+  [Kind.legacyStateDigest]: 'auditor.onLegacyStateDigest',
   [Kind.comparisonRetryTimer]: 'divergence.onComparisonRetryTimer',
   [Kind.hashStepTimer]: 'hasher.onHashStepTimer',
   [Kind.legacyComparisonRetryTimer]: 'stateComparator.onLegacyComparisonRetryTimer',

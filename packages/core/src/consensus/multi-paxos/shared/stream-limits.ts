@@ -11,9 +11,9 @@ const AWAITED_MS = 600_000;
  * acceptors that are not needed for a quorum may get it later.
  */
 export const MIN_DEFERRED_PROPOSAL_BYTES = 1024;
-/** Interval in ms at which a learner renews its `FollowerMayLag`. */
+/** Interval in ms at which a learner renews its `FollowerPermitsLag`. */
 export const LAG_PERMIT_INTERVAL_MS = 1000;
-/** Time in ms for which `FollowerMayLag` is valid. It bounds an awaited replica's lag if the revocation is lost, or its node restarts. */
+/** Time in ms for which `FollowerPermitsLag` is valid. It bounds an awaited replica's lag if the revocation is lost, or its node restarts. */
 export const LAG_PERMIT_TTL_MS = 2 * LAG_PERMIT_INTERVAL_MS;
 
 /** The thresholds that decide when batching starts. They affect only performance. */

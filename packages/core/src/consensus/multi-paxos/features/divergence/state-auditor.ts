@@ -1,7 +1,7 @@
 import type { Address } from '../../../../actor/address.js';
 import { impliesCapability } from '../../../../replication/peer-capabilities.js';
 import type { Replica } from '../../../../replication/replica.js';
-import type { ContentDigest, DigestMismatch, StateDigest } from '../../messages.js';
+import type { DigestMismatch, LegacyStateDigest, StateDigest } from '../../messages.js';
 import type { HealthContext } from '../../replica/health/health-context.js';
 import type { ReplicaRepair } from '../../replica/health/replica-repair.js';
 import type { ReplicaRetentionPolicy } from '../../replica/replica-retention-policy.js';
@@ -75,7 +75,7 @@ export class StateAuditor {
     this.learner.divergence.onHash(hash, node);
   }
 
-  onContentDigest(hash: ContentDigest, { node }: Address): void {
+  onLegacyStateDigest(hash: LegacyStateDigest, { node }: Address): void {
     this.learner.divergence.onHash(hash, node);
   }
 

@@ -2,7 +2,7 @@ import type { Address } from '../../../../actor/address.js';
 import { EntryType, emptyEntry } from '../../../../replication/log/entry.js';
 import { skippedCommandsEntry } from '../../../../replication/log/skipped-commands.js';
 import type { LeaderContext } from '../../leader/parts.js';
-import type { NoopFillRequest, SkipCommandsRequest, WriteSkipMark } from '../../messages.js';
+import type { NoopFillRequest, SkipThrowingCommandsRequest, WriteSkipMark } from '../../messages.js';
 
 /** The leader's side of `ApplyErrorHandler`: writes the log entry (mark) that cancels the commands at which the state machine throws. */
 export class SkipMarkWriter {
@@ -13,7 +13,7 @@ export class SkipMarkWriter {
   constructor(private readonly leader: Pick<LeaderContext, 'context' | 'membershipView' | 'options' | 'commit' | 'write'>) {}
 
   /** Handles a learner's request to cancel the commands at which the state machine throws. */
-  onSkipCommandsRequest({ slot, commands }: SkipCommandsRequest, { node }: Address): void {
+  onSkipThrowingCommandsRequest({ slot, commands }: SkipThrowingCommandsRequest, { node }: Address): void {
     const { context, membershipView } = this.leader;
     // If the leader's node has a learner, accept the request only from it. That learner replies to callers, so only its failure proves that
     // no caller was given a result.

@@ -20,6 +20,7 @@ export class LeadershipTransferForRepair {
     this.hooks.transferLeadership({ kind: Kind.transferLeadership, to: undefined, within: TRANSFER_TIMEOUT_MS, otherwise: 'stay' });
   }
 
+  /** Allows another request. A running transfer continues. */
   onReplicaRepaired(): void {
     this.#requestedAt = undefined;
   }

@@ -43,7 +43,8 @@ export class ReconfigurationFinalizer {
     const now = context.now();
     if (now - this.#requestedAt < SNAPSHOT_REQUEST_INTERVAL_MS) return undefined;
     this.#requestedAt = now;
-    for (const node of this.#missing) effects.send(context.address('learner', node), { kind: Kind.saveSnapshotRequest, below: floor });
+    for (const node of this.#missing)
+      effects.send(context.address('learner', node), { kind: Kind.reconfigurationSnapshotRequest, below: floor });
     return undefined;
   }
 }

@@ -86,7 +86,7 @@ export class MajorityPoll extends Poll<Pick<ThrowReport, 'found'> & Partial<Thro
     if (commands === undefined) return;
     this.#hasRequested = true;
     this.shared.sendToLeaders({
-      kind: commands.length === 0 ? Kind.writeSkipMark : Kind.skipCommandsRequest,
+      kind: commands.length === 0 ? Kind.writeSkipMark : Kind.skipThrowingCommandsRequest,
       slot: this.batch.slot,
       commands,
     });

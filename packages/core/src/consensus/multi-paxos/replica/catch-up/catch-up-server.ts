@@ -61,7 +61,7 @@ export class CatchUpServer {
     if (found === undefined) return;
     this.tail.retainFor(requester.node, found.next, now);
     if (this.#sender.isAllowed(requester.node)) {
-      this.effects.send(requester, { kind: Kind.snapshotSize, transfer, bytes: Math.max(1, this.snapshots.estimate) });
+      this.effects.send(requester, { kind: Kind.snapshotTransferStatus, transfer, bytes: Math.max(1, this.snapshots.estimate) });
       this.#sendSoon();
     }
     this.effects.send(requester, found);
@@ -70,7 +70,7 @@ export class CatchUpServer {
   updateSendWindow(ahead: SnapshotWindow, requester: Address): void {
     const now = this.context.now();
     if (!this.#sender.updateSendWindow(requester.node, ahead, now))
-      return this.effects.send(requester, { kind: Kind.snapshotSize, transfer: ahead.transfer, bytes: 0 });
+      return this.effects.send(requester, { kind: Kind.snapshotTransferStatus, transfer: ahead.transfer, bytes: 0 });
     const next = this.#sender.snapshotEndSlotFor(requester.node);
     if (next !== undefined) this.tail.retainFor(requester.node, next, now);
     this.#sendSoon();
@@ -115,6 +115,6 @@ export class CatchUpServer {
     const bytes = this.tail.maxBytesPerSecond(now);
     if (bytes === undefined || now < this.#throttledAt + RATE_LIMIT_INTERVAL_MS) return;
     this.#throttledAt = now;
-    for (const node of mayLead) this.effects.send(this.context.address('leader', node), { kind: Kind.throttleRequest, bytes });
+    for (const node of mayLead) this.effects.send(this.context.address('leader', node), { kind: Kind.throttleForSnapshotTransfer, bytes });
   }
 }

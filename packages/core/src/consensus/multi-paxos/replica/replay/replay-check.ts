@@ -103,12 +103,12 @@ export class ReplayCheck extends SlotDigests {
     if (slot >= this.end) return;
     this.flush();
     this.dropFrom(slot);
-    this.shared.effects.setAside(digestRecord(slot, []), { kind: Kind.digestsDiscarded });
+    this.shared.effects.setAside(digestRecord(slot, []), { kind: Kind.divergedDigestsDiscarded });
     this.#hasRecords = true;
     this.#pendingDiscards++;
   }
 
-  onDigestsDiscarded(): void {
+  onDivergedDigestsDiscarded(): void {
     this.#pendingDiscards--;
   }
 

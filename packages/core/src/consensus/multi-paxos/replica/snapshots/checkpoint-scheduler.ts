@@ -1,7 +1,7 @@
 import type { Address } from '../../../../actor/address.js';
 import type { Effects } from '../../../../actor/effect.js';
 import type { Replica } from '../../../../replication/replica.js';
-import type { MultiPaxosMessage, SaveSnapshotRequest, VotedEndAtShutdown } from '../../messages.js';
+import type { MultiPaxosMessage, ReconfigurationSnapshotRequest, VotedEndAtShutdown } from '../../messages.js';
 import type { CatchUpClient } from '../catch-up/catch-up-client.js';
 import type { CrashGuard } from '../health/crash-guard.js';
 import type { HealthSupervisor } from '../health/health-supervisor.js';
@@ -63,8 +63,8 @@ export class CheckpointScheduler {
     if (!replay.isVerifying || finalSnapshot.isFrozen) snapshots.writeIfDue(catchUp.behind > 0);
   }
 
-  /** Handles a leader's request for a snapshot, which lets it truncate the log. */
-  onSaveSnapshotRequest({ below }: SaveSnapshotRequest, leader: Address): void {
+  /** The leader needs the snapshot to truncate the log of the former acceptors, and so to finish a membership change. */
+  onReconfigurationSnapshotRequest({ below }: ReconfigurationSnapshotRequest, leader: Address): void {
     const { batcher, demand, snapshots, reports } = this.learner;
     batcher.flush();
     demand.assumeMember();
@@ -73,8 +73,8 @@ export class CheckpointScheduler {
     reports.replyToFormerLeader(leader, snapshots.next);
   }
 
-  onDigestsDiscarded(): void {
-    this.learner.replay.onDigestsDiscarded();
+  onDivergedDigestsDiscarded(): void {
+    this.learner.replay.onDivergedDigestsDiscarded();
     this.learner.supervisor.stopIfFailed();
     this.writeIfDue();
   }
