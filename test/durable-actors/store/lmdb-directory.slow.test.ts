@@ -1,13 +1,14 @@
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate as nextEventLoopTurn } from 'node:timers/promises';
-import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { DamagedFileError, type KeyWrite } from '../../../packages/durable-actors/src/store/file/key-value-file.js';
 import { LmdbDirectory } from '../../../packages/durable-actors/src/store/file/lmdb-directory.js';
 
 const ROWS = Array.from({ length: 3000 }, (_, i): KeyWrite => [`key ${1000 + i}`, Buffer.from(`value of ${1000 + i}`)]);
 const WAIT = { timeout: 60_000 };
+const PAGE_BYTES = process.platform === 'darwin' && process.arch === 'arm64' ? 16_384 : 4096;
 /** Damage that starts at this offset keeps the header of a page, so that LMDB follows the wrong offsets behind it. */
 const PAGE_HEADER_BYTES = 32;
 
@@ -24,9 +25,8 @@ const markersOf = (node: string): string[] =>
 const damage = (node: string, page: 'record' | 'free list'): void => {
   const path = join(directoryOf(node).path, name);
   const bytes = readFileSync(path);
-  const pageBytes = process.platform === 'darwin' && process.arch === 'arm64' ? 16_384 : 4096;
-  const start = Math.floor((page === 'record' ? bytes.indexOf('value of 2500') : bytes.length - 1) / pageBytes) * pageBytes;
-  writeFileSync(path, page === 'record' ? bytes.fill(0xfe, start + PAGE_HEADER_BYTES, start + pageBytes) : bytes.fill(0, start));
+  const start = Math.floor((page === 'record' ? bytes.indexOf('value of 2500') : bytes.length - 1) / PAGE_BYTES) * PAGE_BYTES;
+  writeFileSync(path, page === 'record' ? bytes.fill(0xfe, start + PAGE_HEADER_BYTES, start + PAGE_BYTES) : bytes.fill(0, start));
 };
 
 // Each copy is what a process leaves if it dies at that moment.
@@ -93,4 +93,38 @@ test('a write that fails on a damaged list of free pages reports damage', async 
   const file = directoryOf('stopped').open(name, expect.unreachable as () => never);
   expect(() => file.writeSync(ROWS)).toThrow(DamagedFileError);
   file.close();
+});
+
+test('a file that ends in unwritten pages opens at once, or after a check if a crash has left it short', async () => {
+  const directory = directoryOf('deleting');
+  const created = directory.create();
+  const path = join(directory.path, created.name);
+  const writtenBytes = (): number => Math.ceil(readFileSync(path).findLastIndex((byte) => byte !== 0) / PAGE_BYTES) * PAGE_BYTES;
+  created.writeSync([['kept', Buffer.from('value')]]);
+  // Deletions merge pages, and so free some that the same transaction has allocated.
+  for (let count = 100; writtenBytes() === statSync(path).size; count += 100) {
+    expect(count).toBeLessThanOrEqual(ROWS.length);
+    created.writeSync(ROWS.slice(0, count));
+    created.writeSync(ROWS.slice(0, count).map(([key]) => [key, null]));
+  }
+  created.close();
+
+  for (const checks of [0, 1]) {
+    await directory.whenClosed();
+    if (checks > 0) truncateSync(path, writtenBytes());
+    const file = directory.open(created.name, expect.unreachable as () => never);
+    expect([String(file.get('kept')), info.mock.calls.length]).toEqual(['value', checks]);
+    file.close();
+  }
+});
+
+test('a check ends even if a preloaded module keeps its process alive', () => {
+  const preload = join(folder, 'preload.cjs');
+  writeFileSync(preload, `setTimeout(() => require('node:fs').writeFileSync(__filename + '.ran', ''), 20_000);`);
+  vi.stubEnv('NODE_OPTIONS', `--require ${JSON.stringify(preload)}`);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  directoryOf('died starting')
+    .open(name, expect.unreachable as () => never)
+    .close();
+  expect([info.mock.calls.length, existsSync(`${preload}.ran`)]).toEqual([1, false]);
 });

@@ -35,7 +35,8 @@ try {
 } catch {
   process.exit(${DAMAGE_EXIT_CODE});
 }
-db.close();`;
+// A module that NODE_OPTIONS preloads may keep the process alive.
+process.exit(0);`;
 
 const argumentsFor = (path: string, ...steps: ('read' | 'write')[]): string[] => [
   '--input-type=commonjs',
@@ -62,6 +63,7 @@ const ignoringErrors = (changeMarker: () => void): void => {
  * This happens in the background, unless the process died while it started, and so would never see the result.
  */
 export class CrashCheck {
+  readonly hasLastStartFailed: boolean;
   readonly #openingMarker: string;
   readonly #openMarker: string;
   #isDue: boolean;
@@ -70,11 +72,7 @@ export class CrashCheck {
 
   constructor(private readonly path: string) {
     [this.#openingMarker, this.#openMarker] = [path + MARKER_SUFFIXES[0], path + MARKER_SUFFIXES[1]];
-    this.#isDue = existsSync(this.#openMarker);
-  }
-
-  get hasLastStartFailed(): boolean {
-    return existsSync(this.#openingMarker);
+    [this.hasLastStartFailed, this.#isDue] = [existsSync(this.#openingMarker), existsSync(this.#openMarker)];
   }
 
   /** Blocks until the whole file is read. Returns true if it is damaged. */
@@ -82,7 +80,9 @@ export class CrashCheck {
     // If a supervisor ends this long check, the next start does not wait for it again.
     this.#markOpen();
     this.#isDue = false;
-    return this.#fails('read', 'write');
+    const isDamaged = this.#fails('read', 'write');
+    ignoringErrors(() => renameSync(this.#openMarker, this.#openingMarker));
+    return isDamaged;
   }
 
   /** Returns true if a fresh process cannot begin a write either. That needs no free space. */

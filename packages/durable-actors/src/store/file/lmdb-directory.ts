@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { existsSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { ConfigurationError, type Logger } from '@synod/core';
@@ -14,7 +14,7 @@ const FILE_NAME = /^actors-[\da-f-]+\.lmdb$/;
 const LOCK_SUFFIX = '-lock';
 const LOCK_FILE_BYTES = 16 * 1024;
 const DAMAGE_SUFFIX = '-damaged';
-const DAMAGED_PAGES = 'its pages are corrupt';
+const DAMAGED_PAGES = 'its pages are corrupt or missing';
 /** `MDB_PAGE_NOTFOUND`, `MDB_CORRUPTED`, `MDB_CURSOR_FULL`, `MDB_PAGE_FULL` and `MDB_PROBLEM`. */
 const DAMAGE_CODES: readonly unknown[] = [-30797, -30796, -30787, -30786, -30779];
 /** `MDB_BAD_TXN`, which the library reports in place of the error of an earlier operation. */
@@ -33,6 +33,22 @@ export const loadLmdb = (): typeof import('lmdb') => {
   } catch (cause) {
     const problem = 'durable actors on disk need the package lmdb, which cannot be loaded. Run "npm install lmdb@3"';
     throw new ConfigurationError('MISSING_PACKAGE', problem, { cause });
+  }
+};
+
+/** LMDB does not write the pages that a transaction both allocates and frees, so an intact file can be shorter than this. */
+const expectedBytesOf = (db: Database): number => {
+  const { lastPageNumber, pageSize } = db.getStats() as { lastPageNumber: number; pageSize: number };
+  return (lastPageNumber + 1) * pageSize;
+};
+
+/** Spares the next start the check of a file that looks truncated. No write may be running. */
+const padFile = (path: string, db: Database): void => {
+  try {
+    const bytes = expectedBytesOf(db);
+    if (statSync(path).size < bytes) truncateSync(path, bytes);
+  } catch {
+    // The file was deleted, or the next start checks it.
   }
 };
 
@@ -91,10 +107,11 @@ export class LmdbDirectory implements FileDirectory {
     // LMDB would map a sparse file, and crash if the disk is full.
     if (!statSync(path + LOCK_SUFFIX, { throwIfNoEntry: false })?.size) writeFileSync(path + LOCK_SUFFIX, Buffer.alloc(LOCK_FILE_BYTES));
     const check = new CrashCheck(path);
-    if (check.hasLastStartFailed) {
-      this.logger.info(`the last start of this node has failed, so it first checks ${path} (${Math.ceil(size / 2 ** 20)} MiB)`);
+    const checkNow = (reason: string): void => {
+      this.logger.info(`${reason}, so this node first checks ${path} (${Math.ceil(size / 2 ** 20)} MiB)`);
       if (check.findsDamageNow()) throw new DamagedFileError(DAMAGED_PAGES);
-    }
+    };
+    if (check.hasLastStartFailed) checkNow('the last start has failed');
     let db: Database | undefined;
     check.start((isDamaged) => {
       // A check that has crashed leaves its transaction open, and the file could reuse no page.
@@ -103,8 +120,8 @@ export class LmdbDirectory implements FileDirectory {
     });
     try {
       db = loadLmdb().open({ path, ...LMDB_OPTIONS });
-      const { lastPageNumber, pageSize } = db.getStats() as { lastPageNumber: number; pageSize: number };
-      if (size < (lastPageNumber + 1) * pageSize) throw new Error('it is truncated');
+      if (size < expectedBytesOf(db) && !check.hasLastStartFailed) checkNow('the file of the durable actors may be truncated');
+      padFile(path, db);
       return this.#fileOf(name, db, check);
     } catch (error) {
       this.#closeAfter(undefined, db, check);
@@ -121,6 +138,7 @@ export class LmdbDirectory implements FileDirectory {
   }
 
   #fileOf(name: string, db: Database, check: CrashCheck): KeyValueFile {
+    const path = join(this.path, name);
     let writing: Promise<unknown> | undefined;
     const writeAsync = async (writes: readonly KeyWrite[]): Promise<void> => {
       try {
@@ -128,6 +146,7 @@ export class LmdbDirectory implements FileDirectory {
           for (const [key, value] of writes) void (value === null ? db.remove(key) : db.put(key, value));
         });
         db.resetReadTxn();
+        padFile(path, db);
       } catch (error) {
         // The library reports the cause of a failed commit through a further promise.
         await (error as { commitError?: Promise<never> }).commitError;
@@ -154,6 +173,7 @@ export class LmdbDirectory implements FileDirectory {
           db.transactionSync(() => {
             for (const [key, value] of writes) value === null ? db.removeSync(key) : db.putSync(key, value);
           });
+          padFile(path, db);
         } catch (error) {
           throw writeErrorOf(error, check);
         }
