@@ -56,6 +56,17 @@ test('short commits to large actors make a checkpoint due, and wait while the di
   expect([store.tables.residentBytes, disk.isBusy(), disk.stalled()]).toEqual([0, false, undefined]);
 });
 
+test('while a checkpoint is written, commands advance in step with it', () => {
+  const { store, disk } = open();
+  commit(store, 'A/1', { state: STATE });
+  const chunks = disk.checkpoint();
+  expect(disk.isBusy()).toBe(false);
+  commit(store, 'A/2', { state: STATE });
+  expect([disk.isBusy(), disk.stalled()]).toEqual([true, undefined]);
+  Array.from(chunks);
+  expect(disk.isBusy()).toBe(false);
+});
+
 test('restarts during a move to disk leave one file', () => {
   const { store } = open();
   for (const actor of ACTORS) commit(store, actor, { state: STATE });

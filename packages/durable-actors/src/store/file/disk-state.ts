@@ -31,6 +31,8 @@ const MAX_RESIDENT_BYTES = 48 * 1024 * 1024;
 const SPILL_FRACTION = 1 / 8;
 /** The part of that limit at which a checkpoint is due. */
 const CHECKPOINT_FRACTION = 1 / 2;
+/** The part of the room below that limit which commands may fill before a checkpoint has advanced. */
+const FREE_ROOM_FRACTION = 1 / 4;
 const CHUNK_BYTES = 64 * 1024;
 const PROGRESS_INTERVAL_BYTES = 128 * 1024 * 1024;
 /** The first bytes of the chunks that only a checkpoint has. Those of a snapshot begin with a digit. */
@@ -59,7 +61,7 @@ export class DiskState implements StateOnDisk {
   /** Set once the file of the current tables has proved damaged. */
   damage: StorageError | undefined;
   /** The last checkpoint, until it is durable. Undefined if it refers to no file. */
-  #unsaved: Flush | undefined;
+  #unsaved: (Flush & { readonly residentBytes: number; encodedBytes: number }) | undefined;
   /** The file that the last durable checkpoint refers to. */
   #durableName: string | undefined;
   /** True if the last checkpoint that was taken or restored refers to a file. */
@@ -96,13 +98,25 @@ export class DiskState implements StateOnDisk {
     if (tables.file === undefined) this.#busyAboveBytes = Number.POSITIVE_INFINITY;
     const file = (tables.file ??= this.#createFile());
     const [reference, changes, rest] = [file.nextCheckpoint(), tables.captureChanges(), snapshotOf(tables, 'withoutRows')];
-    this.#unsaved = { file, checkpoint: reference.checkpoint, changes };
+    const unsaved = (this.#unsaved = {
+      file,
+      checkpoint: reference.checkpoint,
+      changes,
+      residentBytes: tables.residentBytes,
+      encodedBytes: 0,
+    });
     const header = tagged(REFERENCE_TAG, referenceCodec.encode([reference, tables.totals]));
-    return (function* () {
+    const chunks = (function* () {
       yield* rest;
       yield header;
       for (const batch of batchesOf(encodeChanges(changes(false)), sizeOfChange, CHUNK_BYTES))
         yield tagged(CHANGES_TAG, changesCodec.encode(batch.map(([key, value]) => [key, value])));
+    })();
+    return (function* () {
+      for (const chunk of chunks) {
+        unsaved.encodedBytes += chunk.length;
+        yield chunk;
+      }
     })();
   }
 
@@ -121,7 +135,7 @@ export class DiskState implements StateOnDisk {
     const [limit, { residentBytes }] = [this.#maxResidentBytes, this.store.tables];
     // A store that moves to its file begins far above the limit. It may grow a little beyond the lowest size that it has reached.
     this.#busyAboveBytes = Math.max(limit, Math.min(this.#busyAboveBytes, residentBytes + limit * CHECKPOINT_FRACTION));
-    if (!this.#isOverLimit) return false;
+    if (!this.#isOverLimit) return this.#isAheadOfCheckpoint;
     // No checkpoint follows while commands wait, so this poll retries a failed write.
     this.#flusher.resume();
     return true;
@@ -149,6 +163,14 @@ export class DiskState implements StateOnDisk {
 
   get #isOverLimit(): boolean {
     return this.store.tables.residentBytes > Math.max(this.#maxResidentBytes, this.#busyAboveBytes);
+  }
+
+  /** The room below the limit is released as the checkpoint advances. Under overload, commands then slow down, and do not stop for seconds. */
+  get #isAheadOfCheckpoint(): boolean {
+    if (this.#unsaved === undefined) return false;
+    const { residentBytes, encodedBytes } = this.#unsaved;
+    const room = this.#maxResidentBytes - residentBytes;
+    return room > 0 && this.store.tables.residentBytes - residentBytes > room * (FREE_ROOM_FRACTION + encodedBytes / residentBytes);
   }
 
   get #requiredFiles(): RowFiles {
