@@ -19,13 +19,13 @@ const HELP = `Benchmarks durable actors: node test/bench/dist/actors/main.js MOD
   timers        the same for pending timers
   capacity      the heap and the restart after a clean stop, with a timer for each actor, on one node
   writes        the CPU time of a write to a random actor, on one node
-  cold          elections, errors and latencies while random actors are called, on three nodes. Limit the memory of the
-                whole command, as with "systemd-run --scope -p MemoryMax=2G", so that the files exceed it
+  cold          elections, errors and latencies while random actors are called, on three nodes.
 
   --seconds N   the duration of each load. Default: 6
   --count N     the number of actors, of timers, or of history entries. Default: 1,000,000
   --bytes N     the size of a state for "writes" and "cold". Default: 100
-  --on-disk     keep the actors on disk`;
+  --on-disk     keep the actors on disk
+  --launcher C  start each node through a command, such as "systemd-run --scope -p MemoryMax=1G", so that its file exceeds its memory`;
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -34,6 +34,7 @@ const { values, positionals } = parseArgs({
     count: { type: 'string', default: '1000000' },
     bytes: { type: 'string', default: '100' },
     'on-disk': { type: 'boolean', default: false },
+    launcher: { type: 'string' },
     help: { type: 'boolean' },
   },
 });
@@ -46,10 +47,15 @@ class NodeProcess {
   #serial = 0;
 
   constructor(readonly settings: NodeSettings) {
-    this.#child = fork(new URL('node.js', import.meta.url), [JSON.stringify(settings)], { execArgv: ['--expose-gc'] });
+    const [execPath, ...execArgv] = [...(values.launcher?.split(' ') ?? []), process.execPath, '--expose-gc'];
+    this.#child = fork(new URL('node.js', import.meta.url), [JSON.stringify(settings)], { execPath, execArgv });
     this.#started = once(this.#child, 'message');
     this.#child.on('message', ([id, reply]: [number, { result: never }]) => this.#waiting.get(id)?.(reply.result));
-    this.#child.on('exit', (code) => code && process.exit(code));
+    this.#child.on('exit', (code, signal) => {
+      if (this.#child.killed) return;
+      console.error(`node ${settings.self} has ended with ${signal ?? code}`);
+      process.exit(1);
+    });
   }
 
   async ask<Name extends keyof Requests>(name: Name, ...args: Parameters<Requests[Name]>): Promise<Awaited<ReturnType<Requests[Name]>>> {
