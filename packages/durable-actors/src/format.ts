@@ -7,7 +7,7 @@ import { type Codec, StorageError } from '@synod/core';
  * | Version | Commit | Adds |
  * |---|---|---|
  * | 1 | e02d7f3e | |
- * | 2 | unreleased | claims, histories, callbacks, tasks, waiting for room, the order of timers, expiry while idle, commands as bytes, the file |
+ * | 2 | 9eaca14b | claims, histories, callbacks, tasks, waiting for room, the order of timers, expiry while idle, commands as bytes, the file |
  */
 export const STORE_VERSIONS = [1, 2] as const;
 export type StoreVersion = (typeof STORE_VERSIONS)[number];
