@@ -78,10 +78,6 @@ export type {
   DiskFull as NoRoom,
   /** @deprecated Use `DivergenceRecorded`. */
   DivergenceRecorded as WentAstray,
-  /** @deprecated Use `DivergenceSuspicionCleared`. */
-  DivergenceSuspicionCleared as LearnerContinues,
-  /** @deprecated Use `DivergenceSuspicionCleared`. */
-  DivergenceSuspicionCleared as GoesOn,
   /** @deprecated Use `DivergenceTimer`. */
   DivergenceTimer as DoubtTimer,
   /** @deprecated Use `EndQuiescence`. */
@@ -126,10 +122,6 @@ export type {
   LogTimeEstimateReport as TimeReckoned,
   /** @deprecated Use `LogTimeSourceVote`. */
   LogTimeSourceVote as TimeSource,
-  /** @deprecated Use `LogTimeTickRequest`. */
-  LogTimeTickRequest as TickRequest,
-  /** @deprecated Use `LogTimeTickRequest`. */
-  LogTimeTickRequest as WantsTick,
   /** @deprecated Use `LogTimeTickTimer`. */
   LogTimeTickTimer as TickTimer,
   /** @deprecated Use `LongPollTimer`. */
@@ -150,6 +142,10 @@ export type {
   NewLeaderCommitIndex as LeaderChose,
   /** @deprecated Use `NewLeaderCommitIndex`. */
   NewLeaderCommitIndex as OtherLeaderCommit,
+  /** @deprecated Use `NextDeadlineReport`. */
+  NextDeadlineReport as TickRequest,
+  /** @deprecated Use `NextDeadlineReport`. */
+  NextDeadlineReport as WantsTick,
   /** @deprecated Use `NodeInfoRequest`. */
   NodeInfoRequest as AskNode,
   /** @deprecated Use `NodeInfoResponse`. */
@@ -216,6 +212,10 @@ export type {
   StateFragmentRead as ReadSoFar,
   /** @deprecated Use `SubmitQueries`. */
   SubmitQueries as Ask,
+  /** @deprecated Use `SuspectedLearnerResumed`. */
+  SuspectedLearnerResumed as LearnerContinues,
+  /** @deprecated Use `SuspectedLearnerResumed`. */
+  SuspectedLearnerResumed as GoesOn,
   /** @deprecated Use `ThrottleForSnapshotTransfer`. */
   ThrottleForSnapshotTransfer as ThrottleRequest,
   /** @deprecated Use `ThrottleForSnapshotTransfer`. */

@@ -13,7 +13,6 @@ import type {
   Accepted,
   ChangeMembers,
   DiskFull,
-  DivergenceSuspicionCleared,
   FollowerMustKeepUp,
   FollowerPermitsLag,
   HeartbeatAck,
@@ -25,21 +24,22 @@ import type {
   LearnerState,
   LeaseGranted,
   LegacyAcceptRejected,
+  LocalLearnerRequestsReproposal,
   LogTime,
   LogTimeEstimateReport,
-  LogTimeTickRequest,
   MembershipUpdate,
   MultiPaxosMessage,
   Nack,
+  NextDeadlineReport,
   NodeInfoResponse,
   NoopFillRequest,
-  PeerNeedsReproposal,
   PreVoteResponse,
   ProgressReport,
   Promise1b,
   ReadIndexRequest,
   Request,
   SkipThrowingCommandsRequest,
+  SuspectedLearnerResumed,
   SwitchFormat,
   ThrottleForSnapshotTransfer,
   TimeoutNow,
@@ -69,7 +69,7 @@ export interface LeaderFacade {
   enrolled(message: DataDirectoryRecorded, from: Address): void;
   extendLog(message: NoopFillRequest): void;
   flush(): void;
-  goesOn(message: DivergenceSuspicionCleared, from: Address): void;
+  goesOn(message: SuspectedLearnerResumed, from: Address): void;
   handOver(message: TransferLeadership): void;
   heard(message: HeartbeatAck, from: Address): void;
   heartbeatTimer(): void;
@@ -98,7 +98,7 @@ export interface LeaderFacade {
   scoutTimer(): void;
   slower(message: ThrottleForSnapshotTransfer): void;
   /** @internal */
-  snapshotRefused(message: PeerNeedsReproposal): void;
+  snapshotRefused(message: LocalLearnerRequestsReproposal): void;
   spareTimer(): void;
   statesTaken(message: GroupMigrationResponse): void;
   switchFormat(message: SwitchFormat): void;
@@ -109,7 +109,7 @@ export interface LeaderFacade {
   timeVoted(message: VotedTimeResponse): void;
   truncated(message: LegacyAcceptRejected): void;
   wake(): void;
-  wantsTick(message: LogTimeTickRequest): void;
+  wantsTick(message: NextDeadlineReport): void;
 }
 
 /**

@@ -112,7 +112,7 @@ export class ProgressReporter {
   /** Notifies the local leader role that this learner has refused its snapshot to `node`, which needs the entries from `next` on instead. */
   snapshotRefused(node: string, next: number): void {
     if (this.membershipView.runsRole(this.context.self.node, 'leader'))
-      this.effects.send(this.context.address('leader'), { kind: Kind.peerNeedsReproposal, node, next });
+      this.effects.send(this.context.address('leader'), { kind: Kind.localLearnerRequestsReproposal, node, next });
   }
 
   /** Records that the local acceptor may vote, so that progress reports may include this node's snapshot from now on. */
@@ -133,7 +133,7 @@ export class ProgressReporter {
       const leader = this.context.address('leader', node);
       this.effects.send(leader, { ...progress, answers, writes: answers?.writes });
       if (!this.membershipView.runsRole(node, 'learner'))
-        this.effects.send(leader, { kind: Kind.logTimeTickRequest, applied, deadline: this.#wantedTick });
+        this.effects.send(leader, { kind: Kind.nextDeadlineReport, applied, deadline: this.#wantedTick });
     }
   }
 

@@ -46,14 +46,14 @@ export const LEADER_ROUTES: Routes<LeaderComponents, LeaderMessage> = {
   // The learners' reports
   [Kind.progressReport]: ['divergenceDetector.onProgressReport', 'learnerReports.onProgressReport'],
   [Kind.learnerState]: ['learnerReports.onLearnerState', 'leadershipTransferForRepair.onLearnerState'],
-  [Kind.peerNeedsReproposal]: 'leader.onPeerNeedsReproposal',
+  [Kind.localLearnerRequestsReproposal]: 'leader.onLocalLearnerRequestsReproposal',
 
   // Log time
   [Kind.leaderClock]: 'leader.onLeaderClock',
   [Kind.logTimeEstimateReport]: 'phase1.onLogTimeEstimateReport',
   [Kind.resyncLogTime]: 'activeLeader.onResyncLogTime',
   [Kind.logTimeTickTimer]: 'activeLeader.onLogTimeTickTimer',
-  [Kind.logTimeTickRequest]: 'learnerReports.onLogTimeTickRequest',
+  [Kind.nextDeadlineReport]: 'learnerReports.onNextDeadlineReport',
 
   // Formats and versions
   [Kind.nodeInfoResponse]: 'versions.onNodeInfoResponse',
@@ -72,7 +72,7 @@ export const LEADER_ROUTES: Routes<LeaderComponents, LeaderMessage> = {
   [Kind.skipThrowingCommandsRequest]: 'skipMarks.onSkipThrowingCommandsRequest',
   [Kind.writeSkipMark]: 'skipMarks.onWriteSkipMark',
   [Kind.noopFillRequest]: 'skipMarks.onNoopFillRequest',
-  [Kind.divergenceSuspicionCleared]: 'divergenceDetector.onDivergenceSuspicionCleared',
+  [Kind.suspectedLearnerResumed]: 'divergenceDetector.onSuspectedLearnerResumed',
   [Kind.replicaRepaired]: ['leadershipTransferForRepair.onReplicaRepaired', 'divergenceDetector.onReplicaRepaired'],
 
   // Sent only for older releases, which do not depend on a reply

@@ -83,14 +83,14 @@ export class LearnerComponents {
   readonly batcher: ExecutionBatcher;
   readonly statusReports: StatusReportHandler;
   readonly queryHandler: QueryHandler;
-  readonly catchUpRequests: CatchUpRequestHandler;
+  readonly peerCatchUpRequests: CatchUpRequestHandler;
   readonly hasher: StateHasher;
   readonly divergence: DivergenceHandler;
   readonly auditor: StateAuditor;
   readonly quarantine: QuarantineCoordinator;
   readonly writeVerification: VerificationHandler;
   /** Created at the first dispute in a log format without marks. */
-  stateComparator: StateComparator | undefined;
+  legacyStateComparator: StateComparator | undefined;
   /** The auxiliary storage records that must be kept when `clearAside` deletes the rest. Evaluated only when the storage reads them. */
   readonly retained: Iterable<Uint8Array>;
 
@@ -184,7 +184,7 @@ export class LearnerComponents {
     this.divergence = new DivergenceHandler(shared, this.applyLoop, this.hasher, compareInterval, mayBeOutvotedBy);
     this.auditor = new StateAuditor(this, this.#unmarkedComparisons(compareInterval), mayBeOutvotedBy);
     this.writeVerification = this.#createVerification();
-    this.catchUpRequests = new CatchUpRequestHandler(this, this.writeVerification);
+    this.peerCatchUpRequests = new CatchUpRequestHandler(this, this.writeVerification);
     this.quarantine = new QuarantineCoordinator(shared, this.applyLoop, this.guard);
     this.#registerGauges();
   }
@@ -230,8 +230,8 @@ export class LearnerComponents {
     return {
       // Created in every format, because a repair can install a snapshot of an older one.
       audit: replica.repair && new UnmarkedAudit(shared, intervalMs, hasher, divergence),
-      compare: (dispute) => (this.stateComparator ??= new StateComparator(shared, applyLoop, divergence)).compare(dispute),
-      cancel: () => this.stateComparator?.cancel(),
+      compare: (dispute) => (this.legacyStateComparator ??= new StateComparator(shared, applyLoop, divergence)).compare(dispute),
+      cancel: () => this.legacyStateComparator?.cancel(),
     };
   }
 

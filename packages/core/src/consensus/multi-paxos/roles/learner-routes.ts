@@ -17,15 +17,15 @@ export const LEARNER_ROUTES: Routes<LearnerComponents, Exclude<LearnerMessage, {
   [Kind.catchUpTimer]: 'learner.onCatchUpTimer',
   [Kind.catchUpResponse]: 'learner.onCatchUpResponse',
   [Kind.snapshotOffer]: 'installer.onSnapshotOffer',
-  [Kind.snapshotFragment]: ['stateComparator.onSnapshotFragment', 'installer.onSnapshotFragment'],
+  [Kind.snapshotFragment]: ['legacyStateComparator.onSnapshotFragment', 'installer.onSnapshotFragment'],
   [Kind.snapshotTransferStatus]: ['catchUp.onSnapshotTransferStatus', 'writeVerification.onSnapshotTransferStatus'],
   [Kind.fragmentDurable]: 'catchUp.onFragmentDurable',
 
   // Serving peers that catch up
-  [Kind.catchUpRequest]: 'catchUpRequests.onCatchUpRequest',
-  [Kind.snapshotRequest]: 'catchUpRequests.onSnapshotRequest',
-  [Kind.snapshotWindow]: 'catchUpRequests.onSnapshotWindow',
-  [Kind.comparisonStateRequest]: 'catchUpRequests.onComparisonStateRequest',
+  [Kind.catchUpRequest]: 'peerCatchUpRequests.onCatchUpRequest',
+  [Kind.snapshotRequest]: 'peerCatchUpRequests.onSnapshotRequest',
+  [Kind.snapshotWindow]: 'peerCatchUpRequests.onSnapshotWindow',
+  [Kind.comparisonStateRequest]: 'peerCatchUpRequests.onComparisonStateRequest',
   [Kind.sendNextFragment]: 'catchUpServer.onSendNextFragment',
 
   // Writing snapshots
@@ -60,7 +60,7 @@ export const LEARNER_ROUTES: Routes<LearnerComponents, Exclude<LearnerMessage, {
   [Kind.legacyStateDigest]: 'auditor.onLegacyStateDigest',
   [Kind.comparisonRetryTimer]: 'divergence.onComparisonRetryTimer',
   [Kind.hashStepTimer]: 'hasher.onHashStepTimer',
-  [Kind.legacyComparisonRetryTimer]: 'stateComparator.onLegacyComparisonRetryTimer',
+  [Kind.legacyComparisonRetryTimer]: 'legacyStateComparator.onLegacyComparisonRetryTimer',
 
   // Quarantine
   [Kind.batchStatusRequest]: 'quarantine.onBatchStatusRequest',

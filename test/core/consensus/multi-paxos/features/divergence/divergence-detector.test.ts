@@ -55,7 +55,7 @@ test('a node no longer counts as diverged once its state matches, or once it rep
   answers.onDigests('a', { first: 0, digests: [2], state: 's' });
   answers.onDigests('c', { first: 0, digests: [1], state: '' });
   expect(gauges.alone).toEqual({ c: 'slot 0' });
-  answers.onDivergenceSuspicionCleared({ kind: 'goesOn' }, { group: 'g', role: 'learner', node: 'c' });
+  answers.onSuspectedLearnerResumed({ kind: 'goesOn' }, { group: 'g', role: 'learner', node: 'c' });
   expect(gauges.alone).toBeUndefined();
   const other = comparing('a');
   other.answers.onDigests('a', { first: 0, digests: [2], state: '' });

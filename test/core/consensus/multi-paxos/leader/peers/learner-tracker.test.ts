@@ -113,7 +113,7 @@ test('a learner is stranded after two seconds of refusals at one position, until
   const { t, tracker } = trackerOf();
   const strandedAfter = ([ms, next]: readonly [number, number?]): number => {
     t.now += ms;
-    if (next !== undefined) tracker.onPeerNeedsReproposal('b', next);
+    if (next !== undefined) tracker.onLocalLearnerRequestsReproposal('b', next);
     return tracker.strandedAt;
   };
   const steps: [number, number?][] = [[0, 5], [2000, 7], [1999, 7], [1, 7], [4999], [1], [0, 7]];

@@ -255,7 +255,7 @@ export class DivergenceHandler {
     if (verdict === 'majority') this.shared.reportDifference(resultsDivergedMessage(nodes, where), 'results');
     else this.shared.reportDifference(allDivergedMessage(nodes, where, difference), 'states');
     if (dispute.most === 'hold the same') return;
-    this.shared.sendToLeaders({ kind: Kind.divergenceSuspicionCleared });
+    this.shared.sendToLeaders({ kind: Kind.suspectedLearnerResumed });
     this.#resume();
   }
 

@@ -1,12 +1,12 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import type { Address } from '../../../../actor/address.js';
-import type { LearnerState, LogTimeTickRequest, ProgressReport } from '../../messages.js';
+import type { LearnerState, NextDeadlineReport, ProgressReport } from '../../messages.js';
 import type { Leader } from '../leader.js';
 import type { PeerTracker } from './peer-tracker.js';
 
 /** Handles the learners' reports of how far they have executed. Truncation, the log's format, ticks and campaigns depend on them. */
 export class LearnerReportHandler {
-  /** The highest executed position of any learner that has sent a `LogTimeTickRequest`. */
+  /** The highest executed position of any learner that has sent a `NextDeadlineReport`. */
   #furthestTickRequest = 0;
 
   constructor(
@@ -40,7 +40,7 @@ export class LearnerReportHandler {
    * Schedules a tick (an entry that only advances log time) for the state machine's next deadline, as reported by a remote learner. Only a
    * leader without its own learner does this, and it uses the report of the learner that has executed the most.
    */
-  onLogTimeTickRequest({ applied, deadline }: LogTimeTickRequest): void {
+  onNextDeadlineReport({ applied, deadline }: NextDeadlineReport): void {
     if (this.peers.membershipView.runsRole(this.context.self.node, 'learner') || applied < this.#furthestTickRequest) return;
     this.#furthestTickRequest = applied;
     this.leader.activeLeader?.ticks.setDeadline(deadline);

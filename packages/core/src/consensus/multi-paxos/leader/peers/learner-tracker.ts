@@ -93,7 +93,7 @@ export class LearnerTracker {
   }
 
   /** Records that the local learner has refused its snapshot to `node`, which has executed the slots below `next`. */
-  onPeerNeedsReproposal(node: string, next: number): void {
+  onLocalLearnerRequestsReproposal(node: string, next: number): void {
     const [peer, at] = [this.peers.of(node), this.context.now()];
     const isRepeated = peer.refusal?.next === next && at - peer.refusal.at < LEARNER_SILENCE_TIMEOUT_MS;
     peer.refusal = { next, since: (isRepeated ? peer.refusal?.since : undefined) ?? at, at };
