@@ -56,6 +56,22 @@ test('short commits to large actors make a checkpoint due, and wait while the di
   expect([store.tables.residentBytes, disk.isBusy(), disk.stalled()]).toEqual([0, false, undefined]);
 });
 
+test('commands wait at the memory limit while a checkpoint waits for disk space', () => {
+  const { store, disk, finishWrites } = open();
+  disk.checkpoint();
+  disk.saved();
+  finishWrites();
+  disk.onCheckpointRequested();
+  expect(disk.isBusy()).toBe(false);
+  for (const actor of ACTORS) commit(store, actor, { state: STATE });
+  expect(disk.isBusy()).toBe(true);
+
+  disk.checkpoint();
+  disk.saved();
+  finishWrites();
+  expect(disk.isBusy()).toBe(false);
+});
+
 test('while a checkpoint is written, commands advance in step with it', () => {
   const { store, disk } = open();
   commit(store, 'A/1', { state: STATE });

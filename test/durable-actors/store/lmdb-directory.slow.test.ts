@@ -128,3 +128,14 @@ test('a check ends even if a preloaded module keeps its process alive', () => {
     .close();
   expect([info.mock.calls.length, existsSync(`${preload}.ran`)]).toEqual([1, false]);
 });
+
+test('a check that is terminated remains due', () => {
+  const preload = join(folder, 'preload.cjs');
+  writeFileSync(preload, `process.kill(process.pid, 'SIGTERM');`);
+  vi.stubEnv('NODE_OPTIONS', `--require ${JSON.stringify(preload)}`);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  directoryOf('died starting')
+    .open(name, expect.unreachable as () => never)
+    .close();
+  expect(markersOf('died starting')).toEqual(['-open']);
+});

@@ -83,6 +83,7 @@ export const wrapOnDisk = (target: () => StateMachine, overrides: Partial<StateO
     discard: () => disk().discard?.(),
     isRelocatable: () => disk().isRelocatable?.() ?? false,
     needsCheckpoint: () => disk().needsCheckpoint?.() ?? false,
+    onCheckpointRequested: () => disk().onCheckpointRequested?.(),
     isInMemory: () => disk().isInMemory?.() ?? false,
     bytes: () => disk().bytes(),
     close: () => disk().close(),

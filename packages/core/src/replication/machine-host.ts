@@ -117,6 +117,11 @@ export abstract class MachineHost extends LogState {
     return this.machine.onDisk?.needsCheckpoint?.() === true;
   }
 
+  /** @internal */
+  onCheckpointRequested(): void {
+    this.machine.onDisk?.onCheckpointRequested?.();
+  }
+
   /** True if `execute` would currently block on disk I/O. */
   get isBusy(): boolean {
     return this.machine.onDisk?.isBusy?.() === true;

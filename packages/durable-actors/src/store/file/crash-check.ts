@@ -47,9 +47,14 @@ const argumentsFor = (path: string, ...steps: ('read' | 'write')[]): string[] =>
   ...steps,
 ];
 
+type Verdict = 'intact' | 'damaged' | 'unknown';
+
 /** A check that was killed, or could not open the file, proves nothing. On Windows, a crash has an exit code above 255. */
-const isDamageExit = (output: string, code: number | null, signal: string | null): boolean =>
-  output.includes(OPENED) && (code === DAMAGE_EXIT_CODE || (code ?? 0) > 255 || CRASH_SIGNALS.includes(signal));
+const verdictOf = (output: string, code: number | null, signal: string | null): Verdict => {
+  if (!output.includes(OPENED)) return 'unknown';
+  if (code === DAMAGE_EXIT_CODE || (code ?? 0) > 255 || CRASH_SIGNALS.includes(signal)) return 'damaged';
+  return code === 0 ? 'intact' : 'unknown';
+};
 
 /** Markers only decide when a file is checked, so a full or read-only disk must not fail the caller. */
 const ignoringErrors = (changeMarker: () => void): void => {
@@ -75,19 +80,19 @@ export class CrashCheck {
     [this.hasLastStartFailed, this.#isDue] = [existsSync(this.#openingMarker), existsSync(this.#openMarker)];
   }
 
-  /** Blocks until the whole file is read. Returns true if it is damaged. */
+  /** Blocks until the whole file is read. Returns true if it is damaged. Without a verdict, a check in the background is due. */
   findsDamageNow(): boolean {
-    // If a supervisor ends this long check, the next start does not wait for it again.
+    // If a supervisor ends this long check, that does not count as another failed start.
     this.#markOpen();
-    this.#isDue = false;
-    const isDamaged = this.#fails('read', 'write');
+    const verdict = this.#run('read', 'write');
+    this.#isDue = verdict === 'unknown';
     ignoringErrors(() => renameSync(this.#openMarker, this.#openingMarker));
-    return isDamaged;
+    return verdict === 'damaged';
   }
 
   /** Returns true if a fresh process cannot begin a write either. That needs no free space. */
   failsTrialWrite(): boolean {
-    return this.#fails('write');
+    return this.#run('write') === 'damaged';
   }
 
   /** Must be called before the file is opened. `onEnd` receives the result of a check in the background, if one is due. */
@@ -102,9 +107,10 @@ export class CrashCheck {
       // A child that cannot start leaves the check due.
       child.on('error', () => {});
       child.on('close', (code, signal) => {
-        if (child.killed || child.pid === undefined) return;
-        this.#isDue = false;
-        onEnd(isDamageExit(output, code, signal));
+        if (child.killed) return;
+        const verdict = verdictOf(output, code, signal);
+        this.#isDue = verdict === 'unknown';
+        onEnd(verdict === 'damaged');
       });
     });
   }
@@ -117,9 +123,9 @@ export class CrashCheck {
     if (!this.#isDue) ignoringErrors(() => rmSync(this.#openMarker));
   }
 
-  #fails(...steps: ('read' | 'write')[]): boolean {
+  #run(...steps: ('read' | 'write')[]): Verdict {
     const { stdout, status, signal } = spawnSync(process.execPath, argumentsFor(this.path, ...steps), CHILD_OPTIONS);
-    return isDamageExit(String(stdout), status, signal);
+    return verdictOf(String(stdout), status, signal);
   }
 
   #markOpen(): void {

@@ -62,6 +62,8 @@ export class DiskState implements StateOnDisk {
   damage: StorageError | undefined;
   /** The last checkpoint, until it is durable. Undefined if it refers to no file. */
   #unsaved: (Flush & { readonly residentBytes: number; encodedBytes: number }) | undefined;
+  /** True from the request for a checkpoint until it is durable. */
+  #isCheckpointRequested = false;
   /** The file that the last durable checkpoint refers to. */
   #durableName: string | undefined;
   /** True if the last checkpoint that was taken or restored refers to a file. */
@@ -88,6 +90,10 @@ export class DiskState implements StateOnDisk {
       new RowFiles(options.directory, options.logger, (file, error) => {
         if (file === store.tables.file && this.damage === undefined) store.onDamage((this.damage = error));
       });
+  }
+
+  onCheckpointRequested(): void {
+    this.#isCheckpointRequested = this.#hasCheckpointFile && !this.isInMemory();
   }
 
   checkpoint(): Iterable<Uint8Array> {
@@ -122,7 +128,7 @@ export class DiskState implements StateOnDisk {
 
   saved(): void {
     const saved = this.#unsaved;
-    this.#unsaved = undefined;
+    [this.#unsaved, this.#isCheckpointRequested] = [undefined, false];
     this.#durableName = saved?.file.name;
     if (this.#incoming?.transfer.deref() === undefined) this.#abandonIncoming();
     this.#removeUnusedFiles();
@@ -158,7 +164,7 @@ export class DiskState implements StateOnDisk {
   }
 
   get #isFlushPending(): boolean {
-    return this.#unsaved !== undefined || !this.#flusher.isIdle;
+    return this.#isCheckpointRequested || this.#unsaved !== undefined || !this.#flusher.isIdle;
   }
 
   get #isOverLimit(): boolean {

@@ -75,7 +75,7 @@ export class SnapshotWriter {
       Replica,
       'next' | 'checkpoint' | 'checkpointSync' | 'onCheckpointDurable' | 'bytesOnDisk' | 'verification'
     > &
-      Partial<Pick<Replica, 'needsCheckpoint'>>,
+      Partial<Pick<Replica, 'needsCheckpoint' | 'onCheckpointRequested'>>,
     private readonly logBytes = 0,
     lastSize = 0,
   ) {
@@ -159,6 +159,7 @@ export class SnapshotWriter {
     this.#logMemory.onSnapshotStarted();
     this.#jitterFactor = this.#drawJitterFactor();
     this.#writingBelow = this.replica.next;
+    this.replica.onCheckpointRequested?.();
     const { checkpointSync } = this.replica;
     // For a state machine that syncs its own files, serialize now rather than lazily. The sync covers only the commands applied so far, so
     // later ones must stay out of the snapshot.
