@@ -109,9 +109,9 @@ export const memberMutants: readonly Mutant[] = [
     name: 'unchosen-members-used',
     protocol,
     file: memberChanges,
-    find: 'this.#written = { by: activeLeader, slot, onChangeRequest: changeRequest, next };',
+    find: 'this.#written = { by: activeLeader, slot, changeRequest, next };',
     replace:
-      'this.#written = { by: activeLeader, slot, onChangeRequest: changeRequest, next, early: this.membershipView.learn({ newest: next, before, settled }) };',
+      'this.#written = { by: activeLeader, slot, changeRequest, next, early: this.membershipView.learn({ newest: next, before, settled }) };',
     breaks: 'other members count once the log has decided on them',
   },
   {

@@ -92,16 +92,16 @@ export type {
   FragmentDurable as FragmentKept,
   /** @deprecated Use `HeartbeatAck`. */
   HeartbeatAck as Heard,
-  /** @deprecated Use `JoinAnnouncement`. */
-  JoinAnnouncement as Newcomer,
   /** @deprecated Use `JoinTimer`. */
   JoinTimer as NewcomerTimer,
-  /** @deprecated Use `LeaderClock`. */
-  LeaderClock as ReignIs,
   /** @deprecated Use `LeaderHeartbeat`. */
   LeaderHeartbeat as Leading,
   /** @deprecated Use `LeaderRedirect`. */
   LeaderRedirect as LeaderIs,
+  /** @deprecated Use `LeaderTimeInOffice`. */
+  LeaderTimeInOffice as ReignIs,
+  /** @deprecated Use `LeaderTimeInOffice`. */
+  LeaderTimeInOffice as LeaderClock,
   /** @deprecated Use `LearnerStateRequest`. */
   LearnerStateRequest as Locate,
   /** @deprecated Use `LeaseRelease`. */
@@ -150,6 +150,10 @@ export type {
   NodeInfoRequest as AskNode,
   /** @deprecated Use `NodeInfoResponse`. */
   NodeInfoResponse as TellNode,
+  /** @deprecated Use `NonMemberAvailable`. */
+  NonMemberAvailable as Newcomer,
+  /** @deprecated Use `NonMemberAvailable`. */
+  NonMemberAvailable as JoinAnnouncement,
   /** @deprecated Use `NoopFillRequest`. */
   NoopFillRequest as ExtendLog,
   /** @deprecated Use `PeerExecutedBatch`. */
@@ -202,8 +206,8 @@ export type {
   SnapshotIdleTimer as LetGoTimer,
   /** @deprecated Use `SnapshotSaved`. */
   SnapshotSaved as Saved,
-  /** @deprecated Use `SnapshotTransferStatus`. */
-  SnapshotTransferStatus as SnapshotSize,
+  /** @deprecated Use `SnapshotSizeOrGone`. */
+  SnapshotSizeOrGone as SnapshotSize,
   /** @deprecated Use `SnapshotWindow`. */
   SnapshotWindow as SnapshotAhead,
   /** @deprecated Use `SpareAcceptorFlushTimer`. */
@@ -275,10 +279,10 @@ aliasMembers(CatchUpServer, {
 
 declare module './replica/catch-up/catch-up-client.js' {
   interface CatchUpClient {
-    /** @deprecated */ snapshotSize: this['onSnapshotTransferStatus'];
+    /** @deprecated */ snapshotSize: this['onSnapshotSizeOrGone'];
   }
 }
-aliasMembers(CatchUpClient, { snapshotSize: 'onSnapshotTransferStatus' });
+aliasMembers(CatchUpClient, { snapshotSize: 'onSnapshotSizeOrGone' });
 
 declare module './replica/snapshots/checkpoint-scheduler.js' {
   interface CheckpointScheduler {
@@ -313,7 +317,7 @@ declare module './proposer/client-session.js' {
   interface ClientSession {
     /** @deprecated */ gatherTimer: this['onLingerTimer'];
     /** @deprecated */ lateAt: this['onDeadlineMissed'];
-    /** @deprecated */ reignIs: this['onLeaderClock'];
+    /** @deprecated */ reignIs: this['onLeaderTimeInOffice'];
     /** @deprecated */ busy: this['onLeaderBusy'];
     /** @deprecated */ noRoom: this['onDiskFull'];
     /** @deprecated */ sendAgain: this['resendOverdue'];
@@ -322,7 +326,7 @@ declare module './proposer/client-session.js' {
 aliasMembers(ClientSession, {
   gatherTimer: 'onLingerTimer',
   lateAt: 'onDeadlineMissed',
-  reignIs: 'onLeaderClock',
+  reignIs: 'onLeaderTimeInOffice',
   busy: 'onLeaderBusy',
   noRoom: 'onDiskFull',
   sendAgain: 'resendOverdue',

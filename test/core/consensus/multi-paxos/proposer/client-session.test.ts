@@ -1,7 +1,7 @@
 import { SeededRandom } from '@synod/core/simulation';
 import { describe, expect, test } from 'vitest';
 import { CommandCall } from '../../../../../packages/core/src/consensus/multi-paxos/messages/calls.js';
-import type { LeaderClock, Reply } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
+import type { LeaderTimeInOffice, Reply } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { Proposer } from '../../../../../packages/core/src/consensus/multi-paxos/proposer/proposer.js';
 import { DEFAULTS, type MultiPaxosOptions } from '../../../../../packages/core/src/consensus/multi-paxos/shared/options.js';
 import { decodeCommands, encodeCommands } from '../../../../../packages/core/src/replication/log/batch-encoding.js';
@@ -183,7 +183,7 @@ describe('a batch in flight', () => {
   });
 
   test('names the ballot and the earliest deadline of its commands, and is resent only when a later ballot is reported', () => {
-    const clock = (ballot: string): LeaderClock => ({ kind: 'reignIs', ballot, time: 10, format: NEWEST_FORMAT });
+    const clock = (ballot: string): LeaderTimeInOffice => ({ kind: 'reignIs', ballot, time: 10, format: NEWEST_FORMAT });
     const t = ProposerBench.open({ clockDrift: 0 }).receive(clock('2.a')).submit(command(1, 900), command(2, 500), command(3, 700));
     expect(t.take('request')).toMatchObject([{ ballot: '2.a', until: 510 }]);
     expect(['2.a', '1.c', '3.a'].map((ballot) => t.receive(clock(ballot)).take('request').length)).toEqual([0, 0, 1]);

@@ -208,7 +208,7 @@ describe('an error', () => {
 
 describe('a peer at which an executed batch throws learns whether this learner has replied to it', () => {
   const answeredAt = ({ t, execution }: ReturnType<typeof executionOf>, slot: number): boolean | undefined => {
-    execution.throws.onThrowReport({ kind: 'throwsAt', slot, commands: [0], found: false }, 'b');
+    execution.throws.onThrowReport({ kind: 'throwsAt', slot, commands: [0], found: false }, { node: 'b' });
     return t.take('hasExecuted')[0]?.answered;
   };
 

@@ -51,7 +51,7 @@ export class LogVotingEligibility extends VotingEligibility {
     if (!this.membershipView.canChange || this.#isMember) return;
     const { context, effects } = this;
     for (const node of this.membershipView.mayLead)
-      effects.send(context.address('leader', node), { kind: Kind.joinAnnouncement, generation: context.generation });
+      effects.send(context.address('leader', node), { kind: Kind.nonMemberAvailable, generation: context.generation });
     // Only a member that has lost its data repeats the announcement. Other nodes are prompted by the leader when they are to become voters.
     if (this.#isNamed && !this.isAmong(this.membership.newest.members))
       effects.startTimer('newcomer', ANNOUNCE_INTERVAL_MS, { kind: Kind.joinTimer });

@@ -17,10 +17,9 @@ import type {
   FollowerPermitsLag,
   HeartbeatAck,
   InitialStateRequest,
-  JoinAnnouncement,
-  LeaderClock,
   LeaderHeartbeat,
   LeaderMessage,
+  LeaderTimeInOffice,
   LearnerState,
   LeaseGranted,
   LegacyAcceptRejected,
@@ -32,6 +31,7 @@ import type {
   Nack,
   NextDeadlineReport,
   NodeInfoResponse,
+  NonMemberAvailable,
   NoopFillRequest,
   PreVoteResponse,
   ProgressReport,
@@ -82,7 +82,7 @@ export interface LeaderFacade {
   members(message: MembershipUpdate, from: Address): void;
   nack(message: Nack): void;
   needsInitialState(message: InitialStateRequest, from: Address): void;
-  newcomer(message: JoinAnnouncement, from: Address): void;
+  newcomer(message: NonMemberAvailable, from: Address): void;
   noRoom(message: DiskFull, from: Address): void;
   nodeLost(message: ConnectionLost): void;
   nodeSilent(message: NodeHeartbeatTimeout): void;
@@ -91,7 +91,7 @@ export interface LeaderFacade {
   progress(message: ProgressReport, from: Address): void;
   promise(message: Promise1b, from: Address): void;
   read(message: ReadIndexRequest): void;
-  reignIs(message: LeaderClock): void;
+  reignIs(message: LeaderTimeInOffice): void;
   repaired(): void;
   replicaAwaited(message: FollowerMustKeepUp, from: Address): void;
   request(message: Request): void;

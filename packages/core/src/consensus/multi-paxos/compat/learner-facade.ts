@@ -34,7 +34,7 @@ import type {
   SnapshotFragment,
   SnapshotOffer,
   SnapshotRequest,
-  SnapshotTransferStatus,
+  SnapshotSizeOrGone,
   SnapshotWindow,
   StateDigest,
   ThrowReport,
@@ -91,7 +91,7 @@ export interface LearnerFacade {
   snapshotFragment(message: SnapshotFragment, from: Address): void;
   snapshotOffer(message: SnapshotOffer, from: Address): void;
   snapshotRequest(message: SnapshotRequest, from: Address): void;
-  snapshotSize(message: SnapshotTransferStatus, from: Address): void;
+  snapshotSize(message: SnapshotSizeOrGone, from: Address): void;
   stanceIs(message: BatchStatusResponse, from: Address): void;
   stateDigest(message: StateDigest, from: Address): void;
   stateToCompare(message: ComparisonStateRequest, from: Address): void;

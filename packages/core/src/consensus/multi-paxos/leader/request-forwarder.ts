@@ -2,7 +2,7 @@ import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
 import { randomBelow } from '../../../actor/random.js';
 import { Kind } from '../messages/kinds.js';
-import type { ChangeMembers, LeaderClock, MultiPaxosMessage, ReadIndexRequest, Request, SwitchFormat } from '../messages.js';
+import type { ChangeMembers, LeaderTimeInOffice, MultiPaxosMessage, ReadIndexRequest, Request, SwitchFormat } from '../messages.js';
 import type { MembershipView } from '../shared/membership-view.js';
 import { ReadQueue, RequestQueue } from './phase-2/backlog.js';
 
@@ -29,7 +29,10 @@ export class RequestForwarder implements RequestHandler {
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
     /** Provides the leader's node, if it has made contact recently (`freshLeader`), and its ballot and time in office (`leaderClock`). */
-    private readonly state: { readonly freshLeader: string | undefined; readonly leaderClock: Omit<LeaderClock, 'kind'> | undefined },
+    private readonly state: {
+      readonly freshLeader: string | undefined;
+      readonly leaderClock: Omit<LeaderTimeInOffice, 'kind'> | undefined;
+    },
     private readonly membershipView: MembershipView,
   ) {}
 
@@ -92,6 +95,6 @@ export class RequestForwarder implements RequestHandler {
   #sendLeaderClock({ origin, ballot, until = 0 }: Request): void {
     const { leaderClock } = this.state;
     if (leaderClock === undefined || (ballot === leaderClock.ballot && until >= leaderClock.time)) return;
-    this.effects.send(this.context.address('proposer', origin), { kind: Kind.leaderClock, ...leaderClock });
+    this.effects.send(this.context.address('proposer', origin), { kind: Kind.leaderTimeInOffice, ...leaderClock });
   }
 }

@@ -1,13 +1,13 @@
 import { impliesCapability } from '../../../replication/peer-capabilities.js';
 import type { PeerAdapter } from '../features/verification/verification-handler.js';
 import { Kind } from '../messages/kinds.js';
-import type { MultiPaxosMessage, SnapshotTransferStatus, SnapshotWindow } from '../messages.js';
+import type { MultiPaxosMessage, SnapshotSizeOrGone, SnapshotWindow } from '../messages.js';
 import type { HealthContext } from '../replica/health/health-context.js';
 
 /**
  * The request for a `ChecksumReport` below log format 10. Releases without verification drop unknown messages, which would look like a node
  * that is down. It is therefore a message that they know: an empty flow-control window of no snapshot transfer, which they reject with
- * `SnapshotTransferStatus`.
+ * `SnapshotSizeOrGone`.
  */
 const LEGACY_REQUEST: SnapshotWindow = { kind: Kind.snapshotWindow, transfer: 0, from: 1, end: 0 };
 
@@ -31,7 +31,7 @@ export class ChecksumExchange implements PeerAdapter {
     return transfer === 0 && end === 0;
   }
 
-  onSnapshotTransferStatus({ transfer, bytes }: SnapshotTransferStatus, node: string): boolean {
+  onSnapshotSizeOrGone({ transfer, bytes }: SnapshotSizeOrGone, node: string): boolean {
     if (transfer !== 0 || bytes !== 0) return false;
     this.#unverifying.add(node);
     return true;

@@ -1,7 +1,7 @@
 import { isLowerBallot } from '../../../replication/log/entry.js';
 import { impliesCapability } from '../../../replication/peer-capabilities.js';
 import { ballotNamed } from '../../ballot.js';
-import type { LeaderClock, Request } from '../messages.js';
+import type { LeaderTimeInOffice, Request } from '../messages.js';
 import type { MultiPaxosOptions } from '../shared/options.js';
 import { LogTimeDeadlines, type ProposalDeadline, ProposalDeadlines } from '../shared/proposal-deadlines.js';
 import type { Batch } from './in-flight-batches.js';
@@ -46,7 +46,7 @@ export class BatchDeadlines {
   }
 
   /** Records a leader's report of the time since its election, received at local time `at`. Returns false if a later leader is known. */
-  recordLeaderClock(clock: LeaderClock, at: number): boolean {
+  recordLeaderClock(clock: LeaderTimeInOffice, at: number): boolean {
     const { node } = ballotNamed(clock.ballot);
     this.#reportingNodes.add(node);
     this.#legacyNodes.delete(node);
@@ -106,7 +106,7 @@ export class BatchDeadlines {
    * True if the leader's report of its ballot and time since election shows that it refused the batch's last request. Either the request
    * named another ballot, or it was sent before the callers' deadline but has expired on the leader's clock.
    */
-  isRefused({ named, sentAt, deadline }: Batch, { ballot, time }: LeaderClock): boolean {
+  isRefused({ named, sentAt, deadline }: Batch, { ballot, time }: LeaderTimeInOffice): boolean {
     return named !== undefined && (named.ballot !== ballot || (named.until < time && sentAt < deadline));
   }
 

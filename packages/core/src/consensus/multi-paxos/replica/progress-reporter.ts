@@ -102,7 +102,7 @@ export class ProgressReporter {
     this.#isRepairing = false;
     this.reportState();
     if (this.membershipView.runsRole(this.context.self.node, 'leader'))
-      this.effects.send(this.context.address('leader'), { kind: Kind.replicaRepaired });
+      this.effects.send(this.context.address('leader'), { kind: Kind.localReplicaRepaired });
     this.#lastReport.applied = -1;
     // Discard the result digests that are not reported yet, because they came from the faulty state that was just replaced.
     this.replica.digestLog.discard(this.replica.next);

@@ -48,8 +48,10 @@ export const LEADER_ROUTES: Routes<LeaderComponents, LeaderMessage> = {
   [Kind.learnerState]: ['learnerReports.onLearnerState', 'leadershipTransferForRepair.onLearnerState'],
   [Kind.localLearnerRequestsReproposal]: 'leader.onLocalLearnerRequestsReproposal',
 
+  // The deadlines of requests
+  [Kind.leaderTimeInOffice]: 'leader.onLeaderTimeInOffice',
+
   // Log time
-  [Kind.leaderClock]: 'leader.onLeaderClock',
   [Kind.logTimeEstimateReport]: 'phase1.onLogTimeEstimateReport',
   [Kind.resyncLogTime]: 'activeLeader.onResyncLogTime',
   [Kind.logTimeTickTimer]: 'activeLeader.onLogTimeTickTimer',
@@ -63,7 +65,7 @@ export const LEADER_ROUTES: Routes<LeaderComponents, LeaderMessage> = {
 
   // Members
   [Kind.membershipUpdate]: 'reconfiguration.onMembershipUpdate',
-  [Kind.joinAnnouncement]: 'reconfiguration.onJoinAnnouncement',
+  [Kind.nonMemberAvailable]: 'reconfiguration.onNonMemberAvailable',
   [Kind.changeMembers]: 'reconfiguration.onChangeMembers',
   [Kind.groupMigrationResponse]: 'reconfiguration.onGroupMigrationResponse',
 
@@ -73,7 +75,7 @@ export const LEADER_ROUTES: Routes<LeaderComponents, LeaderMessage> = {
   [Kind.writeSkipMark]: 'skipMarks.onWriteSkipMark',
   [Kind.noopFillRequest]: 'skipMarks.onNoopFillRequest',
   [Kind.suspectedLearnerResumed]: 'divergenceDetector.onSuspectedLearnerResumed',
-  [Kind.replicaRepaired]: ['leadershipTransferForRepair.onReplicaRepaired', 'divergenceDetector.onReplicaRepaired'],
+  [Kind.localReplicaRepaired]: ['leadershipTransferForRepair.onLocalReplicaRepaired', 'divergenceDetector.onLocalReplicaRepaired'],
 
   // Sent only for older releases, which do not depend on a reply
   [Kind.logTime]: [],

@@ -70,6 +70,7 @@ export class LearnerComponents {
   readonly snapshots: SnapshotWriter;
   readonly finalSnapshot: ShutdownSnapshot;
   readonly applyLoop: ApplyLoop;
+  readonly throwPoll: ApplyLoop['throws'];
   readonly catchUpServer: CatchUpServer;
   readonly repair: ReplicaRepair;
   readonly supervisor: HealthSupervisor;
@@ -153,6 +154,7 @@ export class LearnerComponents {
       recoversFrom: (error) => this.initialState.recoversFrom(error) || this.repair.checkDamage(error),
     };
     this.applyLoop = new ApplyLoop(shared, options, this.snapshots, this.replay, this.guard, loopHost, LEGACY_THROW_RULES);
+    this.throwPoll = this.applyLoop.throws;
     this.catchUpServer = new CatchUpServer(context, effects, replica, this.applyLoop.tail, this.snapshots);
     this.repair = new ReplicaRepair(shared, this.catchUp, {
       stateBytes: () => this.snapshots.estimate,
@@ -169,7 +171,7 @@ export class LearnerComponents {
     this.versionAnnouncer = new VersionAnnouncer(context, effects, membershipView, replica, this.catchUp);
     this.initialState = new InitialStateClient(context, effects, membershipView, replica, this.catchUp);
     this.switchSnapshots = new SwitchSnapshotTrigger(replica, this.snapshots);
-    this.checkpoints = new CheckpointScheduler(this, hooks.isDisputed);
+    this.checkpoints = new CheckpointScheduler(this, hooks.isDisputed, () => this.writeVerification.afterCheckpoint());
     this.installer = new SnapshotInstaller(this, hooks);
     this.replicaRecovery = new ReplicaRecovery(this, hooks);
     this.learner = new Learner(this, hooks);

@@ -18,7 +18,7 @@ export const LEARNER_ROUTES: Routes<LearnerComponents, Exclude<LearnerMessage, {
   [Kind.catchUpResponse]: 'learner.onCatchUpResponse',
   [Kind.snapshotOffer]: 'installer.onSnapshotOffer',
   [Kind.snapshotFragment]: ['legacyStateComparator.onSnapshotFragment', 'installer.onSnapshotFragment'],
-  [Kind.snapshotTransferStatus]: ['catchUp.onSnapshotTransferStatus', 'writeVerification.onSnapshotTransferStatus'],
+  [Kind.snapshotSizeOrGone]: ['catchUp.onSnapshotSizeOrGone', 'writeVerification.onSnapshotSizeOrGone'],
   [Kind.fragmentDurable]: 'catchUp.onFragmentDurable',
 
   // Serving peers that catch up
@@ -30,7 +30,7 @@ export const LEARNER_ROUTES: Routes<LearnerComponents, Exclude<LearnerMessage, {
 
   // Writing snapshots
   [Kind.reconfigurationSnapshotRequest]: 'checkpoints.onReconfigurationSnapshotRequest',
-  [Kind.checkpointDurable]: ['checkpoints.onCheckpointDurable', 'writeVerification.onCheckpointDurable'],
+  [Kind.checkpointDurable]: 'checkpoints.onCheckpointDurable',
   [Kind.divergedDigestsDiscarded]: 'checkpoints.onDivergedDigestsDiscarded',
   [Kind.nodeStopping]: 'checkpoints.onNodeStopping',
   [Kind.votedEndAtShutdown]: 'checkpoints.onVotedEndAtShutdown',
@@ -47,9 +47,9 @@ export const LEARNER_ROUTES: Routes<LearnerComponents, Exclude<LearnerMessage, {
 
   // Restarts, batches that throw, and repairs
   [Kind.logRecovered]: 'replicaRecovery.onLogRecovered',
-  [Kind.throwReport]: 'replicaRecovery.onThrowReport',
-  [Kind.peerExecutedBatch]: 'replicaRecovery.onPeerExecutedBatch',
-  [Kind.throwReportTimer]: 'replicaRecovery.onThrowReportTimer',
+  [Kind.throwReport]: 'throwPoll.onThrowReport',
+  [Kind.peerExecutedBatch]: 'throwPoll.onPeerExecutedBatch',
+  [Kind.throwReportTimer]: 'throwPoll.onThrowReportTimer',
   [Kind.repairRetryTimer]: 'replicaRecovery.onRepairRetryTimer',
   [Kind.healthRecordDurable]: 'replicaRecovery.onHealthRecordDurable',
 

@@ -1,6 +1,6 @@
 import { isLowerBallot } from '../../../replication/log/entry.js';
 import { SLOWEST } from '../../log-clock.js';
-import type { LeaderClock } from '../messages.js';
+import type { LeaderTimeInOffice } from '../messages.js';
 import type { MultiPaxosOptions } from './options.js';
 
 /**
@@ -9,7 +9,7 @@ import type { MultiPaxosOptions } from './options.js';
  */
 const IN_DOUBT_ELECTION_TIMEOUTS = 2;
 
-type LeaderTenure = Omit<LeaderClock, 'kind'>;
+type LeaderTenure = Omit<LeaderTimeInOffice, 'kind'>;
 
 /** The ballot under which a request may be proposed, and its deadline in ms since that ballot's leader took office. */
 export interface ProposalDeadline {

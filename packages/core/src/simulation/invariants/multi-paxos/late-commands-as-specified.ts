@@ -82,7 +82,7 @@ class LateCommandsAsSpecified implements Observer {
   received({ from, to: { node, role }, message }: Envelope): void {
     if (role !== PROPOSER) return;
     const typed = message as MultiPaxosMessage;
-    if (typed.kind === 'reignIs') this.#onLeaderClock(node, from.node, typed.ballot, typed.time);
+    if (typed.kind === 'reignIs') this.#onLeaderTimeInOffice(node, from.node, typed.ballot, typed.time);
     if (typed.kind !== 'lateAt') return;
     const batch = this.#batches.get(`${typed.session} ${typed.seq}`);
     if (batch === undefined) return;
@@ -115,7 +115,7 @@ class LateCommandsAsSpecified implements Observer {
     this.#tenures.set(ballotName(ballot), { node, since: at, steady: this.clocksOf(node).steady, next: 0 });
   }
 
-  #onLeaderClock(node: string, from: string, name: string, age: number): void {
+  #onLeaderTimeInOffice(node: string, from: string, name: string, age: number): void {
     const tenure = this.#tenures.get(name);
     const ballot = this.#ballots.numberOf(name);
     if (tenure !== undefined && from === ballotNamed(name).node) {

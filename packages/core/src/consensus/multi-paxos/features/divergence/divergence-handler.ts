@@ -272,7 +272,7 @@ export class DivergenceHandler {
     if (!replica.health.current.split.isOpen) return;
     replica.health.report({ kind: 'agreed' });
     // The detector's cooldown would otherwise hide the next difference.
-    if (membershipView.runsRole(self, 'leader')) effects.send(context.address('leader'), { kind: Kind.replicaRepaired });
+    if (membershipView.runsRole(self, 'leader')) effects.send(context.address('leader'), { kind: Kind.localReplicaRepaired });
   }
 
   #outvotedFinding({ from, to, most }: DigestMismatch, others: readonly string[]): Finding {

@@ -1,6 +1,6 @@
 import type { Address } from '../../../../actor/address.js';
 import type { LearnerHooks } from '../../learner/learner-hooks.js';
-import type { ChecksumReport, ChecksumRequest, ChecksumsDurable, SnapshotTransferStatus, SnapshotWindow } from '../../messages.js';
+import type { ChecksumReport, ChecksumRequest, ChecksumsDurable, SnapshotSizeOrGone, SnapshotWindow } from '../../messages.js';
 import type { SnapshotVeto } from '../../replica/catch-up/catch-up-request-handler.js';
 import type { WriteVerifier } from './write-verifier.js';
 
@@ -9,7 +9,7 @@ export interface PeerAdapter {
   /** Returns true if the window stands for a `ChecksumRequest`. */
   isRequest(window: SnapshotWindow): boolean;
   /** Returns true if the message rejects such a request. */
-  onSnapshotTransferStatus(message: SnapshotTransferStatus, node: string): boolean;
+  onSnapshotSizeOrGone(message: SnapshotSizeOrGone, node: string): boolean;
   onReport(node: string): void;
 }
 
@@ -60,12 +60,12 @@ export class VerificationHandler implements SnapshotVeto {
     this.hooks.proceed();
   }
 
-  onSnapshotTransferStatus(message: SnapshotTransferStatus, { node }: Address): void {
-    if (this.peers?.onSnapshotTransferStatus(message, node)) this.hooks.proceed();
+  onSnapshotSizeOrGone(message: SnapshotSizeOrGone, { node }: Address): void {
+    if (this.peers?.onSnapshotSizeOrGone(message, node)) this.hooks.proceed();
   }
 
   /** An installed state can be verified only once it is in a durable snapshot. */
-  onCheckpointDurable(): void {
+  afterCheckpoint(): void {
     if (this.verifier !== undefined) this.hooks.proceed();
   }
 }

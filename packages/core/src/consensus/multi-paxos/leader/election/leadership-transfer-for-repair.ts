@@ -21,7 +21,7 @@ export class LeadershipTransferForRepair {
   }
 
   /** Allows another request. A running transfer continues. */
-  onReplicaRepaired(): void {
+  onLocalReplicaRepaired(): void {
     this.#requestedAt = undefined;
   }
 }

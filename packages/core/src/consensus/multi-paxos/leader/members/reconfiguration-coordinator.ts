@@ -8,7 +8,7 @@ import { ballotName, compareBallots } from '../../../ballot.js';
 import { hasRole, membersWithRole } from '../../../membership/configuration-helpers.js';
 import { voterKey } from '../../../membership/joint-quorum.js';
 import { Kind } from '../../messages/kinds.js';
-import type { ChangeMembers, JoinAnnouncement, MultiPaxosMessage, PreVoteResponse, ProgressReport } from '../../messages.js';
+import type { ChangeMembers, MultiPaxosMessage, NonMemberAvailable, PreVoteResponse, ProgressReport } from '../../messages.js';
 import type { MembershipView } from '../../shared/membership-view.js';
 import type { MultiPaxosOptions } from '../../shared/options.js';
 import { ANNOUNCEMENT_TTL_MS } from '../../shared/report-intervals.js';
@@ -46,7 +46,7 @@ export class ReconfigurationCoordinator {
    * The last change written to the log, with its slot and leader. Avoids a duplicate when a proposer retries before the entry is chosen.
    */
   #written:
-    | { readonly by: ReconfiguringLeader; readonly slot: number; readonly onChangeRequest: ChangeMembers; readonly next: Configuration }
+    | { readonly by: ReconfiguringLeader; readonly slot: number; readonly changeRequest: ChangeMembers; readonly next: Configuration }
     | undefined;
   /**
    * The id of each proposer's last membership change that took effect, so that a repeated request is answered as done even if another
@@ -76,7 +76,7 @@ export class ReconfigurationCoordinator {
   }
 
   /** Handles an acceptor's announcement that it could join, because it is not a member with its current data directory. */
-  onJoinAnnouncement({ generation }: JoinAnnouncement, { node }: Address): void {
+  onNonMemberAvailable({ generation }: NonMemberAvailable, { node }: Address): void {
     if (this.#joiningNodes.onAnnouncement(node, generation)) this.learners.onGenerationChange(node);
   }
 
@@ -128,7 +128,7 @@ export class ReconfigurationCoordinator {
   onMembershipExecuted({ newest, settled }: Membership): void {
     this.#settledEra = Math.max(this.#settledEra, settled.era);
     this.#lastResponse = undefined;
-    const { onChangeRequest: changeRequest, next } = this.#written ?? {};
+    const { changeRequest, next } = this.#written ?? {};
     if (changeRequest !== undefined && next !== undefined && isSame(newest, next))
       this.#lastAppliedIds.set(changeRequest.origin, changeRequest.id);
   }
@@ -298,7 +298,7 @@ export class ReconfigurationCoordinator {
     if (this.#written?.by !== activeLeader || this.#written.slot < activeLeader.commit) {
       const before = next.era === newest.era ? membership.before : newest;
       const slot = activeLeader.write((time) => membersEntry(time, ballotName(activeLeader.ballot), { newest: next, before, settled }));
-      if (slot !== undefined) this.#written = { by: activeLeader, slot, onChangeRequest: changeRequest, next };
+      if (slot !== undefined) this.#written = { by: activeLeader, slot, changeRequest, next };
     }
     return waiting('the change is being written to the log');
   }

@@ -2,7 +2,7 @@ import type { ActorContext } from '../../../../actor/actor.js';
 import type { Address } from '../../../../actor/address.js';
 import type { Effects } from '../../../../actor/effect.js';
 import type { GroupMigrationResponse } from '../../../membership/dependent-groups.js';
-import type { ChangeMembers, JoinAnnouncement, MembershipUpdate, MultiPaxosMessage, PreVoteResponse } from '../../messages.js';
+import type { ChangeMembers, MembershipUpdate, MultiPaxosMessage, NonMemberAvailable, PreVoteResponse } from '../../messages.js';
 import type { Leader, LeaderHooks } from '../leader.js';
 import type { PeerTracker } from '../peers/peer-tracker.js';
 
@@ -23,9 +23,9 @@ export class ReconfigurationHandler {
     this.peers.changes.onChangeRequest(request, activeLeader);
   }
 
-  onJoinAnnouncement(announcement: JoinAnnouncement, from: Address): void {
+  onNonMemberAvailable(announcement: NonMemberAvailable, from: Address): void {
     if (this.hooks.membershipView().needs(from.node)) this.leader.activeLeader?.endQuiescence();
-    this.peers.changes.onJoinAnnouncement(announcement, from);
+    this.peers.changes.onNonMemberAvailable(announcement, from);
   }
 
   /** Handles an acceptor's reply to a pre-vote that was sent for a membership change, and not for an election. */

@@ -1,4 +1,4 @@
-import type { JoinAnnouncement, NodeInfoResponse, ProgressReport, VersionSupported } from '../../messages.js';
+import type { NodeInfoResponse, NonMemberAvailable, ProgressReport, VersionSupported } from '../../messages.js';
 
 /** The fields of a message that a node sent to the leader role, plus its arrival time `at` in ms and any further fields in `More`. */
 type TimestampedReport<Message, More = unknown> = Omit<Message, 'kind'> & { readonly at: number } & More;
@@ -30,7 +30,7 @@ export interface Peer {
    * The node's announcement that it could join as a voter, with the id of its data directory (generation). Present while it is not a member
    * with that data.
    */
-  newcomer?: TimestampedReport<JoinAnnouncement> | undefined;
+  newcomer?: TimestampedReport<NonMemberAvailable> | undefined;
   /**
    * The formats that the node supports, and its clock's offset from this node's. `isPrompt` is true if the reply was fast enough to assess
    * that clock.

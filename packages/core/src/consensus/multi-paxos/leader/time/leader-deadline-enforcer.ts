@@ -1,6 +1,6 @@
 import { ballotName } from '../../../ballot.js';
 import { Kind } from '../../messages/kinds.js';
-import type { LeaderClock, Request } from '../../messages.js';
+import type { LeaderTimeInOffice, Request } from '../../messages.js';
 import type { BarrierEntryProposer } from '../phase-2/barrier-entry-proposer.js';
 import type { Phase2Context } from '../phase-2/phase-2-context.js';
 
@@ -36,8 +36,8 @@ export class LeaderDeadlineEnforcer {
     return Math.floor(this.leader.context.now() - this.#electedAt) + 1;
   }
 
-  get #message(): LeaderClock {
-    return { kind: Kind.leaderClock, ballot: ballotName(this.leader.ballot), time: this.#age, format: this.barrier.format };
+  get #message(): LeaderTimeInOffice {
+    return { kind: Kind.leaderTimeInOffice, ballot: ballotName(this.leader.ballot), time: this.#age, format: this.barrier.format };
   }
 
   /**
@@ -84,7 +84,7 @@ export class LeaderDeadlineEnforcer {
    * Returns this leader's clock report (its ballot and the time since its election) for the other nodes that may lead; undefined if one was
    * sent recently.
    */
-  clockReportForLeaders(): LeaderClock | undefined {
+  clockReportForLeaders(): LeaderTimeInOffice | undefined {
     const now = this.leader.context.now();
     if (now < this.#sentToLeadersAt + AGE_RESEND_INTERVAL_MS) return undefined;
     this.#sentToLeadersAt = now;

@@ -1,3 +1,4 @@
+import type { Address } from '../../../../actor/address.js';
 import {
   type CommandFailure,
   describeCommandPosition,
@@ -131,8 +132,8 @@ export class ApplyErrorHandler {
     this.#donorPoll?.failIfAllPeersThrow();
   }
 
-  /** Timer handler: repeats the request for a verdict. */
-  resend(): void {
+  /** Repeats the request for a verdict. */
+  onThrowReportTimer(): void {
     if (this.#paused === undefined) return;
     const { upTo, poll } = this.#paused;
     this.shared.effects.startTimer('throws', this.shared.retryMs, { kind: Kind.throwReportTimer });
@@ -142,7 +143,7 @@ export class ApplyErrorHandler {
   }
 
   /** Handles another learner's report that a batch throws there. */
-  onThrowReport(report: ThrowReport, node: string): void {
+  onThrowReport(report: ThrowReport, { node }: Pick<Address, 'node'>): void {
     const { slot } = report;
     const { next, passed, health } = this.#replica;
     // Only a learner that may have executed the batch, or knows its verdict, shows that no snapshot will come from it.
@@ -152,7 +153,7 @@ export class ApplyErrorHandler {
       this.shared.sendToLearners({ kind: Kind.peerExecutedBatch, slot, answered: this.log.repliesFor(slot) }, [node]);
   }
 
-  onPeerExecuted({ slot, answered }: PeerExecutedBatch, node: string): void {
+  onPeerExecutedBatch({ slot, answered }: PeerExecutedBatch, { node }: Pick<Address, 'node'>): void {
     if (slot === this.#replica.next) this.#paused?.poll?.onExecuted(node, answered);
   }
 

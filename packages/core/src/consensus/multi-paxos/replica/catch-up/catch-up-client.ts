@@ -4,7 +4,7 @@ import type { Effects } from '../../../../actor/effect.js';
 import type { Replica } from '../../../../replication/replica.js';
 import type { Restoring } from '../../../../replication/state-machine.js';
 import { Kind } from '../../messages/kinds.js';
-import type { FragmentDurable, MultiPaxosMessage, SnapshotFragment, SnapshotTransferStatus } from '../../messages.js';
+import type { FragmentDurable, MultiPaxosMessage, SnapshotFragment, SnapshotSizeOrGone } from '../../messages.js';
 import type { MembershipView } from '../../shared/membership-view.js';
 import { EtaEstimator } from './eta-estimator.js';
 import { LagDetector } from './lag-detector.js';
@@ -218,7 +218,7 @@ export class CatchUpClient {
     this.#snapshotFetcher.onFragmentDurable(message);
   }
 
-  onSnapshotTransferStatus(message: SnapshotTransferStatus, { node }: Address): void {
+  onSnapshotSizeOrGone(message: SnapshotSizeOrGone, { node }: Address): void {
     if (!this.#snapshotFetcher.isGone(message, node)) return;
     this.#isTimerRunning = false;
     this.requestSoon();

@@ -61,7 +61,7 @@ export class CatchUpServer {
     if (found === undefined) return;
     this.tail.retainFor(requester.node, found.next, now);
     if (this.#sender.isAllowed(requester.node)) {
-      this.effects.send(requester, { kind: Kind.snapshotTransferStatus, transfer, bytes: Math.max(1, this.snapshots.estimate) });
+      this.effects.send(requester, { kind: Kind.snapshotSizeOrGone, transfer, bytes: Math.max(1, this.snapshots.estimate) });
       this.#sendSoon();
     }
     this.effects.send(requester, found);
@@ -70,7 +70,7 @@ export class CatchUpServer {
   updateSendWindow(ahead: SnapshotWindow, requester: Address): void {
     const now = this.context.now();
     if (!this.#sender.updateSendWindow(requester.node, ahead, now))
-      return this.effects.send(requester, { kind: Kind.snapshotTransferStatus, transfer: ahead.transfer, bytes: 0 });
+      return this.effects.send(requester, { kind: Kind.snapshotSizeOrGone, transfer: ahead.transfer, bytes: 0 });
     const next = this.#sender.snapshotEndSlotFor(requester.node);
     if (next !== undefined) this.tail.retainFor(requester.node, next, now);
     this.#sendSoon();

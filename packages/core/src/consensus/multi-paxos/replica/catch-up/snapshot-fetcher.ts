@@ -3,7 +3,7 @@ import type { Effects } from '../../../../actor/effect.js';
 import type { Replica } from '../../../../replication/replica.js';
 import type { Restoring } from '../../../../replication/state-machine.js';
 import { Kind } from '../../messages/kinds.js';
-import type { FragmentDurable, MultiPaxosMessage, SnapshotFragment, SnapshotTransferStatus } from '../../messages.js';
+import type { FragmentDurable, MultiPaxosMessage, SnapshotFragment, SnapshotSizeOrGone } from '../../messages.js';
 import { EtaEstimator } from './eta-estimator.js';
 import { FragmentStore } from './fragment-store.js';
 import { SnapshotReceiver } from './snapshot-transfer.js';
@@ -149,7 +149,7 @@ export class SnapshotFetcher {
    * Records the snapshot size that the donor reported. Returns true if the donor no longer has the snapshot, so that another must be
    * fetched.
    */
-  isGone({ transfer: number, bytes }: SnapshotTransferStatus, donor: string): boolean {
+  isGone({ transfer: number, bytes }: SnapshotSizeOrGone, donor: string): boolean {
     const transfer = this.#transfer;
     if (transfer?.receiver.transfer !== number || transfer.receiver.donor !== donor) return false;
     transfer.size = bytes;

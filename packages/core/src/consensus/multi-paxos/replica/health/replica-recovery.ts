@@ -1,5 +1,4 @@
-import type { Address } from '../../../../actor/address.js';
-import type { LogRecovered, PeerExecutedBatch, ThrowReport } from '../../messages.js';
+import type { LogRecovered } from '../../messages.js';
 import type { ApplyLoop } from '../apply-loop.js';
 import type { CatchUpClient } from '../catch-up/catch-up-client.js';
 import type { CatchUpServer } from '../catch-up/catch-up-server.js';
@@ -23,10 +22,7 @@ interface RecoveryDependencies {
   readonly versionAnnouncer: VersionAnnouncer;
 }
 
-/**
- * Handles the events by which a restarted or stalled replica resumes: the recovered log, its peers' reports on a batch that throws, its
- * repair, and its health record.
- */
+/** Handles the events by which a restarted or stalled replica resumes: the recovered log, its repair, and its health record. */
 export class ReplicaRecovery {
   /** False while the learner recovers. A repair that it resumes then keeps the snapshot fragments on disk. */
   #hasStarted = false;
@@ -71,17 +67,5 @@ export class ReplicaRecovery {
     const mayProceed = guard.onRecordDurable();
     supervisor.stopIfFailed();
     if (mayProceed) this.host.proceed();
-  }
-
-  onThrowReport(report: ThrowReport, { node }: Address): void {
-    this.learner.applyLoop.throws.onThrowReport(report, node);
-  }
-
-  onPeerExecutedBatch(report: PeerExecutedBatch, { node }: Address): void {
-    this.learner.applyLoop.throws.onPeerExecuted(report, node);
-  }
-
-  onThrowReportTimer(): void {
-    this.learner.applyLoop.throws.resend();
   }
 }
