@@ -1,7 +1,7 @@
 /** One node of the durable actors benchmark. It runs the functions that its parent process requests. */
 import { setImmediate as nextEventLoopTurn } from 'node:timers/promises';
 import { colocated, logger, silentLogger, startNode } from '@synod/core';
-import { DurableActor, durableActors } from '@synod/durable-actors';
+import { DurableActor, type DurableActorsStatus, durableActors } from '@synod/durable-actors';
 import { fileStorage } from '@synod/storage-file';
 import { tcpTransport } from '@synod/transport-tcp';
 import { Room, streamingRequests } from './streaming.js';
@@ -104,13 +104,13 @@ const requests = {
     });
   },
 
-  /** Writes `count` documents once, or random ones of them for `seconds`. */
-  async writeDocuments(count: number, bytes: number, seconds?: number) {
+  /** Writes the documents from `first` to before `count` once, or random ones for `seconds`. */
+  async writeDocuments(count: number, bytes: number, seconds: number | null = null, first = 0) {
     const end = Date.now() + (seconds ?? Number.POSITIVE_INFINITY) * 1000;
     let [calls, longestMs] = [0, 0];
     await concurrently(256, async () => {
-      for (let startedAt = Date.now(); startedAt < end && (seconds !== undefined || calls < count); startedAt = Date.now()) {
-        const key = seconds === undefined ? calls : Math.floor(Math.random() * count);
+      for (let startedAt = Date.now(); startedAt < end && (seconds !== null || first + calls < count); startedAt = Date.now()) {
+        const key = seconds === null ? first + calls : Math.floor(Math.random() * count);
         calls++;
         await node.of(bank).Document(`k${key}`, { deadline: 60_000 }).write(bytes);
         longestMs = Math.max(longestMs, Date.now() - startedAt);
@@ -142,6 +142,9 @@ const requests = {
     const [cached, random] = await Promise.all([run(8, CACHED_DOCUMENTS), run(64, count)]);
     return { cached, random, elections: elections - electionsBefore, majorFaults: process.resourceUsage().majorPageFault };
   },
+
+  /** Returns the number of actors in this node's own replica. */
+  storedActors: async () => (node.status().groups.actors?.durableActors as DurableActorsStatus | undefined)?.actors ?? 0,
 
   stop: () => node.stop(),
 
