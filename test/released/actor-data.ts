@@ -110,7 +110,7 @@ const EVERY_TYPE = {
 };
 
 /** Durable actors with every kind of pending work, in snapshots and in logs that end as after a crash. */
-export const ACTOR_DATA: DataSet = {
+export const actorData = (options: { readonly onDisk?: true } = {}): DataSet => ({
   needs: ['core', 'durable-actors', 'storage-file'],
 
   async write(packages, directory) {
@@ -119,7 +119,7 @@ export const ACTOR_DATA: DataSet = {
       const crashes = place === 'log';
 
       // With one attempt, the failing message becomes a dead letter, and releases the next one.
-      const impatient = partOf(packages, true, { maxAttempts: 1, ...(hasHistories(packages) && { drainTimeout: 1 }) });
+      const impatient = partOf(packages, true, { ...options, maxAttempts: 1, ...(hasHistories(packages) && { drainTimeout: 1 }) });
       await withNodes(packages, { directory, crashes, parts: [impatient, ...common] }, async (nodes) => {
         const actors = nodes[0].of(impatient);
         await actors.stats(LONG_DEADLINE);
@@ -137,7 +137,7 @@ export const ACTOR_DATA: DataSet = {
 
       // With a long backoff, it holds back the next one.
       const backoff = { minBackoff: 20 * MINUTE_MS, maxBackoff: 20 * MINUTE_MS };
-      const patient = partOf(packages, true, { ...backoff, ...(hasHistories(packages) && { drainTimeout: 1 }) });
+      const patient = partOf(packages, true, { ...options, ...backoff, ...(hasHistories(packages) && { drainTimeout: 1 }) });
       await withNodes(packages, { directory, crashes, parts: [patient, ...common] }, async (nodes) => {
         const actors = nodes[1].of(patient);
         await actors.Sender(place, LONG_DEADLINE).post(`${place} waiting`);
@@ -154,7 +154,7 @@ export const ACTOR_DATA: DataSet = {
   },
 
   read(packages, directory) {
-    const part = partOf(packages, false);
+    const part = partOf(packages, false, options);
     return withNodes(packages, { directory, parts: [part, clockFrom(packages, READ_AT)] }, async (nodes) => {
       const actors = nodes[2].of(part);
       const settled = (timers: number) => expect.poll(() => actors.stats(LONG_DEADLINE)).toMatchObject({ messages: 0, timers });
@@ -173,4 +173,4 @@ export const ACTOR_DATA: DataSet = {
       return { lines: lines.map((line) => inspect(line, { depth: null, compact: true, breakLength: Number.POSITIVE_INFINITY })).sort() };
     });
   },
-};
+});

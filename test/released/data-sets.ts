@@ -1,4 +1,4 @@
-import { ACTOR_DATA } from './actor-data.js';
+import { actorData } from './actor-data.js';
 import type { DataSet } from './data-set.js';
 import { protocolData } from './protocol-data.js';
 import { SQLITE_DATA } from './sqlite-data.js';
@@ -8,5 +8,6 @@ export const DATA_SETS: Readonly<Record<string, DataSet>> = {
   file: protocolData('file'),
   level: protocolData('level'),
   sqlite: SQLITE_DATA,
-  actors: ACTOR_DATA,
+  actors: actorData(),
+  'actors-on-disk': actorData({ onDisk: true }),
 };
