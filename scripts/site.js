@@ -63,7 +63,8 @@ const bundle = async (input, ...plugins) => {
       cssCodeSplit: false,
       modulePreload: false,
       reportCompressedSize: false,
-      rolldownOptions: { input: join(folder, input), output: { format: 'iife', codeSplitting: false } },
+      // Vite turns declarations at the top level into `var`, which compresses worse.
+      rolldownOptions: { input: join(folder, input), output: { format: 'iife', codeSplitting: false, topLevelVar: false } },
     },
   });
   return {
