@@ -317,7 +317,7 @@ declare module './proposer/client-session.js' {
   interface ClientSession {
     /** @deprecated */ gatherTimer: this['onLingerTimer'];
     /** @deprecated */ lateAt: this['onDeadlineMissed'];
-    /** @deprecated */ reignIs: this['onLeaderTimeInOffice'];
+    /** @deprecated */ reignIs: this['onLeaderClock'];
     /** @deprecated */ busy: this['onLeaderBusy'];
     /** @deprecated */ noRoom: this['onDiskFull'];
     /** @deprecated */ sendAgain: this['resendOverdue'];
@@ -326,7 +326,7 @@ declare module './proposer/client-session.js' {
 aliasMembers(ClientSession, {
   gatherTimer: 'onLingerTimer',
   lateAt: 'onDeadlineMissed',
-  reignIs: 'onLeaderTimeInOffice',
+  reignIs: 'onLeaderClock',
   busy: 'onLeaderBusy',
   noRoom: 'onDiskFull',
   sendAgain: 'resendOverdue',
