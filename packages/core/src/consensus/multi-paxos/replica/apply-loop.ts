@@ -30,8 +30,8 @@ const MAX_BUFFERED_BYTES = 64 * 1024 * 1024;
 const MAX_ENTRIES_PER_RUN = 128;
 /** Max time in ms that a learner executes entries before it yields to other work. The last entry may overrun it. */
 const MAX_RUN_MS = 5;
-/** Time in ms after which a busy state machine is polled again. */
-const BUSY_POLL_INTERVAL_MS = 1;
+/** Time in ms after which a busy state machine is polled again. The scheduler runs a delay of 1 ms without sleeping, so that would spin. */
+const BUSY_POLL_INTERVAL_MS = 2;
 /** Time in ms after which a state machine that lacks a resource is polled again. */
 const STALLED_POLL_INTERVAL_MS = 100;
 /** Max number of batches whose commands `describe` lists. */
