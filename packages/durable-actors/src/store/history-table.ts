@@ -2,7 +2,7 @@ import type { ActorId } from '../actor-id.js';
 import { shardKey, shardOf } from './actor-table.js';
 import type { HistoryChange, HistoryRange, StoredEntry } from './commands.js';
 import { EntryTable, sizeOfEntries } from './entry-table.js';
-import type { CapturedChanges } from './file/row-file.js';
+import { type CapturedChanges, joinChanges } from './file/row-file.js';
 import type { RowReader } from './file/row-reader.js';
 import { type FileHolder, type RowFormat, RowTable } from './row-table.js';
 
@@ -134,11 +134,7 @@ export class HistoryTable {
   }
 
   captureChanges(): CapturedChanges {
-    const [heads, entries] = [this.#byActor.captureChanges(), this.#entries.captureChanges()];
-    return function* (onlyPending) {
-      yield* heads(onlyPending);
-      yield* entries(onlyPending);
-    };
+    return joinChanges(this.#byActor.captureChanges(), this.#entries.captureChanges());
   }
 
   #headsOf(actor: ActorId): readonly HistoryHead[] {

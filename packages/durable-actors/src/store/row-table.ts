@@ -19,6 +19,8 @@ export interface RowFormat<Group, Value> {
   fromRow(row: Row): Value;
 }
 
+type ResidentRow<Group, Value> = readonly [group: Group, key: string, value: Value | null];
+
 const MAX_CACHED_BYTES = 4 * 1024 * 1024;
 /** The approximate memory that marks a key as absent. */
 const ABSENT_BYTES = 150;
@@ -109,22 +111,25 @@ export class RowTable<Group extends string | number, Value extends object> {
   /** `changeBefore` returns a further change that a value needs in the file, before the value may leave memory. */
   captureChanges(changeBefore?: (value: Value) => Change): CapturedChanges {
     const captured = this.#captureResident();
-    const isPending = (group: Group, key: string, value: Value | null): boolean => this.#groups.get(group)?.get(key) === value;
-    const changeOf = (group: Group, key: string, value: Value | null): Change => {
+    return (onlyPending) => this.#changesOf(captured, onlyPending, changeBefore);
+  }
+
+  *#changesOf(rows: readonly ResidentRow<Group, Value>[], onlyPending: boolean, changeBefore?: (value: Value) => Change): Iterable<Change> {
+    for (const row of rows) {
+      if (onlyPending && !this.#isPending(row)) continue;
+      const [group, key, value] = row;
+      if (value !== null && changeBefore !== undefined) yield changeBefore(value);
       const fileKey = this.#fileKey(group, key);
       const onWritten = (): void => {
         this.#cache.delete(fileKey);
-        if (isPending(group, key, value)) this.#drop(group, key);
+        if (this.#isPending(row)) this.#drop(group, key);
       };
-      return { key: fileKey, row: value === null ? undefined : this.format.toRow(value), onWritten };
-    };
-    return function* (onlyPending) {
-      for (const [group, key, value] of captured) {
-        if (onlyPending && !isPending(group, key, value)) continue;
-        if (value !== null && changeBefore !== undefined) yield changeBefore(value);
-        yield changeOf(group, key, value);
-      }
-    };
+      yield { key: fileKey, row: value === null ? undefined : this.format.toRow(value), onWritten };
+    }
+  }
+
+  #isPending([group, key, value]: ResidentRow<Group, Value>): boolean {
+    return this.#groups.get(group)?.get(key) === value;
   }
 
   /** Numbered groups are sorted, and others keep the order of their insertion. */
@@ -133,8 +138,8 @@ export class RowTable<Group extends string | number, Value extends object> {
     return typeof first === 'number' ? [...this.#groups].sort(([a], [b]) => Number(a) - Number(b)) : this.#groups;
   }
 
-  #captureResident(): (readonly [Group, string, Value | null])[] {
-    const captured: (readonly [Group, string, Value | null])[] = [];
+  #captureResident(): ResidentRow<Group, Value>[] {
+    const captured: ResidentRow<Group, Value>[] = [];
     for (const [group, rows] of this.#sortedGroups) for (const [key, value] of rows) captured.push([group, key, value]);
     return captured;
   }

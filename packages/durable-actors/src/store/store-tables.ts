@@ -3,7 +3,7 @@ import type { StoreVersion } from '../format.js';
 import { ActorTable, type ActorTotals } from './actor-table.js';
 import { CallOutcomeTable } from './call-outcome-table.js';
 import type { CallId, Commit, HistoryRange, OperationResult } from './commands.js';
-import type { CapturedChanges, RowFile } from './file/row-file.js';
+import { type CapturedChanges, joinChanges, type RowFile } from './file/row-file.js';
 import { HistoryTable, type HistoryTotals } from './history-table.js';
 import { HostTable } from './host-table.js';
 import { MessageQueues } from './message-queues.js';
@@ -75,10 +75,7 @@ export class StoreTables {
 
   /** Captures the differences between the tables and their file. */
   captureChanges(): CapturedChanges {
-    const captured = [this.actors, this.histories, this.queues.timers].map((table) => table.captureChanges());
-    return function* (onlyPending) {
-      for (const changes of captured) yield* changes(onlyPending);
-    };
+    return joinChanges(this.actors.captureChanges(), this.histories.captureChanges(), this.queues.timers.captureChanges());
   }
 
   /** Returns the part of a history's cursors that changes when its numbers may be used again. */

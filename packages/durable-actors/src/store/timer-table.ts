@@ -1,6 +1,6 @@
 import { type ActorId, classNameOf } from '../actor-id.js';
 import { KEY_END, numberKey, SEPARATOR, textKey } from './file/row-encoding.js';
-import type { CapturedChanges, Change } from './file/row-file.js';
+import { type CapturedChanges, type Change, joinChanges } from './file/row-file.js';
 import type { RowReader } from './file/row-reader.js';
 import { byDueTime, earlierOf, MessageHeap } from './message-heap.js';
 import { type StoredMessage, sizeOfMessage } from './message-table.js';
@@ -105,12 +105,12 @@ export class TimerTable {
   }
 
   captureChanges(): CapturedChanges {
-    const obsoleteKeys = this.#obsoleteKeys;
-    const [rows, removed] = [this.#rows.captureChanges((timer) => this.#indexChangeOf(timer)), [...obsoleteKeys]];
-    return function* (onlyPending) {
-      for (const key of removed) if (!onlyPending || obsoleteKeys.has(key)) yield { key, onWritten: () => obsoleteKeys.delete(key) };
-      yield* rows(onlyPending);
-    };
+    const [rows, removed] = [this.#rows.captureChanges((timer) => this.#indexChangeOf(timer)), [...this.#obsoleteKeys]];
+    return joinChanges((onlyPending) => this.#removalsOf(removed, onlyPending), rows);
+  }
+
+  *#removalsOf(keys: readonly string[], onlyPending: boolean): Iterable<Change> {
+    for (const key of keys) if (!onlyPending || this.#obsoleteKeys.has(key)) yield { key, onWritten: () => this.#obsoleteKeys.delete(key) };
   }
 
   #indexChangeOf(timer: StoredMessage): Change {

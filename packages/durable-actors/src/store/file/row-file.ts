@@ -16,6 +16,16 @@ export interface Change {
 /** Lists the changes that a table had when they were captured. With `onlyPending`, it omits those that were written or replaced since. */
 export type CapturedChanges = (onlyPending: boolean) => Iterable<Change>;
 
+function* changesOfAll(parts: readonly CapturedChanges[], onlyPending: boolean): Iterable<Change> {
+  for (const changes of parts) yield* changes(onlyPending);
+}
+
+/** Joins captured changes. A generator function that is created for each checkpoint would deoptimize every loop that reads from it. */
+export const joinChanges =
+  (...parts: CapturedChanges[]): CapturedChanges =>
+  (onlyPending) =>
+    changesOfAll(parts, onlyPending);
+
 /** A change as a checkpoint holds it: the encoded row, null for a removal, or the end of a removed range. */
 export type EncodedChange = readonly [key: string, value: Uint8Array | null | string, onWritten?: (() => void) | undefined];
 
