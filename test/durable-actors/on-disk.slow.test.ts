@@ -12,7 +12,7 @@ import {
   silentLogger,
   startNode,
 } from '@synod/core';
-import { DurableActor, type DurableActorsOptions, durableActors, history } from '@synod/durable-actors';
+import { DurableActor, type DurableActorsOptions, type DurableActorsStatus, durableActors, history } from '@synod/durable-actors';
 import { encrypted } from '@synod/encryption';
 import { fileCopy, fileStorage } from '@synod/storage-file';
 import { EMPTY, firstValueFrom } from 'rxjs';
@@ -149,6 +149,25 @@ describe('a node fetches the actors from a peer in memory', () => {
     await actorsOn('b').Room('room 1', CALL).open('topic of room 1');
     await expectRepair(path);
   });
+});
+
+test('a node that has missed more log than its peers keep in memory catches up without a copy of the state', async () => {
+  const options = { ...ON_DISK, log: { ...LOG, snapshot: { bytes: 2 ** 18 }, commandBytes: 2 ** 17 } };
+  const openRooms = async (first: number, end: number): Promise<void> => {
+    for (let i = first; i < end; i++) await actorsOn('a').Room(`large ${i}`, CALL).open(String(i).padEnd(30_000, '.'));
+  };
+  const storedActorsOn = (self: string) =>
+    (running.get(self)?.node.status().groups.actors?.durableActors as DurableActorsStatus | undefined)?.actors;
+  await Promise.all(NODES.map((self) => start(self, options)));
+  await openRooms(0, 200);
+  await expect.poll(() => storedActorsOn('c'), WAIT).toBe(200);
+  await stop('c');
+  const files = filesOf('c');
+  await openRooms(200, 220);
+  await start('c', options);
+  await expect.poll(() => storedActorsOn('c'), WAIT).toBe(220);
+  expect(filesOf('c')).toEqual(files);
+  expect((await actorsOn('c').Room('large 203', CALL).read())[0]).toBe('203'.padEnd(30_000, '.'));
 });
 
 test('the smallest limit among the members applies, also while that member is down', async () => {

@@ -15,7 +15,7 @@ const PAGE_HEADER_BYTES = 32;
 let folder: string;
 let name: string;
 const info = vi.fn();
-const directoryOf = (node: string): LmdbDirectory => new LmdbDirectory(join(folder, node), 'actors', { info });
+const directoryOf = (node: string): LmdbDirectory => new LmdbDirectory(join(folder, node), 'actors', { info, warn: info });
 const markersOf = (node: string): string[] =>
   readdirSync(directoryOf(node).path)
     .map((each) => each.slice(name.length))

@@ -85,6 +85,7 @@ export const wrapOnDisk = (target: () => StateMachine, overrides: Partial<StateO
     needsCheckpoint: () => disk().needsCheckpoint?.() ?? false,
     onCheckpointRequested: () => disk().onCheckpointRequested?.(),
     isInMemory: () => disk().isInMemory?.() ?? false,
+    scratchSpace: () => disk().scratchSpace?.(),
     bytes: () => disk().bytes(),
     close: () => disk().close(),
     ...overrides,

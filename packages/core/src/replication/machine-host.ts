@@ -4,7 +4,7 @@ import { ApplyError, formatThrown } from './apply-errors.js';
 import type { StateArchive } from './divergence/state-archive.js';
 import type { StateRepair } from './divergence/state-repair.js';
 import { LogState } from './log/log-state.js';
-import type { At, StateMachine, WriteTurnStatus } from './state-machine.js';
+import type { At, ScratchSpace, StateMachine, WriteTurnStatus } from './state-machine.js';
 import { checkKnown, unwrapManagedState } from './versioned-machine.js';
 
 /** Delay in ms of log time before the state machine's `advance` is called again, if it left some of its due timed work unfinished. */
@@ -120,6 +120,11 @@ export abstract class MachineHost extends LogState {
   /** @internal */
   onCheckpointRequested(): void {
     this.machine.onDisk?.onCheckpointRequested?.();
+  }
+
+  /** @internal */
+  get scratchSpace(): ScratchSpace | undefined {
+    return this.machine.onDisk?.scratchSpace?.();
   }
 
   /** True if `execute` would currently block on disk I/O. */

@@ -113,7 +113,6 @@ const POST_PAUSE_MS = 5;
 /** Longer than a call's outcome is kept. */
 const EXPIRY_MS = 27_000;
 const FLUSH_MS = 2000;
-const FILL_ROUND_BYTES = 12_000_000;
 
 /** Fills one node, waits until it has dropped the outcomes of the calls, and measures it. Then kills it and measures the restart. */
 const measureSize = async (nodes: NodeProcess[], subject: string, fill: 'createActors' | 'setTimers'): Promise<void> => {
@@ -208,12 +207,8 @@ const MODES: Readonly<Record<string, (nodes: NodeProcess[]) => Promise<void>>> =
   },
 
   async cold(nodes) {
-    // A replica that fell far behind would have to fetch the whole state, so each round waits until all have the previous one.
-    const round = Math.ceil(FILL_ROUND_BYTES / (bytes + 1000));
-    for (let first = 0; first < count; first += round) {
-      await nodes[0]?.ask('writeDocuments', Math.min(count, first + round), bytes, null, first);
-      for (const node of nodes) while ((await node.ask('storedActors')) < first) await sleep(20);
-    }
+    await nodes[0]?.ask('writeDocuments', count, bytes);
+    for (const node of nodes) while ((await node.ask('storedActors')) < count) await sleep(100);
     const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.lmdb'));
     console.log(`files of ${files.map((name) => Math.round(statSync(join(folder, name)).size / 2 ** 20)).join(', ')} MiB`);
     for (const result of await Promise.all(nodes.map((node) => node.ask('mixDocuments', count, bytes, seconds)))) console.log(result);

@@ -63,8 +63,11 @@ const node = await startNode(
   logger({ ...silentLogger, warn: (message) => console.error(self, message), error: (message) => console.error(self, message) }),
   bank,
 );
-let elections = 0;
-node.events$.subscribe(({ event }) => (elections += Number(event === 'leading')));
+let [elections, stateCopies] = [0, 0];
+node.events$.subscribe(({ event }) => {
+  elections += Number(event === 'leading');
+  stateCopies += Number(event === 'snapshot transfer');
+});
 const call = (key: number, method: Method, deadline = 15_000): Promise<unknown> => node.of(bank).Account(`k${key}`, { deadline })[method]();
 const concurrently = (callers: number, caller: () => Promise<void>) => Promise.all(Array.from({ length: callers }, caller));
 
@@ -104,13 +107,13 @@ const requests = {
     });
   },
 
-  /** Writes the documents from `first` to before `count` once, or random ones for `seconds`. */
-  async writeDocuments(count: number, bytes: number, seconds: number | null = null, first = 0) {
+  /** Writes each of `count` documents once, or random ones for `seconds`. */
+  async writeDocuments(count: number, bytes: number, seconds: number | null = null) {
     const end = Date.now() + (seconds ?? Number.POSITIVE_INFINITY) * 1000;
     let [calls, longestMs] = [0, 0];
     await concurrently(256, async () => {
-      for (let startedAt = Date.now(); startedAt < end && (seconds !== null || first + calls < count); startedAt = Date.now()) {
-        const key = seconds === null ? first + calls : Math.floor(Math.random() * count);
+      for (let startedAt = Date.now(); startedAt < end && (seconds !== null || calls < count); startedAt = Date.now()) {
+        const key = seconds === null ? calls : Math.floor(Math.random() * count);
         calls++;
         await node.of(bank).Document(`k${key}`, { deadline: 60_000 }).write(bytes);
         longestMs = Math.max(longestMs, Date.now() - startedAt);
@@ -140,7 +143,7 @@ const requests = {
       };
     };
     const [cached, random] = await Promise.all([run(8, CACHED_DOCUMENTS), run(64, count)]);
-    return { cached, random, elections: elections - electionsBefore, majorFaults: process.resourceUsage().majorPageFault };
+    return { cached, random, elections: elections - electionsBefore, stateCopies, majorFaults: process.resourceUsage().majorPageFault };
   },
 
   /** Returns the number of actors in this node's own replica. */

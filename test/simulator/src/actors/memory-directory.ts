@@ -29,6 +29,11 @@ export class MemoryDirectory implements FileDirectory {
   readonly path = 'memory';
   /** While this is true, writes in the background fail. */
   isFull = false;
+  readonly scratch = {
+    freeBytes: () => Number.POSITIVE_INFINITY,
+    write: (bytes: Uint8Array) => (this.isFull ? undefined : { read: () => bytes, release: () => {} }),
+    close: () => {},
+  };
 
   /** `defer` runs a step of a write later, unless the node crashes first. */
   constructor(

@@ -1,9 +1,10 @@
+import { Buffer } from 'node:buffer';
 import { type Logger, msgpack, type Restoring, type StateOnDisk, StorageError } from '@synod/core';
 import { batchesOf } from '../../batches.js';
 import { versionedJsonCodec } from '../../format.js';
 import { restoreChunk, snapshotOf } from '../snapshot.js';
 import type { StoreTables } from '../store-tables.js';
-import type { FileDirectory } from './key-value-file.js';
+import type { FileDirectory, ScratchSpace } from './key-value-file.js';
 import { type EncodedChange, encodeChanges, type FileReference, type RowFile, sizeOfChange } from './row-file.js';
 import { RowFiles } from './row-files.js';
 import { type Flush, RowFlusher } from './row-flusher.js';
@@ -33,7 +34,7 @@ const SPILL_FRACTION = 1 / 8;
 const CHECKPOINT_FRACTION = 1 / 2;
 /** The part of the room below that limit which commands may fill before a checkpoint has advanced. */
 const FREE_ROOM_FRACTION = 1 / 4;
-const CHUNK_BYTES = 64 * 1024;
+const CHUNK_BYTES = 256 * 1024;
 const PROGRESS_INTERVAL_BYTES = 128 * 1024 * 1024;
 /** The first bytes of the chunks that only a checkpoint has. Those of a snapshot begin with a digit. */
 const [REFERENCE_TAG, CHANGES_TAG] = [0, 1];
@@ -41,12 +42,23 @@ const [REFERENCE_TAG, CHANGES_TAG] = [0, 1];
 const referenceCodec = versionedJsonCodec<readonly [FileReference, StoreTables['totals']]>(2);
 const changesCodec = msgpack<EncodedChange[]>();
 
-const tagged = (tag: number, bytes: Uint8Array): Uint8Array => {
-  const chunk = new Uint8Array(1 + bytes.length);
-  chunk[0] = tag;
-  chunk.set(bytes, 1);
-  return chunk;
-};
+const tagged = (tag: number, bytes: Uint8Array): Uint8Array => Buffer.concat([Uint8Array.of(tag), bytes]);
+
+/** A checkpoint that is not durable yet. `encodedBytes` measures its progress. */
+type UnsavedCheckpoint = Flush & { readonly residentBytes: number; encodedBytes: number };
+
+function* checkpointChunks(rest: Iterable<Uint8Array>, header: Uint8Array, checkpoint: UnsavedCheckpoint): Iterable<Uint8Array> {
+  for (const chunk of rest) {
+    checkpoint.encodedBytes += chunk.length;
+    yield chunk;
+  }
+  yield header;
+  for (const batch of batchesOf(encodeChanges(checkpoint.changes(false)), sizeOfChange, CHUNK_BYTES)) {
+    const chunk = tagged(CHANGES_TAG, changesCodec.encode(batch.map(([key, value]) => [key, value])));
+    checkpoint.encodedBytes += chunk.length;
+    yield chunk;
+  }
+}
 
 export const isFileChunk = (chunk: Uint8Array): boolean => chunk[0] === REFERENCE_TAG || chunk[0] === CHANGES_TAG;
 
@@ -61,7 +73,7 @@ export class DiskState implements StateOnDisk {
   /** Set once the file of the current tables has proved damaged. */
   damage: StorageError | undefined;
   /** The last checkpoint, until it is durable. Undefined if it refers to no file. */
-  #unsaved: (Flush & { readonly residentBytes: number; encodedBytes: number }) | undefined;
+  #unsaved: UnsavedCheckpoint | undefined;
   /** True from the request for a checkpoint until it is durable. */
   #isCheckpointRequested = false;
   /** The file that the last durable checkpoint refers to. */
@@ -112,18 +124,7 @@ export class DiskState implements StateOnDisk {
       encodedBytes: 0,
     });
     const header = tagged(REFERENCE_TAG, referenceCodec.encode([reference, tables.totals]));
-    const chunks = (function* () {
-      yield* rest;
-      yield header;
-      for (const batch of batchesOf(encodeChanges(changes(false)), sizeOfChange, CHUNK_BYTES))
-        yield tagged(CHANGES_TAG, changesCodec.encode(batch.map(([key, value]) => [key, value])));
-    })();
-    return (function* () {
-      for (const chunk of chunks) {
-        unsaved.encodedBytes += chunk.length;
-        yield chunk;
-      }
-    })();
+    return checkpointChunks(rest, header, unsaved);
   }
 
   saved(): void {
@@ -192,7 +193,12 @@ export class DiskState implements StateOnDisk {
     return this.store.tables.bytes;
   }
 
+  scratchSpace(): ScratchSpace | undefined {
+    return this.options.keepsRows ? this.options.directory?.scratch : undefined;
+  }
+
   close(): void {
+    this.options.directory?.scratch.close();
     this.#files?.close();
   }
 

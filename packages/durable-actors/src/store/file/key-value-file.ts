@@ -1,3 +1,5 @@
+import type { StateOnDisk } from '@synod/core';
+
 /** A key of printable ASCII characters, and its value. */
 export type KeyValue = readonly [key: string, value: Uint8Array];
 /** Sets a key, or removes it. */
@@ -5,6 +7,7 @@ export type KeyWrite = readonly [key: string, value: Uint8Array | null];
 
 /** Reads a file in the order of its keys. */
 export interface KeyValueReader {
+  /** The result is only valid until the next read. */
   get(key: string): Uint8Array | undefined;
   /** Returns the last key that is not greater than `key`. */
   floorKey(key: string): string | undefined;
@@ -27,9 +30,13 @@ export interface KeyValueFile extends KeyValueReader {
   close(): void;
 }
 
+export type ScratchSpace = NonNullable<ReturnType<Required<StateOnDisk>['scratchSpace']>>;
+export type ScratchBlock = NonNullable<ReturnType<ScratchSpace['write']>>;
+
 /** The place of one replica's files. */
 export interface FileDirectory {
   readonly path: string;
+  readonly scratch: ScratchSpace & { close(): void };
   list(): readonly string[];
   /** Durably creates an empty file, with a name that no other replica uses. */
   create(): KeyValueFile;

@@ -7,6 +7,7 @@ import { createDurableDirectory, syncDirectory } from '@synod/core/storage';
 import type { RootDatabase, Transaction } from 'lmdb';
 import { CrashCheck, LMDB_OPTIONS, MARKER_SUFFIXES } from './crash-check.js';
 import { DamagedFileError, type FileDirectory, type KeyValueFile, type KeyValueReader, type KeyWrite } from './key-value-file.js';
+import { ScratchFiles } from './scratch-files.js';
 
 type Database = RootDatabase<Uint8Array, string>;
 
@@ -61,14 +62,16 @@ const readerOf = (db: Database, options: { transaction?: Transaction } = {}): Ke
 /** The LMDB files of one group, in the state directory of its node. It creates nothing before the first file. */
 export class LmdbDirectory implements FileDirectory {
   readonly path: string;
+  readonly scratch: ScratchFiles;
   readonly #closing = new Set<Promise<unknown>>();
 
   constructor(
     private readonly stateDirectory: string,
     private readonly group: string,
-    private readonly logger: Pick<Logger, 'info'>,
+    private readonly logger: Pick<Logger, 'info' | 'warn'>,
   ) {
     this.path = join(stateDirectory, group);
+    this.scratch = new ScratchFiles(this.path, logger);
   }
 
   list(): readonly string[] {
@@ -158,6 +161,7 @@ export class LmdbDirectory implements FileDirectory {
     return {
       name,
       ...readerOf(db),
+      get: (key) => db.getBinaryFast(key),
       pin() {
         const transaction = db.useReadTransaction();
         return { ...readerOf(db, { transaction }), release: () => transaction.done() };

@@ -16,6 +16,7 @@ describe('a snapshot is due', () => {
       onCheckpointDurable: () => {},
       bytesOnDisk: undefined,
       verification: undefined,
+      onCheckpointRequested: vi.fn(),
     };
     const node = { now: 0, written: 0, free: Number.POSITIVE_INFINITY, replica };
     const perform = (effect: Effect): void => {
@@ -44,6 +45,16 @@ describe('a snapshot is due', () => {
     writer.onDurable();
     return next() / MEBIBYTE;
   };
+
+  test('and the state machine is notified before the storage has room to read it', () => {
+    const { node, writer } = writing();
+    const checkpoint = vi.spyOn(node.replica, 'checkpoint');
+    writer.writeIfDue(false);
+    expect(node.replica.onCheckpointRequested).not.toHaveBeenCalled();
+    writer.executed(8 * MEBIBYTE);
+    writer.writeIfDue(false);
+    expect(node.replica.onCheckpointRequested).toHaveBeenCalledBefore(checkpoint);
+  });
 
   test.each([
     ['a small state after the configured number of bytes', 1, 8],

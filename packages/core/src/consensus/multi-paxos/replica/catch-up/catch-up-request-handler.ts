@@ -33,7 +33,7 @@ export class CatchUpRequestHandler {
 
   onCatchUpRequest(request: CatchUpRequest, sender: Address): void {
     const { replica, applyLoop, catchUpServer, reports } = this.learner;
-    const needsSnapshot = request.next < applyLoop.tail.first;
+    const needsSnapshot = request.next < applyLoop.tail.firstRetained;
     if (needsSnapshot && !this.veto.maySendSnapshotTo(sender.node, request.next)) reports.snapshotRefused(sender.node, request.next);
     else if (replica.health.isTrusted || !replica.health.needsSnapshot) catchUpServer.catchUp(request, sender);
   }

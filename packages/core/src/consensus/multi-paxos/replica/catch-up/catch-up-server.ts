@@ -38,7 +38,7 @@ export class CatchUpServer {
 
   /** Answers a learner that has all slots below `next`, with entries or a snapshot offer. */
   catchUp({ next }: CatchUpRequest, requester: Address): void {
-    const retained = next < this.tail.first ? [] : this.tail.from(next, MESSAGE_CHUNK_BYTES);
+    const retained = this.tail.from(next, MESSAGE_CHUNK_BYTES);
     const entries = next === 0 && this.#dependsOnInitial(retained[0]) ? [] : retained;
     this.tail.onCatchUpRequest(requester.node, next, entries.length, this.context.now());
     if (next >= this.replica.next) return;

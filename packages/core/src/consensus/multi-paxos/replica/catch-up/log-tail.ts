@@ -2,7 +2,9 @@ import type { ActorContext } from '../../../../actor/actor.js';
 import { type Entry, sizeOfEntry } from '../../../../replication/log/entry.js';
 import type { Replica } from '../../../../replication/replica.js';
 import { logShareBytes, withinRetentionBudget } from '../../shared/log-memory.js';
+import { MESSAGE_CHUNK_BYTES } from '../../shared/message-size-limits.js';
 import type { MultiPaxosOptions } from '../../shared/options.js';
+import { SpilledLog } from './spilled-log.js';
 
 interface Bounds {
   readonly slots: number;
@@ -18,6 +20,10 @@ const MIN_TAIL_SLOTS = 10_000;
  * snapshot. A large state justifies more: a node then takes longer to restart, and fetching the state instead of the entries costs more.
  */
 const TAIL_SNAPSHOT_FRACTION = 1 / 8;
+/** Max size of the spilled entries that wait in memory for their write, as a fraction of `snapshot.bytes`. */
+const SPILL_BLOCK_FRACTION = 1 / 16;
+/** Max bytes by which one call shrinks the tail through spilling, which blocks the node. */
+const MAX_SPILL_BURST_BYTES = 1024 * 1024;
 /** Approximate memory overhead of an entry in bytes, excluding its payload. */
 const ENTRY_OVERHEAD_BYTES = 250;
 /**
@@ -37,16 +43,16 @@ const THROTTLE_POLICY = { from: 1 / 2, lasts: 30_000, least: 1024 * 1024 };
 /**
  * An in-memory buffer of the most recently executed entries, for slightly lagging learners. A learner that lags further needs a snapshot,
  * and then all entries executed since that snapshot. The buffer retains these too, or else under load that learner would need one snapshot
- * after another and never catch up.
+ * after another and never catch up. With an on-disk state, older entries spill to the disk, so that both limits grow with that state.
  */
 export class LogTail {
   readonly #entries = new Map<number, Entry>();
   #first: number;
   #next: number;
   #bytes = 0;
-  /** The learners that were sent a snapshot and still need the entries after it: the next slot that each needs, and when it last asked. */
+  /** The learners that were sent a snapshot or spilled entries, and still need the entries after that: the next slot that each needs, and when it last asked. */
   readonly #receivers = new Map<string, { readonly next: number; readonly askedAt: number }>();
-  /** The lowest slot still needed by a learner that was sent a snapshot; infinite if there is no such learner. */
+  /** The lowest slot that a receiver still needs; infinite if there is none. */
   #retainedFrom = Number.POSITIVE_INFINITY;
 
   constructor(
@@ -54,6 +60,7 @@ export class LogTail {
     private readonly bounds: Bounds,
     /** Returns a total size in bytes up to which more entries may be retained than `bounds.slots` allows. */
     private readonly extraBytesLimit: () => number = () => 0,
+    private readonly spill?: { readonly log: SpilledLog; maxBytes(): number },
   ) {
     this.#first = next;
     this.#next = next;
@@ -62,6 +69,11 @@ export class LogTail {
   /** The oldest slot whose executed entry is still in this buffer. */
   get first(): number {
     return this.#first;
+  }
+
+  /** The oldest slot that `from` can return, from memory or from the disk. */
+  get firstRetained(): number {
+    return this.spill?.log.first ?? this.#first;
   }
 
   /** The slot after the last executed entry. */
@@ -77,9 +89,11 @@ export class LogTail {
   push(entry: Entry): void {
     this.#entries.set(this.#next++, entry);
     this.#bytes += weightOf(entry);
-    while (this.#isTooLong) {
-      this.#bytes -= weightOf(this.#entries.get(this.#first) as Entry);
-      this.#entries.delete(this.#first++);
+    for (let spillBudget = weightOf(entry) + MAX_SPILL_BURST_BYTES; spillBudget > 0 && this.#isTooLong; ) {
+      const oldest = this.#entries.get(this.#first) as Entry;
+      this.#bytes -= weightOf(oldest);
+      this.#entries.delete(this.#first);
+      if (this.#spillEntry(this.#first++, oldest)) spillBudget -= weightOf(oldest);
     }
   }
 
@@ -90,12 +104,12 @@ export class LogTail {
   }
 
   /**
-   * Updates which entries are retained for `node`, if it was sent a snapshot. It has all slots below `next`, and is being sent `count`
-   * more.
+   * Updates which entries are retained for `node`, if it was sent a snapshot or needs spilled entries. It has all slots below `next`, and
+   * is being sent `count` more.
    */
   onCatchUpRequest(node: string, next: number, count: number, now: number): void {
-    if (!this.#receivers.has(node)) return;
-    const isBehind = next >= this.#first && next + count < this.#next;
+    if (!this.#receivers.has(node) && next >= this.#first) return;
+    const isBehind = next >= this.firstRetained && next + count < this.#next;
     if (isBehind) return this.retainFor(node, next, now);
     // Stop retaining entries for this learner: it has either caught up, or fallen so far behind that it needs another snapshot.
     this.#receivers.delete(node);
@@ -107,6 +121,7 @@ export class LogTail {
     for (const [node, { askedAt: requestedAt }] of this.#receivers)
       if (now - requestedAt > RECEIVER_IDLE_TIMEOUT_MS) this.#receivers.delete(node);
     this.#updateRetention();
+    this.#trimSpilled();
   }
 
   /**
@@ -114,22 +129,25 @@ export class LogTail {
    * that are fetching a snapshot; undefined if no limit is needed.
    */
   maxBytesPerSecond(now: number): number | undefined {
-    const { bytesForReceivers } = this.bounds;
-    if (this.#first < this.#retainedFrom || this.#bytes < bytesForReceivers * THROTTLE_POLICY.from) return undefined;
+    if (this.#first < this.#retainedFrom) return undefined;
+    const [bytes, limit] = [this.#bytes + this.#spilledForReceivers, this.bounds.bytesForReceivers + (this.spill?.log.capacity ?? 0)];
+    if (bytes < limit * THROTTLE_POLICY.from) return undefined;
     if (![...this.#receivers.values()].some(({ askedAt: requestedAt }) => now - requestedAt < RECEIVER_THROTTLE_TTL_MS)) return undefined;
-    return Math.max(THROTTLE_POLICY.least, Math.floor(((bytesForReceivers - this.#bytes) * 1000) / THROTTLE_POLICY.lasts));
+    return Math.max(THROTTLE_POLICY.least, Math.floor(((limit - bytes) * 1000) / THROTTLE_POLICY.lasts));
   }
 
   /** Empties the tail after a snapshot of all slots below `next` was installed. */
   reset(next: number): void {
     this.#entries.clear();
+    this.spill?.log.clear();
     this.#bytes = 0;
     this.#first = next;
     this.#next = next;
   }
 
-  /** Returns the retained executed entries from `slot` on, up to a total size of about `bytes`. */
+  /** Returns the executed entries from `slot` on, up to a total size of about `bytes`. Returns none if that slot is not retained. */
   from(slot: number, bytes: number): readonly Entry[] {
+    if (slot < this.#first) return slot < this.firstRetained ? [] : (this.spill?.log.from(slot) ?? []);
     const entries: Entry[] = [];
     for (let size = 0; size < bytes && slot < this.#next; slot++) {
       const entry = this.#entries.get(slot) as Entry;
@@ -142,8 +160,32 @@ export class LogTail {
   get #isTooLong(): boolean {
     const { slots, bytes, bytesForReceivers } = this.bounds;
     if (this.#entries.size <= 1) return false;
-    if (this.#first >= this.#retainedFrom) return this.#bytes > bytesForReceivers;
+    if (this.#first >= this.#retainedFrom && !this.#maySpillForReceivers) return this.#bytes > bytesForReceivers;
     return this.#bytes > bytes || (this.#entries.size > slots && this.#bytes > this.extraBytesLimit());
+  }
+
+  get #spilledForReceivers(): number {
+    return this.#retainedFrom < this.#first ? (this.spill?.log.bytesFrom(this.#retainedFrom) ?? 0) : 0;
+  }
+
+  /** The entries for receivers fill the disk first, and then the memory. */
+  get #maySpillForReceivers(): boolean {
+    return this.spill !== undefined && this.#spilledForReceivers + this.#bytes < this.spill.log.capacity;
+  }
+
+  /** Returns false if the entry is dropped instead, as for a small state. */
+  #spillEntry(slot: number, entry: Entry): boolean {
+    if (this.spill === undefined) return false;
+    const { log, maxBytes } = this.spill;
+    const isKept = (slot >= this.#retainedFrom || maxBytes() > this.#bytes) && log.capacity > 0;
+    if (isKept) log.push(slot, entry);
+    else log.clear();
+    this.#trimSpilled();
+    return isKept;
+  }
+
+  #trimSpilled(): void {
+    this.spill?.log.trim(Math.max(this.spill.maxBytes() - this.#bytes, this.#spilledForReceivers));
   }
 
   #updateRetention(): void {
@@ -156,7 +198,7 @@ export class LogTail {
 export const logTailFor = (
   context: Pick<ActorContext, 'memory'>,
   { tail, snapshot, logBytes }: Pick<MultiPaxosOptions, 'snapshot' | 'tail' | 'logBytes'>,
-  replica: Pick<Replica, 'next' | 'changes'>,
+  replica: Pick<Replica, 'next' | 'changes'> & Partial<Pick<Replica, 'scratchSpace' | 'bytesOnDisk'>>,
   snapshots: { readonly size: number },
 ): LogTail => {
   const shareBytes = logShareBytes(context, snapshot.bytes);
@@ -169,7 +211,12 @@ export const logTailFor = (
     bytesForReceivers: withinRetentionBudget(context, logBytes / 4),
   };
   replica.changes.limitTo(shareBytes);
-  return new LogTail(replica.next, bounds, bytesForState);
+  const [space, stateBytes] = [replica.scratchSpace, (): number => replica.bytesOnDisk ?? 0];
+  const spill = space && {
+    log: new SpilledLog(space, Math.min(MESSAGE_CHUNK_BYTES, snapshot.bytes * SPILL_BLOCK_FRACTION), stateBytes),
+    maxBytes: () => stateBytes() * TAIL_SNAPSHOT_FRACTION,
+  };
+  return new LogTail(replica.next, bounds, bytesForState, spill);
 };
 
 const weightOf = (entry: Entry): number => sizeOfEntry(entry) + ENTRY_OVERHEAD_BYTES;
