@@ -129,6 +129,19 @@ test('a check ends even if a preloaded module keeps its process alive', () => {
   expect([info.mock.calls.length, existsSync(`${preload}.ran`)]).toEqual([1, false]);
 });
 
+test('a check whose process cannot be created remains due', async () => {
+  const { execPath } = process;
+  // `spawn` throws for this path, as it does without memory or permission.
+  process.execPath = '';
+  onTestFinished(() => void (process.execPath = execPath));
+  const directory = directoryOf('died starting');
+  const file = directory.open(name, () => expect.unreachable());
+  await nextEventLoopTurn();
+  file.close();
+  await directory.whenClosed();
+  expect(markersOf('died starting')).toEqual(['-open']);
+});
+
 test('a check that is terminated remains due', () => {
   const preload = join(folder, 'preload.cjs');
   writeFileSync(preload, `process.kill(process.pid, 'SIGTERM');`);

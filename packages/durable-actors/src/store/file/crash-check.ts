@@ -56,10 +56,10 @@ const verdictOf = (output: string, code: number | null, signal: string | null): 
   return code === 0 ? 'intact' : 'unknown';
 };
 
-/** Markers only decide when a file is checked, so a full or read-only disk must not fail the caller. */
-const ignoringErrors = (changeMarker: () => void): void => {
+/** The check is a precaution, so a full or read-only disk must not fail the caller. */
+const ignoringErrors = (step: () => void): void => {
   try {
-    changeMarker();
+    step();
   } catch {}
 };
 
@@ -100,18 +100,21 @@ export class CrashCheck {
     ignoringErrors(() => writeFileSync(this.#openingMarker, ''));
     this.#startup = setImmediate(() => {
       this.#markOpen();
-      if (!this.#isDue) return;
-      const child = (this.#child = spawn(process.execPath, argumentsFor(this.path, 'read'), CHILD_OPTIONS));
-      let output = '';
-      child.stdout?.on('data', (chunk) => (output += chunk));
-      // A child that cannot start leaves the check due.
-      child.on('error', () => {});
-      child.on('close', (code, signal) => {
-        if (child.killed) return;
-        const verdict = verdictOf(output, code, signal);
-        this.#isDue = verdict === 'unknown';
-        onEnd(verdict === 'damaged');
-      });
+      // A child that cannot start, as without memory or permission, leaves the check due.
+      if (this.#isDue) ignoringErrors(() => this.#runInBackground(onEnd));
+    });
+  }
+
+  #runInBackground(onEnd: (isDamaged: boolean) => void): void {
+    const child = (this.#child = spawn(process.execPath, argumentsFor(this.path, 'read'), CHILD_OPTIONS));
+    let output = '';
+    child.stdout?.on('data', (chunk) => (output += chunk));
+    child.on('error', () => {});
+    child.on('close', (code, signal) => {
+      if (child.killed) return;
+      const verdict = verdictOf(output, code, signal);
+      this.#isDue = verdict === 'unknown';
+      onEnd(verdict === 'damaged');
     });
   }
 
@@ -124,8 +127,12 @@ export class CrashCheck {
   }
 
   #run(...steps: ('read' | 'write')[]): Verdict {
-    const { stdout, status, signal } = spawnSync(process.execPath, argumentsFor(this.path, ...steps), CHILD_OPTIONS);
-    return verdictOf(String(stdout), status, signal);
+    try {
+      const { stdout, status, signal } = spawnSync(process.execPath, argumentsFor(this.path, ...steps), CHILD_OPTIONS);
+      return verdictOf(String(stdout), status, signal);
+    } catch {
+      return 'unknown';
+    }
   }
 
   #markOpen(): void {
