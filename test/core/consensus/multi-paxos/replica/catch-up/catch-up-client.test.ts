@@ -10,6 +10,7 @@ import { ListMachine } from '../../../list-machine.js';
 import { RoleBench } from '../../../role-bench.js';
 import { startLearner } from '../../learner/learner-bench.js';
 import { CODECS, learning, MEBIBYTE, noop } from '../../learner/learner-fixtures.js';
+import { replicaOf } from '../../learner/log-fixtures.js';
 
 describe('a lagging learner', () => {
   test('buffers at most 64 MiB of entries after a gap, and executes them once the gap is filled', () => {
@@ -65,6 +66,33 @@ describe('a lagging learner', () => {
     const t = startLearner().receive({ kind: 'caughtUp', first: 0, entries: [noop], commit: 10 }, 'learner@c');
     for (let retry = 0; retry < 6; retry++) t.fire('catchUp');
     expect(t.receiversOf('catchUp')).toEqual(['learner@c', 'learner@c', 'learner@b', 'learner@c', 'acceptor@b', 'acceptor@c', 'learner@b']);
+  });
+
+  describe('whose state is on disk', () => {
+    const startOnDisk = () => {
+      const disk = { isBusy: false };
+      const space = { freeBytes: () => 0, write: () => undefined };
+      const onDisk = { checkpoint: () => [], saved() {}, close() {}, bytes: () => 9, isBusy: () => disk.isBusy, scratchSpace: () => space };
+      const t = startLearner({ replica: replicaOf(Object.assign(new ListMachine(), { onDisk })) });
+      return { disk, t: t.receive({ kind: 'caughtUp', first: 0, entries: [noop], commit: 10 }, 'learner@c').clear() };
+    };
+
+    test('keeps asking the peer that has the entries while its state machine is busy', () => {
+      const { disk, t } = startOnDisk();
+      disk.isBusy = true;
+      for (const first of [1, 2, 3]) t.receive({ kind: 'caughtUp', first, entries: [noop], commit: 10 }, 'learner@c').fire('catchUp');
+      expect(t.receiversOf('catchUp')).toEqual(['learner@c', 'learner@c', 'learner@c']);
+    });
+
+    test('asks the other peers for the entries before it accepts the offer of a snapshot', () => {
+      const { t } = startOnDisk();
+      const offer = () => t.receive({ kind: 'snapshotOffer', next: 10 }, 'learner@b').take('snapshotRequest');
+      t.fire('catchUp').fire('catchUp').clear();
+      expect(offer()).toEqual([]);
+      expect(t.fire('catchUp').receiversOf('catchUp')).toEqual(['learner@c']);
+      t.now += 4 * DEFAULTS.retry;
+      expect(offer()).toHaveLength(1);
+    });
   });
 
   test('fetches one snapshot at a time, and none that is not ahead of its own state', () => {

@@ -9,9 +9,9 @@ const FIRST_SLOT = 7;
 
 /** A tail of 1 MiB that may grow to 8 MiB for receivers, in front of a disk. Each payload begins with its slot. */
 const setUp = (stateMib: number, diskMib = 10_000) => {
-  const disk = { usedBytes: 0, writes: 0, failsWrites: false, failsReads: false };
+  const disk = { otherBytes: 0, usedBytes: 0, writes: 0, failsWrites: false, failsReads: false };
   const space = {
-    freeBytes: () => diskMib * MIB - disk.usedBytes,
+    freeBytes: () => diskMib * MIB - disk.usedBytes - disk.otherBytes,
     write(bytes: Uint8Array) {
       if (disk.failsWrites) return undefined;
       disk.writes++;
@@ -90,6 +90,29 @@ describe('the log of an on-disk state', () => {
     expect(disk.usedBytes).toBeLessThanOrEqual(4 * MIB);
     expect(catchUp(FIRST_SLOT)).toEqual([]);
     expect(catchUp(tail.firstRetained)).toEqual(slotsFrom(tail.firstRetained));
+  });
+
+  test('is kept for a receiver while the free space shrinks, until the disk is nearly full', () => {
+    const { disk, tail, write } = setUp(48, 24);
+    tail.retainFor('b', FIRST_SLOT, 0);
+    write(6);
+    disk.otherBytes = 12 * MIB;
+    write(2);
+    expect(tail.firstRetained).toBe(FIRST_SLOT);
+    disk.otherBytes = 18 * MIB;
+    tail.releaseIdle(0);
+    expect(disk.usedBytes).toBeLessThanOrEqual(3 * MIB);
+  });
+
+  test('does not throttle the writes for a learner that only repeats its request', () => {
+    const { tail, write } = setUp(48);
+    write(4);
+    tail.onCatchUpRequest('b', FIRST_SLOT + 1, 2, 1000);
+    write(30);
+    tail.onCatchUpRequest('b', FIRST_SLOT + 1, 2, 9000);
+    expect(tail.maxBytesPerSecond(9000)).toBeUndefined();
+    tail.onCatchUpRequest('b', FIRST_SLOT + 3, 2, 9100);
+    expect(tail.maxBytesPerSecond(9100)).toBe(MIB);
   });
 
   test('leaves the memory in steps when a receiver has gone', () => {

@@ -10,6 +10,9 @@ import { EtaEstimator } from './eta-estimator.js';
 import { LagDetector } from './lag-detector.js';
 import { type FetchedState, SnapshotFetcher } from './snapshot-fetcher.js';
 
+/** The number of retry intervals for which a learner whose peers may spill their logs keeps asking for entries after a snapshot offer. */
+const OFFER_DELAY_RETRIES = 4;
+
 /**
  * Catch-up for a lagging learner. Requests the missing entries from the other learners and then the acceptors, one at a time. A learner
  * that no longer has the entries offers a snapshot instead, which `SnapshotFetcher` transfers. (`RULES.md` §4.2)
@@ -26,6 +29,8 @@ export class CatchUpClient {
   #nextAtLastCheck: number;
   /** The peer that last sent entries or a snapshot. It has the subsequent entries, which other peers may have truncated. */
   #source: Address | undefined;
+  /** The first snapshot offer since the replica reached the slot `next`. */
+  #firstOffer: { readonly next: number; readonly at: number } | undefined;
   /** The error message describing how this node's on-disk state was lost, if it was. */
   #lostStateMessage: string | undefined;
   readonly #snapshotFetcher: SnapshotFetcher;
@@ -38,7 +43,7 @@ export class CatchUpClient {
     private readonly effects: Effects<MultiPaxosMessage>,
     private readonly membershipView: Pick<MembershipView, 'catchUpSources'>,
     private readonly retryMs: number,
-    private readonly replica: Pick<Replica, 'next' | 'restoring'>,
+    private readonly replica: Pick<Replica, 'next' | 'restoring'> & Partial<Pick<Replica, 'scratchSpace'>>,
     /**
      * Returns the first slot whose entry is not available locally. Earlier entries may be present but unexecuted, waiting for a later log
      * entry.
@@ -182,7 +187,16 @@ export class CatchUpClient {
     if (next <= this.replica.next || this.#snapshotFetcher.isActive) return;
     if (this.#source !== undefined && this.#source.node !== node) return;
     if (this.#source === undefined && this.replica.next > this.#nextAtLastCheck) return this.requestSoon();
+    if (this.#delaysOffer()) return this.requestSoon();
     this.fetchSnapshotFrom(node, next);
+  }
+
+  /** A peer loses its spilled log when it restarts, so another peer may still have the entries that spare a copy of a large state. */
+  #delaysOffer(): boolean {
+    const [{ next, scratchSpace }, now] = [this.replica, this.context.now()];
+    if (next === 0 || scratchSpace === undefined) return false;
+    if (this.#firstOffer?.next !== next) this.#firstOffer = { next, at: now };
+    return now < this.#firstOffer.at + OFFER_DELAY_RETRIES * this.retryMs;
   }
 
   /** Starts to fetch a snapshot from `node`, which has executed all slots below `next`. */

@@ -110,6 +110,8 @@ export class LogTail {
   onCatchUpRequest(node: string, next: number, count: number, now: number): void {
     if (!this.#receivers.has(node) && next >= this.#first) return;
     const isBehind = next >= this.firstRetained && next + count < this.#next;
+    // A learner that is stalled repeats its request. Throttling the writes would not help it.
+    if (isBehind && next === this.#receivers.get(node)?.next) return;
     if (isBehind) return this.retainFor(node, next, now);
     // Stop retaining entries for this learner: it has either caught up, or fallen so far behind that it needs another snapshot.
     this.#receivers.delete(node);
@@ -184,8 +186,12 @@ export class LogTail {
     return isKept;
   }
 
+  /** The capacity shrinks with the free space. Receivers keep their spilled entries while the memory has room for the difference. */
   #trimSpilled(): void {
-    this.spill?.log.trim(Math.max(this.spill.maxBytes() - this.#bytes, this.#spilledForReceivers));
+    if (this.spill === undefined) return;
+    const { log, maxBytes } = this.spill;
+    const forReceivers = Math.min(this.#spilledForReceivers, log.capacity + this.bounds.bytesForReceivers - this.#bytes);
+    log.trim(Math.max(Math.min(maxBytes() - this.#bytes, log.capacity), forReceivers));
   }
 
   #updateRetention(): void {

@@ -34,9 +34,9 @@ export class SpilledLog {
     return this.#blocks[0]?.first;
   }
 
-  /** Max total size in bytes of the entries. */
+  /** The total size in bytes up to which entries should be added. */
   get capacity(): number {
-    return Math.min(this.stateBytes(), (this.space.freeBytes() + this.bytesFrom(0)) * MAX_DISK_FRACTION);
+    return Math.min(this.stateBytes(), this.#availableBytes * MAX_DISK_FRACTION);
   }
 
   /** Returns the size in bytes of the entries from the block of `slot` on. */
@@ -69,19 +69,23 @@ export class SpilledLog {
     return [];
   }
 
-  /** Drops the oldest blocks beyond `maxBytes`, or beyond the capacity. */
+  /** Drops the oldest blocks beyond `maxBytes`, or beyond half of the disk space that is available. */
   trim(maxBytes: number): void {
-    const limit = Math.max(0, Math.min(this.capacity, maxBytes));
-    while (this.bytesFrom(0) > limit) this.#dropFirst();
+    const minOffset = this.#end - Math.min(maxBytes, this.#availableBytes / 2);
+    const count = this.#blocks.findIndex(({ offset }) => offset >= minOffset);
+    if (count !== 0) this.#drop(count < 0 ? this.#blocks.length : count);
   }
 
   clear(): void {
-    while (this.#blocks.length > 0) this.#dropFirst();
+    this.#drop(this.#blocks.length);
   }
 
-  #dropFirst(): void {
-    const { contents } = this.#blocks.shift() as Block;
-    if (!Array.isArray(contents)) contents.release();
+  get #availableBytes(): number {
+    return this.space.freeBytes() + this.bytesFrom(0);
+  }
+
+  #drop(count: number): void {
+    for (const { contents } of this.#blocks.splice(0, count)) if (!Array.isArray(contents)) contents.release();
   }
 
   /** Returns the index of the last block that begins at or before `slot`, or else 0. */
