@@ -91,7 +91,7 @@ test.each<[string, (bench: ReturnType<typeof executionOf>, isOn: boolean) => unk
   set(bench, true);
   execution.take(2, [batchOf('x')]);
   execution.proceed();
-  expect([machine.applied, execution.missing, t.timers.busy]).toEqual([[], 3, reason.endsWith('busy') ? 1 : undefined]);
+  expect([machine.applied, execution.missing, t.timers.busy]).toEqual([[], 3, reason.endsWith('busy') ? 2 : undefined]);
   set(bench, false);
   execution.proceed();
   expect(machine.applied).toEqual(['x']);
