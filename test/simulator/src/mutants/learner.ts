@@ -76,9 +76,9 @@ export const learnerMutants: readonly Mutant[] = [
   },
   {
     name: 'tail-without-its-front',
-    file: 'packages/core/src/consensus/multi-paxos/replica/catch-up/catch-up-server.ts',
-    find: 'next < this.tail.first ? [] :',
-    replace: '',
+    file: 'packages/core/src/consensus/multi-paxos/replica/catch-up/log-tail.ts',
+    find: 'if (slot < this.#first)',
+    replace: 'if (false)',
     breaks: 'a learner that is behind the log tail is offered a snapshot',
   },
   {

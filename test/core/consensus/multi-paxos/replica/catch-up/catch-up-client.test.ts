@@ -73,15 +73,34 @@ describe('a lagging learner', () => {
       const disk = { isBusy: false };
       const space = { freeBytes: () => 0, write: () => undefined };
       const onDisk = { checkpoint: () => [], saved() {}, close() {}, bytes: () => 9, isBusy: () => disk.isBusy, scratchSpace: () => space };
-      const t = startLearner({ replica: replicaOf(Object.assign(new ListMachine(), { onDisk })) });
-      return { disk, t: t.receive({ kind: 'caughtUp', first: 0, entries: [noop], commit: 10 }, 'learner@c').clear() };
+      const replica = replicaOf(Object.assign(new ListMachine(), { onDisk }));
+      return {
+        disk,
+        replica,
+        t: startLearner({ replica })
+          .receive({ kind: 'caughtUp', first: 0, entries: [noop], commit: 10 }, 'learner@c')
+          .clear(),
+      };
     };
 
-    test('keeps asking the peer that has the entries while its state machine is busy', () => {
+    test('fetches the next entries at once while its state machine is busy', () => {
       const { disk, t } = startOnDisk();
       disk.isBusy = true;
-      for (const first of [1, 2, 3]) t.receive({ kind: 'caughtUp', first, entries: [noop], commit: 10 }, 'learner@c').fire('catchUp');
-      expect(t.receiversOf('catchUp')).toEqual(['learner@c', 'learner@c', 'learner@c']);
+      for (const first of [1, 2, 2]) t.receive({ kind: 'caughtUp', first, entries: [noop], commit: 10 }, 'learner@c');
+      expect(t.take('catchUp')).toMatchObject([{ next: 2 }, { next: 3 }]);
+    });
+
+    test('keeps asking the peer that has the entries while it can take no more', () => {
+      const { disk, t } = startOnDisk();
+      disk.isBusy = true;
+      for (let i = 0; i < 4; i++) t.receive({ kind: 'caughtUp', first: 1, entries: [noop], commit: 10 }, 'learner@c').fire('catchUp');
+      expect(new Set(t.receiversOf('catchUp'))).toEqual(new Set(['learner@c']));
+    });
+
+    test('keeps asking after an offer that is its only sign of a lag', () => {
+      const t = startLearner({ replica: startOnDisk().replica }).clear();
+      t.receive({ kind: 'snapshotOffer', next: 70 }, 'learner@b');
+      expect(t.fire('catchUp').take('catchUp')).toMatchObject([{ next: 1 }]);
     });
 
     test('asks the other peers for the entries before it accepts the offer of a snapshot', () => {

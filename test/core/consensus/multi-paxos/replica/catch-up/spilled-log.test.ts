@@ -104,15 +104,16 @@ describe('the log of an on-disk state', () => {
     expect(disk.usedBytes).toBeLessThanOrEqual(3 * MIB);
   });
 
-  test('does not throttle the writes for a learner that only repeats its request', () => {
+  test('is kept for a learner that only repeats its request, but does not throttle the writes', () => {
     const { tail, write } = setUp(48);
     write(4);
     tail.onCatchUpRequest('b', FIRST_SLOT + 1, 2, 1000);
     write(30);
-    tail.onCatchUpRequest('b', FIRST_SLOT + 1, 2, 9000);
-    expect(tail.maxBytesPerSecond(9000)).toBeUndefined();
-    tail.onCatchUpRequest('b', FIRST_SLOT + 3, 2, 9100);
-    expect(tail.maxBytesPerSecond(9100)).toBe(MIB);
+    tail.onCatchUpRequest('b', FIRST_SLOT + 1, 2, 200_000);
+    tail.releaseIdle(200_000);
+    expect(tail.maxBytesPerSecond(200_000)).toBeUndefined();
+    tail.onCatchUpRequest('b', FIRST_SLOT + 3, 2, 200_100);
+    expect(tail.maxBytesPerSecond(200_100)).toBe(MIB);
   });
 
   test('leaves the memory in steps when a receiver has gone', () => {

@@ -187,8 +187,9 @@ export class CatchUpClient {
     if (next <= this.replica.next || this.#snapshotFetcher.isActive) return;
     if (this.#source !== undefined && this.#source.node !== node) return;
     if (this.#source === undefined && this.replica.next > this.#nextAtLastCheck) return this.requestSoon();
-    if (this.#delaysOffer()) return this.requestSoon();
-    this.fetchSnapshotFrom(node, next);
+    if (!this.#delaysOffer()) return this.fetchSnapshotFrom(node, next);
+    this.learnCommit(next);
+    this.requestSoon();
   }
 
   /** A peer loses its spilled log when it restarts, so another peer may still have the entries that spare a copy of a large state. */

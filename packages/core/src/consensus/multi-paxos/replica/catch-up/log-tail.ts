@@ -13,6 +13,14 @@ interface Bounds {
   readonly bytesForReceivers: number;
 }
 
+interface Receiver {
+  /** The first slot that the learner needs. */
+  readonly next: number;
+  readonly askedAt: number;
+  /** When the learner last made progress. One that is stalled only repeats its request, and throttling the writes would not help it. */
+  readonly advancedAt: number;
+}
+
 /** Min number of executed entries that a learner keeps in memory, so that lagging learners can catch up from it without a snapshot. */
 const MIN_TAIL_SLOTS = 10_000;
 /**
@@ -32,7 +40,7 @@ const ENTRY_OVERHEAD_BYTES = 250;
  */
 const RECEIVER_IDLE_TIMEOUT_MS = 120_000;
 
-/** Time in ms without a request after which a learner that was sent a snapshot no longer makes the leader throttle its proposals. */
+/** Time in ms without progress after which a receiver no longer makes the leader throttle its proposals. */
 const RECEIVER_THROTTLE_TTL_MS = 5000;
 /**
  * When to throttle proposals while entries are retained for a learner that is fetching a snapshot: once the fraction `from` of the
@@ -50,8 +58,8 @@ export class LogTail {
   #first: number;
   #next: number;
   #bytes = 0;
-  /** The learners that were sent a snapshot or spilled entries, and still need the entries after that: the next slot that each needs, and when it last asked. */
-  readonly #receivers = new Map<string, { readonly next: number; readonly askedAt: number }>();
+  /** The learners that were sent a snapshot or spilled entries, and still need the entries after that. */
+  readonly #receivers = new Map<string, Receiver>();
   /** The lowest slot that a receiver still needs; infinite if there is none. */
   #retainedFrom = Number.POSITIVE_INFINITY;
 
@@ -98,8 +106,8 @@ export class LogTail {
   }
 
   /** Retains the entries from `next` on for `node`, which was sent a snapshot of all slots below `next`. */
-  retainFor(node: string, next: number, now: number): void {
-    this.#receivers.set(node, { next, askedAt: now });
+  retainFor(node: string, next: number, now: number, advancedAt = now): void {
+    this.#receivers.set(node, { next, askedAt: now, advancedAt });
     this.#updateRetention();
   }
 
@@ -108,11 +116,10 @@ export class LogTail {
    * is being sent `count` more.
    */
   onCatchUpRequest(node: string, next: number, count: number, now: number): void {
-    if (!this.#receivers.has(node) && next >= this.#first) return;
+    const receiver = this.#receivers.get(node);
+    if (receiver === undefined && next >= this.#first) return;
     const isBehind = next >= this.firstRetained && next + count < this.#next;
-    // A learner that is stalled repeats its request. Throttling the writes would not help it.
-    if (isBehind && next === this.#receivers.get(node)?.next) return;
-    if (isBehind) return this.retainFor(node, next, now);
+    if (isBehind) return this.retainFor(node, next, now, next === receiver?.next ? receiver.advancedAt : now);
     // Stop retaining entries for this learner: it has either caught up, or fallen so far behind that it needs another snapshot.
     this.#receivers.delete(node);
     this.#updateRetention();
@@ -134,7 +141,7 @@ export class LogTail {
     if (this.#first < this.#retainedFrom) return undefined;
     const [bytes, limit] = [this.#bytes + this.#spilledForReceivers, this.bounds.bytesForReceivers + (this.spill?.log.capacity ?? 0)];
     if (bytes < limit * THROTTLE_POLICY.from) return undefined;
-    if (![...this.#receivers.values()].some(({ askedAt: requestedAt }) => now - requestedAt < RECEIVER_THROTTLE_TTL_MS)) return undefined;
+    if (![...this.#receivers.values()].some(({ advancedAt }) => now - advancedAt < RECEIVER_THROTTLE_TTL_MS)) return undefined;
     return Math.max(THROTTLE_POLICY.least, Math.floor(((limit - bytes) * 1000) / THROTTLE_POLICY.lasts));
   }
 
