@@ -297,6 +297,8 @@ await node.stop();
 export const observed = [total, lines.some((line) => line.startsWith('appending'))];`,
       expected: [2, true],
     },
+  ],
+  'docs/state-machines-on-disk.md': [
     {
       before: `import { colocated, group, MemoryNetwork, memoryStorage, memoryTransport, multiPaxos, startNode, stateMachine } from '@synod/core';
 import { FileCounter } from '../../support/file-counter.js';`,
