@@ -18,6 +18,7 @@ const markdownBelow = (folder) =>
 export const manualPages = () => ['README.md', ...markdownIn('docs'), ...markdownBelow('packages'), ...markdownBelow('examples')];
 
 const docs = (...names) => names.map((name) => `docs/${name}.md`);
+const durableActors = (...names) => names.map((name) => `packages/durable-actors/${name}.md`);
 const packages = (...names) => names.map((name) => `packages/${name}/`);
 
 /** The sidebar. An entry that ends with a slash stands for all pages below that folder. */
@@ -27,10 +28,14 @@ const NAVIGATION = {
     ...docs('install', 'getting-started', 'tutorial-deployment', 'write-a-fast-paxos-plugin'),
     ...docs('tutorial-durable-actors', 'tutorial-sqlite', 'tutorial-bullmq', 'tutorial-production'),
   ],
+  'Durable actors': [
+    ...durableActors('README', 'calls', 'state', 'messages-and-timers', 'histories-and-tasks'),
+    ...durableActors('outside-effects', 'testing', 'operations'),
+  ],
   Develop: [
     ...docs('which-api', 'compose', 'replicated-values', 'calls', 'changes', 'sharding', 'dependency-injection', 'frameworks'),
     ...docs('upgrade-your-application'),
-    ...packages('durable-actors', 'sqlite', 'redis-store', 'coordination', 'threads'),
+    ...packages('sqlite', 'redis-store', 'coordination', 'threads'),
   ],
   Operate: [
     ...docs('operate', 'production-checklist', 'troubleshooting', 'monitoring', 'backup', 'membership', 'change-a-deployment'),
@@ -39,7 +44,7 @@ const NAVIGATION = {
   ],
   Extend: [
     ...docs('write-an-actor', 'decorate', 'replace-a-role', 'write-a-transport', 'write-a-storage', 'write-a-protocol', 'simulation'),
-    ...docs('contributing', 'host-the-playground'),
+    ...docs('state-machines-on-disk', 'contributing', 'host-the-playground'),
     ...packages('playground'),
   ],
   Concepts: [

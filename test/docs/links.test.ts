@@ -20,14 +20,16 @@ test('every relative link leads to an existing file', () => {
   expect(dead).toEqual([]);
 });
 
-/** Returns the anchors that GitHub generates for a page's headings. */
+/** Returns the anchor that GitHub generates for a heading. */
+const slugOf = (heading: string): string =>
+  heading
+    .toLowerCase()
+    .replace(/[^\p{L}\p{N}\s_-]/gu, '')
+    .replace(/\s/g, '-');
+
+/** Returns the anchors of a page's headings, and those that it declares as `<a id="name"></a>`. */
 const anchorsOf = (page: string): readonly string[] =>
-  [...textOf(page).matchAll(/^#+ (.*)$/gm)].map(([, heading = '']) =>
-    heading
-      .toLowerCase()
-      .replace(/[^\p{L}\p{N}\s_-]/gu, '')
-      .replace(/\s/g, '-'),
-  );
+  [...textOf(page).matchAll(/^#+ (.*)$|<a id="([^"]+)"><\/a>/gm)].map(([, heading = '', id]) => id ?? slugOf(heading));
 
 test('every link to a heading names an existing heading', () => {
   const links = [...PAGES, ...NOTES].flatMap((page) =>
@@ -39,6 +41,16 @@ test('every link to a heading names an existing heading', () => {
   );
   expect(links.length).toBeGreaterThan(0);
   expect(links.filter(({ to, anchor }) => !anchorsOf(to).includes(anchor)).map(({ link }) => link)).toEqual([]);
+});
+
+test('links to the sections that the page of durable actors had in 0.6 and 0.7 still find exactly one anchor', () => {
+  const released = `durable-actors define-and-call-an-actor turns effects-outside-the-cluster methods-that-never-return when-a-node-fails
+    state unions-and-optional-fields references-to-the-state random-values-and-timestamps warnings histories messages callbacks timers tasks
+    inject-services deploy-new-code test-actors options-and-limits actors-on-disk a-damaged-file operate size-and-speed how-it-works`.split(
+    /\s+/,
+  );
+  const anchors = anchorsOf('packages/durable-actors/README.md');
+  expect(anchors.filter((anchor) => released.includes(anchor)).sort()).toEqual(released.sort());
 });
 
 test('every current page of docs/ is in the table of README.md', () => {

@@ -1,20 +1,80 @@
+import { blocksOf, withPackagesOfClone } from '../blocks.js';
 import type { Program } from '../program.js';
 import { TEST_PLACES } from '../snippets.js';
 
 const OBSERVED = 'export const observed: unknown[] = [];';
 const TEST_BED = "import { durableActors } from '@synod/durable-actors';\nimport { testActors } from '@synod/durable-actors/testing';";
+const BASE_CLASS = "import { DurableActor } from '@synod/durable-actors';";
 const PRINTS = { 'console.log(': 'observed.push(' };
 
+/** Returns the first block of a page, on which later blocks build. */
+const firstBlockOf = (name: string): string => withPackagesOfClone(blocksOf(`packages/durable-actors/${name}.md`)[0]?.code ?? '');
+
+/** The overview's program, up to the start of its node. */
+const [BANK] = firstBlockOf('README').split('console.log(');
+const ROOM = firstBlockOf('histories-and-tasks');
+const TRIAL = firstBlockOf('testing');
+
 export const DURABLE_ACTORS_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
-  'packages/durable-actors/README.md': [
-    { before: OBSERVED, replace: PRINTS, expected: [100, 'OVERDRAWN'] },
-    { before: OBSERVED, replace: PRINTS, expected: ['hello'] },
+  'packages/durable-actors/README.md': [{ before: OBSERVED, replace: PRINTS, expected: [100] }],
+  'packages/durable-actors/calls.md': [
+    { before: `${OBSERVED}\n${BANK}`, replace: PRINTS, after: 'await node.stop();', expected: [{ balance: 60 }] },
+    {
+      before: `${OBSERVED}\n${BANK}\nconst actors = node.of(bank);`,
+      replace: PRINTS,
+      after: 'await node.stop();',
+      expected: ['OVERDRAWN'],
+    },
+  ],
+  'packages/durable-actors/state.md': [
+    {
+      before: TEST_BED,
+      after: `const { actors } = await testActors(durableActors({ actors: { Cart } }));
+await actors.Cart('ada').add('lamp', 2);
+export const observed = [await actors.Cart.state('ada')];
+await actors.Cart('ada').clear();
+observed.push(await actors.Cart.state('ada'));`,
+      expected: [{ items: new Map([['lamp', 2]]) }, { items: new Map() }],
+    },
+    {
+      before: `${TEST_BED}\n${BASE_CLASS}
+class OldUser extends DurableActor { state = { name: '' }; rename(name: string) { this.state.name = name; } }`,
+      after: `const old = await testActors(durableActors({ actors: { User: OldUser } }));
+await old.actors.User('u').rename('a b');
+export const observed = await (await old.deploy(durableActors({ actors: { User } }))).actors.User.state('u');`,
+      expected: { names: ['a', 'b'], visits: 0 },
+    },
+  ],
+  'packages/durable-actors/messages-and-timers.md': [
     {
       before: TEST_BED,
       after: `const { actors, advance } = await testActors(durableActors({ actors: { Show, Booking } }));
 for (const key of ['first', 'second']) await actors.Booking(key).book('Hamlet').then(() => advance());
 export const observed = [await actors.Booking.state('first'), await actors.Booking.state('second')];`,
       expected: [{ status: 'seat 1 in Hamlet' }, { status: 'SOLD_OUT' }],
+    },
+    {
+      before: TEST_BED,
+      after: `const { actors, advance, now } = await testActors(durableActors({ actors: { Subscription } }));
+const owedAfter = (days: number) => advance(days * DAY).then(async () => (await actors.Subscription.state('ada'))?.owed ?? 0);
+for (const days of [2, 7]) await actors.Subscription('ada').start(new Date(now() + days * DAY), 9);
+export const observed = [await owedAfter(6), await owedAfter(1), await owedAfter(60)];
+await actors.Subscription('ada').cancel();
+observed.push(await owedAfter(60));
+await actors.Subscription('ada').start(new Date(now() - DAY), 5);
+observed.push(await owedAfter(0));`,
+      expected: [0, 9, 27, 27, 32],
+    },
+  ],
+  'packages/durable-actors/histories-and-tasks.md': [
+    // The next program runs this class.
+    {},
+    {
+      before: `${OBSERVED}\n${TEST_BED}\n${ROOM}
+const { actors } = await testActors(durableActors({ actors: { Room } }));
+for (let i = 1; i <= 53; i++) await actors.Room('lobby').post('ada', 'post ' + i);`,
+      replace: { 'console.log(cursor, entry.text);': 'observed.push(typeof cursor, entry.text);\nbreak;' },
+      expected: ['string', 'post 4'],
     },
     {
       before: `${TEST_BED}
@@ -26,17 +86,63 @@ export const observed = [await actors.Conversation.state('c'), (await actors.Con
       expected: [{ isAnswering: false }, { attempt: 1, text: 'echo' }],
     },
     {
-      before: [
-        "import { DurableActor, durableActors } from '@synod/durable-actors';",
-        "import { testActors } from '@synod/durable-actors/testing';",
-        "class OldUser extends DurableActor { state = { name: '' }; rename(name: string) { this.state.name = name; } }",
-      ].join('\n'),
-      after: `const old = await testActors(durableActors({ actors: { User: OldUser } }));
-await old.actors.User('u').rename('a b');
-export const observed = await (await old.deploy(durableActors({ actors: { User } }))).actors.User.state('u');`,
-      expected: { names: ['a', 'b'], visits: 0 },
+      before: `${TEST_BED}
+import { actorContext, DurableActor } from '@synod/durable-actors';
+const keys: string[] = [];
+const payments = { charge: async (amount: number, options: { idempotencyKey: string }) => amount * keys.push(options.idempotencyKey) };
+class Order extends DurableActor {
+  state = { receipt: 0 };
+  readonly ctx = actorContext(this);
+  pay() { this.ctx.startTask('pay').charge(7); }
+  markPaid(receipt: number) { this.state.receipt = receipt; }
+  async charge(amount: number) {`,
+      after: `if (this.ctx.attempt === 1) throw new Error('the task starts again');
+} }
+const { actors, advance } = await testActors(durableActors({ actors: { Order } }));
+await actors.Order('o').pay();
+await advance(1000);
+export const observed = [await actors.Order.state('o'), new Set(keys).size];`,
+      expected: [{ receipt: 14 }, 1],
     },
-    { before: OBSERVED, replace: PRINTS, expected: [{ isActive: false }] },
+  ],
+  'packages/durable-actors/outside-effects.md': [
+    {
+      before: `${TEST_BED}
+const [keys, statuses]: [unknown[], number[]] = [[], [503, 200, 402]];
+const fetch = async (_url: string, { headers }: RequestInit) => {
+  keys.push(new Headers(headers).get('Idempotency-Key'));
+  return new Response(null, { status: statuses.shift() as number });
+};`,
+      after: `const { actors, advance } = await testActors(durableActors({ actors: { Order } }));
+for (const key of ['o-1', 'o-2']) await actors.Order(key).pay(40).then(() => advance(60_000));
+export const observed = [await actors.Order.state('o-1'), await actors.Order.state('o-2'), keys.map((key) => keys.indexOf(key))];`,
+      expected: [{ status: 'paid' }, { status: 'failed: card declined' }, [0, 0, 2]],
+    },
+  ],
+  'packages/durable-actors/testing.md': [
+    // The next program runs this file.
+    {},
+    {
+      before: `${TRIAL}\nconst test = (_title: string, body: () => Promise<void>) => body().then(() => 'passed');`,
+      replace: {
+        '{ expect, test }': '{ expect }',
+        "import { DAY, type Mailer, servicesWith, trials } from './trial.js';": '',
+        "test('a trial": "export const observed = await test('a trial",
+      },
+      expected: 'passed',
+    },
+  ],
+  'packages/durable-actors/operations.md': [
+    // `runNode` takes over its process, so `durable-actors.e2e.test.ts` runs this program.
+    {
+      before: TRIAL,
+      replace: { "import { servicesWith, trials } from './trial.js';": '', 'await runNode(': 'export const run = () => runNode(' },
+    },
+    {
+      before: `${TEST_BED}\n${BASE_CLASS}\nclass Order extends DurableActor {}`,
+      after: 'export const observed = shop.options.onDisk;',
+      expected: true,
+    },
   ],
   'docs/tutorial-durable-actors.md': [
     {
