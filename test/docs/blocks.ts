@@ -36,7 +36,10 @@ export const UNLISTED_PAGES: readonly string[] = ['CHANGELOG.md', 'SECURITY.md',
 
 /** The notes for maintainers that are kept beside the code. */
 export const NOTES: readonly string[] = [
+  'packages/core/src/DESIGN.md',
   'packages/core/src/consensus/RULES.md',
+  'packages/core/src/specification/README.md',
+  'packages/playground/src/DESIGN.md',
   ...['epaxos', 'fast-paxos', 'speculative-paxos'].map((name) => `packages/${name}/src/RULES.md`),
   ...['storage-file', 'storage-level', 'transport-nats', 'transport-tcp', 'transport-zmq'].map((name) => `packages/${name}/src/DESIGN.md`),
   'test/bench/README.md',

@@ -15,7 +15,7 @@ const MAX_STATES = 5_000_000;
 
 /**
  * Explores the whole model, and expects no violation in exactly `states` states. The count reveals a change that shrinks a model by
- * accident. `docs/correctness.md` quotes it.
+ * accident.
  */
 export const expectSafe = <State, Steps extends object>(
   specification: Specification<State, Steps>,
