@@ -85,6 +85,12 @@ describe(`with ${ONE_WAY_MS} ms from node to node, a command from a follower`, (
     expect(Math.round(median(latencies('fast-paxos', placed, 'outside')) / ONE_WAY_MS)).toBe(3);
   });
 
+  test('takes three from a member without a learner', () => {
+    const voter = ['leader', 'acceptor', 'learner'];
+    const placed = topology({ a: voter, b: voter, c: voter, p: ['proposer'] });
+    expect(Math.round(median(latencies('fast-paxos', placed, 'p')) / ONE_WAY_MS)).toBe(3);
+  });
+
   test('takes two where acceptors, leaders and learners are on different nodes, and a learner is at the proposer', () => {
     const placed = topology({
       a: ['acceptor'],

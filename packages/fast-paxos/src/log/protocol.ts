@@ -27,7 +27,8 @@ export interface FastPaxosSettings extends MultiPaxosSettings {
 
 /**
  * Fast Paxos: a replicated log whose proposers send entries directly to the acceptors. A command is decided two message delays after its
- * proposal, unless it collides with a concurrent one. Everything else is as in `multiPaxos`. (Lamport, Fast Paxos, 2006)
+ * proposal, unless it collides with a concurrent one. A node without a learner receives the result after three. Everything else is as in
+ * `multiPaxos`. (Lamport, Fast Paxos, 2006)
  *
  * The roles are `proposer`, `leader`, `acceptor` and `learner`. The quorums are `fastMajority`, unless the group sets others with
  * `quorums(...)`. Throws `ConfigurationError`: `BAD_OPTION` immediately, and `BAD_QUORUMS` when the node starts.
