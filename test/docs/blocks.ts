@@ -42,6 +42,7 @@ export const NOTES: readonly string[] = [
   'packages/playground/src/DESIGN.md',
   ...['epaxos', 'fast-paxos', 'speculative-paxos'].map((name) => `packages/${name}/src/RULES.md`),
   ...['storage-file', 'storage-level', 'transport-nats', 'transport-tcp', 'transport-zmq'].map((name) => `packages/${name}/src/DESIGN.md`),
+  'scripts/website/README.md',
   'test/bench/README.md',
   'test/released/README.md',
   'test/simulator/README.md',
