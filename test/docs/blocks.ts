@@ -39,6 +39,7 @@ export const NOTES: readonly string[] = [
   'packages/core/src/DESIGN.md',
   'packages/core/src/consensus/RULES.md',
   'packages/core/src/specification/README.md',
+  'packages/durable-actors/src/DESIGN.md',
   'packages/playground/src/DESIGN.md',
   ...['epaxos', 'fast-paxos', 'speculative-paxos'].map((name) => `packages/${name}/src/RULES.md`),
   ...['storage-file', 'storage-level', 'transport-nats', 'transport-tcp', 'transport-zmq'].map((name) => `packages/${name}/src/DESIGN.md`),
