@@ -10,6 +10,10 @@ const shop = sqliteDatabase();
 const node = await startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), memoryStorage(), shop);
 await node.of(shop).execute('CREATE TABLE seats (seat TEXT PRIMARY KEY, who TEXT NOT NULL)');`;
 
+const SHOP_WITH_BOOKING = `${SHOP_WITH_SEATS}
+const db = node.of(shop);
+await db.execute("INSERT INTO seats VALUES ('12A', 'ada')");`;
+
 const ADAS_SEAT = { seat: '12A', who: 'ada' };
 
 /** Checks the columns of the tutorial's Drizzle table. */
@@ -45,34 +49,16 @@ export const SQLITE_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
       after: 'await node.stop();\nawait place.remove();',
       expected: ['a'],
     },
-    ORM_PROGRAM,
-    ORM_PROGRAM,
     {
-      before: [
-        "import { writeFileSync } from 'node:fs';",
-        "import { colocated, MemoryNetwork, memoryStorage, memoryTransport, startNode } from '@synod/core';",
-        "import { sqliteDatabase } from '@synod/sqlite';",
-        "import { fileStorage } from '@synod/storage-file';",
-        "import { buildDriver } from '../../sqlite/driver.js';",
-        "import { places } from '../../docs/addresses.js';",
-        'buildDriver();',
-        'const shop = sqliteDatabase();',
-        'const place = await places();',
-        "const cluster = colocated(['a']);",
-        "const node = await startNode({ self: 'a', cluster }, memoryTransport(new MemoryNetwork()), memoryStorage(), shop);",
-        'const pieces: Uint8Array[] = [];',
-        'for await (const piece of node.backup()) pieces.push(piece.slice());',
-        'await node.stop();',
-        "writeFileSync(place.directory + '/shop.backup', Buffer.concat(pieces));",
-      ].join('\n'),
-      replace: {
-        "createReadStream('shop.backup')": "createReadStream(place.directory + '/shop.backup')",
-        "'./data/a'": "place.directory + '/a'",
-        'await restoreNode': 'const restored = await restoreNode',
-      },
-      after: 'await place.remove();\nexport const observed = [...restored.groups.keys()];',
-      expected: ['sqlite'],
+      before: `${SHOP_WITH_BOOKING}
+export const observed: unknown[] = [];
+const sendRefund = async (who: string) => observed.push(who);`,
+      after: "observed.push((await db.execute('SELECT * FROM seats')).rows);\nawait node.stop();",
+      expected: ['ada', []],
     },
+    { before: SHOP_WITH_BOOKING, after: 'await node.stop();\nexport const observed = pairs.values;', expected: [[1]] },
+    ORM_PROGRAM,
+    ORM_PROGRAM,
   ],
   'docs/tutorial-sqlite.md': [
     schemaWith(['seat', 'who']),
