@@ -6,7 +6,7 @@ import type { Claim, Pod } from './objects.js';
 import { PodNetwork } from './pod-network.js';
 import { PodWorker } from './pod-worker.js';
 
-/** Stands in for the kubelets of all machines, and for a volume provisioner. `examples/deploy/README.md` lists its limits. */
+/** Stands in for the kubelets of all machines, and for a volume provisioner. `test/deploy/README.md` lists its limits. */
 export class Kubelet {
   readonly pods: ReadonlyMap<string, Pod>;
   readonly network: PodNetwork;
