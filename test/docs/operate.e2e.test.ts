@@ -28,7 +28,6 @@ test('every command of the manual succeeds on a store in the situation that it i
     operator: `127.0.0.1:${ports[i]}`,
   }));
   const config = cluster.write('kv.json', { nodes });
-  cluster.write('new.json', { nodes, cluster: 'new', data: 'restored' });
   const start = (id: string): Program => cluster.program('main.js', '--node', id, '--config', config);
   const running = new Map(ids.map((id) => [id, start(id)]));
   const isReady = async (port: number | undefined): Promise<boolean> =>

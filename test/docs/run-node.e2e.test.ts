@@ -1,4 +1,4 @@
-// Runs the programs that call `runNode` in the production tutorial, in frameworks.md and in the README of `synod/run`.
+// Runs the programs that call `runNode` in the production tutorial, in frameworks.md and in the packages' READMEs.
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { deploymentIn } from '../../packages/run/src/node-settings.js';
@@ -9,13 +9,16 @@ import { blocksOf } from './blocks.js';
 const open = async () => {
   const cluster = await ProcessCluster.open();
   const defaults = { HOST: '127.0.0.1', PORT: `${cluster.clientPort('a')}`, SYNOD_OPERATOR: '127.0.0.1:0', KUBERNETES_SERVICE_HOST: '' };
-  const start = async (name: string, variables: NodeJS.ProcessEnv = {}) => {
+  const launch = (name: string, variables: NodeJS.ProcessEnv) => {
     const path = fileURLToPath(new URL(`run/${name}.mjs`, import.meta.url));
-    const program = cluster.spawn([process.execPath, path], { ...defaults, ...variables }, cluster.directory);
+    return cluster.spawn([process.execPath, path], { ...defaults, ...variables }, cluster.directory);
+  };
+  const start = async (name: string, variables: NodeJS.ProcessEnv = {}) => {
+    const program = launch(name, variables);
     await program.prints('has started');
     return program;
   };
-  return { start, url: `http://127.0.0.1:${defaults.PORT}` };
+  return { start, launch, url: `http://127.0.0.1:${defaults.PORT}` };
 };
 
 test("the tutorial's post is still there in each of the other programs, and all stop cleanly", async () => {
@@ -55,6 +58,23 @@ test('server-sent events end with their node, and resume from the last id after 
   await fetch(`${url}/two`, { method: 'POST' });
   expect((await read('"two"\n\n', /^id: (.+)/.exec(text)![1])).text).toMatch(/^id: \S+\ndata: "two"\n\n$/);
   expect((await read('\n\n', 'abc-1')).text).toBe('id:\nevent: reset\ndata: null\n\n');
+});
+
+test('the encrypted storage keeps a post across a restart, and refuses another key', async () => {
+  const { start, launch, url } = await open();
+  const withKey = (byte: number) => ({ SYNOD_KEY: Buffer.alloc(32, byte).toString('base64') });
+  for (const number of ['0', '1']) {
+    const program = await start('encrypted', withKey(7));
+    expect(await (await fetch(`${url}/hello`, { method: 'POST' })).text()).toBe(number);
+    expect(await program.kill('SIGTERM')).toBe(0);
+  }
+  expect(await launch('encrypted', withKey(8)).code).toBeGreaterThan(0);
+});
+
+test('a program with worker threads executes a command, and stops cleanly', async () => {
+  const program = await (await open()).start('threads');
+  await program.prints('items: 2');
+  expect(await program.kill('SIGTERM')).toBe(0);
 });
 
 test("the tutorial's variables describe a production node", () => {

@@ -17,7 +17,7 @@ const exec = promisify(execFile);
 const CURVE = 'packages/transport-zmq/CURVE.md';
 const PAGES = ['docs/security.md', CURVE, 'packages/transport-nats/CREDENTIALS.md'];
 const blocks = PAGES.flatMap(blocksOf);
-const [makeCertificates, deployment, tcpNode, store, makeKeys, curveDeployment, node, client, makeNkey, natsConfiguration, natsNode] =
+const [makeCertificates, store, deployment, tcpNode, makeKeys, curveDeployment, node, client, makeNkey, natsConfiguration, natsNode] =
   blocks.map(({ code }) => withPackagesOfClone(code)) as [
     string,
     string,
@@ -71,7 +71,7 @@ const running = (cwd: string, program: string, self: string): void => {
 };
 
 test('the pages have exactly the code blocks that these tests run', () => {
-  expect(blocks.map(({ language }) => language)).toEqual(['sh', 'js', 'js', 'json', 'sh', 'js', 'js', 'js', 'sh', 'conf', 'js']);
+  expect(blocks.map(({ language }) => language)).toEqual(['sh', 'json', 'js', 'js', 'sh', 'js', 'js', 'js', 'sh', 'conf', 'js']);
 });
 
 test('the documented CURVE keys and programs form a cluster that serves a client', async () => {
@@ -166,13 +166,12 @@ test('the documented TLS certificates and TCP program form a cluster that serves
 test('the documented store configuration encrypts peer traffic', async () => {
   const cluster = await ProcessCluster.open();
   await exec('sh', ['-ec', makeCertificates], { cwd: cluster.directory });
-  // Only the addresses differ from the page.
-  const [redis, peers] = [cluster.ports.slice(0, 3), cluster.ports.slice(3)];
-  const here = store
-    .replace(/10\.0\.0\.\d:\d+/g, () => `127.0.0.1:${peers.shift()}`)
-    .replace(/127\.0\.0\.1:700\d/g, () => `127.0.0.1:${redis.shift()}`);
-  expect([redis, peers]).toEqual([[], []]);
-  await writeFile(cluster.configFile, here);
+  const nodes = ['a', 'b', 'c'].map((id, i) => ({
+    id,
+    address: `tcp://127.0.0.1:${cluster.ports[i + 3]}`,
+    redis: `127.0.0.1:${cluster.ports[i]}`,
+  }));
+  await writeFile(cluster.configFile, JSON.stringify({ cluster: 'shop', data: 'data', nodes, ...JSON.parse(`{${store}}`) }));
   await cluster.program('start.js', '--config', cluster.configFile).prints('leads; data');
   expect(await cluster.cli(cluster.ports[1]!, 'SET', 'greeting', 'hello')).toBe('OK');
   const plain = connect({ port: cluster.ports[3]!, host: '127.0.0.1' });

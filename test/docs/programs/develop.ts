@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
 import type { Program } from '../program.js';
-import { IN_AN_APPLICATION, STOP, TCP, TCP_OTHERS, TEST_PLACES } from '../snippets.js';
+import { IN_AN_APPLICATION } from '../snippets.js';
 
 const imports = (names: string): string => `import { ${names} } from '@synod/core';`;
 
@@ -180,16 +180,6 @@ await node.stop();`,
     { after: 'export const observed = [counters.commands, cluster.nodes, network !== undefined];', expected: [['add'], ['a'], true] },
     {
       before: APPLICATION,
-      after: `const answers = [
-  await app.inject({ method: 'POST', url: '/counter', payload: { add: 2 } }),
-  await app.inject('/health'),
-];
-await app.close();
-export const observed = [...answers.map(({ body }) => body), node.status().state];`,
-      expected: ['{"total":2}', 'ok', 'stopped'],
-    },
-    {
-      before: APPLICATION,
       after: `const node = app.get<RunningNode>(NODE);
 const total = await app.get(Counter).add(2);
 const health = app.get(Counter).health();
@@ -207,11 +197,6 @@ export const observed = [total, health, node.status().state];`,
     { excerptOf: 'test/docs/hosts/synod.mjs' },
     { excerptOf: 'test/docs/hosts/instrumentation.mjs' },
     { excerptOf: 'test/docs/hosts.e2e.test.ts' },
-    {
-      before: `${IN_AN_APPLICATION}\nimport { clock, logger, meter } from '@synod/core';`,
-      after: `await node.of(counters).add(2);\nawait node.stop();\nexport const observed = [lines.length > 0, metrics.get('commands.done')];`,
-      expected: [true, 1],
-    },
     {
       before: `${IN_AN_APPLICATION}\nimport { STORAGE } from '@synod/core';\nimport { ContainerModule } from 'inversify';`,
       after: `await node.of(counters).add(2);\nawait node.stop();\nexport const observed = records > 0;`,
@@ -267,20 +252,7 @@ export const observed = removed[0];`,
       after: 'export const observed = orders.groups.length;',
       expected: 64,
     },
-    {
-      before: [imports('memoryStorage'), TEST_PLACES, TCP].join('\n'),
-      replace: {
-        "import { tcpTransport } from '@synod/transport-tcp';": '',
-        "from './orders.js'": "from '../../threads/orders.js'",
-        "'0.0.0.0:7101', peers": 'addresses.a, peers: addresses',
-        "'./data/a'": 'place.directory',
-        "new URL('./orders.js', import.meta.url)": "new URL('../../threads/orders.js', import.meta.url)",
-      },
-      after: `${TCP_OTHERS.replace('counters', 'orders')}
-export const observed = await node.of(orders).submit('ada', { customer: 'ada', add: 2 }, { deadline: 60_000 });
-${STOP}`,
-      expected: 2,
-    },
+    { excerptOf: 'test/docs/run/threads.mjs' },
   ],
   'docs/dependency-injection.md': [
     { file: 'examples/dependency-injection/src/services.ts' },

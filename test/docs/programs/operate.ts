@@ -1,5 +1,5 @@
 import type { Program } from '../program.js';
-import { CORE, COUNTERS, FILE, STOP, TCP, TCP_OTHERS, TEST_PLACES, ZMQ } from '../snippets.js';
+import { COUNTERS, FILE, TEST_PLACES, ZMQ } from '../snippets.js';
 
 /** The body of a loop that waits for `members.list()`, which is updated after a change has completed. */
 const PAUSE = 'await new Promise((resolve) => setTimeout(resolve, 5));';
@@ -160,24 +160,6 @@ const node = await startNode({ self: 'a', cluster: colocated(['a']) }, ...parts)
       expected: [[2, 2, 2], 4],
     },
   ],
-  'docs/monitoring.md': [
-    {
-      before: [
-        "import { colocated, group, MemoryNetwork, memoryStorage, memoryTransport, multiPaxos, state } from '@synod/core';",
-        COUNTERS,
-        "const [self, cluster] = ['a', colocated(['a'])] as const;",
-        'const [transport, storage] = [memoryTransport(new MemoryNetwork()), memoryStorage()];',
-        'const events: string[] = [];',
-      ].join('\n'),
-      replace: {
-        'logger(console)': 'logger({ ...console, debug: () => {}, info: () => {} })',
-        'console.log(event)': 'events.push(event.event)',
-      },
-      after:
-        "await node.of(counters).submit({ add: 2 }, { deadline: 60_000 });\nawait node.stop();\nexport const observed = events.includes('leading');",
-      expected: true,
-    },
-  ],
   'packages/operator/README.md': [
     {
       before: [
@@ -206,16 +188,7 @@ const node = await startNode({ self: 'a', cluster: colocated(['a']) }, ...parts)
     },
   ],
   'packages/encryption/README.md': [
-    {
-      before: [CORE, FILE, TEST_PLACES, TCP, COUNTERS, TCP_OTHERS].join('\n'),
-      replace: {
-        "process.env.SYNOD_KEY ?? ''": "Buffer.alloc(32, 7).toString('base64')",
-        "'0.0.0.0:7101', peers": 'addresses.a, peers: addresses',
-        "'./data/a'": 'place.directory',
-      },
-      after: `export const observed = await node.of(counters).submit({ add: 2 }, { deadline: 60_000 });\n${STOP}`,
-      expected: 2,
-    },
+    { excerptOf: 'test/docs/run/encrypted.mjs' },
     {
       before: [
         "import { backupCopy, colocated, group, MemoryNetwork, memoryStorage, memoryTransport, multiPaxos, readData, startNode, state } from '@synod/core';",
