@@ -41,10 +41,12 @@ export const NOTES: readonly string[] = [
   'packages/core/src/specification/README.md',
   'packages/durable-actors/src/DESIGN.md',
   'packages/playground/src/DESIGN.md',
+  'packages/sqlite/src/DESIGN.md',
   ...['epaxos', 'fast-paxos', 'speculative-paxos'].map((name) => `packages/${name}/src/RULES.md`),
   ...['storage-file', 'storage-level', 'transport-nats', 'transport-tcp', 'transport-zmq'].map((name) => `packages/${name}/src/DESIGN.md`),
   'scripts/website/README.md',
   'test/bench/README.md',
+  'test/deploy/README.md',
   'test/released/README.md',
   'test/simulator/README.md',
 ];
