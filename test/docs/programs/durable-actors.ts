@@ -1,19 +1,21 @@
 import { blocksOf, withPackagesOfClone } from '../blocks.js';
 import type { Program } from '../program.js';
-import { TEST_PLACES } from '../snippets.js';
 
 const OBSERVED = 'export const observed: unknown[] = [];';
 const TEST_BED = "import { durableActors } from '@synod/durable-actors';\nimport { testActors } from '@synod/durable-actors/testing';";
 const BASE_CLASS = "import { DurableActor } from '@synod/durable-actors';";
+/** `runNode` takes over its process, so `durable-actors.e2e.test.ts` runs the programs that call it. */
+const TYPE_CHECK_ONLY = { 'await runNode(': 'export const run = () => runNode(' };
 const PRINTS = { 'console.log(': 'observed.push(' };
 
-/** Returns the first block of a page, on which later blocks build. */
-const firstBlockOf = (name: string): string => withPackagesOfClone(blocksOf(`packages/durable-actors/${name}.md`)[0]?.code ?? '');
+/** Returns the first TypeScript block of a page, on which later blocks build. */
+const firstBlockOf = (page: string): string => withPackagesOfClone(blocksOf(page).find(({ language }) => language === 'ts')?.code ?? '');
 
 /** The overview's program, up to the start of its node. */
-const [BANK] = firstBlockOf('README').split('console.log(');
-const ROOM = firstBlockOf('histories-and-tasks');
-const TRIAL = firstBlockOf('testing');
+const [BANK] = firstBlockOf('packages/durable-actors/README.md').split('console.log(');
+const ROOM = firstBlockOf('packages/durable-actors/histories-and-tasks.md');
+const TRIAL = firstBlockOf('packages/durable-actors/testing.md');
+const ORDER = firstBlockOf('docs/tutorial-durable-actors.md');
 
 export const DURABLE_ACTORS_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
   'packages/durable-actors/README.md': [{ before: OBSERVED, replace: PRINTS, expected: [100] }],
@@ -133,11 +135,7 @@ export const observed = [await actors.Order.state('o-1'), await actors.Order.sta
     },
   ],
   'packages/durable-actors/operations.md': [
-    // `runNode` takes over its process, so `durable-actors.e2e.test.ts` runs this program.
-    {
-      before: TRIAL,
-      replace: { "import { servicesWith, trials } from './trial.js';": '', 'await runNode(': 'export const run = () => runNode(' },
-    },
+    { before: TRIAL, replace: { "import { servicesWith, trials } from './trial.js';": '', ...TYPE_CHECK_ONLY } },
     {
       before: `${TEST_BED}\n${BASE_CLASS}\nclass Order extends DurableActor {}`,
       after: 'export const observed = shop.options.onDisk;',
@@ -169,32 +167,6 @@ observed.push(await statusOf('o-2'), await statusOf('o-3'), await actors.Stock.s
         { available: 2 },
       ],
     },
-    {
-      before: [
-        "import { once } from 'node:events';",
-        "import type { AddressInfo } from 'node:net';",
-        "import { DurableActor } from '@synod/durable-actors';",
-        TEST_PLACES.replace('peers =', 'endpoints ='),
-      ].join('\n'),
-      replace: {
-        "import { Order, Stock } from './order.js';": `class Stock extends DurableActor { state = {}; }
-class Order extends DurableActor { state = { item: '' }; place(item: string) { return (this.state = { item }); } pay(_card: string) { return this.state; } }`,
-        "{ a: '127.0.0.1:7121', b: '127.0.0.1:7122', c: '127.0.0.1:7123' }": '{ a: new URL(endpoints.a).host }',
-        'process.env.NODE_ID': "'a'",
-        "colocated(['a', 'b', 'c'])": "colocated(['a'])",
-        'directory: `./data/': 'directory: place.directory + `/',
-        'Number(process.env.PORT)': '0',
-        'console.log(': 'void (',
-      },
-      after: `await once(server, 'listening');
-await actors.Order('first call', { deadline: 120_000 }).pay('valid');
-const url = 'http://127.0.0.1:' + (server.address() as AddressInfo).port;
-await (await fetch(url + '/orders/o-1/place/lamp', { method: 'POST' })).text();
-export const observed = await (await fetch(url + '/orders/o-1')).json();
-server.close();
-await node.stop();
-await place.remove();`,
-      expected: { item: 'lamp' },
-    },
+    { before: ORDER, replace: { "import { Order, Stock } from './order.js';": '', ...TYPE_CHECK_ONLY } },
   ],
 };
