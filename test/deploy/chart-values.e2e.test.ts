@@ -58,7 +58,8 @@ test('the update check is skipped in a rollback and by the override, and no job 
     'pre-upgrade': 'prepare synod 5',
     'pre-rollback': 'prepare synod 5 --force',
   });
-  const forced = renderChart('synod', 'forceUpdate=true');
+  // "helm template" renders revision 1.
+  const forced = renderChart('synod', 'forceUpdate=1');
   expect(actionsOf(forced)['pre-upgrade']).toBe('prepare synod 3 --force');
   // A job is immutable, so a changed one needs another name.
   const nameOf = (rendered: Rendered) => rendered('Job').find(({ metadata }) => metadata.name.startsWith('synod-members'))!.metadata.name;
@@ -67,6 +68,11 @@ test('the update check is skipped in a rollback and by the override, and no job 
     {},
     { 'pre-upgrade': 'prepare synod 0' },
   ]);
+});
+
+test('an override that "--reuse-values" has kept from another revision does not skip the update check', () => {
+  expect(actionsOf(renderChart('synod', 'forceUpdate=7'))['pre-upgrade']).toBe('prepare synod 3');
+  expect(() => renderChart('synod', 'forceUpdate=true')).toThrow(/forceUpdate/);
 });
 
 test('a restore stops the pods, and writes to the directory that they use afterwards', () => {

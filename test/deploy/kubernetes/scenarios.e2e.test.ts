@@ -225,8 +225,8 @@ describe.runIf(isDeep)('on Kubernetes', () => {
     await load.check('a pod hangs', FULL_STOP);
     await expect(k.upgrade('image=store:2')).rejects.toThrow('synod-pre-upgrade');
     expect(k.logsOfJob('synod-pre-upgrade')).toMatch(/cannot spare a voter.*synod-0 does not respond/);
-    // This release changes no pod, so it passes the hook without an outage.
-    await k.helm('upgrade synod CHART --reuse-values --set forceUpdate=true');
+    // This release changes no pod, so it passes the hook without an outage. The refused update was revision 2.
+    await k.helm('upgrade synod CHART --reuse-values --set forceUpdate=3');
     expect(others()).toEqual(before);
     await load.check('refused update');
   });

@@ -28,7 +28,8 @@ spec:
   ttlSecondsAfterFinished: 86400
   template:
     {{- $arguments := list $ "prepare" }}
-    {{- if or $.Values.forceUpdate (eq $event "rollback") }}{{ $arguments = append $arguments "--force" }}{{ end }}
+    {{- /* The override names one revision, because "--reuse-values" carries it into later updates. */}}
+    {{- if or (eq (int $.Values.forceUpdate) $.Release.Revision) (eq $event "rollback") }}{{ $arguments = append $arguments "--force" }}{{ end }}
     {{- include "synod.membersPod" $arguments | nindent 4 }}
 {{- end }}
 {{- if $hasPods }}

@@ -7,7 +7,7 @@ import { PodMembership } from './pod-membership.js';
 import { fetchPods, podAddresses, type StatefulSet } from './pods.js';
 
 const OVERRIDE =
-  'Repair the cluster first; "synod why" names the cause. If this update is the repair, set the value forceUpdate=true for it';
+  'Repair the cluster first; "synod why" names the cause. If this update is the repair, set the value forceUpdate to its revision: one more than the last in "helm history"';
 
 /** Throws `CliError` if the cluster that a restore is to create is already running. That restore would stop it, and change nothing. */
 export const refuseRestoreInPlace = async ({ places }: Invocation, set: StatefulSet): Promise<void> => {
