@@ -1,6 +1,7 @@
 import { silentLogger } from '@synod/core';
 import type { SeededRandom } from '@synod/core/simulation';
 import { ActorStore } from '../../../packages/durable-actors/src/store/actor-store.js';
+import { decodeFileChunk, isFileChunk } from '../../../packages/durable-actors/src/store/file/checkpoint-chunks.js';
 import type { DiskState } from '../../../packages/durable-actors/src/store/file/disk-state.js';
 import { MemoryDirectory, type MemoryFiles } from '../../simulator/src/actors/memory-directory.js';
 
@@ -9,11 +10,20 @@ type Entry = (store: ActorStore) => unknown;
 /** So small that a snapshot of a few actors moves to the file in several steps. */
 const MAX_RESIDENT_BYTES = 8000;
 
+/** Returns the name of the file that a checkpoint refers to, if any. */
+const fileOf = (checkpoint: readonly Uint8Array[] = []): string | undefined => {
+  const chunk = checkpoint.find(isFileChunk);
+  const decoded = chunk && decodeFileChunk(chunk);
+  return decoded && 'header' in decoded ? decoded.header[0].name : undefined;
+};
+
 /** A replica with a file in memory, whose node checkpoints, writes, crashes and installs snapshots at random moments. */
 export class DiskReplica {
   store!: ActorStore;
   #directory!: MemoryDirectory;
   readonly #files: MemoryFiles = new Map();
+  /** The files whose removal a crash has prevented, after a checkpoint had moved their rows into memory. The log has no record of them. */
+  readonly #unrecorded = new Set<string>();
   #writeSteps: (() => void)[] = [];
   readonly #log: Entry[] = [];
   #durable: { readonly next: number; readonly chunks: readonly Uint8Array[] } | undefined;
@@ -41,11 +51,14 @@ export class DiskReplica {
 
     if (this.#unsaved === undefined && random.chance(150)) this.#unsaved = { next: this.#log.length, chunks: disk.checkpoint() };
     else if (this.#unsaved !== undefined && random.chance(500)) {
+      const previous = fileOf(this.#durable?.chunks);
       this.#durable = { next: this.#unsaved.next, chunks: [...this.#unsaved.chunks] };
       this.#unsaved = undefined;
       // The node may crash before it learns that the checkpoint is durable.
-      if (random.chance(50)) this.#restart(true);
-      else disk.saved();
+      if (random.chance(50)) {
+        this.#restart(true);
+        if (previous !== undefined && fileOf(this.#durable.chunks) === undefined) this.#unrecorded.add(previous);
+      } else disk.saved();
     } else if (random.chance(20)) {
       if (this.#writeSteps.length > 0) this.onSituation('a crash interrupts a write');
       const hadFile = this.store.tables.file !== undefined;
@@ -65,9 +78,9 @@ export class DiskReplica {
   storedKeys(): string[] {
     this.#directory.isFull = false;
     this.#flush();
-    // A crash during the move to memory leaves a file that no checkpoint refers to. It is kept for the operator.
-    const files = [...this.#files.values()].filter((file) => !file.isSetAside);
-    return files.flatMap((file) => [...file.contents.keys()]).filter((key) => /^[a-z]/.test(key));
+    // The operator deletes these files once the node has set them aside. Any other file is a leftover.
+    for (const name of this.#unrecorded) if (this.#files.get(name)?.isSetAside) this.#files.delete(name);
+    return [...this.#files.values()].flatMap((file) => [...file.contents.keys()]).filter((key) => /^[a-z]/.test(key));
   }
 
   #flush(): void {

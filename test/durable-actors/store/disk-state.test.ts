@@ -56,6 +56,27 @@ test('short commits to large actors make a checkpoint due, and wait while the di
   expect([store.tables.residentBytes, disk.isBusy(), disk.stalled()]).toEqual([0, false, undefined]);
 });
 
+test.each([
+  ['deletes the file', false, []],
+  ['sets the file aside after a crash before its removal, because the log has no record of it', true, [true]],
+])('a move into memory %s', (_, crashes, setAside) => {
+  const files: MemoryFiles = new Map();
+  const first = open(files);
+  commit(first.store, 'A/1', { state: STATE });
+  const onDisk = [...first.disk.checkpoint()];
+  first.disk.saved();
+  first.finishWrites();
+  const startInMemory = (checkpoint: readonly Uint8Array[]) => {
+    const store = new ActorStore({ directory: new MemoryDirectory(files, () => {}), keepsRows: false, logger: silentLogger });
+    store.restore(checkpoint);
+    return { store, checkpoint: [...(store.onDisk as DiskState).checkpoint()] };
+  };
+  const moved = startInMemory(onDisk);
+  const { store } = crashes ? startInMemory(moved.checkpoint) : moved;
+  (store.onDisk as DiskState).saved();
+  expect([store.tables.actors.size, [...files.values()].map(({ isSetAside }) => isSetAside)]).toEqual([1, setAside]);
+});
+
 test('commands wait at the memory limit while a checkpoint waits for disk space', () => {
   const { store, disk, finishWrites } = open();
   disk.checkpoint();
