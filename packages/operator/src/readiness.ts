@@ -15,12 +15,14 @@ const MAX_LISTED_GROUPS = 5;
  * Groups that other nodes do not have yet, or have dropped, are ignored. Such a group can serve only once those nodes are redeployed too,
  * and a rolling deployment waits for each node to become ready.
  */
-export const whyNotReady = ({ state, groups, identity }: Pick<NodeStatus, 'state' | 'groups' | 'identity'>): string | undefined => {
+export const whyNotReady = (node: Pick<NodeStatus, 'state' | 'groups' | 'identity'>): string | undefined => {
+  const { state, groups, isAddingItself } = node as NodeStatus;
   if (state !== 'running') return `the node is ${state}`;
-  const isOldCluster = identity !== undefined || Object.values(groups).some(({ isNew }) => isNew !== true);
+  // A known cluster id proves nothing: a node that has lost its data learns it while all its groups still look new.
+  const hasOldGroup = Object.values(groups).some(({ isNew }) => isNew !== true);
   const problems = Object.entries(groups).flatMap(([group, status]) => {
-    if ((status.isNew && isOldCluster) || status.lackedBy !== undefined) return [];
-    const problem = problemOf(status, isPlacedElsewhere(status, groups));
+    if ((status.isNew && hasOldGroup) || status.lackedBy !== undefined) return [];
+    const problem = problemOf(status, !isAddingItself && isPlacedElsewhere(status, groups));
     return problem === undefined ? [] : [oneLine(`group ${group}: ${problem}`)];
   });
   if (problems.length === 0) return undefined;
@@ -29,11 +31,13 @@ export const whyNotReady = ({ state, groups, identity }: Pick<NodeStatus, 'state
 };
 
 const problemOf = (status: GroupStatus, needsNoVote: boolean): string | undefined => {
-  const { noVote, catchingUp, chosen, applied } = status;
+  const { noVote, isBecomingVoter, catchingUp, chosen, applied } = status;
   const { reads, reason } = reportedVerdict(status, 'running');
   if (!reads && !isOnlyBehind(status)) return reason;
   if (noVote !== undefined && !needsNoVote) return `this node has no vote: ${noVote}`;
   if (catchingUp !== undefined) return `this node is catching up: ${catchingUp}`;
+  // Only a node with a replica is certain to learn that the change is complete. A witness may miss that entry.
+  if (isBecomingVoter && applied !== undefined) return 'the change that makes this node a voter is not complete yet';
   const behind = (chosen ?? 0) - (applied ?? chosen ?? 0);
   return behind > MAX_READY_LAG_ENTRIES ? `this node is catching up, and ${behind} entries behind` : undefined;
 };

@@ -41,6 +41,8 @@ export class NodeRuntime {
   system: ActorSystem | undefined;
   directoryBinding: DirectoryTransportBridge | undefined;
   clusterIdentity: ClusterIdentity | undefined;
+  /** Set by `AutoJoin`, for the node's status. */
+  isAddingItself = false;
 
   /** `groups` is undefined if the program does not specify the cluster's initial topology. */
   constructor(
@@ -97,13 +99,14 @@ export class NodeRuntime {
   }
 
   status(): NodeStatus {
-    return nodeStatus(this.components, this.#statusInputs, {
+    const status = nodeStatus(this.components, this.#statusInputs, {
       node: this.id,
       state: this.state === 'new' ? 'starting' : this.state,
       lag: this.healthMonitor.lag,
       identity: this.clusterIdentity?.text,
       groups: this.groups ?? [],
     });
+    return this.isAddingItself ? { ...status, isAddingItself: true } : status;
   }
 
   /**

@@ -23,6 +23,11 @@ export interface NodeStatus {
   /** The cluster id, which distinguishes clusters of the same name: 16 random hex digits. Absent until all voting nodes have met once. */
   readonly identity?: string;
   readonly state: 'starting' | 'running' | 'stopped' | 'failed';
+  /**
+   * True while `autoJoin` adds this node to its groups, one after another.
+   * @internal
+   */
+  readonly isAddingItself?: boolean;
   /** The kind of transport, such as "TCP"; absent if the transport does not report it. */
   readonly transport?: string;
   readonly groups: Readonly<Record<string, GroupStatus>>;

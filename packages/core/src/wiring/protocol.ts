@@ -51,6 +51,12 @@ export interface GroupStatus {
   readonly noVote?: string;
   /** The machine-readable form of `noVote`, the reason why this node may not vote. Absent if the node runs an older version of Synod. */
   readonly noVoteDiagnosis?: NoVoteDiagnosis;
+  /**
+   * True while the change that adds this node to the voters, or replaces it, is incomplete. An election then still needs a quorum of the
+   * previous voters, in which this node does not count.
+   * @internal
+   */
+  readonly isBecomingVoter?: boolean;
   /** Human-readable reason why the group is unavailable (cannot decide), as far as this node knows. Absent if there is no such reason. */
   readonly obstacle?: string;
   /**

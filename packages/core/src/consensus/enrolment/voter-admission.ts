@@ -45,6 +45,11 @@ export interface KnownMembers {
   /** True if this node joins an existing cluster. It is then not a founding member, though it may have the name of one. */
   readonly joins: boolean;
   /**
+   * The value of `GroupStatus.isBecomingVoter`.
+   * @internal
+   */
+  readonly isBecomingVoter?: boolean;
+  /**
    * Returns true if a membership change added or re-added `node` as a voter with the data directory id `generation`. If `after` gives
    * another directory id of that node, `generation` must also be the more recently added of the two.
    */
@@ -147,6 +152,7 @@ export class VoterAdmission implements Role<AdmissionMessage> {
     exposeGauges(context.gauges, {
       formed: () => state.formed,
       admitted: () => this.mayVote,
+      isBecomingVoter: () => members.isBecomingVoter || undefined,
       onRecord: () => this.#isComplete,
       epoch: () => lastEpochOf(state.epochs).epoch,
       refuses: () => (this.#rejectedData.size > 0 ? Object.fromEntries(this.#rejectedData) : undefined),

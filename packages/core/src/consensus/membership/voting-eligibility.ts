@@ -56,6 +56,14 @@ export class VotingEligibility implements KnownMembers {
     return this.membership.newest.version;
   }
 
+  get isBecomingVoter(): boolean {
+    const { newest, before, settled } = this.membership;
+    if (settled.era === newest.era || before === undefined || !this.isIn(newest) || this.isIn(before)) return false;
+    const voters = membersWithRole(newest, 'acceptor').map(({ node }) => node);
+    // If no voter stays, the new ones must take the callers, because the previous ones are no longer ready.
+    return membersWithRole(before, 'acceptor').some(({ node }) => voters.includes(node));
+  }
+
   isNewcomer(node: string, generation: string, after = ''): boolean {
     return this.#lastListedVersion(node, generation) > this.#lastListedVersion(node, after);
   }

@@ -1,0 +1,82 @@
+import { autoJoin, colocated, group, multiPaxos, topology } from '@synod/core';
+import { calm } from '@synod/core/simulation';
+import { whyNotReady } from '@synod/operator';
+import { expect, test } from 'vitest';
+import { counter, counters } from '../support/counters.js';
+import { follow } from '../support/follow.js';
+import { VirtualCluster } from '../support/virtual-cluster.js';
+
+const second = group('second', multiPaxos(), counter);
+
+class Cluster extends VirtualCluster {
+  isReady(id: string): boolean {
+    return whyNotReady(this.node(id).status()) === undefined;
+  }
+
+  /** Runs until the first moment at which `id` is ready. The nodes `staying` must be ready throughout. */
+  untilReady(id: string, staying: readonly string[] = []): this {
+    const isReached = (): boolean => {
+      expect(staying.filter((each) => !this.isReady(each))).toEqual([]);
+      return this.isReady(id);
+    };
+    return this.runUntil(isReached, 20_000, 1);
+  }
+
+  add(at: string, to = counters): unknown {
+    return this.outcome(this.node(at).of(to).submit$({ add: 3 }));
+  }
+}
+
+test.each([
+  ['itself', 'b'],
+  ['itself', 'c'],
+  ['an operator', 'b'],
+  ['an operator', 'c'],
+])('once a node that is replaced by %s is ready, %s may stop', (by, stopped) => {
+  const parts = [counters, second, ...(by === 'itself' ? [autoJoin()] : [])];
+  const cluster = new Cluster({ parts, network: calm }).startAll().wipe('a').run(3000);
+  cluster.start('a');
+  if (by === 'an operator') follow(cluster.node('b').members.change$({ replace: ['a'] }));
+  cluster.untilReady('a').crash(stopped);
+  expect([cluster.add('a'), cluster.add('a', second)]).toEqual([3, 3]);
+});
+
+test.each(['a', 'b'])('once a third node that adds itself is ready, %s may stop, and the others are ready throughout', (stopped) => {
+  const cluster = new Cluster({ topology: colocated(['a', 'b']), parts: [counters, second, autoJoin()] }).startAll();
+  cluster.start('c', { join: ['a'] });
+  cluster.untilReady('c', ['a', 'b']).crash(stopped);
+  expect([cluster.add('c'), cluster.add('c', second)]).toEqual([3, 3]);
+});
+
+test('a node that has added itself stays ready if it is taken out of one group', () => {
+  const cluster = new Cluster({ parts: [counters, second, autoJoin()] }).startAll().startAll(['d'], { join: ['a'] });
+  const admin = cluster.untilReady('d').run(2000).node('a').of(second);
+  expect(cluster.outcome(admin.changeMembers$({ remove: ['d'] }))).not.toBeInstanceOf(Error);
+  expect(cluster.run(1000).isReady('d')).toBe(true);
+});
+
+test('a rolling update that replaces the only group finds each node ready', () => {
+  const cluster = new Cluster({ parts: [counters] }).startAll();
+  for (const id of 'abc') {
+    cluster.restart(id, { parts: [second] });
+    expect(cluster.run(6000).isReady(id)).toBe(true);
+  }
+});
+
+test('a new voter that was down at the end of its change becomes ready, and so does a witness', () => {
+  for (const roles of [['*'], ['acceptor']]) {
+    const cluster = new Cluster({ topology: topology({ a: roles, b: ['*'], c: ['*'] }), parts: [counters], network: calm });
+    cluster.startAll().wipe('a').startAll(['a']);
+    follow(cluster.node('b').members.change$({ replace: ['a'] }));
+    cluster.runUntil(() => cluster.node('a').status().groups.counters?.isBecomingVoter === true, 20_000, 1).crash('a');
+    expect(cluster.run(5000).add('b')).toBe(3);
+    expect(cluster.startAll(['a']).run(3000).isReady('a')).toBe(true);
+  }
+});
+
+test('a new voter is ready during a change that leaves no previous voter', () => {
+  const cluster = new Cluster({ topology: colocated(['a']), parts: [counters] }).startAll().startAll(['b'], { join: ['a'] });
+  const change = follow(cluster.node('b').members.change$({ add: ['b'], remove: ['a'], force: true }));
+  cluster.untilReady('b');
+  expect([change.error, cluster.node('b').status().groups.counters?.change]).toEqual([undefined, expect.any(String)]);
+});
