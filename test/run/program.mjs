@@ -1,6 +1,7 @@
 // A program with one actor class and an HTTP server. Its argument selects a variant.
 import { once } from 'node:events';
 import { createServer } from 'node:http';
+import { MemoryStorage, memoryStorage, service } from '@synod/core';
 import { DurableActor, durableActors } from '@synod/durable-actors';
 import { runNode } from '@synod/run';
 
@@ -16,8 +17,11 @@ class Cart extends DurableActor {
   }
 }
 const shop = durableActors({ actors: { Cart } });
+const disk = new MemoryStorage();
 
 const PARTS = {
+  failsToStart: () => service(() => ({ start: () => Promise.reject(new Error('broken part')), stop: async () => {} })),
+  fails: () => memoryStorage(disk),
   zmq: async ({ listen, peers }) => (await import('@synod/transport-zmq')).zmqTransport({ bind: listen, peers }),
   nats: async () => (await import('@synod/transport-nats')).natsTransport({ servers: process.env.NATS_URL }),
   encrypted: async ({ directory }) => {
@@ -56,6 +60,10 @@ const SERVE = {
     return app;
   },
   worker: (node) => async () => console.log(`last call: ${await node.of(shop).Cart('ada').add('last')}`),
+  fails: (node) => {
+    disk.append = () => Promise.reject(new Error('broken part'));
+    node.of(shop).Cart('ada').add('tea');
+  },
   throws: () => {
     throw new Error('no database');
   },

@@ -5,7 +5,6 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
-import type { NodeStatus } from '@synod/core';
 import { expect, test } from 'vitest';
 import { runningNatsServer } from '../support/nats-server.js';
 import { ProcessCluster } from '../support/process-cluster.js';
@@ -105,6 +104,14 @@ test.each<[variant: string, variables: NodeJS.ProcessEnv, code: number, message:
   expect(await (await open()).spawn(variant, variables).ending()).toEqual([code, expect.stringContaining(message)]);
 });
 
+test.each([
+  ['failsToStart', /^node a did not start/],
+  ['fails', /^node a failed/],
+])('the program %s prints its fatal error once', async (variant, line) => {
+  const [code, output] = await (await open()).spawn(variant).ending();
+  expect([code, output.match(/^.*broken part.*$/gm)]).toEqual([1, [expect.stringMatching(line)]]);
+});
+
 test.each(['http', 'zmq', 'nats'])('nodes of the program %s form a cluster, which a further node joins', async (variant) => {
   const { cluster, start } = await open();
   const SYNOD_PEERS = ['a', 'b'].map((id) => (variant === 'nats' ? id : `${id}=127.0.0.1:${cluster.peerPort(id)}`)).join();
@@ -129,18 +136,11 @@ test('with SYNOD_AUTO_JOIN, nodes add themselves, and a lone founder without dat
     await expect.poll(() => statusOf(`${node.operator}/readyz`)).toBe(200);
     return node;
   };
-  // A node is ready once it votes. Until its change is complete, the group also needs a quorum of the previous members.
-  const changeCompletes = async (...nodes: readonly { readonly operator: string }[]): Promise<void> => {
-    const changeAt = async (url: string) => ((await (await fetch(`${url}/status`)).json()) as NodeStatus).groups.actors!.change;
-    for (const { operator } of nodes) await expect.poll(() => changeAt(operator)).toBeUndefined();
-  };
-  const [a, b, c] = await Promise.all([startNode('a'), startNode('b'), startNode('c')]);
-  await changeCompletes(c, b, a);
+  const [a, b] = await Promise.all([startNode('a'), startNode('b'), startNode('c')]);
   expect(await a.add('tea')).toEqual(['tea']);
   await a.program.kill('SIGTERM');
   // The others cannot call it at its new address.
   const emptied = await startNode('a', { SYNOD_PEERS: `a=${at('d')}`, SYNOD_DATA: 'empty' });
-  await changeCompletes(emptied, b, c);
   await b.program.kill('SIGTERM');
   expect(await emptied.add('milk')).toEqual(['tea', 'milk']);
 });

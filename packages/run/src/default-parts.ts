@@ -20,13 +20,17 @@ const LOGGED_EVENTS: readonly string[] = ['following', 'members changed', 'snaps
 const unlessBound = (token: ServiceIdentifier, create: () => ContainerModule, onBound = (): void => {}): ContainerModule =>
   new ContainerModule((options) => (options.isBound(token) ? onBound() : create().load(options)));
 
-/** Writes information to stdout, and warnings and errors to stderr. */
+/** Writes information to stdout, and warnings and errors to stderr. Omits the node's failure, which `runNode` prints with more detail. */
 export const lineLogger = (self: string): Logger => {
   const writeTo =
     (stream: NodeJS.WriteStream): Logger['info'] =>
     (message, details) =>
       logLine(`node ${self}: ${message}${details === undefined ? '' : ` ${detailsText(details)}`}`, stream);
-  return { debug: () => {}, info: writeTo(process.stdout), warn: writeTo(process.stderr), error: writeTo(process.stderr) };
+  const warn = writeTo(process.stderr);
+  const error: Logger['error'] = (message, details) => {
+    if (!message.startsWith(`node ${self} failed: `)) warn(message, details);
+  };
+  return { debug: () => {}, info: writeTo(process.stdout), warn, error };
 };
 
 const detailsText = (details: object): string => inspect(details, { breakLength: Number.POSITIVE_INFINITY, compact: true, depth: 4 });
