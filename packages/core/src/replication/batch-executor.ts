@@ -44,9 +44,10 @@ export class BatchExecutor implements Executor {
     let encodesEach = false;
     // A replicated value needs one attempt. A machine without an undo log starts over after each command that throws.
     for (;;) {
-      const attempt = BatchAttempt.of(this.parts, payload, excluded, encodesEach);
+      const managed = unwrapManagedState(machine);
+      const attempt = BatchAttempt.of(this.parts, payload, excluded, encodesEach, managed !== undefined);
       if (attempt === undefined) return { results: UNDECODABLE_RESULTS, digested: UNDECODABLE_RESULTS };
-      const slot = unwrapManagedState(machine)?.beginSlot(at.index);
+      const slot = managed?.beginSlot(at.index);
       let results: Uint8Array | CommandFailure;
       try {
         results = attempt.run(at, slot);
@@ -104,9 +105,10 @@ export class BatchExecutor implements Executor {
 
   replay(payload: Uint8Array, { at, passedOver }: MachineCall): void {
     const excluded = new Map(Array.from(passedOver ?? [], (command) => [command, THREW]));
-    const slot = unwrapManagedState(this.parts.machine)?.beginSlot(at.index);
+    const managed = unwrapManagedState(this.parts.machine);
+    const slot = managed?.beginSlot(at.index);
     // A command of a value whose result cannot be encoded was undone, so it must fail again.
-    const attempt = BatchAttempt.of(this.parts, payload, excluded, slot !== undefined) as BatchAttempt;
+    const attempt = BatchAttempt.of(this.parts, payload, excluded, slot !== undefined, managed !== undefined) as BatchAttempt;
     try {
       const failure = attempt.applyAll(at, slot) ?? attempt.undecided[0];
       if (failure !== undefined) throw failure.cause;
@@ -148,6 +150,7 @@ class BatchAttempt implements CommandSource {
     payload: Uint8Array,
     excluded: ReadonlyMap<number, Outcome>,
     encodesEach: boolean,
+    isValue: boolean,
   ): BatchAttempt | undefined {
     let commands: readonly unknown[];
     try {
@@ -155,7 +158,7 @@ class BatchAttempt implements CommandSource {
     } catch {
       return undefined;
     }
-    return new BatchAttempt(parts, payload, commands, excluded, encodesEach);
+    return new BatchAttempt(parts, payload, commands, excluded, encodesEach, isValue);
   }
 
   private constructor(
@@ -164,10 +167,10 @@ class BatchAttempt implements CommandSource {
     private readonly commands: readonly unknown[],
     private readonly excluded: ReadonlyMap<number, Outcome>,
     private readonly encodesEach: boolean,
+    isValue: boolean,
   ) {
     const { machine, codecs, batches } = parts;
     const nameOf = (command: number): string => `the command ${describeValue(commands[command], MAX_DESCRIPTION_CHARACTERS)}`;
-    const isValue = unwrapManagedState(machine) !== undefined;
     this.refusals = excluded;
     this.#captured = new CapturedResults(codecs.result, batches.results, new Array(commands.length), nameOf, isValue);
     this.#mayChange = machine.resultsAreOwn !== true;

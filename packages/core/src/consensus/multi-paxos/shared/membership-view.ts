@@ -184,16 +184,16 @@ export class MembershipView extends Members implements Placement {
 
   /** The leaders and learners that a proposer may send requests to. The returned object follows later membership changes. */
   get requestTargets(): Pick<Placement, 'leaders' | 'learners' | 'namesLearner'> {
-    const now = () => ({ leaders: this.mayLead, learners: this.learners, namesLearner: this.namesLearner });
+    const view: MembershipView = this;
     return {
       get leaders() {
-        return now().leaders;
+        return view.mayLead;
       },
       get learners() {
-        return now().learners;
+        return view.learners;
       },
       get namesLearner() {
-        return now().namesLearner;
+        return view.namesLearner;
       },
     };
   }
