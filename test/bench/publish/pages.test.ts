@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { writePages } from '../src/publish/pages.js';
-import { CALLERS, FAILURES, mediansOf, PLAIN_SQLITE, type Point, REPLICATED, type Results, STORE } from '../src/publish/results.js';
+import { ACTORS, CALLERS, FAILURES, mediansOf, PLAIN_SQLITE, type Point, REPLICATED, type Results, STORE } from '../src/publish/results.js';
 
 const PAGE = 'docs/benchmarks.md';
 
@@ -13,14 +13,14 @@ const pointsOf = (system: string, perCaller: number, more: Partial<Point> = {}):
 const RESULTS: Results = {
   version: '0.0.0',
   method: 'Measured on a test machine.',
-  products: [...pointsOf(PLAIN_SQLITE, 7000).slice(0, 1), ...pointsOf(REPLICATED, 1000)],
+  products: [...pointsOf(PLAIN_SQLITE, 7000).slice(0, 1), ...pointsOf(REPLICATED, 1000), ...pointsOf(ACTORS, 40, { p50ms: 2.5 })],
   rivals: [
     ...pointsOf(STORE, 500, { isRead: false }),
     ...pointsOf('etcd 9.9.9', 250, { isRead: false }),
     ...pointsOf(STORE, 10, { isRead: true }),
   ],
   actors: pointsOf('workerd 9.9.9, async', 20),
-  restate: pointsOf('Restate 9.9.9', 30),
+  restate: [...pointsOf(`${ACTORS}, synchronous`, 150), ...pointsOf(`${ACTORS}, async`, 90), ...pointsOf('Restate 9.9.9', 30)],
   networks: [...pointsOf('carrier pigeon', 2, { delayMs: 30 }), ...pointsOf('`multiPaxos`, TCP', 2, { delayMs: 0, p50ms: 3 })],
   failover: [...pointsOf(FAILURES.crash, 1, { longestMs: 123 }), ...pointsOf(FAILURES.hang, 1, { longestMs: 456 })],
 };
@@ -43,8 +43,13 @@ test('a full run replaces every block of the page and the README, and draws both
   expect(after(PAGE)).toContain('| carrier pigeon | not measured | not measured | **130** (1.2 / 5.7) |');
   expect(after('README.md')).toContain("1.2 ms from the leader's process, and 3 ms from a follower's");
   expect(after('README.md')).toContain('2.0 times the rate of etcd 9.9.9');
-  for (const chart of ['docs/throughput.svg', 'docs/rivals.svg']) {
-    expect(after(chart).match(/<polyline points="(\d+,\d+ ?){4}"/g)).toHaveLength(4);
+  expect(after('README.md')).toContain('a durable actor takes 2.5 ms, and 256 callers reach 10,000 per second');
+  expect(after('README.md')).toContain('3.0 times the rate of Restate 9.9.9');
+  for (const [chart, lines] of [
+    ['docs/throughput.svg', 6],
+    ['docs/rivals.svg', 4],
+  ] as const) {
+    expect(after(chart).match(/<polyline points="(\d+,\d+ ?){4}"/g)).toHaveLength(lines);
     expect(after(chart)).not.toMatch(/NaN|undefined/);
   }
 });

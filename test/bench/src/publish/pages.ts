@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { median } from '../report.js';
 import { chartOf } from './chart.js';
 import {
+  ACTORS,
   CALLERS,
   DELAYS_MS,
   FAILURES,
@@ -42,20 +43,31 @@ const loadTableOf = (points: readonly Point[], title: string, loads: readonly nu
 const outagesOf = (points: readonly Point[], system: string): readonly number[] =>
   points.filter((point) => point.system === system).map(({ longestMs }) => longestMs!);
 
-const headlinesOf = ({ products = [], rivals = [], networks = [], failover = [] }: Results): string | undefined => {
-  const most = CALLERS.at(-1)!;
-  const [lone, busy] = [1, most].map((callers) => find(products, { system: REPLICATED, callers }));
-  const follower = find(networks, { system: '`multiPaxos`, TCP', callers: 1, delayMs: 0 });
-  const etcd = rivals.find(({ system }) => system.startsWith('etcd'))?.system ?? 'etcd';
-  const [loneRatio, busyRatio] = [1, most].map((callers) => {
-    const [ours, theirs] = [STORE, etcd].map((system) => find(rivals, { system, callers, isRead: false }));
+const MAX_CALLERS = CALLERS.at(-1)!;
+
+/** Returns the name of a rival, and the rate of `system` relative to it, with one caller and with `MAX_CALLERS`. */
+const compare = (points: readonly Point[], system: string, rivalPrefix: string) => {
+  const rival = points.find((point) => point.system.startsWith(rivalPrefix))?.system ?? rivalPrefix;
+  const [lone, busy] = [1, MAX_CALLERS].map((callers) => {
+    const [ours, theirs] = [system, rival].map((each) => find(points, { system: each, callers }));
     return ours && theirs && (ours.perSecond / theirs.perSecond).toFixed(1);
   });
+  return lone && busy ? { rival, lone, busy } : undefined;
+};
+
+const headlinesOf = ({ products = [], rivals = [], restate = [], networks = [], failover = [] }: Results): string | undefined => {
+  const [lone, busy, loneActor, busyActor] = [REPLICATED, ACTORS].flatMap((system) =>
+    [1, MAX_CALLERS].map((callers) => find(products, { system, callers })),
+  );
+  const follower = find(networks, { system: '`multiPaxos`, TCP', callers: 1, delayMs: 0 });
+  const writes = rivals.filter(({ isRead }) => !isRead);
+  const [store, actors] = [compare(writes, STORE, 'etcd'), compare(restate, `${ACTORS}, async`, 'Restate')];
   const [crash, hang] = [outagesOf(failover, FAILURES.crash), outagesOf(failover, FAILURES.hang)];
-  if (!lone || !busy || !follower || !loneRatio || !busyRatio || hang.length === 0) return undefined;
+  if (!lone || !busy || !loneActor || !busyActor || !follower || !store || !actors || hang.length === 0) return undefined;
   return [
-    `- A write to a \`replicated\` value takes ${figure(lone.p50ms)} ms from the leader's process, and ${figure(follower.p50ms)} ms from a follower's. In the leader's process, ${most} concurrent callers reach ${figure(busy.perSecond)} writes per second.`,
-    `- The store writes at ${busyRatio} times the rate of ${etcd} with ${most} connections, and at ${loneRatio} times its rate with one. This understates etcd, whose Node.js gRPC client takes more of the shared CPU time than the store's client.`,
+    `- A write to a \`replicated\` value takes ${figure(lone.p50ms)} ms from the leader's process, and ${figure(follower.p50ms)} ms from a follower's. In the leader's process, ${MAX_CALLERS} concurrent callers reach ${figure(busy.perSecond)} writes per second.`,
+    `- A synchronous write to a durable actor takes ${figure(loneActor.p50ms)} ms, and ${MAX_CALLERS} callers reach ${figure(busyActor.perSecond)} per second. Over HTTP/2, async methods run at ${actors.busy} times the rate of ${actors.rival} with ${MAX_CALLERS} callers, and at ${actors.lone} times its rate with one. The shared cores handicap Restate, which is multithreaded.`,
+    `- The Redis-compatible store writes at ${store.busy} times the rate of ${store.rival} with ${MAX_CALLERS} connections, and at ${store.lone} times its rate with one. This understates etcd, whose Node.js gRPC client takes more of the shared CPU time than the store's client.`,
     `- Failover takes ${figure(median(crash))} ms if the leader's process exits, and ${figure(median(hang))} ms if its machine stops responding.`,
   ].join('\n');
 };

@@ -10,6 +10,7 @@ export const DELAYS_MS = [0, 1, 30] as const;
 export const NETWORK_CALLERS = 64;
 
 export const STORE = 'Synod store';
+export const ACTORS = 'Durable actors';
 export const REPLICATED = '`replicated`';
 export const PLAIN_SQLITE = 'SQLite, unreplicated';
 export const FAILURES = { crash: 'Its process exits', hang: 'Its machine stops responding' } as const;

@@ -11,6 +11,7 @@ import { WorkerProcess } from '../worker-process.js';
 import { DurableObjects } from './durable-objects.js';
 import { type Deployment, LibraryCluster } from './library-cluster.js';
 import {
+  ACTORS,
   CALLERS,
   DELAYS_MS,
   FAILURES,
@@ -46,7 +47,7 @@ const DEFAULT: Deployment = { application: 'multiPaxos', transport: 'tcp' };
 
 const PRODUCTS: Readonly<Record<string, Deployment>> = {
   [REPLICATED]: DEFAULT,
-  'Durable actors': { ...DEFAULT, application: 'actors' },
+  [ACTORS]: { ...DEFAULT, application: 'actors' },
   SQLite: { ...DEFAULT, application: 'sqlite' },
 };
 
@@ -142,7 +143,7 @@ export const SECTIONS: Readonly<Record<SectionName, (run: Run) => Promise<void>>
       await withCluster(run, `${kind} methods`, { ...DEFAULT, application }, (cluster) =>
         DurableObjects.use(run.newDirectory(), async (objects) => {
           const targets = Object.entries({
-            [`Durable actors, ${kind}`]: { run: async (load: Load) => cluster.node((await cluster.roles()).leader).run(load) },
+            [`${ACTORS}, ${kind}`]: { run: async (load: Load) => cluster.node((await cluster.roles()).leader).run(load) },
             [`\`workerd\` ${objects.version}, unreplicated, ${kind}`]: { run: (load: Load) => objects.run(method, load) },
           });
           for (const [, target] of targets) {
