@@ -65,7 +65,6 @@ export class NodeLifecycle {
    * exist.
    */
   #wired: readonly WiredGroup[] | undefined;
-  #autoJoin: AutoJoin | undefined;
   #stopped$: ReplaySubject<never> | undefined;
 
   readonly deadLetters$: Observable<Envelope> = this.#deadLetters$;
@@ -253,8 +252,7 @@ export class NodeLifecycle {
       this.#subscriptions.add(this.#components.transport.status$.subscribe((status) => directoryBinding.onTransportStatus(status)));
     this.#subscriptions.add(
       system.notices$.subscribe(({ from: { group, role }, notice }) => {
-        const event = { group, role, ...notice };
-        this.#components.eventReporter.emitRoleNotice(this.#autoJoin?.withOwnAdvice(event) ?? event, this.#components.scheduler.now());
+        this.#components.eventReporter.emitRoleNotice({ group, role, ...notice }, this.#components.scheduler.now());
         directoryBinding?.onNotice(group, notice);
       }),
     );
@@ -263,12 +261,11 @@ export class NodeLifecycle {
 
   #run(): void {
     this.runtime.state = 'running';
-    if (this.deployment.container.isBound(AUTO_JOIN)) this.#autoJoin = new AutoJoin(this.runtime);
     this.#subscriptions.add(this.runtime.healthMonitor.start(this.runtime.groups ?? []));
     this.runtime.directoryBinding?.onTransportStarted();
     this.runtime.system?.start();
     this.runtime.threads?.run();
-    this.#subscriptions.add(this.#autoJoin?.run$().subscribe());
+    if (this.deployment.container.isBound(AUTO_JOIN)) this.#subscriptions.add(new AutoJoin(this.runtime).run$().subscribe());
     this.#components.eventReporter.emit({ event: 'started' });
   }
 

@@ -1,4 +1,4 @@
-import { autoJoin, colocated, group, initialMembers, type MemberChanges, multiPaxos, topology } from '@synod/core';
+import { autoJoin, colocated, group, initialMembers, type MemberChanges, multiPaxos } from '@synod/core';
 import { describe, expect, test } from 'vitest';
 import { counter, counters } from '../../../support/counters.js';
 import { VirtualCluster, type VirtualClusterOptions } from '../../../support/virtual-cluster.js';
@@ -58,15 +58,6 @@ describe('a node that has lost its data', () => {
     expect(cluster.add('a', 5)).toBe(5);
     for (const id of 'aba') cluster.wipe(id).startAll([id]).run(4000);
     expect(cluster.crash('b').add('a', 1)).toBe(6);
-  });
-
-  test.each([
-    ['asks for no command', colocated(['a', 'b', 'c']), [true, false]],
-    ['asks for a command if it is a witness', topology({ a: ['acceptor'], b: ['*'], c: ['*'] }), [false, true]],
-  ])('%s', (_, topology, expected) => {
-    const cluster = new Cluster({ topology }).startAll().wipe('a').startAll(['a']);
-    const errors = cluster.log.filter((line) => line.includes('must not vote'));
-    expect(errors.map((line) => [line.includes('replaces itself'), line.includes('members.change')])).toEqual([expected]);
   });
 
   test('replaces itself if it had founded the cluster alone', () => {

@@ -1,17 +1,12 @@
 import { ContainerModule, type ServiceIdentifier } from 'inversify';
 import { catchError, concatMap, EMPTY, ignoreElements, type Observable, of, repeat, takeWhile, timer } from 'rxjs';
-import { replacementAdvice } from '../../consensus/enrolment/enrolment.js';
 import { errorFrom } from '../../errors.js';
 import type { MemberChanges } from '../../replication/client-types-and-errors.js';
 import type { GroupStatus } from '../../wiring/protocol.js';
-import type { NodeEvent } from '../node-event.js';
 import type { NodeRuntime } from '../node-runtime.js';
 
 /** Delay in ms between checks of the node's right to vote, until it has one, and after a failed change. */
 const CHECK_INTERVAL_MS = 1_000;
-
-const SELF_REPLACEMENT_ADVICE =
-  'Unless it was removed, it replaces itself once a majority of the other members is up, and needs no command.';
 
 export const AUTO_JOIN = Symbol.for('@synod/core/auto-join') as ServiceIdentifier<true>;
 
@@ -44,12 +39,6 @@ export class AutoJoin {
     );
   }
 
-  /** Returns the event without its advice to replace this node manually, unless the node lacks the roles to replace itself. */
-  withOwnAdvice(event: NodeEvent): NodeEvent {
-    if (event.event !== 'generation refused' || this.#logs().length === 0) return event;
-    return { ...event, reason: String(event.reason).replace(replacementAdvice(this.runtime.id), SELF_REPLACEMENT_ADVICE) };
-  }
-
   #change$(step: 'add' | 'replace'): Observable<never> {
     const { id, components, requiredClients } = this.runtime;
     const { members } = requiredClients;
@@ -68,21 +57,15 @@ export class AutoJoin {
     );
   }
 
-  /** Returns this node's standing in each group whose members it can change. */
-  #logs() {
-    const { identity, groups = [] } = this.runtime;
+  #nextStep(): Step {
+    const { identity, groups = [], directoryBinding } = this.runtime;
     const status = this.runtime.status().groups;
     // Only groups with a log have members of their own.
-    return groups.flatMap(({ group, topology }) => {
+    const logs = groups.flatMap(({ group, topology }) => {
       const { membersVersion, roles, admitted, noVoteDiagnosis } = status[group.name] as GroupStatus;
       const isOnAllFounders = topology.nodes.length === identity.topology.nodes.length;
       return membersVersion !== undefined && roles.includes('acceptor') ? [{ code: noVoteDiagnosis?.code, admitted, isOnAllFounders }] : [];
     });
-  }
-
-  #nextStep(): Step {
-    const { identity, directoryBinding } = this.runtime;
-    const logs = this.#logs();
     const directory = directoryBinding?.directoryView;
     if (directory?.hasLeft || logs.some(({ code }) => code === 'REMOVED' || code === 'LEAVING')) return 'done';
     if (logs.some(({ code }) => code === 'DATA_REPLACED')) return 'replace';
