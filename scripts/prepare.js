@@ -6,7 +6,7 @@
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, sep } from 'node:path';
 import { buildVersion } from './build-version.js';
 import { isNewerThan, packageNames, readSynod, root } from './packages.js';
 
@@ -25,6 +25,12 @@ if (!existsSync(join(modules, '.modules.yaml'))) {
   rmSync(join(modules, '@synod'), { recursive: true, force: true });
   mkdirSync(join(modules, '@synod'));
   for (const name of packageNames()) symlinkSync(join(root, 'packages', name), join(modules, '@synod', name), 'junction');
+}
+
+// npm packs a git dependency from a temporary clone in its cache. Any other checkout is the user's, and must not change.
+if (root.split(sep).includes('_cacache')) {
+  const { rewriteLinks, shippedFiles } = await import('./manual.js');
+  rewriteLinks({ folder: '.', to: root, files: shippedFiles('.', readSynod().files) });
 }
 
 // npm runs this script twice for a git dependency: after it has installed the clone, and before it packs the clone.

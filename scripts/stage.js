@@ -1,8 +1,9 @@
 /** Lays out the packages as they are packed and published. */
 import { execFileSync } from 'node:child_process';
-import { copyFileSync, cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join, posix } from 'node:path';
+import { copyFileSync, cpSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { writeAllInOne } from './distribution/all-in-one.js';
+import { rewriteLinks, shippedFiles } from './manual.js';
 import { readPackage, readSynod, root, writeFiles } from './packages.js';
 
 /**
@@ -29,19 +30,11 @@ const remote = () => {
   }
 };
 
-/** Without its pictures; links within the repository lead to its page on the web, or, where it has none, are their text. */
-const readme = (text, folder, repository) =>
-  text
-    .replace(/!\[[^\]]*\]\((?!\w+:)[^)]+\)\n*/g, '')
-    .replace(/\[([^\]]*)\]\((?!\w+:|#)([^)]+)\)/g, (_, words, target) =>
-      repository === undefined ? words : `[${words}](${repository}/blob/HEAD/${posix.join(folder, target)})`,
-    );
-
-const layOut = ({ folder, to, parts, manifest, repository }) => {
-  mkdirSync(to, { recursive: true });
-  for (const part of parts) cpSync(join(root, folder, part), join(to, part), { recursive: true });
+const layOut = ({ folder, to, manifest, repository }) => {
+  const files = shippedFiles(folder, manifest.files);
+  for (const file of files) cpSync(join(root, folder, file), join(to, file));
   copyFileSync(join(root, 'LICENSE'), join(to, 'LICENSE'));
-  writeFileSync(join(to, 'README.md'), readme(readFileSync(join(root, folder, 'README.md'), 'utf8'), folder, repository));
+  rewriteLinks({ folder, to, files, repository });
   const where = repository && {
     homepage: `${repository}/tree/HEAD/${folder}#readme`,
     repository: { type: 'git', url: `git+${repository}.git`, ...(folder !== '.' && { directory: folder }) },
@@ -64,10 +57,10 @@ export const stage = ({ packages, directory, dependency, repository }) =>
     layOut({
       folder: `packages/${name}`,
       to,
-      // The source maps contain the sources.
-      parts: files.filter((part) => !['dist', 'src', 'README.md'].includes(part)),
       manifest: {
         ...manifest,
+        // The source maps contain the sources.
+        files: [...files.filter((part) => !['src', 'README.md'].includes(part)), '*.md', 'src/*.md'],
         dependencies: withOurs('dependencies', (other) => dependency(other, manifest.version)),
         peerDependencies: withOurs('peerDependencies', () => `^${manifest.version}`),
         peerDependenciesMeta: withOurs('peerDependenciesMeta', () => ({ optional: true })),
@@ -82,7 +75,7 @@ export const stage = ({ packages, directory, dependency, repository }) =>
 /** Lays out the package `synod` in `to`, without the fields that only this repository needs. */
 export const stageSynod = ({ packages, to, repository }) => {
   const { private: _, scripts, devDependencies, ...manifest } = readSynod();
-  layOut({ folder: '.', to, parts: ['docs'], manifest, repository });
+  layOut({ folder: '.', to, manifest, repository });
   writeAllInOne(packages, join(to, 'dist'));
   return to;
 };

@@ -5,9 +5,11 @@ import { promisify } from 'node:util';
 import { publint } from 'publint';
 import { formatMessage } from 'publint/utils';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { PAGES } from '../docs/blocks.js';
 import { buildOnce } from '../support/build-once.js';
 import { nodeExecutable, packedTarballs, type Tarballs } from './artifacts.js';
 import { copySources, ROOT } from './checkout.js';
+import { deadLinksIn } from './dead-links.js';
 import { Project } from './project.js';
 import { readmeProgram, totalsOver } from './readme-program.js';
 
@@ -130,6 +132,18 @@ const expectChatToRun = async (project: Project): Promise<void> => {
   await expect(project.run('chat.mjs')).resolves.toBe('1 2 3\n');
 };
 
+const expectRunNodeToRun = async (project: Project): Promise<void> => {
+  await project.write('run-node.mjs', WITH_RUN_NODE);
+  await expect(project.run('run-node.mjs')).resolves.toContain('total 7');
+  await rm(join(project.folder, 'data'), { recursive: true, force: true });
+};
+
+const expectWholeManual = async (project: Project): Promise<void> => {
+  const synod = join(project.folder, 'node_modules/synod');
+  expect(await readdir(synod, { recursive: true })).toEqual(expect.arrayContaining([...PAGES]));
+  expect(deadLinksIn(synod)).toEqual([]);
+};
+
 const bytesIn = async (directory: string): Promise<number> => {
   const files = await Promise.all((await readdir(directory, { recursive: true })).map((path) => lstat(join(directory, path))));
   return files.reduce((sum, file) => sum + (file.isFile() ? file.size : 0), 0);
@@ -219,8 +233,8 @@ describe('the tarballs, with the current versions of their dependencies,', () =>
     await project.on(nodeExecutable('20.19.0')).install('./vendor/synod.tgz');
     await expectReadmeProgramToRun(project);
     await expectChatToRun(project);
-    await project.write('run-node.mjs', WITH_RUN_NODE);
-    await expect(project.run('run-node.mjs')).resolves.toContain('total 7');
+    await expectRunNodeToRun(project);
+    await expectWholeManual(project);
     const listed = await project.execute('npm', 'ls', '--all');
     for (const library of ['zeromq', 'classic-level', 'msgpackr']) expect(listed).toContain(` ${library}@`);
 
@@ -264,6 +278,10 @@ describe('npm install git+URL', () => {
   test("runs the README's program", () => expectReadmeProgramToRun(project));
 
   test("runs the chat example's actors", () => expectChatToRun(project));
+
+  test('runs a program with runNode', () => expectRunNodeToRun(project));
+
+  test('installs the whole manual', () => expectWholeManual(project));
 
   test('installs everything that a program needs, even if the project has another version of RxJS', async () => {
     await project.write('main.mjs', (await quickstart()).replace('@synod/core', 'synod'));

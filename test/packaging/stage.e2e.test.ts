@@ -3,7 +3,9 @@ import { mkdir, readdir, readFile, symlink } from 'node:fs/promises';
 import { basename, join, posix } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { PAGES } from '../docs/blocks.js';
 import { downloadedPackage } from './artifacts.js';
+import { deadLinksIn } from './dead-links.js';
 import { Project } from './project.js';
 
 type Packages = ReadonlyMap<string, ReadonlyMap<string, string>>;
@@ -216,12 +218,21 @@ describe('the distribution', () => {
     expect(await server.run('main.mjs')).toMatch(/^1 true$/m);
   });
 
-  test('has a licence, and READMEs without relative links', async () => {
+  test('has a licence, and pages whose links lead into the package or to the repository', async () => {
     for (const name of staged) {
       await expect(read(name, 'LICENSE')).resolves.toContain('MIT');
-      const links = [...(await read(name, 'README.md')).matchAll(/\]\(([^)]+)\)/g)].map(([, target]) => target as string);
-      expect(links.filter((target) => !/^(https?:|#)/.test(target))).toEqual([]);
+      expect(deadLinksIn(folderOf(name))).toEqual([]);
     }
     await expect(read('core', 'README.md')).resolves.toContain(`(${REPOSITORY}/blob/HEAD/docs/simulation.md)`);
+    await expect(read('transport-zmq', 'README.md')).resolves.toContain('](CURVE.md');
+  });
+
+  test('without a repository on the web, links the whole manual, and names the paths of other files', () => {
+    const synod = join(modules, 'synod');
+    const pageOf = (path: string): string => readFileSync(join(synod, path), 'utf8');
+    expect(deadLinksIn(synod)).toEqual([]);
+    expect(PAGES.filter((page) => !existsSync(join(synod, page)))).toEqual([]);
+    expect(pageOf('README.md')).toContain('](docs/install.md)');
+    expect(pageOf('docs/contributing.md')).toContain('`VirtualCluster` (`test/support/virtual-cluster.ts`)');
   });
 });
