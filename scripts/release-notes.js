@@ -39,3 +39,7 @@ export const releaseNotes = (version, { gone, added }, last) =>
     section('New', named(added)),
     section('Changes', subjects(last)),
   ].join('')}`;
+
+/** Returns the changelog with its section "Unreleased" named `version`. Without that section, `notes` precede the older releases. */
+export const withRelease = (changelog, version, notes) =>
+  changelog.replace(/^## (Unreleased$)?/m, (_, unreleased) => (unreleased ? `## ${version}` : `${notes.trimEnd()}\n\n## `));

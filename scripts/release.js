@@ -1,13 +1,13 @@
 /** `npm run release`: see `--help`. */
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { apiNow, apiReleased, compareApis, keepApi, nextVersion } from './api.js';
 import { buildPackages } from './distribution/packages.js';
 import { packageNames, root } from './packages.js';
-import { releaseNotes } from './release-notes.js';
+import { releaseNotes, withRelease } from './release-notes.js';
 import { repositoryUrl, stage, stageSynod } from './stage.js';
 
 const HELP = `npm run release [-- OPTIONS]
@@ -56,10 +56,9 @@ const prepare = (next, notes, api) => {
   for (const file of [manifest, ...packageNames().map((name) => join(root, 'packages', name, 'package.json'))])
     writeFileSync(file, readFileSync(file, 'utf8').replace(`"version": "${version}"`, `"version": "${next}"`));
   const changes = join(root, 'CHANGELOG.md');
-  const [title, ...older] = (existsSync(changes) ? readFileSync(changes, 'utf8') : '# Releases\n').split('\n## ');
-  writeFileSync(changes, [title.trimEnd(), notes.trimEnd().replace('## ', ''), ...older].join('\n\n## '));
+  writeFileSync(changes, withRelease(readFileSync(changes, 'utf8'), next, notes));
   keepApi(next, api);
-  console.log(`written. Now leave out of CHANGELOG.md what users do not notice. Then:
+  console.log(`Written. Now edit CHANGELOG.md, and replace the version in the other files that "git grep -F ${version}" lists. Then:
   npm run release -- --record
   git add --all && git commit --message "Release ${next}" && git tag v${next} && npm run release -- --publish`);
 };

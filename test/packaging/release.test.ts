@@ -11,6 +11,9 @@ interface Api {
 }
 
 const { compareApis, nextVersion, withoutNewInternals } = (await import(new URL('../../scripts/api.js', import.meta.url).href)) as Api;
+const { withRelease } = (await import(new URL('../../scripts/release-notes.js', import.meta.url).href)) as {
+  withRelease(changelog: string, version: string, notes: string): string;
+};
 
 const API = ['synod value startNode', 'synod type SubmitOptions: deadline? query?'];
 
@@ -48,4 +51,12 @@ test('the record keeps the released internals, and gains none', () => {
     gone: [],
     added: [`${entry} type Guard.b`, `${entry} value quota`],
   });
+});
+
+test.each([
+  ['names the unreleased changes', '## Unreleased\n\n- Written\n\n', '- Written'],
+  ['gets generated notes if the changelog has no unreleased changes', '', '- Generated'],
+])('a release %s', (_, unreleased, expected) => {
+  const changelog = withRelease(`# Releases\n\n${unreleased}## 1.0.0\n`, '1.1.0', '## 1.1.0\n\n- Generated\n\n');
+  expect(changelog).toBe(`# Releases\n\n## 1.1.0\n\n${expected}\n\n## 1.0.0\n`);
 });
