@@ -152,7 +152,7 @@ export class ByteReader {
     return asciiAt(this.bytes, this.#advance(length), length);
   }
 
-  /** Fills `target` with the next bytes. */
+  /** @internal Fills `target` with the next bytes. */
   readInto(target: number[]): void {
     const at = this.#advance(target.length);
     for (let i = 0; i < target.length; i++) target[i] = this.bytes[at + i] as number;

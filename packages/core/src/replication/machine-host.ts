@@ -49,6 +49,7 @@ export abstract class MachineHost extends LogState {
     return this.machine.isObserved?.() === true;
   }
 
+  /** @internal */
   get awaitedOn(): ReturnType<NonNullable<StateMachine['awaitedOn']>> {
     return this.machine.awaitedOn?.() ?? (this.machine.isObserved?.() ? 'this node' : 'no node');
   }
