@@ -20,6 +20,7 @@ const loadRelease = async (commit: string): Promise<typeof CURRENT> => {
 test.each([
   ['sends no checksums', 'd4863737'],
   ['verifies writes too', '10b70c20'],
+  ['counts a copied state as a vote', 'b13e0776'],
 ])('a node with verification answers while its peers run a release that %s', async (_, commit) => {
   const [released, place, ports] = [await loadRelease(commit), await directory(), await freePorts(IDS.length)];
   const peers = Object.fromEntries(IDS.map((id, i) => [id, `127.0.0.1:${ports[i]}`]));
