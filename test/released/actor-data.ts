@@ -14,6 +14,10 @@ const PLACES = ['snapshot', 'log'] as const;
 
 /** Release 0.6 has no histories, callbacks or tasks. */
 const hasHistories = (packages: Packages): boolean => 'history' in packages['durable-actors'];
+/** Returns the newest version of the store that a release writes. Version 3 came with `autoJoin`, in 0.8. */
+const storeVersionOf = (packages: Packages): number => ('autoJoin' in packages.core ? 3 : hasHistories(packages) ? 2 : 1);
+/** Time in ms in which a task passes its first probation, and its host renews its lease afterwards. */
+const PROBATION_MS = 4000;
 
 /** While the data are written, some messages fail and tasks hang. When they are read, both succeed. */
 const classesOf = (packages: Packages, isWriting: boolean) => {
@@ -88,7 +92,34 @@ const classesOf = (packages: Packages, isWriting: boolean) => {
     }
   }
 
-  return { Box, Inbox, Sender, Alarm, Room };
+  /** In version 3 of the store, its callbacks overtake its last message to itself. One callback and that message stay pending. */
+  class Saga extends DurableActor {
+    state = { time: 0, steps: [] as string[] };
+    readonly ctx = hasHistories(packages) ? actorContext(this) : (undefined as never);
+
+    start() {
+      this.state.time = this.ctx.now;
+      for (const name of ['first', 'second']) this.send(Saga, this.key, { onResult: 'confirmed' }).step(name);
+      this.send(Saga, this.key).step('last');
+    }
+    startWaiting() {
+      this.ctx.startTask('wait', { onResult: 'confirmed' }).wait();
+    }
+    async wait() {
+      if (isWriting) await sleep(MINUTE_MS, undefined, { signal: this.signal });
+      return 'task';
+    }
+    step(name: string) {
+      if (isWriting && (name === 'last' || name === 'second confirmed')) throw new Error('not now');
+      this.state.steps = [...this.state.steps, name].sort();
+      return name;
+    }
+    confirmed(name: string) {
+      this.step(`${name} confirmed`);
+    }
+  }
+
+  return { Box, Inbox, Sender, Alarm, Room, Saga };
 };
 
 const partOf = (packages: Packages, isWriting: boolean, options: Omit<DurableActorsOptions<never>, 'actors'> = {}) =>
@@ -99,7 +130,8 @@ const clockFrom = ({ core }: Packages, time: number) => {
   return core.clock(() => Date.now() + offset);
 };
 
-const hasLeftVersion1 = (nodes: Nodes): boolean => nodes.every((node) => Number(node.status().groups.actors?.version) > 1);
+const hasVersion = (nodes: Nodes, version: number): boolean =>
+  nodes.every((node) => Number(node.status().groups.actors?.version) >= version);
 
 const EVERY_TYPE = {
   text: 'Zoë 日本 😀',
@@ -114,7 +146,18 @@ export const actorData = (options: { readonly onDisk?: true } = {}): DataSet => 
   needs: ['core', 'durable-actors', 'storage-file'],
 
   async write(packages, directory) {
+    const version = storeVersionOf(packages);
     const common = [clockFrom(packages, WRITTEN_AT), packages.core.logger(packages.core.silentLogger)];
+    if (version > 2) {
+      // A task that meets a crash after its probation is pardoned, which the later snapshots record.
+      const part = partOf(packages, true, { ...options, drainTimeout: 1 });
+      await withNodes(packages, { directory, crashes: true, parts: [part, ...common] }, async (nodes) => {
+        await nodes[0].of(part).stats(LONG_DEADLINE);
+        await expect.poll(() => hasVersion(nodes, version)).toBe(true);
+        await nodes[0].of(part).Saga('pardoned', LONG_DEADLINE).startWaiting();
+        await sleep(PROBATION_MS);
+      });
+    }
     for (const [i, place] of PLACES.entries()) {
       const crashes = place === 'log';
 
@@ -123,7 +166,7 @@ export const actorData = (options: { readonly onDisk?: true } = {}): DataSet => 
       await withNodes(packages, { directory, crashes, parts: [impatient, ...common] }, async (nodes) => {
         const actors = nodes[0].of(impatient);
         await actors.stats(LONG_DEADLINE);
-        if (hasHistories(packages)) await expect.poll(() => hasLeftVersion1(nodes)).toBe(true);
+        if (hasHistories(packages)) await expect.poll(() => hasVersion(nodes, version)).toBe(true);
         await actors.Box(`${place} json`, LONG_DEADLINE).put({ list: [1, 2.5, null, '"'] });
         await actors.Box(`${place} types`, LONG_DEADLINE).put(EVERY_TYPE);
         await actors.Box(`${place} deleted`, LONG_DEADLINE).put(1);
@@ -146,6 +189,14 @@ export const actorData = (options: { readonly onDisk?: true } = {}): DataSet => 
           await actors.Room(place, LONG_DEADLINE).open();
           await expect.poll(() => actors.Room(place, LONG_DEADLINE).entries()).toMatchObject({ first: 1 });
         }
+        if (version > 2) {
+          for (const key of [place, `${place} deleted`]) {
+            await actors.Saga(key, LONG_DEADLINE).start();
+            await expect.poll(() => actors.Saga.state(key)).toMatchObject({ steps: ['first', 'first confirmed', 'second'] });
+          }
+          // This ends the pending messages too, which would otherwise create the actor again when the data are read.
+          await actors.Saga.delete(`${place} deleted`, LONG_DEADLINE);
+        }
         // No call reports the failed attempts, so give them time to reach the log.
         await sleep(1000);
         await Promise.all(nodes.map((node) => node.of(patient).stats(LONG_DEADLINE)));
@@ -165,7 +216,7 @@ export const actorData = (options: { readonly onDisk?: true } = {}): DataSet => 
       await settled(0);
 
       const lines = letters.map(({ from, to, method, args, error }) => ['dead letter', from, to, method, args, error.code] as unknown[]);
-      for (const name of ['Box', 'Inbox', 'Alarm', 'Room'] as const)
+      for (const name of ['Box', 'Inbox', 'Alarm', 'Room', 'Saga'] as const)
         for (const key of await actors[name].keys({ limit: 100 })) {
           lines.push([name, key, await actors[name].state(key, LONG_DEADLINE)]);
           if (name === 'Room') lines.push([name, key, await actors.Room(key, LONG_DEADLINE).entries()]);

@@ -2,6 +2,7 @@
 import { rename, rm } from 'node:fs/promises';
 import type * as Core from '@synod/core';
 import type * as DurableActors from '@synod/durable-actors';
+import type * as Encryption from '@synod/encryption';
 import type * as FastPaxos from '@synod/fast-paxos';
 import type * as RedisStore from '@synod/redis-store';
 import type * as Sqlite from '@synod/sqlite';
@@ -14,6 +15,7 @@ import { copyDirectory } from '../support/copy-directory.js';
 export interface Packages {
   readonly core: typeof Core;
   readonly 'durable-actors': typeof DurableActors;
+  readonly encryption: typeof Encryption;
   readonly 'fast-paxos': typeof FastPaxos;
   readonly 'redis-store': typeof RedisStore;
   readonly sqlite: typeof Sqlite;
@@ -33,12 +35,17 @@ export interface DataSet {
 /** Only a call that hangs reaches this deadline. */
 export const LONG_DEADLINE = { deadline: 60_000 };
 
+type NodeName = 'a' | 'b' | 'c';
 export type Nodes = readonly [Core.RunningNode, Core.RunningNode, Core.RunningNode];
 
 export interface RunOptions {
   readonly directory: string;
   readonly parts: readonly ContainerModule[];
+  /** Returns a further part, which differs between the nodes. */
+  readonly ownPart?: (self: NodeName) => ContainerModule;
   readonly storage?: 'file' | 'level';
+  /** Encrypts the storage. */
+  readonly keys?: Encryption.Keys | undefined;
   /** Leaves the data as a crash does, with the last writes in the log instead of a final snapshot. */
   readonly crashes?: boolean;
 }
@@ -46,21 +53,25 @@ export interface RunOptions {
 /** Runs `work` on three nodes in this process. */
 export const withNodes = async <Result>(
   packages: Packages,
-  { directory, parts, storage = 'file', crashes = false }: RunOptions,
+  { directory, parts, ownPart, storage = 'file', keys, crashes = false }: RunOptions,
   work: (nodes: Nodes) => Promise<Result>,
 ): Promise<Result> => {
   const { colocated, MemoryNetwork, memoryTransport, startNode } = packages.core;
   const network = new MemoryNetwork();
-  const start = (self: string): Promise<Core.RunningNode> =>
-    startNode(
-      { self, name: 'released', cluster: colocated(['a', 'b', 'c']) },
-      memoryTransport(network),
+  const start = (self: NodeName): Promise<Core.RunningNode> => {
+    const plain =
       storage === 'file'
         ? // Segments are preallocated, so small ones keep the archives small.
           packages['storage-file'].fileStorage({ directory: `${directory}/${self}`, segmentBytes: 65_536 })
-        : packages['storage-level'].levelStorage({ directory: `${directory}/${self}` }),
+        : packages['storage-level'].levelStorage({ directory: `${directory}/${self}` });
+    return startNode(
+      { self, name: 'released', cluster: colocated(['a', 'b', 'c']) },
+      memoryTransport(network),
+      keys === undefined ? plain : packages.encryption.encrypted(plain, keys),
       ...parts,
+      ...(ownPart === undefined ? [] : [ownPart(self)]),
     );
+  };
   const nodes = await Promise.all([start('a'), start('b'), start('c')]);
   const image = `${directory}-crashed`;
   let result: Result;

@@ -1,6 +1,7 @@
 import { actorData } from './actor-data.js';
 import type { DataSet } from './data-set.js';
 import { protocolData } from './protocol-data.js';
+import { repairData } from './repair-data.js';
 import { SQLITE_DATA } from './sqlite-data.js';
 
 /** The data sets, by the names of their archives. */
@@ -10,4 +11,6 @@ export const DATA_SETS: Readonly<Record<string, DataSet>> = {
   sqlite: SQLITE_DATA,
   actors: actorData(),
   'actors-on-disk': actorData({ onDisk: true }),
+  repaired: repairData({ isEncrypted: false }),
+  'repaired-encrypted': repairData({ isEncrypted: true }),
 };

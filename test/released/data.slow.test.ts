@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import * as core from '@synod/core';
 import * as durableActors from '@synod/durable-actors';
+import * as encryption from '@synod/encryption';
 import * as fastPaxos from '@synod/fast-paxos';
 import * as redisStore from '@synod/redis-store';
 import * as sqlite from '@synod/sqlite';
@@ -21,6 +22,7 @@ const HERE = fileURLToPath(new URL('.', import.meta.url));
 const CURRENT: Packages = {
   core,
   'durable-actors': durableActors,
+  encryption,
   'fast-paxos': fastPaxos,
   'redis-store': redisStore,
   sqlite,

@@ -32,6 +32,7 @@ export {
   type Sender,
   type StateOf,
   type StoreStats,
+  type StreamOptions,
   type TaskOptions,
   type TimerOptions,
   type TurnReport,

@@ -1,0 +1,1 @@
+export { type NodeSettings, type RunNodeOptions, runNode, type Served } from '@synod/run';
