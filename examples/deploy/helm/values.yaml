@@ -13,8 +13,9 @@ cluster: shop
 initialReplicas: 3
 # The number of members. 0 stops all pods, and keeps the members.
 replicas: 3
-# Starts an update even if the cluster cannot spare a voter. Set it only for an update that repairs the cluster.
-forceUpdate: false
+# Starts the update with this revision number even if the cluster cannot spare a voter. Set it only for an update that repairs the cluster,
+# to one more than the last revision in "helm history". Later updates are checked again.
+forceUpdate: 0
 
 # The memory budget of each node. The container gets 2.5 times as much, plus 400 MiB, for garbage and for snapshots.
 maxmemoryMiB: 384
