@@ -1,4 +1,4 @@
-import { rmSync, writeFileSync } from 'node:fs';
+import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -36,11 +36,20 @@ export const rxjsModules: Plugin = {
   },
 };
 
+/** A build of an earlier release lacks the operator's live page, which a node imports only when a browser requests it. */
+const optionalLivePage: Plugin = {
+  name: 'optional-live-page',
+  resolveId: {
+    filter: { id: /\/page\/live\.js$/ },
+    handler: (id, importer) => (existsSync(join(importer as string, '..', id)) ? null : { id, external: true }),
+  },
+};
+
 /** Bundles built programs into `directory`. `programs` maps the name of each bundle, without `.js`, to the path of its entry module. */
 export const bundlePrograms = async (programs: Readonly<Record<string, string>>, directory: string): Promise<void> => {
   const scripts = join(directory, 'scripts');
   rmSync(scripts, { recursive: true, force: true });
-  const plugins = [originalLocations, rxjsModules, codeCache({ directory: scripts, hasPrograms: true })];
+  const plugins = [originalLocations, rxjsModules, optionalLivePage, codeCache({ directory: scripts, hasPrograms: true })];
   const bundle = await rolldown({ input: programs, platform: 'node', plugins, logLevel: 'warn', checks: { pluginTimings: false } });
   // A program that starts another looks for it one folder up.
   await bundle.write({ dir: directory, chunkFileNames: 'chunks/[name].js', comments: false });
