@@ -154,7 +154,6 @@ export const observed = [count, await actors.Cart.state('ada')];`,
   'docs/getting-started.md': [GETTING_STARTED],
   'docs/tutorial-deployment.md': DEPLOYMENT_TUTORIAL,
   'docs/tutorial-bullmq.md': BULLMQ_TUTORIAL,
-  'examples/quickstart/README.md': [{ file: 'examples/quickstart/src/main.ts' }],
   'docs/write-a-fast-paxos-plugin.md': [
     { file: 'examples/fast-paxos-plugin/src/index.ts' },
     { file: 'examples/fast-paxos-plugin/src/main.ts' },
@@ -168,5 +167,4 @@ await Promise.all(nodes.map((node) => node.stop()));`,
       expected: 2,
     },
   ],
-  'examples/fast-paxos/README.md': [{ excerptOf: 'examples/fast-paxos/src/far-away.ts' }],
 };
