@@ -37,6 +37,7 @@ export const UNLISTED_PAGES: readonly string[] = ['CHANGELOG.md', 'SECURITY.md',
 /** The notes for maintainers that are kept beside the code. */
 export const NOTES: readonly string[] = [
   'packages/core/src/DESIGN.md',
+  'packages/core/src/WALKTHROUGHS.md',
   'packages/core/src/consensus/RULES.md',
   'packages/core/src/specification/README.md',
   'packages/durable-actors/src/DESIGN.md',
@@ -44,7 +45,9 @@ export const NOTES: readonly string[] = [
   'packages/sqlite/src/DESIGN.md',
   ...['epaxos', 'fast-paxos', 'speculative-paxos'].map((name) => `packages/${name}/src/RULES.md`),
   ...['storage-file', 'storage-level', 'transport-nats', 'transport-tcp', 'transport-zmq'].map((name) => `packages/${name}/src/DESIGN.md`),
+  'scripts/distribution/README.md',
   'scripts/website/README.md',
+  'test/README.md',
   'test/bench/README.md',
   'test/deploy/README.md',
   'test/released/README.md',

@@ -233,6 +233,6 @@ describe('the distribution', () => {
     expect(deadLinksIn(synod)).toEqual([]);
     expect(PAGES.filter((page) => !existsSync(join(synod, page)))).toEqual([]);
     expect(pageOf('README.md')).toContain('](docs/install.md)');
-    expect(pageOf('docs/contributing.md')).toContain('`VirtualCluster` (`test/support/virtual-cluster.ts`)');
+    expect(pageOf('docs/contributing.md')).toContain('planted bug (`test/simulator/README.md#planted-bugs`)');
   });
 });
