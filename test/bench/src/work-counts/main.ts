@@ -17,6 +17,7 @@ const LOADS = [
   { application: 'counter', callers: 256, rounds: 8 },
   { application: 'store', callers: 1, rounds: 200 },
   { application: 'store', callers: 256, rounds: 8 },
+  { application: 'actor write', callers: 16, rounds: 20 },
   { application: 'actor write', callers: 64, rounds: 8 },
   { application: 'async actor write', callers: 64, rounds: 8 },
   { application: 'actor read', callers: 64, rounds: 8 },

@@ -55,6 +55,18 @@ describe('a leader announces chosen entries', () => {
     decisions.onCommitAnnouncementTimer();
     expect(leader.sent).toHaveLength(3);
   });
+
+  test('at once to a waiting follower: the next slot, and its own commands for a limited number of slots', () => {
+    const { leader, phase2, decisions } = decisionsOf('a');
+    Object.assign(phase2, { next: 7, carried: 5 });
+    decisions.onFollowerMustKeepUp({ kind: 'replicaAwaited' }, leader.context.context.address('acceptor', 'b'));
+    const isAnnounced = (slot: number, origin: string): boolean => {
+      phase2.commit = slot + 1;
+      decisions.chosen(slot, [{ ...entryOf('x'), origin }]);
+      return leader.sent.includes('heartbeat → b');
+    };
+    expect([isAnnounced(7, 'c'), isAnnounced(8, 'c'), isAnnounced(23, 'b'), isAnnounced(24, 'b')]).toEqual([true, false, true, false]);
+  });
 });
 
 /** Returns the effects of leader A when a slot is chosen, after its learner twice took `ms` for a message of this kind. */

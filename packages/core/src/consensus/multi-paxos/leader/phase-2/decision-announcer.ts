@@ -4,17 +4,20 @@ import type { Entry } from '../../../../replication/log/entry.js';
 import { type ConsensusEvent, tracesEntries } from '../../../trace-events.js';
 import { Kind } from '../../messages/kinds.js';
 import { type FollowerMustKeepUp, NO_ANSWER } from '../../messages.js';
-import { streamThresholdsOf } from '../../shared/stream-limits.js';
 import type { Backlog } from './backlog.js';
 import type { Phase2Context } from './phase-2-context.js';
 import type { Phase2 } from './proposals.js';
+
+/**
+ * The number of slots after a follower's report in which it gets the commit index with each reply to its own commands. A spare acceptor
+ * receives these late, and so cannot report its next wait in time. Further slots would cost frames after the last wait has ended.
+ */
+const OWN_COMMAND_SLOTS = 16;
 
 /** A follower on which something has waited for the replica. */
 interface WaitingFollower {
   /** The leader's next free slot when the follower last reported that. */
   readonly next: number;
-  /** The time until which the follower gets the commit index with each reply to its own commands. */
-  readonly until: number;
   /** The last commit index that was sent to this follower alone. */
   announced: number;
 }
@@ -97,10 +100,8 @@ export class DecisionAnnouncer {
   }
 
   onFollowerMustKeepUp(_: FollowerMustKeepUp, { node }: Address): void {
-    const { context, placement } = this.leader;
-    if (!placement.acceptors.includes(node)) return;
-    const until = context.now() + streamThresholdsOf(context).awaitedMs;
-    const follower = { next: this.phase2.next, until, announced: this.#waiting.get(node)?.announced ?? 0 };
+    if (!this.leader.placement.acceptors.includes(node)) return;
+    const follower = { next: this.phase2.next, announced: this.#waiting.get(node)?.announced ?? 0 };
     this.#waiting.set(node, follower);
     this.#announceTo(node, follower);
   }
@@ -113,9 +114,8 @@ export class DecisionAnnouncer {
 
   /** A report arrives with a vote, which may be later than the quorum's. So it also covers the following slot, and the sender's commands. */
   #announceToWaiting(first: number, entries: readonly Entry[]): void {
-    const now = this.leader.context.now();
     for (const [node, follower] of this.#waiting) {
-      if (now >= follower.until) this.#waiting.delete(node);
+      if (first > follower.next + OWN_COMMAND_SLOTS) this.#waiting.delete(node);
       else if (first <= follower.next || entries.some(({ origin }) => origin === node)) this.#announceTo(node, follower);
     }
   }
