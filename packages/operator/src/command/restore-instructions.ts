@@ -2,7 +2,8 @@ import { EXIT, usageError } from './cli-error.js';
 import type { Command } from './command-interface.js';
 
 const BACKUP_HELP = `A backup contains the state of the groups, which only the nodes' program can interpret, so that program must restore it.
-In your own program, run this once, with the nodes stopped and a new cluster name:
+Stop the nodes, and give them a new cluster name and empty data. With runNode, run the first node once with SYNOD_RESTORE=shop.backup.
+With startNode, run this once:
 
   import { createReadStream } from 'node:fs';
   const backup = backupCopy('shop.backup', () => createReadStream('shop.backup'));
