@@ -100,7 +100,7 @@ export interface Node {
   /** @deprecated Use `resyncLogTime`. */
   believeClocks(options?: ResyncLogTimeOptions): Promise<ReadonlyMap<string, number>>;
   /**
-   * Cancels a batch of commands at which this node has stopped executing the log (see `docs/troubleshooting.md` on quarantine), by recording
+   * Cancels a batch of commands at which this node has stopped executing the log (a quarantine; `docs/troubleshooting.md`), by recording
    * in the log that they have no effect. Rejects with `RefusedError` (`ALREADY_EXECUTED`, `NOT_QUARANTINED`, `REPLICAS_UNREACHABLE`), or
    * with `SKIP_PENDING` if no majority records the skip in time.
    */
