@@ -74,33 +74,13 @@ await node.stop();`,
     { file: 'examples/dependency-injection/src/audited-acceptor.ts' },
     { file: 'examples/dependency-injection/src/audit.ts' },
     {
-      before: `import { colocated, MemoryNetwork, memoryStorage, memoryTransport, parentContainer, startNode } from '@synod/core';
-import { fastPaxos } from '@synod/fast-paxos';
-import { Container } from 'inversify';
-import { Audit, auditedAcceptor } from ${AUDITED_ACCEPTOR["'./audited-acceptor.js'"]};
-const app = new Container();
-app.bind(Audit).toSelf().inSingletonScope();`,
       replace: {
+        ...AUDITED_ACCEPTOR,
         "'./conversation.js'": "'../../../examples/chat/src/conversation.js'",
         "'./mock-model.js'": "'../../../examples/chat/src/mock-model.js'",
+        'console.log(': 'const printed = Array.of<unknown>(',
       },
-      after: `const cluster = colocated(['a', 'b', 'c']);
-const network = new MemoryNetwork();
-const start = (self: string) => startNode({ self, cluster }, parentContainer(app), memoryTransport(network), memoryStorage(), chat);
-const [a, b, c] = await Promise.all([start('a'), start('b'), start('c')]);
-await a.of(chat).Conversation('demo', { deadline: 60_000 }).ask('Count to 3');
-let answer = '';
-await new Promise<void>((resolve, reject) => {
-  b.of(chat).Conversation.history$('demo', 'events').subscribe({
-    next: ({ entry }) => {
-      if (entry.type === 'chunk') answer += entry.text;
-      if (entry.type === 'end') resolve();
-    },
-    error: reject,
-  });
-});
-export const observed = [answer, b.status().groups.actors?.protocol, app.get(Audit).promises.length >= 2];
-for (const node of [a, b, c]) await node.stop();`,
+      after: 'export const observed = [printed[0], printed[1], app.get(Audit).promises.length >= 2];',
       expected: ['1 2 3', 'fast-paxos/1', true],
     },
     {
