@@ -63,6 +63,30 @@ test('a rolling update that replaces the only group finds each node ready', () =
   }
 });
 
+test.each([
+  ['has added itself before', true],
+  ['adds itself during it', false],
+])('a rolling update that adds a group passes a node that %s', (_, isMember) => {
+  const cluster = new Cluster({ parts: [counters, autoJoin()] }).startAll();
+  if (isMember) cluster.startAll(['d'], { join: ['a'] }).untilReady('d');
+  const parts = [counters, second, autoJoin()];
+  for (const id of 'dcba') {
+    cluster.restart(id, { parts, ...(id === 'd' && { join: ['a'] }) });
+    expect([cluster.run(6000).isReady(id), cluster.isReady('d')]).toEqual([true, true]);
+  }
+  cluster.runUntil(() => cluster.node('a').status().groups.second?.members?.includes('d') === true, 90_000, 1000);
+});
+
+test('a node that has added itself stays ready while a new group cannot start', () => {
+  const cluster = new Cluster({ parts: [counters, autoJoin()] })
+    .startAll()
+    .startAll(['d'], { join: ['a'] })
+    .untilReady('d')
+    .crash('c');
+  for (const id of 'abd') cluster.restart(id, { parts: [counters, second, autoJoin()], ...(id === 'd' && { join: ['a'] }) });
+  expect([cluster.run(8000).isReady('a'), cluster.isReady('d')]).toEqual([true, true]);
+});
+
 test('a new voter that was down at the end of its change becomes ready, and so does a witness', () => {
   for (const roles of [['*'], ['acceptor']]) {
     const cluster = new Cluster({ topology: topology({ a: roles, b: ['*'], c: ['*'] }), parts: [counters], network: calm });

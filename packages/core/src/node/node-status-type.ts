@@ -24,7 +24,7 @@ export interface NodeStatus {
   readonly identity?: string;
   readonly state: 'starting' | 'running' | 'stopped' | 'failed';
   /**
-   * True while `autoJoin` adds this node to its groups, one after another.
+   * True while `autoJoin` adds this new node to its groups, one after another. Groups that other nodes lack do not count.
    * @internal
    */
   readonly isAddingItself?: boolean;

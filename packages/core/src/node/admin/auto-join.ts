@@ -1,8 +1,9 @@
 import { ContainerModule, type ServiceIdentifier } from 'inversify';
-import { catchError, concatMap, EMPTY, ignoreElements, type Observable, of, repeat, takeWhile, timer } from 'rxjs';
+import { catchError, concatMap, EMPTY, ignoreElements, type Observable, of, repeat, takeWhile, tap, timer } from 'rxjs';
 import { errorFrom } from '../../errors.js';
 import type { MemberChanges } from '../../replication/client-types-and-errors.js';
 import type { GroupStatus } from '../../wiring/protocol.js';
+import { waitsForRollout } from '../catalog/membership-change-planner.js';
 import type { NodeRuntime } from '../node-runtime.js';
 
 /** Delay in ms between checks of the node's right to vote, until it has one, and after a failed change. */
@@ -16,7 +17,8 @@ export const AUTO_JOIN = Symbol.for('@synod/core/auto-join') as ServiceIdentifie
  */
 export const autoJoin = (): ContainerModule => new ContainerModule(({ bind }) => void bind(AUTO_JOIN).toConstantValue(true));
 
-type Step = 'add' | 'replace' | 'wait' | 'done';
+/** 'add' applies to a node that is in no group yet, and 'resume' to one that is in some. */
+type Step = 'add' | 'resume' | 'replace' | 'wait' | 'done';
 
 /** Implements `autoJoin`. */
 export class AutoJoin {
@@ -30,8 +32,9 @@ export class AutoJoin {
     return timer(CHECK_INTERVAL_MS, this.runtime.components.scheduler).pipe(
       concatMap(() => {
         const step = this.#nextStep();
+        // A node that already serves some groups stays ready, also if it cannot join the others.
         this.runtime.isAddingItself = step === 'add';
-        return step === 'add' || step === 'replace' ? this.#change$(step) : of(step);
+        return step === 'wait' || step === 'done' ? of(step) : this.#change$(step === 'replace' ? 'replace' : 'add');
       }),
       repeat(),
       takeWhile((step) => step !== 'done'),
@@ -49,6 +52,10 @@ export class AutoJoin {
     const reason = step === 'add' ? 'it is new, and adds itself' : 'it has lost its data, and replaces itself';
     components.eventReporter.warnOnce('joins', reason);
     return members.change$(changes).pipe(
+      // Groups that other nodes lack come last. They start only after a rolling deployment, which waits for this node to be ready.
+      tap((progress) => {
+        if (waitsForRollout(progress)) this.runtime.isAddingItself = false;
+      }),
       ignoreElements(),
       catchError((error) => {
         components.eventReporter.warnOnce('cannot join yet', errorFrom(error).message);
@@ -75,6 +82,6 @@ export class AutoJoin {
     // While the directory still lists this node's name, its removal may be in progress.
     if (missing.length === logs.length) return directory?.members.includes(identity.self) ? 'wait' : 'add';
     // Continue an interrupted change, unless the node is outside some group by design.
-    return missing.every(({ isOnAllFounders }) => isOnAllFounders) ? 'add' : 'done';
+    return missing.every(({ isOnAllFounders }) => isOnAllFounders) ? 'resume' : 'done';
   }
 }

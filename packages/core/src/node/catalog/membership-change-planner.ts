@@ -1,3 +1,4 @@
+import type { ChangeProgress } from './change-status.js';
 import type { Catalog, CatalogEntry, SerializedMemberChanges } from './messages.js';
 import { namedIn } from './serializable-changes.js';
 
@@ -212,5 +213,9 @@ const mergeCatalogs = (catalogs: ReadonlyMap<string, Catalog>): readonly Cluster
 const listsFollower = (log: ClusterGroup, follower: ClusterGroup): boolean =>
   log.entry.configuration?.followers.includes(follower.entry.name) ?? false;
 
-const notInProgram = (nodes: readonly string[]): string =>
-  `this group is missing from the program of ${nodes.join(', ')}: finish the rollout, or roll it back`;
+const NOT_IN_PROGRAM = 'this group is missing from the program of';
+
+const notInProgram = (nodes: readonly string[]): string => `${NOT_IN_PROGRAM} ${nodes.join(', ')}: finish the rollout, or roll it back`;
+
+/** True if a change that this node has planned waits until more nodes run a program with the group. */
+export const waitsForRollout = ({ waitsFor }: ChangeProgress): boolean => waitsFor?.startsWith(NOT_IN_PROGRAM) === true;
