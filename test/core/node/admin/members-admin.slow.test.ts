@@ -215,7 +215,7 @@ describe('the operator view of a change of members', () => {
       .subscribe();
     cluster.run(2000);
     expect(ofCounters(cluster, leader)?.change).toMatch(
-      new RegExp(`^${gone} does not answer yet.* start it with an empty.* remove ${gone}$`),
+      new RegExp(`^${gone} has not reported its data directory yet.* start it with an empty.* remove ${gone}$`),
     );
     // The operator cancels the wrong change, and requests the right one.
     stopped.unsubscribe();
