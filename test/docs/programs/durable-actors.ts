@@ -14,6 +14,7 @@ const firstBlockOf = (page: string): string => withPackagesOfClone(blocksOf(page
 /** The overview's program, up to the start of its node. */
 const [BANK] = firstBlockOf('packages/durable-actors/README.md').split('console.log(');
 const ROOM = firstBlockOf('packages/durable-actors/histories-and-tasks.md');
+const USER = blocksOf('packages/durable-actors/state.md').find(({ code }) => code.startsWith('class User'))?.code;
 const TRIAL = firstBlockOf('packages/durable-actors/testing.md');
 const ORDER = firstBlockOf('docs/tutorial-durable-actors.md');
 
@@ -38,13 +39,13 @@ await actors.Cart('ada').clear();
 observed.push(await actors.Cart.state('ada'));`,
       expected: [{ items: new Map([['lamp', 2]]) }, { items: new Map() }],
     },
+    // The next program runs this class.
+    { before: BASE_CLASS },
     {
-      before: `${TEST_BED}\n${BASE_CLASS}
+      before: `${OBSERVED}\n${TEST_BED}\n${BASE_CLASS}\n${USER}
 class OldUser extends DurableActor { state = { name: '' }; rename(name: string) { this.state.name = name; } }`,
-      after: `const old = await testActors(durableActors({ actors: { User: OldUser } }));
-await old.actors.User('u').rename('a b');
-export const observed = await (await old.deploy(durableActors({ actors: { User } }))).actors.User.state('u');`,
-      expected: { names: ['a', 'b'], visits: 0 },
+      replace: PRINTS,
+      expected: [{ names: ['Ada', 'Lovelace'], visits: 0 }],
     },
   ],
   'packages/durable-actors/messages-and-timers.md': [
