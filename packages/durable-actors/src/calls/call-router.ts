@@ -4,6 +4,7 @@ import { Observable } from 'rxjs';
 import { inSubscriberContext } from '../context/async-context.js';
 import type { CallResolver, NewCall } from '../context/new-call.js';
 import { type RuntimeContext, TICK_MS } from '../context/runtime-context.js';
+import { youngCopyOfMap } from '../context/young-copy.js';
 import type { ActorId } from '../encoding/actor-id.js';
 import { decodeError, decodeResult, type EncodedOutcome, isSuccess } from '../encoding/outcome.js';
 import { type EncodedValue, encodeValue } from '../encoding/values.js';
@@ -56,7 +57,7 @@ export const sizeOfCall = ({ actor, args }: Pick<CallRequest, 'actor' | 'args'>)
 
 /** The caller's side of calls: sends each to its actor's owner, and retries it until it has an outcome or its deadline passes. */
 export class CallRouter {
-  readonly #pending = new Map<string, PendingCall>();
+  #pending = new Map<string, PendingCall>();
   #pendingBytes = 0;
   #calls = 0;
   #attempts = 0;
@@ -132,6 +133,7 @@ export class CallRouter {
   }
 
   tick(): void {
+    this.#pending = youngCopyOfMap(this.#pending);
     const now = this.context.scheduler.now();
     for (const call of this.#pending.values()) {
       const { sent } = call;

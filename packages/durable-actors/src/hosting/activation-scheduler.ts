@@ -1,4 +1,5 @@
 import type { RuntimeContext } from '../context/runtime-context.js';
+import { youngCopyOfMap, youngCopyOfSet } from '../context/young-copy.js';
 import { type ActorId, classNameOf, isTask, TASK_MARK } from '../encoding/actor-id.js';
 import { Activation, type ActivationHost } from './activation.js';
 import type { MessageOwnership } from './message-ownership.js';
@@ -22,8 +23,8 @@ interface ClassLoad {
 /** Creates and disposes the activations of a host, limits their concurrency, and lets them start their turns. */
 export class ActivationScheduler implements ActivationHost {
   /** The busy actors. An idle actor is only its record in the replica. */
-  readonly activations = new Map<ActorId, Activation>();
-  readonly claimants = new Set<Activation>();
+  activations = new Map<ActorId, Activation>();
+  claimants = new Set<Activation>();
   readonly recentlyClaimed = new Set<ActorId>();
   readonly #turnIsolation = new Semaphore<Activation>(1, (activation) => this.scheduleActivation(activation));
   /** Separate, so that a long task does not hold back the turns of other actors. */
@@ -112,8 +113,12 @@ export class ActivationScheduler implements ActivationHost {
     for (const activation of this.claimants) activation.tick();
   }
 
+  /** Called at each tick. */
   disposeUnused(): void {
     for (const activation of this.activations.values()) this.#disposeIfUnused(activation);
+    this.activations = youngCopyOfMap(this.activations);
+    this.claimants = youngCopyOfSet(this.claimants);
+    for (const { concurrency } of this.#loads.values()) concurrency.tick();
   }
 
   /** Forgets all activations. They must have stopped. */

@@ -1,6 +1,7 @@
 import { OverloadedError, randomHex } from '@synod/core';
 import { sizeOfCall } from '../calls/call-router.js';
 import type { RuntimeContext } from '../context/runtime-context.js';
+import { youngCopyOfMap } from '../context/young-copy.js';
 import { encodeFailure } from '../encoding/outcome.js';
 import type { QueuedCall } from '../turns/work-queue.js';
 import { CALLER_ID_CHARACTERS, type CallRequest } from '../wire/packets.js';
@@ -19,7 +20,7 @@ interface AdmittedCall extends QueuedCall {
 
 /** Admits the calls that reach a host, within its memory limits, and queues them for their actors. */
 export class CallAdmission {
-  readonly #calls = new Map<string, AdmittedCall>();
+  #calls = new Map<string, AdmittedCall>();
   #callBytes = 0;
   /** The number of the last first attempt from each caller. */
   readonly #lastAttempts = new Map<string, number>();
@@ -94,6 +95,7 @@ export class CallAdmission {
 
   /** Wakes the actors that have a call beyond its deadline. A task renews such a call once it knows that the call has not started. */
   tick(): void {
+    this.#calls = youngCopyOfMap(this.#calls);
     const now = this.context.scheduler.now();
     for (const call of this.#calls.values()) {
       if (call.deadline >= now) continue;

@@ -1,6 +1,8 @@
+import { youngCopyOfSet } from '../context/young-copy.js';
+
 /** Limits the number of holders. Calls and messages wait in separate queues, which take turns, so that neither starves the other. */
 export class Semaphore<Holder> {
-  readonly #holders = new Set<Holder>();
+  #holders = new Set<Holder>();
   readonly #waiting = { call: new Set<Holder>(), message: new Set<Holder>() };
   #lastServed: 'call' | 'message' = 'message';
 
@@ -37,5 +39,9 @@ export class Semaphore<Holder> {
   #endWait(holder: Holder): void {
     this.#waiting.call.delete(holder);
     this.#waiting.message.delete(holder);
+  }
+
+  tick(): void {
+    this.#holders = youngCopyOfSet(this.#holders);
   }
 }

@@ -32,7 +32,7 @@ export class LoadMonitor {
 
   constructor(
     private readonly context: RuntimeContext,
-    private readonly activations: ReadonlyMap<ActorId, Activation>,
+    private readonly host: { readonly activations: ReadonlyMap<ActorId, Activation> },
   ) {}
 
   get status(): LoadStatus {
@@ -40,7 +40,7 @@ export class LoadMonitor {
     const { version, queues } = replica.tables;
     const now = store.logTime;
     let [stuckTurns, longestTurnMs] = [0, 0];
-    for (const { actor, turn } of this.activations.values()) {
+    for (const { actor, turn } of this.host.activations.values()) {
       if (turn === undefined || isTask(actor)) continue;
       longestTurnMs = Math.max(longestTurnMs, now - turn.now);
       if (now - turn.now > STUCK_TIMEOUT_FRACTION * options.turnTimeout) stuckTurns++;
@@ -61,7 +61,7 @@ export class LoadMonitor {
   get runningTurns(): TurnReport[] {
     const { self: node, store } = this.context;
     const now = store.logTime;
-    const turns = [...this.activations.values()].flatMap(({ actor, turn }): TurnReport[] => {
+    const turns = [...this.host.activations.values()].flatMap(({ actor, turn }): TurnReport[] => {
       if (turn === undefined) return [];
       const { id, method } = turn.invocation;
       return [{ ...addressOf(actor), id, node, method, isTask: isTask(actor), runningMs: Math.max(0, now - turn.now) }];
