@@ -68,7 +68,7 @@ class ActorAction<T> extends Subscription implements SchedulerAction<T> {
 
   constructor(
     private readonly scheduler: ActorScheduler,
-    private readonly work: Work<T>,
+    private work: Work<T> | undefined,
   ) {
     super();
   }
@@ -76,12 +76,14 @@ class ActorAction<T> extends Subscription implements SchedulerAction<T> {
   schedule(state?: T, delay = 0): Subscription {
     if (this.closed) return this;
     this.#timer?.unsubscribe();
-    this.#timer = this.scheduler.startTimer(this, () => this.work(state), delay);
+    this.#timer = this.scheduler.startTimer(this, () => this.work?.(state), delay);
     return this;
   }
 
   override unsubscribe(): void {
     this.#timer?.unsubscribe();
+    // V8 keeps the former entries of the scheduler's `Set` until its next full collection, and would keep all that the work refers to.
+    this.work = undefined;
     super.unsubscribe();
   }
 }
