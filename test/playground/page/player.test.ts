@@ -83,6 +83,16 @@ test('playing to the next caption skips idle periods, and reports their length',
   expect(player.skippedMs).toBeGreaterThan(1_800);
 });
 
+test('playback that resumes before the next frame passes the mark at which it has stopped', () => {
+  const player = playing(10, 20, 30);
+  player.marks = [20];
+  player.playToNextMark();
+  while (player.isPlaying) player.advance(100);
+  player.isPlaying = true;
+  player.advance(100);
+  expect([player.time, player.isPlaying]).toEqual([21, true]);
+});
+
 test('playing to a caption pauses once concurrent messages have arrived', () => {
   const player = playing(90);
   const flight = { from: 'a', messages: ['prepare 1.a'], isRoutine: false, leaves: 0 };

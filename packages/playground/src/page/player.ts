@@ -152,6 +152,7 @@ export class Player {
     this.#moveTo(Math.max(before, Math.min(next, this.recording.end, stop)));
     if (this.time >= stop) {
       this.isPlaying = false;
+      this.#playStartedAt = undefined;
       this.skippedMs = this.#skippedSoFarMs;
     }
     return this.time > before || !this.isPlaying;
