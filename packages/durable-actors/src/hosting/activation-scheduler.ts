@@ -113,12 +113,15 @@ export class ActivationScheduler implements ActivationHost {
     for (const activation of this.claimants) activation.tick();
   }
 
-  /** Called at each tick. */
   disposeUnused(): void {
     for (const activation of this.activations.values()) this.#disposeIfUnused(activation);
+  }
+
+  /** Keeps V8 from promoting disposed activations (`young-copy.ts`). */
+  copyCollections(): void {
     this.activations = youngCopyOfMap(this.activations);
     this.claimants = youngCopyOfSet(this.claimants);
-    for (const { concurrency } of this.#loads.values()) concurrency.tick();
+    for (const { concurrency } of this.#loads.values()) concurrency.copyHolders();
   }
 
   /** Forgets all activations. They must have stopped. */

@@ -70,6 +70,7 @@ export class ActorHost {
     this.scheduler.tickClaims();
     this.calls.tick();
     this.scheduler.disposeUnused();
+    this.scheduler.copyCollections();
     return this.inboxes.tick();
   }
 

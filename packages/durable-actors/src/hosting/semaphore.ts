@@ -41,7 +41,7 @@ export class Semaphore<Holder> {
     this.#waiting.message.delete(holder);
   }
 
-  tick(): void {
+  copyHolders(): void {
     this.#holders = youngCopyOfSet(this.#holders);
   }
 }
