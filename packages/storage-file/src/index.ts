@@ -7,6 +7,8 @@ export { fileCopy } from './open-stopped-node-files.js';
 // ── Internal: only Synod's own packages and tests need these.
 
 /** @internal */
+export { blockBytes } from '@synod/core/storage';
+/** @internal */
 export {
   type Attempt,
   adviceOn,
@@ -21,8 +23,6 @@ export {
   sequence,
   wait,
 } from './log/index.js';
-/** @internal */
-export { blockBytes } from './statfs-block-size.js';
 
 // ── Deprecated.
 

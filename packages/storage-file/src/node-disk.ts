@@ -4,12 +4,12 @@ import { dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { ConfigurationError, StorageError } from '@synod/core';
 import type { Disk } from '@synod/core/storage';
+import { blockBytes } from '@synod/core/storage';
 import { defer, lastValueFrom, type Observable } from 'rxjs';
 import { lockFile } from './file-lock.js';
 import type { FileLock } from './file-lock-types.js';
 import { InodeGuard } from './inode-guard.js';
 import { NodeFile, PRIVATE_DIRECTORY_MODE, withPathInError } from './node-file.js';
-import { blockBytes } from './statfs-block-size.js';
 
 /** Opens a directory for syncing. Returns undefined on Windows, which cannot open directories; see `renameFile`. */
 const openDirectory = async (directory: string): Promise<FileHandle | undefined> =>

@@ -2,6 +2,11 @@ import { ConfigurationError, errorFrom, StorageError } from '../errors.js';
 
 const OWNER_WRITE_MODE = 0o200;
 
+export interface Require {
+  (name: string): unknown;
+  resolve(name: string): string;
+}
+
 /** The Node.js built-ins that are loaded at run time. Core also runs in browsers, so it cannot import `node:` modules. */
 interface Builtins {
   'node:fs': {
@@ -12,7 +17,7 @@ interface Builtins {
     utimesSync(path: string, accessed: Date, modified: Date): void;
     rmdirSync(path: string): void;
     readdirSync(path: string): string[];
-    existsSync(path: string): boolean;
+    existsSync(path: string | URL): boolean;
     renameSync(from: string, to: string): void;
     statSync(path: string): { readonly mode: number; readonly mtimeMs: number; isDirectory(): boolean; isFile(): boolean };
     copyFileSync(from: string, to: string, mode: number): void;
@@ -22,6 +27,7 @@ interface Builtins {
     fsyncSync(descriptor: number): void;
     closeSync(descriptor: number): void;
   };
+  'node:module': { createRequire(from: string | undefined): Require };
   'node:os': { tmpdir(): string; platform(): string };
 }
 

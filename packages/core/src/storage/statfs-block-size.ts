@@ -1,5 +1,3 @@
-import type { StatsFs } from 'node:fs';
-
 /** The `statfs` `type` of FUSE and virtiofs on Linux. */
 const FUSE_FS_TYPE = 0x65735546;
 
@@ -8,5 +6,5 @@ const FUSE_FS_TYPE = 0x65735546;
  * `bsize`, which is the same except on FUSE, where it is the preferred write size: 1 MiB with Docker Desktop, whose blocks are 4 KiB. So
  * FUSE blocks are capped at 4 KiB. Smaller blocks are rare, and larger ones only make the disk appear smaller than it is.
  */
-export const blockBytes = ({ type, bsize, frsize }: Pick<StatsFs, 'type' | 'bsize'> & { readonly frsize?: number }): number =>
+export const blockBytes = ({ type, bsize, frsize }: { readonly type?: number; readonly bsize: number; readonly frsize?: number }): number =>
   frsize || (type === FUSE_FS_TYPE ? Math.min(bsize, 4096) : bsize);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { blockBytes } from '../../packages/storage-file/src/statfs-block-size.js';
+import { blockBytes } from '../../../packages/core/src/storage/statfs-block-size.js';
 
 const FUSE = 0x65735546;
 const EXT4 = 0xef53;
