@@ -74,7 +74,8 @@ test('v8.serialize refuses a Set with an uncommitted deletion, and accepts its c
 });
 
 test('console.dir shows the current contents of a value, which stays usable', () => {
-  const shown = (part: unknown): string => inspect(part, { customInspect: false });
+  // Node.js 26 prints `Proxy(…)` around each proxy, which also moves the line breaks.
+  const shown = (part: unknown): string => inspect(part, { customInspect: false }).replace(/Proxy\(|\)|\s/g, '');
   const { print } = testValue(
     replicated({
       initial: { user: { name: 'Ada', old: 1 } as { name: string; old?: number }, list: [{ id: 1 }, { id: 2 }] },
