@@ -13,6 +13,8 @@ export { pemOfFile, textOfFile } from './decode-text-file.js';
 /** @internal */
 export type { Diagnosed } from './diagnosis-codes.js';
 /** @internal */
+export { envFileMistakes } from './env-file-mistakes.js';
+/** @internal */
 export { legacyText } from './legacy-message-parsing.js';
 /** @internal */
 export { oneLine } from './sanitize-line.js';

@@ -1,0 +1,48 @@
+/** Syntax of an env file that has ended up in a variable, because the file's loader does not interpret it. */
+export interface EnvFileMistake {
+  /** The name as the environment has it. */
+  readonly name: string;
+  /** Names the cause and the remedy. It never contains the value, which may be a secret. */
+  readonly message: string;
+  /** True for a secret or the path of an input file. Any text may be intended there, and a wrong one fails when it is used. */
+  readonly mayBeIntended: boolean;
+}
+
+type Rule = readonly [pattern: RegExp, problem: string];
+
+const SECRET_RULES: readonly Rule[] = [
+  [/^["'`“”„‘’]/, 'has quotes, which count as part of it. Remove them: docker --env-file and kubectl --from-env-file keep quotes'],
+  [/\s#|^#\s/, 'ends in a comment, which counts as part of it. Move the comment to a line of its own'],
+  [/\$\{\w+.*\}|\$\(.+\)|^\$[A-Z_]+$/, 'has a $ variable that was not expanded. Write the value in full'],
+];
+const RULES: readonly Rule[] = [
+  ...SECRET_RULES,
+  [/(^|[/\\=,:.-])\$[A-Za-z_]|%[A-Za-z_]\w{2,}%/, 'has a $ or % variable that was not expanded. Write the value in full'],
+  [/^~/, 'starts with ~, which only a shell expands. Write the absolute path'],
+  [/^[#=]|[;"]$/, 'starts or ends with punctuation, which counts as part of it. Write only NAME=VALUE on the line'],
+  [
+    /[\u200b\u2060\ufeff\ufffd]|\r[^\n]/,
+    'has an invisible or undecodable character. Save the env file as UTF-8, with LF or CRLF line endings',
+  ],
+];
+const SECRET_NAME = /^SYNOD_(TOKEN|KEY|REDIS_PASSWORD)(_ALTERNATE)?$/;
+const FILE_NAME = /_(FILE|TLS_(KEY|CERT|CA)|RESTORE)$/;
+
+/** Finds the mistakes in the names and values of `variables`. Surrounding whitespace is none, because every value is trimmed. */
+export const envFileMistakes = (env: Readonly<Record<string, string | undefined>>, variables: readonly string[]): EnvFileMistake[] =>
+  Object.entries(env).flatMap(([name, value = '']) => {
+    if (variables.includes(name)) {
+      const isSecret = SECRET_NAME.test(name);
+      const [, problem] = (isSecret ? SECRET_RULES : RULES).find(([pattern]) => pattern.test(value.trim())) ?? [];
+      return problem === undefined
+        ? []
+        : { name, message: `${name}: the value ${problem}`, mayBeIntended: isSecret || FILE_NAME.test(name) };
+    }
+    // Some loaders prepend earlier lines without "=" to a name. A name that is commented out is no mistake.
+    const [, intended = ''] = /(?:^|\n)[^\w#;\n]*(?:(?:export|set|env)\W+)?(\w+)\W*$/.exec(name) ?? [];
+    if (!variables.includes(intended) || env[intended] !== undefined) return [];
+    const cause = name.startsWith('\ufeff')
+      ? 'a byte order mark (BOM) precedes its name. Save the env file as UTF-8 without a BOM'
+      : 'spaces or other text surround its name. Write only NAME=VALUE lines and # comments in the env file';
+    return { name, message: `${intended}: not set, because ${cause}`, mayBeIntended: false };
+  });
