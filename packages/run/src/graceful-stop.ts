@@ -1,10 +1,12 @@
 import { type RunningNode, StorageError } from '@synod/core';
 import { lastValueFrom } from 'rxjs';
-import { EXIT_FAILURE, exitWithError, killWithError } from './settings/exit.js';
+import { exitWithError, killWithError } from './settings/exit.js';
 import { withProgress } from './settings/with-progress.js';
 
 /** Max time in ms to close the node after its final snapshot: 4 s for the storage to report a hung disk, and 2 s to spare. */
 const CLOSE_TIMEOUT_MS = 6_000;
+/** Time in ms within which SIGINTs count as one Ctrl-C. The terminal signals all processes, and npm or a watcher forwards the signal too. */
+const FORWARDED_SIGNAL_MS = 500;
 /** Interval in ms between progress messages during a long start or stop. */
 export const PROGRESS_INTERVAL_MS = 5_000;
 
@@ -20,8 +22,13 @@ export const onStopSignal = (): ((handler: () => void) => void) => {
     current?.();
   };
   // Only a second Ctrl-C aborts the stop. Supervisors send SIGTERM to a node that may have received a signal already.
-  let interrupts = 0;
-  process.on('SIGINT', () => (++interrupts > 1 ? process.exit(EXIT_FAILURE) : stop()));
+  let mayForce = false;
+  process.on('SIGINT', () => {
+    if (mayForce) exitWithError(new Error('a second Ctrl-C has cut the stop short. No acknowledged write is lost'));
+    // If the event loop was blocked, a forwarded signal is handled before the immediate runs.
+    setTimeout(() => setImmediate(() => (mayForce = true)), FORWARDED_SIGNAL_MS).unref();
+    stop();
+  });
   process.on('SIGTERM', stop).on('disconnect', stop);
   return (next) => {
     handler = next;

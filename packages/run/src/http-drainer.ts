@@ -15,7 +15,7 @@ export class HttpDrainer {
   readonly #connections = new Map<Socket, Set<ServerResponse>>();
   #isDraining = false;
 
-  constructor(server: HttpServer) {
+  constructor(private readonly server: HttpServer) {
     server.on(server instanceof TlsServer ? 'secureConnection' : 'connection', (socket: Socket) => this.#responsesOf(socket));
     server.prependListener('request', ({ socket }: IncomingMessage, response: ServerResponse) => {
       const responses = this.#responsesOf(socket).add(response);
@@ -24,12 +24,32 @@ export class HttpDrainer {
     });
   }
 
+  get hasConnections(): boolean {
+    return this.#connections.size > 0;
+  }
+
+  /** Names the unfinished requests, if there are any. It omits the query, which may hold credentials. */
+  describeRequests(): string | undefined {
+    const [first, ...others] = this.#responses();
+    if (first === undefined) return undefined;
+    return `the request ${first.req.method} ${first.req.url?.split('?')[0]}${others.length > 0 ? ` and ${others.length} more` : ''}`;
+  }
+
+  /** Resolves once each connection has emitted `close`, which is later than the server's own event. */
+  async closed(): Promise<void> {
+    await Promise.all([...this.#connections.keys()].map((socket) => new Promise((resolve) => socket.once('close', resolve))));
+  }
+
   /** Makes each further response the last of its connection. Resolves once the server may close. */
   async announce(): Promise<void> {
     this.#isDraining = true;
-    for (const responses of this.#connections.values())
-      for (const response of responses) if (!response.headersSent) response.setHeader('connection', 'close');
-    if (this.#connections.size > 0) await sleep(KEEP_ALIVE_GRACE_MS);
+    // `Server.close` calls this method, which also destroys a connection whose response has ended but is still being sent.
+    const { closeIdleConnections } = this.server;
+    this.server.closeIdleConnections = () => {
+      if (!this.#responses().some(({ writableEnded }) => writableEnded)) closeIdleConnections?.call(this.server);
+    };
+    for (const response of this.#responses()) if (!response.headersSent) response.setHeader('connection', 'close');
+    if (this.hasConnections) await sleep(KEEP_ALIVE_GRACE_MS);
   }
 
   /** Ends event streams, and connections that are idle or upgraded, such as WebSockets. Repeat it, because requests may become either. */
@@ -39,6 +59,12 @@ export class HttpDrainer {
       // The application may still write to the stream, which must not crash the process.
       for (const response of responses) if (isEventStream(response) && !response.writableEnded) response.on('error', () => {}).end();
     }
+    // This covers the connections that are older than this object.
+    this.server.closeIdleConnections();
+  }
+
+  #responses(): readonly ServerResponse[] {
+    return [...this.#connections.values()].flatMap((responses) => [...responses]);
   }
 
   #responsesOf(socket: Socket): Set<ServerResponse> {

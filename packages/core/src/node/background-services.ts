@@ -1,5 +1,5 @@
 import { ContainerModule, type ServiceIdentifier } from 'inversify';
-import { catchError, concat, defer, EMPTY, ignoreElements, merge, type Observable, type ObservableInput } from 'rxjs';
+import { catchError, concat, defer, EMPTY, finalize, ignoreElements, merge, type Observable, type ObservableInput } from 'rxjs';
 import type { Logger } from '../actor/logger.js';
 import { LOGGER } from '../wiring/injection-tokens.js';
 import type { Node } from './node.js';
@@ -14,6 +14,10 @@ export interface Service {
    * for. The shutdown waits for it, so it must finish quickly.
    */
   leave?(): ObservableInput<unknown>;
+  /** @internal Describes the work that `leave` waits for. */
+  readonly leaveWaitsFor?: string;
+  /** @internal Replaces the entries of `Node.pendingCalls` for the groups that the program calls through this service's part. */
+  pendingCalls?(): Readonly<Record<string, number>>;
   /** Called when the node stops or fails, even if `start` failed or has not finished. Must close all of the service's resources. */
   stop(): ObservableInput<unknown>;
 }
@@ -37,6 +41,7 @@ export const service = (create: (node: Node, logger: Logger) => Service): Contai
 /** Starts and stops all services of a node. */
 export class BackgroundServices {
   #running: readonly Service[] = [];
+  readonly #leaving = new Set<Service>();
 
   constructor(private readonly create: readonly CreateService[]) {}
 
@@ -48,7 +53,23 @@ export class BackgroundServices {
   }
 
   leave$(): Observable<never> {
-    return merge(...this.#running.map((each) => defer(() => each.leave?.() ?? EMPTY).pipe(catchError(() => EMPTY)))).pipe(ignoreElements());
+    const leave$ = (each: Service) =>
+      defer(() => {
+        this.#leaving.add(each);
+        return each.leave?.() ?? EMPTY;
+      }).pipe(
+        catchError(() => EMPTY),
+        finalize(() => this.#leaving.delete(each)),
+      );
+    return merge(...this.#running.map(leave$)).pipe(ignoreElements());
+  }
+
+  stillLeaving(): readonly string[] {
+    return [...this.#leaving].map(({ leaveWaitsFor = 'the leave() of a service' }) => leaveWaitsFor);
+  }
+
+  pendingCalls(): Readonly<Record<string, number>> {
+    return Object.assign({}, ...this.#running.map((each) => each.pendingCalls?.()));
   }
 
   stop$(): Observable<never> {

@@ -115,6 +115,14 @@ export class ComposedNode implements Node {
     return firstValueFrom(adminAddresses$(system, address, nodes, components.scheduler));
   }
 
+  pendingCalls(): Readonly<Record<string, number>> {
+    return { ...this.#runtime.clients?.pendingCalls(), ...this.#runtime.components.services.pendingCalls() };
+  }
+
+  stopWaitsFor(): string {
+    return this.#runtime.components.services.stillLeaving().join(' and ') || 'the transfer of leadership and the final snapshot';
+  }
+
   measures(): Measures {
     return this.#runtime.components.counters.measures;
   }

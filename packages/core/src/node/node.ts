@@ -57,6 +57,10 @@ export interface Node {
   remarks(): ReadonlyMap<string, string>;
   /** @internal Asks the other members for the addresses of their operator ports. Rejects with `StoppedError` unless the node is running. */
   adminAddresses?(): Promise<ReadonlyMap<string, string>>;
+  /** @internal Returns the number of this node's calls that have no outcome yet, by group. */
+  pendingCalls?(): Readonly<Record<string, number>>;
+  /** @internal Describes the step that a graceful stop has reached. */
+  stopWaitsFor?(): string;
   status(): NodeStatus;
   /**
    * Emits the status four times a second while subscribed to. When the node stops or fails, it emits a final status with that state, and

@@ -54,6 +54,11 @@ export class CallClient<Details = undefined> implements ReplicatedClient {
     private readonly rules: CallRules<Details>,
   ) {}
 
+  /** @internal */
+  get pendingCalls(): number {
+    return this.#waiting.size;
+  }
+
   submit(command: unknown, options?: SubmitOptions): Promise<unknown> {
     return firstValueFrom(this.submit$(command, options));
   }

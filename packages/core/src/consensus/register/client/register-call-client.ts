@@ -99,6 +99,11 @@ export class RegisterCallClient implements RegisterClient {
     private readonly valueBytes: number,
   ) {}
 
+  /** @internal */
+  get pendingCalls(): number {
+    return this.#waiting.size;
+  }
+
   change$(key: string, change: Closures['change'], query: Closures['query'] = versionedValue, options?: ChangeOptions): Observable<never> {
     return this.#call$(key, () => ({ change, query }), options) as Observable<never>;
   }

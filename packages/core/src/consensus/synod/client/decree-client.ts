@@ -90,6 +90,11 @@ export class DecreeClient<Value> implements SynodClient<Value> {
     private readonly options: ClientOptions,
   ) {}
 
+  /** @internal */
+  get pendingCalls(): number {
+    return this.#waiting.size;
+  }
+
   propose(value: Value, options?: ProposeOptions): Promise<Value> {
     return firstValueFrom(this.propose$(value, options));
   }

@@ -1,0 +1,67 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Logger, Node } from '@synod/core';
+import { PROGRESS_INTERVAL_MS } from './graceful-stop.js';
+import type { Work } from './served.js';
+import { withProgress } from './settings/with-progress.js';
+
+const CALLS_POLL_MS = 10;
+/** Max time in ms for resources to close after the requests have used up the timeout. */
+const LATE_CLOSE_TIMEOUT_MS = 1000;
+
+/** Under `node --watch`, the program is down until its old process has ended, so a stop waits only briefly. */
+export const defaultCloseTimeoutMs = (): number => (process.env.WATCH_REPORT_DEPENDENCIES ? 2000 : 10_000);
+
+/**
+ * Closes a program's servers, waits for the calls that their connections leave behind, and then closes its resources. Functions run
+ * alongside, because they may end a server's streams. Neither a failure nor a request that hangs keeps the node from stopping gracefully.
+ */
+export const closeProgram = async (
+  node: Pick<Node, 'pendingCalls'>,
+  serving: Promise<readonly Work[]>,
+  timeoutMs: number,
+  logger: Logger,
+): Promise<void> => {
+  const awaited = new Set<() => string>();
+  const awaitedText = (): string => [...awaited].map((describe) => describe()).join(' and ');
+  const track = <T>(promise: Promise<T>, describe: () => string): Promise<T> => {
+    awaited.add(describe);
+    return promise.finally(() => awaited.delete(describe));
+  };
+  const open = new Set<Work>();
+  const close = (kind: Work['kind']): Promise<unknown> =>
+    Promise.all(
+      [...open]
+        .filter((work) => work.kind === kind && open.delete(work))
+        .map((work) => track(work.close(), work.describe).catch((error) => logger.error('the program failed to close', { error }))),
+    );
+
+  let isLate = false;
+  const calledGroups = (): string[] => Object.entries(node.pendingCalls?.() ?? {}).flatMap(([group, calls]) => (calls > 0 ? group : []));
+  const finishCalls = async (): Promise<void> => {
+    // The first pause lets libraries pass a socket's `close` event on to the program.
+    do await sleep(CALLS_POLL_MS);
+    while (!isLate && calledGroups().length > 0);
+  };
+  const closeInOrder = async (): Promise<void> => {
+    const all = await track(serving, () => 'the serve function to return').catch(() => []);
+    for (const work of all) open.add(work);
+    const hasClients = all.some((work) => work.mayHaveClients());
+    const [servers, functions] = [close('server'), close('function')];
+    await servers;
+    if (hasClients) await track(finishCalls(), () => `calls to ${calledGroups().join(', ') || 'the node'}`);
+    await Promise.all([functions, close('resource')]);
+  };
+
+  isLate = await withProgress(outlasts(closeInOrder(), timeoutMs), PROGRESS_INTERVAL_MS, (seconds) =>
+    logger.info(`is still stopping (${seconds} s): waits up to ${timeoutMs} ms (closeTimeout) for ${awaitedText()}`),
+  );
+  if (!isLate) return;
+  logger.warn(`stops although the program has not finished its requests in ${timeoutMs} ms (closeTimeout). It waited for ${awaitedText()}`);
+  await outlasts(close('resource'), Math.min(timeoutMs, LATE_CLOSE_TIMEOUT_MS));
+};
+
+const outlasts = (work: Promise<unknown>, timeoutMs: number): Promise<boolean> =>
+  new Promise((resolve, reject) => {
+    const timer = setTimeout(resolve, timeoutMs, true);
+    work.then(() => resolve(false), reject).finally(() => clearTimeout(timer));
+  });
