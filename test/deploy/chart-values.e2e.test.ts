@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { removeTree } from '../support/remove-tree.js';
-import { CHART, RELEASE_0_7, render, renderChart } from './support/chart.js';
+import { CHART, RELEASE_0_7, RELEASE_0_8, render, renderChart } from './support/chart.js';
 import { variablesIn } from './support/deployments.js';
 
 type Rendered = ReturnType<typeof render>;
@@ -27,15 +27,19 @@ const actionsOf = (ofKind: Rendered) =>
 
 const RESTORE = 'restore.cluster=shop-2,restore.from=latest';
 
-test('with only the values of 0.7, as "--reuse-values" passes them, the chart renders as with its own defaults', () => {
-  const chart = mkdtempSync(join(tmpdir(), 'synod-chart-'));
-  onTestFinished(() => removeTree(chart));
-  cpSync(CHART, chart, { recursive: true });
-  const values = execFileSync('git', ['show', `${RELEASE_0_7}:examples/deploy/helm/values.yaml`], { cwd: CHART });
-  writeFileSync(join(chart, 'values.yaml'), values);
-  const [reused, current] = [chart, CHART].map((path) => render('synod', path, '--set', 'backup.enabled=true,image=kv:1'));
-  for (const kind of ['StatefulSet', 'Service', 'NetworkPolicy', 'Job', 'CronJob'] as const) expect(reused!(kind)).toEqual(current!(kind));
-});
+test.each([RELEASE_0_7, RELEASE_0_8])(
+  'with only the values of %s, as "--reuse-values" passes them, the chart renders as with its own defaults',
+  (release) => {
+    const chart = mkdtempSync(join(tmpdir(), 'synod-chart-'));
+    onTestFinished(() => removeTree(chart));
+    cpSync(CHART, chart, { recursive: true });
+    const values = execFileSync('git', ['show', `${release}:examples/deploy/helm/values.yaml`], { cwd: CHART });
+    writeFileSync(join(chart, 'values.yaml'), values);
+    const [reused, current] = [chart, CHART].map((path) => render('synod', path, '--set', 'backup.enabled=true,image=kv:1'));
+    for (const kind of ['StatefulSet', 'ConfigMap', 'Service', 'NetworkPolicy', 'Job', 'CronJob'] as const)
+      expect(reused!(kind)).toEqual(current!(kind));
+  },
+);
 
 test('another program gets its command, and a service and an open port for each of its ports', () => {
   const ports = 'ports[0].name=http,ports[0].port=8080,ports[0].servicePort=80,ports[1].name=grpc,ports[1].port=9000';
@@ -83,7 +87,7 @@ test('a restore stops the pods, and writes to the directory that they use afterw
   expect(variablesIn(job!.spec.template.spec.containers[0], 'job')).toMatchObject({
     ...restored,
     SYNOD_NODE: 'synod-1',
-    SYNOD_PEERS: 'synod-1=synod-1.synod:7101,synod-2=synod-2.synod:7101,synod-0=synod-0.synod:7101',
+    SYNOD_PEERS: 'synod-1=synod-1.synod.prod.svc:7101,synod-2=synod-2.synod.prod.svc:7101,synod-0=synod-0.synod.prod.svc:7101',
     SYNOD_RESTORE: '/backups',
   });
   expect(job!.spec.template.spec.volumes).toContainEqual({ name: 'data', persistentVolumeClaim: { claimName: 'data-synod-1' } });
@@ -93,15 +97,15 @@ test('a restore stops the pods, and writes to the directory that they use afterw
 test('the pod that was to be restored starts only after a successful restore, or on a new volume', () => {
   const root = mkdtempSync(join(tmpdir(), 'synod-volumes-'));
   onTestFinished(() => removeTree(root));
-  const initOf = (...values: readonly string[]) => nodesOf(renderChart('synod', ...values)).template.spec.initContainers?.[0];
-  const check = initOf('restore.cluster=shop-2,restore.ordinal=1')!;
+  const initOf = (...values: readonly string[]) => nodesOf(renderChart('synod', ...values)).template.spec.initContainers[0];
+  const check = initOf('restore.cluster=shop-2,restore.ordinal=1');
   const volumeWith = (...paths: readonly string[]): string => {
     const volume = mkdtempSync(join(root, 'volume-'));
     for (const path of paths) mkdirSync(join(volume, path), { recursive: true });
     return volume;
   };
-  const exitCodeOn = (VOLUME: string, pod = 'synod-1') =>
-    spawnSync('/bin/sh', check.command.slice(1), { env: { ...variablesIn(check, pod), VOLUME } }).status;
+  const exitCodeOn = (VOLUME: string, pod = 'synod-1', init = check) =>
+    spawnSync('/bin/sh', init.command.slice(1), { env: { ...variablesIn(init, pod), VOLUME } }).status;
 
   const failed = volumeWith('synod-1', 'restored/shop-2/synod-1/staging');
   const withOtherClusters = [volumeWith('synod-1'), volumeWith('restored/shop-1/synod-1.restored')];
@@ -114,13 +118,16 @@ test('the pod that was to be restored starts only after a successful restore, or
   rmSync(join(restored, 'restored/shop-2/synod-1.restored'), { recursive: true });
   mkdirSync(join(replaced, 'restored/shop-2/synod-1'), { recursive: true });
   expect([exitCodeOn(restored), exitCodeOn(replaced)]).toEqual([0, 0]);
-  expect(initOf()).toBeUndefined();
+  expect(exitCodeOn(volumeWith('synod-0', 'restored/shop-2'), 'synod-0', initOf())).toBe(0);
 });
 
 test.each([
   ['restore.from=latest', 'Set restore.cluster'],
   ['restore.from=latest,restore.cluster=shop', 'Set restore.cluster'],
   ['restore.cluster=../other', 'restore'],
+  ['restore.cluster=shop.2', 'restore'],
+  ['preStopSeconds=120', 'Raise stopSeconds'],
+  ['podLabels.app\\.kubernetes\\.io/name=other', 'Remove that label'],
   [`${RESTORE},restore.ordinal=3`, 'below initialReplicas'],
   [`${RESTORE},replicas=1`, 'Lower initialReplicas'],
   [`${RESTORE},env[0].name=SYNOD_DATA,env[0].value=/data/store`, 'Remove it from env'],
@@ -154,5 +161,66 @@ test('all pods get the scheduling values, and only the nodes get their label and
   for (const { spec } of [template, ...jobs]) expect(spec).toMatchObject(expected);
   for (const { metadata } of jobs) expect(metadata).toEqual({ labels: expect.not.objectContaining(template.metadata.labels) });
   expect(template.metadata.annotations).toEqual({ rotation: '2' });
-  expect(template.spec.volumes).toEqual([{ name: 'synod-secret', secret: { secretName: 'keys' } }]);
+  expect(template.spec.volumes).toContainEqual({ name: 'synod-secret', secret: { secretName: 'keys' } });
+});
+
+test('founding waits for all replicas or is forbidden, and a change of either restarts no pod', () => {
+  const rendered = ['replicas=0', 'replicas=4', 'foundWith=none'].map((values) =>
+    renderChart('chat', 'envFrom[0].secretRef.name=own', values),
+  );
+  const pods = [0, 1, 2, 3].map((i) => `chat-${i}=chat-${i}.chat.prod.svc:7101`);
+  const maps = rendered.map((ofKind) => ofKind('ConfigMap')[0]!);
+  expect(maps.map(({ data }) => data.SYNOD_FOUND_WITH)).toEqual([pods.slice(0, 3).join(), pods.join(), 'none']);
+  const [first, ...others] = rendered.map((ofKind) => nodesOf(ofKind).template);
+  expect(others).toEqual([first, first]);
+  expect(first!.spec.containers[0].envFrom).toEqual([{ configMapRef: { name: maps[0]!.metadata.name } }, { secretRef: { name: 'own' } }]);
+});
+
+test.each([
+  ['synod-tmp', 'volumeMounts[0].name=own,volumeMounts[0].mountPath=/tmp/cache'],
+  ['own', 'volumeMounts[0].name=own,volumeMounts[0].mountPath=/tmp/'],
+])('the nodes and the restore have the volume %s at /tmp with %s', (volume, values) => {
+  const ofKind = renderChart('synod', RESTORE, 'volumes[0].name=own,volumes[0].emptyDir.sizeLimit=1Gi', values);
+  for (const { template } of [nodesOf(ofKind), ofKind('Job').find(({ metadata }) => metadata.name === 'synod-restore')!.spec]) {
+    expect(template.spec.containers[0].volumeMounts.filter(({ mountPath }) => /^\/tmp\/?$/.test(mountPath))).toMatchObject([
+      { name: volume },
+    ]);
+    expect(template.spec.volumes).toContainEqual(expect.objectContaining({ name: volume }));
+  }
+});
+
+test("the jobs look up the service's absolute name, in the domain of their cluster", () => {
+  const folder = mkdtempSync(join(tmpdir(), 'synod-resolver-'));
+  onTestFinished(() => removeTree(folder));
+  writeFileSync(join(folder, 'synod'), '#!/bin/sh\nprintf %s "$SYNOD_AT"', { mode: 0o755 });
+  const [job] = render('chat', CHART)('Job')[0]!.spec.template.spec.containers;
+  const addressWith = (search: string): string => {
+    writeFileSync(join(folder, 'resolv.conf'), `search ${search}\noptions ndots:5\n`);
+    const env = { ...variablesIn(job, 'job'), PATH: `${folder}:${process.env.PATH}` };
+    return execFileSync('/bin/sh', ['-c', job.command![2]!.replace('/etc', folder)], { env, encoding: 'utf8' });
+  };
+  expect(['prod.svc.k8s.test svc.k8s.test', 'prod.svc.k8s.test.', 'other.test'].map(addressWith)).toEqual([
+    'chat.prod.svc.k8s.test.:7300',
+    'chat.prod.svc.k8s.test.:7300',
+    'chat.prod.svc.cluster.local.:7300',
+  ]);
+});
+
+test('every job states its resources, and backups can have their own, and a storage class', () => {
+  const defaults = renderChart('synod', 'storage.className=local');
+  const own = renderChart('synod', 'backup.className=cold,backup.resources.limits.memory=1Gi');
+  const resourcesOf = (ofKind: Rendered) => jobPodsOf(ofKind).map(({ spec }) => spec.containers[0].resources);
+  expect(resourcesOf(defaults)).toEqual(Array(5).fill({ requests: { cpu: '50m', memory: '256Mi' }, limits: { memory: '256Mi' } }));
+  expect(resourcesOf(own).filter(({ limits }) => limits.memory === '1Gi')).toHaveLength(2);
+  // The class of an existing claim cannot change, so it does not follow that of the nodes.
+  expect([defaults, own].map((ofKind) => ofKind('PersistentVolumeClaim')[0]!.spec.storageClassName)).toEqual([undefined, 'cold']);
+});
+
+test('labels and the delay of a stop are values, and the selector stays the same', () => {
+  const ofKind = renderChart('synod', 'enabled=true,podLabels.tier=1,jobLabels.inject=false,preStopSeconds=0');
+  const { selector, template } = nodesOf(ofKind);
+  expect(selector.matchLabels).toEqual({ 'app.kubernetes.io/name': 'synod' });
+  expect(template.metadata.labels).toEqual({ ...selector.matchLabels, tier: '1' });
+  expect(jobPodsOf(ofKind).map(({ metadata }) => metadata.labels.inject)).toEqual(Array(5).fill('false'));
+  expect(template.spec.containers[0].lifecycle.preStop.exec.command.at(-1)).toBe('synod transfer; sleep 0');
 });

@@ -43,20 +43,20 @@ test("every service, budget and policy selects the store's pods, and names ports
 test('pods have DNS names before they are ready, and mount their data where the image expects it', () => {
   const headless = ofKind('Service').find((service: Service) => service.metadata.name === spec.serviceName)!;
   expect(headless.spec).toMatchObject({ clusterIP: 'None', publishNotReadyAddresses: true });
-  expect(pod.volumeMounts).toEqual([{ name: spec.volumeClaimTemplates[0]!.metadata.name, mountPath: image().volume }]);
+  expect(pod.volumeMounts).toContainEqual({ name: spec.volumeClaimTemplates[0]!.metadata.name, mountPath: image().volume });
   expect(`${spec.template.spec.securityContext.runAsUser}`).toBe(image().user.split(':')[0]);
   const peers = headless.spec.ports.find(({ name }) => name === 'peers')!.port;
   const idOf = (i: number): string => `${metadata.name}-${i}`;
   const configOf = (i: number) => environmentConfig(variablesIn(pod, idOf(i)), idOf(i));
   const first = Array.from({ length: spec.replicas }, (_, i) => ({
     id: idOf(i),
-    address: `tcp://${idOf(i)}.${spec.serviceName}:${peers}`,
+    address: `tcp://${idOf(i)}.${spec.serviceName}.prod.svc:${peers}`,
   }));
   expect(configOf(0).nodes.map(({ id, address }) => ({ id, address }))).toEqual(first);
   // Pods that are added later join these.
   const later = configOf(spec.replicas);
   expect(later.join).toEqual(first.map(({ address }) => address));
-  expect(later.nodes[0]!.address).toBe(`tcp://${idOf(spec.replicas)}.${spec.serviceName}:${peers}`);
+  expect(later.nodes[0]!.address).toBe(`tcp://${idOf(spec.replicas)}.${spec.serviceName}.prod.svc:${peers}`);
 });
 
 test('a release with more replicas keeps the initial peers, under its own name', () => {
@@ -64,9 +64,9 @@ test('a release with more replicas keeps the initial peers, under its own name',
   expect([scaled.replicas, variablesIn(scaled.template.spec.containers[0], 'carts-4')]).toMatchObject([
     5,
     {
-      SYNOD_PEERS: 'carts-0=carts-0.carts:7101,carts-1=carts-1.carts:7101,carts-2=carts-2.carts:7101',
-      SYNOD_SEEDS: 'carts-3.carts:7101,carts-4.carts:7101',
-      SYNOD_ADDRESS: 'carts-4.carts:7101',
+      SYNOD_PEERS: 'carts-0=carts-0.carts.prod.svc:7101,carts-1=carts-1.carts.prod.svc:7101,carts-2=carts-2.carts.prod.svc:7101',
+      SYNOD_SEEDS: 'carts-3.carts.prod.svc:7101,carts-4.carts.prod.svc:7101',
+      SYNOD_ADDRESS: 'carts-4.carts.prod.svc:7101',
       SYNOD_TLS_CA: '/tls/ca.crt',
     },
   ]);

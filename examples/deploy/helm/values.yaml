@@ -13,6 +13,9 @@ cluster: shop
 initialReplicas: 3
 # The number of members. 0 stops all pods, and keeps the members.
 replicas: 3
+# "replicas" founds an empty cluster only once all pods have reported that they have no data. Set "none" after the first start: the pods
+# then never found one, even if every volume is lost. A restore still works. A pod reads this at its next start.
+foundWith: replicas
 # Starts the update with this revision number even if the cluster cannot spare a voter. Set it only for an update that repairs the cluster,
 # to one more than the last revision in "helm history". Later updates are checked again.
 forceUpdate: 0
@@ -30,6 +33,8 @@ storage:
 startupSeconds: 1800
 # A stopping node saves its state: allow 40 s plus the state's size divided by the disk's rate. An earlier kill loses nothing.
 stopSeconds: 120
+# How long a pod keeps serving after its deletion, so that load balancers can remove it. This is part of stopSeconds.
+preStopSeconds: 3
 
 # With a machine for each node, use DoNotSchedule: two nodes on one machine fail together.
 whenUnsatisfiable: ScheduleAnyway
@@ -48,13 +53,15 @@ tls:
   # Accepts a certificate for *.RELEASE that all pods share. It does not distinguish the nodes.
   wildcard: false
 
-# Further entries for each node's container. A variable replaces the chart's variable of the same name.
+# Further entries for each node's container. A variable replaces the chart's variable of the same name, and a mount at /tmp
+# replaces its emptyDir.
 env: []
 envFrom: []
 volumes: []
 volumeMounts: []
 
 # Passed on to the nodes' pods.
+podLabels: {}
 podAnnotations: {}
 serviceAccountName: ""
 # Passed on to the jobs' pods too. Of the affinity, jobs get only the nodeAffinity.
@@ -64,6 +71,7 @@ affinity: {}
 imagePullSecrets: []
 priorityClassName: ""
 # For the jobs' pods, and for the clients' services.
+jobLabels: {}
 jobAnnotations: {}
 serviceAnnotations: {}
 
@@ -76,6 +84,10 @@ backup:
   schedule: 30 2 * * *
   keep: 7
   size: 20Gi
+  # Empty selects the default class, not storage.className. It cannot change once the claim exists.
+  className: ""
+  # The requests and limits of the backup's pods. Empty selects 50m of CPU and 256Mi of memory.
+  resources: {}
 
 # A restore creates a new cluster beside the previous data. See examples/deploy/README.md.
 restore:

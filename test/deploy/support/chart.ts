@@ -5,6 +5,7 @@ import { FOLDER } from './files.js';
 export const CHART = `${FOLDER}helm`;
 
 export const RELEASE_0_7 = 'b13e0776';
+export const RELEASE_0_8 = '935859d5';
 
 type Labels = Readonly<Record<string, string>>;
 
@@ -27,6 +28,7 @@ export interface Container {
   readonly command?: readonly string[];
   readonly image: string;
   readonly env: readonly ContainerVariable[];
+  readonly envFrom: readonly object[];
   readonly ports: readonly { readonly name: string; readonly containerPort: number }[];
   readonly resources: Readonly<Record<'requests' | 'limits', { readonly memory: string }>>;
   readonly startupProbe: Probe;
@@ -47,7 +49,7 @@ export interface StatefulSet {
       readonly metadata: { readonly labels: Labels; readonly annotations?: Labels };
       readonly spec: {
         readonly containers: readonly [Container];
-        readonly initContainers?: readonly [Pick<Container, 'env'> & { readonly command: readonly string[] }];
+        readonly initContainers: readonly [Pick<Container, 'env'> & { readonly command: readonly string[] }];
         readonly volumes?: readonly object[];
         readonly terminationGracePeriodSeconds: number;
         readonly securityContext: { readonly runAsUser: number };
@@ -90,7 +92,9 @@ export interface CronJob {
         readonly template: {
           readonly metadata: { readonly labels: Labels };
           readonly spec: {
-            readonly containers: readonly [Pick<Container, 'image' | 'env' | 'volumeMounts'> & { readonly command: readonly string[] }];
+            readonly containers: readonly [
+              Pick<Container, 'image' | 'env' | 'resources' | 'volumeMounts'> & { readonly command: readonly string[] },
+            ];
           };
         };
       };
@@ -105,18 +109,31 @@ export interface Job {
     readonly template: {
       readonly metadata: { readonly labels: Labels };
       readonly spec: {
-        readonly containers: readonly [Pick<Container, 'env'> & { readonly args?: readonly string[] }];
+        readonly containers: readonly [
+          Pick<Container, 'command' | 'env' | 'resources' | 'volumeMounts'> & { readonly args?: readonly string[] },
+        ];
         readonly volumes?: readonly object[];
       };
     };
   };
 }
 
-type KubernetesObject = StatefulSet | Service | Budget | Policy | CronJob | Job;
+interface ConfigMap {
+  readonly kind: 'ConfigMap';
+  readonly metadata: { readonly name: string };
+  readonly data: Labels;
+}
+
+interface Claim {
+  readonly kind: 'PersistentVolumeClaim';
+  readonly spec: { readonly storageClassName?: string };
+}
+
+type KubernetesObject = ConfigMap | Claim | StatefulSet | Service | Budget | Policy | CronJob | Job;
 
 /** Runs `helm template`, and returns a function that selects the objects of one kind. */
 export const render = (...args: readonly string[]) => {
-  const [code, output] = runChecker('helm', 'template', ...args);
+  const [code, output] = runChecker('helm', 'template', '--namespace', 'prod', ...args);
   if (code !== 0) throw new Error(output);
   const objects = parseAllDocuments(output).map((document) => document.toJS() as KubernetesObject);
   return <K extends KubernetesObject['kind']>(kind: K) =>

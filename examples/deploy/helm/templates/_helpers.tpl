@@ -7,6 +7,32 @@
 { app.kubernetes.io/name: {{ .Release.Name | quote }} }
 {{- end }}
 
+{{/* Takes a pod's name label, and the user's further labels. */}}
+{{- define "synod.podLabels" -}}
+labels:
+  app.kubernetes.io/name: {{ first . | quote }}
+  {{- range $key, $value := last . }}
+  {{- if eq $key "app.kubernetes.io/name" }}
+  {{- fail "The chart selects its pods by app.kubernetes.io/name. Remove that label from podLabels and jobLabels" }}
+  {{- end }}
+  {{ quote $key }}: {{ quote $value }}
+  {{- end }}
+{{- end }}
+
+{{/*
+The name of the headless service, and the domain of its pods. It resolves in any cluster domain. The name of an absent pod ends up at the
+upstream resolver, where a shorter one, such as chat-3.chat, could be a public name.
+*/}}
+{{- define "synod.domain" -}}
+{{ .Release.Name }}.{{ .Release.Namespace }}.svc
+{{- end }}
+
+{{/* Takes the context and an ordinal, and returns that pod as ID=HOST:PORT. */}}
+{{- define "synod.peer" -}}
+{{- $pod := printf "%s-%d" (first .).Release.Name (last .) -}}
+{{ $pod }}={{ $pod }}.{{ include "synod.domain" (first .) }}:7101
+{{- end }}
+
 {{- define "synod.secretName" -}}
 {{ .Values.secretName | default .Release.Name | quote }}
 {{- end }}

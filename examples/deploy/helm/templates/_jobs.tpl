@@ -1,7 +1,7 @@
 {{/* The label of a job's pod must differ from the nodes' label, or their services would route clients to it. */}}
 {{- define "synod.jobMetadata" -}}
 metadata:
-  labels: { app.kubernetes.io/name: {{ .Release.Name }}-job }
+  {{- include "synod.podLabels" (list (print .Release.Name "-job") .Values.jobLabels) | nindent 2 }}
   {{- with .Values.jobAnnotations }}
   {{- include "synod.annotations" . | nindent 2 }}
   {{- end }}
@@ -13,6 +13,11 @@ restartPolicy: Never
 {{- with (.Values.affinity).nodeAffinity }}
 affinity: { nodeAffinity: {{ toJson . }} }
 {{- end }}
+{{- end }}
+
+{{/* Takes the user's resources, which may be empty. */}}
+{{- define "synod.jobResources" -}}
+resources: {{ with . }}{{ toJson . }}{{ else }}{ requests: { cpu: 50m, memory: 256Mi }, limits: { memory: 256Mi } }{{ end }}
 {{- end }}
 
 {{/* Takes the context, a name and a job's spec. A job cannot be changed or run twice, so each spec and revision gets its own. */}}
@@ -46,6 +51,10 @@ spec:
         - |
           synod help kubernetes >/dev/null 2>&1
           if [ $? = 2 ]; then echo "Skipped: the image has Synod 0.7 or older. Change the members by hand."; exit 0; fi
+          # The search list shows whether the cluster's domain differs from cluster.local.
+          for domain in $(cat /etc/resolv.conf); do
+            case $domain in {{ $.Release.Namespace }}.svc.*) SYNOD_AT="{{ $.Release.Name }}.${domain%.}.:7300"; break; esac
+          done
           exec synod kubernetes "$@"
         - sh
       args: {{ concat (list (index . 1) $.Release.Name (include "synod.replicas" $)) (slice . 2) | toJson }}
@@ -54,13 +63,12 @@ spec:
         {{- with ($.Values.restore).from }}
         - { name: SYNOD_RESTORE, value: {{ quote . }} }
         {{- end }}
-        - { name: SYNOD_AT, value: "{{ $.Release.Name }}:7300" }
+        # An absolute name, so that the answer that no pod runs does not depend on an upstream resolver.
+        - { name: SYNOD_AT, value: "{{ include "synod.domain" $ }}.cluster.local.:7300" }
         - name: SYNOD_TOKEN
           valueFrom:
             secretKeyRef: { name: {{ include "synod.secretName" $ }}, key: operator-token, optional: true }
-      resources:
-        requests: { cpu: 50m, memory: 256Mi }
-        limits: { memory: 256Mi }
+      {{- include "synod.jobResources" dict | nindent 6 }}
   {{- if $.Values.secretName }}
       volumeMounts: [{{ include "synod.secretMount" $ }}]
   volumes: [{{ include "synod.secretVolume" $ }}]

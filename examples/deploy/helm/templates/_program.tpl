@@ -4,23 +4,23 @@
 {{- define "synod.env" -}}
 {{- $ := first . }}
 {{- $name := $.Release.Name }}
+{{- $domain := include "synod.domain" $ }}
 {{- $initial := int $.Values.initialReplicas }}
 {{- /* Only the first node of the list can be restored. The order has no other effect. */}}
 {{- $first := ($.Values.restore).from | empty | ternary 0 (int ($.Values.restore).ordinal) }}
 {{- $peers := list }}
 {{- range until $initial }}
-{{- $pod := printf "%s-%d" $name (mod (add $first .) $initial) }}
-{{- $peers = append $peers (printf "%s=%s.%s:7101" $pod $pod $name) }}
+{{- $peers = append $peers (include "synod.peer" (list $ (mod (add $first .) $initial))) }}
 {{- end }}
-{{- /* An initial pod without data asks these later pods whether the cluster exists. A list of all pods would restart them at each scaling. */}}
-{{- $seeds := printf "%s-%d.%s:7101,%s-%d.%s:7101" $name $initial $name $name (add1 $initial) $name }}
+{{- /* An initial pod without data asks these later pods whether the cluster exists. Synod 0.8 accepts no ids here. */}}
+{{- $seeds := printf "%s-%d.%s:7101,%s-%d.%s:7101" $name $initial $domain $name (add1 $initial) $domain }}
 {{- $data := "/data" }}
 {{- with ($.Values.restore).cluster }}{{ $data = printf "/data/restored/%s" . }}{{ end }}
 {{- $values := dict
   "SYNOD_CLUSTER" (include "synod.cluster" $)
   "SYNOD_PEERS" (join "," $peers)
   "SYNOD_SEEDS" $seeds
-  "SYNOD_ADDRESS" (printf "$(SYNOD_NODE).%s:7101" $name)
+  "SYNOD_ADDRESS" (printf "$(SYNOD_NODE).%s:7101" $domain)
   "SYNOD_DATA" $data
   "SYNOD_OPERATOR" "0.0.0.0:7300"
   "SYNOD_MAXMEMORY" (printf "%dmb" (int $.Values.maxmemoryMiB))
@@ -58,22 +58,31 @@ env:
   {{- end }}
 {{- end }}
 
+{{/* Not empty if the values mount a volume at /tmp. Otherwise the chart does: SQLite, for example, needs temporary files. */}}
+{{- define "synod.hasOwnTmp" -}}
+{{ range .Values.volumeMounts }}{{ if eq (clean .mountPath) "/tmp" }}true{{ end }}{{ end }}
+{{- end }}
+
+{{/* The request equals the limit, so that a node within its budget is not evicted for lack of memory. */}}
+{{- define "synod.resources" -}}
+{{- $memory := printf "%dMi" (add 400 (div (mul 5 .Values.maxmemoryMiB) 2)) -}}
+resources:
+  requests: { cpu: {{ .Values.cpu | quote }}, memory: {{ $memory }} }
+  limits: { memory: {{ $memory }} }
+{{- end }}
+
 {{/* The container, except for its variables. It ends with its list of mounts. */}}
 {{- define "synod.program" -}}
-{{- $memory := printf "%dMi" (add 400 (div (mul 5 .Values.maxmemoryMiB) 2)) -}}
 {{ include "synod.container" . }}
 {{- with .Values.command }}
 command: {{ toJson . }}
 {{- end }}
-{{- with .Values.envFrom }}
-envFrom: {{ toJson . }}
-{{- end }}
-# The request equals the limit, so that a node within its budget is not evicted for lack of memory.
-resources:
-  requests: { cpu: {{ .Values.cpu | quote }}, memory: {{ $memory }} }
-  limits: { memory: {{ $memory }} }
+{{ include "synod.resources" . }}
 volumeMounts:
   - { name: data, mountPath: /data }
+  {{- if not (include "synod.hasOwnTmp" .) }}
+  - { name: synod-tmp, mountPath: /tmp }
+  {{- end }}
   {{- if .Values.secretName }}
   - {{ include "synod.secretMount" . }}
   {{- end }}
@@ -87,6 +96,9 @@ volumeMounts:
 
 {{/* The items of the pod's list of volumes, except for the data. */}}
 {{- define "synod.volumes" -}}
+{{- if not (include "synod.hasOwnTmp" .) }}
+- { name: synod-tmp, emptyDir: {} }
+{{- end }}
 {{- if .Values.secretName }}
 - {{ include "synod.secretVolume" . }}
 {{- end }}

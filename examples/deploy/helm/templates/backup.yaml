@@ -21,6 +21,7 @@ template:
       - name: list
         {{- include "synod.container" . | nindent 8 }}
         command: [ls, -l, /backups]
+        {{- include "synod.jobResources" .Values.backup.resources | nindent 8 }}
         volumeMounts:
           - { name: backups, mountPath: /backups }
     volumes:
@@ -32,7 +33,7 @@ template:
 {{- $name := .Release.Name }}
 {{- $addresses := list }}
 {{- range until (int .Values.replicas) }}
-{{- $addresses = append $addresses (printf "%s-%d.%s:7300" $name . $name) }}
+{{- $addresses = append $addresses (printf "%s-%d.%s:7300" $name . (include "synod.domain" $)) }}
 {{- end }}
 apiVersion: v1
 kind: PersistentVolumeClaim
@@ -42,6 +43,9 @@ metadata:
   annotations: { helm.sh/resource-policy: keep, argocd.argoproj.io/sync-options: "Prune=false,Delete=false" }
 spec:
   accessModes: [ReadWriteOnce]
+  {{- with .Values.backup.className }}
+  storageClassName: {{ quote . }}
+  {{- end }}
   resources:
     requests: { storage: {{ .Values.backup.size }} }
 {{- if not (.Values.restore).from }}
@@ -65,7 +69,7 @@ spec:
       template:
         metadata:
           # Must differ from the nodes' label, or their services would route clients to this pod.
-          labels: { app.kubernetes.io/name: {{ $name }}-backup }
+          {{- include "synod.podLabels" (list (print $name "-backup") .Values.jobLabels) | nindent 10 }}
           {{- with .Values.jobAnnotations }}
           {{- include "synod.annotations" . | nindent 10 }}
           {{- end }}
@@ -75,6 +79,7 @@ spec:
             - name: backup
               {{- include "synod.container" . | nindent 14 }}
               command: [synod, backup, /backups, --keep, {{ .Values.backup.keep | quote }}]
+              {{- include "synod.jobResources" .Values.backup.resources | nindent 14 }}
               env:
                 - name: SYNOD_AT
                   value: {{ join "," $addresses | quote }}

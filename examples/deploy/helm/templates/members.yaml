@@ -11,6 +11,7 @@ template:
 {{- range $event := $events }}
 ---
 # Refuses an update without a spare voter, or a restore under the running cluster's name. Removes members before their pods go.
+# Before a rollback, it adds the pods that a failed release has removed.
 apiVersion: batch/v1
 kind: Job
 metadata:

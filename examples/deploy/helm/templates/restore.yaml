@@ -36,6 +36,9 @@ spec:
       containers:
         - name: restore
           {{- include "synod.env" (list . (dict "name" "SYNOD_NODE" "value" $pod) (dict "name" "SYNOD_RESTORE" "value" $path)) | nindent 10 }}
+          {{- with .Values.envFrom }}
+          envFrom: {{ toJson . }}
+          {{- end }}
           {{- include "synod.program" . | nindent 10 }}
             - { name: synod-backups, mountPath: /backups, readOnly: true }
       volumes:

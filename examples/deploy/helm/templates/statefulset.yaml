@@ -1,4 +1,9 @@
 {{- $name := .Release.Name }}
+{{- $restore := .Values.restore | default dict }}
+{{- $preStopSeconds := kindIs "invalid" .Values.preStopSeconds | ternary 3 (int .Values.preStopSeconds) }}
+{{- if ge $preStopSeconds (int .Values.stopSeconds) }}
+{{- fail "preStopSeconds leaves a node no time to stop, because it is part of stopSeconds. Raise stopSeconds" }}
+{{- end }}
 {{- $affinity := deepCopy (.Values.affinity | default dict) }}
 {{- if not $affinity.podAntiAffinity }}
 {{- /* The scheduler ignores all optional spread constraints for machines without a zone, so this separates the pods there. */}}
@@ -17,11 +22,13 @@ spec:
   podManagementPolicy: Parallel
   # How long a node must be ready before a rolling update continues with the next.
   minReadySeconds: 5
+  # With the default of "partition: 0", every pod that is recreated during a stalled update would get the revision that has failed.
+  updateStrategy: { type: RollingUpdate }
   selector:
     matchLabels: {{ include "synod.labels" . }}
   template:
     metadata:
-      labels: {{ include "synod.labels" . }}
+      {{- include "synod.podLabels" (list $name .Values.podLabels) | nindent 6 }}
       {{- with .Values.podAnnotations }}
       {{- include "synod.annotations" . | nindent 6 }}
       {{- end }}
@@ -43,17 +50,17 @@ spec:
           whenUnsatisfiable: {{ .Values.whenZonesUnsatisfiable | default "ScheduleAnyway" }}
           labelSelector:
             matchLabels: {{ include "synod.labels" . }}
-      {{- with (.Values.restore).cluster }}
       # A first start needs every initial pod, so one that refuses prevents an empty cluster. A pod on a new volume must start, to be replaced.
+      # The container exists even without a restore, because Helm 3 never removes one that a failed release has added.
       initContainers:
         - name: check-restore
-          {{- include "synod.container" $ | nindent 10 }}
+          {{- include "synod.container" . | nindent 10 }}
           command:
             - sh
             - -ec
             - |
               cd "$VOLUME"
-              if [ -e "started-$CLUSTER" ]; then exit 0; fi
+              if [ -z "$CLUSTER" ] || [ -e "started-$CLUSTER" ]; then exit 0; fi
               if [ "$POD" = "$RESTORED_POD" ] && [ ! -e "restored/$CLUSTER/$POD.restored" ] && { [ -e "$POD" ] || [ -e restored ]; }; then
                 echo "No restore of $CLUSTER has succeeded on $POD, so the cluster would start empty. The previous data is intact."
                 echo "Set replicas=0. Then restore under a new name, or correct restore.cluster or restore.ordinal."
@@ -62,18 +69,20 @@ spec:
               : > "started-$CLUSTER"
           env:
             - { name: VOLUME, value: /data }
-            - { name: CLUSTER, value: {{ quote . }} }
-            - { name: RESTORED_POD, value: "{{ $name }}-{{ int $.Values.restore.ordinal }}" }
+            - { name: CLUSTER, value: {{ $restore.cluster | default "" | quote }} }
+            - { name: RESTORED_POD, value: "{{ $name }}-{{ int $restore.ordinal }}" }
             - { name: POD, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
-          resources:
-            requests: { cpu: 50m, memory: 64Mi }
-            limits: { memory: 64Mi }
+          {{- include "synod.resources" . | nindent 10 }}
           volumeMounts:
             - { name: data, mountPath: /data }
-      {{- end }}
       containers:
         - name: kv
           {{- include "synod.env" (list . (dict "name" "SYNOD_NODE" "valueFrom" (dict "fieldRef" (dict "fieldPath" "metadata.name")))) | nindent 10 }}
+          envFrom:
+            - configMapRef: { name: {{ $name }}-founding }
+            {{- range .Values.envFrom }}
+            - {{ toJson . }}
+            {{- end }}
           {{- include "synod.program" . | nindent 10 }}
           ports:
             {{- range include "synod.ports" . | fromJsonArray }}
@@ -102,7 +111,7 @@ spec:
             preStop:
               # Transfers leadership before this node stops, and lets clients move elsewhere before its port closes.
               exec:
-                command: [sh, -c, synod transfer; sleep 3]
+                command: [sh, -c, synod transfer; sleep {{ $preStopSeconds }}]
       {{- with include "synod.volumes" . | trim }}
       volumes:
         {{- . | nindent 8 }}
