@@ -9,14 +9,14 @@ import { codeCache } from './code-cache.js';
 const NATIVE = /^(classic-level|fs-native-extensions|zeromq)$/;
 
 /** The ways in which a module creates a `require` for its own location. */
-const OWN_REQUIRE = /createRequire\((?:typeof __filename === 'string' \? __filename : )?import\.meta\.url\)/g;
+const OWN_REQUIRE = /(createRequire|requireFrom)\((?:typeof __filename === 'string' \? __filename : )?import\.meta\.url\)/g;
 
 /** Makes a bundled module resolve packages from its original location. */
 const originalLocations: Plugin = {
   name: 'original-locations',
   transform: {
-    filter: { code: 'createRequire(' },
-    handler: (code, id) => code.replace(OWN_REQUIRE, () => `createRequire(${JSON.stringify(pathToFileURL(id).href)})`),
+    filter: { code: 'import.meta.url)' },
+    handler: (code, id) => code.replace(OWN_REQUIRE, (_, create) => `${create}(${JSON.stringify(pathToFileURL(id).href)})`),
   },
   resolveId: {
     filter: { id: NATIVE },

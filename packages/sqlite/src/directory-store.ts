@@ -1,6 +1,7 @@
 import { existsSync, fstatSync, mkdirSync, mkdtempSync, readdirSync, renameSync, statfsSync } from 'node:fs';
 import { join } from 'node:path';
 import { ConfigurationError, StorageError } from '@synod/core';
+import { blockBytes } from '@synod/core/storage';
 import type { Database } from './database.js';
 import { DatabaseFileHandles } from './database-file-handles.js';
 import { DatabaseQuarantine, removeFile } from './database-quarantine.js';
@@ -223,8 +224,8 @@ export class DirectoryStore implements DatabaseStore {
   /** Infinity if it is unknown. */
   get #freeBytes(): number {
     try {
-      const { bavail, bsize } = this.diskStats(this.path);
-      return bavail * bsize;
+      const stats = this.diskStats(this.path);
+      return stats.bavail * blockBytes(stats);
     } catch (error) {
       this.#warnOnce(`this node cannot measure the free space in ${this.path}: ${(error as Error).message}`);
       return Number.POSITIVE_INFINITY;

@@ -1,4 +1,4 @@
-import { createRequire } from 'node:module';
+import { requireFrom } from '@synod/core/storage';
 
 /** The subset of `fs-native-extensions` that is used here. On Linux, its locks belong to the open file description. */
 interface NativeLocks {
@@ -17,7 +17,7 @@ const loadNativeLocks = (): NativeLocks | undefined => {
   // On other platforms the addon locks whole files, which would block SQLite itself. Bun and Deno crash in the addon.
   if (process.platform !== 'linux' || 'bun' in process.versions || 'deno' in process.versions) return undefined;
   try {
-    return createRequire(import.meta.url)('fs-native-extensions') as NativeLocks;
+    return requireFrom(import.meta.url)('fs-native-extensions') as NativeLocks;
   } catch {
     return undefined;
   }

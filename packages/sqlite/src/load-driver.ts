@@ -1,5 +1,5 @@
-import { createRequire } from 'node:module';
 import { ConfigurationError } from '@synod/core';
+import { requireFrom } from '@synod/core/storage';
 import type { Connection, Driver } from './driver-types.js';
 import { nodeSqlite } from './node-sqlite.js';
 
@@ -45,7 +45,7 @@ export const sqliteVersion = (): string => {
  */
 const load = (module?: string): LoadedDriver => {
   try {
-    const require = createRequire(import.meta.url);
+    const require = requireFrom(import.meta.url);
     const better = (module === undefined ? require('better-sqlite3') : require(module)) as Driver;
     // The native binary is loaded on first use. It is missing if packages were installed without running their install scripts.
     new better(':memory:').close();

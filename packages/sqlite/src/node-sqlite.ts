@@ -1,4 +1,4 @@
-import { createRequire } from 'node:module';
+import { requireFrom } from '@synod/core/storage';
 import type { Connection, Driver, DriverStatement, Statement } from './driver-types.js';
 import { codeOf } from './result-codes.js';
 import { isEmpty } from './sql-text.js';
@@ -64,7 +64,7 @@ interface AuthorizerFindings {
 export const nodeSqlite = (): Driver | undefined => {
   let module: Module;
   try {
-    module = createRequire(import.meta.url)('node:sqlite') as Module;
+    module = requireFrom(import.meta.url)('node:sqlite') as Module;
   } catch {
     // This Node was built without `node:sqlite`.
     return undefined;

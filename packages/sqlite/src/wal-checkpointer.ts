@@ -44,10 +44,10 @@ const WORKER_SOURCE = `
   let db = open(false);
   db.exec('PRAGMA busy_timeout = ${READER_WAIT_MS.wait}; PRAGMA synchronous = NORMAL; PRAGMA wal_autocheckpoint = 0; PRAGMA journal_size_limit = 0');
   const tasks = {
-    copy: () => {
+    copy: (reply) => {
       db.exec('PRAGMA wal_checkpoint(PASSIVE)');
       fdatasyncSync(file);
-      parentPort.postMessage('copied');
+      reply('copied');
     },
     'restart': () => {
       try {
@@ -63,19 +63,20 @@ const WORKER_SOURCE = `
       db.close();
     },
   };
-  parentPort.on('message', (task) => {
+  parentPort.on('message', ({ taskId, task }) => {
+    const reply = (outcome) => parentPort.postMessage({ taskId, outcome });
     try {
-      tasks[task]();
+      tasks[task](reply);
     } catch ({ message, code, errcode }) {
       // A write that did not fit leaves the WAL intact, and can be repeated.
-      if (code === 'SQLITE_FULL' || errcode === 13) return parentPort.postMessage('full');
+      if (code === 'SQLITE_FULL' || errcode === 13) return reply('full');
       const writer = db;
       try {
         db = open(true);
         db.exec('SELECT next FROM _synod');
         writer.close();
       } finally {
-        parentPort.postMessage({ message, code });
+        reply({ message, code });
       }
     }
   });`;
@@ -87,6 +88,7 @@ const WORKER_SOURCE = `
  */
 export class WalCheckpointer {
   #worker: Worker | undefined;
+  #lastTaskId = 0;
   #isCheckpointing = false;
   /** The WAL frame counters at the start of the last checkpoint pass. */
   #framesAtPassStart = { count: 0, checkpointed: 0 };
@@ -138,19 +140,20 @@ export class WalCheckpointer {
     this.#isCheckpointing = task === 'copy';
     try {
       this.#worker ??= this.#startWorker();
-      this.#worker.postMessage(task);
+      this.#worker.postMessage({ taskId: ++this.#lastTaskId, task });
     } catch {
       this.#fallBackToAutoCheckpoint();
     }
   }
 
-  #onReply(checkpointReply: CheckpointReply): void {
+  #onReply(taskId: number, checkpointReply: CheckpointReply): void {
     if (this.#isStopped) return;
     if (typeof checkpointReply === 'object') {
       // Do not retry: a second sync would not report that the first one lost pages. After a restart, the whole WAL is checkpointed again.
       this.db.failure ??= Object.assign(new Error(checkpointReply.message), { code: checkpointReply.code });
       return;
     }
+    if (taskId !== this.#lastTaskId) return;
     const { frames } = this.file;
     const pending = pendingFrames(frames);
     if (
@@ -181,7 +184,10 @@ export class WalCheckpointer {
     const workerData = { module: driverModule(), path: this.file.path, file: this.file.file, lent: this.db.checkpointerLock.flag };
     const worker = new Worker(WORKER_SOURCE, { eval: true, workerData, execArgv: [] });
     worker.unref();
-    worker.on('message', (checkpointReply: CheckpointReply) => this.#onReply(checkpointReply));
+    worker.on('message', (message: { readonly taskId?: number; readonly outcome: CheckpointReply } | null) => {
+      // Under `node --watch`, a worker also reports its imports.
+      if (message?.taskId !== undefined) this.#onReply(message.taskId, message.outcome);
+    });
     // Fall back to SQLite's automatic checkpoints when the worker exits. An error also makes it exit, so errors need no handling.
     worker.on('error', () => {}).on('exit', () => this.#fallBackToAutoCheckpoint());
     return worker;

@@ -86,12 +86,16 @@ const checkWritable = async (path: string): Promise<void> => {
 /** True if this module was bundled. Bundlers move it into a file with another name, and omit the addon's binary. */
 const isBundled = !/\/file-lock\.[jt]s$/.test(import.meta.url ?? '');
 
-const whyNoAddon = (): string =>
-  isBundled
+const whyNoAddon = (): string => {
+  const { bun, deno } = process.versions;
+  if (bun !== undefined || deno !== undefined)
+    return `${bun === undefined ? `Deno ${deno}` : `Bun ${bun}`} has no node:sqlite, and cannot load fs-native-extensions. Upgrade it, or run Node.js`;
+  return isBundled
     ? 'fs-native-extensions cannot find its binary, because it was bundled. Exclude it from the bundle and install it alongside: with esbuild ' +
-      '--external:fs-native-extensions, with other bundlers as "external" (docs/install.md)'
+        '--external:fs-native-extensions, with other bundlers as "external" (docs/install.md)'
     : `fs-native-extensions has no binary for ${process.platform}-${process.arch} with this C library, and Node ${process.versions.node} has ` +
-      "no SQLite. Run Node 22.13 or later, or an image with glibc (Debian's, not Alpine's)";
+        "no SQLite. Run Node 22.13 or later, or an image with glibc (Debian's, not Alpine's)";
+};
 
 /**
  * Locks the file, creating it if needed. Returns undefined if the lock is already held, by another process or by this one. `onLost` is called

@@ -1,5 +1,5 @@
-import { createRequire } from 'node:module';
 import { errorFrom, StorageError } from '@synod/core';
+import { requireFrom } from '@synod/core/storage';
 import type * as Level from 'classic-level';
 import type { Database } from './key-layout.js';
 
@@ -8,19 +8,10 @@ interface DatabaseOptions {
   readonly writeBufferSize?: number;
 }
 
-/**
- * Loads the library with `require`, which hides it from bundlers. They would inline its code but omit its binary. A CommonJS bundle has no
- * `import.meta.url`.
- */
-const load = (): typeof Level => {
-  const find = createRequire(typeof __filename === 'string' ? __filename : import.meta.url);
-  return find('classic-level') as typeof Level;
-};
-
 /** Loads LevelDB lazily, so that a missing binary produces an error with instructions. Throws `StorageError` (`NO_ADDON`). */
 const library = (directory: string): typeof Level => {
   try {
-    return load();
+    return requireFrom(import.meta.url)('classic-level') as typeof Level;
   } catch (thrown) {
     const cause = errorFrom(thrown);
     throw new StorageError(

@@ -106,7 +106,11 @@ const spawnWorker = (module: string): ThreadPort => {
   return {
     post: (message, transferList) => worker.postMessage(message, [...new Set(transferList)] as ArrayBuffer[]),
     messages$: new Observable((subscriber) => {
-      worker.on('message', (message: object) => subscriber.next(message));
+      // Under `node --watch`, a worker also reports its imports, so that a change to them reloads the program.
+      worker.on(
+        'message',
+        (message: Record<string, unknown>) => message['watch:import'] ?? message['watch:require'] ?? subscriber.next(message),
+      );
       worker.on('error', (error) => subscriber.error(error));
       worker.on('exit', (code) => {
         if (!isClosed) subscriber.error(new Error(`a worker thread of the node exited with code ${code}`));

@@ -1,15 +1,10 @@
-import { createRequire } from 'node:module';
 import { ConfigurationError, errorFrom } from '@synod/core';
+import { requireFrom } from '@synod/core/storage';
 import type * as ZeroMQ from 'zeromq';
 
-/**
- * Loads the `zeromq` package with `require`, which hides it from bundlers: they would inline its code but omit its native addon.
- * `__filename` is used where it exists, because a CommonJS bundle has no `import.meta.url`.
- */
 const load = (): typeof ZeroMQ => {
-  const find = createRequire(typeof __filename === 'string' ? __filename : import.meta.url);
   try {
-    return find('zeromq') as typeof ZeroMQ;
+    return requireFrom(import.meta.url)('zeromq') as typeof ZeroMQ;
   } catch (thrown) {
     const cause = errorFrom(thrown);
     throw new ConfigurationError(
@@ -18,6 +13,13 @@ const load = (): typeof ZeroMQ => {
       { cause },
     );
   }
+};
+
+/** Throws `ConfigurationError` on Bun, which loads the addon but aborts the process at the first socket. */
+export const checkRuntime = (): void => {
+  const { bun } = process.versions;
+  if (bun !== undefined)
+    throw new ConfigurationError('NO_ADDON', `zmqTransport: Bun ${bun} cannot run zeromq's sockets. Use tcpTransport, or run Node.js`);
 };
 
 export const { capability, Context, curveKeyPair, Dealer, Pull, Push, Router } = load();

@@ -67,7 +67,8 @@ export class NodeProcess {
     this.ended = once(this.#child, 'close').then(([code, signal]) => ({ code, signal }));
     this.listening = new Promise((resolve, reject) => {
       this.#child.on('message', (message: NodeMessage) => {
-        if (message !== 'listening') return options.tells?.(message);
+        // Under `node --watch`, the process also reports its imports.
+        if (message !== 'listening') return message.event === undefined ? undefined : options.tells?.(message);
         this.hasListened = true;
         resolve();
       });

@@ -91,15 +91,16 @@ const childSource = (): string => `
   };
   const send = (reply) => (parentPort ? parentPort.postMessage(reply) : process.send(reply));
   let queue = Promise.resolve();
-  (parentPort ?? process).on('message', ([task, ...args]) => {
+  (parentPort ?? process).on('message', ([id, task, ...args]) => {
     queue = queue
-      .then(async () => send({ value: await tasks[task](...args) }))
-      .catch(({ message, code, errcode }) => send({ error: { message, code, errcode } }));
+      .then(async () => send({ id, value: await tasks[task](...args) }))
+      .catch(({ message, code, errcode }) => send({ id, error: { message, code, errcode } }));
   });`;
 
-type TaskReply =
+type TaskReply = { readonly id: number } & (
   | { readonly value: unknown }
-  | { readonly error: { readonly message: string; readonly code?: string; readonly errcode?: number } };
+  | { readonly error: { readonly message: string; readonly code?: string; readonly errcode?: number } }
+);
 
 /** The child process or the thread in which the tasks run. */
 interface Runtime {
@@ -114,7 +115,8 @@ const deno = (globalThis as { Deno?: { permissions: { querySync(permission: obje
 
 const startProcess = (): Runtime => {
   // The application's options could open a debugger port or load its agents, but Yarn Plug'n'Play needs them to find the driver.
-  const { NODE_OPTIONS, ...otherVariables } = process.env;
+  // With the variable of `node --watch`, the child would report its imports.
+  const { NODE_OPTIONS, WATCH_REPORT_DEPENDENCIES, ...otherVariables } = process.env;
   // Deno allows a dynamic import only in a module.
   const source = `import { createRequire } from 'node:module'; const require = createRequire(process.execPath); ${childSource()}`;
   const args = deno !== undefined ? ['eval', source] : ['--no-warnings', '--input-type=module', '-e', source];
@@ -177,7 +179,8 @@ export const withBuffers = (result: RawResult): RawResult => ({ ...result, value
  */
 export class SqlProcess {
   readonly #runtime: Runtime;
-  readonly #pending: { resolve(value: unknown): void; reject(error: Error): void }[] = [];
+  readonly #pending = new Map<number, { resolve(value: unknown): void; reject(error: Error): void }>();
+  #lastId = 0;
   #endedBy: Error | undefined;
   /** False while the process is still starting. */
   hasReplied = false;
@@ -204,7 +207,7 @@ export class SqlProcess {
   }
 
   get isBusy(): boolean {
-    return this.#pending.length > 0;
+    return this.#pending.size > 0;
   }
 
   get hasEnded(): boolean {
@@ -232,22 +235,28 @@ export class SqlProcess {
     this.#runtime.kill();
     this.#runtime.hold(false);
     this.onEnd();
-    for (const { reject } of this.#pending.splice(0)) reject(error);
+    const requests = [...this.#pending.values()];
+    this.#pending.clear();
+    for (const { reject } of requests) reject(error);
   }
 
   #send(task: readonly unknown[], resolve: (value: unknown) => void, reject: (error: Error) => void): void {
     if (this.#endedBy !== undefined) return reject(this.#endedBy);
-    this.#runtime.send(task);
+    const id = ++this.#lastId;
+    this.#runtime.send([id, ...task]);
     this.#runtime.hold(true);
-    this.#pending.push({ resolve, reject });
+    this.#pending.set(id, { resolve, reject });
   }
 
   #onReply(reply: TaskReply): void {
+    // The runtime and preloaded modules may send messages of their own.
+    const request = this.#pending.get(reply?.id);
+    if (request === undefined) return;
     this.hasReplied = true;
-    const request = this.#pending.shift();
-    if (this.#pending.length === 0) this.#runtime.hold(false);
-    if (!('error' in reply)) return request?.resolve(reply.value);
+    this.#pending.delete(reply.id);
+    if (this.#pending.size === 0) this.#runtime.hold(false);
+    if (!('error' in reply)) return request.resolve(reply.value);
     const { message, code, errcode } = reply.error;
-    request?.reject(asTransactionError({ message, code: errcode === undefined ? code : codeOf(errcode) }));
+    request.reject(asTransactionError({ message, code: errcode === undefined ? code : codeOf(errcode) }));
   }
 }

@@ -9,9 +9,11 @@ import {
   type OffersClient,
   type ProtocolPart,
   type ReplicatesStateMachine,
+  SERVICE,
 } from '@synod/core';
 import { productProtocol } from '@synod/core/multi-paxos';
 import { ContainerModule } from 'inversify';
+import { EMPTY } from 'rxjs';
 import { DATABASE_ADMIN, DatabaseAdmin } from '../admin/database-admin.js';
 import type { Sqlite } from '../legacy/sqlite.js';
 import { statementMachine } from '../sqlite-machine.js';
@@ -57,6 +59,9 @@ export class SqliteDatabase extends ContainerModule implements OffersClient<SqlC
   ) {
     super((options) => {
       options.bind(DATABASE_ADMIN).toConstantValue((node: Node) => this.#adminOn(node));
+      options
+        .bind(SERVICE)
+        .toConstantValue((node) => ({ start: () => EMPTY, pendingCalls: () => this.#pendingCallsOn(node), stop: () => EMPTY }));
       return group.load(options);
     });
     this.#commandBytes = commandBytes;
@@ -65,6 +70,11 @@ export class SqliteDatabase extends ContainerModule implements OffersClient<SqlC
 
   on(node: Node): SqlClient {
     return this.#clientOn(node);
+  }
+
+  #pendingCallsOn(node: Node): Record<string, number> {
+    const { pendingCalls = 0 } = node.of(this.group) as { readonly pendingCalls?: number };
+    return { [this.group.name]: pendingCalls + (this.#clients.get(node)?.localCalls ?? 0) };
   }
 
   #adminOn(node: Node): DatabaseAdmin {

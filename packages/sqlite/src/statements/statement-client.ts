@@ -88,6 +88,7 @@ interface TransactionHandle {
 /** Implements `SqlClient`: the promise-based API over one node's `TransactionScheduler` and replica. */
 export class StatementClient implements SqlClient {
   #writer: TransactionScheduler | undefined;
+  #childReads = 0;
 
   constructor(
     private readonly node: string,
@@ -189,6 +190,11 @@ export class StatementClient implements SqlClient {
     return { holder: holder === null ? undefined : nodeOf(holder), waiting: queue.map(nodeOf) };
   }
 
+  /** The number of pending calls that are not waiting for the log. */
+  get localCalls(): number {
+    return this.#childReads + (this.#writer?.unsubmitted ?? 0);
+  }
+
   endProcesses(): void {
     this.#writer?.replica.processes.close();
   }
@@ -214,6 +220,7 @@ export class StatementClient implements SqlClient {
     if (timeout !== undefined) checkedMs('timeout', timeout);
     const { replica } = await this.#awaitReplica(options);
     const { processes } = replica;
+    this.#childReads++;
     try {
       const mayRunHere = (isRecursive: boolean): boolean => !((isRecursive || timeout !== undefined) && processes.canRead());
       return (
@@ -223,6 +230,8 @@ export class StatementClient implements SqlClient {
       );
     } catch (error) {
       throw asTransactionError(error);
+    } finally {
+      this.#childReads--;
     }
   }
 

@@ -1,4 +1,5 @@
 import { statfsSync } from 'node:fs';
+import { blockBytes } from '@synod/core/storage';
 import type { Database } from '../database.js';
 import { sqliteError } from '../result-codes.js';
 
@@ -13,8 +14,9 @@ export const checkSpaceForVacuum = (db: Database): void => {
   db.endTransaction();
   db.connection.exec("VACUUM INTO ''");
   if (db.path === undefined) return;
-  const { bavail, bsize } = statfsSync(db.path);
+  const stats = statfsSync(db.path);
+  const freeBytes = stats.bavail * blockBytes(stats);
   const walBytes = db.bytes - (db.connection.pragma('freelist_count', { simple: true }) as number) * db.pageBytes;
-  if (walBytes > bavail * bsize)
-    throw sqliteError('FULL', `VACUUM needs ${walBytes} bytes next to the database, and the disk has ${bavail * bsize}. Free up space`);
+  if (walBytes > freeBytes)
+    throw sqliteError('FULL', `VACUUM needs ${walBytes} bytes next to the database, and the disk has ${freeBytes}. Free up space`);
 };
