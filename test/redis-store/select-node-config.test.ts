@@ -26,3 +26,12 @@ test('options of a joining node are never ignored silently', async () => {
   await nodeDeployment(flags, { SYNOD_PEERS }, warn);
   expect(warn.mock.calls).toEqual([['ignoring --data, --redis: the environment describes this node']]);
 });
+
+test('a quoted data path is refused, and a quoted password is reported', async () => {
+  const warn = vi.fn();
+  await expect(nodeDeployment({ node: 'a' }, { SYNOD_PEERS, SYNOD_DATA: '"/data"' }, warn)).rejects.toThrow(
+    'SYNOD_DATA: the value has quotes',
+  );
+  await nodeDeployment({ node: 'a' }, { SYNOD_PEERS, SYNOD_REDIS_PASSWORD: '"secret"' }, warn);
+  expect(warn.mock.calls).toEqual([[expect.stringContaining('SYNOD_REDIS_PASSWORD: the value has quotes')]]);
+});

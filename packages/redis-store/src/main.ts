@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Logger, type NodeEvent, StorageError } from '@synod/core';
+import { envFileMistakes } from '@synod/core/text';
 import { OperatorPort, onStopSignal, PROGRESS_INTERVAL_MS, restoreIfRequested, stopAndExit } from '@synod/run';
 import { withProgress } from '@synod/run/settings';
 import {
@@ -254,7 +255,8 @@ try {
   if (!isRestore) rejectPositionals(OPTIONS, words);
   if (help) console.log(HELP);
   else if (from !== undefined) await read(from, own.protocol === undefined ? undefined : choiceFrom('protocol', own.protocol, PROTOCOLS));
-  else if (node === undefined) throw new UsageError('--node ID is missing; see --help');
+  else if (node === undefined)
+    throw new UsageError(envFileMistakes(process.env, ['SYNOD_NODE'])[0]?.message ?? '--node ID is missing; see --help');
   else {
     const described = await nodeDeployment({ node, join, config, ...own }, process.env, console.error);
     const self = nodeOf(described, node);

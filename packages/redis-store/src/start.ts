@@ -1,9 +1,11 @@
+import { envFileMistakes } from '@synod/core/text';
+import { NODE_VARIABLES } from '@synod/run/settings';
 import { exitOnBrokenPipe, exitWithError, ignoreOutputErrors, onlyOptions } from './cli-helpers.js';
 import { LocalClusterSupervisor } from './cluster/local-cluster-supervisor.js';
 import { readConfig } from './config.js';
 import { defaultConfig } from './default-config.js';
 import { DEPLOYMENT_VARIABLES } from './environment-config.js';
-import { withSecuritySettings } from './environment-security.js';
+import { SECURITY_VARIABLES, withSecuritySettings } from './environment-security.js';
 import { gettingStartedText } from './operator/getting-started.js';
 import { chosenDeployment } from './select-local-config.js';
 
@@ -42,6 +44,8 @@ try {
     const ignored = DEPLOYMENT_VARIABLES.filter((name) => process.env[name]?.trim());
     if (ignored.length > 0)
       console.error(`ignoring ${ignored.join(', ')}: only "redis-store node" reads its deployment from the environment`);
+    for (const { message } of envFileMistakes(process.env, [...NODE_VARIABLES, ...SECURITY_VARIABLES]))
+      console.error(`warning: ${message}`);
     const file = await chosenDeployment(choice, '.synod');
     const described = file === undefined ? defaultConfig() : readConfig(file);
     // Apply the Redis password and TLS settings from the environment variables, so that this process sees the same configuration as the

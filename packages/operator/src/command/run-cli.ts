@@ -1,3 +1,4 @@
+import { envFileMistakes } from '@synod/core/text';
 import { actors } from './actors/actors.js';
 import { parseAddresses } from './admin-address.js';
 import { backup } from './backup.js';
@@ -52,6 +53,8 @@ export interface Streams {
   readonly input?: Invocation['input'];
 }
 
+const VARIABLES = ['AT', 'TOKEN', 'TOKEN_FILE', 'KEY', 'KEY_FILE', 'CLUSTER'].map((name) => `SYNOD_${name}`);
+
 /** Runs the `synod` CLI with the given arguments, and resolves with the exit code. */
 export const run = async (
   args: readonly string[],
@@ -74,6 +77,10 @@ export const run = async (
     const { name, command, words } = resolve(given.words);
     if (values.help) return printAndSucceed(print, helpOf(command));
     checkArguments(name, command, { ...given, words });
+    // With a misread address, the command could act on another cluster.
+    const [wrongAddress] = values.at === undefined && command.options.includes('at') ? envFileMistakes(env, ['SYNOD_AT']) : [];
+    if (wrongAddress !== undefined) throw usageError(wrongAddress.message);
+    for (const { message } of envFileMistakes(env, VARIABLES)) printError(`warning: ${message}`);
     const addresses = parseAddresses(values.at, env, values.json);
     const token = command.options.includes('token') ? tokenFrom(values.token, env) : undefined;
     return await command.run({ values, words, places: addresses, token, env, input, print, printError, confirm: askConfirmation });
