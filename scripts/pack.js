@@ -1,10 +1,10 @@
 /** `npm run pack`: makes a tarball of `synod`, the all-in-one package, and one of each `@synod/NAME`. */
-import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { buildPackages } from './distribution/packages.js';
+import { npm } from './npm.js';
 import { readSynod, root } from './packages.js';
 import { stage, stageSynod } from './stage.js';
 
@@ -27,7 +27,7 @@ try {
     // No registry has these packages, so each tarball names those that it needs as files beside itself.
     ...stage({ packages, directory: staging, dependency: (name, version) => `file:${tarball(name, version)}` }),
   ];
-  execFileSync('npm', ['pack', '--silent', '--pack-destination', to, ...folders], { cwd: staging, stdio: ['ignore', 'ignore', 'inherit'] });
+  npm(['pack', '--silent', '--pack-destination', to, ...folders], { cwd: staging, stdio: ['ignore', 'ignore', 'inherit'] });
 } finally {
   rmSync(staging, { recursive: true, force: true });
 }

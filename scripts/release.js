@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { apiNow, apiReleased, compareApis, keepApi, nextVersion } from './api.js';
 import { buildPackages } from './distribution/packages.js';
+import { npm } from './npm.js';
 import { packageNames, root } from './packages.js';
 import { releaseNotes, withRelease } from './release-notes.js';
 import { repositoryUrl, stage, stageSynod } from './stage.js';
@@ -99,7 +100,7 @@ const publish = async () => {
     const packages = await buildPackages();
     const synod = stageSynod({ packages, to: join(staging, 'synod'), repository });
     const separate = stage({ packages, directory: staging, dependency: (_, of) => `^${of}`, repository });
-    for (const cwd of [synod, ...separate]) execFileSync('npm', ['publish', ...options], { cwd, stdio: 'inherit' });
+    for (const cwd of [synod, ...separate]) npm(['publish', ...options], { cwd, stdio: 'inherit' });
   } finally {
     rmSync(staging, { recursive: true, force: true });
   }
