@@ -10,7 +10,15 @@ import { blocksOf, GENERATED, withPackagesOfClone } from './blocks.js';
 
 const TSC = join(dirname(createRequire(import.meta.url).resolve('typescript/package.json')), 'bin/tsc');
 /** `code.e2e.test.ts` checks the types. */
-const TSCONFIG = { compilerOptions: { target: 'es2022', module: 'nodenext', experimentalDecorators: true, noCheck: true } };
+const TSCONFIG = {
+  compilerOptions: {
+    target: 'es2022',
+    module: 'nodenext',
+    experimentalDecorators: true,
+    noCheck: true,
+    rewriteRelativeImportExtensions: true,
+  },
+};
 
 const codeOf = (page: string, text: string): string => blocksOf(page).find(({ code }) => code.includes(text))!.code;
 

@@ -1,7 +1,7 @@
 // A program with one actor class and an HTTP server. Its argument selects a variant.
 import { once } from 'node:events';
 import { createServer } from 'node:http';
-import { MemoryStorage, memoryStorage, service } from '@synod/core';
+import { MemoryStorage, memoryStorage, replicated, service } from '@synod/core';
 import { DurableActor, durableActors } from '@synod/durable-actors';
 import { runNode } from '@synod/run';
 
@@ -19,7 +19,11 @@ class Cart extends DurableActor {
 const shop = durableActors({ actors: { Cart } });
 const disk = new MemoryStorage();
 
+const visits = replicated({ name: 'visits', initial: { n: 0 }, commands: { add: (value) => ++value.n } });
+const database = variant === 'presence' ? (await import('@synod/sqlite')).sqliteDatabase() : undefined;
+
 const PARTS = {
+  presence: () => [visits, database],
   failsToStart: () => service(() => ({ start: () => Promise.reject(new Error('broken part')), stop: async () => {} })),
   fails: () => memoryStorage(disk),
   zmq: async ({ listen, peers }) => (await import('@synod/transport-zmq')).zmqTransport({ bind: listen, peers }),
@@ -59,6 +63,16 @@ const SERVE = {
     await app.listen({ port, host: '127.0.0.1' });
     return app;
   },
+  presence: (node, stopping) =>
+    SERVE.http(node, stopping).on('upgrade', (_, socket) =>
+      socket.on('close', async () => {
+        for (let i = 0; i < 20; i++) await node.of(visits).add();
+        await node.of(database).execute('CREATE TABLE departures (name)');
+        await node.of(database).execute("INSERT INTO departures VALUES ('ada')", [], { timeout: 30_000 });
+        const { values } = await node.of(database).execute('SELECT * FROM departures', [], { timeout: 30_000 });
+        console.log(`left: ${await node.of(shop).Cart('ada').add(values.join())}`);
+      }),
+    ),
   worker: (node) => async () => console.log(`last call: ${await node.of(shop).Cart('ada').add('last')}`),
   fails: (node) => {
     disk.append = () => Promise.reject(new Error('broken part'));
@@ -71,7 +85,7 @@ const SERVE = {
 };
 
 await runNode(
-  variant in PARTS ? async (settings) => [await PARTS[variant](settings), shop] : [shop],
+  variant in PARTS ? async (settings) => [await PARTS[variant](settings), shop].flat() : [shop],
   SERVE[variant] ?? SERVE.http,
-  variant === 'impatient' ? { closeTimeout: 400 } : {},
+  variant === 'impatient' ? { closeTimeout: 400 } : { closeTimeout: variant === 'presence' ? 60_000 : undefined },
 );

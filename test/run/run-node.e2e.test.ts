@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
+import { buildDriver } from '../sqlite/driver.js';
 import { runningNatsServer } from '../support/nats-server.js';
 import { ProcessCluster } from '../support/process-cluster.js';
 import { programCalled } from '../support/program.js';
@@ -84,6 +85,25 @@ test.each(['http', 'fastify'])(
     if (variant === 'fastify') expect(program.output).toContain('closed while the node is running');
   },
 );
+
+test("a stop finishes the calls of a WebSocket's close handler to a value, a database and an actor", async () => {
+  await buildDriver();
+  const { program, url, add } = await (await open()).start('presence');
+  await add('tea');
+  const [, socket] = await once(request(url, { headers: { connection: 'Upgrade', upgrade: 'test' } }).end(), 'upgrade');
+  socket.resume();
+  expect([await program.kill('SIGTERM'), program.output]).toEqual([0, expect.stringContaining('left: tea,ada')]);
+  expect(program.output).not.toContain('stops although');
+});
+
+test('a slow stop names its request, and a second Ctrl-C ends it', async () => {
+  const { program, url } = await (await open()).start('http');
+  fetch(`${url}/hang`).catch(() => {});
+  await program.prints('received hang');
+  program.child.kill('SIGINT');
+  await program.prints('(closeTimeout) for the request GET /hang');
+  expect([await program.kill('SIGINT'), program.output]).toEqual([1, expect.stringContaining('a second Ctrl-C')]);
+});
 
 test('a request that never ends delays the stop only by closeTimeout', async () => {
   const { program, url } = await (await open()).start('impatient');

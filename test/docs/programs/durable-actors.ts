@@ -168,6 +168,6 @@ observed.push(await statusOf('o-2'), await statusOf('o-3'), await actors.Stock.s
         { available: 2 },
       ],
     },
-    { before: ORDER, replace: { "import { Order, Stock } from './order.js';": '', ...TYPE_CHECK_ONLY } },
+    { before: ORDER, replace: { "import { Order, Stock } from './order.ts';": '', ...TYPE_CHECK_ONLY } },
   ],
 };

@@ -54,7 +54,7 @@ const DEPLOYMENT_TUTORIAL: readonly Program[] = [
       'process.argv[2]': "'c'",
       'directory: `./data/': 'directory: place.directory + `/',
       'console.log(': 'export const observed = (',
-      "process.once('SIGINT', () => node.stop().then(() => process.exit(0)));": 'await node.stop();',
+      "process.on('SIGINT', () => node.stop().then(() => process.exit(0)));": 'await node.stop();',
     },
     after: 'await place.remove();',
     expected: 'node c started: acceptor',

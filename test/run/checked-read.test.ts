@@ -1,0 +1,70 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { deploymentIn } from '../../packages/run/src/node-settings.js';
+import { checkedRead } from '../../packages/run/src/settings/checked-read.js';
+import { type Environment, NODE_VARIABLES } from '../../packages/run/src/settings/variables.js';
+import { directory } from '../support/machine.js';
+
+/** Returns the warnings. `data` replaces the node's directory. */
+const warningsFor = async (env: Environment, data?: string): Promise<string> => {
+  const lines: string[] = [];
+  await checkedRead(
+    env,
+    NODE_VARIABLES,
+    () => deploymentIn(env),
+    ({ settings }) => data ?? settings.directory,
+    (line) => lines.push(line),
+  );
+  return lines.join('\n');
+};
+
+test.each<[Environment, string]>([
+  [{ SYNOD_DATA: '"/data"' }, 'SYNOD_DATA: the value has quotes'],
+  [{ SYNOD_DATA: " '/data'\r" }, 'has quotes'],
+  [{ SYNOD_DATA: '“/data”' }, 'has quotes'],
+  [{ SYNOD_DATA: '/data # the volume' }, 'ends in a comment'],
+  [{ SYNOD_DATA: '~/data' }, 'starts with ~'],
+  [{ SYNOD_DATA: '/home/$USER/data' }, 'not expanded'],
+  [{ SYNOD_DATA: '%APPDATA%\\shop' }, 'not expanded'],
+  [{ SYNOD_DATA: '/data;' }, 'punctuation'],
+  [{ SYNOD_DATA: '/data\rSYNOD_CLUSTER=shop' }, 'line endings'],
+  [{ SYNOD_SEEDS: '$(HOST):7101' }, 'SYNOD_SEEDS: the value has a $ variable'],
+  [{ '\ufeffSYNOD_DATA': '/data' }, 'SYNOD_DATA: not set, because a byte order mark'],
+  [{ 'export SYNOD_TOKEN': 'a-long-secret' }, 'SYNOD_TOKEN: not set, because spaces or other text'],
+  [{ '[node]\nSYNOD_DATA': '/data' }, 'SYNOD_DATA: not set'],
+])('%j is refused on a new node, and only reported on one with data', async (env, cause) => {
+  const data = await directory();
+  await expect(warningsFor(env, data)).rejects.toThrow(cause);
+  writeFileSync(join(data, 'log'), 'entries');
+  const warnings = await warningsFor(env, data);
+  expect(warnings).toContain(cause);
+  expect(warnings).toContain(`keeps using ${data}`);
+});
+
+test('quoted peers get advice on the quotes instead of SYNOD_ADDRESS', async () => {
+  await expect(warningsFor({ SYNOD_NODE: 'a', SYNOD_PEERS: '"a=h:1,b=h:2"' })).rejects.toThrow(/^SYNOD_PEERS: the value has quotes[^\n]*$/);
+});
+
+test.each<Environment>([
+  { SYNOD_DATA: ' /data \r', SYNOD_CLUSTER: 'shop\r' },
+  { SYNOD_DATA: "/home/o'neil/c#/my data" },
+  { SYNOD_DATA: 'C:\\Users\\RUNNER~1\\c$\\data' },
+  { SYNOD_TOKEN: '~pa$sword#1;' },
+  { '# SYNOD_DATA': '/old', OLD_SYNOD_DATA: '"/old"', SYNOD_PORT: '"80"' },
+])('%j is accepted without a warning', async (env) => {
+  expect(await warningsFor(env)).toBe('');
+});
+
+test('a quoted secret is reported without its value', async () => {
+  const warnings = await warningsFor({ SYNOD_TOKEN: '"a-long-secret"' });
+  expect(warnings).toContain('SYNOD_TOKEN: the value has quotes');
+  expect(warnings).not.toContain('a-long-secret');
+});
+
+test('a new node accepts an absolute path with an unusual name once that folder exists', async () => {
+  const SYNOD_DATA = join(await directory(), 'disk #2');
+  await expect(warningsFor({ SYNOD_DATA })).rejects.toThrow('comment');
+  mkdirSync(SYNOD_DATA);
+  expect(await warningsFor({ SYNOD_DATA })).toContain(join(SYNOD_DATA, 'a'));
+});
