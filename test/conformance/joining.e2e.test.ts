@@ -44,7 +44,7 @@ const hasPeers = (node: RunningNode, ...names: readonly string[]) =>
 
 describe.each(transports)('over %s', (_, open) => {
   test('a node joins by one address, and the cluster continues without its initial nodes and stops connecting to them', async () => {
-    const { transport, at, node, join, stop } = await startCluster(open);
+    const { at, node, join, stop } = await startCluster(open);
     const [d, e] = (await Promise.all(['d', 'e'].map((self) => join(self, at('b').node)))) as [RunningNode, RunningNode];
     await d.of(counters).changeMembers({ add: ['d', 'e'] }, LONG_DEADLINE);
     await node('b')
@@ -52,7 +52,7 @@ describe.each(transports)('over %s', (_, open) => {
       .changeMembers({ remove: ['a', 'c'] }, LONG_DEADLINE);
     await stop('a', 'c');
     expect(await d.of(counters).submit({ add: 2 }, LONG_DEADLINE)).toBe(3);
-    if (transport.reportsPeers) await hasPeers(e, 'b', 'd');
+    await hasPeers(e, 'b', 'd');
 
     // Node d restarts on a new port, with a join address at which no node listens any more.
     await stop('d');
@@ -85,7 +85,7 @@ describe.each(transports)('over %s', (_, open) => {
     await d.of(counters).changeMembers({ add: ['d', 'e'] }, LONG_DEADLINE);
     await d.of(counters).changeMembers({ remove: ['a', 'b'] }, LONG_DEADLINE);
     await d.of(counters).changeMembers({ remove: ['c'] }, LONG_DEADLINE);
-    if (transport.reportsPeers) await hasPeers(shop, 'd', 'e');
+    await hasPeers(shop, 'd', 'e');
     await stop('a', 'b', 'c');
     expect(await shop.of(counters).submit({ add: 2 }, LONG_DEADLINE)).toBe(4);
   });

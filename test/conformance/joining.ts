@@ -16,8 +16,6 @@ export type Addresses = Readonly<Record<string, Address>>;
 
 /** Creates the transport parts of nodes and clients for one kind of transport. */
 export interface TransportSetup {
-  /** True if the node status lists the connected peers. */
-  readonly reportsPeers: boolean;
   /** Allocates free addresses for these nodes. */
   readonly addresses: (nodes: readonly string[]) => Promise<Addresses>;
   /** The transport of a node that is configured with the addresses of the initial nodes. */
@@ -33,7 +31,6 @@ const each = <T>(addresses: Addresses, of: (address: Address) => T): Readonly<Re
 const HOST = '127.0.0.1';
 
 export const overTcp = async (): Promise<TransportSetup> => ({
-  reportsPeers: true,
   addresses: async (nodes) => {
     const ports = await freePorts(nodes.length);
     return Object.fromEntries(nodes.map((self, i) => [self, { node: `${HOST}:${ports[i]}`, client: `${HOST}:${ports[i]}` }]));
@@ -44,7 +41,6 @@ export const overTcp = async (): Promise<TransportSetup> => ({
 });
 
 export const overZeroMq = async (): Promise<TransportSetup> => ({
-  reportsPeers: true,
   addresses: async (nodes) => {
     const ports = await freePorts(2 * nodes.length);
     const at = (i: number): string => `tcp://${HOST}:${ports[i]}`;
@@ -63,7 +59,6 @@ export const overNats = async (): Promise<TransportSetup> => {
   const { url: servers } = await runningNatsServer();
   const transport = (): ContainerModule => natsTransport({ servers });
   return {
-    reportsPeers: false,
     addresses: async (nodes) => Object.fromEntries(nodes.map((self) => [self, { node: self, client: self }])),
     member: transport,
     newcomer: transport,

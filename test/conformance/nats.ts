@@ -7,7 +7,7 @@ import { stalledSubscriber } from '../transport-nats/stalled-subscriber.js';
 import { runningNatsServer } from '../transport-nats/support.js';
 
 const MAX_FRAME_BYTES = 1024 * 1024;
-/** A node queues frames only for the server, not for a slow peer. This limit is small enough for a burst of the suite to reach it. */
+/** The limit on bytes in flight to the server. It is small enough for a burst of the suite to reach it. */
 const QUEUE_BYTES = 4 * MAX_FRAME_BYTES;
 /** A stalled server is dropped after five intervals. */
 const HEARTBEAT_MS = 200;
@@ -61,7 +61,7 @@ const create = async ({ cluster, nodes }: TransportSetting) => {
 
 export const natsTransports: TransportUnderTest = {
   name: 'NATS',
-  capabilities: { clients: true, tellsPeers: false },
+  capabilities: { clients: true, tellsPeers: true },
   reaches: true,
   broadcasts: true,
   strangers: true,

@@ -12,6 +12,8 @@ export interface NatsServer {
   readonly port: number;
   /** Starts or restarts the server on its port. The configuration defaults to the previous one. */
   start(configuration?: string): Promise<void>;
+  /** Signals the running server to load a new configuration. */
+  reload(configuration: string): Promise<void>;
   kill(): Promise<void>;
   /** Suspends the process. Its connections stay open. */
   pause(): void;
@@ -52,15 +54,22 @@ const natsServerAt = async (port: number, configuration = ''): Promise<NatsServe
     server.kill('SIGKILL');
     await closed;
   };
+  const configure = (next: string): Promise<void> => {
+    current = next;
+    return writeFile(file, `listen: "127.0.0.1:${port}"\n${current}\n`);
+  };
   onTestFinished(kill);
   return {
     url: `nats://127.0.0.1:${port}`,
     port,
     async start(next = current) {
-      current = next;
-      await writeFile(file, `listen: "127.0.0.1:${port}"\n${current}\n`);
+      await configure(next);
       running = spawn(binary, ['-c', file], { stdio: ['ignore', 'ignore', 'pipe'] });
       await ready(running);
+    },
+    async reload(next) {
+      await configure(next);
+      running!.kill('SIGHUP');
     },
     kill,
     pause: () => void running!.kill('SIGSTOP'),

@@ -6,9 +6,10 @@ import { createServer } from 'node:tls';
 import { nkeys, usernamePasswordAuthenticator } from 'nats';
 import { filter, firstValueFrom } from 'rxjs';
 import { expect, onTestFinished, test } from 'vitest';
+import { Dialer } from '../../packages/transport-nats/src/dialer.js';
 import { authority, EXPIRED, THIS_ADDRESS, THIS_NAME } from '../support/certificates.js';
 import { operator, tlsConfiguration } from './server-configuration.js';
-import { bytes, directory, natsServer, probe, received, reported, resendUntil, runningNatsServer, started } from './support.js';
+import { bytes, directory, freePorts, natsServer, probe, received, reported, resendUntil, runningNatsServer, started } from './support.js';
 
 /** Checks that two nodes with these options connect and exchange a frame. */
 const expectAccepted = async (options: Parameters<typeof started>[1]) => {
@@ -78,6 +79,27 @@ test.each([
   const tls = { ca: trusted.certificate };
   await expectAccepted({ servers: `tls://${known}:${port}`, tls });
   await expect(startWith({ servers: `tls://${other}:${port}`, tls })).rejects.toMatchObject({ code: 'TLS_FAILED' });
+});
+
+test.each([
+  ['a configured host name', 'connected', THIS_NAME],
+  ['its address', 'connected', THIS_ADDRESS],
+  ['another name', 'ERR_TLS_CERT_ALTNAME_INVALID', { type: 2, value: 'other.invalid' }],
+] as const)('an advertised server with a certificate for %s: %s', async (_, outcome, certified) => {
+  const trusted = await authority();
+  const { port } = await runningNatsServer(await tlsConfiguration(trusted, undefined, [certified]));
+  const [down] = await freePorts(1);
+  const dialer = new Dialer({ servers: [`localhost:${down}`], tls: { ca: trusted.certificate } }, 'test');
+  dialer.setAdvertisedServers([`127.0.0.1:${port}`]);
+  const dialing = dialer.dial(new AbortController().signal, (failures) => {
+    throw failures.find(({ server }) => server === `127.0.0.1:${port}`)?.error;
+  });
+  expect(
+    await dialing.then(
+      (connection) => connection?.close().then(() => 'connected'),
+      ({ code }) => code,
+    ),
+  ).toBe(outcome);
 });
 
 test('tls.caFile is read when connecting, and a missing file fails the start', async () => {

@@ -125,6 +125,17 @@ describe.each(CLIENTS)('a connection of %s', (_, connect) => {
     await resendUntil(() => a.transport.send('b', bytes('one left')), received(b, 'one left'));
   });
 
+  test('leaves a silent server, although its own pings would take minutes', async () => {
+    const [first, second] = (await runningNatsCluster(2)) as [NatsServer, NatsServer];
+    const connection = await given(first, { timeout: 1_000 });
+    const [a, b] = [await started('a', { connection }), await started('b', { servers: second.url })];
+    await expect.poll(() => connection.info?.connect_urls).toHaveLength(2);
+    first.pause();
+    expect((await reported(a, 'unreachable')).reason).toBe('the server does not respond');
+    await reported(a, 'listening', ({ at }) => at === second.url);
+    await resendUntil(() => b.transport.send('a', bytes('moved')), received(a, 'moved'));
+  });
+
   const connectTo = (urls: string[]) => given({ url: urls as unknown as string });
 
   test('fails the start if it is closed', async () => {

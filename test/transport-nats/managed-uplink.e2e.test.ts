@@ -1,4 +1,4 @@
-import { connect, createServer, type Socket } from 'node:net';
+import { createServer } from 'node:net';
 import { colocated, silentLogger } from '@synod/core';
 import { DropCounter } from '@synod/core/transport';
 import { expect, onTestFinished, test } from 'vitest';
@@ -8,6 +8,7 @@ import { checkOptions } from '../../packages/transport-nats/src/options.js';
 import { probe as probeServer } from '../../packages/transport-nats/src/server-probe.js';
 import { Subjects } from '../../packages/transport-nats/src/subjects.js';
 import { nextTurn } from '../support/sockets.js';
+import { pausableProxy } from './proxy.js';
 import {
   bytes,
   freePorts,
@@ -169,46 +170,9 @@ test('after the server’s max_payload is lowered, larger frames are dropped and
   await received(b, 'still connected');
 });
 
-/** Starts a proxy to a server. Its `hold` pauses the open connections, while new ones are still served. */
-const pausableProxy = async (port: number) => {
-  const sockets = new Set<Socket>();
-  const server = createServer((near) => {
-    const far = connect(port, '127.0.0.1');
-    for (const [from, to] of [
-      [near, far],
-      [far, near],
-    ] as const) {
-      sockets.add(from);
-      from.pipe(to);
-      from
-        .on('error', () => {})
-        .on('close', () => {
-          sockets.delete(from);
-          to.destroy();
-        });
-    }
-  });
-  const [own] = (await freePorts(1)) as [number];
-  await new Promise<void>((done) => server.listen(own, '127.0.0.1', done));
-  onTestFinished(() => {
-    server.close();
-    for (const socket of sockets) socket.destroy();
-  });
-  return {
-    url: `nats://127.0.0.1:${own}`,
-    hold: (): (() => void) => {
-      const held = [...sockets];
-      for (const socket of held) socket.pause();
-      return () => {
-        for (const socket of held) socket.resume();
-      };
-    },
-  };
-};
-
 test('a slow server that accepts new connections is reported as slow, and its connection is kept', async () => {
   const { port } = await runningNatsServer();
-  const proxy = await pausableProxy(port);
+  const proxy = await pausableProxy(() => port);
   const a = await started('a', { servers: proxy.url, heartbeat: 200 });
   const b = await started('b', { servers: `nats://127.0.0.1:${port}` });
   const release = proxy.hold();
@@ -276,6 +240,9 @@ test('stop during a reconnect closes the new connection', async () => {
     tally: new DropCounter(() => {}),
     deliver: () => {},
     reportStatus: () => {},
+    onBroadcastsDenied: () => {},
+    isolatedFrom: () => [],
+    fail: () => {},
   };
   let stopped = (): void => {};
   const isStopped = new Promise<void>((resolve) => {
@@ -297,5 +264,5 @@ test('a probe of a silent server fails at once if the transport has already stop
   onTestFinished(() => void silent.close());
   await new Promise((done) => silent.once('listening', done));
   const { port } = silent.address() as { port: number };
-  await expect(probeServer(`127.0.0.1:${port}`, 'server', 600_000, AbortSignal.abort())).rejects.toThrow('stopped');
+  await expect(probeServer(`127.0.0.1:${port}`, undefined, 600_000, AbortSignal.abort())).rejects.toThrow('stopped');
 });

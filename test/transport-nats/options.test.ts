@@ -27,6 +27,7 @@ describe('the options are accepted for', () => {
   test.each<[string, NatsOptions]>([
     ['one server', { servers }],
     ['several servers', { servers: [servers, 'nats://10.0.0.2:4222'] }],
+    ['a list with commas', { servers: `${servers}, nats://10.0.0.2:4222,10.0.0.3,` }],
     ['a server without scheme and port', { servers: 'nats.example.org' }],
     ['IPv6 addresses', { servers: ['nats://[::1]:4222', '[fe80::1]'] }],
     ['a server that asks for TLS', { servers: 'tls://nats.example.org' }],
@@ -56,6 +57,8 @@ describe('the error names the problem and the remedy for', () => {
     ['another protocol', { servers: 'ws://10.0.0.1' }, 'BAD_SERVER', /"ws:\/\/10\.0\.0\.1"; allowed: nats:\/\//],
     ['a server with a path', { servers: 'nats://10.0.0.1/synod' }, 'BAD_SERVER', /allowed: nats:\/\//],
     ['a port that does not exist', { servers: 'nats://10.0.0.1:70000' }, 'BAD_SERVER', /a port from 1 to 65535/],
+    ['a list without servers', { servers: ' , ' }, 'BAD_SERVER', /allowed: nats:/],
+    ['a password with a comma', { servers: 'nats://me:secret,x@10.0.0.1' }, 'BAD_SERVER', /"<user>@<host>"/],
     ['a user in a server', { servers: 'nats://me:secret@10.0.0.1' }, 'BAD_SERVER', /Use the options user and pass/],
     ['two authentication methods', { servers, user: 'synod', token: 'x' }, 'BAD_OPTION', /user and token are given\. Use only one/],
     ['a password without a user', { servers, pass: 'secret' }, 'BAD_OPTION', /pass is given without user/],

@@ -1,22 +1,31 @@
 import { lookup } from 'node:dns/promises';
+import { setMaxListeners } from 'node:events';
 import { isIP } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { randomBelow, SynodError, systemRandom } from '@synod/core';
 import { DnsResolver, describeDnsError } from '@synod/core/transport';
 import { connect } from 'nats';
-import { isTlsFailure, isUnauthorized, type NatsConnection } from './nats-client-api.js';
+import { abandon, isTlsFailure, isUnauthorized, type NatsConnection } from './nats-client-api.js';
 import type { ServerAccess } from './options.js';
 import { hostAndPort } from './server-addresses.js';
-import { probe } from './server-probe.js';
+import { offersTls, probe } from './server-probe.js';
 import { tlsFor } from './tls.js';
 
 /** Max time in ms to connect to one server, allowing for TLS and a slow network. */
-export const CONNECT_TIMEOUT_MS = 3_000;
+const CONNECT_TIMEOUT_MS = 3_000;
+/** Time in ms that a server has to send its first line before the next one is tried as well. */
+const HEAD_START_MS = 250;
 /** Backoff in ms between rounds over all servers. It doubles from the min to the max, with jitter between half and the full value. */
 const MIN_BACKOFF_MS = 20;
 const MAX_BACKOFF_MS = 1_000;
 
 const hostNames = new DnsResolver(async (host) => (await lookup(host, { all: true })).map(({ address }) => address));
+
+/** A server to try, and one of its IP addresses once its host name is resolved. */
+interface Target {
+  readonly server: string;
+  readonly address?: string;
+}
 
 /** A failed connection attempt: the server and the error. */
 export interface Failure {
@@ -53,6 +62,7 @@ export class Dialer {
   #advertisedServers: readonly string[] = [];
   /** Servers whose last connection attempt failed. */
   readonly #failed = new Set<string>();
+  readonly #targets = new WeakMap<NatsConnection, Required<Target>>();
   /** Number of passes through the list of NATS servers since the last stable connection. It determines the reconnect backoff. */
   #rounds = 0;
 
@@ -80,21 +90,18 @@ export class Dialer {
     while (!signal.aborted) {
       await this.#backOff(signal);
       const failures: Failure[] = [];
-      for (const server of this.#candidates()) {
-        if (signal.aborted) return undefined;
-        const found = await this.#connect(server, signal).catch((thrown: unknown) => {
-          this.#failed.add(server);
-          failures.push({ server, error: errorOf(thrown) });
-        });
-        if (found === undefined) continue;
-        if (signal.aborted) return found.close().then(() => undefined);
-        this.#failed.delete(server);
-        this.setAdvertisedServers(found.info?.connect_urls);
-        return found;
-      }
+      const found = await this.#race(this.#candidates(), signal, failures);
+      if (found !== undefined) return found;
       if (!signal.aborted) onRoundFailed(failures);
     }
     return undefined;
+  }
+
+  /** Tries the servers once for a second connection. `turn` is when to try the address of `connection`, which this dialer opened. */
+  dialBeside(connection: NatsConnection, turn: 'first' | 'last' | 'never', signal: AbortSignal): Promise<NatsConnection | undefined> {
+    const current = this.#targets.get(connection)!;
+    const queue = [...(turn === 'first' ? [current] : []), ...this.#candidates(), ...(turn === 'last' ? [current] : [])];
+    return this.#race(queue, signal, [], endpointOf(current));
   }
 
   /** Resets the backoff once a connection has proved stable, so that the first round after the next disconnect starts immediately. */
@@ -102,13 +109,58 @@ export class Dialer {
     this.#rounds = 0;
   }
 
-  async #connect(server: string, signal: AbortSignal): Promise<NatsConnection> {
+  /**
+   * Returns the first connection that succeeds. Attempts overlap, so that a silent server delays the next one only briefly. An unresolved
+   * target is not tried at the endpoint `except`.
+   */
+  #race(queue: Target[], signal: AbortSignal, failures: Failure[], except?: string): Promise<NatsConnection | undefined> {
+    const round = new AbortController();
+    setMaxListeners(0, round.signal);
+    const endRound = (): void => round.abort();
+    signal.addEventListener('abort', endRound);
+    if (signal.aborted) endRound();
+    let pending = 0;
+    return new Promise<NatsConnection | undefined>((resolve) => {
+      const tryNext = async (): Promise<void> => {
+        const target = round.signal.aborted ? undefined : queue.shift();
+        if (target === undefined) return pending === 0 ? resolve(undefined) : undefined;
+        const { server, address } = target;
+        const headStart = setTimeout(tryNext, HEAD_START_MS);
+        pending++;
+        try {
+          if (address === undefined) {
+            const targets = (await this.#addressesOf(hostAndPort(server).host, round.signal)).map((address) => ({ server, address }));
+            queue.unshift(...targets.filter((each) => endpointOf(each) !== except));
+          } else {
+            const connection = await this.#connect({ server, address }, round.signal, () => clearTimeout(headStart));
+            this.#failed.delete(server);
+            this.#targets.set(connection, { server, address });
+            if (round.signal.aborted) abandon(connection);
+            else resolve(connection);
+            endRound();
+          }
+        } catch (thrown) {
+          this.#failed.add(server);
+          failures.push({ server, error: errorOf(thrown) });
+        }
+        clearTimeout(headStart);
+        pending--;
+        void tryNext();
+      };
+      void tryNext();
+    }).finally(() => signal.removeEventListener('abort', endRound));
+  }
+
+  async #connect(target: Required<Target>, signal: AbortSignal, onGreeting: () => void): Promise<NatsConnection> {
     const { tls, ...serverAccess } = this.#serverAccess;
-    const { host, port } = hostAndPort(server);
-    const address = isIP(host) === 0 ? await this.#addressOf(host, signal) : host;
-    const at = `${isIP(address) === 6 ? `[${address}]` : address}:${port}`;
-    const secure = tls === undefined ? {} : { tls: tls && (await tlsFor(tls, host, address)) };
-    await probe(at, tls?.handshakeFirst === true ? 'client' : 'server', CONNECT_TIMEOUT_MS, signal);
+    const { host } = hostAndPort(target.server);
+    const at = endpointOf(target);
+    const aliases = this.#aliasesOf(target.server);
+    const tlsOptions = tls === null ? null : await tlsFor(tls ?? {}, host, target.address, aliases);
+    const greeting = await probe(at, tlsOptions?.handshakeFirst === true ? tlsOptions : undefined, CONNECT_TIMEOUT_MS, signal);
+    onGreeting();
+    // The client is given only an IP address, so it also needs the host name if TLS is the server's choice.
+    const secure = tls !== undefined || (offersTls(greeting) && tlsOptions?.servername !== undefined) ? { tls: tlsOptions } : {};
     return connect({
       ...serverAccess,
       ...secure,
@@ -120,8 +172,16 @@ export class Dialer {
     });
   }
 
-  /** Resolves a host name to one of its addresses at random. If that one does not respond, a later round picks again. */
-  async #addressOf(host: string, signal: AbortSignal): Promise<string> {
+  /** Servers advertise IP addresses, which certificates rarely list. Such a server may present a configured host name instead. */
+  #aliasesOf(server: string): readonly string[] {
+    const { servers } = this.#serverAccess;
+    if (servers.includes(server) || isIP(hostAndPort(server).host) === 0) return [];
+    return servers.map((each) => hostAndPort(each).host).filter((host) => isIP(host) === 0);
+  }
+
+  /** Resolves a host to its addresses, in random order. */
+  async #addressesOf(host: string, signal: AbortSignal): Promise<readonly string[]> {
+    if (isIP(host) !== 0) return [host];
     const timeoutAbort = new AbortController();
     const addresses = await Promise.race([
       hostNames.addresses(host).catch((error: unknown) => new Error(`its host name ${describeDnsError(error)}`)),
@@ -131,22 +191,29 @@ export class Dialer {
     ]);
     timeoutAbort.abort();
     if (addresses instanceof Error) throw addresses;
-    return addresses[randomBelow(this.#random, addresses.length)]!;
+    return this.#shuffled(addresses);
   }
 
   /**
    * Returns the servers in the order to try. Servers that have not failed come first, and configured ones precede advertised ones, which
    * may be unreachable or untrusted.
    */
-  #candidates(): string[] {
+  #candidates(): Target[] {
     const rank = (server: string): number => (this.#failed.has(server) ? 2 : 0) + (this.#serverAccess.servers.includes(server) ? 0 : 1);
     const order = [...new Set([...this.#serverAccess.servers, ...this.#advertisedServers])];
     for (const server of this.#failed) if (!order.includes(server)) this.#failed.delete(server);
+    return this.#shuffled(order)
+      .sort((one, other) => rank(one) - rank(other))
+      .map((server) => ({ server }));
+  }
+
+  #shuffled(items: readonly string[]): string[] {
+    const order = [...items];
     for (let i = order.length - 1; i > 0; i--) {
       const j = randomBelow(this.#random, i + 1);
       [order[i], order[j]] = [order[j]!, order[i]!];
     }
-    return order.sort((one, other) => rank(one) - rank(other));
+    return order;
   }
 
   async #backOff(signal: AbortSignal): Promise<void> {
@@ -155,5 +222,8 @@ export class Dialer {
     await delay(maxDelayMs / 2 + randomBelow(this.#random, maxDelayMs / 2), undefined, { signal }).catch(() => {});
   }
 }
+
+const endpointOf = ({ server, address }: Required<Target>): string =>
+  `${isIP(address) === 6 ? `[${address}]` : address}:${hostAndPort(server).port}`;
 
 const errorOf = (thrown: unknown): Error => (thrown instanceof Error ? thrown : new Error(String(thrown)));

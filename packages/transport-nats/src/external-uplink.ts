@@ -1,7 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { SynodError } from '@synod/core';
-import type { NatsConnection } from './nats-client-api.js';
+import { Subscription, timer } from 'rxjs';
+import { type NatsConnection, reconnectsByItself, socketOf } from './nats-client-api.js';
 import { type LinkStateChange, NodeConnection } from './node-connection.js';
+import { MAX_SILENT_TICKS, REPORT_AFTER_TICKS, silentTicks$ } from './server-silence.js';
 import {
   checkPayload,
   duplicateNodeError,
@@ -14,6 +16,8 @@ import {
 
 /** Interval in ms for checking whether the application's disconnected NATS connection has reached a server. */
 const POLL_INTERVAL_MS = 50;
+/** Time in ms after which a closed connection fails the node. An application that shuts down may close it just before it stops the node. */
+const FAIL_AFTER_MS = 2_000;
 
 /**
  * Connects the transport to NATS over a connection that the application supplied. The transport never closes that connection, and leaves
@@ -22,6 +26,10 @@ const POLL_INTERVAL_MS = 50;
 export class ExternalUplink implements Uplink {
   readonly link: NodeConnection;
   readonly #context: UplinkContext;
+  readonly #timers = new Subscription();
+  #isSilent = false;
+  /** The reported reason why the node cannot receive. */
+  #problem: string | undefined;
 
   constructor(context: UplinkContext, connection: NatsConnection) {
     this.#context = context;
@@ -48,8 +56,12 @@ export class ExternalUplink implements Uplink {
     }
     reportStatus(listeningStatus(link));
     link.watchStatus((state) => this.#onStateChange(state));
-    void link.connection.closed().then(() => {
-      if (!signal.aborted) reportStatus({ status: 'unreachable', at: link.connection.getServer(), reason: 'the connection was closed' });
+    const ticks = silentTicks$(link.connection, this.#context.limits.heartbeat).subscribe((count) => this.#onTick(count));
+    this.#timers.add(ticks);
+    void link.connection.closed().then((cause) => {
+      ticks.unsubscribe();
+      this.#reportState();
+      this.#timers.add(timer(FAIL_AFTER_MS).subscribe(() => this.#context.fail(closedWhileRunningError(cause))));
     });
   }
 
@@ -58,6 +70,7 @@ export class ExternalUplink implements Uplink {
   }
 
   stop(): Promise<void> {
+    this.#timers.unsubscribe();
     return this.link.drainSubscriptions();
   }
 
@@ -77,18 +90,48 @@ export class ExternalUplink implements Uplink {
     }
   }
 
+  #onTick(silentTicks: number): void {
+    const { connection, isOnline } = this.link;
+    this.#isSilent = silentTicks >= REPORT_AFTER_TICKS;
+    this.#reportState();
+    // By default, the client needs minutes to notice a silent server. Breaking the socket starts its ordinary reconnection.
+    const hasOtherServers = (connection.info?.connect_urls?.length ?? 0) > 1;
+    if (isOnline && silentTicks >= (hasOtherServers ? REPORT_AFTER_TICKS : MAX_SILENT_TICKS) && reconnectsByItself(connection))
+      socketOf(connection)?.destroy();
+  }
+
   #onStateChange(state: LinkStateChange): void {
-    const { link } = this;
-    if (state === 'updated') return;
-    if (state === 'offline') {
-      this.#context.reportStatus({ status: 'unreachable', at: link.connection.getServer(), reason: 'the connection is lost' });
-      return;
-    }
-    this.#context.reportStatus(listeningStatus(link));
-    warnOfPayload(this.#context, link);
-    warnOfDuplicate(this.#context, link);
+    if (state === 'online') this.#isSilent = false;
+    this.#reportState();
+    if (state !== 'online') return;
+    warnOfPayload(this.#context, this.link);
+    warnOfDuplicate(this.#context, this.link);
+  }
+
+  #reportState(): void {
+    const { signal, logger, reportStatus } = this.#context;
+    const reason = this.#currentProblem();
+    if (reason === this.#problem || signal.aborted) return;
+    this.#problem = reason;
+    if (reason === undefined) return reportStatus(listeningStatus(this.link));
+    reportStatus({ status: 'unreachable', at: this.link.connection.getServer(), reason });
+    logger.warn(`transport-nats: this node cannot receive: ${reason}`);
+  }
+
+  #currentProblem(): string | undefined {
+    const { connection, isOnline, denial } = this.link;
+    if (connection.isClosed()) return 'the connection was closed';
+    if (!isOnline) return 'the connection is lost';
+    return this.#isSilent ? 'the server does not respond' : denial?.message;
   }
 }
+
+const closedWhileRunningError = (cause: unknown): SynodError =>
+  new SynodError(
+    'CONNECT_FAILED',
+    `the given NATS connection was closed${cause instanceof Error ? ` (${cause.message})` : ''}, and cannot be reopened. Connect with maxReconnectAttempts: -1 and ignoreAuthErrorAbort: true, and stop the node before you close the connection`,
+    { cause },
+  );
 
 const closedError = (cause?: unknown): SynodError =>
   new SynodError('CONNECT_FAILED', 'the given NATS connection is closed. Pass an open one', { cause });

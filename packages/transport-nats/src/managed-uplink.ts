@@ -1,8 +1,9 @@
 import { SynodError, silentLogger } from '@synod/core';
-import { CONNECT_TIMEOUT_MS, Dialer, type Failure, permanentErrorOf } from './dialer.js';
+import { Dialer, type Failure, permanentErrorOf } from './dialer.js';
+import { abandon, type NatsConnection } from './nats-client-api.js';
 import { NodeConnection } from './node-connection.js';
 import type { ServerAccess } from './options.js';
-import { type FirstSender, probe } from './server-probe.js';
+import { ServerMonitor } from './server-monitor.js';
 import {
   checkPayload,
   duplicateNodeError,
@@ -13,12 +14,6 @@ import {
   warnOfPayload,
 } from './uplink.js';
 
-/**
- * Missed heartbeats after which the server is probed over a second connection. After `MAX_SILENT_HEARTBEATS`, the connection is closed
- * regardless.
- */
-const PROBE_AFTER_HEARTBEATS = 5;
-const MAX_SILENT_HEARTBEATS = 30;
 /** Time in ms after which a connection counts as stable. Losing a stable connection triggers an immediate reconnect. */
 const STABLE_CONNECTION_MS = 1_000;
 
@@ -47,10 +42,9 @@ export class ManagedUplink implements Uplink {
   #broadcastUplink: ManagedUplink | undefined;
   readonly #context: UplinkContext;
   readonly #dialer: Dialer;
-  readonly #firstSender: FirstSender;
   #reconnectLoop: Promise<void> | undefined;
-  /** The last reported connection problem, used to suppress repeats. */
-  #lastProblem: string | undefined;
+  /** The problems reported since the last connection, used to suppress repeats. */
+  readonly #problems = new Set<string>();
 
   /** `name` labels the connection on the NATS server. `open` prepares each new connection, by default to receive this node's frames. */
   constructor(
@@ -61,15 +55,14 @@ export class ManagedUplink implements Uplink {
   ) {
     this.#context = context;
     this.#dialer = new Dialer(serverAccess, name);
-    this.#firstSender = serverAccess.tls?.handshakeFirst === true ? 'client' : 'server';
   }
 
   /**
    * Retries until a server is reachable. Rejects if the server denies access, its payload limit is too small, or another node has this id.
    */
   async start(): Promise<void> {
-    const link = await this.#connect('first');
-    if (link !== undefined) this.#reconnectLoop = this.#stayConnected(link);
+    const monitor = await this.#connect('first');
+    if (monitor !== undefined) this.#reconnectLoop = this.#stayConnected(monitor);
   }
 
   async subscribeToBroadcasts(): Promise<void> {
@@ -95,103 +88,71 @@ export class ManagedUplink implements Uplink {
   }
 
   async #connectInBackground(): Promise<void> {
-    const link = await this.#connect('again');
-    if (link !== undefined) await this.#stayConnected(link);
+    await this.#stayConnected(await this.#connect('again'));
   }
 
-  async #stayConnected(first: NodeConnection): Promise<void> {
-    for (let link: NodeConnection | undefined = first; link !== undefined; link = await this.#connect('again')) {
+  async #stayConnected(first: ServerMonitor | undefined): Promise<void> {
+    for (let monitor = first; monitor !== undefined; monitor = await this.#connect('again', monitor.replacement)) {
       const since = performance.now();
-      await link.connection.closed();
+      await monitor.link.connection.closed();
       this.link = undefined;
-      if (this.#context.signal.aborted) return;
       if (performance.now() - since >= STABLE_CONNECTION_MS) this.#dialer.resetBackoff();
-      this.#reportUnreachable(link.connection.getServer(), 'the connection is lost');
+      this.#reportUnreachable(monitor.server, monitor.reason);
     }
   }
 
-  /** Connects to a NATS server and sets up the connection's subscriptions, retrying as needed. Returns undefined if the transport stops. */
-  async #connect(phase: Time): Promise<NodeConnection | undefined> {
+  /**
+   * Connects to a NATS server, unless there is a `replacement`, and sets up the subscriptions, retrying as needed. Returns undefined if the
+   * transport stops.
+   */
+  async #connect(phase: Time, replacement?: NatsConnection): Promise<ServerMonitor | undefined> {
     const { signal, reportStatus } = this.#context;
-    for (;;) {
-      const connection = await this.#dialer.dial(signal, (failures) => this.#onRoundFailed(phase, failures));
+    for (let next = replacement; ; ) {
+      const connection = next ?? (await this.#dialer.dial(signal, (failures) => this.#onRoundFailed(phase, failures)));
       if (connection === undefined) return undefined;
       const link = new NodeConnection(connection, this.#context);
-      link.watchStatus((change) => void (change === 'updated' && this.#dialer.setAdvertisedServers(connection.info?.connect_urls)));
-      this.#monitorHeartbeats(link);
+      const monitor = new ServerMonitor(link, this.#dialer, this.#context);
+      this.#dialer.setAdvertisedServers(connection.info?.connect_urls);
+      link.watchStatus((change) => {
+        if (change === 'updated') this.#dialer.setAdvertisedServers(connection.info?.connect_urls);
+        // Reconnect rather than wait for the permission, because another server may still grant it.
+        const { denial } = link;
+        if (denial !== undefined && this.link === link) monitor.leave(denial.message);
+      });
       try {
         await this.open(link, phase);
         // If the transport stopped during setup, `stop` has missed this new connection, so throw to have it closed below.
         signal.throwIfAborted();
         this.link = link;
-        this.#lastProblem = undefined;
+        this.#problems.clear();
         reportStatus(listeningStatus(link));
-        return link;
+        return monitor;
       } catch (error) {
         await link.close();
-        if (signal.aborted) return undefined;
-        if (phase === 'first' && error instanceof SynodError) throw error;
-        this.#reportUnreachable(connection.getServer(), (error as Error).message);
+        next = monitor.replacement;
+        if (signal.aborted || (phase === 'first' && error instanceof SynodError)) {
+          if (next !== undefined) abandon(next);
+          if (signal.aborted) return undefined;
+          throw error;
+        }
+        this.#reportUnreachable(monitor.server, (error as Error).message);
       }
     }
-  }
-
-  /**
-   * Closes the connection if the server stalls, since the NATS client itself would keep waiting. A silent server that still answers new
-   * connections gets more time, because it is only slow: NATS blocks publishers while a subscriber is not reading, until it disconnects
-   * that subscriber.
-   */
-  #monitorHeartbeats(link: NodeConnection): void {
-    const { connection } = link;
-    let isProbing = false;
-    let slow = false;
-    let silent = 0;
-    const timer = setInterval(() => {
-      silent = link.heartbeat();
-      if (silent < PROBE_AFTER_HEARTBEATS) slow = false;
-      else if (silent >= MAX_SILENT_HEARTBEATS) void connection.close();
-      else if (!isProbing) {
-        isProbing = true;
-        this.#probe(connection.getServer()).then(
-          () => {
-            isProbing = false;
-            if (!slow) this.#reportSlow(connection.getServer());
-            slow = true;
-          },
-          () => {
-            isProbing = false;
-            if (silent >= PROBE_AFTER_HEARTBEATS) void connection.close();
-          },
-        );
-      }
-    }, this.#context.limits.heartbeat);
-    void connection.closed().then(() => clearInterval(timer));
-  }
-
-  #probe(server: string): Promise<void> {
-    const { limits, signal } = this.#context;
-    return probe(server, this.#firstSender, Math.min(CONNECT_TIMEOUT_MS, PROBE_AFTER_HEARTBEATS * limits.heartbeat), signal);
-  }
-
-  #reportSlow(at: string): void {
-    const reason = 'the server accepts new connections, but is not reading from this one: it is slow, or one of its subscribers is';
-    this.#context.reportStatus({ status: 'slow', at, reason });
-    this.#context.logger.warn(`transport-nats: ${at}: ${reason}`);
   }
 
   #onRoundFailed(phase: Time, failures: readonly Failure[]): void {
     if (phase === 'first') for (const failure of failures) throwIfAny(permanentErrorOf(failure));
     const reasons = failures.map(({ server, error }) => `${server}: ${describeError(error)}`).sort();
-    this.#reportUnreachable(this.#dialer.servers, reasons.join('; '));
+    const [at, reason] = [this.#dialer.servers, [...new Set(reasons)].join('; ')];
+    this.#reportUnreachable(at, reason, `waiting for a NATS server: ${reason}. Start one, or correct the option servers, which is ${at}`);
   }
 
-  #reportUnreachable(at: string, reason: string): void {
-    const problem = `${at}: ${reason}`;
-    if (problem === this.#lastProblem) return;
-    this.#lastProblem = problem;
+  #reportUnreachable(at: string, reason: string, problem = `reconnecting, after using ${at}: ${reason}`): void {
+    if (this.#context.signal.aborted || this.#problems.has(problem)) return;
+    this.#problems.add(problem);
     this.#context.reportStatus({ status: 'unreachable', at, reason });
     const { logger } = this.#context;
-    const sentence = `transport-nats: waiting for a NATS server: ${reason}. Start one, or correct the option servers, which is ${at}`;
+    const sentence = `transport-nats: ${problem}`;
     logger.warn(sentence);
     // If no logger is configured and the node is still starting, emit a process warning. The application cannot subscribe to node events
     // yet, so nothing else would explain the wait for a NATS server.

@@ -15,8 +15,6 @@ export class SendBackpressure {
   #bytes = 0;
   /** Bytes passed to the NATS client since the last PING. The reply to the next PING confirms them. */
   #bytesSincePing = 0;
-  #pendingPings = 0;
-  #silentHeartbeats = 0;
 
   /** `flush` sends a PING to the NATS server and resolves on the reply. `maxBytes` limits the bytes that the server has not confirmed. */
   constructor(flush: () => Promise<void>, maxBytes: number) {
@@ -42,29 +40,13 @@ export class SendBackpressure {
     if (this.#bytesSincePing >= this.#pingIntervalBytes) this.#ping();
   }
 
-  /**
-   * Counts a heartbeat tick, pinging the server if no PING is pending. Returns the number of earlier ticks since the server last responded.
-   */
-  heartbeat(): number {
-    if (this.#pendingPings === 0) this.#ping();
-    return this.#silentHeartbeats++;
-  }
-
-  /** Resets the count of unanswered heartbeats. Any message from the NATS server proves that it is alive, even if slow. */
-  onMessage(): void {
-    this.#silentHeartbeats = 0;
-  }
-
   #ping(): void {
     const size = this.#bytesSincePing;
     this.#bytesSincePing = 0;
-    this.#pendingPings++;
     // Ignore a failed PING: the connection was lost, and its count of unconfirmed bytes is then discarded.
     this.#flush().then(
       () => {
         this.#bytes -= size;
-        this.#pendingPings--;
-        this.#silentHeartbeats = 0;
       },
       () => {},
     );

@@ -7,12 +7,18 @@ const DEFAULT_PORT = 4222;
 const badServerError = (found: unknown, allowed: string): ConfigurationError =>
   new ConfigurationError('BAD_SERVER', `natsTransport: servers holds ${JSON.stringify(found)}; allowed: ${allowed}`);
 
+/** Splits a list in the format of `NATS_URL`. A value with credentials stays whole, because a password may contain a comma. */
+const splitAtCommas = (entry: unknown): readonly unknown[] => {
+  const urls = typeof entry === 'string' && !entry.includes('@') ? entry.split(',').flatMap((url) => url.trim() || []) : [];
+  return urls.length > 0 ? urls : [entry];
+};
+
 /**
  * Validates the servers, and returns them as `host:port` along with whether any requires TLS. Throws `ConfigurationError` `BAD_SERVER`,
  * naming the invalid value and the allowed forms.
  */
 export const checkServers = (input: unknown): { readonly servers: readonly string[]; readonly secure: boolean } => {
-  const list: readonly unknown[] = Array.isArray(input) ? input : [input];
+  const list = [input].flat().flatMap(splitAtCommas);
   if (list.length === 0) throw badServerError(list, `at least one server: ${SERVER_FORMATS}`);
   let secure = false;
   const servers = list.map((server) => {

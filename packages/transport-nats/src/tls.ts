@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { isIP } from 'node:net';
+import { checkServerIdentity } from 'node:tls';
 import { pemOfFile } from '@synod/core/text';
 import { type Certificate, certificatesOf } from '@synod/core/transport';
 import type { TlsOptions } from 'nats';
@@ -9,6 +10,7 @@ import type { TlsOptions } from 'nats';
 interface NodeTlsOptions extends TlsOptions {
   readonly servername?: string;
   readonly host?: string;
+  readonly checkServerIdentity?: typeof checkServerIdentity;
 }
 
 /**
@@ -36,18 +38,25 @@ const read = async (option: string, path: string): Promise<string> => {
 
 /**
  * Builds the `tls` option for one server, so that its certificate is verified against its own host. For a server given by IP address, the
- * client would verify against `localhost`.
+ * client would verify against `localhost`. The certificate may name one of `aliases` instead.
  *
  * Files are read here, before connecting. While the client reads them it has no error listener on its socket, so a socket error would crash
  * the process.
  */
 export const tlsFor = async (
-  { certFile, keyFile, caFile, ...tls }: TlsOptions,
+  { certFile, keyFile, caFile, ...tls }: NodeTlsOptions,
   host: string,
   address: string,
+  aliases: readonly string[],
 ): Promise<NodeTlsOptions> => ({
   host: address,
   ...(isIP(host) === 0 && { servername: host }),
+  ...(aliases[0] !== undefined &&
+    tls.servername === undefined && {
+      servername: aliases[0],
+      checkServerIdentity: (_, certificate) =>
+        aliases.some((alias) => checkServerIdentity(alias, certificate) === undefined) ? undefined : checkServerIdentity(host, certificate),
+    }),
   ...tls,
   ...(certFile !== undefined && { cert: await read('certFile', certFile) }),
   ...(keyFile !== undefined && { key: await read('keyFile', keyFile) }),

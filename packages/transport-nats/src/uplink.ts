@@ -22,6 +22,10 @@ export interface UplinkContext extends LinkContext {
   readonly self: string;
   readonly logger: Logger;
   reportStatus(status: TransportStatus): void;
+  /** Returns the other members if none of them answers, and otherwise an empty list. */
+  isolatedFrom(): readonly string[];
+  /** Reports that the transport can never receive again. */
+  fail(error: SynodError): void;
 }
 
 /** Creates the startup error for a node id that is already in use. */
