@@ -76,9 +76,9 @@ test('a restore counts as done only for the same backup, and only until the node
 });
 
 test('SYNOD_SEEDS lists addresses, or names on a broker', () => {
-  const seedsOf = (SYNOD_SEEDS: string) => deploymentIn({ ...CLUSTER, SYNOD_SEEDS }).seeds;
+  const seedsOf = (SYNOD_SEEDS: string) => deploymentIn({ ...CLUSTER, SYNOD_SEEDS }).contacts.seeds;
   expect(seedsOf('shop-d:7101, [::1]:7101,')).toEqual(['tcp://shop-d:7101', 'tcp://[::1]:7101']);
-  expect(deploymentIn({ ...CLUSTER, SYNOD_PEERS: 'a,b', SYNOD_SEEDS: 'd, e' }).seeds).toEqual(['d', 'e']);
+  expect(deploymentIn({ ...CLUSTER, SYNOD_PEERS: 'a,b', SYNOD_SEEDS: 'd, e' }).contacts.seeds).toEqual(['d', 'e']);
   expect(seedsOf(' ')).toEqual([]);
-  expect(() => seedsOf('d=shop-d:7101')).toThrow('SYNOD_SEEDS: found "d=shop-d:7101"; expected HOST:PORT');
+  expect(seedsOf('d=shop-d:7101')).toEqual(['tcp://shop-d:7101']);
 });

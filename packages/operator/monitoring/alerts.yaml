@@ -77,6 +77,17 @@ groups:
             Callers get different results from different nodes. Start any node that is down, and check that all run the same deterministic
             program. Run "synod why" for details.
 
+      - alert: SynodOtherCluster
+        expr: rate(synod_frames_refused_total{reason="cluster"}[2m]) > 0
+        for: 3m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} receives frames from another cluster"
+          description: >-
+            Two clusters of one name may both be acknowledging writes, or a node has a wrong address or disk. Run "synod why", and stop
+            the nodes that have the wrong data.
+
       - alert: SynodNodeCutOff
         expr: >-
           synod_group_check{check="quorum"} == 0 and on (namespace, job, group) synod_group_check{check="quorum"} == 1

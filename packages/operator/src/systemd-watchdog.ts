@@ -20,6 +20,7 @@ export const systemdWatchdog = (): ReturnType<typeof service> =>
     let timer: NodeJS.Timeout | undefined;
     const onStarted = (): void => {
       relay?.write('READY=1\n');
+      clearInterval(timer);
       const timeoutMs = Number(process.env.WATCHDOG_USEC) / 1000;
       if (timeoutMs > 0) timer = setInterval(() => relay?.write('WATCHDOG=1\n'), timeoutMs / PINGS_PER_TIMEOUT).unref();
     };
@@ -31,7 +32,8 @@ export const systemdWatchdog = (): ReturnType<typeof service> =>
         shell.unref();
         // If the shell is killed, the messages cease, and systemd restarts the service.
         relay = shell.stdin.on('error', () => {});
-        node.events$.subscribe(({ event }) => event === 'started' && onStarted());
+        // A node that waits for others (`foundWith`) must not block the command that starts them one after another.
+        node.events$.subscribe(({ event }) => (event === 'started' || event === 'waiting') && onStarted());
       },
       stop: async () => {
         clearInterval(timer);

@@ -16,7 +16,7 @@ import {
   topology,
 } from '@synod/core';
 import { recorder, systemdWatchdog } from '@synod/operator';
-import { flagIn, maxmemoryOf, seedsIn } from '@synod/run/settings';
+import { contactsIn, flagIn, joinContacts, maxmemoryOf } from '@synod/run/settings';
 import { ContainerModule } from 'inversify';
 import { ConfigError, type ConsensusSettings, dataDirectoryOf, type KvConfig, type NodeConfig } from './config.js';
 import { hasHeapFlag } from './memory/heap-size.js';
@@ -63,12 +63,13 @@ export const unorderedGroup = (machine: () => TimestampedMachine) => group(STORE
 const recorderOf = (config: KvConfig, self: NodeConfig): ContainerModule =>
   recorder(config.storage === 'memory' ? {} : { directory: join(dataDirectoryOf(config, self), 'traces') });
 
-const startOptionsOf = (config: KvConfig, self: string): NodeOptions | JoinOptions => ({
-  ...(config.join === undefined
-    ? { ...optionsOf(config, self), seeds: seedsIn(process.env, config.transport === 'nats') }
-    : { self, name: config.cluster, join: config.join }),
-  remark: remarkOf(config),
-});
+const startOptionsOf = (config: KvConfig, { id, address }: NodeConfig): NodeOptions | JoinOptions => {
+  const contacts = contactsIn(process.env, config.transport === 'nats');
+  const remark = remarkOf(config);
+  return config.join === undefined
+    ? { ...optionsOf(config, id), ...contacts, remark }
+    : { self: id, name: config.cluster, ...joinContacts(contacts, config.join, address), remark };
+};
 
 export const optionsOf = ({ cluster, nodes }: KvConfig, self: string): NodeOptions => ({
   self,
@@ -113,7 +114,7 @@ export const startStoreNode = async (
   try {
     const store = await startStoreOn(
       config,
-      startOptionsOf(config, self.id),
+      startOptionsOf(config, self),
       transportOf(config, self),
       storage,
       logTo({ ...silentLogger, warn }),

@@ -1,8 +1,9 @@
 import { resolve } from 'node:path';
 import { ConfigError } from './settings/config-error.js';
+import { type Contacts, contactsIn } from './settings/contacts.js';
 import { describeValue } from './settings/describe-value.js';
 import { type ListenAddress, splitHostPort } from './settings/host-port.js';
-import { type Placement, placementIn, seedsIn } from './settings/placement.js';
+import { type Placement, placementIn } from './settings/placement.js';
 import { type Environment, NODE_VARIABLES, nonEmpty, refuseMisspelledVariables } from './settings/variables.js';
 
 /** A node's settings from the environment, for building a transport or a storage. */
@@ -23,7 +24,7 @@ export interface NodeSettings {
 export interface Deployment {
   readonly settings: NodeSettings;
   readonly placement: Placement;
-  readonly seeds: readonly string[];
+  readonly contacts: Contacts;
   readonly operator: ListenAddress;
   /** True if the operator port may move to a free port, because several nodes may run on a developer's machine. */
   readonly isOperatorMovable: boolean;
@@ -85,7 +86,7 @@ export const deploymentIn = (given: Environment): Deployment => {
   const operator = nonEmpty(env.SYNOD_OPERATOR);
   return {
     placement,
-    seeds: seedsIn(env, placement.address === self),
+    contacts: contactsIn(env, placement.address === self, placement.peers),
     settings: {
       self,
       cluster: checkName('SYNOD_CLUSTER', nonEmpty(env.SYNOD_CLUSTER) ?? 'synod'),

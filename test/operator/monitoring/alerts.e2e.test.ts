@@ -30,6 +30,7 @@ const CASES: readonly (readonly [alert: string, series: readonly Series[]])[] = 
   ['SynodGroupReadOnly', check('disk', '_x240', '0x240')],
   ['SynodClusterDown', series('synod_node_running', '1x20 stale', '1x20 stale', '')],
   ['SynodReplicasDiffer', check('agreement', '_x240', '0x240')],
+  ['SynodOtherCluster', series('synod_frames_refused_total', '4x240', '0+6x240', ',reason="cluster"')],
   ['SynodNodeCutOff', [...series('synod_group_blocked', '0x240', '1x240'), ...check('quorum', '1x240', '0x240')]],
   ['SynodNodeNotServing', check('replica', '1x240', '0x240')],
   ['SynodNodeNotServing', check('memory', '1x240', '0x240')],

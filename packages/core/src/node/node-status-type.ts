@@ -13,11 +13,19 @@ export interface MemoryStatus {
   readonly limitBytes?: number;
 }
 
+/** Why a node with `foundWith` neither founds nor joins a cluster yet, and the remedy. */
+export interface FoundingWait {
+  readonly reason: string;
+  readonly advice: string;
+}
+
 /** The status of a node and its groups. */
 export interface NodeStatus {
   readonly node: string;
   /** The version of Synod that the node runs. Always set by a real node; optional only so that tests can build a partial status. */
   readonly version?: string;
+  /** @internal */
+  readonly foundingWait?: FoundingWait;
   /** The name of the cluster. */
   readonly cluster?: string;
   /** The cluster id, which distinguishes clusters of the same name: 16 random hex digits. Absent until all voting nodes have met once. */

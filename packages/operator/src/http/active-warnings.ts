@@ -21,6 +21,7 @@ const WARNINGS_CLEARED_BY: Readonly<Record<string, readonly string[]>> = {
   'disks have room': ['disks full'],
   'leader answers': ['served through another'],
   'log time right again': ['log time ahead', 'log time behind'],
+  started: ['waiting'],
 };
 
 /**

@@ -5,6 +5,8 @@ export { checkedRead } from './checked-read.js';
 /** @internal */
 export { ConfigError } from './config-error.js';
 /** @internal */
+export { contactsIn, joinContacts } from './contacts.js';
+/** @internal */
 export { describeValue } from './describe-value.js';
 /** @internal */
 export { EXIT_FAILURE, EXIT_USAGE, exitWithError, killWithError, logLine } from './exit.js';
@@ -15,7 +17,7 @@ export { MAXMEMORY_EXPECTED, maxmemoryBytesOf, maxmemoryOf } from './maxmemory.j
 /** @internal */
 export { readPem } from './pem-file.js';
 /** @internal */
-export { placementIn, seedsIn } from './placement.js';
+export { placementIn } from './placement.js';
 /** @internal */
 export {
   type Environment,

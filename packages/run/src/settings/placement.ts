@@ -32,17 +32,6 @@ export const placementIn = (env: Environment, id: string, allowsNames = false): 
   return { peers, isJoining: listed === undefined, address, listen: listen === undefined ? listenFor(address) : endpointOf(listen) };
 };
 
-/** Reads the addresses in SYNOD_SEEDS. With `allowsNames`, a name is the address of a node on a broker. Throws `ConfigError`. */
-export const seedsIn = ({ SYNOD_SEEDS }: Environment, allowsNames: boolean): readonly string[] =>
-  (nonEmpty(SYNOD_SEEDS)?.replace(/,$/, '').split(',') ?? []).map((entry) => {
-    const seed = entry.trim();
-    if (allowsNames && /^[\w-]+$/.test(seed)) return seed;
-    if (/^(\w+:\/\/\S+|[^\s=]+:\d+)$/.test(seed)) return endpointOf(seed);
-    throw new ConfigError(
-      `SYNOD_SEEDS: found ${describeValue(entry)}; expected HOST:PORT for each node, separated by commas, such as kv-b:7101,kv-c:7101`,
-    );
-  });
-
 const peerOf = (entry: string): Peer => {
   const [, id, hostPort] = /^\s*([^\s=]+)=(\S+)\s*$/.exec(entry) ?? [];
   if (id !== undefined && hostPort !== undefined) return { id, address: endpointOf(hostPort) };
@@ -59,7 +48,7 @@ const joiningAddressIn = ({ SYNOD_ADDRESS }: Environment, id: string): string =>
   );
 };
 
-const endpointOf = (hostPort: string): string => (/^\w+:\/\//.test(hostPort) ? hostPort : `tcp://${hostPort}`);
+export const endpointOf = (hostPort: string): string => (/^\w+:\/\//.test(hostPort) ? hostPort : `tcp://${hostPort}`);
 
 /**
  * Returns the address to bind. A host name binds all interfaces, because it may later resolve to another address, and on some machines

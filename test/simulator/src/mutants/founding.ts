@@ -1,13 +1,14 @@
 import type { Mutant } from './mutant.js';
 
 const guard = 'packages/core/src/node/identity/founding-guard.ts';
+const evidence = 'packages/core/src/node/identity/founding-evidence.ts';
 
 /** Simulated histories never grow a cluster from one node, so these have directed tests. */
 export const foundingMutants: readonly Mutant[] = [
   {
     name: 'founds-without-asking',
     file: guard,
-    find: 'if (!isFirstStart || !mustAsk)',
+    find: 'if (!listens && conditions === undefined)',
     replace: 'if (true)',
     breaks: 'a lone founder asks for its cluster before it founds one',
   },
@@ -21,43 +22,43 @@ export const foundingMutants: readonly Mutant[] = [
   {
     name: 'founds-despite-a-caller',
     file: 'packages/core/src/node/identity/cluster-inquiry.ts',
-    find: 'at > since',
-    replace: 'false',
+    find: '!this.#awaitsCaller',
+    replace: 'true',
     breaks: 'a node does not found a cluster while a caller has not replied',
   },
   {
     name: 'restored-beside-its-cluster',
     file: guard,
-    find: 'if (isRestored)',
-    replace: 'if (false)',
+    find: 'decide(data, evidence.kind)',
+    replace: "decide('nothing', evidence.kind)",
     breaks: 'restored data does not start beside a cluster that counts its node',
   },
   {
     name: 'group-founded-again',
     file: guard,
-    find: '[topology, ...groups]',
-    replace: '[topology]',
+    find: '[{ topology }, ...groups]',
+    replace: '[{ topology }]',
     breaks: 'the sole voter of any group asks before it founds',
   },
   {
     name: 'waits-at-every-start',
-    file: guard,
+    file: 'packages/core/src/node/identity/stored-identity.ts',
     find: "key.includes('/')",
     replace: 'false',
     breaks: 'only the first start waits',
   },
   {
     name: 'client-taken-for-a-cluster',
-    file: guard,
-    find: 'countsAsMember(report, report.by)',
+    file: evidence,
+    find: 'membersIn(report).includes(report.by)',
     replace: 'true',
     breaks: 'only a member proves that a cluster exists',
   },
   {
     name: 'rival-forgotten-by-a-restart',
     file: guard,
-    find: 'rivalAddresses !== undefined',
-    replace: 'false',
+    find: 'storedAddresses === undefined',
+    replace: 'true',
     breaks: 'a node that a rival has stopped does not serve after a restart',
   },
   {
@@ -70,14 +71,14 @@ export const foundingMutants: readonly Mutant[] = [
   {
     name: 'stray-node-stops-a-cluster',
     file: guard,
-    find: 'nodes.length === 1 && nodes[0] === this.components.identity.self',
-    replace: 'nodes[0] === this.components.identity.self',
+    find: 'isOnly(this.components.identity.self, members)',
+    replace: 'members[0] === this.components.identity.self',
     breaks: 'only a sole member stops for a rival',
   },
   {
     name: 'stopped-by-any-caller',
-    file: guard,
-    find: 'countsAsMember(report, this.components.identity.self)',
+    file: evidence,
+    find: 'membersIn(report).includes(self)',
     replace: 'true',
     breaks: 'only a cluster that counts the node is a rival',
   },

@@ -41,7 +41,10 @@ export class RestoreTarget {
     this.#position = position;
     this.#isRetry = (isHalfRestored(recovered) || (wasInterrupted && roles.has(RESTORE_ROLE))) && this.#overwritesAll(recovered);
     if (!this.#isRetry && (position > 0 || roles.size > 0))
-      throw new StorageError('NOT_EMPTY', `the storage already contains data of node ${this.node}. Restore into an empty storage`);
+      throw new StorageError(
+        'NOT_EMPTY',
+        `the storage already contains data of node ${this.node}. Restore into an empty storage. All other nodes of the new cluster must be empty too`,
+      );
     return recovered.generation;
   }
 

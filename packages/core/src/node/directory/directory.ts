@@ -9,6 +9,7 @@ import { advertisement, ForeignGroups } from './foreign-groups.js';
 import { GroupMemberIndex } from './group-member-index.js';
 import {
   type AddressProbeResult,
+  type DataReport,
   DIRECTORY,
   type DirectoryMessage,
   type DirectoryOutput,
@@ -50,6 +51,7 @@ export interface DirectoryContext {
    * fetched, even before any membership change.
    */
   readonly joined: boolean;
+  readonly dataReport?: () => Omit<DataReport, 'round'>;
 }
 
 interface PollState {
@@ -134,8 +136,10 @@ export class Directory implements Role<DirectoryMessage> {
     else this.#updateGauges();
   }
 
-  topologyRequest(_: TopologyRequest, from: Address): void {
-    this.effects.send(from, { kind: 'topologyResponse', founders: foundersOf(this.directoryContext.topology), ...this.#gossipState });
+  topologyRequest({ round }: TopologyRequest, from: Address): void {
+    const { topology, dataReport } = this.directoryContext;
+    const data = round === undefined ? undefined : dataReport && { ...dataReport(), round };
+    this.effects.send(from, { kind: 'topologyResponse', founders: foundersOf(topology), ...this.#gossipState, data });
   }
 
   /** Ignores a late reply to a join request; this node already has the information. */

@@ -18,6 +18,8 @@ export interface InitialTopology {
   readonly toldBy?: string;
   /** True if the node was to found a cluster, but has found the one that it belongs to. */
   readonly isFetched?: boolean;
+  /** True if the nodes of `foundWith` have just answered that they have no cluster. */
+  readonly isFounding?: boolean;
 }
 
 /**

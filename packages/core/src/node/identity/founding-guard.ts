@@ -1,134 +1,187 @@
-import { concat, defaultIfEmpty, exhaustMap, filter, map, Observable, of, take } from 'rxjs';
-import type { Logger } from '../../actor/logger.js';
-import { StorageError } from '../../errors.js';
+import { concatMap, defer, EMPTY, exhaustMap, filter, finalize, map, Observable, of, take, timer } from 'rxjs';
+import type { Random } from '../../actor/random.js';
 import type { Recovered } from '../../storage/storage.js';
-import { type Topology, topologyOf } from '../../wiring/topology.js';
-import { RESTORE_ROLE } from '../backup/restore-mark.js';
+import type { NodeIdentity } from '../../wiring/injection-tokens.js';
+import { isSameTopology, topologyOf } from '../../wiring/topology.js';
+import { fetchTopology$, type JoinComponents, type JoinReply } from '../directory/fetch-initial-topology.js';
 import { membersOf } from '../directory/group-member-index.js';
-import { type InitialTopology, withTopology } from '../directory/initial-topology.js';
-import { NODES } from '../directory/messages.js';
+import { type InitialTopology, resolveInitialTopology, withTopology } from '../directory/initial-topology.js';
+import { StartupChannel } from '../directory/startup-channel.js';
+import type { FoundingWait } from '../node-status-type.js';
+import type { ResolvedGroup } from '../startup/resolved-group.js';
 import type { ClusterIdentity } from './cluster-identity.js';
-import { ClusterInquiry, type ClusterReport, INQUIRY_MS, type InquiryComponents, type InquiryTargets } from './cluster-inquiry.js';
-import { type BootstrapSet, formatClusterIds } from './founding-nodes.js';
+import { ClusterInquiry, type ClusterReport, INQUIRY_MS, type InquiryTargets } from './cluster-inquiry.js';
+import { type Decision, decide, type LocalData } from './founding-decision.js';
+import { evidenceOf, type FoundingConditions, type Inquirer, isOnly } from './founding-evidence.js';
+import { formatClusterIds } from './founding-nodes.js';
+import { JOINER_WAIT, restoredBesideClusterError, stopError, waitOf } from './founding-text.js';
 import { votersOf } from './known-voters.js';
 import type { RivalFound } from './messages.js';
-import { storedBootstrapSet, storedRivalAddresses } from './stored-identity.js';
+import { RollCall } from './roll-call.js';
+import { dataAtFirstStart, storedBootstrapSet, storedRivalAddresses } from './stored-identity.js';
+
+interface GuardComponents extends JoinComponents {
+  readonly random: Random;
+  /** Called with the reason of a wait that has no time limit, and with undefined when the wait ends. */
+  readonly onWait: (wait: FoundingWait | undefined) => void;
+}
+
+interface Outcome {
+  readonly decision: Decision;
+  /** The report behind `join` or `stop`. */
+  readonly report: ClusterReport | undefined;
+}
 
 /**
- * Keeps a node that has lost its data from serving a new cluster beside the one that it belonged to. Only a sole voter is at risk, because
- * any other node needs its peers to form a cluster, and they have its previous data on record. (`docs/membership.md`)
+ * Gathers the evidence for the table in `founding-decision.ts`, and carries out its decision. (`docs/membership.md`)
  *
  * A rival is another cluster of the same name that counts this node as a member.
  */
 export class FoundingGuard {
-  constructor(
-    private readonly components: InquiryComponents,
-    private readonly logger: Logger,
-  ) {}
+  constructor(private readonly components: GuardComponents) {}
 
   /**
-   * Runs before the node has any actors. Emits `initial`, or the topology of the cluster that the node must join instead of founding one.
-   * `groups` are the initial topologies of its groups. Fails with `StorageError` (`OTHER_CLUSTER`).
+   * Runs before the node has any actors. Emits the topology of the cluster that the node founds, joins or already has. Fails with
+   * `StorageError` (`OTHER_CLUSTER`), or as `fetchTopology$` does.
    */
-  checkStart$(initial: InitialTopology, recovered: Recovered, groups: readonly Topology[]): Observable<InitialTopology> {
-    const { self, topology, join, seeds = [] } = initial.identity;
-    const rivalAddresses = storedRivalAddresses(recovered);
-    if (rivalAddresses !== undefined && this.#isSoleMember(membersOf(topology.nodes, initial.before?.groups ?? [])))
-      return concat(
-        this.#rival$({ seeds, storedAddresses: rivalAddresses }, storedBootstrapSet(recovered)).pipe(
-          map((rival) => {
-            throw rivalError(self, rival);
-          }),
-        ),
-        of(initial),
+  start$(recovered: Recovered, groups: readonly ResolvedGroup[]): Observable<InitialTopology> {
+    const { identity, transport, logger, onWait } = this.components;
+    const data = dataAtFirstStart(recovered);
+    return defer(() => {
+      const channel = new StartupChannel(identity, transport);
+      const own = { generation: recovered.generation, isRestored: data === 'restored', isFounder: false };
+      const initial$ = resolveInitialTopology(identity, recovered, () => this.#fetchTopology$(data), logger);
+      // Until the directory runs, answer the nodes that wait for this one.
+      const answering = channel.received$.subscribe(({ from, message }) => {
+        if (data === undefined || message.kind !== 'topologyRequest' || message.round === undefined) return;
+        channel.send(from, { kind: 'topologyResponse', founders: [], places: [], groups: [], data: { ...own, round: message.round } });
+      });
+      return initial$.pipe(
+        concatMap((initial) => (data === undefined ? this.#restart$(initial, recovered) : this.#firstStart$(initial, data, groups))),
+        finalize(() => {
+          answering.unsubscribe();
+          onWait(undefined);
+        }),
       );
-    if (join !== undefined || !topology.nodes.includes(self)) return of(initial);
-
-    const keys = [...recovered.roles.keys()];
-    const isRestored = keys.includes(RESTORE_ROLE);
-    const isFirstStart = !keys.some((key) => (isRestored ? key.startsWith(`${NODES}/`) : key.includes('/')));
-    const isLoneFounder = [topology, ...groups].some((each) => this.#isSoleMember(votersOf(each, [])));
-    const { reach, hasNoCallers = reach === undefined } = this.components.transport;
-    const mustAsk = isLoneFounder ? !hasNoCallers || seeds.length > 0 : seeds.length > 0 && !isRestored;
-    if (!isFirstStart || !mustAsk) return of(initial);
-
-    this.logger.info(`waits ${INQUIRY_MS / 1000} s before it founds a cluster, in case it already belongs to one`);
-    return new ClusterInquiry(this.components, { nodes: topology.nodes, seeds }).reports$().pipe(
-      filter((report) => isFromFormedCluster(report) && (countsAsMember(report, self) || foundersIn(report).includes(self))),
-      take(1),
-      map((report) => {
-        if (isRestored) throw rivalError(self, report);
-        return this.#joinInstead(initial, report);
-      }),
-      defaultIfEmpty(initial),
-    );
+    });
   }
 
-  /**
-   * Emits once if a rival calls while this node is the sole member of its own cluster. A larger cluster ignores rivals, so that a stray node
-   * cannot stop it.
-   */
+  /** Emits once if a rival calls, and this node must stop for it. */
   watch$(clusterIdentity: ClusterIdentity, members: () => readonly string[]): Observable<RivalFound> {
     const { self } = this.components.identity;
+    const stopsForRival = (): boolean => decide(this.#ownData(members()), 'cluster') === 'stop';
     const foreignCallers$ = new Observable<string>((subscriber) => {
       clusterIdentity.onForeignCaller = (node) => subscriber.next(node);
     });
     return foreignCallers$.pipe(
-      filter(() => this.#isSoleMember(members())),
-      exhaustMap((node) => this.#rival$({ nodes: [node] }, clusterIdentity.bootstrapSet)),
-      filter(() => this.#isSoleMember(members())),
+      filter(stopsForRival),
+      exhaustMap((node) =>
+        this.#inquire$('ownAlone', { nodes: [node] }, { self, ownIds: formatClusterIds(clusterIdentity.bootstrapSet ?? new Map()) }),
+      ),
+      concatMap(({ decision, report }) => (decision === 'stop' && report !== undefined && stopsForRival() ? of(report) : EMPTY)),
       take(1),
       map((rival) => ({
         kind: 'rivalFound',
         addresses: rival.places.filter(({ node }) => node !== self).map(({ at }) => at),
-        error: rivalError(self, rival),
+        error: stopError(self, 'ownAlone', rival),
       })),
     );
   }
 
-  #rival$(targets: InquiryTargets, own: BootstrapSet = new Map()): Observable<ClusterReport> {
-    const ownIds = formatClusterIds(own);
-    return new ClusterInquiry(this.components, targets).reports$().pipe(
-      filter((report) => report.clusterId !== undefined && !ownIds.includes(report.clusterId)),
-      filter((report) => isFromFormedCluster(report) && countsAsMember(report, this.components.identity.self)),
+  #fetchTopology$(data: LocalData | undefined): Observable<JoinReply> {
+    const { identity, scheduler, onWait } = this.components;
+    const reporting = (identity.foundWith === undefined ? EMPTY : timer(INQUIRY_MS, scheduler)).subscribe(() => onWait(JOINER_WAIT));
+    return fetchTopology$(this.components).pipe(
+      map((reply) => {
+        // Decide before the directory stores that cluster's members.
+        if (data !== undefined && reply.groups.length > 0 && decide(data, 'cluster') === 'stop')
+          throw restoredBesideClusterError(identity.self, reply.by);
+        return reply;
+      }),
+      finalize(() => reporting.unsubscribe()),
+    );
+  }
+
+  /** A node that has run before asks only a rival that has stopped it. */
+  #restart$(initial: InitialTopology, recovered: Recovered): Observable<InitialTopology> {
+    const { self, topology, seeds = [] } = initial.identity;
+    const storedAddresses = storedRivalAddresses(recovered);
+    if (storedAddresses === undefined) return of(initial);
+    const data = this.#ownData(membersOf(topology.nodes, initial.before?.groups ?? []));
+    const ownIds = formatClusterIds(storedBootstrapSet(recovered) ?? new Map());
+    return this.#inquire$(data, { addresses: { seeds }, storedAddresses }, { self, ownIds }).pipe(
+      map((outcome) => this.#carryOut(outcome, data, initial)),
+    );
+  }
+
+  #firstStart$(initial: InitialTopology, data: LocalData, groups: readonly ResolvedGroup[]): Observable<InitialTopology> {
+    const { transport, logger, random } = this.components;
+    const { self, topology, join, seeds = [], foundWith } = initial.identity;
+    const isVoter = votersOf(topology, []).includes(self);
+    // The voters may have founded the cluster of a restored non-voter already. Only `ClusterIdentity` can recognize that cluster.
+    if (join !== undefined || !topology.nodes.includes(self) || (data === 'restored' && !isVoter)) return of(initial);
+
+    // Any other node needs its peers to form a group, and they have its previous data on record.
+    const isLoneFounder = [{ topology }, ...groups].some((each) => isOnly(self, votersOf(each.topology, [])));
+    const { reach, hasNoCallers = reach === undefined } = transport;
+    const listens = seeds.length > 0 || (isLoneFounder && !hasNoCallers);
+    const conditions = isVoter ? conditionsOf(initial.identity, groups) : undefined;
+    if (!listens && conditions === undefined) return of(initial);
+
+    if (conditions === undefined) logger.info(`waits ${INQUIRY_MS / 1000} s before it founds a cluster, in case it already belongs to one`);
+    const added = typeof foundWith === 'object' ? foundWith.filter(({ node }) => !topology.nodes.includes(node)) : [];
+    const targets = {
+      nodes: [...topology.nodes, ...added.map(({ node }) => node)],
+      addresses: { seeds, foundWith: added.flatMap(({ at }) => at ?? []) },
+      rollCall: conditions && new RollCall(conditions.listed, random.uint32()),
+      listens,
+    };
+    return this.#inquire$(data, targets, { self, conditions }).pipe(
+      map((outcome) => this.#carryOut(outcome, data, { ...initial, isFounding: conditions !== undefined })),
+    );
+  }
+
+  /** Emits the first decision other than `wait`. */
+  #inquire$(data: LocalData, targets: InquiryTargets, inquirer: Inquirer): Observable<Outcome> {
+    const { scheduler, onWait } = this.components;
+    const { rollCall } = targets;
+    let round = { number: rollCall?.round, since: scheduler.now() };
+    return new ClusterInquiry(this.components, targets).progress$().pipe(
+      concatMap((progress) => {
+        const evidence = evidenceOf(progress, inquirer);
+        const decision = decide(data, evidence.kind);
+        if (decision !== 'wait') return of({ decision, report: evidence.report });
+        if (round.number !== rollCall?.round) round = { number: rollCall?.round, since: scheduler.now() };
+        // Name the missing nodes only once they have had time to answer.
+        if (rollCall !== undefined && scheduler.now() - round.since >= INQUIRY_MS) onWait(waitOf(evidence, rollCall.missing));
+        return EMPTY;
+      }),
       take(1),
     );
   }
 
-  #joinInstead({ identity }: InitialTopology, report: ClusterReport): InitialTopology {
+  #carryOut({ decision, report }: Outcome, data: LocalData, initial: InitialTopology): InitialTopology {
+    const { identity } = initial;
+    if (decision === 'found' || report === undefined) return initial;
+    if (decision === 'stop') throw stopError(identity.self, data, report);
     const { by, founders, places, groups } = report;
-    const topology = topologyOf(founders);
-    if (this.#isSoleMember(votersOf(topology, groups))) throw lostOnlyVoterError(identity.self, by);
-    this.logger.warn(
+    this.components.logger.warn(
       `node ${identity.self} has no data, but node ${by} runs a cluster that it has belonged to. It joins that cluster instead of founding a new one`,
     );
     const before = { places, groups };
-    return { identity: withTopology(identity, topology, before), before, isFetched: true };
+    return { identity: withTopology(identity, topologyOf(founders), before), before, isFetched: true };
   }
 
-  #isSoleMember(nodes: readonly string[]): boolean {
-    return nodes.length === 1 && nodes[0] === this.components.identity.self;
+  #ownData(members: readonly string[]): LocalData {
+    return isOnly(this.components.identity.self, members) ? 'ownAlone' : 'ownShared';
   }
 }
 
-const foundersIn = ({ founders }: ClusterReport): readonly string[] => founders.map(({ node }) => node);
-
-const countsAsMember = (report: ClusterReport, node: string): boolean => membersOf(foundersIn(report), report.groups).includes(node);
-
-/** True if the sender is a member of a cluster that has formed. A client may have outlived its cluster. */
-const isFromFormedCluster = (report: ClusterReport): boolean =>
-  (report.clusterId !== undefined || report.groups.length > 0) && countsAsMember(report, report.by);
-
-const rivalError = (self: string, rival: ClusterReport): StorageError => {
-  const others = membersOf(foundersIn(rival), rival.groups).filter((node) => node !== self);
-  return new StorageError(
-    'OTHER_CLUSTER',
-    `node ${self} has the data of a cluster of its own, but node ${rival.by} runs another cluster of the same name that counts it as a member. Node ${self} does not serve beside that cluster, and its data is unchanged. If it lost its original data, move its directory aside, start it empty, and run "synod members replace ${self}"; the other cluster lacks whatever was written to that directory. If the other cluster is obsolete, stop ${others.join(', ')}, and start node ${self} again`,
-  );
+const conditionsOf = ({ self, topology, foundWith }: NodeIdentity, groups: readonly ResolvedGroup[]): FoundingConditions | undefined => {
+  if (foundWith === undefined) return undefined;
+  const initialVoters = votersOf(topology, []);
+  const listed = new Set([...initialVoters, ...(foundWith === 'none' ? [] : foundWith.map(({ node }) => node))]);
+  listed.delete(self);
+  const logs = groups.filter((each) => each.protocol.changesMembers === 'by call' && isSameTopology(each.topology, topology));
+  return { listed: [...listed], initialVoters, logs: logs.map(({ group }) => group.name), forbidsEmpty: foundWith === 'none' };
 };
-
-const lostOnlyVoterError = (self: string, by: string): StorageError =>
-  new StorageError(
-    'OTHER_CLUSTER',
-    `node ${self} has no data, but it is the only voter of the cluster that node ${by} runs, so it cannot be replaced. Start it with its previous data, or restore the cluster from the data of node ${by} (docs/backup.md). To begin with an empty cluster, stop the other nodes first, and start them empty`,
-  );

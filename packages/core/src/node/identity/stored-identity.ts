@@ -2,6 +2,7 @@ import { ByteReader } from '../../encoding/byte-reader-writer.js';
 import { concatBytes } from '../../encoding/concat-bytes.js';
 import { list, text } from '../../encoding/field-codecs.js';
 import type { Recovered } from '../../storage/storage.js';
+import { RESTORE_ROLE, restoreManifestIn } from '../backup/restore-mark.js';
 import { NODES } from '../directory/messages.js';
 import { type BootstrapSet, bootstrapSetField, decodeField, encodeField } from './founding-nodes.js';
 import { ANNOUNCER } from './messages.js';
@@ -29,6 +30,22 @@ const lastRecordIn = ({ roles }: Pick<Recovered, 'roles'>): Uint8Array | undefin
 export const storedBootstrapSet = (recovered: Pick<Recovered, 'roles'>): BootstrapSet | undefined => {
   const last = lastRecordIn(recovered);
   return last && decodeField(bootstrapSetField, last);
+};
+
+/** Returns the kind of data on which no node has run yet, or undefined if one has. */
+export const dataAtFirstStart = ({ roles }: Pick<Recovered, 'roles'>): 'nothing' | 'restored' | undefined => {
+  const keys = [...roles.keys()];
+  if (roles.has(RESTORE_ROLE)) return keys.some((key) => key.startsWith(`${NODES}/`)) ? undefined : 'restored';
+  return keys.some((key) => key.includes('/')) ? undefined : 'nothing';
+};
+
+/**
+ * Returns the generation of each node that was restored with this data, or undefined if it was not restored. Early releases recorded none, and
+ * their data may have served for long without a cluster id, so it counts as restored only at its first start.
+ */
+export const restoredGenerations = (recovered: Pick<Recovered, 'roles'>): ReadonlyMap<string, string> | undefined => {
+  const manifest = restoreManifestIn(recovered);
+  return manifest !== undefined || dataAtFirstStart(recovered) === 'restored' ? new Map(manifest?.generations) : undefined;
 };
 
 /** Returns the addresses of the rival cluster that has stopped this node, or undefined if none has. Throws `MalformedError`. */

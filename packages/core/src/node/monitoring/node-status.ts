@@ -1,5 +1,5 @@
 import { VERSION } from '../../version.js';
-import type { NodeStatus } from '../node-status-type.js';
+import type { FoundingWait, NodeStatus } from '../node-status-type.js';
 import type { NodeComponents } from '../startup/node-components.js';
 import type { ResolvedGroup } from '../startup/resolved-group.js';
 import { statusOf } from './group-status.js';
@@ -8,6 +8,7 @@ import type { GroupStatusInputs } from './group-status-inputs.js';
 interface NodeStatusInputs extends Pick<NodeStatus, 'node' | 'state' | 'lag'> {
   /** The cluster id; undefined until all voting nodes have met. */
   readonly identity: string | undefined;
+  readonly foundingWait: FoundingWait | undefined;
   readonly groups: readonly ResolvedGroup[];
 }
 
@@ -15,7 +16,7 @@ interface NodeStatusInputs extends Pick<NodeStatus, 'node' | 'state' | 'lag'> {
 export const nodeStatus = (
   components: NodeComponents,
   groupStatusInputs: GroupStatusInputs,
-  { node, state, lag, identity, groups }: NodeStatusInputs,
+  { node, state, lag, identity, foundingWait, groups }: NodeStatusInputs,
 ): NodeStatus => {
   const { transport, storage, traffic, counters, certificates } = components;
   const { refusal } = traffic;
@@ -28,6 +29,7 @@ export const nodeStatus = (
     cluster: groupStatusInputs.identity.cluster,
     ...(identity !== undefined && { identity }),
     state,
+    ...(foundingWait !== undefined && state === 'starting' && { foundingWait }),
     ...(transport.kind !== undefined && { transport: transport.kind }),
     groups: Object.fromEntries(groups.map((each) => [each.group.name, statusOf(each, groupStatusInputs)])),
     handled: groupStatusInputs.system?.handledCount ?? 0,

@@ -4,6 +4,7 @@ import { duplicateNodes } from './duplicate-nodes.js';
 import { actorProblems } from './durable-actors.js';
 import { engineMismatches } from './engine-versions.js';
 import { type Check, type Finding, SEVERITIES } from './finding.js';
+import { foundingWaits } from './founding-waits.js';
 import { hungNodes } from './hung-nodes.js';
 import { longWriteTurns } from './long-write-locks.js';
 import { lowDiskSpace } from './low-disk-space.js';
@@ -16,6 +17,7 @@ import { expiredCertificates, expiringCertificates, longLogs, pendingMemberChang
 
 /** All checks of `synod why`. Findings of equal severity are reported in this order. */
 const CHECKS: readonly Check[] = [
+  foundingWaits,
   groupOutages,
   lowDiskSpace,
   divergedReplicas,

@@ -219,7 +219,7 @@ export const withoutVote: Check = ({ nodes, groups, ...view }) => [
 export const notRunning: Check = ({ nodes, groups }) =>
   nodes.flatMap((node): Finding[] => {
     const { name, status, missedBy } = node;
-    if (status === undefined) return [];
+    if (status === undefined || status.foundingWait !== undefined) return [];
     const { state } = status;
     const found = { code: 'NOT_RUNNING', weight: 'may soon', nodes: [name] } as const;
     if (state !== 'running' && state !== 'starting')

@@ -26,6 +26,7 @@ const SKIPPED_EVENTS = [
   'replica health',
   'generation refused',
   'change waits',
+  'waiting',
   'stepped down',
   'failed',
   'certificate runs out',

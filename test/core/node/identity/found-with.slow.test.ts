@@ -1,0 +1,139 @@
+import { calm } from '@synod/core/simulation';
+import { describe, expect, test } from 'vitest';
+import { counters } from '../../../support/counters.js';
+import { VirtualCluster } from '../../../support/virtual-cluster.js';
+import { BACKUP_KEY, OperatedCluster } from './operated-cluster.js';
+
+const ALL = [...'abcde'];
+const FOUNDERS = [...'abc'];
+
+const waitOf = (cluster: OperatedCluster, id: string) => cluster.node(id).status().foundingWait?.reason;
+
+/** Returns a stopped cluster that has acknowledged the key 'early'. */
+const stopped = (initial: readonly string[], all: readonly string[]): OperatedCluster => {
+  const cluster = new OperatedCluster(initial, all).launch(...all).run(30_000);
+  expect(cluster.node('a').members.list()).toHaveLength(all.length);
+  expect(cluster.put('a', 'early')).toEqual(['early']);
+  return cluster.crash(...all);
+};
+
+describe('with a list in foundWith', () => {
+  test('the founders and a joiner wait for the last node without a time limit, and name it', () => {
+    const cluster = new OperatedCluster(FOUNDERS, ALL).launch(...'abcd').run(120_000);
+    expect([cluster.running, cluster.failures]).toEqual([[], []]);
+    expect(waitOf(cluster, 'b')).toMatch(/^e has not answered/);
+    expect(waitOf(cluster, 'd')).toContain('not an initial node');
+    expect(cluster.log.filter((line) => line.includes('e has not answered'))).toHaveLength(3);
+    expect(cluster.launch('e').run(5000).put('d', 'first')).toEqual(['first']);
+    expect(ALL.map((id) => waitOf(cluster, id) ?? cluster.node(id).status().refusal).filter(Boolean)).toEqual([]);
+  });
+
+  test('emptied nodes that start first wait, and then join the nodes that have the data', () => {
+    const cluster = stopped(['a'], ALL).wipe('a').wipe('b').launch('a', 'b').run(60_000);
+    expect(waitOf(cluster, 'a')).toMatch(/^c, d, e have not answered/);
+    expect(
+      cluster
+        .launch(...'cde')
+        .run(20_000)
+        .put('a', 'late'),
+    ).toEqual(['early', 'late']);
+  });
+
+  test('an emptied majority acknowledges nothing', () => {
+    const cluster = stopped(FOUNDERS, ALL).wipe('a').wipe('b').wipe('c');
+    cluster
+      .launch(...FOUNDERS)
+      .run(10_000)
+      .launch('d', 'e')
+      .run(20_000);
+    expect(cluster.put('a', 'late')).toMatchObject({ code: 'UNAVAILABLE' });
+  });
+
+  test('an earlier answer does not count once its node is down', () => {
+    const cluster = stopped(['a'], FOUNDERS);
+    const volume = cluster.storages.get('b')!;
+    cluster.wipe('a').wipe('b').wipe('c').launch('a', 'b').run(5000).crash('b');
+    cluster.storages.set('b', volume);
+    expect(cluster.launch('c').run(10_000).running).toEqual([]);
+    expect(waitOf(cluster, 'a')).toMatch(/^b has not answered/);
+  });
+
+  test('clients of an earlier cluster do not pass on its id', () => {
+    const cluster = stopped(FOUNDERS, FOUNDERS)
+      .launch(...FOUNDERS)
+      .startAll(['x', 'y']);
+    const { identity } = cluster.node('x').status();
+    cluster.wipe('a').wipe('b').wipe('c').seeds = ['d'];
+    for (const id of FOUNDERS) cluster.launch(id).run(1500);
+    expect(cluster.run(5000).put('a', 'first')).toEqual(['first']);
+    expect(cluster.node('a').status().identity).not.toBe(identity);
+  });
+
+  test('an emptied member rejoins through the list after the founder is gone', () => {
+    const cluster = stopped(['a'], ALL)
+      .launch(...ALL)
+      .run(5000);
+    cluster.outcome(cluster.node('b').members.change$({ remove: ['a'] }));
+    expect(cluster.wipe('a').wipe('d').launch('d').run(10_000).put('d', 'late')).toEqual(['early', 'late']);
+  });
+});
+
+describe("with foundWith: 'none'", () => {
+  test.each([[['a']], [FOUNDERS]])('the empty nodes %j wait until one is restored', async (initial) => {
+    const cluster = new OperatedCluster(initial, 'none').launch(...ALL).run(60_000);
+    expect([cluster.running, cluster.failures]).toEqual([[], []]);
+    expect(waitOf(cluster, 'a')).toContain('is "none"');
+    await cluster.crash('a').restore('a');
+    expect(cluster.launch('a').run(10_000).put('c', 'new')).toEqual([BACKUP_KEY, 'new']);
+  });
+
+  test('an emptied founder replaces itself', () => {
+    const cluster = stopped(FOUNDERS, FOUNDERS).wipe('a');
+    cluster.foundWith = 'none';
+    cluster.launch('a').run(5000).launch('b', 'c').run(10_000).crash('b');
+    expect(cluster.put('a', 'late')).toEqual(['early', 'late']);
+  });
+});
+
+describe.each([[undefined], ['none' as const], [FOUNDERS]])('restored data, with foundWith: %j', (foundWith) => {
+  test.each(['bc', 'c'])('stops at every start beside the data of %s, and serves once those nodes are empty', async (kept) => {
+    const cluster = stopped(FOUNDERS, FOUNDERS);
+    cluster.foundWith = foundWith;
+    if (!kept.includes('b')) cluster.wipe('b');
+    await cluster.restore('a');
+    cluster
+      .launch(...FOUNDERS)
+      .run(10_000)
+      .launch('a')
+      .run(10_000);
+    const failure = { code: 'OTHER_CLUSTER', message: expect.stringContaining('node a has restored data') };
+    expect(cluster.failures).toMatchObject([failure, failure]);
+    cluster
+      .wipe('b')
+      .wipe('c')
+      .launch(...FOUNDERS)
+      .run(5000);
+    expect(cluster.put('b', 'new')).toEqual([BACKUP_KEY, 'new']);
+  });
+});
+
+test('two clusters of one name both report it, also over one-way links', () => {
+  const cluster = stopped(['a'], ALL).wipe('a').wipe('b');
+  cluster.foundWith = undefined;
+  cluster
+    .launch('a', 'b')
+    .run(20_000)
+    .launch(...'cde');
+  for (const transport of cluster.memoryNetwork.transports) Object.assign(transport, { answer: undefined });
+  cluster.run(60_000);
+  for (const side of ['ab', 'cde'])
+    expect([...side].map((id) => cluster.node(id).status().refusal).join()).toContain('is a member of another cluster');
+});
+
+test.each([[[]], ['a,b'], [['a', 7]], [['tcp://b:7101']], [['b=']], [null]])('foundWith: %j is refused', (foundWith) => {
+  expect(() => new VirtualCluster({ parts: [counters] }).start('a', { foundWith: foundWith as never })).toThrow('"foundWith" is');
+});
+
+test('foundWith is refused on a transport with a fixed set of peers', () => {
+  expect(() => new VirtualCluster({ parts: [counters], network: calm }).start('a', { foundWith: 'none' })).toThrow('fixed set of peers');
+});

@@ -1,0 +1,78 @@
+import { autoJoin, backupCopy, colocated, MemoryStorage, memoryStorage, type NodeOptions, replicated, restoreNode } from '@synod/core';
+import { from, lastValueFrom, type Observable, toArray } from 'rxjs';
+import { type StartOptions, VirtualCluster } from '../../../support/virtual-cluster.js';
+
+export const GROUPS = ['orders', 'stock', 'users'] as const;
+export type GroupName = (typeof GROUPS)[number];
+/** The only key of each group in the backup that `restore` uses. */
+export const BACKUP_KEY = 'from the backup';
+
+const keyList = (name: string) =>
+  replicated({
+    name,
+    initial: { keys: [] as string[] },
+    commands: {
+      put: (value, key: string) => {
+        value.keys.push(key);
+        return [...value.keys];
+      },
+    },
+  });
+const LISTS = { orders: keyList('orders'), stock: keyList('stock'), users: keyList('users') };
+
+let backup: Promise<Uint8Array[]> | undefined;
+
+const takeBackup = (): Promise<Uint8Array[]> => {
+  const source = new OperatedCluster(['a'], undefined, 999).startAll(['a'], { name: 'source' });
+  for (const group of GROUPS) source.put('a', BACKUP_KEY, group);
+  return source.settle(lastValueFrom(from(source.node('a').backup()).pipe(toArray())));
+};
+
+/** A cluster with several groups and automatic joining, whose nodes all have the same settings, as under the Helm chart. */
+export class OperatedCluster extends VirtualCluster {
+  /** The option `seeds` of the initial nodes, and further `join` addresses of the others. */
+  seeds: readonly string[] = [];
+  #restores = 0;
+
+  constructor(
+    initial: readonly string[],
+    public foundWith: NodeOptions['foundWith'],
+    seed = 1,
+  ) {
+    super({ topology: colocated(initial), parts: () => [...Object.values(LISTS), autoJoin()], mayFail: true, seed });
+  }
+
+  /** Starts nodes with the current settings. */
+  launch(...ids: readonly string[]): this {
+    const { foundWith, seeds, topology } = this;
+    for (const id of ids) {
+      const place: StartOptions = topology.nodes.includes(id) ? { seeds } : { join: [...topology.nodes, ...seeds] };
+      this.start(id, { ...place, ...(foundWith && { foundWith }) });
+    }
+    return this;
+  }
+
+  /** Appends a key, and emits all keys of the group. */
+  put$(at: string, key: string, group: GroupName): Observable<readonly string[]> {
+    return this.node(at).of(LISTS[group]).submit$(['put', key]) as Observable<readonly string[]>;
+  }
+
+  put(at: string, key: string, group: GroupName = 'orders'): unknown {
+    return this.outcome(this.put$(at, key, group));
+  }
+
+  /** Gives a stopped node a new volume with a restored backup. */
+  async restore(self: string): Promise<void> {
+    const bytes = await (backup ??= takeBackup());
+    const storage = new MemoryStorage();
+    // A restore would draw the generation from the system, and the history would not be repeatable.
+    const newGeneration = String(++this.#restores)
+      .padStart(16, '0')
+      .repeat(2);
+    await lastValueFrom(from(storage.open({ node: self, cluster: 'synod', newGeneration })));
+    await lastValueFrom(from(storage.close()), { defaultValue: undefined });
+    const options = { self, name: 'synod', cluster: this.topology };
+    await restoreNode(options, [backupCopy('backup', () => bytes)], memoryStorage(storage), ...Object.values(LISTS));
+    this.storages.set(self, storage);
+  }
+}
