@@ -229,3 +229,10 @@ test('a read may run a statement recursively while it iterates over its rows', (
     1, 3, 4, 2, 5,
   ]);
 });
+
+test('a write that throws a value without a text is refused', () => {
+  const call = machineOf(() => {
+    throw Object.create(null);
+  });
+  expect(call()).toEqual({ code: 'THREW', refused: expect.stringContaining('cannot be converted to a string') });
+});

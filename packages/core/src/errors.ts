@@ -79,5 +79,17 @@ export class StorageError extends SynodError {
   override readonly name = 'StorageError';
 }
 
+/** Also recognizes the errors of another realm, such as those of Node's modules under Jest. */
+const isError = (value: unknown): value is Error => value instanceof Error || Object.prototype.toString.call(value) === '[object Error]';
+
+/** Returns the message of any thrown value. Never throws. */
+export const messageOf = (thrown: unknown): string => {
+  try {
+    return String(isError(thrown) ? thrown.message : thrown);
+  } catch {
+    return 'a value that cannot be converted to a string';
+  }
+};
+
 /** Converts any thrown value to an `Error`. */
-export const errorFrom = (thrown: unknown): Error => (thrown instanceof Error ? thrown : new Error(String(thrown)));
+export const errorFrom = (thrown: unknown): Error => (isError(thrown) ? thrown : new Error(messageOf(thrown)));

@@ -1,7 +1,7 @@
 import { ByteReader, MalformedError, sameBytes } from '../encoding/byte-reader-writer.js';
 import { concatBytes } from '../encoding/concat-bytes.js';
 import { digestBytes, digestText, extendDigest } from '../encoding/digest.js';
-import { MemoryFullError, SynodError } from '../errors.js';
+import { MemoryFullError, messageOf, SynodError } from '../errors.js';
 import { applyFailedMessage } from '../replication/apply-errors.js';
 import { type Codec, msgpack } from '../replication/codec.js';
 import { CommandRunner } from '../replication/command-runner.js';
@@ -57,7 +57,8 @@ export const isReplicatedValue = (machine: StateMachine): boolean => unwrapManag
  * Returns true for the engine's own error about the stack or memory. Such an error stops the node, at each replay too, so the test must not
  * match an application's error that only quotes or wraps one. Earlier releases have refused those commands and continued.
  */
-const isEngineFailure = (error: unknown): boolean => error instanceof RangeError && /call stack|allocation failed/i.test(error.message);
+const isEngineFailure = (error: unknown): boolean =>
+  error instanceof RangeError && /^(Maximum call stack size exceeded|Array buffer allocation failed)\.?$/.test(messageOf(error));
 
 /** The first payload of an upgrade command that records an initial state. The chunks of that state follow it. */
 const INITIAL_STATE_MARK = Uint8Array.of(0xc1, ...new TextEncoder().encode('initial state'));
@@ -295,7 +296,7 @@ export class CommandExecutor {
       // For an argument in the lossless encoding, the client takes `failed` to mean that this replica cannot decode it, and resends it in
       // the older encoding. An upgraded replica can decode it, so it reports the query's error as `threw` instead.
       const outcome = this.#isUpgraded && query.olderLogs?.cannotHold(payload) ? 'threw' : 'failed';
-      return failedOutcome(outcome, error instanceof Error ? error.message : String(error));
+      return failedOutcome(outcome, messageOf(error));
     }
   }
 

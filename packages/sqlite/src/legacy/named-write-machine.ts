@@ -214,6 +214,14 @@ export class NamedWriteMachine extends SqliteMachine<NamedWriteDatabase, Command
   }
 
   #refusal([name]: NamedCall, error: unknown): Reply {
+    try {
+      return this.#describeThrown(name, error);
+    } catch {
+      return { refused: `write.${name} threw a value that cannot be converted to a string`, code: 'THREW' };
+    }
+  }
+
+  #describeThrown(name: string, error: unknown): Reply {
     const { code, message } = (error ?? {}) as { readonly code?: unknown; readonly message?: unknown };
     if (typeof code === 'string' && code.startsWith('SQLITE_')) return { refused: String(message), code };
     if (!BUILT_IN_ERROR_TYPES.some((kind) => error instanceof kind))

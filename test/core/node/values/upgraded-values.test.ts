@@ -32,6 +32,7 @@ const machine = ({ fee = 0, known = (_name: string): boolean => true } = {}) =>
       value.total = -1;
       if (name === 'keep a function') return void (value.kept = () => 1);
       if (name === 'quote') throw new Error(`unknown job: ${argument}`);
+      if (name === 'out of range') throw new RangeError(String(argument));
       if (name === 'overflow') throw new RangeError('Maximum call stack size exceeded');
       throw new Error('refused by the program');
     },
@@ -152,6 +153,12 @@ describe.each(WITHOUT_FORMATS)('under %s', (_, programOf) => {
     const node = await deployed(['a']).start('a', program);
     const failure = firstValueFrom(node.failure$);
     expect(await codeOf(node.of(program).submit(['quote', 'Maximum call stack size exceeded']))).toBe('COMMAND_THREW');
+    for (const text of [
+      'seat allocation failed: sold out',
+      'the call stack of the script is too deep',
+      'job: Array buffer allocation failed',
+    ])
+      expect(await codeOf(node.of(program).submit(['out of range', text]))).toBe('COMMAND_THREW');
     expect(await node.of(program).submit(['add', 1])).toBe(1);
     await codeOf(node.of(program).submit(['overflow']));
     expect(await failure).toMatchObject({ code: 'APPLY_FAILED' });

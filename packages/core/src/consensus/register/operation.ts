@@ -1,4 +1,5 @@
 import { sameBytes } from '../../encoding/byte-reader-writer.js';
+import { messageOf } from '../../errors.js';
 import type { Codec } from '../../replication/codec.js';
 import type { RegisterState } from './state.js';
 import type { VersionAllocator } from './version-allocator.js';
@@ -71,7 +72,7 @@ export class Operation {
     try {
       return this.#applyChange(found, version, versionAllocator);
     } catch (error) {
-      return { state: found, outcome: { status: 'rejected', reason: error instanceof Error ? error.message : String(error) } };
+      return { state: found, outcome: { status: 'rejected', reason: messageOf(error) } };
     }
   }
 
