@@ -11,7 +11,7 @@ import {
   type ReplicatesStateMachine,
   SERVICE,
 } from '@synod/core';
-import { productProtocol } from '@synod/core/multi-paxos';
+import { productParts, productProtocol } from '@synod/core/multi-paxos';
 import { ContainerModule } from 'inversify';
 import { EMPTY } from 'rxjs';
 import { DATABASE_ADMIN, DatabaseAdmin } from '../admin/database-admin.js';
@@ -104,7 +104,11 @@ export class SqliteDatabase extends ContainerModule implements OffersClient<SqlC
  * on the caller's node, and the log stores its statements. Further parts, such as quorums, strategies and replaced roles, are added to the
  * database's group. Throws `ConfigurationError` (`BAD_OPTION`).
  */
-export const sqliteDatabase = (options: SqliteDatabaseOptions = {}, ...parts: ContainerModule[]): SqliteDatabase => {
+export const sqliteDatabase = (
+  options: SqliteDatabaseOptions = {},
+  ...rest: ContainerModule[] | [index: number, ...unknown[]]
+): SqliteDatabase => {
+  const parts = productParts(rest);
   const allowed = 'from' in options ? ['from'] : ['name', 'protocol', 'settings'];
   const unknown = Object.keys(options).find((name) => !allowed.includes(name));
   if (unknown !== undefined)

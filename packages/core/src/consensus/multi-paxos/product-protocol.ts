@@ -1,3 +1,4 @@
+import type { ContainerModule } from 'inversify';
 import { ConfigurationError } from '../../errors.js';
 import { ProtocolPart, type ReplicatesStateMachine } from '../../wiring/group.js';
 import { PROTOCOL } from '../../wiring/protocol.js';
@@ -40,3 +41,7 @@ export const productProtocol = (
     return protocol.load(options);
   });
 };
+
+/** Returns the parts that follow a product's options. As the callback of `map`, its factory receives an index instead. */
+export const productParts = (rest: ContainerModule[] | [index: number, ...unknown[]]): ContainerModule[] =>
+  typeof rest[0] === 'number' ? [] : (rest as ContainerModule[]);
