@@ -1,6 +1,6 @@
 import { Buffer } from 'node:buffer';
 import { RefusedError } from '@synod/core';
-import { losslessData } from '@synod/core/consensus';
+import { inThisRealm, losslessData } from '@synod/core/consensus';
 import { encodedSize } from './format.js';
 import { markPermanent } from './permanent-error.js';
 
@@ -56,13 +56,14 @@ const withPlainErrors = (value: unknown, seen: Map<unknown, unknown>, depth: num
   if (typeof value !== 'object' || value === null || depth > MAX_JSON_DEPTH) return value;
   if (seen.has(value)) return seen.get(value);
   if (value instanceof RefusedError) return { ...value, message: value.message };
-  const isCollection = value instanceof Map || value instanceof Set;
+  const local = inThisRealm(value);
+  const isCollection = local instanceof Map || local instanceof Set;
   if (!isCollection && !Array.isArray(value) && !isPlainObject(value)) return value;
   seen.set(value, value);
-  const entries: [unknown, unknown][] = isCollection ? [...value.entries()] : Object.entries(value);
+  const entries: [unknown, unknown][] = isCollection ? [...local.entries()] : Object.entries(value);
   const converted = entries.map(([key, item]) => [key, withPlainErrors(item, seen, depth + 1)] as [unknown, unknown]);
   if (converted.every(([, item], i) => Object.is(item, entries[i]?.[1]))) return value;
-  if (isCollection) seen.set(value, value instanceof Map ? new Map(converted) : new Set(converted.map(([, item]) => item)));
+  if (isCollection) seen.set(value, local instanceof Map ? new Map(converted) : new Set(converted.map(([, item]) => item)));
   else seen.set(value, Array.isArray(value) ? Object.assign([], Object.fromEntries(converted)) : Object.fromEntries(converted));
   return seen.get(value);
 };
@@ -81,11 +82,15 @@ export const decodeValue = (encoded: EncodedValue): unknown => {
   return encoded[0] === LOSSLESS_PREFIX ? CODECS.state.decode(Buffer.from(encoded.slice(1), 'base64')) : JSON.parse(encoded);
 };
 
+/** Recognizes the `Object.prototype` of any realm. Under Jest, `fetch` and `structuredClone` return objects of another one. */
+const isObjectPrototype = (prototype: object): boolean =>
+  Object.getPrototypeOf(prototype) === null && prototype.constructor?.name === 'Object';
+
 /** Returns true for an object that inherits from `Object` alone, or inherits no members at all, like Fastify's `query` and `params`. */
 export const isPlainObject = (value: unknown): value is Record<string, unknown> => {
   if (typeof value !== 'object' || value === null) return false;
   let prototype: object | null = Object.getPrototypeOf(value);
-  if (prototype === Object.prototype) return true;
+  if (prototype === Object.prototype || (prototype !== null && isObjectPrototype(prototype))) return true;
   // Listing the members of a class such as `Map` is slow, so look for its constructor first.
   while (prototype !== null && !Object.hasOwn(prototype, 'constructor') && Reflect.ownKeys(prototype).length === 0)
     prototype = Object.getPrototypeOf(prototype);
@@ -111,8 +116,9 @@ const minJsonSize = (value: unknown, depth: number): number => {
 const findFunctionOrInstance = (value: unknown): string | undefined => {
   if (typeof value === 'function') return ' is a function';
   if (typeof value !== 'object' || value === null) return undefined;
-  if (value instanceof Map || value instanceof Set) return findFunctionOrInstance([...value]);
-  if (value instanceof Date || value instanceof ArrayBuffer || ArrayBuffer.isView(value)) return undefined;
+  const local = inThisRealm(value);
+  if (local instanceof Map || local instanceof Set) return findFunctionOrInstance([...local]);
+  if (local instanceof Date || local instanceof ArrayBuffer || ArrayBuffer.isView(value)) return undefined;
   if (!Array.isArray(value) && !isPlainObject(value)) return ` is an instance of ${value.constructor?.name || 'a class'}`;
   for (const [key, item] of Object.entries(value)) {
     const problem = findFunctionOrInstance(item);

@@ -1,4 +1,5 @@
 import { Buffer } from 'node:buffer';
+import { inThisRealm } from '@synod/core/consensus';
 import type { Fields } from '../encoding/state-format.js';
 import { isPlainObject } from '../encoding/values.js';
 
@@ -14,10 +15,11 @@ const contentsOf = (object: object): unknown[] => {
     for (const key in object) contents.push(key, object[key]);
     return contents;
   }
-  if (object instanceof Map) return [...object.keys(), ...object.values()];
-  if (object instanceof Set) return [...object];
-  if (object instanceof Date) return [object.getTime()];
-  if (object instanceof ArrayBuffer) return [bytesOf(new Uint8Array(object))];
+  const local = inThisRealm(object);
+  if (local instanceof Map) return [...local.keys(), ...local.values()];
+  if (local instanceof Set) return [...local];
+  if (local instanceof Date) return [local.getTime()];
+  if (local instanceof ArrayBuffer) return [bytesOf(new Uint8Array(local))];
   return ArrayBuffer.isView(object) ? [bytesOf(object)] : [];
 };
 

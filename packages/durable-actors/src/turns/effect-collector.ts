@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { isDate } from 'node:util/types';
 import { ConfigurationError, RefusedError } from '@synod/core';
 import { badOption, checkInteger, checkOptionNames } from '../api/check-options.js';
 import { type ActorClass, type TurnEffectsAccess, throwNotInTurn } from '../api/durable-actor.js';
@@ -108,7 +109,8 @@ export class EffectCollector implements TurnEffectsAccess {
   }
 
   after(when: unknown, nameOrOptions: unknown): object {
-    const ms = when instanceof Date ? when.getTime() : when;
+    const isTime = when instanceof Date || isDate(when);
+    const ms = isTime ? when.getTime() : when;
     if (typeof ms !== 'number' || !(ms <= MAX_DELAY_MS))
       throw badOption(`the delay of a timer is ${String(when)}. Pass a finite number of ms, or a Date`);
     if (when === ms && ms >= MIN_TIMESTAMP_MS && ms < this.context.store.logTime + MAX_TIMESTAMP_LEAD_MS)
@@ -118,7 +120,7 @@ export class EffectCollector implements TurnEffectsAccess {
     return this.#createStub(this.actorClass, UNUSED_AFTER, {
       actor: this.source.actor,
       key: name === undefined ? undefined : timerKey(name),
-      ...(when instanceof Date ? { delayMs: 0, dueAt: ms } : { delayMs: Math.max(0, Math.ceil(ms)) }),
+      ...(isTime ? { delayMs: 0, dueAt: ms } : { delayMs: Math.max(0, Math.ceil(ms)) }),
       ...this.#settingsOf('after', options, ['name']),
     });
   }

@@ -1,3 +1,4 @@
+import { isArrayBuffer, isDate } from 'node:util/types';
 import { msgpack, SynodError } from '@synod/core';
 import { sqliteError } from '../result-codes.js';
 import { TransactionError } from '../transaction-error.js';
@@ -41,9 +42,8 @@ const normalize = (value: unknown): unknown => {
   if (typeof value === 'boolean') return Number(value);
   if (typeof value === 'bigint' && BigInt.asIntN(64, value) === value) return value;
   if (ArrayBuffer.isView(value)) return Buffer.from(value.buffer, value.byteOffset, value.byteLength);
-  if (value instanceof ArrayBuffer) return Buffer.from(value);
-  const kind =
-    value instanceof Date ? 'a Date' : typeof value === 'bigint' ? 'a bigint of more than 64 bits' : `a value of type ${typeof value}`;
+  if (isArrayBuffer(value)) return Buffer.from(value);
+  const kind = isDate(value) ? 'a Date' : typeof value === 'bigint' ? 'a bigint of more than 64 bits' : `a value of type ${typeof value}`;
   throw sqliteError('MISUSE', `${kind} cannot be bound; convert it to a number, a string or bytes`);
 };
 

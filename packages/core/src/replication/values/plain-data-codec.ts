@@ -1,6 +1,7 @@
 import { RefusedError } from '../../errors.js';
 import { type Codec, msgpack } from '../codec.js';
 import { hiddenContents } from './adopter.js';
+import { inThisRealm } from './other-realms.js';
 import { stepTo, stepToKey } from './property-paths.js';
 
 const ALLOWED_TYPES_HINT =
@@ -116,6 +117,8 @@ const findLossInObject = (value: object, byteBudget: ByteBudget): string | undef
     byteBudget.consume(value.byteLength);
     return undefined;
   }
+  const local = inThisRealm(value);
+  if (local !== value) return findLossInObject(local, byteBudget);
   if (value instanceof Date) return undefined;
   if (value instanceof Map || value instanceof Set) {
     if (byteBudget.collections === 'exact') return findLossInCollection(value, byteBudget);
