@@ -1,7 +1,7 @@
 import { Buffer } from 'node:buffer';
 import { type SpawnOptions, spawnSync } from 'node:child_process';
 import { closeSync, existsSync, openSync, readFileSync, readSync, rmSync, writeFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
+import { requireFrom } from '@synod/core/storage';
 
 /** With read-ahead, each lookup that misses the page cache reads 600 KB. The last two options are missing from the library's types. */
 export const LMDB_OPTIONS = {
@@ -123,7 +123,7 @@ export class CrashCheck {
   /** Returns the signal or exit code with which the child has failed. One that was killed, or could not open the file, proves nothing. */
   #failureOf(step: 'all' | 'part' | 'write', from = ''): string | number | undefined {
     return this.attempt('check the file of the durable actors', () => {
-      const program = ['--input-type=commonjs', '--eval', PROGRAM, createRequire(import.meta.url).resolve('lmdb')];
+      const program = ['--input-type=commonjs', '--eval', PROGRAM, requireFrom(import.meta.url).resolve('lmdb')];
       const { stdout, status, signal, error } = spawnSync(process.execPath, [...program, this.path, step, from], CHILD_OPTIONS);
       const hasOpened = String(stdout).includes(OPENED);
       if (hasOpened && status === 0) return undefined;

@@ -14,10 +14,9 @@ import {
   type WriteFileOptions,
   writeFileSync,
 } from 'node:fs';
-import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
-import { ConfigurationError, type Logger } from '@synod/core';
-import { createDurableDirectory, syncDirectory } from '@synod/core/storage';
+import { ConfigurationError, errorFrom, type Logger } from '@synod/core';
+import { blockBytes, createDurableDirectory, requireFrom, syncDirectory } from '@synod/core/storage';
 import type { RootDatabase, Transaction } from 'lmdb';
 import { type Attempt, CrashCheck, LMDB_OPTIONS, MARKER_SUFFIX } from './crash-check.js';
 import {
@@ -64,9 +63,10 @@ const writeErrorOf = (error: unknown, check: CrashCheck): Error => {
 /** Throws `ConfigurationError` (`MISSING_PACKAGE`). */
 export const loadLmdb = (): typeof import('lmdb') => {
   try {
-    return createRequire(import.meta.url)('lmdb');
+    return requireFrom(import.meta.url)('lmdb') as typeof import('lmdb');
   } catch (cause) {
-    const problem = 'durable actors on disk need the package lmdb, which cannot be loaded. Run "npm install lmdb@3"';
+    const [reason] = errorFrom(cause).message.split('\n');
+    const problem = `durable actors on disk need the package lmdb, which cannot be loaded (${reason}). Run "npm install lmdb@3"`;
     throw new ConfigurationError('MISSING_PACKAGE', problem, { cause });
   }
 };
@@ -143,7 +143,7 @@ export class LmdbDirectory implements FileDirectory {
   freeBytes(): number {
     const existing = [this.path, this.stateDirectory].find((path) => existsSync(path)) ?? dirname(this.stateDirectory);
     const stats = this.#attempt('measure the free space', () => statfsSync(existing));
-    return stats === undefined ? Number.POSITIVE_INFINITY : stats.bavail * stats.bsize;
+    return stats === undefined ? Number.POSITIVE_INFINITY : stats.bavail * blockBytes(stats);
   }
 
   condemn(name: string): void {

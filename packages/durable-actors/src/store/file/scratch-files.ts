@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { close, openSync, readSync, statfsSync, unlinkSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Logger } from '@synod/core';
-import { crc32 } from '@synod/core/storage';
+import { blockBytes, crc32 } from '@synod/core/storage';
 import type { ScratchBlock, ScratchSpace } from './key-value-file.js';
 
 /** An open file without a name. The operating system frees it when it is closed, or when the process dies. */
@@ -35,8 +35,8 @@ export class ScratchFiles implements ScratchSpace {
     const now = performance.now();
     if (now < this.#free.validUntil) return this.#free.bytes;
     try {
-      const { bavail, bsize } = statfsSync(this.directory);
-      this.#free = { bytes: bavail * bsize, validUntil: now + FREE_SPACE_TTL_MS };
+      const stats = statfsSync(this.directory);
+      this.#free = { bytes: stats.bavail * blockBytes(stats), validUntil: now + FREE_SPACE_TTL_MS };
     } catch (error) {
       // The directory exists once the store has a file.
       if ((error as NodeJS.ErrnoException).code === 'ENOENT') this.#free = { bytes: 0, validUntil: now + FREE_SPACE_TTL_MS };
