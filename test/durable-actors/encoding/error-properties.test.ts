@@ -14,6 +14,9 @@ test.each<[string, object, object]>([
   ['axios', { config: { auth: { password: 'secret' } }, request: { path: '/' }, response: { data: 'secret' } }, { status: 401 }],
   ['got', { options: { password: 'secret' } }, { timings: { start: 5 } }],
   ['undici', { headers: ['set-cookie', 'secret'] }, { statusCode: 503 }],
+  ['superagent', { response: { headers, text: 'secret' } }, { status: 403 }],
+  ['a client with pairs of headers', { headers: [['authorization', 'secret']] }, {}],
+  ['a client with lines of headers', { headers: ['Authorization: secret'] }, {}],
   ['the AWS SDK', { $response: { body: 'secret' }, $responseBodyText: 'secret' }, { $metadata: { httpStatusCode: 400 } }],
 ])('an error of %s loses its request, response, headers and options, and keeps the rest', (_, exchange, own) => {
   expect(propertiesOf(transmit(Object.assign(new Error('failed'), exchange, own)))).toEqual(own);
@@ -26,8 +29,20 @@ test('an error loses the exchanges within its properties, and is not modified', 
 });
 
 test('an error keeps its own data, even under the names that HTTP clients use', () => {
-  const own = { options: ['S', 'M'], request: 'r-17', details: { request: { id: 17 } } };
+  const own = {
+    options: ['S', 'M'],
+    request: 'r-17',
+    response: { message: ['name is required'] },
+    details: { request: { id: 17 }, headers: ['sku', 'price'] },
+  };
   expect(propertiesOf(transmit(Object.assign(new Error('failed'), own)))).toEqual(own);
+});
+
+test('an error keeps only the listed headers', () => {
+  const kept = { 'Retry-After': '30', 'x-ratelimit-remaining': '0' };
+  const all = { ...headers, ...kept, 'x-tenant': 'secret' };
+  const error = transmit(Object.assign(new Error('failed'), { headers: all, output: { headers: new Map(Object.entries(all)) } }));
+  expect(propertiesOf(error)).toEqual({ headers: kept, output: { headers: new Map(Object.entries(kept)) } });
 });
 
 test('a FinalError keeps all its properties, also if a task throws it on', () => {

@@ -7,7 +7,7 @@ import { decodeValue, type EncodedValue } from './values.js';
 
 /**
  * An actor's method threw, so its turn had no effect. `code` is the code of the thrown error, or `METHOD_THREW` if it had none. It also has
- * that error's own properties that are plain data, without the request, response, headers and options of an HTTP client.
+ * that error's own properties that are plain data, without an HTTP client's request, response and options, and without most headers.
  */
 export class MethodError extends RefusedError {
   static {
@@ -104,9 +104,10 @@ export const describeFailure = (error: RefusedError): string => {
       break;
     }
     try {
-      const { cause, errors } = Object(each) as { cause?: unknown; errors?: unknown };
+      const { name, cause, errors } = Object(each) as { name?: unknown; cause?: unknown; errors?: unknown };
       if (cause !== undefined && (each !== error || !(error instanceof MethodError))) chain.add(cause);
-      if (each instanceof AggregateError && Array.isArray(errors)) for (const part of errors) chain.add(part);
+      if ((each instanceof AggregateError || name === 'AggregateError') && Array.isArray(errors))
+        for (const part of errors) chain.add(part);
       // The stack of a refusal shows only this package.
       descriptions.push(each === error ? error.message : describeThrown(each));
     } catch {
