@@ -1,4 +1,6 @@
 import { randomUUID } from 'node:crypto';
+import { inspect } from 'node:util';
+import { runInNewContext, runInThisContext } from 'node:vm';
 import { silentLogger } from '@synod/core';
 import { type ActorClass, DurableActor, durableActors } from '@synod/durable-actors';
 import { testActors } from '@synod/durable-actors/testing';
@@ -132,14 +134,22 @@ describe('a turn that changes nothing', () => {
     }
   });
 
-  const initial = () => ({ status: 'none', createdAt: new Date(), invitation: { uses: 3, code: randomUUID() } });
+  const initial = () => ({
+    status: 'none',
+    createdAt: new Date(),
+    invitation: { uses: 3, code: randomUUID() },
+    tags: ['new'],
+    roles: new Set(['user']),
+    limits: new Map([['seats', { max: 2 }]]),
+  });
   type Actor = { state: ReturnType<typeof initial> };
 
   test.each<(actor: Actor) => unknown>([
     () => {},
     ({ state }) => state.status,
     async (actor) => (await actor).state.invitation.uses,
-    ({ state }) => (state.status = 'none'),
+    ({ state }) => [state.tags, state.roles, state.limits],
+    ({ state }) => void expect(inspect(state)).toContain("tags: [ 'new' ]"),
   ])('does not create an actor if it uses only the fields that every load agrees on: %s', async (body) => {
     expect(await storedBy(classOf(initial, body))).toBeUndefined();
   });
@@ -153,6 +163,22 @@ describe('a turn that changes nothing', () => {
     const { outcome, effects } = await runTurn(classOf(initial, body));
     const { invitation } = decodeValue(effects?.state?.slice(2) ?? '') as Actor['state'];
     expect(JSON.stringify(decodeValue(outcome.slice(1)))).toContain(invitation.code);
+  });
+
+  test.each<(actor: Actor) => unknown>([
+    ({ state }) => (state.status = 'none'),
+    ({ state }) => (state.invitation.uses = 3),
+    ({ state }) => (state.tags[0] = 'new'),
+    ({ state }) => state.roles.add('user'),
+    ({ state }) => state.limits.set('seats', { max: 2 }),
+    ({ state }) => Object.assign(state.limits.get('seats') ?? {}, { max: 2 }),
+  ])('creates an actor with a random default if it assigns an equal value: %s', async (body) => {
+    const stored = await storedBy(classOf(initial, body));
+    expect(decodeValue(stored?.slice(2) ?? '')).toEqual({
+      ...initial(),
+      createdAt: expect.any(Date),
+      invitation: { uses: 3, code: expect.any(String) },
+    });
   });
 
   test('creates an actor if a field differs for the first time, since its use was not tracked', async () => {
@@ -278,4 +304,16 @@ test('a node without the services of a class reads its state, with the defaults 
     return decodeState(context, new RegisteredClass('Order', type), { actor: 'Order/o', state: '0:{"total":25}' } as ActorRecord);
   };
   expect([stateOf(Early), stateOf(Late)]).toEqual([{ total: 25, notes: [] }, { total: 2500 }]);
+});
+
+test('data of another realm is stored like that of this realm, and its class instances are refused', async () => {
+  const storing = (data: unknown) =>
+    classOf(
+      (): Fields => ({ data: 0 }),
+      ({ state }) => void (state.data = data),
+    );
+  for (const source of ['({ lines: [{ cents: 100 }] })', '[new Date(5), new Map([[1, new Set([{}])]]), Uint8Array.of(7).buffer]'])
+    expect(await storedBy(storing(runInNewContext(source)))).toBe(String(await storedBy(storing(runInThisContext(source)))));
+  const { error } = await runTurn(storing(runInNewContext('new Set([new (class Receipt { id = 1 })()])')));
+  expect(error?.message).toContain('an instance of Receipt');
 });

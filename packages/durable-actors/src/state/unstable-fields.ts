@@ -1,4 +1,4 @@
-import { isDeepStrictEqual } from 'node:util';
+import { inspect, isDeepStrictEqual } from 'node:util';
 import type { Fields } from '../encoding/state-format.js';
 import { isPlainObject } from '../encoding/values.js';
 
@@ -27,31 +27,55 @@ export class UnstableFields {
     return this.#paths.size > before;
   }
 
-  /** Calls `onUse` whenever one of these fields of `state` is read or written. It uses accessors, because a proxy could not be cloned. */
+  /** If there are such fields, calls `onUse` whenever one of them is read, or any part of `state` is assigned. */
   watch(state: Fields, onUse: () => void): void {
-    // Finding a field reads its parents, which must not count as a use.
-    const fields = Array.from(this.#paths.values(), (path) => ({
-      parent: path.slice(0, -1).reduce<unknown>((object, name) => (isPlainObject(object) ? object[name] : undefined), state),
-      name: path.at(-1),
-    }));
-    for (const { parent, name } of fields) {
+    if (this.#paths.size === 0) return;
+    const namesByParent = new Map<unknown, string[]>();
+    for (const path of this.#paths.values()) {
       // The states differ in the names of their fields, so any use of the state may depend on that.
-      if (name === undefined) onUse();
-      else if (isPlainObject(parent) && Object.hasOwn(parent, name)) watchField(parent, name, onUse);
+      if (path.length === 0) return onUse();
+      const parent = path.slice(0, -1).reduce<unknown>((object, name) => (isPlainObject(object) ? object[name] : undefined), state);
+      namesByParent.set(parent, [...(namesByParent.get(parent) ?? []), ...path.slice(-1)]);
+    }
+    // A set visits the items that are added during its iteration, each of them once.
+    const parts = new Set<unknown>([state]);
+    for (const part of parts) {
+      const isCollection = part instanceof Map || part instanceof Set;
+      if (!isCollection && !Array.isArray(part) && !isPlainObject(part)) continue;
+      for (const item of isCollection ? part.values() : Object.values(part)) if (typeof item === 'object') parts.add(item);
+      if (isCollection) watchMethod(part, part instanceof Map ? 'set' : 'add', onUse);
+      else watchFields(part as Fields, namesByParent.get(part) ?? [], onUse);
     }
   }
 }
 
-const watchField = (object: Fields, name: string, onUse: () => void): void => {
-  let value = object[name];
-  Object.defineProperty(object, name, {
-    get: () => {
-      onUse();
-      return value;
-    },
-    set: (given: unknown) => {
-      onUse();
-      value = given;
-    },
-  });
+const watchMethod = (collection: object, name: string, onUse: () => void): void => {
+  const method: (...args: unknown[]) => unknown = Reflect.get(collection, name);
+  const value = (...args: unknown[]): unknown => {
+    onUse();
+    return method.apply(collection, args);
+  };
+  Object.defineProperty(collection, name, { value, writable: true, configurable: true });
+};
+
+/** Uses accessors, because a proxy could not be cloned. */
+const watchFields = (object: Fields, unstableNames: readonly string[], onUse: () => void): void => {
+  const values = { ...object };
+  for (const name of Object.keys(values))
+    Object.defineProperty(object, name, {
+      get: () => {
+        if (unstableNames.includes(name)) onUse();
+        return values[name];
+      },
+      set: (given: unknown) => {
+        onUse();
+        values[name] = given;
+      },
+    });
+  // `console.log` would show the accessors instead of their values.
+  const show = (): object => {
+    const entries = Object.keys(object).map((name) => [name, (unstableNames.includes(name) ? values : object)[name]]);
+    return Object.assign(Array.isArray(object) ? [] : {}, Object.fromEntries(entries));
+  };
+  Object.defineProperty(object, inspect.custom, { value: show, writable: true, configurable: true });
 };

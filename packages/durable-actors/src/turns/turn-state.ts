@@ -24,7 +24,7 @@ export class TurnState {
   readonly #loaded: LoadedState;
   /** Defined if the actor has no stored state. */
   readonly #unstableFields: UnstableFields | undefined;
-  #hasUsedUnstableField = false;
+  #mustStoreInitialState = false;
 
   constructor(
     private readonly context: RuntimeContext,
@@ -45,7 +45,7 @@ export class TurnState {
     const loaded = this.#loaded;
     const state = this.actorClass.getStateField(this.instance);
     // Encoding reads every field.
-    const needsCommit = hasOtherEffects || this.#hasUsedUnstableField;
+    const needsCommit = hasOtherEffects || this.#mustStoreInitialState;
     const encoded = loaded.encode(state);
     this.#checkForLostWrites(state, method, wasAsync);
     if (!needsCommit && encoded === loaded.encoded && this.#isLoadRepeatable()) return undefined;
@@ -78,7 +78,7 @@ export class TurnState {
     throw markPermanent(new RefusedError('LOST_WRITE', `${problem}. ${remedy}`));
   }
 
-  /** Notes from now on whether the method uses a field of the initial state that would have another value in the next turn. */
+  /** Notes from now on whether the method assigns to an initial state that would differ in the next turn, or reads a field that would. */
   #watchUnstableFields(): UnstableFields {
     let fields = unstableFieldsByClass.get(this.actorClass);
     if (fields === undefined) {
@@ -88,7 +88,7 @@ export class TurnState {
       fields.compare(this.#loaded.state, this.#loadAgain().state);
       unstableFieldsByClass.set(this.actorClass, fields);
     }
-    fields.watch(this.#loaded.state, () => (this.#hasUsedUnstableField = true));
+    fields.watch(this.#loaded.state, () => (this.#mustStoreInitialState = true));
     return fields;
   }
 
