@@ -136,7 +136,7 @@ describe.each([
   });
 
   test('of a newer version is refused', () => {
-    expect(() => decode(bytes.with(0, '4'.charCodeAt(0)))).toThrow(expect.objectContaining({ code: 'NEWER_FORMAT' }));
+    expect(() => decode(bytes.with(0, '5'.charCodeAt(0)))).toThrow(expect.objectContaining({ code: 'NEWER_FORMAT' }));
   });
 });
 

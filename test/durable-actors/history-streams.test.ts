@@ -128,5 +128,7 @@ describe('the iterator of a history', () => {
 test('state$ can be the callback of an operator, and refuses unknown options', async () => {
   const { Room } = await start();
   expect(await firstValueFrom(of('r').pipe(mergeMap(Room.state$)))).toBeUndefined();
+  for (const options of [{ deadline: 5000, consistency: 'local' }, null])
+    expect(await firstValueFrom(Room.state$('r', options as never))).toEqual(await Room.state('r'));
   await expect(firstValueFrom(Room.state$('r', { timout: 5 } as never))).rejects.toMatchObject({ code: 'BAD_OPTION' });
 });

@@ -36,6 +36,7 @@ const start = async () => {
     }
     async work(name: string) {
       this.state.steps++;
+      if (name === 'download') this.post('row 1', 'row 2');
       return run(name);
     }
     finish(_outcome: unknown, name: string) {
@@ -54,6 +55,35 @@ describe('the callback of a self-message', () => {
     await order.both(request, 'label', 'mail');
     await advance();
     expect(runs.filter((name) => name !== request)).toEqual([`callback of ${request}`, 'label']);
+  });
+
+  test.each(['nothing', 'row 2'])('follows the self-messages of its turn, and precedes later callbacks, if %s fails', async (name) => {
+    const { order, advance, runs, failing } = await start();
+    failing.add(name);
+    await order.request('download', 'charge', 'refused');
+    await advance(5000);
+    failing.clear();
+    await advance(HOUR_MS);
+    expect(runs.splice(0)).toEqual([
+      'download',
+      'charge',
+      'row 1',
+      'row 2',
+      'callback of download',
+      'callback of charge',
+      'callback of refused',
+    ]);
+    await order.both('charge', 'mail');
+    await advance();
+    expect(runs).toEqual(['charge', 'callback of charge', 'mail']);
+  });
+
+  test('runs once a message of its turn is a dead letter', async () => {
+    const { order, advance, runs, failing } = await start();
+    failing.add('row 2');
+    await order.request('download');
+    await advance(HOUR_MS);
+    expect(runs).toEqual(['download', 'row 1', 'callback of download']);
   });
 
   test('holds back only the later callbacks while it fails', async () => {

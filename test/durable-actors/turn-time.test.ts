@@ -18,6 +18,12 @@ class Room extends DurableActor {
   async postAsync() {
     this.post();
   }
+  postPromise() {
+    return Promise.resolve(this.post());
+  }
+  async readAsync() {
+    return this.ctx.now;
+  }
   read() {
     return this.ctx.now;
   }
@@ -27,7 +33,8 @@ const start = async (network = calm) => {
   const cluster = new ActorCluster(() => durableActors({ actors: { Room } }), { network });
   await cluster.actors('a').stats(LONG);
   const { Room: rooms } = cluster.actors(cluster.leader());
-  const callAll = (method: 'post' | 'postAsync' | 'read') => Promise.all(KEYS.map((key) => rooms(key, LONG)[method]()));
+  const callAll = (method: 'post' | 'postAsync' | 'postPromise' | 'read' | 'readAsync') =>
+    Promise.all(KEYS.map((key) => rooms(key, LONG)[method]()));
   const expectOrdered = async (): Promise<void> => {
     for (const key of KEYS) {
       const { times = [] } = (await rooms.state(key, LONG)) ?? {};
@@ -64,4 +71,20 @@ test('a turn that only reads ctx.now writes nothing', async () => {
   const before = chosen();
   await callAll('read');
   expect(chosen()).toBe(before);
+});
+
+test('ctx.now advances between async turns under one claim', async () => {
+  const { cluster, callAll } = await start();
+  await cluster.sleep(3000);
+  const times = new Set<unknown>();
+  for (let i = 0; i < 30; i++, await cluster.sleep(20)) times.add((await callAll('readAsync'))[0]);
+  expect(times.size).toBe(30);
+});
+
+test('a turn that is claimed only after its start does not pass a wrong clock on to later turns', async () => {
+  const { cluster, callAll } = await start();
+  await cluster.sleep(3000);
+  cluster.clockOffsetsMs.set(cluster.follower(), HOUR_MS);
+  await callAll('postPromise');
+  for (const time of await callAll('readAsync')) expect(time).toBeLessThan(EPOCH_MS + cluster.scheduler.now() + 1000);
 });

@@ -52,7 +52,7 @@ test('turns that run during the switch from version 1 run once, and only then ca
   await cluster.until(() => runs.length === KEYS.length);
   allowSwitch();
   await cluster.sleep(16_000);
-  expect([version(), await Job('x').note()]).toEqual([3, 0]);
+  expect([version(), await Job('x').note()]).toEqual([4, 0]);
   await cluster.sleep(5000);
   expect([runs.toSorted(), await Promise.all(KEYS.map((key) => Job.state(key)))]).toEqual([KEYS, KEYS.map(() => ({ done: 1 }))]);
 });
@@ -80,7 +80,7 @@ test('the node that is upgraded last does not repeat the turns that began while 
   cluster.start('c');
   await cluster.sleep(16_000);
   expect([version(), runs.toSorted(), await Promise.all(KEYS.map((key) => Job.state(key)))]).toEqual([
-    3,
+    4,
     KEYS,
     KEYS.map(() => ({ done: 1 })),
   ]);

@@ -47,6 +47,7 @@ class ActorsNode {
 test.each([
   ['0.6', '74f5653d', 1],
   ['0.7', 'b13e0776', 2],
+  ['0.8', '935859d5', 3],
 ])(
   'durable actors of %s lose and double nothing in a rolling upgrade, and its client nodes work afterwards',
   async (_, commit, version) => {
@@ -89,7 +90,7 @@ test.each([
     expect(await members[0]?.ask('version')).toBe(version);
     expect(fileCounts()).toEqual(version > 1 ? [1, 1, 0] : [0, 0, 0]);
     await replace(2, CURRENT);
-    for (const member of members) await expect.poll(() => member.ask('version')).toBe(3);
+    for (const member of members) await expect.poll(() => member.ask('version')).toBe(4);
     await expect.poll(fileCounts).toEqual([1, 1, 0]);
     await replace(1, CURRENT);
     isPaying = false;

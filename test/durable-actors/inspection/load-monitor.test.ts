@@ -50,7 +50,7 @@ test('a message that waits for room is counted apart from failing ones', async (
   const { cluster, statusOf, job } = startCluster();
   await job('large').post('grow');
   await cluster.sleep(500);
-  expect(statusOf('b')).toMatchObject({ waitingForRoom: 1, failingMessages: 0, storeVersion: 3 });
+  expect(statusOf('b')).toMatchObject({ waitingForRoom: 1, failingMessages: 0, storeVersion: 4 });
 });
 
 test('a backlog counts as growing only while messages keep accumulating', async () => {

@@ -137,5 +137,5 @@ test('format 1 does not change, and a newer format is refused', async () => {
   expect(store.apply(commandCodec.decode(Buffer.from(command)), { index: 0, time: 1 })).toEqual([1, 1, ['done', 'done']]);
   expect([recordIn(store), store.deadline()]).toEqual([{ actor: ACTOR, writer: 4, revision: 2, state: '0:[]' }, 5]);
   expect(store.tables.calls.get({ id: 'd', expiresAt: 5 })).toBe('r1');
-  expect(() => store.restore([Buffer.from('4[]')])).toThrow(expect.objectContaining({ code: 'NEWER_FORMAT' }));
+  expect(() => store.restore([Buffer.from('5[]')])).toThrow(expect.objectContaining({ code: 'NEWER_FORMAT' }));
 });

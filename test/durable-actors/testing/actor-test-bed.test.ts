@@ -80,3 +80,34 @@ test('ctx.now is the virtual time, also under a claim that is kept', async () =>
     expect(await actors.Clock('c').read()).toBe(now());
   }
 });
+
+test('real I/O that outlasts a short turnTimeout times out', async () => {
+  class Order extends DurableActor {
+    async pay() {
+      await sleep(400, undefined, { signal: this.signal });
+    }
+  }
+  const { actors, advance } = await testActors(durableActors({ actors: { Order }, turnTimeout: 20 }));
+  const paying = actors
+    .Order('o')
+    .pay()
+    .catch(({ code }) => code);
+  await advance(1000, { waitForTurns: false });
+  expect(await paying).toBe('TURN_TIMEOUT');
+});
+
+test('the attempts of a task that ignores its signal do not each take a part of the lease in real time', async () => {
+  class Report extends DurableActor {
+    readonly ctx = actorContext(this);
+    start() {
+      this.ctx.startTask('render', { timeout: 10 }).render();
+    }
+    async render() {
+      await new Promise(() => {});
+    }
+  }
+  const { actors, advance } = await testActors(durableActors({ actors: { Report }, leaseTimeout: 600_000 }));
+  await actors.Report('r').start();
+  await advance(DAY_MS, { waitForTurns: false });
+  expect(await actors.deadLetters.list()).toMatchObject([{ attempts: 12, error: { code: 'TURN_TIMEOUT' } }]);
+});

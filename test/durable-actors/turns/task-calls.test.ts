@@ -45,6 +45,16 @@ const start = async (options: Omit<DurableActorsOptions, 'actors'> = {}) => {
     grow() {
       this.state.text = 'x'.repeat(200_000);
     }
+    append() {
+      this.state.text += 'x'.repeat(70_000);
+    }
+    async appendAsync() {
+      events.push('effect');
+      this.append();
+    }
+    flush() {
+      this.state.text = '';
+    }
     refuse() {
       throw Object.assign(new FinalError('no budget', { code: 'BUDGET' }), { response: { left: 3 } });
     }
@@ -89,6 +99,27 @@ describe('the call of a task', () => {
     await begin(({ ctx }) => ctx.call[method]());
     await advance(MINUTE_MS);
     expect([events.length, await end()]).toMatchObject([attempts, { code }]);
+  });
+
+  test('waits for another turn to shrink a full state', async () => {
+    const { agent, begin, advance, events, end } = await start();
+    await agent.append();
+    await begin(({ ctx }) => ctx.call.append().then(() => 'done'));
+    await advance(50_000, { waitForTurns: true });
+    await agent.flush();
+    await advance(MINUTE_MS);
+    expect([events, await end()]).toEqual([['start 1'], 'done']);
+  });
+
+  test.each([
+    ['append', ['start 1']],
+    ['appendAsync', ['start 1', 'effect']],
+  ] as const)('to %s fails before its task times out if the state stays full, and repeats no outside effect', async (method, expected) => {
+    const { agent, begin, advance, events, end } = await start();
+    await agent.append();
+    await begin(({ ctx }) => ctx.call[method](), 5000);
+    await advance(MINUTE_MS);
+    expect([events, await end()]).toMatchObject([expected, { code: 'TOO_LARGE' }]);
   });
 
   test('passes an error to onError that can be stored', async () => {

@@ -4,6 +4,7 @@ import { batchesOf } from '../encoding/batches.js';
 import { operationField } from '../store/command-codec.js';
 import { type CommandResult, isAllowedWhenFull, type Operation, type OperationResult } from '../store/commands.js';
 import type { Answer, Query } from '../store/queries.js';
+import { ClaimClock } from './claim-clock.js';
 import type { Environment } from './environment.js';
 import type { Lease } from './lease.js';
 
@@ -47,6 +48,7 @@ export class StoreClient {
   /** The log position that the outcomes of this node's calls reflect. Other nodes have committed them, so the log's client lacks it. */
   callPosition = 0;
   members: readonly string[] = [];
+  readonly claimClock: ClaimClock;
   #session: Session | undefined;
   /** The difference between log time and this machine's wall clock, when last observed. */
   #offsetMs = 0;
@@ -65,7 +67,9 @@ export class StoreClient {
     private readonly environment: Environment,
     private readonly scheduleFlush: () => void,
     private readonly onHealth: (isHealthy: boolean) => void,
-  ) {}
+  ) {
+    this.claimClock = new ClaimClock(environment);
+  }
 
   /** This node's own limit. */
   get capacityBytes(): number {
@@ -197,6 +201,7 @@ export class StoreClient {
       next: ([time, appliedCommands, results, hasSession]) => {
         endRoundTrip();
         this.logTime = time;
+        this.claimClock.observe(time);
         this.pendingOperations -= batch.length;
         for (let i = 0; i < batch.length; i++) batch[i]?.onEnd(results[i] as OperationResult, appliedCommands);
         session?.onCommandResult(sentAt, appliedCommands, hasSession === true);

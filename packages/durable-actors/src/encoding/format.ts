@@ -9,10 +9,11 @@ import { type Codec, StorageError } from '@synod/core';
  * | 1 | e02d7f3e | |
  * | 2 | 9eaca14b | claims, histories, callbacks, tasks, waiting for room, the order of timers, expiry while idle, commands as bytes, the file |
  * | 3 | ddd512bd | fired timers in bytes, callbacks and deletion of self-messages, probation of tasks, the time of a turn, the lease of a lone host |
+ * | 4 | | callbacks that follow the self-messages of their turn, the time of a claimed turn |
  */
-export const STORE_VERSIONS = [1, 2, 3] as const;
+export const STORE_VERSIONS = [1, 2, 3, 4] as const;
 export type StoreVersion = (typeof STORE_VERSIONS)[number];
-export const NEWEST_STORE_VERSION: StoreVersion = 3;
+export const NEWEST_STORE_VERSION: StoreVersion = 4;
 
 /**
  * Returns a codec that writes the digit `version`, followed by JSON. It omits undefined fields, and reads undefined items of arrays as null.

@@ -8,14 +8,15 @@ export class CleanupWait {
   #timeout: Subscription | undefined;
 
   /** `onEnd` is called once the method has ended or its time is up, unless it had ended before. */
-  constructor({ realTime, scheduler, options }: RuntimeContext, turn: Turn, onEnd: () => void) {
+  constructor({ testBed, scheduler, options }: RuntimeContext, turn: Turn, onEnd: () => void) {
     const end = (): void => {
       if (this.#timeout === undefined) return;
       this.#timeout.unsubscribe();
       this.#timeout = undefined;
       onEnd();
     };
-    if (turn.awaitMethodEnd(end)) this.#timeout = (realTime ?? scheduler).schedule(end, abortGraceMs(options.leaseTimeout));
+    const graceMs = abortGraceMs(options.leaseTimeout);
+    if (turn.awaitMethodEnd(end)) this.#timeout = testBed?.limitCleanup(turn, graceMs, end) ?? scheduler.schedule(end, graceMs);
   }
 
   get isPending(): boolean {

@@ -7,7 +7,7 @@ import { DeadLetterTable } from './dead-letter-table.js';
 import type { ScratchSpace } from './file/key-value-file.js';
 import { STORE_LIMITS } from './limits.js';
 import { byDueTime, earlierOf, MessageHeap, orderBy } from './message-heap.js';
-import { endsWithActor, isSelfMessage, isTimer, MessageTable, type StoredMessage } from './message-table.js';
+import { endsWithActor, isAppendedCallback, isSelfMessage, isTimer, MessageTable, type StoredMessage } from './message-table.js';
 import { withParkedArguments } from './parked-arguments.js';
 import type { FileHolder } from './row-table.js';
 import { TimerTable } from './timer-table.js';
@@ -94,10 +94,11 @@ export class MessageQueues {
 
   /** Returns true if no earlier message of the same sender is in the inbox. */
   isFirstOfSender(message: StoredMessage): boolean {
-    const sender = this.#senderOf(message);
+    const sender = this.#followsSelfMessages(message) ? message.actor : this.#senderOf(message);
     // Another of the actor's own callbacks may have taken an earlier place while this one's turn ran.
     if (sender === undefined || sender === OWN_CALLBACKS) return true;
-    for (const other of this.inboxes.forActor(message.actor).values()) if (this.#senderOf(other) === sender) return other === message;
+    for (const other of this.inboxes.forActor(message.actor).values())
+      if (other === message || this.#senderOf(other) === sender) return other === message;
     return false;
   }
 
@@ -107,12 +108,17 @@ export class MessageQueues {
     return outcome !== undefined && sender === actor && this.owner.version > 2 ? OWN_CALLBACKS : sender;
   }
 
+  #followsSelfMessages(message: StoredMessage): boolean {
+    // Spec rule "deliver: an appended callback follows the earlier requests"
+    return this.owner.version > 3 && isAppendedCallback(message);
+  }
+
   /** Lists the messages that can be delivered now. One that waits for a retry or for room holds back the later messages of its sender. */
   *listDeliverable(actor: ActorId): Generator<StoredMessage, undefined> {
     const heldBack = new Set<ActorId | undefined>();
     for (const message of this.inboxes.forActor(actor).values()) {
       const sender = this.#senderOf(message);
-      if (!message.isDue) heldBack.add(sender);
+      if (!message.isDue || (this.#followsSelfMessages(message) && heldBack.has(actor))) heldBack.add(sender);
       else if (sender === undefined || !heldBack.has(sender)) yield message;
     }
   }

@@ -41,6 +41,8 @@ export class StoreTables {
   version: StoreVersion = 1;
   /** The log time of the last change. */
   time = 0;
+  /** The latest `ctx.now` that was ahead of the log time when its turn committed. Undefined before version 4. */
+  minTurnTime: number | undefined;
   /** A host compares this count with the results of commands and reads, to find out whether its replica is current. */
   appliedCommands = 0;
   /** The log position after the last command. */
@@ -66,6 +68,11 @@ export class StoreTables {
 
   get observer(): StoreObserver | undefined {
     return this.store.observer;
+  }
+
+  /** The earliest time of the next turn, so that `ctx.now` never goes backwards. */
+  get turnTime(): number {
+    return Math.max(this.time, this.minTurnTime ?? 0);
   }
 
   /** The estimated size that counts towards `maxStoredBytes`. */

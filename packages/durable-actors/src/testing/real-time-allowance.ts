@@ -1,27 +1,56 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { from, type Subscription } from 'rxjs';
+import type { RunningMethod } from '../context/environment.js';
 import { classNameOf } from '../encoding/actor-id.js';
-import type { Turn } from '../turns/turn.js';
 
 /** The allowance of a method that has outlasted one before, so that a test of many attempts stays fast. */
-const REDUCED_ALLOWANCE_MS = 50;
+export const REDUCED_ALLOWANCE_MS = 50;
 
-/** Gives running methods a limited amount of real time for their I/O, during which virtual time is paused. */
+const nameOf = ({ invocation }: RunningMethod): string => `${classNameOf(invocation.actor)}.${invocation.method}`;
+
+/**
+ * Gives running methods a limited amount of real time for their I/O, during which virtual time is paused. It uses timers instead of reading
+ * the clock, because they follow the method's shorter timers even if the process is paused.
+ */
 export class RealTimeAllowance {
-  readonly #isCovered = new WeakMap<Turn, boolean>();
-  readonly #hangingMethods = new Set<string>();
+  readonly #checks = new WeakMap<RunningMethod, () => boolean>();
+  /** The number of allowances that each method has outlasted. Concurrent ones count once. */
+  readonly #overruns = new Map<string, number>();
 
-  constructor(private readonly allowanceMs: number) {}
+  /** After `maxOverruns`, a method gets no more time. */
+  constructor(private readonly maxOverruns: number) {}
 
   /** Returns true until the turn has used its allowance, which begins with the first call. */
-  covers(turn: Turn): boolean {
-    const method = `${classNameOf(turn.invocation.actor)}.${turn.invocation.method}`;
-    const isCovered = this.#isCovered.get(turn);
-    if (isCovered === false) this.#hangingMethods.add(method);
-    if (isCovered !== undefined) return isCovered;
-    this.#isCovered.set(turn, true);
-    // Unlike a reading of the clock, a timer follows the method's shorter timers even if the process is paused.
-    const ms = this.#hangingMethods.has(method) ? REDUCED_ALLOWANCE_MS : this.allowanceMs;
-    void sleep(ms, undefined, { ref: false }).then(() => this.#isCovered.set(turn, false));
+  covers(turn: RunningMethod, maxMs: number): boolean {
+    const check = this.#checks.get(turn);
+    if (check !== undefined) return check();
+    const { ms, countOverrun } = this.#grant(turn, maxMs);
+    let isCovered = true;
+    void sleep(ms, undefined, { ref: false }).then(() => (isCovered = false));
+    this.#checks.set(turn, () => {
+      if (!isCovered) countOverrun();
+      return isCovered;
+    });
     return true;
+  }
+
+  /** Calls `onOverrun` once the turn has used its allowance. Unsubscribe when its method ends. */
+  limit(turn: RunningMethod, maxMs: number, onOverrun: () => void): Subscription {
+    const [{ ms, countOverrun }, abort] = [this.#grant(turn, maxMs), new AbortController()];
+    const waiting = from(sleep(ms, undefined, { signal: abort.signal })).subscribe(() => {
+      countOverrun();
+      onOverrun();
+    });
+    waiting.add(() => abort.abort());
+    return waiting;
+  }
+
+  #grant(turn: RunningMethod, maxMs: number): { readonly ms: number; countOverrun(): void } {
+    const name = nameOf(turn);
+    const overruns = this.#overruns.get(name) ?? 0;
+    return {
+      ms: overruns === 0 ? maxMs : Math.min(maxMs, overruns < this.maxOverruns ? REDUCED_ALLOWANCE_MS : 0),
+      countOverrun: () => void this.#overruns.set(name, Math.max(this.#overruns.get(name) ?? 0, overruns + 1)),
+    };
   }
 }

@@ -5,11 +5,16 @@ import type { CallResolver, NewCall } from '../context/new-call.js';
 import type { RuntimeContext } from '../context/runtime-context.js';
 import { TurnScope } from '../context/turn-scope.js';
 import { MethodError } from '../encoding/outcome.js';
-import { markPermanent } from '../encoding/permanent-error.js';
+import { isPermanent, markPermanent } from '../encoding/permanent-error.js';
 import { ignoreUnhandledLateErrors, lateErrors } from './late-errors.js';
 import { isAsyncMethod } from './turn-policy.js';
 
 const LOAD_CODES: readonly string[] = ['STORE_FULL', 'INBOX_FULL', 'OVERLOADED'];
+/** Max time for which a call waits for another turn to shrink its actor's state. */
+const MAX_FULL_STATE_WAIT_MS = 60_000;
+
+/** Returns the delay before the next attempt of one call, or undefined if the call fails. */
+type Backoff = (error: Error) => number | undefined;
 
 /** Returns the code with which Synod itself has refused a call. A method may throw any code. */
 const refusalOf = (error: Error): string => (error instanceof RefusedError && !(error instanceof MethodError) ? error.code : '');
@@ -39,10 +44,12 @@ class CallPromise extends Promise<unknown> {
 
 /**
  * The calls that one start of a task makes to its actor. A call that is refused for load is repeated until the task is aborted, unless its
- * method is async and has run. That would repeat its outside effects under a new `turnId`.
+ * method is async and has run. That would repeat its outside effects under a new `turnId`. A call that finds the state full is repeated
+ * only a few times, because the state may never shrink.
  */
 export class TaskCalls {
   #pending = 0;
+  #delayed = 0;
   /** Called when the last pending call ends. It is a callback, because a simulation may settle no promises. */
   #onIdle: (() => void) | undefined;
   /** The errors of the calls that were not observed when they failed. */
@@ -51,8 +58,14 @@ export class TaskCalls {
   constructor(
     private readonly context: RuntimeContext,
     private readonly signal: AbortSignal,
+    private readonly taskDeadline: number,
     private readonly isRunning: () => boolean,
   ) {}
+
+  /** True while a call waits for its next attempt. */
+  get isBackingOff(): boolean {
+    return this.#delayed > 0;
+  }
 
   /** The first error of a call that the task has neither awaited nor handled. */
   get unobservedError(): Error | undefined {
@@ -71,7 +84,7 @@ export class TaskCalls {
     const calling = new CallPromise((resolve, reject) => (resolver = { resolve, reject }));
     // The failure of a call that the task has not awaited must not end the process.
     markHandled(calling);
-    this.#attempt({ ...call, keepsWaiting: this.isRunning }, this.context.options.minBackoff, {
+    this.#attempt({ ...call, keepsWaiting: this.isRunning }, this.#newBackoff(), {
       resolve: (value) => {
         resolver.resolve(value);
         this.#onCallEnd(calling);
@@ -88,11 +101,28 @@ export class TaskCalls {
     return calling;
   }
 
-  #attempt(call: NewCall, backoffMs: number, resolver: CallResolver): void {
-    const { options, startCall } = this.context;
-    const retry = (): void => this.#attempt(call, Math.min(2 * backoffMs, options.maxBackoff), resolver);
-    const reject = (error: Error, mayRepeat: boolean): void =>
-      mayRepeat && LOAD_CODES.includes(refusalOf(error)) ? this.#afterDelayOrAbort(backoffMs, retry) : resolver.reject(error);
+  #newBackoff(): Backoff {
+    const { options, scheduler } = this.context;
+    let [nextMs, attemptsLeft] = [options.minBackoff, options.maxAttempts];
+    let givesUpAt: number | undefined;
+    return (error) => {
+      const [delayMs, now] = [nextMs, scheduler.now()];
+      nextMs = Math.min(2 * nextMs, options.maxBackoff);
+      if (LOAD_CODES.includes(refusalOf(error))) return delayMs;
+      if (refusalOf(error) !== 'TOO_LARGE' || isPermanent(error)) return undefined;
+      // The call must fail before the task times out, which would start the task again.
+      givesUpAt ??= now + Math.min(MAX_FULL_STATE_WAIT_MS, Math.floor((this.taskDeadline - now) / 2));
+      return --attemptsLeft > 0 && now < givesUpAt ? Math.min(delayMs, Math.ceil(givesUpAt - now)) : undefined;
+    };
+  }
+
+  #attempt(call: NewCall, backoff: Backoff, resolver: CallResolver): void {
+    const { startCall } = this.context;
+    const reject = (error: Error, mayRepeat: boolean): void => {
+      const delayMs = mayRepeat ? backoff(error) : undefined;
+      if (delayMs === undefined) resolver.reject(error);
+      else this.#afterDelayOrAbort(delayMs, () => this.#attempt(call, backoff, resolver));
+    };
     const onRefusal = (error: Error): void => reject(error, !isAsyncMethod(this.context, call.actorClass.methods.get(call.method)));
     try {
       this.signal.throwIfAborted();
@@ -115,6 +145,10 @@ export class TaskCalls {
 
   #afterDelayOrAbort(delayMs: number, proceed: () => void): void {
     if (this.signal.aborted) return proceed();
-    race(timer(delayMs, this.context.scheduler), fromEvent(this.signal, 'abort').pipe(take(1))).subscribe(proceed);
+    this.#delayed++;
+    race(timer(delayMs, this.context.scheduler), fromEvent(this.signal, 'abort').pipe(take(1))).subscribe(() => {
+      this.#delayed--;
+      proceed();
+    });
   }
 }

@@ -59,7 +59,7 @@ class Order extends DurableActor {
 class Refund extends Order {}
 
 /** Starts nodes with operator ports, and returns functions that run `synod` against them. */
-const cluster = async ({ ids = ['a'], hasToken = true, storeVersion = 3 } = {}) => {
+const cluster = async ({ ids = ['a'], hasToken = true, storeVersion = 4 } = {}) => {
   const part = durableActors({
     actors: { Order, Refund },
     minBackoff: HOUR_MS,

@@ -59,8 +59,8 @@ const mutants: readonly Omit<Mutant, 'protocol'>[] = [
   {
     name: 'callback-behind-self-messages',
     file: callbackRules,
-    find: 'version > 2 && sender === actor',
-    replace: 'false',
+    find: 'version < 3 || sender !== actor',
+    replace: 'true',
     breaks: 'the callback of a self-message takes the place of its request',
   },
   {
