@@ -29,6 +29,8 @@ test.each<[Environment, string]>([
   [{ SYNOD_DATA: '%APPDATA%\\shop' }, 'not expanded'],
   [{ SYNOD_DATA: '/data;' }, 'punctuation'],
   [{ SYNOD_DATA: '/data\rSYNOD_CLUSTER=shop' }, 'line endings'],
+  [{ SYNOD_DATA: '/dataSYNOD_CLUSTER=shop' }, 'contains another variable'],
+  [{ '\ufffd\ufffdS': '' }, 'UTF-16'],
   [{ SYNOD_SEEDS: '$(HOST):7101' }, 'SYNOD_SEEDS: the value has a $ variable'],
   [{ '\ufeffSYNOD_DATA': '/data' }, 'SYNOD_DATA: not set, because a byte order mark'],
   [{ 'export SYNOD_TOKEN': 'a-long-secret' }, 'SYNOD_TOKEN: not set, because spaces or other text'],

@@ -4,13 +4,14 @@ export interface EnvFileMistake {
   readonly name: string;
   /** Names the cause and the remedy. It never contains the value, which may be a secret. */
   readonly message: string;
-  /** True for a secret or the path of an input file. Any text may be intended there, and a wrong one fails when it is used. */
+  /** True where any text may be intended: in a secret, the path of an input file, or NODE_ENV, which belongs to the program. */
   readonly mayBeIntended: boolean;
 }
 
 type Rule = readonly [pattern: RegExp, problem: string];
 
 const SECRET_RULES: readonly Rule[] = [
+  [/(SYNOD_\w+|NODE_ENV)=/, 'contains another variable. Put each on a line of its own, with LF or CRLF line endings'],
   [/^["'`“”„‘’]/, 'has quotes, which count as part of it. Remove them: docker --env-file and kubectl --from-env-file keep quotes'],
   [/\s#|^#\s/, 'ends in a comment, which counts as part of it. Move the comment to a line of its own'],
   [/\$\{\w+.*\}|\$\(.+\)|^\$[A-Z_]+$/, 'has a $ variable that was not expanded. Write the value in full'],
@@ -26,7 +27,7 @@ const RULES: readonly Rule[] = [
   ],
 ];
 const SECRET_NAME = /^SYNOD_(TOKEN|KEY|REDIS_PASSWORD)(_ALTERNATE)?$/;
-const FILE_NAME = /_(FILE|TLS_(KEY|CERT|CA)|RESTORE)$/;
+const LENIENT_NAME = /^NODE_ENV$|_(FILE|TLS_(KEY|CERT|CA)|RESTORE)$/;
 
 /** Finds the mistakes in the names and values of `variables`. Surrounding whitespace is none, because every value is trimmed. */
 export const envFileMistakes = (env: Readonly<Record<string, string | undefined>>, variables: readonly string[]): EnvFileMistake[] =>
@@ -36,8 +37,15 @@ export const envFileMistakes = (env: Readonly<Record<string, string | undefined>
       const [, problem] = (isSecret ? SECRET_RULES : RULES).find(([pattern]) => pattern.test(value.trim())) ?? [];
       return problem === undefined
         ? []
-        : { name, message: `${name}: the value ${problem}`, mayBeIntended: isSecret || FILE_NAME.test(name) };
+        : { name, message: `${name}: the value ${problem}`, mayBeIntended: isSecret || LENIENT_NAME.test(name) };
     }
+    // This is all that Node.js reads of a file from Windows PowerShell.
+    if (name.startsWith('\ufffd\ufffd') && variables.some((each) => env[each] === undefined))
+      return {
+        name,
+        message: 'the env file is in UTF-16, so its variables are not set. Save it as UTF-8 without a BOM',
+        mayBeIntended: false,
+      };
     // Some loaders prepend earlier lines without "=" to a name. A name that is commented out is no mistake.
     const [, intended = ''] = /(?:^|\n)[^\w#;\n]*(?:(?:export|set|env)\W+)?(\w+)\W*$/.exec(name) ?? [];
     if (!variables.includes(intended) || env[intended] !== undefined) return [];
