@@ -1,6 +1,7 @@
 import { type Logger, silentLogger } from '@synod/core';
 import { DropCounter } from '@synod/core/transport';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { PROBE_TIMEOUT_MS } from '../../packages/transport-zmq/src/identity-probe.js';
 import { RefusalLog } from '../../packages/transport-zmq/src/refusal-log.js';
 
 const made = () => {
@@ -28,4 +29,21 @@ test('refusals are only counted after 1,000 distinct keys have been logged', () 
   ]);
   expect(lines).toHaveLength(1_001);
   expect(lines.at(-1)).toContain('only counted');
+});
+
+test('failed handshakes around an identity probe are not reported, but later ones are', () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const { refusals, tally, reported, lines } = made();
+  refusals.recordUnlessProbed('before');
+  vi.advanceTimersByTime(PROBE_TIMEOUT_MS - 1);
+  refusals.onProbed();
+  vi.advanceTimersByTime(PROBE_TIMEOUT_MS - 1);
+  refusals.recordUnlessProbed('after');
+  vi.advanceTimersByTime(1);
+  for (let i = 0; i < 3; i++) refusals.recordUnlessProbed('later');
+  vi.advanceTimersByTime(PROBE_TIMEOUT_MS);
+  tally.close();
+  expect(lines).toEqual(['transport-zmq: refused later']);
+  expect(reported).toMatchObject([{ repeated: { reason: 'later', count: 3 } }]);
 });

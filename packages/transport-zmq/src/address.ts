@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import { badAddress } from '@synod/core/transport';
-import { endpointAt, hostAndPort, isConnectable, isWildcard } from './endpoint.js';
+import { endpointAt, hostAndPort, isConnectable, isWildcard, withProtocol } from './endpoint.js';
 import type { ZmqServerOptions } from './options.js';
 
 /** Selects one of an address's two endpoints: nodes connect to `bind`, and clients to `clientBind`. */
@@ -17,13 +17,13 @@ const EXPECTED = 'tcp://<host>:<port>, tcp://[<IPv6>]:<port> or ipc://<path>, re
 
 /**
  * Returns the endpoint in a node's address that this kind of caller (node or client) connects to, or undefined if the node has none for it.
- * A single, manually entered endpoint serves both kinds. Throws `SynodError` `BAD_ADDRESS`.
+ * A single, manually entered endpoint serves both kinds, and may omit `tcp://`. Throws `SynodError` `BAD_ADDRESS`.
  */
 export const endpointIn = (address: string, callerKind: CallerKind): string | undefined => {
   if (typeof address !== 'string' || Buffer.byteLength(address) > MAX_ADDRESS_BYTES) throw badAddress(address, EXPECTED);
   const hasClientEndpoint = !address.endsWith(NO_CLIENT_ENDPOINT_SUFFIX);
   const [forNodes = '', forClients = hasClientEndpoint ? forNodes : undefined] = hasClientEndpoint
-    ? address.split(CLIENT_ENDPOINT_SUFFIX, 2)
+    ? address.split(CLIENT_ENDPOINT_SUFFIX, 2).map(withProtocol)
     : [address.slice(0, -NO_CLIENT_ENDPOINT_SUFFIX.length)];
   for (const endpoint of [forNodes, forClients ?? forNodes]) if (!isConnectable(endpoint)) throw badAddress(address, EXPECTED);
   return callerKind === 'node' ? forNodes : forClients;

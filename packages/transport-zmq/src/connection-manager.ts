@@ -9,6 +9,7 @@ import { isConnectable } from './endpoint.js';
 import { IdentityProbe } from './identity-probe.js';
 import type { ZmqOptions } from './options.js';
 import { Peers } from './peers.js';
+import type { RefusalLog } from './refusal-log.js';
 import type { UnknownPeers } from './unknown-peers.js';
 
 /** The components that the connection manager receives when the transport starts. */
@@ -16,6 +17,7 @@ export interface ConnectionServices {
   readonly dialer: Dialer;
   readonly callers: UnknownPeers;
   readonly door: ClientRouter | undefined;
+  readonly refusals: RefusalLog;
   /** This node's advertised endpoint. */
   readonly advertised: string | undefined;
 }
@@ -132,7 +134,8 @@ export class ConnectionManager {
   #answerIdentityRequest({ from, text = '' }: Signal): void {
     const [number = '', ...endpoint] = text.split(' ');
     const at = endpoint.join(' ');
-    const { callers, door } = this.#connectionServices ?? {};
+    const { callers, door, refusals } = this.#connectionServices ?? {};
+    refusals?.onProbed();
     const answer = this.#controlFrames.write(IDENTITY_RESPONSE, from, number);
     if (from === this.#self) this.#identityProbe.onResponse(number, from);
     else if (at === '') door?.send(from, answer);

@@ -41,6 +41,9 @@ export const isConnectable = (endpoint: string): boolean => {
   }
 };
 
+/** Adds `tcp://` to an endpoint that has no protocol. */
+export const withProtocol = (endpoint: string): string => (endpoint.includes('://') ? endpoint : `tcp://${endpoint}`);
+
 export const endpointAt = (host: string, port: string): string => `tcp://${isIP(host) === 6 ? `[${host}]` : host}:${port}`;
 
 /** True if a validated endpoint has a wildcard address. */

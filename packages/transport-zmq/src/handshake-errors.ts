@@ -14,5 +14,9 @@ export const handshakeFailureReason = (event: Event, curve: CurveKeys | undefine
   }
 };
 
+/** True if the remote end used another server key, or its data was modified. */
+export const isDecryptionFailure = (event: Event): boolean =>
+  event.type === 'handshake:error:protocol' && event.error.code === 'ERR_ZMTP_CRYPTOGRAPHIC';
+
 /** Socket events that need no further report: `start` already rejects on a failed bind, and the ZAP handler logs a rejected key. */
 export const EVENTS_REPORTED_ELSEWHERE = new Set<Event['type']>(['bind:error', 'handshake:error:auth']);

@@ -3,7 +3,7 @@ import { noResponseError, type TransportStatus } from '@synod/core/transport';
 import type { Connection } from './connection.js';
 
 /** Timeout in ms for the node at a probed address to reply with its name. */
-const PROBE_TIMEOUT_MS = 5_000;
+export const PROBE_TIMEOUT_MS = 5_000;
 
 /** Callbacks through which an identity probe observes its connection. */
 export interface ProbeEvents {

@@ -1,7 +1,7 @@
 import type { NodeIdentity } from '@synod/core';
 import { checkLimits, type LimitBounds, resolveOptionAlias } from '@synod/core/transport';
 import type { ZmqCurve, ZmqServerCurve } from './curve.js';
-import { checkEndpoint, endpointAt, isConnectable, isWildcard } from './endpoint.js';
+import { checkEndpoint, endpointAt, isConnectable, isWildcard, withProtocol } from './endpoint.js';
 import { quoted, refuse } from './option-error.js';
 
 /** Limits and intervals of the ZeroMQ transport. All have defaults. */
@@ -77,12 +77,11 @@ export interface ZmqListenOptions extends Omit<ZmqServerOptions, 'bind'> {
 /** Options of `zmqTransport`, for either a cluster node or a client. */
 export type ZmqOptions = ZmqServerOptions | ZmqClientOptions;
 
-const withProtocol = (endpoint: unknown): unknown =>
-  typeof endpoint === 'string' && !endpoint.includes('://') ? `tcp://${endpoint}` : endpoint;
+const normalizeEndpoint = (endpoint: unknown): unknown => (typeof endpoint === 'string' ? withProtocol(endpoint) : endpoint);
 
 const eachWithProtocol = (endpoints: unknown): unknown =>
   typeof endpoints === 'object' && endpoints !== null && !Array.isArray(endpoints)
-    ? Object.fromEntries(Object.entries(endpoints).map(([node, endpoint]) => [node, withProtocol(endpoint)]))
+    ? Object.fromEntries(Object.entries(endpoints).map(([node, endpoint]) => [node, normalizeEndpoint(endpoint)]))
     : endpoints;
 
 /**
@@ -95,7 +94,7 @@ export const normalizeOptions = (input: ZmqOptions | ZmqListenOptions): ZmqOptio
     input,
   );
   const normalized = Object.entries(options).map(([name, value]) => {
-    if (name === 'bind' || name === 'door') return [name, withProtocol(value)];
+    if (name === 'bind' || name === 'door') return [name, normalizeEndpoint(value)];
     return [name, name === 'peers' || name === 'doors' ? eachWithProtocol(value) : value];
   });
   return Object.fromEntries(normalized) as ZmqOptions;

@@ -1,5 +1,6 @@
 import type { Logger } from '@synod/core';
 import type { DropCounter } from '@synod/core/transport';
+import { PROBE_TIMEOUT_MS } from './identity-probe.js';
 
 /** Max number of distinct refusals to log, since an unknown client may keep connecting with new keys. */
 const MAX_LOGGED_REFUSALS = 1_000;
@@ -12,6 +13,10 @@ export class RefusalLog {
   readonly #logged = new Set<string>();
   readonly #dropCounter: DropCounter;
   readonly #logger: Logger;
+  /** The number of refusals, by reason, that an identity probe may still explain. */
+  readonly #deferred = new Map<string, number>();
+  #deferralTimer: ReturnType<typeof setTimeout> | undefined;
+  #probedAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(dropCounter: DropCounter, logger: Logger) {
     this.#dropCounter = dropCounter;
@@ -27,5 +32,29 @@ export class RefusalLog {
     this.#logger.warn(`transport-zmq: refused ${reason}`, details);
     if (this.#logged.size === MAX_LOGGED_REFUSALS)
       this.#logger.warn(`transport-zmq: ${MAX_LOGGED_REFUSALS} refusals were logged; further ones are only counted, on status$`);
+  }
+
+  /**
+   * Records a refusal, unless an admitted peer's identity probe arrives within the duration of a probe, before or after it. A probe tries
+   * every node's CURVE key at once, so all but one of its handshakes fail. A misconfigured peer keeps retrying, and is recorded later.
+   */
+  recordUnlessProbed(reason: string): void {
+    if (performance.now() - this.#probedAtMs < PROBE_TIMEOUT_MS) return;
+    this.#deferred.set(reason, (this.#deferred.get(reason) ?? 0) + 1);
+    this.#deferralTimer ??= setTimeout(() => {
+      for (const [deferred, count] of this.#deferred) for (let i = 0; i < count; i++) this.record(deferred);
+      this.discardDeferred();
+    }, PROBE_TIMEOUT_MS).unref();
+  }
+
+  onProbed(): void {
+    this.#probedAtMs = performance.now();
+    this.discardDeferred();
+  }
+
+  discardDeferred(): void {
+    clearTimeout(this.#deferralTimer);
+    this.#deferralTimer = undefined;
+    this.#deferred.clear();
   }
 }
