@@ -61,6 +61,7 @@ const prepare = (next, notes, api) => {
   keepApi(next, api);
   console.log(`Written. Now edit CHANGELOG.md, and replace the version in the other files that "git grep -F ${version}" lists. Then:
   npm run release -- --record
+  npm run test:release -- --long
   git add --all && git commit --message "Release ${next}" && git tag v${next} && npm run release -- --publish`);
 };
 

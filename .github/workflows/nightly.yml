@@ -33,3 +33,16 @@ jobs:
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       # Each run gets its own range of 100,000 seeds. A rerun repeats them.
       - run: npm run test:deep -- --seed "$((GITHUB_RUN_NUMBER % 9999 * 100000 + 1))" --shard ${{ matrix.shard }}/${{ strategy.job-total }}
+
+  previous-release:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    container:
+      image: node:22-bookworm
+      options: --init --cap-add=SYS_PTRACE
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: npm run test:release -- --long

@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { cachedDirectory } from '../bench/src/cache.js';
@@ -10,23 +10,45 @@ import { withRegistryAccess } from '../support/registry-access.js';
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 const PROJECTS = ['examples/kv', 'examples/lock-service', 'examples/orders'];
 
+const install = (cwd: string, filters: readonly string[]): unknown =>
+  withRegistryAccess(() => execFileSync('npm', ['run', '--silent', 'setup', '--', '--ignore-scripts', ...filters], { cwd, stdio: 'pipe' }));
+
+const compile = (cwd: string, projects: readonly string[]): unknown =>
+  execFileSync(process.execPath, ['node_modules/typescript/bin/tsc', '-b', '--noCheck', ...projects], { cwd });
+
 /** The programs of an earlier commit, built once per machine. */
 export class ReleasedBuild {
   private constructor(private readonly directory: string) {}
 
   /** Extracts the commit from this repository's history, and builds its store, its lock service and its durable actors. */
   static of(commit: string): ReleasedBuild {
-    const directory = cachedDirectory(`release-${commit}`, (cwd) => {
+    return ReleasedBuild.#cached(`release-${commit}`, commit, (cwd) => {
+      const projects = PROJECTS.filter((project) => existsSync(join(cwd, project)));
+      install(cwd, ['--filter=.', ...projects.map((project) => `--filter={${project}}...`)]);
+      compile(cwd, projects);
+    });
+  }
+
+  /** Like `of`, but builds every package, example and tool. */
+  static complete(commit: string): ReleasedBuild {
+    return ReleasedBuild.#cached(`release-${commit}-complete`, commit, (cwd) => {
+      const { references } = JSON.parse(readFileSync(join(cwd, 'tsconfig.json'), 'utf8')) as { references: { path: string }[] };
+      install(cwd, []);
+      compile(
+        cwd,
+        references.map(({ path }) => path).filter((path) => path !== 'test'),
+      );
+    });
+  }
+
+  static #cached(key: string, commit: string, build: (directory: string) => void): ReleasedBuild {
+    const directory = cachedDirectory(key, (cwd) => {
       if (spawnSync('git', ['cat-file', '-e', `${commit}^{commit}`], { cwd: ROOT }).status !== 0)
         throw new Error(`Commit ${commit} is not in the history of ${ROOT}. In a shallow clone, run git fetch --unshallow.`);
       const archive = join(cwd, 'archive.tar');
       execFileSync('git', ['archive', '--output', archive, commit], { cwd: ROOT });
       execFileSync('tar', ['-xf', archive], { cwd });
-      const projects = PROJECTS.filter((project) => existsSync(join(cwd, project)));
-      const filters = projects.map((project) => `--filter={${project}}...`);
-      const setup = ['run', '--silent', 'setup', '--', '--ignore-scripts', '--filter=.', ...filters];
-      withRegistryAccess(() => execFileSync('npm', setup, { cwd, stdio: 'pipe' }));
-      execFileSync(process.execPath, ['node_modules/typescript/bin/tsc', '-b', '--noCheck', ...projects], { cwd });
+      build(cwd);
     });
     return new ReleasedBuild(directory);
   }

@@ -15,8 +15,8 @@ const LOCK_POLL_MS = 500;
  *
  * `.ci/run` sets `CFLAGS` to compile faster. A run without them, such as a benchmark, replaces that build with the default one.
  */
-export const buildDriver = (): void => {
-  const require = createRequire(import.meta.url);
+export const buildDriver = (importer: string | URL = import.meta.url): void => {
+  const require = createRequire(importer);
   const folder = dirname(require.resolve('better-sqlite3/package.json'));
   const { version } = require('better-sqlite3/package.json') as { readonly version: string };
   const addon = join(folder, 'build/Release', ADDON);

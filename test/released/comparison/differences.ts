@@ -1,0 +1,45 @@
+/** A result of the current packages that differs from the release's. */
+export interface Difference {
+  /** The path of a program, or of a test file in the release. */
+  readonly file: string;
+  /** The label of a program's result, or the full name of a test. */
+  readonly name: string;
+  readonly before: string;
+  /** The program's current result, or the test's error message. */
+  readonly now: string;
+}
+
+export interface AcceptedDifference extends Pick<Difference, 'file' | 'name'> {
+  /** The whole current result, or a pattern for it. It keeps the entry from hiding a second change. */
+  readonly now: string | RegExp;
+  /** Why the release's result was wrong. */
+  readonly reason: string;
+}
+
+export interface Verdict {
+  readonly explained: readonly AcceptedDifference[];
+  readonly unexplained: readonly Difference[];
+  /** The entries that match no difference. */
+  readonly stale: readonly AcceptedDifference[];
+}
+
+const explains = (entry: AcceptedDifference, { file, name, now }: Difference): boolean =>
+  entry.file === file && entry.name === name && (typeof entry.now === 'string' ? entry.now === now : entry.now.test(now));
+
+/** `skipped` lists the files that a complete run would add. Their entries are not judged, but an entry for an unknown file is stale. */
+export const judge = (differences: readonly Difference[], accepted: readonly AcceptedDifference[], skipped: readonly string[]): Verdict => {
+  const explained = accepted.filter((entry) => differences.some((difference) => explains(entry, difference)));
+  return {
+    explained,
+    unexplained: differences.filter((difference) => !accepted.some((entry) => explains(entry, difference))),
+    stale: accepted.filter((entry) => !explained.includes(entry) && !skipped.includes(entry.file)),
+  };
+};
+
+export const reportOf = ({ explained, unexplained, stale }: Verdict): string =>
+  [
+    ...explained.map(({ file, name, reason }) => `accepted ${file}\n  name:   ${name}\n  reason: ${reason}`),
+    ...unexplained.map(({ file, name, before, now }) => `UNEXPLAINED ${file}\n  name:   ${name}\n  before: ${before}\n  now:    ${now}`),
+    ...stale.map(({ file, name }) => `STALE ${file}\n  name:   ${name}`),
+    `Differences: ${explained.length} accepted, ${unexplained.length} unexplained. Stale entries: ${stale.length}.`,
+  ].join('\n\n');
