@@ -68,12 +68,13 @@ test('npm run bench -- --publish writes the measured sections into the page', as
   const sections = byTier<readonly string[]>(['failover'], SECTION_NAMES);
   writeFileSync(page, sections.map((name) => `<!-- ${name} -->\n<!-- end -->\n`).join(''));
   writeFileSync(join(root, 'README.md'), '');
-  const options = ['--publish', '--only', sections.join(), '--seconds', '0.1', '--warmup', '0'];
+  const options = ['--publish', '--only', sections.join(), '--pairs', '1', '--seconds', '0.1', '--warmup', '0'];
   const bench = withRegistryAccess(() => processes.spawn(programCalled('bench/main.js', ...options), {}, root));
   expect(await bench.code, bench.output).toBe(0);
   const written = readFileSync(page, 'utf8');
   expect(written.match(/-->\n\n\|/g)).toHaveLength(sections.length);
-  expect(written).toMatch(/^\| Its machine stops responding \| [\d.,]+; [\d.,]+; [\d.,]+ \|$/m);
+  expect(written).toMatch(/^\| Its machine stops responding( \| [\d.,]+){3} \|$/m);
+  expect(written).toMatch(/^\| Its NATS server.* \| [\d.,]+ \|$/m);
 });
 
 const PROGRAMS: Readonly<Record<Rival, string>> = { etcd: 'etcd', jetstream: 'nats-server', redis: 'redis-server' };

@@ -22,7 +22,11 @@ const RESULTS: Results = {
   actors: pointsOf('workerd 9.9.9, async', 20),
   restate: [...pointsOf(`${ACTORS}, synchronous`, 150), ...pointsOf(`${ACTORS}, async`, 90), ...pointsOf('Restate 9.9.9', 30)],
   networks: [...pointsOf('carrier pigeon', 2, { delayMs: 30 }), ...pointsOf('`multiPaxos`, TCP', 2, { delayMs: 0, p50ms: 3 })],
-  failover: [...pointsOf(FAILURES.crash, 1, { longestMs: 123 }), ...pointsOf(FAILURES.hang, 1, { longestMs: 456 })],
+  failover: [
+    ...pointsOf(FAILURES.crash, 1, { transport: 'tcp', longestMs: 123 }),
+    ...pointsOf(FAILURES.hang, 1, { transport: 'tcp', longestMs: 456 }),
+    ...pointsOf(FAILURES.hang, 1, { transport: 'nats', longestMs: 789 }),
+  ],
 };
 
 /** Writes the results into copies of the real pages, and returns a function that reads a file of the copy. */
@@ -45,6 +49,8 @@ test('a full run replaces every block of the page and the README, and draws both
   expect(after('README.md')).toContain('2.0 times the rate of etcd 9.9.9');
   expect(after('README.md')).toContain('a durable actor takes 2.5 ms, and 256 callers reach 10,000 per second');
   expect(after('README.md')).toContain('3.0 times the rate of Restate 9.9.9');
+  expect(after(PAGE)).toContain('| Its machine stops responding | 460; 460; 460; 460 |  | 790; 790; 790; 790 |');
+  expect(after('README.md')).toContain('460 ms if its machine stops responding');
   for (const [chart, lines] of [
     ['docs/throughput.svg', 6],
     ['docs/rivals.svg', 4],

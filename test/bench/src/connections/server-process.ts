@@ -45,6 +45,11 @@ export class ServerProcess {
     return (Number(fields[11]) + Number(fields[12])) * TICK_MICROSECONDS;
   }
 
+  /** Suspends the process. Its connections stay open. */
+  freeze(): void {
+    this.child.kill('SIGSTOP');
+  }
+
   async stop(): Promise<void> {
     if (this.child.exitCode !== null || this.child.signalCode !== null) return;
     this.child.kill('SIGKILL');

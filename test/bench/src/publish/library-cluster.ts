@@ -4,7 +4,7 @@ import { freePorts } from '../../../../packages/redis-store/dist/cluster/reserve
 import { WorkerProcess } from '../worker-process.js';
 import type { LibraryNodeOptions } from './library-node.js';
 
-export type Deployment = Pick<LibraryNodeOptions, 'application' | 'transport'>;
+export type Deployment = Pick<LibraryNodeOptions, 'application' | 'transport' | 'natsUrls'>;
 type Setting = Deployment & Pick<LibraryNodeOptions, 'directory' | 'bytes'>;
 
 const IDS = ['a', 'b', 'c'];
@@ -19,8 +19,8 @@ export class LibraryCluster {
   static async use<T>(setting: Setting, measure: (cluster: LibraryCluster) => Promise<T>): Promise<T> {
     const ports = await freePorts(IDS.length);
     const peers = Object.fromEntries(IDS.map((id, i) => [id, `tcp://127.0.0.1:${ports[i]}`]));
-    const nats = setting.transport === 'nats' ? await NatsServer.start() : undefined;
-    const cluster = new LibraryCluster({ ...setting, peers, natsUrl: nats?.url });
+    const nats = setting.transport === 'nats' && setting.natsUrls === undefined ? await NatsServer.start() : undefined;
+    const cluster = new LibraryCluster({ ...setting, peers, ...(nats && { natsUrls: [nats.url] }) });
     try {
       await Promise.all(IDS.map((id) => cluster.start(id)));
       await cluster.awaitService();

@@ -80,7 +80,7 @@ export interface LibraryNodeOptions {
   readonly self: string;
   /** The address of each node, as `tcp://host:port`. */
   readonly peers: Readonly<Record<string, string>>;
-  readonly natsUrl: string | undefined;
+  readonly natsUrls?: readonly string[];
   readonly directory: string;
   readonly bytes: number;
 }
@@ -92,8 +92,8 @@ export interface LibraryNode {
   delayMs: number;
 }
 
-const transportOf = ({ transport, self, peers, natsUrl }: LibraryNodeOptions): Part => {
-  if (transport === 'nats') return natsTransport({ servers: natsUrl! });
+const transportOf = ({ transport, self, peers, natsUrls }: LibraryNodeOptions): Part => {
+  if (transport === 'nats') return natsTransport({ servers: natsUrls! });
   return transport === 'zmq' ? zmqTransport({ bind: peers[self]!, peers }) : tcpTransport({ listen: peers[self]!, peers });
 };
 

@@ -14,6 +14,7 @@ import {
   REPLICATED,
   type Results,
   STORE,
+  TRANSPORT_LABELS,
 } from './results.js';
 
 const MISSING = 'not measured';
@@ -41,7 +42,7 @@ const loadTableOf = (points: readonly Point[], title: string, loads: readonly nu
   );
 
 const outagesOf = (points: readonly Point[], system: string): readonly number[] =>
-  points.filter((point) => point.system === system).map(({ longestMs }) => longestMs!);
+  points.filter((point) => point.system === system && point.transport === 'tcp').map(({ longestMs }) => longestMs!);
 
 const MAX_CALLERS = CALLERS.at(-1)!;
 
@@ -107,9 +108,14 @@ export const writePages = (root: string, results: Results): void => {
       ),
     failover:
       failover &&
-      tableOf(failover, ['Failure of the leader', 'Longest write in each trial, in ms'], (trials) => [
-        trials.map(({ longestMs }) => figure(longestMs!)).join('; '),
-      ]),
+      tableOf(failover, ['Failure of the leader', ...Object.values(TRANSPORT_LABELS)], (trials) =>
+        Object.keys(TRANSPORT_LABELS).map((name) =>
+          trials
+            .filter(({ transport }) => transport === name)
+            .map(({ longestMs }) => figure(longestMs!))
+            .join('; '),
+        ),
+      ),
   });
   fill(join(root, 'README.md'), { headlines: headlinesOf(results) });
   if (own?.length) writeFileSync(join(root, 'docs/throughput.svg'), chartOf('Synod: latency against throughput', own));

@@ -13,7 +13,13 @@ export const STORE = 'Synod store';
 export const ACTORS = 'Durable actors';
 export const REPLICATED = '`replicated`';
 export const PLAIN_SQLITE = 'SQLite, unreplicated';
-export const FAILURES = { crash: 'Its process exits', hang: 'Its machine stops responding' } as const;
+export const FAILURES = {
+  crash: 'Its process exits',
+  hang: 'Its machine stops responding',
+  natsServer: 'Its NATS server, one of three, stops responding',
+} as const;
+export const TRANSPORT_LABELS = { tcp: 'TCP', zmq: 'ZeroMQ', nats: 'NATS' } as const;
+export type TransportName = keyof typeof TRANSPORT_LABELS;
 
 /** One measurement of one system under one load. */
 export interface Point {
@@ -21,6 +27,7 @@ export interface Point {
   readonly callers: number;
   readonly isRead?: boolean;
   readonly delayMs?: number;
+  readonly transport?: TransportName;
   readonly perSecond: number;
   readonly p50ms: number;
   readonly p99ms: number;

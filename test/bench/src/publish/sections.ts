@@ -10,6 +10,7 @@ import { buildDriver } from '../sqlite/build-driver.js';
 import { WorkerProcess } from '../worker-process.js';
 import { DurableObjects } from './durable-objects.js';
 import { type Deployment, LibraryCluster } from './library-cluster.js';
+import { NatsCluster } from './nats-cluster.js';
 import {
   ACTORS,
   CALLERS,
@@ -22,6 +23,8 @@ import {
   REPLICATED,
   type SectionName,
   STORE,
+  TRANSPORT_LABELS,
+  type TransportName,
 } from './results.js';
 
 /** The services of one run. */
@@ -39,7 +42,7 @@ const WARM_UP_CALLERS = 4;
 /** The part of `seconds` for which each load runs before it is measured. */
 const RAMP_UP = 0.2;
 const MAX_FILL_SECONDS = 60;
-const FAILOVER_TRIALS = 3;
+const MAX_FAILOVER_TRIALS = 3;
 /** A load that runs only once runs for this multiple of `seconds`. */
 const SINGLE_ROUND_FACTOR = 2;
 
@@ -177,23 +180,45 @@ export const SECTIONS: Readonly<Record<SectionName, (run: Run) => Promise<void>>
       });
   },
 
-  failover: (run) =>
-    withCluster(run, 'failover', DEFAULT, async (cluster) => {
-      for (const [system, signal] of [
-        [FAILURES.crash, 'SIGKILL'],
-        [FAILURES.hang, 'SIGSTOP'],
-      ] as const)
-        for (let trial = 0; trial < FAILOVER_TRIALS; trial++) {
-          const { leader, follower } = await cluster.roles();
-          // The load outlasts the outage, because it waits for the call in flight.
-          const [measured] = await Promise.all([
-            cluster.node(follower).run(loadOf(run, 1, run.seconds * SINGLE_ROUND_FACTOR)),
-            sleep(run.seconds * 1000).then(() => cluster.node(leader).signal(signal)),
-          ]);
-          run.record({ system, callers: 1, ...figuresOf(measured) });
-          await cluster.node(leader).stop();
-          await cluster.start(leader);
-          await cluster.awaitService();
-        }
-    }),
+  failover: async (run) => {
+    const trials = Math.min(run.pairs, MAX_FAILOVER_TRIALS);
+    for (const transport of Object.keys(TRANSPORT_LABELS) as TransportName[])
+      await withCluster(run, `failover over ${transport}`, { ...DEFAULT, transport }, async (cluster) => {
+        for (const [system, signal] of [
+          [FAILURES.crash, 'SIGKILL'],
+          [FAILURES.hang, 'SIGSTOP'],
+        ] as const)
+          for (let trial = 0; trial < trials; trial++) {
+            const { leader, follower } = await cluster.roles();
+            run.record({
+              system,
+              transport,
+              ...(await measureOutage(run, cluster.node(follower), () => cluster.node(leader).signal(signal))),
+            });
+            await cluster.node(leader).stop();
+            await cluster.start(leader);
+            await cluster.awaitService();
+          }
+      });
+    const system = FAILURES.natsServer;
+    for (let trial = 0; trial < trials; trial++)
+      await run.attempt(system, () =>
+        NatsCluster.use((nats) =>
+          withCluster(run, system, { ...DEFAULT, transport: 'nats', natsUrls: nats.urls }, async (cluster) => {
+            const { leader, follower } = await cluster.roles();
+            const server = await nats.serverOf(leader);
+            run.record({ system, transport: 'nats', ...(await measureOutage(run, cluster.node(follower), () => server.freeze())) });
+          }),
+        ),
+      );
+  },
+};
+
+/** Calls `fail` in the middle of one caller's load. The load outlasts the outage, because it waits for the call in flight. */
+const measureOutage = async (run: Run, caller: WorkerProcess, fail: () => void): Promise<Omit<Point, 'system'>> => {
+  const [measured] = await Promise.all([
+    caller.run(loadOf(run, 1, run.seconds * SINGLE_ROUND_FACTOR)),
+    sleep(run.seconds * 1000).then(fail),
+  ]);
+  return { callers: 1, ...figuresOf(measured) };
 };
