@@ -1,4 +1,4 @@
-import { autoJoin, colocated, group, multiPaxos, topology } from '@synod/core';
+import { autoJoin, colocated, group, initialMembers, multiPaxos, register, topology } from '@synod/core';
 import { calm } from '@synod/core/simulation';
 import { whyNotReady } from '@synod/operator';
 import { expect, test } from 'vitest';
@@ -8,6 +8,8 @@ import { VirtualCluster } from '../support/virtual-cluster.js';
 
 const second = group('second', multiPaxos(), counter);
 
+const flags = group('flags', register({ membersOf: 'counters' }));
+
 class Cluster extends VirtualCluster {
   isReady(id: string): boolean {
     return whyNotReady(this.node(id).status()) === undefined;
@@ -16,10 +18,21 @@ class Cluster extends VirtualCluster {
   /** Runs until the first moment at which `id` is ready. The nodes `staying` must be ready throughout. */
   untilReady(id: string, staying: readonly string[] = []): this {
     const isReached = (): boolean => {
-      expect(staying.filter((each) => !this.isReady(each))).toEqual([]);
-      return this.isReady(id);
+      const unready = staying.find((each) => !this.isReady(each));
+      if (unready !== undefined) expect.fail(`${unready} is not ready`);
+      if (this.isReady(id)) return true;
+      // Skip the time in which nothing happens.
+      this.scheduler.step();
+      return false;
     };
     return this.runUntil(isReached, 20_000, 1);
+  }
+
+  /** Returns the groups in which the node has no vote yet. */
+  groupsWithoutVote(id: string): readonly string[] {
+    return Object.entries(this.node(id).status().groups).flatMap(([name, { admitted, isBecomingVoter }]) =>
+      admitted && !isBecomingVoter ? [] : [name],
+    );
   }
 
   add(at: string, to = counters): unknown {
@@ -103,4 +116,68 @@ test('a new voter is ready during a change that leaves no previous voter', () =>
   const change = follow(cluster.node('b').members.change$({ add: ['b'], remove: ['a'], force: true }));
   cluster.untilReady('b');
   expect([change.error, cluster.node('b').status().groups.counters?.change]).toEqual([undefined, expect.any(String)]);
+});
+
+test('disks can be replaced in turn as soon as each node is ready', () => {
+  const cluster = new Cluster({ parts: [counters, second, flags, autoJoin()] }).startAll();
+  for (const id of 'abcab') {
+    cluster.wipe(id).start(id);
+    expect(cluster.untilReady(id).groupsWithoutVote(id)).toEqual([]);
+  }
+  expect([cluster.add('c'), cluster.add('c', second)]).toEqual([3, 3]);
+});
+
+test('an emptied node is not ready because of a group that is placed on other nodes', () => {
+  const elsewhere = group('elsewhere', multiPaxos(), counter, initialMembers(['b', 'c']));
+  const cluster = new Cluster({ parts: [counters, elsewhere, autoJoin()], network: calm }).startAll().wipe('a');
+  cluster.start('a');
+  expect(cluster.untilReady('a').groupsWithoutVote('a')).toEqual(['elsewhere']);
+});
+
+test.each(['b', 'c'])('once a replaced witness is ready, %s may stop', (stopped) => {
+  const cluster = new Cluster({ topology: topology({ a: ['acceptor'], b: ['*'], c: ['*'] }), parts: [counters, second], network: calm });
+  cluster.startAll().wipe('a').start('a');
+  follow(cluster.node('b').members.change$({ replace: ['a'] }));
+  expect(cluster.untilReady('a').groupsWithoutVote('a')).toEqual([]);
+  expect(cluster.crash(stopped).add(stopped === 'b' ? 'c' : 'b', second)).toBe(3);
+});
+
+const placed = ['left', 'right'].map((name) => group(name, multiPaxos(), counter, initialMembers(['a', 'b'])));
+
+test.each([
+  ['crash', 'common', [second]],
+  ['wipe', 'common', [second]],
+  ['crash', 'placed', placed],
+] as const)('after a %s between two %s groups, a new node is ready only once it votes in all', (fault, _, groups) => {
+  const cluster = new Cluster({ parts: [counters, ...groups, autoJoin()] }).startAll();
+  cluster.start('d', { join: ['a'] });
+  const joined = () => Object.values(cluster.node('a').status().groups).filter(({ members }) => members?.includes('d')).length;
+  cluster
+    .run(990)
+    .runUntil(() => joined() > 0, 10_000, 1)
+    [fault]('d')
+    .run(3000);
+  expect(joined()).toBe(1);
+  cluster.start('d');
+  expect(cluster.untilReady('d').groupsWithoutVote('d')).toEqual([]);
+});
+
+test('a node that joins during the rollout of a register does not block it, and then votes in the register', () => {
+  const cluster = new Cluster({ parts: [counters, autoJoin()] }).startAll();
+  for (const id of 'dcba') {
+    cluster.restart(id, { parts: [counters, flags, autoJoin()], ...(id === 'd' && { join: ['a'] }) });
+    expect([cluster.run(6000).isReady(id), cluster.isReady('d')]).toEqual([true, true]);
+  }
+  expect(cluster.groupsWithoutVote('d')).toEqual([]);
+});
+
+test('a member stays ready if the cluster refuses to add it to a new group', () => {
+  const cluster = new Cluster({ parts: [counters, autoJoin()] })
+    .startAll()
+    .startAll(['d'], { join: ['a'] })
+    .untilReady('d');
+  for (const id of 'dcba') {
+    cluster.restart(id, { parts: [counters, second, flags, autoJoin()], ...(id === 'd' && { join: ['a'] }) });
+    expect([cluster.run(6000).isReady(id), cluster.isReady('d')]).toEqual([true, true]);
+  }
 });

@@ -38,6 +38,7 @@ const textOfEvent = (event: NodeEvent, self?: string): string => {
       return `is available again after ${event.seconds} s`;
     case 'clock off':
       return clockText(event);
+    case 'unexpected join':
     case 'disks full':
     case 'log time ahead':
     case 'log time behind':

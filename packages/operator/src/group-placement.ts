@@ -1,11 +1,11 @@
 import type { GroupStatus, NodeStatus } from '@synod/core';
 
-const isNonMember = ({ noVoteDiagnosis }: GroupStatus): boolean =>
+export const isNonMember = ({ noVoteDiagnosis }: GroupStatus): boolean =>
   noVoteDiagnosis?.code === 'NOT_YET_MEMBER' || noVoteDiagnosis?.code === 'REMOVED';
 
-/** Only groups with a log, which report `membersVersion`, have members of their own. */
+/** Only groups with a log, which report `membersVersion` or on a witness `chosen`, have members of their own. */
 const isMemberOfLog = (group: GroupStatus): boolean =>
-  group.membersVersion !== undefined && group.roles.includes('acceptor') && !isNonMember(group);
+  (group.membersVersion ?? group.chosen) !== undefined && group.roles.includes('acceptor') && !isNonMember(group);
 
 /**
  * True if a node is outside `group` by design: it is a member of other groups only, as when groups are spread over different machines. That

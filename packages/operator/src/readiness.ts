@@ -1,6 +1,6 @@
 import type { GroupStatus, NodeStatus } from '@synod/core';
 import { oneLine } from '@synod/core/text';
-import { isPlacedElsewhere } from './group-placement.js';
+import { isNonMember, isPlacedElsewhere } from './group-placement.js';
 import { isOnlyBehind, reportedVerdict } from './reported-verdict.js';
 
 /** Max lag in log entries at which a node still serves callers as they expect, and counts as ready. */
@@ -16,13 +16,15 @@ const MAX_LISTED_GROUPS = 5;
  * and a rolling deployment waits for each node to become ready.
  */
 export const whyNotReady = (node: Pick<NodeStatus, 'state' | 'groups' | 'identity'>): string | undefined => {
-  const { state, groups, isAddingItself } = node as NodeStatus;
+  const { state, groups, addition, joinWaitReason } = node as NodeStatus;
   if (state !== 'running') return `the node is ${state}`;
   // A known cluster id proves nothing: a node that has lost its data learns it while all its groups still look new.
-  const hasOldGroup = Object.values(groups).some(({ isNew }) => isNew !== true);
+  const hasOldGroup = Object.values(groups).some(({ isNew, admitted }) => !isNew && (admitted !== false || addition === 'awaits rollout'));
+  const needsNoVote = (status: GroupStatus): boolean =>
+    addition === 'awaits rollout' ? isNonMember(status) : addition === undefined && isPlacedElsewhere(status, groups);
   const problems = Object.entries(groups).flatMap(([group, status]) => {
-    if ((status.isNew && hasOldGroup) || status.lackedBy !== undefined) return [];
-    const problem = problemOf(status, !isAddingItself && isPlacedElsewhere(status, groups));
+    if ((status.isNew && hasOldGroup) || status.lackedBy?.some((other) => status.members?.includes(other) ?? true)) return [];
+    const problem = problemOf(status, needsNoVote(status), joinWaitReason);
     return problem === undefined ? [] : [oneLine(`group ${group}: ${problem}`)];
   });
   if (problems.length === 0) return undefined;
@@ -30,14 +32,15 @@ export const whyNotReady = (node: Pick<NodeStatus, 'state' | 'groups' | 'identit
   return [...problems.slice(0, MAX_LISTED_GROUPS), ...(more > 0 ? [`and ${more} more groups`] : [])].join('\n');
 };
 
-const problemOf = (status: GroupStatus, needsNoVote: boolean): string | undefined => {
+const problemOf = (status: GroupStatus, needsNoVote: boolean, joinWaitReason: string | undefined): string | undefined => {
   const { noVote, isBecomingVoter, catchingUp, chosen, applied } = status;
   const { reads, reason } = reportedVerdict(status, 'running');
   if (!reads && !isOnlyBehind(status)) return reason;
-  if (noVote !== undefined && !needsNoVote) return `this node has no vote: ${noVote}`;
+  if (noVote !== undefined && !needsNoVote)
+    return `this node has no vote: ${joinWaitReason === undefined ? noVote : `it is joining: ${joinWaitReason}`}`;
   if (catchingUp !== undefined) return `this node is catching up: ${catchingUp}`;
-  // Only a node with a replica is certain to learn that the change is complete. A witness may miss that entry.
-  if (isBecomingVoter && applied !== undefined) return 'the change that makes this node a voter is not complete yet';
+  // The change of a group without a log completes with that of the log that it follows.
+  if (isBecomingVoter && (chosen ?? applied) !== undefined) return 'the change that makes this node a voter is not complete yet';
   const behind = (chosen ?? 0) - (applied ?? chosen ?? 0);
   return behind > MAX_READY_LAG_ENTRIES ? `this node is catching up, and ${behind} entries behind` : undefined;
 };

@@ -25,6 +25,8 @@ These variables also apply with --config and --join:
   SYNOD_TOKEN      the token for operators
   SYNOD_REDIS_PASSWORD_ALTERNATE, SYNOD_TOKEN_ALTERNATE   a second password or token that is accepted during a rotation
   SYNOD_AUTO_JOIN  true if the node adds itself when it is new, and replaces itself when it has lost its data
+  SYNOD_REFUSE_AUTO_JOIN
+                   true if the node, while it leads, refuses new nodes that add themselves
   SYNOD_SEEDS      addresses of nodes that were added later: kv-d:7101,kv-e:7101. A node without data asks them for its store
   SYNOD_FOUND_WITH   every node that may hold data: a,b,c,d=kv-d:7101. A store is founded only once all are empty. none forbids an empty store
   SYNOD_RESTORE    like --restore, on the first initial node, for a backup file or the newest *.backup in a directory

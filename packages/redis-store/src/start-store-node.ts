@@ -10,6 +10,7 @@ import {
   type NodeEvent,
   type NodeOptions,
   type RunningNode,
+  refuseAutoJoin,
   silentLogger,
   startNode,
   stateMachine,
@@ -121,6 +122,7 @@ export const startStoreNode = async (
       recorderOf(config, self),
       systemdWatchdog(),
       ...(flagIn(process.env, 'SYNOD_AUTO_JOIN') ? [autoJoin()] : []),
+      ...(flagIn(process.env, 'SYNOD_REFUSE_AUTO_JOIN') ? [refuseAutoJoin()] : []),
       new ContainerModule(({ bind }) => void bind(MEMORY).toConstantValue(memory)),
       ...extraParts,
     );

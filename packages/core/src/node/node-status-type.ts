@@ -32,10 +32,20 @@ export interface NodeStatus {
   readonly identity?: string;
   readonly state: 'starting' | 'running' | 'stopped' | 'failed';
   /**
-   * True while `autoJoin` adds this new node to its groups, one after another. Groups that other nodes lack do not count.
+   * Set while `autoJoin` adds this node to its groups, one after another, or waits until all nodes' programs have the same groups.
    * @internal
    */
-  readonly isAddingItself?: boolean;
+  readonly addition?: 'unfinished' | 'awaits rollout';
+  /**
+   * The reason why the change that `autoJoin` makes is not complete.
+   * @internal
+   */
+  readonly joinWaitReason?: string;
+  /**
+   * True on a node with `autoJoin` until its program has run for some seconds. It must not become the second voter before that.
+   * @internal
+   */
+  readonly isProgramUnproven?: boolean;
   /** The kind of transport, such as "TCP"; absent if the transport does not report it. */
   readonly transport?: string;
   readonly groups: Readonly<Record<string, GroupStatus>>;

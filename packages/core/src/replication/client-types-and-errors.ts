@@ -121,6 +121,12 @@ export interface MemberChanges {
   readonly force?: boolean;
   /** @internal Refuses the change if it would bring back a node that was removed meanwhile. Leaders of releases up to 0.7 ignore it. */
   readonly unlessRemoved?: boolean;
+  /**
+   * Marks an automatic addition that `refuseAutoJoin` does not refuse: a resumed one, or one by a job with the operator's token. It still
+   * waits until the majority does not depend on the new node. Leaders of releases up to 0.8 ignore it.
+   * @internal
+   */
+  readonly isApprovedJoin?: boolean;
 }
 
 /** No response arrived in time, so the command may have taken effect, may still take effect, or may never do so. */

@@ -22,6 +22,8 @@ const FAILOVER_RETRY_MS = 500;
 export interface RequestedChange {
   readonly change: MemberChange;
   readonly nodes: readonly string[];
+  /** True for an addition that no person supervises. It waits until the majority does not depend on the new node. */
+  readonly isAutomatic?: boolean;
 }
 
 /** A planned reconfiguration, as it is presented to the operator beforehand. */
@@ -36,7 +38,7 @@ interface Plan {
 }
 
 /** Runs a reconfiguration from the command line: asks for confirmation, submits the change, and reports progress until it completes. */
-export const changeMembers = async (invocation: Invocation, requestedChange: RequestedChange): Promise<Exit> => {
+export const changeMembers = async (invocation: Invocation, requestedChange: RequestedChange, signal?: AbortSignal): Promise<Exit> => {
   const { change, nodes } = requestedChange;
   const { values, print } = invocation;
   const answers = await fetchStatuses(invocation.places);
@@ -50,6 +52,11 @@ export const changeMembers = async (invocation: Invocation, requestedChange: Req
       `${nonMembersError}. Nothing was changed${change === 'replace' ? '; "synod members add" adds new nodes' : ''}`,
       'NO_MEMBER',
     );
+  const unproven = viewOf(answers).nodes.find(({ name, status }) => nodes.includes(name) && status?.isProgramUnproven);
+  // The nodes are already listed if their addition was interrupted between two groups.
+  const growsSingleNode = change === 'add' && names.filter((name) => !nodes.includes(name)).length === 1;
+  if (requestedChange.isAutomatic && growsSingleNode && unproven !== undefined)
+    throw new CliError(EXIT.failure, `the only voter would depend on ${unproven.name}, so its program must first run for some seconds`);
   for (const { name: group } of viewOf(answers).groups.filter(isBlocked))
     print(values.json ? JSON.stringify({ group, waitsFor: NO_MAJORITY }) : `group ${group}: ${NO_MAJORITY}`);
   const plan = await confirmPlan(invocation, requestedChange, planOf(views, invocation, requestedChange));
@@ -58,9 +65,11 @@ export const changeMembers = async (invocation: Invocation, requestedChange: Req
     ...(change !== 'change' && { [change]: nodes }),
     ...(roles && { roles: Object.fromEntries(nodes.map((node) => [node, roles])) }),
     // Set `force` automatically when adding to a single-node cluster, because the node refuses to grow such a cluster without it.
-    force: values.force === true || (change === 'add' && names.length === 1),
+    force: values.force === true || growsSingleNode,
   };
-  return interruptible((interrupted) => runChange(invocation, requestedChange, plan, body, interrupted));
+  return interruptible((interrupted) =>
+    runChange(invocation, requestedChange, plan, body, signal ? AbortSignal.any([interrupted, signal]) : interrupted),
+  );
 };
 
 /**
@@ -125,7 +134,14 @@ const runChange = async (
   let plan = confirmedPlan;
   for (;;) {
     const { place: address } = plan.through;
-    const isDone = await runChangeAt(invocation, address, body, printed, interrupted);
+    const isDone = await runChangeAt(
+      invocation,
+      address,
+      requestedChange.isAutomatic ? '/members?automatic' : '/members',
+      body,
+      printed,
+      interrupted,
+    );
     if (isDone) {
       if (!values.json) print(changeDone(requestedChange.change, requestedChange.nodes));
       return EXIT.well;
@@ -150,6 +166,7 @@ const runChange = async (
 const runChangeAt = async (
   { token, values, print }: Invocation,
   address: AdminAddress,
+  path: string,
   body: object,
   printed: Set<string>,
   interrupted: AbortSignal,
@@ -163,7 +180,7 @@ const runChangeAt = async (
     );
   }, PROBE_INTERVAL_MS);
   try {
-    for await (const line of linesOf(address, await sendRequest(address, '/members', { method: 'POST', body, token, signal }))) {
+    for await (const line of linesOf(address, await sendRequest(address, path, { method: 'POST', body, token, signal }))) {
       throwIfError(line);
       const { group, waitsFor, done } = line as { readonly group?: string; readonly waitsFor?: string; readonly done?: true };
       const text = `${group} ${waitsFor}`;

@@ -43,6 +43,8 @@ export const changeMembers: Action = async (node, request, response) => {
     ...Object.fromEntries(['add', 'remove', 'replace'].map((field) => [field, stringArrayField(fields, field) ?? []])),
     ...(roles && { roles }),
     force: fields.force === true,
+    // This is no field of the body, because releases up to 0.8 refuse unknown fields.
+    ...(request.url?.endsWith('?automatic') && { isApprovedJoin: true }),
   };
   const deadline = numberField(fields, 'deadline');
   response.writeHead(200, { 'content-type': 'application/x-ndjson', 'cache-control': 'no-store' });

@@ -1,6 +1,16 @@
-import { autoJoin, colocated, group, initialMembers, type MemberChanges, multiPaxos } from '@synod/core';
+import {
+  autoJoin,
+  colocated,
+  group,
+  initialMembers,
+  type MemberChanges,
+  multiPaxos,
+  programStateReporter,
+  refuseAutoJoin,
+} from '@synod/core';
 import { describe, expect, test } from 'vitest';
 import { counter, counters } from '../../../support/counters.js';
+import { follow } from '../../../support/follow.js';
 import { VirtualCluster, type VirtualClusterOptions } from '../../../support/virtual-cluster.js';
 
 const second = group('second', multiPaxos(), counter);
@@ -48,6 +58,107 @@ describe('a new node', () => {
       .crash('d');
     expect(cluster.run(2000).members('a')).toEqual(['abcd', 'abc']);
     cluster.start('d');
+    expect(cluster.run(4000).members('a')).toEqual(['abcd', 'abcd']);
+  });
+});
+
+describe('an automatic addition', () => {
+  const JOIN = { join: ['a'] };
+
+  test.each([
+    ['c returns', (cluster: Cluster) => cluster.startAll(['c']), 'abcd'],
+    ['c is removed', (cluster: Cluster) => cluster.change('a', { remove: ['c'] }), 'abd'],
+    ['an operator adds the node', (cluster: Cluster) => cluster.change('a', { add: ['d'] }), 'abcd'],
+    ['an operator adds the node through itself', (cluster: Cluster) => cluster.change('d', { add: ['d'] }), 'abcd'],
+  ])('names the dead voter c, and waits until %s', (_, resolve, members) => {
+    const cluster = new Cluster().startAll().crash('c').startAll(['d'], JOIN).run(8000);
+    expect(cluster.members('a')).toEqual(['abc', 'abc']);
+    expect(cluster.log.join()).toMatch(/"synod members add d".*"synod members remove c"/);
+    expect(resolve(cluster).run(6000).members('a')).toEqual([members, members]);
+  });
+
+  test('does not count a voter that has failed since the request arrived', () => {
+    const cluster = new Cluster({ parts: [counters] }).startAll();
+    const [leader, failing] = [cluster.leader(), cluster.follower()];
+    const change = follow(cluster.node(leader).members.change$({ add: ['d'], isApprovedJoin: true }));
+    cluster
+      .run(2000)
+      .crash(failing)
+      .run(1000)
+      .startAll(['d'], { join: [leader] })
+      .run(3000);
+    expect([cluster.members(leader), change.value?.waitsFor]).toEqual([['abc'], expect.stringContaining(`remove ${failing}`)]);
+  });
+
+  test('leaves the majority with the lasting nodes, however many short-lived ones join', () => {
+    const cluster = new Cluster().startAll();
+    for (const id of 'wxyz') cluster.startAll([id], JOIN).run(3000).crash(id);
+    expect([cluster.members('a'), cluster.add('a', 2)]).toEqual([['abcwx', 'abcwx'], 2]);
+  });
+
+  test('does not force a second voter on a group that is placed on one node', () => {
+    const local = group('local', multiPaxos(), counter, initialMembers(['c']));
+    const cluster = new Cluster({ parts: [counters, local, autoJoin()] }).startAll().startAll(['d'], JOIN);
+    expect(cluster.run(8000).members('c')[1]).toBe('c');
+  });
+
+  test.each([
+    ['serving', 'ab'],
+    ['starting', 'ab'],
+    ['stopping', 'a'],
+  ] as const)('to a single voter waits for the program; if that is then %s, the members become %s', (state, members) => {
+    const program = programStateReporter();
+    const cluster = new Cluster({ topology: colocated(['a']) }).startAll().run(2000);
+    cluster.startAll(['b'], { ...JOIN, parts: [counters, second, autoJoin(), program.part] });
+    expect(cluster.add('b', 4)).toBe(4);
+    cluster.run(12_000);
+    if (state !== 'starting') program.report(state);
+    expect(cluster.run(2500).members('a')).toEqual(['a', 'a']);
+    expect(cluster.run(state === 'serving' ? 3500 : 8000).members('a')).toEqual([members, members]);
+  });
+
+  test('to a single voter continues after a restart between two groups', () => {
+    const cluster = new Cluster({ topology: colocated(['a']) }).startAll().startAll(['b'], JOIN);
+    cluster.runUntil(() => cluster.members('a')[0] === 'ab', 10_000, 1).restart('b');
+    expect(cluster.startAll(['c'], JOIN).run(12_000).members('a')).toEqual(['abc', 'abc']);
+  });
+
+  test.each([
+    [1, []],
+    [0, [autoJoin()]],
+  ])('is accepted, and logs %i warnings, depending on the parts of the leader', (warnings, parts) => {
+    const cluster = new Cluster({ parts: [counters, second, ...parts] }).startAll();
+    cluster.startAll(['d'], { ...JOIN, parts: [counters, second, autoJoin()] }).run(3000);
+    expect(cluster.members('a')).toEqual(['abcd', 'abcd']);
+    expect(cluster.log.filter((line) => line.includes('SYNOD_REFUSE_AUTO_JOIN'))).toHaveLength(warnings);
+  });
+});
+
+describe('a cluster with refuseAutoJoin', () => {
+  const refusing = (): Cluster => new Cluster({ parts: [counters, second, autoJoin(), refuseAutoJoin()] }).startAll();
+
+  test.each([false, true])('refuses a new node until an operator adds it (by a job: %s)', (isApprovedJoin) => {
+    const cluster = refusing()
+      .startAll(['d'], { join: ['a'] })
+      .run(4000);
+    expect(cluster.members('a')).toEqual(['abc', 'abc']);
+    expect(cluster.log.join()).toContain('this cluster refuses automatic additions');
+    expect(cluster.change('a', { add: ['d'], isApprovedJoin }).members('a')).toEqual(['abcd', 'abcd']);
+  });
+
+  test('lets a member replace itself', () => {
+    expect(refusing().wipe('a').startAll(['a']).run(4000).crash('b').add('a', 3)).toBe(3);
+  });
+
+  test.each(['this release', '0.8'])('lets a node of %s resume its addition', (release) => {
+    const cluster = refusing().startAll(['d'], { join: ['a'], ...(release === '0.8' && { parts: [counters, second] }) });
+    cluster.outcome(
+      cluster
+        .node('a')
+        .of(counters)
+        .changeMembers$({ add: ['d'] }),
+    );
+    if (release === '0.8') cluster.change('d', { add: ['d'], unlessRemoved: true });
     expect(cluster.run(4000).members('a')).toEqual(['abcd', 'abcd']);
   });
 });

@@ -6,6 +6,16 @@ export interface ChangeProgress {
   readonly group: string;
   /** Human-readable description of what the group's membership change is waiting for; absent once the group has completed the change. */
   readonly waitsFor?: string;
+  /**
+   * The nodes whose programs lack the group, if a node that adds itself waits for them.
+   * @internal
+   */
+  readonly lackedBy?: readonly string[];
+  /**
+   * True for a node that adds itself if the group may be new, and wait for a voter that is down. A leader's response disproves that.
+   * @internal
+   */
+  readonly mayBeUnformed?: boolean;
 }
 
 /** The error when one group refuses a cluster-wide membership change. Groups that were already reported as done have applied the change. */

@@ -21,7 +21,7 @@ import type { CatalogChannel } from './catalog-channel.js';
 import { type ChangeProgress, fixedMembers, GroupRefusedError } from './change-status.js';
 import { type LocalView, type Survey, survey$ } from './collect-group-lists.js';
 import { type ChangeLocally, type DelegatedMembershipChanges, DelegateFailedError } from './delegated-membership-changes.js';
-import { MembershipChangePlanner, type Step } from './membership-change-planner.js';
+import { MembershipChangePlanner, type Step, type Wait } from './membership-change-planner.js';
 import type { SerializedMemberChanges } from './messages.js';
 
 /**
@@ -79,7 +79,8 @@ export class ClusterMembershipChange {
   #planAndRun$({ catalogs, hasQuorum, silent }: Survey): Observable<ChangeProgress> {
     const { view } = this.context;
     const firstGroup = (): string => view.catalog().groups[0]?.name ?? '';
-    if (!hasQuorum) return this.#reportWait$(firstGroup(), `${silent.join(', ')} must answer first: too few of the voting nodes do`);
+    if (!hasQuorum)
+      return this.#reportWait$(firstGroup(), { reason: `${silent.join(', ')} must answer first: too few of the voting nodes do` });
     if (catalogs.size === 0) throw new GroupRefusedError(firstGroup(), oldNodesError());
     const deciders = view.members().filter(({ roles }) => roles.includes('acceptor') || roles.includes('leader'));
     const plan = new MembershipChangePlanner(
@@ -89,7 +90,7 @@ export class ClusterMembershipChange {
       this.changes,
     ).plan();
     if (plan.kind === 'fixed') throw fixedMembers(plan.group, plan.reason, [...this.#doneGroups]);
-    if (plan.kind === 'wait') return this.#reportWait$(plan.group, plan.reason);
+    if (plan.kind === 'wait') return this.#reportWait$(plan.group, plan);
     const remaining = plan.steps.filter(({ group }) => !this.#doneGroups.has(group));
     // Postpone the tentative steps, which depend on which groups a joining node runs. The other steps wait for the joining nodes to
     // respond, so the next planning round knows their groups.
@@ -121,7 +122,8 @@ export class ClusterMembershipChange {
       return of({ group });
     });
     return concat(
-      concat(waitsFor === undefined ? EMPTY : of(waitsFor), change$).pipe(map((waitsFor) => ({ group, waitsFor }))),
+      waitsFor === undefined ? EMPTY : of(this.#progressOf(group, waitsFor)),
+      change$.pipe(map((waitsFor) => ({ group, waitsFor }))),
       done$,
     ).pipe(
       catchError((error) => {
@@ -134,11 +136,15 @@ export class ClusterMembershipChange {
     );
   }
 
-  #reportWait$(group: string, waitsFor: string): Observable<ChangeProgress> {
+  #progressOf(group: string, { reason, ...details }: Wait): ChangeProgress {
+    return { group, waitsFor: reason, ...(this.changes.unlessRemoved && details) };
+  }
+
+  #reportWait$(group: string, wait: Wait): Observable<ChangeProgress> {
     return concat(
-      of({ group, waitsFor }),
+      of(this.#progressOf(group, wait)),
       defer(() => {
-        this.#checkDeadline(group, waitsFor);
+        this.#checkDeadline(group, wait.reason);
         return this.#replanDelay$();
       }),
     );

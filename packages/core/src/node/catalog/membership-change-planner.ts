@@ -8,8 +8,8 @@ export interface Step {
   readonly changes: SerializedMemberChanges;
   /** The nodes that can be asked to run this group's membership change, most preferred first. */
   readonly delegates: readonly string[];
-  /** A human-readable reason, if one is known in advance, why this group's membership change may have to wait. */
-  readonly waitsFor: string | undefined;
+  /** The reason, if one is known in advance, why this group's membership change may have to wait. */
+  readonly waitsFor: Wait | undefined;
   /**
    * True if the step may still change, so that it runs after the others: the group runs on a subset of the nodes, and a joining node has
    * not yet reported whether it runs the group.
@@ -17,9 +17,12 @@ export interface Step {
   readonly isTentative: boolean;
 }
 
-export interface Obstacle {
-  readonly group: string;
+export interface Wait extends Pick<ChangeProgress, 'lackedBy' | 'mayBeUnformed'> {
   readonly reason: string;
+}
+
+export interface Obstacle extends Wait {
+  readonly group: string;
 }
 
 export type Plan =
@@ -83,7 +86,7 @@ export class MembershipChangePlanner {
       ).length > 0
     )
       return 2;
-    return this.#members.every((node) => log.entry.members.includes(node)) ? 1 : 0;
+    return this.#runsOnSubset(log) ? 0 : 1;
   }
 
   #stepFor(log: ClusterGroup): Step {
@@ -98,7 +101,7 @@ export class MembershipChangePlanner {
       group: entry.name,
       changes: this.#changesFor(log),
       delegates: delegates.sort((a, b) => preference(a) - preference(b)),
-      waitsFor: missingOn.length > 0 ? notInProgram(missingOn) : undefined,
+      waitsFor: missingOn.length > 0 ? notInProgram(missingOn) : this.#formationWait(log),
       // A step is postponed (tentative) until the joining nodes have reported their groups. Removals are never postponed, because they must
       // reach the groups in the planned order.
       isTentative:
@@ -106,6 +109,13 @@ export class MembershipChangePlanner {
         this.#runsOnSubset(log) &&
         [...this.changes.add, ...this.changes.replace].some((node) => !entry.members.includes(node) && !this.catalogs.has(node)),
     };
+  }
+
+  /** A group forms only once all its voters run it. A node that adds itself must know if that may not have happened. */
+  #formationWait({ entry: { members, configuration } }: ClusterGroup): Wait | undefined {
+    const silent = members.filter((node) => this.deciders.includes(node) && !this.catalogs.has(node));
+    if (!this.changes.unlessRemoved || configuration !== undefined || silent.length === 0) return undefined;
+    return { reason: `no leader has answered. If the group is new, it waits for ${silent.join(', ')}`, mayBeUnformed: true };
   }
 
   #runsOnSubset({ entry: { members } }: ClusterGroup): boolean {
@@ -187,7 +197,7 @@ export class MembershipChangePlanner {
       const log = group.entry.type === 'follower' ? this.#membershipSourceOf(group) : undefined;
       const leaders = this.deciders.filter((node) => log?.entry.members.includes(node));
       const missingOn = this.#nodesWithout(group, [...new Set([...add, ...replace, ...leaders])]);
-      if (missingOn.length > 0) return { group: group.entry.name, reason: notInProgram(missingOn) };
+      if (missingOn.length > 0) return { group: group.entry.name, ...notInProgram(missingOn) };
     }
     return undefined;
   }
@@ -213,9 +223,7 @@ const mergeCatalogs = (catalogs: ReadonlyMap<string, Catalog>): readonly Cluster
 const listsFollower = (log: ClusterGroup, follower: ClusterGroup): boolean =>
   log.entry.configuration?.followers.includes(follower.entry.name) ?? false;
 
-const NOT_IN_PROGRAM = 'this group is missing from the program of';
-
-const notInProgram = (nodes: readonly string[]): string => `${NOT_IN_PROGRAM} ${nodes.join(', ')}: finish the rollout, or roll it back`;
-
-/** True if a change that this node has planned waits until more nodes run a program with the group. */
-export const waitsForRollout = ({ waitsFor }: ChangeProgress): boolean => waitsFor?.startsWith(NOT_IN_PROGRAM) === true;
+const notInProgram = (lackedBy: readonly string[]): Wait => ({
+  reason: `this group is missing from the program of ${lackedBy.join(', ')}: finish the rollout, or roll it back`,
+  lackedBy,
+});

@@ -56,6 +56,8 @@ export interface SerializedMemberChanges {
   readonly force: boolean;
   /** Not sent to other nodes. A node that adds or replaces itself changes its own groups. */
   readonly unlessRemoved?: boolean;
+  /** Not sent to other nodes either. */
+  readonly isApprovedJoin?: boolean;
 }
 
 /** Fields that match a response to its request: the response echoes both. */
@@ -118,7 +120,7 @@ export const catalogWire: Readonly<Record<(CatalogRequest | CatalogResponse)['ki
   groupList: since(4, message<GroupList>('groupList', { ...correlated, groups: list(entry, 9), elsewhere: placementsField })),
   changeGroup: since(
     4,
-    message<Omit<ChangeGroupMembersRequest, 'unlessRemoved'>>('changeGroup', {
+    message<Omit<ChangeGroupMembersRequest, 'unlessRemoved' | 'isApprovedJoin'>>('changeGroup', {
       ...correlated,
       group: ascii,
       timeoutMs: index,

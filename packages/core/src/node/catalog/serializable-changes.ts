@@ -22,12 +22,14 @@ export const fromPlainChanges = ({
   quorums,
   force,
   unlessRemoved,
+  isApprovedJoin,
 }: SerializedMemberChanges): MemberChanges => ({
   add,
   remove,
   replace,
   force,
   ...(unlessRemoved && { unlessRemoved }),
+  ...(isApprovedJoin && { isApprovedJoin }),
   ...(roles.length > 0 && { roles: Object.fromEntries(roles.map(({ node, roles }) => [node, roles as readonly MemberRole[]])) }),
   ...(quorums !== undefined && { quorums: ruleOf(quorums, RULES) }),
 });

@@ -79,8 +79,11 @@ export class DirectoryTransportBridge {
   #handleOutput(message: DirectoryOutput): void {
     if (message.kind === 'members') {
       const { kind, group, membership } = message;
-      const to = this.addresses.of(this.self, group, this.entryRoles.get(group) ?? '');
-      if (this.system.has(to)) this.system.deliver({ from: this.#directory, to, message: { kind, membership } as Message });
+      // A witness runs only an acceptor.
+      const to = [this.entryRoles.get(group) ?? '', 'acceptor']
+        .map((role) => this.addresses.of(this.self, group, role))
+        .find((address) => this.system.has(address));
+      if (to !== undefined) this.system.deliver({ from: this.#directory, to, message: { kind, membership } as Message });
       return;
     }
     if (message.kind === 'forget') {

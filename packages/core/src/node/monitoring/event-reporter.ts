@@ -61,6 +61,7 @@ export class EventReporter {
     const { reason } = event;
     if (typeof reason !== 'string') return;
     if (event.event === 'generation refused' && this.#isNew(reason)) this.logger.error(reason);
+    if (event.event === 'unexpected join' && this.#isNew(reason)) this.logger.warn(reason);
     if (event.event !== 'served through another' || now < this.#nextWarningAt) return;
     this.#nextWarningAt = now + INITIAL_REPORT_INTERVAL_MS;
     this.logger.warn(reason);

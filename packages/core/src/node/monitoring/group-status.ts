@@ -8,7 +8,14 @@ import { unavailableReason } from './unavailable-reason.js';
 /** Returns a group's status, built from the gauges of its roles on this node. */
 export const statusOf = (resolved: ResolvedGroup, groupStatusInputs: GroupStatusInputs): GroupStatus => {
   const gauges = gaugesOf(resolved, groupStatusInputs);
-  const { obstacle: _, obstacleDiagnosis: __, unformed: ___, stalled: ____, ...status } = resolved.protocol.status(gauges);
+  const {
+    obstacle: _,
+    obstacleDiagnosis: __,
+    unformed: ___,
+    stalled: ____,
+    isGroupFormed: _____,
+    ...status
+  } = resolved.protocol.status(gauges);
   const { obstacle, obstacleDiagnosis = { code: 'UNAVAILABLE' }, verdict } = briefStatusOf(resolved, groupStatusInputs, gauges);
   const lackedBy = groupStatusInputs.lackedBy?.get(resolved.group.name);
   return {
@@ -23,12 +30,13 @@ export const statusOf = (resolved: ResolvedGroup, groupStatusInputs: GroupStatus
 };
 
 /**
- * True if the group has never served, because its acceptors have not finished their initial bootstrap. A local acceptor knows this
- * directly. Other roles know only that they have seen no bootstrapped acceptor, which counts only while this node is connected to one.
+ * True if the group has never served, because its acceptors have not finished their initial bootstrap. A founding acceptor knows this
+ * directly. Other roles know only that they have seen no bootstrapped acceptor, which counts on a client only while it is connected to one.
  */
 const isNew = ({ acceptor, ...others }: Gauges, { identity: { self, topology }, traffic: { peers } }: GroupStatusInputs): boolean => {
-  if (acceptor !== undefined) return acceptor.unformed === true;
-  const isConnected = topology.playing('acceptor').some((node) => node !== self && peers[node] === 'connected');
+  if (acceptor?.isGroupFormed) return false;
+  if (acceptor?.unformed !== undefined) return acceptor.unformed === true;
+  const isConnected = acceptor !== undefined || topology.playing('acceptor').some((node) => node !== self && peers[node] === 'connected');
   return isConnected && Object.values(others).some(({ unformed }) => unformed === true);
 };
 

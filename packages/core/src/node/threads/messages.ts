@@ -2,6 +2,7 @@ import type { RecoveredRole, RoleGauges } from '../../actor/actor.js';
 import type { Logger } from '../../actor/logger.js';
 import type { Tracing } from '../../actor/tracer.js';
 import type { TransportCapabilities } from '../../transport/transport.js';
+import type { JoinPolicy } from '../../wiring/join-policy.js';
 import type { ThreadUsage } from '../memory/memory-budget.js';
 import type { PackedBuffers } from './packed-buffers.js';
 
@@ -43,6 +44,7 @@ export interface WorkerInit {
   readonly groups: ReadonlyMap<string, string>;
   /** Number of groups that the node has in total. A worker cannot determine this, since it may load only some of them. */
   readonly groupCount: number;
+  readonly joinPolicy: JoinPolicy;
   /** The node's memory budget; undefined if the program bound a memory monitor of its own. */
   readonly budgetBytes: number | undefined;
   /**

@@ -15,6 +15,7 @@ import {
   WALL_CLOCK,
   type WallClock,
 } from '../../wiring/injection-tokens.js';
+import { JOIN_POLICY } from '../../wiring/join-policy.js';
 import type { Mode, Steps } from '../../wiring/setup-steps.js';
 import { deploymentOf, groupsOf } from '../startup/load-deployment.js';
 import { preload } from '../startup/resolve-dependencies.js';
@@ -67,6 +68,7 @@ export function* wireWorker(
     claimReplicas(scope, identity, assigned);
     for (const { container, protocol } of assigned) {
       container.rebind(ONE_OF_MANY).toConstantValue(workerInit.groupCount > 1);
+      container.rebind(JOIN_POLICY).toConstantValue(workerInit.joinPolicy);
       yield* preload(
         container,
         offloadableRoles(identity, protocol).map(({ actor }) => actor),

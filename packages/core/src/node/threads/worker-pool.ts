@@ -22,6 +22,7 @@ import type { Recovered, Storage } from '../../storage/storage.js';
 import type { ForwardToThread } from '../../transport/frame-codec.js';
 import type { ContainerScope } from '../../wiring/container-scope.js';
 import { LOGGER, type NodeIdentity } from '../../wiring/injection-tokens.js';
+import { type JoinPolicy, joinPolicyOf } from '../../wiring/join-policy.js';
 import { formatGroupNames } from '../admin/admin-context.js';
 import { isComposite } from '../composite-part.js';
 import { HEARTBEAT_GROUP } from '../failure-detector/messages.js';
@@ -64,6 +65,7 @@ export class WorkerPool implements WorkerActors {
   #exports: ModuleExports | undefined;
   #selection: Selection | undefined;
   #groupCount = 0;
+  #joinPolicy: JoinPolicy = 'warn';
   #addresses: AddressBook | undefined;
   #self = '';
 
@@ -113,6 +115,7 @@ export class WorkerPool implements WorkerActors {
     this.#self = self;
     this.#addresses = addresses;
     this.#groupCount = groups.length;
+    this.#joinPolicy = joinPolicyOf(scope.container);
     const plan = planPlacement(this.#exports, this.#exportedGroups, scope, groups);
     this.#selection = plan.selection;
     if (!isMemberOrJoining(identity)) return;
@@ -161,6 +164,7 @@ export class WorkerPool implements WorkerActors {
         identity: plainIdentity(identity),
         groups: this.#groups.get(thread) ?? new Map(),
         groupCount: this.#groupCount,
+        joinPolicy: this.#joinPolicy,
         budgetBytes,
         exports: this.#selection?.exports,
         withheld: this.#selection?.withheld ?? [],

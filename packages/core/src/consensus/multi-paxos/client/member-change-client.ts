@@ -22,6 +22,8 @@ interface MemberChangeClientPort {
 export class MemberChangeClient {
   #caller: Subscriber<string> | undefined;
   #call = 0;
+  /** True if the pending change is automatic. It may be waiting for an operator's change, so it yields to one, and its caller retries. */
+  #isAutomatic = false;
 
   constructor(private readonly memberCallsPort: MemberChangeClientPort) {}
 
@@ -29,8 +31,13 @@ export class MemberChangeClient {
   change$(changes: MemberChanges, { deadline = CHANGE_TIMEOUT_MS }: SubmitOptions = {}): Observable<string> {
     return new Observable((subscriber) => {
       const checked = checkChanges(changes);
-      if (this.#caller !== undefined)
-        throw new RefusedError('BUSY', 'another membership change is in progress on this node. Wait until it completes');
+      const isAutomatic = checked.unlessRemoved === true || checked.isApprovedJoin === true;
+      if (this.#caller !== undefined) {
+        const busy = new RefusedError('BUSY', 'another membership change is in progress on this node. Wait until it completes');
+        if (isAutomatic || !this.#isAutomatic) throw busy;
+        this.#caller.error(busy);
+      }
+      this.#isAutomatic = isAutomatic;
       this.memberCallsPort.send({
         kind: Kind.memberChangeRequest,
         call: ++this.#call,
@@ -69,11 +76,20 @@ export class MemberChangeClient {
 
 /** Validates the changes and converts them to their message form. Throws `RefusedError` (`BAD_CHANGE`). */
 export const checkChanges = (changes: MemberChanges) => {
-  const { add = [], remove = [], replace = [], force = false, roles, quorums, unlessRemoved } = changes ?? {};
+  const { add = [], remove = [], replace = [], force = false, roles, quorums, unlessRemoved, isApprovedJoin } = changes ?? {};
   const rule = ruleIn(quorums);
   check({ add, remove, replace }, roles, rule);
   const assigned = roles && Object.entries(roles).map(([node, roles]) => ({ node, roles }));
-  return { add, remove, replace, force, roles: assigned, quorums: rule, ...(unlessRemoved && { unlessRemoved }) };
+  return {
+    add,
+    remove,
+    replace,
+    force,
+    roles: assigned,
+    quorums: rule,
+    ...(unlessRemoved && { unlessRemoved }),
+    ...(isApprovedJoin && { isApprovedJoin }),
+  };
 };
 
 const ROLES: readonly MemberRole[] = ['proposer', 'leader', 'acceptor', 'learner', '*'];

@@ -15,8 +15,8 @@ export interface VoterProbe {
   readonly nonce: number;
   /** When this leader first received the request. */
   readonly since: number;
-  /** The members that have shown since then that they can vote, with the data directory that the configuration lists for them. */
-  readonly present: Set<string>;
+  /** When each member last showed that it can vote, with the data directory that the configuration lists for it. */
+  readonly repliedAt: Map<string, number>;
 }
 
 /**
@@ -36,18 +36,18 @@ export class VoterProbes {
   probeFor(request: ChangeMembers): VoterProbe {
     let probe = this.#probes.get(request.id);
     if (probe === undefined) {
-      probe = { request, nonce: this.context.random.uint32(), since: this.context.now(), present: new Set() };
+      probe = { request, nonce: this.context.random.uint32(), since: this.context.now(), repliedAt: new Map() };
       this.#probes.set(request.id, probe);
       for (const old of this.#probes.keys()) if (this.#probes.size > MAX_TRACKED_REQUESTS) this.#probes.delete(old);
     }
     return probe;
   }
 
-  /** Probes the voters among `nodes` that have not responded yet. */
-  send({ nonce, present }: VoterProbe, nodes: readonly string[]): void {
+  /** Probes the voters among `nodes` that have not responded yet, or all of them if `again` is true. */
+  send({ nonce, repliedAt }: VoterProbe, nodes: readonly string[], again = false): void {
     const era = this.membershipView.membership.newest.era || undefined;
     for (const node of this.membershipView.acceptors)
-      if (nodes.includes(node) && !present.has(node))
+      if (nodes.includes(node) && (again || !repliedAt.has(node)))
         this.effects.send(this.context.address('acceptor', node), { kind: Kind.preVote, nonce, silence: 0, era });
   }
 
@@ -55,9 +55,10 @@ export class VoterProbes {
   onReply({ nonce, by }: PreVoteResponse, node: string): VoterProbe | undefined {
     const probe = [...this.#probes.values()].find((each) => each.nonce === nonce);
     const member = membersWithRole(this.membershipView.membership.newest, 'acceptor').find((each) => each.node === node);
-    if (probe === undefined || probe.present.has(node)) return undefined;
+    if (probe === undefined) return undefined;
     if (member === undefined || voterKey(node, member.data) !== voterKey(node, by)) return undefined;
-    probe.present.add(node);
-    return probe;
+    const isFirst = !probe.repliedAt.has(node);
+    probe.repliedAt.set(node, this.context.now());
+    return isFirst ? probe : undefined;
   }
 }
