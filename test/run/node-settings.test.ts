@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, utimesSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
@@ -61,7 +61,7 @@ test.each([
   expect(restore).not.toHaveBeenCalled();
 });
 
-test('a restore counts as done only for the same backup, and only until the node starts', async () => {
+test('a restore counts as done only for the same backup, and only until the node starts or its directory is emptied', async () => {
   const root = mkdtempSync(join(tmpdir(), 'synod-restore-'));
   onTestFinished(() => removeTree(root));
   const node = { self: 'a', cluster: 'shop-2', directory: join(root, 'a'), initialNodes: ['a'] };
@@ -69,10 +69,12 @@ test('a restore counts as done only for the same backup, and only until the node
   const attemptsAfter = (SYNOD_RESTORE: string) =>
     restoreIfRequested({ SYNOD_RESTORE }, node, restore).then(() => restore.mock.calls.length);
   writeFileSync(join(root, 'old.backup'), 'old');
-  utimesSync(join(root, 'old.backup'), 1_000, 1_000);
   expect([await attemptsAfter(root), await attemptsAfter(root)]).toEqual([1, 1]);
+  rmSync(join(root, 'old.backup'));
   writeFileSync(join(root, 'new.backup'), 'new');
   expect([await attemptsAfter(root), await attemptsAfter(''), await attemptsAfter(root)]).toEqual([2, 2, 3]);
+  rmSync(join(node.directory, 'log'), { recursive: true });
+  expect(await attemptsAfter(root)).toBe(4);
 });
 
 test('SYNOD_SEEDS lists addresses, or names on a broker', () => {

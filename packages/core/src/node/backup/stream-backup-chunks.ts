@@ -1,5 +1,6 @@
 import { bootstrapSetField, decodeField, formatClusterIds } from '../identity/founding-nodes.js';
 import { BackupReader } from './backup-reader.js';
+import type { BackupMetadata } from './backup-writer.js';
 
 /** One chunk of a group's snapshot in a backup. */
 export interface BackupPiece {
@@ -19,18 +20,28 @@ interface BackupExtent {
 
 /**
  * Streams the chunks of a backup with bounded memory. Only the end of the iteration shows that the backup is complete. Fails with the
- * `StorageError`s of `backupCopy`, or with the error of `bytes`.
+ * `StorageError`s of `backupCopy`, or with the error of `bytes`. `onMetadata` is called repeatedly, also if the rest is damaged.
  */
-export async function* backupPieces(label: string, bytes: AsyncIterable<Uint8Array>): AsyncGenerator<BackupPiece, BackupExtent, undefined> {
+export async function* backupPieces(
+  label: string,
+  bytes: AsyncIterable<Uint8Array>,
+  onMetadata?: (metadata: BackupMetadata) => void,
+): AsyncGenerator<BackupPiece, BackupExtent, undefined> {
   const reader = new BackupReader(label);
   const counts = new Map<string, number>();
-  for await (const chunk of bytes)
-    for (const { name: group, pieces } of reader.add(chunk).takeChunks())
+  for await (const chunk of bytes) {
+    try {
+      reader.add(chunk);
+    } finally {
+      if (reader.metadata !== undefined) onMetadata?.(reader.metadata);
+    }
+    for (const { name: group, pieces } of reader.takeChunks())
       for (const piece of pieces) {
         const index = counts.get(group) ?? 0;
         counts.set(group, index + 1);
         yield { group, index, piece };
       }
+  }
   const { founding, states } = reader.finish();
   return {
     clusterIds: founding.length === 0 ? [] : formatClusterIds(decodeField(bootstrapSetField, founding)),
