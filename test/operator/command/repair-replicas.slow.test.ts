@@ -41,7 +41,13 @@ test('"synod why" shows a tie, and "synod repair" ends it once the operator conf
   for (const args of [['--yes'], ['--from', 'x', '--yes'], ['--from', 'b']]) expect((await repair(...args)).exit).not.toBe(0);
   expect(await client.total(undefined, { consistency: 'local' })).toBe(3);
 
-  expect(await repair('--from', 'b', '--yes')).toMatchObject({ exit: 0, out: 'a copied the state of b in group fees\n' });
+  const onlyA = ['--at', `127.0.0.1:${ports[0]}`];
+  const advised = /"synod (repair [^"]*)"/.exec((await called('why', ...onlyA)).out)?.[1];
+  expect(advised).toBe(`repair --group fees --from NODE ${at.join(' ')}`);
+  expect(await called('repair', ...onlyA, '--token', TOKEN, '--from', 'b', '--yes')).toMatchObject({
+    exit: 0,
+    out: 'a copied the state of b in group fees\n',
+  });
   expect(await client.total(undefined, { consistency: 'local' })).toBe(7);
   await expect.poll(why).not.toContain('different states');
 });

@@ -1,7 +1,7 @@
 import { jsonFrom, sendRequest } from './admin-http-client.js';
 import { CliError, EXIT, usageError } from './cli-error.js';
 import { type GroupView, viewOf } from './cluster/cluster-view.js';
-import { fetchStatuses } from './cluster/fetch-statuses.js';
+import { fetchMemberStatuses } from './cluster/fetch-member-statuses.js';
 import { formatSplit, isSplit, saveFailuresOf, splitOf } from './cluster/splits.js';
 import type { Command } from './command-interface.js';
 import { formatList } from './format.js';
@@ -15,9 +15,10 @@ export const repair: Command = {
   usage: 'repair --from NODE [--group NAME]',
   summary: "makes the other replicas copy one node's state, when no majority agrees",
   help: `If the replicas differ and no majority agrees, Synod replaces nothing, and "synod why" shows the difference. First run one correct program on
-all nodes. Then name a node that has the correct state, and include its port in --at. The replicas that differ save their states, and copy that one.
+all nodes. Then name a node that has the correct state. The replicas that differ save their states, and copy that one.
 
-A node that cannot save its state keeps it, and the command fails. If it has failed to save it before, it replaces it unsaved.
+A node that cannot save its state keeps it, and the command fails. A second repair discards that state for good, if it still
+cannot be saved. So does the first, if an automatic repair has already failed to save it.
 Without --group, it repairs every group whose replicas are known to differ.
 
   synod repair --from b --group orders`,
@@ -26,7 +27,7 @@ Without --group, it repairs every group whose replicas are known to differ.
   run: async ({ places: addresses, values, token, print, printError, confirm }) => {
     const { from } = values;
     if (from === undefined) throw usageError('repair: name the node whose state to keep, such as "synod repair --from b"');
-    const view = viewOf(await fetchStatuses(addresses));
+    const view = viewOf(await fetchMemberStatuses(addresses));
     const donor = view.nodes.find(({ name }) => name === from);
     const names = view.nodes.map(({ name }) => name);
     if (donor === undefined) throw usageError(`--from: there is no node ${JSON.stringify(from)}; the nodes are ${formatList(names, 20)}`);
@@ -64,8 +65,8 @@ const consequences = (group: GroupView, from: string): string => {
     split && formatSplit(split),
     `The other replicas of group ${group.name} will replace their states with that of ${from}.`,
     unsaved.length > 0
-      ? `The state of ${formatList(unsaved)} cannot be saved, and will be lost.`
-      : 'On file storage, each saves its state first, unless that has already failed.',
+      ? `The state of ${formatList(unsaved)} could not be saved. Unless saving succeeds now, this repair discards it, and it will be lost for good.`
+      : 'On file storage, each saves its state first. If an earlier repair could not save a state, and saving fails again, this repair discards that state for good.',
   ]
     .filter(Boolean)
     .join(' ');

@@ -4,6 +4,7 @@ import { EXIT } from './cli-error.js';
 import { type ClusterView, viewOf } from './cluster/cluster-view.js';
 import { fetchMemberStatuses } from './cluster/fetch-member-statuses.js';
 import type { Command } from './command-interface.js';
+import { withAddresses } from './diagnosis/command-addresses.js';
 import { findingsOf, hasProblems } from './diagnosis/diagnosis.js';
 import type { Finding } from './diagnosis/finding.js';
 import { uncheckedNodes } from './diagnosis/unchecked-nodes.js';
@@ -22,7 +23,10 @@ A member whose operator port cannot be reached counts as a problem.
   hiddenOptions: ['token'],
   words: 0,
   run: async ({ places: addresses, values, print }) => {
-    const { view, findings } = await diagnoseUntilStable(addresses);
+    const { view, findings: found } = await diagnoseUntilStable(addresses);
+    const all = [...new Set([...addresses, ...view.nodes.flatMap(({ place }) => place ?? [])].map(({ text }) => text))];
+    const needsAddresses = values.at !== undefined || all.length > addresses.length;
+    const findings = needsAddresses ? found.map((finding) => withAddresses(finding, all)) : found;
     const verdicts = Object.fromEntries(view.groups.map(({ name, verdict }) => [name, verdict]));
     if (values.json) print(JSON.stringify({ well: !hasProblems(findings), verdicts, findings }, undefined, 2));
     else {

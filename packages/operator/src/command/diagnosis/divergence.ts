@@ -21,7 +21,7 @@ const unsavedStates: Check = ({ groups }) =>
         code: 'STATE_NOT_SAVED',
         weight: 'may soon',
         text: `Node ${node} must replace its state of group ${group.name}, and keeps it because it cannot save it first: ${reason}.`,
-        advice: `Make room in its data directory, and it continues by itself. Otherwise run "synod repair --group ${group.name} --from NODE" with a node that has the correct state. Unless that is ${node}, its state is then lost.`,
+        advice: `Make room in its data directory, and it continues by itself. Otherwise run "synod repair --group ${group.name} --from NODE" with a node that has the correct state. Unless that is ${node}, the repair discards its unsaved state for good.`,
         short: 'cannot save its state',
         nodes: [node],
         groups: [group.name],
@@ -58,17 +58,30 @@ const differingDigests: Check = ({ nodes, groups }) => {
   return [...groupByValue(found)].map(([key, names]): Finding => {
     const [largest, ...others] = JSON.parse(key) as [string[], ...string[][]];
     const minority = others.flat();
-    const hasMajority = largest.length > minority.length;
+    // The replicas that were not compared may all agree with the smaller side.
+    const replicas = Math.max(...groups.filter(({ name }) => names.includes(name)).map((group) => replicaCount(group, nodes)));
+    const hasMajority = largest.length > minority.length && 2 * largest.length > replicas;
+    const backups = nodes
+      .filter(({ name }) => minority.includes(name) || (!hasMajority && largest.includes(name)))
+      .map(({ name, place }) => `"synod backup ${name}.backup --at ${place?.text}"`);
     return {
       code: 'REPLICAS_DIFFER',
       weight: 'may soon',
       text: `The state of ${formatList(minority)} differs from that of ${formatList(largest)} in ${groupsText(names)}, although all have executed the same part of the log, so callers get different results from different nodes. Possible causes: a disk lost acknowledged writes, as after a power failure with an unprotected cache; a query modifies the state; the state machine uses a clock or randomness; or the nodes run programs with different rules.`,
-      advice: `Take a backup now, before any node is stopped or restarted, because acknowledged writes may exist only in one node's memory: run "synod backup" with --at of ${hasMajority ? formatList(minority) : 'each node'}. ${hasMajority ? `Then stop ${formatList(minority)}, start ${minority.length === 1 ? 'it' : 'them'} with an empty directory, and run "synod members replace ${minority.join(' ')}" to copy the majority's state.` : noMajorityAdvice(largest.length + minority.length < nodes.length)} Check the disks of all nodes.`,
+      advice: `Take a backup now, before any node is stopped or restarted, because acknowledged writes may exist only in one node's memory: run ${backups.join(' and ')}. ${hasMajority ? `Then stop ${formatList(minority)}, start ${minority.length === 1 ? 'it' : 'them'} with an empty directory, and run "synod members replace ${minority.join(' ')}" to copy the majority's state.` : noMajorityAdvice(largest.length + minority.length < nodes.length)} Check the disks of all nodes.`,
       short: 'diverged',
       nodes: hasMajority ? minority : [...minority, ...largest],
       groups: names,
     };
   });
+};
+
+/** Counts the members of a group, except those known to have no replica, such as a witness. */
+const replicaCount = ({ told: reports }: GroupView, nodes: ClusterView['nodes']): number => {
+  const members = [...reports.values()].find((report) => report.members !== undefined)?.members ?? nodes.map(({ name }) => name);
+  return members
+    .map((node) => reports.get(node))
+    .filter((report) => report === undefined || (report.applied ?? report.digests) !== undefined).length;
 };
 
 /**

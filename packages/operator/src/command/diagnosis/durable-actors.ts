@@ -89,5 +89,9 @@ export const actorProblems: Check = ({ groups }) =>
     // A node of release 0.6 reports fewer figures, so the others complete them.
     const newest = reports[0] && { ...reports.find(({ storeVersion }) => storeVersion !== undefined), ...reports[0] };
     const findings = newest === undefined ? [] : [...storeFindings(group.name, newest), ...hostFindings(group.name, reports)];
-    return findings.map((finding): Finding => ({ short: '', nodes: [], groups: [group.name], ...finding }));
+    const needsGroup = findings.length > 0 && groups.some((other) => other !== group && actorReportsOf(other).length > 0);
+    const complete = (advice: string): string => (needsGroup ? advice.replace(/"synod actors[^"]*/g, `$& --group ${group.name}`) : advice);
+    return findings.map(
+      (finding): Finding => ({ short: '', nodes: [], groups: [group.name], ...finding, advice: complete(finding.advice) }),
+    );
   });
