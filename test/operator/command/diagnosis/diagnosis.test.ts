@@ -567,3 +567,13 @@ test('a membership change is sent to a running node, and reports at once that it
   expect([exit, asked]).toEqual([0, ['c']]);
   expect(out).toMatch(/^group counters: nothing can be decided now, so the change waits until a majority of the voting nodes responds/);
 });
+
+test('two of four replicas are no majority, although only one other was compared', () => {
+  const members = [...NODES, 'd'];
+  const holding = (node: string, at: number, digest: string): StatusResult =>
+    answer(node, { groups: { counters: { ...counters, members, digests: [{ at, digest }] } } });
+  const found = foundIn(holding('a', 64, 'x'), holding('b', 64, 'y'), holding('c', 64, 'y'), holding('d', 32, 'w'));
+  const advice = found.find(({ code }) => code === 'REPLICAS_DIFFER')?.advice;
+  expect(advice).toMatch(/"synod backup a.backup --at \S+:\d+".*do not empty any directory/);
+  expect(advice).not.toContain('members replace');
+});
