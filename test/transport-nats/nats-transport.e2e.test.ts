@@ -307,6 +307,18 @@ test('three nodes and a client replicate commands through a NATS server', async 
   await expectReplication(() => natsTransport({ servers: url }), natsTransport({ servers: url }));
 });
 
+test('a node fails once the connection that the application supplied is closed', async () => {
+  const server = await runningNatsServer();
+  const connection = await connect({ servers: server.url, maxReconnectAttempts: 1, reconnectTimeWait: 10 });
+  const node = await startNode({ self: 'web', cluster }, natsTransport({ connection }), counters);
+  onTestFinished(() => node.stop());
+  await server.kill();
+  expect(await firstValueFrom(node.failure$)).toMatchObject({
+    code: 'CONNECT_FAILED',
+    message: expect.stringContaining('maxReconnectAttempts: -1'),
+  });
+});
+
 /** Submits increments on every node in a loop, and ignores failures. */
 const load = (nodes: readonly RunningNode[]) => {
   const acknowledged$ = new Subject<void>();

@@ -6,7 +6,7 @@ import { expectReplication } from '../support/transport-smoke.js';
 
 type Callback = Parameters<NatsConnection['subscribe']>[1]['callback'];
 
-/** Returns a connection that routes messages in memory, because `npm test` needs no `nats-server`. It answers no requests. */
+/** Returns a connection that routes messages in memory, because `npm test` needs no `nats-server`. */
 const memoryConnection = (): NatsConnection => {
   const subscribers = new Map<string, Callback>();
   return {
@@ -20,7 +20,8 @@ const memoryConnection = (): NatsConnection => {
       const unsubscribe = (): void => void subscribers.delete(subject);
       return { unsubscribe, drain: async () => unsubscribe() };
     },
-    request: () => Promise.reject(new Error('no responders')),
+    request: (subject) =>
+      subscribers.has(subject) ? Promise.resolve({ data: new Uint8Array() }) : Promise.reject(new Error('no responders')),
     flush: async () => {},
     async *status() {},
     closed: () => new Promise(() => {}),
