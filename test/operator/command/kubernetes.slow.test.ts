@@ -54,8 +54,29 @@ test('an update needs a spare voter, unless it is forced, and needs no token', a
   expect(await prepare(5)).toMatchObject({ exit: 1, errors: expect.stringMatching(/shop-1 does not respond.*forceUpdate/) });
   expect(await prepare(3, '--force')).toMatchObject({ exit: 0 });
   expect(await prepare(2, '--force', ...TOKEN)).toMatchObject({ exit: 1, errors: expect.stringContaining('shop-2 cannot be removed') });
+  const throughZero = { exit: 1, errors: expect.stringContaining('replicas=0') };
+  await nodes.stop('shop-2');
+  expect(await prepare(3)).toMatchObject(throughZero);
   await nodes.stopAll();
-  expect([(await prepare(3)).exit, (await prepare(3, '--force')).exit]).toEqual([1, 0]);
+  expect([await prepare(3), await prepare(3, '--force')]).toMatchObject([throughZero, { exit: 0 }]);
+});
+
+test('an update may start if the pod that it replaces first is the one that is down', async () => {
+  const { nodes, prepare } = await startCluster(podNames(3));
+  await nodes.stop('shop-2');
+  await expect.poll(() => prepare(3)).toMatchObject({ exit: 0 });
+  expect(await prepare(4)).toMatchObject({ exit: 1, errors: expect.stringContaining('shop-2 does not respond') });
+  const single = await startCluster(podNames(1));
+  await single.nodes.stopAll();
+  expect([(await single.prepare(1)).exit, (await single.prepare(3)).exit]).toEqual([0, 1]);
+});
+
+test('a rollback adds the pods that a failed scale-down has removed, and goes ahead if it may not', async () => {
+  const { members, prepare } = await startCluster(podNames(5));
+  expect(await prepare(2, ...TOKEN)).toMatchObject({ exit: 0 });
+  await expect.poll(() => prepare(4, '--force')).toMatchObject({ exit: 0, out: expect.stringContaining('"synod members add"') });
+  expect(await prepare(4, '--force', ...TOKEN)).toMatchObject({ exit: 0 });
+  await expect.poll(members).toEqual(podNames(4));
 });
 
 test('two voters are not checked, and the name of the cluster is', async () => {
@@ -82,7 +103,7 @@ test("scaling down removes only the set's surplus pods, even if they are down, a
   await expect.poll(members).toEqual([...podNames(3), ...others]);
 });
 
-test('reconciling adds new and removed pods, and removes surplus members', async () => {
+test('reconciling adds new and removed pods, and removes surplus members once their pods have stopped', async () => {
   const { nodes, at, members, prepare } = await startCluster(podNames(1));
   const reconcile = (replicas: number) => called('kubernetes', 'reconcile', 'shop', `${replicas}`, ...at(), ...TOKEN);
   await nodes.startAll(['shop-1', 'shop-2']);
@@ -91,8 +112,34 @@ test('reconciling adds new and removed pods, and removes surplus members', async
   await expect.poll(async () => (await prepare(2, ...TOKEN)).exit).toBe(0);
   await expect.poll(members).toEqual(podNames(2));
   expect(await reconcile(3)).toMatchObject({ exit: 0, out: expect.stringContaining('adding shop-2') });
-  expect(await reconcile(1)).toMatchObject({ exit: 0 });
-  await expect.poll(members).toEqual(podNames(1));
+  const lines: string[] = [];
+  const shrinking = runInteractively(
+    ['kubernetes', 'reconcile', 'shop', '2', ...at(), ...TOKEN],
+    undefined,
+    (line) => void lines.push(line),
+  );
+  await expect.poll(() => lines).toContain('waiting: shop-2 must stop');
+  expect(members()).toEqual(podNames(3));
+  await nodes.stop('shop-2');
+  expect(await shrinking).toMatchObject({ exit: 0 });
+  await expect.poll(members).toEqual(podNames(2));
+});
+
+test('reconciling adds no pod on which the majority would depend, and names the voter that is down', async () => {
+  const { nodes, at, members } = await startCluster(podNames(3));
+  await nodes.stop('shop-1');
+  await nodes.start('shop-3');
+  const lines: string[] = [];
+  const reconciling = runInteractively(
+    ['kubernetes', 'reconcile', 'shop', '4', ...at(), ...TOKEN],
+    undefined,
+    (line) => void lines.push(line),
+  );
+  await expect.poll(() => lines.join('\n')).toMatch(/members remove shop-1/);
+  expect(members()).toEqual(podNames(3));
+  await nodes.node('shop-0').members.change({ remove: ['shop-1'] });
+  expect(await reconciling).toMatchObject({ exit: 0 });
+  await expect.poll(members).toEqual(['shop-0', 'shop-2', 'shop-3']);
 });
 
 test('a reconciliation that still waits for a pod does not add a member again that the next release removes', async () => {

@@ -17,7 +17,7 @@ named NAME-0, NAME-1 and so on are never changed. If SYNOD_CLUSTER is set, the p
 and SYNOD_RESTORE, they must not.
 
   synod kubernetes prepare shop 3 --at shop:7300      before an update: fails unless the cluster can spare a voter, and removes the
-                                                      members from shop-3 on
+                                                      members from shop-3 on. --force skips the check, and adds removed pods that stay
   synod kubernetes reconcile shop 5 --at shop:7300    during an update: waits for the pods, and adds those that are not members`,
   options: ['at', 'token', 'force', 'help'],
   words: 3,

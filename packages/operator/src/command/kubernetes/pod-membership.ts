@@ -1,7 +1,7 @@
 import type { Member } from '@synod/core';
 import { votersOf } from '../../voters-after-change.js';
 import { formatList } from '../format.js';
-import { isSurplus, type Pod, type StatefulSet } from './pods.js';
+import { isSurplus, type Pod, podNames, type StatefulSet } from './pods.js';
 
 const majorityOf = (voters: readonly string[]): number => Math.floor(voters.length / 2) + 1;
 
@@ -11,9 +11,12 @@ const MIN_REDUNDANT_VOTERS = 3;
 const changesSeenBy = ({ status }: Pod): number =>
   Object.values(status.groups).reduce((sum, { membersVersion = 0 }) => sum + membersVersion, 0);
 
+const isLockedOut = ({ status }: Pod): boolean =>
+  status.notReady !== undefined && Object.values(status.groups).some(({ noVoteDiagnosis }) => noVoteDiagnosis?.code === 'REMOVED');
+
 /** Compares a cluster's members with the desired pods of a StatefulSet. */
 export class PodMembership {
-  /** The names of the members. */
+  /** The names of the members, except pods that an interrupted removal has taken out of some group. */
   readonly members: readonly string[];
   /** The members whose pods are to go, including those whose removal is incomplete. */
   readonly surplus: readonly string[];
@@ -34,8 +37,9 @@ export class PodMembership {
   ) {
     const { list = [], leaving = [] } = newest.status.members ?? {};
     this.#list = list;
-    this.members = list.map(({ node }) => node);
-    this.surplus = [...new Set([...this.members, ...leaving])].filter((node) => isSurplus(node, set));
+    const listed = list.map(({ node }) => node);
+    this.members = listed.filter((node) => !pods.some((pod) => pod.status.node === node && isLockedOut(pod)));
+    this.surplus = [...new Set([...listed, ...leaving])].filter((node) => isSurplus(node, set));
     this.#voters = votersOf(list, 'remove', this.surplus, undefined).after;
   }
 
@@ -44,17 +48,20 @@ export class PodMembership {
     return this.#whyTooFew(this.#voters, 0);
   }
 
-  /** Returns the reason why some group would lose its majority if another of the voters that stay were stopped, if it would. */
+  /**
+   * Returns the reason why some group would lose its majority during a rolling update, if it would. The last pod counts as ready: the
+   * update replaces it first, and stops no other until it is.
+   */
   whyNoSpareVoter(): string | undefined {
     return Object.values(this.newest.status.groups)
       .map(({ members }) => this.#voters.filter((node) => members?.includes(node) ?? true))
       .filter((voters) => voters.length >= MIN_REDUNDANT_VOTERS)
-      .map((voters) => this.#whyTooFew(voters, 1))
+      .map((voters) => this.#whyTooFew(voters, 1, podNames(this.set).at(-1)))
       .find((reason) => reason !== undefined);
   }
 
-  #whyTooFew(voters: readonly string[], spare: number): string | undefined {
-    const problems = voters.flatMap((node) => this.#problemOf(node) ?? []);
+  #whyTooFew(voters: readonly string[], spare: number, exempt?: string): string | undefined {
+    const problems = voters.filter((node) => node !== exempt).flatMap((node) => this.#problemOf(node) ?? []);
     const [ready, needed] = [voters.length - problems.length, majorityOf(voters) + spare];
     if (ready >= needed) return undefined;
     return `${needed} of the voters ${formatList(voters)} must be ready, but ${problems.join('; ')}`;

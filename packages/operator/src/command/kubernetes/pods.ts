@@ -20,6 +20,10 @@ export interface Pod {
   readonly status: OperatorStatus;
 }
 
+/** Returns the names of the desired pods, by ordinal. */
+export const podNames = ({ name, replicas }: StatefulSet): readonly string[] =>
+  Array.from({ length: replicas }, (_, ordinal) => `${name}-${ordinal}`);
+
 /** True if the node is a pod of the StatefulSet that does not exist at its desired size. */
 export const isSurplus = (node: string, { name, replicas }: StatefulSet): boolean => {
   const ordinal = node.slice(name.length + 1);

@@ -5,9 +5,11 @@ import { formatList } from '../format.js';
 import { changePods } from './change-pods.js';
 import { PodMembership } from './pod-membership.js';
 import { fetchPods, podAddresses, type StatefulSet } from './pods.js';
+import { readmit } from './reconcile.js';
 
-const OVERRIDE =
-  'Repair the cluster first; "synod why" names the cause. If this update is the repair, set the value forceUpdate to its revision: one more than the last in "helm history"';
+const REPAIR = 'Repair the cluster first; "synod why" names the cause. If this update is the repair,';
+const OVERRIDE = `${REPAIR} set the value forceUpdate to its revision: one more than the last in "helm history"`;
+const RESTART = `${REPAIR} apply it together with replicas=0, and then set the previous number of replicas. The data stays. A rolling update or a rollback would stall, because no pod becomes ready without a majority`;
 
 /** Throws `CliError` if the cluster that a restore is to create is already running. That restore would stop it, and change nothing. */
 export const refuseRestoreInPlace = async ({ places }: Invocation, set: StatefulSet): Promise<void> => {
@@ -32,14 +34,17 @@ export const prepare = async (invocation: Invocation, set: StatefulSet): Promise
   const membership = PodMembership.of(pods, set);
   if (membership === undefined) {
     if (values.force) return print('the members are unknown, so none is removed');
-    throw new CliError(EXIT.failure, `no pod reports the members, so the update does not start. ${OVERRIDE}`, 'NOT_RUNNING');
+    if (set.replicas === 1 && addresses.length === 1) return print('the only pod is down, so the update may start');
+    throw new CliError(EXIT.failure, `no pod reports the members, so the update does not start. ${RESTART}`, 'NOT_RUNNING');
   }
+  const noMajority = membership.whyNoMajority();
+  const remedy = noMajority === undefined ? OVERRIDE : RESTART;
   const noSpareVoter = values.force ? undefined : membership.whyNoSpareVoter();
   if (noSpareVoter !== undefined)
-    throw new CliError(EXIT.failure, `the cluster cannot spare a voter for the update: ${noSpareVoter}. ${OVERRIDE}`, 'NO_SPARE_VOTER');
+    throw new CliError(EXIT.failure, `the cluster cannot spare a voter for the update: ${noSpareVoter}. ${remedy}`, 'NO_SPARE_VOTER');
+  if (values.force && noMajority === undefined) await readmit(invocation, set, pods, membership);
   const { surplus } = membership;
   if (surplus.length === 0) return print('the update may start');
-  const noMajority = membership.whyNoMajority();
   if (noMajority !== undefined)
     throw new CliError(
       EXIT.failure,
