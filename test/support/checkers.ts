@@ -21,16 +21,17 @@ const cached = (name: string, unpack: (scratch: string) => string): string => {
   return join(directory, name);
 };
 
-const fromCondaForge = (name: string, condaPackage: string): string =>
+const fromCondaForge = (name: string, condaPackage: string, program = name): string =>
   cached(name, (scratch) => {
     const micromamba = findProgram('micromamba');
     if (micromamba === undefined) throw new Error(`${name} is not installed. Install it, or micromamba, with which the tests download it`);
     download(scratch, micromamba, 'create', '--yes', '--prefix', join(scratch, 'env'), '--channel', 'conda-forge', condaPackage);
-    return `env/bin/${name}`;
+    return `env/bin/${program}`;
   });
 
 const INSTALLERS = {
   helm: () => fromCondaForge('helm', 'kubernetes-helm'),
+  helm3: () => fromCondaForge('helm3', 'kubernetes-helm=3', 'helm'),
   kubectl: () => fromCondaForge('kubectl', 'kubernetes-client'),
   'kube-apiserver': () => fromCondaForge('kube-apiserver', 'kubernetes-server'),
   'kube-controller-manager': () => fromCondaForge('kube-controller-manager', 'kubernetes-server'),

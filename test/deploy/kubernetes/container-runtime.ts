@@ -84,6 +84,11 @@ export class ContainerRuntime {
     return join(this.paths.directory, 'volumes', metadata.uid);
   }
 
+  /** The folder of a volume that lives as long as its pod. */
+  scratchOf({ metadata }: Pod, volume: string): string {
+    return join(this.paths.directory, 'scratch', metadata.uid, volume);
+  }
+
   /** The file with the output of all pods that have had this name. */
   logOf(namespace: string, pod: string): string {
     return join(this.paths.logs, `${namespace}.${pod}.log`);
@@ -94,10 +99,17 @@ export class ContainerRuntime {
     const [{ name, namespace }, [container]] = [pod.metadata, pod.spec.containers];
     const image = this.images[container.image];
     if (image === undefined) throw new WaitingError('ErrImagePull');
-    const mounts = { ...image.mounts };
+    const volumes = { ...image.mounts };
     for (const mount of container.volumeMounts ?? [])
-      mounts[mount.mountPath] = await this.#mount(pod, pod.spec.volumes!.find((volume) => volume.name === mount.name)!);
+      volumes[mount.mountPath] = await this.#mount(pod, pod.spec.volumes!.find((volume) => volume.name === mount.name)!);
+    // This machine's own paths may start with /tmp, so that mount becomes a variable.
+    const { '/tmp': TMPDIR, ...mounts } = volumes;
     const variables: Record<string, string> = { HOSTNAME: name, KUBERNETES_SERVICE_HOST: 'kubernetes.default', ...image.env };
+    for (const { configMapRef } of container.envFrom ?? []) {
+      const map = await this.api.call<{ readonly data: Strings }>('GET', pathOf('configmaps', namespace, configMapRef.name));
+      if (map === undefined) throw new WaitingError('CreateContainerConfigError');
+      Object.assign(variables, map.data);
+    }
     const expand = (text: string): string => text.replace(/\$\((\w+)\)/g, (whole, key: string) => variables[key] ?? whole);
     const fields: Strings = { 'metadata.name': name, 'metadata.namespace': namespace, 'status.podIP': ip };
     for (const { name: key, value = '', valueFrom: { fieldRef, secretKeyRef: ref } = {} } of container.env ?? []) {
@@ -107,6 +119,7 @@ export class ContainerRuntime {
     }
     const env = {
       ...Object.fromEntries(Object.entries(variables).map(([key, value]) => [key, mapPaths(mounts, value)])),
+      ...(TMPDIR && { TMPDIR }),
       NODE_OPTIONS: `${process.env.NODE_OPTIONS ?? ''} --import=${SANDBOX}`,
       STAND_IN_POD: JSON.stringify({ dnsSocket: this.paths.dnsSocket, ip, name, namespace, machine: pod.spec.nodeName }),
     };
@@ -132,7 +145,8 @@ export class ContainerRuntime {
     return started;
   }
 
-  async #mount({ metadata: { uid, namespace } }: Pod, { name, persistentVolumeClaim, secret }: Volume): Promise<string> {
+  async #mount(pod: Pod, { name, persistentVolumeClaim, secret }: Volume): Promise<string> {
+    const { namespace } = pod.metadata;
     if (persistentVolumeClaim !== undefined) {
       const claim = await this.api.call<Claim>('GET', pathOf('persistentvolumeclaims', namespace, persistentVolumeClaim.claimName));
       if (claim === undefined) throw new WaitingError('ContainerCreating');
@@ -140,7 +154,7 @@ export class ContainerRuntime {
     }
     const files = secret && (await this.#secret(namespace, secret.secretName));
     if (secret !== undefined && files === undefined && !secret.optional) throw new WaitingError('ContainerCreating');
-    const folder = join(this.paths.directory, 'scratch', uid, name);
+    const folder = this.scratchOf(pod, name);
     mkdirSync(folder, { recursive: true });
     for (const [file, content] of Object.entries(files ?? {})) writeFileSync(join(folder, file), content);
     return folder;

@@ -1,8 +1,9 @@
 import { mkdirSync, symlinkSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { ReleasedBuild } from '../../released/released-build.js';
+import { ReleasedBuild } from '../../released/released-build.js';
 import { BUNDLED } from '../../support/program.js';
+import { RELEASE_0_7, RELEASE_0_8 } from '../support/chart.js';
 import { image } from '../support/files.js';
 import type { Image } from './container-runtime.js';
 
@@ -26,16 +27,29 @@ const storeIn = (folder: string): Image => {
   return { command, workdir: directory, env, mounts: { [directory]: folder } };
 };
 
+/** Returns a path in the build of a release. */
+export const inRelease = (commit: string, path: string): string => fileURLToPath(ReleasedBuild.of(commit).url(path));
+
 /** Returns the images by name. The tags 1 and 2 have the same program. */
-export const imagesIn = (directory: string, released: ReleasedBuild): Readonly<Record<string, Image>> => {
-  const inRelease = (path: string): string => fileURLToPath(released.url(path));
-  const store = storeIn(install(join(directory, 'store'), BUNDLED, inRepository(SYNOD)));
-  const releasedStore = storeIn(install(join(directory, 'released'), inRelease('packages/redis-store/dist'), inRelease(SYNOD)));
-  const chat = {
-    command: ['node', 'dist/node.js'],
+export const imagesIn = (directory: string): Readonly<Record<string, Image>> => {
+  const released = (commit: string): Image =>
+    storeIn(install(join(directory, commit), inRelease(commit, 'packages/redis-store/dist'), inRelease(commit, SYNOD)));
+  const program = (name: string, path: string): Image => ({
+    command: ['node', `dist/${basename(path)}`],
     workdir: '/app',
     env: { PATH: `/app/node_modules/.bin:${SYSTEM_PATH}` },
-    mounts: { '/app': install(join(directory, 'chat'), inRepository('examples/chat/dist'), inRepository(SYNOD)) },
+    mounts: { '/app': install(join(directory, name), inRepository(dirname(path)), inRepository(SYNOD)) },
+  });
+  const store = storeIn(install(join(directory, 'store'), BUNDLED, inRepository(SYNOD)));
+  const chat = program('chat', 'examples/chat/dist/node.js');
+  return {
+    'store:0.7': released(RELEASE_0_7),
+    'store:0.8': released(RELEASE_0_8),
+    'store:1': store,
+    'store:2': store,
+    'store:broken': { ...store, command: ['node', 'missing.js'] },
+    'chat:1': chat,
+    'chat:2': chat,
+    'sql:1': program('sql', 'test/deploy/kubernetes/sql-server.mjs'),
   };
-  return { 'store:0.7': releasedStore, 'store:1': store, 'store:2': store, 'chat:1': chat, 'chat:2': chat };
 };

@@ -34,6 +34,32 @@ export const storeList = (namespace: Namespace, password: () => string | undefin
   };
 };
 
+const request = async (namespace: Namespace, path: string, options?: RequestInit): Promise<string> => {
+  const url = `http://${namespace.addressOf('synod-http')}:8080${path}`;
+  const response = await fetch(url, { ...options, signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) });
+  const text = await response.text();
+  if (!response.ok) throw new Error(`${response.status} ${text}`);
+  return text;
+};
+
+/** Executes a statement in `sql-server.mjs`. */
+export const executeSql = async (namespace: Namespace, body: string): Promise<readonly { readonly id: string }[]> =>
+  JSON.parse(await request(namespace, '/', { method: 'POST', body }));
+
+/** A table in `sql-server.mjs`. */
+export const sqlList = (namespace: Namespace): ListClient => {
+  let hasTable = false;
+  return {
+    append: async (id) => {
+      if (!hasTable) await executeSql(namespace, 'CREATE TABLE IF NOT EXISTS ids (id TEXT)');
+      hasTable = true;
+      await executeSql(namespace, `INSERT INTO ids VALUES ('${id}')`);
+    },
+    read: async () => (await executeSql(namespace, 'SELECT id FROM ids')).map(({ id }) => id),
+    close: () => {},
+  };
+};
+
 /** A room refuses questions while it answers one, so the writes rotate over several. */
 const ROOMS = Array.from({ length: 16 }, (_, i) => `room-${i}`);
 /** Makes the mock model answer with one word. */
@@ -42,13 +68,7 @@ let questionsAsked = 0;
 
 /** The questions of the chat example. */
 export const chatList = (namespace: Namespace): ListClient => {
-  const send = async (room: string, options?: RequestInit): Promise<string> => {
-    const url = `http://${namespace.addressOf('synod-http')}:8080/rooms/${room}/questions`;
-    const response = await fetch(url, { ...options, signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) });
-    const text = await response.text();
-    if (!response.ok) throw new Error(`${response.status} ${text}`);
-    return text;
-  };
+  const send = (room: string, options?: RequestInit) => request(namespace, `/rooms/${room}/questions`, options);
   const idsIn = async (room: string) => (JSON.parse(await send(room)) as string[]).map((text) => text.replace(SHORT_QUESTION, ''));
   return {
     append: async (id) => void (await send(ROOMS[questionsAsked++ % ROOMS.length]!, { method: 'POST', body: id + SHORT_QUESTION })),

@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { vi } from 'vitest';
 import type { OperatorStatus } from '../../../packages/operator/src/http/status.js';
-import { checker } from '../../support/checkers.js';
+import { type Checker, checker } from '../../support/checkers.js';
 import { CHART } from '../support/chart.js';
 import type { ApiClient } from './api-client.js';
 import type { Kubelet } from './kubelet.js';
@@ -18,6 +18,9 @@ export const until = <T>(check: () => T | Promise<T>) => vi.waitUntil(check, WAI
 
 /** A namespace with the Pod Security level "restricted", and a user's tools for the release `synod` in it. */
 export class Namespace {
+  /** The program that `helm` and `upgrade` run. */
+  helmProgram: 'helm' | 'helm3' = 'helm';
+
   constructor(
     readonly name: string,
     private readonly api: ApiClient,
@@ -44,7 +47,8 @@ export class Namespace {
 
   /** Runs Helm, and rejects with its output if it fails. `CHART` stands for the chart's path. */
   helm(line: string, chart = CHART): Promise<void> {
-    return this.#run('helm', line, chart);
+    // Installs validate the manifests. Repeating that would take most of the CPU time of each upgrade.
+    return this.#run(this.helmProgram, line.startsWith('upgrade') ? `${line} --disable-openapi-validation` : line, chart);
   }
 
   /** Changes some values, and waits until the release is ready. */
@@ -93,6 +97,15 @@ export class Namespace {
     return this.kubelet.runtime.folderOf((await this.api.call<Claim>('GET', pathOf('persistentvolumeclaims', this.name, name)))!);
   }
 
+  folderOfEmptyDir(pod: string, volume: string): string {
+    return this.kubelet.runtime.scratchOf(this.pod(pod)!, volume);
+  }
+
+  /** Waits until a pod's container waits for this reason. */
+  async untilWaiting(pod: string, reason: string): Promise<void> {
+    await until(() => this.pod(pod)?.status.containerStatuses?.[0]?.state.waiting?.reason === reason);
+  }
+
   configureNetwork(options: NetworkOptions): void {
     this.kubelet.network.options.set(this.name, options);
   }
@@ -126,7 +139,7 @@ export class Namespace {
     return [...this.kubelet.pods.values()].filter(({ metadata }) => metadata.namespace === this.name);
   }
 
-  #run(program: 'helm' | 'kubectl', line: string, chart = CHART): Promise<void> {
+  #run(program: Checker, line: string, chart = CHART): Promise<void> {
     this.log(`$ ${program} ${line}`);
     const args = ['--namespace', this.name, ...line.split(' ').map((word) => (word === 'CHART' ? chart : word))];
     return new Promise((resolve, reject) => {

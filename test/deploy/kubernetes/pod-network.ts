@@ -44,7 +44,9 @@ export class PodNetwork {
 
   /** Resolves the name of a service, or of a pod of a headless service, as a pod in `namespace` would. */
   resolve(namespace: string, host: string): readonly string[] {
-    const names = ['', `.${namespace}.svc.cluster.local`, '.svc.cluster.local', '.cluster.local'].map((suffix) => host + suffix);
+    const names = ['', `.${namespace}.svc.cluster.local`, '.svc.cluster.local', '.cluster.local'].map((suffix) =>
+      (host + suffix).replace(/\.$/, ''),
+    );
     return [...this.#services.values()].flatMap((service) => {
       const { uid, name, namespace: own } = service.metadata;
       const domain = `${name}.${own}.svc.cluster.local`;

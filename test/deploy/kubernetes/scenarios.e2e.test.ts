@@ -1,122 +1,30 @@
 /** Runs the Helm chart on a real control plane, only in `npm run test:deep`. The logs are in `.synod/kubernetes`. */
-import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { ReleasedBuild } from '../../released/released-build.js';
-import { authority } from '../../support/certificates.js';
-import { checker } from '../../support/checkers.js';
-import { removeTree } from '../../support/remove-tree.js';
+import { statSync } from 'node:fs';
+import { describe, expect } from 'vitest';
+import { natsServer } from '../../support/nats-server.js';
 import { isDeep } from '../../support/tier.js';
-import { RELEASE_0_7 } from '../support/chart.js';
-import type { ApiClient } from './api-client.js';
-import { ControlPlane } from './control-plane.js';
-import { imagesIn } from './images.js';
-import { Kubelet } from './kubelet.js';
-import { chatList, storeList } from './list-clients.js';
-import { Namespace, until } from './namespace.js';
+import { RELEASE_0_7, RELEASE_0_8 } from '../support/chart.js';
+import { failedReleaseScenarios } from './failed-release-scenarios.js';
+import { inRelease } from './images.js';
+import { chatList, executeSql, sqlList, storeList } from './list-clients.js';
+import { until } from './namespace.js';
 import { isReady } from './objects.js';
-import { type ListClient, WriteLoad } from './write-load.js';
+import { PASSWORD, SECRET, useControlPlane } from './scenario.js';
+import { backUpAndRestore, createCertificate, deleteAllPods, loseVolume, podNames, scale, untilFoundingWaits } from './steps.js';
+import { FULL_STOP, type ListClient } from './write-load.js';
 
-const LOGS = fileURLToPath(new URL('../../../.synod/kubernetes', import.meta.url));
-const PASSWORD = 'first-password';
-const SECRET = { 'redis-password': PASSWORD, 'operator-token': 'first-token' };
-const FULL_STOP = { mayPause: true };
-
-const podNames = (count: number): readonly string[] => Array.from({ length: count }, (_, ordinal) => `synod-${ordinal}`);
+const SQL_VALUES = 'image=sql:1,ports[0].name=http,ports[0].port=8080,backup.enabled=true';
 
 describe.runIf(isDeep)('on Kubernetes', () => {
-  let directory: string;
-  let released: ReleasedBuild;
-  let controlPlane: ControlPlane;
-  let api: ApiClient;
-  let kubelet: Kubelet;
+  const scenario = useControlPlane();
 
-  beforeAll(async () => {
-    // Downloads and builds block this process, which will run the kubelet.
-    for (const program of ['helm', 'kubectl', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const) checker(program);
-    released = ReleasedBuild.of(RELEASE_0_7);
-    rmSync(LOGS, { recursive: true, force: true });
-    mkdirSync(LOGS, { recursive: true });
-    directory = mkdtempSync(join(tmpdir(), 'synod-kubernetes-'));
-    controlPlane = new ControlPlane(directory, LOGS);
-    // The pods have process groups of their own, so they would outlive an interrupted run.
-    for (const signal of ['SIGINT', 'SIGTERM'] as const)
-      process.once(signal, () => {
-        void stop();
-        process.kill(process.pid, signal);
-      });
-    api = await controlPlane.start();
-    kubelet = new Kubelet(api, imagesIn(directory, released), directory, LOGS);
-  });
-
-  const stop = () => Promise.all([kubelet?.close(), controlPlane?.stop()]);
-
-  afterAll(async () => {
-    await stop();
-    if (directory) await removeTree(directory);
-  });
-
-  /** Installs the chart, and starts a load: by default on the store, with its password. */
-  type Install = (values: string, options?: { readonly chart?: string; readonly connect?: () => ListClient }) => Promise<WriteLoad>;
-
-  /** Runs a test in a namespace of its own, which has the release's secret. */
-  const scenario = (name: string, title: string, body: (k: Namespace, install: Install) => Promise<void>): void =>
-    test(`${name}: ${title}`, async () => {
-      const k = new Namespace(name, api, kubelet, controlPlane.env);
-      let load: WriteLoad | undefined;
-      const install: Install = async (values, { chart, connect = () => storeList(k, () => PASSWORD) } = {}) => {
-        await k.helm(`install synod CHART --set ${values} --wait`, chart);
-        load = new WriteLoad(k, connect);
-        await load.check('install', FULL_STOP);
-        return load;
-      };
-      try {
-        await k.create();
-        await k.setSecret('synod', SECRET);
-        await body(k, install);
-        k.log('PASSED');
-      } catch (error) {
-        k.log(`FAILED ${error}`);
-        throw error;
-      } finally {
-        await load?.stop();
-        await k.close();
-      }
-    });
-
-  const loseVolume = async (k: Namespace, name: string): Promise<void> => {
-    await k.kubectl(`delete pvc data-${name} --wait=false`);
-    await k.kubectl(`delete pod ${name}`);
-  };
-
-  const deleteAllPods = async (k: Namespace): Promise<void> => {
-    const pods = k.pods();
-    await k.kubectl('delete pod --selector app.kubernetes.io/name=synod');
-    await k.settle(3, pods);
-  };
-
-  const scale = async (k: Namespace, load: WriteLoad, step: string, replicas: number): Promise<void> => {
-    await k.upgrade(`replicas=${replicas}`);
-    await k.settle(replicas);
-    expect(await k.members()).toEqual(podNames(replicas));
-    await load.check(step);
-  };
-
-  /** Takes a backup and restores it. Returns the writes that the previous cluster has acknowledged since the backup. */
-  const backUpAndRestore = async (k: Namespace, load: WriteLoad): Promise<readonly string[]> => {
-    const saved = [...load.acknowledged];
-    await k.kubectl('create job --from=cronjob/synod-backup synod-backup-now');
-    await k.kubectl('wait --for=condition=complete job/synod-backup-now --timeout=5m');
-    await load.check('backup');
-    await k.upgrade('restore.cluster=shop-2,restore.from=latest');
-    const later = load.acknowledged.slice(saved.length);
-    load.acknowledged = saved;
-    await k.upgrade('restore.from=');
-    expect(await load.check('restore', FULL_STOP)).not.toContain(later.at(-1));
-    return later;
-  };
+  for (const helm of ['helm', 'helm3'] as const)
+    failedReleaseScenarios((name, title, body) =>
+      scenario(`${name}-${helm}`, title, (k, install) => {
+        k.helmProgram = helm;
+        return body(k, install);
+      }),
+    );
 
   scenario('chat', 'an actor application goes through the steps of the tutorial', async (k, install) => {
     const values = 'image=chat:1,ports[0].name=http,ports[0].port=8080,secretName=synod,backup.enabled=true';
@@ -124,12 +32,62 @@ describe.runIf(isDeep)('on Kubernetes', () => {
     const load = await install(values, { connect: () => chatList(k) });
     await k.upgrade('image=chat:2');
     await load.check('update');
+    await k.helm('rollback synod --wait');
+    await load.check('rollback');
     await scale(k, load, '3 to 5', 5);
     await scale(k, load, '5 to 3', 3);
     await loseVolume(k, 'synod-1');
     await k.settle(3);
     await load.check('lost volume');
     await backUpAndRestore(k, load);
+  });
+
+  scenario('sqlite', 'SQLite has a volume for its temporary files, and is restored', async (k, install) => {
+    const load = await install(SQL_VALUES, { connect: () => sqlList(k) });
+    const numbers = 'WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 1000)';
+    await executeSql(k, 'CREATE TABLE orders (note TEXT)');
+    for (let mb = 0; mb < 30; mb++) await executeSql(k, `${numbers} INSERT INTO orders SELECT printf('%01000d', i) FROM n`);
+    // SQLite unlinks a temporary file at once, so only the folder's time shows it.
+    const changedAt = () => statSync(k.folderOfEmptyDir('synod-0', 'synod-tmp')).mtimeMs;
+    const before = changedAt();
+    await executeSql(k, 'CREATE INDEX by_note ON orders (note)');
+    await until(() => changedAt() > before);
+    await load.check('index', FULL_STOP);
+    await backUpAndRestore(k, load);
+  });
+
+  scenario('nats', 'a program on NATS scales, loses a volume and is restored', async (k, install) => {
+    const server = await natsServer();
+    // In a pod, 127.0.0.1 is the pod itself.
+    const address = `127.0.0.2:${server.port}`;
+    await server.start(`listen: "${address}"`);
+    const load = await install(`${SQL_VALUES},restore.ordinal=1,env[0].name=NATS_URL,env[0].value=${address}`, {
+      connect: () => sqlList(k),
+    });
+    await scale(k, load, '3 to 4', 4);
+    await loseVolume(k, 'synod-0');
+    await k.settle(4);
+    await load.check('lost volume');
+    await backUpAndRestore(k, load);
+  });
+
+  scenario('founding', 'empty pods found no second cluster while a pod with data is silent, or with foundWith=none', async (k, install) => {
+    const load = await install('image=store:1,initialReplicas=1,backup.enabled=true');
+    const { identity } = await k.statusOf('synod-1');
+    const others = ['synod-1', 'synod-2'];
+    for (const pod of others) k.freeze(pod);
+    await loseVolume(k, 'synod-0');
+    await untilFoundingWaits(k, /synod-1.*synod-2/);
+    await k.kubectl(`delete pod ${others.join(' ')} --grace-period=1`);
+    await k.settle(3);
+    expect((await k.statusOf('synod-0')).identity).toEqual(identity);
+    await load.check('lost volume while the others hang', FULL_STOP);
+    await backUpAndRestore(k, load, async () => {
+      await k.upgrade('foundWith=none');
+      await k.kubectl('delete pvc --selector app.kubernetes.io/name=synod --wait=false');
+      await k.kubectl('delete pod --selector app.kubernetes.io/name=synod');
+      await untilFoundingWaits(k, /none/);
+    });
   });
 
   scenario('scaling', 'the members follow "replicas", also onto old volumes, in a rollback, and through 0', async (k, install) => {
@@ -149,32 +107,6 @@ describe.runIf(isDeep)('on Kubernetes', () => {
     await k.upgrade('replicas=3');
     expect(await k.members()).toEqual(podNames(3));
     await load.check('3 to 0 to 3', FULL_STOP);
-  });
-
-  scenario('restore', 'backups can be enabled and restored, and the previous data stays usable', async (k, install) => {
-    const load = await install('image=store:1,restore.ordinal=1');
-    await k.upgrade('backup.enabled=true');
-    await load.check('backups enabled');
-    await expect(k.upgrade('restore.cluster=shop-2,restore.from=missing.backup')).rejects.toThrow('synod-restore');
-    await k.upgrade('restore.from=');
-    await load.check('failed restore', FULL_STOP);
-    const saved = [...load.acknowledged];
-    const later = await backUpAndRestore(k, load);
-    expect(readdirSync(await k.folderOfClaim('data-synod-0'))).toEqual(expect.arrayContaining(['restored', 'synod-0']));
-    await expect(k.upgrade('restore.from=latest')).rejects.toThrow('synod-pre-upgrade');
-    await expect(k.upgrade('restore.cluster=')).rejects.toThrow('synod-pre-upgrade');
-    await load.check('refused restore and change of the cluster');
-    await k.upgrade('replicas=0');
-    load.acknowledged = [...saved, ...later];
-    await k.upgrade('replicas=3,restore.cluster=');
-    await load.check('previous data', FULL_STOP);
-    await expect(k.upgrade('restore.cluster=shop-2,restore.from=latest')).rejects.toThrow('synod-restore');
-    // A file of values would keep the name of a failed restore.
-    await k.helm('upgrade synod CHART --reuse-values --set restore.cluster=shop-3');
-    await until(() => k.pod('synod-1')?.status.containerStatuses?.[0]?.state.waiting?.reason === 'Init:Error');
-    await k.upgrade('replicas=0');
-    await k.upgrade('replicas=3,restore.cluster=');
-    await load.check('reused name, and a name without a restore', FULL_STOP);
   });
 
   scenario('rotation', 'the password and the token change without refusing a client', async (k, install) => {
@@ -265,7 +197,7 @@ describe.runIf(isDeep)('on Kubernetes', () => {
 
   scenario('from-0-7', 'a release of 0.7 without a secret gets the new chart, and then the new image', async (k, install) => {
     await k.kubectl('delete secret synod');
-    const chart = fileURLToPath(released.url('examples/deploy/helm'));
+    const chart = inRelease(RELEASE_0_7, 'examples/deploy/helm');
     const load = await install('image=store:0.7', { chart, connect: () => storeList(k, () => undefined) });
     await k.upgrade('image=store:0.7');
     await load.check('new chart');
@@ -273,17 +205,32 @@ describe.runIf(isDeep)('on Kubernetes', () => {
     await load.check('new image');
   });
 
+  scenario('from-0-8', 'a grown release of 0.8 keeps its addresses and certificates under the new chart and image', async (k, install) => {
+    await createCertificate(
+      k,
+      podNames(5).map((pod) => `${pod}.synod`),
+    );
+    const chart = inRelease(RELEASE_0_8, 'examples/deploy/helm');
+    const load = await install('image=store:0.8,replicas=4,backup.enabled=true,tls.volume.secret.secretName=tls', { chart });
+    await k.upgrade('image=store:0.8');
+    await load.check('new chart');
+    await scale(k, load, '4 to 5 with the image of 0.8', 5);
+    await k.upgrade('image=store:1');
+    await load.check('new image');
+    await loseVolume(k, 'synod-0');
+    await k.settle(5);
+    await load.check('lost volume');
+    const addresses = (await k.statusOf('synod-0')).members?.list.map(({ at }) => at).sort();
+    expect(addresses).toEqual(podNames(5).map((pod) => `${pod}.synod.${k.name}.svc:7101`));
+  });
+
   for (const kind of ['host-names', 'wildcard'])
     scenario(`tls-${kind}`, 'the nodes connect with such a certificate', async (k, install) => {
       const hosts = kind === 'wildcard' ? ['*'] : podNames(3);
-      const names = hosts.flatMap((host) => [`${host}.synod`, `${host}.synod.${k.name}.svc.cluster.local`]);
-      const ca = await authority();
-      const { certificate, key } = await ca.issue(
-        'synod',
-        'both',
-        names.map((value) => ({ type: 2, value })),
+      await createCertificate(
+        k,
+        hosts.map((host) => `${host}.synod`),
       );
-      await k.setSecret('tls', { 'tls.key': key, 'tls.crt': certificate, 'ca.crt': ca.certificate });
       await install(`image=store:1,tls.volume.secret.secretName=tls,tls.wildcard=${kind === 'wildcard'}`);
       expect((await k.statusOf('synod-0')).certificates?.length).toBeGreaterThan(0);
     });

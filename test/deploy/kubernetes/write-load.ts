@@ -6,6 +6,8 @@ const WRITERS = 2;
 const WRITE_INTERVAL_MS = 200;
 /** A longer pause is an outage: far longer than an election, and shorter than the return of a pod. */
 const MAX_PAUSE_MS = 5_000;
+/** The options of `check` for a step that may interrupt the service. */
+export const FULL_STOP = { mayPause: true };
 
 /** A connection to a replicated list, through the release's service. It never sends a write twice. */
 export interface ListClient {
