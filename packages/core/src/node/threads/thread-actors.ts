@@ -10,7 +10,7 @@ import type { NodeIdentity } from '../../wiring/injection-tokens.js';
 import type { AdminContext } from '../admin/admin-context.js';
 import { NODES_WIRE } from '../directory/messages.js';
 import { HEARTBEAT_WIRE } from '../failure-detector/messages.js';
-import { FrameOutbox } from '../network/frame-outbox.js';
+import { FrameOutbox, oversizedMessageText } from '../network/frame-outbox.js';
 import { codecOf } from '../network/frame-router.js';
 import { decorated, get } from '../startup/load-deployment.js';
 import { offloadableRoles, rolesOn, type WiredGroup, withoutContainers } from '../startup/resolved-group.js';
@@ -78,7 +78,7 @@ export class ThreadActors {
         },
         codec,
         () => {},
-        ({ to, message }) => systemParts.logger.warn(`message too large: a ${message.kind} to ${to.node} exceeds ${maxFrameBytes} bytes`),
+        (envelope) => systemParts.logger.warn(`message too large: ${oversizedMessageText(envelope, maxFrameBytes)}`),
       );
     this.#mainThreadOutbox = outboxOf(Number.POSITIVE_INFINITY);
     const parts = { ...systemParts, node: self, generation, position, addresses, broadcasts, elsewhere: this.#mainThreadActors() };

@@ -8,7 +8,7 @@ import type { Replica } from '../../../../replication/replica.js';
 import { Kind } from '../../messages/kinds.js';
 import type { CatchUpRequest, MultiPaxosMessage, SnapshotRequest, SnapshotWindow } from '../../messages.js';
 import type { MembershipView } from '../../shared/membership-view.js';
-import { MESSAGE_CHUNK_BYTES } from '../../shared/message-size-limits.js';
+import { MESSAGE_CHUNK_BYTES, messageChunkOf } from '../../shared/message-size-limits.js';
 import type { SnapshotWriter } from '../snapshots/snapshot-writer.js';
 import type { LogTail } from './log-tail.js';
 import { SnapshotSender } from './snapshot-transfer.js';
@@ -48,7 +48,7 @@ export class CatchUpServer {
 
   /** Answers a learner that has all slots below `next`, with entries or a snapshot offer. */
   catchUp({ next }: CatchUpRequest, requester: Address): void {
-    const retained = this.tail.from(next, MESSAGE_CHUNK_BYTES);
+    const retained = messageChunkOf(this.tail.from(next, MESSAGE_CHUNK_BYTES));
     const entries = next === 0 && this.#dependsOnInitial(retained[0]) ? [] : retained;
     this.tail.onCatchUpRequest(requester.node, next, entries.length, this.context.now());
     if (next >= this.replica.next) return;
