@@ -18,6 +18,8 @@ const MAX_LISTED_GROUPS = 5;
 export const whyNotReady = (node: Pick<NodeStatus, 'state' | 'groups' | 'identity'>): string | undefined => {
   const { state, groups, addition, joinWaitReason } = node as NodeStatus;
   if (state !== 'running') return `the node is ${state}`;
+  const { transportSwap } = node as NodeStatus;
+  if (transportSwap?.waiting !== undefined) return transportSwap.waiting;
   // A known cluster id proves nothing: a node that has lost its data learns it while all its groups still look new.
   const hasOldGroup = Object.values(groups).some(({ isNew, admitted }) => !isNew && (admitted !== false || addition === 'awaits rollout'));
   const needsNoVote = (status: GroupStatus): boolean =>

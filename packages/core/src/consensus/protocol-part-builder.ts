@@ -6,6 +6,7 @@ import { type Role, react } from '../actor/role-to-actor.js';
 import { ConfigurationError } from '../errors.js';
 import type { ReplicatedClient } from '../replication/client-types-and-errors.js';
 import type { StateMachine } from '../replication/state-machine.js';
+import { fitLimits } from '../transport/fit-limits.js';
 import { MEMBERSHIP_SOURCES } from '../wiring/dependent-group.js';
 import { ProtocolPart, type StateMachinePart } from '../wiring/group.js';
 import { LIMITS, NODE_IDENTITY, STATE_MACHINE } from '../wiring/injection-tokens.js';
@@ -105,7 +106,7 @@ const binding = <Name extends string, Placement, Options, Client, More extends r
       })
       .inSingletonScope();
     bind(OPTIONS)
-      .toDynamicValue((node) => parts.options(node.get(LIMITS).maxFrameBytes, node.get(PLACEMENT)))
+      .toDynamicValue((node) => fitLimits(node.get(LIMITS), (maxFrameBytes) => parts.options(maxFrameBytes, node.get(PLACEMENT))))
       .inSingletonScope();
     for (const name of names)
       bind(actors[name]).toDynamicValue((node) => {

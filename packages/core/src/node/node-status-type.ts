@@ -1,4 +1,5 @@
 import type { ConnectionDiagnosis } from '../text/diagnosis-codes.js';
+import type { TransportSwapStatus } from '../transport/transport-swap-interface.js';
 import type { GroupStatus } from '../wiring/protocol.js';
 import type { KnownCertificate } from './monitoring/certificate-monitor.js';
 import type { NodeDurations } from './monitoring/metrics-registry.js';
@@ -48,6 +49,10 @@ export interface NodeStatus {
   readonly isProgramUnproven?: boolean;
   /** The kind of transport, such as "TCP"; absent if the transport does not report it. */
   readonly transport?: string;
+  /** @internal Present if the node has `swapTransport`. */
+  readonly transportSwap?: TransportSwapStatus;
+  /** @internal Describes a message that exceeded the frame size within the last ten seconds. */
+  readonly oversizedMessage?: string;
   readonly groups: Readonly<Record<string, GroupStatus>>;
   /** Number of messages that this node's actors have handled since the start. */
   readonly handled: number;

@@ -324,6 +324,30 @@ test('a node on another transport is reported as the cause, without its conseque
   expect(among(['TCP', 'TCP', 'TCP']).map(({ code }) => code)).toContain('CUT_OFF');
 });
 
+test('a transport swap is a note, unless a step is too early or the new transport fails', () => {
+  const swap = { step: 1, from: 'TCP', to: 'NATS', membersOnlyOnOld: ['c'], clientsOnOld: ['shop'] } as const;
+  const among = (changes: object) =>
+    foundIn(
+      answer('a', { transport: 'NATS', transportSwap: { ...swap, step: 2, ...changes } }),
+      answer('b', { transport: 'TCP', transportSwap: swap }),
+      answer('c', { transport: 'TCP' }),
+    );
+  expect(among({})).toMatchObject([
+    {
+      weight: 'note',
+      text: expect.stringMatching(/a is at step 2 .*b is at step 1 .*c is only on TCP/),
+      advice: expect.stringContaining('shop'),
+    },
+  ]);
+  expect(among({ waiting: 'c is behind' })[0]).toMatchObject({ code: 'SWAP_STEP_TOO_EARLY', nodes: ['a'] });
+  expect(among({ membersOnlyOnOld: ['b', 'c'] })[0]?.text).toBe('Node a reaches b over TCP, but not over NATS.');
+});
+
+test('a message that fits in no frame is a problem', () => {
+  const found = foundIn(answer('a', { oversizedMessage: 'raise maxFrameBytes' }), answer('b', {}), answer('c', {}));
+  expect(found).toMatchObject([{ code: 'MESSAGE_TOO_LARGE', text: expect.stringContaining('maxFrameBytes') }]);
+});
+
 test('the only advice about a removed node is to omit its address', () => {
   const reason = 'cannot send to c: connection lost';
   const left = {

@@ -1,4 +1,4 @@
-import { defer, EMPTY, finalize, take } from 'rxjs';
+import { finalize, take } from 'rxjs';
 import type { ActorSystem } from '../../actor/actor-system.js';
 import type { Address, AddressBook } from '../../actor/address.js';
 import type { Notice } from '../../actor/effect.js';
@@ -9,6 +9,7 @@ import { errorFrom } from '../../errors.js';
 import type { Membership } from '../../replication/log/membership.js';
 import type { Recovered } from '../../storage/storage.js';
 import type { Transport, TransportStatus } from '../../transport/transport.js';
+import { AddressSelector } from './address-selector.js';
 import { Directory, type DirectoryContext } from './directory.js';
 import type { InitialTopology } from './initial-topology.js';
 import { DIRECTORY, type DirectoryMessage, type DirectoryOutput, type DirectoryView, NODES } from './messages.js';
@@ -22,6 +23,7 @@ export const MEMBERS_CHANGED = 'members changed';
  */
 export class DirectoryTransportBridge {
   readonly #directory: Address;
+  readonly #addressSelector: AddressSelector;
   /** The network addresses at which the transport is currently checking which node answers. Prevents duplicate probes. */
   readonly #probing = new Set<string>();
 
@@ -36,6 +38,7 @@ export class DirectoryTransportBridge {
     private readonly onForgotten: (node: string) => void,
   ) {
     this.#directory = addresses.of(self, NODES, DIRECTORY);
+    this.#addressSelector = new AddressSelector(transport);
     system.addCaller(addresses.of(self, NODES, 'node'), (message) => this.#handleOutput(message as DirectoryOutput));
   }
 
@@ -87,7 +90,7 @@ export class DirectoryTransportBridge {
       return;
     }
     if (message.kind === 'forget') {
-      this.transport.forget?.(message.node);
+      this.#addressSelector.forget(message.node);
       this.onForgotten(message.node);
       return;
     }
@@ -97,7 +100,7 @@ export class DirectoryTransportBridge {
 
   #setAddress(node: string, at: string): void {
     try {
-      this.transport.reach?.(node, at);
+      this.#addressSelector.reach(node, at);
     } catch (error) {
       this.logger.warn(
         `this transport cannot use the last known address of node ${node} (${errorFrom(error).message}). That is expected on the first start after a transport swap: the address is replaced when node ${node} is back`,
@@ -112,7 +115,8 @@ export class DirectoryTransportBridge {
   #probe(at: string): void {
     if (this.#probing.has(at)) return;
     this.#probing.add(at);
-    defer(() => this.transport.whoIs?.(at) ?? EMPTY)
+    this.#addressSelector
+      .whoIs$(at)
       .pipe(
         take(1),
         finalize(() => this.#probing.delete(at)),

@@ -1,5 +1,6 @@
 import type { ActorContext } from '../../actor/actor.js';
 import type { Effects } from '../../actor/effect.js';
+import { parseDualAddress } from '../../transport/dual-address.js';
 import type { GroupMemberIndex } from './group-member-index.js';
 import { type DirectoryOutput, isPeerAddress, type PeerAddress } from './messages.js';
 
@@ -111,12 +112,12 @@ export class PeerAddresses {
 
   /**
    * Called when `node` is unreachable at the address in use. If the node has advertised another address, asks the transport which node
-   * answers there.
+   * answers there. A dual address is probed even if it is in use, because the wrong half may have been selected.
    */
   probeAdvertised(node: string): void {
     const address = this.#advertised.get(node);
     if (address === undefined) this.#warnNoAddress(node);
-    else if ((address.moves > 0 || !this.#configured.has(node)) && this.#inUse.get(node) !== address.at)
+    else if ((address.moves > 0 || !this.#configured.has(node)) && (this.#inUse.get(node) !== address.at || parseDualAddress(address.at)))
       this.effects.send(this.context.address('node'), { kind: 'probe', at: address.at });
   }
 

@@ -19,7 +19,7 @@ export const nodeStatus = (
   { node, state, lag, identity, foundingWait, groups }: NodeStatusInputs,
 ): NodeStatus => {
   const { transport, storage, traffic, counters, certificates } = components;
-  const { refusal } = traffic;
+  const { refusal, oversizedMessage } = traffic;
   const freeBytes = state === 'running' ? storage.freeBytes?.() : undefined;
   const stateBytes = state === 'running' ? storage.stateBytes?.() : undefined;
   const memory = state === 'running' ? components.memory.status() : undefined;
@@ -31,6 +31,8 @@ export const nodeStatus = (
     state,
     ...(foundingWait !== undefined && state === 'starting' && { foundingWait }),
     ...(transport.kind !== undefined && { transport: transport.kind }),
+    ...(transport.swap !== undefined && { transportSwap: transport.swap.status() }),
+    ...(oversizedMessage !== undefined && { oversizedMessage }),
     groups: Object.fromEntries(groups.map((each) => [each.group.name, statusOf(each, groupStatusInputs)])),
     handled: groupStatusInputs.system?.handledCount ?? 0,
     queue: groupStatusInputs.system?.queuedCount ?? 0,

@@ -12,8 +12,17 @@ import { blockedUpgrades, frequentElections, overloadedNodes, skewedClocks, slow
 import { groupOutages, nodeOutages } from './outages.js';
 import { laggingNodes, notRunning, partitions, unreachableMembers, unresponsiveAddresses, withoutVote } from './reachability.js';
 import { transportMismatches } from './transport-mismatch.js';
+import { transportSwaps } from './transport-swap.js';
 import { versionSkew } from './versions.js';
-import { expiredCertificates, expiringCertificates, longLogs, pendingMemberChanges, refusals, warnings } from './warnings.js';
+import {
+  expiredCertificates,
+  expiringCertificates,
+  longLogs,
+  oversizedMessages,
+  pendingMemberChanges,
+  refusals,
+  warnings,
+} from './warnings.js';
 
 /** All checks of `synod why`. Findings of equal severity are reported in this order. */
 const CHECKS: readonly Check[] = [
@@ -24,6 +33,8 @@ const CHECKS: readonly Check[] = [
   hungNodes,
   duplicateNodes,
   transportMismatches,
+  transportSwaps,
+  oversizedMessages,
   unreachableMembers,
   expiredCertificates,
   partitions,

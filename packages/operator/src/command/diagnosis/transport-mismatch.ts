@@ -2,18 +2,27 @@ import { legacyText } from '@synod/core/text';
 import type { NodeView } from '../cluster/cluster-view.js';
 import { formatList } from '../format.js';
 import { type Check, groupByValue } from './finding.js';
+import { listensOnBoth } from './transport-swap.js';
 
-/** Groups the nodes that report a transport by that transport, largest group first. */
+const soleTransportOf = (node: NodeView | undefined): string | undefined =>
+  node && !listensOnBoth(node) ? node.status?.transport : undefined;
+
+/** Groups the nodes that listen on one transport by that transport, largest group first. */
 const byTransport = (nodes: readonly NodeView[]): readonly (readonly [transport: string, names: readonly string[]])[] =>
-  [...groupByValue(nodes.flatMap(({ name, status }) => (status?.transport === undefined ? [] : [[name, status.transport] as const])))].sort(
-    ([, a], [, b]) => b.length - a.length,
-  );
+  [
+    ...groupByValue(
+      nodes.flatMap((node) => {
+        const transport = soleTransportOf(node);
+        return transport === undefined ? [] : [[node.name, transport] as const];
+      }),
+    ),
+  ].sort(([, a], [, b]) => b.length - a.length);
 
 export const haveSeveralTransports = (nodes: readonly NodeView[]): boolean => byTransport(nodes).length > 1;
 
 /** True if the two nodes report different transports, so that checking their addresses would not help. */
 export const transportsDiffer = (nodes: readonly NodeView[], one: string, other: string): boolean => {
-  const transportOf = (wanted: string): string | undefined => nodes.find(({ name }) => name === wanted)?.status?.transport;
+  const transportOf = (wanted: string): string | undefined => soleTransportOf(nodes.find(({ name }) => name === wanted));
   return transportOf(one) !== undefined && transportOf(other) !== undefined && transportOf(one) !== transportOf(other);
 };
 

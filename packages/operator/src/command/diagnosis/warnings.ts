@@ -47,6 +47,7 @@ export const warnings: Check = ({ nodes }) => {
       .filter((warning) => diagnosisOf(warning)?.code !== 'DUPLICATE_NODE')
       // Skip warnings about a kind of frame that the node still refuses, because the `refusals` check reports those.
       .filter(({ event, reason }) => event !== 'frame refused' || status?.refusal === undefined || !reason.endsWith(status.refusal))
+      .filter(({ event }) => event !== 'message too large' || status?.oversizedMessage === undefined)
       // Skip clock-skew warnings if at least two clocks are known, because the `skewedClocks` check then compares their current values.
       .filter(({ event }) => event !== 'clock off' || nodes.filter(({ clock }) => clock !== undefined).length < 2)
       .filter(({ event }) => !JOIN_EVENTS.includes(event) || Object.values(status?.groups ?? {}).some(({ noVote }) => noVote !== undefined))
@@ -195,3 +196,19 @@ export const longLogs: Check = ({ groups }) =>
       },
     ];
   });
+
+export const oversizedMessages: Check = ({ nodes }) =>
+  nodes.flatMap(({ name, status }) =>
+    status?.oversizedMessage === undefined
+      ? []
+      : [
+          {
+            code: 'MESSAGE_TOO_LARGE',
+            weight: 'may soon',
+            text: `Node ${name} cannot send a message: ${status.oversizedMessage}.`,
+            advice: 'If the cluster had larger frames before, restore that size. The stored commands are intact.',
+            short: 'message too large',
+            nodes: [name],
+          },
+        ],
+  );

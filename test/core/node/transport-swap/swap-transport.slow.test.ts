@@ -1,0 +1,260 @@
+import { autoJoin, group, MemoryNetwork, multiPaxos, type Part, SCHEDULER, state, swapTransport, topology } from '@synod/core';
+import { TRANSPORT } from '@synod/core/transport';
+import { fastPaxos } from '@synod/fast-paxos';
+import { whyNotReady } from '@synod/operator';
+import { speculativePaxos } from '@synod/speculative-paxos';
+import { ContainerModule } from 'inversify';
+import { describe, expect, test } from 'vitest';
+import { MemoryTransport } from '../../../../packages/core/src/transport/memory-transport.js';
+import { part } from '../../../support/part.js';
+import { type StartOptions, VirtualCluster, type VirtualClusterOptions } from '../../../support/virtual-cluster.js';
+
+const MIB = 1024 * 1024;
+const FOUNDERS = ['a', 'b', 'c'];
+const FIXED_PEERS = { reach: undefined, forget: undefined, whoIs: undefined, reachedAt: undefined };
+const NO_BROADCASTS = { broadcast: undefined, hearBroadcasts: undefined };
+const framesOf = (maxFrameBytes: number) => ({ capabilities: { maxFrameBytes, clients: true } });
+const counter = state({ initial: { total: 0 }, apply: (value, _: string) => ++value.total });
+
+/** Returns the transport parts of a network whose addresses are valid, but lead nowhere, on any other. */
+const networkOf = (name: string, overrides: object = {}) => {
+  const network = new MemoryNetwork();
+  const addressOf = (id: string): string => ('reach' in overrides ? id : `${name}-${id}`);
+  return (id: string): Part =>
+    part(({ bind }) => {
+      bind(TRANSPORT).toDynamicValue((context) => {
+        const transport = new MemoryTransport(id, network, context.get(SCHEDULER), addressOf(id));
+        if (FOUNDERS.includes(id)) for (const peer of FOUNDERS) transport.reach(peer, addressOf(peer));
+        return Object.assign(transport, { kind: name }, overrides, { reachedAt: addressOf(id) });
+      });
+    });
+};
+
+/** Step 4 stands for the new transport without `swapTransport`. */
+const setUp = (
+  old: object = {},
+  next: object = {},
+  parts: readonly Part[] = [multiPaxos(), counter],
+  options: VirtualClusterOptions = {},
+) => {
+  const [from, to] = [networkOf('old', old), networkOf('new', next)];
+  const counters = group('counters', ...(parts as [ReturnType<typeof multiPaxos>, typeof counter]));
+  const cluster = new VirtualCluster(options);
+  let total = 0;
+  const start = (id: string, step: number, given: StartOptions = {}) => {
+    const transport = step === 4 ? to(id) : swapTransport({ from: from(id), to: to(id), step });
+    const joining = FOUNDERS.includes(id) ? {} : { join: ['old-a'] };
+    cluster.restart(id, { ...joining, parts: [transport, counters, ...(given.isClient ? [] : [autoJoin()])], ...given });
+  };
+  const reason = (id: string) => whyNotReady(cluster.node(id).status());
+  const submit$ = (id: string, text = '') => cluster.node(id).of(counters).submit$(text, { deadline: 20_000 });
+  const write = (id: string, text = '') => expect(cluster.outcome(submit$(id, text)), `a write through ${id}`).toBe(++total);
+  const roll = (step: number, ids = FOUNDERS) => {
+    for (const id of ids) {
+      start(id, step);
+      cluster.runUntil(() => reason(id) === undefined, 60_000, 100).run(500);
+      for (const each of cluster.running) write(each);
+    }
+  };
+  for (const id of FOUNDERS) start(id, 0);
+  cluster.run(3_000);
+  write('a');
+  return { cluster, from, to, counters, start, reason, submit$, write, roll };
+};
+
+describe.each([
+  ['different kinds', {}],
+  ['the same kind', { kind: undefined }],
+])('between transports of %s', (_, kind) => {
+  const ALL = ['d', ...FOUNDERS, 'e'];
+
+  test('every step can be taken and rolled back, with members that joined later', () => {
+    const { cluster, roll } = setUp(kind, kind);
+    roll(0, ['d', 'e']);
+    for (const step of [1, 2, 3, 2, 1, 0]) roll(step, ALL);
+    expect(cluster.log.filter((line) => /refused|cannot use/.test(line))).toEqual([]);
+  });
+
+  test.each([
+    [[1], 0],
+    [[1], 2],
+    [[1, 2], 4],
+  ])('after steps %j, members that joined find each other at step %i by their stored addresses alone', (steps, last) => {
+    const { cluster, roll, start, write } = setUp(kind, kind);
+    roll(0, ['d', 'e']);
+    for (const step of steps) roll(step, ALL);
+    cluster.crash(...ALL);
+    for (const id of ['c', 'd', 'e']) start(id, last);
+    for (const id of ['c', 'd', 'e']) write(id);
+  });
+
+  test('clients on either transport discover all members', () => {
+    const { cluster, roll, start, write } = setUp(kind, kind);
+    start('early', 0, { isClient: true });
+    roll(1);
+    start('late', 4, { isClient: true, join: ['new-a'] });
+    start('second', 0, { isClient: true });
+    cluster.run(5_000);
+    roll(2);
+    cluster.crash('a').run(31_000);
+    for (const id of ['early', 'late', 'second']) write(id);
+    expect([...(cluster.node('b').status().transportSwap?.clientsOnOld ?? [])].sort()).toEqual(['early', 'second']);
+  });
+
+  test.each([1, 2])('at step %i, a node joins and lost disks are replaced', (step) => {
+    const { cluster, roll, write } = setUp(kind, kind);
+    for (let each = 1; each <= step; each++) roll(each);
+    roll(step, ['d']);
+    for (const id of ['b', 'd']) {
+      cluster.wipe(id);
+      roll(step, [id]);
+    }
+    for (let each = step + 1; each <= 3; each++) roll(each, ['d', ...FOUNDERS]);
+    cluster.crash('a');
+    write('d');
+  });
+});
+
+test.each([
+  ['from fixed peers', FIXED_PEERS, {}, undefined],
+  ['to fixed peers', {}, FIXED_PEERS, undefined],
+  ['between fixed peers', FIXED_PEERS, FIXED_PEERS, undefined],
+  ['from broadcasts', {}, NO_BROADCASTS, [speculativePaxos(counter)]],
+  ['to broadcasts', NO_BROADCASTS, {}, [speculativePaxos(counter)]],
+  ['with Fast Paxos', NO_BROADCASTS, {}, [fastPaxos(), counter]],
+])('a swap %s serves at every step', (_, old, next, parts) => {
+  const { roll } = setUp(old, next, parts);
+  for (const step of [1, 2, 3, 4]) roll(step);
+});
+
+describe('readiness', () => {
+  test.each([
+    [2, 'has no answer from c over new. Every member must complete step 1 first'],
+    [3, 'c is still at step 1. Every member must complete step 2 first'],
+  ])('a node that takes step %i too early is not ready until the last member has caught up', (step, expected) => {
+    const { cluster, roll, start, reason, write } = setUp();
+    roll(step - 2);
+    roll(step - 1, ['a', 'b']);
+    start('a', step);
+    cluster.run(60_000);
+    expect(reason('a')).toContain(expected);
+    for (const id of FOUNDERS) write(id);
+    roll(step - 1, ['c']);
+    cluster.run(1_000);
+    expect(reason('a')).toBeUndefined();
+  });
+
+  test('a node that jumps to step 3 names the members that it cannot reach', () => {
+    const { cluster, start, reason } = setUp();
+    start('a', 3);
+    cluster.run(20_000);
+    expect(reason('a')).toContain('has no answer from b, c over new');
+  });
+
+  test('a member that is down blocks no step, and its return makes no other member unready', () => {
+    const { cluster, roll, reason } = setUp();
+    cluster.crash('c');
+    for (const step of [1, 2]) roll(step, ['a', 'b']);
+    roll(0, ['c']);
+    expect(FOUNDERS.map(reason)).toEqual([undefined, undefined, undefined]);
+    expect(cluster.node('a').status().transportSwap?.membersOnlyOnOld).toEqual(['c']);
+  });
+
+  test('a new transport that delivers nothing stops the rollout at step 2, but not the cluster', () => {
+    const { cluster, roll, start, reason, write } = setUp({}, { send: () => true });
+    roll(1);
+    start('a', 2);
+    cluster.run(20_000);
+    expect(reason('a')).toContain('has no answer from b, c over new');
+    write('a');
+  });
+});
+
+describe('frame sizes', () => {
+  test('groups keep their limits on larger frames', () => {
+    const { cluster, roll, start, submit$, write } = setUp(framesOf(MIB), framesOf(16 * MIB));
+    for (const step of [1, 2, 3]) roll(step);
+    start('shop', 3, { isClient: true, join: ['new-b'] });
+    cluster.run(1_000);
+    write('shop');
+    expect(cluster.outcome(submit$('a', 'x'.repeat(900_000)))).toMatchObject({ code: 'TOO_LARGE' });
+  });
+
+  test('step 1 refuses smaller frames only if a limit would change, and names the size that is enough', () => {
+    const enough = 2 * MIB + 320 * 1024;
+    expect(() => setUp({}, framesOf(enough - 1)).start('a', 1)).toThrow(new RegExp(`maxFrameBytes.*max_payload.* ${enough}$`));
+    for (const { roll } of [
+      setUp({}, framesOf(enough)),
+      setUp({}, framesOf(MIB), [multiPaxos({ commandBytes: 9_000, resultBytes: 9_000 }), counter]),
+    ])
+      for (const step of [1, 2, 3, 4]) roll(step);
+  });
+
+  const ROLES = ['proposer', 'leader', 'acceptor', 'learner'];
+  test.each([
+    ['Multi-Paxos', multiPaxos, {}],
+    ['Fast Paxos', fastPaxos, {}],
+    ['a log with a remote learner', multiPaxos, { topology: topology({ a: ROLES, b: ROLES, c: ['proposer', 'learner'] }) }],
+  ])('after a full stop, %s sends stored commands that fit the new frames only one by one', (_, protocol, options) => {
+    const { cluster, start, submit$ } = setUp({}, framesOf(MIB), [protocol(), counter], options);
+    const upload = (id: string) => {
+      for (const bytes of [150_000, 950_000, 150_000, 950_000]) submit$(id, 'x'.repeat(bytes)).subscribe({ error: () => {} });
+    };
+    cluster.crash('c');
+    upload('a');
+    const leader = cluster.run(5_000).leader();
+    cluster.crash(cluster.follower());
+    upload(leader);
+    cluster.run(100).crash(leader);
+    for (const id of FOUNDERS) start(id, 4);
+    for (const id of FOUNDERS) expect(cluster.outcome(submit$(id))).toBeGreaterThan(5);
+    const statuses = FOUNDERS.map((id) => cluster.run(2_000).node(id).status());
+    expect(statuses.filter(({ counters }) => counters['messages.too-large'])).toEqual([]);
+    expect(new Set(statuses.map(({ groups }) => groups.counters?.applied)).size).toBe(1);
+  });
+
+  test('after a full stop, a stored command that fits in no frame names the setting, and is kept', () => {
+    const { cluster, start, write, reason } = setUp({}, framesOf(MIB / 2));
+    cluster.crash('c');
+    write('a', 'x'.repeat(950_000));
+    for (const id of FOUNDERS) start(id, 4);
+    cluster.run(60_000);
+    expect(FOUNDERS.map((id) => cluster.node(id).status().oversizedMessage).join()).toMatch(/maxFrameBytes.*max_payload/);
+    expect(cluster.log.join()).toContain('maxFrameBytes');
+    for (const id of FOUNDERS) start(id, 0);
+    cluster.runUntil(() => reason('c') === undefined);
+    write('c');
+  });
+});
+
+describe('the part', () => {
+  test('refuses invalid options', () => {
+    const { from, to, counters, start } = setUp();
+    const valid = { from: from('a'), to: to('a'), step: 1 };
+    for (const wrong of [
+      { step: 4 },
+      { step: '1' },
+      { step: Number.NaN },
+      { from: undefined },
+      { to: counters },
+      { to: swapTransport(valid) },
+    ])
+      expect(() => start('a', 0, { parts: [swapTransport({ ...valid, ...(wrong as object) }), counters] })).toThrow(/^swapTransport: /);
+  });
+
+  test('stops the old transport if the new one cannot start', () => {
+    const fail = (): never => {
+      throw new Error('the port is taken');
+    };
+    const { start, roll } = setUp({}, { start: fail });
+    expect(() => start('a', 1)).toThrow('the port is taken');
+    roll(0, ['a']);
+  });
+
+  test('accepts an async transport part', async () => {
+    const { cluster, from, to, counters, write } = setUp();
+    const late = new ContainerModule((options) => Promise.resolve().then(() => to('a').load(options)));
+    await cluster.settle(cluster.crash('a').startAsync('a', { parts: [swapTransport({ from: from('a'), to: late, step: 1 }), counters] }));
+    write('a');
+  });
+});
