@@ -397,6 +397,24 @@ importers:
         specifier: workspace:^
         version: link:../../packages/storage-file
 
+  examples/swap-transport:
+    dependencies:
+      '@synod/core':
+        specifier: workspace:^
+        version: link:../../packages/core
+      '@synod/operator':
+        specifier: workspace:^
+        version: link:../../packages/operator
+      '@synod/storage-file':
+        specifier: workspace:^
+        version: link:../../packages/storage-file
+      '@synod/transport-nats':
+        specifier: workspace:^
+        version: link:../../packages/transport-nats
+      '@synod/transport-tcp':
+        specifier: workspace:^
+        version: link:../../packages/transport-tcp
+
   examples/topologies:
     dependencies:
       '@synod/core':

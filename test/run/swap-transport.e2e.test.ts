@@ -1,0 +1,121 @@
+import { fileURLToPath } from 'node:url';
+import { newCurveKeys } from '@synod/transport-zmq';
+import { expect, test } from 'vitest';
+import { freePorts } from '../support/machine.js';
+import { runningNatsServer } from '../support/nats-server.js';
+import { ProcessCluster } from '../support/process-cluster.js';
+import type { Program } from '../support/program.js';
+
+const PROGRAM = fileURLToPath(new URL('swapping-program.mjs', import.meta.url));
+const CLI = fileURLToPath(new URL('../../packages/operator/bin/synod.js', import.meta.url));
+const IDS = ['a', 'b', 'c'];
+/** Node c joins later, so no configuration has its addresses. */
+const FOUNDERS = ['a', 'b'];
+const POLL = { timeout: 120_000, interval: 100 };
+
+const byId = <T>(ids: readonly string[], value: (id: string) => T): Record<string, T> =>
+  Object.fromEntries(ids.map((id) => [id, value(id)]));
+const writesOf = ({ output }: Program) =>
+  [...output.matchAll(/^wrote (\d+) in (\d+) ms$/gm)].map(([, total, ms]) => ({ total: Number(total), ms: Number(ms) }));
+
+test('durable actors and a client move from TCP to NATS to ZeroMQ with CURVE, through a kill and a rollback', { timeout: 900_000 }, async ({
+  annotate,
+}) => {
+  const nats = { servers: (await runningNatsServer('max_payload: 4MB')).url, maxFrameBytes: 4 << 20 };
+  const cluster = await ProcessCluster.open();
+  const endpoints = (await freePorts(2 * IDS.length)).map((port) => `tcp://127.0.0.1:${port}`);
+  const zmqAt = byId(IDS, () => ({ bind: endpoints.pop(), clientBind: endpoints.pop() }));
+  const keys = byId([...IDS, 'shop'], () => newCurveKeys());
+  const curveOf = (id: string) => ({ secretKey: keys[id]!.secretKey, nodes: byId(IDS, (each) => keys[each]!.publicKey) });
+  const operatorOf = (id: string) => `127.0.0.1:${cluster.clientPort(id)}`;
+
+  /** Every process so far. Its index is the key of its actor. */
+  const programs: Program[] = [];
+  const running = new Map<string, Program>();
+  const spawn = (id: string, settings: object, env = {}): Program => {
+    const program = cluster.spawn([process.execPath, PROGRAM, JSON.stringify({ ...settings, key: `${programs.length}` })], env);
+    programs.push(program);
+    running.set(id, program);
+    return program;
+  };
+  const stop = async (program: Program | undefined): Promise<void> => {
+    if (program !== undefined) expect(await program.kill('SIGTERM'), program.output).toBe(0);
+  };
+
+  let route = { from: 'tcp', to: 'nats' };
+  const restart = async (id: string, step: number): Promise<void> => {
+    await stop(running.get(id));
+    const known = FOUNDERS.includes(id) ? FOUNDERS : [id];
+    const tcp = { listen: cluster.peerUrl(id), peers: byId(known, (each) => cluster.peerUrl(each)) };
+    const zmq = {
+      ...zmqAt[id],
+      peers: byId(known, (each) => zmqAt[each]!.bind),
+      curve: { ...curveOf(id), clients: [keys.shop!.publicKey] },
+    };
+    const program = spawn(
+      id,
+      { ...route, step, options: { tcp, nats, zmq } },
+      {
+        KUBERNETES_SERVICE_HOST: '',
+        SYNOD_NODE: id,
+        SYNOD_PEERS: FOUNDERS.map((each) => (route.from === 'tcp' ? `${each}=${cluster.peerUrl(each)}` : each)).join(),
+        SYNOD_ADDRESS: cluster.peerUrl(id),
+        SYNOD_DATA: cluster.directory,
+        SYNOD_OPERATOR: operatorOf(id),
+        SYNOD_AUTO_JOIN: 'true',
+      },
+    );
+    await program.prints('has started');
+    const readiness = () =>
+      fetch(`http://${operatorOf(id)}/readyz`).then(async (response) => `${response.status} ${await response.text()}`);
+    await expect.poll(readiness, POLL).toMatch(/^200/);
+    program.child.kill('SIGUSR2');
+    await program.prints('wrote 1 ');
+  };
+  const rollOut = async (step: number): Promise<void> => {
+    for (const id of IDS) await restart(id, step);
+  };
+  const moveClient = async (to: string, seed: string | undefined): Promise<void> => {
+    const previous = running.get('shop');
+    await spawn('shop', { to, join: [seed], options: { nats, zmq: { curve: curveOf('shop') } } }).prints('wrote 1 ');
+    await stop(previous);
+  };
+
+  await Promise.all(FOUNDERS.map((id) => restart(id, 0)));
+  await restart('c', 0);
+  await moveClient('tcp', cluster.peerUrl('a'));
+  await rollOut(1);
+  await restart('a', 2);
+  const [, why] = await cluster.spawn([process.execPath, CLI, 'why', '--at', operatorOf('a')]).ending();
+  expect(why).toContain('a is at step 2 of 3 from TCP to NATS; b and c are at step 1 of 3');
+  expect(why).not.toContain('cannot communicate');
+  await annotate(why);
+  const killed = running.get('b')!;
+  running.delete('b');
+  await killed.kill();
+  for (const id of ['b', 'c']) await restart(id, 2);
+  await moveClient('nats', 'a');
+  await rollOut(3);
+
+  route = { from: 'nats', to: 'zmq' };
+  await rollOut(1);
+  await moveClient('zmq', zmqAt.a!.clientBind);
+  await rollOut(2);
+  for (const step of [3, 2]) await restart('c', step);
+  await rollOut(3);
+
+  // A failed call ends its process with an error, which `stop` reports.
+  const client = running.get('shop')!;
+  const acknowledged = programs.map((program) => writesOf(program).length);
+  client.child.kill('SIGUSR2');
+  await client.prints(/^totals .*\n/m);
+  const totals: number[] = JSON.parse(/^totals (.*)$/m.exec(client.output)![1]!);
+  for (const [i, program] of programs.entries()) {
+    expect(writesOf(program).filter(({ total }, n) => total !== n + 1)).toEqual([]);
+    expect(totals[i]).toBeGreaterThanOrEqual(acknowledged[i]!);
+    if (!program.isRunning) expect(totals[i]).toBeLessThanOrEqual(acknowledged[i]! + (program === killed ? 1 : 0));
+  }
+  expect([...running.values()].filter(({ isRunning }) => !isRunning)).toEqual([]);
+  const durations = programs.flatMap(writesOf).map(({ ms }) => ms);
+  await annotate(`${durations.length} writes, longest pause ${Math.max(...durations)} ms`);
+});

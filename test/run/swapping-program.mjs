@@ -1,0 +1,51 @@
+// A member or client that writes to its own durable actor until SIGTERM. Its argument is the JSON of its settings.
+import { setTimeout as sleep } from 'node:timers/promises';
+import { startNode, swapTransport } from '@synod/core';
+import { DurableActor, durableActors } from '@synod/durable-actors';
+import { runNode } from '@synod/run';
+import { natsTransport } from '@synod/transport-nats';
+import { tcpTransport } from '@synod/transport-tcp';
+import { zmqTransport } from '@synod/transport-zmq';
+
+class Counter extends DurableActor {
+  state = { total: 0 };
+
+  add(amount) {
+    return (this.state.total += amount);
+  }
+}
+
+const { key, from, to, step, join, options } = JSON.parse(process.argv[2]);
+const counters = durableActors({ actors: { Counter } });
+const transportOf = (name) => ({ tcp: tcpTransport, nats: natsTransport, zmq: zmqTransport })[name](options[name]);
+const add = (node, actor, amount) => node.of(counters).Counter(actor).add(amount);
+
+const write = async (node, stopping) => {
+  while (!stopping.aborted) {
+    const startedAt = performance.now();
+    const total = await add(node, key, 1);
+    console.log(`wrote ${total} in ${Math.round(performance.now() - startedAt)} ms`);
+    await sleep(200);
+  }
+};
+
+if (join === undefined) {
+  await runNode([counters, swapTransport({ from: transportOf(from), to: transportOf(to), step })], (node, stopping) => {
+    // Like a load balancer, the test directs work to a member once it is ready.
+    let writing;
+    process.once('SIGUSR2', () => {
+      writing = write(node, stopping);
+    });
+    return { close: async () => void (await writing) };
+  });
+} else {
+  const stopping = new AbortController();
+  process.once('SIGTERM', () => stopping.abort());
+  const node = await startNode({ self: 'shop', name: 'synod', join }, transportOf(to), counters);
+  process.once('SIGUSR2', async () => {
+    const totals = await Promise.all(Array.from({ length: 40 }, (_, i) => add(node, `${i}`, 0)));
+    console.log(`totals ${JSON.stringify(totals)}`);
+  });
+  await write(node, stopping.signal);
+  await node.stop();
+}
