@@ -74,27 +74,34 @@ import { runningNatsServer } from '../../support/nats-server.js';
 ${PLACE}
 const nats = await runningNatsServer();
 ${DEPLOYMENT}
-${NATS_TRANSPORT.replace('transportFor', 'overNats').replace("'nats://127.0.0.1:4222'", 'nats.url')}`,
+let step = 0;
+${NATS_TRANSPORT.replace(/^import .*/, '').replace('transportFor', 'overNats').replace("'nats://127.0.0.1:4222'", 'nats.url')}`,
     replace: {
       "{ a: 'tcp://127.0.0.1:7121', b: 'tcp://127.0.0.1:7122', c: 'tcp://127.0.0.1:7123' }": 'place.peers',
       "{ a: 'tcp://127.0.0.1:7221', b: 'tcp://127.0.0.1:7222', c: 'tcp://127.0.0.1:7223' }": 'place.clientEndpoints',
+      "'nats://127.0.0.1:4222'": 'nats.url',
+      'process.env.STEP ?? 0': 'step',
     },
     after: `const add = async (transport: typeof overNats) => {
   const client = await startNode({ self: 'shop', cluster }, transport('shop'), counters);
   return client.of(counters).add(1, { deadline: 60_000 }).finally(() => client.stop());
 };
-const start = (transport: typeof overNats) =>
-  Promise.all(cluster.nodes.map((self) => startNode({ self, cluster }, transport(self), fileStorage({ directory: place.directory + '/' + self }), counters)));
-const before = await start(overNats);
+const start = (self: string, transport: typeof overNats) =>
+  startNode({ self, cluster }, transport(self), fileStorage({ directory: place.directory + '/' + self }), counters);
+const nodes = await Promise.all(cluster.nodes.map((self) => start(self, overNats)));
 export const observed = [await add(overNats)];
-await Promise.all(before.map((node) => node.stop()));
-const after = await start(transportFor);
-observed.push(await add(transportFor));
-await after[0]?.stop();
-observed.push(await add(transportFor));
-await Promise.all(after.slice(1).map((node) => node.stop()));
+for (step of [1, 2, 3]) {
+  for (const [i, node] of nodes.entries()) {
+    await node.stop();
+    if (i === 0) observed.push(await add(transportFor));
+    nodes[i] = await start(node.id, transportFor);
+  }
+  if (step === 3) await nats.kill();
+  observed.push(await add(step === 3 ? overZmq : overNats));
+}
+await Promise.all(nodes.map((node) => node.stop()));
 await place.remove();`,
-    expected: [1, 2, 3],
+    expected: [1, 2, 3, 4, 5, 6, 7],
   },
 ];
 
