@@ -116,6 +116,7 @@ test('durable actors and a client move from TCP to NATS to ZeroMQ with CURVE, th
     if (!program.isRunning) expect(totals[i]).toBeLessThanOrEqual(acknowledged[i]! + (program === killed ? 1 : 0));
   }
   expect([...running.values()].filter(({ isRunning }) => !isRunning)).toEqual([]);
+  await annotate(`longest pause of each process: ${programs.map((each) => Math.max(...writesOf(each).map(({ ms }) => ms))).join(' ')}`);
   const durations = programs.flatMap(writesOf).map(({ ms }) => ms);
   await annotate(`${durations.length} writes, longest pause ${Math.max(...durations)} ms`);
 });

@@ -18,7 +18,7 @@ class Counter extends DurableActor {
 const { key, from, to, step, join, options } = JSON.parse(process.argv[2]);
 const counters = durableActors({ actors: { Counter } });
 const transportOf = (name) => ({ tcp: tcpTransport, nats: natsTransport, zmq: zmqTransport })[name](options[name]);
-const add = (node, actor, amount) => node.of(counters).Counter(actor).add(amount);
+const add = (node, actor, amount) => node.of(counters).Counter(actor, { deadline: 60_000 }).add(amount);
 
 const write = async (node, stopping) => {
   while (!stopping.aborted) {

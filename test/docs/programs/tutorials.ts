@@ -75,7 +75,9 @@ ${PLACE}
 const nats = await runningNatsServer();
 ${DEPLOYMENT}
 let step = 0;
-${NATS_TRANSPORT.replace(/^import .*/, '').replace('transportFor', 'overNats').replace("'nats://127.0.0.1:4222'", 'nats.url')}`,
+${NATS_TRANSPORT.replace(/^import .*/, '')
+  .replace('transportFor', 'overNats')
+  .replace("'nats://127.0.0.1:4222'", 'nats.url')}`,
     replace: {
       "{ a: 'tcp://127.0.0.1:7121', b: 'tcp://127.0.0.1:7122', c: 'tcp://127.0.0.1:7123' }": 'place.peers',
       "{ a: 'tcp://127.0.0.1:7221', b: 'tcp://127.0.0.1:7222', c: 'tcp://127.0.0.1:7223' }": 'place.clientEndpoints',

@@ -1,5 +1,6 @@
 import { autoJoin, group, MemoryNetwork, multiPaxos, type Part, SCHEDULER, state, swapTransport, topology } from '@synod/core';
 import { TRANSPORT } from '@synod/core/transport';
+import { DurableActor, durableActors } from '@synod/durable-actors';
 import { fastPaxos } from '@synod/fast-paxos';
 import { whyNotReady } from '@synod/operator';
 import { speculativePaxos } from '@synod/speculative-paxos';
@@ -127,6 +128,35 @@ test.each([
   for (const step of [1, 2, 3, 4]) roll(step);
 });
 
+test.each([0, 3_000])('durable actors answer at every step if the new transport takes %i ms to start', async (startMs) => {
+  class Tally extends DurableActor {
+    state = { total: 0 };
+
+    add() {
+      return ++this.state.total;
+    }
+  }
+  const actors = durableActors({ actors: { Tally } });
+  const cluster = new VirtualCluster().autoAdvance();
+  function start(this: MemoryTransport) {
+    return cluster.sleep(startMs).then(() => MemoryTransport.prototype.start.call(this));
+  }
+  const [from, to] = [networkOf('old'), networkOf('new', { start })];
+  const startAt = (id: string, step: number) =>
+    cluster.startAsync(id, { parts: [swapTransport({ from: from(id), to: to(id), step }), actors] });
+  const nodes = await Promise.all(FOUNDERS.map((id) => startAt(id, 0)));
+  await cluster.sleep(3_000);
+  let total = 0;
+  for (const step of [1, 2, 3])
+    for (const [i, id] of FOUNDERS.entries()) {
+      await nodes[i]?.stop();
+      const node = (nodes[i] = await startAt(id, step));
+      await cluster.until(() => whyNotReady(node.status()) === undefined);
+      const calls = [...'123456'].map((key) => node.of(actors).Tally(key, { deadline: 1_000 }).add());
+      expect(new Set(await Promise.all(calls))).toEqual(new Set([++total]));
+    }
+});
+
 describe('readiness', () => {
   test.each([
     [2, 'has no answer from c over new. Every member must complete step 1 first'],
@@ -208,7 +238,8 @@ describe('frame sizes', () => {
     cluster.run(100).crash(leader);
     for (const id of FOUNDERS) start(id, 4);
     for (const id of FOUNDERS) expect(cluster.outcome(submit$(id))).toBeGreaterThan(5);
-    const statuses = FOUNDERS.map((id) => cluster.run(2_000).node(id).status());
+    cluster.run(6_000);
+    const statuses = FOUNDERS.map((id) => cluster.node(id).status());
     expect(statuses.filter(({ counters }) => counters['messages.too-large'])).toEqual([]);
     expect(new Set(statuses.map(({ groups }) => groups.counters?.applied)).size).toBe(1);
   });
