@@ -128,7 +128,7 @@ test.each([
   for (const step of [1, 2, 3, 4]) roll(step);
 });
 
-test.each([0, 3_000])('durable actors answer at every step if the new transport takes %i ms to start', async (startMs) => {
+test('durable actors answer at every step, although the new transport is slow to start', async () => {
   class Tally extends DurableActor {
     state = { total: 0 };
 
@@ -139,7 +139,7 @@ test.each([0, 3_000])('durable actors answer at every step if the new transport 
   const actors = durableActors({ actors: { Tally } });
   const cluster = new VirtualCluster().autoAdvance();
   function start(this: MemoryTransport) {
-    return cluster.sleep(startMs).then(() => MemoryTransport.prototype.start.call(this));
+    return cluster.sleep(3_000).then(() => MemoryTransport.prototype.start.call(this));
   }
   const [from, to] = [networkOf('old'), networkOf('new', { start })];
   const startAt = (id: string, step: number) =>

@@ -1,6 +1,7 @@
 import { concatMap, defer, EMPTY, exhaustMap, filter, finalize, map, Observable, of, take, timer } from 'rxjs';
 import type { Random } from '../../actor/random.js';
 import type { Recovered } from '../../storage/storage.js';
+import { addressesOfKind } from '../../transport/dual-address.js';
 import type { NodeIdentity } from '../../wiring/injection-tokens.js';
 import { isSameTopology, topologyOf } from '../../wiring/topology.js';
 import { fetchTopology$, type JoinComponents, type JoinReply } from '../directory/fetch-initial-topology.js';
@@ -82,7 +83,9 @@ export class FoundingGuard {
       take(1),
       map((rival) => ({
         kind: 'rivalFound',
-        addresses: rival.places.filter(({ node }) => node !== self).map(({ at }) => at),
+        addresses: rival.places
+          .filter(({ node }) => node !== self)
+          .flatMap(({ at }) => addressesOfKind(at, this.components.transport.kind)),
         error: stopError(self, 'ownAlone', rival),
       })),
     );
