@@ -153,7 +153,7 @@ const observeModel = (model: StoreModel): ReturnType<typeof observeStore> => {
 const textOf = (snapshot: Iterable<Uint8Array>): string => Buffer.concat([...snapshot]).toString();
 
 /** The versions to which the log switches, by step. */
-type Switches = Readonly<Record<number, 2 | 3>>;
+type Switches = Readonly<Record<number, 2 | 3 | 4>>;
 
 /** Executes one random log on the model and on three replicas. One keeps restarting from its own snapshots, and one has a file. */
 const runHistory = (random: SeededRandom, switches: Switches, onSituation: (name: string) => void): void => {
@@ -230,10 +230,10 @@ test.each<[string, (random: SeededRandom) => Switches, string[], Partial<typeof 
   ['in version 1', () => ({}), SITUATIONS, {}],
   ['in version 2', () => ({ 0: 2 }), SITUATIONS_OF_VERSION_2, SMALL_BATCHES],
   ['in version 3', () => ({ 0: 3 }), SITUATIONS_OF_VERSION_3, {}],
-  ['at small limits', () => ({ 0: 3 }), SITUATIONS_AT_LIMITS, { ...SMALL_BATCHES, ...SMALL_REPLICATED_LIMITS }],
+  ['at small limits', () => ({ 0: 4 }), SITUATIONS_AT_LIMITS, { ...SMALL_BATCHES, ...SMALL_REPLICATED_LIMITS }],
   [
     'across switches of the version',
-    (random) => ({ [random.between(20, 100)]: random.pick([2, 2, 3] as const), [random.between(120, 300)]: 3 }),
+    (random) => ({ [random.between(20, 100)]: random.pick([2, 2, 3] as const), [random.between(120, 300)]: 4 }),
     SITUATIONS,
     SMALL_BATCHES,
   ],

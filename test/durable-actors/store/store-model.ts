@@ -72,7 +72,8 @@ const forgottenAt = ({ expiresAt }: CallId): number => Math.ceil(expiresAt / OUT
 
 /** A reference implementation of `ActorStore`: flat lists, without tokens, indexes, running totals or snapshots. */
 export class StoreModel {
-  version: 1 | 2 | 3 = 1;
+  version: 1 | 2 | 3 | 4 = 1;
+  #latestTurnTime = 0;
   time = 0;
   readonly states = new Map<string, string>();
   /** Each actor has at most one history. This has all its entries. */
@@ -215,6 +216,7 @@ export class StoreModel {
     if (history === undefined) this.histories.delete(actor);
     else this.histories.set(actor, history);
     if (commit.deletes) this.#cancelTimers(actor);
+    this.#latestTurnTime = Math.max(this.#latestTurnTime, commit.now ?? 0);
     if (commit.endsSelfMessages && this.version > 2) this.#endSelfMessages(actor);
     for (const key of commit.cancels ?? []) this.#cancelTimers(actor, key);
     for (const outgoing of commit.outgoing ?? []) this.#enqueue(actor, outgoing);
@@ -237,7 +239,7 @@ export class StoreModel {
     const { lastCommit, tombstonesWritten = -1 } = this.#views.get(commit) as View;
     const isUnchanged = lastCommit === this.#lastCommits.get(actor);
     const isKnownUnchanged = isUnchanged && (this.#hasRecord(actor) || this.#purged <= tombstonesWritten);
-    const isEarly = (commit.now ?? 0) > this.time;
+    const isEarly = (commit.now ?? 0) > Math.max(this.time, this.#latestTurnTime) && (this.version < 4 || commit.claim === undefined);
     if (isEarly) this.onSituation('a turn is ahead of the log time');
     if (isHolder && commit.isExclusive && typeof ended !== 'object') {
       if (isEarly) return 'conflict';
