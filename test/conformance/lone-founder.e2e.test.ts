@@ -1,4 +1,4 @@
-import { autoJoin, colocated, memoryStorage, type Part } from '@synod/core';
+import { autoJoin, colocated, memoryStorage, type Node, type Part, service } from '@synod/core';
 import { natsTransport } from '@synod/transport-nats';
 import { tcpTransport } from '@synod/transport-tcp';
 import { zmqTransport } from '@synod/transport-zmq';
@@ -45,4 +45,17 @@ test.each(Object.entries(NETWORKS))('a lone founder that has lost its data rejoi
   await startFounder();
   expect(await add('a', 1)).toBe(6);
   await expect.poll(() => isAdmitted('a'), { timeout: 60_000 }).toBe(true);
+});
+
+test.each(Object.entries(NETWORKS))('a founder waits for the answers of the joining nodes in foundWith over %s', async (_, open) => {
+  const { founder, transport } = await open();
+  const starting = new Map<string, Pick<Node, 'status'>>();
+  const watch = (self: string) => service((node) => ({ start: async () => void starting.set(self, node), stop: async () => {} }));
+  const nodes = new RealTimeNodes({ parts: (self) => [transport(self), memoryStorage(), counters, watch(self)] });
+  const foundWith = ['a', 'b', 'c'];
+  const join = (self: string) => nodes.start({ self, join: [founder], foundWith });
+  const early = [nodes.start({ self: 'a', cluster: colocated(['a']), foundWith }), join('b')];
+  await expect.poll(() => starting.get('a')?.status().foundingWait?.reason).toMatch(/^c has not answered/);
+  await Promise.all([...early, join('c')]);
+  expect(await nodes.node('c').of(counters).submit({ add: 5 }, LONG_DEADLINE)).toBe(5);
 });

@@ -147,6 +147,26 @@ test.each(['http', 'zmq', 'nats'])('nodes of the program %s form a cluster, whic
   expect(await c.add('milk')).toEqual(['tea', 'milk']);
 });
 
+test.each(['http', 'nats'])('with SYNOD_FOUND_WITH, the program %s passes its probes while it waits for a node', async (variant) => {
+  const { cluster, spawn, start } = await open();
+  const at = (id: string) => `127.0.0.1:${cluster.peerPort(id)}`;
+  const shared = {
+    SYNOD_PEERS: `a=${at('a')}`,
+    SYNOD_SEEDS: `${at('b')},c=${at('c')}`,
+    SYNOD_FOUND_WITH: `a,b=${at('b')}`,
+    ...(variant === 'nats' && { NATS_URL: (await runningNatsServer()).url }),
+  };
+  const founder = spawn(variant, { ...shared, SYNOD_NODE: 'a' });
+  await founder.prints('b has not answered');
+  const operator = /answers operators at (\S+)/.exec(founder.output)![1]!;
+  expect(await Promise.all(['startupz', 'livez', 'readyz'].map((probe) => statusOf(`${operator}/${probe}`)))).toEqual([200, 200, 503]);
+  const cli = fileURLToPath(new URL('../../packages/operator/bin/synod.js', import.meta.url));
+  const why = cluster.spawn([process.execPath, cli, 'why', '--at', new URL(operator).host], {}, cluster.directory);
+  expect(await why.ending()).toEqual([1, expect.stringContaining('1. Node a has no cluster yet: b has not answered')]);
+  const joiner = await start(variant, { ...shared, SYNOD_NODE: 'b', SYNOD_ADDRESS: at('b') }, 'b');
+  expect(await joiner.add('tea')).toEqual(['tea']);
+});
+
 test('with SYNOD_AUTO_JOIN, nodes add themselves, and a lone founder without data finds them by its seeds and replaces itself', async () => {
   const { cluster, start } = await open();
   const at = (id: string) => `127.0.0.1:${cluster.peerPort(id)}`;

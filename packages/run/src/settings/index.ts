@@ -5,7 +5,7 @@ export { checkedRead } from './checked-read.js';
 /** @internal */
 export { ConfigError } from './config-error.js';
 /** @internal */
-export { contactsIn, joinContacts } from './contacts.js';
+export { contactsIn, joinContacts, seedsIn } from './contacts.js';
 /** @internal */
 export { describeValue } from './describe-value.js';
 /** @internal */
