@@ -62,8 +62,10 @@ const findDifferences = async (release: string, programs: readonly string[], tes
   process.once('exit', () => rmSync(scratch, { recursive: true, force: true, maxRetries: 5 }));
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(128 + constants.signals[signal]));
   let finished = 0;
-  const printProgress = (file: string, { length }: readonly Difference[]): void =>
-    console.log(`[${++finished}/${programs.length + tests.length}] ${length === 0 ? 'same   ' : 'differs'} ${file}`);
+  const printProgress = (file: string, found: readonly Difference[]): void => {
+    console.log(`[${++finished}/${programs.length + tests.length}] ${found.length === 0 ? 'same   ' : 'differs'} ${file}`);
+    for (const { name, now } of found) console.log(`    ${name}: ${now.split('\n')[0]}`);
+  };
 
   const differences: Difference[] = [];
   for (const file of programs) {
