@@ -1,0 +1,44 @@
+/** A node or, with the argument `client`, a client. `POST /KEY/METHOD` calls an actor. `SecuredDeployment` sets the variables. */
+import { createHash, randomBytes } from 'node:crypto';
+import { createServer } from 'node:http';
+import { startNode } from '@synod/core';
+import { DurableActor, durableActors } from '@synod/durable-actors';
+import { runNode } from '@synod/run';
+
+class Counter extends DurableActor {
+  state = { count: 0, text: '' };
+
+  add() {
+    return ++this.state.count;
+  }
+  fill() {
+    this.state.text = randomBytes(50_000).toString('hex');
+    return this.digest();
+  }
+  digest() {
+    return createHash('sha256').update(this.state.text).digest('hex');
+  }
+}
+
+// The short log forces a node without data to fetch a snapshot.
+const shop = durableActors({ actors: { Counter }, log: { snapshot: { bytes: 2 * 1024 * 1024 }, tail: 1 } });
+const { TRANSPORT, TRANSPORT_OPTIONS, JOIN, PORT, SYNOD_NODE, SYNOD_CLUSTER } = process.env;
+
+const transport = async (addresses) =>
+  (await import(`@synod/transport-${TRANSPORT}`))[`${TRANSPORT}Transport`]({ ...addresses, ...JSON.parse(TRANSPORT_OPTIONS) });
+
+const serve = (node) =>
+  createServer(({ url }, response) => {
+    const [, key, method] = url.split('/');
+    const counter = node.of(shop).Counter(key, { deadline: 120_000 });
+    counter[method]().then(
+      (result) => response.end(JSON.stringify(result)),
+      (error) => response.writeHead(500).end(`${error.code}: ${error.message}`),
+    );
+  }).listen(Number(PORT), '127.0.0.1');
+
+if (process.argv[2] === 'client') {
+  const client = await startNode({ self: SYNOD_NODE, name: SYNOD_CLUSTER, join: JOIN.split(',') }, await transport(), shop);
+  serve(client).on('listening', () => console.log('has started'));
+} else if (TRANSPORT === 'tcp') await runNode([shop], serve);
+else await runNode(async ({ listen, peers }) => [await transport(TRANSPORT === 'zmq' && { listen, peers }), shop], serve);

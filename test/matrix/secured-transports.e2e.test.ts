@@ -1,0 +1,75 @@
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { expect, test } from 'vitest';
+import { byTier } from '../support/tier.js';
+import { SecuredDeployment } from './secured-deployment.js';
+import { CLIENT } from './secured-transports.js';
+
+/** With 100 kB each, the snapshot needs several NATS messages. In the deep tier, it exceeds the largest frame of every transport. */
+const LARGE_KEYS = Array.from({ length: byTier(50, 1_000) }, (_, i) => `large-${i}`);
+const CONCURRENT_CALLS = 5;
+const WRITE_INTERVAL_MS = 200;
+/** Each poll starts a process. */
+const COMMAND_POLL = { interval: 2_000 };
+const SECURITY_WARNING = /^.*(cannot be decrypted|permissions violation|refused (at|by) \w+: .*key).*$/gim;
+
+const callLargeActors = async (deployment: SecuredDeployment, id: string, method: 'fill' | 'digest'): Promise<unknown[]> => {
+  const results: unknown[] = [];
+  for (let i = 0; i < LARGE_KEYS.length; i += CONCURRENT_CALLS)
+    results.push(...(await Promise.all(LARGE_KEYS.slice(i, i + CONCURRENT_CALLS).map((key) => deployment.call(id, key, method)))));
+  return results;
+};
+
+/** Increments a counter through the client until `work` has ended. No write may fail, be lost or run twice. Resolves with the count. */
+const whileWriting = async (deployment: SecuredDeployment, work: () => Promise<void>): Promise<number> => {
+  let [count, isWorking] = [0, true];
+  const write = async (): Promise<void> => {
+    for (; isWorking; await sleep(WRITE_INTERVAL_MS)) expect(await deployment.call(CLIENT, 'orders', 'add')).toBe(++count);
+  };
+  await Promise.all([write(), work().finally(() => (isWorking = false))]);
+  return count;
+};
+
+const findingsAt = async (deployment: SecuredDeployment, id: string): Promise<unknown[]> =>
+  JSON.parse((await deployment.synod(id, 'why', '--json'))[1]).findings;
+
+test.each([
+  ['TCP with TLS', 'tcp'],
+  ["NATS with TLS and the manual's permissions", 'nats'],
+  ['ZeroMQ with CURVE', 'zmq'],
+] as const)('over %s, a cluster serves a client while it grows and replaces a volume, and its backup is restored', async (_, transport) => {
+  const shop = await SecuredDeployment.open(transport, 'shop');
+  await shop.start('a', 'b', 'c');
+  await shop.start(CLIENT);
+  let digests: unknown[] = [];
+
+  const count = await whileWriting(shop, async () => {
+    await shop.start('d');
+    await shop.program('a').prints('members: a, b, c, d');
+    digests = await callLargeActors(shop, CLIENT, 'fill');
+
+    await shop.program('a').kill();
+    rmSync(shop.processes.dataOf('a'), { recursive: true });
+    await expect.poll(() => findingsAt(shop, 'd'), COMMAND_POLL).toContainEqual(expect.objectContaining({ code: 'AWAY', nodes: ['a'] }));
+    await shop.start('a');
+    await shop.program('a').prints('installed a snapshot');
+    await expect.poll(() => findingsAt(shop, 'd'), COMMAND_POLL).toEqual([]);
+
+    // Without b, a majority of the four members needs the votes of both the added and the replaced node.
+    expect(await shop.program('b').kill('SIGTERM')).toBe(0);
+    expect(await shop.call('a', 'votes', 'add')).toBe(1);
+  });
+
+  const backup = join(shop.processes.directory, 'shop.backup');
+  expect(await shop.synod('a', 'backup', backup)).toEqual([0, expect.any(String)]);
+  expect(shop.output.match(SECURITY_WARNING)).toBeNull();
+  await Promise.all([CLIENT, 'a', 'c', 'd'].map((id) => shop.program(id).kill()));
+
+  const restored = await SecuredDeployment.open(transport, 'shop-2');
+  expect(await restored.spawn('a', { SYNOD_RESTORE: backup }).ending()).toEqual([0, expect.any(String)]);
+  await restored.start('a', 'b', 'c');
+  expect(await restored.call('b', 'orders', 'add')).toBe(count + 1);
+  expect(await callLargeActors(restored, 'c', 'digest')).toEqual(digests);
+  expect(restored.output.match(SECURITY_WARNING)).toBeNull();
+});
