@@ -9,6 +9,7 @@ export interface DirectedTest {
 
 const LOG = 'core/consensus/multi-paxos';
 const FOUNDING = 'core/node/identity/founding-guard.slow.test.ts';
+const FOUND_WITH = 'core/node/identity/found-with.slow.test.ts';
 const AUTO_JOIN = 'core/node/admin/auto-join.slow.test.ts';
 const WHY = 'operator/command/why.slow.test.ts';
 const LEASE_RULES = 'durable-actors/claims/lease-rules.test.ts';
@@ -19,6 +20,9 @@ const SCRUBBER = 'durable-actors/store/scrubber.slow.test.ts';
 
 const ROWS: readonly (readonly [mutant: string, file: string, title: string])[] = [
   ['founds-without-asking', FOUNDING, 'and serves no empty state meanwhile'],
+  ['silence-taken-for-empty', FOUND_WITH, 'emptied nodes that start first wait'],
+  ['stale-answer-counts', FOUND_WITH, 'an earlier answer does not count'],
+  ['restored-data-adopts-an-id', FOUND_WITH, 'stops at every start beside the data of'],
   ['lone-founder-called-rarely', FOUNDING, 'is called every second'],
   ['founds-despite-a-caller', FOUNDING, 'keeps waiting while a caller'],
   ['restored-beside-its-cluster', FOUNDING, 'does not start on a restored backup'],

@@ -13,6 +13,27 @@ export const foundingMutants: readonly Mutant[] = [
     breaks: 'a lone founder asks for its cluster before it founds one',
   },
   {
+    name: 'silence-taken-for-empty',
+    file: guard,
+    find: 'new RollCall(conditions.listed,',
+    replace: 'new RollCall([],',
+    breaks: 'a cluster is founded only once every node of foundWith has answered',
+  },
+  {
+    name: 'stale-answer-counts',
+    file: 'packages/core/src/node/identity/roll-call.ts',
+    find: 'this.#current.get(node) === this.#previous.get(node)',
+    replace: 'true',
+    breaks: 'the answers of the nodes in foundWith all held at one instant',
+  },
+  {
+    name: 'restored-data-adopts-an-id',
+    file: 'packages/core/src/node/identity/cluster-identity.ts',
+    find: '!isOwn',
+    replace: 'false',
+    breaks: 'restored data never adopts the id of another cluster',
+  },
+  {
     name: 'lone-founder-called-rarely',
     file: 'packages/core/src/node/failure-detector/failure-detector.ts',
     find: 'this.loneFounders.has(node)',
