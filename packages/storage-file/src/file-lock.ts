@@ -1,6 +1,6 @@
 import { access, chmod, constants, open, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { StorageError } from '@synod/core';
+import { errorFrom, StorageError } from '@synod/core';
 import type { FileLock } from './file-lock-types.js';
 import { lockByKeeper } from './lock-helper-process.js';
 import { PRIVATE_FILE_MODE } from './node-file.js';
@@ -65,7 +65,7 @@ const lockWithSqlite = async ({ DatabaseSync }: Sqlite, path: string): Promise<F
     if (!existed) await chmod(path, PRIVATE_FILE_MODE);
   } catch (error) {
     database.close();
-    if (error instanceof Error && error.message.includes('database is locked')) return undefined;
+    if (errorFrom(error).message.includes('database is locked')) return undefined;
     throw error;
   }
   return { add: () => true, release: async () => database.close() };

@@ -54,7 +54,10 @@ const codeOf = ({ code, message }: Error & { code?: unknown }): unknown =>
   OS_ERROR_PATTERNS.find(([, words]) => words.test(message))?.[0] ?? code;
 
 /** Returns the innermost cause of an error, because abstract-level wraps LevelDB's error when an open fails. */
-const root = (error: Error): Error & { code?: unknown } => (error.cause instanceof Error ? root(error.cause) : error);
+const root = (error: Error): Error & { code?: unknown } => {
+  const cause = errorFrom(error.cause);
+  return cause === error.cause ? root(cause) : error;
+};
 
 /** Converts a thrown value to an error that explains its consequence for the storage, and the remedy. */
 export const storageFailed = (directory: string, thrown: unknown): Error => {

@@ -50,6 +50,8 @@ export const prepareForCall = (db: Connection, sql: string, limitsRecursion: boo
   try {
     return db.prepareForCall?.(text) ?? db.prepare(text);
   } catch (cause) {
-    throw cause instanceof RangeError ? new Error(`prepare takes one statement, and this is none, or several: ${sql}`, { cause }) : cause;
+    throw (cause as Error).name === 'RangeError'
+      ? new Error(`prepare takes one statement, and this is none, or several: ${sql}`, { cause })
+      : cause;
   }
 };

@@ -1,6 +1,7 @@
 import type { SqlEnvironment } from '../deterministic-functions.js';
 import type { Connection } from '../driver-types.js';
 import { withGuardTriggers } from '../guard-triggers.js';
+import { isError } from '../is-error.js';
 import { readSchema, reloadSchema } from '../schema-catalog.js';
 import { quoteIdentifier, stripCommentsAndQuoted } from '../sql-text.js';
 
@@ -79,7 +80,7 @@ export const runMigration = (
     db.exec(end());
   } catch (error) {
     if (db.inTransaction) db.exec('ROLLBACK');
-    if (error instanceof Error) error.message = `${error.message}, in "${option}" of sqlite({ … })`;
+    if (isError(error)) error.message = `${error.message}, in "${option}" of sqlite({ … })`;
     throw error;
   } finally {
     if (areKeysOff) db.pragma('foreign_keys = ON');

@@ -1,10 +1,11 @@
+import { isError } from '../is-error.js';
 import type { DatabaseDefinition } from './call-types.js';
 
 const MISSING_NAME = /(?:no such (?:column|table):|has no column named) "?(?:\w+\.)*(\w+)/;
 
 /** Returns the column or table that SQLite did not find, if that caused the error. */
 const missingNameOf = (error: unknown): string | undefined =>
-  error instanceof Error ? (MISSING_NAME.exec(error.message)?.[1] ?? missingNameOf(error.cause)) : undefined;
+  isError(error) ? (MISSING_NAME.exec(error.message)?.[1] ?? missingNameOf(error.cause)) : undefined;
 
 /**
  * Checks whether `error` is about a missing column or table that a pending schema migration (one after version `active`) mentions. If so,

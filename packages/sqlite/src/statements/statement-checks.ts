@@ -1,6 +1,7 @@
 import { forbidCurrentTime } from '../deterministic-functions.js';
 import type { Connection } from '../driver-types.js';
 import { termsAt } from '../guard-triggers.js';
+import { isError } from '../is-error.js';
 import { errorCodeOf, isLocalFailure, sqliteError } from '../result-codes.js';
 import { changedObjects, type Schema, type SchemaObject } from '../schema-catalog.js';
 import { blankCommentsAndQuoted, quoteIdentifier, stripComments, verbOf } from '../sql-text.js';
@@ -100,7 +101,7 @@ const orSqlError = <T>(compile: () => T): T | Error => {
 /** Compiles the uses of an object. Some may fail, because a definition can refer to a table that is created later. */
 export const compileUsesOf = (object: SchemaObject): readonly (StatementBytecode | Error)[] => {
   const uses = orSqlError(() => usesOf(object));
-  return uses instanceof Error ? [uses] : uses.map((sql) => orSqlError(() => new StatementBytecode(object.db, sql)));
+  return isError(uses) ? [uses] : uses.map((sql) => orSqlError(() => new StatementBytecode(object.db, sql)));
 };
 
 /**
