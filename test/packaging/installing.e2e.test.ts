@@ -10,6 +10,7 @@ import { buildOnce } from '../support/build-once.js';
 import { nodeExecutable, packedTarballs, type Tarballs } from './artifacts.js';
 import { copySources, ROOT } from './checkout.js';
 import { deadLinksIn } from './dead-links.js';
+import { developerToolsSuite } from './developer-tools-suite.js';
 import { Project } from './project.js';
 import { readmeProgram, totalsOver } from './readme-program.js';
 
@@ -225,6 +226,8 @@ describe('the tarballs, with the current versions of their dependencies,', () =>
       await project.write('with-a-page.mjs', WITH_A_PAGE);
       await expect(onVersion.run('with-a-page.mjs')).resolves.toBe('<!doctype html>\n');
     });
+
+    describe('with developer tools,', () => developerToolsSuite(() => add(tarballs.all).then(() => project)));
   });
 
   test("run the README's program and the chat's actors from the tarball of synod, installed on Node 20.19.0 with no other tarball beside it", async () => {

@@ -4,6 +4,8 @@ import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { onTestFinished } from 'vitest';
+import { Program } from '../support/program.js';
 import { withRegistryAccess } from '../support/registry-access.js';
 import { removeTree } from '../support/remove-tree.js';
 
@@ -43,6 +45,22 @@ export class Project {
     const env = withRegistryAccess(() => this.environment());
     const { stdout, stderr } = await run(program, args, { cwd: this.folder, env, timeout: 400_000 });
     return stdout + stderr;
+  }
+
+  /** Starts a command that may call `runNode`, and stops it when the test ends. */
+  start(command: readonly string[], variables: NodeJS.ProcessEnv = {}): Program {
+    const unset = Object.fromEntries(Object.keys(process.env).map((name) => [name, undefined]));
+    const env = {
+      ...unset,
+      ...this.environment(),
+      KUBERNETES_SERVICE_HOST: '',
+      SYNOD_OPERATOR: '127.0.0.1:0',
+      NO_COLOR: '1',
+      ...variables,
+    };
+    const program = new Program(command, env, this.folder);
+    onTestFinished(async () => void (await program.kill('SIGTERM')));
+    return program;
   }
 
   async install(...args: readonly string[]): Promise<void> {
