@@ -65,4 +65,10 @@ export const ACCEPTED: readonly AcceptedDifference[] = [
     now: '1000005',
     reason: 'The manual lets every endpoint omit tcp://, but join refused such an address.',
   },
+  {
+    file: 'test/core/node/group-clients.test.ts',
+    name: 'two groups on one node > are independent if peers lack one of them: it is unavailable, and the peers report its frames',
+    now: /^expected \[.*\] to deeply equal \[/,
+    reason: 'The test expects the exact text of a warning, which did not name maxFrameBytes as a possible cause.',
+  },
 ];
