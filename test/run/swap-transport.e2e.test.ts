@@ -86,7 +86,7 @@ test('durable actors and a client move from TCP to NATS to ZeroMQ with CURVE, th
   await moveClient('tcp', cluster.peerUrl('a'));
   await rollOut(1);
   await restart('a', 2);
-  const [, why] = await cluster.spawn([process.execPath, CLI, 'why', '--at', operatorOf('a')]).ending();
+  const [, why] = await cluster.spawn([process.execPath, CLI, 'why', '--at', IDS.map(operatorOf).join()]).ending();
   expect(why).toContain('a is at step 2 of 3 from TCP to NATS; b and c are at step 1 of 3');
   expect(why).not.toContain('cannot communicate');
   await annotate(why);
