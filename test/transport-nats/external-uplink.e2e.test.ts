@@ -1,7 +1,7 @@
 import { connect as connect3, type NodeConnectionOptions } from '@nats-io/transport-node';
 import type { NatsConnection } from '@synod/transport-nats';
 import { connect as connect2 } from 'nats';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import {
   bytes,
   freezeTimers,
@@ -125,9 +125,9 @@ describe.each(CLIENTS)('a connection of %s', (_, connect) => {
     await resendUntil(() => a.transport.send('b', bytes('one left')), received(b, 'one left'));
   });
 
-  test('leaves a silent server, although its own pings would take minutes', async () => {
+  test('leaves a silent server, although its own pings and its connect timeout would take minutes', async () => {
     const [first, second] = (await runningNatsCluster(2)) as [NatsServer, NatsServer];
-    const connection = await given(first, { timeout: 1_000 });
+    const connection = await given(first, { timeout: 600_000 });
     const [a, b] = [await started('a', { connection }), await started('b', { servers: second.url })];
     await expect.poll(() => connection.info?.connect_urls).toHaveLength(2);
     first.pause();
@@ -186,6 +186,21 @@ describe.each(CLIENTS)('a connection of %s', (_, connect) => {
     expect(a.transport.send('b', bytes('lost'))).toBe(false);
     freezeTimers();
     await a.transport.stop();
+  });
+
+  test('fails the transport after its owner closes it, but leaves time for a shutdown', async () => {
+    const connection = await given(await runningNatsServer());
+    const a = await started('a', { connection });
+    const failures: Error[] = [];
+    a.transport.failure$.subscribe((error) => failures.push(error));
+    vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'], shouldClearNativeTimers: true });
+    onTestFinished(() => void vi.useRealTimers());
+    await connection.close();
+    await reported(a, 'unreachable');
+    vi.advanceTimersByTime(12_000);
+    expect(failures).toEqual([]);
+    vi.advanceTimersByTime(3_000);
+    expect(failures).toMatchObject([{ code: 'CONNECT_FAILED' }]);
   });
 
   test('keeps a bounded queue while its server is suspended', async () => {

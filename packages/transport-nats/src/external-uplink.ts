@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { SynodError } from '@synod/core';
 import { Subscription, timer } from 'rxjs';
-import { type NatsConnection, reconnectsByItself, socketOf } from './nats-client-api.js';
+import { knowsOtherServers, type NatsConnection, reconnectsByItself, socketOf, tryCurrentServerLast } from './nats-client-api.js';
 import { type LinkStateChange, NodeConnection } from './node-connection.js';
 import { MAX_SILENT_TICKS, REPORT_AFTER_TICKS, silentTicks$ } from './server-silence.js';
 import {
@@ -16,8 +16,8 @@ import {
 
 /** Interval in ms for checking whether the application's disconnected NATS connection has reached a server. */
 const POLL_INTERVAL_MS = 50;
-/** Time in ms after which a closed connection fails the node. An application that shuts down may close it just before it stops the node. */
-const FAIL_AFTER_MS = 2_000;
+/** Time in ms that an application has to stop the node after it closes the connection. It exceeds `runNode`'s default `closeTimeout`. */
+const SHUTDOWN_GRACE_MS = 15_000;
 
 /**
  * Connects the transport to NATS over a connection that the application supplied. The transport never closes that connection, and leaves
@@ -61,7 +61,8 @@ export class ExternalUplink implements Uplink {
     void link.connection.closed().then((cause) => {
       ticks.unsubscribe();
       this.#reportState();
-      this.#timers.add(timer(FAIL_AFTER_MS).subscribe(() => this.#context.fail(closedWhileRunningError(cause))));
+      const graceMs = cause instanceof Error ? 0 : SHUTDOWN_GRACE_MS;
+      this.#timers.add(timer(graceMs).subscribe(() => this.#context.fail(closedWhileRunningError(cause))));
     });
   }
 
@@ -94,10 +95,11 @@ export class ExternalUplink implements Uplink {
     const { connection, isOnline } = this.link;
     this.#isSilent = silentTicks >= REPORT_AFTER_TICKS;
     this.#reportState();
+    if (!isOnline || silentTicks < 2 || !reconnectsByItself(connection)) return;
+    // A ping is unanswered, and the client's own pings may end the connection before the limit below.
+    tryCurrentServerLast(connection);
     // By default, the client needs minutes to notice a silent server. Breaking the socket starts its ordinary reconnection.
-    const hasOtherServers = (connection.info?.connect_urls?.length ?? 0) > 1;
-    if (isOnline && silentTicks >= (hasOtherServers ? REPORT_AFTER_TICKS : MAX_SILENT_TICKS) && reconnectsByItself(connection))
-      socketOf(connection)?.destroy();
+    if (silentTicks >= (knowsOtherServers(connection) ? REPORT_AFTER_TICKS : MAX_SILENT_TICKS)) socketOf(connection)?.destroy();
   }
 
   #onStateChange(state: LinkStateChange): void {
