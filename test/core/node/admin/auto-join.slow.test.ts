@@ -8,6 +8,7 @@ import {
   programStateReporter,
   refuseAutoJoin,
 } from '@synod/core';
+import { simulatedThreads } from '@synod/core/simulation';
 import { describe, expect, test } from 'vitest';
 import { counter, counters } from '../../../support/counters.js';
 import { follow } from '../../../support/follow.js';
@@ -144,6 +145,24 @@ describe('a cluster with refuseAutoJoin', () => {
     expect(cluster.members('a')).toEqual(['abc', 'abc']);
     expect(cluster.log.join()).toContain('this cluster refuses automatic additions');
     expect(cluster.change('a', { add: ['d'], isApprovedJoin }).members('a')).toEqual(['abcd', 'abcd']);
+  });
+
+  test('refuses and resumes additions also if its groups run in worker threads', () => {
+    const cluster = new Cluster({ parts: () => [counters, second, autoJoin(), refuseAutoJoin(), simulatedThreads(2, counters, second)] });
+    expect(
+      cluster
+        .startAll()
+        .startAll(['d'], { join: ['a'] })
+        .run(3000)
+        .members('a'),
+    ).toEqual(['abc', 'abc']);
+    cluster.outcome(
+      cluster
+        .node('a')
+        .of(counters)
+        .changeMembers$({ add: ['d'] }),
+    );
+    expect(cluster.run(4000).members('a')).toEqual(['abcd', 'abcd']);
   });
 
   test('lets a member replace itself', () => {

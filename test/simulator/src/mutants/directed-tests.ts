@@ -35,6 +35,7 @@ const ROWS: readonly (readonly [mutant: string, file: string, title: string])[] 
   ['stopped-by-any-caller', FOUNDING, 'does not count it as a member'],
   ['removed-node-adds-itself', AUTO_JOIN, 'before it could replace itself'],
   ['late-replacement-undoes-a-removal', AUTO_JOIN, 'arrives after the removal'],
+  ['silent-voter-admits-a-joiner', AUTO_JOIN, 'failed since the request arrived'],
   ['why-asks-one-node', WHY, 'one port is enough'],
   ['unchecked-node-is-well', WHY, 'is never reported as well'],
   ['promise-by-a-commit-index', `${LOG}/acceptor/acceptor.test.ts`, 'does not persist it under a ballot that it has not promised'],

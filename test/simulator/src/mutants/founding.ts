@@ -118,6 +118,13 @@ export const foundingMutants: readonly Mutant[] = [
     breaks: 'a pending self-replacement does not bring back a removed node',
   },
   {
+    name: 'silent-voter-admits-a-joiner',
+    file: 'packages/core/src/consensus/multi-paxos/leader/members/automatic-addition-guard.ts',
+    find: '>= since',
+    replace: '>= 0',
+    breaks: 'an automatic addition counts only the voters that still respond',
+  },
+  {
     name: 'why-asks-one-node',
     file: 'packages/operator/src/command/cluster/fetch-member-statuses.ts',
     find: 'missing.length === 0',

@@ -131,7 +131,7 @@ const unreachableFinding = (
     code: 'AWAY',
     weight: 'may soon',
     text,
-    advice: `Start ${mayRun ? (isOne ? 'it, unless it is running' : 'those that are not running') : isOne ? 'it' : 'them'}; if that fails, check the node's log. ${withoutMajority ? 'If a majority of the disks is permanently lost, see "synod recover".' : mayReplace ? `If the machine is lost, start ${isOne ? 'a node of the same name' : 'nodes of the same names'} elsewhere with an empty directory, and run ${replace}. To use another name, add the new node with "synod members add", and then remove ${formatList(nodes)}.` : NON_VOTER_ADVICE}`,
+    advice: `Start ${mayRun ? (isOne ? 'it, unless it is running' : 'those that are not running') : isOne ? 'it' : 'them'}; if that fails, check the node's log. ${withoutMajority ? 'If a majority of the disks is permanently lost, see "synod recover".' : mayReplace ? `If the machine is lost, start ${isOne ? 'a node of the same name' : 'nodes of the same names'} elsewhere with an empty directory, and run ${replace}. To use another name, add the new node with "synod members add NODE", and then remove ${formatList(nodes)}.` : NON_VOTER_ADVICE}`,
     short: 'unreachable',
     nodes,
     groups,
