@@ -9,9 +9,8 @@ const isPlain = (value: unknown): boolean =>
 
 const isNamed = (value: unknown): value is Readonly<Record<string, unknown>> => {
   if (typeof value !== 'object' || value === null) return false;
-  const prototype: object | null = Object.getPrototypeOf(value);
-  // Under Jest, a plain object may have the `Object.prototype` of another realm.
-  return prototype === null || (Object.getPrototypeOf(prototype) === null && prototype.constructor?.name === 'Object');
+  const prototype: unknown = Object.getPrototypeOf(value);
+  return prototype === Object.prototype || prototype === null;
 };
 
 /** Describes a value that SQLite cannot bind, and suggests a replacement. */

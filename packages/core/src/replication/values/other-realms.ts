@@ -28,8 +28,24 @@ const copyOf = (bytes: Uint8Array): ArrayBuffer => {
   return buffer;
 };
 
-/** Makes every `Packr` write such values like those of this realm. It would write a date as a string, and a `Map` as an empty object. */
+let isConverting = false;
+
+/** msgpackr shares its extensions with the whole process, so this one matches only during `encodeFromAnyRealm`. */
 export const registerOtherRealms = (): void => {
-  const Class = Object.defineProperty(class {}, Symbol.hasInstance, { value: (value: object) => localClassOf(value) !== undefined });
-  addExtension({ Class, write: inThisRealm });
+  const matches = (value: object): boolean => isConverting && localClassOf(value) !== undefined;
+  addExtension({ Class: Object.defineProperty(class {}, Symbol.hasInstance, { value: matches }), write: inThisRealm });
+};
+
+/**
+ * Encodes a caller's value, in which MessagePack alone would turn another realm's date into a string, and its `Map` into an empty object.
+ * Results must keep that encoding, because replicas and replays compare their digests with those of earlier releases.
+ */
+export const encodeFromAnyRealm = <T>(codec: { encode(value: T): Uint8Array }, value: T): Uint8Array => {
+  const wasConverting = isConverting;
+  isConverting = true;
+  try {
+    return codec.encode(value);
+  } finally {
+    isConverting = wasConverting;
+  }
 };

@@ -1,7 +1,7 @@
 import { RefusedError } from '../../errors.js';
 import { type Codec, msgpack } from '../codec.js';
 import { hiddenContents } from './adopter.js';
-import { inThisRealm } from './other-realms.js';
+import { encodeFromAnyRealm, inThisRealm } from './other-realms.js';
 import { stepTo, stepToKey } from './property-paths.js';
 
 const ALLOWED_TYPES_HINT =
@@ -25,7 +25,7 @@ export const plainData = <T>(subject: string, maps: 'as objects' | 'refused' = '
     ...codec,
     encode(value, maxBytes) {
       checkSendable(value, subject, maxBytes, maps === 'refused' ? 'refused' : 'maps as objects');
-      return codec.encode(value);
+      return encodeFromAnyRealm(codec, value);
     },
   };
 };

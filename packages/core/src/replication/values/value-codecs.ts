@@ -3,6 +3,7 @@ import { decodeCommands, encodeCommands } from '../log/batch-encoding.js';
 import type { StateMachineCodecs } from '../state-machine.js';
 import type { ApiStyle } from './initial-value.js';
 import { dataOf, treeOf } from './lossless-encoding.js';
+import { encodeFromAnyRealm } from './other-realms.js';
 import { plainCopy } from './plain-copy.js';
 import { checkSendable, plainData } from './plain-data-codec.js';
 import { encodeSmall } from './small-value-encoder.js';
@@ -45,7 +46,7 @@ TRIMMING_JOINS.set(join, (encoded, trailerBytes) => (hasMarked(encoded) ? undefi
 /** Returns a codec for commands or queries that refuses data it would alter. `subject` names the value in error messages. */
 export const argumentCodec = (subject: string, apiStyle: ApiStyle): Codec<unknown> => {
   const encode = (value: unknown, maxBytes?: number): Uint8Array =>
-    encodeSmall(value) ?? (checkSendable(value, subject, maxBytes, 'exact') ? encodeTree(value) : plain.encode(value));
+    encodeSmall(value) ?? (checkSendable(value, subject, maxBytes, 'exact') ? encodeTree(value) : encodeFromAnyRealm(plain, value));
   return {
     encode,
     decode,
