@@ -122,6 +122,16 @@ describe('the call of a task', () => {
     expect([events, await end()]).toMatchObject([expected, { code: 'TOO_LARGE' }]);
   });
 
+  test('waits for a full state only once if the task shrinks the state itself', async () => {
+    const { begin, advance, events, end } = await start();
+    await begin(async ({ ctx }) => {
+      for (let i = 0; i < 10; i++) await ctx.call.append().catch(() => ctx.call.flush());
+      return 'done';
+    });
+    await advance(MINUTE_MS);
+    expect([events, await end()]).toEqual([['start 1'], 'done']);
+  });
+
   test('passes an error to onError that can be stored', async () => {
     const { begin, advance, agent, end } = await start();
     await begin(({ ctx }) => ctx.call.refuse());

@@ -50,6 +50,8 @@ class CallPromise extends Promise<unknown> {
 export class TaskCalls {
   #pending = 0;
   #delayed = 0;
+  /** True once a call has waited in vain. A task that continues handles a full state itself, and further waits would use up its time. */
+  #hasStateStayedFull = false;
   /** Called when the last pending call ends. It is a callback, because a simulation may settle no promises. */
   #onIdle: (() => void) | undefined;
   /** The errors of the calls that were not observed when they failed. */
@@ -112,7 +114,8 @@ export class TaskCalls {
       if (refusalOf(error) !== 'TOO_LARGE' || isPermanent(error)) return undefined;
       // The call must fail before the task times out, which would start the task again.
       givesUpAt ??= now + Math.min(MAX_FULL_STATE_WAIT_MS, Math.floor((this.taskDeadline - now) / 2));
-      return --attemptsLeft > 0 && now < givesUpAt ? Math.min(delayMs, Math.ceil(givesUpAt - now)) : undefined;
+      this.#hasStateStayedFull ||= --attemptsLeft <= 0 || now >= givesUpAt;
+      return this.#hasStateStayedFull ? undefined : Math.min(delayMs, Math.ceil(givesUpAt - now));
     };
   }
 
