@@ -15,6 +15,7 @@ test.each<[string, object, object]>([
   ['got', { options: { password: 'secret' } }, { timings: { start: 5 } }],
   ['undici', { headers: ['set-cookie', 'secret'] }, { statusCode: 503 }],
   ['superagent', { response: { headers, text: 'secret' } }, { status: 403 }],
+  ['a client whose response has its request', { response: { status: 401, config: { auth: { password: 'secret' } } } }, {}],
   ['a client with pairs of headers', { headers: [['authorization', 'secret']] }, {}],
   ['a client with lines of headers', { headers: ['Authorization: secret'] }, {}],
   ['the AWS SDK', { $response: { body: 'secret' }, $responseBodyText: 'secret' }, { $metadata: { httpStatusCode: 400 } }],

@@ -16,10 +16,11 @@ const HTTP_HEADER_NAME = /-|^(host|accept|auth|authorization|authentication|cook
 export const isPartOfExchange = (error: object, name: string, value: unknown): boolean => {
   if (!EXCHANGE_NAMES.includes(name) || !isPlainObject(value)) return name.startsWith(AWS_RESPONSE_PREFIX);
   // A response without a request is the error's own body, as in NestJS, unless it has headers.
-  return (
-    !RESPONSE_NAMES.includes(name) || REQUEST_NAMES.some((each) => typeof Object.getOwnPropertyDescriptor(error, each)?.value === 'object')
-  );
+  return !RESPONSE_NAMES.includes(name) || hasRequest(error) || hasRequest(value);
 };
+
+const hasRequest = (owner: object): boolean =>
+  REQUEST_NAMES.some((name) => typeof Object.getOwnPropertyDescriptor(owner, name)?.value === 'object');
 
 /** Filters the headers within a property in place, and removes any request, response or options that have them. May return undefined. */
 export const withoutCredentials = (name: string, data: unknown): unknown => {
