@@ -1,5 +1,5 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { expect, test } from 'vitest';
 import { deploymentIn } from '../../packages/run/src/node-settings.js';
 import { checkedRead } from '../../packages/run/src/settings/checked-read.js';
@@ -69,4 +69,12 @@ test('a new node accepts an absolute path with an unusual name once that folder 
   await expect(warningsFor({ SYNOD_DATA })).rejects.toThrow('comment');
   mkdirSync(SYNOD_DATA);
   expect(await warningsFor({ SYNOD_DATA })).toContain(join(SYNOD_DATA, 'a'));
+});
+
+test("a program's own files below a misread relative path count as data", async () => {
+  const SYNOD_DATA = relative('.', join(await directory(), 'data # volume'));
+  mkdirSync(SYNOD_DATA);
+  await expect(warningsFor({ SYNOD_DATA })).rejects.toThrow('comment');
+  writeFileSync(join(SYNOD_DATA, 'log'), 'entries');
+  expect(await warningsFor({ SYNOD_DATA })).toContain('comment');
 });

@@ -27,9 +27,13 @@ export const checkedRead = async <Settings>(
   });
   const directory = directoryOf(settings);
   const parent = env.SYNOD_DATA?.trim() ?? '';
-  const isUnusualFolder = mistakes.every(({ name }) => name === 'SYNOD_DATA') && isAbsolute(parent) && existsSync(parent);
-  if (!isUnusualFolder && !(existsSync(directory) && readdirSync(directory).length > 0)) throw new ConfigError(...messages);
+  // A program's own storage may keep its files anywhere below SYNOD_DATA.
+  const isUnusualFolder =
+    mistakes.every(({ name }) => name === 'SYNOD_DATA') && (isAbsolute(parent) ? existsSync(parent) : hasEntries(parent));
+  if (!isUnusualFolder && !hasEntries(directory)) throw new ConfigError(...messages);
   for (const message of messages) warn(`warning: ${message}`);
   warn(`warning: the node keeps using ${directory}. If a correction changes that path, stop the node and move the directory first`);
   return settings;
 };
+
+const hasEntries = (directory: string): boolean => existsSync(directory) && readdirSync(directory).length > 0;
