@@ -112,7 +112,8 @@ export const developerToolsSuite = (installed: () => Promise<Project>): void => 
     expect(program.output).toContain('results 7 x 21 5');
     await project.write('watched.mjs', "console.log('reloaded');");
     await program.prints('reloaded');
-    expect(program.output).toMatch(/up to 1000 ms[\s\S]*charge[\s\S]*drainTimeout[\s\S]*exit code 0/);
+    expect(program.output).toMatch(/up to 1000 ms.*drainTimeout.*charge/);
+    expect(program.output).toContain('exit code 0');
   });
 
   test('stop cleanly after one Ctrl-C under npm start', async () => {

@@ -5,6 +5,10 @@ import type { Work } from './served.js';
 import { withProgress } from './settings/with-progress.js';
 
 const CALLS_POLL_MS = 10;
+/** Time in ms for a connection's `close` handler to make its call. It may await other work first, which cannot be observed. */
+const CLOSE_HANDLER_GRACE_MS = 250;
+/** The share of the timeout for a group that is never idle. Its calls may come from a loop, which only a resource's `close` ends. */
+const BUSY_GROUP_TIMEOUT_SHARE = 0.25;
 /** Max time in ms for resources to close after the requests have used up the timeout. */
 const LATE_CLOSE_TIMEOUT_MS = 1000;
 
@@ -22,7 +26,7 @@ export const closeProgram = async (
   logger: Logger,
 ): Promise<void> => {
   const awaited = new Set<() => string>();
-  const awaitedText = (): string => [...awaited].map((describe) => describe()).join(' and ');
+  const awaitedText = (): string => [...new Set([...awaited].map((describe) => describe()))].join(' and ');
   const track = <T>(promise: Promise<T>, describe: () => string): Promise<T> => {
     awaited.add(describe);
     return promise.finally(() => awaited.delete(describe));
@@ -37,18 +41,33 @@ export const closeProgram = async (
 
   let isLate = false;
   const calledGroups = (): string[] => Object.entries(node.pendingCalls?.() ?? {}).flatMap(([group, calls]) => (calls > 0 ? group : []));
-  const finishCalls = async (): Promise<void> => {
-    // The first pause lets libraries pass a socket's `close` event on to the program.
-    do await sleep(CALLS_POLL_MS);
-    while (!isLate && calledGroups().length > 0);
+  const finishCalls = async (serversClosed: Promise<unknown>): Promise<void> => {
+    let neverIdle = calledGroups();
+    const pollWhile = async (condition: () => boolean | Promise<boolean>): Promise<void> => {
+      while (!isLate && (await condition())) {
+        await sleep(CALLS_POLL_MS);
+        neverIdle = calledGroups().filter((group) => neverIdle.includes(group));
+      }
+    };
+    await pollWhile(() => outlasts(serversClosed, 0));
+    const closedAtMs = performance.now();
+    const isWithin = (ms: number): boolean => performance.now() - closedAtMs < ms;
+    const limitMs = timeoutMs * BUSY_GROUP_TIMEOUT_SHARE;
+    const isAwaited = (group: string): boolean => !neverIdle.includes(group) || isWithin(limitMs);
+    const describe = (): string => `calls to ${calledGroups().join(', ') || 'the node'}`;
+    await track(
+      pollWhile(() => isWithin(Math.min(CLOSE_HANDLER_GRACE_MS, limitMs)) || calledGroups().some(isAwaited)),
+      describe,
+    );
+    if (!isLate && neverIdle.length > 0)
+      logger.warn(`stops waiting for ${describe()} after ${limitMs} ms. End background calls when the stopping signal aborts`);
   };
   const closeInOrder = async (): Promise<void> => {
     const all = await track(serving, () => 'the serve function to return').catch(() => []);
     for (const work of all) open.add(work);
     const hasClients = all.some((work) => work.mayHaveClients());
     const [servers, functions] = [close('server'), close('function')];
-    await servers;
-    if (hasClients) await track(finishCalls(), () => `calls to ${calledGroups().join(', ') || 'the node'}`);
+    await (hasClients ? finishCalls(servers) : servers);
     await Promise.all([functions, close('resource')]);
   };
 

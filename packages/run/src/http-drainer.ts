@@ -1,7 +1,7 @@
 import type { Server as HttpServer, IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Server as TlsServer } from 'node:tls';
+import { type TLSSocket, Server as TlsServer } from 'node:tls';
 
 /**
  * Time in ms between announcing that connections will close, and closing the idle ones. A busy client receives the announcement meanwhile,
@@ -9,15 +9,18 @@ import { Server as TlsServer } from 'node:tls';
  */
 const KEEP_ALIVE_GRACE_MS = 250;
 
-/** Ends the connections of an HTTP/1 server without failing its requests. `Server.close` alone waits forever for a stream or a busy client. */
+/** Ends the HTTP/1 connections of a server without failing its requests. `Server.close` alone waits forever for a stream or a busy client. */
 export class HttpDrainer {
   /** The open connections, each with its unfinished responses. */
   readonly #connections = new Map<Socket, Set<ServerResponse>>();
   #isDraining = false;
 
   constructor(private readonly server: HttpServer) {
-    server.on(server instanceof TlsServer ? 'secureConnection' : 'connection', (socket: Socket) => this.#responsesOf(socket));
-    server.prependListener('request', ({ socket }: IncomingMessage, response: ServerResponse) => {
+    server.on(server instanceof TlsServer ? 'secureConnection' : 'connection', (socket: Socket) => {
+      if ((socket as TLSSocket).alpnProtocol !== 'h2') this.#responsesOf(socket);
+    });
+    server.prependListener('request', ({ socket, httpVersionMajor }: IncomingMessage, response: ServerResponse) => {
+      if (httpVersionMajor > 1) return;
       const responses = this.#responsesOf(socket).add(response);
       response.once('close', () => responses.delete(response));
       if (this.#isDraining) response.setHeader('connection', 'close');
