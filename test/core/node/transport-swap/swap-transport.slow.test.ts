@@ -13,6 +13,8 @@ import { type StartOptions, VirtualCluster, type VirtualClusterOptions } from '.
 const MIB = 1024 * 1024;
 const FOUNDERS = ['a', 'b', 'c'];
 const FIXED_PEERS = { reach: undefined, forget: undefined, whoIs: undefined, reachedAt: undefined };
+/** A node's address is its name, as on NATS. */
+const BY_NAME = { reachedAt: undefined };
 const NO_BROADCASTS = { broadcast: undefined, hearBroadcasts: undefined };
 const framesOf = (maxFrameBytes: number) => ({ capabilities: { maxFrameBytes, clients: true } });
 const counter = state({ initial: { total: 0 }, apply: (value) => ++value.total });
@@ -20,7 +22,7 @@ const counter = state({ initial: { total: 0 }, apply: (value) => ++value.total }
 /** Returns the transport parts of a network whose addresses are valid, but lead nowhere, on any other. */
 const networkOf = (name: string, overrides: object = {}) => {
   const network = new MemoryNetwork();
-  const addressOf = (id: string): string => ('reach' in overrides ? id : `${name}-${id}`);
+  const addressOf = (id: string): string => ('reachedAt' in overrides ? id : `${name}-${id}`);
   return (id: string): Part =>
     part(({ bind }) => {
       bind(TRANSPORT).toDynamicValue((context) => {
@@ -128,6 +130,21 @@ test.each([
   for (const step of [1, 2, 3, 4]) roll(step);
 });
 
+test.each([
+  [1, BY_NAME, {}],
+  [2, {}, BY_NAME],
+  [3, {}, BY_NAME],
+])('at step %i, nodes without data find the cluster by the names in foundWith', (step, old, next) => {
+  const { cluster, roll, start, reason, write } = setUp(old, next);
+  for (let each = 1; each <= step; each++) roll(each);
+  const foundWith = [...FOUNDERS, 'd'];
+  start('d', step, { join: ['gone'], foundWith });
+  cluster.runUntil(() => reason('d') === undefined, 60_000, 100).wipe('b');
+  start('b', step, { foundWith, seeds: ['d'] });
+  cluster.runUntil(() => reason('b') === undefined, 60_000, 100).crash('a');
+  write('b');
+});
+
 test('durable actors answer at every step, although the new transport is slow to start', async () => {
   class Tally extends DurableActor {
     state = { total: 0 };
@@ -181,6 +198,17 @@ describe('readiness', () => {
     expect(reason('a')).toContain('has no answer from b, c over new');
   });
 
+  test('a node that drops the part too early is not ready until the others listen on its transport', () => {
+    const { cluster, start, reason, write } = setUp();
+    start('a', 4);
+    cluster.run(10_000);
+    expect(reason('a')).toBeDefined();
+    write('b');
+    for (const id of ['b', 'c']) start(id, 1);
+    cluster.runUntil(() => reason('a') === undefined, 60_000, 100);
+    write('a');
+  });
+
   test('a member that is down blocks no step, and its return makes no other member unready', () => {
     const { cluster, roll, reason } = setUp();
     cluster.crash('c');
@@ -208,6 +236,18 @@ describe('frame sizes', () => {
     cluster.run(1_000);
     write('shop');
     expect(cluster.outcome(submit$('a', 'x'.repeat(900_000)))).toMatchObject({ code: 'TOO_LARGE' });
+  });
+
+  test('a node that drops the part, and with it the old frame size, names the setting', () => {
+    const { cluster, roll, start, reason, write } = setUp(framesOf(MIB), framesOf(16 * MIB));
+    for (const step of [1, 2, 3]) roll(step);
+    cluster.log.length = 0;
+    start('a', 4);
+    cluster.run(10_000);
+    expect(reason('a')).toBeDefined();
+    write('b');
+    expect(cluster.log.join()).toContain('maxFrameBytes');
+    roll(3, ['a']);
   });
 
   test('step 1 refuses smaller frames only if a limit would change, and names the size that is enough', () => {
