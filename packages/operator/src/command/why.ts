@@ -39,8 +39,11 @@ A member whose operator port cannot be reached counts as a problem.
   },
 };
 
-/** Finding codes that can be transient: when a node has just stopped or resumed, some peers notice seconds later than others. */
-const TRANSIENT_CODES = ['CUT_OFF', 'NOBODY_ANSWERS', 'SWAP_STEP_TOO_EARLY', 'NEW_TRANSPORT_UNREACHABLE'];
+/**
+ * Finding codes that can be transient: when a node has just stopped or resumed, some peers notice seconds later than others. A busy member
+ * may also report its operator port too late for the first attempt.
+ */
+const TRANSIENT_CODES = ['CUT_OFF', 'NOBODY_ANSWERS', 'NOT_CHECKED', 'SWAP_STEP_TOO_EARLY', 'NEW_TRANSPORT_UNREACHABLE'];
 /** Interval in ms at which `synod why` repeats its diagnosis while a finding may be transient. */
 const POLL_INTERVAL_MS = 1_000;
 /** Time in ms for which a possibly transient finding must persist before it is reported. */
