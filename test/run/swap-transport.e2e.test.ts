@@ -1,6 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { newCurveKeys } from '@synod/transport-zmq';
 import { expect, test } from 'vitest';
+import { CLIENT, SECURED_TRANSPORTS } from '../matrix/secured-transports.js';
 import { freePorts } from '../support/machine.js';
 import { runningNatsServer } from '../support/nats-server.js';
 import { ProcessCluster } from '../support/process-cluster.js';
@@ -23,9 +24,10 @@ test('durable actors and a client move from TCP to NATS to ZeroMQ with CURVE, th
 }) => {
   const nats = { servers: (await runningNatsServer('max_payload: 4MB')).url, maxFrameBytes: 4 << 20 };
   const cluster = await ProcessCluster.open();
+  const tcp = await SECURED_TRANSPORTS.tcp(cluster, 'synod');
   const endpoints = (await freePorts(2 * IDS.length)).map((port) => `tcp://127.0.0.1:${port}`);
   const zmqAt = byId(IDS, () => ({ bind: endpoints.pop(), clientBind: endpoints.pop() }));
-  const keys = byId([...IDS, 'shop'], () => newCurveKeys());
+  const keys = byId([...IDS, CLIENT], () => newCurveKeys());
   const curveOf = (id: string) => ({ secretKey: keys[id]!.secretKey, nodes: byId(IDS, (each) => keys[each]!.publicKey) });
   const operatorOf = (id: string) => `127.0.0.1:${cluster.clientPort(id)}`;
 
@@ -46,15 +48,14 @@ test('durable actors and a client move from TCP to NATS to ZeroMQ with CURVE, th
   const restart = async (id: string, step: number): Promise<void> => {
     await stop(running.get(id));
     const known = FOUNDERS.includes(id) ? FOUNDERS : [id];
-    const tcp = { listen: cluster.peerUrl(id), peers: byId(known, (each) => cluster.peerUrl(each)) };
     const zmq = {
       ...zmqAt[id],
       peers: byId(known, (each) => zmqAt[each]!.bind),
-      curve: { ...curveOf(id), clients: [keys.shop!.publicKey] },
+      curve: { ...curveOf(id), clients: [keys[CLIENT]!.publicKey] },
     };
     const program = spawn(
       id,
-      { ...route, step, options: { tcp, nats, zmq } },
+      { ...route, step, options: { nats, zmq } },
       {
         KUBERNETES_SERVICE_HOST: '',
         SYNOD_NODE: id,
@@ -63,6 +64,7 @@ test('durable actors and a client move from TCP to NATS to ZeroMQ with CURVE, th
         SYNOD_DATA: cluster.directory,
         SYNOD_OPERATOR: operatorOf(id),
         SYNOD_AUTO_JOIN: 'true',
+        ...(route.from === 'tcp' && tcp.variables),
       },
     );
     await program.prints('has started');
@@ -76,8 +78,13 @@ test('durable actors and a client move from TCP to NATS to ZeroMQ with CURVE, th
     for (const id of IDS) await restart(id, step);
   };
   const moveClient = async (to: string, seed: string | undefined): Promise<void> => {
-    const previous = running.get('shop');
-    await spawn('shop', { to, join: [seed], options: { nats, zmq: { curve: curveOf('shop') } } }).prints('wrote 1 ');
+    const previous = running.get(CLIENT);
+    await spawn(CLIENT, {
+      self: CLIENT,
+      to,
+      join: [seed],
+      options: { tcp: tcp.optionsOf(CLIENT), nats, zmq: { curve: curveOf(CLIENT) } },
+    }).prints('wrote 1 ');
     await stop(previous);
   };
 
@@ -86,10 +93,9 @@ test('durable actors and a client move from TCP to NATS to ZeroMQ with CURVE, th
   await moveClient('tcp', cluster.peerUrl('a'));
   await rollOut(1);
   await restart('a', 2);
-  const [, why] = await cluster.spawn([process.execPath, CLI, 'why', '--at', IDS.map(operatorOf).join()]).ending();
-  expect(why).toContain('a is at step 2 of 3 from TCP to NATS; b and c are at step 1 of 3');
+  const [, why] = await cluster.spawn([process.execPath, CLI, 'why', '--at', operatorOf('a')]).ending();
+  expect(why).toContain('a is at step 2 of 3 from TCP with TLS to NATS; b and c are at step 1 of 3');
   expect(why).not.toContain('cannot communicate');
-  await annotate(why);
   const killed = running.get('b')!;
   running.delete('b');
   await killed.kill();
@@ -105,7 +111,7 @@ test('durable actors and a client move from TCP to NATS to ZeroMQ with CURVE, th
   await rollOut(3);
 
   // A failed call ends its process with an error, which `stop` reports.
-  const client = running.get('shop')!;
+  const client = running.get(CLIENT)!;
   const acknowledged = programs.map((program) => writesOf(program).length);
   client.child.kill('SIGUSR2');
   await client.prints(/^totals .*\n/m);

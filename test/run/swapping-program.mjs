@@ -15,22 +15,26 @@ class Counter extends DurableActor {
   }
 }
 
-const { key, from, to, step, join, options } = JSON.parse(process.argv[2]);
+const { self, key, from, to, step, join, options } = JSON.parse(process.argv[2]);
 const counters = durableActors({ actors: { Counter } });
 const transportOf = (name) => ({ tcp: tcpTransport, nats: natsTransport, zmq: zmqTransport })[name](options[name]);
-const add = (node, actor, amount) => node.of(counters).Counter(actor, { deadline: 60_000 }).add(amount);
+const add = (node, actor, amount) => node.of(counters).Counter(actor).add(amount);
 
 const write = async (node, stopping) => {
   while (!stopping.aborted) {
     const startedAt = performance.now();
     const total = await add(node, key, 1);
-    console.log(`wrote ${total} in ${Math.round(performance.now() - startedAt)} ms`);
-    await sleep(200);
+    const ms = Math.round(performance.now() - startedAt);
+    console.log(`wrote ${total} in ${ms} ms`);
+    // On a busy machine, writes at a fixed rate would use up the processes' share of the CPU.
+    await sleep(100 + 5 * ms, undefined, { signal: stopping }).catch(() => {});
   }
 };
 
 if (join === undefined) {
-  await runNode([counters, swapTransport({ from: transportOf(from), to: transportOf(to), step })], (node, stopping) => {
+  const swapOf = ({ listen, peers, tls }) =>
+    swapTransport({ from: from === 'tcp' ? tcpTransport({ listen, peers, tls }) : transportOf(from), to: transportOf(to), step });
+  await runNode(step === 0 ? [counters] : (settings) => [counters, swapOf(settings)], (node, stopping) => {
     // Like a load balancer, the test directs work to a member once it is ready.
     let writing;
     process.once('SIGUSR2', () => {
@@ -41,7 +45,7 @@ if (join === undefined) {
 } else {
   const stopping = new AbortController();
   process.once('SIGTERM', () => stopping.abort());
-  const node = await startNode({ self: 'shop', name: 'synod', join }, transportOf(to), counters);
+  const node = await startNode({ self, name: 'synod', join }, transportOf(to), counters);
   process.once('SIGUSR2', async () => {
     const totals = await Promise.all(Array.from({ length: 40 }, (_, i) => add(node, `${i}`, 0)));
     console.log(`totals ${JSON.stringify(totals)}`);

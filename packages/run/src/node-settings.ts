@@ -1,4 +1,5 @@
 import { resolve } from 'node:path';
+import type { TcpTls } from '@synod/transport-tcp';
 import { ConfigError } from './settings/config-error.js';
 import { type Contacts, contactsIn } from './settings/contacts.js';
 import { describeValue } from './settings/describe-value.js';
@@ -18,6 +19,8 @@ export interface NodeSettings {
   readonly listen: string;
   /** The absolute path of the node's data directory. */
   readonly directory: string;
+  /** The `tls` option of the TCP transport, if the `SYNOD_TLS` variables are set. */
+  readonly tls?: (() => TcpTls) | undefined;
 }
 
 /** Everything that the variables say about where a node runs. */

@@ -43,7 +43,7 @@ export interface TcpOptions extends TcpLimits {
    * Enables mutual TLS. Only peers whose certificate is signed by the same authority and names their id are accepted. A function is called
    * for every connection, so that certificates can be renewed without a restart. Either all nodes and clients use TLS, or none.
    */
-  readonly tls?: TcpTls | (() => TcpTls);
+  readonly tls?: TcpTls | (() => TcpTls) | undefined;
 }
 
 /** The validated options of one node. */
