@@ -114,8 +114,8 @@ export const acceptorLogMutants: readonly Mutant[] = [
   {
     name: 'gap-handed-over',
     file: log,
-    find: 'break;\n            entries.push',
-    replace: 'continue;\n            entries.push',
+    find: 'break;\n            const size',
+    replace: 'continue;\n            const size',
     breaks: 'an acceptor passes entries to its learner in order, and stops at a gap',
   },
 ];
