@@ -17,7 +17,7 @@ const FIXED_PEERS = { reach: undefined, forget: undefined, whoIs: undefined, rea
 const BY_NAME = { reachedAt: undefined };
 const NO_BROADCASTS = { broadcast: undefined, hearBroadcasts: undefined };
 const framesOf = (maxFrameBytes: number) => ({ capabilities: { maxFrameBytes, clients: true } });
-const counter = state({ initial: { total: 0 }, apply: (value) => ++value.total });
+const counter = state({ initial: { total: 0 }, apply: (value) => ++value.total, read: (value) => value.total });
 
 /** Returns the transport parts of a network whose addresses are valid, but lead nowhere, on any other. */
 const networkOf = (name: string, overrides: object = {}) => {
