@@ -1,7 +1,22 @@
 import { impliesCapability } from '../../replication/peer-capabilities.js';
 import { ALL_ROLES, type Topology } from '../../wiring/topology.js';
 import type { DirectoryView, GroupMembers } from '../directory/messages.js';
-import type { VoterSource } from './cluster-identity.js';
+
+/** The membership information that `ClusterIdentity` needs. */
+export interface VoterSource {
+  /** Returns the current voting nodes. */
+  voters(): readonly string[];
+  /**
+   * True if `node`, provided that it belongs to this cluster, cannot be running a release without cluster ids. A frame from it that has no
+   * cluster id is then rejected.
+   */
+  isNew(node: string): boolean;
+  /**
+   * True if some group's log uses a format so recent that releases without cluster ids cannot read it, so no member can still run such a
+   * release.
+   */
+  readonly areNew: boolean;
+}
 
 /** Name of the voting role in all protocols. */
 const VOTER = 'acceptor';
