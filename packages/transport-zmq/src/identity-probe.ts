@@ -1,6 +1,5 @@
 import { StoppedError, SynodError } from '@synod/core';
 import { noResponseError, type TransportStatus } from '@synod/core/transport';
-import type { Connection } from './connection.js';
 
 /** Timeout in ms for the node at a probed address to reply with its name. */
 export const PROBE_TIMEOUT_MS = 5_000;
@@ -12,7 +11,7 @@ export interface ProbeEvents {
 }
 
 /** Connects to an endpoint and asks for the name of the node there, using `number` as the request id. */
-export type SendProbe = (number: string, events: ProbeEvents) => Connection;
+export type SendProbe = (number: string, events: ProbeEvents) => { close(): void };
 
 /** Identity probe: finds out which node is at an address. Each probe uses its own temporary connections. */
 export class IdentityProbe {
@@ -31,7 +30,7 @@ export class IdentityProbe {
      * The first reason that the remote end gave for refusing a probe. When several CURVE keys are tried, it may explain only one refusal.
      */
     let refusalReason: string | undefined;
-    const connections: Connection[] = [];
+    const connections: ReturnType<SendProbe>[] = [];
     let timer: ReturnType<typeof setTimeout> | undefined;
     try {
       return await new Promise<string>((answer, fail) => {
