@@ -2,7 +2,7 @@ import { calm } from '@synod/core/simulation';
 import { describe, expect, test } from 'vitest';
 import { counters } from '../../../support/counters.js';
 import { VirtualCluster } from '../../../support/virtual-cluster.js';
-import { BACKUP_KEY, OperatedCluster } from './operated-cluster.js';
+import { BACKUP_KEY, GROUPS, OperatedCluster } from './operated-cluster.js';
 
 const ALL = [...'abcde'];
 const FOUNDERS = [...'abc'];
@@ -47,6 +47,27 @@ describe('with a list in foundWith', () => {
       .launch('d', 'e')
       .run(20_000);
     expect(cluster.put('a', 'late')).toMatchObject({ code: 'UNAVAILABLE' });
+  });
+
+  test('founders that are emptied in turn do not form a group again that an interrupted addition has left unchanged', () => {
+    const cluster = stopped(FOUNDERS, FOUNDERS);
+    cluster.launch(...'abcd');
+    const changed = () => GROUPS.filter((group) => cluster.node('a').status().groups[group]?.membersVersion);
+    cluster.delayOf = () => 5;
+    cluster.runUntil(() => changed().length > 0);
+    cluster.crash('d').run(3000);
+    expect(changed()).toEqual(['orders']);
+    cluster.wipe('a').wipe('b').launch('a', 'b').run(4000);
+    cluster.wipe('c').launch('c').run(4000);
+    expect(waitOf(cluster, 'c')).toContain('has data of an existing cluster');
+  });
+
+  test('an emptied founder joins through replaced founders, although a new group is unchanged', () => {
+    const cluster = stopped(FOUNDERS, FOUNDERS).launch(...FOUNDERS);
+    for (const id of 'bc') cluster.run(5000).wipe(id).launch(id);
+    cluster.run(5000).wipe('a');
+    cluster.start('a', { foundWith: FOUNDERS, parts: [counters] });
+    expect(cluster.run(3000).running).toEqual(FOUNDERS);
   });
 
   test('an earlier answer does not count once its node is down', () => {

@@ -32,6 +32,8 @@ const takeBackup = (): Promise<Uint8Array[]> => {
 export class OperatedCluster extends VirtualCluster {
   /** The option `seeds` of the initial nodes, and further `join` addresses of the others. */
   seeds: readonly string[] = [];
+  /** Returns the delay in ms of the frames on a link. */
+  delayOf: (from: string, to: string) => number = () => 0;
   #restores = 0;
 
   constructor(
@@ -40,6 +42,7 @@ export class OperatedCluster extends VirtualCluster {
     seed = 1,
   ) {
     super({ topology: colocated(initial), parts: () => [...Object.values(LISTS), autoJoin()], mayFail: true, seed });
+    this.#applyDelays();
   }
 
   /** Starts nodes with the current settings. */
@@ -74,5 +77,19 @@ export class OperatedCluster extends VirtualCluster {
     const options = { self, name: 'synod', cluster: this.topology };
     await restoreNode(options, [backupCopy('backup', () => bytes)], memoryStorage(storage), ...Object.values(LISTS));
     this.storages.set(self, storage);
+  }
+
+  #applyDelays(): void {
+    const join = this.memoryNetwork.join.bind(this.memoryNetwork);
+    this.memoryNetwork.join = (address, transport) => {
+      const receive = transport.receive.bind(transport);
+      transport.receive = (frame, sender) => {
+        const delayMs = this.delayOf(sender.reachedAt, address);
+        if (delayMs === 0) return receive(frame, sender);
+        this.scheduler.schedule(() => void receive(frame, sender), delayMs);
+        return true;
+      };
+      join(address, transport);
+    };
   }
 }

@@ -60,10 +60,11 @@ const countsInquirer = (report: ClusterReport, { self, ownIds }: Inquirer): bool
 
 /**
  * True if emptied initial voters that join on this report cannot form a group again among themselves. Either the report shows that the
- * members of every log have changed, or its sender is an initial voter, which has their previous data on record.
+ * members of every log have changed, or its sender is an initial voter that has their previous data on record. A sender that was emptied
+ * itself, and has not been replaced, has no such record.
  */
 const preventsRefounding = ({ by, groups, data }: ClusterReport, { initialVoters, logs }: FoundingConditions): boolean => {
-  if (groups.length === 0) return initialVoters.includes(by) && data?.isFounder !== false;
-  const changed = new Set(groups.map(({ group }) => group));
-  return initialVoters.includes(by) || logs.every((log) => changed.has(log));
+  const isReplaced = groups.some(({ membership }) => membership.newest.members.some((member) => member.data === data?.generation));
+  if (initialVoters.includes(by) && (data?.isFounder !== false || isReplaced)) return true;
+  return groups.length > 0 && logs.every((log) => groups.some(({ group }) => group === log));
 };
