@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, realpathSync, rmSync } from 'node:fs';
+import { mkdtempSync, realpathSync, rmSync, symlinkSync } from 'node:fs';
 import { constants, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -77,6 +77,8 @@ const findDifferences = async (release: string, programs: readonly string[], tes
   if (tests.length === 0) return differences;
   const combined = join(scratch, 'checkout');
   combineCheckouts(release, ROOT, combined);
+  // Some tests build earlier releases from the history.
+  symlinkSync(join(ROOT, '.git'), join(combined, '.git'));
   return [...differences, ...(await runTests(combined, tests, printProgress))];
 };
 
@@ -91,6 +93,7 @@ export const main = async (args: string[]): Promise<number> => {
   console.error(`Preparing release ${commit}. The first run builds it and the SQLite driver, which takes a few minutes.`);
   const release = fileURLToPath(ReleasedBuild.complete(commit).url('.'));
   const [programs, tests] = [programsOf(ROOT), publicTestsOf(release)];
+  if (tests.length === 0) exitWithUsage(`Release ${commit} has no tests of the public API. Choose a later one.`);
   const isSelected = (file: string): boolean =>
     (values.long || !LONG_TEST.test(file)) && (filters.length === 0 || filters.some((filter) => file.includes(filter)));
   const selected = [...programs, ...tests].filter(isSelected);

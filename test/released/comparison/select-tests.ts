@@ -8,7 +8,7 @@ const RELATIVE_IMPORT = /^(?:import|export) (?:([^;'=]*?) from )?'(\.[^']+)';/gm
 const SOURCE_PATH = /['`][^'`\n]*packages\/[^'`\n]*\/src\b/;
 const TYPE_OR_CONSTANT = /^(type .*|[A-Z][A-Z\d_]*)?$/;
 /** The shared fixtures, which use internals to build clusters and to find ports. */
-const SUPPORT = /\/support(\/|\.ts$)/;
+const SUPPORT = /\/support\/|\/(support|actor-cluster)\.ts$/;
 
 const importsCode = (clause: string): boolean => clause.split(/[{},]/).some((name) => !TYPE_OR_CONSTANT.test(name.trim()));
 
