@@ -63,6 +63,7 @@ const ROWS: readonly (readonly [mutant: string, file: string, title: string])[] 
   ['actor-turn-without-lease', LEASE_RULES, 'is not granted while the lease has lapsed'],
   ['actor-turn-outlives-lease', 'durable-actors/claims.slow.test.ts', 'aborts its turns before they run elsewhere'],
   ['actor-lease-counts-from-result', LEASE_RULES, 'however late its result arrives'],
+  ['task-callback-survives-cancellation', 'durable-actors/tasks.test.ts', 'loses the callback that it has queued'],
   ['copy-votes', BAD_BUILDS, 'a copy of a canary is no second vote'],
   ['copy-forgotten-at-restart', BAD_BUILDS, 'a restart does not give a copy its vote'],
   ['copy-not-compared', BAD_BUILDS, 'a copy votes again as soon as'],
