@@ -101,6 +101,7 @@ export class RequestChecker {
     this.#ended = [];
   }
 
+  /** No callback is appended, because a room's `work` sends no messages. See `isAnsweredInPlace`. */
   #checkPlace(request: Request, callback: StoredMessage, queues: MessageQueues): void {
     const isLater = ({ id }: StoredMessage): boolean => Number(this.#byMessageId.get(id)?.order) > request.order;
     const [first, second] = queues.select(request.room, (each) => each === callback || (each.sender === request.room && isLater(each)));
