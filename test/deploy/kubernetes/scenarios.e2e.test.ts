@@ -44,7 +44,7 @@ describe.runIf(isDeep)('on Kubernetes', () => {
 
   scenario('sqlite', 'SQLite has a volume for its temporary files, and is restored', async (k, install) => {
     const load = await install(SQL_VALUES, { connect: () => sqlList(k) });
-    const numbers = 'WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 1000)';
+    const numbers = `WITH n(i) AS (VALUES ${Array.from({ length: 1000 }, (_, i) => `(${i})`).join()})`;
     await executeSql(k, 'CREATE TABLE orders (note TEXT)');
     for (let mb = 0; mb < 30; mb++) await executeSql(k, `${numbers} INSERT INTO orders SELECT printf('%01000d', i) FROM n`);
     // SQLite unlinks a temporary file at once, so only the folder's time shows it.
