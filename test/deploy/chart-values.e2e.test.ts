@@ -160,7 +160,10 @@ test('all pods get the scheduling values, and only the nodes get their label and
   expect(jobs).toHaveLength(8);
   for (const { spec } of [template, ...jobs]) expect(spec).toMatchObject(expected);
   for (const { metadata } of jobs) expect(metadata).toEqual({ labels: expect.not.objectContaining(template.metadata.labels) });
-  expect(template.metadata.annotations).toEqual({ rotation: '2' });
+  expect(template.metadata.annotations).toEqual({
+    rotation: '2',
+    'cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes': 'synod-tmp',
+  });
   expect(template.spec.volumes).toContainEqual({ name: 'synod-secret', secret: { secretName: 'keys' } });
 });
 
@@ -210,7 +213,9 @@ test('every job states its resources, and backups can have their own, and a stor
   const defaults = renderChart('synod', 'storage.className=local');
   const own = renderChart('synod', 'backup.className=cold,backup.resources.limits.memory=1Gi');
   const resourcesOf = (ofKind: Rendered) => jobPodsOf(ofKind).map(({ spec }) => spec.containers[0].resources);
-  expect(resourcesOf(defaults)).toEqual(Array(5).fill({ requests: { cpu: '50m', memory: '256Mi' }, limits: { memory: '256Mi' } }));
+  expect(resourcesOf(defaults)).toEqual(
+    [...Array(4).fill('256Mi'), '1360Mi'].map((memory) => ({ requests: { cpu: '50m', memory: '256Mi' }, limits: { memory } })),
+  );
   expect(resourcesOf(own).filter(({ limits }) => limits.memory === '1Gi')).toHaveLength(2);
   // The class of an existing claim cannot change, so it does not follow that of the nodes.
   expect([defaults, own].map((ofKind) => ofKind('PersistentVolumeClaim')[0]!.spec.storageClassName)).toEqual([undefined, 'cold']);
@@ -223,4 +228,12 @@ test('labels and the delay of a stop are values, and the selector stays the same
   expect(template.metadata.labels).toEqual({ ...selector.matchLabels, tier: '1' });
   expect(jobPodsOf(ofKind).map(({ metadata }) => metadata.labels.inject)).toEqual(Array(5).fill('false'));
   expect(template.spec.containers[0].lifecycle.preStop.exec.command.at(-1)).toBe('synod transfer; sleep 0');
+});
+
+test('pods and jobs refuse to run in a namespace for which the chart was not rendered', () => {
+  const ofKind = render('synod', CHART);
+  for (const { command } of [nodesOf(ofKind).template.spec.initContainers[0], ofKind('Job')[0]!.spec.template.spec.containers[0]]) {
+    const { status, stdout } = spawnSync('/bin/sh', command!.slice(1), { env: { NAMESPACE: 'staging' }, encoding: 'utf8' });
+    expect([status, stdout]).toEqual([1, expect.stringContaining('--namespace staging')]);
+  }
 });

@@ -86,7 +86,7 @@ backup:
   size: 20Gi
   # Empty selects the default class, not storage.className. It cannot change once the claim exists.
   className: ""
-  # The requests and limits of the backup's pods. Empty selects 50m of CPU and 256Mi of memory.
+  # The requests and limits of the backup's pods. Empty requests 50m of CPU and 256Mi, with the memory limit of a node.
   resources: {}
 
 # A restore creates a new cluster beside the previous data. See examples/deploy/README.md.

@@ -54,6 +54,7 @@ export const variablesIn = ({ env }: Pick<Container, 'env'>, pod: string, secret
   const found: Record<string, string> = {};
   for (const { name, value, valueFrom } of env) {
     if (valueFrom?.fieldRef?.fieldPath === 'metadata.name') found[name] = pod;
+    if (valueFrom?.fieldRef?.fieldPath === 'metadata.namespace') found[name] = 'prod';
     const secret = secrets[valueFrom?.secretKeyRef?.key ?? ''];
     if (secret !== undefined) found[name] = secret;
     if (value !== undefined) found[name] = value.replace(/\$\((\w+)\)/g, (all, other: string) => found[other] ?? all);

@@ -66,6 +66,9 @@ test('an update may start if the pod that it replaces first is the one that is d
   await nodes.stop('shop-2');
   await expect.poll(() => prepare(3)).toMatchObject({ exit: 0 });
   expect(await prepare(4)).toMatchObject({ exit: 1, errors: expect.stringContaining('shop-2 does not respond') });
+  const shrinking = await startCluster(podNames(4));
+  await shrinking.nodes.stop('shop-2');
+  expect(await shrinking.prepare(3, ...TOKEN)).toMatchObject({ exit: 1, errors: expect.stringContaining('cannot spare') });
   const single = await startCluster(podNames(1));
   await single.nodes.stopAll();
   expect([(await single.prepare(1)).exit, (await single.prepare(3)).exit]).toEqual([0, 1]);

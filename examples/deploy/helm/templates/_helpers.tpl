@@ -27,6 +27,11 @@ upstream resolver, where a shorter one, such as chat-3.chat, could be a public n
 {{ .Release.Name }}.{{ .Release.Namespace }}.svc
 {{- end }}
 
+{{/* A shell command that fails if the addresses point into another namespace. It needs the variable NAMESPACE. */}}
+{{- define "synod.checkNamespace" -}}
+if [ "$NAMESPACE" != {{ quote .Release.Namespace }} ]; then echo "The chart was rendered for another namespace. Pass --namespace $NAMESPACE to Helm."; exit 1; fi
+{{- end }}
+
 {{/* Takes the context and an ordinal, and returns that pod as ID=HOST:PORT. */}}
 {{- define "synod.peer" -}}
 {{- $pod := printf "%s-%d" (first .).Release.Name (last .) -}}

@@ -49,6 +49,7 @@ spec:
         - sh
         - -c
         - |
+          {{ include "synod.checkNamespace" $ }}
           synod help kubernetes >/dev/null 2>&1
           if [ $? = 2 ]; then echo "Skipped: the image has Synod 0.7 or older. Change the members by hand."; exit 0; fi
           # The search list shows whether the cluster's domain differs from cluster.local.
@@ -63,6 +64,7 @@ spec:
         {{- with ($.Values.restore).from }}
         - { name: SYNOD_RESTORE, value: {{ quote . }} }
         {{- end }}
+        - { name: NAMESPACE, valueFrom: { fieldRef: { fieldPath: metadata.namespace } } }
         # An absolute name, so that the answer that no pod runs does not depend on an upstream resolver.
         - { name: SYNOD_AT, value: "{{ include "synod.domain" $ }}.cluster.local.:7300" }
         - name: SYNOD_TOKEN

@@ -63,9 +63,13 @@ env:
 {{ range .Values.volumeMounts }}{{ if eq (clean .mountPath) "/tmp" }}true{{ end }}{{ end }}
 {{- end }}
 
+{{- define "synod.memory" -}}
+{{ add 400 (div (mul 5 .Values.maxmemoryMiB) 2) }}Mi
+{{- end }}
+
 {{/* The request equals the limit, so that a node within its budget is not evicted for lack of memory. */}}
 {{- define "synod.resources" -}}
-{{- $memory := printf "%dMi" (add 400 (div (mul 5 .Values.maxmemoryMiB) 2)) -}}
+{{- $memory := include "synod.memory" . -}}
 resources:
   requests: { cpu: {{ .Values.cpu | quote }}, memory: {{ $memory }} }
   limits: { memory: {{ $memory }} }

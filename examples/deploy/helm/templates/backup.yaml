@@ -79,7 +79,9 @@ spec:
             - name: backup
               {{- include "synod.container" . | nindent 14 }}
               command: [synod, backup, /backups, --keep, {{ .Values.backup.keep | quote }}]
-              {{- include "synod.jobResources" .Values.backup.resources | nindent 14 }}
+              {{- /* A state may be a single chunk, which the backup then holds in memory. */}}
+              {{- $resources := dict "requests" (dict "cpu" "50m" "memory" "256Mi") "limits" (dict "memory" (include "synod.memory" .)) }}
+              {{- include "synod.jobResources" (.Values.backup.resources | default $resources) | nindent 14 }}
               env:
                 - name: SYNOD_AT
                   value: {{ join "," $addresses | quote }}

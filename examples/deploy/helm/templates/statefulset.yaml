@@ -29,9 +29,8 @@ spec:
   template:
     metadata:
       {{- include "synod.podLabels" (list $name .Values.podLabels) | nindent 6 }}
-      {{- with .Values.podAnnotations }}
-      {{- include "synod.annotations" . | nindent 6 }}
-      {{- end }}
+      {{- $evictable := dict "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes" "synod-tmp" }}
+      {{- include "synod.annotations" (merge (deepCopy (.Values.podAnnotations | default dict)) $evictable) | nindent 6 }}
     spec:
       {{- include "synod.pod" . | nindent 6 }}
       {{- with .Values.serviceAccountName }}
@@ -59,6 +58,7 @@ spec:
             - sh
             - -ec
             - |
+              {{ include "synod.checkNamespace" . }}
               cd "$VOLUME"
               if [ -z "$CLUSTER" ] || [ -e "started-$CLUSTER" ]; then exit 0; fi
               if [ "$POD" = "$RESTORED_POD" ] && [ ! -e "restored/$CLUSTER/$POD.restored" ] && { [ -e "$POD" ] || [ -e restored ]; }; then
@@ -71,6 +71,7 @@ spec:
             - { name: VOLUME, value: /data }
             - { name: CLUSTER, value: {{ $restore.cluster | default "" | quote }} }
             - { name: RESTORED_POD, value: "{{ $name }}-{{ int $restore.ordinal }}" }
+            - { name: NAMESPACE, valueFrom: { fieldRef: { fieldPath: metadata.namespace } } }
             - { name: POD, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
           {{- include "synod.resources" . | nindent 10 }}
           volumeMounts:

@@ -50,13 +50,13 @@ export class PodMembership {
 
   /**
    * Returns the reason why some group would lose its majority during a rolling update, if it would. The last pod counts as ready: the
-   * update replaces it first, and stops no other until it is.
+   * update replaces it first, and stops no other until it is. That does not justify removing healthy voters.
    */
   whyNoSpareVoter(): string | undefined {
     return Object.values(this.newest.status.groups)
       .map(({ members }) => this.#voters.filter((node) => members?.includes(node) ?? true))
       .filter((voters) => voters.length >= MIN_REDUNDANT_VOTERS)
-      .map((voters) => this.#whyTooFew(voters, 1, podNames(this.set).at(-1)))
+      .map((voters) => this.#whyTooFew(voters, 1, this.surplus.length === 0 ? podNames(this.set).at(-1) : undefined))
       .find((reason) => reason !== undefined);
   }
 
