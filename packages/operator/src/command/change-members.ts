@@ -53,8 +53,9 @@ export const changeMembers = async (invocation: Invocation, requestedChange: Req
       'NO_MEMBER',
     );
   const unproven = viewOf(answers).nodes.find(({ name, status }) => nodes.includes(name) && status?.isProgramUnproven);
-  // The nodes are already listed if their addition was interrupted between two groups.
-  const growsSingleNode = change === 'add' && names.filter((name) => !nodes.includes(name)).length === 1;
+  // The second node is already listed if its addition was interrupted between two groups.
+  const resumesSecondNode = names.length === 2 && nodes.length === 1 && nodes.every((node) => names.includes(node));
+  const growsSingleNode = change === 'add' && (names.length === 1 || resumesSecondNode);
   if (requestedChange.isAutomatic && growsSingleNode && unproven !== undefined)
     throw new CliError(EXIT.failure, `the only voter would depend on ${unproven.name}, so its program must first run for some seconds`);
   for (const { name: group } of viewOf(answers).groups.filter(isBlocked))
