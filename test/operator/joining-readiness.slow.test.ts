@@ -162,6 +162,20 @@ test.each([
   expect(cluster.untilReady('d').groupsWithoutVote('d')).toEqual([]);
 });
 
+test('an interrupted addition also covers a group that was deployed after the cluster had grown', () => {
+  const cluster = new Cluster({ topology: colocated(['a', 'b']), parts: [counters, autoJoin()] }).startAll();
+  cluster.startAll(['c'], { join: ['a'] }).untilReady('c');
+  const parts = [counters, group('later', multiPaxos(), counter, initialMembers(['a', 'b', 'c'])), autoJoin()];
+  for (const id of 'cba') cluster.restart(id, { parts, ...(id === 'c' && { join: ['a'] }) });
+  cluster.run(3000).start('d', { parts, join: ['a'] });
+  const joined = () => Object.values(cluster.node('a').status().groups).filter(({ members }) => members?.includes('d')).length;
+  cluster.run(990).runUntil(() => joined() > 0, 10_000, 1);
+  cluster.crash('d').run(2000);
+  expect(joined()).toBe(1);
+  cluster.start('d', { parts, join: ['a'] });
+  expect(cluster.untilReady('d').groupsWithoutVote('d')).toEqual([]);
+});
+
 test('a node that joins during the rollout of a register does not block it, and then votes in the register', () => {
   const cluster = new Cluster({ parts: [counters, autoJoin()] }).startAll();
   for (const id of 'dcba') {

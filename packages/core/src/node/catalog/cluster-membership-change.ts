@@ -88,6 +88,7 @@ export class ClusterMembershipChange {
       catalogs,
       deciders.map(({ node }) => node),
       this.changes,
+      view.placedGroups(),
     ).plan();
     if (plan.kind === 'fixed') throw fixedMembers(plan.group, plan.reason, [...this.#doneGroups]);
     if (plan.kind === 'wait') return this.#reportWait$(plan.group, plan);

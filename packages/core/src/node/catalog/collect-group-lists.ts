@@ -11,6 +11,8 @@ const RETRY_INTERVAL_MS = 200;
 export interface LocalView {
   identity(): NodeIdentity;
   catalog(): Catalog;
+  /** Returns the local groups that began with more or fewer nodes than the cluster did. */
+  placedGroups(): readonly string[];
   members(): readonly { readonly node: string; readonly roles: readonly string[] }[];
   /**
    * Returns the responsive nodes whose release is too old to list their groups. Returns undefined if this node has no peer discovery

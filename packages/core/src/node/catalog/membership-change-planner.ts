@@ -52,6 +52,7 @@ export class MembershipChangePlanner {
     private readonly catalogs: ReadonlyMap<string, Catalog>,
     private readonly deciders: readonly string[],
     private readonly changes: SerializedMemberChanges,
+    private readonly placedGroups: readonly string[],
   ) {
     // Leave out a group that only non-members run. Keep it if this node runs it, or if none of its members responded, since they may run
     // it.
@@ -86,6 +87,9 @@ export class MembershipChangePlanner {
       ).length > 0
     )
       return 2;
+    // `AutoJoin` recognizes an interrupted addition by a missing group that is not placed, so those groups must follow the placed ones.
+    const { add, unlessRemoved, isApprovedJoin } = this.changes;
+    if (add.length > 0 && (unlessRemoved || isApprovedJoin) && this.placedGroups.includes(log.entry.name)) return -1;
     return this.#runsOnSubset(log) ? 0 : 1;
   }
 
