@@ -193,7 +193,7 @@ describe.each(CLIENTS)('a connection of %s', (_, connect) => {
     const a = await started('a', { connection });
     const failures: Error[] = [];
     a.transport.failure$.subscribe((error) => failures.push(error));
-    vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'], shouldClearNativeTimers: true });
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'], shouldClearNativeTimers: true });
     onTestFinished(() => void vi.useRealTimers());
     await connection.close();
     await reported(a, 'unreachable');

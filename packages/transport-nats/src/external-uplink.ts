@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { SynodError } from '@synod/core';
-import { Subscription, timer } from 'rxjs';
+import { Subscription } from 'rxjs';
 import { knowsOtherServers, type NatsConnection, reconnectsByItself, socketOf, tryCurrentServerLast } from './nats-client-api.js';
 import { type LinkStateChange, NodeConnection } from './node-connection.js';
 import { MAX_SILENT_TICKS, REPORT_AFTER_TICKS, silentTicks$ } from './server-silence.js';
@@ -62,7 +62,10 @@ export class ExternalUplink implements Uplink {
       ticks.unsubscribe();
       this.#reportState();
       const graceMs = cause instanceof Error ? 0 : SHUTDOWN_GRACE_MS;
-      this.#timers.add(timer(graceMs).subscribe(() => this.#context.fail(closedWhileRunningError(cause))));
+      const timer = setTimeout(() => this.#context.fail(closedWhileRunningError(cause)), graceMs);
+      // A program may end by closing its connection, without stopping the transport.
+      if (graceMs > 0) timer.unref();
+      this.#timers.add(() => clearTimeout(timer));
     });
   }
 
