@@ -118,6 +118,17 @@ describe('an automatic addition', () => {
     expect(cluster.run(state === 'serving' ? 3500 : 8000).members('a')).toEqual([members, members]);
   });
 
+  test('to a single voter is withdrawn when the program begins to stop', () => {
+    const program = programStateReporter();
+    program.report('serving');
+    const cluster = new Cluster({ topology: colocated(['a']) }).startAll().run(2000);
+    cluster.startAll(['b'], { ...JOIN, parts: [counters, second, autoJoin(), program.part] });
+    cluster.runUntil(() => cluster.node('b').status().groups.counters?.change !== undefined, 10_000, 1);
+    program.report('stopping');
+    expect(cluster.run(5000).members('a')).toEqual(['a', 'a']);
+    expect(cluster.stop('b').add('a', 4)).toBe(4);
+  });
+
   test('to a single voter continues after a restart between two groups', () => {
     const cluster = new Cluster({ topology: colocated(['a']) }).startAll().startAll(['b'], JOIN);
     cluster.runUntil(() => cluster.members('a')[0] === 'ab', 10_000, 1).restart('b');

@@ -1,5 +1,5 @@
 import { Observable, type Subscriber } from 'rxjs';
-import { RefusedError } from '../../../errors.js';
+import { RefusedError, StoppedError } from '../../../errors.js';
 import type { MemberChanges, MemberRole, SubmitOptions } from '../../../replication/client-types-and-errors.js';
 import type { QuorumRule } from '../../../replication/log/membership.js';
 import { isPlainName, PLAIN_NAME } from '../../../wiring/name-validation.js';
@@ -38,15 +38,18 @@ export class MemberChangeClient {
         this.#caller.error(busy);
       }
       this.#isAutomatic = isAutomatic;
-      this.memberCallsPort.send({
+      const request: MemberChangeRequest = {
         kind: Kind.memberChangeRequest,
         call: ++this.#call,
         ...checked,
         deadline: callDeadline(this.memberCallsPort.now(), deadline),
-      });
+      };
+      this.memberCallsPort.send(request);
       this.#caller = subscriber;
       return () => {
-        if (this.#caller === subscriber) this.#caller = undefined;
+        if (this.#caller !== subscriber) return;
+        this.#caller = undefined;
+        if (checked.unlessRemoved && checked.add.length > 0) this.#withdraw(request);
       };
     });
   }
@@ -56,6 +59,7 @@ export class MemberChangeClient {
    */
   onResponse({ call, status, reason }: MemberChangeUpdate): void {
     const caller = call === this.#call ? this.#caller : undefined;
+    if (caller !== undefined && status !== 'waiting') this.#caller = undefined;
     if (status === 'waiting') caller?.next(reason);
     else if (status === 'done') caller?.complete();
     else if (status === 'refused') caller?.error(new RefusedError('CHANGE_REFUSED', `the membership is unchanged: ${reason}`));
@@ -71,6 +75,16 @@ export class MemberChangeClient {
   /** Fails the pending call because the node is stopping. */
   stop(error: Error): void {
     this.#caller?.error(error);
+  }
+
+  /** Replaces a request with an expired copy, so that the proposer stops repeating it. A change that is already in the log completes. */
+  #withdraw(request: MemberChangeRequest): void {
+    try {
+      this.memberCallsPort.send({ ...request, deadline: 0 });
+    } catch (error) {
+      // The node accepts no calls, usually because it has stopped.
+      if (!(error instanceof StoppedError || error instanceof RefusedError)) throw error;
+    }
   }
 }
 
