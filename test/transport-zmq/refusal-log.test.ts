@@ -47,3 +47,13 @@ test('failed handshakes around an identity probe are not reported, but later one
   expect(lines).toEqual(['transport-zmq: refused later']);
   expect(reported).toMatchObject([{ repeated: { reason: 'later', count: 3 } }]);
 });
+
+test('an unexplained failure can be reported before its delay ends, and is counted once', () => {
+  const { refusals, tally, reported, lines } = made();
+  refusals.recordUnlessProbed('modified');
+  refusals.recordDeferred();
+  expect(lines).toEqual(['transport-zmq: refused modified']);
+  refusals.recordDeferred();
+  tally.close();
+  expect(reported).toMatchObject([{ status: 'refused', reason: 'modified' }]);
+});

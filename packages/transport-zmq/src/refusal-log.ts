@@ -41,18 +41,21 @@ export class RefusalLog {
   recordUnlessProbed(reason: string): void {
     if (performance.now() - this.#probedAtMs < PROBE_TIMEOUT_MS) return;
     this.#deferred.set(reason, (this.#deferred.get(reason) ?? 0) + 1);
-    this.#deferralTimer ??= setTimeout(() => {
-      for (const [deferred, count] of this.#deferred) for (let i = 0; i < count; i++) this.record(deferred);
-      this.discardDeferred();
-    }, PROBE_TIMEOUT_MS).unref();
+    this.#deferralTimer ??= setTimeout(() => this.recordDeferred(), PROBE_TIMEOUT_MS).unref();
   }
 
   onProbed(): void {
     this.#probedAtMs = performance.now();
-    this.discardDeferred();
+    this.#clearDeferred();
   }
 
-  discardDeferred(): void {
+  /** Records the refusals that no probe has explained. */
+  recordDeferred(): void {
+    for (const [reason, count] of this.#deferred) for (let i = 0; i < count; i++) this.record(reason);
+    this.#clearDeferred();
+  }
+
+  #clearDeferred(): void {
     clearTimeout(this.#deferralTimer);
     this.#deferralTimer = undefined;
     this.#deferred.clear();
