@@ -218,6 +218,20 @@ describe('readiness', () => {
     expect(cluster.node('a').status().transportSwap?.membersOnlyOnOld).toEqual(['c']);
   });
 
+  test.each([
+    [2, 'a'],
+    [1, 'gone'],
+  ])('a member that joined later and missed two steps returns at step %i, with the join address of %s', (step, contact) => {
+    const { cluster, roll, start, reason, write } = setUp({ kind: 'tcp' }, { kind: 'tcp' });
+    roll(0, ['d']);
+    cluster.crash('d');
+    for (const each of [1, 2]) roll(each);
+    start('d', step, { join: [`old-${contact}`] });
+    cluster.run(10_000);
+    expect(reason('d')).toBeUndefined();
+    write('d');
+  });
+
   test('a new transport that delivers nothing stops the rollout at step 2, but not the cluster', () => {
     const { cluster, roll, start, reason, write } = setUp({}, { send: () => true });
     roll(1);

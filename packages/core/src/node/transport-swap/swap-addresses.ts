@@ -24,6 +24,8 @@ const SECOND_PROBE_DELAY_MS = 250;
 export class SwapAddresses {
   /** The transport on which a node last answered at each address. */
   readonly #probed = new Map<string, Side>();
+  /** The last address that was given for each node. */
+  readonly #inUse = new Map<string, string>();
 
   constructor(
     private readonly plan: SwapPlan,
@@ -47,6 +49,7 @@ export class SwapAddresses {
    * not begun the swap, and in step 2 to a peer that has finished it.
    */
   reach(node: string, at: string): void {
+    this.#inUse.set(node, at);
     const isDual = parseDualAddress(at) !== undefined;
     const errors: unknown[] = [];
     for (const [side, address] of this.#candidates(at))
@@ -59,13 +62,21 @@ export class SwapAddresses {
     if (errors.length > 0) throw errors[0];
   }
 
+  forget(node: string): void {
+    this.#inUse.delete(node);
+  }
+
   whoIs$(at: string): Observable<string> {
     return defer(() => {
       const errors: unknown[] = [];
       const probes = this.#candidates(at).map(([side, address], i) =>
         timer(i * SECOND_PROBE_DELAY_MS, this.scheduler).pipe(
           concatMap(() => this.plan[side].whoIs?.(address) ?? EMPTY),
-          tap(() => this.#probed.set(at, side)),
+          tap((node) => {
+            this.#probed.set(at, side);
+            // `reach` may have chosen the wrong transport, and is not called again for an unchanged address.
+            if (this.#inUse.get(node) === at) this.plan[side].reach?.(node, address);
+          }),
           catchError((error) => {
             errors.push(error);
             return EMPTY;
