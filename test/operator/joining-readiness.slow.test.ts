@@ -61,6 +61,13 @@ test.each(['a', 'b'])('once a third node that adds itself is ready, %s may stop,
   expect([cluster.add('c'), cluster.add('c', second)]).toEqual([3, 3]);
 });
 
+test('an emptied voter that follows the leader is not ready before the voters have checked its data', () => {
+  const status = new Cluster({ parts: [counters] }).startAll().untilReady('a').node('a').status();
+  // Over TCP, the leader's frames can arrive before the voters' replies.
+  const unchecked = { ...status.groups.counters!, formed: false, admitted: false, onRecord: false, isNew: true as const };
+  expect(whyNotReady({ ...status, groups: { counters: unchecked } })).toContain('no vote yet');
+});
+
 test('a node that has added itself stays ready if it is taken out of one group', () => {
   const cluster = new Cluster({ parts: [counters, second, autoJoin()] }).startAll().startAll(['d'], { join: ['a'] });
   const admin = cluster.untilReady('d').run(2000).node('a').of(second);

@@ -35,11 +35,14 @@ export const whyNotReady = (node: Pick<NodeStatus, 'state' | 'groups' | 'identit
 };
 
 const problemOf = (status: GroupStatus, needsNoVote: boolean, joinWaitReason: string | undefined): string | undefined => {
-  const { noVote, isBecomingVoter, catchingUp, chosen, applied } = status;
+  const { noVote, admitted, onRecord, isBecomingVoter, catchingUp, chosen, applied } = status;
   const { reads, reason } = reportedVerdict(status, 'running');
   if (!reads && !isOnlyBehind(status)) return reason;
   if (noVote !== undefined && !needsNoVote)
     return `this node has no vote: ${joinWaitReason === undefined ? noVote : `it is joining: ${joinWaitReason}`}`;
+  // A node can serve calls through the leader before it learns that its data was lost. A non-member awaits no record.
+  if (admitted === false && onRecord === false && noVote === undefined)
+    return 'this node has no vote yet: the other voters have not confirmed its data';
   if (catchingUp !== undefined) return `this node is catching up: ${catchingUp}`;
   // The change of a group without a log completes with that of the log that it follows.
   if (isBecomingVoter && (chosen ?? applied) !== undefined) return 'the change that makes this node a voter is not complete yet';
