@@ -9,8 +9,10 @@ const DAYS = 7;
 const OBSERVATION_INTERVAL_MS = 250;
 /** Number of scheduler steps between observations while a membership change runs, which takes almost no virtual time. */
 const OBSERVATION_INTERVAL_STEPS = 8;
+/** The one-way delays of links. A write still completes within `OBSERVATION_INTERVAL_MS`. */
+const LINK_DELAYS_MS = [0, 1, 7, 40];
 
-/** A seeded history of growth, removals, lost and restored volumes, and joiners that die, on whole nodes. */
+/** A seeded history of growth, removals, lost and restored volumes, partitions, and joiners that die, on whole nodes. */
 export class OperatorWeek {
   /** The operator's steps, for the report of a failure. */
   readonly steps: string[] = [];
@@ -29,6 +31,8 @@ export class OperatorWeek {
     this.#nodes = NAMES.slice(0, initial.length + this.#below(3));
     this.cluster = new OperatedCluster(initial, this.#setting === 'unset' ? undefined : this.#nodes, seed);
     if (this.#pick([true, false])) this.cluster.seeds = NAMES.slice(initial.length, initial.length + 2);
+    const delays = new Map(NAMES.flatMap((from) => NAMES.map((to) => [from + to, this.#pick(LINK_DELAYS_MS)] as const)));
+    this.cluster.delayOf = (from, to) => delays.get(from + to)!;
     this.invariants = new WeekInvariants(this.cluster);
     this.#note(`initial nodes ${initial}, foundWith ${this.#setting}, seeds [${this.cluster.seeds}]`);
   }
@@ -126,10 +130,11 @@ export class OperatorWeek {
     this.#run(2000);
   }
 
-  /** Starts the stopped nodes in any order, often the initial ones first, and tries to write in between. */
+  /** Starts the stopped nodes in any order, often the initial ones first, and tries to write in between. The network may be split. */
   #startAll(): void {
     const down = this.#nodes.filter((id) => !this.#up.has(id));
     const isInOrder = this.#below(2) === 0;
+    const heal = this.#below(3) === 0 ? this.#partition() : undefined;
     while (down.length > 0) {
       this.#start(down.splice(isInOrder ? 0 : this.#below(down.length), 1)[0]!);
       const pauseMs = this.#pick([0, 250, 3500]);
@@ -137,6 +142,19 @@ export class OperatorWeek {
       if (pauseMs > 0) this.#write();
     }
     this.#run(4000);
+    if (heal === undefined) return;
+    this.#write();
+    this.#note('heal');
+    heal();
+    this.#run(4000);
+  }
+
+  /** Cuts off the initial nodes, or a random subset. Returns the function that heals the partition. */
+  #partition(): () => void {
+    const side = this.#pick([this.cluster.topology.nodes, this.#nodes.filter(() => this.#below(2) === 0)]);
+    const others = NAMES.filter((id) => !side.includes(id));
+    this.#note(`cut off [${side}]`);
+    return this.cluster.network.partition(side, others);
   }
 
   #serves(): boolean {
