@@ -71,4 +71,10 @@ export const ACCEPTED: readonly AcceptedDifference[] = [
     now: /^expected \[.*\] to deeply equal \[/,
     reason: 'The test expects the exact text of a warning, which did not name maxFrameBytes as a possible cause.',
   },
+  {
+    file: 'test/durable-actors/inspection/load-monitor.test.ts',
+    name: 'a message that waits for room is counted apart from failing ones',
+    now: /to match object \{ waitingForRoom: 1/,
+    reason: 'The test expects store version 3, whose order of callbacks version 4 corrects.',
+  },
 ];
