@@ -106,9 +106,9 @@ export class SqliteDatabase extends ContainerModule implements OffersClient<SqlC
  */
 export const sqliteDatabase = (
   options: SqliteDatabaseOptions = {},
-  ...rest: ContainerModule[] | [index: number, ...unknown[]]
+  ...parts: ContainerModule[] | [index: number, ...unknown[]]
 ): SqliteDatabase => {
-  const parts = productParts(rest);
+  const groupParts = productParts(parts);
   const allowed = 'from' in options ? ['from'] : ['name', 'protocol', 'settings'];
   const unknown = Object.keys(options).find((name) => !allowed.includes(name));
   if (unknown !== undefined)
@@ -120,7 +120,7 @@ export const sqliteDatabase = (
     const { from } = options;
     if (from?.versions === undefined)
       throw new ConfigurationError('BAD_OPTION', 'sqliteDatabase({ … }): from is not a database; pass the result of sqlite({ … })');
-    if (parts.length > 0)
+    if (groupParts.length > 0)
       throw new ConfigurationError(
         'BAD_OPTION',
         'sqliteDatabase({ from }) shares the group of that database, so it takes no parts. Remove them',
@@ -138,7 +138,7 @@ export const sqliteDatabase = (
       }),
       machinePart(name, ({ store, warn, services }) => statementMachine(store, warn, services)),
       localReplica(),
-      ...parts,
+      ...groupParts,
     ) as Group<LogClient>,
     settings ?? {},
     false,
