@@ -66,6 +66,7 @@ test('an emptied voter that follows the leader is not ready before the voters ha
   // Over TCP, the leader's frames can arrive before the voters' replies.
   const unchecked = { ...status.groups.counters!, formed: false, admitted: false, onRecord: false, isNew: true as const };
   expect(whyNotReady({ ...status, groups: { counters: unchecked } })).toContain('no vote yet');
+  expect(whyNotReady({ ...status, groups: { ...status.groups, second: unchecked } })).toContain('group second: this node has no vote yet');
 });
 
 test('a node that has added itself stays ready if it is taken out of one group', () => {

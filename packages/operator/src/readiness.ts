@@ -25,7 +25,9 @@ export const whyNotReady = (node: Pick<NodeStatus, 'state' | 'groups' | 'identit
   const needsNoVote = (status: GroupStatus): boolean =>
     addition === 'awaits rollout' ? isNonMember(status) : addition === undefined && isPlacedElsewhere(status, groups);
   const problems = Object.entries(groups).flatMap(([group, status]) => {
-    if ((status.isNew && hasOldGroup) || status.lackedBy?.some((other) => status.members?.includes(other) ?? true)) return [];
+    // After a restart, an emptied acceptor takes its group for new until a voter replies. A leader or a chosen slot disproves that.
+    const isUnformed = status.isNew && !(status.admitted === false && (status.leader !== undefined || (status.chosen ?? 0) > 0));
+    if ((isUnformed && hasOldGroup) || status.lackedBy?.some((other) => status.members?.includes(other) ?? true)) return [];
     const problem = problemOf(status, needsNoVote(status), joinWaitReason);
     return problem === undefined ? [] : [oneLine(`group ${group}: ${problem}`)];
   });
