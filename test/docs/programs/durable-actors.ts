@@ -28,6 +28,12 @@ export const DURABLE_ACTORS_PROGRAMS: Readonly<Record<string, readonly Program[]
       after: 'await node.stop();',
       expected: ['OVERDRAWN'],
     },
+    {
+      before: `${OBSERVED}\n${BANK}\nconst actors = node.of(bank);`,
+      replace: PRINTS,
+      after: 'await node.stop();',
+      expected: [{ balance: 10 }],
+    },
   ],
   'packages/durable-actors/state.md': [
     {

@@ -6,6 +6,15 @@ import type { ActorStub, ArgumentsOf, MethodName, ResultOf } from '../api/method
 import type { ActorClasses } from '../api/options.js';
 import type { StoreStats } from '../store/queries.js';
 
+/** Options of a call to an actor. */
+export interface ActorCallOptions extends SubmitOptions {
+  /**
+   * Calls with the same actor, method and key commit one turn, and all get its result or thrown error, through any node and for
+   * `idempotencyRetention`. They must have equal arguments. A string of 1 to 256 characters, or undefined for no key.
+   */
+  readonly idempotencyKey?: string | undefined;
+}
+
 /** An entry of a history. The subscribers of one node share it, so do not modify it. */
 export interface HistoryItem<Entry> {
   /** Pass it as `after` to continue with the next entry, on any node. */
@@ -42,13 +51,13 @@ export interface PageOptions extends QueryOptions {
 /** The actors of one class. */
 export interface ActorCollection<Actor> {
   /** Returns the actor with this key. It need not exist: the first turn that changes something creates it. */
-  (key: string, options?: SubmitOptions): ActorStub<Actor>;
+  (key: string, options?: ActorCallOptions): ActorStub<Actor>;
   /** Observable form of a call. Starts on subscription. */
   call$<Name extends MethodName<Actor>>(
     key: string,
     method: Name,
     args: ArgumentsOf<Actor[Name]>,
-    options?: SubmitOptions,
+    options?: ActorCallOptions,
   ): Observable<ResultOf<Actor[Name]>>;
   /** Reads an actor's committed state, without waiting for its turns. Resolves with undefined if it has none. */
   state(key: string, options?: QueryOptions): Promise<StateOf<Actor> | undefined>;
@@ -77,7 +86,7 @@ export interface ActorCollection<Actor> {
   /** Returns a page of the keys of the actors that have state. The order is stable, but not alphabetical. */
   keys(options?: PageOptions): Promise<string[]>;
   /** Deletes an actor's state, histories, timers, tasks and messages to itself, in a turn of its own. */
-  delete(key: string, options?: SubmitOptions): Promise<void>;
+  delete(key: string, options?: ActorCallOptions): Promise<void>;
 }
 
 /** A message, timer or task that has failed for good, and has no `onError`. */

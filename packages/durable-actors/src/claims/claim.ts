@@ -3,11 +3,18 @@ import { type RuntimeContext, TICK_MS } from '../context/runtime-context.js';
 import type { Session } from '../context/store-client.js';
 import type { ActorId } from '../encoding/actor-id.js';
 import { maxJsonBytes } from '../encoding/format.js';
-import type { Commit, TaskFence } from '../store/commands.js';
+import type { ClaimRequest, Commit, KeyUse, TaskFence } from '../store/commands.js';
+import { reservedTurnId } from '../store/idempotency-rules.js';
 import { invocationOf, isCall, type Work } from '../turns/work-queue.js';
 
 /** An upper bound on the characters that a turn adds to a claim, apart from its id and key. */
 const TURN_OVERHEAD_CHARACTERS = 8;
+
+const claimedTurnOf = (work: Work): ClaimRequest['turns'][number] & { readonly key?: string } => {
+  if (!isCall(work)) return { id: work.id, key: work.key };
+  const { id, expiresAt } = work.request;
+  return work.idempotency === undefined ? { id, expiresAt } : { id, expiresAt, idempotency: work.idempotency };
+};
 
 export interface ClaimListener {
   onConfirm(): void;
@@ -32,6 +39,8 @@ export class Claim {
   startedTask: TaskFence | undefined;
   /** True if its turn began before the claim, in version 1 of the store. Another commit may have reached the actor since. */
   isAdopted = false;
+  /** The idempotency keys whose turns have started under this claim. The replica may not show their outcomes yet. */
+  #startedKeys: Set<string> | undefined;
   readonly #session: Session | undefined;
   readonly #id: number;
   #phase: 'requested' | 'withdrawn' | 'queued' | 'granted' | 'releasing' = 'requested';
@@ -54,9 +63,7 @@ export class Claim {
       store.queueReadBarrier((isCurrent) => (isCurrent && replica.tables.version === 1 ? this.#onConfirm() : this.#onRefusal(undefined)));
       return;
     }
-    const turns = work.map((each) =>
-      isCall(each) ? { id: each.request.id, expiresAt: each.request.expiresAt } : { id: each.id, key: each.key },
-    );
+    const turns = work.map(claimedTurnOf);
     const characters = turns.reduce((sum, { id, key = '' }) => sum + TURN_OVERHEAD_CHARACTERS + id.length + key.length, actor.length);
     store.queueOperation({ kind: 'claim', id: this.#id, actor, turns, crashes }, maxJsonBytes(characters), (result) => {
       if (result === 'done') this.#onConfirm();
@@ -104,6 +111,13 @@ export class Claim {
     // Only its release or the end of its session removes a claim.
     const hasSession = (): boolean => this.#session === this.context.store.session;
     this.context.store.queueOperation({ kind: 'renew' }, maxJsonBytes(0), (result) => onEnd(result === 'done' && hasSession()));
+  }
+
+  /** Returns the id under which the turn of a reserved key may start, but only once. Otherwise the call needs a new claim. */
+  takeTurnId(key: KeyUse): string | undefined {
+    if (this.#startedKeys?.has(key.id)) return undefined;
+    (this.#startedKeys ??= new Set()).add(key.id);
+    return reservedTurnId(this.context.replica.tables, key);
   }
 
   /** Records a start of the claimed task, which ends the effects of its earlier starts. */

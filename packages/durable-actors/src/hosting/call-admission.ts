@@ -3,7 +3,9 @@ import { sizeOfCall } from '../calls/call-router.js';
 import type { RuntimeContext } from '../context/runtime-context.js';
 import { youngCopyOfMap } from '../context/young-copy.js';
 import { encodeFailure } from '../encoding/outcome.js';
+import type { KeyUse } from '../store/commands.js';
 import type { QueuedCall } from '../turns/work-queue.js';
+import { isKeyed, keyOfRequest, withoutKey } from '../wire/keyed-requests.js';
 import { CALLER_ID_CHARACTERS, type CallRequest } from '../wire/packets.js';
 import type { Activation } from './activation.js';
 import type { ActivationScheduler } from './activation-scheduler.js';
@@ -31,6 +33,12 @@ export class CallAdmission {
   ) {}
 
   onRequest(from: string, request: CallRequest): void {
+    if (!isKeyed(request)) return this.#admit(from, request, undefined);
+    const { idempotencyRetention: retentionMs, maxIdempotencyBytes: maxBytes } = this.context.options;
+    this.#admit(from, withoutKey(request), { ...keyOfRequest(request), retentionMs, maxBytes });
+  }
+
+  #admit(from: string, request: CallRequest, idempotency: KeyUse | undefined): void {
     const { context } = this;
     const { id, attempt, actor } = request;
     if (this.#calls.has(id)) return;
@@ -39,6 +47,7 @@ export class CallAdmission {
     // Spec rule "run: a first attempt is new to its incarnation"
     if (!isRetry && !this.#deduplicateFirstAttempt(request)) return send('unknown');
     if (!context.directory.isServing) return send('declined');
+    if (idempotency !== undefined && context.replica.tables.version < 4) return send('unsupported');
 
     const activation = this.scheduler.activate(actor);
     const bytes = sizeOfCall(request);
@@ -62,7 +71,7 @@ export class CallAdmission {
       this.scheduler.scheduleActivation(activation);
       send(status, outcome);
     };
-    const call = { request, deadline: context.scheduler.now() + request.timeoutMs, isAnswered: false, activation, reply };
+    const call = { request, idempotency, deadline: context.scheduler.now() + request.timeoutMs, isAnswered: false, activation, reply };
     this.#calls.set(id, call);
     activation.queue.addCall(call);
   }

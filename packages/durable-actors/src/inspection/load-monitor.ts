@@ -13,6 +13,12 @@ export interface LoadStatus extends FileStatus {
   readonly failingMessages: number;
   /** The number of messages that wait because the store has reached `maxStoredBytes`. */
   readonly waitingForRoom: number;
+  /** The number of idempotency keys that are kept. Release 0.8 reports neither this nor the next two fields. */
+  readonly idempotencyKeys?: number;
+  /** The estimated memory of these keys and their outcomes. */
+  readonly idempotencyBytes?: number;
+  /** The size at which this node refuses new keys. */
+  readonly maxIdempotencyBytes?: number;
   /** The growth of `messages` in the last minute, or 0 unless it has grown in both halves of that minute. */
   readonly backlogGrowth: number;
   /** The number of turns on this node that have run for more than half of `turnTimeout`. Tasks are not counted. */
@@ -37,7 +43,7 @@ export class LoadMonitor {
 
   get status(): LoadStatus {
     const { replica, options, store } = this.context;
-    const { version, queues } = replica.tables;
+    const { version, queues, idempotency } = replica.tables;
     const now = store.logTime;
     let [stuckTurns, longestTurnMs] = [0, 0];
     for (const { actor, turn } of this.host.activations.values()) {
@@ -51,6 +57,9 @@ export class LoadMonitor {
       storeVersion: version,
       failingMessages,
       waitingForRoom,
+      idempotencyKeys: idempotency.size,
+      idempotencyBytes: idempotency.bytes,
+      maxIdempotencyBytes: options.maxIdempotencyBytes,
       backlogGrowth: this.#backlogGrowth,
       stuckTurns,
       longestTurnMs,

@@ -7,6 +7,7 @@ import type { ScratchSpace } from './file/key-value-file.js';
 import { type CapturedChanges, joinChanges, type RowFile } from './file/row-file.js';
 import { HistoryTable, type HistoryTotals } from './history-table.js';
 import { HostTable } from './host-table.js';
+import { IdempotencyTable } from './idempotency-table.js';
 import { MessageQueues } from './message-queues.js';
 import type { TimerTotals } from './timer-table.js';
 
@@ -56,6 +57,8 @@ export class StoreTables {
   readonly actors = new ActorTable(this);
   readonly histories = new HistoryTable(this);
   readonly calls = new CallOutcomeTable();
+  /** Has a budget of its own, and stays in memory. */
+  readonly idempotency = new IdempotencyTable();
   readonly queues = new MessageQueues(this, (actor) => this.observer?.onInboxChange(actor));
   hosts = this.newHostTable();
 

@@ -3,7 +3,7 @@ import { digestText } from '@synod/core/consensus';
 import type { ResolvedOptions } from '../api/options.js';
 import type { RuntimeContext } from '../context/runtime-context.js';
 import { actorOf } from '../encoding/actor-id.js';
-import { describeFailure, type EncodedOutcome, encodeFailure, FinalError } from '../encoding/outcome.js';
+import { describeFailure, type EncodedOutcome, encodeFailure, FinalError, isOneOf, MethodError } from '../encoding/outcome.js';
 import type { OperationResult, TurnEffects } from '../store/commands.js';
 import type { StoredMessage } from '../store/message-table.js';
 import { invocationOf, isCall, isRetry, type QueuedCall, type Work } from './work-queue.js';
@@ -31,6 +31,15 @@ const EXPIRED = encodeFailure(
 );
 
 export const isTooLarge = (result: unknown): result is RefusedError => result instanceof RefusedError && result.code === 'TOO_LARGE';
+
+/** The codes with which a read in a method, such as `stateOf`, fails for a while. */
+const TRANSIENT_CODES: readonly string[] = ['UNAVAILABLE', 'OVERLOADED'];
+
+/** Returns true if Synod has failed a turn, or if its method has only passed on a transient refusal by Synod. */
+export const isRefusal = ({ error }: TurnResult): boolean => {
+  if (!(error instanceof MethodError)) return error !== undefined;
+  return TRANSIENT_CODES.includes(error.code) && isOneOf(error.cause, [RefusedError]) && !isOneOf(error.cause, [MethodError]);
+};
 
 /** Returns the result of a turn that has failed. */
 export const failedTurn = (error: RefusedError, isFinal?: true): TurnResult => ({

@@ -1,13 +1,15 @@
 import type { RuntimeContext } from '../context/runtime-context.js';
 import type { ActorId } from '../encoding/actor-id.js';
 import type { EncodedOutcome } from '../encoding/outcome.js';
-import type { TurnEffects } from '../store/commands.js';
+import type { KeyUse, TurnEffects } from '../store/commands.js';
+import { settledOutcome } from '../store/idempotency-rules.js';
 import { endsWithActor, type StoredMessage } from '../store/message-table.js';
 import type { CallReply, CallRequest } from '../wire/packets.js';
 
 /** A call that waits for its turn, or for the end of its turn. */
 export interface QueuedCall {
   readonly request: CallRequest;
+  readonly idempotency?: KeyUse | undefined;
   /** The time at which the caller stops waiting, on the scheduler's clock. */
   readonly deadline: number;
   readonly isAnswered: boolean;
@@ -74,11 +76,19 @@ export class WorkQueue {
     return (end < 0 ? upcoming : upcoming.slice(0, Math.max(1, end))) as Work[];
   }
 
-  /** Answers a retry at once if the replica has its outcome. */
+  /** Answers a retry or a duplicate at once if the replica has its outcome. */
   addCall(call: QueuedCall): void {
+    if (call.idempotency !== undefined && this.answerIfSettled(call, call.idempotency)) return;
     const record = isRetry(call) ? this.context.replica.tables.calls.get(call.request) : undefined;
     if (typeof record === 'string') call.reply('logged', record);
     else if (!(this.#hasVacatedPlaces && this.#takeVacatedPlace(call))) this.#calls.push(call);
+  }
+
+  /** Returns true if the replica has the outcome of a keyed call. */
+  answerIfSettled(call: QueuedCall, key: KeyUse): boolean {
+    const outcome = settledOutcome(this.context.replica.tables, call.request, key);
+    if (outcome !== undefined) call.reply('logged', outcome);
+    return outcome !== undefined;
   }
 
   /** Declines a call if it has not started. Its next attempt takes the same place, so that a long queue does not starve it. */

@@ -7,7 +7,7 @@ import type { ActorUpdate, CallReply, CallRequest, HistoryAppend, Packet, Packet
 const { flag, index, message, oneOf, orNone, structure } = fields;
 
 const optionalFence = orNone(fence);
-const status = oneOf<CallReply['status']>('logged', 'unlogged', 'declined', 'conflict', 'unsupported', 'unknown');
+const status = oneOf<CallReply['status']>('logged', 'unlogged', 'declined', 'conflict', 'unsupported', 'unknown', 'keyedUnsupported');
 
 // Each call has a request and a reply, and `structure` would take several times as long.
 

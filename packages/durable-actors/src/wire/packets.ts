@@ -38,14 +38,15 @@ export interface CallRequest extends CallId {
  * - `unlogged`: the outcome of this attempt, which had no effect;
  * - `declined`: this attempt had no effect, but a later one may succeed. `outcome` may give the reason;
  * - `conflict`: like `declined`, but the caller tries again at once. It renews the waiting call of a task, and follows a conflict in 0.6;
- * - `unsupported`: like `declined`, because the host's code cannot handle the call;
+ * - `unsupported`: like `declined`, because the host's code cannot handle the call. For a keyed call, the host does not support keys;
+ * - `keyedUnsupported`: the host supports keys, but its code cannot handle this keyed call;
  * - `unknown`: this attempt may have committed, or still may.
  */
 export interface CallReply {
   readonly kind: 'reply';
   readonly id: string;
   readonly attempt: number;
-  readonly status: 'logged' | 'unlogged' | 'declined' | 'conflict' | 'unsupported' | 'unknown';
+  readonly status: 'logged' | 'unlogged' | 'declined' | 'conflict' | 'unsupported' | 'keyedUnsupported' | 'unknown';
   readonly outcome: EncodedOutcome | undefined;
 }
 

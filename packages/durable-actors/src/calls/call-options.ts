@@ -1,0 +1,30 @@
+import { RefusedError } from '@synod/core';
+import type { RuntimeContext } from '../context/runtime-context.js';
+import { warnOnce } from '../context/warn-once.js';
+import { encodeFailure } from '../encoding/outcome.js';
+import type { ActorCallOptions } from './client-types.js';
+
+const MAX_KEY_CHARACTERS = 256;
+/** Programs share one object of options between calls and reads. */
+const KNOWN_OPTIONS = ['deadline', 'idempotencyKey', 'consistency', 'atLeast'];
+
+export const KEYS_UNSUPPORTED = encodeFailure(
+  new RefusedError(
+    'NEWER_VERSION',
+    'idempotencyKey needs version 4 of the actor store, which is not active yet; nothing happened. Upgrade and start all members',
+  ),
+);
+
+/** Warns of unknown options, and returns the idempotency key. Throws `RefusedError` (`BAD_IDEMPOTENCY_KEY`). */
+export const checkCallOptions = (context: RuntimeContext, options: ActorCallOptions): string | undefined => {
+  // A collection may be the callback of `map`, which passes an index.
+  if (typeof options !== 'object' || options === null) return undefined;
+  for (const name in options)
+    if (!KNOWN_OPTIONS.includes(name))
+      warnOnce(context, `a call to an actor has the unknown option ${name}, which is ignored. The options are deadline and idempotencyKey`);
+  const key: unknown = options.idempotencyKey;
+  if (key === undefined || (typeof key === 'string' && key.length > 0 && key.length <= MAX_KEY_CHARACTERS)) return key;
+  const problem = typeof key === 'string' ? `has ${key.length} characters` : key === null ? 'is null' : `is of type ${typeof key}`;
+  const remedy = `Pass a string of 1 to ${MAX_KEY_CHARACTERS} characters, or undefined for no key`;
+  throw new RefusedError('BAD_IDEMPOTENCY_KEY', `idempotencyKey ${problem}. ${remedy}`);
+};

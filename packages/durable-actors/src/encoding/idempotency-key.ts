@@ -1,0 +1,38 @@
+import { Buffer } from 'node:buffer';
+import { createHash } from 'node:crypto';
+import { isAnyArrayBuffer, isDate, isMap, isSet } from 'node:util/types';
+import type { ActorId } from './actor-id.js';
+import { decodeValue, type EncodedValue } from './values.js';
+
+/** A caller's idempotency key. Its digests are stored, so every release must compute the same ones. */
+export interface IdempotencyKey {
+  /** A digest of the actor, the method and the key. */
+  readonly id: string;
+  readonly argsDigest: string;
+}
+
+/** 132 bits in base 64. */
+export const KEY_DIGEST_CHARACTERS = 22;
+
+const digestOf = (text: string): string => createHash('sha256').update(text).digest('base64url').slice(0, KEY_DIGEST_CHARACTERS);
+
+const unordered = (items: Iterable<unknown>): string => Array.from(items, canonicalText).sort().join();
+
+/** Returns the same text for equal plain data, whatever the order of its properties, map entries and set items is. */
+const canonicalText = (value: unknown): string => {
+  if (typeof value === 'string') return JSON.stringify(value);
+  if (typeof value === 'bigint') return `${value}n`;
+  if (typeof value !== 'object' || value === null) return String(value);
+  if (Array.isArray(value)) return `[${Array.from(value, canonicalText).join()}]`;
+  if (isMap(value)) return `Map(${unordered(value)})`;
+  if (isSet(value)) return `Set(${unordered(value)})`;
+  if (isDate(value)) return `Date(${value.getTime()})`;
+  const view = isAnyArrayBuffer(value) ? new DataView(value) : value;
+  if (!ArrayBuffer.isView(view)) return `{${unordered(Object.entries(value))}}`;
+  return `${Object.prototype.toString.call(value)}(${Buffer.from(view.buffer, view.byteOffset, view.byteLength).toString('base64')})`;
+};
+
+export const digestKey = (actor: ActorId, method: string, key: string, args: EncodedValue): IdempotencyKey => ({
+  id: digestOf(JSON.stringify([actor, method, key])),
+  argsDigest: digestOf(canonicalText(decodeValue(args))),
+});

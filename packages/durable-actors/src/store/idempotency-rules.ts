@@ -1,0 +1,58 @@
+/** The claim that names a keyed call reserves its key, and the commit of its turn replaces the reservation with the outcome. */
+import { RefusedError } from '@synod/core';
+import type { IdempotencyKey } from '../encoding/idempotency-key.js';
+import { type EncodedOutcome, encodeFailure } from '../encoding/outcome.js';
+import type { CallId, KeyedCall, KeyUse } from './commands.js';
+import { KEY_RECORD_BYTES, type KeyRecord } from './idempotency-table.js';
+import type { StoreTables } from './store-tables.js';
+
+/** Returns the outcome that the record of its key gives to a call, or undefined if the call may run. */
+const outcomeFrom = (record: KeyRecord, key: IdempotencyKey): EncodedOutcome | undefined =>
+  record.argsDigest === key.argsDigest || record.isRefused ? record.outcome : KEY_REUSED;
+
+/** Returns the id under which the turn of a key may start, if the key is reserved for these arguments. */
+export const reservedTurnId = ({ idempotency }: StoreTables, key: IdempotencyKey): string | undefined => {
+  const record = idempotency.get(key);
+  return record?.argsDigest === key.argsDigest ? record.turnId : undefined;
+};
+
+/** Either reserves a call's key, or records the call's outcome, so that a delayed attempt cannot run once the key is free. */
+export const reserveKey = (tables: StoreTables, call: KeyedCall): void => {
+  if (tables.checkCallHasEnded(call) !== undefined) return;
+  const [{ idempotency, calls, time, appliedCommands }, key] = [tables, call.idempotency];
+  const record = idempotency.get(key);
+  if (record === undefined && idempotency.bytes + KEY_RECORD_BYTES > key.maxBytes) return calls.set(call, keysFull(key.maxBytes));
+  const outcome = record && outcomeFrom(record, key);
+  if (outcome !== undefined) return calls.set(call, outcome);
+  // The call's id alone could repeat, if a duplicate commits this turn and the key expires before the call does.
+  const turnId = reservedTurnId(tables, key) ?? `${call.id}-${appliedCommands.toString(36)}`;
+  const expiresAt = Math.max(time + key.retentionMs, call.expiresAt + 1, record?.expiresAt ?? 0);
+  idempotency.set({ id: key.id, argsDigest: key.argsDigest, expiresAt, turnId });
+};
+
+/** Records an outcome even beyond the budget, because its method has run. */
+export const recordKeyOutcome = ({ idempotency, time }: StoreTables, key: KeyUse, outcome: EncodedOutcome): void =>
+  idempotency.set({ id: key.id, argsDigest: key.argsDigest, expiresAt: time + key.retentionMs, outcome });
+
+/** Keeps the `turnId` of a refused turn for the next call, because the method may have passed it to an outside service. */
+export const recordKeyRefusal = ({ idempotency }: StoreTables, key: KeyUse): void => {
+  const record = idempotency.get(key);
+  if (record?.argsDigest === key.argsDigest) idempotency.set({ ...record, isRefused: true });
+};
+
+/** Returns an outcome that any replica may report without a write, because no attempt of the call can outlive its record. */
+export const settledOutcome = ({ idempotency, calls }: StoreTables, call: CallId, key: IdempotencyKey): EncodedOutcome | undefined => {
+  const [own, record] = [calls.get(call), idempotency.get(key)];
+  if (typeof own === 'string') return own;
+  return record?.outcome !== undefined && record.expiresAt > call.expiresAt ? outcomeFrom(record, key) : undefined;
+};
+
+// Replicas store these messages, so their text is part of the store's version.
+const KEY_REUSED = encodeFailure(
+  new RefusedError('IDEMPOTENCY_KEY_REUSED', 'this idempotencyKey was used with other arguments. Repeat these arguments, or use a new key'),
+);
+
+const keysFull = (maxBytes: number): EncodedOutcome => {
+  const remedy = 'Try again later, raise maxIdempotencyBytes, or lower idempotencyRetention';
+  return encodeFailure(new RefusedError('IDEMPOTENCY_KEYS_FULL', `the idempotency keys are limited to ${maxBytes} bytes. ${remedy}`));
+};

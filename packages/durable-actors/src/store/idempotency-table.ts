@@ -1,0 +1,69 @@
+import TinyQueue from 'tinyqueue';
+import type { IdempotencyKey } from '../encoding/idempotency-key.js';
+import type { EncodedOutcome } from '../encoding/outcome.js';
+
+/** The store's record of an idempotency key: first a reservation, which has a `turnId`, and then the `outcome` of that turn. */
+export interface KeyRecord extends IdempotencyKey {
+  /** The log time from which the key is unknown again. */
+  readonly expiresAt: number;
+  readonly turnId?: string;
+  /** Set on a reservation whose turn Synod has refused, so that a call with other arguments may take the key. */
+  readonly isRefused?: true;
+  readonly outcome?: EncodedOutcome;
+}
+
+/** The approximate memory that a record needs besides its outcome. */
+export const KEY_RECORD_BYTES = 300;
+/** The factor by which the heap may outgrow the table, before it is rebuilt without the records that were replaced. */
+const MAX_HEAP_GROWTH = 1.5;
+
+export const sizeOfKeyRecord = ({ outcome = '' }: KeyRecord): number => KEY_RECORD_BYTES + outcome.length;
+
+const byExpiry = (a: KeyRecord, b: KeyRecord): number => a.expiresAt - b.expiresAt;
+
+/** The records of idempotency keys. Only its expiry removes a record. */
+export class IdempotencyTable {
+  bytes = 0;
+  /** The log time from which `expire` removes a record, or Infinity if there is none. */
+  nextExpiry = Number.POSITIVE_INFINITY;
+  readonly #records = new Map<string, KeyRecord>();
+  /** Nodes may differ in their retention, so records do not expire in the order of their creation. */
+  #heap = new TinyQueue<KeyRecord>([], byExpiry);
+
+  get size(): number {
+    return this.#records.size;
+  }
+
+  all(): KeyRecord[] {
+    return [...this.#records.values()];
+  }
+
+  get({ id }: IdempotencyKey): KeyRecord | undefined {
+    return this.#records.get(id);
+  }
+
+  set(record: KeyRecord): void {
+    const replaced = this.get(record);
+    this.bytes += sizeOfKeyRecord(record) - (replaced === undefined ? 0 : sizeOfKeyRecord(replaced));
+    this.#records.set(record.id, record);
+    this.#heap.push(record);
+    if (this.#heap.length > MAX_HEAP_GROWTH * this.size) this.#heap = new TinyQueue(this.all(), byExpiry);
+    this.#updateNextExpiry();
+  }
+
+  expire(time: number): void {
+    while (this.nextExpiry <= time) {
+      const record = this.#heap.pop() as KeyRecord;
+      this.#records.delete(record.id);
+      this.bytes -= sizeOfKeyRecord(record);
+      this.#updateNextExpiry();
+    }
+  }
+
+  /** Skips the records that were replaced, which a replica that has restored a snapshot does not have. */
+  #updateNextExpiry(): void {
+    const heap = this.#heap;
+    for (let top = heap.peek(); top !== undefined && this.get(top) !== top; top = heap.peek()) heap.pop();
+    this.nextExpiry = heap.peek()?.expiresAt ?? Number.POSITIVE_INFINITY;
+  }
+}
