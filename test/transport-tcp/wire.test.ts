@@ -19,3 +19,12 @@ test('a hello is accepted only with the same cluster name, the same protocol ver
 test('unknown words after the kind in a hello are ignored, for compatibility with later versions', () => {
   expect(readHello(Buffer.from('synod-tcp/2\nshop\nclient of another colour\ntest'), 'test')).toEqual({ node: 'shop', kind: 'client' });
 });
+
+test.each([
+  ['client', 'web.0a1b2c3d', 'web.0a1b2c3d'],
+  ['client', 'admin.0a1b2c3d', undefined],
+  ['client', 'a', undefined],
+  ['node', 'web.0a1b2c3d', undefined],
+] as const)('the %s web that claims the instance name %s gets %s', (kind, instance, accepted) => {
+  expect(readHello(writeHello({ node: 'web', kind, instance }, 'shop'), 'shop').instance).toBe(accepted);
+});

@@ -1,5 +1,5 @@
 import { LOGGER, type Logger, NODE_IDENTITY, type NodeIdentity } from '@synod/core';
-import { onNetwork, TRANSPORT } from '@synod/core/transport';
+import { onNetwork, TRANSPORT, withInstanceName } from '@synod/core/transport';
 import { ContainerModule } from 'inversify';
 import { NatsTransport } from './nats-transport.js';
 import { AUTH_OPTIONS, type NatsOptions } from './options.js';
@@ -13,15 +13,15 @@ export const natsTransport = (options: NatsOptions): ContainerModule =>
     bind(TRANSPORT)
       .toResolvedValue(
         (identity: NodeIdentity, logger: Logger | undefined) =>
-          new NatsTransport(mayRestrictSubjects(options) ? identity : onNetwork(identity), options ?? {}, logger),
+          new NatsTransport(mayRestrictSubjects(options) ? withInstanceName(identity) : onNetwork(identity), options ?? {}, logger),
         [NODE_IDENTITY, { serviceIdentifier: LOGGER, optional: true }],
       )
       .inSingletonScope();
   });
 
 /**
- * True if the NATS servers may restrict which subjects this user can subscribe to. A client's name is part of its subject, so it must then
- * use its configured name unchanged, and a second client with that name is refused.
+ * True if the NATS servers may restrict which subjects this user can subscribe to. A client's subjects must then stay below that of its
+ * configured name.
  */
 const mayRestrictSubjects = (options: NatsOptions | undefined): boolean =>
   options?.connection !== undefined || AUTH_OPTIONS.some((key) => options?.[key] !== undefined) || Boolean(options?.tls);

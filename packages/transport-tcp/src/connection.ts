@@ -2,6 +2,7 @@ import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import type { ConnectionDiagnosis } from '@synod/core/text';
 import { FrameReader } from './frame-reader.js';
+import { SegmentedFrame } from './segmented-frame.js';
 import { isCopied, SendQueue } from './send-queue.js';
 import type { TcpTransportContext } from './tcp-transport-context.js';
 import { checkName, checkSender } from './tls.js';
@@ -30,6 +31,7 @@ export class Connection {
   readonly #reader = new FrameReader();
   readonly #queue = new SendQueue();
   #node: string | undefined;
+  #instance: string | undefined;
   /** Heartbeat intervals since data last arrived. Data counts only once the remote end's handshake message (hello) is complete. */
   #silentHeartbeats = 0;
   #closeError: Error | undefined;
@@ -61,7 +63,8 @@ export class Connection {
    * Writes a frame, or queues it while the socket is full. Returns false if it was dropped. The write is not deferred, because the caller
    * may block the event loop next, for example to execute commands.
    */
-  send(frame: Frame): boolean {
+  send(original: Frame): boolean {
+    const frame = this.#withAcceptedSender(original);
     const { limits, tally } = this.tcpTransportContext.options;
     const waiting = this.#queue.bytes + this.socket.writableLength + frame.length;
     if (this.#queue.length >= limits.queueFrames || waiting > limits.queueBytes) {
@@ -114,6 +117,14 @@ export class Connection {
     await socketClosed;
   }
 
+  #withAcceptedSender(frame: Frame): Frame {
+    const { clientInstance } = this.tcpTransportContext.options;
+    const to = this.#node ?? '';
+    if (clientInstance === undefined || clientInstance.usesOwnName(to)) return frame;
+    if (!(frame instanceof SegmentedFrame)) return clientInstance.outbound(to, frame);
+    return new SegmentedFrame(frame.pieces.map((piece, i) => (i === 0 ? clientInstance.outbound(to, piece) : piece)));
+  }
+
   /** Writes the queued frames together. Frames that do not fit in the socket's buffer wait until it drains. */
   #flush(): void {
     // Queued frames are counted as dropped when the socket closes.
@@ -138,7 +149,7 @@ export class Connection {
         if (this.#node === undefined) this.#onHello(frame);
         else {
           checkRefusal(frame);
-          if (this.socket instanceof TLSSocket) checkSender(frame, this.#node);
+          if (this.socket instanceof TLSSocket) checkSender(frame, this.#node, this.#instance);
           this.events.frame(frame, this);
         }
       }
@@ -155,6 +166,7 @@ export class Connection {
     const hello = readHello(frame, cluster);
     checkName(this.socket, hello.node, this.tcpTransportContext.verifier);
     this.#node = hello.node;
+    this.#instance = hello.instance;
     this.#queue.acceptsFragments = hello.takesParts === true;
     this.events.hello(hello);
     this.#silentHeartbeats = 0;

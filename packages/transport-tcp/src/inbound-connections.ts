@@ -18,7 +18,7 @@ export class InboundConnections {
   }
 
   /**
-   * Sends a frame over every connection with this name. Clients that share a certificate share a name, and each recognizes its own replies.
+   * Sends a frame over every connection with this name. Several clients may be registered under a shared name (`ClientInstance`).
    * Returns undefined if there is no connection.
    */
   sendAll(node: string, frame: Frame): boolean | undefined {

@@ -66,8 +66,9 @@ export class Peer {
       taken = true;
     });
     const connection = new Connection(socket, `at ${this.node}`, this.tcpTransportContext, {
-      hello: ({ node }) => {
+      hello: ({ node, supportsInstances = false }) => {
         if (node !== this.node) throw new WireError(`node ${node} is at ${formatEndpoint(this.endpoint)}; check the address`);
+        this.tcpTransportContext.options.clientInstance?.recordServer(node, supportsInstances);
         this.#onConnected(connection);
       },
       frame: this.events.frame,

@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import type { Logger } from '@synod/core';
 import type { ConnectionDiagnosis } from '@synod/core/text';
-import type { DropCounter } from '@synod/core/transport';
+import type { ClientInstance, DropCounter } from '@synod/core/transport';
 import type { CertificateReloader } from './certificate-reloader.js';
 import type { TcpLimits } from './options.js';
 import { readHello } from './wire.js';
@@ -16,6 +16,7 @@ export interface TcpContextOptions {
   readonly limits: Required<TcpLimits>;
   /** The TLS certificates; undefined if TLS is off. */
   readonly certificates: CertificateReloader | undefined;
+  readonly clientInstance?: ClientInstance | undefined;
   readonly tally: DropCounter;
   readonly logger: Logger;
 }

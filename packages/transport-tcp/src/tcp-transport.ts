@@ -3,6 +3,7 @@ import { type Logger, type NodeIdentity, StoppedError, silentLogger } from '@syn
 import {
   alreadyRunningError,
   type Certificates as CertificatesInUse,
+  ClientInstance,
   certificatesOf,
   Lifecycle,
   type Transport,
@@ -22,6 +23,7 @@ import { type Settings, settingsOf, type TcpOptions } from './options.js';
 import { Peer } from './peer.js';
 import { SegmentedFrame } from './segmented-frame.js';
 import { TcpTransportContext } from './tcp-transport-context.js';
+import { checkClientCertificate } from './tls.js';
 import { type Frame, WireError, writeHello } from './wire.js';
 
 /** The sockets that `unwrap()` returns. Reading from or writing to them breaks the transport. */
@@ -42,6 +44,8 @@ export class TcpTransport implements Transport {
   readonly certificates?: CertificatesInUse;
   readonly kind: string;
   readonly self: string;
+  /** @internal */
+  readonly clientInstance: ClientInstance | undefined;
   readonly #settings: Settings;
   readonly #transportStreams: TransportStreams;
   readonly #tcpTransportContext: TcpTransportContext;
@@ -72,10 +76,14 @@ export class TcpTransport implements Transport {
   constructor(identity: NodeIdentity, options: TcpOptions, logger: Logger = silentLogger) {
     const { self, cluster } = identity;
     this.self = self;
-    this.#settings = settingsOf(options, identity);
+    const clientInstance = (this.clientInstance = ClientInstance.of(self));
+    const name = clientInstance?.sharedName ?? self;
+    this.#settings = settingsOf(options, { ...identity, self: name });
     const { limits, listen, peers } = this.#settings;
     this.#transportStreams = new TransportStreams('transport-tcp', logger);
-    const hello = writeHello({ node: self, kind: listen === undefined ? 'client' : 'node', takesParts: true }, cluster);
+    const kind = listen === undefined ? 'client' : 'node';
+    const supportsInstances = kind === 'node' && options.tls !== undefined;
+    const hello = writeHello({ node: name, kind, takesParts: true, supportsInstances, instance: clientInstance?.name }, cluster);
     // An empty `tls` option is an error, and must not fall back to plain text.
     const certificates =
       options.tls === undefined
@@ -95,6 +103,7 @@ export class TcpTransport implements Transport {
       hello,
       limits,
       certificates,
+      clientInstance,
       tally: this.#transportStreams.tally,
       logger,
     });
@@ -159,6 +168,7 @@ export class TcpTransport implements Transport {
     this.#peers.delete(node);
     this.#inboundNodes.forget(node);
     this.#clients.forget(node);
+    this.clientInstance?.forget(node);
     this.#tcpTransportContext.options.tally.forget(node);
   }
 
@@ -200,12 +210,14 @@ export class TcpTransport implements Transport {
 
   async #open(): Promise<void> {
     const { listen, limits } = this.#settings;
+    const { certificates, clientInstance } = this.#tcpTransportContext.options;
+    if (certificates && clientInstance) checkClientCertificate(certificates.current(), clientInstance.sharedName);
     if (listen !== undefined) {
       // Look for a running node with the same name before listening. Afterwards, the probe could reach this node itself.
       const duplicate = await this.#findDuplicate();
       this.#listener = await Listener.open(listen, {
         maxConnections: limits.maxConnections,
-        certificates: this.#tcpTransportContext.options.certificates,
+        certificates,
         patience: MAX_SILENT_HEARTBEATS * limits.heartbeat,
         accept: (socket) => this.#accept(socket),
         refused: (reason, diagnosis) => this.#tcpTransportContext.recordRefusal(reason, diagnosis),
@@ -239,16 +251,17 @@ export class TcpTransport implements Transport {
   #accept(socket: Socket): void {
     let unregister = (): void => {};
     const connection = new Connection(socket, `from ${socket.remoteAddress}`, this.#tcpTransportContext, {
-      hello: ({ node, kind }) => {
+      hello: ({ node, kind, instance }) => {
         const peer = this.#peers.get(node);
         if (node === this.self) throw new WireError(`it has this node's own id, ${node}`);
         if (kind === 'client' && peer !== undefined) throw new WireError(`a client has the id of node ${node}; use another id`);
         const inbound = kind === 'client' ? this.#clients : this.#inboundNodes;
         const first = kind === 'client' ? undefined : inbound.first(node);
         if (first !== undefined) this.#duplicateNodeDetector.startCheck(connection, first);
-        inbound.add(node, connection);
+        const names = instance === undefined ? [node] : [node, instance];
+        for (const name of names) inbound.add(name, connection);
         unregister = () => {
-          inbound.remove(node, connection);
+          for (const name of names) inbound.remove(name, connection);
           this.#duplicateNodeDetector.onClosed(connection);
         };
         // An inbound connection shows that this peer is up, so connect to it now instead of waiting for the reconnect backoff.
@@ -274,7 +287,7 @@ export class TcpTransport implements Transport {
   #deliver(frame: Uint8Array, connection: Connection): void {
     if (this.#lifecycle.stopped) return;
     this.#deliveringConnection = connection;
-    this.#transportStreams.deliver(frame);
+    this.#transportStreams.deliver(this.clientInstance?.inbound(frame) ?? frame);
     this.#deliveringConnection = undefined;
   }
 

@@ -1,6 +1,7 @@
-import type { X509Certificate } from 'node:crypto';
+import { X509Certificate } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
+import { ConfigurationError } from '@synod/core';
 import { senderOf } from '@synod/core/transport';
 import { WireError } from './wire.js';
 
@@ -47,6 +48,17 @@ export const namesNode = (certificate: X509Certificate, node: string, verifier: 
   return domains.some((domain) => labelsOf(node).some((label) => hasName(certificate, `${label}.${domain}`)));
 };
 
+/** Throws `ConfigurationError` (`BAD_TLS`) if no server could accept the certificate for `client`, whatever its domain and options. */
+export const checkClientCertificate = ({ cert }: TcpTls, client: string): void => {
+  const { subject = '', subjectAltName = '' } = new X509Certificate(cert);
+  const names = [...`${subject}\n${subjectAltName}`.matchAll(/(?:CN=|DNS:)([^,\s]+)/g)].map(([, name = '']) => name);
+  if (names.some((name) => name === client || name.startsWith(`${client}.`) || name.startsWith('*.'))) return;
+  throw new ConfigurationError(
+    'BAD_TLS',
+    `tcpTransport: this client is named ${client}, but its certificate is for ${[...new Set(names)].join(', ') || 'no name'}. Give the client the name in the certificate; any number of clients may share it`,
+  );
+};
+
 /** Throws `WireError` if the remote end of a TLS connection presented a certificate that does not name `node`. */
 export const checkName = (socket: Socket, node: string, own: Omit<Verifier, 'certificate'>): void => {
   if (!(socket instanceof TLSSocket)) return;
@@ -58,11 +70,11 @@ export const checkName = (socket: Socket, node: string, own: Omit<Verifier, 'cer
 };
 
 /**
- * Throws `WireError` if a frame claims a sender other than `node`, the name in the connection's certificate. A frame without a sender
- * passes this check, because the receiving node discards it anyway.
+ * Throws `WireError` if a frame claims a sender other than `node`, the name in the connection's certificate, or its `instance`.
+ * A frame without a sender passes this check, because the receiving node discards it anyway.
  */
-export const checkSender = (frame: Uint8Array, node: string): void => {
+export const checkSender = (frame: Uint8Array, node: string, instance: string | undefined): void => {
   const sender = senderOf(frame);
-  if (sender !== undefined && sender !== node)
+  if (sender !== undefined && sender !== node && sender !== instance)
     throw new WireError(`node ${node} sent a frame that claims to be from ${JSON.stringify(sender)}`);
 };

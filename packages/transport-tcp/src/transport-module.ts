@@ -1,5 +1,5 @@
 import { LOGGER, type Logger, NODE_IDENTITY, type NodeIdentity } from '@synod/core';
-import { onNetwork, TRANSPORT } from '@synod/core/transport';
+import { onNetwork, TRANSPORT, withInstanceName } from '@synod/core/transport';
 import { ContainerModule } from 'inversify';
 import type { TcpOptions } from './options.js';
 import { TcpTransport } from './tcp-transport.js';
@@ -18,7 +18,7 @@ export const tcpTransport = (options: TcpOptions = {}): ContainerModule =>
     bind(TRANSPORT)
       .toResolvedValue(
         (identity: NodeIdentity, logger: Logger | undefined) =>
-          new TcpTransport(options?.tls === undefined ? onNetwork(identity) : identity, options ?? {}, logger),
+          new TcpTransport(options?.tls === undefined ? onNetwork(identity) : withInstanceName(identity), options ?? {}, logger),
         [NODE_IDENTITY, { serviceIdentifier: LOGGER, optional: true }],
       )
       .inSingletonScope();

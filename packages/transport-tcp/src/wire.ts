@@ -1,6 +1,6 @@
 import { ConfigurationError } from '@synod/core';
 import { type ConnectionDiagnosis, legacyText } from '@synod/core/text';
-import { isPlainName } from '@synod/core/transport';
+import { isPlainName, sharedNameOf } from '@synod/core/transport';
 import type { SegmentedFrame } from './segmented-frame.js';
 
 /**
@@ -86,16 +86,22 @@ export interface Hello {
   readonly kind: 'node' | 'client';
   /** True if the sender accepts fragmented frames. */
   readonly takesParts?: boolean;
+  /** True if the sender accepts a client's `instance`. */
+  readonly supportsInstances?: boolean;
+  /** The name of this process among the clients that share the certificate of `node`. */
+  readonly instance?: string | undefined;
 }
 
 const FRAGMENTS_CAPABILITY = 'parts';
+const INSTANCES_CAPABILITY = 'instances';
 
 /**
  * Encodes the handshake message: one line each for the protocol version, the node name and its kind (node or client), then the cluster
  * name. Later versions may append words to the kind line.
  */
-export const writeHello = ({ node, kind, takesParts }: Hello, cluster: string): Uint8Array => {
-  const hello = Buffer.from(`${VERSION}\n${node}\n${kind}${takesParts ? ` ${FRAGMENTS_CAPABILITY}` : ''}\n${cluster}`);
+export const writeHello = ({ node, kind, takesParts, supportsInstances, instance }: Hello, cluster: string): Uint8Array => {
+  const words = [kind, takesParts && FRAGMENTS_CAPABILITY, supportsInstances && INSTANCES_CAPABILITY, instance].filter(Boolean);
+  const hello = Buffer.from(`${VERSION}\n${node}\n${words.join(' ')}\n${cluster}`);
   if (hello.length > MAX_HELLO_BYTES)
     throw new ConfigurationError(
       'BAD_OPTION',
@@ -111,5 +117,12 @@ export const readHello = (hello: Uint8Array, cluster: string): Hello => {
   if (name.join('\n') !== cluster) throw new WireError('it is a member of another cluster', { code: 'OTHER_CLUSTER' });
   if (!isPlainName(node)) throw new WireError('it has no valid node id');
   const [what, ...more] = kind.split(' ');
-  return { node, kind: what === 'client' ? 'client' : 'node', ...(more.includes(FRAGMENTS_CAPABILITY) && { takesParts: true }) };
+  const instance = what === 'client' ? more.find((word) => sharedNameOf(word) === node) : undefined;
+  return {
+    node,
+    kind: what === 'client' ? 'client' : 'node',
+    ...(more.includes(FRAGMENTS_CAPABILITY) && { takesParts: true }),
+    ...(more.includes(INSTANCES_CAPABILITY) && { supportsInstances: true }),
+    ...(instance !== undefined && { instance }),
+  };
 };

@@ -15,3 +15,13 @@ export const onNetwork = (identity: NodeIdentity, random: Random = systemRandom(
   const digits = randomHex(random, 4);
   return { ...identity, self: `${self.slice(0, MAX_NODE_NAME_LENGTH - digits.length - 1)}-${digits}` };
 };
+
+/**
+ * Like `onNetwork`, for a transport whose credentials are bound to the configured name. The suffix follows a dot, so that servers can
+ * recover that name (`ClientInstance`). A name that leaves no room for the suffix is kept.
+ */
+export const withInstanceName = (identity: NodeIdentity): NodeIdentity => {
+  const { self, topology, joins = false } = identity;
+  const name = `${self}.${randomHex(systemRandom(), 4)}`;
+  return joins || topology.nodes.includes(self) || name.length > MAX_NODE_NAME_LENGTH ? identity : { ...identity, self: name };
+};

@@ -14,6 +14,7 @@ import {
   timeout,
   timer,
 } from 'rxjs';
+import { sharedNameOf } from '../../actor/address.js';
 import { RefusedError } from '../../errors.js';
 import type { CatalogChannel } from './catalog-channel.js';
 import type { ChangeGroupMembersRequest, DelegatedMemberChangeStatus, SerializedMemberChanges } from './messages.js';
@@ -57,7 +58,7 @@ export class DelegatedMembershipChanges {
     private readonly changeLocally: ChangeLocally,
   ) {
     channel.received$('changeGroup').subscribe(({ node, message }) => {
-      const key = `${node}/${message.incarnation}/${message.id}`;
+      const key = `${sharedNameOf(node) ?? node}/${message.incarnation}/${message.id}`;
       const run = this.#runs.get(key) ?? this.#start(key, node, message);
       run.polledAt = scheduler.now();
       channel.respond(node, { kind: 'groupChange', incarnation: message.incarnation, id: message.id, ...run.state });

@@ -1,4 +1,5 @@
 import { firstValueFrom, Observable, type SchedulerLike, type Subscriber } from 'rxjs';
+import { sharedNameOf } from '../../actor/address.js';
 import type { Message } from '../../actor/envelope.js';
 import { callDeadline } from '../../consensus/call-options.js';
 import { brandClass } from '../../duplicate-package-support.js';
@@ -114,7 +115,7 @@ export class AskClient {
   }
 
   #send(name: string, message: Message, replyRole: string, { node = this.port.self }: SendOptions = {}): void {
-    if (typeof node !== 'string' || !isPlainName(node))
+    if (typeof node !== 'string' || !isPlainName(sharedNameOf(node) ?? node))
       throw new ConfigurationError('BAD_OPTION', `node is ${JSON.stringify(node)}; pass the id of a node`);
     this.port.send(node, deliveryOf({ node: this.port.self, role: replyRole }, name, message, this.port.maxFrameBytes));
   }

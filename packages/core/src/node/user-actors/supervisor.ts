@@ -1,7 +1,7 @@
 import { Observable, type Observer } from 'rxjs';
 import type { Actor, ActorContext, NodeActorContext } from '../../actor/actor.js';
 import { ActorRun } from '../../actor/actor-run.js';
-import type { Address } from '../../actor/address.js';
+import { type Address, sharedNameOf } from '../../actor/address.js';
 import type { Effect, Effects } from '../../actor/effect.js';
 import type { Message } from '../../actor/envelope.js';
 import { type Role, react } from '../../actor/role-to-actor.js';
@@ -169,7 +169,7 @@ class Supervisor implements Role<SupervisorMessage> {
 
   #send(to: Address, message: Message): void {
     const isName = (name: unknown): boolean => typeof name === 'string' && isPlainName(name);
-    if (to?.group !== ACTORS || !isName(to.node) || !(isName(to.role) || to.role?.startsWith(REPLY_PREFIX)))
+    if (to?.group !== ACTORS || !isName(sharedNameOf(to.node) ?? to.node) || !(isName(to.role) || to.role?.startsWith(REPLY_PREFIX)))
       throw badEffect(
         `the actor sent a message to ${JSON.stringify(to)}, which is not the address of a user actor; send to the "from" of an envelope, or to context.address(name, node)`,
       );

@@ -1,4 +1,4 @@
-import type { Address } from '../../../actor/address.js';
+import { type Address, sharedNameOf } from '../../../actor/address.js';
 import type { RemoteCallRequest, Reply } from '../messages.js';
 
 export type CachedResponse = Pick<Reply, 'status' | 'result'>;
@@ -64,4 +64,6 @@ export class RequestDeduplicator {
  * Returns the key of a caller. A node gets a new caller id at each restart, so delayed copies of the previous caller's requests are still
  * recognized.
  */
-const keyOf = ({ node }: Address, caller: number): string => `${node} ${caller}`;
+const keyOf = ({ node }: Address, caller: number): string =>
+  // A client instance may repeat a request under its other name.
+  `${sharedNameOf(node) ?? node} ${caller}`;
