@@ -33,8 +33,8 @@ export const acceptorMutants: readonly Mutant[] = [
   },
   {
     name: 'prepare-below-promise',
-    file,
-    find: ' || this.voting.refuses(Kind.prepare, ballot, leader)',
+    file: voting,
+    find: ' || this.refuses(Kind.prepare, ballot, leader)',
     replace: '',
     breaks: 'an acceptor refuses to promise below its promise',
   },
@@ -91,8 +91,8 @@ export const acceptorMutants: readonly Mutant[] = [
   },
   {
     name: 'prepare-before-formed',
-    file,
-    find: "!this.voting.has('may promise', Kind.prepare, ballot, leader) || ",
+    file: voting,
+    find: "!this.has('may promise', Kind.prepare, ballot, leader) || ",
     replace: '',
     breaks: 'an acceptor promises only once all have its generation on record',
   },

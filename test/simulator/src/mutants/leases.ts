@@ -8,12 +8,13 @@ import type { Mutant } from './mutant.js';
  */
 
 const acceptor = 'packages/core/src/consensus/multi-paxos/acceptor/acceptor.ts';
+const voting = 'packages/core/src/consensus/multi-paxos/acceptor/voting-state.ts';
 const lease = 'packages/core/src/consensus/multi-paxos/leader/reads/leader-lease.ts';
 
 /** Acceptors support a candidate only after a full lease period without a leader, so few nodes campaign earlier. */
 const NO_PRE_VOTE = {
   file: acceptor,
-  find: 'const silent = (isLost || this.context.now() - this.#lastContactAt >= silence) && !this.voting.lease.blocks(candidate.node);',
+  find: 'const silent = (isLost || this.context.now() - this.voting.lastContactAt >= silence) && !this.voting.lease.blocks(candidate.node);',
   replace: 'const silent = true;',
 };
 const protocol = 'multi-paxos-leases';
@@ -53,8 +54,8 @@ export const leaseMutants: readonly Mutant[] = [
   },
   {
     name: 'lease-bars-nobody',
-    file: acceptor,
-    find: 'if (this.voting.lease.blocks(ballot.node))',
+    file: voting,
+    find: 'if (this.lease.blocks(ballot.node))',
     replace: 'if (false)',
     also: NO_PRE_VOTE,
     protocol,
@@ -70,7 +71,7 @@ export const leaseMutants: readonly Mutant[] = [
   },
   {
     name: 'lease-not-persisted',
-    file: 'packages/core/src/consensus/multi-paxos/acceptor/voting-state.ts',
+    file: voting,
     find: 'this.effects.persist(leaseRecord(durationMs));',
     replace: '',
     protocol,

@@ -43,8 +43,8 @@ export const leasedListOn = (placed: Topology, parts?: Parts): Subject<ListClien
   leased({ ...listOn(placed, { ...small(placed), ...LEASES }, majority, parts), workload: listWorkload(700) });
 
 /** The list with leader leases and membership changes. */
-export const changingLeasedListOn = (placed: Topology): Subject<ListClient & Changeable> =>
-  leased(changingListOn(placed, majority, LEASES));
+export const changingLeasedListOn = (placed: Topology, parts?: Parts): Subject<ListClient & Changeable> =>
+  leased(changingListOn(placed, majority, LEASES, parts));
 
 /** A read-heavy list with quorum reads. */
 export const quorumReadListOn = (placed: Topology): Subject<ListClient> =>

@@ -128,11 +128,12 @@ export const changingListOn = (
   placed: Topology,
   rule: Quorums = majority,
   more: MultiPaxosSettings = {},
+  parts?: Parts,
 ): Subject<ListClient & Changeable> => {
   const settings = { ...small(placed), sessions: { sessions: 10, outstanding: 8 }, ...more };
   return {
     ...listOn(placed, settings),
-    group: replicated(settings, rule),
+    group: replicated(settings, rule, parts),
     quorums: rule,
     newcomers: ['x', 'y', 'z'],
     invariants: [...listInvariants, ...multiPaxosInvariants({ topology: placed, settings, quorums: rule, changing: true })],

@@ -26,7 +26,7 @@ import { noVoteReason } from '../../membership/no-vote-reason.js';
 import { type ConsensusEvent, tracesEntries } from '../../trace-events.js';
 import { Kind } from '../messages/kinds.js';
 import type { LogTimeSourceVote } from '../messages/leader.js';
-import type { MultiPaxosMessage } from '../messages.js';
+import type { MultiPaxosMessage, Prepare } from '../messages.js';
 import { DiskHeadroom } from '../shared/disk-headroom.js';
 import { withinRetentionBudget } from '../shared/log-memory.js';
 import { MembershipView } from '../shared/membership-view.js';
@@ -71,7 +71,7 @@ const BY_ACCEPTOR = new WeakMap<Address, VotingState>();
 
 /**
  * An acceptor's promise, its votes and its voting eligibility. The node's `DurabilityGate` ensures that every change is durable before the
- * acceptor's next message is sent. This class handles no messages, so acceptors of other protocols can use it too.
+ * acceptor's next message is sent. This class is not a role, so acceptors of other protocols can use it too.
  */
 export class VotingState {
   readonly #state: AcceptorState;
@@ -98,6 +98,18 @@ export class VotingState {
    * waits for one.
    */
   #snapshottedBelow = Number.POSITIVE_INFINITY;
+  /**
+   * Random id drawn at each start of this acceptor. Its promises carry it, so that a leader can distinguish replies from before and after a
+   * restart.
+   */
+  readonly #incarnation: number;
+  /**
+   * The ballot and nonce of the last `Prepare` that this acceptor promised since it started. A `Prepare` for the promised ballot is
+   * answered again only if both match.
+   */
+  #phase1: Pick<Prepare, 'ballot' | 'nonce'> | undefined;
+  /** @internal When this incarnation last received a message from a leader. */
+  lastContactAt = Number.NEGATIVE_INFINITY;
 
   /**
    * Recovers the acceptor's state. Throws `ConfigurationError` (`CHANGED_ACCEPTORS`), or `MalformedError` if the recovered data was not
@@ -138,6 +150,7 @@ export class VotingState {
     );
     if (this.#state.membership !== undefined) this.rights.learn(this.#state.membership);
     this.registerGauges(context.gauges);
+    this.#incarnation = context.random.uint32();
     BY_ACCEPTOR.set(context.self, this);
   }
 
@@ -225,7 +238,49 @@ export class VotingState {
     return true;
   }
 
-  /** Promises `ballot`, which must not be below the current promise. */
+  /**
+   * Performs an acceptor's part of phase 1. If the membership, earlier promises and leases allow it, promises the ballot, and sends the
+   * candidate this acceptor's votes, identity and log time.
+   */
+  answerPrepare({ ballot, nonce, from }: Prepare, leader: Address): void {
+    // Promise only if this acceptor belongs to a decided configuration that the ballot needs, and has promised no higher ballot.
+    // Spec rule "promise: the log has decided on its acceptors"
+    // Spec rule "promise: it has promised no higher ballot"
+    if (!this.has('may promise', Kind.prepare, ballot, leader) || this.refuses(Kind.prepare, ballot, leader)) return;
+    // Promise nothing to another node while the current leader holds a lease.
+    // Spec rule "promise: no other leader has its lease"
+    if (this.lease.blocks(ballot.node)) return this.traceIgnored(Kind.prepare, `${this.promised.node} has a lease`);
+    if (!sameBallot(ballot, this.promised)) {
+      this.promise(ballot);
+      this.#phase1 = { ballot, nonce };
+    } else if (nonce !== this.#phase1?.nonce || !sameBallot(ballot, this.#phase1.ballot)) {
+      // Promise each ballot to only one phase 1. A replaced machine may still be running under the same name as its replacement, and both
+      // may have picked this ballot.
+      return this.traceIgnored(Kind.prepare, `ballot ${formatBallot(ballot)} was promised already, and not to this phase 1`);
+    }
+    this.lastContactAt = this.context.now();
+    const { commit: chosen } = this.log;
+    const { truncatedBelow: truncated } = this;
+    const { by } = this.rights;
+    const voteChunks = this.log.chunksFrom(from);
+    // Send the log time estimate first, in the same frame as the promise, so that the candidate has it when it counts the promise.
+    this.effects.send(leader, { kind: Kind.logTimeEstimateReport, time: this.logTime, by, source: this.timeSource });
+    for (const [chunk, votes] of voteChunks.entries())
+      this.effects.send(leader, {
+        kind: Kind.promise,
+        ballot,
+        nonce,
+        life: this.#incarnation,
+        chunk,
+        chunks: voteChunks.length,
+        chosen,
+        truncated,
+        votes,
+        by,
+      });
+  }
+
+  /** Promises `ballot`, which must not be below the current promise. It checks no other rule, so use `answerPrepare` for a `Prepare`. */
   promise(ballot: Ballot): void {
     this.persistIdleCommit(true);
     this.#raisePromise(ballot);
