@@ -92,6 +92,7 @@ ${commandWith('new ContainerModule(({ bind }) => void bind(Audit).toConstantValu
 export const observed = audit.promises[0];`,
       expected: { group: 'counters', node: 'a', ballot: '1.a' },
     },
+    { file: 'examples/dependency-injection/src/own-acceptor.ts' },
   ],
   'docs/write-a-transport.md': [
     { excerptOf: 'examples/custom-transport/src/web-socket-transport.ts' },

@@ -17,7 +17,7 @@ import {
 import { epaxos } from '@synod/epaxos';
 import { fastPaxos } from '@synod/fast-paxos';
 import { decorate as annotate, inject, preDestroy } from 'inversify';
-import { connect, filter, groupBy, ignoreElements, map, merge, mergeMap, of, partition, takeUntil, tap, timer } from 'rxjs';
+import { connect, filter, groupBy, ignoreElements, map, merge, mergeMap, of, partition, share, takeUntil, tap, timer } from 'rxjs';
 import { describe, expect, test } from 'vitest';
 import { counter } from '../../../../support/counters.js';
 import { constantPart, part } from '../../../../support/part.js';
@@ -78,6 +78,23 @@ describe.each(PROTOCOLS)('under %s', (_, protocol) => {
       constantPart('seen', seen),
     );
     expect([...seen]).toEqual([`${role} ${kind}`]);
+  });
+
+  test.each(ROLES)('each branch behind share() receives all effects of the %s, in an actor and in a decorator', (role, token) => {
+    const [first, second]: [Effect[], Effect[]] = [[], []];
+    const actor: RoleActor = (mailbox$, context, builtIn) => {
+      const effects$ = builtIn(mailbox$, context).pipe(share());
+      return merge(
+        effects$.pipe(
+          tap((effect) => first.push(effect)),
+          ignoreElements(),
+        ),
+        effects$.pipe(tap((effect) => second.push(effect))),
+      );
+    };
+    const decorator = decorate(role, (inner) => (mailbox$, context) => actor(mailbox$, context as RoleContext['context'], inner));
+    expectToServe(countersWith(protocol(), constantPart(token, actor), decorator));
+    expect(second.length).toBe(first.length);
   });
 
   test.each(ROLES)('an actor replaces the %s, without receiving admission or common messages', (_role, token, kind) => {

@@ -2,6 +2,7 @@ import { defer, merge, Observable, Subject } from 'rxjs';
 import type { Actor, NodeActorContext } from '../../../actor/actor.js';
 import type { Effect } from '../../../actor/effect.js';
 import type { Envelope, Message } from '../../../actor/envelope.js';
+import { InitialEffectBuffer } from '../../../actor/initial-effect-buffer.js';
 import { type Role, type RoleFactory, react } from '../../../actor/role-to-actor.js';
 import { withSingleSubscription } from '../../../actor/single-subscription.js';
 import { ConfigurationError } from '../../../errors.js';
@@ -32,10 +33,13 @@ export const withInjectedActor =
           isDelegating = true;
           return react(createBuiltIn as RoleFactory<Message>)(merge(admission$, delegated$), context);
         });
-      const effects$ = injected(own$, context as NodeActorContext, withSingleSubscription(builtIn, 'the injected actor'));
-      if (typeof effects$?.subscribe !== 'function')
-        refuse('returned no Observable. Bind an actor: (mailbox$, context, builtIn) => effects$');
-      effects$.subscribe(subscriber);
+      const buffer = new InitialEffectBuffer();
+      buffer.during(() => {
+        const effects$ = injected(own$, context as NodeActorContext, withSingleSubscription(buffer.inner(builtIn), 'the injected actor'));
+        if (typeof effects$?.subscribe !== 'function')
+          refuse('returned no Observable. Bind an actor: (mailbox$, context, builtIn) => effects$');
+        effects$.subscribe(subscriber);
+      });
       if (role === 'acceptor' && !isDelegating)
         refuse(
           'does not subscribe to builtIn, which decides whether this node may vote, and stores its votes. Merge builtIn(otherMessages$, context) into its effects',
