@@ -1,5 +1,5 @@
 import type { QuorumSystem, Quorums } from '@synod/core';
-import { atLeast, describeGap, onlyMembers, quorumsOf, refuse, wholeNumber } from '@synod/core/consensus';
+import { atLeast, describeGap, namedRule, onlyMembers, quorumsOf, refuse, wholeNumber } from '@synod/core/consensus';
 import { describeTriple, findUnsafeTriple, minFatalLosses } from './quorum-intersection.js';
 
 /**
@@ -40,20 +40,20 @@ const threeQuarters = (length: number): number => Math.ceil((3 * length) / 4);
  * Quorums of more than half of the acceptors for both phases of a classic round, and of three quarters for a fast round. Of the paper's two
  * choices, this first one tolerates more crashes overall, but fewer on the fast path. (Lamport, Fast Paxos §2.2)
  */
-export const fastMajority: FastQuorums = (members) => {
+export const fastMajority: FastQuorums = namedRule('fastMajority', undefined, (members) => {
   const classic = atLeast(members, moreThanHalf(members.length));
   const isFast = atLeast(members, threeQuarters(members.length));
   return createSystem(members, { isPhase1: classic, isPhase2: classic, isFast }, `fastMajority(${sorted(members)})`);
-};
+});
 
 /**
  * Quorums of more than two thirds for every phase and step, so the fast path works whenever the group is available. (Lamport, Fast Paxos
  * §2.2, the second of two choices)
  */
-export const twoThirds: FastQuorums = (members) => {
+export const twoThirds: FastQuorums = namedRule('twoThirds', undefined, (members) => {
   const enough = atLeast(members, Math.floor((2 * members.length) / 3) + 1);
   return createSystem(members, { isPhase1: enough, isPhase2: enough, isFast: enough }, `twoThirds(${sorted(members)})`);
-};
+});
 
 /** Quorum sizes, as numbers of acceptors. */
 export interface FastCounts {
@@ -68,9 +68,8 @@ export interface FastCounts {
  * Defines quorums by their sizes. With N acceptors, `phase1` + `phase2` must exceed N, and `phase1` + 2 × `fast` must exceed 2 × N.
  * (`RULES.md`)
  */
-export const fastCounts =
-  (given: FastCounts): FastQuorums =>
-  (members) => {
+export const fastCounts = (given: FastCounts): FastQuorums =>
+  namedRule('fastCounts', given, (members) => {
     const { length } = members;
     const phase1 = wholeNumber('fastCounts: phase1', given.phase1 ?? moreThanHalf(length), length);
     const phase2 = wholeNumber('fastCounts: phase2', given.phase2 ?? moreThanHalf(length), length);
@@ -97,7 +96,7 @@ export const fastCounts =
       { isPhase1: atLeast(members, phase1), isPhase2: atLeast(members, phase2), isFast: atLeast(members, fast) },
       `fastCounts(${phase1},${phase2},${fast};${sorted(members)})`,
     );
-  };
+  });
 
 /** Explicit lists of the minimal quorums. Every superset of a quorum is also a quorum. */
 export interface FastSets {
@@ -109,9 +108,8 @@ export interface FastSets {
 /**
  * Defines quorums by listing them. Each phase-1 quorum must intersect each phase-2 quorum, and the intersection of any two `fast` quorums.
  */
-export const fastSets =
-  ({ phase1, phase2, fast }: FastSets): FastQuorums =>
-  (members) => {
+export const fastSets = ({ phase1, phase2, fast }: FastSets): FastQuorums =>
+  namedRule('fastSets', { phase1, phase2, fast }, (members) => {
     for (const [phase, quorums] of Object.entries({ phase1, phase2, fast })) {
       if (quorums.length === 0) refuse(`fastSets: ${phase} is empty; list at least one quorum`);
       for (const [i, quorum] of quorums.entries()) {
@@ -141,7 +139,10 @@ export const fastSets =
       { isPhase1: containsQuorum(phase1), isPhase2: containsQuorum(phase2), isFast: containsQuorum(fast) },
       `fastSets(${canonicalString(phase1)}|${canonicalString(phase2)}|${canonicalString(fast)};${sorted(members)})`,
     );
-  };
+  });
+
+/** The quorum rules that a Fast Paxos log can refer to by name. The meaning of a released name must never change. */
+export const FAST_RULES = { fastMajority: (): FastQuorums => fastMajority, twoThirds: (): FastQuorums => twoThirds, fastCounts, fastSets };
 
 /** Returns a canonical string for a list of quorums, independent of their order. */
 const canonicalString = (quorums: FastSets['fast']): string =>

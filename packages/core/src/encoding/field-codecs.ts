@@ -8,26 +8,54 @@ export interface Field<T> {
   write(value: T, writer: ByteWriter): void;
   /** Decodes the field. Throws `MalformedError` on invalid input. */
   read(reader: ByteReader): T;
+  /** @internal Describes the encoding, so that `PluginCodec` can detect a changed message. It is part of the wire format. */
+  readonly layout?: string;
 }
 
+const layoutOf = ({ layout = 'custom' }: { readonly layout?: string }): string => layout;
+
+const layoutOfFields = (names: readonly string[], codecs: readonly Field<unknown>[]): string =>
+  codecs.map((codec, i) => `${names[i]}:${layoutOf(codec)};`).join('');
+
 /** Field codec for an integer from 0 to 2^53 - 1, such as a slot, a round or a count. */
-export const index: Field<number> = { size: () => 8, write: (value, writer) => writer.f64(value), read: (reader) => reader.index() };
+export const index: Field<number> = {
+  size: () => 8,
+  write: (value, writer) => writer.f64(value),
+  read: (reader) => reader.index(),
+  layout: 'index',
+};
 
 /** Field codec for an integer from 0 to 2^32 - 1. */
-export const u32: Field<number> = { size: () => 4, write: (value, writer) => writer.u32(value), read: (reader) => reader.u32() };
+export const u32: Field<number> = {
+  size: () => 4,
+  write: (value, writer) => writer.u32(value),
+  read: (reader) => reader.u32(),
+  layout: 'u32',
+};
 
 /** Field codec for a boolean, in one byte. */
 export const flag: Field<boolean> = {
   size: () => 1,
   write: (value, writer) => writer.u8(value ? 1 : 0),
   read: (reader) => reader.u8() !== 0,
+  layout: 'flag',
 };
 
 /** Field codec for a string of up to 255 ASCII characters, such as a node name or a data directory's id. */
-export const ascii: Field<string> = { size: sizeOfAscii, write: (value, writer) => writer.ascii(value), read: (reader) => reader.ascii() };
+export const ascii: Field<string> = {
+  size: sizeOfAscii,
+  write: (value, writer) => writer.ascii(value),
+  read: (reader) => reader.ascii(),
+  layout: 'ascii',
+};
 
 /** Field codec for a length-prefixed byte array. */
-export const blob: Field<Uint8Array> = { size: sizeOfBlob, write: (value, writer) => writer.blob(value), read: (reader) => reader.blob() };
+export const blob: Field<Uint8Array> = {
+  size: sizeOfBlob,
+  write: (value, writer) => writer.blob(value),
+  read: (reader) => reader.blob(),
+  layout: 'blob',
+};
 
 const utf8 = new TextEncoder();
 const strictUtf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
@@ -44,6 +72,7 @@ export const text: Field<string> = {
       throw new MalformedError('a string is not valid UTF-8');
     }
   },
+  layout: 'text',
 };
 
 /** Returns a one-byte codec for an enum of strings. Their order is the wire format, so only append to the list. */
@@ -55,6 +84,7 @@ export const oneOf = <T extends string>(...members: readonly T[]): Field<T> => (
     if (member === undefined) throw new MalformedError(`expected one of ${members.join(', ')}`);
     return member;
   },
+  layout: `oneOf(${members})`,
 });
 
 /** Returns a codec for a list of `field` values. `minItemBytes` is the min encoded size of one item, in bytes. */
@@ -73,6 +103,7 @@ export const list = <T>(field: Field<T>, minItemBytes: number): Field<readonly T
     for (let i = 0; i < values.length; i++) values[i] = field.read(reader);
     return values;
   },
+  layout: `list(${layoutOf(field)})`,
 });
 
 /** Returns a codec for an optional value. */
@@ -83,6 +114,7 @@ export const orNone = <T>(field: Field<T>): Field<T | undefined> => ({
     if (value !== undefined) field.write(value, writer);
   },
   read: (reader) => (reader.u8() === 0 ? undefined : field.read(reader)),
+  layout: `orNone(${layoutOf(field)})`,
 });
 
 type Values = Record<string, unknown>;
@@ -111,6 +143,7 @@ export const structure = <T extends object>(fields: FieldsOf<T>, create: () => o
       for (let i = 0; i < names.length; i++) value[names[i]!] = codecs[i]!.read(reader);
       return value as T;
     },
+    layout: `{${layoutOfFields(names, codecs)}}`,
   };
 };
 
@@ -157,6 +190,7 @@ export const withLater = <M extends Message, Later extends object>(
       for (let i = 0; i < names.length; i++) (message as Values)[names[i]!] = reader.remaining > 0 ? codecs[i]!.read(reader) : undefined;
       return message;
     },
+    layout: layoutOf(codec) + layoutOfFields(names, codecs),
   };
 };
 

@@ -31,6 +31,8 @@ export interface MessageCodec<M extends Message = Message> {
    * their cluster yet.
    */
   readonly forStrangers?: true;
+  /** @internal The names and types of the fields, if `fields` built this codec. Optional trailing fields only append to it. */
+  readonly layout?: string;
 }
 
 /**

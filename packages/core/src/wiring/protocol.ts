@@ -5,6 +5,7 @@ import type { Notice } from '../actor/effect.js';
 import type { Message } from '../actor/envelope.js';
 import type { Meter } from '../actor/meter.js';
 import type { MessageCodec } from '../encoding/message-codec.js';
+import type { PluginCodec } from '../encoding/plugin-codec.js';
 import type { ReplicaHealthStatus } from '../replication/health/health-transition.js';
 import type { NoVoteDiagnosis, ObstacleDiagnosis } from '../text/diagnosis-codes.js';
 import type { Verdict, VerdictEvidence } from '../text/verdict.js';
@@ -101,6 +102,8 @@ export interface RoleDefinition {
    * (`MessageCodec.needed`). An older node drops only these messages, not their whole frame. Their order is part of the wire format.
    */
   readonly later?: Readonly<Record<string, MessageCodec>>;
+  /** @internal The codec for the messages of rolling plug-ins, if the protocol can have any. */
+  readonly plugins?: PluginCodec;
   /** True if nodes outside the topology also run the role, which is how clients reach the group. */
   readonly onClients: boolean;
   /**
@@ -251,6 +254,10 @@ export interface ClientPort {
 export interface Protocol<Client = unknown> {
   /** The protocol's name and version. Nodes that differ in this value cannot communicate. */
   readonly name: string;
+  /** @internal Replaces `name` in frames. It omits the rolling plug-ins. */
+  readonly wireName?: string | undefined;
+  /** @internal The names of the quorum rules that the protocol adds to those of Multi-Paxos. */
+  readonly addedRules?: readonly string[];
   /** The protocol's roles. Their order is part of the wire format, so only ever append. */
   readonly roles: readonly RoleDefinition[];
   /** The role that accepts client requests. */

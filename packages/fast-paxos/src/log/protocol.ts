@@ -10,7 +10,7 @@ import {
   replicatedLog,
   VotingState,
 } from '@synod/core/multi-paxos';
-import { fastQuorumsOf, withProtocolName } from '../quorums.js';
+import { FAST_RULES, fastQuorumsOf, withProtocolName } from '../quorums.js';
 import { FastAcceptor } from './fast-acceptor.js';
 import { FastLeader } from './fast-leader.js';
 import { FastLearner } from './fast-learner.js';
@@ -68,6 +68,7 @@ export const fastPaxosLog = (given: FastSettings = {}): LogProtocol => {
     },
     wire,
     quorumsOf: (acceptors, rule) => withProtocolName(NAME, fastQuorumsOf(acceptors, rule)),
+    addedRules: FAST_RULES,
     picksOf: (_, electorate) => FastValuePicker.forPhase1(electorate),
     takes: ['election', 'backOff', 'coordinator', 'recovery', 'fastMode'],
     changesMembers: true,

@@ -2,6 +2,7 @@ import type { ActorContext } from '../../actor/actor.js';
 import type { Effects } from '../../actor/effect.js';
 import type { Role } from '../../actor/role-to-actor.js';
 import type { MessageCodec } from '../../encoding/message-codec.js';
+import type { PluginCodec } from '../../encoding/plugin-codec.js';
 import type { Replica } from '../../replication/replica.js';
 import type { JointQuorum } from '../membership/joint-quorum.js';
 import type { QuorumSystem, Quorums } from '../quorum.js';
@@ -40,6 +41,8 @@ export interface LogProtocol {
   quorumsOf(acceptors: readonly string[], rule?: Quorums): QuorumSystem;
   /** The quorum rules that a reconfiguration may name; none by default. Their quorum systems are also built by `quorumsOf`. */
   readonly rules?: Rules;
+  /** @internal Further rules, which older releases lack. A reconfiguration may name one once the members have confirmed their support. */
+  readonly addedRules?: Rules;
   /**
    * Returns the strategy that picks the values to propose after phase 1; `HighestVotes` by default. It receives the votes of the
    * `jointQuorum`, whose acceptors are identified by `voterKey`. `quorum` is the newest quorum system.
@@ -56,4 +59,8 @@ export interface LogProtocol {
   readonly leases?: boolean;
   /** Any protocol settings, other than the log options, that must be identical on all nodes. */
   readonly fingerprint?: string;
+  /** @internal Replaces `name` in frames. It omits the rolling plug-ins. */
+  readonly wireName?: string | undefined;
+  /** @internal The messages that rolling plug-ins add, by role. */
+  readonly plugins?: Readonly<Record<string, PluginCodec>>;
 }

@@ -15,6 +15,7 @@ import type { LeaderStrategies } from './leader/strategies.js';
 import type { LogProtocol, RoleOf } from './log-protocol-interface.js';
 import { type AcceptorMessage, acceptorWire, leaderWire, learnerWire, proposerWire } from './messages.js';
 import { Proposer } from './proposer/proposer.js';
+import { withRollingPlugin } from './rolling-plugin.js';
 
 /**
  * Factory for a role extension, which handles additional messages. The extension may call the role's methods, as if their messages had
@@ -26,18 +27,26 @@ export type RoleExtension<Classic> = (role: Classic, context: ActorContext, effe
  * A log replication protocol, defined by its differences from a base protocol. Omitted roles default to those of the base, and its messages
  * are added to those of the base.
  */
-export interface LogVariant extends Partial<Omit<LogProtocol, 'name' | 'wire'>> {
-  /** The protocol's name and version. Nodes with different names cannot communicate. */
+export interface LogVariant extends Partial<Omit<LogProtocol, 'name' | 'wire' | 'wireName' | 'plugins'>> {
+  /** The protocol's name and version. Nodes with different names cannot communicate, unless the variant is `rolling`. */
   readonly name: string;
-  /** The protocol to extend, such as `fastPaxosLog()`. The variant's `takes` and `fingerprint` add to those of the base. Default: Multi-Paxos. */
-  readonly base?: LogProtocol;
+  /**
+   * The protocol to extend, such as `fastPaxosLog()` or another variant. The variant's `takes` and `fingerprint` add to those of the base.
+   * Default: Multi-Paxos.
+   */
+  readonly base?: LogProtocol | LogVariant | undefined;
+  /**
+   * True for a plug-in that is installed, upgraded and removed one node at a time. It can set only `base`, `wire` and `besides`. A node
+   * drops each of its messages unless it has a plug-in of the same `name`, which declares that kind with the same fields.
+   */
+  readonly rolling?: boolean;
   /** Codecs, by role, for the additional messages from other nodes. */
   readonly wire?: Partial<Readonly<Record<keyof LogProtocol['wire'], Readonly<Record<string, MessageCodec>>>>>;
   /** The leaders' phase-2 strategy. Ignored, with a warning, if the variant or its base has its own `leader`. */
   readonly phase2?: LeaderStrategies['phase2'];
   /**
-   * Handlers, by role, for the additional messages. Ignored, with a warning, for roles that the variant replaces. Of a role that comes
-   * from a `base`, they can call only the message handlers.
+   * Handlers, by role, for the additional messages. Ignored, with a warning, for roles that the variant replaces. With `base` or
+   * `rolling`, they can call only the message handlers.
    */
   readonly besides?: {
     readonly proposer?: RoleExtension<Proposer>;
@@ -74,18 +83,40 @@ export const ignoredOptionsOf = (variant: LogVariant): readonly string[] => [
   ),
 ];
 
+/** The variant that is Multi-Paxos itself. */
+export const MULTI_PAXOS: LogVariant = {
+  name: 'multi-paxos/2',
+  takes: ['election', 'backOff', 'picks', 'phase2', 'confirmation', 'guard'],
+  leases: true,
+};
+
+const hasAllRoles = (variant: LogVariant): boolean => ROLES.every((role) => typeof variant?.[role] === 'function');
+
 /** Completes a `LogVariant` into a `LogProtocol` by filling in the defaults of its base. Throws `ConfigurationError` (`BAD_OPTION`). */
-export const completeVariant = ({ base, wire = {}, phase2, besides = {}, ...overrides }: LogVariant): LogProtocol => {
-  if (base !== undefined && !ROLES.every((role) => typeof base?.[role] === 'function'))
+export const completeVariant = ({ base: given, rolling, wire = {}, phase2, besides = {}, ...overrides }: LogVariant): LogProtocol => {
+  if (given !== undefined && !hasAllRoles(given) && (typeof given !== 'object' || typeof given?.name !== 'string'))
     throw new ConfigurationError(
       'BAD_OPTION',
       `${overrides.name}: base lacks the four roles of a log protocol. Pass fastPaxosLog(), not fastPaxos(), or omit it to extend Multi-Paxos`,
     );
+  if (rolling) {
+    const { name, ...others } = overrides;
+    const plugin = withRollingPlugin(completeVariant(given ?? MULTI_PAXOS), name, wire, { ...others, phase2 });
+    return {
+      ...plugin,
+      proposer: completeRole(plugin.proposer, besides.proposer),
+      leader: completeRole(plugin.leader, besides.leader),
+      acceptor: completeRole(plugin.acceptor, besides.acceptor),
+      learner: completeRole(plugin.learner, besides.learner),
+    };
+  }
+  const base = given && (hasAllRoles(given) && !('base' in given) ? (given as LogProtocol) : completeVariant(given));
   const classic = classicBase(phase2);
   const inherited = { ...classic, ...base };
   const protocol = { ...inherited, ...overrides };
   return {
     ...protocol,
+    wireName: undefined,
     takes: [...(base?.takes ?? []), ...(overrides.takes ?? [])],
     fingerprint: `${base?.fingerprint ?? ''}${overrides.fingerprint ?? ''}`,
     proposer: completeRole(protocol.proposer, overrides.proposer ? undefined : besides.proposer),

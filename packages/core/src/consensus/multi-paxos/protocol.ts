@@ -1,15 +1,11 @@
 import type { ProtocolPart, ReplicatesStateMachine } from '../../wiring/group.js';
 import type { LogProtocol } from './log-protocol-interface.js';
-import { completeVariant } from './protocol-variant.js';
+import { completeVariant, MULTI_PAXOS } from './protocol-variant.js';
 import { replicatedLog } from './replicated-log-assembly.js';
 import type { MultiPaxosSettings } from './shared/options.js';
 
 /** The `LogProtocol` that `multiPaxos` is built from. */
-export const multiPaxosLog: LogProtocol = completeVariant({
-  name: 'multi-paxos/2',
-  takes: ['election', 'backOff', 'picks', 'phase2', 'confirmation', 'guard'],
-  leases: true,
-});
+export const multiPaxosLog: LogProtocol = completeVariant(MULTI_PAXOS);
 
 /**
  * Multi-Paxos: a replicated log with one leader at a time, and a state machine that executes it. Roles: `proposer`, `leader`, `acceptor`,

@@ -16,6 +16,10 @@ export const namedRule = <Q extends Quorums>(name: string, given: unknown, make:
  */
 export const nameOf = (rule: Quorums): QuorumRule | undefined => (rule as { readonly [NAME]?: QuorumRule })[NAME];
 
+/** Returns a rule that only names another in a membership change. The group's leader looks it up, and validates its arguments. */
+export const ruleReference = ({ name, given }: QuorumRule): Quorums =>
+  namedRule(name, given, () => refuse(`a reference to the quorums ${name} is valid only in a membership change`));
+
 /** Quorum rule factories by name. Each builds a rule from its arguments. */
 export type Rules = Readonly<Record<string, (given: never) => Quorums>>;
 

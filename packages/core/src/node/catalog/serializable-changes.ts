@@ -1,6 +1,5 @@
 import { checkChanges } from '../../consensus/multi-paxos/client/member-change-client.js';
-import { RULES } from '../../consensus/quorums/built-in-rules.js';
-import { ruleOf } from '../../consensus/quorums/rule-serialization.js';
+import { ruleReference } from '../../consensus/quorums/rule-serialization.js';
 import type { MemberChanges, MemberRole } from '../../replication/client-types-and-errors.js';
 import type { SerializedMemberChanges } from './messages.js';
 
@@ -10,10 +9,7 @@ export const toPlainChanges = (changes: MemberChanges): SerializedMemberChanges 
   return { ...rest, roles };
 };
 
-/**
- * Converts a serialized change back to `MemberChanges`. Throws `ConfigurationError` (`BAD_QUORUMS`) if this release does not know the
- * quorum rule.
- */
+/** Converts a serialized change back to `MemberChanges`. */
 export const fromPlainChanges = ({
   add,
   remove,
@@ -31,7 +27,7 @@ export const fromPlainChanges = ({
   ...(unlessRemoved && { unlessRemoved }),
   ...(isApprovedJoin && { isApprovedJoin }),
   ...(roles.length > 0 && { roles: Object.fromEntries(roles.map(({ node, roles }) => [node, roles as readonly MemberRole[]])) }),
-  ...(quorums !== undefined && { quorums: ruleOf(quorums, RULES) }),
+  ...(quorums !== undefined && { quorums: ruleReference(quorums) }),
 });
 
 /** Returns every node that a membership change adds, removes, replaces or assigns roles to. */

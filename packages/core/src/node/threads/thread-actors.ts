@@ -106,7 +106,7 @@ export class ThreadActors {
       if (envelope.from.node === this.#self) this.system.deliverLocal(envelope);
       else if (!this.system.deliver(envelope)) onDropped('the queue is full');
     };
-    this.#codec.decode(frame, deliver, (_, detail) => onDropped(detail));
+    this.#codec.decode(frame, deliver, (why, detail) => why !== 'plugin' && onDropped(detail));
   }
 
   /** Sends the queued messages for this node's roles in the main thread. */

@@ -1,9 +1,10 @@
 import type { Topology } from '@synod/core';
+import { groupQuorums } from '@synod/core/consensus';
 import { logOptions, placed } from '@synod/core/multi-paxos';
 import { type AcceptorEvidence, asSpecified, type Invariant, logInvariants, multiPaxosEvidence } from '@synod/core/simulation';
 import { specifiedWith } from '../../invariants/checked-specification.js';
 import { fastQuorumValid } from '../../invariants/fast-quorum-valid.js';
-import { type FastQuorumSystem, type FastQuorums, fastQuorumsOf } from '../../quorums.js';
+import { FAST_RULES, type FastQuorumSystem, type FastQuorums, fastQuorumsOf } from '../../quorums.js';
 import type { FastMessage } from '../messages.js';
 import { withFastDefaults } from '../options.js';
 import type { FastPaxosSettings } from '../protocol.js';
@@ -45,7 +46,7 @@ export const fastPaxosInvariants = ({
   changing = false,
 }: FastPaxosInvariantsOptions): readonly Invariant[] => {
   const { fast, ...log } = settings;
-  const rule = (acceptors: readonly string[]): FastQuorumSystem => fastQuorumsOf(acceptors, quorums);
+  const rule = groupQuorums(fastQuorumsOf, FAST_RULES, quorums);
   const placement = placed(topology, rule);
   const quorum = placement.quorum as FastQuorumSystem;
   const { nodes, roles } = topology;

@@ -136,7 +136,7 @@ const ruleIn = (quorums: unknown): QuorumRule | undefined => {
   return (
     rule ??
     refuse(
-      `"quorums" is ${typeof quorums === 'function' ? 'a custom function' : JSON.stringify(quorums)}, which other nodes might not have; it must be one of majority, counts(…), weighted(…), grid(…), sets(…)`,
+      `"quorums" is ${typeof quorums === 'function' ? 'a custom function' : JSON.stringify(quorums)}, which other nodes might not have; it must be one of majority, counts(…), weighted(…), grid(…), sets(…), or for Fast Paxos fastMajority, twoThirds, fastCounts(…), fastSets(…)`,
       '{ quorums: counts({ phase1: 4, phase2: 2 }) }',
     )
   );

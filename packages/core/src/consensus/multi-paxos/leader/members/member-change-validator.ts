@@ -4,6 +4,7 @@ import type { Configuration, Member, Membership } from '../../../../replication/
 import { ALL_ROLES } from '../../../../wiring/topology.js';
 import { hasRole, membersWithRole } from '../../../membership/configuration-helpers.js';
 import { type Voters, voterKey } from '../../../membership/joint-quorum.js';
+import { RULES } from '../../../quorums/built-in-rules.js';
 import type { ChangeMembers, MemberChangeStatus } from '../../messages.js';
 import type { MembershipView } from '../../shared/membership-view.js';
 import type { MultiPaxosOptions } from '../../shared/options.js';
@@ -100,8 +101,9 @@ export class MemberChangeValidator {
       voters = this.membershipView.validatedVoters(next);
     } catch (error) {
       const { message } = errorFrom(error);
+      const example = 'isFast' in this.membershipView.quorum ? 'fastMajority' : 'counts({ … })';
       return refused(
-        quorums ? message : `${message}. Give quorums for the new voting nodes in the same change: { …, quorums: counts({ … }) }`,
+        quorums ? message : `${message}. Give quorums for the new voting nodes in the same change: { …, quorums: ${example} }`,
       );
     }
     const isIn = ({ node, data }: Member, role: string): boolean =>
@@ -141,7 +143,20 @@ export class MemberChangeValidator {
         `${nodesOf(unresponsive)} must answer first: too few of the new voting nodes do. If one is permanently gone, replace or remove it`,
       );
     const refusal = this.membershipView.followers?.refusalReason(newest, next, force ? acceptors : stay);
-    return refusal === undefined ? undefined : refused(refusal);
+    return refusal === undefined ? this.#awaitRuleSupport(newest, next) : refused(refusal);
+  }
+
+  /** Delays a change while a node may lack its quorum rule. That node would stop voting, and the change could not be rolled back. */
+  #awaitRuleSupport(newest: Configuration, { quorums, members }: Configuration): MemberChangeResponse | undefined {
+    if (quorums === undefined || Object.hasOwn(RULES, quorums.name)) return undefined;
+    const affected =
+      quorums.name === newest.quorums?.name
+        ? members.filter((member) => !newest.members.some(({ node, data }) => node === member.node && data === member.data))
+        : // The change may need the promise of a leaving node that is still running.
+          [...members, ...newest.members.filter(({ node }) => this.nodeInfo.isResponsive(node))];
+    const missing = this.nodeInfo.nodesWithoutRule([...new Set(namesOf(affected))], quorums.name);
+    if (missing.length === 0) return undefined;
+    return waiting(`${missing.join(', ')} must confirm support for the quorums ${quorums.name} first. Start or upgrade each such node`);
   }
 
   /** Returns a human-readable reason if unresponsive nodes would prevent the reconfiguration from starting or from completing. */

@@ -36,13 +36,13 @@ export class NodeInfoPoller {
     return [...new Set([...acceptors, ...learners, ...leaders, ...proposers])];
   }
 
-  onNodeInfo(node: string, { format, clock }: Pick<NodeInfoResponse, 'format' | 'clock'>): void {
+  onNodeInfo(node: string, { format, clock, addedRules }: Omit<NodeInfoResponse, 'kind'>): void {
     const at = this.context.now();
     const peer = this.peers.of(node);
     // A reply that was long in transit, for example from a busy node, carries a stale clock reading.
     const isPrompt = at - (peer.unansweredSince ?? Number.NEGATIVE_INFINITY) < SKEW_WARNING_MS / 2;
     peer.unansweredSince = undefined;
-    peer.nodeInfo = { format, clock: clock - at, at, isPrompt, incarnation: this.#incarnationOf(node) };
+    peer.nodeInfo = { format, addedRules, clock: clock - at, at, isPrompt, incarnation: this.#incarnationOf(node) };
   }
 
   /** Returns true if the node has replied recently. */
@@ -58,6 +58,13 @@ export class NodeInfoPoller {
   nodesWithoutFormat(nodes: readonly string[], format: number): readonly string[] {
     const missing = nodes.filter((node) => this.#confirmedFormat(node) < format);
     this.#poll(missing, MIN_POLL_INTERVAL_MS);
+    return missing;
+  }
+
+  /** Returns the nodes among `nodes` that have not recently confirmed support for a quorum rule, and polls them. They may be joining. */
+  nodesWithoutRule(nodes: readonly string[], rule: string): readonly string[] {
+    const missing = nodes.filter((node) => this.#confirmedFormat(node) === 0 || !this.#recentInfo(node)?.addedRules?.includes(rule));
+    this.#poll(missing, MIN_POLL_INTERVAL_MS, true);
     return missing;
   }
 
@@ -99,7 +106,7 @@ export class NodeInfoPoller {
     return nodeInfo !== undefined && nodeInfo.at >= this.context.now() - NODE_INFO_TTL_MS ? nodeInfo : undefined;
   }
 
-  #poll(nodes: readonly string[], minIntervalMs: number): void {
+  #poll(nodes: readonly string[], minIntervalMs: number, wantsRules = false): void {
     const now = this.context.now();
     for (const node of nodes) {
       const peer = this.peers.of(node);
@@ -107,7 +114,10 @@ export class NodeInfoPoller {
       peer.askedAt = now;
       peer.unansweredSince ??= now;
       const role = ROLES.find((each) => this.placement[`${each}s`].includes(node));
-      if (role !== undefined) this.effects.send(this.context.address(role, node), { kind: Kind.nodeInfoRequest });
+      // The roles of a joining node are not known yet.
+      const roles = role !== undefined ? [role] : wantsRules ? ROLES : [];
+      for (const each of roles)
+        this.effects.send(this.context.address(each, node), { kind: Kind.nodeInfoRequest, ...(wantsRules && { wantsRules }) });
     }
   }
 }
@@ -118,13 +128,15 @@ export class NodeInfoResponder {
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
     private readonly format: number = NEWEST_FORMAT,
+    private readonly addedRules?: readonly string[],
   ) {}
 
-  askNode(_request: NodeInfoRequest, sender: Address): void {
+  askNode({ wantsRules }: NodeInfoRequest, sender: Address): void {
     this.effects.send(sender, {
       kind: Kind.nodeInfoResponse,
       format: this.format,
       clock: Math.max(0, Math.floor(this.context.wallClock())),
+      ...(wantsRules && { addedRules: this.addedRules }),
     });
   }
 }
