@@ -6,6 +6,7 @@ export type MemberChange = 'add' | 'replace' | 'remove' | 'change';
  * replaced node was healthy.
  */
 export const changeDone = (change: MemberChange, nodes: readonly string[]): string => {
+  if (nodes.length === 0) return 'done: the cluster has these quorums';
   const one = nodes.length === 1;
   const done = {
     add: one ? 'is a member' : 'are members',

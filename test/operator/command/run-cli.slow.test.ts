@@ -87,6 +87,10 @@ test('members are listed, and removed after confirmation', async () => {
   expect([changed.exit, changed.out.split('\n').at(-2)]).toEqual([0, 'done: c has these roles']);
   const unknown = await called('members', 'change', 'c', '--roles', 'king', '--yes', '--at', at());
   expect([unknown.exit, unknown.errors]).toEqual([1, expect.stringContaining('king')]);
+  const setQuorums = (rule: string) => called('members', 'change', '--quorums', rule, '--yes', '--at', at());
+  expect(await setQuorums('counts({phase1})')).toMatchObject({ exit: 2, errors: expect.stringContaining('as JSON') });
+  expect(await setQuorums('counts({"phase1":1,"phase2":2})')).toMatchObject({ exit: 1, errors: expect.stringContaining('phase2 2') });
+  expect(await setQuorums('majority')).toMatchObject({ exit: 0, out: expect.stringContaining('done: the cluster has these quorums') });
   const removed = await called('members', 'remove', 'c', '--yes', '--at', at());
   expect([removed.exit, removed.out.split('\n').at(-2)]).toEqual([0, 'done: c can be shut down, and its data deleted']);
   expect(removed.out).toMatch(/^Then a and b vote, and both are needed/);

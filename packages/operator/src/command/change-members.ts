@@ -65,6 +65,7 @@ export const changeMembers = async (invocation: Invocation, requestedChange: Req
   const body = {
     ...(change !== 'change' && { [change]: nodes }),
     ...(roles && { roles: Object.fromEntries(nodes.map((node) => [node, roles])) }),
+    ...(values.quorums !== undefined && { quorums: values.quorums }),
     // Set `force` automatically when adding to a single-node cluster, because the node refuses to grow such a cluster without it.
     force: values.force === true || growsSingleNode,
   };
@@ -87,14 +88,17 @@ const planOf = (
 ): Plan => {
   const contact = pickContact(views, nodes);
   const { before, after } = votersOf(contact.list, change, nodes, values.roles?.split(','));
-  const toleranceWarning = after.length > 0 && after.length !== before.length ? mayLose(after) : undefined;
-  const isHarmless = (change === 'add' || change === 'change') && after.length >= before.length;
+  const quorumWarning = values.quorums && `The quorums will be ${values.quorums}, which determines how many voters may be down.`;
+  const toleranceWarning = !quorumWarning && after.length > 0 && after.length !== before.length ? mayLose(after) : undefined;
+  const isHarmless = (change === 'add' || change === 'change') && after.length >= before.length && !quorumWarning;
   const voters = [...after].sort().join();
   if (!values.yes && (!isHarmless || values.force))
     return {
       through: contact,
       voters,
-      question: [describeConsequences(change, nodes, values.force === true), toleranceWarning].filter(Boolean).join(' '),
+      question: [nodes.length > 0 && describeConsequences(change, nodes, values.force === true), quorumWarning, toleranceWarning]
+        .filter(Boolean)
+        .join(' '),
     };
   return {
     through: contact,

@@ -1,4 +1,5 @@
 import type { MemberChange } from '../membership-change-text.js';
+import { parseQuorumRule, QUORUM_RULE_SYNTAX } from '../parse-quorum-rule.js';
 import { changeMembers } from './change-members.js';
 import { EXIT, type Exit, usageError } from './cli-error.js';
 import { fetchStatuses } from './cluster/fetch-statuses.js';
@@ -21,16 +22,21 @@ command can be interrupted and run again: the change continues.
   synod members remove c         members to remove; they may be down
   synod members replace b        members that lost their data, and run again with empty data
   synod members add e --roles learner,proposer       a node that keeps a copy, and never votes
-  synod members change a --roles acceptor,learner    a member that no longer leads`,
-  options: ['at', 'token', 'roles', 'force', 'yes', 'json', 'help'],
+  synod members change a --roles acceptor,learner    a member that no longer leads
+  synod members change --quorums twoThirds           other quorums; add, remove and replace also take this option`,
+  options: ['at', 'token', 'roles', 'quorums', 'force', 'yes', 'json', 'help'],
   words: Number.POSITIVE_INFINITY,
   run: async (call) => {
     const [change, ...nodes] = call.words;
     if (change === undefined) return list(call);
     if (!isChange(change))
       throw usageError(`members: unknown action ${JSON.stringify(change)}; use ${CHANGES.join(', ')}, or no action to list the members`);
+    const { roles, quorums } = call.values;
+    if (quorums !== undefined && parseQuorumRule(quorums) === undefined)
+      throw usageError(`members: --quorums must be ${QUORUM_RULE_SYNTAX}`);
+    const changesOnlyQuorums = change === 'change' && nodes.length === 0 && roles === undefined && quorums !== undefined;
+    if (changesOnlyQuorums) return changeMembers(call, { change, nodes });
     if (nodes.length === 0) throw usageError(`members ${change}: specify a node, such as "synod members ${change} b"`);
-    const { roles } = call.values;
     if (change === 'change' ? roles === undefined : roles !== undefined && change !== 'add')
       throw usageError(`members ${change}: --roles is ${roles === undefined ? 'required' : 'not allowed'}`);
     return changeMembers(call, { change, nodes });

@@ -15,6 +15,7 @@ export const OPTIONS = {
   to: { type: 'string', value: 'NODE', help: 'the new leader' },
   group: { type: 'string', multiple: true, value: 'NAME', help: 'only this group; repeatable' },
   roles: { type: 'string', value: 'ROLE,…', help: 'proposer, leader, acceptor and learner in any combination, or * for all' },
+  quorums: { type: 'string', value: 'RULE', help: 'a built-in quorum rule, with any arguments as JSON in parentheses' },
   command: { type: 'string', multiple: true, value: 'N', help: 'only this command of the slot, counted from 0; repeatable' },
   force: {
     type: 'boolean',

@@ -1,6 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import type { MemberChanges, Node } from '@synod/core';
+import { type MemberChanges, type Node, RefusedError } from '@synod/core';
 import { finalize } from 'rxjs';
+import { parseQuorumRule, QUORUM_RULE_SYNTAX } from '../parse-quorum-rule.js';
 import { errorBodyOf, fieldsOf, json, line, numberField, stringArrayField, stringField, stringListsField } from './http-helpers.js';
 
 type Action = (node: Node, request: IncomingMessage, response: ServerResponse) => Promise<void>;
@@ -36,12 +37,16 @@ export const resyncLogTime: Action = async (node, request, response) => {
  * what the change is waiting for, and then the outcome. Closing the connection does not cancel the change.
  */
 export const changeMembers: Action = async (node, request, response) => {
-  const fields = await fieldsOf(request, ['add', 'remove', 'replace', 'roles', 'force', 'deadline']);
+  const fields = await fieldsOf(request, ['add', 'remove', 'replace', 'roles', 'quorums', 'force', 'deadline']);
+  const rule = stringField(fields, 'quorums');
+  const quorums = rule === undefined ? undefined : parseQuorumRule(rule);
+  if (rule !== undefined && quorums === undefined) throw new RefusedError('BAD_CHANGE', `"quorums" must be ${QUORUM_RULE_SYNTAX}`);
   // The cast is safe because the node validates the role names.
   const roles = stringListsField(fields, 'roles') as MemberChanges['roles'];
   const changes: MemberChanges = {
     ...Object.fromEntries(['add', 'remove', 'replace'].map((field) => [field, stringArrayField(fields, field) ?? []])),
     ...(roles && { roles }),
+    ...(quorums && { quorums }),
     force: fields.force === true,
     // This is no field of the body, because releases up to 0.8 refuse unknown fields.
     ...(request.url?.endsWith('?automatic') && { isApprovedJoin: true }),
