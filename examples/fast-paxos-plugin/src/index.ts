@@ -1,18 +1,21 @@
 import { quorums } from '@synod/core';
-import { type FastQuorums, type RecoveryRule, recovery } from '@synod/fast-paxos';
+import { type FastQuorums, fastMajority, type RecoveryRule, recovery } from '@synod/fast-paxos';
 
 /** The nodes of the home site are the fast quorum, so an uncontended command does not wait for a remote site. */
 export const homeQuorums =
   (home: readonly string[]): FastQuorums =>
   (members) => {
+    const site = home.filter((node) => members.includes(node));
+    // With a single home node left, every election would depend on it.
+    if (site.length < 2) return fastMajority(members);
     const isMajority = (nodes: ReadonlySet<string>) => members.filter((node) => nodes.has(node)).length > members.length / 2;
     return {
       members,
-      isFast: (nodes) => home.every((node) => nodes.has(node)),
+      isFast: (nodes) => site.every((node) => nodes.has(node)),
       // A new leader must learn what the home site may have chosen.
-      isPhase1: (nodes) => isMajority(nodes) && home.some((node) => nodes.has(node)),
+      isPhase1: (nodes) => isMajority(nodes) && site.some((node) => nodes.has(node)),
       isPhase2: isMajority,
-      fingerprint: `home(${[...home].sort()};${[...members].sort()})`,
+      fingerprint: `home(${[...site].sort()};${[...members].sort()})`,
     };
   };
 

@@ -165,10 +165,20 @@ export const observed = [count, await actors.Cart.state('ada')];`,
   'docs/tutorial-bullmq.md': BULLMQ_TUTORIAL,
   'docs/write-a-fast-paxos-plugin.md': [
     { file: 'examples/fast-paxos-plugin/src/index.ts' },
-    { file: 'examples/fast-paxos-plugin/src/main.ts' },
+    { file: 'examples/fast-paxos-plugin/src/simulate.ts' },
     {
       before: "import { colocated, MemoryNetwork, memoryStorage, memoryTransport, startNode } from '@synod/core';",
       replace: { "'synod-home-site'": "'../../../examples/fast-paxos-plugin/dist/index.js'" },
+      after: `const [cluster, network] = [colocated(['a', 'b', 'c']), new MemoryNetwork()];
+const nodes = await Promise.all(cluster.nodes.map((self) => startNode({ self, cluster }, memoryTransport(network), memoryStorage(), counters)));
+export const observed = await nodes[0]?.of(counters).add(2, { deadline: 60_000 });
+await Promise.all(nodes.map((node) => node.stop()));`,
+      expected: 2,
+    },
+    { file: 'examples/fast-paxos-plugin/src/lag-reports.ts' },
+    {
+      before: "import { colocated, MemoryNetwork, memoryStorage, memoryTransport, startNode } from '@synod/core';",
+      replace: { "'synod-home-site/lag-reports'": "'../../../examples/fast-paxos-plugin/dist/lag-reports.js'" },
       after: `const [cluster, network] = [colocated(['a', 'b', 'c']), new MemoryNetwork()];
 const nodes = await Promise.all(cluster.nodes.map((self) => startNode({ self, cluster }, memoryTransport(network), memoryStorage(), counters)));
 export const observed = await nodes[0]?.of(counters).add(2, { deadline: 60_000 });
