@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { ReadIndexRequest } from '../../../../../../packages/core/src/consensus/multi-paxos/messages.js';
+import { Kind } from '../../../../../../packages/core/src/consensus/multi-paxos/messages/kinds.js';
+import type { LogEndRequest, ReadIndexRequest } from '../../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { encodeOutcomes } from '../../../../../../packages/core/src/replication/log/batch-encoding.js';
 import { readsOfB } from '../../../proposer-reads.js';
 
@@ -36,4 +37,23 @@ describe('the reads of a proposer', () => {
     expect(completed).toEqual([first, second, last]);
     expect(reads.isBusy).toBe(false);
   });
+});
+
+test.each(['resendOverdue', 'giveUp'] as const)('after %s of a quorum read, reads ask the leader until its index is reached', (timeOut) => {
+  const { reads, sent, call } = readsOfB({ reads: 'quorum' }, { belief: { timeoutMs: 300 } });
+  /** Starts a read whose quorum reports `end`. Returns the kinds of the messages that it sends to the leader and the learner. */
+  const read = (end: number): string[] => {
+    sent.length = 0;
+    reads.start([call()]);
+    const [, { id }] = sent[0] as [string, LogEndRequest];
+    for (const node of ['B', 'C']) reads.onLogEnd({ kind: Kind.logEndResponse, id, end, promised: { round: 2, node: 'A' } }, node);
+    return sent.map(([, { kind }]) => kind).filter((kind) => kind !== Kind.logEndRequest);
+  };
+  reads.recordObservedIndex(7);
+  read(7);
+  expect(read(20)).toEqual([Kind.query]);
+  reads[timeOut](1000);
+  expect([read(20), read(20), read(7)]).toEqual([[Kind.readIndexRequest], [Kind.readIndexRequest], [Kind.readIndexRequest, Kind.query]]);
+  reads.recordObservedIndex(20);
+  expect(read(20)).toEqual([Kind.query]);
 });

@@ -29,6 +29,8 @@ interface Round {
   asked: QuorumRead | undefined;
   /** True if this batch of queries was sent only to the acceptors, as a quorum read, and not to the leader as well. */
   bypassesLeader: boolean;
+  /** The read index that a quorum of acceptors has reported, or 0. */
+  quorumIndex: number;
 }
 
 /**
@@ -49,6 +51,11 @@ export class PendingReads implements PendingRequests {
    * parallel.
    */
   #bypassLeader = false;
+  /**
+   * The highest index for which a quorum read has waited in vain. It may cover a deposed leader's votes, in slots that an idle log never
+   * reaches. Reads also ask the leader until the log has reached it.
+   */
+  #missedIndex = 0;
 
   constructor(
     private readonly context: ActorContext,
@@ -116,6 +123,9 @@ export class PendingReads implements PendingRequests {
     if (round === undefined || quorumRead?.onResponse(answer, node) !== true) return;
     round.asked = undefined;
     this.#bypassLeader = true;
+    // Such queries would fill the learner's queue, because they stay there after the leader has served the read.
+    if (!round.bypassesLeader && this.#observedBelow < quorumRead.end && quorumRead.end <= this.#missedIndex) return;
+    round.quorumIndex = quorumRead.end;
     this.#query(answer.id, round, quorumRead.end, quorumRead);
   }
 
@@ -123,6 +133,7 @@ export class PendingReads implements PendingRequests {
     const round = this.#rounds.get(id);
     if (round === undefined) return;
     this.recordObservedIndex(index);
+    if (index < round.quorumIndex) this.#recordMiss(round);
     const answered = readOutcomes(outcomes);
     if (answered === undefined) return;
     const behind: QueryCall[] = [];
@@ -156,14 +167,21 @@ export class PendingReads implements PendingRequests {
     for (const [id, round] of this.#rounds) {
       if (round.sentAt + this.leaderHint.timeoutMs > now) continue;
       if (round.bypassesLeader) this.#bypassLeader = false;
+      this.#recordMiss(round);
       this.#send(id, round);
     }
   }
 
+  #recordMiss({ quorumIndex }: Round): void {
+    this.#missedIndex = Math.max(this.#missedIndex, quorumIndex);
+  }
+
   giveUp(now: number): void {
-    for (const [id, { waiting }] of this.#rounds) {
+    for (const [id, round] of this.#rounds) {
+      const { waiting } = round;
       const late = [...waiting].filter(({ deadline }) => deadline <= now);
       if (late.length === 0) continue;
+      this.#recordMiss(round);
       for (const call of late) waiting.delete(call);
       if (waiting.size === 0) this.#rounds.delete(id);
       this.settle(late, { status: 'refused', reason: 'no answer in time' });
@@ -186,6 +204,7 @@ export class PendingReads implements PendingRequests {
         sent: 0,
         asked: undefined,
         bypassesLeader: false,
+        quorumIndex: 0,
       };
       this.#rounds.set(id, round);
       this.#send(id, round);
@@ -201,7 +220,7 @@ export class PendingReads implements PendingRequests {
     }
     if (round.sent === 1 && this.options.reads === 'quorum')
       round.asked = QuorumRead.begin(id, Math.floor(this.options.election.most), this.members, this.context, this.effects);
-    round.bypassesLeader = round.sent === 1 && round.asked !== undefined && this.#bypassLeader;
+    round.bypassesLeader = round.sent === 1 && round.asked !== undefined && this.#bypassLeader && this.#observedBelow >= this.#missedIndex;
     if (round.bypassesLeader) return;
     const hasReplica = this.leaderHint.hasLocalReplica || this.members.learners.includes(this.context.self.node);
     const queries = hasReplica ? [] : round.calls.map(({ bytes }) => bytes);
