@@ -59,6 +59,7 @@ export class FastProposer implements Role<FastProposerMessage | Reply | LeaderRe
     this.proposer = new Proposer(context, effects, roster, options, join, (request, leader, attempt, byLogTime) =>
       this.#route(request, leader, attempt, byLogTime),
     );
+    this.proposer.mayBypassRoute = true;
   }
 
   opened({ ballot, next, commit, time }: BallotOpened, { node }: Address): void {

@@ -82,6 +82,11 @@ export class SessionTable {
     return true;
   }
 
+  /** @internal Returns true if the session exists, and the table is less than half full. */
+  isFarFromEviction(id: number): boolean {
+    return this.#sessions.has(id) && 2 * this.#sessions.size < this.limits.sessions && 2 * this.#bytes < this.limits.bytes;
+  }
+
   get summaries(): readonly SessionSummary[] {
     return Array.from(this.#sessions, ([id, { floor, results }]) => ({ id, floor, results: [...results.keys()] }));
   }

@@ -40,6 +40,11 @@ export class BatchDeadlines {
     return this.#logTimeDeadlines.hasLogTime;
   }
 
+  /** True if every request for a new batch can have its deadline on the leader's clock, whichever node leads. */
+  get hasLeaderClock(): boolean {
+    return this.hasLogTime && this.#excludesLegacyNodes;
+  }
+
   /** Records the log time from a reply received at `at`. */
   recordLogTime(time: number, at: number): void {
     this.#logTimeDeadlines.recordLogTime(time, at);

@@ -1,0 +1,60 @@
+import { coordination } from '@synod/coordination';
+import { multiPaxos, type Part, replicated } from '@synod/core';
+import { DurableActor, durableActors } from '@synod/durable-actors';
+import { fastPaxos } from '@synod/fast-paxos';
+import { describe, expect, test } from 'vitest';
+import { DistantCluster } from '../support/distant-cluster.js';
+
+class Counter extends DurableActor {
+  state = { count: 0 };
+  add() {
+    return ++this.state.count;
+  }
+}
+
+const start = async (part: Part) => {
+  const cluster = new DistantCluster({ parts: [part] });
+  await cluster.settle(Promise.all(['a', 'b', 'c', 'client'].map((id) => cluster.startAsync(id))));
+  return cluster.run(5000);
+};
+
+// Each pair is [busy, idle]. A client has no replica, so it reopens its session. In Fast Paxos, a resumed session starts at the leader.
+describe.each([
+  {
+    name: 'Multi-Paxos',
+    protocol: multiPaxos,
+    value: { leader: [2, 2], follower: [4, 4], client: [4, 8] },
+    lock: { leader: [4, 4], follower: [8, 8], client: [8, 12] },
+    actor: { leader: [2, 2], follower: [4, 4], client: [4, 4] },
+  },
+  {
+    name: 'Fast Paxos',
+    protocol: fastPaxos,
+    value: { leader: [2, 2], follower: [2, 4], client: [3, 7] },
+    lock: { leader: [4, 4], follower: [4, 6], client: [6, 10] },
+    actor: { leader: [2, 2], follower: [3, 3], client: [4, 4] },
+  },
+])('message delays in $name', ({ protocol, value, lock, actor }) => {
+  test('of a write to a replicated value', async () => {
+    const part = replicated({ protocol: protocol(), initial: { total: 0 }, commands: { add: (state) => ++state.total } });
+    const cluster = await start(part);
+    expect(await cluster.busyAndIdleDelaysOf((id) => cluster.node(id).of(part).add(), 'client')).toEqual(value);
+  });
+
+  test('of acquiring and releasing a lock', async () => {
+    const part = coordination({ protocol: protocol() });
+    const cluster = await start(part);
+    const locksAt = (id: string) => cluster.node(id).of(part);
+    expect(await cluster.busyAndIdleDelaysOf((id) => locksAt(id).lock('report', async () => {}), 'client')).toEqual(lock);
+  });
+
+  test('of a write to an actor that the leader hosts', async () => {
+    const part = durableActors({ actors: { Counter }, protocol: protocol() });
+    const cluster = await start(part);
+    const add = (id: string, key: number) => cluster.node(id).of(part).Counter(`k${key}`).add();
+    // Only a call to a local actor takes a single round trip.
+    let key = 0;
+    while (key < 20 && (await cluster.run(200).delaysOf(() => add(cluster.leader(), key))) > 2) key++;
+    expect(await cluster.busyAndIdleDelaysOf((id) => add(id, key), 'client')).toEqual(actor);
+  });
+});
