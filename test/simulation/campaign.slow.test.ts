@@ -2,7 +2,7 @@ import { allFaults } from '@synod/core/simulation';
 import { describe, expect, test } from 'vitest';
 import { PROTOCOLS } from '../simulator/src/protocols.js';
 import { addTo, emptyTotals } from '../simulator/src/totals.js';
-import { byTier, isDeep } from '../support/tier.js';
+import { byTier, FIRST_SEED, isDeep } from '../support/tier.js';
 import { runCampaign } from './campaigns.js';
 
 describe('under every fault, in all cluster sizes', () => {
@@ -75,8 +75,24 @@ describe('under every fault, in all cluster sizes', () => {
     addTo(all, totals);
   });
 
+  const regional = ['multi-paxos-regions', 'multi-paxos-regions-quorum-reads', 'fast-paxos-regions'];
+
+  test.each(regional)('%s holds every invariant with unequal delays, idle periods and evicted sessions', async (protocol) => {
+    const own = emptyTotals();
+    const situations = ['frame to a distant region', 'idle session resumed', 'idle session reopened', 'session evicted'];
+    const missing = (): string[] => situations.filter((situation) => !own.coverage[situation]);
+    for (let run = 0; run < byTier(1, 12) || (run < 30 && missing().length > 0); run++) {
+      // Under all faults, few proposers live long enough to be idle.
+      const setting = { seed: FIRST_SEED + run, sizes: [run % 4 === 3 ? 5 : 3], ...(run < 8 && { kinds: ['network'] as const }) };
+      const { totals, failures } = await runCampaign(protocol, 1, 30_000, setting);
+      expect(failures).toEqual([]);
+      addTo(own, totals);
+    }
+    expect(missing()).toEqual([]);
+  });
+
   test('every protocol of the simulator is in this list', () => {
-    expect(Object.keys(PROTOCOLS)).toEqual(deepRuns.map(([protocol]) => protocol));
+    expect(Object.keys(PROTOCOLS).filter((name) => !regional.includes(name))).toEqual(deepRuns.map(([protocol]) => protocol));
   });
 
   // This is rare, so the seed is pinned: the proposer and every node that received the command must be down.

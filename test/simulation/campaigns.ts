@@ -11,7 +11,7 @@ export const runCampaign = async (
   protocol: string,
   runs: number,
   duration: number,
-  setting: { seed?: number; sizes?: readonly number[] } = {},
+  setting: { seed?: number; sizes?: readonly number[]; kinds?: typeof FAULT_KINDS } = {},
 ) => {
   const options = { protocol, runs, duration, sizes: SIZES, seed: FIRST_SEED, clients: 4, kinds: FAULT_KINDS, ...setting };
   const campaign = new Campaign(options);

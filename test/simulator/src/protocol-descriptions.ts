@@ -24,6 +24,8 @@ export const ABOUT: Readonly<Record<string, string>> = {
   'multi-paxos-cut-off':
     'the list, mostly read. Leaders with pending commands are partitioned for seconds, and return when their successor is partitioned',
   'multi-paxos-retries': 'the list, while several commands of one batch time out, and their callers retry them one after another',
+  'multi-paxos-regions': 'the list, with unequal delays, idle periods and evicted sessions. Needs --duration 30',
+  'multi-paxos-regions-quorum-reads': 'the same, with quorum reads',
   'multi-paxos-streams':
     'the list, with thresholds so low that proposals to spare acceptors are delayed and execution is batched at any load',
   'multi-paxos-streams-members': 'the same, while members are added, removed and replaced',
@@ -31,6 +33,7 @@ export const ABOUT: Readonly<Record<string, string>> = {
   'fast-paxos': 'the list with Fast Paxos, on nodes that play every role',
   'fast-paxos-members': 'the same, while members are added, removed and replaced, and lose their disks',
   'fast-paxos-interrupted': 'the list with Fast Paxos. Leaders are partitioned during fast votes, whose slots the next ballot uses again',
+  'fast-paxos-regions': 'like multi-paxos-regions, with Fast Paxos',
   'fast-paxos-apart':
     'the list with Fast Paxos, with roles on separate nodes, the smallest possible quorums, and acceptors that recover by themselves',
   'fast-paxos-replaced-parts': 'the list with Fast Paxos, with another coordinator, recovery from collisions and fast mode',

@@ -22,6 +22,7 @@ import {
 } from './subjects/lists.js';
 import { locksOn } from './subjects/locks.js';
 import { FAST_PAXOS, FAST_PAXOS_PLUGIN } from './subjects/log-kits.js';
+import { regionalFastListOn, regionalListOn, regionalQuorumReadListOn } from './subjects/regional-lists.js';
 import { changingRegistersOn, registersOn } from './subjects/registers.js';
 import { replacedFastListOn } from './subjects/replaced-fast-parts.js';
 import { replacedListOn } from './subjects/replaced-parts.js';
@@ -58,12 +59,15 @@ export const PROTOCOLS: Readonly<Record<string, (nodes: readonly string[]) => Su
   'multi-paxos-threads': (nodes) => listInThreads(colocated(nodes)),
   'multi-paxos-cut-off': (nodes) => cutOffListOn(colocated(nodes)),
   'multi-paxos-retries': (nodes) => retriedListOn(colocated(nodes)),
+  'multi-paxos-regions': (nodes) => regionalListOn(colocated(nodes)),
+  'multi-paxos-regions-quorum-reads': (nodes) => regionalQuorumReadListOn(colocated(nodes)),
   'multi-paxos-streams': (nodes) => withLowStreamThresholds(listOn(colocated(nodes))),
   'multi-paxos-streams-members': (nodes) => withLowStreamThresholds(changingListOn(colocated(nodes))),
   'multi-paxos-replaced-parts': replacedListOn,
   'fast-paxos': (nodes) => fastListOn(colocated(nodes)),
   'fast-paxos-members': (nodes) => changingFastListOn(colocated(nodes)),
   'fast-paxos-interrupted': (nodes) => interruptedFastListOn(colocated(nodes)),
+  'fast-paxos-regions': (nodes) => regionalFastListOn(colocated(nodes)),
   'fast-paxos-apart': (nodes) => {
     const placed = apart(nodes);
     return fastListOn(placed, { ...small(placed), fast: { steps: 3, patience: 60 } }, flexibleFast);
