@@ -19,19 +19,20 @@ const start = async (part: Part) => {
 };
 
 // Each pair is [busy, idle]. A client has no replica, so it reopens its session. In Fast Paxos, a resumed session starts at the leader.
+// A lock's deadline of 1 s is less than the possible clock drift of the idle period, so a follower first needs the leader's clock.
 describe.each([
   {
     name: 'Multi-Paxos',
     protocol: multiPaxos,
     value: { leader: [2, 2], follower: [4, 4], client: [4, 8] },
-    lock: { leader: [4, 4], follower: [8, 8], client: [8, 12] },
+    lock: { leader: [4, 4], follower: [8, 10], client: [8, 12] },
     actor: { leader: [2, 2], follower: [4, 4], client: [4, 4] },
   },
   {
     name: 'Fast Paxos',
     protocol: fastPaxos,
     value: { leader: [2, 2], follower: [2, 4], client: [3, 7] },
-    lock: { leader: [4, 4], follower: [4, 6], client: [6, 10] },
+    lock: { leader: [4, 4], follower: [4, 8], client: [6, 10] },
     actor: { leader: [2, 2], follower: [3, 3], client: [4, 4] },
   },
 ])('message delays in $name', ({ protocol, value, lock, actor }) => {

@@ -1,6 +1,6 @@
 import type { MultiPaxosSettings, Topology } from '@synod/core';
 import { between, type Coverage, eventCoverage, type ListClient, listWorkload, type Subject, type World } from '@synod/core/simulation';
-import { OUTSIDE, small } from './common.js';
+import { small } from './common.js';
 import { fastListOn } from './fast-lists.js';
 import { listOn } from './lists.js';
 
@@ -13,11 +13,12 @@ const PAUSE_MS = between(6500, 7500);
 /** The clients whose operations end within this time start a pause. */
 const PAUSE_WINDOW_MS = 2500;
 const RESTART_INTERVAL_MS = 50;
+const CLIENT_NODES = ['outside-1', 'outside-2', 'outside-3'];
 
 /** The session table starts less than half full, and short-lived clients fill it within one pause. */
 const settingsOf = (placed: Topology): MultiPaxosSettings => ({
   ...small(placed),
-  sessions: { sessions: 2 * placed.nodes.length + 5, outstanding: 8 },
+  sessions: { sessions: 2 * (placed.nodes.length + CLIENT_NODES.length) + 1, outstanding: 8 },
 });
 
 /** Gives the links between members unequal delays. Calls `onSlowFrame` for each frame whose link has over twice the shortest delay. */
@@ -37,20 +38,20 @@ const spreadNodes = (world: World, onSlowFrame: () => void): (() => void)[] => {
   );
 };
 
-/** Alternates load and pauses. In every second pause, a client node restarts repeatedly, and its sessions evict those of the members. */
+/** Alternates load and pauses. In every second pause, client nodes restart repeatedly, and their sessions evict those of the members. */
 const pauseClients = (world: World): (() => void) => {
   const random = world.random.split('pauses');
   let isEnded = false;
   let restorePace: (() => void) | undefined;
   const after = (ms: number, act: () => void): void => void world.scheduler.schedule(() => isEnded || act(), ms);
-  let lastWrite: string | undefined;
+  const lastWrites = new Map<string, string | undefined>();
   const openSession = (): void => {
-    const id = random.pick(OUTSIDE);
-    const isWriting = world.clients[0]?.operations.findLast((operation) => operation.id === lastWrite)?.outcome === 'pending';
+    const id = random.pick(CLIENT_NODES);
+    const isWriting = world.clients[0]?.operations.findLast((operation) => operation.id === lastWrites.get(id))?.outcome === 'pending';
     if (isWriting || !world.host(id).up) return;
     world.crash(id, 'kill');
     world.restart(id);
-    if (world.host(id).up) lastWrite = world.clients[0]?.invokeOnce(id, undefined, { deadline: 500, retries: 0 });
+    if (world.host(id).up) lastWrites.set(id, world.clients[0]?.invokeOnce(id, undefined, { deadline: 1000, retries: 0 }));
   };
   const pause = (evicts: boolean): void => {
     const ms = PAUSE_MS(random);
@@ -99,6 +100,7 @@ const acrossRegions = (subject: Subject<ListClient>, ...coverage: readonly Cover
   };
   return {
     ...subject,
+    clientNodes: CLIENT_NODES,
     coverage: [
       ...(subject.coverage ?? []),
       ...coverage,
