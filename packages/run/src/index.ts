@@ -1,3 +1,5 @@
+export type { ClientSettings } from './client-settings.js';
+export { type ConnectOptions, connect } from './connect.js';
 export type { NodeSettings } from './node-settings.js';
 export { type RunNodeOptions, runNode } from './run-node.js';
 export type { Served } from './served.js';

@@ -31,6 +31,8 @@ export interface Deployment {
   readonly operator: ListenAddress;
   /** True if the operator port may move to a free port, because several nodes may run on a developer's machine. */
   readonly isOperatorMovable: boolean;
+  /** True for the single node that runs without variables. */
+  readonly isLocal: boolean;
 }
 
 const EXAMPLES = {
@@ -53,13 +55,13 @@ const DEFAULT_OPERATOR_PORT = 7300;
 const wrongVariable = (name: Variable, found: string, expected: string): ConfigError =>
   new ConfigError(`${name}: found ${describeValue(found)}; expected ${expected}, such as ${name}=${EXAMPLES[name]}`);
 
-const requireVariables = (env: Environment, names: readonly Variable[], reason: string): void => {
+export const requireVariables = (env: Environment, names: readonly Variable[], reason: string): void => {
   const missing = names.filter((name) => nonEmpty(env[name]) === undefined);
   if (missing.length > 0)
     throw new ConfigError(...missing.map((name) => `${name}: not set, but required ${reason}. Example: ${name}=${EXAMPLES[name]}`));
 };
 
-const checkName = (name: Variable, text: string): string => {
+export const checkName = (name: Variable, text: string): string => {
   if (/^[\w-]{1,64}$/.test(text)) return text;
   throw wrongVariable(name, text, 'names of 1 to 64 letters, digits, "-" and "_"');
 };
@@ -70,12 +72,18 @@ const checkHostPort = (name: Variable, text: string): ListenAddress => {
   throw wrongVariable(name, text, 'HOST:PORT');
 };
 
+/** Returns the reason why the process counts as production, if it does. */
+export const productionReasonIn = (env: Environment): string | undefined => {
+  if (nonEmpty(env.KUBERNETES_SERVICE_HOST) !== undefined) return 'in a Kubernetes pod';
+  return env.NODE_ENV === 'production' ? 'with NODE_ENV=production' : undefined;
+};
+
 /** Reads the variables of `runNode` that place the node. Throws `ConfigError`. */
 export const deploymentIn = (given: Environment): Deployment => {
   refuseMisspelledVariables(given, NODE_VARIABLES);
   const isPod = nonEmpty(given.KUBERNETES_SERVICE_HOST) !== undefined;
-  const isProduction = isPod || given.NODE_ENV === 'production';
-  if (isProduction) requireVariables(given, REQUIRED_IN_PRODUCTION, isPod ? 'in a Kubernetes pod' : 'with NODE_ENV=production');
+  const production = productionReasonIn(given);
+  if (production !== undefined) requireVariables(given, REQUIRED_IN_PRODUCTION, production);
   const clusterVariable = CLUSTER_VARIABLES.find((name) => given[name] !== undefined);
   if (clusterVariable !== undefined)
     requireVariables(given, ['SYNOD_NODE', 'SYNOD_PEERS'], `because the environment has ${clusterVariable}`);
@@ -99,7 +107,8 @@ export const deploymentIn = (given: Environment): Deployment => {
     },
     // The probes of Kubernetes come from outside the pod.
     operator: checkHostPort('SYNOD_OPERATOR', operator ?? `${isPod ? '0.0.0.0' : '127.0.0.1'}:${DEFAULT_OPERATOR_PORT}`),
-    isOperatorMovable: operator === undefined && !isProduction,
+    isOperatorMovable: operator === undefined && production === undefined,
+    isLocal: clusterVariable === undefined,
   };
 };
 

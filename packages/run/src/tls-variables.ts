@@ -20,7 +20,7 @@ export class TlsVariables {
   }
 
   /** Adds `tls` to the settings. It is not enumerable, so that copying or logging the settings does not count as use. */
-  addTo(settings: NodeSettings): NodeSettings {
+  addTo<Settings extends Pick<NodeSettings, 'tls'>>(settings: Settings): Settings {
     return Object.defineProperty({ ...settings }, 'tls', { get: () => this.use() });
   }
 

@@ -6,6 +6,7 @@ import type { Group } from '../wiring/group.js';
 import type { Partitioned } from '../wiring/partitioned.js';
 import type { Members } from './admin/members-admin.js';
 import type { RepairOptions, ResyncLogTimeOptions, SkipOptions, TransferLeadershipOptions } from './admin/options.js';
+import type { ClusterWait } from './client/cluster-wait.js';
 import type { Measures } from './monitoring/metrics-registry.js';
 import type { NodeEvent } from './node-event.js';
 import type { NodeStatus } from './node-status-type.js';
@@ -61,6 +62,8 @@ export interface Node {
   pendingCalls?(): Readonly<Record<string, number>>;
   /** @internal Describes the step that a graceful stop has reached. */
   stopWaitsFor?(): string;
+  /** @internal Defined on a client that may be used before it has found its cluster. */
+  readonly clusterWait?: ClusterWait;
   status(): NodeStatus;
   /**
    * Emits the status four times a second while subscribed to. When the node stops or fails, it emits a final status with that state, and

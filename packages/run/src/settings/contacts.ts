@@ -1,6 +1,6 @@
 import { ConfigError } from './config-error.js';
 import { describeValue } from './describe-value.js';
-import { endpointOf, type Placement } from './placement.js';
+import { endpointOf } from './placement.js';
 import { type Environment, nonEmpty } from './variables.js';
 
 /** The options of `startNode` with which a node that has no data looks for its cluster. */
@@ -30,7 +30,7 @@ const entriesIn = (env: Environment, name: string, isValid: (entry: Entry) => bo
   });
 
 /** Reads SYNOD_SEEDS and SYNOD_FOUND_WITH. With `allowsNames`, a name is the address of a seed on a broker. Throws `ConfigError`. */
-export const contactsIn = (env: Environment, allowsNames: boolean, peers: Placement['peers'] = []): Contacts => {
+export const contactsIn = (env: Environment, allowsNames: boolean, peers: readonly Entry[] = []): Contacts => {
   const seeds = entriesIn(
     env,
     'SYNOD_SEEDS',
@@ -53,6 +53,18 @@ export const contactsIn = (env: Environment, allowsNames: boolean, peers: Placem
   }
   const foundWith = isNone ? 'none' : listed.map(({ id, address }) => (address === undefined ? `${id}` : `${id}=${address}`));
   return { seeds: seeds.flatMap(({ id, address }) => address ?? id ?? []), namesByAddress, ...(foundWith.length > 0 && { foundWith }) };
+};
+
+/** Reads the nodes that a client asks for its cluster. It needs no ids, so SYNOD_PEERS may also name a service. Throws `ConfigError`. */
+export const clientContactsIn = (env: Environment) => {
+  const expected = 'ID=HOST:PORT or HOST:PORT for each node, separated by commas, such as a=shop-a:7101,b=shop-b:7101';
+  const peers = entriesIn(env, 'SYNOD_PEERS', ({ id, address }) => (id ?? address) !== undefined, expected);
+  const { seeds, namesByAddress } = contactsIn(env, true, peers);
+  return {
+    join: [...peers.flatMap(({ id, address }) => address ?? id ?? []), ...seeds],
+    namesByAddress,
+    members: peers.flatMap(({ id }) => id ?? []),
+  };
 };
 
 /** Returns the options of a node at `address` that joins through `join` or, if those nodes are gone, through its seeds. */
