@@ -1,6 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { RefusedError } from '@synod/core';
 import { markPermanent } from '../encoding/permanent-error.js';
+import type { TurnSpan } from './call-tracer.js';
 
 const CALL_IN_TURN =
   'a call from inside a turn would take effect even if the turn failed. Change another actor with this.send(…), or read it with this.stateOf(…)';
@@ -20,6 +21,7 @@ export class TurnScope {
   constructor(
     private readonly tracksAwaits: boolean,
     private readonly isTask: boolean,
+    private readonly span?: TurnSpan,
   ) {
     if (tracksAwaits) trackingScopes++;
   }
@@ -36,7 +38,8 @@ export class TurnScope {
     return storage.getStore() === undefined ? work() : storage.run(undefined, work);
   }
 
-  run<Result>(work: () => Result): Result {
+  run<Result>(method: () => Result): Result {
+    const work = this.span === undefined ? method : this.span.bind(method);
     const outer = runningScope;
     runningScope = this;
     try {

@@ -90,6 +90,7 @@ export const fence = fields.structure<TaskFence>({ key: text, id: text, attempt:
  */
 export const unionOf = <T extends { readonly kind: string }>(
   binary: { readonly [Kind in T['kind']]?: Field<Extract<T, { readonly kind: Kind }>> },
+  needsJson?: (value: T) => boolean,
 ): Field<T> => {
   const json: Field<T> = {
     size: (value) => text.size(JSON.stringify(value)),
@@ -104,11 +105,12 @@ export const unionOf = <T extends { readonly kind: string }>(
     },
   };
   const kinds = Object.keys(binary);
+  const tagOf = (value: T): number => (needsJson?.(value) ? 0 : 1 + kinds.indexOf(value.kind));
   const members = [json, ...(Object.values(binary) as Field<T>[])];
   return {
-    size: (value) => 1 + (members[1 + kinds.indexOf(value.kind)] as Field<T>).size(value),
+    size: (value) => 1 + (members[tagOf(value)] as Field<T>).size(value),
     write(value, writer) {
-      const tag = 1 + kinds.indexOf(value.kind);
+      const tag = tagOf(value);
       writer.u8(tag);
       (members[tag] as Field<T>).write(value, writer);
     },

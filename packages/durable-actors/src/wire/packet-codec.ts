@@ -37,7 +37,7 @@ const requestField: fields.Field<CallRequest> = {
     optionalNumber.write(request.startBy, writer);
     optionalFence.write(request.fence, writer);
   },
-  read: (reader): Required<CallRequest> => ({
+  read: (reader): Required<Omit<CallRequest, 'trace'>> => ({
     kind: 'request',
     expiresAt: reader.f64(),
     attempt: reader.index(),
@@ -89,7 +89,10 @@ const header = structure<PacketHeader>({
   appliedCommands: orNone(index),
 });
 
-export const itemField = unionOf<PacketItem>({ request: requestField, reply: replyField, update });
+export const itemField = unionOf<PacketItem>(
+  { request: requestField, reply: replyField, update },
+  (item) => item.kind === 'request' && item.trace !== undefined,
+);
 
 /** The encoding that every release reads. */
 export const jsonPacketCodec = versionedJsonCodec<Packet>();

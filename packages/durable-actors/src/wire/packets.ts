@@ -9,6 +9,9 @@ import type { HistoryBounds } from '../store/queries.js';
 /** The length of the random prefix that all call ids of one caller share. */
 export const CALLER_ID_CHARACTERS = 16;
 
+/** A caller's trace context, such as `traceparent` and `baggage`. */
+export type TraceHeaders = Readonly<Record<string, string>>;
+
 /** One attempt of a call. */
 export interface CallRequest extends CallId {
   readonly kind: 'request';
@@ -30,6 +33,8 @@ export interface CallRequest extends CallId {
   readonly canMove?: true | undefined;
   /** Defined for a call from a task. */
   readonly fence?: TaskFence | undefined;
+  /** A request with a trace is sent as JSON, in which earlier releases ignore this field. */
+  readonly trace?: TraceHeaders | undefined;
 }
 
 /**
@@ -121,6 +126,8 @@ export interface Packet {
 
 /** Returns an upper bound on the encoded size of an item. */
 export const sizeOfItem = (item: PacketItem): number => {
+  if (item.kind === 'request' && item.trace !== undefined)
+    return sizeOfItem({ ...item, trace: undefined }) + maxJsonBytes(JSON.stringify(item.trace).length);
   if (item.kind === 'request')
     return maxJsonBytes(item.actor.length + item.method.length + item.args.length + (item.fence?.key.length ?? 0));
   if (item.kind === 'reply') return maxJsonBytes(item.outcome?.length ?? 0);
