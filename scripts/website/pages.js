@@ -33,7 +33,7 @@ const NAVIGATION = {
     ...durableActors('outside-effects', 'testing', 'operations'),
   ],
   Develop: [
-    ...docs('which-api', 'compose', 'replicated-values', 'calls', 'changes', 'sharding', 'dependency-injection', 'frameworks'),
+    ...docs('which-api', 'compose', 'replicated-values', 'calls', 'changes', 'sharding', 'dependency-injection', 'web-tier', 'frameworks'),
     ...docs('upgrade-your-application'),
     ...packages('sqlite', 'redis-store', 'coordination', 'threads'),
   ],

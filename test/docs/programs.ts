@@ -8,6 +8,7 @@ import { PACKAGES_PROGRAMS } from './programs/packages.js';
 import { REFERENCE_PROGRAMS } from './programs/reference.js';
 import { SQLITE_PROGRAMS } from './programs/sqlite.js';
 import { TUTORIALS_PROGRAMS } from './programs/tutorials.js';
+import { WEB_TIER_PROGRAMS } from './programs/web-tier.js';
 
 /** The programs that run the TypeScript blocks of each page, in the order of the blocks. */
 export const PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
@@ -20,4 +21,5 @@ export const PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
   ...REFERENCE_PROGRAMS,
   ...SQLITE_PROGRAMS,
   ...TUTORIALS_PROGRAMS,
+  ...WEB_TIER_PROGRAMS,
 };

@@ -1,0 +1,41 @@
+import type { Program } from '../program.js';
+
+const SERVER = `import { colocated, memoryStorage, startNode } from '@synod/core';
+import { openTelemetryTracing, whyNotReady } from '@synod/operator';
+import { tcpTransport } from '@synod/transport-tcp';
+import { counters, locks, shop as served } from '../../run/shop.js';
+import { freePorts } from '../../support/machine.js';
+const listen = \`127.0.0.1:\${await freePorts(1)}\`;
+const env = { SYNOD_PEERS: listen };
+const server = await startNode({ self: 'a', cluster: colocated(['a']), foundWith: ['a'] }, tcpTransport({ listen }), memoryStorage(), served, counters, locks);
+await server.of(served).Account('ada', { deadline: 60_000 }).topUp(5);`;
+const CLIENT = `${SERVER}
+import { remoteActors } from '@synod/durable-actors';
+import { connect } from '@synod/run';
+const remote = remoteActors<typeof served>();`;
+const WITH_VARIABLES = { ']);': '], { env });' };
+const TOP_UP = "await node.of(remote).Account('ada').topUp(1)";
+const observe = (value: string): string => `export const observed = ${value};\nawait node.stop();\nawait server.stop();`;
+
+export const WEB_TIER_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
+  'docs/web-tier.md': [
+    {
+      before: `${SERVER}\nconst request = new Map([['Idempotency-Key', 'order-7']]);`,
+      replace: { ...WITH_VARIABLES, './actors.js': '../../run/shop.js' },
+      after: observe("await server.of(served).Account('ada', { idempotencyKey: 'order-7' }).topUp(10)"),
+      expected: 15,
+    },
+    { before: CLIENT, replace: WITH_VARIABLES, after: observe('await server.of(counters).add(2)'), expected: 3 },
+    {
+      before: `${CLIENT}
+const codes: number[] = [];
+const reply = { status: (code: number) => ({ send: (_?: string) => codes.push(code) }) };
+let probe = () => {};
+const app = { get: (_: string, handle: (request: null, response: typeof reply) => void) => (probe = () => handle(null, reply)) };`,
+      replace: WITH_VARIABLES,
+      after: `${TOP_UP};\nprobe();\nawait node.stop();\nprobe();\n${observe('codes')}`,
+      expected: [200, 503],
+    },
+    { before: CLIENT, replace: WITH_VARIABLES, after: observe(TOP_UP), expected: 6 },
+  ],
+};
