@@ -26,11 +26,10 @@ export class SecuredDeployment {
   static async open(name: TransportName, cluster: string): Promise<SecuredDeployment> {
     const processes = await ProcessCluster.open({ ids: EVERY_ID });
     const transport = await SECURED_TRANSPORTS[name](processes, cluster);
-    const { peerAddressOf, clientAddressOf } = transport;
+    const { peerAddressOf } = transport;
     return new SecuredDeployment(processes, transport, await freePorts(EVERY_ID.length), {
       ...transport.variables,
       TRANSPORT: name,
-      JOIN: INITIAL_NODES.map(clientAddressOf).join(),
       SYNOD_CLUSTER: cluster,
       SYNOD_PEERS: INITIAL_NODES.map((id) => (peerAddressOf ? `${id}=${peerAddressOf(id)}` : id)).join(),
       SYNOD_DATA: join(processes.directory, 'data'),
@@ -57,6 +56,7 @@ export class SecuredDeployment {
       SYNOD_NODE: id,
       SYNOD_OPERATOR: this.#operatorOf(id),
       SYNOD_ADDRESS: INITIAL_NODES.includes(id) ? undefined : this.transport.peerAddressOf?.(id),
+      ...(id === CLIENT && { SYNOD_ADDRESS: undefined, SYNOD_PEERS: INITIAL_NODES.map(this.transport.clientAddressOf).join() }),
       ...variables,
     };
     const program = this.processes.programWith(environment, PROGRAM, id === CLIENT ? 'client' : 'node');

@@ -1,9 +1,8 @@
 /** A node or, with the argument `client`, a client. `POST /KEY/METHOD` calls an actor. `SecuredDeployment` sets the variables. */
 import { createHash, randomBytes } from 'node:crypto';
 import { createServer } from 'node:http';
-import { startNode } from '@synod/core';
-import { DurableActor, durableActors } from '@synod/durable-actors';
-import { runNode } from '@synod/run';
+import { DurableActor, durableActors, remoteActors } from '@synod/durable-actors';
+import { connect, runNode } from '@synod/run';
 
 class Counter extends DurableActor {
   state = { count: 0, text: '' };
@@ -22,15 +21,15 @@ class Counter extends DurableActor {
 
 // The short log forces a node without data to fetch a snapshot.
 const shop = durableActors({ actors: { Counter }, log: { snapshot: { bytes: 2 * 1024 * 1024 }, tail: 1 } });
-const { TRANSPORT, TRANSPORT_OPTIONS, JOIN, PORT, SYNOD_NODE, SYNOD_CLUSTER } = process.env;
+const { TRANSPORT, TRANSPORT_OPTIONS, PORT } = process.env;
 
 const transport = async (addresses) =>
   (await import(`@synod/transport-${TRANSPORT}`))[`${TRANSPORT}Transport`]({ ...addresses, ...JSON.parse(TRANSPORT_OPTIONS) });
 
-const serve = (node) =>
-  createServer(({ url }, response) => {
+const serve = (actors) =>
+  createServer(({ url, headers }, response) => {
     const [, key, method] = url.split('/');
-    const counter = node.of(shop).Counter(key, { deadline: 120_000 });
+    const counter = actors.Counter(key, { deadline: 120_000, idempotencyKey: headers['idempotency-key'] });
     counter[method]().then(
       (result) => response.end(JSON.stringify(result)),
       (error) => response.writeHead(500).end(`${error.code}: ${error.message}`),
@@ -38,7 +37,12 @@ const serve = (node) =>
   }).listen(Number(PORT), '127.0.0.1');
 
 if (process.argv[2] === 'client') {
-  const client = await startNode({ self: SYNOD_NODE, name: SYNOD_CLUSTER, join: JOIN.split(',') }, await transport(), shop);
-  serve(client).on('listening', () => console.log('has started'));
-} else if (TRANSPORT === 'tcp') await runNode([shop], serve);
-else await runNode(async ({ listen, peers }) => [await transport(TRANSPORT === 'zmq' && { listen, peers }), shop], serve);
+  const remote = remoteActors();
+  const client = await connect(TRANSPORT === 'tcp' ? [remote] : [remote, await transport()]);
+  serve(client.of(remote)).on('listening', () => console.log('has started'));
+} else if (TRANSPORT === 'tcp') await runNode([shop], (node) => serve(node.of(shop)));
+else
+  await runNode(
+    async ({ listen, peers }) => [await transport(TRANSPORT === 'zmq' && { listen, peers }), shop],
+    (node) => serve(node.of(shop)),
+  );

@@ -28,7 +28,7 @@ const tcp: Setup = async (processes) => {
   const ca = await authority();
   const path = (name: string): string => join(processes.directory, name);
   writeFileSync(path('ca.pem'), ca.certificate);
-  for (const id of NODES) {
+  for (const id of EVERY_ID) {
     const { key, certificate } = await ca.issue(id, 'both');
     writeFileSync(path(`${id}.key`), key);
     writeFileSync(path(`${id}.pem`), certificate);
