@@ -12,7 +12,7 @@ const IDLE_AFTER_MS = 5000;
 const PAUSE_MS = between(6500, 7500);
 /** The clients whose operations end within this time start a pause. */
 const PAUSE_WINDOW_MS = 2500;
-const RESTART_INTERVAL_MS = 50;
+const CLIENT_STEP_MS = 50;
 const CLIENT_NODES = ['outside-1', 'outside-2', 'outside-3'];
 
 /** The session table starts less than half full, and short-lived clients fill it within one pause. */
@@ -45,19 +45,22 @@ const pauseClients = (world: World): (() => void) => {
   let restorePace: (() => void) | undefined;
   const after = (ms: number, act: () => void): void => void world.scheduler.schedule(() => isEnded || act(), ms);
   const lastWrites = new Map<string, string | undefined>();
-  const openSession = (): void => {
+  const writeOrRestart = (): void => {
     const id = random.pick(CLIENT_NODES);
-    const isWriting = world.clients[0]?.operations.findLast((operation) => operation.id === lastWrites.get(id))?.outcome === 'pending';
-    if (isWriting || !world.host(id).up) return;
+    if (!world.host(id).running) return;
+    const [clients] = world.clients;
+    const write = lastWrites.get(id);
+    if (write === undefined) return void lastWrites.set(id, clients?.invokeOnce(id, undefined, { deadline: 1000, retries: 0 }));
+    if (clients?.operations.findLast((operation) => operation.id === write)?.outcome === 'pending') return;
+    lastWrites.delete(id);
     world.crash(id, 'kill');
     world.restart(id);
-    if (world.host(id).up) lastWrites.set(id, world.clients[0]?.invokeOnce(id, undefined, { deadline: 1000, retries: 0 }));
   };
   const pause = (evicts: boolean): void => {
     const ms = PAUSE_MS(random);
     restorePace = world.clients[0]?.shortenTimeouts(Number.POSITIVE_INFINITY, () => ms);
     after(PAUSE_WINDOW_MS, () => restorePace?.());
-    for (let at = 0; evicts && at < ms; at += RESTART_INTERVAL_MS) after(at, openSession);
+    for (let at = 0; evicts && at < ms; at += CLIENT_STEP_MS) after(at, writeOrRestart);
     after(ms + BUSY_MS(random), () => pause(!evicts));
   };
   after(BUSY_MS(random), () => pause(false));
