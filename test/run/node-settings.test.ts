@@ -39,6 +39,11 @@ test.each<[variables: Record<string, string>, problem: string]>([
   [{ SYNOD_LISTEN: '7101' }, 'SYNOD_LISTEN: found "7101"; expected HOST:PORT'],
   [{ SYNOD_SEEDS: 'shop-d' }, 'SYNOD_SEEDS: found "shop-d"; expected HOST:PORT'],
   [{ SYNOD_OPERATOR: '7300' }, 'SYNOD_OPERATOR: found "7300"; expected HOST:PORT, such as SYNOD_OPERATOR=127.0.0.1:7300'],
+  [{ SYNOD_ROLES: 'b=learner,proposer' }, 'SYNOD_ROLES: found "proposer"; expected ID=ROLE+ROLE'],
+  [{ SYNOD_ROLES: 'b=witness' }, 'SYNOD_ROLES: found "witness"; expected one of the roles'],
+  [{ SYNOD_ROLES: 'c=acceptor' }, 'SYNOD_ROLES: found "c"; expected a node of SYNOD_PEERS (a, b)'],
+  [{ SYNOD_ROLES: 'b=acceptor,b=learner' }, 'expected each node only once'],
+  [{ SYNOD_ROLES: 'a=acceptor,b=learner' }, 'expected a node that keeps the role leader'],
   [{ SYNOD_TOKN: 'x' }, 'SYNOD_TOKN is not a known variable, and SYNOD_TOKEN is not set'],
 ])('%j is refused with the name of the variable', (variables, problem) => {
   expect(() => checkTcpAddresses(deploymentIn({ ...CLUSTER, ...variables }).placement)).toThrow(problem);

@@ -1,10 +1,12 @@
 import { resolve } from 'node:path';
+import type { Topology } from '@synod/core';
 import type { TcpTls } from '@synod/transport-tcp';
 import { ConfigError } from './settings/config-error.js';
 import { type Contacts, contactsIn } from './settings/contacts.js';
 import { describeValue } from './settings/describe-value.js';
 import { type ListenAddress, splitHostPort } from './settings/host-port.js';
 import { type Placement, placementIn } from './settings/placement.js';
+import { topologyIn } from './settings/roles.js';
 import { type Environment, NODE_VARIABLES, nonEmpty, refuseMisspelledVariables } from './settings/variables.js';
 
 /** A node's settings from the environment, for building a transport or a storage. */
@@ -27,6 +29,8 @@ export interface NodeSettings {
 export interface Deployment {
   readonly settings: NodeSettings;
   readonly placement: Placement;
+  /** The initial nodes and their roles. */
+  readonly topology: Topology;
   readonly contacts: Contacts;
   readonly operator: ListenAddress;
   /** True if the operator port may move to a free port, because several nodes may run on a developer's machine. */
@@ -97,6 +101,7 @@ export const deploymentIn = (given: Environment): Deployment => {
   const operator = nonEmpty(env.SYNOD_OPERATOR);
   return {
     placement,
+    topology: topologyIn(env, ids),
     contacts: contactsIn(env, placement.address === self, placement.peers),
     settings: {
       self,

@@ -1,5 +1,5 @@
 import { createReadStream } from 'node:fs';
-import { backupCopy, colocated, type Part } from '@synod/core';
+import { backupCopy, type Part, type Topology } from '@synod/core';
 import { STORAGE } from '@synod/core/storage';
 import { Container } from 'inversify';
 import { defaultStorage } from './default-parts.js';
@@ -19,13 +19,13 @@ const bindsStorage = async (part: Part): Promise<boolean> => {
 /** Restores a backup for a program with these parts, into the storage that the program would start with. */
 export const restoreProgram = async (
   { self, cluster: name, directory }: NodeSettings,
-  initialNodes: readonly string[],
+  cluster: Topology,
   parts: readonly Part[],
   backup: string,
 ): Promise<void> => {
   const storage = parts[(await Promise.all(parts.map(bindsStorage))).indexOf(true)];
   await restoreData({
-    options: { self, name, cluster: colocated(initialNodes) },
+    options: { self, name, cluster },
     from: [backup],
     open: (path) => backupCopy(path, () => createReadStream(path)),
     storage: storage ?? defaultStorage(directory),
