@@ -124,6 +124,8 @@ export interface ActorContext {
    * node.
    */
   shared?<T>(type: new () => T): T;
+  /** @internal True if some of this node's actors run in other threads, which `shared` does not reach. */
+  readonly hasOtherThreads?: boolean;
   /** Returns the address of a role, by default on this node and in this group. Frames to other nodes stay within a group. */
   address(role: string, node?: string, group?: string): Address;
 }

@@ -69,6 +69,7 @@ export const contextOf = (
     lag: () => parts.lag?.() ?? 0,
     everywhere: (role) => (parts.broadcasts ? parts.addresses.of(EVERY_NODE, self.group, role) : undefined),
     shared: (type) => sharedIn(parts, type),
+    hasOtherThreads: parts.elsewhere !== undefined,
     address: (role: string, node = parts.node, group = self.group) => parts.addresses.of(node, group, role),
   };
   Object.defineProperty(context, 'recovered', RECOVERED_GETTER);

@@ -100,9 +100,10 @@ export const prepareStop$ = (node: AdminContext): Observable<never> => concat(st
 const stepDown$ = (node: AdminContext): Observable<never> =>
   defer(() => {
     const led = ledBy(node, node.groups);
-    if (led.length === 0) return EMPTY;
     const request: TransferLeadership = { kind: 'handOver', to: undefined, within: FIND_SUCCESSOR_TIMEOUT_MS, otherwise: 'leave' };
-    requestTransfer(node, led, request);
+    // Followers receive the request too, so that they stop requesting leadership.
+    requestTransfer(node, node.groups, request);
+    if (led.length === 0) return EMPTY;
     return concat(
       timer(LEADER_POLL_INTERVAL_MS, LEADER_POLL_INTERVAL_MS, node.scheduler).pipe(
         takeWhile(
@@ -149,8 +150,8 @@ const blockedReasons = (node: AdminContext, group: ResolvedGroup, request: Trans
 const awaitsSuccessor = (node: AdminContext, group: ResolvedGroup, request: TransferLeadership): boolean =>
   node.leaderOf(group) === node.identity.self && blockedReasons(node, group, request).includes(undefined);
 
-const requestTransfer = (node: AdminContext, led: readonly ResolvedGroup[], message: TransferLeadership): void => {
-  for (const each of led) for (const role of rolesThatLead(node, each)) node.system.deliver({ from: role, to: role, message });
+const requestTransfer = (node: AdminContext, groups: readonly ResolvedGroup[], message: TransferLeadership): void => {
+  for (const each of groups) for (const role of rolesThatLead(node, each)) node.system.deliver({ from: role, to: role, message });
 };
 
 const rolesThatLead = (node: AdminContext, group: ResolvedGroup): readonly Address[] =>

@@ -11,6 +11,7 @@ import type {
   ReadIndexRequest,
   Request,
 } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
+import type { MembershipView } from '../../../../../packages/core/src/consensus/multi-paxos/shared/membership-view.js';
 import { DEFAULTS, type MultiPaxosOptions } from '../../../../../packages/core/src/consensus/multi-paxos/shared/options.js';
 import { type Entry, NEWEST_FORMAT } from '../../../../../packages/core/src/replication/log/entry.js';
 import { ballotOf, membershipViewOf } from '../../fixtures.js';
@@ -34,6 +35,8 @@ interface LeaderBenchOptions {
   readonly topology?: Topology;
   readonly options?: Partial<MultiPaxosOptions>;
   readonly strategies?: LeaderStrategies;
+  /** Replaces the view of `topology`. */
+  readonly view?: MembershipView;
   readonly leaderClass?: typeof Leader;
   /** The state of the local learner. By default it has executed 10 slots, so the first entry of a leader goes into slot 10. */
   readonly learner?: Partial<LearnerState>;
@@ -44,9 +47,16 @@ export class LeaderBench extends RoleBench {
   /** The ballot of the last phase 1. */
   ballot = NO_BALLOT;
 
-  constructor({ topology, options, strategies, learner, leaderClass = Leader }: LeaderBenchOptions = {}) {
+  constructor({
+    topology,
+    options,
+    strategies,
+    learner,
+    leaderClass = Leader,
+    view = membershipViewOf(topology),
+  }: LeaderBenchOptions = {}) {
     super('leader', 'a', { records: [new Uint8Array(8)] });
-    const leader = new leaderClass(this.context, this.effects, membershipViewOf(topology), { ...DEFAULTS, ...options }, strategies);
+    const leader = new leaderClass(this.context, this.effects, view, { ...DEFAULTS, ...options }, strategies);
     this.role = leader;
     leader.start();
     this.receive(learnerStateOf(learner));

@@ -19,6 +19,7 @@ import type {
   InitialStateRequest,
   LeaderHeartbeat,
   LeaderMessage,
+  LeadershipRequest,
   LeaderTimeInOffice,
   LearnerState,
   LeaseGranted,
@@ -40,6 +41,7 @@ import type {
   Request,
   SkipThrowingCommandsRequest,
   SuspectedLearnerResumed,
+  SuspendPreference,
   SwitchFormat,
   ThrottleForSnapshotTransfer,
   TimeoutNow,
@@ -75,6 +77,10 @@ export interface LeaderFacade {
   heartbeatTimer(): void;
   /** @internal */
   lagPermit(message: FollowerPermitsLag, from: Address): void;
+  /** @internal */
+  leadershipRequest(message: LeadershipRequest, from: Address): void;
+  /** @internal */
+  leadershipRequestTimer(): void;
   leading(message: LeaderHeartbeat): void;
   learnerState(message: LearnerState): void;
   leaseGranted(message: LeaseGranted, from: Address): void;
@@ -101,6 +107,8 @@ export interface LeaderFacade {
   snapshotRefused(message: LocalLearnerRequestsReproposal): void;
   spareTimer(): void;
   statesTaken(message: GroupMigrationResponse): void;
+  /** @internal */
+  suspendPreference(message: SuspendPreference): void;
   switchFormat(message: SwitchFormat): void;
   takeOver(message: TimeoutNow): void;
   tellNode(message: NodeInfoResponse, from: Address): void;

@@ -26,7 +26,7 @@ export interface Candidates {
 /**
  * Leader placement strategy: returns the nodes that should lead a group, best first. When there is no leader, the first node campaigns, and
  * each further node a quarter of `election.least` after the previous one. A node that is not listed never campaigns. With an empty list,
- * any node may lead, and the choice is random.
+ * any node may lead, and the choice is random. A leader yields to a node that precedes it, once that node is stable and has caught up.
  *
  * Safety does not depend on this: ballots ensure it, whichever node campaigns. Nodes therefore need not agree on the order, and it may
  * change. But the group has no leader while all listed nodes are down. The function is called often, and must neither block nor throw.

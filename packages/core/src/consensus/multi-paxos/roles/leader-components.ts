@@ -8,6 +8,8 @@ import { SkipMarkWriter } from '../features/skip-marks/skip-mark-writer.js';
 import type { ActiveLeader } from '../leader/active-leader.js';
 import type { BallotAllocator } from '../leader/election/ballot-allocator.js';
 import type { Follower } from '../leader/election/follower.js';
+import type { LeaderPreference } from '../leader/election/leader-preference.js';
+import type { LeadershipRequester } from '../leader/election/leadership-requester.js';
 import { LeadershipTransferForRepair } from '../leader/election/leadership-transfer-for-repair.js';
 import { QuiescenceHandler } from '../leader/election/quiescence-handler.js';
 import { exposeLeaderGauges } from '../leader/gauges.js';
@@ -34,6 +36,8 @@ const LEADER_PARTS: readonly LeaderPartClass[] = [DiskBackpressure, SkipMarkWrit
 export class LeaderComponents {
   readonly leader: Leader;
   readonly ballotAllocator: BallotAllocator;
+  readonly preference: LeaderPreference;
+  readonly leadershipRequester: LeadershipRequester;
   readonly reconfiguration: ReconfigurationHandler;
   readonly quiescence: QuiescenceHandler;
   readonly versions: VersionHandler;
@@ -52,6 +56,8 @@ export class LeaderComponents {
     const peers = new PeerTracker(context, effects, membershipView, options);
     const leader = (this.leader = new Leader(context, effects, options, peers, strategies, LEADER_PARTS, hooks));
     this.ballotAllocator = leader.ballots;
+    this.preference = leader.preference;
+    this.leadershipRequester = leader.requester;
     this.quiescence = new QuiescenceHandler(context, effects, leader);
     this.reconfiguration = new ReconfigurationHandler(context, effects, leader, peers, hooks);
     this.versions = new VersionHandler(context, effects, options, leader, peers, hooks);

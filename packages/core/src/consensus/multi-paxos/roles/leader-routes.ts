@@ -17,6 +17,11 @@ export const LEADER_ROUTES: Routes<LeaderComponents, LeaderMessage> = {
   [Kind.transferLeadership]: 'leader.onTransferLeadership',
   [Kind.timeoutNow]: 'leader.onTimeoutNow',
 
+  // The preferred leader
+  [Kind.leadershipRequestTimer]: 'leadershipRequester.onLeadershipRequestTimer',
+  [Kind.leadershipRequest]: 'leader.onLeadershipRequest',
+  [Kind.suspendPreference]: 'preference.onSuspendPreference',
+
   // Phase 2
   [Kind.request]: 'activeLeaderOrForwarder.onRequest',
   [Kind.flushProposals]: 'activeLeader.onFlushProposals',

@@ -1,12 +1,13 @@
 import { topology } from '@synod/core';
 import { describe, expect, test } from 'vitest';
 import type { ActiveLeader } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/active-leader.js';
+import { LeaderPreference } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/election/leader-preference.js';
 import { LeadershipTransfer } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/election/leadership-transfer.js';
 import type { PeerTracker } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/peers/peer-tracker.js';
 import type { TransferLeadership } from '../../../../../../packages/core/src/wiring/protocol.js';
 import { ballotOf, membershipViewOf } from '../../../fixtures.js';
 import { RoleBench } from '../../../role-bench.js';
-import { LeaderBench, requestOf } from '../leader-bench.js';
+import { LeaderBench, learnerStateOf, requestOf } from '../leader-bench.js';
 
 const transferTo = (to: string | undefined, otherwise: 'stay' | 'leave' = 'stay'): TransferLeadership => ({
   kind: 'handOver',
@@ -92,7 +93,8 @@ describe('a requested transfer', () => {
 });
 
 describe('rebalancing', () => {
-  const preferring = (...order: string[]) => LeaderBench.active({ strategies: { election: () => order } });
+  const preferring = (...order: string[]) =>
+    LeaderBench.active({ view: Object.assign(membershipViewOf(), { preferredLeaders: () => order }) });
 
   test('moves an idle group to the preferred node once that has caught up, unless this node lags', () => {
     const t = preferring('b', 'a').quiesce();
@@ -119,6 +121,26 @@ describe('rebalancing', () => {
   });
 });
 
+describe('a preferred follower', () => {
+  const following = () =>
+    Object.assign(new LeaderBench({ strategies: { election: () => ['a', 'b'] } }), { alive: ['b'] }).follow('1.b', 10);
+  const requests = (t: LeaderBench) =>
+    t.fire('leadership request').fire('leadership request').clear().fire('leadership request').take('leadershipRequest');
+
+  test('requests leadership, with the time for which it has been ready', () => {
+    expect(requests(following())).toMatchObject([{ to: 'leader@b', node: 'a', readyMs: 1000 }]);
+  });
+
+  test.each<[string, (t: LeaderBench) => LeaderBench]>([
+    ['stops', (t) => t.receive(transferTo(undefined, 'leave'))],
+    ['lags', (t) => t.follow('1.b', 11)],
+    ['is being repaired', (t) => t.receive(learnerStateOf({ isRepairing: true }))],
+    ['reaches no quorum', (t) => Object.assign(t, { alive: [] })],
+  ])('requests nothing while it %s', (_, impair) => {
+    expect(requests(impair(following()))).toEqual([]);
+  });
+});
+
 test('a retiring leader passes leadership to the furthest other node that the election rule allows, and redirects its proposer', () => {
   const retire = (...preferred: string[]) => {
     const t = new RoleBench('leader');
@@ -129,7 +151,7 @@ test('a retiring leader passes leadership to the furthest other node that the el
       t.context,
       t.effects,
       peers,
-      () => preferred,
+      new LeaderPreference(t.context, peers.membershipView, () => preferred, true),
       () => {},
     ).transferAfterRemoval(leading);
     return [t.receiversOf('takeOver'), t.take('leaderIs')[0]?.node];

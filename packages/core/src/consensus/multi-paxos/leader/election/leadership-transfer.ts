@@ -7,6 +7,7 @@ import type { MultiPaxosMessage } from '../../messages.js';
 import { isNodeAlive } from '../../shared/peer-liveness.js';
 import type { ActiveLeader } from '../active-leader.js';
 import type { PeerTracker } from '../peers/peer-tracker.js';
+import type { LeaderPreference } from './leader-preference.js';
 import { PendingTransfer } from './pending-transfer.js';
 
 /**
@@ -15,6 +16,9 @@ import { PendingTransfer } from './pending-transfer.js';
  */
 const TRANSFER_BACKOFF = { first: 60_000, times: 4 };
 
+/** Max time for a preferred node to show that it has caught up. It then repeats its request. */
+const PREFERRED_TRANSFER_TIMEOUT_MS = 2000;
+
 const ELECTED_AGAIN = 'it was elected again';
 
 /** Leadership transfer: hands the active leader's role to another node, once one is ready to take over. */
@@ -22,14 +26,15 @@ export class LeadershipTransfer {
   /** The earliest time (`at`) to offer leadership to the group's preferred node again, and the `pause` in ms to wait after that attempt. */
   #rebalanceBackoff = { at: Number.NEGATIVE_INFINITY, pause: TRANSFER_BACKOFF.first };
   #pending: PendingTransfer | undefined;
+  /** The last transfer that a preferred node has requested. */
+  #preferredRequest: TransferLeadership | undefined;
   readonly #blockedReasons = new WeakMap<TransferLeadership, string>();
 
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
     private readonly peerTracker: Pick<PeerTracker, 'membershipView' | 'learners' | 'truncation'>,
-    /** Returns the preferred leaders, best first, or an empty list if there is no preference. */
-    private readonly preferred: () => readonly string[],
+    private readonly preference: LeaderPreference,
     private readonly stepDown: (reason: string) => void,
   ) {}
 
@@ -44,6 +49,20 @@ export class LeadershipTransfer {
     if (leading === undefined) return void this.#blockedReasons.set(transferRequest, ELECTED_AGAIN);
     this.#pending = new PendingTransfer(leading, transferRequest, this.context.now());
     this.pollCandidates(leading);
+  }
+
+  /** Starts a transfer to a preferred node, unless another transfer is pending. */
+  startPreferredTransfer(leading: ActiveLeader, to: string): void {
+    if (this.#pending !== undefined) return;
+    this.#preferredRequest = { kind: Kind.transferLeadership, to, within: PREFERRED_TRANSFER_TIMEOUT_MS, otherwise: 'stay' };
+    this.startTransfer(leading, this.#preferredRequest);
+  }
+
+  /** Transfers leadership to a node that only `witness` can reach. It cannot catch up first, and recovers the log in phase 1. */
+  transferAcrossCut(leading: ActiveLeader, to: string, witness: string): void {
+    this.preference.recordGrant(to, leading);
+    this.stepDown(`it is cut off from the preferred leader ${to}, which reaches a quorum through ${witness}`);
+    this.effects.send(this.context.address('acceptor', witness), { kind: Kind.relayTimeoutNow, to, ballot: leading.ballot });
   }
 
   /** Ends the pending leadership transfer. `blockedReason` is the reason to report if this node still leads. */
@@ -82,7 +101,12 @@ export class LeadershipTransfer {
     const next = this.#mostAdvancedOf(caughtUp) ?? (isExpired && otherwise === 'leave' ? this.#mostAdvancedOf(candidates) : undefined);
     if (next !== undefined) {
       this.#end(ELECTED_AGAIN);
-      this.#transferTo(next, leading, `it was asked to transfer leadership to ${next}`);
+      const isPreferred = pending.request === this.#preferredRequest;
+      if (isPreferred) this.preference.recordGrant(next, leading);
+      else if (otherwise === 'stay' && this.preference.isEnforced)
+        for (const node of this.peerTracker.membershipView.mayLead)
+          this.effects.send(this.context.address('leader', node), { kind: Kind.suspendPreference, successor: next });
+      this.#transferTo(next, leading, isPreferred ? `${next} is preferred as leader` : `it was asked to transfer leadership to ${next}`);
     } else if (isExpired) this.#end(this.#noSuccessorReason(candidates, to, leading.commit));
   }
 
@@ -96,6 +120,7 @@ export class LeadershipTransfer {
 
   /** Transfers leadership to the preferred node while the group is idle, so that leaders are spread over the nodes. */
   transferToPreferred(leading: ActiveLeader): void {
+    if (this.preference.isEnforced) return;
     const next = this.#preferredSuccessor(leading.commit);
     if (next !== undefined) this.#transferTo(next, leading, `it is the turn of ${next}`);
   }
@@ -113,7 +138,7 @@ export class LeadershipTransfer {
   #preferredSuccessor(commit: number): string | undefined {
     const { context } = this;
     const { learners } = this.peerTracker;
-    const next = this.preferred().find((node) => isNodeAlive(context, node));
+    const next = this.preference.order().find((node) => isNodeAlive(context, node));
     if (next === undefined || next === context.self.node || learners.executedBy(next) < commit) return undefined;
     const { at, pause: delayMs } = this.#rebalanceBackoff;
     if (context.now() < at) return undefined;
@@ -129,7 +154,7 @@ export class LeadershipTransfer {
   }
 
   get #successors(): readonly string[] {
-    const preferred = this.preferred();
+    const preferred = this.preference.order();
     return preferred.length > 0 ? preferred : this.peerTracker.membershipView.mayLead;
   }
 
@@ -159,7 +184,7 @@ export class LeadershipTransfer {
 
   /** The node to which a leader that was removed from the cluster hands over: the eligible member that has executed the most of the log. */
   get #mostAdvancedSuccessor(): string | undefined {
-    const preferred = this.preferred();
+    const preferred = this.preference.order();
     const others = this.peerTracker.membershipView.leaders.filter(
       (node) => node !== this.context.self.node && (preferred.length === 0 || preferred.includes(node)),
     );

@@ -1,0 +1,80 @@
+import type { ActorContext } from '../../../../actor/actor.js';
+import type { LeadershipRequest, SuspendPreference } from '../../messages.js';
+import type { MembershipView } from '../../shared/membership-view.js';
+import { isNodeAlive } from '../../shared/peer-liveness.js';
+import type { ActiveLeader } from '../active-leader.js';
+
+/** Time for which a preferred node must have been ready before a busy leader yields to it. */
+const PROBATION_MS = 10_000;
+/** The same across a cut, where it is shorter because no node serves all groups meanwhile. */
+export const CUT_PROBATION_MS = 2000;
+/** A node's probation grows by this factor with each leadership that it loses early, at most `MAX_EARLY_LOSSES` times. */
+const PROBATION_FACTOR = 3;
+const MAX_EARLY_LOSSES = 4;
+/** Time after a transfer within which a loss of leadership counts as early. */
+const EARLY_LOSS_MS = 300_000;
+/** Time for which a transfer that an operator has requested suspends the preference. */
+const SUSPENSION_MS = 300_000;
+
+/** Decides whether the leader grants the `LeadershipRequest` of a preferred node. (`RULES.md` §14) */
+export class LeaderPreference {
+  #suspendedUntil = Number.NEGATIVE_INFINITY;
+  /** By node, the time at which its last request was granted, and the number of grants since it last kept its leadership. */
+  readonly #grants = new Map<string, { readonly at: number; readonly count: number }>();
+
+  constructor(
+    private readonly context: ActorContext,
+    private readonly membershipView: Pick<MembershipView, 'witnesses'>,
+    /** Returns the preferred leaders, best first, or an empty list if there is no preference. */
+    readonly order: () => readonly string[],
+    private readonly isExplicit: boolean,
+  ) {}
+
+  /** False if the order only spreads leaders over the nodes, which is not worth a pause of a busy group. */
+  get isEnforced(): boolean {
+    return this.isExplicit || this.membershipView.witnesses.length > 0;
+  }
+
+  outranks(node: string, other: string): boolean {
+    return this.isEnforced && node !== other && this.order().find((each) => each === node || each === other) === node;
+  }
+
+  /** A transfer to the most preferred node ends a suspension. */
+  onSuspendPreference({ successor }: SuspendPreference): void {
+    this.#suspendedUntil = this.context.now() + (successor === this.order()[0] ? 0 : SUSPENSION_MS);
+    this.#grants.clear();
+  }
+
+  /** Returns true if the leader should yield to a node that reaches it directly. */
+  grants(request: LeadershipRequest, leading: ActiveLeader): boolean {
+    const { node, readyMs } = request;
+    if (this.context.now() < this.#suspendedUntil || !this.outranks(node, this.context.self.node)) return false;
+    if (this.#earlyLosses(node, leading) === 0) return leading.isQuiesced || readyMs >= PROBATION_MS;
+    return this.#hasPassed(PROBATION_MS, request, leading);
+  }
+
+  /** Returns true if the leader should yield to a node that reaches it through a witness. Availability overrides a suspension. */
+  grantsAcrossCut(request: LeadershipRequest, leading: ActiveLeader): boolean {
+    const { node, isCutOff } = request;
+    const { context } = this;
+    const silenceMs = context.now() - (context.pulseOf?.(node)?.at ?? leading.since);
+    if (!isCutOff && silenceMs < CUT_PROBATION_MS) return false;
+    // Only the side with the best node gains leaders, or the two sides could swap their groups.
+    const best = this.order().find((each) => each === node || isNodeAlive(context, each));
+    return best === node && this.#hasPassed(CUT_PROBATION_MS, request, leading);
+  }
+
+  recordGrant(node: string, leading: ActiveLeader): void {
+    this.#grants.set(node, { at: this.context.now(), count: Math.min(MAX_EARLY_LOSSES, this.#earlyLosses(node, leading) + 1) });
+  }
+
+  /** Counts only this leader's time in office, because a node may stay ready although its elections fail. */
+  #hasPassed(probationMs: number, { node, readyMs }: LeadershipRequest, leading: ActiveLeader): boolean {
+    return Math.min(readyMs, this.context.now() - leading.since) >= probationMs * PROBATION_FACTOR ** this.#earlyLosses(node, leading);
+  }
+
+  #earlyLosses(node: string, { since }: ActiveLeader): number {
+    const last = this.#grants.get(node);
+    return last !== undefined && since - last.at < EARLY_LOSS_MS ? last.count : 0;
+  }
+}
