@@ -67,6 +67,14 @@ test('a change waits for a member or a new node that lacks the rule', () => {
   }
 });
 
+test('a client that lacks the rule keeps writing and reading', () => {
+  const cluster = new VirtualCluster({ parts: [counters] }).startAll();
+  const client = cluster.start('client', { parts: [withoutRules] });
+  expect([add(cluster, withoutRules, 'client'), change(cluster, { quorums: fastMajority }, 'client')]).toEqual([2, 'done']);
+  expect(add(cluster.crash(cluster.leader()), withoutRules, 'client')).toBe(4);
+  expect(cluster.outcome(client.of(withoutRules).query$('total'))).toBe(4);
+});
+
 test('unsafe fast quorums are refused, and so is a fast rule without a Fast Paxos group', () => {
   expect(change(new VirtualCluster({ parts: [counters] }).startAll(), { quorums: fastCounts({ fast: 2 }) })).toContain(
     'twice the acceptors',
@@ -76,11 +84,11 @@ test('unsafe fast quorums are refused, and so is a fast rule without a Fast Paxo
 });
 
 test('changes of the fast quorums keep every invariant under faults', () => {
-  const operate = changeMembers(topology.nodes, fastMajority, (random, { length }) =>
+  const operate = changeMembers(ABC, fastMajority, (random, { length }) =>
     random.pick([fastMajority, twoThirds, fastCounts({ phase1: length, fast: Math.floor(length / 2) + 1 })]),
   );
-  const subject = { ...changingFastListOn(topology), operate, coverage: [newQuorums] };
-  const runs = seeds(2, 40).map((seed) => simulate({ ...subject, seed, faults: allFaults, network: rough }));
+  const subject = { ...changingFastListOn(colocated(ABC)), operate, coverage: [newQuorums] };
+  const runs = seeds(1, 40).map((seed) => simulate({ ...subject, seed, faults: allFaults, network: rough }));
   for (const { verdict } of runs) expect(verdict).toEqual({ verdict: 'passed' });
   expect(runs.some(({ coverage }) => coverage[newQuorums.name])).toBe(true);
 });

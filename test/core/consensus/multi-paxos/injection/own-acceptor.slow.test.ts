@@ -11,7 +11,7 @@ import { VirtualCluster } from '../../../../support/virtual-cluster.js';
 
 test("the manual's acceptor keeps every invariant under faults, with leases and membership changes", () => {
   const subject = changingLeasedListOn(colocated(['a', 'b', 'c']), () => [ownAcceptor]);
-  const runs = seeds(2, 40).map((seed) => simulate({ ...subject, seed, faults: allFaults, network: rough }));
+  const runs = seeds(1, 40).map((seed) => simulate({ ...subject, seed, faults: allFaults, network: rough }));
   for (const { verdict } of runs) expect(verdict).toEqual({ verdict: 'passed' });
   for (const name of ['read by lease', newEra.name])
     expect(

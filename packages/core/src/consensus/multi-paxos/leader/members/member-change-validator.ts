@@ -156,7 +156,9 @@ export class MemberChangeValidator {
           [...members, ...newest.members.filter(({ node }) => this.nodeInfo.isResponsive(node))];
     const missing = this.nodeInfo.nodesWithoutRule([...new Set(namesOf(affected))], quorums.name);
     if (missing.length === 0) return undefined;
-    return waiting(`${missing.join(', ')} must confirm support for the quorums ${quorums.name} first. Start or upgrade each such node`);
+    return waiting(
+      `${missing.join(', ')} must confirm support for the quorums ${quorums.name} first. If one is down or old, start or upgrade it`,
+    );
   }
 
   /** Returns a human-readable reason if unresponsive nodes would prevent the reconfiguration from starting or from completing. */
