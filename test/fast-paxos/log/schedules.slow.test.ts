@@ -256,7 +256,7 @@ describe('a coordinator', () => {
       t.submit('C', `y${i}`);
       t.deliver('B→A,D', 'fastPropose').deliver('C→E', 'fastPropose').deliverAll().runFor(30);
     }
-    expect(t.traced.find(({ event }) => event === 'fallBack')?.reason).toBe('too much collides');
+    expect(t.traced.find(({ event }) => event === 'fallBack')?.reason).toBe('too many commands collide');
     t.runFor(1000);
     expect(t.applied('A')).toEqual(t.applied('D'));
   });

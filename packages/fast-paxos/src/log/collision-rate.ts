@@ -2,11 +2,12 @@ import type { FastOptions } from './options.js';
 import type { FastMode } from './strategies.js';
 
 /** Number of decided slots over which the collision rate is computed. */
-const SAMPLE_SLOTS = 32;
+export const SAMPLE_SLOTS = 32;
 const MAX_BACKOFF_FACTOR = 16;
+export const COLLISIONS_REASON = 'too many commands collide';
 
 /**
- * The default policy for using the fast path (`FastMode`). It falls back to classic Paxos if too many slots have colliding proposals, and
+ * A policy for using the fast path (`FastMode`). It falls back to classic Paxos if too many slots have colliding proposals, and
  * backs off exponentially before it allows the fast path again.
  */
 export class CollisionRate implements FastMode {
@@ -16,11 +17,13 @@ export class CollisionRate implements FastMode {
   #decided = 0;
   #collided = 0;
   #isOverLimit = false;
+  #backoffReason = COLLISIONS_REASON;
 
   constructor(private readonly options: Pick<FastOptions, 'collisions' | 'holdOff'>) {}
 
   reasonToClose(now: number): string | undefined {
-    return this.#isOverLimit || now < this.#closedUntil ? 'too much collides' : undefined;
+    if (this.#isOverLimit) return COLLISIONS_REASON;
+    return now < this.#closedUntil ? this.#backoffReason : undefined;
   }
 
   decided(how: 'fast' | 'after a collision'): void {
@@ -34,6 +37,7 @@ export class CollisionRate implements FastMode {
   }
 
   closed(now: number): void {
+    this.#backoffReason = this.#isOverLimit ? COLLISIONS_REASON : 'the leader is backing off';
     this.#closedUntil = now + this.options.holdOff * this.#backoffFactor;
     this.#backoffFactor = Math.min(2 * this.#backoffFactor, MAX_BACKOFF_FACTOR);
     this.#isOverLimit = false;

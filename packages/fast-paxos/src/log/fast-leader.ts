@@ -1,13 +1,13 @@
 import { type ActorContext, type Address, type Ballot, type Effects, type Role, sameBallot } from '@synod/core/consensus';
 import { Leader, type MembershipView, type MultiPaxosOptions, type Placement, type Request } from '@synod/core/multi-paxos';
 import { crashesTolerated, type FastQuorumSystem } from '../quorums.js';
-import { CollisionRate } from './collision-rate.js';
+import { DefaultFastMode } from './default-fast-mode.js';
 import { hasWaitingProposer, requestOf } from './entry-helpers.js';
 import { FastPhase2 } from './fast-phase-2.js';
 import { FastValuePicker } from './fast-value-picker.js';
 import type { FallBack, FastAccepted, FastLeaderMessage, FastPaxosMessage, FastPropose } from './messages.js';
 import type { FastOptions } from './options.js';
-import { type Coordinator, type FastStrategies, recoveryRuleOf } from './strategies.js';
+import { type Coordinator, type FastMode, type FastStrategies, recoveryRuleOf } from './strategies.js';
 
 /**
  * The Fast Paxos coordinator: a Multi-Paxos leader with a different rule for picking values after phase 1, and a different phase 2.
@@ -15,18 +15,20 @@ import { type Coordinator, type FastStrategies, recoveryRuleOf } from './strateg
  */
 export class FastLeader implements Role<FastLeaderMessage | Request> {
   readonly leader: Leader;
+  readonly #fastMode: FastMode;
   #coordinator: Coordinator | undefined;
 
   constructor(
-    context: ActorContext,
+    private readonly context: ActorContext,
     effects: Effects<FastPaxosMessage>,
     roster: MembershipView,
     options: MultiPaxosOptions,
-    fast: FastOptions,
+    fast: Required<FastOptions>,
     strategies: FastStrategies = {},
   ) {
-    const { coordinator = (term) => new FastPhase2(term), fastMode = (options) => new CollisionRate(options) } = strategies;
-    const common = { effects, roster, fast, fastMode: fastMode(fast), recovery: recoveryRuleOf(strategies) };
+    const { coordinator = (term) => new FastPhase2(term), fastMode } = strategies;
+    this.#fastMode = fastMode === undefined ? new DefaultFastMode(fast) : fastMode(fast);
+    const common = { effects, roster, fast, fastMode: this.#fastMode, recovery: recoveryRuleOf(strategies) };
     const updateToleranceGauge = ({ quorum }: Pick<Placement, 'quorum'>): void => {
       context.gauges.tolerates = crashesTolerated(quorum as FastQuorumSystem);
     };
@@ -45,6 +47,7 @@ export class FastLeader implements Role<FastLeaderMessage | Request> {
     const coordinator = this.#coordinatorAt(ballot);
     // Drop expired proposals. A proposer sends any retry to the leader as an ordinary request.
     if (entries.some(({ until }) => until !== undefined && until < (this.leader.time ?? 0))) return;
+    for (const { payload, origin } of entries) this.#fastMode.recordBatch?.(this.context.now(), payload.length, origin);
     if (coordinator === undefined) for (const entry of entries.filter(hasWaitingProposer)) this.leader.request(requestOf(entry));
     else {
       coordinator.guest(node);
@@ -58,7 +61,13 @@ export class FastLeader implements Role<FastLeaderMessage | Request> {
   }
 
   request(request: Request): void {
-    if (this.leader.leads !== undefined) this.#coordinator?.guest(request.origin);
+    const coordinator = this.leader.leads === undefined ? undefined : this.#coordinator;
+    coordinator?.guest(request.origin);
+    if (request.seq > 0 && this.#fastMode.recordBatch !== undefined) {
+      this.#fastMode.recordBatch(this.context.now(), request.payload.length, request.origin);
+      // A fallback must start before the request is queued, so that the next ballot proposes it.
+      coordinator?.checkFastMode?.();
+    }
     this.leader.request(request);
   }
 

@@ -5,6 +5,8 @@ import { FastPathAnnouncer } from './fast-path-announcer.js';
 import type { BallotOpened } from './messages.js';
 import type { CoordinatorContext } from './strategies.js';
 
+const NEW_BALLOT_REASON = 'the ballot is starting';
+
 /**
  * Controls when a ballot is open, which means that proposers may send entries directly to the acceptors. A ballot starts closed. Once
  * everything that earlier ballots may have chosen is decided, and a fast quorum responds, all slots from the next one on are opened. They
@@ -23,7 +25,7 @@ export class FastPathController {
   ) {
     const { context, effects, placement, roster } = leader;
     this.announcer = new FastPathAnnouncer(context, effects, placement.proposers, roster, () => this.#announcement);
-    context.gauges.fast = false;
+    this.#setStatus(false, NEW_BALLOT_REASON);
   }
 
   /** The first slot that is open to proposers, or undefined while the ballot is closed. */
@@ -47,13 +49,14 @@ export class FastPathController {
     const { context, effects, placement, ballot } = this.leader;
     const reason = this.#reasonToClose(now, alive);
     if (reason !== undefined) {
-      if (this.#from !== undefined) this.fallBack(reason);
+      if (this.#from === undefined) this.#setStatus(false, reason);
+      else this.fallBack(reason);
       return false;
     }
     if (this.#from === undefined) {
+      this.#setStatus(knowsAll, knowsAll ? undefined : NEW_BALLOT_REASON);
       if (!knowsAll) return false;
       this.#from = this.phase2.next;
-      context.gauges.fast = true;
       this.#trace({ event: 'open', ballot, from: this.#from });
     }
     for (const node of placement.acceptors) effects.send(context.address('acceptor', node), { kind: 'any', ballot, from: this.#from });
@@ -70,8 +73,14 @@ export class FastPathController {
   /** Reports a decided slot to the fast-path policy (`FastMode`), and falls back to classic Paxos if the policy then asks for that. */
   decided(how: 'fast' | 'after a collision'): void {
     if (this.#closing) return;
+    this.leader.fastMode.decided(how);
+    this.checkFastMode();
+  }
+
+  /** Falls back to classic Paxos if the ballot is open and the policy has a reason to close it. */
+  checkFastMode(): void {
+    if (this.#from === undefined) return;
     const { context, fastMode } = this.leader;
-    fastMode.decided(how);
     const reason = fastMode.reasonToClose(context.now());
     if (reason !== undefined) this.fallBack(reason);
   }
@@ -89,9 +98,15 @@ export class FastPathController {
     effects.send(context.self, { kind: 'fallBack', ballot, reason });
   }
 
-  /** Clears the gauge that reports the fast path as active. Called when the leader steps down. */
+  /** Clears the status of the fast path. Called when the leader steps down. */
   end(): void {
-    this.leader.context.gauges.fast = false;
+    this.#setStatus(false, undefined);
+  }
+
+  #setStatus(isOpen: boolean, closedReason: string | undefined): void {
+    const { gauges } = this.leader.context;
+    gauges.fast = isOpen;
+    gauges.fastClosedReason = closedReason;
   }
 
   #trace(event: FastEvent): void {

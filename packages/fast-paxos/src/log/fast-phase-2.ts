@@ -7,6 +7,7 @@ import { hasWaitingProposer, requestOf } from './entry-helpers.js';
 import type { FastEvent } from './events.js';
 import { FastPathController } from './fast-path-controller.js';
 import type { FastAccepted, FastPropose } from './messages.js';
+import { QuorumTimer } from './quorum-timer.js';
 import { CHUNK_BYTES } from './size-limits.js';
 import { type Coordinator, type CoordinatorContext, resolveCollision } from './strategies.js';
 
@@ -22,6 +23,8 @@ const MAX_STALLED_SLOT_RETRIES = 3;
  * §2.2, §3.2 and §3.3)
  */
 export class FastPhase2 implements Coordinator {
+  /** @internal */
+  readonly heartbeatObserver: NonNullable<Coordinator['heartbeatObserver']>;
   /** The quorum system of the membership configuration that this ballot belongs to. */
   readonly #quorum: FastQuorumSystem;
   readonly #classic: Proposals;
@@ -52,6 +55,7 @@ export class FastPhase2 implements Coordinator {
     this.#classic = new Proposals({ ...leader, chosen: (first, entries) => this.#chosen(first, entries) });
     this.#slots = new ContestedSlotTable(quorum);
     this.#fastPath = new FastPathController(leader, this, quorum);
+    this.heartbeatObserver = new QuorumTimer(leader.context, quorum, leader.fastMode);
   }
 
   get #learner(): string {
@@ -172,6 +176,11 @@ export class FastPhase2 implements Coordinator {
    */
   guest(node: string): void {
     this.#fastPath.announcer.recordActivity(node);
+  }
+
+  /** @internal */
+  checkFastMode(): void {
+    this.#fastPath.checkFastMode();
   }
 
   // ── with each heartbeat ────────────────────────────────────────────────────────────────────────────────────────────

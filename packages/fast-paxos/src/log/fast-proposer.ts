@@ -55,6 +55,7 @@ export class FastProposer implements Role<FastProposerMessage | Reply | LeaderRe
     private readonly roster: MembershipView,
     private readonly options: MultiPaxosOptions,
     join: (commands: readonly Uint8Array[]) => Uint8Array,
+    private readonly largeBatchBytes = Number.POSITIVE_INFINITY,
   ) {
     this.proposer = new Proposer(context, effects, roster, options, join, (request, leader, attempt, byLogTime) =>
       this.#route(request, leader, attempt, byLogTime),
@@ -88,9 +89,10 @@ export class FastProposer implements Role<FastProposerMessage | Reply | LeaderRe
   #route(request: Request, leader: string, attempt: number, byLogTime: () => Request): 'elsewhere' | undefined {
     const open = this.#usableBallot;
     // Send only a batch's first attempt directly to the acceptors. Retries go to the leader, and so does the request that opens the client
-    // session (`seq` 0), because it must be ordered before any batch.
+    // session (`seq` 0), because it must be ordered before any batch. A large batch goes there too, so that the leader can close the fast
+    // path before every vote carries a copy of it.
     const voters = open && votersAt(this.roster, open.ballot);
-    if (open === undefined || voters === undefined || attempt > 1 || request.seq === 0) {
+    if (open === undefined || voters === undefined || attempt > 1 || request.seq === 0 || request.payload.length >= this.largeBatchBytes) {
       this.effects.send(this.context.address('leader', leader), request);
       return undefined;
     }

@@ -20,6 +20,11 @@ export interface FastOptions {
    * Paxos §3.2). That saves a message delay if all acceptors receive the same votes, and costs a message for each pair of acceptors.
    */
   readonly steps: number;
+  /**
+   * Size from which proposers send a batch to the leader, and the default `FastMode` closes the fast path. With a custom `FastMode`,
+   * proposers apply it only if it is set explicitly.
+   */
+  readonly largeBatchBytes?: number;
 }
 
 /** The Fast Paxos settings as users give them. All have a default. */
@@ -30,15 +35,21 @@ export interface FastSettings extends Partial<FastOptions> {
   readonly patience?: number;
 }
 
-export const FAST_DEFAULTS: FastOptions = { patience: 100, collisions: 0.25, holdOff: 2000, steps: 1 };
+export const FAST_DEFAULTS: Required<FastOptions> = {
+  patience: 100,
+  collisions: 0.25,
+  holdOff: 2000,
+  steps: 1,
+  largeBatchBytes: 64 * 1024,
+};
 
 const MAX_STEPS = 8;
 
 const check = new SettingsCheck('fastPaxos.fast', ['patience', 'collisions', 'holdOff']);
 
 /** Validates the options and applies the defaults. Throws `ConfigurationError` (`BAD_OPTION`), naming the invalid option. */
-export const withFastDefaults = (given: FastSettings): FastOptions => {
-  const merged = check.withDefaults(given, FAST_DEFAULTS) as FastOptions;
+export const withFastDefaults = (given: FastSettings): Required<FastOptions> => {
+  const merged = check.withDefaults(given, FAST_DEFAULTS) as Required<FastOptions>;
   if (merged.collisions > 1) check.refuse(`collisions is ${merged.collisions}; it must be a fraction above 0 and at most 1`);
   if (merged.steps > MAX_STEPS) check.refuse(`steps is ${merged.steps}; it must be a whole number from 1 to ${MAX_STEPS}`);
   return merged;

@@ -46,8 +46,10 @@ export const fastPaxosLog = (given: FastSettings = {}): LogProtocol => {
   const fast = withFastDefaults(given);
   return {
     name: NAME,
-    proposer: (context, effects, placement, options, join) => {
-      const extension = new FastProposer(context, effects, MembershipView.of(placement), options, join);
+    proposer: (context, effects, placement, options, join, strategies?: FastStrategies) => {
+      // A custom policy may keep the fast path open for large batches, which a detour through the leader would then only delay.
+      const largeBatchBytes = strategies?.fastMode === undefined ? fast.largeBatchBytes : given.largeBatchBytes;
+      const extension = new FastProposer(context, effects, MembershipView.of(placement), options, join, largeBatchBytes);
       return extended(extension.proposer, extension);
     },
     leader: (context, effects, placement, options, strategies?: FastStrategies) => {

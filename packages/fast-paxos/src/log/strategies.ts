@@ -43,8 +43,9 @@ export type RecoveryRule = (collision: Collision) => VotesFor<Entry> | undefined
  */
 export interface FastMode {
   /**
-   * Returns the reason, for traces, why only the coordinator should propose at present, or undefined if there is none. Called on each
-   * heartbeat and after each decision. If it returns a reason while a ballot is open, the coordinator starts a new ballot.
+   * Returns the reason, for the status and traces, why only the coordinator should propose at present, or undefined if there is none. Called
+   * on each heartbeat, after each decision, and after `recordBatch` for a batch that the leader is about to propose in an open ballot.
+   * If it returns a reason while a ballot is open, the coordinator starts a new ballot.
    */
   reasonToClose(now: number): string | undefined;
   /**
@@ -57,6 +58,13 @@ export interface FastMode {
    * a fast quorum.
    */
   closed(now: number): void;
+  /**
+   * Called with the times in ms from a heartbeat of the leader until a classic quorum and a fast quorum had replied, whether the path is
+   * open or closed. One heartbeat is timed at a time, so a pause of a node yields one high value.
+   */
+  recordQuorumLatency?(now: number, classicMs: number, fastMs: number): void;
+  /** Called with the size and the proposer of each batch that this node's leader role receives, whether the path is open or closed. */
+  recordBatch?(now: number, bytes: number, origin: string): void;
 }
 
 /** Phase 2 of a Fast Paxos leader, in whose slots proposers may also send entries directly to the acceptors. */
@@ -70,6 +78,8 @@ export interface Coordinator extends Phase2 {
    * open.
    */
   guest(node: string): void;
+  /** @internal Closes the fast path at once if the `FastMode` has a reason to. */
+  checkFastMode?(): void;
 }
 
 /** The dependencies of a `Coordinator`. */
@@ -87,7 +97,10 @@ export interface FastStrategies extends LeaderStrategies {
   readonly coordinator?: (term: CoordinatorContext) => Coordinator;
   /** The rule that resolves collisions. Default: `mostVotes`. */
   readonly recovery?: RecoveryRule;
-  /** Creates the policy that decides when proposers may use the fast path. Default: `CollisionRate`. */
+  /**
+   * Creates the policy that decides when proposers may use the fast path. The default extends `CollisionRate`: it also closes the path
+   * while the fast quorum is slow or batches are large.
+   */
   readonly fastMode?: (options: FastOptions) => FastMode;
 }
 

@@ -28,7 +28,7 @@ export type RoleOf<Given extends readonly unknown[] = []> = (
 export interface LogProtocol {
   /** The protocol's name and version. */
   readonly name: string;
-  readonly proposer: RoleOf<[join: (commands: readonly Uint8Array[]) => Uint8Array]>;
+  readonly proposer: RoleOf<[join: (commands: readonly Uint8Array[]) => Uint8Array, strategies?: LeaderStrategies]>;
   readonly leader: RoleOf<[strategies?: LeaderStrategies]>;
   readonly acceptor: RoleOf<[strategies?: LeaderStrategies]>;
   readonly learner: RoleOf<[replica: Replica]>;

@@ -59,6 +59,7 @@ export class LinearizableReads {
    */
   heartbeat(invitesToQuiesce: (node: string, round: number) => true | undefined): void {
     const round = this.#rounds.begin([], 0);
+    this.phase2.heartbeatObserver?.onSent(round);
     this.decisions.heartbeat(round, this.phase2.commit, (node) => invitesToQuiesce(node, round));
     this.#lease.renew();
   }
@@ -66,6 +67,7 @@ export class LinearizableReads {
   /** Handles a response to heartbeat `round`. Returns false if it is stale or a duplicate. */
   onHeartbeatAck(node: string, round: number, end: number): boolean {
     const confirmed = this.#rounds.onHeartbeatAck(node, round, end);
+    this.phase2.heartbeatObserver?.onAck(node, round);
     for (const each of confirmed ?? []) this.#onLeadershipConfirmed(each);
     return confirmed !== undefined;
   }
