@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { COMPARED, costsOf } from '../simulator/src/protocol-costs.js';
+import { trafficTable } from '../simulator/src/regions/regional-costs.js';
 import { textOf } from './blocks.js';
 
 const rounded = (value: number): string => String(Number(value.toFixed(1)));
@@ -11,4 +12,8 @@ test('the documented figures for three nodes match the measurements', () => {
     return `| \`${protocol}\` | ${figures} | ${outage.toFixed(0)} ms |`;
   });
   expect(textOf('docs/choose-a-protocol.md')).toContain(rows.join('\n'));
+});
+
+test('the documented traffic of Fast Paxos matches the measurements', () => {
+  expect(textOf('docs/choose-a-protocol.md')).toContain([...trafficTable()].join('\n'));
 });

@@ -1,8 +1,9 @@
 import { exitOnBrokenPipe, exitWithError, numberFrom, onlyOptions } from '../../../packages/redis-store/dist/cli-helpers.js';
 import { measureOverNats } from './over-nats.js';
 import { COMPARED, costsOf } from './protocol-costs.js';
+import { latencyTable, trafficTable } from './regions/regional-costs.js';
 
-const HELP = `npm run compare -- [--nats] [--seconds N]
+const HELP = `npm run compare -- [--nats | --regions] [--seconds N]
 
 Prints the cost of a command for each protocol, on three and five nodes, in virtual time with 5 ms between nodes: the message delays at
 the leader (or fastest node), at the other nodes, and while all nodes write the same key; the frames and syncs of the whole cluster for a
@@ -10,6 +11,9 @@ command from a non-leader; and the outage when a node crashes.
 
 With --nats, measures instead the latency of Speculative Paxos and Multi-Paxos at each of three nodes, over a local nats-server, for N
 seconds each (default: 6).
+
+With --regions, compares instead Multi-Paxos and Fast Paxos between cloud regions, in virtual time: the mean latency of writes during N
+seconds (default: 6), and how many times a command crosses the network.
 `;
 
 const COLUMNS = ['nodes', 'protocol', 'leader', 'others', 'same key', 'frames', 'syncs', 'outage ms'];
@@ -34,10 +38,20 @@ const line = (cells: readonly (string | number)[]): string =>
 
 exitOnBrokenPipe();
 try {
-  const given = onlyOptions({ help: { type: 'boolean', short: 'h' }, nats: { type: 'boolean' }, seconds: { type: 'string' } });
+  const given = onlyOptions({
+    help: { type: 'boolean', short: 'h' },
+    nats: { type: 'boolean' },
+    regions: { type: 'boolean' },
+    seconds: { type: 'string' },
+  });
+  const seconds = numberFrom('seconds', given.seconds ?? '6', 0.1, 3600);
   if (given.help) console.log(HELP);
-  else if (given.nats) {
-    const measured = await measureOverNats(numberFrom('seconds', given.seconds ?? '6', 0.1, 3600));
+  else if (given.regions) {
+    for (const row of latencyTable(1000 * seconds)) console.log(row);
+    console.log();
+    for (const row of trafficTable()) console.log(row);
+  } else if (given.nats) {
+    const measured = await measureOverNats(seconds);
     console.log(line(['nodes', 'protocol', 'leader ms', 'others ms', 'commands', 'taken back']));
     for (const { protocol, leader, others, commands, takenBack } of measured)
       console.log(line([3, protocol, leader.toFixed(2), others.toFixed(2), commands, takenBack]));

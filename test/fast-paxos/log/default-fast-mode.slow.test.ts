@@ -1,0 +1,173 @@
+import { multiPaxos, quorums, topology } from '@synod/core';
+import { between, SeededRandom } from '@synod/core/simulation';
+import { CollisionRate, fastCounts, fastMode, fastPaxos, fastSets, twoThirds } from '@synod/fast-paxos';
+import { describe, expect, test } from 'vitest';
+import { copiesOf, equidistant, inRegions, latenciesOf, SCENARIOS } from '../../simulator/src/regions/regional-costs.js';
+import { type Deployment, WideAreaCluster } from '../../simulator/src/regions/wide-area-cluster.js';
+import { byTier } from '../../support/tier.js';
+
+const DELAY_MS = 30;
+const EQUAL = equidistant(3, 2 * DELAY_MS);
+const UNEQUAL = inRegions('virginia', 'ohio', 'oregon');
+const LARGE_BYTES = 70_000;
+const SLOW = 'the fast quorum is slow';
+
+const pathOf = ({ status }: WideAreaCluster): unknown => status.fastClosedReason ?? (status.fast === true && 'open');
+
+const delaysAt = (cluster: WideAreaCluster, node: string, commandBytes = 1): number =>
+  Math.round(cluster.measure([node], { durationMs: 300, pauseMs: 20, commandBytes }) / DELAY_MS);
+
+/** Returns a deployment in which the links of the nodes in `far` take `farMs()` for a round trip. */
+const withFar = (base: Deployment, far: readonly string[], farMs: () => number): Deployment => ({
+  ...base,
+  roundTripMs: (from, to) => (far.includes(from) || far.includes(to) ? farMs() : base.roundTripMs(from, to)),
+});
+
+describe.each(SCENARIOS)('$title', (scenario) => {
+  // Collisions cost most on five nodes, so every tier runs that case.
+  test.each(scenario.topology.nodes.length > 3 ? [1, 16] : byTier([1], [1, 16]))(
+    'a write of %i callers takes at most 1.15 times as long as in Multi-Paxos',
+    (callers) => {
+      const [multi, fast] = latenciesOf(scenario, callers, callers > 1 ? 4000 : 1500);
+      expect(fast / multi).toBeLessThanOrEqual(1.15);
+    },
+  );
+});
+
+describe('sustained contention', () => {
+  test('costs one ballot and at most 1.1 times the latency of Multi-Paxos, and the path reopens afterwards', () => {
+    const [classic, cluster] = [new WideAreaCluster(EQUAL, multiPaxos()), new WideAreaCluster(EQUAL, fastPaxos())];
+    const round = (): number => Number.parseInt(String(cluster.status.ballot), 10);
+    const before = round();
+    const load = (target: WideAreaCluster): number => target.measure([...'abcabc'], { durationMs: 8000, pauseMs: 2 });
+    expect(load(cluster) / load(classic)).toBeLessThanOrEqual(1.1);
+    expect([round() - before, pathOf(cluster)]).toEqual([1, 'too many commands collide']);
+    cluster.measure([...'bbbbbb'], { durationMs: 3000, pauseMs: 2 });
+    expect([pathOf(cluster), delaysAt(cluster, 'c')]).toEqual(['open', 2]);
+  });
+});
+
+describe('the latency of the fast quorum', () => {
+  test('closes the path, does not change it between the limits, and reopens it', () => {
+    let farMs = 60;
+    const deployment = withFar({ ...EQUAL, clients: ['client'] }, ['c'], () => farMs);
+    const cluster = new WideAreaCluster(deployment, fastPaxos());
+    const pathAt = (ms: number): unknown => {
+      farMs = ms;
+      cluster.world.runFor(5000);
+      return pathOf(cluster);
+    };
+    expect([85, 200, 85].map(pathAt)).toEqual(['open', SLOW, SLOW]);
+    expect([cluster.status.fast, delaysAt(cluster, 'b'), delaysAt(cluster, 'client')]).toEqual([false, 4, 4]);
+    expect([pathAt(60), delaysAt(cluster, 'b'), delaysAt(cluster, 'client')]).toEqual(['open', 2, 3]);
+  });
+
+  test('is measured again after lost heartbeats, and the status names each stage', () => {
+    let farMs = 60;
+    const deployment = withFar(EQUAL, ['c'], () => farMs);
+    const cluster = new WideAreaCluster(deployment, fastPaxos({ fast: { holdOff: 5000 } }));
+    const heal = cluster.world.network.partition(['a', 'b'], ['c']);
+    cluster.world.runFor(3000);
+    expect(pathOf(cluster)).toBe('no fast quorum answers');
+    heal();
+    cluster.world.runFor(500);
+    expect(pathOf(cluster)).toBe('the leader is backing off');
+    farMs = 200;
+    cluster.world.runFor(5000);
+    expect(pathOf(cluster)).toBe(SLOW);
+  });
+
+  const random = new SeededRandom(7);
+  test.each<[string, (now: number) => number]>([
+    ['a node in another zone', () => 4],
+    ['jitter', () => between(0.2, 14)(random)],
+    ['bursts of congestion', (now) => (now % 2300 > 800 ? 40 : 0.3)],
+  ])('leaves the path open on a local network with %s', (_, farMs) => {
+    let now = (): number => 0;
+    const deployment = withFar(equidistant(3, 0.3), ['c'], () => farMs(now()));
+    const cluster = new WideAreaCluster(deployment, fastPaxos());
+    now = () => cluster.world.now();
+    const { ballot } = cluster.status;
+    cluster.measure(['b'], { durationMs: 15_000, pauseMs: 500 });
+    expect(cluster.status).toMatchObject({ fast: true, ballot });
+  });
+
+  const home = fastSets({ phase1: [[...'abc']], phase2: [[...'abc']], fast: [[...'ab']] });
+  test.each([
+    ['one distant node', 'e', [], 'open'],
+    ['two distant nodes', 'de', [], SLOW],
+    ['two distant nodes, one of which every quorum needs', 'de', [quorums(twoThirds)], 'open'],
+    ['one distant node that the fast quorum needs', 'e', [quorums(fastCounts({ fast: 5 }))], SLOW],
+    ['a fast quorum that is nearer than a classic one', 'cde', [quorums(home)], 'open'],
+  ])('follows the quorums of five nodes with %s', (_, far, parts, expected) => {
+    const deployment = withFar(equidistant(5, 20), [...far], () => 90);
+    expect(pathOf(new WideAreaCluster(deployment, fastPaxos(), ...parts))).toBe(expected);
+  });
+
+  test.each([
+    [72, 'open'],
+    [120, SLOW],
+  ])('counts from the heartbeat at a leader without an acceptor: 60, 60 and %i ms', (farMs, expected) => {
+    const voter = ['proposer', 'acceptor', 'learner'];
+    const placed = { ...EQUAL, topology: topology({ l: ['leader', 'learner'], a: voter, b: voter, c: voter }) };
+    const deployment = withFar(placed, ['c'], () => farMs);
+    expect(pathOf(new WideAreaCluster(deployment, fastPaxos()))).toBe(expected);
+  });
+});
+
+describe('large batches', () => {
+  test.each([
+    ['a', 2],
+    ['b', 2],
+    ['client', 3],
+  ])('from %s close the path before the votes copy them, until they cease', (node, delays) => {
+    const cluster = new WideAreaCluster({ ...equidistant(5, 2 * DELAY_MS), clients: ['client'] }, fastPaxos());
+    expect(copiesOf(cluster, node, LARGE_BYTES)).toBeLessThanOrEqual(5);
+    expect(pathOf(cluster)).toBe('batches are large');
+    cluster.world.runFor(10_100);
+    expect([pathOf(cluster), delaysAt(cluster, node)]).toEqual(['open', delays]);
+  });
+
+  test('take two delays below a raised largeBatchBytes', () => {
+    const cluster = new WideAreaCluster(EQUAL, fastPaxos({ fast: { largeBatchBytes: 100_000 } }));
+    expect([delaysAt(cluster, 'b', LARGE_BYTES), pathOf(cluster)]).toEqual([2, 'open']);
+  });
+
+  test.each([0, -1, 1.5])('a limit of %d is refused', (largeBatchBytes) => {
+    expect(() => fastPaxos({ fast: { largeBatchBytes } })).toThrow(expect.objectContaining({ code: 'BAD_OPTION' }));
+  });
+});
+
+describe('a custom policy', () => {
+  const collisionsOnly = fastMode((options) => new CollisionRate(options));
+
+  test('that ignores the measurements keeps the path open for a slow quorum and for large batches', () => {
+    expect(pathOf(new WideAreaCluster(UNEQUAL, fastPaxos(), collisionsOnly))).toBe('open');
+    expect(delaysAt(new WideAreaCluster(EQUAL, fastPaxos(), collisionsOnly), 'b', LARGE_BYTES)).toBe(2);
+  });
+
+  test('receives large batches through the leader if largeBatchBytes is set', () => {
+    const cluster = new WideAreaCluster(EQUAL, fastPaxos({ fast: { largeBatchBytes: 1000 } }), collisionsOnly);
+    expect([delaysAt(cluster, 'b', 2000), pathOf(cluster)]).toEqual([4, 'open']);
+  });
+
+  test.each([undefined, 'maintenance'])('receives the measurements while its reason to close is %s', (reason) => {
+    const latest: Record<string, unknown> = {};
+    const recording = fastMode(() => ({
+      reasonToClose: () => reason,
+      decided: () => {},
+      closed: () => {},
+      recordQuorumLatency: (_, classicMs, fastMs) => Object.assign(latest, { classicMs, fastMs }),
+      recordBatch: (_, bytes, origin) => Object.assign(latest, { bytes, origin }),
+    }));
+    const cluster = new WideAreaCluster(UNEQUAL, fastPaxos(), recording);
+    cluster.write('ohio', 3000);
+    expect(latest).toEqual({
+      classicMs: expect.closeTo(12, -1),
+      fastMs: expect.closeTo(66, -1),
+      bytes: expect.closeTo(3000, -2),
+      origin: 'ohio',
+    });
+    expect(pathOf(cluster)).toBe(reason ?? 'open');
+  });
+});
