@@ -55,6 +55,16 @@ test('another program gets its command, and a service and an open port for each 
   expect(() => renderChart('synod', 'ports[0].name=http,ports[0].port=7300')).toThrow(/ports/);
 });
 
+test('only the listed clients may reach the port of the peers, and a mistyped selector is refused', () => {
+  const clientRules = (from: readonly object[]) =>
+    render('synod', CHART, '--set-json', `clients.from=${JSON.stringify(from)}`)('NetworkPolicy')[0]!.spec.ingress.slice(2);
+  const from = [{ podSelector: { matchLabels: { app: 'web' } }, namespaceSelector: {} }, { ipBlock: { cidr: '10.1.0.0/16' } }];
+  expect(clientRules(from)).toEqual([{ from, ports: [{ port: 'peers' }] }]);
+  // A rule without sources would admit every pod, and so would a selector without known fields.
+  expect(clientRules([])).toEqual([]);
+  expect(() => clientRules([{ podSelector: { app: 'web' } }])).toThrow(/podSelector/);
+});
+
 test('the update check is skipped in a rollback and by the override, and no job changes members while all pods stop', () => {
   const ofKind = renderChart('synod', 'replicas=5');
   expect(actionsOf(ofKind)).toEqual({

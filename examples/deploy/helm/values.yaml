@@ -46,6 +46,11 @@ whenZonesUnsatisfiable: ScheduleAnyway
 # release's name, if there is one.
 secretName: ""
 
+# Programs that connect to the nodes' port 7101 as Synod clients, such as a web tier. A client is as trusted as a member.
+clients:
+  # The sources to admit, as in a NetworkPolicy: [{ podSelector: { matchLabels: { app: web } } }]. Empty admits none.
+  from: []
+
 # TLS between nodes.
 tls:
   # A volume with tls.key, tls.crt and ca.crt, such as { secret: { secretName: NAME } } or a volume of cert-manager's CSI driver.

@@ -9,7 +9,7 @@ spec:
   selector:
     matchLabels: {{ include "synod.labels" . }}
 ---
-# Without TLS, peer traffic is neither encrypted nor authenticated, so only the nodes may reach that port.
+# Without TLS, peer traffic is neither encrypted nor authenticated, so only the nodes and the listed clients may reach that port.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -28,3 +28,8 @@ spec:
         - { port: {{ quote .name }} }
         {{- end }}
         - { port: operator }
+    {{- with (.Values.clients).from }}
+    - from: {{ toJson . }}
+      ports:
+        - { port: peers }
+    {{- end }}
