@@ -1,7 +1,7 @@
 import { colocated, MemoryNetwork, memoryStorage, memoryTransport, replicated, startNode } from '@synod/core';
 import { natsTransport } from '@synod/transport-nats';
 import { tcpTransport } from '@synod/transport-tcp';
-import { zmqTransport } from '@synod/transport-zmq';
+import { newCurveKeys, zmqTransport } from '@synod/transport-zmq';
 import { expect, onTestFinished, test } from 'vitest';
 import { authority } from '../support/certificates.js';
 import { freePorts } from '../support/machine.js';
@@ -48,6 +48,20 @@ const setups: Readonly<Record<string, () => Promise<Transports>>> = {
     const [bind, door] = (await freePorts(2)).map((port) => `tcp://127.0.0.1:${port}`) as [string, string];
     return { node: zmqTransport({ bind, door }), client: () => zmqTransport({ doors: { a: door } }) };
   },
+  async 'ZeroMQ with CURVE, and one key'() {
+    const [bind, clientBind] = (await freePorts(2)).map((port) => `tcp://127.0.0.1:${port}`) as [string, string];
+    const [a, web] = [newCurveKeys(), newCurveKeys()];
+    const nodes = { a: a.publicKey };
+    return {
+      node: zmqTransport({ bind, clientBind, curve: { secretKey: a.secretKey, nodes, clients: [web.publicKey] } }),
+      client: () => zmqTransport({ servers: { a: clientBind }, curve: { secretKey: web.secretKey, nodes } }),
+    };
+  },
+  async 'NATS, with one login'() {
+    const { url: servers } = await runningNatsServer('authorization { users: [ { user: "all", password: "secret" } ] }');
+    const transport = () => natsTransport({ servers, user: 'all', pass: 'secret' });
+    return { node: transport(), client: transport };
+  },
   async NATS() {
     const { url: servers } = await runningNatsServer();
     return { node: natsTransport({ servers }), client: () => natsTransport({ servers }) };
@@ -72,13 +86,4 @@ test.each(Object.keys(setups))('two clients with the same name are both served, 
   );
   // Each command was executed once, and its result went to its own caller.
   expect(totals.flat().sort((one, other) => one - other)).toEqual(Array.from({ length: 40 }, (_, i) => i + 2));
-});
-
-test('with NATS user authentication, a second client with the same name is refused with the reason', async () => {
-  const { url: servers } = await runningNatsServer('authorization { users: [ { user: "all", password: "secret" } ] }');
-  const transport = () => natsTransport({ servers, user: 'all', pass: 'secret' });
-  const { add } = await started('a', transport(), memoryStorage());
-  await add();
-  expect(await (await started('web', transport())).add()).toBe(2);
-  await expect(started('web', transport())).rejects.toMatchObject({ code: 'DUPLICATE_NODE', message: expect.stringContaining('web') });
 });
