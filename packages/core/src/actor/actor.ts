@@ -111,6 +111,8 @@ export interface ActorContext {
    * not report it.
    */
   lostAt?(node: string): number | undefined;
+  /** @internal The node option `readFrom`. */
+  readonly readFrom?: string | undefined;
   /** Returns this node's current processing lag in ms. While it lags, other nodes may only appear to be silent. */
   lag?(): number;
   /**

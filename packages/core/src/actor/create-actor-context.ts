@@ -62,6 +62,7 @@ export const contextOf = (
     wallClock: parts.wallClock,
     freeBytes: () => parts.journal.freeBytes?.() ?? Number.POSITIVE_INFINITY,
     memory: parts.memory,
+    ...(parts.readFrom !== undefined && { readFrom: parts.readFrom }),
     lastHeartbeat,
     pulseOf: lastHeartbeat,
     watchNodes: () => parts.watchNodes?.(),

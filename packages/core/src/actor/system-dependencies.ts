@@ -47,6 +47,7 @@ export interface SystemParts {
   readonly lostAt?: (node: string) => number | undefined;
   /** Returns this node's current processing lag in ms. Implements `ActorContext.lag`. */
   readonly lag?: () => number;
+  readonly readFrom?: string | undefined;
   readonly memory?: MemoryShare | undefined;
   /** True if the outbox accepts messages for `EVERY_NODE`. */
   readonly broadcasts?: boolean;

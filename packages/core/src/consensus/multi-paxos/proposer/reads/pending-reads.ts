@@ -8,6 +8,7 @@ import type { LogEndResponse, MultiPaxosMessage, QueryResults, QuorumReadConfirm
 import type { MultiPaxosOptions } from '../../shared/options.js';
 import type { LeaderHint } from '../leader-hint.js';
 import type { PendingRequests } from '../request-retrier.js';
+import { PreferredReplica } from './preferred-replica.js';
 import { type KnownMembers, QuorumRead } from './quorum-read.js';
 
 /** Max number of read rounds (batches of queries that are sent together) in flight. */
@@ -27,7 +28,7 @@ interface Round {
   sent: number;
   /** The attempt to get this batch's read index directly from a quorum of acceptors, kept until enough of them have responded. */
   asked: QuorumRead | undefined;
-  /** True if this batch of queries was sent only to the acceptors, as a quorum read, and not to the leader as well. */
+  /** True if this batch of queries was sent only to the acceptors, as a quorum read, or to the preferred replica. */
   bypassesLeader: boolean;
   /** The read index that a quorum of acceptors has reported, or 0. */
   quorumIndex: number;
@@ -56,6 +57,7 @@ export class PendingReads implements PendingRequests {
    * reaches. Reads also ask the leader until the log has reached it.
    */
   #missedIndex = 0;
+  readonly #preferredReplica: PreferredReplica;
 
   constructor(
     private readonly context: ActorContext,
@@ -65,6 +67,7 @@ export class PendingReads implements PendingRequests {
     private readonly options: MultiPaxosOptions,
     private readonly settle: SettleCalls,
   ) {
+    this.#preferredReplica = new PreferredReplica(context);
     this.#nextId = context.random.uint32() * 2 ** 20 + 1;
   }
 
@@ -166,8 +169,9 @@ export class PendingReads implements PendingRequests {
   resendOverdue(now: number): void {
     for (const [id, round] of this.#rounds) {
       if (round.sentAt + this.leaderHint.timeoutMs > now) continue;
-      if (round.bypassesLeader) this.#bypassLeader = false;
       this.#recordMiss(round);
+      if (round.bypassesLeader && round.isLinearizable) this.#bypassLeader = false;
+      else if (round.bypassesLeader) this.#preferredReplica.onTimeout();
       this.#send(id, round);
     }
   }
@@ -216,7 +220,10 @@ export class PendingReads implements PendingRequests {
     round.sent++;
     if (!round.isLinearizable) {
       const sequential = round.calls.some(({ consistency }) => consistency === 'sequential');
-      return this.#query(id, round, sequential ? this.#observedBelow : 0);
+      const isRemoteLocalRead = !sequential && this.leaderHint.learner !== this.context.self.node;
+      const preferred = isRemoteLocalRead ? this.#preferredReplica.among(this.members.learners) : undefined;
+      round.bypassesLeader = preferred !== undefined;
+      return this.#query(id, round, sequential ? this.#observedBelow : 0, undefined, preferred);
     }
     if (round.sent === 1 && this.options.reads === 'quorum')
       round.asked = QuorumRead.begin(id, Math.floor(this.options.election.most), this.members, this.context, this.effects);
@@ -234,11 +241,11 @@ export class PendingReads implements PendingRequests {
     this.effects.send(this.context.address('proposer', relay), { kind: Kind.proxyReadRequest, id, queries: proxiedQueries });
   }
 
-  #query(id: number, { calls, isLinearizable }: Round, index: number, told?: QuorumReadConfirmation): void {
+  #query(id: number, { calls, isLinearizable }: Round, index: number, told?: QuorumReadConfirmation, preferred?: string): void {
     const queries = calls.map(({ bytes }) => bytes);
     const query = { kind: Kind.query, origin: this.context.self.node, id, index, queries, told, isSequential: !isLinearizable } as const;
     // A quorum read must go to the local learner, because the details of its quorum (`told`) are not encoded on the wire.
-    const learner = told === undefined ? this.leaderHint.learner : this.context.self.node;
+    const learner = told === undefined ? (preferred ?? this.leaderHint.learner) : this.context.self.node;
     this.effects.send(this.context.address('learner', learner), query);
   }
 }
