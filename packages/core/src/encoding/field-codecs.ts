@@ -208,3 +208,10 @@ export const newForm = <M extends Message>(codec: MessageCodec<M>, ...fields: re
   ...codec,
   needed: (message) => fields.some((field) => message[field] !== undefined),
 });
+
+/** An optional last field of a message. Releases that do not know it ignore its bytes. */
+export const trailing = <T>(field: Field<T>): Field<T | undefined> => ({
+  size: (value) => (value === undefined ? 0 : field.size(value)),
+  write: (value, writer) => (value === undefined ? undefined : field.write(value, writer)),
+  read: (reader) => (reader.remaining === 0 ? undefined : field.read(reader)),
+});

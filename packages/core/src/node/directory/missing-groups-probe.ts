@@ -3,6 +3,8 @@ import type { ActorSystem } from '../../actor/actor-system.js';
 import type { Address } from '../../actor/address.js';
 import type { Effects } from '../../actor/effect.js';
 import { type Role, react } from '../../actor/role-to-actor.js';
+import { hash32 } from '../../encoding/hash32.js';
+import { fingerprintOf, type ResolvedGroup } from '../startup/resolved-group.js';
 import {
   type GroupsUnavailable,
   MISSING_GROUPS,
@@ -11,36 +13,42 @@ import {
   type MissingGroupsResponse,
 } from './missing-groups-messages.js';
 
+/** Number of health checks after which an outage is reported to clients. Elections take less. */
+const CHECKS_UNTIL_REPORTED = 4;
+
 /** For each group, the nodes whose program does not have it. */
 export type MissingGroups = ReadonlyMap<string, readonly string[]>;
 
 /**
  * Asks other nodes whether they run the groups that are unavailable here. During a rolling upgrade to a program with different groups, a
  * group may lack a majority only because some nodes do not have it. (`docs/upgrade-your-application.md`)
+ * It also answers the `ServiceProbe` of clients.
  */
 class MissingGroupsProbe implements Role<MissingGroupsMessage> {
-  #unavailable: readonly string[] = [];
+  /** The unavailable groups, each with the number of consecutive health checks that have reported it. */
+  #unavailable = new Map<string, number>();
   /** For each peer, the groups that it last reported not running, among those that this node asked about. */
   readonly #missingByNode = new Map<string, readonly string[]>();
 
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MissingGroupsMessage>,
-    private readonly localGroups: ReadonlySet<string>,
+    private readonly localGroups: ReadonlyMap<string, ResolvedGroup>,
   ) {}
 
   start(): void {}
 
   groupsUnavailable({ groups, nodes }: GroupsUnavailable): void {
-    this.#unavailable = groups;
+    this.#unavailable = new Map(groups.map((group) => [group, (this.#unavailable.get(group) ?? 0) + 1]));
     for (const node of this.#missingByNode.keys()) if (!nodes.includes(node)) this.#missingByNode.delete(node);
     if (groups.length > 0)
       for (const node of nodes) this.effects.send(this.context.address(MISSING_GROUPS, node), { kind: 'missingGroupsRequest', groups });
     this.#updateGauges();
   }
 
-  missingGroupsRequest({ groups }: MissingGroupsRequest, from: Address): void {
-    this.effects.send(from, { kind: 'missingGroupsResponse', groups: groups.filter((group) => !this.localGroups.has(group)) });
+  missingGroupsRequest({ groups, fingerprints }: MissingGroupsRequest, from: Address): void {
+    const checks = fingerprints && groups.map((group, i) => ({ group, problem: this.#problemOf(group, fingerprints[i]) }));
+    this.effects.send(from, { kind: 'missingGroupsResponse', groups: groups.filter((group) => !this.localGroups.has(group)), checks });
   }
 
   missingGroupsResponse({ groups }: MissingGroupsResponse, { node }: Address): void {
@@ -48,8 +56,15 @@ class MissingGroupsProbe implements Role<MissingGroupsMessage> {
     this.#updateGauges();
   }
 
+  #problemOf(group: string, fingerprint: number | undefined): string {
+    const local = this.localGroups.get(group);
+    if (local !== undefined && hash32(fingerprintOf(local)) !== fingerprint)
+      return `has other settings for this group. Give the client the same protocol (${local.protocol.name}), protocol options and maxFrameBytes, and either "join" or a "cluster" with the initial nodes (${local.topology.nodes.join(', ')}) and their roles`;
+    return (this.#unavailable.get(group) ?? 0) >= CHECKS_UNTIL_REPORTED ? 'reports this group as unavailable. Run "synod why" there' : '';
+  }
+
   #updateGauges(): void {
-    const missingByGroup = this.#unavailable.map((group): [string, readonly string[]] => [
+    const missingByGroup = [...this.#unavailable.keys()].map((group): [string, readonly string[]] => [
       group,
       [...this.#missingByNode].flatMap(([node, missing]) => (missing.includes(group) ? [node] : [])).sort(),
     ]);
@@ -58,8 +73,9 @@ class MissingGroupsProbe implements Role<MissingGroupsMessage> {
 }
 
 /** Adds the missing-groups probe to a node. `localGroups` are the groups that the node runs. */
-export const addMissingGroupsProbe = (system: ActorSystem, address: Address, localGroups: readonly string[]): void => {
-  const actor = react<MissingGroupsMessage>((context, effects) => new MissingGroupsProbe(context, effects, new Set(localGroups)));
+export const addMissingGroupsProbe = (system: ActorSystem, address: Address, localGroups: readonly ResolvedGroup[]): void => {
+  const byName = new Map(localGroups.map((each) => [each.group.name, each]));
+  const actor = react<MissingGroupsMessage>((context, effects) => new MissingGroupsProbe(context, effects, byName));
   system.add(address, actor as Parameters<ActorSystem['add']>[1]);
 };
 

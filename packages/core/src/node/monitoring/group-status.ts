@@ -1,6 +1,7 @@
 import type { Verdict } from '../../text/verdict.js';
 import type { BriefStatus, Gauges, GroupStatus } from '../../wiring/protocol.js';
-import { type ResolvedGroup, rolesOn } from '../startup/resolved-group.js';
+import { isMemberOrJoining, type ResolvedGroup, rolesOn } from '../startup/resolved-group.js';
+import { clientObstacle } from './client-obstacle.js';
 import type { GroupStatusInputs } from './group-status-inputs.js';
 import { verdictOf } from './group-verdict.js';
 import { unavailableReason } from './unavailable-reason.js';
@@ -50,9 +51,13 @@ export const briefStatusOf = (
   const { identity, traffic, lackedBy } = inputs;
   const reported: BriefStatus = (protocol.brief ?? protocol.status)(gauges);
   const stall = stallIn(gauges);
+  const refusal = isMemberOrJoining(identity) ? traffic.refusalOrHandshakeFailure : traffic.refusal;
   const brief: BriefStatus = {
     ...reported,
-    obstacle: stall ?? unavailableReason(identity, reported, traffic, traffic.refusalOrHandshakeFailure, lackedBy?.get(group.name)),
+    obstacle:
+      stall ??
+      unavailableReason(identity, reported, traffic, refusal, lackedBy?.get(group.name)) ??
+      clientObstacle(resolved, reported, inputs),
     ...(stall !== undefined && { obstacleDiagnosis: { code: 'THREAD_BLOCKED' } }),
   };
   return { ...brief, verdict: verdictOf(resolved, Object.keys(gauges), brief, inputs) };

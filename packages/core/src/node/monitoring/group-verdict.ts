@@ -43,7 +43,7 @@ export const verdictOf = (resolved: ResolvedGroup, roles: readonly string[], bri
   });
 };
 
-const hasRole = ({ group, topology }: ResolvedGroup, node: string, role: string, { directory }: GroupStatusInputs): boolean => {
+export const hasRole = ({ group, topology }: ResolvedGroup, node: string, role: string, { directory }: GroupStatusInputs): boolean => {
   const changed = directory?.groups.find((each) => each.group === group.name)?.membership.newest.members;
   const roles =
     changed?.find((member) => member.node === node)?.roles ?? (topology.nodes.includes(node) ? topology.roles(node) : undefined);

@@ -34,6 +34,9 @@ export interface WiredGroup extends ResolvedGroup {
 export const withoutContainers = (groups: readonly WiredGroup[]): readonly ResolvedGroup[] =>
   groups.map(({ group, protocol, topology }) => ({ group, protocol, topology }));
 
+/** Identifies the settings of a group on which all its nodes and clients must agree. */
+export const fingerprintOf = ({ protocol, topology }: ResolvedGroup): string => `${protocol.wireName ?? protocol.name} ${protocol.fingerprint(topology)}`;
+
 /** Returns the name that the program gave the node, which differs from `self` if the transport has assigned another id. */
 export const nameOf = ({ self, called = self }: NodeIdentity): string => called;
 

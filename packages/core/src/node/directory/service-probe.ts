@@ -1,0 +1,99 @@
+import type { ActorContext } from '../../actor/actor.js';
+import type { ActorSystem } from '../../actor/actor-system.js';
+import type { Address } from '../../actor/address.js';
+import type { Effects } from '../../actor/effect.js';
+import { type Role, react } from '../../actor/role-to-actor.js';
+import { hash32 } from '../../encoding/hash32.js';
+import { fingerprintOf, type ResolvedGroup } from '../startup/resolved-group.js';
+import { MISSING_GROUPS, type MissingGroupsMessage, type MissingGroupsResponse } from './missing-groups-messages.js';
+
+/** The interval starts short, so that a client with wrong settings does not appear ready after its start. */
+const FIRST_POLL_INTERVAL_MS = 10;
+const POLL_INTERVAL_MS = 1_000;
+/** Polls are counted instead of time, so that a suspended client does not blame the members. */
+const MAX_UNANSWERED_POLLS = 5;
+/** A client with more groups asks about them in turn. */
+const MAX_GROUPS_PER_POLL = 100;
+
+interface MemberReport {
+  unansweredPolls: number;
+  /** Why the member cannot serve this client, by group. */
+  readonly problems: Map<string, string>;
+}
+
+/** The report of each member that has ever answered. */
+export type MemberReports = ReadonlyMap<string, MemberReport>;
+
+export const isCurrent = ({ unansweredPolls }: MemberReport): boolean => unansweredPolls <= MAX_UNANSWERED_POLLS;
+
+type ProbeMessage = MissingGroupsMessage | { readonly kind: 'pollTimer' };
+
+/**
+ * A client's counterpart of `MissingGroupsProbe`: asks the members whether they can serve its groups. A client receives no heartbeats, and
+ * members drop the messages of a group with other settings, so nothing else would reveal a problem before a call times out.
+ */
+class ServiceProbe implements Role<ProbeMessage> {
+  readonly #reports = new Map<string, MemberReport>();
+  #intervalMs = FIRST_POLL_INTERVAL_MS;
+  #nextGroup = 0;
+
+  constructor(
+    private readonly context: ActorContext,
+    private readonly effects: Effects<ProbeMessage>,
+    private readonly groups: readonly ResolvedGroup[],
+    private readonly members: () => readonly string[],
+  ) {
+    context.gauges.reports = this.#reports;
+  }
+
+  start(): void {
+    this.effects.startTimer('poll', this.#intervalMs, { kind: 'pollTimer' });
+  }
+
+  pollTimer(): void {
+    const isStarting = this.#intervalMs < POLL_INTERVAL_MS;
+    const asked = this.groups.slice(this.#nextGroup, this.#nextGroup + MAX_GROUPS_PER_POLL);
+    const groups = asked.map(({ group }) => group.name);
+    const fingerprints = asked.map((each) => hash32(fingerprintOf(each)));
+    for (const node of this.members())
+      if (!isStarting || !this.#reports.has(node))
+        this.effects.send(this.context.address(MISSING_GROUPS, node), { kind: 'missingGroupsRequest', groups, fingerprints });
+    if (!isStarting) {
+      for (const report of this.#reports.values()) report.unansweredPolls++;
+      this.#nextGroup += asked.length;
+      if (this.#nextGroup >= this.groups.length) this.#nextGroup = 0;
+    }
+    this.#intervalMs = Math.min(2 * this.#intervalMs, POLL_INTERVAL_MS);
+    this.start();
+  }
+
+  missingGroupsResponse({ groups, checks }: MissingGroupsResponse, { node }: Address): void {
+    // Releases up to 0.8 list only the missing groups, so their response replaces the previous one.
+    const problems = (checks && this.#reports.get(node)?.problems) ?? new Map<string, string>();
+    for (const { group, problem } of checks ?? [])
+      if (problem === '') problems.delete(group);
+      else problems.set(group, problem);
+    for (const group of groups) problems.set(group, 'does not have this group. Deploy it to the members first, or check its name');
+    this.#reports.set(node, { unansweredPolls: 0, problems });
+  }
+
+  /** The polls already cover every group. */
+  groupsUnavailable(): void {}
+
+  /** Only members are asked. */
+  missingGroupsRequest(): void {}
+}
+
+export const addServiceProbe = (
+  system: ActorSystem,
+  address: Address,
+  groups: readonly ResolvedGroup[],
+  members: () => readonly string[],
+): void => {
+  const actor = react<ProbeMessage>((context, effects) => new ServiceProbe(context, effects, groups, members));
+  system.add(address, actor as Parameters<ActorSystem['add']>[1]);
+};
+
+/** Returns undefined on a node without a `ServiceProbe`. */
+export const memberReportsOf = (system: ActorSystem, address: Address): MemberReports | undefined =>
+  system.gauges(address).reports as MemberReports | undefined;

@@ -1,0 +1,29 @@
+import type { BriefStatus } from '../../wiring/protocol.js';
+import { NODES } from '../directory/messages.js';
+import { MISSING_GROUPS } from '../directory/missing-groups-messages.js';
+import { isCurrent, memberReportsOf } from '../directory/service-probe.js';
+import type { ResolvedGroup } from '../startup/resolved-group.js';
+import type { GroupStatusInputs } from './group-status-inputs.js';
+import { hasRole } from './group-verdict.js';
+
+/** Returns why no member can serve a group to this client. Undefined if one can, if nothing is known yet, or if this node is no client. */
+export const clientObstacle = (resolved: ResolvedGroup, brief: BriefStatus, inputs: GroupStatusInputs): string | undefined => {
+  const { identity, addresses, system, traffic, directory } = inputs;
+  const reports = system && memberReportsOf(system, addresses.of(identity.self, NODES, MISSING_GROUPS));
+  if (reports === undefined) return undefined;
+  const { leader, members = resolved.topology.nodes } = brief;
+  const known = [...reports].filter(([node]) => members.includes(node));
+  const current = known.filter(([node, report]) => isCurrent(report) && traffic.peers[node] !== 'disconnected');
+  if (current.length === 0) {
+    const isSilent = known.length > 0 || (leader === undefined && members.every((node) => directory?.silent.includes(node)));
+    const cause = traffic.refusal === undefined ? '' : `; this node refuses frames: ${traffic.refusal}`;
+    return isSilent ? `no member answers (${members.join(', ')})${cause}` : undefined;
+  }
+  // A witness or a read replica does not notice the loss of a quorum.
+  const candidates = current.filter(([node]) => hasRole(resolved, node, 'leader', inputs));
+  const problems = (candidates.length > 0 ? candidates : current).map(([node, report]) => {
+    const problem = report.problems.get(resolved.group.name);
+    return problem && `node ${node} ${problem}`;
+  });
+  return problems.includes(undefined) ? undefined : problems[0];
+};
