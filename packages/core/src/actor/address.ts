@@ -35,7 +35,7 @@ export class AddressBook {
   }
 }
 
-const MAX_INTERNED_NODES = 10_000;
+const MAX_INTERNED_NODES = 1_000;
 
 /** Formats an address as `NODE/GROUP/ROLE`. */
 export const formatAddress = ({ node, group, role }: Address): string => `${node}/${group}/${role}`;

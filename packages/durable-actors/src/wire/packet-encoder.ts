@@ -3,7 +3,7 @@ import { type StoreVersion, versionOf } from '../encoding/format.js';
 import { itemField, jsonPacketCodec, packetCodec } from './packet-codec.js';
 import { type Packet, sizeOfItem } from './packets.js';
 
-const MAX_BINARY_PEERS = 10_000;
+const MAX_BINARY_PEERS = 1_000;
 
 /**
  * Chooses the encoding for each peer from its last packet. Release 0.6 reads only JSON. A member may return to it until the store has
