@@ -11,6 +11,8 @@ import { TlsVariables } from './tls-variables.js';
 export interface ConnectOptions {
   /** The variables to read. Default: `process.env`. */
   readonly env?: Readonly<Record<string, string | undefined>>;
+  /** The node whose replica answers reads with `consistency: 'local'`, such as a nearby read replica. */
+  readonly readFrom?: string | undefined;
 }
 
 /**
@@ -24,10 +26,10 @@ export interface ConnectOptions {
  */
 export const connect = async (
   parts: readonly Part[] | ((settings: ClientSettings) => readonly Part[] | PromiseLike<readonly Part[]>),
-  { env = process.env, ...unknown }: ConnectOptions = {},
+  { env = process.env, readFrom, ...unknown }: ConnectOptions = {},
 ): Promise<RunningNode> => {
   try {
-    for (const name of Object.keys(unknown)) throw new ConfigError(`connect: there is no option ${name}. The only option is env`);
+    for (const name of Object.keys(unknown)) throw new ConfigError(`connect: there is no option ${name}. The options are env and readFrom`);
     const { settings, addressFile, ...contacts } = clientDeploymentIn(env);
     const tls = new TlsVariables(env, settings.self);
     const own: unknown = typeof parts === 'function' ? await parts(tls.addTo(settings)) : parts;
@@ -35,7 +37,7 @@ export const connect = async (
       throw new ConfigError('connect: the first argument must be an array of parts, such as [remote], or a function that returns one');
     const tcp = () => tcpTransport({ tls: tls.use() });
     return await startClient(
-      { self: settings.self, name: settings.cluster, ...contacts },
+      { self: settings.self, name: settings.cluster, readFrom, ...contacts },
       ...own,
       unlessBound(TRANSPORT, tcp, () => tls.refuseIfUnused()),
       ...(addressFile === undefined ? [] : [followAddressFile(addressFile)]),

@@ -35,7 +35,8 @@ export const withoutContainers = (groups: readonly WiredGroup[]): readonly Resol
   groups.map(({ group, protocol, topology }) => ({ group, protocol, topology }));
 
 /** Identifies the settings of a group on which all its nodes and clients must agree. */
-export const fingerprintOf = ({ protocol, topology }: ResolvedGroup): string => `${protocol.wireName ?? protocol.name} ${protocol.fingerprint(topology)}`;
+export const fingerprintOf = ({ protocol, topology }: ResolvedGroup): string =>
+  `${protocol.wireName ?? protocol.name} ${protocol.fingerprint(topology)}`;
 
 /** Returns the name that the program gave the node, which differs from `self` if the transport has assigned another id. */
 export const nameOf = ({ self, called = self }: NodeIdentity): string => called;

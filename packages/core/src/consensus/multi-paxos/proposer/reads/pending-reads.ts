@@ -169,14 +169,14 @@ export class PendingReads implements PendingRequests {
   resendOverdue(now: number): void {
     for (const [id, round] of this.#rounds) {
       if (round.sentAt + this.leaderHint.timeoutMs > now) continue;
+      if (round.bypassesLeader) this.#bypassLeader = false;
       this.#recordMiss(round);
-      if (round.bypassesLeader && round.isLinearizable) this.#bypassLeader = false;
-      else if (round.bypassesLeader) this.#preferredReplica.onTimeout();
       this.#send(id, round);
     }
   }
 
-  #recordMiss({ quorumIndex }: Round): void {
+  #recordMiss({ quorumIndex, bypassesLeader, isLinearizable }: Round): void {
+    if (bypassesLeader && !isLinearizable) this.#preferredReplica.onTimeout();
     this.#missedIndex = Math.max(this.#missedIndex, quorumIndex);
   }
 
