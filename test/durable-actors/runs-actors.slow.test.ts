@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { VirtualCluster } from '../support/virtual-cluster.js';
 
 class Note extends DurableActor {
-  override state = { text: '' };
+  state = { text: '' };
 
   async write(text: string) {
     this.state.text = text;

@@ -1,6 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { coordination } from '@synod/coordination';
+import { connect } from '@synod/run';
 import { expect, test } from 'vitest';
 import { buildDriver } from '../sqlite/driver.js';
 import { ProcessCluster } from '../support/process-cluster.js';
@@ -35,6 +37,10 @@ test('a cluster with a witness and a read replica is founded, joined, stopped an
   const [w, r, a, joiner] = await Promise.all([start('w'), start('r'), start('a'), start('d')]);
   await untilReady(w, r, a);
   expect(await visit()).toBe('1');
+  const locks = coordination();
+  const client = await connect([locks], { env: { SYNOD_PEERS: `w=${at('w')}` } });
+  const held = client.of(locks).lock('visit', async () => 'held');
+  expect(await held.finally(() => client.stop())).toBe('held');
   const added = await fetch(`${a.operator}/members`, { method: 'POST', body: JSON.stringify({ add: ['d'], roles: { d: ['acceptor'] } }) });
   expect(added.status, await added.text()).toBe(200);
   await untilReady(joiner);

@@ -126,7 +126,7 @@ describe('two data centres and a witness', () => {
 
   test('gather their leaders when a member becomes a witness, and spread them when it gets its roles back', async () => {
     const cluster = new VirtualCluster({ parts: ['g0', 'g1', 'g2'].map((name) => counterOf(name)) }).startAll();
-    const leadersWith = async (roles: string[]) => {
+    const leadersWith = async (roles: ('acceptor' | '*')[]) => {
       await cluster.settle(cluster.node('b').members.change({ roles: { c: roles } }));
       cluster.run(15_000);
       return ['g0', 'g1', 'g2']
