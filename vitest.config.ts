@@ -3,6 +3,7 @@ import { defineConfig } from 'vitest/config';
 import { EarlyFailureReporter } from './test/support/early-failure-reporter.js';
 import { LongestFirstSequencer } from './test/support/longest-first-sequencer.js';
 import { RunJournal } from './test/support/run-journal.js';
+import { SIMULATION_POOL } from './test/support/simulation-pool-worker.js';
 import { byTier } from './test/support/tier.js';
 
 const source = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
@@ -11,12 +12,19 @@ const source = (path: string): string => fileURLToPath(new URL(path, import.meta
  * The name of a test file selects its project:
  *
  * - `x.test.ts` (`quick`) is the only kind that `npm test` runs;
- * - `x.slow.test.ts` (`slow`) computes for seconds or minutes;
+ * - `x.slow.test.ts` (`slow`, or `simulated` in the folders of `SIMULATED`) computes for seconds or minutes;
  * - `x.e2e.test.ts` (`e2e`) uses processes, servers or a browser, or changes global state.
  *
  * Each `e2e` file has its own process. The other files share processes, which saves loading the packages for each of them.
  */
 const SLOW = 'test/**/*.slow.test.ts';
+/** These files may run on another version of Node, so they cannot load SQLite's driver. See `simulationNode`. */
+const SIMULATED = [
+  'test/{coordination,epaxos,simulation,speculative-paxos}/**/*.slow.test.ts',
+  'test/core/{consensus,simulation,specification}/**/*.slow.test.ts',
+  'test/core/node/{admin,directory,divergence,identity,quarantine,transport-swap}/**/*.slow.test.ts',
+  'test/{durable-actors,fast-paxos}/specification/**/*.slow.test.ts',
+];
 const E2E = 'test/**/*.e2e.test.ts';
 const GENERATED = ['**/node_modules/**', '**/dist/**'];
 const MINUTE_MS = 60_000;
@@ -86,7 +94,8 @@ export default defineConfig(({ mode }) => ({
     // A project does not inherit `mode`.
     projects: [
       { extends: true, mode, test: { name: 'quick', include: ['test/**/*.test.ts'], exclude: [SLOW, E2E, ...GENERATED], isolate: false } },
-      { extends: true, mode, test: { ...LONG_RUN, name: 'slow', include: [SLOW], isolate: false } },
+      { extends: true, mode, test: { ...LONG_RUN, name: 'simulated', include: SIMULATED, pool: SIMULATION_POOL, isolate: false } },
+      { extends: true, mode, test: { ...LONG_RUN, name: 'slow', include: [SLOW], exclude: [...SIMULATED, ...GENERATED], isolate: false } },
       {
         extends: true,
         mode,

@@ -1,13 +1,14 @@
 /** The artifacts that several packaging tests use. */
-import { execFile, execFileSync } from 'node:child_process';
-import { readdirSync, rmSync } from 'node:fs';
+import { execFile } from 'node:child_process';
+import { readdirSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { cachedDirectory } from '../bench/src/cache.js';
 import { buildOnce } from '../support/build-once.js';
 import { withRegistryAccess } from '../support/registry-access.js';
 import { copyBuildOutput, copySources, ROOT } from './checkout.js';
+
+export { downloadedPackage, nodeExecutable } from '../support/downloads.js';
 
 export interface Tarballs {
   /** The path of the all-in-one package, as `npm run pack` prints it. */
@@ -37,16 +38,3 @@ export const packedTarballs = async (): Promise<Tarballs> => {
     all: readdirSync(join(clone, 'packed')).map((name) => join(clone, 'packed', name)),
   };
 };
-
-/** Downloads a package that needs no other, once per machine, and returns its directory. `paths` limits the files that are unpacked. */
-export const downloadedPackage = (specifier: string, ...paths: readonly string[]): string =>
-  cachedDirectory(`npm-${specifier.replace(/[^\w.]+/g, '-')}`, (cwd) => {
-    withRegistryAccess(() => execFileSync('npm', ['pack', '--loglevel=error', '--prefer-offline', specifier], { cwd }));
-    const [tarball] = readdirSync(cwd) as [string];
-    execFileSync('tar', ['-xzf', tarball, '--strip-components=1', ...paths.map((path) => `package/${path}`)], { cwd });
-    rmSync(join(cwd, tarball));
-  });
-
-/** Returns the path of the executable of a Node version, such as `24` or `20.19.0`. */
-export const nodeExecutable = (version: string): string =>
-  join(downloadedPackage(`node-${process.platform}-${process.arch}@${version}`, 'bin/node'), 'bin/node');

@@ -9,13 +9,14 @@ import { REFRESH_COMMAND, readRecords } from '../simulator/src/mutation/records.
 import { searchFor } from '../simulator/src/mutation/search.js';
 import { TrialRunner } from '../simulator/src/mutation/trial-runner.js';
 import { ProcessCluster } from '../support/process-cluster.js';
+import { simulationNode } from '../support/simulation-node.js';
 import { FIRST_SEED } from '../support/tier.js';
 
 /** The number of further scenarios to try if a change to the product has invalidated a record. */
 const MAX_RUNS = 300;
 
 const records = readRecords();
-const runner = new TrialRunner(MUTANTS);
+const runner = new TrialRunner(MUTANTS, { execPath: simulationNode() });
 
 afterAll(() => runner.close());
 

@@ -47,5 +47,5 @@ test.each([
 });
 
 test('a trial that does not end in real time has the verdict hung', async () => {
-  expect(await new TrialRunner(BUGS, 100).run({ active: ['hangs'], scenario })).toMatchObject({ verdict: 'hung' });
+  expect(await new TrialRunner(BUGS, { timeoutMs: 100 }).run({ active: ['hangs'], scenario })).toMatchObject({ verdict: 'hung' });
 });

@@ -16,6 +16,11 @@ const LONGEST_FILES = [
   'browser/playground.e2e',
   'bench/bench.e2e',
   'matrix/matrix.e2e',
+  'run/swap-transport.e2e',
+  'run/run-node.e2e',
+  'redis-store/main.e2e',
+  'operator/monitoring/alerts.e2e',
+  'redis-store/memory/fuzzer.e2e',
   'browser/regions.e2e',
   'docs/code.e2e',
   'redis-store/changing-members.e2e',
@@ -30,6 +35,11 @@ const LONGEST_FILES = [
   'packaging/node-versions.e2e',
   'conformance/storages.e2e',
   'conformance/transports.e2e',
+  'released/upgraded-actors.e2e',
+  'matrix/secured-transports.e2e',
+  'operator/outages/outages.e2e',
+  'bench/work-per-command.e2e',
+  'simulation/explore-command.e2e',
   'examples/simulation.e2e',
   'examples/job-queue.e2e',
   'examples/topologies.e2e',
@@ -48,7 +58,7 @@ const LONGEST_FILES = [
 const NEEDS_DRIVER = /\/test\/(operator\/command\/)?sqlite\/.*\.slow\.test\.ts$/;
 
 /** The e2e files come last, because a failed simulation explains a bug sooner and better than a failed process. */
-const PROJECTS = ['quick', 'slow', 'e2e'];
+const PROJECTS = ['quick', 'simulated', 'slow', 'e2e'];
 
 const projectRankOf = ({ project }: TestSpecification): number => PROJECTS.indexOf(project.name);
 

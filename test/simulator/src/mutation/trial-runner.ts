@@ -18,14 +18,15 @@ export class TrialRunner {
 
   constructor(
     private readonly mutants: readonly Mutant[],
-    private readonly timeoutMs = TRIAL_TIMEOUT_MS,
+    private readonly options: { readonly timeoutMs?: number; readonly execPath?: string } = {},
   ) {}
 
   async run(trial: Trial): Promise<Outcome> {
     const child = this.#child ?? (await this.#start());
+    const { timeoutMs = TRIAL_TIMEOUT_MS } = this.options;
     let timer: NodeJS.Timeout | undefined;
     const hung = new Promise<Outcome>((resolve) => {
-      timer = setTimeout(resolve, this.timeoutMs, { verdict: 'hung', message: `the trial took more than ${this.timeoutMs} ms` });
+      timer = setTimeout(resolve, timeoutMs, { verdict: 'hung', message: `the trial took more than ${timeoutMs} ms` });
     });
     const outcome = await Promise.race([this.#request<Outcome>(child, trial), hung]);
     clearTimeout(timer);
@@ -48,7 +49,7 @@ export class TrialRunner {
   }
 
   async #start(): Promise<ChildProcess> {
-    const child = fork(WORKER, { execArgv: NODE_OPTIONS, stdio: ['ignore', 'ignore', 'pipe', 'ipc'] });
+    const child = fork(WORKER, { execPath: this.options.execPath, execArgv: NODE_OPTIONS, stdio: ['ignore', 'ignore', 'pipe', 'ipc'] });
     this.#stderr = '';
     child.stderr?.setEncoding('utf8').on('data', (text: string) => {
       this.#stderr = (this.#stderr + text).slice(-MAX_STDERR_CHARACTERS);
