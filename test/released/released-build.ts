@@ -9,12 +9,14 @@ import { withRegistryAccess } from '../support/registry-access.js';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 const PROJECTS = ['examples/kv', 'examples/lock-service', 'examples/orders'];
+/** Parallel type checkers repeat each other's work, and no test reads the maps. */
+const LOW_CPU_FLAGS = ['--singleThreaded', '--sourceMap', 'false', '--declarationMap', 'false'];
 
 const install = (cwd: string, filters: readonly string[]): unknown =>
   withRegistryAccess(() => execFileSync('npm', ['run', '--silent', 'setup', '--', '--ignore-scripts', ...filters], { cwd, stdio: 'pipe' }));
 
-const compile = (cwd: string, projects: readonly string[]): unknown =>
-  execFileSync(process.execPath, ['node_modules/typescript/bin/tsc', '-b', '--noCheck', ...projects], { cwd });
+const compile = (cwd: string, args: readonly string[]): unknown =>
+  execFileSync(process.execPath, ['node_modules/typescript/bin/tsc', '-b', '--noCheck', ...args], { cwd });
 
 /** The programs of an earlier commit, built once per machine. */
 export class ReleasedBuild {
@@ -25,7 +27,7 @@ export class ReleasedBuild {
     return ReleasedBuild.#cached(`release-${commit}`, commit, (cwd) => {
       const projects = PROJECTS.filter((project) => existsSync(join(cwd, project)));
       install(cwd, ['--filter=.', ...projects.map((project) => `--filter={${project}}...`)]);
-      compile(cwd, projects);
+      compile(cwd, [...LOW_CPU_FLAGS, ...projects]);
     });
   }
 
