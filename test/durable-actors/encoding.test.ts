@@ -31,6 +31,7 @@ const operationsWith = (s: string): Operation[] => {
   ];
   const fence = { ...message, attempt: 2 };
   const outgoing = { ...message, actor: s, method: s, args: s, delayMs: undefined };
+  const idempotency = { id: 'k1', argsDigest: 'd1', retentionMs: 60_000, maxBytes: 5000 };
   const history = { name: s, id: s, first: 0, next: 2, entries: [s, s] };
   return [
     least,
@@ -39,6 +40,7 @@ const operationsWith = (s: string): Operation[] => {
     {
       ...least,
       ...{ deletes: true, state: s, cancels: [s], call, fence, message, retryInMs: 750, claim: 7, isExclusive: true, releases: true },
+      ...{ now: 7, idempotency, isRefusal: true },
       histories: [history, { ...history, maxAgeMs: LARGEST, entries: [] }],
       outgoing: [
         outgoing,
@@ -46,7 +48,7 @@ const operationsWith = (s: string): Operation[] => {
         { ...outgoing, callbacks: { onResult: undefined, onError: s, args: s } },
       ],
     },
-    { kind: 'claim', id: 1, actor: s, turns: [call, message], crashes: 3 },
+    { kind: 'claim', id: 1, actor: s, turns: [call, message, { ...call, idempotency }], crashes: 3 },
     { kind: 'release', actor: s, claim: 1 },
     { kind: 'join', node: s, code: s, leaseMs: 4000, replaces: s, acquits: undefined },
     { kind: 'startTask', actor: s, claim: 1, fence },

@@ -17,6 +17,7 @@ import { repairSpecification } from '../../../packages/core/src/specification/mu
 import { skipSpecification } from '../../../packages/core/src/specification/multi-paxos/skip-specification.js';
 import { claimSpecification } from '../../durable-actors/specification/claim-specification.js';
 import { commitSpecification } from '../../durable-actors/specification/commit-specification.js';
+import { keySpecification } from '../../durable-actors/specification/key-specification.js';
 import { selfMessageSpecification } from '../../durable-actors/specification/self-message-specification.js';
 import { taskSpecification } from '../../durable-actors/specification/task-specification.js';
 
@@ -92,6 +93,7 @@ const IMPLEMENTATIONS: Readonly<Record<string, Implementation>> = {
   'durable actors': { rules: [...rulesOf(commitSpecification(0, 0)), ...rulesOf(claimSpecification(0, 0))], in: ['durable-actors/src'] },
   'tasks of durable actors': { rules: rulesOf(taskSpecification), in: ['durable-actors/src/store'] },
   'self-messages of durable actors': { rules: rulesOf(selfMessageSpecification), in: ['durable-actors/src/store'] },
+  'idempotency keys of durable actors': { rules: rulesOf(keySpecification), in: ['durable-actors/src/store'] },
   'call outcomes': {
     rules: rulesOf(outcomeSpecification),
     in: [...['batched-calls', 'call-client', 'unknown-outcome'].map((name) => `${CALLS}/${name}.ts`), 'core/src/replication'],

@@ -18,13 +18,16 @@ export const reservedTurnId = ({ idempotency }: StoreTables, key: IdempotencyKey
 
 /** Either reserves a call's key, or records the call's outcome, so that a delayed attempt cannot run once the key is free. */
 export const reserveKey = (tables: StoreTables, call: KeyedCall): void => {
+  // Spec rule "reserveKey: the call has not ended"
   if (tables.checkCallHasEnded(call) !== undefined) return;
   const [{ idempotency, calls, time, appliedCommands }, key] = [tables, call.idempotency];
   const record = idempotency.get(key);
   if (record === undefined && idempotency.bytes + KEY_RECORD_BYTES > key.maxBytes) return calls.set(call, keysFull(key.maxBytes));
   const outcome = record && outcomeFrom(record, key);
+  // Spec rule "reserveKey: the key has no outcome"
   if (outcome !== undefined) return calls.set(call, outcome);
   // The call's id alone could repeat, if a duplicate commits this turn and the key expires before the call does.
+  // Spec rule "reserveKey: a reservation keeps its turn id"
   const turnId = reservedTurnId(tables, key) ?? `${call.id}-${appliedCommands.toString(36)}`;
   const expiresAt = Math.max(time + key.retentionMs, call.expiresAt + 1, record?.expiresAt ?? 0);
   idempotency.set({ id: key.id, argsDigest: key.argsDigest, expiresAt, turnId });
@@ -44,6 +47,7 @@ export const recordKeyRefusal = ({ idempotency }: StoreTables, key: KeyUse): voi
 export const settledOutcome = ({ idempotency, calls }: StoreTables, call: CallId, key: IdempotencyKey): EncodedOutcome | undefined => {
   const [own, record] = [calls.get(call), idempotency.get(key)];
   if (typeof own === 'string') return own;
+  // Spec rule "answerKeyed: the answer is recorded, or the key outlives the call"
   return record?.outcome !== undefined && record.expiresAt > call.expiresAt ? outcomeFrom(record, key) : undefined;
 };
 
