@@ -25,6 +25,7 @@ const DAY_MS = 86_400_000;
 const ROOMS = Array.from({ length: 30 }, (_, i) => `room ${i}`);
 const LOG = { snapshot: { slots: 16 }, tail: 1, heartbeat: 20, election: { least: 200, most: 5000 } };
 const CALL = { deadline: 60_000 };
+const KEYED_CALL = { ...CALL, idempotencyKey: 'request-17' };
 const WAIT = { timeout: 60_000 };
 const ON_DISK = { onDisk: true };
 const NODES = ['a', 'b', 'c'];
@@ -70,9 +71,14 @@ const filesOf = (self: string): string[] => {
   return names.filter((name) => name.endsWith('.lmdb')).map((name) => join(folder, self, name));
 };
 const fill = async (self: string): Promise<void> => {
-  for (const key of ROOMS) await actorsOn(self).Room(key, CALL).open(`topic of ${key}`);
+  for (const key of ROOMS)
+    await actorsOn(self)
+      .Room(key, key === ROOMS[0] ? KEYED_CALL : CALL)
+      .open(`topic of ${key}`);
 };
 const expectAllRooms = async (self: string): Promise<void> => {
+  // If the key were lost, this would append a second post.
+  await actorsOn(self).Room('room 0', KEYED_CALL).open('topic of room 0');
   const actors = actorsOn(self);
   const rooms = await Promise.all(ROOMS.map((key) => actors.Room(key, CALL).read()));
   expect(rooms).toEqual(ROOMS.map((key) => [`topic of ${key}`, `about topic of ${key}`]));

@@ -45,14 +45,15 @@ test('in version 1, an async call works although the store has seen no command y
   expect([await Job('x').work(10), version()]).toEqual([1, 1]);
 });
 
-test('turns that run during the switch from version 1 run once, and only then can actors use histories', async () => {
+test('turns that run during the switch from version 1 run once, and only then can actors use histories and keys', async () => {
   const { cluster, runs, Job, version, allowSwitch } = await start();
   await expect(Job('x').note()).rejects.toMatchObject({ code: 'NEWER_VERSION' });
+  await expect(Job('x', { idempotencyKey: 'k' }).work(1)).rejects.toMatchObject({ code: 'NEWER_VERSION' });
   await Promise.all(KEYS.map((key) => Job(key).post(20_000)));
   await cluster.until(() => runs.length === KEYS.length);
   allowSwitch();
   await cluster.sleep(16_000);
-  expect([version(), await Job('x').note()]).toEqual([4, 0]);
+  expect([version(), await Job('x', { idempotencyKey: 'k' }).note()]).toEqual([4, 0]);
   await cluster.sleep(5000);
   expect([runs.toSorted(), await Promise.all(KEYS.map((key) => Job.state(key)))]).toEqual([KEYS, KEYS.map(() => ({ done: 1 }))]);
 });

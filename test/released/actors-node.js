@@ -51,6 +51,11 @@ const actors = node.of(bank);
 
 const requests = {
   pay: (from, to) => actors.Account(from, LONG).pay(to),
+  remindOnce: (key) =>
+    actors
+      .Account(key, { ...LONG, idempotencyKey: 'request-17' })
+      .remind()
+      .catch(({ code }) => code),
   state: (key) => actors.Account.state(key, LONG),
   stats: () => actors.stats(LONG),
   version: () => node.status().groups.actors.version ?? 1,

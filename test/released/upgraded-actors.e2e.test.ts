@@ -82,6 +82,7 @@ test.each([
 
     await morePayments();
     for (const member of members) await expect.poll(() => member.ask('version')).toBe(version);
+    expect(await clients[1]?.ask('remindOnce', 'keyed')).toBe('NEWER_VERSION');
     await replace(0, CURRENT);
     await replace(1, CURRENT);
     // Until the last member is upgraded, the others can return to the release.
@@ -95,6 +96,8 @@ test.each([
     await replace(1, CURRENT);
     isPaying = false;
     await Promise.all(paying);
+    for (const node of [clients[1], members[0]]) await node?.ask('remindOnce', 'keyed');
+    expect(await clients[0]?.ask('state', 'keyed')).toMatchObject({ timers: 1 });
 
     for (const client of clients) {
       await expect.poll(() => client.ask('stats')).toMatchObject({ messages: 0, timers: 0, deadLetters: 0 });

@@ -59,6 +59,7 @@ describe('under every fault, in all cluster sizes', () => {
     ['register-members-flexible', 6],
     ['durable-actors', 16],
     ['durable-actors-wrong-owners', 16],
+    ['durable-actors-keys', 16],
     ['durable-actors-rooms', 16],
     ['durable-actors-on-disk', 16],
     ['durable-actors-fast-paxos', 16],

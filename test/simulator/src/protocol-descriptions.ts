@@ -57,6 +57,7 @@ export const ABOUT: Readonly<Record<string, string>> = {
   'register-members-flexible': 'the same, with quorums that are not majorities',
   'durable-actors': 'durable actors with messages, timers, deletions, slow methods and deploys',
   'durable-actors-wrong-owners': 'durable actors, while every node believes that it owns all of them',
+  'durable-actors-keys': 'durable actors with duplicated calls, whose idempotency keys expire and fill their budget',
   'durable-actors-rooms': 'durable actors with histories, subscribers on all nodes, callbacks and tasks',
   'durable-actors-on-disk': 'the same, with their states, histories and timers in a file',
   'durable-actors-fast-paxos': 'durable actors with messages, timers, deletions, slow methods and deploys, on Fast Paxos',

@@ -93,6 +93,7 @@ export const PROTOCOLS: Readonly<Record<string, (nodes: readonly string[]) => Su
   'register-members-flexible': (nodes) => changingRegistersOn(colocated(nodes), flexible),
   'durable-actors': (nodes) => durableActorsOn(colocated(nodes)),
   'durable-actors-wrong-owners': (nodes) => durableActorsOn(colocated(nodes), 'wrong'),
+  'durable-actors-keys': (nodes) => durableActorsOn(colocated(nodes), 'right', undefined, true),
   'durable-actors-rooms': (nodes) => roomsOn(colocated(nodes)),
   'durable-actors-on-disk': (nodes) => roomsOn(colocated(nodes), 'on disk'),
   'durable-actors-fast-paxos': (nodes) => durableActorsOn(colocated(nodes), 'right', FAST_PAXOS),

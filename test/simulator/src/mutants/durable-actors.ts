@@ -5,11 +5,13 @@ const commitRules = `${SOURCES}/store/commit-rules.ts`;
 const actorTable = `${SOURCES}/store/actor-table.ts`;
 const hostTable = `${SOURCES}/store/host-table.ts`;
 const sessionRules = `${SOURCES}/store/session-rules.ts`;
+const keyRules = `${SOURCES}/store/idempotency-rules.ts`;
 const activation = `${SOURCES}/hosting/activation.ts`;
 const claim = `${SOURCES}/claims/claim.ts`;
 
 const RIGHT_OWNERS = 'durable-actors';
 const WRONG_OWNERS = 'durable-actors-wrong-owners';
+const KEYS = 'durable-actors-keys';
 
 export const durableActorMutants: readonly Mutant[] = [
   {
@@ -180,5 +182,29 @@ export const durableActorMutants: readonly Mutant[] = [
     replace: 'undefined',
     breaks: 'an async turn does not start after its call has ended',
     protocol: RIGHT_OWNERS,
+  },
+  {
+    name: 'actor-key-expires-early',
+    file: keyRules,
+    find: 'expiresAt: time + key.retentionMs,',
+    replace: 'expiresAt: time + key.retentionMs / 2,',
+    breaks: 'an idempotency key is kept for its whole retention',
+    protocol: KEYS,
+  },
+  {
+    name: 'actor-key-forgets-turn-id',
+    file: keyRules,
+    find: 'reservedTurnId(tables, key) ??',
+    replace: 'undefined ??',
+    breaks: 'all runs of a keyed turn share its id',
+    protocol: KEYS,
+  },
+  {
+    name: 'actor-key-repeats-turn-id',
+    file: keyRules,
+    find: 'expiresAt, turnId }',
+    replace: 'expiresAt, turnId: key.id }',
+    breaks: 'an expired key starts a turn with new ids',
+    protocol: KEYS,
   },
 ];

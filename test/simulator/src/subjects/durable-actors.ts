@@ -11,12 +11,14 @@ import { ActorOperator } from '../actors/actor-operator.js';
 import { Auditor } from '../actors/auditor.js';
 import { cartClassesOn, type ShoppingCart } from '../actors/carts.js';
 import { ignoringMembers, stallingClients, timingOutCommands } from '../actors/faults.js';
+import { KeyChecker } from '../actors/key-checker.js';
 import { ActorEnvironment } from '../actors/observed-actor.js';
 import { TurnChecker } from '../actors/turn-checker.js';
+import { type VoucherBook, voucherClassOn } from '../actors/vouchers.js';
 import { OUTSIDE, SMALL_LOG, small } from './common.js';
 import { type LogKit, MULTI_PAXOS } from './log-kits.js';
 
-type Client = DurableActorsClient<{ Account: ActorClass<BankAccount>; Cart: ActorClass<ShoppingCart> }>;
+type Client = DurableActorsClient<{ Account: ActorClass<BankAccount>; Cart: ActorClass<ShoppingCart>; Vouchers: ActorClass<VoucherBook> }>;
 
 const CART_KEYS = ['p', 'q'];
 const CART_METHODS = ['add', 'add', 'addSlowly', 'addSlowly', 'peek', 'peek', 'peek', 'clear'];
@@ -25,6 +27,9 @@ const READS = ['count', 'peek', 'order', 'audit'];
 const LEASES_MS = [4000, 1000, 1000];
 /** Shorter than most jobs, so that a deploy also aborts turns. */
 const DRAIN_TIMEOUT_MS = 400;
+/** Only a jump of log time ends the longest retention. The smallest budget holds four of the keys. */
+const KEY_RETENTIONS_MS = [100, 400, 1500, 60_000];
+const KEY_BUDGETS_BYTES = [1700, 100_000];
 
 /** Each account counts its payments, and each cart its items. */
 const model: Model<number> = {
@@ -38,7 +43,7 @@ const model: Model<number> = {
   partition: ({ key }) => key,
 };
 
-const workloadOf = (auditor: Auditor, owners: 'right' | 'wrong'): Workload<Client> => ({
+const workloadOf = (auditor: Auditor, owners: 'right' | 'wrong', keys: KeyChecker | undefined): Workload<Client> => ({
   next: (random, id) => {
     if (random.chance(500)) return { op: random.chance(60) ? 'order' : random.pick(CART_METHODS), key: random.pick(CART_KEYS), arg: [id] };
     const op = random.chance(50) ? 'paySlowly' : random.pick(['pay', 'count']);
@@ -46,6 +51,7 @@ const workloadOf = (auditor: Auditor, owners: 'right' | 'wrong'): Workload<Clien
   },
   ask: (client, { op, key = '', arg }, deadline) => {
     if (op === 'audit') return auditor.audit$(client, arg as string, deadline);
+    keys?.startCall(client.Vouchers, deadline);
     if (CART_KEYS.includes(key)) return client.Cart.call$(key, op as 'peek', arg as [string], { deadline });
     if (op === 'count') return client.Account.call$(key, op, [], { deadline });
     // The payment is pipelined after a commit that another owner may beat.
@@ -61,17 +67,29 @@ const workloadOf = (auditor: Auditor, owners: 'right' | 'wrong'): Workload<Clien
 
 /**
  * Accounts that pay each other by messages and set a timer for each payment, and carts that are deleted, re-created and start long jobs.
- * With `wrong` owners, every member runs the calls of every actor.
+ * With `wrong` owners, every member runs the calls of every actor. With `hasKeys`, a keyed call accompanies each operation.
  */
-export const durableActorsOn = (placed: Topology, owners: 'right' | 'wrong' = 'right', kit: LogKit = MULTI_PAXOS): Subject<Client> => {
+export const durableActorsOn = (
+  placed: Topology,
+  owners: 'right' | 'wrong' = 'right',
+  kit: LogKit = MULTI_PAXOS,
+  hasKeys = false,
+): Subject<Client> => {
   const [auditor, checker, operator] = [new Auditor(), new TurnChecker(), new ActorOperator()];
+  const keys = hasKeys ? new KeyChecker() : undefined;
   // Every host writes, and one whose log session is evicted again and again cannot keep a lease.
   const settings = { ...small(placed), sessions: { sessions: placed.nodes.length + OUTSIDE.length, outstanding: 8 } };
 
   const partOf = (life: NodeParts) => {
     const environment = new ActorEnvironment(life, checker);
+    const idempotencyRetention = keys ? life.random.pick(KEY_RETENTIONS_MS) : 0;
     const part = durableActors({
-      actors: { Account: accountClassOn(environment), ...cartClassesOn(environment, operator.runsNewCode(life)) },
+      actors: {
+        Account: accountClassOn(environment),
+        ...cartClassesOn(environment, operator.runsNewCode(life)),
+        ...(keys && { Vouchers: voucherClassOn(environment, keys, idempotencyRetention) }),
+      },
+      ...(keys && { idempotencyRetention, maxIdempotencyBytes: life.random.pick(KEY_BUDGETS_BYTES) }),
       protocol: kit.protocol(settings),
       leaseTimeout: life.random.pick(LEASES_MS),
       drainTimeout: DRAIN_TIMEOUT_MS,
@@ -82,6 +100,7 @@ export const durableActorsOn = (placed: Topology, owners: 'right' | 'wrong' = 'r
     const observer = new ContainerModule(({ onActivation }) =>
       onActivation(STATE_MACHINE, (_context, machine) => {
         checker.observeReplica(life, machine as ActorStore);
+        keys?.observeReplica(machine as ActorStore);
         return machine;
       }),
     );
@@ -96,12 +115,18 @@ export const durableActorsOn = (placed: Topology, owners: 'right' | 'wrong' = 'r
     group: partOf as never,
     besides: (life) => [decorate('durable-actors', owners === 'wrong' ? ignoringMembers(placed) : stallingClients(placed, life))],
     storage: ({ disk }) => logStorage({ disk, ...SMALL_LOG }),
-    workload: workloadOf(auditor, owners),
+    workload: workloadOf(auditor, owners, keys),
     operate: operator.operate,
     model: model as Model<unknown>,
     phrasebook: kit.phrasebook,
-    invariants: [auditor.invariant, ...checker.invariants, boundedQueues(), ...kit.invariants(placed, settings)],
-    coverage: checker.coverage,
+    invariants: [
+      auditor.invariant,
+      ...checker.invariants,
+      ...(keys ? [keys.invariant] : []),
+      boundedQueues(),
+      ...kit.invariants(placed, settings),
+    ],
+    coverage: [...checker.coverage, ...(keys?.coverage ?? [])],
     clientNodes: OUTSIDE,
   };
 };

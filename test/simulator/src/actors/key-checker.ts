@@ -1,0 +1,143 @@
+import { UnknownOutcomeError } from '@synod/core';
+import type { Coverage, Invariant, Report } from '@synod/core/simulation';
+import { type ActorCollection, MethodError } from '@synod/durable-actors';
+import { decodeError, decodeResult, isSuccess } from '../../../../packages/durable-actors/dist/encoding/outcome.js';
+import type { ActorStore } from '../../../../packages/durable-actors/dist/store/actor-store.js';
+import type { Commit } from '../../../../packages/durable-actors/dist/store/commands.js';
+import type { VoucherBook } from './vouchers.js';
+
+/** The result of one run of a keyed method, or the message of its error, as JSON. */
+export interface Redemption {
+  readonly key: string;
+  readonly turnId: string;
+  /** The option of the node that ran it. */
+  readonly retentionMs: number;
+  readonly stamp: string;
+}
+
+/** Consecutive calls, which come from different clients, share a key. After the last key, the first is used again. */
+const CALLS_PER_KEY = 3;
+const KEYS = 6;
+const SITUATIONS = ['a duplicate gets the outcome of its key', 'an expired key starts a new turn', 'a new key is refused'] as const;
+
+class KeyHistory {
+  /** The calls that are pending, or whose outcome is unknown. */
+  openCalls = 0;
+  /** The number of callers that have received each committed outcome. */
+  readonly answers = new Map<string, number>();
+  keptUntil: number | undefined;
+  readonly turnIds = new Set<string>();
+  /** The turn that has run without committing, and a log time until which its id must be kept. */
+  openTurn: { readonly id: string; readonly keptUntil: number } | undefined;
+}
+
+class Observations {
+  readonly keys = new Map<string, KeyHistory>();
+  /** The ids of the committed turns, and of their timers. */
+  readonly ids = new Set<string>();
+  /** The deadline of each claimed call. */
+  readonly deadlines = new Map<string, number>();
+  calls = 0;
+  appliedCommands = 0;
+  logTime = 0;
+}
+
+/** Makes duplicated keyed calls, and compares their runs and answers with the commits in the log. It does not read the store's keys. */
+export class KeyChecker {
+  #seen = new Observations();
+  #report: Report = () => {};
+  readonly #counters = new Map<(typeof SITUATIONS)[number], () => void>();
+
+  readonly invariant: Invariant = {
+    name: 'ActorKeyedOnce',
+    watch: (report) => {
+      [this.#seen, this.#report] = [new Observations(), report];
+      return {};
+    },
+  };
+
+  readonly coverage: readonly Coverage[] = SITUATIONS.map((name) => ({
+    name,
+    watch: (seen) => {
+      this.#counters.set(name, seen);
+      return {};
+    },
+  }));
+
+  startCall(vouchers: ActorCollection<VoucherBook>, deadline: number): void {
+    const number = Math.floor(this.#seen.calls++ / CALLS_PER_KEY) % KEYS;
+    const [key, method] = [`k${number}`, number % 3 === 0 ? 'redeemSlowly' : 'redeem'] as const;
+    const history = this.#historyOf(key);
+    const onAnswer = (outcome: string): void => {
+      const count = history.answers.get(outcome);
+      history.openCalls--;
+      if (count === undefined) return this.#report(`a call with key ${key} got ${outcome}, which has not committed`);
+      if (count > 0) this.#counters.get('a duplicate gets the outcome of its key')?.();
+      history.answers.set(outcome, count + 1);
+    };
+    history.openCalls++;
+    vouchers.call$(`v${number % 2}`, method, [key], { deadline, idempotencyKey: key }).subscribe({
+      next: onAnswer,
+      error: (error) => {
+        if (error instanceof MethodError) return onAnswer(error.message);
+        if (error.code === 'IDEMPOTENCY_KEY_REUSED') this.#report(`key ${key} is refused with its own arguments`);
+        if (error.code === 'IDEMPOTENCY_KEYS_FULL') this.#counters.get('a new key is refused')?.();
+        if (!(error instanceof UnknownOutcomeError)) history.openCalls--;
+      },
+    });
+  }
+
+  onRun(key: string, turnId: string): void {
+    const [history, { logTime, deadlines }] = [this.#historyOf(key), this.#seen];
+    const { openTurn, turnIds } = history;
+    if (turnIds.has(turnId)) return;
+    if (openTurn !== undefined && logTime <= openTurn.keptUntil) this.#report(`key ${key} runs as both ${openTurn.id} and ${turnId}`);
+    turnIds.add(turnId);
+    // The id of a turn starts with that of the call that reserved it.
+    const keptUntil = deadlines.get(turnId.split('-')[0] as string) ?? Number.POSITIVE_INFINITY;
+    if (logTime <= keptUntil) history.openTurn = { id: turnId, keptUntil };
+  }
+
+  /** Follows a replica while it executes the log. */
+  observeReplica(store: ActorStore): void {
+    const apply = store.apply.bind(store);
+    store.apply = (command, at) => {
+      const result = apply(command, at);
+      const [logTime, appliedCommands, results] = result;
+      if (appliedCommands <= this.#seen.appliedCommands) return result;
+      Object.assign(this.#seen, { logTime, appliedCommands });
+      for (const operation of command.operations.filter((_, i) => results[i] === 'done')) {
+        if (operation.kind === 'commit' && operation.call && operation.actor.startsWith('Vouchers/')) this.#onCommit(operation);
+        if (operation.kind !== 'claim') continue;
+        for (const turn of operation.turns)
+          if ('expiresAt' in turn && !this.#seen.deadlines.has(turn.id)) this.#seen.deadlines.set(turn.id, turn.expiresAt);
+      }
+      return result;
+    };
+  }
+
+  #onCommit({ outcome, outgoing = [] }: Commit): void {
+    const error = isSuccess(outcome) ? undefined : decodeError(outcome);
+    if (error !== undefined && error.code !== 'METHOD_THREW') return;
+    const text = error?.message ?? (decodeResult(outcome) as string);
+    const { key, turnId, retentionMs } = JSON.parse(text) as Redemption;
+    const [history, { ids, logTime }] = [this.#historyOf(key), this.#seen];
+    if (history.keptUntil !== undefined) {
+      if (logTime < history.keptUntil) this.#report(`key ${key} commits a second turn ${history.keptUntil - logTime} ms before it expires`);
+      this.#counters.get('an expired key starts a new turn')?.();
+    }
+    if (history.openCalls === 0) this.#report(`key ${key} commits a turn, although all its calls have been answered`);
+    for (const id of [turnId, ...outgoing.map((timer) => timer.id)]) {
+      if (ids.has(id)) this.#report(`key ${key} repeats the id ${id}`);
+      ids.add(id);
+    }
+    history.answers.set(text, 0);
+    [history.keptUntil, history.openTurn] = [logTime + retentionMs, undefined];
+  }
+
+  #historyOf(key: string): KeyHistory {
+    const history = this.#seen.keys.get(key) ?? new KeyHistory();
+    this.#seen.keys.set(key, history);
+    return history;
+  }
+}
