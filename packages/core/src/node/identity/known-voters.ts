@@ -6,6 +6,8 @@ import type { DirectoryView, GroupMembers } from '../directory/messages.js';
 export interface VoterSource {
   /** Returns the current voting nodes. */
   voters(): readonly string[];
+  /** Returns all current members. Default: the voters. */
+  members?(): readonly string[];
   /**
    * True if `node`, provided that it belongs to this cluster, cannot be running a release without cluster ids. A frame from it that has no
    * cluster id is then rejected.
@@ -44,6 +46,10 @@ export class KnownVoters implements VoterSource {
 
   voters(): readonly string[] {
     return votersOf(this.topology, this.directoryView()?.groups ?? []);
+  }
+
+  members(): readonly string[] {
+    return this.directoryView()?.members ?? this.topology.nodes;
   }
 
   isNew(node: string): boolean {
