@@ -4,7 +4,7 @@ import * as file from '@synod/storage-file';
 import * as nats from '@synod/transport-nats';
 import * as tcp from '@synod/transport-tcp';
 import { connect } from 'nats';
-import { map } from 'rxjs';
+import { distinct, interval, lastValueFrom, map, take, toArray } from 'rxjs';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { authority } from '../support/certificates.js';
 import { directory as temporaryDirectory } from '../support/machine.js';
@@ -113,6 +113,20 @@ test.each([
   for (const { nameAt } of pods) expect(await nameAt('a')).toMatch(name);
   const namedLikeMember = core.startNode({ self: 'b', join: ['a'] }, await network(CURRENT, 'b'));
   await expect(namedLikeMember).rejects.toMatchObject({ code: 'DUPLICATE_NODE' });
+});
+
+test('a client under a shared name ignores the wrong settings of another, and notices that the servers have stopped', async () => {
+  const network = await overNats({ below: ['here', 'here.*'] });
+  const servers = await Promise.all(['a', 'b'].map(async (id) => start(CURRENT, id, await network(CURRENT, id), core.memoryStorage())));
+  const pod = await start(CURRENT, 'web', await network(CURRENT, 'web'));
+  await expectServed([pod]);
+  const misconfigured = core.group('g0', core.register());
+  const canary = await core.startNode({ self: 'web', cluster: core.colocated(['a', 'b']) }, await network(CURRENT, 'web'), misconfigured);
+  onTestFinished(() => canary.stop());
+  const obstacle = () => pod.node.status().groups.g0?.obstacle;
+  expect(await lastValueFrom(interval(20).pipe(take(50), map(obstacle), distinct(), toArray()))).toEqual([undefined]);
+  await Promise.all(servers.map(({ node }) => node.stop()));
+  await expect.poll(obstacle, { timeout: 30_000 }).toMatch(/no member answers|not connected/);
 });
 
 test('a client whose certificate has another name does not start', async () => {

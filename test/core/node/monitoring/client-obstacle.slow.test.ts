@@ -1,4 +1,4 @@
-import { colocated, group, multiPaxos, topology } from '@synod/core';
+import { colocated, group, multiPaxos, register, topology } from '@synod/core';
 import { fastPaxos } from '@synod/fast-paxos';
 import { whyNotReady } from '@synod/operator';
 import { expect, test } from 'vitest';
@@ -40,6 +40,27 @@ test('a client stays ready through an election, and is not ready without a quoru
   cluster.crash(...nodes.nodes);
   expect(problemOf(cluster.run(7000))).toMatch(/no member answers/);
   expect(problemOf(cluster.startAll().run(3000))).toBeUndefined();
+});
+
+test('an idle client stays ready while the members add a group, and while all of them are replaced', () => {
+  const parts = [counters, group('flags', register({ membersOf: 'counters' }))];
+  const cluster = new VirtualCluster({ parts }).startAll().startAll(['web']);
+  const expectReadyFor = (ms: number): void => {
+    for (let elapsed = 0; elapsed < ms; elapsed += 250) expect(problemOf(cluster.run(250))).toBeUndefined();
+  };
+  expect(add(cluster)).toBe(2);
+  const extended = [...parts, group('jobs', multiPaxos(), counter)];
+  for (const id of ['a', 'b', 'c']) {
+    cluster.restart(id, { parts: extended });
+    expectReadyFor(6000);
+  }
+  for (const id of ['a', 'b', 'c']) {
+    cluster.startAll([`${id}2`], { join: [id], parts: extended });
+    expect(cluster.outcome(cluster.node(id).members.change$({ add: [`${id}2`], remove: [id] }))).not.toBeInstanceOf(Error);
+    cluster.crash(id);
+    expectReadyFor(8000);
+  }
+  expect(add(cluster)).toBe(4);
 });
 
 test('a client that has never reached a member is not ready', () => {

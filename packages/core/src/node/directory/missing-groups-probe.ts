@@ -33,7 +33,7 @@ class MissingGroupsProbe implements Role<MissingGroupsMessage> {
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MissingGroupsMessage>,
-    private readonly localGroups: ReadonlyMap<string, ResolvedGroup>,
+    private readonly localGroups: ReadonlyMap<string, ResolvedGroup & { readonly fingerprint: number }>,
   ) {}
 
   start(): void {}
@@ -58,7 +58,7 @@ class MissingGroupsProbe implements Role<MissingGroupsMessage> {
 
   #problemOf(group: string, fingerprint: number | undefined): string {
     const local = this.localGroups.get(group);
-    if (local !== undefined && hash32(fingerprintOf(local)) !== fingerprint)
+    if (local !== undefined && local.fingerprint !== fingerprint)
       return `has other settings for this group. Give the client the same protocol (${local.protocol.name}), protocol options and maxFrameBytes, and either "join" or a "cluster" with the initial nodes (${local.topology.nodes.join(', ')}) and their roles`;
     return (this.#unavailable.get(group) ?? 0) >= CHECKS_UNTIL_REPORTED ? 'reports this group as unavailable. Run "synod why" there' : '';
   }
@@ -74,7 +74,7 @@ class MissingGroupsProbe implements Role<MissingGroupsMessage> {
 
 /** Adds the missing-groups probe to a node. `localGroups` are the groups that the node runs. */
 export const addMissingGroupsProbe = (system: ActorSystem, address: Address, localGroups: readonly ResolvedGroup[]): void => {
-  const byName = new Map(localGroups.map((each) => [each.group.name, each]));
+  const byName = new Map(localGroups.map((each) => [each.group.name, { ...each, fingerprint: hash32(fingerprintOf(each)) }]));
   const actor = react<MissingGroupsMessage>((context, effects) => new MissingGroupsProbe(context, effects, byName));
   system.add(address, actor as Parameters<ActorSystem['add']>[1]);
 };

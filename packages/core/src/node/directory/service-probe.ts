@@ -21,7 +21,7 @@ interface MemberReport {
   readonly problems: Map<string, string>;
 }
 
-/** The report of each member that has ever answered. */
+/** The report of each polled member that has answered. */
 export type MemberReports = ReadonlyMap<string, MemberReport>;
 
 export const isCurrent = ({ unansweredPolls }: MemberReport): boolean => unansweredPolls <= MAX_UNANSWERED_POLLS;
@@ -40,7 +40,7 @@ class ServiceProbe implements Role<ProbeMessage> {
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<ProbeMessage>,
-    private readonly groups: readonly ResolvedGroup[],
+    private readonly groups: readonly { readonly name: string; readonly fingerprint: number }[],
     private readonly members: () => readonly string[],
   ) {
     context.gauges.reports = this.#reports;
@@ -53,9 +53,11 @@ class ServiceProbe implements Role<ProbeMessage> {
   pollTimer(): void {
     const isStarting = this.#intervalMs < POLL_INTERVAL_MS;
     const asked = this.groups.slice(this.#nextGroup, this.#nextGroup + MAX_GROUPS_PER_POLL);
-    const groups = asked.map(({ group }) => group.name);
-    const fingerprints = asked.map((each) => hash32(fingerprintOf(each)));
-    for (const node of this.members())
+    const groups = asked.map(({ name }) => name);
+    const fingerprints = asked.map(({ fingerprint }) => fingerprint);
+    const members = this.members();
+    for (const node of this.#reports.keys()) if (!members.includes(node)) this.#reports.delete(node);
+    for (const node of members)
       if (!isStarting || !this.#reports.has(node))
         this.effects.send(this.context.address(MISSING_GROUPS, node), { kind: 'missingGroupsRequest', groups, fingerprints });
     if (!isStarting) {
@@ -68,6 +70,7 @@ class ServiceProbe implements Role<ProbeMessage> {
   }
 
   missingGroupsResponse({ groups, checks }: MissingGroupsResponse, { node }: Address): void {
+    if (!this.members().includes(node)) return;
     // Releases up to 0.8 list only the missing groups, so their response replaces the previous one.
     const problems = (checks && this.#reports.get(node)?.problems) ?? new Map<string, string>();
     for (const { group, problem } of checks ?? [])
@@ -90,7 +93,8 @@ export const addServiceProbe = (
   groups: readonly ResolvedGroup[],
   members: () => readonly string[],
 ): void => {
-  const actor = react<ProbeMessage>((context, effects) => new ServiceProbe(context, effects, groups, members));
+  const hashed = groups.map((each) => ({ name: each.group.name, fingerprint: hash32(fingerprintOf(each)) }));
+  const actor = react<ProbeMessage>((context, effects) => new ServiceProbe(context, effects, hashed, members));
   system.add(address, actor as Parameters<ActorSystem['add']>[1]);
 };
 

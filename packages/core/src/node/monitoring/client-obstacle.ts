@@ -12,10 +12,14 @@ export const clientObstacle = (resolved: ResolvedGroup, brief: BriefStatus, inpu
   const reports = system && memberReportsOf(system, addresses.of(identity.self, NODES, MISSING_GROUPS));
   if (reports === undefined) return undefined;
   const { leader, members = resolved.topology.nodes } = brief;
+  const isDisconnected = (node: string): boolean => traffic.peers[node] === 'disconnected';
   const known = [...reports].filter(([node]) => members.includes(node));
-  const current = known.filter(([node, report]) => isCurrent(report) && traffic.peers[node] !== 'disconnected');
+  const current = known.filter(([node, report]) => isCurrent(report) && !isDisconnected(node));
   if (current.length === 0) {
-    const isSilent = known.length > 0 || (leader === undefined && members.every((node) => directory?.silent.includes(node)));
+    const isSilent =
+      known.length > 0 ||
+      members.every(isDisconnected) ||
+      (leader === undefined && members.every((node) => directory?.silent.includes(node)));
     const cause = traffic.refusal === undefined ? '' : `; this node refuses frames: ${traffic.refusal}`;
     return isSilent ? `no member answers (${members.join(', ')})${cause}` : undefined;
   }

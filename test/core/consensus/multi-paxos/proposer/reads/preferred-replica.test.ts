@@ -1,5 +1,7 @@
-import { group, multiPaxos, state, topology } from '@synod/core';
-import { expect, test } from 'vitest';
+import { group, logger, memoryTransport, multiPaxos, SCHEDULER, silentLogger, state, topology } from '@synod/core';
+import { connect } from '@synod/run';
+import { expect, onTestFinished, test } from 'vitest';
+import { part } from '../../../../../support/part.js';
 import { VirtualCluster } from '../../../../../support/virtual-cluster.js';
 
 /** A group whose reads return the node that answers them. */
@@ -37,4 +39,15 @@ test('a node without a replica causes one warning, and an address is refused', (
   expect([read('local'), read('local')]).toEqual(['a', 'a']);
   expect(cluster.log.filter((line) => line.includes('readFrom is naer'))).toHaveLength(1);
   expect(() => cluster.create('web2', { readFrom: 'near:7101' })).toThrow(expect.objectContaining({ code: 'BAD_OPTION' }));
+});
+
+test('connect takes the option too', async () => {
+  const cluster = start('a').cluster.autoAdvance();
+  const names = groupAt('client');
+  const scheduler = part(({ bind }) => void bind(SCHEDULER).toConstantValue(cluster.scheduler));
+  const parts = [names, memoryTransport(cluster.memoryNetwork), scheduler, logger(silentLogger)];
+  const node = await connect(parts, { env: { SYNOD_PEERS: 'a' }, readFrom: 'near' });
+  onTestFinished(() => node.stop());
+  await node.of(names).submit(null);
+  expect(await node.of(names).query(null, { consistency: 'local' })).toBe('near');
 });
