@@ -26,6 +26,16 @@ describe('a transcript', () => {
     expect(linesOf([send('a', 'b', message)])).toEqual(['12.350  a → b  catch up 3.a slots 17-18 payload 7 bytes last not sure']);
   });
 
+  test('prints the current name of a message whose kind is a former name', () => {
+    const ignored = { at: 13, node: 'b', role: 'acceptor', event: 'ignore', message: 'askLease', reason: 'stale' };
+    const events = [send('a', 'b', { kind: 'heard', ballot }), send('a', 'b', { kind: 'wentAstray', slot: 4 }), ignored];
+    expect(linesOf(events, { phrasebook: multiPaxosPhrases, shows: () => true })).toEqual([
+      '12.350  a → b  heartbeat ack 3.a',
+      '12.350  a → b  divergence recorded slot 4',
+      '13.000  b  acceptor ignores leaseRequest: stale',
+    ]);
+  });
+
   test('shows the items of short lists, and the length of others', () => {
     const message = { kind: 'pass', ring: ['b', 'c'], votes: [ballot], entries: [entry(2)], rest: [] };
     expect(linesOf([send('a', 'b', message)])).toEqual(['12.350  a → b  pass ring b, c votes 3.a 1 entries 0 rest']);

@@ -1,4 +1,4 @@
-import { multiPaxosPhrases, type Phrasebook } from '@synod/core/tracing';
+import { multiPaxosPhrases, type Phrasebook, phrase } from '@synod/core/tracing';
 
 /** The templates for rendering Fast Paxos messages and events in transcripts: those of Multi-Paxos plus its own, in the paper's terms. */
 export const fastPaxosPhrases: Phrasebook = {
@@ -8,6 +8,7 @@ export const fastPaxosPhrases: Phrasebook = {
     fastPropose: 'propose at {ballot} from slot {first}',
     fastAccepted: 'voted at {at} from slot {first}',
     opened: '{ballot} is open, next is slot {next}',
+    taken: (fields) => phrase(undefined, 'slotsTaken', fields),
   },
   events: {
     ...multiPaxosPhrases.events,

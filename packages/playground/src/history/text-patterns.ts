@@ -11,10 +11,10 @@
  */
 export const SIMPLIFICATIONS: readonly (readonly [pattern: RegExp, replacement: string])[] = [
   [/enrol me(?: in epoch \d+)?/, 'may I vote?'],
-  [/enrolled(?: in epoch \d+)?/, 'your disk on record'],
-  [/probe: no leader for \d+ ms\?/, 'is the leader alive?'],
-  [/probed: no leader/, 'no leader'],
-  [/probed: (?:a leader lives|leader is alive)/, 'leader is alive'],
+  [/(?:enrolled|data directory recorded)(?: in epoch \d+)?/, 'your disk on record'],
+  [/(?:probe|pre-vote): no leader for \d+ ms\?/, 'is the leader alive?'],
+  [/(?:probed|pre-vote response): no leader/, 'no leader'],
+  [/(?:probed|pre-vote response): (?:a leader lives|leader is alive)/, 'leader is alive'],
   [/I am there, and no member|request to join/, 'request to join'],
   [/the change is not done: .*/, 'the change is pending'],
   [/ \((?:chosen below|commit) \d+\)/, ''],
@@ -49,8 +49,8 @@ export const labelOf = (description: string): string =>
     .replace(/ \([^)]*\)/, '');
 
 const MESSAGE_KINDS: readonly (readonly [pattern: RegExp, kind: string])[] = [
-  [/^(?:prepare|enrol me|probe:|what have you promised|promise view)/, 'prepare'],
-  [/^(?:promised?|probed|enrolled)\b/, 'promise'],
+  [/^(?:prepare|enrol me|probe:|pre-vote:|what have you promised|promise view)/, 'prepare'],
+  [/^(?:promised?|probed|pre-vote response|enrolled|data directory recorded)\b/, 'promise'],
   [/^(?:accept|propose|pre-accept)\b/, 'accept'],
   [/^(?:accepted|voted|pre-accepted)\b/, 'accepted'],
   [/^nack\b/, 'nack'],

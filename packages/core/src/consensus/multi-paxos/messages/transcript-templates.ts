@@ -1,9 +1,10 @@
 import { describeMembers } from '../../../replication/log/describe-members.js';
 import { type Entry, EntryType } from '../../../replication/log/entry.js';
 import type { Membership } from '../../../replication/log/membership.js';
-import { type Fields, formatSlots, formatValue, type Phrasebook } from '../../../tracing/message-templates.js';
+import { type Fields, formatSlots, formatValue, type Phrasebook, phrase } from '../../../tracing/message-templates.js';
 import { type DataEpoch, type DataEpochs, lastEpochOf } from '../../enrolment/data-epochs.js';
 import type { MemberChangeSet, MemberChangeStatus, Promise1b, Vote } from '../messages.js';
+import { Kind } from './kinds.js';
 
 /** Max number of entries or votes to list individually. */
 const MAX_LISTED_ENTRIES = 3;
@@ -48,9 +49,13 @@ const formatEffect = ({ repeated, late, refused }: Fields): string => {
   return refused === true ? ', which its session does not admit' : '';
 };
 
+/** The current names of the messages whose `kind` is a former name. */
+const CURRENT_NAMES = new Map<string, string>(Object.entries(Kind).flatMap(([name, kind]) => (name === kind ? [] : [[kind, name]])));
+
 /** Human-readable templates for Multi-Paxos messages and events in transcripts, using the terms of the papers. `⊥` stands for no ballot. */
 export const multiPaxosPhrases: Phrasebook = {
   messages: {
+    ...Object.fromEntries([...CURRENT_NAMES].map(([kind, name]) => [kind, (fields: Fields) => phrase(undefined, name, fields)])),
     prepare: 'prepare {ballot} from slot {from}',
     promise: (fields) => {
       const { ballot, votes, chosen, chunks, chunk } = fields as unknown as Promise1b;
@@ -60,20 +65,20 @@ export const multiPaxosPhrases: Phrasebook = {
     accept: (fields) => `accept ${formatValue(fields.ballot)} ${formatSlotEntries(fields)} (commit ${fields.commit})`,
     accepted: (fields) => `accepted ${formatValue(fields.ballot)} ${formatSlots(fields)}`,
     nack: 'nack {ballot}: promised {promised}',
-    probe: 'probe: no leader for {silence} ms?',
-    probed: ({ silent }) => `probed: ${silent ? 'no leader' : 'leader is alive'}`,
+    probe: 'pre-vote: no leader for {silence} ms?',
+    probed: ({ silent }) => `pre-vote response: ${silent ? 'no leader' : 'leader is alive'}`,
     enrol: ({ epochs }) => {
       const { epoch } = lastEpochOf(epochs as DataEpochs);
       return epoch === 0 ? 'enrol me' : `enrol me in epoch ${epoch}`;
     },
     enrolled: ({ recorded }) => {
       const { epoch } = recorded as DataEpoch;
-      return epoch === 0 ? 'enrolled' : `enrolled in epoch ${epoch}`;
+      return epoch === 0 ? 'data directory recorded' : `data directory recorded in epoch ${epoch}`;
     },
-    truncated: 'truncated below {below}',
+    truncated: 'accept rejected: truncated below {below}',
     decided: (fields) => `decided ${formatSlotEntries(fields)}`,
     catchUp: 'catch-up request from slot {next}',
-    caughtUp: (fields) => `caught up: ${formatSlotEntries(fields)}`,
+    caughtUp: (fields) => `catch-up response: ${formatSlotEntries(fields)}`,
     snapshotOffer: 'there is a snapshot of all below {next}',
     snapshotRequest: 'send fragment {fragment} of the snapshot',
     snapshotAhead: 'fragments below {from} are durable; send fragments below {end}',
@@ -83,7 +88,7 @@ export const multiPaxosPhrases: Phrasebook = {
     stateRefused: ({ why }) => (why === 'busy' ? 'too many concurrent state readers' : 'the requested state is no longer available'),
     executedRequest: 'request changes from slot {slot}',
     executed: ({ slot, first, next }) =>
-      (first as number) > (slot as number) ? `changes are truncated below slot ${first}` : `executed from slot ${slot} to ${next}`,
+      (first as number) > (slot as number) ? `changes are truncated below slot ${first}` : `changes from slot ${slot} to ${next}`,
     snapshotFragment: 'fragment {fragment} of the snapshot of all below {next}',
     request: (fields) => `request: ${formatBatch(fields)}`,
     reply: (fields) => `reply: ${formatBatch(fields)} ${fields.status}`,
@@ -94,7 +99,7 @@ export const multiPaxosPhrases: Phrasebook = {
     askEnd: 'read {id}: request log end',
     endIs: 'read {id}: no votes from slot {end} on',
     readFor: 'proxy read {id}',
-    answers: 'answers to read {id}, at index {index}',
+    answers: 'query results for read {id}, at index {index}',
     askLease: 'request lease for {ballot}: {lasts} ms',
     leaseGranted: '{ballot} has a lease',
     endLease: 'release the lease of {ballot}',
@@ -111,7 +116,7 @@ export const multiPaxosPhrases: Phrasebook = {
     reignIs: '{ballot} has led for {time} ms',
     lateAt: 'batch {seq} was too late at {ballot}',
     wantsTick: ({ deadline }) => (deadline === undefined ? 'cancel the tick' : `request a tick at ${deadline}`),
-    wake: 'wake the leader',
+    wake: 'end quiescence',
     members: ({ membership }) => `the members are ${(membership as Membership).newest.members.map(({ node }) => node).join(', ')}`,
     newcomer: 'request to join',
     changeMembers: (fields) => formatChanges(fields as unknown as MemberChangeSet),
@@ -119,7 +124,7 @@ export const multiPaxosPhrases: Phrasebook = {
       const { status, reason } = fields as unknown as MemberChangeStatus;
       return status === 'done' ? 'the change is done' : `the change is ${status === 'waiting' ? 'not done' : 'refused'}: ${reason}`;
     },
-    takeOver: 'take over from {ballot}',
+    takeOver: 'timeout now: take over from {ballot}',
     needsInitialState: 'the initial state is incomplete',
     canExecute: 'state machine version {version} is supported',
     throwsAt: 'my state machine throws at slot {slot}',
@@ -130,7 +135,7 @@ export const multiPaxosPhrases: Phrasebook = {
     contentDigest: 'my contents below slot {at} have digest {digest}',
     stateDigest: 'my state below slot {at} has hash {digest}',
     cancelBatch: 'record that slot {slot} has no effect',
-    extendLog: 'extend the log to slot {slot}',
+    extendLog: 'fill the log with no-ops up to slot {slot}',
     slower: 'throttle to {bytes} bytes per second during a snapshot transfer',
     goesOn: 'continuing: no majority has a different state',
     saveBelow: 'save all below slot {below} soon',
@@ -163,7 +168,7 @@ export const multiPaxosPhrases: Phrasebook = {
     'ask outcome': 'requests the outcome of batch {seq} of session {session}',
     'never happened': 'reports that batch {seq} of session {session} had no effect',
     evicted: 'learns that session {session} was evicted',
-    ignore: 'ignores {message}: {reason}',
+    ignore: ({ message, reason }) => `ignores ${CURRENT_NAMES.get(String(message)) ?? message}: ${formatValue(reason)}`,
   },
   // The `propose` and `record` events are routine because the `accept` and `enrolled` messages show the same information.
   routine: {
