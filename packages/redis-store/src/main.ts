@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Logger, type NodeEvent, StorageError } from '@synod/core';
+import { type Logger, type NodeEvent, StorageError, SynodError } from '@synod/core';
 import { envFileMistakes } from '@synod/core/text';
 import { OperatorPort, onStopSignal, PROGRESS_INTERVAL_MS, restoreIfRequested, stopAndExit } from '@synod/run';
 import { withProgress } from '@synod/run/settings';
@@ -159,6 +159,7 @@ const run = async (config: KvConfig, self: NodeConfig, json: boolean): Promise<v
   const isRecovering = hasPersistedData(config, self);
   const parts = wanted.tls === undefined ? port.parts : [...port.parts, wanted.tls.monitoringPart()];
   const starting = startStoreNode(config, self, loggerOf(logEvent), onStartupEvent, parts).catch((error) => {
+    if (error instanceof SynodError) sendToParent({ errorCode: error.code });
     throw startFailure(error, config, self);
   });
   const backend = await withProgress(starting, PROGRESS_INTERVAL_MS, (seconds) =>

@@ -1,4 +1,5 @@
 import { ConfigurationError, StorageError, SynodError } from '@synod/core';
+import { legacyText } from '@synod/core/text';
 import type { NodeSettings } from './node-settings.js';
 import { ConfigError } from './settings/config-error.js';
 
@@ -28,10 +29,7 @@ export const startFailure = (thrown: unknown, settings: NodeSettings): Error => 
     );
   if (diagnosis?.code === 'CANNOT_LISTEN')
     return new Error(`${textOf(thrown)}. The address comes from SYNOD_PEERS, unless you set another, such as SYNOD_LISTEN=0.0.0.0:7101`);
-  if (code === 'BAD_TLS')
-    return new ConfigError(
-      textOf(cause ?? thrown).replace(/\btls\.(key|cert|ca|wildcard)\b/g, (_, field) => `SYNOD_TLS_${field.toUpperCase()}`),
-    );
+  if (code === 'BAD_TLS') return new ConfigError(legacyText.withTlsVariables(textOf(cause ?? thrown)));
   const variables = VARIABLES_BY_CODE[code];
   if (variables !== undefined) return new ConfigError(`${variables}: ${textOf(thrown)}`);
   const { message } = nodeFailure(thrown, settings, 'did not start');

@@ -1,12 +1,23 @@
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
-import type { ConnectionDiagnosis } from '@synod/core/text';
+import { DROP_REASONS } from '@synod/core/transport';
 import { FrameReader } from './frame-reader.js';
 import { SegmentedFrame } from './segmented-frame.js';
 import { isCopied, SendQueue } from './send-queue.js';
 import type { TcpTransportContext } from './tcp-transport-context.js';
 import { checkName, checkSender } from './tls.js';
-import { checkRefusal, type Frame, HEARTBEAT_MARKER, type Hello, prefix, prefixed, readHello, WireError, writeRefusal } from './wire.js';
+import {
+  checkRefusal,
+  type Frame,
+  HEARTBEAT_MARKER,
+  type Hello,
+  prefix,
+  prefixed,
+  type RefusalDiagnosis,
+  readHello,
+  WireError,
+  writeRefusal,
+} from './wire.js';
 
 /** Bytes buffered in the socket at which writing pauses. It is enough to keep the network busy. */
 const SOCKET_HIGH_WATER_BYTES = 256 * 1024;
@@ -99,9 +110,9 @@ export class Connection {
   }
 
   /** Sends the reason for a refusal, and closes the connection. */
-  refuse(reason: string, diagnosis: ConnectionDiagnosis): void {
+  refuse(reason: string, diagnosis: RefusalDiagnosis): void {
     this.tcpTransportContext.recordRefusal(`${this.name}: ${reason}`, diagnosis);
-    this.socket.end(writeRefusal(reason));
+    this.socket.end(writeRefusal(reason, diagnosis));
   }
 
   /** Destroys the connection and returns the queued frames, which are not counted as dropped. */
@@ -181,7 +192,7 @@ export class Connection {
   #onClose(): void {
     this.tcpTransportContext.connections.delete(this);
     const lost = this.#queue.takeAll().length;
-    if (lost > 0) this.tcpTransportContext.options.tally.dropped(this.#node ?? this.name, 'connection lost', lost);
+    if (lost > 0) this.tcpTransportContext.options.tally.dropped(this.#node ?? this.name, DROP_REASONS.connectionLost, lost);
     this.events.closed(this.#closeError);
   }
 }

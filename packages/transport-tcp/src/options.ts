@@ -74,12 +74,13 @@ const BOUNDS: LimitBounds<keyof TcpLimits> = {
 
 const KEYS = ['listen', 'peers', 'host', 'tls', ...Object.keys(BOUNDS)];
 
-const refuse = (code: string, message: string): never => {
-  throw new ConfigurationError(code, `tcpTransport: ${message}`);
+const refuse = (code: string, message: string, addressOption?: string): never => {
+  const diagnosis = addressOption === undefined ? undefined : ({ code: 'BAD_ENDPOINT', option: addressOption } as const);
+  throw new ConfigurationError(code, `tcpTransport: ${message}`, { diagnosis });
 };
 
 const endpointOf = (key: string, text: unknown): Endpoint =>
-  parseEndpoint(text) ?? refuse('BAD_ENDPOINT', `${key} is ${JSON.stringify(text)}; expected ${ENDPOINT_FORMATS}`);
+  parseEndpoint(text) ?? refuse('BAD_ENDPOINT', `${key} is ${JSON.stringify(text)}; expected ${ENDPOINT_FORMATS}`, key);
 
 /** Checks that `listen` is set for a node that is in the topology or joins the cluster, and is not set for a client. */
 const checkListen = ({ self, topology, join, joins = false }: NodeIdentity, { listen }: TcpOptions): void => {
@@ -116,9 +117,11 @@ const peersOf = ({ self, topology, join }: NodeIdentity, { listen, peers }: TcpO
     if (!others.includes(node)) refuse('UNKNOWN_NODE', `peers names ${node}; the topology lists ${topology.nodes.join(', ')}`);
     const endpoint = endpointOf(`peers.${node}`, text);
     const at = formatEndpoint(endpoint);
-    if (!isConnectable(endpoint)) refuse('BAD_ENDPOINT', `peers.${node} is ${at}; expected one address and port to connect to`);
+    if (!isConnectable(endpoint))
+      refuse('BAD_ENDPOINT', `peers.${node} is ${at}; expected one address and port to connect to`, `peers.${node}`);
     const other = seen.get(at);
-    if (other !== undefined) refuse('BAD_ENDPOINT', `peers.${other} and peers.${node} are both ${at}. Each node needs its own address`);
+    if (other !== undefined)
+      refuse('BAD_ENDPOINT', `peers.${other} and peers.${node} are both ${at}. Each node needs its own address`, `peers.${other}`);
     seen.set(at, node);
     found.set(node, endpoint);
   }
@@ -153,6 +156,7 @@ export const settingsOf = (rawOptions: TcpOptions, identity: NodeIdentity): Sett
     refuse(
       'BAD_OPTION',
       `listen is ${options.listen}, but a joining node must advertise its address. Set host to its host name or address`,
+      'listen',
     );
   return { listen, peers, advertised: here, limits: checkLimits(options, DEFAULTS, BOUNDS, (message) => refuse('BAD_OPTION', message)) };
 };

@@ -1,4 +1,4 @@
-import type { TransportStatus } from '@synod/core/transport';
+import { DROP_REASONS, type TransportStatus } from '@synod/core/transport';
 import { type ConnectFailure, explainConnectFailure } from './connect-failure.js';
 import { Connection } from './connection.js';
 import { dial } from './dial.js';
@@ -89,7 +89,7 @@ export class Peer {
     let count = 0;
     for (; this.#waiting.length > Math.min(MAX_DISCONNECTED_FRAMES, limits.queueFrames) || this.#waitingBytes > limits.queueBytes; count++)
       this.#waitingBytes -= this.#waiting.shift()!.length;
-    if (count > 0) tally.dropped(this.node, 'not connected', count);
+    if (count > 0) tally.dropped(this.node, DROP_REASONS.notConnected, count);
     return true;
   }
 

@@ -5,6 +5,7 @@ import {
   type Certificates as CertificatesInUse,
   ClientInstance,
   certificatesOf,
+  DROP_REASONS,
   Lifecycle,
   type Transport,
   type TransportCapabilities,
@@ -44,7 +45,6 @@ export class TcpTransport implements Transport {
   readonly certificates?: CertificatesInUse;
   readonly kind: string;
   readonly self: string;
-  /** @internal */
   readonly clientInstance: ClientInstance | undefined;
   readonly #settings: Settings;
   readonly #transportStreams: TransportStreams;
@@ -195,7 +195,8 @@ export class TcpTransport implements Transport {
     const to = peer?.connected ? peer : (this.#inboundNodes.get(node) ?? peer);
     const fits = frame.length <= this.capabilities.maxFrameBytes;
     const sent = fits ? (to === undefined ? this.#clients.sendAll(node, frame) : to.send(frame)) : undefined;
-    if (sent === undefined) this.#tcpTransportContext.options.tally.dropped(node, fits ? 'unknown node' : 'frame too large');
+    if (sent === undefined)
+      this.#tcpTransportContext.options.tally.dropped(node, fits ? DROP_REASONS.unknownNode : DROP_REASONS.frameTooLarge);
     return sent ?? false;
   }
 

@@ -1,5 +1,5 @@
 import { ConfigurationError } from '@synod/core';
-import { type ConnectionDiagnosis, legacyText } from '@synod/core/text';
+import type { ConnectionDiagnosis } from '@synod/core/text';
 import { isPlainName, sharedNameOf } from '@synod/core/transport';
 import type { SegmentedFrame } from './segmented-frame.js';
 
@@ -70,13 +70,22 @@ export const prefixed = (frame: Uint8Array): Buffer => {
  */
 const REFUSAL_PREFIX = `${VERSION} refused: `;
 
-export const writeRefusal = (reason: string): Buffer => prefixed(Buffer.from(`${REFUSAL_PREFIX}${reason}`));
+/** The diagnosis of the only refusal that is sent to the peer. */
+export type RefusalDiagnosis = Extract<ConnectionDiagnosis, { code: 'DUPLICATE_NODE' }>;
+
+/** The diagnosis at the end of a refusal. Releases up to 0.8 send none, and print it as a part of the reason. */
+const REFUSAL_SUFFIX = / \[DUPLICATE_NODE (\S+) (\S+)\]$/;
+
+export const writeRefusal = (reason: string, { code, node, at }: RefusalDiagnosis): Buffer =>
+  prefixed(Buffer.from(`${REFUSAL_PREFIX}${reason} [${code} ${node} ${at}]`));
 
 /** Throws `WireError` with the remote end's reason if the frame is a refusal message. */
 export const checkRefusal = (frame: Uint8Array): void => {
   if (frame[0] !== REFUSAL_PREFIX.charCodeAt(0) || frame.length > MAX_HELLO_BYTES) return;
   const text = Buffer.from(frame).toString();
-  if (text.startsWith(REFUSAL_PREFIX)) throw new WireError(text.slice(REFUSAL_PREFIX.length), legacyText.warning(text));
+  if (!text.startsWith(REFUSAL_PREFIX)) return;
+  const [reason = '', node, at] = text.slice(REFUSAL_PREFIX.length).split(REFUSAL_SUFFIX);
+  throw new WireError(reason, node === undefined || at === undefined ? undefined : { code: 'DUPLICATE_NODE', node, at });
 };
 
 /** The handshake message, which identifies the sender. */

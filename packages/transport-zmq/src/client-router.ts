@@ -1,4 +1,4 @@
-import { type DropCounter, isPlainName } from '@synod/core/transport';
+import { DROP_REASONS, type DropCounter, isPlainName } from '@synod/core/transport';
 import type { Router } from 'zeromq';
 
 /**
@@ -47,7 +47,7 @@ export class ClientRouter {
   send(client: string, frame: Uint8Array): boolean {
     const id = this.#clients.get(client);
     if (id === undefined) {
-      this.#dropCounter.dropped(client, 'unknown node');
+      this.#dropCounter.dropped(client, DROP_REASONS.unknownNode);
       return false;
     }
     try {

@@ -1,5 +1,5 @@
 import { type NodeIdentity, StoppedError } from '@synod/core';
-import { ControlFrames, type DropCounter, noResponseError, type Signal, type TransportStatus } from '@synod/core/transport';
+import { ControlFrames, DROP_REASONS, type DropCounter, noResponseError, type Signal, type TransportStatus } from '@synod/core/transport';
 import { endpointIn } from './address.js';
 import type { ClientRouter } from './client-router.js';
 import type { Connection } from './connection.js';
@@ -59,7 +59,7 @@ export class ConnectionManager {
       const sent = callers?.send(node, frame) ?? door?.send(node, frame);
       if (sent !== undefined) return sent;
     }
-    this.#dropCounter.dropped(node, 'unknown node');
+    this.#dropCounter.dropped(node, DROP_REASONS.unknownNode);
     return false;
   }
 

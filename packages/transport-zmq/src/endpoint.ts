@@ -14,7 +14,9 @@ const WILDCARD_ADDRESSES = new Set(['*', '0.0.0.0', '[::]']);
 const MAX_PATH_BYTES = 107;
 
 const badEndpointError = (key: string, found: unknown, allowed: string): ConfigurationError =>
-  new ConfigurationError('BAD_ENDPOINT', `zmqTransport: ${key} is ${JSON.stringify(found)}; allowed: ${allowed}`);
+  new ConfigurationError('BAD_ENDPOINT', `zmqTransport: ${key} is ${JSON.stringify(found)}; allowed: ${allowed}`, {
+    diagnosis: { code: 'BAD_ENDPOINT', option: key },
+  });
 
 /** Validates an endpoint. Throws `ConfigurationError` `BAD_ENDPOINT`, naming `key`, the invalid value and the allowed forms. */
 export const checkEndpoint = (key: string, endpoint: unknown, use: EndpointUse): void => {

@@ -1,5 +1,5 @@
 import { ConfigurationError, errorFrom } from '@synod/core';
-import { requireFrom } from '@synod/core/storage';
+import { requireFrom } from '@synod/core/transport';
 import type * as ZeroMQ from 'zeromq';
 
 const load = (): typeof ZeroMQ => {

@@ -133,7 +133,11 @@ const checkEndpoints = (key: string, input: unknown, { topology, self, join }: N
     checkEndpoint(`${key}.${node}`, endpoint, 'connect');
     const other = seen.get(endpoint);
     if (other !== undefined)
-      refuse('BAD_ENDPOINT', `${key}.${other} and ${key}.${node} are both ${endpoint}. Each node needs its own endpoint`);
+      refuse(
+        'BAD_ENDPOINT',
+        `${key}.${other} and ${key}.${node} are both ${endpoint}. Each node needs its own endpoint`,
+        `${key}.${other}`,
+      );
     seen.set(endpoint, node);
   }
 };
@@ -142,7 +146,7 @@ const checkServer = (options: ZmqServerOptions, identity: NodeIdentity): void =>
   checkEndpoint('bind', options.bind, 'bind');
   if (options.door !== undefined) checkEndpoint('clientBind', options.door, 'bind');
   if (options.door === options.bind && !/:(\*|0)$/.test(options.bind))
-    refuse('BAD_ENDPOINT', `bind and clientBind are both ${options.bind}. Nodes and clients need different endpoints`);
+    refuse('BAD_ENDPOINT', `bind and clientBind are both ${options.bind}. Nodes and clients need different endpoints`, 'bind');
   if (options.host !== undefined && !isConnectable(endpointAt(options.host, '1')))
     refuse('BAD_OPTION', `host is ${JSON.stringify(options.host)}; allowed: the host name or address of this machine, without a port`);
   const { self, topology } = identity;
@@ -152,7 +156,11 @@ const checkServer = (options: ZmqServerOptions, identity: NodeIdentity): void =>
   if (missing.length > 0)
     refuse('MISSING_PEER', `peers lacks ${quoted(missing)}, which the topology lists. Add the endpoint that each binds`);
   if (!topology.nodes.includes(self) && isWildcard(options.bind) && options.host === undefined && options.peers?.[self] === undefined)
-    refuse('BAD_OPTION', `bind is ${options.bind}, but a joining node must advertise its address. Set host to its host name or address`);
+    refuse(
+      'BAD_OPTION',
+      `bind is ${options.bind}, but a joining node must advertise its address. Set host to its host name or address`,
+      'bind',
+    );
 };
 
 const checkClient = (doors: Readonly<Record<string, string>>, identity: NodeIdentity): void => {

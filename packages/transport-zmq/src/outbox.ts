@@ -1,4 +1,4 @@
-import type { DropCounter } from '@synod/core/transport';
+import { DROP_REASONS, type DropCounter } from '@synod/core/transport';
 import type { Dealer, Push } from 'zeromq';
 
 /** Max frames queued for a disconnected peer: enough to cover connection setup, and few enough not to go stale. */
@@ -94,7 +94,7 @@ export class Outbox {
       count++
     )
       this.#queuedBytes -= this.#queue.shift()!.length;
-    if (count > 0) this.#dropCounter.dropped(this.#node, 'not connected', count);
+    if (count > 0) this.#dropCounter.dropped(this.#node, DROP_REASONS.notConnected, count);
   }
 
   /** Passes a frame to the socket. An idle socket accepts it immediately, and a full one once it has capacity. */

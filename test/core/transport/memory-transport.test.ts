@@ -132,9 +132,9 @@ describe('the memory transport', () => {
     expect(reports).toEqual([]);
     scheduler.flush();
     expect(reports).toEqual([
-      { status: 'dropped', node: 'nobody', count: 2, reason: 'unknown node' },
-      { status: 'dropped', node: 'a', count: 1, reason: 'unknown node' },
-      { status: 'dropped', node: 'b', count: 1, reason: 'frame too large' },
+      { status: 'dropped', node: 'nobody', count: 2, reason: 'unknown node', diagnosis: { code: 'UNKNOWN_NODE' } },
+      { status: 'dropped', node: 'a', count: 1, reason: 'unknown node', diagnosis: { code: 'UNKNOWN_NODE' } },
+      { status: 'dropped', node: 'b', count: 1, reason: 'frame too large', diagnosis: { code: 'FRAME_TOO_LARGE' } },
     ]);
   });
 

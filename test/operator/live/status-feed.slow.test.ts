@@ -84,6 +84,7 @@ test('one node streams the status of all nodes, and the reason why one does not 
   await node('c').stop();
   // A request that is in flight when the node stops fails with another reason.
   await expect.poll(() => viewer.problemsOf('c').at(-1)).toMatch(/^no response from 127\.0\.0\.1:\d+: nothing listens there$/);
+  await viewer.receives((message): message is ProblemMessage => 'problem' in message && message.problem.portState === 'CLOSED');
   await node('a').stop();
   await viewer.ended;
 });

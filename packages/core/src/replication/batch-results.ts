@@ -1,8 +1,8 @@
+import { UNDECODABLE_COMMAND } from '../text/legacy-message-parsing.js';
 import type { CommandFailure } from './apply-errors.js';
 import type { CapturedResults } from './captured-results.js';
 import { encodeCombinedResults, encodeSeparateResults, type Outcome } from './log/batch-encoding.js';
 import { indexesThatFit } from './select-by-size.js';
-import { UNDECODABLE_COMMAND } from './undecodable-calls.js';
 import { outcomeWithin, sizeOfOutcome } from './values/lossless-results.js';
 
 const utf8 = new TextEncoder();

@@ -3,15 +3,14 @@
  * error messages. It is a separate entry point that loads quickly.
  */
 
-export type { ConnectionDiagnosis, ErrorDiagnosis, NoVoteDiagnosis, ObstacleDiagnosis } from './diagnosis-codes.js';
+export { pemOfFile } from './decode-text-file.js';
+export type { ConnectionDiagnosis, Diagnosed, ErrorDiagnosis, NoVoteDiagnosis, ObstacleDiagnosis } from './diagnosis-codes.js';
 export type { OutageCause, Verdict, VerdictCheck } from './verdict.js';
 
 // ── Internal: only Synod's own packages and tests need these.
 
 /** @internal */
-export { pemOfFile, textOfFile } from './decode-text-file.js';
-/** @internal */
-export type { Diagnosed } from './diagnosis-codes.js';
+export { textOfFile } from './decode-text-file.js';
 /** @internal */
 export { envFileMistakes } from './env-file-mistakes.js';
 /** @internal */

@@ -5,9 +5,22 @@ type MemberCommand = (change: 'add' | 'replace' | 'remove', nodes: readonly stri
 
 const NO_RESPONSE = 'nobody answers at ';
 
+const DROP_DIAGNOSES = new Map<unknown, ConnectionDiagnosis>([
+  ['unknown node', { code: 'UNKNOWN_NODE' }],
+  ['not connected', { code: 'NOT_CONNECTED' }],
+  ['connection lost', { code: 'CONNECTION_LOST' }],
+  ['frame too large', { code: 'FRAME_TOO_LARGE' }],
+]);
+
+/** The reason given for an undecodable command. Results are replicated, so this string must never change. */
+export const UNDECODABLE_COMMAND = 'the command cannot be decoded';
+
+/** The start of the decoder's error message in earlier releases, for a query that they cannot decode. */
+export const UNDECODABLE_QUERY = 'Data read, but end of buffer not reached';
+
 /**
- * The only place that matches the text of Synod's messages. New code switches on a diagnosis (`diagnosis-codes.ts`). These patterns are for text
- * that comes without one: from nodes of older releases, over the wire, or from a replicated result.
+ * Code decides by a diagnosis (`diagnosis-codes.ts`). These patterns derive one for text that comes without it: from nodes and transports of
+ * older releases, or from a replicated result. The `with…` functions only adapt a message's advice to a tool, and decide nothing.
  *
  * Released versions of `synod why` use the same patterns on the status of newer nodes, so the messages must keep these phrases.
  */
@@ -32,15 +45,16 @@ export const legacyText = {
     return text.includes('does not use TLS') ? { code: 'TLS_MISMATCH' } : undefined;
   },
 
-  /**
-   * Derives a connection diagnosis from the reason given in a warning, or from the refusal that a TCP peer sends before it closes the
-   * connection.
-   */
+  /** Returns the diagnosis of a `dropped` status. Transports that were written for 0.8 or earlier give only a reason. */
+  drop: ({ reason, diagnosis }: { readonly reason?: unknown; readonly diagnosis?: ConnectionDiagnosis }): ConnectionDiagnosis | undefined =>
+    diagnosis ?? DROP_DIAGNOSES.get(reason),
+
+  /** Derives a connection diagnosis from the reason given in a warning. */
   warning(text: string): ConnectionDiagnosis | undefined {
     const [, node, at] = /node (\S+) already runs at (\S+), and goes on/.exec(text) ?? [];
     if (node !== undefined && at !== undefined) return { code: 'DUPLICATE_NODE', node, at };
     if (text.endsWith('connection lost')) return { code: 'CONNECTION_LOST' };
-    return text.includes('certificate') ? { code: 'TLS_UNTRUSTED' } : undefined;
+    return text.includes('certificate') ? { code: 'TLS_UNTRUSTED' } : DROP_DIAGNOSES.get(text);
   },
 
   /**
@@ -52,17 +66,15 @@ export const legacyText = {
   /** Returns true if the reason in a command's replicated result says that the state machine threw while executing the command. */
   isCommandThrew: (reason: string): boolean => reason.startsWith('the state machine threw at '),
 
+  /** Returns true if the reason in a call's result means that the replica could not decode the call. */
+  isUndecodable: (reason: string): boolean => reason === UNDECODABLE_COMMAND || reason.startsWith(UNDECODABLE_QUERY),
+
   /** Returns `Transport.kind` without its encryption: "TCP" for "TCP with TLS". */
   plainTransport: (kind: string): string => kind.replace(/ with .*/, ''),
 
-  /**
-   * Extracts the name of the address option from the start of a transport's `ConfigurationError` message, and also the peer's name if the
-   * option is `peers.NODE`.
-   */
-  addressOption(message: string): { readonly option?: string | undefined; readonly peer?: string | undefined } {
-    const [, option, peer] = /^(?:tcp|zmq)Transport: (bind|listen|door|peers\.([A-Za-z0-9_-]+))\b/.exec(message) ?? [];
-    return { option, peer };
-  },
+  /** Replaces the names of the `tls` options in a message with those of their environment variables. */
+  withTlsVariables: (text: string): string =>
+    text.replace(/\btls\.(key|cert|ca|wildcard)\b/g, (_, field: string) => `SYNOD_TLS_${field.toUpperCase()}`),
 
   /**
    * Rewrites the advice in a message for users of a tool: replaces each recommended `node.members.change(…)` call with that tool's
@@ -79,6 +91,10 @@ export const legacyText = {
    * (`GroupStatus.noVote`).
    */
   withoutMemberAdvice: (text: string): string => text.replace(/: node\.members\.change.*/, ''),
+
+  /** Replaces the deprecated method in `BELIEVE_CLOCKS_ADVICE` with its current name. */
+  withCurrentClockAdvice: (text: string): string =>
+    text.replace(legacyText.BELIEVE_CLOCKS_ADVICE, 'call node.resyncLogTime() at the leader'),
 
   // Message phrases that one package writes, and another package searches for or removes. Both packages use these constants.
   DEADLINE_ADVICE: '; calls with a longer { deadline } wait for that',

@@ -25,17 +25,19 @@ export class ClientInstance {
     return sharedName === undefined ? undefined : new ClientInstance(name, sharedName);
   }
 
+  /** Records whether the server `node` can reply to an instance name. Until then, frames to it carry the shared name. */
   recordServer(node: string, supportsInstances: boolean): void {
     this.forget(node);
     (supportsInstances ? this.#supporting : this.#legacy).add(node);
   }
 
+  /** Discards the record of a server. Call it from `Transport.forget`. */
   forget(node: string): void {
     this.#supporting.delete(node);
     this.#legacy.delete(node);
   }
 
-  /** One legacy server affects the messages to all servers, because any of them may forward a request to it. */
+  /** True if frames for `to` carry the instance name. One legacy server rules that out, because any server may forward a request to it. */
   usesOwnName(to: string): boolean {
     return this.canReceive && this.#legacy.size === 0 && (to === EVERY_NODE ? this.#supporting.size > 0 : this.#supporting.has(to));
   }
@@ -53,7 +55,7 @@ export class ClientInstance {
     return isShared ? withName(frame, at, this.name) : frame;
   }
 
-  /** Returns a copy of a message that directs its replies to the shared name. */
+  /** @internal Returns a copy of a message that directs its replies to the shared name. */
   withSharedName<T>(value: T): T {
     if (Array.isArray(value)) return value.map((item) => this.withSharedName(item)) as T;
     if (typeof value !== 'object' || value === null || Object.getPrototypeOf(value) !== Object.prototype) return value;

@@ -1,5 +1,6 @@
 import { asyncScheduler, type SchedulerLike, type Subscription } from 'rxjs';
 import type { ConnectionDiagnosis } from '../text/diagnosis-codes.js';
+import { type DropReason, droppedStatus, dropText } from './drop-reasons.js';
 import type { TransportStatus } from './transport.js';
 
 /** Min interval in ms between two reports. */
@@ -7,7 +8,7 @@ const REPORT_INTERVAL_MS = 1_000;
 
 /** For transports: counts dropped frames, and reports them at most once a second per node and reason. */
 export class DropCounter {
-  readonly #dropped = new Map<string, Map<string, number>>();
+  readonly #dropped = new Map<string, Map<string, { readonly reason: DropReason; readonly count: number }>>();
   readonly #refused = new Map<string, { readonly count: number; readonly diagnosis: ConnectionDiagnosis | undefined }>();
   readonly #report: (status: TransportStatus) => void;
   readonly #scheduler: SchedulerLike;
@@ -20,10 +21,11 @@ export class DropCounter {
   }
 
   /** Counts frames for `node` that were dropped. */
-  dropped(node: string, reason: string, count = 1): void {
+  dropped(node: string, reason: DropReason, count = 1): void {
     let reasons = this.#dropped.get(node);
     if (reasons === undefined) this.#dropped.set(node, (reasons = new Map()));
-    reasons.set(reason, (reasons.get(reason) ?? 0) + count);
+    const text = dropText(reason);
+    reasons.set(text, { reason, count: (reasons.get(text)?.count ?? 0) + count });
     this.#scheduleFlush();
   }
 
@@ -55,7 +57,8 @@ export class DropCounter {
     const refused = [...this.#refused];
     this.#dropped.clear();
     this.#refused.clear();
-    for (const [node, reasons] of dropped) for (const [reason, count] of reasons) this.#report({ status: 'dropped', node, count, reason });
+    for (const [node, reasons] of dropped)
+      for (const { reason, count } of reasons.values()) this.#report(droppedStatus(node, reason, count));
     for (const [reason, { count, diagnosis }] of refused)
       this.#report({
         status: 'refused',

@@ -2,6 +2,7 @@ import { asapScheduler, defer, EMPTY, type Observable, of, type SchedulerLike, S
 import { EVERY_NODE } from '../actor/address.js';
 import { ConfigurationError, StoppedError } from '../errors.js';
 import { badAddress, noResponseError } from './address-errors.js';
+import { DROP_REASONS, type DropReason, droppedStatus, dropText } from './drop-reasons.js';
 import type { Transport, TransportCapabilities, TransportStatus } from './transport.js';
 
 /** Max number of frames in a node's inbound queue. Further frames are dropped. */
@@ -67,7 +68,7 @@ export class MemoryTransport implements Transport {
   /** Addresses learned from incoming frames, for nodes whose address differs from their name. The value is undefined after `forget`. */
   readonly #learnedAddresses = new Map<string, string | undefined>();
   /** Counts of dropped frames that have not been reported yet, by node and reason. */
-  #dropped = new Map<string, { readonly node: string; readonly reason: string; count: number }>();
+  #dropped = new Map<string, { readonly node: string; readonly reason: DropReason; count: number }>();
 
   readonly inbound$: Observable<Uint8Array> = this.#inbound$;
   readonly status$: Observable<TransportStatus> = this.#status$;
@@ -94,10 +95,10 @@ export class MemoryTransport implements Transport {
 
   send(node: string, frame: Uint8Array): boolean {
     if (this.#state !== 'running') return false;
-    if (frame.length > this.capabilities.maxFrameBytes) return this.#drop(node, 'frame too large');
+    if (frame.length > this.capabilities.maxFrameBytes) return this.#drop(node, DROP_REASONS.frameTooLarge);
     const at = node === this.self ? undefined : (this.#configuredAddresses.get(node) ?? this.#fallbackAddress(node));
     const peer = at === undefined ? undefined : this.network.find(at);
-    if (peer === undefined) return this.#drop(node, 'unknown node');
+    if (peer === undefined) return this.#drop(node, DROP_REASONS.unknownNode);
     return peer.receive(frame, this) || this.#drop(node, 'queue full');
   }
 
@@ -108,7 +109,7 @@ export class MemoryTransport implements Transport {
   /** Enqueues the frame synchronously at every subscribed node, so all nodes receive broadcasts in the same order. */
   broadcast(frame: Uint8Array): boolean {
     if (this.#state !== 'running') return false;
-    if (frame.length > this.capabilities.maxFrameBytes) return this.#drop(EVERY_NODE, 'frame too large');
+    if (frame.length > this.capabilities.maxFrameBytes) return this.#drop(EVERY_NODE, DROP_REASONS.frameTooLarge);
     for (const transport of this.network.transports)
       if (transport.#receivesBroadcasts && !transport.receive(frame.slice(), this)) this.#drop(transport.self, 'queue full');
     return true;
@@ -182,10 +183,10 @@ export class MemoryTransport implements Transport {
   }
 
   /** Counts a dropped frame, unless `status$` has no subscriber. The report is deferred, so that `send` never invokes a callback. */
-  #drop(node: string, reason: string): false {
+  #drop(node: string, reason: DropReason): false {
     if (!this.#status$.observed) return false;
     if (this.#dropped.size === 0) this.scheduler.schedule(() => this.#reportDrops());
-    const key = `${node}: ${reason}`;
+    const key = `${node}: ${dropText(reason)}`;
     const entry = this.#dropped.get(key) ?? { node, reason, count: 0 };
     entry.count++;
     this.#dropped.set(key, entry);
@@ -195,7 +196,7 @@ export class MemoryTransport implements Transport {
   #reportDrops(): void {
     const dropped = this.#dropped;
     this.#dropped = new Map();
-    for (const { node, reason, count } of dropped.values()) this.#status$.next({ status: 'dropped', node, count, reason });
+    for (const { node, reason, count } of dropped.values()) this.#status$.next(droppedStatus(node, reason, count));
   }
 }
 

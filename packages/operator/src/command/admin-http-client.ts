@@ -1,7 +1,7 @@
 import { type IncomingMessage, request } from 'node:http';
 import { oneLine } from '@synod/core/text';
 import type { AdminAddress } from './admin-address.js';
-import { CliError, ConnectionLostError, EXIT } from './cli-error.js';
+import { CliError, ConnectionLostError, EXIT, type PortState } from './cli-error.js';
 import { HANGS, NOTHING_LISTENS } from './format.js';
 
 /** Max time in ms to wait for a node to start responding to a request that it can answer immediately. */
@@ -43,7 +43,10 @@ export const sendRequest = (
       isConnected = !socket.connecting;
       socket.once('connect', () => (isConnected = true));
     });
-    const timer = setTimeout(() => outgoing.destroy(new Error(isConnected ? HANGS : `timed out after ${timeoutMs / 1000} s`)), timeoutMs);
+    const timer = setTimeout(
+      () => outgoing.destroy(isConnected ? new HungProcessError() : new Error(`timed out after ${timeoutMs / 1000} s`)),
+      timeoutMs,
+    );
     outgoing.once('response', (response) => {
       clearTimeout(timer);
       if (response.statusCode !== 401) return resolve(response);
@@ -59,10 +62,26 @@ export const sendRequest = (
     });
     outgoing.once('error', (error: NodeJS.ErrnoException) => {
       clearTimeout(timer);
-      reject(new CliError(EXIT.noResponse, `no response from ${adminAddress.text}: ${describeError(error)}`, 'NOBODY_ANSWERS'));
+      reject(
+        new CliError(
+          EXIT.noResponse,
+          `no response from ${adminAddress.text}: ${describeError(error)}`,
+          'NOBODY_ANSWERS',
+          portStateOf(error),
+        ),
+      );
     });
     outgoing.end(body === undefined || body instanceof Uint8Array ? body : JSON.stringify(body));
   });
+
+class HungProcessError extends Error {
+  override readonly message = HANGS;
+}
+
+const portStateOf = (error: NodeJS.ErrnoException): PortState | undefined => {
+  if (error instanceof HungProcessError) return 'HUNG';
+  return error.code === 'ECONNREFUSED' ? 'CLOSED' : undefined;
+};
 
 const describeError = ({ code, message }: NodeJS.ErrnoException): string =>
   (code?.startsWith('HPE_') && NO_HTTP) || (code !== undefined && REASONS_BY_CODE[code]) || message || code || 'unknown cause';
@@ -107,12 +126,13 @@ export const jsonFrom = async <Answer>(
   response: IncomingMessage,
   idleTimeoutMs = RESPONSE_TIMEOUT_MS,
 ): Promise<Answer> => {
-  response.setTimeout(idleTimeoutMs, () => response.destroy(new Error(HANGS)));
+  response.setTimeout(idleTimeoutMs, () => response.destroy(new HungProcessError()));
   const text = await textOf(response).catch((error: NodeJS.ErrnoException) => {
     throw new ConnectionLostError(
       EXIT.failure,
       `the node at ${adminAddress.text} closed the connection during its response: ${describeError(error)}`,
       'NOBODY_ANSWERS',
+      portStateOf(error),
     );
   });
   let value: unknown;

@@ -10,12 +10,16 @@ export const EXIT = {
 
 export type Exit = (typeof EXIT)[keyof typeof EXIT];
 
+/** Why an operator port did not respond: nothing listens there, or its process accepts connections and sends nothing. */
+export type PortState = 'CLOSED' | 'HUNG';
+
 /** An error that ends the command with an exit code. Its message includes the remedy. */
 export class CliError extends Error {
   constructor(
     readonly exit: Exit,
     message: string,
     readonly code = exit === EXIT.usage ? 'CALLED_WRONGLY' : 'FAILED',
+    readonly portState?: PortState | undefined,
   ) {
     super(message);
   }

@@ -1,5 +1,5 @@
 import type { Node, NodeEvent } from '@synod/core';
-import type { ConnectionDiagnosis } from '@synod/core/text';
+import { type ConnectionDiagnosis, legacyText } from '@synod/core/text';
 import type { Subscription } from 'rxjs';
 import { eventText } from '../event-text.js';
 
@@ -50,12 +50,8 @@ export class ActiveWarnings {
     if (typeof reason !== 'string' || status === 'disconnected' || event.event === 'unavailable' || event.event === 'read-only') return;
     const key = keyOf(event);
     this.#active.delete(key);
-    this.#active.set(key, {
-      ...event,
-      reason,
-      ...(event.reason === 'connection lost' && { diagnosis: { code: 'CONNECTION_LOST' } }),
-      at: Date.now(),
-    });
+    const diagnosis = dropDiagnosisOf(event);
+    this.#active.set(key, { ...event, reason, ...(diagnosis && { diagnosis }), at: Date.now() });
     if (this.#active.size > MAX_WARNINGS) this.#active.delete(this.#active.keys().next().value as string);
   }
 }
@@ -73,9 +69,12 @@ const isClearedBy = (warning: Warning, { event, node, group, leader }: NodeEvent
 
 /**
  * Returns the text to store as a warning's reason. For dropped messages it is the event's full description, which names the destination.
- * The reason "not connected" is kept as it is, since the node's status already reports connection state.
+ * The reason for `NOT_CONNECTED` is kept as it is, because command lines up to 0.8 recognize it by its text.
  */
 const reasonOf = (event: NodeEvent): unknown =>
-  event.status === 'dropped' && event.reason !== 'not connected' ? eventText(event) : event.reason;
+  event.status === 'dropped' && dropDiagnosisOf(event)?.code !== 'NOT_CONNECTED' ? eventText(event) : event.reason;
+
+const dropDiagnosisOf = (event: NodeEvent): ConnectionDiagnosis | undefined =>
+  event.status === 'dropped' ? legacyText.drop(event as Partial<Warning>) : undefined;
 
 const keyOf = ({ event, status, node }: NodeEvent): string => JSON.stringify([event, status, node]);

@@ -1,6 +1,7 @@
 import { setMaxListeners } from 'node:events';
 import type { ServerResponse } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { CliError } from '../command/cli-error.js';
 import { errorBodyOf, line, text } from '../http/http-helpers.js';
 import { fetchStatusText, type PeerAdminAddress } from './fetch-peer-status.js';
 
@@ -116,7 +117,7 @@ export class StatusFeed {
     const json = await answer.then(
       // The status is forwarded without parsing. Line breaks are removed because they would end the event.
       (status) => `"asked":${requestedAt},"answered":${Date.now()},"status":${status.replace(/[\r\n]+/g, ' ')}`,
-      (error) => `"problem":${line(errorBodyOf(error))}`,
+      (error) => `"problem":${line({ ...errorBodyOf(error), ...(error instanceof CliError && { portState: error.portState }) })}`,
     );
     if (!signal.aborted) this.#publishStatus(name, json);
   }

@@ -1,4 +1,4 @@
-import type { HistoryResponse, OperatorStatus } from '@synod/operator/browser';
+import type { CliError, HistoryResponse, OperatorStatus } from '@synod/operator/browser';
 
 /** The first message of the feed: the node that serves it, and the admin addresses of the others. */
 export interface NodesMessage {
@@ -24,6 +24,7 @@ export interface HistoryMessage {
 export interface NodeProblem {
   readonly code: string;
   readonly message: string;
+  readonly portState?: CliError['portState'];
 }
 
 export type NodeMessage = StatusMessage | { readonly node: string; readonly problem: NodeProblem };

@@ -54,7 +54,10 @@ export class LiveViewBuilder {
     const address = { host: '', port: 0, text };
     const problem = 'problem' in message ? message.problem : this.#identityMismatch(message, text);
     if (problem !== undefined || 'problem' in message) {
-      this.#answers.set(node, { place: address, problem: new CliError(EXIT.noResponse, problem?.message ?? '', problem?.code) });
+      this.#answers.set(node, {
+        place: address,
+        problem: new CliError(EXIT.noResponse, problem?.message ?? '', problem?.code, problem?.portState),
+      });
       this.#rateTracker.remove(node);
       this.#progress.markUnresponsive(node);
       return;

@@ -117,9 +117,7 @@ export class LocalClusterSupervisor {
       result.status === 'rejected' ? [{ id: this.#processes[i]!.id, reason: result.reason as NotStartedError }] : [],
     );
     if (2 * failures.length >= results.length) {
-      const running = failures.some(({ reason }) => reason.message.includes('STORAGE_LOCKED'))
-        ? describeRunningStore(this.config)
-        : undefined;
+      const running = failures.some(({ reason }) => reason.code === 'STORAGE_LOCKED') ? describeRunningStore(this.config) : undefined;
       const others = running === undefined ? await respondingNodes(this.config.nodes.filter((_, i) => !this.#processes[i]!.running)) : [];
       const detail =
         others.length === 0 ? failure.message : `It is already running: ${namesOf(others)}. Use it, or stop it: ${howToStop(others)}`;

@@ -10,8 +10,8 @@ import { NODE_FLAGS } from './node-flags.js';
 
 const MAIN = fileURLToPath(new URL('../main.js', import.meta.url));
 
-/** An IPC message from a node process to its parent: that it is serving, or a node event. */
-export type NodeMessage = 'listening' | NodeEvent;
+/** An IPC message from a node process to its parent: that it is serving, a node event, or the code of the error that ends its start. */
+export type NodeMessage = 'listening' | NodeEvent | { readonly event?: undefined; readonly errorCode: string };
 
 /** How a process ended. */
 export interface ExitStatus {
@@ -36,6 +36,8 @@ export class NotStartedError extends Error {
   constructor(
     message: string,
     readonly exitCode: number | null,
+    /** The code of the `SynodError`, if that was the cause. */
+    readonly code?: string,
   ) {
     super(message);
   }
@@ -66,14 +68,17 @@ export class NodeProcess {
     });
     this.ended = once(this.#child, 'close').then(([code, signal]) => ({ code, signal }));
     this.listening = new Promise((resolve, reject) => {
+      let errorCode: string | undefined;
       this.#child.on('message', (message: NodeMessage) => {
-        // Under `node --watch`, the process also reports its imports.
-        if (message !== 'listening') return message.event === undefined ? undefined : options.tells?.(message);
-        this.hasListened = true;
-        resolve();
+        if (message === 'listening') {
+          this.hasListened = true;
+          resolve();
+        } else if (message.event !== undefined) options.tells?.(message);
+        // Under `node --watch`, the process also reports its imports, in messages that have neither field.
+        else errorCode ??= message.errorCode;
       });
       void this.ended.then(({ code }) =>
-        reject(new NotStartedError(this.lastError || `node ${options.id} ended before it listened`, code)),
+        reject(new NotStartedError(this.lastError || `node ${options.id} ended before it listened`, code, errorCode)),
       );
     });
     this.listening.catch(() => {});

@@ -1,6 +1,5 @@
 import { join } from 'node:path';
 import { ConfigurationError, StorageError, SynodError } from '@synod/core';
-import { legacyText } from '@synod/core/text';
 import { ConfigError, dataDirectoryOf, type KvConfig, type NodeConfig } from '../config.js';
 import { commandText } from './shell-command-hints.js';
 
@@ -91,9 +90,9 @@ const translateConfigurationError = (error: ConfigurationError, config: KvConfig
   if (error.code === 'BAD_SERVER') return new ConfigError(`${file}: servers: ${textOf(error)}`);
   if (error.code === 'CHANGED_PROTOCOL' || (error.code === 'CHANGED_ACCEPTORS' && isOtherProtocol(error)))
     return new ConfigError(`${file}: protocol: ${textOf(error)}`);
-  const { option, peer } = legacyText.addressOption(error.message);
-  const node = nodes.find(({ id }) => id === peer) ?? self;
-  const key = option === undefined ? '' : `[${nodes.indexOf(node)}].${option === 'door' ? 'client' : 'address'}`;
+  const option = error.diagnosis?.code === 'BAD_ENDPOINT' ? error.diagnosis.option : undefined;
+  const node = nodes.find(({ id }) => option === `peers.${id}`) ?? self;
+  const key = option === undefined ? '' : `[${nodes.indexOf(node)}].${option === 'clientBind' ? 'client' : 'address'}`;
   return new ConfigError(`${file}: nodes${key}: ${textOf(error)}`);
 };
 

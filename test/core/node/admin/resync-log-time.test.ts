@@ -45,3 +45,12 @@ test('resyncing skips a group without log time', async () => {
   cluster.run(2000);
   expect(await cluster.node(cluster.follower()).resyncLogTime({ groups: ['flags'] })).toEqual(new Map());
 });
+
+test('the logged warning about log time recommends the current name of the method', () => {
+  const cluster = new VirtualCluster({ parts: [counters] }).startAll();
+  const client = cluster.node(cluster.leader()).of(counters);
+  for (const id of cluster.running) cluster.clockOffsetsMs.set(id, HOUR);
+  // An idle leader does not compare the clocks.
+  for (let i = 0; i < 16; i++) cluster.run(500).outcome(client.submit$({ add: 1 }));
+  expect(cluster.log).toContainEqual(expect.stringMatching(/behind the clocks, .* call node\.resyncLogTime\(\)/));
+});

@@ -45,7 +45,7 @@ const answer = (node: string, changed: Partial<OperatorStatus> = {}, ahead = 0):
 /** Returns the result for a node that does not respond. */
 const silence = (node: string, why: string): StatusResult => ({
   place: { host: node, port: 7300, text: `${node}:7300` },
-  problem: new CliError(EXIT.noResponse, `nobody answers at ${node}:7300: ${why}`),
+  problem: new CliError(EXIT.noResponse, `nobody answers at ${node}:7300: ${why}`, 'NOBODY_ANSWERS', why === HANGS ? 'HUNG' : 'CLOSED'),
 });
 
 const foundIn = (...answers: readonly StatusResult[]) => findingsOf(viewOf(answers));

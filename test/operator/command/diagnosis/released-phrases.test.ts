@@ -1,6 +1,6 @@
 import type { GroupStatus, NodeStatus } from '@synod/core';
 import { type ConnectionDiagnosis, legacyText } from '@synod/core/text';
-import { alreadyRunningError } from '@synod/core/transport';
+import { alreadyRunningError, DROP_REASONS } from '@synod/core/transport';
 import type { OperatorStatus } from '@synod/operator';
 import { describe, expect, test } from 'vitest';
 import { noVoteReason } from '../../../../packages/core/src/consensus/membership/no-vote-reason.js';
@@ -8,7 +8,7 @@ import { viewOf } from '../../../../packages/operator/src/command/cluster/cluste
 import { findingsOf } from '../../../../packages/operator/src/command/diagnosis/diagnosis.js';
 import { eventText } from '../../../../packages/operator/src/event-text.js';
 import { explainConnectFailure } from '../../../../packages/transport-tcp/src/connect-failure.js';
-import { readHello, WireError } from '../../../../packages/transport-tcp/src/wire.js';
+import { checkRefusal, PREFIX_BYTES, readHello, WireError, writeRefusal } from '../../../../packages/transport-tcp/src/wire.js';
 import { counters } from '../../../support/counters.js';
 import { VirtualCluster } from '../../../support/virtual-cluster.js';
 
@@ -136,4 +136,16 @@ test('a recommended membership change becomes a command', () => {
   expect(legacyText.withMemberCommands(text, (change, nodes) => `${change} ${nodes.join(' ')}`)).toBe(
     'remove them: remove b c. Then upgrade again',
   );
+});
+
+test.each(Object.values(DROP_REASONS))('the reason "$text" has the same code if a transport gives only its text', ({ text, diagnosis }) => {
+  expect(legacyText.drop({ reason: text })).toEqual(diagnosis);
+});
+
+test('a TCP refusal carries its diagnosis whatever its text, and older nodes still recognize it', () => {
+  const diagnosis = { code: 'DUPLICATE_NODE', node: 'b', at: '[::1]:7101' } as const;
+  const frameOf = (reason: string) => writeRefusal(reason, diagnosis).subarray(PREFIX_BYTES);
+  expect(() => checkRefusal(frameOf('reworded'))).toThrow(expect.objectContaining({ message: 'reworded', diagnosis }));
+  expect(legacyText.warning(frameOf(alreadyRunningError('b', diagnosis.at).message).toString())).toEqual(diagnosis);
+  expect(() => checkRefusal(Buffer.from('synod-tcp/2 refused: no code'))).toThrow(/^no code$/);
 });

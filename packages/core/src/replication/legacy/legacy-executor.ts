@@ -1,3 +1,4 @@
+import { UNDECODABLE_QUERY } from '../../text/legacy-message-parsing.js';
 import { type CommandFailure, describeCommandPosition, noEffectMessage, rollBackAfterThrow, stateNotKeptError } from '../apply-errors.js';
 import { encodeResults, type Refusals, refusePromise, UNDECODABLE_RESULTS } from '../batch-results.js';
 import { CapturedResults } from '../captured-results.js';
@@ -12,7 +13,6 @@ import type { ExecutionRules, MachineCall } from '../machine-call.js';
 import type { CopyInterval } from '../rollback-log.js';
 import { indexesThatFit } from '../select-by-size.js';
 import type { At } from '../state-machine.js';
-import { UNDECODABLE_QUERY } from '../undecodable-calls.js';
 import { exactOutcome, isPreservedByCodec } from '../values/lossless-results.js';
 import type { ManagedState, SlotTransaction } from '../values/managed-state.js';
 import { isNotPlain } from '../values/plain-data.js';

@@ -5,7 +5,6 @@ import type { OperatorStatus } from '../../http/status.js';
 import { reportedVerdict } from '../../reported-verdict.js';
 import type { AdminAddress } from '../admin-address.js';
 import type { CliError } from '../cli-error.js';
-import { HANGS } from '../format.js';
 import type { StatusResult } from './status-result.js';
 
 /** The state of one node, as inferred from the status responses. */
@@ -75,7 +74,7 @@ export const viewOf = (answers: readonly StatusResult[]): ClusterView => {
  */
 export const diagnosisOf = ({ diagnosis, reason }: Warning): ConnectionDiagnosis | undefined => diagnosis ?? legacyText.warning(reason);
 
-export const isHanging = ({ problem }: ClusterView['silent'][number]): boolean => problem.message.endsWith(HANGS);
+export const isHanging = ({ problem }: ClusterView['silent'][number]): boolean => problem.portState === 'HUNG';
 
 /**
  * Determines which running nodes can reach the node `name`, and which cannot. `isPresumedUp` decides for a node whose transport reports no

@@ -2,7 +2,7 @@ import type { OperatorStatus } from '../../http/status.js';
 import type { AdminAddress } from '../admin-address.js';
 import { jsonFrom, sendRequest } from '../admin-http-client.js';
 import { CliError, EXIT } from '../cli-error.js';
-import { HANGS, HUNG_PROCESS_ADVICE } from '../format.js';
+import { HUNG_PROCESS_ADVICE } from '../format.js';
 import { assertSingleCluster } from './single-cluster.js';
 import type { StatusResult } from './status-result.js';
 import { unresponsiveText } from './unresponsive-text.js';
@@ -17,7 +17,7 @@ export const fetchStatuses = async (addresses: readonly AdminAddress[], signal?:
   }
   const { problem: first } = silent[0] as (typeof silent)[number];
   if (first.exit !== EXIT.noResponse) throw first;
-  const advice = silent.some(({ problem }) => problem.message.endsWith(HANGS))
+  const advice = silent.some(({ problem }) => problem.portState === 'HUNG')
     ? HUNG_PROCESS_ADVICE
     : 'Start the nodes with the operator() part, and pass its ports with --at HOST:PORT,HOST:PORT or SYNOD_AT. If a node does not start, check its log';
   throw new CliError(EXIT.noResponse, `${unresponsiveText(silent).join('; ')}. ${advice}`, first.code);

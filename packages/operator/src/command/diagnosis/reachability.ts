@@ -2,7 +2,7 @@ import { type ConnectionDiagnosis, legacyText } from '@synod/core/text';
 import { isPlacedElsewhere } from '../../group-placement.js';
 import { type ClusterView, hasJustResumed, isBlocked, isHanging, isUp, isWarmingUp, type NodeView } from '../cluster/cluster-view.js';
 import { unresponsiveText } from '../cluster/unresponsive-text.js';
-import { countText, formatList, groupsText, msText, NOTHING_LISTENS, sentence, withCommands } from '../format.js';
+import { countText, formatList, groupsText, msText, sentence, withCommands } from '../format.js';
 import { type Check, type Finding, groupByValue } from './finding.js';
 import { awaitsBootstrap } from './lost-quorum.js';
 import { transportsDiffer } from './transport-mismatch.js';
@@ -291,7 +291,7 @@ const catchingUpNodes = ({ nodes, groups }: ClusterView): readonly Finding[] =>
 export const unresponsiveAddresses: Check = ({ silent, nodes }) => {
   // Do not report refused connections if there are enough nodes known to be down to explain them. Another check reports those nodes.
   const areReportedUnreachable = nodes.filter((node) => !isUp(node)).length >= silent.length;
-  const others = silent.filter((each) => !isHanging(each) && !(areReportedUnreachable && each.problem.message.endsWith(NOTHING_LISTENS)));
+  const others = silent.filter((each) => !isHanging(each) && !(areReportedUnreachable && each.problem.portState === 'CLOSED'));
   return unresponsiveText(others).map((text) => ({
     code: 'NOBODY_ANSWERS',
     weight: 'note',

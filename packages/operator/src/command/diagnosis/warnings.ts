@@ -43,10 +43,10 @@ export const warnings: Check = ({ nodes }) => {
       // A transport mismatch is reported once, by its own check.
       .filter(({ status: kind }) => !hasTransportMismatch || (kind !== 'refused' && kind !== 'dropped'))
       // Skip warnings about messages dropped while a peer was not connected, because the node's status has the current connection state.
-      .filter(({ status: kind, reason }) => kind !== 'dropped' || reason !== 'not connected')
+      .filter((warning) => warning.status !== 'dropped' || diagnosisOf(warning)?.code !== 'NOT_CONNECTED')
       .filter((warning) => diagnosisOf(warning)?.code !== 'DUPLICATE_NODE')
-      // Skip warnings about a kind of frame that the node still refuses, because the `refusals` check reports those.
-      .filter(({ event, reason }) => event !== 'frame refused' || status?.refusal === undefined || !reason.endsWith(status.refusal))
+      // Skip warnings about frames while the node still refuses some, because the `refusals` check reports those.
+      .filter(({ event }) => event !== 'frame refused' || status?.refusal === undefined)
       .filter(({ event }) => event !== 'message too large' || status?.oversizedMessage === undefined)
       // Skip clock-skew warnings if at least two clocks are known, because the `skewedClocks` check then compares their current values.
       .filter(({ event }) => event !== 'clock off' || nodes.filter(({ clock }) => clock !== undefined).length < 2)

@@ -67,6 +67,7 @@ export class LeaderLogTime {
         : `log time is ${seconds} s behind the clocks, because the clocks were set forward, all machines were suspended, or messages of the previous leader were delayed: deadlines expire late until it has caught up, in about ${8 * seconds} s; if the clocks are correct and you cannot wait, ${legacyText.BELIEVE_CLOCKS_ADVICE}`;
     if (direction === 'ahead') this.effects.notify({ event: 'log time ahead', by, reason });
     else this.effects.notify({ event: 'log time behind', by, reason });
-    this.context.logger.warn(reason);
+    // The event keeps the method's former name, which released command lines replace with their own command.
+    this.context.logger.warn(legacyText.withCurrentClockAdvice(reason));
   }
 }
