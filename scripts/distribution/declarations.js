@@ -17,8 +17,20 @@ const withParts = (text, from) => {
   return renamed === text || /^import .*\bPart\b/m.test(text) ? renamed : `import type { Part } from '${from}';\n${renamed}`;
 };
 
+const INTERNAL_TAG = '@deprecated Internal to Synod.';
+
+/** The tag `@internal` in a comment and, if that comment belongs to an `export { … }`, the rest of that statement up to its last name. */
+const INTERNAL = /(?<=\* )@internal\b(?:(.*\*\/\nexport (?:type )?\{)([^}]+))?/g;
+
+/** Editors ignore `@internal`, but they strike out a deprecated name and list it last. In a list of exports, each name needs its own tag. */
+const withInternalsDeprecated = (text) =>
+  text.replace(INTERNAL, (_, opening, names) =>
+    names === undefined ? INTERNAL_TAG : `@internal${opening}${names.replace(/[\w$][^,]*/g, `\n/** ${INTERNAL_TAG} */\n$&`)}`,
+  );
+
 const declarationOf = (name, path) => {
-  const text = readFileSync(join(root, 'packages', name, 'dist', path), 'utf8').replace(/^\/\/# sourceMappingURL=.*$/m, '');
+  const built = readFileSync(join(root, 'packages', name, 'dist', path), 'utf8').replace(/^\/\/# sourceMappingURL=.*$/m, '');
+  const text = withInternalsDeprecated(built);
   if (name !== 'core') return withParts(text, '@synod/core');
   return path === PART ? text : withParts(text, specifierOf(path, PART.replace('.d.ts', '.js')));
 };
