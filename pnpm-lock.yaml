@@ -100,42 +100,18 @@ importers:
 
   examples/agents:
     dependencies:
-      '@synod/core':
-        specifier: workspace:^
-        version: link:../../packages/core
       rxjs:
         specifier: ^7.8.2
         version: 7.8.2
 
   examples/bookings:
     dependencies:
-      '@synod/core':
-        specifier: workspace:^
-        version: link:../../packages/core
-      '@synod/run':
-        specifier: workspace:^
-        version: link:../../packages/run
-      '@synod/sqlite':
-        specifier: workspace:^
-        version: link:../../packages/sqlite
       better-sqlite3:
         specifier: 12.9.0
         version: 12.9.0
 
   examples/chat:
     dependencies:
-      '@synod/core':
-        specifier: workspace:^
-        version: link:../../packages/core
-      '@synod/durable-actors':
-        specifier: workspace:^
-        version: link:../../packages/durable-actors
-      '@synod/example-processes':
-        specifier: workspace:^
-        version: link:../processes
-      '@synod/run':
-        specifier: workspace:^
-        version: link:../../packages/run
       inversify:
         specifier: ^8.2.3
         version: 8.2.3(reflect-metadata@0.2.2)
@@ -143,57 +119,63 @@ importers:
         specifier: ^8.23.0
         version: 8.23.4
     devDependencies:
+      '@types/node':
+        specifier: ^20.19.0
+        version: 20.19.43
       '@types/ws':
         specifier: ^8.18.1
         version: 8.18.2
+      typescript:
+        specifier: 7.0.2
+        version: 7.0.2
 
   examples/custom-actor:
     dependencies:
-      '@synod/core':
-        specifier: workspace:^
-        version: link:../../packages/core
-      '@synod/storage-file':
-        specifier: workspace:^
-        version: link:../../packages/storage-file
       rxjs:
         specifier: ^7.8.2
         version: 7.8.2
+    devDependencies:
+      '@types/node':
+        specifier: ^20.19.0
+        version: 20.19.43
+      typescript:
+        specifier: 7.0.2
+        version: 7.0.2
 
   examples/custom-protocol:
     dependencies:
-      '@synod/core':
-        specifier: workspace:^
-        version: link:../../packages/core
-      '@synod/storage-file':
-        specifier: workspace:^
-        version: link:../../packages/storage-file
       inversify:
         specifier: ^8.2.3
         version: 8.2.3(reflect-metadata@0.2.2)
       rxjs:
         specifier: ^7.8.2
         version: 7.8.2
+    devDependencies:
+      '@types/node':
+        specifier: ^20.19.0
+        version: 20.19.43
+      typescript:
+        specifier: 7.0.2
+        version: 7.0.2
 
   examples/custom-storage:
     dependencies:
-      '@synod/core':
-        specifier: workspace:^
-        version: link:../../packages/core
-      '@synod/storage-file':
-        specifier: workspace:^
-        version: link:../../packages/storage-file
       inversify:
         specifier: ^8.2.3
         version: 8.2.3(reflect-metadata@0.2.2)
       rxjs:
         specifier: ^7.8.2
         version: 7.8.2
+    devDependencies:
+      '@types/node':
+        specifier: ^20.19.0
+        version: 20.19.43
+      typescript:
+        specifier: 7.0.2
+        version: 7.0.2
 
   examples/custom-transport:
     dependencies:
-      '@synod/core':
-        specifier: workspace:^
-        version: link:../../packages/core
       inversify:
         specifier: ^8.2.3
         version: 8.2.3(reflect-metadata@0.2.2)
@@ -201,72 +183,45 @@ importers:
         specifier: ^8.23.0
         version: 8.23.4
     devDependencies:
+      '@types/node':
+        specifier: ^20.19.0
+        version: 20.19.43
       '@types/ws':
         specifier: ^8.18.1
         version: 8.18.2
+      typescript:
+        specifier: 7.0.2
+        version: 7.0.2
 
   examples/dependency-injection:
     dependencies:
-      '@synod/core':
-        specifier: workspace:^
-        version: link:../../packages/core
-      '@synod/fast-paxos':
-        specifier: workspace:^
-        version: link:../../packages/fast-paxos
       inversify:
         specifier: ^8.2.3
         version: 8.2.3(reflect-metadata@0.2.2)
 
-  examples/fast-paxos:
+  examples/fast-paxos-plugin:
     dependencies:
-      '@synod/core':
-        specifier: workspace:^
-        version: link:../../packages/core
-      '@synod/fast-paxos':
-        specifier: workspace:^
-        version: link:../../packages/fast-paxos
       inversify:
         specifier: ^8.2.3
         version: 8.2.3(reflect-metadata@0.2.2)
       rxjs:
         specifier: ^7.8.2
         version: 7.8.2
+    devDependencies:
+      '@types/node':
+        specifier: ^20.19.0
+        version: 20.19.43
+      typescript:
+        specifier: 7.0.2
+        version: 7.0.2
 
-  examples/fast-paxos-plugin:
-    dependencies:
-      '@synod/core':
-        specifier: workspace:^
-        version: link:../../packages/core
-      '@synod/fast-paxos':
-        specifier: workspace:^
-        version: link:../../packages/fast-paxos
-      '@synod/storage-file':
-        specifier: workspace:^
-        version: link:../../packages/storage-file
-
-  examples/growing:
-    dependencies:
-      '@synod/core':
-        specifier: workspace:^
-        version: link:../../packages/core
-
-  examples/http-store:
-    dependencies:
-      '@synod/core':
-        specifier: workspace:^
-        version: link:../../packages/core
-      '@synod/run':
-        specifier: workspace:^
-        version: link:../../packages/run
+  examples/http-store: {}
 
   examples/job-queue:
     dependencies:
       '@synod/example-processes':
         specifier: workspace:^
         version: link:../processes
-      '@synod/redis-store':
-        specifier: workspace:^
-        version: link:../../packages/redis-store
       bullmq:
         specifier: ^6.7.12
         version: 6.7.12(ioredis@6.0.0)
@@ -285,150 +240,67 @@ importers:
 
   examples/lock-service:
     dependencies:
-      '@synod/coordination':
-        specifier: workspace:^
-        version: link:../../packages/coordination
-      '@synod/core':
-        specifier: workspace:^
-        version: link:../../packages/core
       '@synod/example-processes':
         specifier: workspace:^
         version: link:../processes
-      '@synod/storage-file':
-        specifier: workspace:^
-        version: link:../../packages/storage-file
-      '@synod/transport-zmq':
-        specifier: workspace:^
-        version: link:../../packages/transport-zmq
 
   examples/orders:
     dependencies:
-      '@synod/core':
-        specifier: workspace:^
-        version: link:../../packages/core
-      '@synod/durable-actors':
-        specifier: workspace:^
-        version: link:../../packages/durable-actors
       '@synod/example-processes':
         specifier: workspace:^
         version: link:../processes
-      '@synod/storage-file':
-        specifier: workspace:^
-        version: link:../../packages/storage-file
-      '@synod/transport-tcp':
-        specifier: workspace:^
-        version: link:../../packages/transport-tcp
       inversify:
         specifier: ^8.2.3
         version: 8.2.3(reflect-metadata@0.2.2)
 
   examples/outbox:
     dependencies:
-      '@synod/core':
-        specifier: workspace:^
-        version: link:../../packages/core
       '@synod/example-processes':
         specifier: workspace:^
         version: link:../processes
-      '@synod/storage-file':
-        specifier: workspace:^
-        version: link:../../packages/storage-file
-      '@synod/transport-tcp':
-        specifier: workspace:^
-        version: link:../../packages/transport-tcp
 
-  examples/processes:
-    dependencies:
-      '@synod/core':
-        specifier: workspace:^
-        version: link:../../packages/core
+  examples/processes: {}
 
   examples/quickstart:
-    dependencies:
-      '@synod/core':
-        specifier: workspace:^
-        version: link:../../packages/core
+    devDependencies:
+      '@types/node':
+        specifier: ^20.19.0
+        version: 20.19.43
+      typescript:
+        specifier: 7.0.2
+        version: 7.0.2
 
   examples/register:
     dependencies:
-      '@synod/core':
-        specifier: workspace:^
-        version: link:../../packages/core
       rxjs:
         specifier: ^7.8.2
         version: 7.8.2
 
   examples/ring-paxos:
     dependencies:
-      '@synod/core':
-        specifier: workspace:^
-        version: link:../../packages/core
       '@synod/example-processes':
         specifier: workspace:^
         version: link:../processes
-      '@synod/storage-file':
-        specifier: workspace:^
-        version: link:../../packages/storage-file
-      '@synod/transport-tcp':
-        specifier: workspace:^
-        version: link:../../packages/transport-tcp
 
-  examples/scale:
-    dependencies:
-      '@synod/core':
-        specifier: workspace:^
-        version: link:../../packages/core
-      '@synod/example-processes':
-        specifier: workspace:^
-        version: link:../processes
-      '@synod/storage-file':
-        specifier: workspace:^
-        version: link:../../packages/storage-file
-      '@synod/transport-tcp':
-        specifier: workspace:^
-        version: link:../../packages/transport-tcp
-
-  examples/simulation:
-    dependencies:
-      '@synod/core':
-        specifier: workspace:^
-        version: link:../../packages/core
-      '@synod/storage-file':
-        specifier: workspace:^
-        version: link:../../packages/storage-file
+  examples/simulation: {}
 
   examples/swap-transport:
-    dependencies:
-      '@synod/core':
-        specifier: workspace:^
-        version: link:../../packages/core
-      '@synod/operator':
-        specifier: workspace:^
-        version: link:../../packages/operator
-      '@synod/storage-file':
-        specifier: workspace:^
-        version: link:../../packages/storage-file
-      '@synod/transport-nats':
-        specifier: workspace:^
-        version: link:../../packages/transport-nats
-      '@synod/transport-tcp':
-        specifier: workspace:^
-        version: link:../../packages/transport-tcp
+    devDependencies:
+      '@types/node':
+        specifier: ^20.19.0
+        version: 20.19.43
+      typescript:
+        specifier: 7.0.2
+        version: 7.0.2
 
   examples/topologies:
-    dependencies:
-      '@synod/core':
-        specifier: workspace:^
-        version: link:../../packages/core
-      '@synod/example-processes':
-        specifier: workspace:^
-        version: link:../processes
-      '@synod/storage-file':
-        specifier: workspace:^
-        version: link:../../packages/storage-file
-      '@synod/transport-zmq':
-        specifier: workspace:^
-        version: link:../../packages/transport-zmq
+    devDependencies:
+      '@types/node':
+        specifier: ^20.19.0
+        version: 20.19.43
+      typescript:
+        specifier: 7.0.2
+        version: 7.0.2
 
   packages/coordination:
     dependencies:
@@ -823,12 +695,6 @@ importers:
       '@synod/epaxos':
         specifier: workspace:^
         version: link:../packages/epaxos
-      '@synod/example-custom-transport':
-        specifier: workspace:^
-        version: link:../examples/custom-transport
-      '@synod/example-quickstart':
-        specifier: workspace:^
-        version: link:../examples/quickstart
       '@synod/fast-paxos':
         specifier: workspace:^
         version: link:../packages/fast-paxos

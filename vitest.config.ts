@@ -44,11 +44,10 @@ const E2E_ENVIRONMENT = {
  * the sources, and turns each use of an import into a call.
  */
 const BUILT = [
-  { find: '@synod/example-custom-transport/testing', replacement: source('examples/custom-transport/dist/testing/index.js') },
-  { find: '@synod/example-custom-transport', replacement: source('examples/custom-transport/dist/index.js') },
-  { find: /^@synod\/core\/(multi-paxos|synod)$/, replacement: source('packages/core/dist/consensus/$1/index.js') },
-  { find: /^@synod\/([^/]+)\/([^/]+)$/, replacement: source('packages/$1/dist/$2/index.js') },
-  { find: /^@synod\/([^/]+)$/, replacement: source('packages/$1/dist/index.js') },
+  { find: /^synod$/, replacement: source('packages/core/dist/index.js') },
+  { find: /^@?synod\/core\/(multi-paxos|synod)$/, replacement: source('packages/core/dist/consensus/$1/index.js') },
+  { find: /^@?synod\/([^/]+)\/([^/]+)$/, replacement: source('packages/$1/dist/$2/index.js') },
+  { find: /^@?synod\/([^/]+)$/, replacement: source('packages/$1/dist/index.js') },
   { find: /^(?:\.\.\/)+packages\/([\w-]+)\/(?:dist|src)\/(.+)\.js$/, replacement: source('packages/$1/dist/$2.js') },
 ];
 
@@ -57,13 +56,12 @@ export default defineConfig(({ mode }) => ({
     // Either way, a unit test may reach behind a package's exports and still see one copy of it.
     alias: [
       ...(mode === 'built' ? BUILT : []),
-      { find: '@synod/example-custom-transport/testing', replacement: source('examples/custom-transport/src/testing/index.ts') },
-      { find: '@synod/example-custom-transport', replacement: source('examples/custom-transport/src/index.ts') },
+      { find: /^synod$/, replacement: source('packages/core/src/index.ts') },
       // Its worker threads load the build output.
-      { find: '@synod/threads', replacement: source('packages/threads/dist/index.js') },
-      { find: /^@synod\/core\/(multi-paxos|synod)$/, replacement: source('packages/core/src/consensus/$1/index.ts') },
-      { find: /^@synod\/([^/]+)\/([^/]+)$/, replacement: source('packages/$1/src/$2/index.ts') },
-      { find: /^@synod\/([^/]+)$/, replacement: source('packages/$1/src/index.ts') },
+      { find: /^@?synod\/threads$/, replacement: source('packages/threads/dist/index.js') },
+      { find: /^@?synod\/core\/(multi-paxos|synod)$/, replacement: source('packages/core/src/consensus/$1/index.ts') },
+      { find: /^@?synod\/([^/]+)\/([^/]+)$/, replacement: source('packages/$1/src/$2/index.ts') },
+      { find: /^@?synod\/([^/]+)$/, replacement: source('packages/$1/src/index.ts') },
       // Internals that the tools in test/ import.
       { find: /^(?:\.\.\/)+packages\/([\w-]+)\/dist\/(.+)\.js$/, replacement: source('packages/$1/src/$2.ts') },
       // The list of protocols that the build has found for the playground.

@@ -3,6 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { compile } from './compile.js';
+import { linkExamples } from './link-examples.js';
 import { makeLivePage } from './live-page.js';
 import { root } from './packages.js';
 import { findStages } from './stages.js';
@@ -12,6 +13,8 @@ if (!existsSync(join(root, 'node_modules/.modules.yaml'))) {
   const { status } = spawnSync('npm', ['run', '--silent', 'setup'], { cwd: root, stdio: 'inherit', shell: process.platform === 'win32' });
   if (status !== 0) process.exit(1);
 }
+
+if (existsSync(join(root, 'examples'))) linkExamples();
 
 const parts = process.argv.slice(2);
 const status = compile(parts);

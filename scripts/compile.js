@@ -63,7 +63,8 @@ export const compile = (folders, flags = []) => {
   // Nothing outside packages/ is a dependency of a package.
   const onlyPackages = folders.length > 0 && folders.every(isPackage);
   for (const { path } of references.filter((one) => !onlyPackages || isPackage(one.path))) {
-    const project = join(root, path);
+    // `examples/.workspace/NAME.json` builds the standalone project `examples/NAME`.
+    const project = join(root, path.replace(/\.workspace\/(.+)\.json$/, '$1'));
     if (!existsSync(join(project, 'src')) || isWhole(project)) continue;
     for (const name of ['dist', 'tsconfig.tsbuildinfo']) rmSync(join(project, name), { recursive: true, force: true });
   }

@@ -15,7 +15,13 @@ const markdownBelow = (folder) =>
     .flatMap(({ name }) => markdownIn(`${folder}/${name}`));
 
 /** Returns the repository path of every page. */
-export const manualPages = () => ['README.md', ...markdownIn('docs'), ...markdownBelow('packages'), ...markdownBelow('examples')];
+export const manualPages = () => [
+  'README.md',
+  ...markdownIn('docs'),
+  ...markdownBelow('packages'),
+  ...markdownIn('examples'),
+  ...markdownBelow('examples'),
+];
 
 const docs = (...names) => names.map((name) => `docs/${name}.md`);
 const durableActors = (...names) => names.map((name) => `packages/durable-actors/${name}.md`);

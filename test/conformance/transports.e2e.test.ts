@@ -1,7 +1,7 @@
 import { type TransportUnderTest, transportSuite } from '@synod/core/testing';
-import { webSocketTransports as workedExample } from '@synod/example-custom-transport/testing';
 import { firstValueFrom, from, lastValueFrom, type Observable } from 'rxjs';
 import { describe, expect, it, test } from 'vitest';
+import { webSocketTransports as workedExample } from '../../examples/custom-transport/src/testing/index.js';
 import { memoryTransports } from './memory.js';
 import { natsTransports } from './nats.js';
 import { tcpTransports, tlsTransports } from './tcp.js';

@@ -29,7 +29,13 @@ const readmesBelow = (folder: string): readonly string[] =>
     .flatMap(({ name }) => pagesIn(join(folder, name)));
 
 /** Every page that a user reads, relative to the root. */
-export const PAGES: readonly string[] = [...pagesIn('.'), ...pagesIn('docs'), ...readmesBelow('packages'), ...readmesBelow('examples')];
+export const PAGES: readonly string[] = [
+  ...pagesIn('.'),
+  ...pagesIn('docs'),
+  ...readmesBelow('packages'),
+  ...pagesIn('examples'),
+  ...readmesBelow('examples'),
+];
 
 /** Pages outside the navigation: the files that belong to the repository, and the page that a new user does not need. */
 export const UNLISTED_PAGES: readonly string[] = ['CHANGELOG.md', 'SECURITY.md', 'docs/deprecated.md'];

@@ -79,8 +79,8 @@ describe('code on the pages', () => {
 
 const checkQuotation = (quotation: Quotation, quoted: string): void => {
   const code = withPackagesOfClone(quoted);
-  if ('file' in quotation) return expect(code).toBe(textOf(quotation.file));
-  const text = textOf(quotation.excerptOf);
+  if ('file' in quotation) return expect(code).toBe(withPackagesOfClone(textOf(quotation.file)));
+  const text = withPackagesOfClone(textOf(quotation.excerptOf));
   const [first, ...others] = code.split('\n');
   const begins = text.split('\n').find((line) => line.trim() === first) ?? '';
   const indentation = begins.slice(0, begins.length - begins.trimStart().length);

@@ -54,7 +54,7 @@ export const ONE_FILE = "import { oneFileStorage } from '../../../examples/custo
 
 export const ADDRESSES = `const addressOf = (endpoint: string) => endpoint.replace('tcp://', '');
 const addresses = { a: addressOf(place.peers.a), b: addressOf(place.peers.b), c: addressOf(place.peers.c) };`;
-export const EXAMPLE_TRANSPORT = `import { webSocketTransport } from '@synod/example-custom-transport';
+export const EXAMPLE_TRANSPORT = `import { webSocketTransport } from '../../../examples/custom-transport/dist/index.js';
 const portOf = (endpoint: string) => Number(endpoint.split(':').at(-1));
 const ports = { a: portOf(endpoints.a), b: portOf(endpoints.b), c: portOf(endpoints.c) };
 const peers = { a: \`ws://127.0.0.1:\${ports.a}\`, b: \`ws://127.0.0.1:\${ports.b}\`, c: \`ws://127.0.0.1:\${ports.c}\` };`;

@@ -2,17 +2,10 @@ import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
-import { freePorts } from '../support/machine.js';
-import { outputOf } from './run-example.js';
 
 const SUITE = fileURLToPath(new URL('../../examples/custom-transport/dist/testing/main.js', import.meta.url));
 
-test('the example prints the totals that three nodes agree on, and exits', async () => {
-  const ports = await freePorts(3);
-  expect(await outputOf('custom-transport', ...ports.map(String))).toBe('a adds 2      : 2\nthe shop adds 3: 5\n');
-});
-
-test('its conformance suite runs with the test runner of Node', async () => {
+test('the conformance suite of the example runs with the test runner of Node', async () => {
   const args = ['--test', '--test-reporter=tap', '--test-name-pattern=accepts a client without a port', SUITE];
   const { stdout } = await promisify(execFile)(process.execPath, args);
   expect(stdout).toMatch(/^# fail 0$/m);

@@ -28,7 +28,7 @@ test('in virtual time, the example reports exactly four and two message delays, 
   const advance = async (): Promise<void> => {
     while (isRunning) await vi.advanceTimersToNextTimerAsync();
   };
-  await Promise.all([import('../../examples/fast-paxos/src/main.js').finally(() => (isRunning = false)), advance()]);
+  await Promise.all([import('../../examples/fast-paxos-plugin/src/latency/main.js').finally(() => (isRunning = false)), advance()]);
   expect(table.mock.calls[0]?.[0]).toMatchObject({
     'Multi-Paxos': { 'message delays': 4, 'one node stopped, delays': 4 },
     'Fast Paxos': { 'message delays': 2, 'one node stopped, delays': 4 },

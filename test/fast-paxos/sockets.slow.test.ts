@@ -14,7 +14,7 @@ import { fastPaxos } from '@synod/fast-paxos';
 import { zmqTransport } from '@synod/transport-zmq';
 import { filter, firstValueFrom } from 'rxjs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { farAway } from '../../examples/fast-paxos/src/far-away.js';
+import { farAway } from '../../examples/fast-paxos-plugin/src/latency/far-away.js';
 import { freePeers } from '../transport-zmq/support.js';
 
 /** Much longer than the time that a node needs to process a message. */

@@ -9,6 +9,7 @@ import { PAGES } from '../docs/blocks.js';
 import { buildOnce } from '../support/build-once.js';
 import { nodeExecutable, packedTarballs, type Tarballs } from './artifacts.js';
 import { copySources, ROOT } from './checkout.js';
+import { copiedExamplesSuite } from './copied-examples-suite.js';
 import { deadLinksIn } from './dead-links.js';
 import { developerToolsSuite } from './developer-tools-suite.js';
 import { Project } from './project.js';
@@ -125,10 +126,7 @@ const CHAT = `
 
 const expectChatToRun = async (project: Project): Promise<void> => {
   for (const name of ['conversation', 'mock-model'])
-    await project.write(
-      `${name}.mjs`,
-      (await readFile(join(ROOT, `examples/chat/dist/${name}.js`), 'utf8')).replaceAll('@synod/', 'synod/'),
-    );
+    await project.write(`${name}.mjs`, await readFile(join(ROOT, `examples/chat/dist/${name}.js`), 'utf8'));
   await project.write('chat.mjs', CHAT);
   await expect(project.run('chat.mjs')).resolves.toBe('1 2 3\n');
 };
@@ -230,21 +228,29 @@ describe('the tarballs, with the current versions of their dependencies,', () =>
     describe('with developer tools,', () => developerToolsSuite(() => add(tarballs.all).then(() => project)));
   });
 
-  test("run the README's program and the chat's actors from the tarball of synod, installed on Node 20.19.0 with no other tarball beside it", async () => {
-    const project = await createProject();
-    await cp(tarballs.synod, join(project.folder, 'vendor/synod.tgz'));
-    await project.on(nodeExecutable('20.19.0')).install('./vendor/synod.tgz');
-    await expectReadmeProgramToRun(project);
-    await expectChatToRun(project);
-    await expectRunNodeToRun(project);
-    await expectWholeManual(project);
-    const listed = await project.execute('npm', 'ls', '--all');
-    for (const library of ['zeromq', 'classic-level', 'msgpackr']) expect(listed).toContain(` ${library}@`);
+  describe('with only synod, installed on Node 20.19.0 with no other tarball beside it,', () => {
+    let project: Project;
 
-    await project.write('on-disk.mjs', ACTORS_ON_DISK);
-    await expect(project.run('on-disk.mjs')).resolves.toMatch(/^MISSING_PACKAGE .*"npm install lmdb@3"/);
-    await project.install('--ignore-scripts', 'lmdb@3');
-    for (const total of [1, 2]) await expect(project.run('on-disk.mjs')).resolves.toBe(`${total}\n`);
+    beforeAll(async () => {
+      project = await createProject();
+      await cp(tarballs.synod, join(project.folder, 'vendor/synod.tgz'));
+      await project.on(nodeExecutable('20.19.0')).install('./vendor/synod.tgz');
+    });
+
+    test("run the README's program and actors on disk, and include the manual", async () => {
+      await expectReadmeProgramToRun(project);
+      await expectRunNodeToRun(project);
+      await expectWholeManual(project);
+      const listed = await project.execute('npm', 'ls', '--all');
+      for (const library of ['zeromq', 'classic-level', 'msgpackr']) expect(listed).toContain(` ${library}@`);
+
+      await project.write('on-disk.mjs', ACTORS_ON_DISK);
+      await expect(project.run('on-disk.mjs')).resolves.toMatch(/^MISSING_PACKAGE .*"npm install lmdb@3"/);
+      await project.install('--ignore-scripts', 'lmdb@3');
+      for (const total of [1, 2]) await expect(project.run('on-disk.mjs')).resolves.toBe(`${total}\n`);
+    });
+
+    describe('a copy of the example', () => copiedExamplesSuite(() => project));
   });
 
   test('install their Synod dependencies when only one is named, and run without install scripts', async () => {
@@ -287,7 +293,7 @@ describe('npm install git+URL', () => {
   test('installs the whole manual', () => expectWholeManual(project));
 
   test('installs everything that a program needs, even if the project has another version of RxJS', async () => {
-    await project.write('main.mjs', (await quickstart()).replace('@synod/core', 'synod'));
+    await project.write('main.mjs', await quickstart());
     await expect(project.run('main.mjs')).resolves.toBe(QUICKSTART_OUTPUT);
     const disks = ON_DISKS.replaceAll('@synod/', 'synod/');
     await project.write('on-disks.mjs', disks);

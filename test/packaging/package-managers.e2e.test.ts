@@ -141,10 +141,7 @@ test.each(Object.entries({ ...MANAGERS, ...byTier({}, DEEP_MANAGERS) }))(
     expect(await add(tarballs.synod)).not.toContain('better-sqlite3');
 
     const runner = manager.runs === undefined ? [] : [program, ...manager.runs];
-    await project.write(
-      'quickstart.mjs',
-      (await readFile(join(ROOT, 'examples/quickstart/dist/main.js'), 'utf8')).replace('@synod/core', 'synod'),
-    );
+    await project.write('quickstart.mjs', await readFile(join(ROOT, 'examples/quickstart/dist/main.js'), 'utf8'));
     await expect(project.run(...runner, 'quickstart.mjs')).resolves.toBe('a adds 2: 2\nb adds 3: 5\nc reads : 5\n');
     await project.write('on-disk.mjs', ON_DISK);
     await expect(project.run(...runner, 'on-disk.mjs')).resolves.toBe('2 function\n');

@@ -12,8 +12,16 @@ const PROJECTS = ['examples/kv', 'examples/lock-service', 'examples/orders'];
 /** Parallel type checkers repeat each other's work, and no test reads the maps. */
 const LOW_CPU_FLAGS = ['--singleThreaded', '--sourceMap', 'false', '--declarationMap', 'false'];
 
-const install = (cwd: string, filters: readonly string[]): unknown =>
-  withRegistryAccess(() => execFileSync('npm', ['run', '--silent', 'setup', '--', '--ignore-scripts', ...filters], { cwd, stdio: 'pipe' }));
+/** Since 0.9, the examples import `synod`, which this script links to the packages. */
+const LINKER = './scripts/link-examples.js';
+
+const install = (cwd: string, filters: readonly string[]): void => {
+  const hasLinker = existsSync(join(cwd, LINKER));
+  withRegistryAccess(() =>
+    execFileSync('npm', ['run', '--silent', 'setup', '--', '--ignore-scripts', ...(hasLinker ? [] : filters)], { cwd, stdio: 'pipe' }),
+  );
+  if (hasLinker) execFileSync(process.execPath, ['--eval', `import('${LINKER}').then((m) => m.linkExamples())`], { cwd });
+};
 
 const compile = (cwd: string, args: readonly string[]): unknown =>
   execFileSync(process.execPath, ['node_modules/typescript/bin/tsc', '-b', '--noCheck', ...args], { cwd });

@@ -1,4 +1,4 @@
-import { acceptor, proposer } from '@synod/core/synod';
+import { acceptor, proposer } from 'synod/core/synod';
 import { Stage } from './stage.js';
 
 /** Runs both phases of Paxos until a value is chosen. */

@@ -1,4 +1,4 @@
-import { acceptor, proposer } from '@synod/core/synod';
+import { acceptor, proposer } from 'synod/core/synod';
 import { Stage } from './stage.js';
 
 /**

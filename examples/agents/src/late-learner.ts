@@ -1,4 +1,4 @@
-import { acceptor, decisions, learner, proposer } from '@synod/core/synod';
+import { acceptor, decisions, learner, proposer } from 'synod/core/synod';
 import { Stage } from './stage.js';
 
 /** A learner that starts late asks the acceptors: a value that a majority has voted for stays chosen. */

@@ -1,7 +1,7 @@
-import type { Envelope, Message } from '@synod/core/consensus';
-import { shownValue, synodPhrasesWith } from '@synod/core/synod';
-import { Transcript } from '@synod/core/tracing';
 import { delayWhen, type Observable, Subject, timer, VirtualTimeScheduler } from 'rxjs';
+import type { Envelope, Message } from 'synod/core/consensus';
+import { shownValue, synodPhrasesWith } from 'synod/core/synod';
+import { Transcript } from 'synod/core/tracing';
 
 /** A network in virtual time, drawn line by line. */
 export class Stage {

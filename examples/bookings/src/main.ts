@@ -1,8 +1,8 @@
 import { createServer, type IncomingMessage } from 'node:http';
 import { parseArgs } from 'node:util';
-import { isCallError } from '@synod/core';
-import { runNode } from '@synod/run';
-import { TransactionError } from '@synod/sqlite';
+import { isCallError } from 'synod';
+import { runNode } from 'synod/run';
+import { TransactionError } from 'synod/sqlite';
 import { allSeats, book, cancel, MIGRATIONS, migrate, shop } from './shop.js';
 
 const HELP = `One node of a booking service. Specify the node: a, b, c

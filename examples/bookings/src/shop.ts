@@ -1,4 +1,4 @@
-import { type SqlClient, sqliteDatabase } from '@synod/sqlite';
+import { type SqlClient, sqliteDatabase } from 'synod/sqlite';
 
 interface Seat {
   readonly seat: string;

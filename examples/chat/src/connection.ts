@@ -1,5 +1,5 @@
-import { RefusedError, StoppedError } from '@synod/core';
-import type { ActorCollection } from '@synod/durable-actors';
+import { RefusedError, StoppedError } from 'synod';
+import type { ActorCollection } from 'synod/durable-actors';
 import type { WebSocket } from 'ws';
 import type { Conversation } from './conversation.js';
 import type { Command, Update } from './protocol.js';

@@ -1,5 +1,5 @@
-import { actorContext, DurableActor, type DurableActorContext, durableActors, history } from '@synod/durable-actors';
 import { inject } from 'inversify';
+import { actorContext, DurableActor, type DurableActorContext, durableActors, history } from 'synod/durable-actors';
 import type { ChatEvent } from './protocol.js';
 
 export interface Model {

@@ -4,15 +4,13 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { freePlaces } from '@synod/example-processes';
+import { freeAddresses } from './free-addresses.js';
 
 const NODES = ['a', 'b', 'c'];
 const RESTART_DELAY_MS = 10_000;
 
-const places = await freePlaces(NODES);
-const withScheme = (endpoints: Readonly<Record<string, string>>, scheme: string): Record<string, string> =>
-  Object.fromEntries(Object.entries(endpoints).map(([id, endpoint]) => [id, endpoint.replace('tcp://', scheme)]));
-const [peers, urls] = [withScheme(places.peers, ''), withScheme(places.doors, 'http://')];
+const peers = await freeAddresses(NODES);
+const urls = Object.fromEntries(Object.entries(await freeAddresses(NODES)).map(([id, address]) => [id, `http://${address}`]));
 
 const shutdown = new AbortController();
 const { signal } = shutdown;

@@ -1,5 +1,5 @@
-import { runNode } from '@synod/run';
 import { ContainerModule } from 'inversify';
+import { runNode } from 'synod/run';
 import { chat, MODEL } from './conversation.js';
 import { mockModel } from './mock-model.js';
 import { webServer } from './web-server.js';

@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { text } from 'node:stream/consumers';
-import { isCallError } from '@synod/core';
-import type { ActorCollection } from '@synod/durable-actors';
+import { isCallError } from 'synod';
+import type { ActorCollection } from 'synod/durable-actors';
 import { DEADLINE_MS } from './connection.js';
 import type { Conversation } from './conversation.js';
 

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { createServer, type IncomingMessage, type Server } from 'node:http';
-import type { ActorCollection } from '@synod/durable-actors';
+import type { ActorCollection } from 'synod/durable-actors';
 import { WebSocketServer } from 'ws';
 import { send, serveCommands, streamEvents } from './connection.js';
 import type { Conversation } from './conversation.js';

@@ -1,4 +1,4 @@
-import { colocated, MemoryNetwork, memoryStorage, memoryTransport, startNode } from '@synod/core';
+import { colocated, MemoryNetwork, memoryStorage, memoryTransport, startNode } from 'synod';
 import { tickets } from './tickets.js';
 
 const cluster = colocated(['a', 'b']);

@@ -1,7 +1,7 @@
-import { colocated } from '@synod/core';
-import { allFaults, rough, simulate } from '@synod/core/simulation';
-import { logStorage } from '@synod/storage-file/log';
 import { map } from 'rxjs';
+import { colocated } from 'synod';
+import { allFaults, rough, simulate } from 'synod/core/simulation';
+import { logStorage } from 'synod/storage-file/log';
 import { tickets } from './tickets.js';
 
 const { verdict, operations } = simulate({

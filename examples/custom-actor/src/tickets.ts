@@ -1,5 +1,5 @@
-import { type ActorEffect, actor, msgpack } from '@synod/core';
 import { mergeMap } from 'rxjs';
+import { type ActorEffect, actor, msgpack } from 'synod';
 
 type Request = { kind: 'take' } | { kind: 'crash' };
 type Reply = { kind: 'ticket'; id: string };

@@ -10,11 +10,11 @@ import {
   replayAdmission,
   sizeOfAdmission,
   writeAdmission,
-} from '@synod/core/consensus';
+} from 'synod/core/consensus';
 import { type Tagged, taggedField } from './messages.js';
 
 /** The durable state of an acceptor: the newest value that it received, and its admission records. */
-export interface Memory {
+export interface AcceptorState {
   held: Tagged;
   readonly admission: AdmissionState;
 }
@@ -30,7 +30,7 @@ export const storedRecord = (held: Tagged): Uint8Array => {
 };
 
 /** Encodes the whole state as one chunk. */
-export const checkpointOf = ({ held, admission }: Memory): Uint8Array => {
+export const checkpointOf = ({ held, admission }: AcceptorState): Uint8Array => {
   const writer = new ByteWriter(1 + taggedField.size(held) + sizeOfAdmission(admission));
   writer.u8(Kind.Head);
   taggedField.write(held, writer);
@@ -39,8 +39,8 @@ export const checkpointOf = ({ held, admission }: Memory): Uint8Array => {
 };
 
 /** Rebuilds the state from persisted data. Throws `MalformedError` for an unknown record, which stops the node. */
-export const recovered = ({ checkpoint = [], records }: RecoveredRole): Memory => {
-  const memory: Memory = { held: { tag: NO_BALLOT, value: new Uint8Array(0) }, admission: noAdmission() };
+export const recovered = ({ checkpoint = [], records }: RecoveredRole): AcceptorState => {
+  const memory: AcceptorState = { held: { tag: NO_BALLOT, value: new Uint8Array(0) }, admission: noAdmission() };
   for (const bytes of [...checkpoint, ...records]) {
     const reader = new ByteReader(bytes);
     const kind = reader.u8();

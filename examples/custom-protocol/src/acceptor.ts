@@ -8,14 +8,14 @@ import {
   type Effects,
   formatBallot,
   VoterAdmission,
-} from '@synod/core/consensus';
-import { checkpointOf, type Memory, recovered, storedRecord } from './acceptor-log.js';
+} from 'synod/core/consensus';
+import { type AcceptorState, checkpointOf, recovered, storedRecord } from './acceptor-log.js';
 import type { AcceptorMessage, Query, RegisterMessage, Store } from './messages.js';
 import type { AtomicRegisterOptions } from './options.js';
 
 /** Stores the newest value that it received. The durability gate holds each reply back until the value is on disk. */
 export class Acceptor implements Admitting<AcceptorMessage> {
-  readonly #memory: Memory;
+  readonly #memory: AcceptorState;
   readonly #checkpointer: EagerCheckpointer;
   readonly admission: VoterAdmission;
 

@@ -6,11 +6,11 @@ export type Outcome =
   /** The call had no effect, and never will. */
   | { readonly outcome: 'refused' | 'overloaded' }
   /** The value was sent to acceptors, but no quorum has acknowledged it. */
-  | { readonly outcome: 'unknown'; readonly given: Tagged };
+  | { readonly outcome: 'unknown'; readonly sent: Tagged };
 
 /** A pending call. The client creates it, and the coordinator returns it with its outcome. It never leaves its node. */
 export interface Call {
-  readonly wants: { readonly read: true } | { readonly write: Uint8Array } | { readonly again: Tagged };
+  readonly request: { readonly read: true } | { readonly write: Uint8Array } | { readonly retry: Tagged };
   /** The deadline on this node's clock, in ms. */
   readonly deadline: number;
   settle(outcome: Outcome): void;

@@ -1,8 +1,8 @@
-import { type Codec, errorFrom, OverloadedError, RefusedError, StoppedError, UnknownOutcomeError } from '@synod/core';
-import type { ClientPort } from '@synod/core/consensus';
 import { firstValueFrom, Observable, type Subscriber, throwError } from 'rxjs';
+import { type Codec, errorFrom, OverloadedError, RefusedError, StoppedError, UnknownOutcomeError } from 'synod';
+import type { ClientPort } from 'synod/core/consensus';
 import type { Call, Outcome } from './call.js';
-import type { Ask, Settled, Tagged } from './messages.js';
+import type { Settled, Submit, Tagged } from './messages.js';
 
 export interface CallOptions {
   /** Timeout of the call, in ms. Default: 5,000. */
@@ -22,11 +22,11 @@ export interface AtomicRegisterClient<Value> {
   write$(value: Value, options?: CallOptions): Observable<void>;
 }
 
-const DEFAULT_DEADLINE = 5000;
+const DEFAULT_DEADLINE_MS = 5000;
 
 /** The services that the client needs from its node. */
-export interface Door extends Pick<ClientPort, 'now' | 'replies$'> {
-  send(message: Ask): void;
+export interface CoordinatorPort extends Pick<ClientPort, 'now' | 'replies$'> {
+  send(message: Submit): void;
 }
 
 /** Turns calls into messages to this node's coordinator, and their outcomes into values and typed errors. */
@@ -35,7 +35,7 @@ export class Client<Value> implements AtomicRegisterClient<Value> {
 
   /** `valueBytes`: the max size of an encoded value. */
   constructor(
-    private readonly port: Door,
+    private readonly port: CoordinatorPort,
     private readonly codec: Codec<Value>,
     private readonly valueBytes: number,
   ) {
@@ -69,28 +69,33 @@ export class Client<Value> implements AtomicRegisterClient<Value> {
 
   write$(value: Value, options?: CallOptions): Observable<void> {
     return this.#call$(
-      () => ({ write: this.#encoded(value) }),
+      () => ({ write: this.#encode(value) }),
       () => undefined,
       options,
     );
   }
 
-  #call$<T>(wanted: () => Call['wants'], read: (held: Tagged) => T, { deadline = DEFAULT_DEADLINE }: CallOptions = {}): Observable<T> {
+  #call$<T>(
+    createRequest: () => Call['request'],
+    read: (held: Tagged) => T,
+    { deadline = DEFAULT_DEADLINE_MS }: CallOptions = {},
+  ): Observable<T> {
     return new Observable((subscriber) => {
-      const wants = wanted();
+      const request = createRequest();
       const call: Call = {
-        wants,
+        request,
         deadline: this.port.now() + deadline,
         settle: (outcome) => this.#settle(outcome, read, subscriber),
-        stopped: () => subscriber.error('read' in wants ? gone() : this.#unknown('the node stopped', () => throwError(gone))),
+        stopped: () =>
+          subscriber.error('read' in request ? stoppedError() : this.#unknownOutcome('the node stopped', () => throwError(stoppedError))),
       };
       this.#waiting.add(call);
       try {
-        this.port.send({ kind: 'ask', call });
+        this.port.send({ kind: 'submit', call });
       } catch (error) {
         this.#waiting.delete(call);
         // Only the retry was refused: the original write may have taken effect.
-        throw 'again' in wants ? this.#unknown(errorFrom(error).message, this.#again(wants.again, read)) : error;
+        throw 'retry' in request ? this.#unknownOutcome(errorFrom(error).message, this.#retry(request.retry, read)) : error;
       }
       // Unsubscribing discards the outcome, but does not cancel a write.
       return () => this.#waiting.delete(call);
@@ -107,19 +112,19 @@ export class Client<Value> implements AtomicRegisterClient<Value> {
       case 'overloaded':
         return subscriber.error(new OverloadedError('too many calls are pending on this node'));
       case 'unknown':
-        return subscriber.error(this.#unknown('no quorum of acceptors answered in time', this.#again(outcome.given, read)));
+        return subscriber.error(this.#unknownOutcome('no quorum of acceptors answered in time', this.#retry(outcome.sent, read)));
     }
   }
 
-  #again<T>(given: Tagged, read: (held: Tagged) => T): (options?: CallOptions) => Observable<T> {
-    return (options) => this.#call$(() => ({ again: given }), read, options);
+  #retry<T>(sent: Tagged, read: (held: Tagged) => T): (options?: CallOptions) => Observable<T> {
+    return (options) => this.#call$(() => ({ retry: sent }), read, options);
   }
 
-  #unknown<T>(what: string, retry$: (options?: CallOptions) => Observable<T>): UnknownOutcomeError<T> {
-    return new UnknownOutcomeError(`${what}; the value may have been written, or may still be written`, retry$);
+  #unknownOutcome<T>(reason: string, retry$: (options?: CallOptions) => Observable<T>): UnknownOutcomeError<T> {
+    return new UnknownOutcomeError(`${reason}; the value may have been written, or may still be written`, retry$);
   }
 
-  #encoded(value: Value): Uint8Array {
+  #encode(value: Value): Uint8Array {
     // Copy the bytes, because the caller may modify them before they are stored.
     const bytes = this.codec.encode(value).slice();
     if (bytes.length <= this.valueBytes) return bytes;
@@ -127,4 +132,4 @@ export class Client<Value> implements AtomicRegisterClient<Value> {
   }
 }
 
-const gone = (): StoppedError => new StoppedError('STOPPED', 'the node has stopped. Retry on another node');
+const stoppedError = (): StoppedError => new StoppedError('STOPPED', 'the node has stopped. Retry on another node');

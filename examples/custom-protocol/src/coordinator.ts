@@ -1,4 +1,4 @@
-import { randomHex } from '@synod/core';
+import { randomHex } from 'synod';
 import {
   type ActorContext,
   type Address,
@@ -7,9 +7,9 @@ import {
   NO_BALLOT,
   type QuorumSystem,
   type Role,
-} from '@synod/core/consensus';
+} from 'synod/core/consensus';
 import type { Call, Outcome } from './call.js';
-import type { Ask, CoordinatorMessage, Held, RegisterMessage, Stored, Tag, Tagged, Timer } from './messages.js';
+import type { CoordinatorMessage, Held, RegisterMessage, Stored, Submit, Tag, Tagged, Timer } from './messages.js';
 import type { AtomicRegisterOptions } from './options.js';
 
 interface Operation {
@@ -20,10 +20,10 @@ interface Operation {
   /** In `query`, the newest value received so far; in `store`, the value being stored. */
   newest: Tagged;
   /** The acceptors that have replied in this phase, with their tags. */
-  readonly heard: Map<string, Tag>;
+  readonly replies: Map<string, Tag>;
 }
 
-const NOTHING: Tagged = { tag: NO_BALLOT, value: new Uint8Array(0) };
+const NO_VALUE: Tagged = { tag: NO_BALLOT, value: new Uint8Array(0) };
 
 /**
  * Runs each call in two phases: asks a quorum for the newest value, then stores the written or read value at a quorum. It has no
@@ -33,11 +33,11 @@ const NOTHING: Tagged = { tag: NO_BALLOT, value: new Uint8Array(0) };
 export class Coordinator implements Role<CoordinatorMessage> {
   readonly #operations = new Map<string, Operation>();
   /** Unique to this incarnation, so that no other writer uses its tags, and late replies to an earlier incarnation are recognized. */
-  readonly #life: string;
+  readonly #incarnation: string;
   readonly #acceptors: readonly Address[];
   #count = 0;
   /** The highest counter used so far: two concurrent writes must not share a tag. */
-  #used = 0;
+  #highestRound = 0;
 
   constructor(
     private readonly context: ActorContext,
@@ -45,32 +45,32 @@ export class Coordinator implements Role<CoordinatorMessage> {
     private readonly quorum: QuorumSystem,
     private readonly options: AtomicRegisterOptions,
   ) {
-    this.#life = `${context.self.node}.${randomHex(context.random, 8)}`;
+    this.#incarnation = `${context.self.node}.${randomHex(context.random, 8)}`;
     this.#acceptors = quorum.members.map((node) => context.address('acceptor', node));
   }
 
-  ask({ call }: Ask): void {
+  submit({ call }: Submit): void {
     if (this.#operations.size >= this.options.callers) return this.#settle(call, { outcome: 'overloaded' });
-    const name = `${this.#life}/${++this.#count}`;
-    const operation: Operation = { name, call, phase: 'query', newest: NOTHING, heard: new Map() };
+    const name = `${this.#incarnation}/${++this.#count}`;
+    const operation: Operation = { name, call, phase: 'query', newest: NO_VALUE, replies: new Map() };
     this.#operations.set(name, operation);
-    this.effects.startTimer(`${name} too late`, Math.max(0, call.deadline - this.context.now()), { kind: 'tooLate', operation: name });
-    if ('again' in call.wants) return this.#store(operation, call.wants.again);
-    if (this.context.tracing) this.effects.trace({ event: 'begin', operation: name, writes: 'write' in call.wants });
+    this.effects.startTimer(`${name} deadline`, Math.max(0, call.deadline - this.context.now()), { kind: 'timeout', operation: name });
+    if ('retry' in call.request) return this.#store(operation, call.request.retry);
+    if (this.context.tracing) this.effects.trace({ event: 'begin', operation: name, writes: 'write' in call.request });
     this.#send(operation);
   }
 
   held({ operation: name, tag, value }: Held, { node }: Address): void {
     const operation = this.#operations.get(name);
     if (operation?.phase !== 'query') return;
-    const { call, heard } = operation;
-    heard.set(node, tag);
+    const { call, replies } = operation;
+    replies.set(node, tag);
     // Copy the bytes, because the message is a view of a frame.
     if (compareBallots(tag, operation.newest.tag) > 0) operation.newest = { tag, value: value.slice() };
-    if (!this.quorum.isPhase1(new Set(heard.keys()))) return;
-    if ('write' in call.wants) {
-      this.#used = Math.max(this.#used, operation.newest.tag.round) + 1;
-      return this.#store(operation, { tag: { round: this.#used, node: this.#life }, value: call.wants.write });
+    if (!this.quorum.isPhase1(new Set(replies.keys()))) return;
+    if ('write' in call.request) {
+      this.#highestRound = Math.max(this.#highestRound, operation.newest.tag.round) + 1;
+      return this.#store(operation, { tag: { round: this.#highestRound, node: this.#incarnation }, value: call.request.write });
     }
     // Every later query finds a value that a quorum holds. A later read might miss any other value, so it is written back first.
     if (this.quorum.isPhase2(holders(operation))) this.#done(operation);
@@ -80,38 +80,38 @@ export class Coordinator implements Role<CoordinatorMessage> {
   stored({ operation: name }: Stored, { node }: Address): void {
     const operation = this.#operations.get(name);
     if (operation?.phase !== 'store') return;
-    operation.heard.set(node, operation.newest.tag);
+    operation.replies.set(node, operation.newest.tag);
     if (this.quorum.isPhase2(holders(operation))) this.#done(operation);
   }
 
-  again({ operation: name }: Timer): void {
+  resend({ operation: name }: Timer): void {
     const operation = this.#operations.get(name);
     if (operation !== undefined) this.#send(operation);
   }
 
-  tooLate({ operation: name }: Timer): void {
+  timeout({ operation: name }: Timer): void {
     const operation = this.#operations.get(name);
     if (operation === undefined) return;
     const { call, phase, newest } = operation;
     // A read changes nothing, and a write in its query phase has not stored anything yet.
-    const refused = phase === 'query' || 'read' in call.wants;
-    this.#end(operation, refused ? { outcome: 'refused' } : { outcome: 'unknown', given: newest });
+    const refused = phase === 'query' || 'read' in call.request;
+    this.#end(operation, refused ? { outcome: 'refused' } : { outcome: 'unknown', sent: newest });
   }
 
   #store(operation: Operation, newest: Tagged): void {
     Object.assign(operation, { phase: 'store', newest });
-    operation.heard.clear();
+    operation.replies.clear();
     const { name, call } = operation;
-    if (this.context.tracing && 'read' in call.wants) this.effects.trace({ event: 'write back', operation: name, tag: newest.tag });
+    if (this.context.tracing && 'read' in call.request) this.effects.trace({ event: 'write back', operation: name, tag: newest.tag });
     this.#send(operation);
   }
 
   /** Sends the request to the acceptors that have not replied in this phase, and schedules a resend. */
-  #send({ name, phase, newest, heard }: Operation): void {
+  #send({ name, phase, newest, replies }: Operation): void {
     for (const acceptor of this.#acceptors)
-      if (!heard.has(acceptor.node))
+      if (!replies.has(acceptor.node))
         this.effects.send(acceptor, phase === 'query' ? { kind: 'query', operation: name } : { kind: 'store', operation: name, ...newest });
-    this.effects.startTimer(name, this.options.retry, { kind: 'again', operation: name });
+    this.effects.startTimer(name, this.options.retry, { kind: 'resend', operation: name });
   }
 
   #done(operation: Operation): void {
@@ -123,7 +123,7 @@ export class Coordinator implements Role<CoordinatorMessage> {
   #end({ name, call }: Operation, outcome: Outcome): void {
     this.#operations.delete(name);
     this.effects.stopTimer(name);
-    this.effects.stopTimer(`${name} too late`);
+    this.effects.stopTimer(`${name} deadline`);
     this.#settle(call, outcome);
   }
 
@@ -134,5 +134,5 @@ export class Coordinator implements Role<CoordinatorMessage> {
 }
 
 /** The acceptors that reported the newest value in this phase. */
-const holders = ({ newest, heard }: Operation): ReadonlySet<string> =>
-  new Set([...heard].filter(([, tag]) => compareBallots(tag, newest.tag) === 0).map(([node]) => node));
+const holders = ({ newest, replies }: Operation): ReadonlySet<string> =>
+  new Set([...replies].filter(([, tag]) => compareBallots(tag, newest.tag) === 0).map(([node]) => node));

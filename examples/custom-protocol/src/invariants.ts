@@ -1,5 +1,5 @@
-import { compareBallots, formatBallot, NO_BALLOT, type Ballot as Tag, type TraceEvent } from '@synod/core/consensus';
-import { type Coverage, eventCoverage, type Invariant, type Observer, type Report } from '@synod/core/simulation';
+import { compareBallots, formatBallot, NO_BALLOT, type Ballot as Tag, type TraceEvent } from 'synod/core/consensus';
+import { type Coverage, eventCoverage, type Invariant, type Observer, type Report } from 'synod/core/simulation';
 
 /** The trace events that coordinators emit for their operations. */
 type OperationEvent = TraceEvent &

@@ -1,5 +1,5 @@
-import { allFaults, rough, simulate } from '@synod/core/simulation';
-import { countsAnswers, keepsNothing } from './planted.js';
+import { allFaults, rough, simulate } from 'synod/core/simulation';
+import { countsDuplicates, skipsPersist } from './planted.js';
 import { atomicRegisterOn } from './subject.js';
 
 const NODES = ['a', 'b', 'c'];
@@ -19,7 +19,7 @@ for (let seed = 1; seed <= 10; seed++) {
 for (const [kind, times] of Object.entries(seen)) console.log(`${kind}: ${times} times`);
 
 // Each planted bug must be detected within a few histories, or the invariant proves nothing.
-for (const [name, bug] of Object.entries({ countsAnswers, keepsNothing })) {
+for (const [name, bug] of Object.entries({ countsDuplicates, skipsPersist })) {
   let caught: string | undefined;
   for (let seed = 1; caught === undefined && seed <= 50; seed++) {
     await new Promise(setImmediate);

@@ -8,7 +8,7 @@ import {
   fields,
   type RecordDataDirectory,
   type WireMessages,
-} from '@synod/core/consensus';
+} from 'synod/core/consensus';
 import type { Call, Outcome } from './call.js';
 
 /** Orders writes: a counter, and a name that is unique to one incarnation of one node. Tags compare like ballots. */
@@ -45,14 +45,14 @@ export interface Stored {
 }
 
 /** Local message from the client: a new call. */
-export interface Ask {
-  readonly kind: 'ask';
+export interface Submit {
+  readonly kind: 'submit';
   readonly call: Call;
 }
 
 /** Local timer messages: resend to acceptors that have not replied, or time the call out. */
 export interface Timer {
-  readonly kind: 'again' | 'tooLate';
+  readonly kind: 'resend' | 'timeout';
   readonly operation: string;
 }
 
@@ -64,7 +64,7 @@ export interface Settled {
 }
 
 export type AcceptorMessage = Query | Store | AdmissionMessage | CheckpointDurable;
-export type CoordinatorMessage = Held | Stored | Ask | Timer;
+export type CoordinatorMessage = Held | Stored | Submit | Timer;
 export type RegisterMessage = AcceptorMessage | CoordinatorMessage | Settled;
 
 const tagged = { tag: ballotField, value: fields.blob };

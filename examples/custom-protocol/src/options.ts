@@ -1,4 +1,4 @@
-import { SettingsCheck } from '@synod/core/consensus';
+import { SettingsCheck } from 'synod/core/consensus';
 
 export interface AtomicRegisterOptions {
   /** Time before an unanswered message is resent, in ms. */
@@ -12,4 +12,4 @@ const DEFAULTS: AtomicRegisterOptions = { retry: 200, callers: 1024 };
 const check = new SettingsCheck('atomicRegister', ['retry']);
 
 /** Throws `ConfigurationError` (`BAD_OPTION`), naming the option. */
-export const withDefaults = (given: Partial<AtomicRegisterOptions>): AtomicRegisterOptions => check.withDefaults(given, DEFAULTS);
+export const withDefaults = (options: Partial<AtomicRegisterOptions>): AtomicRegisterOptions => check.withDefaults(options, DEFAULTS);

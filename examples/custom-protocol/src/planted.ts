@@ -1,9 +1,9 @@
-import { decorate } from '@synod/core';
 import { concatMap, filter } from 'rxjs';
+import { decorate } from 'synod';
 import { Kind } from './acceptor-log.js';
 
 /** Counts replies instead of acceptors: each reply with a value arrives twice, the second time under another acceptor's name. */
-export const countsAnswers = decorate(
+export const countsDuplicates = decorate(
   'coordinator',
   (actor) => (mailbox$, context) =>
     actor(
@@ -19,10 +19,10 @@ export const countsAnswers = decorate(
 );
 
 /** Replies without persisting the value. */
-export const keepsNothing = decorate(
+export const skipsPersist = decorate(
   'acceptor',
   (actor) => (mailbox$, context) =>
     actor(mailbox$, context).pipe(
-      filter((done) => done.effect !== 'checkpoint' && !(done.effect === 'persist' && done.record[0] === Kind.Stored)),
+      filter((output) => output.effect !== 'checkpoint' && !(output.effect === 'persist' && output.record[0] === Kind.Stored)),
     ),
 );

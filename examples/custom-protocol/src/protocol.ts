@@ -1,7 +1,7 @@
-import { type Codec, ConfigurationError, msgpack, NODE_IDENTITY, ProtocolPart } from '@synod/core';
-import { type Actor, admitted, PROTOCOL, type Protocol, QUORUMS, type QuorumSystem, quorumsOf, react } from '@synod/core/consensus';
-import { LIMITS } from '@synod/core/transport';
 import type { ServiceIdentifier } from 'inversify';
+import { type Codec, ConfigurationError, msgpack, NODE_IDENTITY, ProtocolPart } from 'synod';
+import { type Actor, admitted, PROTOCOL, type Protocol, QUORUMS, type QuorumSystem, quorumsOf, react } from 'synod/core/consensus';
+import { LIMITS } from 'synod/core/transport';
 import { Acceptor } from './acceptor.js';
 import { type AtomicRegisterClient, Client } from './client.js';
 import { Coordinator } from './coordinator.js';

@@ -1,8 +1,8 @@
-import { colocated, group } from '@synod/core';
-import { register, type Subject, type Workload } from '@synod/core/simulation';
-import type { Phrasebook } from '@synod/core/tracing';
-import { logStorage } from '@synod/storage-file/log';
 import type { ContainerModule } from 'inversify';
+import { colocated, group } from 'synod';
+import { register, type Subject, type Workload } from 'synod/core/simulation';
+import type { Phrasebook } from 'synod/core/tracing';
+import { logStorage } from 'synod/storage-file/log';
 import type { AtomicRegisterClient } from './client.js';
 import { atomicRegisterCoverage, tagOrder } from './invariants.js';
 import { atomicRegister } from './protocol.js';
@@ -11,13 +11,13 @@ import { atomicRegister } from './protocol.js';
 const workload: Workload<AtomicRegisterClient<string>> = {
   next: (random, id) => (random.chance(500) ? { op: 'read' } : { op: 'write', arg: id }),
   ask: (client, { op, arg }, deadline) => (op === 'read' ? client.read$({ deadline }) : client.write$(String(arg), { deadline })),
-  readResult: (told) => told ?? null,
+  readResult: (result) => result ?? null,
   probe: (id) => ({ op: 'write', arg: id }),
 };
 
 /** The wording of the messages in a transcript. */
 const phrasebook: Phrasebook = {
-  messages: { query: 'what do you hold?', held: 'I hold {tag}', store: 'hold {tag}', stored: 'I hold it, or something newer' },
+  messages: { query: 'query the value', held: 'value with tag {tag}', store: 'store {tag}', stored: 'stored, or superseded' },
   routine: { messages: ['enrol', 'enrolled'] },
 };
 

@@ -1,25 +1,25 @@
 import { setImmediate } from 'node:timers/promises';
 import { deserialize, serialize } from 'node:v8';
 import { crc32 } from 'node:zlib';
-import { StoppedError, StorageError, SynodError } from '@synod/core';
-import { type Disk, type DiskFile, type LogRecord, type Recovered, STORAGE, type Storage, type StorageIdentity } from '@synod/core/storage';
-import { NodeDisk } from '@synod/storage-file';
 import { ContainerModule } from 'inversify';
 import { from, lastValueFrom, type ObservableInput } from 'rxjs';
+import { StoppedError, StorageError, SynodError } from 'synod';
+import { type Disk, type DiskFile, type LogRecord, type Recovered, STORAGE, type Storage, type StorageIdentity } from 'synod/core/storage';
+import { NodeDisk } from 'synod/storage-file';
 
 type Role = { checkpoint?: Uint8Array[]; records: { position: number; bytes: Uint8Array }[] };
 /** The full state of the storage, stored in the first frame. Every other frame is a batch of records. */
-type Kept = { cluster: string; node: string; generation: string; position: number; roles: Map<string, Role> };
+type StoredState = { cluster: string; node: string; generation: string; position: number; roles: Map<string, Role> };
 
-const [FILE, NEXT, HEADER_BYTES] = ['data', 'data.next', 12];
+const [FILE, TEMPORARY_FILE, HEADER_BYTES] = ['data', 'data.next', 12];
 
-const done = <T>(input: ObservableInput<T>): Promise<T> => lastValueFrom(from(input), { defaultValue: undefined as T });
+const toPromise = <T>(input: ObservableInput<T>): Promise<T> => lastValueFrom(from(input), { defaultValue: undefined as T });
 
-const add = (kept: Kept, batch: readonly LogRecord[]): void => {
+const add = (stored: StoredState, batch: readonly LogRecord[]): void => {
   for (const { role, bytes } of batch) {
-    const found = kept.roles.get(role) ?? { records: [] };
-    found.records.push({ position: kept.position++, bytes });
-    kept.roles.set(role, found);
+    const found = stored.roles.get(role) ?? { records: [] };
+    found.records.push({ position: stored.position++, bytes });
+    stored.roles.set(role, found);
   }
 };
 
@@ -41,101 +41,103 @@ const bodyAt = (bytes: Buffer, at: number): Buffer | undefined => {
 
 /**
  * Keeps everything in memory and in one file: the state at the last checkpoint, then a frame for each batch. An incomplete frame is the last batch, torn
- * by a crash, unless a complete one follows it. Damage to the very last batch looks the same: `@synod/storage-file` writes a mark after it.
+ * by a crash, unless a complete one follows it. Damage to the very last batch looks the same: `synod/storage-file` writes a mark after it.
  */
 export class OneFileStorage implements Storage {
   readonly capabilities = { durable: true };
   /** Serializes operations. An error breaks the promise chain, so nothing after it is ever acknowledged. */
-  #last: Promise<unknown> = Promise.resolve();
+  #queue: Promise<unknown> = Promise.resolve();
   #locked = false;
-  #open: { readonly file: DiskFile; readonly kept: Kept; end: number } | undefined;
+  #open: { readonly file: DiskFile; readonly stored: StoredState; end: number } | undefined;
   #closed: Promise<void> | undefined;
 
   constructor(readonly disk: Disk) {}
 
   open({ cluster, node, newGeneration }: StorageIdentity): Promise<Recovered> {
-    return this.#next(async () => {
-      this.#locked = await done(this.disk.lock());
+    return this.#enqueue(async () => {
+      this.#locked = await toPromise(this.disk.lock());
       if (!this.#locked) throw new StorageError('STORAGE_LOCKED', 'another storage has this directory open; stop it first');
       try {
-        if ((await done(this.disk.list())).includes(FILE)) await this.#read();
+        if ((await toPromise(this.disk.list())).includes(FILE)) await this.#read();
         else await this.#rewrite({ cluster, node, generation: newGeneration, position: 0, roles: new Map() });
-        const { kept } = this.#opened;
-        if (kept.cluster !== cluster || kept.node !== node)
-          throw new StorageError('FOREIGN_STORAGE', `the data belongs to node ${kept.node} of cluster ${kept.cluster}`);
-        const { generation, position } = kept;
-        const roles = [...kept.roles].map(([name, role]) => [name, { ...role, records: role.records.map(({ bytes }) => bytes) }] as const);
+        const { stored } = this.#opened;
+        if (stored.cluster !== cluster || stored.node !== node)
+          throw new StorageError('FOREIGN_STORAGE', `the data belongs to node ${stored.node} of cluster ${stored.cluster}`);
+        const { generation, position } = stored;
+        const roles = [...stored.roles].map(
+          ([name, role]) => [name, { ...role, records: role.records.map(({ bytes }) => bytes) }] as const,
+        );
         return { generation, position, roles: new Map(roles) };
       } catch (error) {
-        await this.#free();
+        await this.#release();
         throw error;
       }
     });
   }
 
   append(records: readonly LogRecord[]): Promise<void> {
-    return this.#next(async () => {
+    return this.#enqueue(async () => {
       const open = this.#opened;
       if (records.length === 0) return;
       const bytes = frame(open.end, records);
-      await done(open.file.writeDurably(open.end, bytes));
+      await toPromise(open.file.writeDurably(open.end, bytes));
       open.end += bytes.length;
-      add(open.kept, records);
+      add(open.stored, records);
     });
   }
 
   async checkpoint(role: string, covers: number, state: Iterable<Uint8Array>): Promise<void> {
-    const pulled = pull(state);
+    const collected = collectChunks(state);
     // Appends continue meanwhile. A failure here breaks the chain too.
-    await pulled.catch(() => {});
-    return this.#next(async () => {
-      const { kept, file } = this.#opened;
-      const records = (kept.roles.get(role)?.records ?? []).filter(({ position }) => position >= covers);
-      await this.#rewrite({ ...kept, roles: new Map(kept.roles).set(role, { checkpoint: await pulled, records }) });
-      await done(file.close());
+    await collected.catch(() => {});
+    return this.#enqueue(async () => {
+      const { stored, file } = this.#opened;
+      const records = (stored.roles.get(role)?.records ?? []).filter(({ position }) => position >= covers);
+      await this.#rewrite({ ...stored, roles: new Map(stored.roles).set(role, { checkpoint: await collected, records }) });
+      await toPromise(file.close());
     });
   }
 
   close(): Promise<void> {
-    const free = () => this.#free();
-    this.#closed ??= this.#last.then(free, free);
-    this.#last = this.#closed.then(() => Promise.reject(new StoppedError('STOPPED', 'the storage is closed')));
-    this.#last.catch(() => {});
+    const release = () => this.#release();
+    this.#closed ??= this.#queue.then(release, release);
+    this.#queue = this.#closed.then(() => Promise.reject(new StoppedError('STOPPED', 'the storage is closed')));
+    this.#queue.catch(() => {});
     return this.#closed;
   }
 
   async #read(): Promise<void> {
-    const file = await done(this.disk.open(FILE, 'existing'));
-    const { buffer, byteOffset, length } = await done(file.read(0, file.size));
+    const file = await toPromise(this.disk.open(FILE, 'existing'));
+    const { buffer, byteOffset, length } = await toPromise(file.read(0, file.size));
     const bytes = Buffer.from(buffer, byteOffset, length);
     const damaged = (at: number) => new StorageError('DAMAGED_LOG', `${FILE} is damaged at byte ${at}: acknowledged records are lost`);
     const first = bodyAt(bytes, 0);
     // The file was renamed only once it was complete.
     if (first === undefined) throw damaged(0);
-    const kept: Kept = deserialize(first);
+    const stored: StoredState = deserialize(first);
     let end = HEADER_BYTES + first.length;
     for (let body = bodyAt(bytes, end); body; body = bodyAt(bytes, end)) {
-      add(kept, deserialize(body));
+      add(stored, deserialize(body));
       end += HEADER_BYTES + body.length;
     }
     // The last batch may be torn, but was never acknowledged. No batch starts before the previous one is durable.
     for (let at = end + 1; at < length; at++) if (bodyAt(bytes, at)) throw damaged(end);
-    await done(file.truncate(end));
+    await toPromise(file.truncate(end));
     // The writes of a crashed process are visible, but neither the contents nor the directory entry need be on disk yet.
-    await done(file.sync());
-    await done(this.disk.syncDirectory());
-    this.#open = { file, kept, end };
+    await toPromise(file.sync());
+    await toPromise(this.disk.syncDirectory());
+    this.#open = { file, stored, end };
   }
 
   /** Writes a new file, and makes it durable before it replaces the old one. */
-  async #rewrite(kept: Kept): Promise<void> {
-    if ((await done(this.disk.list())).includes(NEXT)) await done(this.disk.remove(NEXT));
-    const file = await done(this.disk.open(NEXT, 'create'));
-    const bytes = frame(0, kept);
-    await done(file.writeDurably(0, bytes));
-    await done(this.disk.rename(NEXT, FILE));
-    await done(this.disk.syncDirectory());
-    this.#open = { file, kept, end: bytes.length };
+  async #rewrite(stored: StoredState): Promise<void> {
+    if ((await toPromise(this.disk.list())).includes(TEMPORARY_FILE)) await toPromise(this.disk.remove(TEMPORARY_FILE));
+    const file = await toPromise(this.disk.open(TEMPORARY_FILE, 'create'));
+    const bytes = frame(0, stored);
+    await toPromise(file.writeDurably(0, bytes));
+    await toPromise(this.disk.rename(TEMPORARY_FILE, FILE));
+    await toPromise(this.disk.syncDirectory());
+    this.#open = { file, stored, end: bytes.length };
   }
 
   get #opened() {
@@ -143,32 +145,32 @@ export class OneFileStorage implements Storage {
     throw new StorageError('STORAGE_NOT_OPEN', 'wait for open to complete first');
   }
 
-  async #free(): Promise<void> {
+  async #release(): Promise<void> {
     const open = this.#open;
     this.#open = undefined;
-    if (open) await done(open.file.close());
-    if (this.#locked) await done(this.disk.unlock());
+    if (open) await toPromise(open.file.close());
+    if (this.#locked) await toPromise(this.disk.unlock());
     this.#locked = false;
   }
 
-  #next<T>(work: () => Promise<T>): Promise<T> {
-    const next = this.#last.then(work).catch((error) => {
+  #enqueue<T>(work: () => Promise<T>): Promise<T> {
+    const next = this.#queue.then(work).catch((error) => {
       throw error instanceof SynodError ? error : new StorageError('STORAGE_FAILED', `the disk failed: ${error}`, { cause: error });
     });
-    this.#last = next;
+    this.#queue = next;
     next.catch(() => {});
     return next;
   }
 }
 
 /** Reads the state chunk by chunk, yielding to other work in between. */
-const pull = async (state: Iterable<Uint8Array>): Promise<Uint8Array[]> => {
-  const pieces: Uint8Array[] = [];
-  for (const piece of state) {
-    pieces.push(piece);
+const collectChunks = async (state: Iterable<Uint8Array>): Promise<Uint8Array[]> => {
+  const chunks: Uint8Array[] = [];
+  for (const chunk of state) {
+    chunks.push(chunk);
     await setImmediate();
   }
-  return pieces;
+  return chunks;
 };
 
 /** The storage as a part of a deployment. */

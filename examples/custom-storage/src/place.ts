@@ -1,8 +1,8 @@
-import { always, quickDisk, SeededRandom, SimulatedDisk, VirtualScheduler } from '@synod/core/simulation';
-import type { StoragePlace, StorageUnderTest } from '@synod/core/testing';
+import { always, quickDisk, SeededRandom, SimulatedDisk, VirtualScheduler } from 'synod/core/simulation';
+import type { StoragePlace, StorageUnderTest } from 'synod/core/testing';
 import { OneFileStorage } from './one-file-storage.js';
 
-const none = always(0);
+const noDelay = always(0);
 const WRITING = /^(create|rename|remove|write|writeDurably|sync|syncDirectory|truncate)$/;
 
 /** A simulated disk in virtual time. One operation runs per ms, and the suite checks the result of a crash at each moment. */
@@ -14,10 +14,10 @@ const place = (disk: SimulatedDisk, random: SeededRandom): StoragePlace => {
     storage: () => new OneFileStorage(disk.mount(time.child())),
     // After `kill` the operating system still has all writes; a power cut may lose any part of the unsynced data.
     crashes: async () =>
-      (['kill', 'power cut', 'power cut'] as const).map((how) => {
-        const left = disk.copyAfterCrash(how, random);
-        left.latency = { read: none, write: none, sync: none, name: none };
-        return place(left, new SeededRandom(random.uint32()));
+      (['kill', 'power cut', 'power cut'] as const).map((crash) => {
+        const crashedDisk = disk.copyAfterCrash(crash, random);
+        crashedDisk.latency = { read: noDelay, write: noDelay, sync: noDelay, name: noDelay };
+        return place(crashedDisk, new SeededRandom(random.uint32()));
       }),
     size: async () => [...disk.names.values()].reduce((sum, { size }) => sum + size, 0),
     fail: () => {

@@ -1,13 +1,11 @@
-import { colocated, memoryStorage, replicated, startNode } from '@synod/core';
+import { colocated, memoryStorage, replicated, startNode } from 'synod';
 import { webSocketTransport } from './index.js';
 
 const counter = replicated({ initial: { total: 0 }, commands: { add: (value, by: number) => (value.total += by) } });
 
 const ports = process.argv.slice(2).map(Number);
 if (ports.some(Number.isNaN)) {
-  console.log(
-    'node examples/custom-transport/dist/main.js [PORT PORT PORT]\n\nThree nodes at these ports, and a client, add to one total.',
-  );
+  console.log('Arguments: [PORT PORT PORT]\n\nThree nodes at these ports, and a client, add to one total.');
   process.exit();
 }
 
@@ -17,7 +15,7 @@ const peers = { a: `ws://127.0.0.1:${a}`, b: `ws://127.0.0.1:${b}`, c: `ws://127
 const cluster = colocated(['a', 'b', 'c']);
 const nodes = await Promise.all(
   (['a', 'b', 'c'] as const).map((self) =>
-    startNode({ self, cluster }, webSocketTransport({ port: { a, b, c }[self], peers }), memoryStorage(), counter),
+    startNode({ self, cluster }, webSocketTransport({ host: '127.0.0.1', port: { a, b, c }[self], peers }), memoryStorage(), counter),
   ),
 );
 const shop = await startNode({ self: 'shop', cluster }, webSocketTransport({ peers }), counter);

@@ -1,6 +1,6 @@
-import { colocated, MemoryNetwork, memoryStorage, memoryTransport, multiPaxos, parentContainer, replicated, startNode } from '@synod/core';
-import { fastPaxos } from '@synod/fast-paxos';
 import { Container } from 'inversify';
+import { colocated, MemoryNetwork, memoryStorage, memoryTransport, multiPaxos, parentContainer, replicated, startNode } from 'synod';
+import { fastPaxos } from 'synod/fast-paxos';
 import { Audit, auditedAcceptor } from './audited-acceptor.js';
 
 const app = new Container();

@@ -1,6 +1,6 @@
-import { type Address, formatBallot, sameBallot } from '@synod/core/consensus';
-import { ACCEPTOR, Kind, type Prepare, type RoleContext, VotingState } from '@synod/core/multi-paxos';
 import { ContainerModule, inject, injectable } from 'inversify';
+import { type Address, formatBallot, sameBallot } from 'synod/core/consensus';
+import { ACCEPTOR, Kind, type Prepare, type RoleContext, VotingState } from 'synod/core/multi-paxos';
 
 @injectable()
 export class Audit {

@@ -1,5 +1,5 @@
-import { group, multiPaxos, type StateMachine, stateMachine } from '@synod/core';
 import { inject, injectable } from 'inversify';
+import { group, multiPaxos, type StateMachine, stateMachine } from 'synod';
 import { Tariff } from './services.js';
 
 @injectable()

@@ -1,5 +1,5 @@
-import { colocated, METRICS, MemoryNetwork, memoryStorage, memoryTransport, parentContainer, startNode } from '@synod/core';
 import { Container, ContainerModule } from 'inversify';
+import { colocated, METRICS, MemoryNetwork, memoryStorage, memoryTransport, parentContainer, startNode } from 'synod';
 import { ledger } from './ledger.js';
 import { Statistics, Tariff } from './services.js';
 

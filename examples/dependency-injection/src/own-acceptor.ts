@@ -1,6 +1,6 @@
-import type { Address } from '@synod/core/consensus';
-import { ACCEPTOR, type Accept, Kind, type Prepare, type RoleContext, VotingState } from '@synod/core/multi-paxos';
 import { ContainerModule } from 'inversify';
+import type { Address } from 'synod/core/consensus';
+import { ACCEPTOR, type Accept, Kind, type Prepare, type RoleContext, VotingState } from 'synod/core/multi-paxos';
 
 class OwnAcceptor {
   [Kind.prepare](message: Prepare, from: Address, { context }: RoleContext): void {

@@ -1,5 +1,5 @@
-import { quorums } from '@synod/core';
-import { type FastQuorums, fastMajority, type RecoveryRule, recovery } from '@synod/fast-paxos';
+import { quorums } from 'synod';
+import { type FastQuorums, fastMajority, type RecoveryRule, recovery } from 'synod/fast-paxos';
 
 /** The nodes of the home site are the fast quorum, so an uncontended command does not wait for a remote site. */
 export const homeQuorums =

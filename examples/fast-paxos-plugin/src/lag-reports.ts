@@ -1,5 +1,5 @@
-import { type Address, fields } from '@synod/core/consensus';
-import { type LogVariant, VotingState } from '@synod/core/multi-paxos';
+import { type Address, fields } from 'synod/core/consensus';
+import { type LogVariant, VotingState } from 'synod/core/multi-paxos';
 
 interface LagReport {
   readonly kind: 'lagReport';

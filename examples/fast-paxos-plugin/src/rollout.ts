@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { colocated, MemoryNetwork, MemoryStorage, memoryStorage, memoryTransport, replicated, startNode } from '@synod/core';
-import { replicatedLog } from '@synod/core/multi-paxos';
-import { fastPaxos, fastPaxosLog } from '@synod/fast-paxos';
+import { colocated, MemoryNetwork, MemoryStorage, memoryStorage, memoryTransport, replicated, startNode } from 'synod';
+import { replicatedLog } from 'synod/core/multi-paxos';
+import { fastPaxos, fastPaxosLog } from 'synod/fast-paxos';
 import { lagReports } from './lag-reports.js';
 
 const countersOn = (protocol: ReturnType<typeof fastPaxos>) =>

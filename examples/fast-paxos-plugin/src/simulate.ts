@@ -1,8 +1,8 @@
-import { colocated, group, stateMachine } from '@synod/core';
-import { allFaults, exactlyOnce, linearizableList, listWorkload, RecordingMachine, rough, simulate } from '@synod/core/simulation';
-import { fastPaxos } from '@synod/fast-paxos';
-import { fastPaxosCoverage, fastPaxosInvariants } from '@synod/fast-paxos/simulation';
-import { logStorage } from '@synod/storage-file/log';
+import { colocated, group, stateMachine } from 'synod';
+import { allFaults, exactlyOnce, linearizableList, listWorkload, RecordingMachine, rough, simulate } from 'synod/core/simulation';
+import { fastPaxos } from 'synod/fast-paxos';
+import { fastPaxosCoverage, fastPaxosInvariants } from 'synod/fast-paxos/simulation';
+import { logStorage } from 'synod/storage-file/log';
 import { homeQuorums, homeSite } from './index.js';
 
 const topology = colocated(['a', 'b', 'c', 'd', 'e']);

@@ -1,4 +1,4 @@
-import { runNode } from '@synod/run';
+import { runNode } from 'synod/run';
 import { httpStore, values } from './store.js';
 
 /** The peer address and the HTTP port of each node. */

@@ -1,5 +1,5 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
-import { entries, isCallError, type RunningNode, replicated } from '@synod/core';
+import { entries, isCallError, type RunningNode, replicated } from 'synod';
 
 interface Value {
   readonly text: string;

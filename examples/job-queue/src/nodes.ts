@@ -11,7 +11,7 @@ export interface Door {
 }
 
 /** The program of the store's nodes: `redis-store node` runs it, too. */
-const PROGRAM = join(dirname(createRequire(import.meta.url).resolve('@synod/redis-store')), 'main.js');
+const PROGRAM = join(dirname(createRequire(import.meta.url).resolve('synod/redis-store')), 'main.js');
 
 /** Three nodes of the store on this machine, each in its own process. They exit with this process. */
 export class Nodes {

@@ -1,5 +1,5 @@
-import { lockTable } from '@synod/coordination';
-import { colocated, group, multiPaxos } from '@synod/core';
+import { colocated, group, multiPaxos } from 'synod';
+import { lockTable } from 'synod/coordination';
 
 export const NODES = ['a', 'b', 'c'] as const;
 

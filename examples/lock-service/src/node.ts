@@ -1,7 +1,7 @@
-import { createNode } from '@synod/core';
 import { serve, settingsOf } from '@synod/example-processes';
-import { fileStorage } from '@synod/storage-file';
-import { zmqTransport } from '@synod/transport-zmq';
+import { createNode } from 'synod';
+import { fileStorage } from 'synod/storage-file';
+import { zmqTransport } from 'synod/transport-zmq';
 import { cluster, locks } from './deployment.js';
 
 /** The startup settings of a node process. */
@@ -14,4 +14,6 @@ export interface NodeSettings {
 }
 
 const { self, peers, door, directory } = settingsOf<NodeSettings>();
-serve(createNode({ self, cluster }, zmqTransport({ bind: peers[self] as string, peers, door }), fileStorage({ directory }), locks));
+serve(
+  createNode({ self, cluster }, zmqTransport({ bind: peers[self] as string, peers, clientBind: door }), fileStorage({ directory }), locks),
+);

@@ -1,7 +1,7 @@
-import { type Grant, LockClient } from '@synod/coordination';
-import { createNode } from '@synod/core';
 import { serve, settingsOf, tell } from '@synod/example-processes';
-import { zmqTransport } from '@synod/transport-zmq';
+import { createNode } from 'synod';
+import { type Grant, LockClient } from 'synod/coordination';
+import { zmqTransport } from 'synod/transport-zmq';
 import { cluster, locks } from './deployment.js';
 
 export interface WorkerSettings {
@@ -30,7 +30,7 @@ const { self, doors, lease } = settingsOf<WorkerSettings>();
 const say = (word: WorkerWords): void => tell(word);
 
 // A node outside the topology: it proposes, and has neither port nor storage.
-const node = createNode({ self, cluster }, zmqTransport({ doors }), locks);
+const node = createNode({ self, cluster }, zmqTransport({ servers: doors }), locks);
 const client = new LockClient(node.of(locks), self, { deadline: 500, waiting: (why) => say({ is: 'waiting', why }) });
 let grant: Grant = { lock: LOCK, token: 0, until: 0 };
 

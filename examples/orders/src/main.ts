@@ -1,8 +1,8 @@
 import { mkdir, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { colocated, logger, silentLogger, startNode } from '@synod/core';
 import { freePlaces, onStage } from '@synod/example-processes';
-import { tcpTransport } from '@synod/transport-tcp';
+import { colocated, logger, silentLogger, startNode } from 'synod';
+import { tcpTransport } from 'synod/transport-tcp';
 import type { Report, Settings } from './node.js';
 import { shop } from './order.js';
 

@@ -1,11 +1,11 @@
 import { once } from 'node:events';
 import { readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { colocated, createNode, logger, silentLogger } from '@synod/core';
 import { type NodeWords, serve, settingsOf, tell } from '@synod/example-processes';
-import { fileStorage } from '@synod/storage-file';
-import { tcpTransport } from '@synod/transport-tcp';
 import { ContainerModule } from 'inversify';
+import { colocated, createNode, logger, silentLogger } from 'synod';
+import { fileStorage } from 'synod/storage-file';
+import { tcpTransport } from 'synod/transport-tcp';
 import { PAYMENTS, type Payments, shop } from './order.js';
 
 export interface Settings {

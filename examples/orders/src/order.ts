@@ -1,5 +1,5 @@
-import { DurableActor, durableActors } from '@synod/durable-actors';
 import { inject } from 'inversify';
+import { DurableActor, durableActors } from 'synod/durable-actors';
 
 export interface Payments {
   /** Charges at most once for each idempotency key. */

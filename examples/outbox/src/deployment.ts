@@ -1,4 +1,4 @@
-import { colocated, group, multiPaxos, state } from '@synod/core';
+import { colocated, group, multiPaxos, state } from 'synod';
 
 export const NODES = ['a', 'b', 'c'] as const;
 

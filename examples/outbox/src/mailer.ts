@@ -1,7 +1,7 @@
 import { once } from 'node:events';
-import { startNode } from '@synod/core';
 import { settingsOf, tell } from '@synod/example-processes';
-import { tcpTransport } from '@synod/transport-tcp';
+import { startNode } from 'synod';
+import { tcpTransport } from 'synod/transport-tcp';
 import { cluster, type Order, orders } from './deployment.js';
 import { SavedPosition } from './saved-position.js';
 

@@ -1,7 +1,7 @@
-import { createNode } from '@synod/core';
 import { serve, settingsOf } from '@synod/example-processes';
-import { fileStorage } from '@synod/storage-file';
-import { tcpTransport } from '@synod/transport-tcp';
+import { createNode } from 'synod';
+import { fileStorage } from 'synod/storage-file';
+import { tcpTransport } from 'synod/transport-tcp';
 import { cluster, orders } from './deployment.js';
 
 /** The startup settings of a node process. */

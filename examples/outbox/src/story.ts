@@ -1,7 +1,7 @@
 import { join } from 'node:path';
-import { startNode } from '@synod/core';
 import { type Child, freePlaces, Leadership, type NodeWords, type Stage } from '@synod/example-processes';
-import { tcpTransport } from '@synod/transport-tcp';
+import { startNode } from 'synod';
+import { tcpTransport } from 'synod/transport-tcp';
 import { cluster, NODES, orders } from './deployment.js';
 import type { Mail, MailerSettings } from './mailer.js';
 import type { NodeSettings } from './node.js';

@@ -1,4 +1,4 @@
-import type { Node } from '@synod/core';
+import type { Node } from 'synod';
 import { tell } from './words.js';
 
 /** A node's reports to the parent process: that it is running, and each election that it wins, with the ballot round. */

@@ -1,6 +1,6 @@
-import { colocated, MemoryNetwork, memoryStorage, memoryTransport, replicated, startNode } from '@synod/core';
+import { colocated, MemoryNetwork, memoryStorage, memoryTransport, replicated, startNode } from 'synod';
 
-// What is replicated: a value, the commands that change it, and the functions that read it.
+// The replicated state: a value, the commands that change it, and the functions that read it.
 const counters = replicated({
   initial: { total: 0 },
   commands: { add: (value, by: number) => (value.total += by) },

@@ -1,5 +1,5 @@
-import { colocated, MemoryNetwork, memoryStorage, memoryTransport, RefusedError, startNode, UnknownOutcomeError } from '@synod/core';
 import { filter, firstValueFrom } from 'rxjs';
+import { colocated, MemoryNetwork, memoryStorage, memoryTransport, RefusedError, startNode, UnknownOutcomeError } from 'synod';
 import { LostAnswers, Meter } from './observed.js';
 import { sell, type Tickets, tickets } from './tickets.js';
 

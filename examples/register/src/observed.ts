@@ -1,5 +1,5 @@
-import { decorate } from '@synod/core';
 import { filter, tap } from 'rxjs';
+import { decorate } from 'synod';
 
 /** Counts the requests that acceptors receive. Each acceptor receives one per round trip. */
 export class Meter {

@@ -1,4 +1,4 @@
-import { group, type RegisterClient, type Rejected, register, reject } from '@synod/core';
+import { group, type RegisterClient, type Rejected, register, reject } from 'synod';
 
 /** The value stored under the name of an evening. */
 export interface Evening {

@@ -1,7 +1,7 @@
-import { colocated, createNode, replicated } from '@synod/core';
 import { serve, settingsOf, tell } from '@synod/example-processes';
-import { fileStorage } from '@synod/storage-file';
-import { tcpTransport } from '@synod/transport-tcp';
+import { colocated, createNode, replicated } from 'synod';
+import { fileStorage } from 'synod/storage-file';
+import { tcpTransport } from 'synod/transport-tcp';
 import { ringPaxos } from './ring-paxos.js';
 
 /** The startup settings of a node process. */

@@ -1,5 +1,5 @@
-import { ballotField as ballot, type Effects, entriesField as entries, fields } from '@synod/core/consensus';
-import { type Accept, type Phase2Context, Proposals, replicatedLog } from '@synod/core/multi-paxos';
+import { ballotField as ballot, type Effects, entriesField as entries, fields } from 'synod/core/consensus';
+import { type Accept, type Phase2Context, Proposals, replicatedLog } from 'synod/core/multi-paxos';
 
 const { ascii, index, list, message } = fields;
 

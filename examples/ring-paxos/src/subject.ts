@@ -1,4 +1,6 @@
-import { colocated, decorate, group, stateMachine } from '@synod/core';
+import type { ContainerModule } from 'inversify';
+import { map } from 'rxjs';
+import { colocated, decorate, group, stateMachine } from 'synod';
 import {
   exactlyOnce,
   type ListClient,
@@ -7,11 +9,9 @@ import {
   multiPaxosInvariants,
   RecordingMachine,
   type Subject,
-} from '@synod/core/simulation';
-import { multiPaxosPhrases } from '@synod/core/tracing';
-import { logStorage } from '@synod/storage-file/log';
-import type { ContainerModule } from 'inversify';
-import { map } from 'rxjs';
+} from 'synod/core/simulation';
+import { multiPaxosPhrases } from 'synod/core/tracing';
+import { logStorage } from 'synod/storage-file/log';
 import { ringPaxos } from './ring-paxos.js';
 
 /** The system under test: a list replicated over a ring. `parts` may modify it, for example to plant a bug. */

@@ -1,6 +1,6 @@
-import { colocated, group, multiPaxos, type ReplicatedClient, state } from '@synod/core';
-import { allFaults, type Model, multiPaxosInvariants, rough, simulate, type Workload } from '@synod/core/simulation';
-import { logStorage } from '@synod/storage-file/log';
+import { colocated, group, multiPaxos, type ReplicatedClient, state } from 'synod';
+import { allFaults, type Model, multiPaxosInvariants, rough, simulate, type Workload } from 'synod/core/simulation';
+import { logStorage } from 'synod/storage-file/log';
 
 // The system under test: seats, each of which goes to the first client that books it.
 type Booking = { seat: string; who: string };

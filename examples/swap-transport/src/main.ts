@@ -3,11 +3,11 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { colocated, logger, replicated, silentLogger, startNode, swapTransport } from '@synod/core';
-import { whyNotReady } from '@synod/operator';
-import { fileStorage } from '@synod/storage-file';
-import { natsTransport } from '@synod/transport-nats';
-import { tcpTransport } from '@synod/transport-tcp';
+import { colocated, logger, replicated, silentLogger, startNode, swapTransport } from 'synod';
+import { whyNotReady } from 'synod/operator';
+import { fileStorage } from 'synod/storage-file';
+import { natsTransport } from 'synod/transport-nats';
+import { tcpTransport } from 'synod/transport-tcp';
 import { freeAddresses, startNatsServer } from './servers.js';
 
 const IDS = ['a', 'b', 'c'] as const;

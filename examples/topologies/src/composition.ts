@@ -1,21 +1,14 @@
-import { group, multiPaxos, quorums, state, type Topology, topology } from '@synod/core';
+import { group, multiPaxos, quorums, state, topology } from 'synod';
 import type { Deployment } from './deployments.js';
 
-const counter = state({
+export const counter = state({
   initial: { total: 0 },
-  apply: (value, command: { add: number }) => {
-    value.total += command.add;
-    return value.total;
-  },
+  apply: (value, command: { add: number }) => (value.total += command.add),
   read: (value, _query: 'total') => value.total,
 });
 
 /** The parts shared by every node and client: the topology, and the group with its quorums. */
-export const compose = ({ roles, quorums: rule }: Deployment): { readonly cluster: Topology; readonly counters: Counters } => ({
-  cluster: topology(roles),
-  counters: countersOf(rule),
+export const compose = (deployment: Deployment) => ({
+  cluster: topology(deployment.roles),
+  counters: group('counters', multiPaxos(), counter, quorums(deployment.quorums)),
 });
-
-const countersOf = (rule: Deployment['quorums']) => group('counters', multiPaxos(), counter, quorums(rule));
-
-export type Counters = ReturnType<typeof countersOf>;

@@ -1,4 +1,4 @@
-import { counts, grid, majority, type Quorums, sets, weighted } from '@synod/core';
+import { counts, grid, majority, type Quorums, sets, weighted } from 'synod';
 
 /** Stands for the node that leads at the time of the failure. */
 export const LEADER = 'the leader';
@@ -13,12 +13,12 @@ export interface Deployment {
 }
 
 const ALL = ['proposer', 'leader', 'acceptor', 'learner'];
-const VOTES = ['acceptor'];
-const LEADS = ['leader'];
-const EXECUTES = ['learner'];
+const ACCEPTOR = ['acceptor'];
+const LEADER_ONLY = ['leader'];
+const LEARNER = ['learner'];
 /** A non-voting replica: it learns decisions, and answers queries on its own node. */
-const READS = ['proposer', 'learner'];
-const LEADS_AND_EXECUTES = ['leader', 'learner'];
+const READ_REPLICA = ['proposer', 'learner'];
+const LEADER_AND_LEARNER = ['leader', 'learner'];
 
 /** Whole sites may be lost: each command is on disk at two sites, and an election needs all nodes of two sites. */
 const SITES = [
@@ -38,25 +38,25 @@ export const DEPLOYMENTS: Readonly<Record<string, Deployment>> = {
   },
   apart: {
     about: 'every role has nodes of its own',
-    roles: { p1: ['proposer'], l1: LEADS, l2: LEADS, a1: VOTES, a2: VOTES, a3: VOTES, s1: EXECUTES, s2: EXECUTES },
+    roles: { p1: ['proposer'], l1: LEADER_ONLY, l2: LEADER_ONLY, a1: ACCEPTOR, a2: ACCEPTOR, a3: ACCEPTOR, s1: LEARNER, s2: LEARNER },
     quorums: majority,
     loses: [LEADER, 'a3', 's2'],
   },
   'read-replicas': {
-    about: 'three nodes vote, two more follow and answer queries, and have no vote',
-    roles: { a: ALL, b: ALL, c: ALL, r1: READS, r2: READS },
+    about: 'three voters, and two non-voting replicas that answer queries',
+    roles: { a: ALL, b: ALL, c: ALL, r1: READ_REPLICA, r2: READ_REPLICA },
     quorums: majority,
     loses: [LEADER, 'r2'],
   },
   counts: {
-    about: 'of five acceptors two choose: commands wait for two disks, an election for four',
-    roles: { l1: LEADS_AND_EXECUTES, l2: LEADS_AND_EXECUTES, a1: VOTES, a2: VOTES, a3: VOTES, a4: VOTES, a5: VOTES },
+    about: 'five acceptors: a write needs two, and an election four',
+    roles: { l1: LEADER_AND_LEARNER, l2: LEADER_AND_LEARNER, a1: ACCEPTOR, a2: ACCEPTOR, a3: ACCEPTOR, a4: ACCEPTOR, a5: ACCEPTOR },
     quorums: counts({ phase1: 4, phase2: 2 }),
     loses: ['a3', 'a4', 'a5'],
   },
   grid: {
-    about: 'acceptors in rows, one near, one far: a row chooses, an election asks one of each row',
-    roles: { l1: LEADS_AND_EXECUTES, l2: LEADS_AND_EXECUTES, near1: VOTES, near2: VOTES, far1: VOTES, far2: VOTES },
+    about: 'a near and a far row of acceptors: a write needs a row, and an election one node of each',
+    roles: { l1: LEADER_AND_LEARNER, l2: LEADER_AND_LEARNER, near1: ACCEPTOR, near2: ACCEPTOR, far1: ACCEPTOR, far2: ACCEPTOR },
     quorums: grid([
       ['near1', 'near2'],
       ['far1', 'far2'],
@@ -64,13 +64,13 @@ export const DEPLOYMENTS: Readonly<Record<string, Deployment>> = {
     loses: ['far1', 'far2'],
   },
   weighted: {
-    about: 'one good machine with two votes, and three with one: the good one and any other choose, or the three',
+    about: 'one machine with two votes, and three with one: a quorum is three votes',
     roles: { good: ALL, a: ALL, b: ALL, c: ALL },
     quorums: weighted({ weights: { good: 2, a: 1, b: 1, c: 1 } }),
     loses: ['good'],
   },
   sites: {
-    about: 'three sites of two nodes: one node of each of two sites choose, an election asks both of two sites',
+    about: 'three sites of two nodes: a write needs a node at two sites, and an election two whole sites',
     roles: Object.fromEntries(SITES.flat().map((node) => [node, ALL])),
     quorums: sets({
       phase1: twoSites.map(([one, other]) => [...one, ...other]),

@@ -1,12 +1,12 @@
-import { onStage } from '@synod/example-processes';
 import { DEPLOYMENTS } from './deployments.js';
 import { describe } from './describe.js';
-import { play } from './play.js';
+import { runAndExit } from './node-process.js';
+import { runDeployment } from './run-deployment.js';
 
 const width = Math.max(...Object.keys(DEPLOYMENTS).map((name) => name.length));
 const HELP = `Runs a deployment, each node a process over ZeroMQ with its data in files, and kills the nodes whose loss it tolerates.
 
-  node examples/topologies/dist/main.js DEPLOYMENT
+Pass one of these deployments as the argument:
 
 ${Object.entries(DEPLOYMENTS)
   .map(([name, { about }]) => `  ${name.padEnd(width)}  ${about}`)
@@ -15,8 +15,6 @@ ${Object.entries(DEPLOYMENTS)
 Its nodes listen on free ports of this machine, and keep their data in the system's temporary directory. It exits after about ten
 seconds.
 `;
-
-const STEP_TIMEOUT_MS = 120_000;
 
 const args = process.argv.slice(2);
 const [name = '--help'] = args;
@@ -27,5 +25,5 @@ else if (deployment === undefined || args.length > 1) {
   process.exitCode = 2;
 } else {
   console.log(describe(name, deployment));
-  await onStage(STEP_TIMEOUT_MS, (stage) => play(stage, name, deployment));
+  await runAndExit((directory) => runDeployment(name, deployment, directory));
 }

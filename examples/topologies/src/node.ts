@@ -1,41 +1,39 @@
-import { createNode } from '@synod/core';
-import { type NodeWords, type Places, serve, settingsOf, tell } from '@synod/example-processes';
-import { fileStorage } from '@synod/storage-file';
-import { zmqTransport } from '@synod/transport-zmq';
+import { startNode } from 'synod';
+import { fileStorage } from 'synod/storage-file';
+import { zmqTransport } from 'synod/transport-zmq';
 import { compose } from './composition.js';
 import { DEPLOYMENTS, type Deployment } from './deployments.js';
+import { serveParent } from './node-process.js';
 
 /** The startup settings of a node process. */
-export interface NodeSettings extends Places {
+export interface NodeSettings {
   readonly deployment: string;
   readonly self: string;
+  readonly peers: Readonly<Record<string, string>>;
+  readonly clientBind: string;
   readonly directory: string;
 }
 
-/** `applied`: the slots executed, if the node is a learner. `total`: the result of a local query, if the node serves queries. */
 export interface Report {
-  readonly is: 'report';
-  readonly applied?: number;
-  readonly total?: number;
+  readonly self: string;
+  readonly isLeader: boolean;
+  /** The number of executed slots, if the node is a learner. */
+  readonly applied: number | undefined;
+  /** The result of a local query, if one was requested. */
+  readonly total: number | undefined;
 }
 
-export type Words = NodeWords | Report;
-
-const { deployment, self, peers, doors, directory } = settingsOf<NodeSettings>();
+const { deployment, self, peers, clientBind, directory }: NodeSettings = JSON.parse(process.argv[2] as string);
 const { cluster, counters } = compose(DEPLOYMENTS[deployment] as Deployment);
-const node = createNode(
+const node = await startNode(
   { self, cluster },
-  zmqTransport({ bind: peers[self] as string, peers, door: doors[self] as string }),
+  zmqTransport({ bind: peers[self] as string, peers, clientBind }),
   fileStorage({ directory }),
   counters,
 );
 
-const report = async (): Promise<void> => {
-  const { applied } = node.status().groups.counters as { applied?: number };
-  const answers = cluster.plays(self, 'proposer') && cluster.plays(self, 'learner');
-  const total = answers ? await node.of(counters).query('total', { consistency: 'local' }) : undefined;
-  tell({ is: 'report', ...(applied !== undefined && { applied }), ...(total !== undefined && { total }) } satisfies Words);
-};
-
-process.on('message', () => void report());
-serve(node);
+serveParent(node, async ({ query }: { query?: boolean }): Promise<Report> => {
+  const { phase, applied } = node.status().groups.counters as { phase?: string; applied?: number };
+  const total = query ? await node.of(counters).query('total', { consistency: 'local' }) : undefined;
+  return { self, isLeader: phase === 'active', applied, total };
+});

@@ -1,4 +1,4 @@
-import type { Quorums } from '@synod/core';
+import type { Quorums } from 'synod';
 
 /** How many acceptors may crash, whichever they are. */
 export interface Tolerance {
@@ -11,17 +11,17 @@ export interface Tolerance {
 export const toleranceOf = (acceptors: readonly string[], rule: Quorums): Tolerance => {
   const { isPhase1, isPhase2 } = rule(acceptors);
   return {
-    withElections: most(acceptors, (left) => isPhase1(left) && isPhase2(left)),
-    underTheLeader: most(acceptors, isPhase2),
+    withElections: maxFailures(acceptors, (remaining) => isPhase1(remaining) && isPhase2(remaining)),
+    underTheLeader: maxFailures(acceptors, isPhase2),
   };
 };
 
 /** The max number of arbitrary nodes that can be removed while the rest still form a quorum. */
-const most = (acceptors: readonly string[], suffice: (left: ReadonlySet<string>) => boolean): number => {
-  const fewest = new Array<number>(acceptors.length + 1).fill(0);
+const maxFailures = (acceptors: readonly string[], isQuorum: (remaining: ReadonlySet<string>) => boolean): number => {
+  const losesQuorum = new Array<number>(acceptors.length + 1).fill(0);
   for (let set = 0; set < 1 << acceptors.length; set++) {
-    const left = acceptors.filter((_, i) => (set & (1 << i)) !== 0);
-    if (!suffice(new Set(left))) fewest[acceptors.length - left.length] = 1;
+    const remaining = acceptors.filter((_, i) => (set & (1 << i)) !== 0);
+    if (!isQuorum(new Set(remaining))) losesQuorum[acceptors.length - remaining.length] = 1;
   }
-  return Math.max(0, fewest.indexOf(1) - 1);
+  return Math.max(0, losesQuorum.indexOf(1) - 1);
 };

@@ -111,7 +111,7 @@ export const observed = audit.promises[0];`,
     },
     {
       before: `import { type TestRunner, transportSuite } from '@synod/core/testing';
-import { webSocketTransports } from '@synod/example-custom-transport/testing';
+import { webSocketTransports } from '../../../examples/custom-transport/dist/testing/index.js';
 export const observed: string[] = [];
 const describe: TestRunner['describe'] = (name, body) => { observed.push(name); body(); };
 const it: TestRunner['it'] = (name) => { if (name.startsWith('carries frames between')) observed.push(name); };`,

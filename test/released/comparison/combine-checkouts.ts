@@ -9,6 +9,8 @@ export const combineCheckouts = (release: string, current: string, target: strin
   const replaced: string[] = [];
   const keep = (source: string): boolean => {
     const path = relative(release, source);
+    // An example keeps its links, because the current one may depend on other packages.
+    if (path.startsWith('examples')) return true;
     const isReplaced = (path === 'packages' || basename(path) === 'node_modules') && existsSync(join(current, path));
     if (isReplaced) replaced.push(path);
     return !isReplaced;

@@ -38,7 +38,13 @@ test('a test is public unless it, or a helper outside support, uses internal cod
 test.skipIf(process.platform === 'win32')(
   "the combined checkout has the release's tests, and the current packages and dependencies",
   async () => {
-    const paths = ['test/a.test.ts', 'packages/core/index.js', 'node_modules/rxjs/index.js', 'test/node_modules/yaml/index.js'];
+    const paths = [
+      'test/a.test.ts',
+      'packages/core/index.js',
+      'node_modules/rxjs/index.js',
+      'test/node_modules/yaml/index.js',
+      'examples/chat/node_modules/link',
+    ];
     const checkoutOf = async (version: string): Promise<string> => {
       const root = await checkoutWith(Object.fromEntries(paths.map((path) => [path, version])));
       symlinkSync('../../packages/core', join(root, 'test/node_modules/core'));
@@ -47,7 +53,7 @@ test.skipIf(process.platform === 'win32')(
     const target = await directory();
     combineCheckouts(await checkoutOf('old'), await checkoutOf('new'), target);
     const versions = [...paths, 'test/node_modules/core/index.js'].map((path) => readFileSync(join(target, path), 'utf8'));
-    expect(versions).toEqual(['old', 'new', 'new', 'new', 'new']);
+    expect(versions).toEqual(['old', 'new', 'new', 'new', 'old', 'new']);
   },
 );
 

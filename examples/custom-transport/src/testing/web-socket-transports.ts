@@ -1,12 +1,12 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer } from 'node:net';
-import { colocated, silentLogger } from '@synod/core';
-import type { TransportNetwork, TransportSetting, TransportUnderTest } from '@synod/core/testing';
+import { colocated, silentLogger } from 'synod';
+import type { TransportNetwork, TransportSetting, TransportUnderTest } from 'synod/core/testing';
 import { WebSocket, WebSocketServer } from 'ws';
 import { WebSocketTransport } from '../web-socket-transport.js';
 
 const freePorts = async (count: number): Promise<number[]> => {
-  const servers = Array.from({ length: count }, () => createServer().listen(0));
+  const servers = Array.from({ length: count }, () => createServer().listen(0, '127.0.0.1'));
   await Promise.all(servers.map((server) => once(server, 'listening')));
   const ports = servers.map((server) => (server.address() as AddressInfo).port);
   await Promise.all(servers.map((server) => once(server.close(), 'close')));
@@ -18,11 +18,11 @@ const create = async ({ cluster, nodes, clients }: TransportSetting): Promise<Tr
   const peers = Object.fromEntries([...ports].map(([node, port]) => [node, `ws://127.0.0.1:${port}`]));
   return {
     transport: (self, name = cluster) => {
-      const port = clients.includes(self) ? {} : { port: ports.get(self) as number };
+      const port = clients.includes(self) ? {} : { host: '127.0.0.1', port: ports.get(self) as number };
       return new WebSocketTransport({ self, cluster: name, topology: colocated(nodes) }, { ...port, peers }, silentLogger);
     },
     stall: async (node) => {
-      const server = new WebSocketServer({ port: ports.get(node) as number });
+      const server = new WebSocketServer({ host: '127.0.0.1', port: ports.get(node) as number });
       server.on('connection', (socket) => socket.pause());
       await once(server, 'listening');
       return async () => {
@@ -38,8 +38,8 @@ const create = async ({ cluster, nodes, clients }: TransportSetting): Promise<Tr
         socket.end(noise, 'latin1', () => socket.destroySoon());
         await closed;
       }
-      for (const who of ['', `cluster=other&from=x&to=${node}`, `cluster=${cluster}&from=stranger&to=${node}`]) {
-        const socket = new WebSocket(`${peers[node]}?${who}`).on('error', () => {});
+      for (const query of ['', `cluster=other&from=x&to=${node}`, `cluster=${cluster}&from=stranger&to=${node}`]) {
+        const socket = new WebSocket(`${peers[node]}?${query}`).on('error', () => {});
         socket.on('open', () => socket.send(new Uint8Array(5 * 1024 * 1024)));
         await new Promise((done) => socket.once('close', done));
       }

@@ -1,31 +1,26 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { freePlaces, type NodeWords, type Stage } from '@synod/example-processes';
+import { freeAddresses } from '../free-addresses.js';
+import { NodeProcess } from '../node-process.js';
 import type { Load, NodeSettings, Usage } from './node.js';
 import type { Kind } from './requests.js';
 
 const CALLERS = 1000;
 
 /** Runs each node in its own process for the given seconds, and reports the cost of a request on the busiest node of each kind. */
-export const measure = async ({ directory, start, tell }: Stage, nodes: readonly (readonly string[])[], seconds: number): Promise<void> => {
+export const measure = async (directory: string, nodes: readonly (readonly string[])[], seconds: number): Promise<void> => {
   const roles = Object.fromEntries(nodes.map((each, i) => [`n${i + 1}`, each]));
-  const places = Object.entries((await freePlaces(Object.keys(roles))).peers);
-  const peers = Object.fromEntries(places.map(([id, place]) => [id, place.replace('tcp://', '')]));
+  const peers = await freeAddresses(Object.keys(roles));
   const serving = nodes.filter((each) => each.includes('proposer')).length;
-  const processes = Object.entries(roles).map(([self, plays]) => {
+  const starting = Object.entries(roles).map(async ([self, ownRoles]) => {
     const settings: NodeSettings = { self, roles, peers, directory: join(directory, `${nodes.length}`, self) };
-    const child = start<NodeWords | Usage>(`node ${self}`, new URL('node.js', import.meta.url), settings);
-    return { child, kind: plays.join('+'), callers: plays.includes('proposer') ? Math.ceil(CALLERS / serving) : 0 };
+    const child = await NodeProcess.start<Usage>(new URL('node.js', import.meta.url), settings);
+    return { child, kind: ownRoles.join('+'), callers: ownRoles.includes('proposer') ? Math.ceil(CALLERS / serving) : 0 };
   });
-  await Promise.all(processes.map(({ child }) => child.hears('running')));
+  const processes = await Promise.all(starting);
 
   const load = (...kinds: readonly Kind[]): Promise<readonly Usage[]> =>
-    Promise.all(
-      processes.map(({ child, callers }) => {
-        child.say({ callers, kinds } satisfies Load);
-        return child.hears('usage');
-      }),
-    );
+    Promise.all(processes.map(({ child, callers }) => child.request({ callers, kinds } satisfies Load)));
   await load('write', 'read');
   // Warm up: until V8 has optimized the hot code, everything takes twice as long.
   await sleep(seconds * 800);
@@ -43,7 +38,7 @@ export const measure = async ({ directory, start, tell }: Stage, nodes: readonly
     for (const [i, { kind }] of processes.entries()) busiest.set(kind, Math.max(busiest.get(kind) ?? 0, used[i]!.cpu / answered()));
     const costs = [...busiest].map(([kind, cost]) => `${kind} ${cost.toFixed(1)} µs`).join(', ');
     const bound = Number((1e6 / Math.max(...busiest.values())).toPrecision(2));
-    tell(`   a ${kind}: ${costs}; bound: ${bound.toLocaleString('en')} a second`);
+    console.log(`   a ${kind}: ${costs}; bound: ${bound.toLocaleString('en')} a second`);
   }
   await Promise.all(processes.map(({ child }) => child.kill()));
 };

@@ -1,5 +1,5 @@
 import { generateKeyPairSync, sign, verify } from 'node:crypto';
-import { entries, type Node, replicated } from '@synod/core';
+import { entries, type RunningNode, replicated } from 'synod';
 
 export const stock = replicated({
   initial: entries<{ count: number }>(),
@@ -16,7 +16,7 @@ const token = Buffer.from(JSON.stringify({ user: 'ada', may: ['add', 'count'] })
 const signature = sign('sha256', token, privateKey);
 
 /** Handles the n-th request like a typical application: it first authenticates the caller, which takes 20 to 30 µs. */
-export const handle = async (node: Node, kind: Kind, n: number): Promise<string> => {
+export const handle = async (node: RunningNode, kind: Kind, n: number): Promise<string> => {
   if (!verify('sha256', token, publicKey, signature)) throw new Error('this token is forged');
   const article = `article ${n % 1000}`;
   const count = await (kind === 'write' ? node.of(stock).add(article) : node.of(stock).count(article));

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { createNode, SynodError, topology } from '@synod/core';
-import { type NodeWords, serve, settingsOf, tell } from '@synod/example-processes';
-import { fileStorage } from '@synod/storage-file';
-import { tcpTransport } from '@synod/transport-tcp';
+import { SynodError, startNode, topology } from 'synod';
+import { fileStorage } from 'synod/storage-file';
+import { tcpTransport } from 'synod/transport-tcp';
+import { serveParent } from '../node-process.js';
 import { handle, type Kind, stock } from './requests.js';
 
 /** The startup settings of a node process. */
@@ -21,14 +21,13 @@ export interface Load {
 
 /** Totals since the process started: CPU time in µs, and requests answered. */
 export interface Usage {
-  readonly is: 'usage';
   readonly cpu: number;
   readonly requests: number;
 }
 
-const { self, roles, peers, directory } = settingsOf<NodeSettings>();
+const { self, roles, peers, directory }: NodeSettings = JSON.parse(process.argv[2] as string);
 const transport = tcpTransport({ listen: peers[self] as string, peers });
-const node = createNode({ self, cluster: topology(roles) }, transport, fileStorage({ directory }), stock);
+const node = await startNode({ self, cluster: topology(roles) }, transport, fileStorage({ directory }), stock);
 
 let [callers, requests] = [0, 0];
 let kinds: readonly Kind[] = [];
@@ -44,10 +43,9 @@ const call = async (): Promise<never> => {
     }
   }
 };
-process.on('message', (load: Load) => {
+serveParent(node, (load: Load): Usage => {
   ({ kinds } = load);
   for (; callers < load.callers; callers++) void call();
   const { user, system } = process.cpuUsage();
-  tell({ is: 'usage', cpu: user + system, requests } satisfies NodeWords | Usage);
+  return { cpu: user + system, requests };
 });
-serve(node);

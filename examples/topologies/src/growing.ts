@@ -8,17 +8,9 @@ import {
   multiPaxos,
   type RunningNode,
   startNode,
-  state,
-} from '@synod/core';
+} from 'synod';
+import { counter } from './composition.js';
 
-const counter = state({
-  initial: { total: 0 },
-  apply: (value, command: { add: number }) => {
-    value.total += command.add;
-    return value.total;
-  },
-  read: (value, _query: 'total') => value.total,
-});
 const counters = group('counters', multiPaxos(), counter);
 
 /** On an overloaded machine, a call may take longer than the default deadline of 5 s. */
@@ -37,28 +29,28 @@ const join = async (self: string): Promise<void> => {
 const change = async (changes: MemberChanges): Promise<void> => {
   const { add = [], remove = [] } = changes;
   for (const self of add) await join(self);
-  await asked.members.change(changes);
-  asked = [...nodes.values()].at(-1) as RunningNode;
+  await entryNode.members.change(changes);
+  entryNode = [...nodes.values()].at(-1) as RunningNode;
   for (const self of remove) {
     await nodes.get(self)?.stop();
     nodes.delete(self);
   }
-  console.log(`${[...nodes.keys()].join(' ')}: ${added} additions so far, the longest took ${Math.ceil(longest)} ms`);
+  console.log(`${[...nodes.keys()].join(' ')}: ${added} additions so far, the longestMs took ${Math.ceil(longestMs)} ms`);
 };
 
 // The node that receives all requests: always one that stays a member.
-let asked = await startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(network), memoryStorage(), counters);
-nodes.set('a', asked);
+let entryNode = await startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(network), memoryStorage(), counters);
+nodes.set('a', entryNode);
 
 // A client increments the counter throughout, and would notice any refusal or unknown outcome.
-let added = await asked.of(counters).submit({ add: 1 }, LONG_DEADLINE);
-let longest = 0;
+let added = await entryNode.of(counters).submit({ add: 1 }, LONG_DEADLINE);
+let longestMs = 0;
 let growing = true;
 const adding = (async () => {
   while (growing) {
-    const since = performance.now();
-    await asked.of(counters).submit({ add: 1 }, LONG_DEADLINE);
-    longest = Math.max(longest, performance.now() - since);
+    const startedAt = performance.now();
+    await entryNode.of(counters).submit({ add: 1 }, LONG_DEADLINE);
+    longestMs = Math.max(longestMs, performance.now() - startedAt);
     added++;
   }
 })();
@@ -72,5 +64,5 @@ for (const [old, next] of [...'abcde'].map((old, i) => [old, 'vwxyz'[i]] as cons
 
 growing = false;
 await adding;
-console.log(`${added} were added, and the new nodes count ${await asked.of(counters).query('total', LONG_DEADLINE)}`);
+console.log(`${added} were added, and the new nodes count ${await entryNode.of(counters).query('total', LONG_DEADLINE)}`);
 for (const node of nodes.values()) await node.stop();

@@ -1,3 +1,4 @@
+import { filter, firstValueFrom } from 'rxjs';
 import {
   colocated,
   type Group,
@@ -12,8 +13,7 @@ import {
   startNode,
   state,
   tracing,
-} from '@synod/core';
-import { filter, firstValueFrom } from 'rxjs';
+} from 'synod';
 import { farAway } from './far-away.js';
 
 type Counters = Group<ReplicatedClient<number, number>>;
@@ -36,26 +36,26 @@ export class Cluster {
   ) {}
 
   /** Resolves once a leader is elected and known to the node that submits commands. */
-  static async start(protocol: ProtocolPart<ReplicatesStateMachine>, oneWay: number): Promise<Cluster> {
+  static async start(protocol: ProtocolPart<ReplicatesStateMachine>, oneWayMs: number): Promise<Cluster> {
     const counters: Counters = group('counters', protocol, counter);
     const cluster = colocated(['a', 'b', 'c']);
     const network = new MemoryNetwork();
     const start = (self: string) =>
-      startNode({ self, cluster }, memoryTransport(network), memoryStorage(), farAway(oneWay), tracing('rules'), counters);
+      startNode({ self, cluster }, memoryTransport(network), memoryStorage(), farAway(oneWayMs), tracing('rules'), counters);
     const nodes = await Promise.all(cluster.nodes.map(start));
     await nodes[0]!.of(counters).submit(0, LONG_DEADLINE);
-    const leads = (node: RunningNode): boolean => node.status().groups.counters?.phase === 'active';
-    const [leader] = nodes.filter(leads) as [RunningNode];
+    const isLeader = (node: RunningNode): boolean => node.status().groups.counters?.phase === 'active';
+    const [leader] = nodes.filter(isLeader) as [RunningNode];
     const others = nodes.filter((node) => node !== leader) as [RunningNode, RunningNode];
     for (const node of others) await node.of(counters).submit(0, LONG_DEADLINE);
     return new Cluster(counters, leader, others);
   }
 
   /** Submits a command, and resolves with its latency in ms. */
-  async timed(node: RunningNode): Promise<number> {
-    const begun = performance.now();
+  async timeCommand(node: RunningNode): Promise<number> {
+    const startedAt = performance.now();
     await node.of(this.counters).submit(1, LONG_DEADLINE);
-    return performance.now() - begun;
+    return performance.now() - startedAt;
   }
 
   /** The group status that the leader reports. */
@@ -64,12 +64,12 @@ export class Cluster {
   }
 
   /** Resolves once proposers may send directly to the acceptors; immediately if the protocol has no fast path. */
-  opened(): Promise<void> {
+  waitForFastPath(): Promise<void> {
     return this.#until(true);
   }
 
   /** Resolves once the fast path is closed. */
-  closed(): Promise<void> {
+  waitForClassicPath(): Promise<void> {
     return this.#until(false);
   }
 

@@ -1,0 +1,30 @@
+/** Lets the examples import `synod` in this workspace, as they do in a user's project. */
+import { existsSync, mkdirSync, rmSync, symlinkSync } from 'node:fs';
+import { join, relative } from 'node:path';
+import { packageNames, readSynod, root, writeFiles } from './packages.js';
+
+/** Released examples that are now part of another one. `npm run example NAME` and `NAME/dist/main.js` still run them. */
+const MERGED = {
+  'fast-paxos': 'fast-paxos-plugin/dist/latency/main.js',
+  growing: 'topologies/dist/growing.js',
+  scale: 'topologies/dist/scale/main.js',
+};
+
+/**
+ * Writes `examples/node_modules/synod`, whose `dist/NAME` is a link to `packages/NAME/dist`. Node.js and the compiler follow links, so
+ * `synod/NAME` and `@synod/NAME` are the same module. The root package cannot serve instead: its `dist` is a bundled copy.
+ */
+export const linkExamples = () => {
+  const folder = join(root, 'examples/node_modules/synod');
+  const dist = join(folder, 'dist');
+  const { name, type, exports } = readSynod();
+  mkdirSync(dist, { recursive: true });
+  writeFiles(folder, [['package.json', JSON.stringify({ name, type, exports })]]);
+  for (const each of packageNames()) {
+    if (existsSync(join(dist, each))) continue;
+    rmSync(join(dist, each), { recursive: true, force: true });
+    symlinkSync(relative(dist, join(root, 'packages', each, 'dist')), join(dist, each), 'junction');
+  }
+  const forwarders = Object.entries(MERGED).map(([example, program]) => [`${example}/dist/main.js`, `import '../../${program}';\n`]);
+  writeFiles(join(root, 'examples'), forwarders);
+};

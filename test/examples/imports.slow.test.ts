@@ -1,0 +1,45 @@
+import { readdirSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { textOf } from '../docs/blocks.js';
+import { ROOT } from '../packaging/checkout.js';
+
+const { readExports } = (await import(new URL('../../scripts/website/exports.js', import.meta.url).href)) as {
+  readExports(): readonly { readonly name: string; readonly exports: readonly { readonly name: string }[] }[];
+};
+
+const filesIn = (folder: string): string[] => readdirSync(join(ROOT, folder), { recursive: true }).map((path) => join(folder, `${path}`));
+
+const importsOf = (example: string) =>
+  filesIn(`examples/${example}/src`)
+    .filter((file) => file.endsWith('.ts'))
+    .flatMap((file) => [...textOf(file).matchAll(/^import (?:type )?\{([^}]*)\} from '([^.][^']*)';/gm)])
+    .flatMap(([, names = '', from = '']) =>
+      [...names.matchAll(/(?:type )?([\w$]+)(?: as \w+)?/g)].map(([, name]) => ({ example, from, name })),
+    );
+
+const PROJECTS = [...textOf('tsconfig.json').matchAll(/"examples\/(\.workspace\/)?([\w-]+)/g)];
+/** `kv` only forwards released paths. */
+const EXAMPLES = PROJECTS.map(([, , name]) => name!).filter((name) => name !== 'kv');
+const STANDALONE = PROJECTS.filter(([, workspace]) => workspace).map(([, , name]) => name!);
+
+test('the examples import from synod, and only names that are neither internal nor deprecated', () => {
+  const current = new Set(readExports().flatMap((entry) => entry.exports.map(({ name }) => `${entry.name} ${name}`)));
+  // The API reference omits namespaces.
+  current.add('synod/core/consensus fields');
+  const imports = EXAMPLES.flatMap(importsOf).filter(({ from }) => /^@?synod(?!\/example-)/.test(from));
+  expect(imports.length).toBeGreaterThan(100);
+  expect(imports.filter(({ from, name }) => !current.has(`${from} ${name}`))).toEqual([]);
+});
+
+test.each(STANDALONE)('%s lists exactly the packages that it imports besides synod', (example) => {
+  const { dependencies = {} } = JSON.parse(textOf(`examples/${example}/package.json`));
+  const imported = importsOf(example).filter(({ from }) => !/^(node:|synod\b)/.test(from));
+  expect(new Set(imported.map(({ from }) => from))).toEqual(new Set(Object.keys(dependencies)));
+});
+
+test.each(['', '/core/multi-paxos', '/fast-paxos'])('in the workspace, synod%s is the same file as the separate package', (path) => {
+  const inExample = createRequire(join(ROOT, 'examples/quickstart/package.json'));
+  expect(inExample.resolve(`synod${path}`)).toBe(createRequire(import.meta.url).resolve(`@synod${path || '/core'}`));
+});
