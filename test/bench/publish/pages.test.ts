@@ -13,13 +13,14 @@ const pointsOf = (system: string, perCaller: number, more: Partial<Point> = {}):
 const RESULTS: Results = {
   version: '0.0.0',
   method: 'Measured on a test machine.',
-  products: [...pointsOf(PLAIN_SQLITE, 7000).slice(0, 1), ...pointsOf(REPLICATED, 1000), ...pointsOf(ACTORS, 40, { p50ms: 2.5 })],
+  products: [...pointsOf(PLAIN_SQLITE, 7000).slice(0, 1), ...pointsOf(REPLICATED, 1000)],
+  etcd: [...pointsOf(STORE, 3, { isAfterIdle: true, p50ms: 4.2 }).slice(0, 1), ...pointsOf(STORE, 800), ...pointsOf('etcd 9.9.9', 400)],
   rivals: [
     ...pointsOf(STORE, 500, { isRead: false }),
-    ...pointsOf('etcd 9.9.9', 250, { isRead: false }),
+    ...pointsOf('Redis 9.9.9', 250, { isRead: false }),
     ...pointsOf(STORE, 10, { isRead: true }),
   ],
-  actors: pointsOf('workerd 9.9.9, async', 20),
+  actors: [...pointsOf(`${ACTORS}, synchronous`, 40, { p50ms: 2.5 }), ...pointsOf('workerd 9.9.9, async', 20)],
   restate: [...pointsOf(`${ACTORS}, synchronous`, 150), ...pointsOf(`${ACTORS}, async`, 90), ...pointsOf('Restate 9.9.9', 30)],
   networks: [...pointsOf('carrier pigeon', 2, { delayMs: 30 }), ...pointsOf('`multiPaxos`, TCP', 2, { delayMs: 0, p50ms: 3 })],
   failover: [
@@ -46,7 +47,8 @@ test('a full run replaces every block of the page and the README, and draws both
   expect(after(PAGE)).toContain('| `replicated` | **1,000** (1.2 / 5.7) | **16,000** (1.2 / 5.7) |');
   expect(after(PAGE)).toContain('| carrier pigeon | not measured | not measured | **130** (1.2 / 5.7) |');
   expect(after('README.md')).toContain("1.2 ms from the leader's process, and 3 ms from a follower's");
-  expect(after('README.md')).toContain('2.0 times the rate of etcd 9.9.9');
+  expect(after('README.md')).toContain('2.0 times the rate of etcd 9.9.9 with 256 connections, and at 2.0 times');
+  expect(after(PAGE)).toContain('idle seconds | ms |\n|---|---|\n| Synod store | 4.2 |');
   expect(after('README.md')).toContain('a durable actor takes 2.5 ms, and 256 callers reach 10,000 per second');
   expect(after('README.md')).toContain('3.0 times the rate of Restate 9.9.9');
   expect(after(PAGE)).toContain('| Its machine stops responding | 460; 460; 460; 460 |  | 790; 790; 790; 790 |');

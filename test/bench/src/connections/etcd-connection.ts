@@ -17,6 +17,8 @@ const framed = (...fields: readonly Buffer[]): Buffer => {
   return Buffer.concat([head, message]);
 };
 
+export const putRequest = (key: string, value: Buffer): Buffer => framed(field(1, Buffer.from(key)), field(2, value));
+
 /**
  * A gRPC connection to a member of etcd, as its own clients use. It is minimal, like the Redis connection: the client
  * libraries for Node take more time than the servers, and have not been released for years.
@@ -28,7 +30,7 @@ export class EtcdConnection implements OpenConnection {
     private readonly session: ClientHttp2Session,
     value: string,
   ) {
-    this.#value = field(2, Buffer.from(value));
+    this.#value = Buffer.from(value);
     // A call in flight reports the error itself.
     session.on('error', () => {});
   }
@@ -41,7 +43,7 @@ export class EtcdConnection implements OpenConnection {
   }
 
   put(key: string): Promise<void> {
-    return this.#call('Put', framed(field(1, Buffer.from(key)), this.#value));
+    return this.#call('Put', putRequest(key, this.#value));
   }
 
   /** Linearizable, as is usual in etcd. */

@@ -1,4 +1,4 @@
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
@@ -12,6 +12,10 @@ const TICK_MICROSECONDS = 10_000;
 
 /** A rival is not installed on this machine. */
 export class NotInstalledError extends Error {}
+
+/** Returns the version of an installed program. */
+export const versionOf = (program: string): string | undefined =>
+  /\d+\.\d+\.\d+/.exec(spawnSync(findProgram(program)!, ['--version'], { encoding: 'utf8' }).stdout)?.[0];
 
 /** A third-party server, as a child process. */
 export class ServerProcess {

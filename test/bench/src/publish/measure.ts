@@ -6,7 +6,8 @@ import { UsageError } from '../../../../packages/redis-store/dist/cli-helpers.js
 import type { BenchOptions } from '../options.js';
 import { writePages } from './pages.js';
 import { mediansOf, type Point, type Results, type SectionName } from './results.js';
-import { type Run, SECTIONS } from './sections.js';
+import type { Run } from './run.js';
+import { SECTIONS } from './sections.js';
 
 /** The results so far, which let `--only` repeat some sections and keep the others. */
 const SAVED_RESULTS = '.synod/benchmarks.json';
@@ -22,7 +23,7 @@ const savedResults = (): Partial<Results> => {
 const methodOf = ({ bytes, seconds, warmup, pairs }: BenchOptions): string =>
   `Measured for Synod ${RELEASE} on Node.js ${process.versions.node} and ${type()}, with ${availableParallelism()} cores (${cpus()[0]?.model}).\n` +
   `Values have ${bytes} bytes. A cluster warms up for up to ${warmup} s, and the loads then take turns of ${seconds} s.\n` +
-  `The first three sections show the median of ${pairs} rounds, and the fourth shows one longer round.`;
+  `A cell is the median of ${pairs} rounds, or in the table of network delays one longer round.`;
 
 /** Measures sections of the benchmarks page, and rewrites the pages after each. Returns false if a measurement failed. */
 export const publish = async (sections: readonly SectionName[], options: BenchOptions): Promise<boolean> => {

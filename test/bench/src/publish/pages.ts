@@ -7,6 +7,7 @@ import {
   CALLERS,
   DELAYS_MS,
   FAILURES,
+  IDLE_SECONDS,
   NETWORK_CALLERS,
   PLAIN_SQLITE,
   type Point,
@@ -18,6 +19,7 @@ import {
 } from './results.js';
 
 const MISSING = 'not measured';
+const SYNCHRONOUS_ACTORS = `${ACTORS}, synchronous`;
 
 /** More than two digits would overstate the precision. */
 const figure = (value: number): string => value.toLocaleString('en', { maximumSignificantDigits: 2 });
@@ -41,6 +43,15 @@ const loadTableOf = (points: readonly Point[], title: string, loads: readonly nu
     loads.map((callers) => cellOf(find(own, { callers }))),
   );
 
+const sustained = (points: readonly Point[]): readonly Point[] => points.filter(({ isAfterIdle }) => !isAfterIdle);
+
+const idleTableOf = (points: readonly Point[]): string =>
+  tableOf(
+    points.filter(({ isAfterIdle }) => isAfterIdle),
+    [`One write after ${IDLE_SECONDS} idle seconds`, 'ms'],
+    (own) => own.map(({ p50ms }) => figure(p50ms)),
+  );
+
 const outagesOf = (points: readonly Point[], system: string): readonly number[] =>
   points.filter((point) => point.system === system && point.transport === 'tcp').map(({ longestMs }) => longestMs!);
 
@@ -56,19 +67,25 @@ const compare = (points: readonly Point[], system: string, rivalPrefix: string) 
   return lone && busy ? { rival, lone, busy } : undefined;
 };
 
-const headlinesOf = ({ products = [], rivals = [], restate = [], networks = [], failover = [] }: Results): string | undefined => {
-  const [lone, busy, loneActor, busyActor] = [REPLICATED, ACTORS].flatMap((system) =>
-    [1, MAX_CALLERS].map((callers) => find(products, { system, callers })),
+const headlinesOf = ({
+  products = [],
+  etcd = [],
+  actors = [],
+  restate = [],
+  networks = [],
+  failover = [],
+}: Results): string | undefined => {
+  const [lone, busy, loneActor, busyActor] = [REPLICATED, SYNCHRONOUS_ACTORS].flatMap((system) =>
+    [1, MAX_CALLERS].map((callers) => find([...products, ...actors], { system, callers })),
   );
   const follower = find(networks, { system: '`multiPaxos`, TCP', callers: 1, delayMs: 0 });
-  const writes = rivals.filter(({ isRead }) => !isRead);
-  const [store, actors] = [compare(writes, STORE, 'etcd'), compare(restate, `${ACTORS}, async`, 'Restate')];
+  const [store, overHttp] = [compare(sustained(etcd), STORE, 'etcd'), compare(restate, `${ACTORS}, async`, 'Restate')];
   const [crash, hang] = [outagesOf(failover, FAILURES.crash), outagesOf(failover, FAILURES.hang)];
-  if (!lone || !busy || !loneActor || !busyActor || !follower || !store || !actors || hang.length === 0) return undefined;
+  if (!lone || !busy || !loneActor || !busyActor || !follower || !store || !overHttp || hang.length === 0) return undefined;
   return [
     `- A write to a \`replicated\` value takes ${figure(lone.p50ms)} ms from the leader's process, and ${figure(follower.p50ms)} ms from a follower's. In the leader's process, ${MAX_CALLERS} concurrent callers reach ${figure(busy.perSecond)} writes per second.`,
-    `- A synchronous write to a durable actor takes ${figure(loneActor.p50ms)} ms, and ${MAX_CALLERS} callers reach ${figure(busyActor.perSecond)} per second. Over HTTP/2, async methods run at ${actors.busy} times the rate of ${actors.rival} with ${MAX_CALLERS} callers, and at ${actors.lone} times its rate with one. The shared cores handicap Restate, which is multithreaded.`,
-    `- The Redis-compatible store writes at ${store.busy} times the rate of ${store.rival} with ${MAX_CALLERS} connections, and at ${store.lone} times its rate with one. This understates etcd, whose Node.js gRPC client takes more of the shared CPU time than the store's client.`,
+    `- A synchronous write to a durable actor takes ${figure(loneActor.p50ms)} ms, and ${MAX_CALLERS} callers reach ${figure(busyActor.perSecond)} per second. Over HTTP/2, async methods run at ${overHttp.busy} times the rate of ${overHttp.rival} with ${MAX_CALLERS} callers, and at ${overHttp.lone} times its rate with one. The shared cores handicap Restate, which is multithreaded.`,
+    `- The Redis-compatible store writes at ${store.busy} times the rate of ${store.rival} with ${MAX_CALLERS} connections, and at ${store.lone} times its rate with one. Both have clients written in C.`,
     `- Failover takes ${figure(median(crash))} ms if the leader's process exits, and ${figure(median(hang))} ms if its machine stops responding.`,
   ].join('\n');
 };
@@ -84,17 +101,24 @@ const fill = (file: string, blocks: Readonly<Record<string, string | undefined>>
 
 /** Writes the tables, the charts and the README's headline figures into the checkout at `root`. Skips those that lack a section. */
 export const writePages = (root: string, results: Results): void => {
-  const { method, products, rivals, actors, restate, networks, failover } = results;
+  const { method, products, etcd, rivals, actors, restate, networks, failover } = results;
   const writes = rivals?.filter(({ isRead }) => !isRead);
   const reads = rivals?.filter(({ isRead }) => isRead);
-  const own = products &&
-    writes && [...products.filter(({ system }) => system !== PLAIN_SQLITE), ...writes.filter(({ system }) => system === STORE)];
+  const libraries = products?.filter(({ system }) => system !== PLAIN_SQLITE);
+  const own = libraries &&
+    actors &&
+    writes && [
+      ...libraries,
+      ...actors.filter(({ system }) => system === SYNCHRONOUS_ACTORS).map((point) => ({ ...point, system: ACTORS })),
+      ...writes.filter(({ system }) => system === STORE),
+    ];
   const plain = find(products ?? [], { system: PLAIN_SQLITE });
   fill(join(root, 'docs/benchmarks.md'), {
     method,
-    products: own && loadTableOf(own, 'Writes', CALLERS),
+    products: libraries && loadTableOf(libraries, 'Writes', CALLERS),
     'plain sqlite':
       plain && `For comparison, one unreplicated SQLite database that syncs each insert reaches ${figure(plain.perSecond)} per second.`,
+    etcd: etcd && `${loadTableOf(sustained(etcd), 'Writes from C clients', CALLERS)}\n\n${idleTableOf(etcd)}`,
     rivals: writes && reads && `${loadTableOf(writes, 'Writes', CALLERS)}\n\n${loadTableOf(reads, 'Reads', READERS)}`,
     actors: actors && loadTableOf(actors, 'Writes', CALLERS),
     restate: restate && loadTableOf(restate, 'Writes over HTTP/2', CALLERS),
@@ -119,5 +143,5 @@ export const writePages = (root: string, results: Results): void => {
   });
   fill(join(root, 'README.md'), { headlines: headlinesOf(results) });
   if (own?.length) writeFileSync(join(root, 'docs/throughput.svg'), chartOf('Synod: latency against throughput', own));
-  if (writes?.length) writeFileSync(join(root, 'docs/rivals.svg'), chartOf('The store, etcd, JetStream and Redis', writes));
+  if (etcd?.length) writeFileSync(join(root, 'docs/rivals.svg'), chartOf('The store and etcd', sustained(etcd)));
 };

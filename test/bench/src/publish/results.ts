@@ -1,6 +1,6 @@
 import { median } from '../report.js';
 
-export const SECTION_NAMES = ['products', 'rivals', 'actors', 'restate', 'networks', 'failover'] as const;
+export const SECTION_NAMES = ['products', 'etcd', 'rivals', 'actors', 'restate', 'networks', 'failover'] as const;
 export type SectionName = (typeof SECTION_NAMES)[number];
 
 export const CALLERS = [1, 16, 64, 256] as const;
@@ -8,6 +8,8 @@ export const READERS = [1, 64] as const;
 export const DELAYS_MS = [0, 1, 30] as const;
 /** The number of callers that measure the throughput at each network delay. */
 export const NETWORK_CALLERS = 64;
+/** Longer than the five seconds after which a session counts as idle. */
+export const IDLE_SECONDS = 6;
 
 export const STORE = 'Synod store';
 export const ACTORS = 'Durable actors';
@@ -26,6 +28,7 @@ export interface Point {
   readonly system: string;
   readonly callers: number;
   readonly isRead?: boolean;
+  readonly isAfterIdle?: boolean;
   readonly delayMs?: number;
   readonly transport?: TransportName;
   readonly perSecond: number;
@@ -38,7 +41,7 @@ export interface Point {
 export const mediansOf = (points: readonly Point[]): readonly Point[] => {
   const loads = new Map<string, Point[]>();
   for (const point of points) {
-    const load = JSON.stringify([point.system, point.callers, point.isRead, point.delayMs]);
+    const load = JSON.stringify([point.system, point.callers, point.isRead, point.isAfterIdle, point.delayMs]);
     loads.set(load, [...(loads.get(load) ?? []), point]);
   }
   return [...loads.values()].map((rounds) => {

@@ -1,13 +1,11 @@
-import { spawnSync } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { findProgram } from '../../../../packages/redis-store/dist/cluster/find-program.js';
 import { KEYS, type Load, type Measured } from '../closed-loop.js';
 import { ServedContender } from '../connections/contender.js';
-import { RIVALS, type Rival } from '../connections/rivals.js';
-import type { BenchOptions } from '../options.js';
+import { versionOf } from '../connections/server-process.js';
 import { measureRestate } from '../restate/measure.js';
 import { buildDriver } from '../sqlite/build-driver.js';
 import { WorkerProcess } from '../worker-process.js';
+import { compareWithEtcd } from './compare-with-etcd.js';
 import { DurableObjects } from './durable-objects.js';
 import { type Deployment, LibraryCluster } from './library-cluster.js';
 import { NatsCluster } from './nats-cluster.js';
@@ -26,16 +24,7 @@ import {
   TRANSPORT_LABELS,
   type TransportName,
 } from './results.js';
-
-/** The services of one run. */
-export interface Run extends Pick<BenchOptions, 'seconds' | 'warmup' | 'pairs' | 'bytes'> {
-  /** Creates an empty data directory. */
-  newDirectory(): string;
-  /** Records one round of a load. The page shows the median of its rounds. */
-  record(point: Point): void;
-  /** Runs `work`. If it fails, reports the error and resolves, so that the other systems are still measured. */
-  attempt(name: string, work: () => Promise<unknown>): Promise<void>;
-}
+import type { Run } from './run.js';
 
 /** V8 optimizes code that runs per batch soonest when batches are small. */
 const WARM_UP_CALLERS = 4;
@@ -50,7 +39,6 @@ const DEFAULT: Deployment = { application: 'multiPaxos', transport: 'tcp' };
 
 const PRODUCTS: Readonly<Record<string, Deployment>> = {
   [REPLICATED]: DEFAULT,
-  [ACTORS]: { ...DEFAULT, application: 'actors' },
   SQLite: { ...DEFAULT, application: 'sqlite' },
 };
 
@@ -63,16 +51,17 @@ const NETWORKS: Readonly<Record<string, Deployment>> = {
   '`speculativePaxos`, NATS': { application: 'speculativePaxos', transport: 'nats' },
 };
 
+const RIVALS = ['jetstream', 'redis'] as const;
+type Rival = (typeof RIVALS)[number];
+
 const PROGRAMS: Readonly<Record<Rival, readonly [name: string, program: string]>> = {
-  etcd: ['etcd', 'etcd'],
   jetstream: ['JetStream', 'nats-server'],
   redis: ['Redis', 'redis-server'],
 };
 
 const labelOf = (rival: Rival, { parts }: ServedContender): string => {
   const [name, program] = PROGRAMS[rival];
-  const version = /\d+\.\d+\.\d+/.exec(spawnSync(findProgram(program)!, ['--version'], { encoding: 'utf8' }).stdout)?.[0];
-  return `${name} ${version}${rival === 'redis' ? ', unreplicated' : ''}${parts.storage === 'unsynced' ? ', no sync' : ''}`;
+  return `${name} ${versionOf(program)}${rival === 'redis' ? ', unreplicated' : ''}${parts.storage === 'unsynced' ? ', no sync' : ''}`;
 };
 
 const loadOf = ({ bytes }: Run, clients: number, seconds: number, isRead = false): Load => ({
@@ -110,6 +99,8 @@ export const SECTIONS: Readonly<Record<SectionName, (run: Run) => Promise<void>>
             run.record({ system, callers, ...figuresOf(await measure(await leader(), loadOf(run, callers, run.seconds))) });
       });
   },
+
+  etcd: (run) => run.attempt('etcd', () => compareWithEtcd(run)),
 
   /** The systems take turns under each load, so that they see the same machine. */
   async rivals(run) {
