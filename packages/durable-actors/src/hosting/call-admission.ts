@@ -13,7 +13,8 @@ import { invokesAsyncMethod } from './invokes-async-method.js';
 
 /** The share of `maxPendingBytes` that one actor may use, so that a slow actor leaves capacity for the others. */
 const MAX_PENDING_FRACTION_PER_ACTOR = 1 / 8;
-const MAX_CALLERS = 2_000;
+/** Must far exceed the number of live clients: a full table is cleared, which puts the next call of every caller in doubt. */
+const MAX_CALLERS = 10_000;
 
 /** A call that has no reply yet. */
 interface AdmittedCall extends QueuedCall {
