@@ -1,6 +1,6 @@
 import { findNatsServer, findProgram } from '../../packages/redis-store/src/cluster/find-program.js';
 import { installServer } from './apt-get.js';
-import { byTier } from './tier.js';
+import { isDeep } from './tier.js';
 
 /** Global setup: installs the servers and tools that tests start. */
 export const setup = (): void => {
@@ -9,5 +9,5 @@ export const setup = (): void => {
   if (findProgram('ps') === undefined) installServer('procps');
   // The benchmark runs without etcd, but its etcd client would then be untested.
   if (findProgram('etcd') === undefined) installServer('etcd-server');
-  if (byTier(false, true) && findProgram('h2load') === undefined) installServer('nghttp2-client');
+  if (isDeep && findProgram('h2load') === undefined) installServer('nghttp2-client');
 };
