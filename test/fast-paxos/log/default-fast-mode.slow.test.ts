@@ -14,6 +14,8 @@ const SLOW = 'the fast quorum is slow';
 
 const pathOf = ({ status }: WideAreaCluster): unknown => status.fastClosedReason ?? (status.fast === true && 'open');
 
+const roundOf = ({ status }: WideAreaCluster): number => Number.parseInt(String(status.ballot), 10);
+
 const delaysAt = (cluster: WideAreaCluster, node: string, commandBytes = 1): number =>
   Math.round(cluster.measure([node], { durationMs: 300, pauseMs: 20, commandBytes }) / DELAY_MS);
 
@@ -37,13 +39,31 @@ describe.each(SCENARIOS)('$title', (scenario) => {
 describe('sustained contention', () => {
   test('costs one ballot and at most 1.1 times the latency of Multi-Paxos, and the path reopens afterwards', () => {
     const [classic, cluster] = [new WideAreaCluster(EQUAL, multiPaxos()), new WideAreaCluster(EQUAL, fastPaxos())];
-    const round = (): number => Number.parseInt(String(cluster.status.ballot), 10);
-    const before = round();
+    const before = roundOf(cluster);
     const load = (target: WideAreaCluster): number => target.measure([...'abcabc'], { durationMs: 8000, pauseMs: 2 });
     expect(load(cluster) / load(classic)).toBeLessThanOrEqual(1.1);
-    expect([round() - before, pathOf(cluster)]).toEqual([1, 'too many commands collide']);
+    expect([roundOf(cluster) - before, pathOf(cluster)]).toEqual([1, 'too many commands collide']);
     cluster.measure([...'bbbbbb'], { durationMs: 3000, pauseMs: 2 });
     expect([pathOf(cluster), delaysAt(cluster, 'c')]).toEqual(['open', 2]);
+  });
+
+  test.each([
+    ['virginia', 'oregon'],
+    ['oregon', 'tokyo'],
+  ])('between only %s and %s of five regions also closes the path once', (...callers) => {
+    const regions = inRegions('virginia', 'oregon', 'ireland', 'frankfurt', 'tokyo');
+    const [classic, cluster] = [new WideAreaCluster(regions, multiPaxos()), new WideAreaCluster(regions, fastPaxos())];
+    const before = roundOf(cluster);
+    const load = (target: WideAreaCluster): number => target.measure(callers, { durationMs: 15_000, pauseMs: 2 });
+    expect(load(cluster) / load(classic)).toBeLessThanOrEqual(1.1);
+    expect(roundOf(cluster) - before).toBe(1);
+  });
+
+  test('is not assumed of nodes that write in turn without a pause', () => {
+    const cluster = new WideAreaCluster(EQUAL, fastPaxos());
+    const { ballot } = cluster.status;
+    for (const node of 'ab'.repeat(40)) cluster.write(node);
+    expect(cluster.status).toMatchObject({ fast: true, ballot });
   });
 });
 

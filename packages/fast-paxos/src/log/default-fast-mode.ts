@@ -1,6 +1,6 @@
 import { COLLISIONS_REASON, CollisionRate } from './collision-rate.js';
+import { ContentionDetector } from './contention-detector.js';
 import type { FastOptions } from './options.js';
-import { OverlapSampler } from './overlap-sampler.js';
 
 /**
  * A fast quorum is slow if its latency exceeds that of a classic quorum by both the ratio and the margin. With callers on three nodes, the
@@ -19,8 +19,7 @@ const LARGE_BATCH_HOLD_MS = 10_000;
  */
 export class DefaultFastMode extends CollisionRate {
   readonly #options: Required<FastOptions>;
-  readonly #overlaps = new OverlapSampler();
-  #contendedAt = Number.NEGATIVE_INFINITY;
+  readonly #contention: ContentionDetector;
   #fastQuorumMs = 0;
   #largeBatchAt = Number.NEGATIVE_INFINITY;
   #isQuorumSlow = false;
@@ -29,12 +28,18 @@ export class DefaultFastMode extends CollisionRate {
   constructor(options: Required<FastOptions>) {
     super(options);
     this.#options = options;
+    this.#contention = new ContentionDetector(options);
   }
 
   override reasonToClose(now: number): string | undefined {
     if (now - this.#largeBatchAt < LARGE_BATCH_HOLD_MS) return 'batches are large';
     if (this.#isQuorumSlow) return 'the fast quorum is slow';
-    return now - this.#contendedAt < this.#options.holdOff ? COLLISIONS_REASON : super.reasonToClose(now);
+    return this.#contention.isContended(now) ? COLLISIONS_REASON : super.reasonToClose(now);
+  }
+
+  override decided(how: 'fast' | 'after a collision', losers = 0): void {
+    super.decided(how);
+    this.#contention.recordLosers(losers);
   }
 
   recordQuorumLatency(now: number, classicMs: number, fastMs: number): void {
@@ -51,9 +56,7 @@ export class DefaultFastMode extends CollisionRate {
 
   recordBatch(now: number, bytes: number, origin: string): void {
     if (bytes >= this.#options.largeBatchBytes) this.#largeBatchAt = now;
-    if (this.reasonToClose(now) === undefined) return;
-    // Reopening under contention would only cost collisions and another ballot. A proposer sees a slot taken after about one message delay.
-    const overlapping = this.#overlaps.add(now, origin, this.#fastQuorumMs / 2) ?? 0;
-    if (overlapping > this.#options.collisions) this.#contendedAt = now;
+    // Only a closed path needs an estimate of the losers. A proposer sees that a slot is taken after about one message delay.
+    this.#contention.recordBatch(now, origin, this.reasonToClose(now) === undefined ? 0 : this.#fastQuorumMs / 2);
   }
 }

@@ -71,9 +71,9 @@ export class FastPathController {
   }
 
   /** Reports a decided slot to the fast-path policy (`FastMode`), and falls back to classic Paxos if the policy then asks for that. */
-  decided(how: 'fast' | 'after a collision'): void {
+  decided(how: 'fast' | 'after a collision', losers: number): void {
     if (this.#closing) return;
-    this.leader.fastMode.decided(how);
+    this.leader.fastMode.decided(how, losers);
     this.checkFastMode();
   }
 

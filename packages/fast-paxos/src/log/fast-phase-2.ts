@@ -276,10 +276,10 @@ export class FastPhase2 implements Coordinator {
   #onFastChosen(slot: number, entry: Entry): void {
     const before = this.commit;
     const prefix = this.#classic.commander.learn(slot, entry);
-    this.#reproposeLosers(slot, entry);
+    const losers = this.#reproposeLosers(slot, entry);
     this.#chosenFast.add(slot);
     if (tracesEntries(this.leader.context, slot, [entry])) this.#trace({ event: 'fastChoose', ballot: this.ballot, slot, entry });
-    this.#fastPath.decided('fast');
+    this.#fastPath.decided('fast', losers);
     if (prefix.length > 0) this.#chosen(before, prefix);
   }
 
@@ -297,14 +297,16 @@ export class FastPhase2 implements Coordinator {
     this.#trace({ event: 'collided', ballot, slot, entry: value, forced });
     this.#classic.commander.propose(value, context.now(), slot);
     this.#classic.send(placement.acceptors, slot, [value]);
-    this.#reproposeLosers(slot, value);
-    this.#fastPath.decided('after a collision');
+    const losers = this.#reproposeLosers(slot, value);
+    this.#fastPath.decided('after a collision', losers);
     return true;
   }
 
-  /** Records that the slot is decided for `value`. Other entries that were proposed in it are proposed again in other slots. */
-  #reproposeLosers(slot: number, value: Entry): void {
-    for (const loser of this.#slots.decide(slot, value)) this.#repropose(loser);
+  /** Records that the slot is decided for `value`. Proposes its other entries again in other slots, and returns their number. */
+  #reproposeLosers(slot: number, value: Entry): number {
+    const losers = this.#slots.decide(slot, value);
+    for (const loser of losers) this.#repropose(loser);
+    return losers.length;
   }
 
   #repropose(entry: Entry): void {

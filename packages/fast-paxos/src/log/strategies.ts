@@ -50,9 +50,9 @@ export interface FastMode {
   reasonToClose(now: number): string | undefined;
   /**
    * Called when a slot is decided while the fast path is enabled. `how` states whether a fast quorum chose the entry, or recovery was
-   * needed.
+   * needed. `losers` counts the other entries that competed for the slot, which a fast decision can also have.
    */
-  decided(how: 'fast' | 'after a collision'): void;
+  decided(how: 'fast' | 'after a collision', losers?: number): void;
   /**
    * Called when the coordinator falls back to classic Paxos, whether because of `reasonToClose` or for another reason, such as the lack of
    * a fast quorum.
