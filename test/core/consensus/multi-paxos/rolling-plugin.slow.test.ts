@@ -1,10 +1,11 @@
 import { group, multiPaxos } from '@synod/core';
-import { type Address, fields, type Message, type MessageCodec } from '@synod/core/consensus';
+import { type ActorContext, type Address, type Effects, fields, type Message, type MessageCodec } from '@synod/core/consensus';
 import { type LogVariant, replicatedLog } from '@synod/core/multi-paxos';
 import { fastPaxos, fastPaxosLog } from '@synod/fast-paxos';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { counter } from '../../../support/counters.js';
 import { VirtualCluster } from '../../../support/virtual-cluster.js';
+import { FakeWorker } from '../../node/threads/fake-worker.js';
 
 const { u32, index, withLater } = fields;
 const codec = (kind: string, layout: object = { x: u32, y: u32 }): MessageCodec => fields.message<Message>(kind, layout);
@@ -14,15 +15,15 @@ const [ping, pong] = [codec('ping'), codec('pong')];
 const received = new Set<string>();
 beforeEach(() => received.clear());
 
-/** A plug-in whose proposers keep sending each of its messages to a, b, c and the client. */
-const plugin = (name: string, messages: Record<string, MessageCodec>, base?: LogVariant): LogVariant => ({
-  ...{ name, base, rolling: true, wire: { proposer: messages } },
+/** A plug-in whose proposers or learners keep sending each of its messages to a, b, c and the client. */
+const plugin = (name: string, messages: Record<string, MessageCodec>, base?: LogVariant, role = 'proposer'): LogVariant => ({
+  ...{ name, base, rolling: true, wire: { [role]: messages } },
   besides: {
-    proposer: (_, { self, address }, effects) => {
+    [role]: (_: unknown, { self, address }: ActorContext, effects: Effects) => {
       const kinds = Object.keys(messages);
       const start = (): void => {
         for (const node of ['a', 'b', 'c', 'client'].filter((id) => id !== self.node))
-          for (const kind of kinds) effects.send(address('proposer', node), { kind, x: 3, y: 7, z: 9 } as Message);
+          for (const kind of kinds) effects.send(address(role, node), { kind, x: 3, y: 7, z: 9 } as Message);
         effects.startTimer(name, 500, { kind: name });
       };
       const record = ({ kind, x, y }: Record<string, unknown>, { node }: Address) => received.add(`${node}>${self.node} ${kind} ${x} ${y}`);
@@ -75,6 +76,26 @@ test.each<[string, LogVariant, string[]]>([
   new VirtualCluster({ parts: (id) => [countersOn(id === 'a' ? next : old)] }).startAll();
   for (const link of ['a>b', 'b>a'])
     expect([...received].filter((line) => line.startsWith(link)).sort()).toEqual(kinds.map((kind) => `${link} ${kind} 3 7`));
+});
+
+test('a changed custom codec loses only its own message, and not the rest of the frame', () => {
+  const versionWith = ({ size, write, read }: MessageCodec) => countersOn(plugin('p/1', { ping: { size, write, read }, pong }));
+  new VirtualCluster({ parts: (id) => [versionWith(id === 'a' ? codec('ping', { x: u32 }) : ping)] }).startAll();
+  expect([...received].filter((line) => line.startsWith('a>b'))).toEqual(['a>b pong 3 7']);
+});
+
+test('roles in worker threads exchange the messages that they have in common, and drop the others silently', async () => {
+  const cluster = new VirtualCluster();
+  const clients = [];
+  for (const [id, messages] of Object.entries({ a: { ping, pong }, b: { pong }, c: undefined })) {
+    const counters = messages ? countersOn(plugin('p/1', messages, undefined, 'learner')) : group('counters', multiPaxos(), counter);
+    const node = await cluster.settle(cluster.startAsync(id, { parts: [counters, new FakeWorker({ counters }).part] }));
+    clients.push(node.of(counters));
+  }
+  cluster.run(2000);
+  for (const [i, client] of clients.entries()) expect(await cluster.settle(client.submit({ add: 1 }))).toBe(i + 1);
+  expect([...received].sort()).toEqual(['a>b pong 3 7', 'b>a pong 3 7']);
+  expect(cluster.log).toEqual([]);
 });
 
 test('a variant without rolling keeps its own wire name, also as the base of a rolling plug-in', () => {
