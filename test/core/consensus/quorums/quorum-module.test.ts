@@ -213,7 +213,8 @@ describe('five acceptors, of which two choose and four elect', () => {
     cluster.run(1000);
     expect(read.value).toBe(1);
 
-    cluster.stop(leader);
+    // Only a node that has detected the outage leaves the command unsent.
+    cluster.stop(leader).run(2000);
     expect(added(cluster, left).error).toMatchObject({ code: 'UNAVAILABLE' });
     for (const id of lost.slice(0, 2)) cluster.start(id);
     expect(added(cluster, left).error).toMatchObject({ code: 'UNAVAILABLE' });
