@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { inspect } from 'node:util';
-import type { ActorError, DurableActorsOptions } from '@synod/durable-actors';
+import type { ActorError, DurableActorsClient, DurableActorsOptions } from '@synod/durable-actors';
 import { expect } from 'vitest';
 import { type DataSet, LONG_DEADLINE, type Nodes, type Packages, withNodes } from './data-set.js';
 
@@ -14,8 +14,9 @@ const PLACES = ['snapshot', 'log'] as const;
 
 /** Release 0.6 has no histories, callbacks or tasks. */
 const hasHistories = (packages: Packages): boolean => 'history' in packages['durable-actors'];
-/** Returns the newest version of the store that a release writes. Version 3 came with `autoJoin`, in 0.8. */
-const storeVersionOf = (packages: Packages): number => ('autoJoin' in packages.core ? 3 : hasHistories(packages) ? 2 : 1);
+/** Returns the newest version of the store that a release writes. Version 3 came with `autoJoin`, in 0.8, and 4 with `remoteActors`. */
+const storeVersionOf = (packages: Packages): number =>
+  'remoteActors' in packages['durable-actors'] ? 4 : 'autoJoin' in packages.core ? 3 : hasHistories(packages) ? 2 : 1;
 /** Time in ms in which a task passes its first probation, and its host renews its lease afterwards. */
 const PROBATION_MS = 4000;
 
@@ -119,7 +120,18 @@ const classesOf = (packages: Packages, isWriting: boolean) => {
     }
   }
 
-  return { Box, Inbox, Sender, Alarm, Room, Saga };
+  /** Its calls have idempotency keys. Synod refuses a function as a result, which leaves the key reserved with its `turnId`. */
+  class Till extends DurableActor {
+    state = { payments: [] as string[] };
+
+    pay(name: string, _details: unknown) {
+      if (isWriting && name === 'thrown') throw Object.assign(new Error('declined'), { code: 'DECLINED' });
+      this.state.payments.push(name);
+      return isWriting && name === 'refused' ? () => {} : this.turnId;
+    }
+  }
+
+  return { Box, Inbox, Sender, Alarm, Room, Saga, Till };
 };
 
 const partOf = (packages: Packages, isWriting: boolean, options: Omit<DurableActorsOptions<never>, 'actors'> = {}) =>
@@ -141,6 +153,16 @@ const EVERY_TYPE = {
   nothing: undefined,
 };
 
+type Actors = DurableActorsClient<ReturnType<typeof classesOf>>;
+const KEPT_KEYS = ['returned', 'thrown', 'refused'];
+
+/** Resolves with the result of a keyed call, or with the code of its error. */
+const pay = (actors: Actors, till: string, idempotencyKey: string, details: unknown = EVERY_TYPE): Promise<unknown> =>
+  actors
+    .Till(till, { ...LONG_DEADLINE, idempotencyKey })
+    .pay(idempotencyKey, details)
+    .catch(({ code }) => code);
+
 /** Durable actors with every kind of pending work, in snapshots and in logs that end as after a crash. */
 export const actorData = (options: { readonly onDisk?: true } = {}): DataSet => ({
   needs: ['core', 'durable-actors', 'storage-file'],
@@ -148,6 +170,7 @@ export const actorData = (options: { readonly onDisk?: true } = {}): DataSet => 
   async write(packages, directory) {
     const version = storeVersionOf(packages);
     const common = [clockFrom(packages, WRITTEN_AT), packages.core.logger(packages.core.silentLogger)];
+    const keepingKeys = (idempotencyRetention: number) => ({ ...options, ...(version > 3 && { idempotencyRetention }) });
     if (version > 2) {
       // A task that meets a crash after its probation is pardoned, which the later snapshots record.
       const part = partOf(packages, true, { ...options, drainTimeout: 1 });
@@ -162,7 +185,11 @@ export const actorData = (options: { readonly onDisk?: true } = {}): DataSet => 
       const crashes = place === 'log';
 
       // With one attempt, the failing message becomes a dead letter, and releases the next one.
-      const impatient = partOf(packages, true, { ...options, maxAttempts: 1, ...(hasHistories(packages) && { drainTimeout: 1 }) });
+      const impatient = partOf(packages, true, {
+        ...keepingKeys(30 * MINUTE_MS),
+        maxAttempts: 1,
+        ...(hasHistories(packages) && { drainTimeout: 1 }),
+      });
       await withNodes(packages, { directory, crashes, parts: [impatient, ...common] }, async (nodes) => {
         const actors = nodes[0].of(impatient);
         await actors.stats(LONG_DEADLINE);
@@ -171,6 +198,7 @@ export const actorData = (options: { readonly onDisk?: true } = {}): DataSet => 
         await actors.Box(`${place} types`, LONG_DEADLINE).put(EVERY_TYPE);
         await actors.Box(`${place} deleted`, LONG_DEADLINE).put(1);
         await actors.Box.delete(`${place} deleted`, LONG_DEADLINE);
+        if (version > 3) await pay(actors, place, 'expired');
         await actors.Alarm(place, LONG_DEADLINE).set();
         await actors.Alarm(place, LONG_DEADLINE).cancel('cancelled');
         await actors.Sender(place, LONG_DEADLINE).post(`${place} dead letter`);
@@ -180,7 +208,11 @@ export const actorData = (options: { readonly onDisk?: true } = {}): DataSet => 
 
       // With a long backoff, it holds back the next one.
       const backoff = { minBackoff: 20 * MINUTE_MS, maxBackoff: 20 * MINUTE_MS };
-      const patient = partOf(packages, true, { ...options, ...backoff, ...(hasHistories(packages) && { drainTimeout: 1 }) });
+      const patient = partOf(packages, true, {
+        ...keepingKeys(120 * MINUTE_MS),
+        ...backoff,
+        ...(hasHistories(packages) && { drainTimeout: 1 }),
+      });
       await withNodes(packages, { directory, crashes, parts: [patient, ...common] }, async (nodes) => {
         const actors = nodes[1].of(patient);
         await actors.Sender(place, LONG_DEADLINE).post(`${place} waiting`);
@@ -197,6 +229,7 @@ export const actorData = (options: { readonly onDisk?: true } = {}): DataSet => 
           // This ends the pending messages too, which would otherwise create the actor again when the data are read.
           await actors.Saga.delete(`${place} deleted`, LONG_DEADLINE);
         }
+        if (version > 3) for (const key of KEPT_KEYS) await pay(actors, place, key);
         // No call reports the failed attempts, so give them time to reach the log.
         await sleep(1000);
         await Promise.all(nodes.map((node) => node.of(patient).stats(LONG_DEADLINE)));
@@ -221,6 +254,12 @@ export const actorData = (options: { readonly onDisk?: true } = {}): DataSet => 
           lines.push([name, key, await actors[name].state(key, LONG_DEADLINE)]);
           if (name === 'Room') lines.push([name, key, await actors.Room(key, LONG_DEADLINE).entries()]);
         }
+      for (const till of await actors.Till.keys()) {
+        for (const key of KEPT_KEYS) lines.push(['Till', till, key, await pay(actors, till, key)]);
+        expect(await pay(actors, till, 'returned', 'other details')).toBe('IDEMPOTENCY_KEY_REUSED');
+        await pay(actors, till, 'expired');
+        expect(await actors.Till.state(till, LONG_DEADLINE)).toEqual({ payments: ['expired', 'returned', 'refused', 'expired'] });
+      }
       return { lines: lines.map((line) => inspect(line, { depth: null, compact: true, breakLength: Number.POSITIVE_INFINITY })).sort() };
     });
   },
