@@ -1,6 +1,7 @@
 import { RefusedError, silentLogger } from '@synod/core';
-import { actorContext, DurableActor, type DurableActorsOptions, durableActors, MethodError } from '@synod/durable-actors';
+import { actorContext, DurableActor, type DurableActorsOptions, durableActors, MethodError, remoteActors } from '@synod/durable-actors';
 import { testActors } from '@synod/durable-actors/testing';
+import { firstValueFrom } from 'rxjs';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { ActorCluster, type Intercepted } from './actor-cluster.js';
 
@@ -165,6 +166,18 @@ describe('in a cluster', () => {
         idempotencyBytes: 303,
         maxIdempotencyBytes: 5000,
       });
+  });
+
+  test('a client with remoteActors shares keys with the members, and an idle cluster frees their memory', async () => {
+    const cluster = new ActorCluster((id) => (id === 'web' ? (remoteActors() as never) : partOf({ idempotencyRetention: 20_000 })));
+    cluster.start('web', { isClient: true });
+    const [web, member] = [cluster.actors('web').Account, cluster.actors('a').Account];
+    expect(await Promise.all([web('ada', KEYED).add(10), member('ada', KEYED).add(10)])).toEqual([10, 10]);
+    expect(await firstValueFrom(web.call$('ada', 'add', [10], KEYED))).toBe(10);
+    expect([await outcomeOf(web('ada', KEYED).add(7)), runs.length]).toEqual(['IDEMPOTENCY_KEY_REUSED', 1]);
+    await cluster.sleep(245_000);
+    for (const id of ['a', 'b', 'c'])
+      expect(cluster.node(id).status().groups.actors?.durableActors).toMatchObject({ idempotencyKeys: 0, idempotencyBytes: 0 });
   });
 
   test('a delayed attempt of an answered duplicate does not run after the key has expired', async () => {
