@@ -9,7 +9,7 @@ importers:
   .:
     dependencies:
       '@opentelemetry/api':
-        specifier: ~1.9.0
+        specifier: ^1.9.0
         version: 1.9.1
       better-sqlite3:
         specifier: '>=12 <14'
@@ -391,7 +391,7 @@ importers:
   packages/operator:
     dependencies:
       '@opentelemetry/api':
-        specifier: ~1.9.0
+        specifier: ^1.9.0
         version: 1.9.1
       '@synod/core':
         specifier: workspace:^
