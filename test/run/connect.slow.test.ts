@@ -1,4 +1,15 @@
-import { group, logger, memoryStorage, memoryTransport, type Part, register, SCHEDULER, silentLogger, topology } from '@synod/core';
+import {
+  group,
+  logger,
+  memoryStorage,
+  memoryTransport,
+  type Part,
+  register,
+  replicated,
+  SCHEDULER,
+  silentLogger,
+  topology,
+} from '@synod/core';
 import { remoteActors } from '@synod/durable-actors';
 import { fastSynod } from '@synod/fast-paxos';
 import { whyNotReady } from '@synod/operator';
@@ -13,11 +24,15 @@ const remote = remoteActors<typeof shop>();
 const settings = group('settings', register<string>());
 
 /** Connects to a cluster whose nodes have not started. */
-const connectEarly = async (parts: readonly Part[], options: VirtualClusterOptions = { parts: [shop, counters, locks] }) => {
+const connectEarly = async (
+  parts: readonly Part[],
+  options: VirtualClusterOptions = { parts: [shop, counters, locks] },
+  readFrom?: string,
+) => {
   const cluster = new VirtualCluster(options).autoAdvance();
   const scheduler = part(({ bind }) => void bind(SCHEDULER).toConstantValue(cluster.scheduler));
   const environment = [memoryTransport(cluster.memoryNetwork), scheduler, logger(silentLogger)];
-  const node = await connect([...parts, ...environment], { env: { SYNOD_PEERS: 'a,b,c' } });
+  const node = await connect([...parts, ...environment], { env: { SYNOD_PEERS: 'a,b,c' }, readFrom });
   onTestFinished(() => node.stop());
   const startServers = (): void => {
     for (const id of cluster.topology.nodes) cluster.start(id);
@@ -110,6 +125,23 @@ test('the servers may have roles, and groups of a protocol that the client lacks
   });
   startServers();
   expect(await node.of(remote).Account('ada', { deadline: 60_000 }).topUp(2)).toBe(2);
+});
+
+test('a waiting client does not delay the start of a single node', async () => {
+  const { cluster, node, startServers } = await connectEarly([remote], { parts: [shop], topology: topology({ a: ['*'] }) });
+  const call = node.of(remote).Account('ada', { deadline: 3000 }).topUp(2);
+  startServers();
+  expect(await Promise.all([call, cluster.node('a').of(shop).Account('bob', { deadline: 1000 }).topUp(3)])).toEqual([2, 3]);
+});
+
+test('the replica in readFrom answers local reads', async () => {
+  const valueAt = (id: string) => replicated({ initial: {}, commands: { touch: () => 1 }, reads: { replica: () => id } });
+  const value = valueAt('client');
+  const servers = { parts: (id: string) => [valueAt(id)], topology: topology({ a: ['*'], near: ['proposer', 'learner'] }) };
+  const { node, startServers } = await connectEarly([value], servers, 'near');
+  startServers();
+  expect(await node.of(value).replica(undefined, { deadline: 60_000 })).toBe('a');
+  expect(await node.of(value).replica(undefined, { consistency: 'local' })).toBe('near');
 });
 
 describe('remoteActors', () => {
