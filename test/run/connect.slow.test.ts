@@ -10,6 +10,7 @@ import {
   silentLogger,
   topology,
 } from '@synod/core';
+import { always, calm } from '@synod/core/simulation';
 import { remoteActors } from '@synod/durable-actors';
 import { fastSynod } from '@synod/fast-paxos';
 import { whyNotReady } from '@synod/operator';
@@ -158,6 +159,15 @@ describe('remoteActors', () => {
     // @ts-expect-error
     expect(() => actors.Account.state('ada')).toThrow('needs the class');
     expect(await actors.Account.keys()).toEqual(['ada']);
+  });
+
+  test('a wrong method name is refused with any deadline, and has no unknown outcome', async () => {
+    const cluster = new VirtualCluster({ parts: [shop], network: { ...calm, delay: always(10) } }).startAll().autoAdvance();
+    const { Account } = cluster.start('web', { parts: [remote] }).of(remote);
+    await Account('ada', { deadline: 60_000 }).topUp(2);
+    // @ts-expect-error
+    const calls: Promise<unknown>[] = Array.from({ length: 20 }, (_, i) => Account('ada', { deadline: 500 + 5 * i }).topDown(1));
+    expect(new Set(await Promise.all(calls.map((call) => call.catch(({ code }) => code))))).toEqual(new Set(['NO_SUCH_METHOD']));
   });
 
   test('a member refuses the part', () => {
