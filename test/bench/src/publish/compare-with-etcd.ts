@@ -8,7 +8,7 @@ import { CALLERS, IDLE_SECONDS, STORE } from './results.js';
 import type { Run } from './run.js';
 
 const PROBE_WRITES_PER_CALLER = 20;
-/** Each run opens its connections anew, so it lasts this multiple of `seconds`. */
+/** Each run opens new connections, so it lasts this multiple of `seconds`. */
 const DURATION_FACTOR = 2;
 
 /** `redis-benchmark` takes a number of writes and no duration, so a short probe estimates the rate first. */
