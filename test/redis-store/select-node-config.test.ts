@@ -27,6 +27,12 @@ test('options of a joining node are never ignored silently', async () => {
   expect(warn.mock.calls).toEqual([['ignoring --data, --redis: the environment describes this node']]);
 });
 
+test('SYNOD_ROLES, which only runNode reads, is not ignored silently', async () => {
+  const warn = vi.fn();
+  await nodeDeployment({ node: 'a' }, { SYNOD_PEERS, SYNOD_ROLES: 'a=acceptor' }, warn);
+  expect(warn.mock.calls).toEqual([[expect.stringContaining('ignoring SYNOD_ROLES')]]);
+});
+
 test('a quoted data path is refused, and a quoted password is reported', async () => {
   const warn = vi.fn();
   await expect(nodeDeployment({ node: 'a' }, { SYNOD_PEERS, SYNOD_DATA: '"/data"' }, warn)).rejects.toThrow(

@@ -7,6 +7,7 @@ import type { Topology } from '../../wiring/topology.js';
 import { type DirectoryRecord, encodeDirectoryRecord } from './directory-record.js';
 import { advertisement, ForeignGroups } from './foreign-groups.js';
 import { GroupMemberIndex } from './group-member-index.js';
+import { InitialRolesCheck } from './initial-roles-check.js';
 import {
   type AddressProbeResult,
   type DataReport,
@@ -69,6 +70,7 @@ export class Directory implements Role<DirectoryMessage> {
   readonly #foreignGroups: ForeignGroups;
   readonly #peerAddresses: PeerAddresses;
   readonly #seeds: SeedAddresses;
+  readonly #rolesCheck: InitialRolesCheck;
   readonly #polls = new Map<string, PollState>();
   /** The time of the last gossip request from each client node. Recently active clients are sent address and membership updates. */
   readonly #clients = new Map<string, number>();
@@ -99,6 +101,7 @@ export class Directory implements Role<DirectoryMessage> {
     this.#foreignGroups = new ForeignGroups(before.advertised?.filter(({ node }) => this.#groups.has(node)));
     this.#peerAddresses = new PeerAddresses(context, effects, this.#groups, directoryContext.given, before.places);
     this.#seeds = new SeedAddresses(context, effects, seeds);
+    this.#rolesCheck = new InitialRolesCheck(directoryContext.topology, context.logger);
     this.#checkpointer = new EagerCheckpointer(effects, () => encodeDirectoryRecord(this.#record));
   }
 
@@ -122,8 +125,8 @@ export class Directory implements Role<DirectoryMessage> {
 
   // ── other nodes ────────────────────────────────────────────────────────────────────────────────────────────────────
 
-  gossip({ ask, places, groups }: Gossip, from: Address): void {
-    const { node } = from;
+  gossip({ ask, places, groups, founders }: Gossip, { node }: Address): void {
+    this.#rolesCheck.compare(node, founders);
     if (ask === 'nothing') this.#polls.set(node, { unanswered: 0, due: this.context.now() + POLL_INTERVAL_MS });
     const learned = this.#mergeGossip({ places, groups }, node);
     if ((this.#groups.has(node) || this.#peerAddresses.has(node)) && this.#foreignGroups.learn(node, places)) this.#persist();
@@ -198,8 +201,10 @@ export class Directory implements Role<DirectoryMessage> {
    */
   #send(node: string, ask: Gossip['ask']): void {
     const { places, groups } = this.#gossipState;
-    const own = this.#groups.has(this.#self) && this.#groups.has(node) ? this.#groups.groupsWithout(node) : [];
-    this.effects.send(this.context.address(DIRECTORY, node), { kind: 'gossip', ask, places: [...places, advertisement(own)], groups });
+    const areMembers = this.#groups.has(this.#self) && this.#groups.has(node);
+    const own = advertisement(areMembers ? this.#groups.groupsWithout(node) : []);
+    const founders = areMembers ? this.#rolesCheck.founders : undefined;
+    this.effects.send(this.context.address(DIRECTORY, node), { kind: 'gossip', ask, places: [...places, own], groups, founders });
   }
 
   /** True if `node` answers this node's periodic gossip requests: it is being polled, and at most the latest request is unanswered. */
