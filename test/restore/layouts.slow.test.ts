@@ -222,6 +222,15 @@ describe('a restore of groups on different nodes', () => {
   });
 });
 
+test.each([
+  ['learner', ['acceptor']],
+  ['acceptor', ['learner', 'proposer']],
+])('a node that was restored with all roles refuses to start without the role %s', async (role, c) => {
+  const disaster = new Disaster(topology({ a: ALL, b: ALL, c }), [value('all')]);
+  await disaster.restore('c', [await disaster.backup('a')], { cluster: colocated([...'abc']) });
+  expect(() => disaster.next.start('c', { name: 'new' })).toThrow(`was restored with the role ${role}, but starts without it`);
+});
+
 test('a restore with another number of partitions is refused', async () => {
   const disaster = new Disaster(SIX, [partitions('orders', 2, 'abc')]);
   const restoring = disaster.restore('a', [await disaster.backup('a')], {}, [partitions('orders', 4, 'abc')]);

@@ -3,7 +3,7 @@ import type { Recovered } from '../../storage/storage.js';
 import { isPlainName } from '../../wiring/name-validation.js';
 import { restoreManifestIn } from '../backup/restore-mark.js';
 import type { GroupMembers } from '../directory/messages.js';
-import { storedBootstrapSet } from '../identity/stored-identity.js';
+import { dataAtFirstStart, storedBootstrapSet } from '../identity/stored-identity.js';
 import type { ResolvedGroup } from './resolved-group.js';
 
 /**
@@ -101,6 +101,18 @@ export const unrestoredGroupWarnings = (groups: readonly ResolvedGroup[], recove
   return [
     `this node was restored without data of ${formatGroups(empty)}, which ${empty.length === 1 ? 'starts' : 'start'} empty. If the old cluster had such data, stop all nodes and restore again from copies that include it`,
   ];
+};
+
+/** Throws `ConfigurationError` (`MISSING_ROLE`) at the first start of a restored node that lacks a role for which it holds the data. */
+export const refuseUnusedRestoredData = (self: string, groups: readonly ResolvedGroup[], recovered: Recovered): void => {
+  if (dataAtFirstStart(recovered) !== 'restored') return;
+  for (const { group, protocol, topology } of groups)
+    for (const { name: role } of protocol.roles)
+      if (recovered.roles.has(`${group.name}/${role}`) && topology.nodes.includes(self) && !topology.plays(self, role))
+        throw new ConfigurationError(
+          'MISSING_ROLE',
+          `node ${self} was restored with the role ${role}, but starts without it, so group ${group.name} would lack its data. Stop all nodes, empty their directories, and restore again with the SYNOD_ROLES or "cluster" that they start with`,
+        );
 };
 
 const MAX_LISTED_GROUPS = 5;
