@@ -31,5 +31,7 @@ export const topologyIn = (env: Environment, nodes: readonly string[]): Topology
 };
 
 /** True if `self` is a member without the role `proposer`. A protocol with roles of its own may accept calls in any of them. */
-export const lacksProposer = (self: string, members: readonly Member[]): boolean =>
+export const lacksProposer = (self: string, members: readonly Member[], initial: Topology): boolean =>
+  // Otherwise no node has been denied the role, and the protocols do not have it.
+  (initial.playing('proposer').length < initial.nodes.length || members.some(({ roles }) => roles.includes('proposer'))) &&
   members.some(({ node, roles }) => node === self && roles.every((role) => REQUIRED_ROLES.includes(role)));
