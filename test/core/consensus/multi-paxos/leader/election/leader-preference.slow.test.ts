@@ -104,6 +104,19 @@ describe('two data centres and a witness', () => {
     expect(leaders()).toBe('aa');
   });
 
+  test('reunite their leaders just as quickly after the preferred node has crashed repeatedly', async () => {
+    const { cluster, leaders, ready, move } = start('ab');
+    for (const upMs of [5000, 35_000, 1000]) {
+      cluster.crash('a').run(3000).start('a');
+      cluster.run(upMs);
+    }
+    await move('g0', 'a');
+    expect(leaders()).toBe('ab');
+    cluster.network.partition(['a'], ['b']);
+    cluster.run(6000);
+    expect([leaders(), ready()]).toEqual(['aa', 'a']);
+  });
+
   test('leave united leaders in place during a cut, although the preferred node is back', () => {
     const { cluster, leaders, ready } = start('ab');
     cluster.network.partition(['a'], ['b']);

@@ -16,11 +16,17 @@ const EARLY_LOSS_MS = 300_000;
 /** Time for which a transfer that an operator has requested suspends the preference. */
 const SUSPENSION_MS = 300_000;
 
+/** The way by which a request has reached the leader. */
+type Route = 'direct' | 'relayed';
+
 /** Decides whether the leader grants the `LeadershipRequest` of a preferred node. (`RULES.md` §14) */
 export class LeaderPreference {
   #suspendedUntil = Number.NEGATIVE_INFINITY;
-  /** By node, the time at which its last request was granted, and the number of grants since it last kept its leadership. */
-  readonly #grants = new Map<string, { readonly at: number; readonly count: number }>();
+  /**
+   * By route and node, the time of the last grant, and the number of grants since the node last kept its leadership. The routes count
+   * separately, so that earlier restarts do not prolong the outage of a cut.
+   */
+  readonly #grants = new Map<`${Route} ${string}`, { readonly at: number; readonly count: number }>();
 
   constructor(
     private readonly context: ActorContext,
@@ -49,8 +55,8 @@ export class LeaderPreference {
   grants(request: LeadershipRequest, leading: ActiveLeader): boolean {
     const { node, readyMs } = request;
     if (this.context.now() < this.#suspendedUntil || !this.outranks(node, this.context.self.node)) return false;
-    if (this.#earlyLosses(node, leading) === 0) return leading.isQuiesced || readyMs >= PROBATION_MS;
-    return this.#hasPassed(PROBATION_MS, request, leading);
+    if (this.#earlyLosses('direct', node, leading) === 0) return leading.isQuiesced || readyMs >= PROBATION_MS;
+    return this.#hasPassed('direct', request, leading);
   }
 
   /** Returns true if the leader should yield to a node that reaches it through a witness. Availability overrides a suspension. */
@@ -61,20 +67,22 @@ export class LeaderPreference {
     if (!isCutOff && silenceMs < CUT_PROBATION_MS) return false;
     // Only the side with the best node gains leaders, or the two sides could swap their groups.
     const best = this.order().find((each) => each === node || isNodeAlive(context, each));
-    return best === node && this.#hasPassed(CUT_PROBATION_MS, request, leading);
+    return best === node && this.#hasPassed('relayed', request, leading);
   }
 
-  recordGrant(node: string, leading: ActiveLeader): void {
-    this.#grants.set(node, { at: this.context.now(), count: Math.min(MAX_EARLY_LOSSES, this.#earlyLosses(node, leading) + 1) });
+  recordGrant(route: Route, node: string, leading: ActiveLeader): void {
+    const count = Math.min(MAX_EARLY_LOSSES, this.#earlyLosses(route, node, leading) + 1);
+    this.#grants.set(`${route} ${node}`, { at: this.context.now(), count });
   }
 
   /** Counts only this leader's time in office, because a node may stay ready although its elections fail. */
-  #hasPassed(probationMs: number, { node, readyMs }: LeadershipRequest, leading: ActiveLeader): boolean {
-    return Math.min(readyMs, this.context.now() - leading.since) >= probationMs * PROBATION_FACTOR ** this.#earlyLosses(node, leading);
+  #hasPassed(route: Route, { node, readyMs }: LeadershipRequest, leading: ActiveLeader): boolean {
+    const factor = PROBATION_FACTOR ** this.#earlyLosses(route, node, leading);
+    return Math.min(readyMs, this.context.now() - leading.since) >= factor * (route === 'direct' ? PROBATION_MS : CUT_PROBATION_MS);
   }
 
-  #earlyLosses(node: string, { since }: ActiveLeader): number {
-    const last = this.#grants.get(node);
+  #earlyLosses(route: Route, node: string, { since }: ActiveLeader): number {
+    const last = this.#grants.get(`${route} ${node}`);
     return last !== undefined && since - last.at < EARLY_LOSS_MS ? last.count : 0;
   }
 }

@@ -60,7 +60,7 @@ export class LeadershipTransfer {
 
   /** Transfers leadership to a node that only `witness` can reach. It cannot catch up first, and recovers the log in phase 1. */
   transferAcrossCut(leading: ActiveLeader, to: string, witness: string): void {
-    this.preference.recordGrant(to, leading);
+    this.preference.recordGrant('relayed', to, leading);
     this.stepDown(`it is cut off from the preferred leader ${to}, which reaches a quorum through ${witness}`);
     this.effects.send(this.context.address('acceptor', witness), { kind: Kind.relayTimeoutNow, to, ballot: leading.ballot });
   }
@@ -102,7 +102,7 @@ export class LeadershipTransfer {
     if (next !== undefined) {
       this.#end(ELECTED_AGAIN);
       const isPreferred = pending.request === this.#preferredRequest;
-      if (isPreferred) this.preference.recordGrant(next, leading);
+      if (isPreferred) this.preference.recordGrant('direct', next, leading);
       else if (otherwise === 'stay' && this.preference.isEnforced)
         for (const node of this.peerTracker.membershipView.mayLead)
           this.effects.send(this.context.address('leader', node), { kind: Kind.suspendPreference, successor: next });
