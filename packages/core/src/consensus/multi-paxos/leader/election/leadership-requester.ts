@@ -3,7 +3,6 @@ import type { Effects } from '../../../../actor/effect.js';
 import { Kind } from '../../messages/kinds.js';
 import type { MultiPaxosMessage } from '../../messages.js';
 import { isNodeAlive } from '../../shared/peer-liveness.js';
-import type { Leader } from '../leader.js';
 import type { PeerTracker } from '../peers/peer-tracker.js';
 import { CUT_PROBATION_MS, type LeaderPreference } from './leader-preference.js';
 
@@ -30,7 +29,7 @@ export class LeadershipRequester {
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
-    private readonly leader: Pick<Leader, 'commit' | 'mayCampaign'>,
+    private readonly leader: { readonly commit: number; readonly mayCampaign: boolean },
     private readonly peers: Pick<PeerTracker, 'membershipView' | 'learners'>,
     private readonly preference: LeaderPreference,
   ) {
