@@ -62,3 +62,15 @@ test('a leader without a learner never invites', () => {
   const { idleAt } = quiescenceOf(topology({ a: ['leader', 'acceptor'], b: ['*'], c: ['*'] }));
   expect(idleAt(9000).announcesIdleTo('b')).toBeUndefined();
 });
+
+test('a node that fails during the invitations makes the others acknowledge again', () => {
+  const { t, idleAt, acknowledge } = quiescenceOf();
+  idleAt(1400).announcesIdleTo('b', 10);
+  acknowledge('ab', 10);
+  t.alive = ['b'];
+  expect(idleAt(1450).announcesIdleTo('b', 11)).toBeUndefined();
+  const quiescence = idleAt(1500, 'ab');
+  expect([quiescence.isQuiesced, quiescence.announcesIdleTo('b', 12)]).toEqual([false, true]);
+  acknowledge('ab', 12);
+  expect(idleAt(1550, 'ab').isQuiesced).toBe(true);
+});

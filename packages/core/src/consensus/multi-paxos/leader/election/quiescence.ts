@@ -83,7 +83,11 @@ export class Quiescence {
     this.#next = next;
     const { context, options, placement } = this;
     this.#isInviting = context.now() - this.#busyAt >= QUIESCE_AFTER_HEARTBEATS * options.heartbeat && this.#mayQuiesce(isResponsive);
-    if (!this.#isInviting) context.watchNodes?.();
+    if (!this.#isInviting) {
+      // The next heartbeat withdraws the invitation, so the acceptors must agree again.
+      this.resume();
+      context.watchNodes?.();
+    }
     this.#isQuiesced =
       this.#isInviting && this.#round !== undefined && placement.acceptors.every((node) => this.#agreed.has(node) || !isResponsive(node));
   }
