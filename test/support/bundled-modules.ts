@@ -26,8 +26,8 @@ interface Manifest {
 /** Dependencies that consist of many modules, each with the only one that the packages import. */
 const LIBRARIES = ['inversify/lib/index.js', 'zod/index.js'];
 
-/** Imports and re-exports of a package's own modules, as the compiler writes them. */
-const STATIC_IMPORT = /^(?:(?:import|export) [^'\n]*from |import )'(\.[^']+)'/gm;
+/** Imports and re-exports of a package's own modules, as the compiler writes them. A list of names may contain comments. */
+const STATIC_IMPORT = /^(?:(?:import|export) (?:[^'\n]*|\{(?:[^}/]|\/\*(?:[^*]|\*(?!\/))*\*\/)*\} )from |import )'(\.[^']+)'/gm;
 const DYNAMIC_IMPORT = /\bimport\('(\.[^']+)'\)/g;
 
 /** Returns the name of each module's bundle. Modules share one if the same entry points of their package load them. */
