@@ -1,4 +1,4 @@
-import type { Fields, Phrase, Phrasebook } from '@synod/core/tracing';
+import { type Fields, type Phrase, type Phrasebook, phrase } from '@synod/core/tracing';
 import type { Command } from './command.js';
 import type { Prefixes } from './instance-numbering.js';
 
@@ -8,6 +8,9 @@ export interface Formatters {
   readonly instance: (instance: number) => string;
   readonly after: (dependencies: Prefixes) => string;
 }
+
+/** Prints a message under its current name, for a `kind` that is a former name. */
+const named = (name: string) => (fields: Fields) => phrase(undefined, name, fields);
 
 /**
  * Builds the templates that render Egalitarian Paxos messages and events in transcripts, in the paper's terms. The given formatters render
@@ -46,6 +49,16 @@ export const phrasesWith = ({ command, instance, after }: Formatters): Phraseboo
       carry: (fields) => `lead ${commandText(fields)} for me`,
       carried: 'the outcome of call {call}',
       notCarried: ({ call, isLost }) => (isLost === true ? `the outcome of call ${call} is unknown` : `I cannot lead call ${call}`),
+      notLed: named('assignRefused'),
+      recall: named('decisionsAfterSnapshotRequest'),
+      recalled: named('decisionsAfterSnapshotResponse'),
+      more: named('moreDecisions'),
+      help: named('sendSnapshot'),
+      skipped: named('snapshotInstalled'),
+      greet: named('forwardHello'),
+      greeted: named('forwardHelloReply'),
+      enrol: named('recordDataDirectory'),
+      enrolled: named('dataDirectoryRecorded'),
     },
     events: {
       start: ({ members }) => `starts as one of ${(members as readonly string[]).join(', ')}`,

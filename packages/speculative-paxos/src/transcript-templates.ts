@@ -1,8 +1,11 @@
-import type { Fields, Phrasebook } from '@synod/core/tracing';
+import { type Fields, type Phrasebook, phrase } from '@synod/core/tracing';
 import type { Command } from './command.js';
 import type { AcceptorMatch } from './events.js';
 
 const count = (commands: unknown): number => (commands as readonly unknown[]).length;
+
+/** Prints a message under its current name, for a `kind` that is a former name. */
+const named = (name: string) => (fields: Fields) => phrase(undefined, name, fields);
 
 /** Returns the transcript phrases for Speculative Paxos, in the terms of the paper. `describe` describes a command. */
 export const phrasesWith = (describe: (command: Command) => string): Phrasebook => {
@@ -25,6 +28,10 @@ export const phrasesWith = (describe: (command: Command) => string): Phrasebook 
       reported: ({ view, last, chosen, commands }) =>
         `promised view ${view}; I am in ${last}, with ${chosen} chosen, and ${count(commands)} reported`,
       tooFar: 'you are too far behind to lead view {view}',
+      timeIs: named('clockReading'),
+      greeted: named('helloReply'),
+      enrol: named('recordDataDirectory'),
+      enrolled: named('dataDirectoryRecorded'),
     },
     events: {
       start: ({ members }) => `starts as one of ${(members as readonly string[]).join(', ')}`,

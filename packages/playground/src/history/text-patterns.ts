@@ -10,7 +10,7 @@
  * order.
  */
 export const SIMPLIFICATIONS: readonly (readonly [pattern: RegExp, replacement: string])[] = [
-  [/enrol me(?: in epoch \d+)?/, 'may I vote?'],
+  [/(?:enrol me|record my data directory)(?: in epoch \d+)?/, 'may I vote?'],
   [/(?:enrolled|data directory recorded)(?: in epoch \d+)?/, 'your disk on record'],
   [/(?:probe|pre-vote): no leader for \d+ ms\?/, 'is the leader alive?'],
   [/(?:probed|pre-vote response): no leader/, 'no leader'],
@@ -49,11 +49,11 @@ export const labelOf = (description: string): string =>
     .replace(/ \([^)]*\)/, '');
 
 const MESSAGE_KINDS: readonly (readonly [pattern: RegExp, kind: string])[] = [
-  [/^(?:prepare|enrol me|probe:|pre-vote:|what have you promised|promise view)/, 'prepare'],
+  [/^(?:prepare|enrol me|record my data directory|probe:|pre-vote:|what have you promised|promise view)/, 'prepare'],
   [/^(?:promised?|probed|pre-vote response|enrolled|data directory recorded)\b/, 'promise'],
+  [/^(?:nack|accept rejected)\b/, 'nack'],
   [/^(?:accept|propose|pre-accept)\b/, 'accept'],
   [/^(?:accepted|voted|pre-accepted)\b/, 'accepted'],
-  [/^nack\b/, 'nack'],
 ];
 
 /** Returns the kind of Paxos message that a description corresponds to. Saved recordings do not store message kinds. */

@@ -19,7 +19,7 @@ export const registerPhrases: Phrasebook = {
     accept: (fields) => `accept ${formatValue(fields.ballot)} for ${fields.key}: ${formatState(fields)}${formatNext(fields)}`,
     accepted: (fields) => `accepted ${formatValue(fields.ballot)} for ${fields.key}${formatNext(fields)}`,
     nack: 'nack {ballot} for {key}: promised {promised}',
-    outdated: 'outdated: the deletion counter is {age}',
+    outdated: 'fenced: the deletion counter is {age}',
     survey: 'which rounds are promised?',
     surveyed: 'promised up to round {round}',
     list: 'term {term} starts; list keys from {from} on',
@@ -33,6 +33,8 @@ export const registerPhrases: Phrasebook = {
     erased: ({ key, gone }) => (gone ? `erased ${key}` : `${key} was not erased`),
     request: 'request {id}: {change} of {key}',
     clockIs: 'my clock shows {clock}',
+    enrol: 'record my data directory',
+    enrolled: 'data directory recorded',
     reply: 'reply to {id}: {status}',
   },
   events: {

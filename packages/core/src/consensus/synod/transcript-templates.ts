@@ -31,11 +31,11 @@ export const synodPhrasesWith = (describeTraceValue: (value: unknown) => string)
       leaderIs: '{node} has a higher ballot',
       enrol: ({ epochs }) => {
         const { epoch } = lastEpochOf(epochs as DataEpochs);
-        return epoch === 0 ? 'enrol me' : `enrol me in epoch ${epoch}`;
+        return epoch === 0 ? 'record my data directory' : `record my data directory in epoch ${epoch}`;
       },
       enrolled: ({ recorded }) => {
         const { epoch } = recorded as DataEpoch;
-        return epoch === 0 ? 'enrolled' : `enrolled in epoch ${epoch}`;
+        return epoch === 0 ? 'data directory recorded' : `data directory recorded in epoch ${epoch}`;
       },
     },
     events: {

@@ -69,7 +69,7 @@ export const multiPaxosPhrases: Phrasebook = {
     probed: ({ silent }) => `pre-vote response: ${silent ? 'no leader' : 'leader is alive'}`,
     enrol: ({ epochs }) => {
       const { epoch } = lastEpochOf(epochs as DataEpochs);
-      return epoch === 0 ? 'enrol me' : `enrol me in epoch ${epoch}`;
+      return epoch === 0 ? 'record my data directory' : `record my data directory in epoch ${epoch}`;
     },
     enrolled: ({ recorded }) => {
       const { epoch } = recorded as DataEpoch;
