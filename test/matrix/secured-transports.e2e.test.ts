@@ -4,7 +4,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { byTier } from '../support/tier.js';
 import { SecuredDeployment } from './secured-deployment.js';
-import { CLIENT } from './secured-transports.js';
+import { CLIENT, NODES } from './secured-transports.js';
+import { whileRetrying } from './web-tier.js';
 
 /** With 100 kB each, the snapshot needs several NATS messages. In the deep tier, it exceeds the largest frame of every transport. */
 const LARGE_KEYS = Array.from({ length: byTier(50, 1_000) }, (_, i) => `large-${i}`);
@@ -38,38 +39,47 @@ test.each([
   ['TCP with TLS', 'tcp'],
   ["NATS with TLS and the manual's permissions", 'nats'],
   ['ZeroMQ with CURVE', 'zmq'],
-] as const)('over %s, a cluster serves a client while it grows and replaces a volume, and its backup is restored', async (_, transport) => {
-  const shop = await SecuredDeployment.open(transport, 'shop');
-  await shop.start('a', 'b', 'c');
-  await shop.start(CLIENT);
-  let digests: unknown[] = [];
+] as const)(
+  'over %s, a cluster serves a web tier while it grows and replaces a volume, and its backup is restored',
+  async (_, transport) => {
+    const shop = await SecuredDeployment.open(transport, 'shop');
+    await shop.start('a', 'b', 'c');
+    await shop.start(CLIENT);
+    const client = shop.program(CLIENT);
+    let digests: unknown[] = [];
 
-  const count = await whileWriting(shop, async () => {
-    await shop.start('d');
-    await shop.program('a').prints('members: a, b, c, d');
-    digests = await callLargeActors(shop, CLIENT, 'fill');
+    const count = await whileWriting(shop, async () => {
+      await shop.start('d');
+      await shop.program('a').prints('members: a, b, c, d');
+      digests = await callLargeActors(shop, CLIENT, 'fill');
 
-    await shop.program('a').kill();
-    rmSync(shop.processes.dataOf('a'), { recursive: true });
-    await expect.poll(() => findingsAt(shop, 'd'), COMMAND_POLL).toContainEqual(expect.objectContaining({ code: 'AWAY', nodes: ['a'] }));
-    await shop.start('a');
-    await shop.program('a').prints('installed a snapshot');
-    await expect.poll(() => findingsAt(shop, 'd'), COMMAND_POLL).toEqual([]);
+      await whileRetrying(shop, async () => {
+        await shop.program('a').kill();
+        rmSync(shop.processes.dataOf('a'), { recursive: true });
+        await expect
+          .poll(() => findingsAt(shop, 'd'), COMMAND_POLL)
+          .toContainEqual(expect.objectContaining({ code: 'AWAY', nodes: ['a'] }));
+        await shop.start('a');
+        await shop.program('a').prints('installed a snapshot');
+        await expect.poll(() => findingsAt(shop, 'd'), COMMAND_POLL).toEqual([]);
 
-    // Without b, a majority of the four members needs the votes of both the added and the replaced node.
-    expect(await shop.program('b').kill('SIGTERM')).toBe(0);
-    expect(await shop.call('a', 'votes', 'add')).toBe(1);
-  });
+        // Without b, a majority of the four members needs the votes of both the added and the replaced node.
+        expect(await shop.program('b').kill('SIGTERM')).toBe(0);
+        expect(await shop.call('a', 'votes', 'add')).toBe(1);
+        await shop.start('b');
+      });
+    });
 
-  const backup = join(shop.processes.directory, 'shop.backup');
-  expect(await shop.synod('a', 'backup', backup)).toEqual([0, expect.any(String)]);
-  expect(shop.output.match(SECURITY_WARNING)).toBeNull();
-  await Promise.all([CLIENT, 'a', 'c', 'd'].map((id) => shop.program(id).kill()));
+    const backup = join(shop.processes.directory, 'shop.backup');
+    expect(await shop.synod('a', 'backup', backup)).toEqual([0, expect.any(String)]);
+    expect(shop.output.match(SECURITY_WARNING)).toBeNull();
+    await Promise.all([client.kill(), ...NODES.map((id) => shop.program(id).kill())]);
 
-  const restored = await SecuredDeployment.open(transport, 'shop-2');
-  expect(await restored.spawn('a', { SYNOD_RESTORE: backup }).ending()).toEqual([0, expect.any(String)]);
-  await restored.start('a', 'b', 'c');
-  expect(await restored.call('b', 'orders', 'add')).toBe(count + 1);
-  expect(await callLargeActors(restored, 'c', 'digest')).toEqual(digests);
-  expect(restored.output.match(SECURITY_WARNING)).toBeNull();
-});
+    const restored = await SecuredDeployment.open(transport, 'shop-2');
+    expect(await restored.spawn('a', { SYNOD_RESTORE: backup }).ending()).toEqual([0, expect.any(String)]);
+    await restored.start('a', 'b', 'c');
+    expect(await restored.call('b', 'orders', 'add')).toBe(count + 1);
+    expect(await callLargeActors(restored, 'c', 'digest')).toEqual(digests);
+    expect(restored.output.match(SECURITY_WARNING)).toBeNull();
+  },
+);
