@@ -48,7 +48,7 @@ test.each<{ name: string; settings?: MultiPaxosSettings; order?: [string, string
   { name: 'an election part', order: ['b', 'a'] },
   { name: 'a worker thread', threads: 1 },
 ])('leadership moves safely through a witness, with $name', ({ settings = {}, order, threads = 0 }) => {
-  const logParts = () => [multiPaxos(settings), ...(order ? [election(() => order)] : [])] as const;
+  const elections = () => (order ? [election(() => order)] : []);
   const [preferred, other] = order ?? ['a', 'b'];
   const run = (seed: number, faults = allFaults) =>
     simulate({
@@ -57,10 +57,11 @@ test.each<{ name: string; settings?: MultiPaxosSettings; order?: [string, string
       group: ({ recorder }) =>
         group(
           'list',
-          ...logParts(),
+          multiPaxos(settings),
           stateMachine(() => new RecordingMachine(recorder)),
+          ...elections(),
         ),
-      besides: () => [group('idle', ...logParts(), counter)],
+      besides: () => [group('idle', multiPaxos(settings), counter, ...elections())],
       storage: ({ disk }) => logStorage({ disk, segmentBytes: 65_536 }),
       workload: listWorkload(600),
       invariants: [exactlyOnce, linearizableList],
