@@ -1,4 +1,5 @@
 export {
+  type ActorCallOptions,
   type ActorClass,
   type ActorClasses,
   type ActorCollection,
@@ -29,6 +30,10 @@ export {
   MethodError,
   type Migration,
   type PageOptions,
+  type RemoteActorCollection,
+  type RemoteActorsClient,
+  type RemoteActorsOptions,
+  remoteActors,
   type Sender,
   type StateOf,
   type StoreStats,

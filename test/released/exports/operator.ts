@@ -10,6 +10,7 @@ export {
   type OperatorOptions,
   type OperatorStatus,
   openTelemetry,
+  openTelemetryTracing,
   operator,
   type RecorderOptions,
   recorder,

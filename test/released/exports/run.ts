@@ -1,1 +1,9 @@
-export { type NodeSettings, type RunNodeOptions, runNode, type Served } from '@synod/run';
+export {
+  type ClientSettings,
+  type ConnectOptions,
+  connect,
+  type NodeSettings,
+  type RunNodeOptions,
+  runNode,
+  type Served,
+} from '@synod/run';
