@@ -9,7 +9,7 @@ import type { Run } from './run.js';
 
 const PROBE_WRITES_PER_CALLER = 20;
 /** Each run opens new connections, so it lasts this multiple of `seconds`. */
-const DURATION_FACTOR = 2;
+const DURATION_FACTOR = 6;
 
 /** `redis-benchmark` takes a number of writes and no duration, so a short probe estimates the rate first. */
 const runFor = async (client: NativeClient, callers: number, seconds: number): ReturnType<NativeClient> => {
