@@ -6,7 +6,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { availableParallelism } from 'node:os';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { buildVersion, withVersion } from './build-version.js';
 import { root } from './packages.js';
 
@@ -54,6 +54,12 @@ const CHECKERS = ['--checkers', String(Math.min(4, availableParallelism()))];
 
 const isPackage = (folder) => folder.startsWith('packages/');
 
+/** A standalone example's own `tsconfig.json` has no project references, so the workspace builds it with another. */
+const projectOf = (folder) => {
+  const config = join(dirname(folder), '.workspace', `${basename(folder)}.json`);
+  return existsSync(resolve(root, config)) ? config : folder;
+};
+
 /**
  * Compiles the projects in `folders` and those they reference, or all projects if the list is empty. `flags` are for the compiler. Returns
  * its exit code.
@@ -69,7 +75,10 @@ export const compile = (folders, flags = []) => {
     for (const name of ['dist', 'tsconfig.tsbuildinfo']) rmSync(join(project, name), { recursive: true, force: true });
   }
   const tsc = join(dirname(createRequire(import.meta.url).resolve('typescript/package.json')), 'bin/tsc');
-  const { status } = spawnSync(process.execPath, [tsc, '-b', ...CHECKERS, ...flags, ...folders], { cwd: root, stdio: 'inherit' });
+  const { status } = spawnSync(process.execPath, [tsc, '-b', ...CHECKERS, ...flags, ...folders.map(projectOf)], {
+    cwd: root,
+    stdio: 'inherit',
+  });
   const version = join(root, 'packages/core/dist/version.js');
   if (status === 0 && existsSync(version)) stampVersion(version);
   return status ?? 1;

@@ -1,5 +1,5 @@
 /** Lets the examples import `synod` in this workspace, as they do in a user's project. */
-import { existsSync, mkdirSync, rmSync, symlinkSync } from 'node:fs';
+import { existsSync, lstatSync, mkdirSync, symlinkSync, unlinkSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { packageNames, readSynod, root, writeFiles } from './packages.js';
 
@@ -21,9 +21,11 @@ export const linkExamples = () => {
   mkdirSync(dist, { recursive: true });
   writeFiles(folder, [['package.json', JSON.stringify({ name, type, exports })]]);
   for (const each of packageNames()) {
-    if (existsSync(join(dist, each))) continue;
-    rmSync(join(dist, each), { recursive: true, force: true });
-    symlinkSync(relative(dist, join(root, 'packages', each, 'dist')), join(dist, each), 'junction');
+    const link = join(dist, each);
+    if (existsSync(link)) continue;
+    // A link dangles until its package is built or, on Windows, after the checkout has moved.
+    if (lstatSync(link, { throwIfNoEntry: false })) unlinkSync(link);
+    symlinkSync(relative(dist, join(root, 'packages', each, 'dist')), link, 'junction');
   }
   const forwarders = Object.entries(MERGED).map(([example, program]) => [`${example}/dist/main.js`, `import '../../${program}';\n`]);
   writeFiles(join(root, 'examples'), forwarders);
