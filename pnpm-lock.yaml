@@ -695,6 +695,9 @@ importers:
       '@synod/epaxos':
         specifier: workspace:^
         version: link:../packages/epaxos
+      '@synod/example-custom-transport':
+        specifier: workspace:^
+        version: link:../examples/custom-transport
       '@synod/fast-paxos':
         specifier: workspace:^
         version: link:../packages/fast-paxos

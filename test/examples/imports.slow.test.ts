@@ -43,3 +43,8 @@ test.each(['', '/core/multi-paxos', '/fast-paxos'])('in the workspace, synod%s i
   const inExample = createRequire(join(ROOT, 'examples/quickstart/package.json'));
   expect(inExample.resolve(`synod${path}`)).toBe(createRequire(import.meta.url).resolve(`@synod${path || '/core'}`));
 });
+
+test.each(['', '/testing'])('the released name @synod/example-custom-transport%s resolves', (path) => {
+  const file = createRequire(import.meta.url).resolve(`@synod/example-custom-transport${path}`);
+  expect(file).toBe(join(ROOT, `examples/custom-transport/dist${path}/index.js`));
+});
