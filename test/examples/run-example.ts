@@ -12,9 +12,8 @@ export const startExample = (path: string, ...args: readonly string[]): Program 
   return program;
 };
 
-/** Runs an example, asserts that it exits with 0, and returns its stdout. */
-export const outputOf = async (path: string, ...args: readonly string[]): Promise<string> => {
-  const program = startExample(path, ...args);
+/** Asserts that a program that has just been started exits with 0, and returns its stdout. */
+export const stdoutOf = async (program: Program): Promise<string> => {
   let stdout = '';
   program.child.stdout?.on('data', (text: string) => {
     stdout += text;
@@ -22,3 +21,6 @@ export const outputOf = async (path: string, ...args: readonly string[]): Promis
   expect(await program.code, program.output).toBe(0);
   return stdout;
 };
+
+/** Runs an example, asserts that it exits with 0, and returns its stdout. */
+export const outputOf = (path: string, ...args: readonly string[]): Promise<string> => stdoutOf(startExample(path, ...args));

@@ -168,7 +168,10 @@ describe('the tarballs, with the current versions of their dependencies,', () =>
     for (const path of tarballs.all) {
       const { messages, pkg } = await publint({ pack: { tarball: new Uint8Array(await readFile(path)).buffer }, level: 'warning' });
       // Unlike a published package, a tarball names its Synod dependencies as files.
-      const problems = messages.filter(({ code, path }) => code !== 'LOCAL_DEPENDENCY' || !path[1]?.startsWith('@synod/'));
+      const problems = messages
+        .filter(({ code, path }) => code !== 'LOCAL_DEPENDENCY' || !path[1]?.startsWith('@synod/'))
+        // An example's `exports` field applies once it is copied out of the package.
+        .filter((one) => one.code !== 'NESTED_PACKAGE_JSON_FIELD_IGNORED' || !one.args.filePath.startsWith('./examples/'));
       expect(problems.map((problem) => `${pkg.name}: ${formatMessage(problem, pkg)}`)).toEqual([]);
     }
   });
@@ -237,8 +240,9 @@ describe('the tarballs, with the current versions of their dependencies,', () =>
       await project.on(nodeExecutable('20.19.0')).install('./vendor/synod.tgz');
     });
 
-    test("run the README's program and actors on disk, and include the manual", async () => {
+    test("run the README's program, the chat's actors and actors on disk, and include the manual", async () => {
       await expectReadmeProgramToRun(project);
+      await expectChatToRun(project);
       await expectRunNodeToRun(project);
       await expectWholeManual(project);
       const listed = await project.execute('npm', 'ls', '--all');

@@ -10,7 +10,7 @@ import { withRegistryAccess } from '../support/registry-access.js';
 import { removeTree } from '../support/remove-tree.js';
 
 const run = promisify(execFile);
-const TUNE_V8 = fileURLToPath(new URL('../support/tune-v8.cjs', import.meta.url));
+export const TUNE_V8 = fileURLToPath(new URL('../support/tune-v8.cjs', import.meta.url));
 
 /** A user's project, in a folder outside this repository whose name contains a space. */
 export class Project {
