@@ -125,8 +125,8 @@ export class Directory implements Role<DirectoryMessage> {
 
   // ── other nodes ────────────────────────────────────────────────────────────────────────────────────────────────────
 
-  gossip({ ask, places, groups, founders }: Gossip, { node }: Address): void {
-    this.#rolesCheck.compare(node, founders);
+  gossip({ ask, places, groups }: Gossip, { node }: Address): void {
+    this.#rolesCheck.compare(node, places);
     if (ask === 'nothing') this.#polls.set(node, { unanswered: 0, due: this.context.now() + POLL_INTERVAL_MS });
     const learned = this.#mergeGossip({ places, groups }, node);
     if ((this.#groups.has(node) || this.#peerAddresses.has(node)) && this.#foreignGroups.learn(node, places)) this.#persist();
@@ -203,8 +203,8 @@ export class Directory implements Role<DirectoryMessage> {
     const { places, groups } = this.#gossipState;
     const areMembers = this.#groups.has(this.#self) && this.#groups.has(node);
     const own = advertisement(areMembers ? this.#groups.groupsWithout(node) : []);
-    const founders = areMembers ? this.#rolesCheck.founders : undefined;
-    this.effects.send(this.context.address(DIRECTORY, node), { kind: 'gossip', ask, places: [...places, own], groups, founders });
+    const roles = areMembers ? this.#rolesCheck.advertisement : [];
+    this.effects.send(this.context.address(DIRECTORY, node), { kind: 'gossip', ask, places: [...places, own, ...roles], groups });
   }
 
   /** True if `node` answers this node's periodic gossip requests: it is being polled, and at most the latest request is unanswered. */

@@ -1,7 +1,10 @@
 import type { Logger } from '../../actor/logger.js';
 import { oneLine } from '../../text/sanitize-line.js';
 import { ALL_ROLES, type Topology } from '../../wiring/topology.js';
-import { type Founder, foundersOf } from './messages.js';
+import { foundersOf, type PeerAddress } from './messages.js';
+
+/** Gossip carries a node's roles as the address of a pseudo node with this prefix, because 0.3 refuses a frame with a new field. */
+const ROLES_PREFIX = '@roles:';
 
 const formatRoles = (roles: readonly string[]): string => (roles.includes(ALL_ROLES) ? 'all roles' : [...roles].sort().join('+'));
 
@@ -10,8 +13,8 @@ const formatRoles = (roles: readonly string[]): string => (roles.includes(ALL_RO
  * work together, but wait for replicas or leaders that do not exist.
  */
 export class InitialRolesCheck {
-  /** The topology to gossip. Undefined if every node has all roles: a peer with other roles then sends its own. */
-  readonly founders: readonly Founder[] | undefined;
+  /** The topology to gossip. Empty if every node has all roles: a peer with other roles then sends its own. */
+  readonly advertisement: readonly PeerAddress[];
   readonly #reportedPeers = new Set<string>();
 
   constructor(
@@ -19,16 +22,20 @@ export class InitialRolesCheck {
     private readonly logger: Logger,
   ) {
     const founders = foundersOf(topology);
-    this.founders = founders.every(({ roles }) => roles.includes(ALL_ROLES)) ? undefined : founders;
+    this.advertisement = founders.every(({ roles }) => roles.includes(ALL_ROLES))
+      ? []
+      : founders.map(({ node, roles }) => ({ node: ROLES_PREFIX + node, at: formatRoles(roles), moves: 0 }));
   }
 
-  compare(peer: string, founders: readonly Founder[] = []): void {
+  compare(peer: string, addresses: readonly PeerAddress[]): void {
     const ownRolesOf = (node: string): string => formatRoles(this.topology.roles(node));
-    const other = founders.find(({ node, roles }) => this.topology.nodes.includes(node) && formatRoles(roles) !== ownRolesOf(node));
+    const other = addresses
+      .flatMap(({ node, at }) => (node.startsWith(ROLES_PREFIX) ? { node: node.slice(ROLES_PREFIX.length), roles: at } : []))
+      .find(({ node, roles }) => this.topology.nodes.includes(node) && roles !== ownRolesOf(node));
     if (other === undefined || this.#reportedPeers.has(peer)) return;
     this.#reportedPeers.add(peer);
     this.logger.error(
-      `the initial roles differ between nodes: ${other.node} has ${ownRolesOf(other.node)} here, but ${oneLine(formatRoles(other.roles))} on node ${peer}. Start every node with the same SYNOD_ROLES or "cluster", and change roles with "synod members"`,
+      `the initial roles differ between nodes: ${other.node} has ${ownRolesOf(other.node)} here, but ${oneLine(other.roles)} on node ${peer}. Start every node with the same SYNOD_ROLES or "cluster", and change roles with "synod members"`,
     );
   }
 }
