@@ -72,6 +72,15 @@ export const legacyText = {
   /** Returns `Transport.kind` without its encryption: "TCP" for "TCP with TLS". */
   plainTransport: (kind: string): string => kind.replace(/ with .*/, ''),
 
+  /**
+   * Extracts the address option, and the peer of `peers.NODE`, from the message of a transport's `ConfigurationError`.
+   * @deprecated Use the `option` of the error's `BAD_ENDPOINT` diagnosis.
+   */
+  addressOption(message: string): { readonly option?: string | undefined; readonly peer?: string | undefined } {
+    const [, option, peer] = /^(?:tcp|zmq)Transport: (bind|listen|door|peers\.([A-Za-z0-9_-]+))\b/.exec(message) ?? [];
+    return { option, peer };
+  },
+
   /** Replaces the names of the `tls` options in a message with those of their environment variables. */
   withTlsVariables: (text: string): string =>
     text.replace(/\btls\.(key|cert|ca|wildcard)\b/g, (_, field: string) => `SYNOD_TLS_${field.toUpperCase()}`),
