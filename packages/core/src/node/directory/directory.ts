@@ -36,6 +36,8 @@ const INITIAL_RETRY_DELAY_MS = 1_000;
 const UPDATE_BATCH_DELAY_MS = 50;
 /** Number of unanswered gossip requests (about eight minutes) after which peer discovery forgets a node that is not a member. */
 const MAX_UNANSWERED_POLLS = 20;
+/** Gives a member that is still starting about half a minute to advertise its address. */
+const POLLS_UNTIL_ADDRESS_WARNING = 5;
 
 /** The local node's configuration, as far as peer discovery (`Directory`) needs it. */
 export interface DirectoryContext {
@@ -130,7 +132,10 @@ export class Directory implements Role<DirectoryMessage> {
     if (ask === 'nothing') this.#polls.set(node, { unanswered: 0, due: this.context.now() + POLL_INTERVAL_MS });
     const learned = this.#mergeGossip({ places, groups }, node);
     if ((this.#groups.has(node) || this.#peerAddresses.has(node)) && this.#foreignGroups.learn(node, places)) this.#persist();
-    if (ask === 'again') this.#peerAddresses.probeAdvertised(node);
+    if (ask === 'again') {
+      this.#peerAddresses.probeAdvertised(node);
+      this.#peerAddresses.warnIfUnknown(node);
+    }
     if (ask !== 'nothing') this.#send(node, 'nothing');
     // An unresponsive peer is running again. Only a reply proves that it is reachable, and the next retry may be half a minute away.
     if (this.#polls.has(node) && !this.#isResponsive(node)) this.#send(node, 'answer');
@@ -183,6 +188,7 @@ export class Directory implements Role<DirectoryMessage> {
           continue;
         }
         if (poll.unanswered > 0 || this.#peerAddresses.isUnreachable(node)) this.#peerAddresses.probeAdvertised(node);
+        if (poll.unanswered >= POLLS_UNTIL_ADDRESS_WARNING) this.#peerAddresses.warnIfUnknown(node);
         const ask = poll.unanswered > 0 ? 'again' : 'answer';
         this.#send(node, ask);
         poll.due = now + Math.min(POLL_INTERVAL_MS, INITIAL_RETRY_DELAY_MS * 2 ** poll.unanswered++);

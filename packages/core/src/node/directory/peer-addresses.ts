@@ -116,8 +116,8 @@ export class PeerAddresses {
    */
   probeAdvertised(node: string): void {
     const address = this.#advertised.get(node);
-    if (address === undefined) this.#warnNoAddress(node);
-    else if ((address.moves > 0 || !this.#configured.has(node)) && (this.#inUse.get(node) !== address.at || parseDualAddress(address.at)))
+    if (address === undefined) return;
+    if ((address.moves > 0 || !this.#configured.has(node)) && (this.#inUse.get(node) !== address.at || parseDualAddress(address.at)))
       this.effects.send(this.context.address('node'), { kind: 'probe', at: address.at });
   }
 
@@ -141,11 +141,12 @@ export class PeerAddresses {
     return true;
   }
 
-  #warnNoAddress(node: string): void {
-    if (this.#warned || this.#configured.has(node) || !this.groups.has(node)) return;
+  /** Warns once if the member `node` has no known address. */
+  warnIfUnknown(node: string): void {
+    if (this.#warned || this.has(node) || this.#configured.has(node) || !this.groups.has(node)) return;
     this.#warned = true;
     this.context.logger.warn(
-      `node ${node} has not advertised an address, so this node can only reply to it. Configure its transport with the host name of its machine, or run a version of Synod on it that advertises addresses`,
+      `node ${node} has not advertised an address, so this node can only reply to it. If it is running, configure its transport with the host name of its machine, or run a version of Synod on it that advertises addresses`,
     );
   }
 }
