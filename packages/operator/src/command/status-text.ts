@@ -1,6 +1,7 @@
 import { actorReportsOf } from './cluster/actor-status.js';
 import { type ClusterView, type GroupView, isGroupWide, isUp, type NodeView, unqueriedNodes } from './cluster/cluster-view.js';
 import { unresponsiveText } from './cluster/unresponsive-text.js';
+import { hasProblems } from './diagnosis/diagnosis.js';
 import { type Finding, groupByValue } from './diagnosis/finding.js';
 import { writeTurnOf } from './diagnosis/long-write-locks.js';
 import { bytesText, CAUSE_LABELS, counted, countText, formatList, groupsText, msText, table } from './format.js';
@@ -27,7 +28,7 @@ export const statusText = (clusterView: ClusterView, findings: readonly Finding[
           `Only ${formatList(responded)} responded. For the full status of ${formatList(others)}, pass all ports: --at HOST:PORT,HOST:PORT`,
         ]
       : []),
-    ...(findings.length > 0 ? ['', 'Run "synod why" for causes and remedies'] : []),
+    ...(findings.length > 0 ? ['', `Run "synod why" for ${hasProblems(findings) ? 'causes and remedies' : 'notes'}`] : []),
   ];
 };
 

@@ -212,6 +212,15 @@ test('for a node that was started twice, the advice is to stop the second proces
   expect(foundIn(answer('a', refused('from 10.0.0.9', 20_000)), answer('c'))).toEqual([]);
 });
 
+test.each([
+  [{}, /^Repair the network between c /],
+  [{ refusal: 'a message from a for a group with other shared options' }, /^Give c the same .* maxFrameBytes/],
+])('the advice for a node without a quorum depends on whether it refuses messages: %o', (changed, advice) => {
+  const groups = { counters: { roles: [], obstacle: 'waiting for a and b' } };
+  const findings = foundIn(answer('a'), answer('b'), answer('c', { ...changed, groups }));
+  expect(findings.find(({ code }) => code === 'SERVES_NOBODY')?.advice).toMatch(advice);
+});
+
 test('refused messages are reported once', () => {
   const refusal = 'a frame of another cluster';
   const warnings = [{ event: 'frame refused', reason: `cluster: ${refusal}`, at: 999_000 }];

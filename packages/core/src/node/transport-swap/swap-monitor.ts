@@ -10,7 +10,7 @@ const ROUND_MS = 500;
 const REPLY_TTL_ROUNDS = 4;
 /** A member is considered down after this silence, which exceeds the max interval between heartbeats. */
 const MEMBER_TTL_ROUNDS = 12;
-/** Exceeds the interval at which an idle client polls the members. */
+/** Exceeds the interval at which an idle client polls the members. The advice of `synod why` states this period. */
 const PEER_TTL_ROUNDS = 80;
 
 interface Peer {

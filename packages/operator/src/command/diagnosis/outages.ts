@@ -136,7 +136,11 @@ const cutOffNodes: Explainer = (outages, { nodes }) => {
   return outages.flatMap((outage) => {
     const cutOff = outage.nodes.filter((node) => !isExplained(node));
     if (cutOff.length === 0) return [];
-    const advice = `Repair the network between ${formatList(cutOff)} and the other nodes; until then, send requests to them.`;
+    const names = formatList(cutOff);
+    // The refused frames may come from another cluster, so the network remains a possible cause.
+    const advice = nodes.some(({ name, status }) => cutOff.includes(name) && status?.refusal !== undefined)
+      ? `Give ${names} the same cluster name, groups, protocol options and maxFrameBytes as the other nodes; until then, send requests to them. If the settings already match, check the network.`
+      : `Repair the network between ${names} and the other nodes; until then, send requests to them.`;
     return [{ ...findingOf({ ...outage, nodes: cutOff }, advice), code: 'SERVES_NOBODY', short: 'unavailable' }];
   });
 };

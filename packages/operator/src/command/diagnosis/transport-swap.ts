@@ -49,7 +49,10 @@ export const transportSwaps: Check = ({ nodes }) => {
       code: 'TRANSPORT_SWAP',
       weight: 'note',
       text: `Transport swap: ${steps.map(([step, names]) => `${formatList(names)} ${names.length === 1 ? 'is' : 'are'} ${step}`).join('; ')}.`,
-      advice: clients.length === 0 ? '' : `Before step 3, move the clients that recently used the old transport: ${formatList(clients)}.`,
+      advice:
+        clients.length === 0
+          ? ''
+          : `Before step 3, move the clients that used the old transport in the last 40 s, unless they have exited: ${formatList(clients)}.`,
       short: 'transport swap',
       nodes: nodes.filter(listensOnBoth).map(({ name }) => name),
     },

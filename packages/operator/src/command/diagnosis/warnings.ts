@@ -111,7 +111,8 @@ export const refusals: Check = ({ nodes }) =>
             code: 'FRAMES_REFUSED',
             weight: 'may soon',
             text: `Node ${name} refuses messages from other nodes: ${status.refusal}.`,
-            advice: 'Nodes of one cluster need the same cluster name, groups and protocols; other nodes need different addresses.',
+            advice:
+              'Nodes of one cluster need the same cluster name, groups, protocols and maxFrameBytes; other nodes need different addresses.',
             short: 'refuses messages',
             nodes: [name],
           },
