@@ -79,6 +79,19 @@ test('idle clients fail when their cluster is recreated, and do not pass its id 
   expect(add(cluster)).toBe(2);
 });
 
+test('an idle client fails when its cluster is recreated by a node that first looks for the previous one', () => {
+  const cluster = new VirtualCluster({ topology: colocated(['a']), parts: [counters], mayFail: true })
+    .startAll()
+    .startAll(['web', 'x', 'y']);
+  expect(add(cluster)).toBe(2);
+  cluster
+    .run(12_000)
+    .wipe('a')
+    .start('a', { seeds: ['b'] });
+  expect(cluster.run(6000).failures).toMatchObject(Array(3).fill({ code: 'OTHER_CLUSTER' }));
+  expect(add(cluster, 'a')).toBe(2);
+});
+
 test('a client keeps working if one of three addresses leads to another cluster', () => {
   const cluster = new VirtualCluster({ parts: [counters] }).startAll().startAll(['web']);
   cluster.network.partition(['c'], ['a', 'b']);
