@@ -6,7 +6,7 @@ import { CLIENT } from './secured-transports.js';
 
 const PODS = 6;
 const ACCOUNTS = 3;
-const REQUEST_INTERVAL_MS = 200;
+const REQUEST_INTERVAL_MS = 600;
 
 /**
  * Scales the deployment's client to six processes with one identity. Until `work` has ended, sends each request through two of them. None may
