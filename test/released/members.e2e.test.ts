@@ -21,7 +21,7 @@ const current = new Set(publicMembersOf(fileURLToPath(new URL('../../', import.m
 /** Returns true for the constant of a message kind that the manual does not list, which may be renamed. */
 const isInternalKind = (name = ''): boolean => /^(Fast)?Kind\./.test(name) && !textOf('docs/replace-a-role.md').includes(`| \`${name}\` |`);
 
-test.each(['524464f', '8803312', '3ac3ade5', 'd4863737', '10b70c20', '74f5653d', 'b13e0776', '935859d5'])(
+test.each(['524464f', '8803312', '3ac3ade5', 'd4863737', '10b70c20', '74f5653d', 'b13e0776', '935859d5', '529466f9'])(
   'every export of %s still has its members',
   (commit) => {
     const released = publicMembersOf(fileURLToPath(ReleasedBuild.of(commit).url('.')));

@@ -6,7 +6,7 @@ import { ProcessCluster } from '../support/process-cluster.js';
 import { byTier } from '../support/tier.js';
 import { ReleasedBuild } from './released-build.js';
 
-const RELEASES = ['524464f', '8803312', '3ac3ade5', 'd4863737', '10b70c20', '74f5653d', 'b13e0776', '935859d5'] as const;
+const RELEASES = ['524464f', '8803312', '3ac3ade5', 'd4863737', '10b70c20', '74f5653d', 'b13e0776', '935859d5', '529466f9'] as const;
 type Release = (typeof RELEASES)[number];
 const [FIRST] = RELEASES;
 /** The result of `math.random()` in a script. The first release has no scripts, and the second always returns 0. */
@@ -19,6 +19,7 @@ const RANDOM_RESULT = {
   '74f5653d': /^0\.\d+$/,
   b13e0776: /^0\.\d+$/,
   '935859d5': /^0\.\d+$/,
+  '529466f9': /^0\.\d+$/,
 };
 const RANDOM_SCRIPT = "redis.call('SET', 'drawn', tostring(math.random())) return redis.call('GET', 'drawn')";
 const WRITERS = 3;

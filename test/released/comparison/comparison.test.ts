@@ -81,11 +81,11 @@ test.each([{ stdout: '' }, { stdout: 'sum: 60\n', failure: 'ended with 1' }])(
 const DIFFERENCE = { file: 'p', name: 'sum', before: '0', now: '60' };
 const ENTRY = { file: 'p', name: 'sum', now: '60', reason: 'The rows add up to 60.' };
 
-test.each([ENTRY, { ...ENTRY, now: /^6/ }])('an entry with the result $now explains the difference', (entry) => {
-  expect(judge([DIFFERENCE], [entry], [])).toEqual({ explained: [entry], unexplained: [], stale: [] });
+test('an entry with the exact result explains the difference', () => {
+  expect(judge([DIFFERENCE], [ENTRY], [])).toEqual({ explained: [ENTRY], unexplained: [], stale: [] });
 });
 
-test.each([{ file: 'q' }, { name: 'count' }, { now: '6' }, { now: /^7/ }])('an entry with %o explains nothing, and is stale', (change) => {
+test.each([{ file: 'q' }, { name: 'count' }, { now: '6' }, { now: '600' }])('an entry with %o explains nothing, and is stale', (change) => {
   const entry = { ...ENTRY, ...change };
   expect(judge([DIFFERENCE], [entry], [])).toEqual({ explained: [], unexplained: [DIFFERENCE], stale: [entry] });
 });

@@ -9,9 +9,8 @@ export interface Difference {
   readonly now: string;
 }
 
-export interface AcceptedDifference extends Pick<Difference, 'file' | 'name'> {
-  /** The whole current result, or a pattern for it. It keeps the entry from hiding a second change. */
-  readonly now: string | RegExp;
+/** `now` is the whole current result, so that the entry cannot hide a second change. */
+export interface AcceptedDifference extends Pick<Difference, 'file' | 'name' | 'now'> {
   /** Why the release's result was wrong. */
   readonly reason: string;
 }
@@ -24,7 +23,7 @@ export interface Verdict {
 }
 
 const explains = (entry: AcceptedDifference, { file, name, now }: Difference): boolean =>
-  entry.file === file && entry.name === name && (typeof entry.now === 'string' ? entry.now === now : entry.now.test(now));
+  entry.file === file && entry.name === name && entry.now === now;
 
 /** `skipped` lists the files that a complete run would add. Their entries are not judged, but an entry for an unknown file is stale. */
 export const judge = (differences: readonly Difference[], accepted: readonly AcceptedDifference[], skipped: readonly string[]): Verdict => {
