@@ -6,7 +6,6 @@ import type { InitialSnapshot } from '../../../replication/log/initial-state-ass
 import { ElectionTimeout, type TimeoutPolicy } from '../../election/election-timeout.js';
 import type { JointQuorum } from '../../membership/joint-quorum.js';
 import type { Request } from '../messages.js';
-import type { MembershipView } from '../shared/membership-view.js';
 import type { MultiPaxosOptions } from '../shared/options.js';
 import type { LeaderPart } from './parts.js';
 import { HighestVotes, type Picks } from './phase-1/highest-votes.js';
@@ -29,7 +28,8 @@ export interface Candidates {
  * any node may lead, and the choice is random. A leader yields to a node that precedes it, once that node is stable and has caught up.
  *
  * Safety does not depend on this: ballots ensure it, whichever node campaigns. Nodes therefore need not agree on the order, and it may
- * change. But the group has no leader while all listed nodes are down. The function is called often, and must neither block nor throw.
+ * change. But the group has no leader while all listed members are down. If the list names no member with the role `leader`, the default
+ * order applies, and each new leader logs a warning. The function is called often, and must neither block nor throw.
  */
 export type Election = (candidates: Candidates) => readonly string[];
 
@@ -83,9 +83,11 @@ export interface LeaderStrategies {
   readonly commandsOf?: (entry: Entry) => readonly unknown[];
 }
 
-/** Returns the default strategies, used where neither the group nor its protocol provides one. */
-export const defaultStrategies = (membershipView: MembershipView): Required<LeaderStrategies> => ({
-  election: ({ group }) => membershipView.preferredLeaders(group),
+/** The strategies with their defaults. `LeaderPreference` has the default of `election`. */
+export type ResolvedStrategies = Required<Omit<LeaderStrategies, 'election'>>;
+
+/** The strategies that apply where neither the group nor its protocol provides one. */
+export const DEFAULT_STRATEGIES: ResolvedStrategies = {
   backOff: ({ least, most }, random) => new ElectionTimeout(least, most, random),
   picks: () => new HighestVotes(),
   phase2: (leader) => new Proposals(leader, 'sparing'),
@@ -93,7 +95,7 @@ export const defaultStrategies = (membershipView: MembershipView): Required<Lead
   guard: () => ({ takes: () => true }),
   initialState: () => undefined,
   commandsOf: () => [],
-});
+};
 
 const tokenOf = (name: string) => Symbol.for(`@synod/core/log/${name}`) as ServiceIdentifier<unknown>;
 

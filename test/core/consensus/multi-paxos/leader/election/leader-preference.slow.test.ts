@@ -1,4 +1,4 @@
-import { multiPaxos, replicated, topology } from '@synod/core';
+import { colocated, type MemberChanges, multiPaxos, replicated, topology } from '@synod/core';
 import { type Election, election } from '@synod/core/multi-paxos';
 import { between, calm } from '@synod/core/simulation';
 import { fastPaxos } from '@synod/fast-paxos';
@@ -148,5 +148,40 @@ describe('two data centres and a witness', () => {
         .join('');
     };
     expect([await leadersWith(['acceptor']), await leadersWith(['*'])]).toEqual(['aaa', 'abc']);
+  });
+});
+
+describe('an election part whose nodes leave', () => {
+  const start = (protocol = multiPaxos()) => {
+    const counter = counterOf('counter', protocol, () => ['a', 'b']);
+    const cluster = new VirtualCluster({ topology: colocated([...'abcde']), parts: [counter], network: calm }).startAll();
+    return {
+      cluster,
+      counter,
+      change: (change: MemberChanges) => cluster.settle(cluster.node('c').members.change(change)),
+      warnings: () => cluster.log.filter((line) => line.includes('election(…) lists no member')).length,
+    };
+  };
+
+  test.each([
+    ['Multi-Paxos', multiPaxos()],
+    ['Fast Paxos', fastPaxos()],
+  ])('applies until the last one is removed, and again once one returns, with %s', async (_, protocol) => {
+    const { cluster, counter, change, warnings } = start(protocol);
+    await change({ remove: ['a'] });
+    expect([await write(cluster, counter, 2), warnings()]).toEqual(['b', 0]);
+    await change({ remove: ['b'] });
+    expect([await write(cluster, counter, 2), warnings()]).toEqual([expect.stringMatching(/^[cde]$/), 1]);
+    cluster.crash('a', 'b', 'c', 'd', 'e').startAll([...'cde']);
+    expect(await write(cluster, counter, 2)).toMatch(/^[cde]$/);
+    cluster.wipe('a').start('a');
+    await change({ add: ['a'] });
+    expect(await write(cluster, counter, 14)).toMatch(/a$/);
+  });
+
+  test('lets another member lead once the listed ones have lost the role', async () => {
+    const { cluster, counter, change, warnings } = start();
+    await change({ roles: { a: ['acceptor', 'learner'], b: ['acceptor', 'learner'] } });
+    expect([await write(cluster, counter, 2), warnings()]).toEqual([expect.stringMatching(/^[cde]$/), 1]);
   });
 });

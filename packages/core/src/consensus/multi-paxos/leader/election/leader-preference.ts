@@ -30,15 +30,37 @@ export class LeaderPreference {
 
   constructor(
     private readonly context: ActorContext,
-    private readonly membershipView: Pick<MembershipView, 'witnesses'>,
-    /** Returns the preferred leaders, best first, or an empty list if there is no preference. */
-    readonly order: () => readonly string[],
-    private readonly isExplicit: boolean,
+    private readonly membershipView: Pick<MembershipView, 'witnesses' | 'leaders' | 'preferredLeaders'>,
+    /** Returns the list of the group's `election` part, or undefined if it has none. */
+    private readonly listed: () => readonly string[] | undefined,
   ) {}
+
+  /** Returns the preferred leaders, best first, or an empty list if there is no preference. */
+  readonly order = (): readonly string[] => this.#explicitOrder() ?? this.membershipView.preferredLeaders(this.context.self.group);
 
   /** False if the order only spreads leaders over the nodes, which is not worth a pause of a busy group. */
   get isEnforced(): boolean {
-    return this.isExplicit || this.membershipView.witnesses.length > 0;
+    return this.#explicitOrder() !== undefined || this.membershipView.witnesses.length > 0;
+  }
+
+  /** Called when this node takes office. */
+  warnIfUnlisted(): void {
+    const listed = this.listed();
+    if (listed === undefined || this.#isUsable(listed) || listed.includes(this.context.self.node)) return;
+    this.context.logger.warn('election(…) lists no member with the role leader, so any such member leads. Update its list', {
+      group: this.context.self.group,
+      listed: listed.join(', '),
+    });
+  }
+
+  #explicitOrder(): readonly string[] | undefined {
+    const listed = this.listed();
+    return listed !== undefined && this.#isUsable(listed) ? listed : undefined;
+  }
+
+  /** Returns false for a list that would bar every member from leading, as after the removal of its last node. */
+  #isUsable(listed: readonly string[]): boolean {
+    return listed.length === 0 || listed.some((node) => this.membershipView.leaders.includes(node));
   }
 
   outranks(node: string, other: string): boolean {
