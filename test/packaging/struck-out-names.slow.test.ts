@@ -24,8 +24,9 @@ describe('with the published declarations, an editor strikes out', { timeout: 12
   });
 
   test('an internal member', () => {
-    const text = "declare const transport: import('synod/core/transport').Transport; transport.swap; transport.clientInstance;";
-    expect(struckOutIn([text])).toEqual([['swap']]);
+    const text =
+      "declare const transport: import('synod/core/transport').Transport; transport.capabilities.frameBytesBeforeSwap; transport.clientInstance;";
+    expect(struckOutIn([text])).toEqual([['frameBytesBeforeSwap']]);
   });
 
   test('no name that a built-in transport imports', () => {

@@ -1,4 +1,5 @@
 import type { Transport } from './transport.js';
+import { SWAP } from './transport-swap-interface.js';
 
 /** A node's address on one transport. Either string is empty if the transport does not report it. */
 type KindAndAddress = readonly [kind: string, at: string];
@@ -32,5 +33,5 @@ export const addressesOfKind = (at: string, kind = ''): readonly string[] =>
   parseDualAddress(at)?.flatMap(([each, address]) => (each === kind && address !== '' ? [address] : [])) ?? [at];
 
 /** Converts an advertised address to the candidates that may be passed to `transport`. */
-export const addressesFor = ({ kind, swap }: Pick<Transport, 'kind' | 'swap'>, at: string): readonly string[] =>
+export const addressesFor = ({ kind, [SWAP]: swap }: Pick<Transport, 'kind' | typeof SWAP>, at: string): readonly string[] =>
   swap?.listensOnBoth ? [at] : addressesOfKind(at, kind);

@@ -15,6 +15,9 @@ export interface TransportSwapStatus {
   readonly waiting?: string;
 }
 
+/** The key of a transport's `TransportSwap`. It is a symbol, because a user's transport may have a member of any name. */
+export const SWAP: unique symbol = Symbol.for('@synod/core/transport-swap');
+
 /** The node's view of a transport that `swapTransport` has created. */
 export interface TransportSwap {
   readonly listensOnBoth: boolean;

@@ -65,6 +65,13 @@ const setUp = (
   return { cluster, from, to, counters, start, reason, submit$, write, roll };
 };
 
+test('a transport with its own member `swap` runs, and can be swapped', () => {
+  const { cluster, roll } = setUp({ swap: () => {} }, { swap: 'blue' });
+  expect(cluster.node('a').status().transportSwap).toBeUndefined();
+  roll(1);
+  expect(cluster.node('a').status().transportSwap?.step).toBe(1);
+});
+
 describe.each([
   ['different kinds', {}],
   ['the same kind', { kind: undefined }],

@@ -1,3 +1,4 @@
+import { SWAP } from '../../transport/transport-swap-interface.js';
 import { VERSION } from '../../version.js';
 import type { FoundingWait, NodeStatus } from '../node-status-type.js';
 import type { NodeComponents } from '../startup/node-components.js';
@@ -31,7 +32,7 @@ export const nodeStatus = (
     state,
     ...(foundingWait !== undefined && state === 'starting' && { foundingWait }),
     ...(transport.kind !== undefined && { transport: transport.kind }),
-    ...(transport.swap !== undefined && { transportSwap: transport.swap.status() }),
+    ...(transport[SWAP] !== undefined && { transportSwap: transport[SWAP].status() }),
     ...(oversizedMessage !== undefined && { oversizedMessage }),
     groups: Object.fromEntries(groups.map((each) => [each.group.name, statusOf(each, groupStatusInputs)])),
     handled: groupStatusInputs.system?.handledCount ?? 0,

@@ -3,6 +3,7 @@ import type { SchedulerLike } from 'rxjs';
 import type { Logger } from '../../actor/logger.js';
 import { ConfigurationError } from '../../errors.js';
 import type { Transport } from '../../transport/transport.js';
+import { SWAP } from '../../transport/transport-swap-interface.js';
 import { LOGGER, NODE_IDENTITY, type NodeIdentity, SCHEDULER, TRANSPORT } from '../../wiring/injection-tokens.js';
 import { monotonicScheduler } from '../monotonic-scheduler.js';
 import { isMemberOrJoining } from '../startup/resolved-group.js';
@@ -40,7 +41,7 @@ export const swapTransport = (options: SwapTransportOptions): ContainerModule =>
     logger: Logger | undefined,
   ): Transport => {
     if (from === undefined || to === undefined) throw notTransportError(from === undefined ? 'from' : 'to');
-    if (from.swap ?? to.swap) throw optionError('swaps cannot be nested. Finish one swap before you begin the next');
+    if (from[SWAP] ?? to[SWAP]) throw optionError('swaps cannot be nested. Finish one swap before you begin the next');
     const { maxFrameBytes } = from.capabilities;
     if (step === 3 && to.capabilities.maxFrameBytes > maxFrameBytes)
       logger?.info(`to keep the groups' size limits when you remove swapTransport, give the new transport maxFrameBytes: ${maxFrameBytes}`);
