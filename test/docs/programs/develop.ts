@@ -1,6 +1,7 @@
 import { expect } from 'vitest';
 import type { Program } from '../program.js';
 import { IN_AN_APPLICATION } from '../snippets.js';
+import { CLIENT_ON_FIRST_USE } from './web-tier.js';
 
 const imports = (names: string): string => `import { ${names} } from '@synod/core';`;
 
@@ -195,6 +196,7 @@ export const observed = [total, health, node.status().state];`,
     { excerptOf: 'test/docs/hosts/cluster-mode.mjs' },
     { excerptOf: 'test/docs/hosts/pm2.mjs' },
     { excerptOf: 'test/docs/hosts/synod.mjs' },
+    CLIENT_ON_FIRST_USE,
     { excerptOf: 'test/docs/hosts/instrumentation.mjs' },
     { excerptOf: 'test/docs/hosts.e2e.test.ts' },
     {

@@ -17,6 +17,17 @@ const WITH_VARIABLES = { ']);': '], { env });' };
 const TOP_UP = "await node.of(remote).Account('ada').topUp(1)";
 const observe = (value: string): string => `export const observed = ${value};\nawait node.stop();\nawait server.stop();`;
 
+/** The client that `docs/frameworks.md` shows for Next.js. */
+export const CLIENT_ON_FIRST_USE: Program = {
+  before: `${SERVER}\nconst clients: Awaited<ReturnType<typeof connect>>[] = [];`,
+  replace: { ']);': '], { env });\nclients.push(node);', './actors.js': '../../run/shop.js' },
+  after: `const clientsAtImport = clients.length;
+for (const amount of [1, 2]) await (await actors()).Account('ada').topUp(amount);
+const node = clients[0]!;
+${observe("[clientsAtImport, clients.length, await server.of(served).Account('ada').topUp(4)]")}`,
+  expected: [0, 1, 12],
+};
+
 export const WEB_TIER_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
   'docs/web-tier.md': [
     {
