@@ -87,7 +87,7 @@ test('a request that hangs is named without its query, and the pool is still clo
   const stop = await serve([server, { close }]);
   send(server, '/export?key=secret');
   await once(server, 'request');
-  expect(await stop(20)).toMatch(/waited for the request GET \/export$/);
+  expect(await stop(20)).toMatch(/waited for the request GET \/export\. End .* Object\.close\(\) runs only after .* return \(\) => object/);
   expect(close).toHaveBeenCalledOnce();
   server.closeAllConnections();
   await once(server, 'close');

@@ -1,11 +1,11 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { checkTcpAddresses, deploymentIn } from '../../packages/run/src/node-settings.js';
 import { OperatorPort } from '../../packages/run/src/operator-port.js';
 import { restoreIfRequested } from '../../packages/run/src/restore.js';
-import { peerTlsIn } from '../../packages/run/src/settings/variables.js';
+import { NODE_VARIABLES, peerTlsIn } from '../../packages/run/src/settings/variables.js';
 import { removeTree } from '../support/remove-tree.js';
 
 const CLUSTER = { SYNOD_CLUSTER: 'shop', SYNOD_NODE: 'b', SYNOD_PEERS: 'a=shop-a:7101,b=shop-b:7101', SYNOD_DATA: '/data' };
@@ -44,9 +44,31 @@ test.each<[variables: Record<string, string>, problem: string]>([
   [{ SYNOD_ROLES: 'c=acceptor' }, 'SYNOD_ROLES: found "c"; expected a node of SYNOD_PEERS (a, b)'],
   [{ SYNOD_ROLES: 'b=acceptor,b=learner' }, 'expected each node only once'],
   [{ SYNOD_ROLES: 'a=acceptor,b=learner' }, 'expected a node that keeps the role leader'],
+  [{ SYNOD_ROLE: 'b=acceptor' }, 'SYNOD_ROLE is not a known variable, and SYNOD_ROLES is not set'],
   [{ SYNOD_TOKN: 'x' }, 'SYNOD_TOKN is not a known variable, and SYNOD_TOKEN is not set'],
 ])('%j is refused with the name of the variable', (variables, problem) => {
   expect(() => checkTcpAddresses(deploymentIn({ ...CLUSTER, ...variables }).placement)).toThrow(problem);
+});
+
+test('the spelling check covers every variable of the manual', () => {
+  const manual = readFileSync(new URL('../../packages/run/README.md', import.meta.url), 'utf8');
+  expect(NODE_VARIABLES).toEqual(expect.arrayContaining([...new Set(manual.match(/SYNOD_(?!TLS\b)[A-Z_]+/g))]));
+});
+
+test.each(['SYNOD_PEERS', 'SYNOD_ROLES', 'SYNOD_SEEDS', 'SYNOD_FOUND_WITH', 'SYNOD_CLUSTER'])('a long value of %s is shortened', (name) => {
+  for (const value of ['x'.repeat(120_000), `${'x'.repeat(120_000)}=b:1`, '? '.repeat(60_000)]) {
+    const read = () => deploymentIn({ ...CLUSTER, SYNOD_ADDRESS: 'shop-b:7101', [name]: value });
+    expect(read).toThrow(new RegExp(`^${name}: found .{300,600}$`));
+  }
+});
+
+test.each(['no', 'OFF', '0', 'replicas'])('SYNOD_FOUND_WITH=%s is refused, unless a node may have that name', (name) => {
+  const foundWith = (variables = {}) => deploymentIn({ ...CLUSTER, SYNOD_FOUND_WITH: name, ...variables }).contacts.foundWith;
+  expect(foundWith).toThrow(`SYNOD_FOUND_WITH: found "${name}"; expected either none`);
+  expect(foundWith({ SYNOD_PEERS: `b,${name}` })).toEqual([name]);
+  expect(foundWith({ SYNOD_SEEDS: `${name}=shop-d:7101` })).toEqual([name]);
+  expect(foundWith({ SYNOD_NODE: name, SYNOD_ADDRESS: 'shop-d:7101' })).toEqual([name]);
+  expect(foundWith({ SYNOD_PEERS: 'a,b', SYNOD_FOUND_WITH: `a,b,${name}` })).toEqual(['a', 'b', name]);
 });
 
 test('a security setting that would have no effect is refused', () => {

@@ -65,7 +65,9 @@ const recorderOf = (config: KvConfig, self: NodeConfig): ContainerModule =>
   recorder(config.storage === 'memory' ? {} : { directory: join(dataDirectoryOf(config, self), 'traces') });
 
 const startOptionsOf = (config: KvConfig, { id, address }: NodeConfig): NodeOptions | JoinOptions => {
-  const contacts = contactsIn(process.env, config.transport === 'nats');
+  // A node that joins by address does not know the names of the members.
+  const mayBeNode = (name: string): boolean => config.join !== undefined || config.nodes.some((node) => node.id === name);
+  const contacts = contactsIn(process.env, config.transport === 'nats', [], mayBeNode);
   const remark = remarkOf(config);
   return config.join === undefined
     ? { ...optionsOf(config, id), ...contacts, remark }

@@ -75,8 +75,17 @@ export const closeProgram = async (
     logger.info(`is still stopping (${seconds} s): waits up to ${timeoutMs} ms (closeTimeout) for ${awaitedText()}`),
   );
   if (!isLate) return;
-  logger.warn(`stops although the program has not finished its requests in ${timeoutMs} ms (closeTimeout). It waited for ${awaitedText()}`);
+  logger.warn(
+    `stops although the program has not finished its requests in ${timeoutMs} ms (closeTimeout). It waited for ${awaitedText()}. ${remedyText([...open])}`,
+  );
   await outlasts(close('resource'), Math.min(timeoutMs, LATE_CLOSE_TIMEOUT_MS));
+};
+
+const remedyText = (resources: readonly Work[]): string => {
+  const remedy = 'End such work when the stopping signal aborts, or raise closeTimeout';
+  if (resources.length === 0) return remedy;
+  const names = [...new Set(resources.map(({ describe }) => describe()))].join(', ');
+  return `${remedy}. ${names} runs only after the requests: if it ends them, return () => object.close() from serve instead of the object`;
 };
 
 const outlasts = (work: Promise<unknown>, timeoutMs: number): Promise<boolean> =>

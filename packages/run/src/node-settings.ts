@@ -102,7 +102,7 @@ export const deploymentIn = (given: Environment): Deployment => {
   return {
     placement,
     topology: topologyIn(env, ids),
-    contacts: contactsIn(env, placement.address === self, placement.peers),
+    contacts: contactsIn(env, placement.address === self, placement.peers, (name) => name === self),
     settings: {
       self,
       cluster: checkName('SYNOD_CLUSTER', nonEmpty(env.SYNOD_CLUSTER) ?? 'synod'),

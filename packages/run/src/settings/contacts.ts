@@ -15,6 +15,11 @@ interface Entry {
   readonly address: string | undefined;
 }
 
+/** More than any node id and address take. Later errors would quote a longer entry in full. */
+const MAX_ENTRY_CHARS = 1024;
+/** Words that are meant to switch SYNOD_FOUND_WITH, such as the Helm chart's `replicas`, unless a node has that name. */
+const SWITCH_WORD = /^(no|off|0|yes|on|1|all|auto|null|disabled|enabled|replicas)$/i;
+
 /** Parses ID, HOST:PORT or ID=HOST:PORT. Both fields are undefined for any other text. */
 const entryOf = (text: string): Entry => {
   if (/^[\w-]+$/.test(text)) return { id: text, address: undefined };
@@ -25,24 +30,36 @@ const entryOf = (text: string): Entry => {
 const entriesIn = (env: Environment, name: string, isValid: (entry: Entry) => boolean, expected: string): readonly Entry[] =>
   (nonEmpty(env[name])?.replace(/,$/, '').split(',') ?? []).map((text) => {
     const entry = entryOf(text.trim());
-    if (isValid(entry)) return entry;
+    if (text.length <= MAX_ENTRY_CHARS && isValid(entry)) return entry;
     throw new ConfigError(`${name}: found ${describeValue(text)}; expected ${expected}`);
   });
 
-/** Reads SYNOD_SEEDS and SYNOD_FOUND_WITH. With `allowsNames`, a name is the address of a seed on a broker. Throws `ConfigError`. */
-export const contactsIn = (env: Environment, allowsNames: boolean, peers: readonly Entry[] = []): Contacts => {
+/**
+ * Reads SYNOD_SEEDS and SYNOD_FOUND_WITH. With `allowsNames`, a name is the address of a seed on a broker. `mayBeNode` returns true for
+ * the names that nodes besides the peers and seeds may have. Throws `ConfigError`.
+ */
+export const contactsIn = (
+  env: Environment,
+  allowsNames: boolean,
+  peers: readonly Entry[] = [],
+  mayBeNode: (name: string) => boolean = () => false,
+): Contacts => {
   const seeds = entriesIn(
     env,
     'SYNOD_SEEDS',
     ({ id, address }) => address !== undefined || (allowsNames && id !== undefined),
     'HOST:PORT or ID=HOST:PORT for each node, separated by commas, such as kv-b:7101,kv-c:7101',
   );
-  const isNone = nonEmpty(env.SYNOD_FOUND_WITH) === 'none';
+  const value = nonEmpty(env.SYNOD_FOUND_WITH);
+  const isNone = value === 'none';
+  const isSwitch = (name: string): boolean =>
+    /^(none|true|false)$/i.test(name) ||
+    (name === value && SWITCH_WORD.test(name) && !mayBeNode(name) && ![...peers, ...seeds].some(({ id }) => id === name));
   const listed = entriesIn(
     isNone ? {} : env,
     'SYNOD_FOUND_WITH',
-    // These words are attempts to switch the setting, and the node would wait for a peer of that name.
-    ({ id, address }) => id !== undefined && (address !== undefined || !/^(none|true|false)$/i.test(id)),
+    // The node would wait for a peer that is named after an attempt to switch the setting.
+    ({ id, address }) => id !== undefined && (address !== undefined || !isSwitch(id)),
     'either none, or ID or ID=HOST:PORT for each node, separated by commas, such as a,b,c,d=kv-d:7101',
   );
   const namesByAddress = new Map<string, string>();
@@ -59,7 +76,7 @@ export const contactsIn = (env: Environment, allowsNames: boolean, peers: readon
 export const clientContactsIn = (env: Environment) => {
   const expected = 'ID=HOST:PORT or HOST:PORT for each node, separated by commas, such as a=shop-a:7101,b=shop-b:7101';
   const peers = entriesIn(env, 'SYNOD_PEERS', ({ id, address }) => (id ?? address) !== undefined, expected);
-  const { seeds, namesByAddress } = contactsIn(env, true, peers);
+  const { seeds, namesByAddress } = contactsIn(env, true, peers, () => true);
   return {
     join: [...peers.flatMap(({ id, address }) => address ?? id ?? []), ...seeds],
     namesByAddress,

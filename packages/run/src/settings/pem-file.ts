@@ -11,6 +11,7 @@ export const readPem = (path: string): Buffer => {
   try {
     return Buffer.from(pemOfFile(readFileSync(path)));
   } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENAMETOOLONG') throw new Error(`found ${path.length} characters; expected a path`);
     throw new Error(`found ${JSON.stringify(path)}, which cannot be read: ${(error as Error).message}`);
   }
 };

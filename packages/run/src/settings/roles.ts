@@ -30,8 +30,14 @@ export const topologyIn = (env: Environment, nodes: readonly string[]): Topology
   return initial;
 };
 
-/** True if `self` is a member without the role `proposer`. A protocol with roles of its own may accept calls in any of them. */
-export const lacksProposer = (self: string, members: readonly Member[], initial: Topology): boolean =>
-  // Otherwise no node has been denied the role, and the protocols do not have it.
-  (initial.playing('proposer').length < initial.nodes.length || members.some(({ roles }) => roles.includes('proposer'))) &&
-  members.some(({ node, roles }) => node === self && roles.every((role) => REQUIRED_ROLES.includes(role)));
+/**
+ * True if `self` is a member that is not meant to serve users: it lacks the role `proposer`, and either has no replica or is denied that
+ * role by SYNOD_ROLES. A protocol with roles of its own may accept calls in any of them.
+ */
+export const skipsServe = (self: string, members: readonly Member[], initial: Topology): boolean => {
+  const roles = members.find(({ node }) => node === self)?.roles;
+  if (!roles?.every((role) => REQUIRED_ROLES.includes(role))) return false;
+  const denied = initial.nodes.filter((node) => !initial.plays(node, 'proposer'));
+  const protocolsHaveProposers = denied.length > 0 || members.some((member) => member.roles.includes('proposer'));
+  return denied.includes(self) || (protocolsHaveProposers && !roles.includes('learner'));
+};
