@@ -7,9 +7,11 @@ export interface VersionFunctions {
   readonly commands: Functions;
   readonly reads?: Functions | undefined;
   readonly queries?: Functions | undefined;
+  /** The names of the commands that only remove data. `replicated` validates them. */
+  readonly removes: readonly string[];
 }
 
-const OPTION_NAMES = ['version', 'activation', 'migrate', 'commands', 'reads', 'remove'];
+const OPTION_NAMES = ['version', 'activation', 'migrate', 'commands', 'reads', 'remove', 'removes'];
 
 const refuse = (problem: string): never => {
   throw new ConfigurationError('BAD_STATE_MACHINE', `next({ … }): ${problem}`);
@@ -43,8 +45,10 @@ export const inheritFunctions = (previous: VersionFunctions, options: unknown): 
     Object.fromEntries(Object.entries(functions).filter(([name]) => !remove.includes(name) && !definedNames.includes(name)));
   // The name of the option selects the codecs of results, so a version keeps the option that its predecessor used, even if it is empty.
   const readsOption = previous.queries === undefined ? 'reads' : 'queries';
+  const allCommands = { ...inherited(previous.commands), ...commands };
   return {
-    commands: { ...inherited(previous.commands), ...commands },
+    commands: allCommands,
+    removes: (options.removes as readonly string[] | undefined) ?? previous.removes.filter((name) => Object.hasOwn(allCommands, name)),
     ...((previousReads ?? options.reads) !== undefined && { [readsOption]: { ...inherited(previousReads), ...reads } }),
   };
 };

@@ -36,6 +36,8 @@ interface ReplicatedFunctions<State, Changes, Asked, Reads> {
   readonly commands: Changes & Commands<State> & IfAny<Reads, NoPromises<Changes, NoAsyncCommand>>;
   /** Named functions that compute an answer from the value, which they cannot modify. */
   readonly reads?: Reads & Readers<State> & NoPromises<Reads, NoAsyncRead>;
+  /** The names of the commands that only remove data. While memory is full, all other commands are refused. */
+  readonly removes?: readonly NotInferred<keyof Changes & string>[];
   /** @deprecated Use `reads`: its type makes the value read-only. */
   readonly queries?: Asked & Queries<State> & IfAny<Reads, 'give "reads" instead of "queries"'>;
 }
@@ -100,6 +102,8 @@ export interface VersionChanges<Before, State, Changes, Reads, Removed> {
   readonly reads?: Reads & Readers<NotInferred<State>> & NoPromises<Reads, NoAsyncRead>;
   /** The names of the commands and reads that this version does not inherit. */
   readonly remove?: readonly Removed[];
+  /** The names of all commands that only remove data, inherited or new. Defaults to those of the previous version that remain. */
+  readonly removes?: readonly string[];
 }
 
 /** The parts of a version's definition that `Replicated.next` inherits. */
@@ -246,10 +250,12 @@ const defineValue = <Client, State>(given: object, parts: readonly ContainerModu
     commands,
     reads,
     queries,
+    removes = [],
     protocol = before?.protocol ?? multiPaxos(),
   } = given as ReplicatedOptions<unknown, Commands<unknown>, Queries<unknown>>;
   const [kind, readers = {}] = reads === undefined ? (['queries', queries] as const) : (['reads', reads] as const);
   checkFunctions(next === undefined ? initial : {}, commands, kind, readers);
+  checkRemoves(removes, Object.keys(commands));
   if (reads !== undefined && queries !== undefined)
     throw new ConfigurationError(
       'BAD_STATE_MACHINE',
@@ -261,6 +267,7 @@ const defineValue = <Client, State>(given: object, parts: readonly ContainerModu
     apply: (value: unknown, call: NamedCall, at: At) => commandOf(call[0])(value, call[1], nextContext(value as object, at)),
     query: (value: unknown, call: NamedCall) => noPromise(`replicated({ … }): ${kind}.${call[0]}`, readerOf(call[0])(value, call[1])),
     validate: (call: NamedCall) => void commandOf(call[0]),
+    removes: (call: NamedCall) => removes.includes(call[0]),
     nameOf: ([callName]: NamedCall) => `${kind}.${callName}`,
   };
   const isNew = ([callName]: NamedCall): boolean => !next?.before.commands.includes(callName);
@@ -269,7 +276,7 @@ const defineValue = <Client, State>(given: object, parts: readonly ContainerModu
     'replicated',
     reads === undefined ? 'as released' : 'now',
   ) as StatePart<State, NamedCall, unknown, NamedCall, unknown>;
-  const definition = { version, commands, reads, queries, parts };
+  const definition = { version, commands, reads, queries, removes, parts };
   return new Replicated(
     group(name, protocol, machine, ...parts),
     Object.keys(commands),
@@ -319,6 +326,18 @@ const checkNames = (given: object): void => {
         'BAD_STATE_MACHINE',
         `replicated({ … }) has no option "${name}". Use "${correctName}", an object that maps names to functions`,
       );
+};
+
+/** Throws `ConfigurationError` (`BAD_STATE_MACHINE`) unless `removes` is a list of command names. */
+const checkRemoves = (removes: unknown, commands: readonly string[]): void => {
+  if (Array.isArray(removes) && removes.every((name) => commands.includes(name))) return;
+  const problem = Array.isArray(removes)
+    ? `names "${String(removes.find((name) => !commands.includes(name)))}", which is not a command`
+    : 'is not an array';
+  throw new ConfigurationError(
+    'BAD_STATE_MACHINE',
+    `replicated({ … }): removes ${problem}. List the commands that only remove data, from ${commands.join(', ')}`,
+  );
 };
 
 /** Validates the initial value, the commands and the reads. Throws `ConfigurationError` (`BAD_STATE_MACHINE`). */

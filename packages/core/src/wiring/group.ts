@@ -194,6 +194,11 @@ export const valuePart = (
       'BAD_STATE_MACHINE',
       'state({ … }) has "before" but no function "migrate". Add one that converts the old state to the new one',
     );
+  if (machine.removes !== undefined && typeof machine.removes !== 'function')
+    throw new ConfigurationError(
+      'BAD_STATE_MACHINE',
+      'state({ … }): removes is not a function. Pass one that returns true for the commands that only remove data',
+    );
   const [readerName, query] = readerOf(given);
   const apiStyle = style ?? (readerName === 'read' ? 'now' : 'as released');
   refuseAsync('state({ … }): apply', machine.apply, 'command');
