@@ -50,14 +50,19 @@ export class OverloadedError extends RefusedError {
   }
 }
 
-/** The node's memory is full, so a command that may grow the state had no effect. The code is `OVERLOADED`. */
+/** The memory of this node or of a replica is full, so a command that may grow the state had no effect. The code is `OVERLOADED`. */
 export class MemoryFullError extends OverloadedError {
   static {
     brandClass(MemoryFullError, 'MemoryFullError');
   }
 
-  constructor() {
-    super('this node is almost out of memory. Delete data, or raise its memory budget (docs/performance.md)');
+  /** `replicas` are the other nodes that are full, if this node has no replica. */
+  constructor(replicas: readonly string[] = []) {
+    const subject =
+      replicas.length === 0 ? 'this node is' : replicas.length === 1 ? `node ${replicas[0]} is` : `nodes ${replicas.join(', ')} are`;
+    super(
+      `${subject} almost out of memory. Delete data with a command that the option "removes" declares, or raise the memory budget (docs/performance.md)`,
+    );
   }
 }
 

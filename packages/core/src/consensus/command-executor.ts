@@ -36,10 +36,10 @@ const legacyCodecs = (codecs: StateMachineCodecs): StateMachineCodecs => ({
  * port's clock.
  */
 export const checkOf =
-  (port: Pick<ClientPort, 'isShortOfMemory' | 'now'>, machine: StateMachine) =>
+  (port: Pick<ClientPort, 'isShortOfMemory' | 'now' | 'replicas'>, machine: StateMachine) =>
   (command: unknown, now = port.now()): void => {
     machine.validate?.(command);
-    if (port.isShortOfMemory(now) && !machine.removes?.(command)) throw new MemoryFullError();
+    if (port.isShortOfMemory(now) && !machine.removes?.(command)) throw new MemoryFullError(port.replicas?.fullNodes());
   };
 
 /** The state machine could not reproduce the other replicas' execution, so the node stops. */

@@ -208,6 +208,14 @@ export interface SaveState {
   readonly kind: 'saveState';
 }
 
+/** @internal What a node knows about the replicas of a group on other nodes. */
+export interface RemoteReplicas {
+  /** Returns true if this node has no replica of the group, so that its own memory does not grow with the state. */
+  areAllRemote(): boolean;
+  /** Returns the voting replicas that have reported full memory. Empty if this node has a replica. */
+  fullNodes(): readonly string[];
+}
+
 /** The interface through which a group's client reaches the protocol on this node. */
 export interface ClientPort {
   /**
@@ -216,10 +224,12 @@ export interface ClientPort {
    */
   send(message: Message): void;
   /**
-   * Returns true if the process is low on memory. Commands that may grow the state should then be refused, because running out of memory
-   * would stop reads too. Cheap to call. `now` is the time from this port's `now()`.
+   * Returns true if the process is low on memory, or if it has no replica and a voting replica is. Commands that may grow the state should
+   * then be refused, because running out of memory would stop reads too. Cheap to call. `now` is the time from this port's `now()`.
    */
   isShortOfMemory(now: number): boolean;
+  /** @internal */
+  readonly replicas?: RemoteReplicas;
   /**
    * The messages that this node's roles send to `context.address('client')`. Completes when the node stops or fails, after which no more
    * replies arrive.

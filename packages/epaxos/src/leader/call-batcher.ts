@@ -63,6 +63,13 @@ export class CallBatcher {
     return command.type !== 'command' && !this.waiting.isAwaited(batchOf(command));
   }
 
+  /** Returns true if an unsent batch must be dropped, because the memory of a replica is full. Its calls are refused or batched again. */
+  withdrawIfMemoryFull(command: Command): boolean {
+    if (!this.waiting.withdrawIfMemoryFull(batchOf(command))) return false;
+    this.#lingers.command.end(command.call);
+    return true;
+  }
+
   /** Returns the latest deadline among the callers that wait for this batch, or minus infinity if there are none. */
   latestDeadline(command: Command): number {
     return this.waiting.awaitedUntil(batchOf(command));

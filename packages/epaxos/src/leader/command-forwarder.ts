@@ -80,7 +80,7 @@ export class CommandForwarder {
     this.#retransmissions = 0;
     if (this.#forwardTarget !== undefined) return;
     this.#forwardTarget = { address, life, guest, clock: this.#clock?.life === life ? this.#clock : undefined };
-    for (const command of this.takeWaiting()) this.#forward(command, this.#forwardTarget);
+    for (const command of this.takeWaiting()) if (!this.calls.withdrawIfMemoryFull(command)) this.#forward(command, this.#forwardTarget);
   }
 
   onResult({ life, guest, call, outcomes }: ForwardResult): void {

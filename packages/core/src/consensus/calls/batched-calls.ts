@@ -50,6 +50,12 @@ export interface CallTaker<Details, Type extends string> {
   giveUp?(batch: CallBatch): boolean;
 }
 
+/**
+ * Max bytes of commands that a node without a replica has in flight. The others stay queued, so that they can still be refused when a
+ * replica reports full memory.
+ */
+const MAX_REMOTE_BYTES_IN_FLIGHT = 2 * 1024 * 1024;
+
 /** A call that is in flight. */
 interface InFlightCall<Details> {
   readonly batch: CallBatch;
@@ -72,6 +78,10 @@ export class BatchedCalls<Details = unknown, Type extends string = Call['type']>
   /** True while a `flush` message is pending. */
   #isFlushPending = false;
   #lastNumber = 0;
+  /** Payload bytes of the commands in flight whose callers are waiting. */
+  #bytesInFlight = 0;
+  /** True if the last flush left commands queued because of `MAX_REMOTE_BYTES_IN_FLIGHT`. */
+  #isThrottled = false;
   /** The call deadline for which the timeout timer (`CallTooLate`) is currently set, or infinity if it is not set. */
   #timerDeadline = Number.POSITIVE_INFINITY;
 
@@ -114,19 +124,39 @@ export class BatchedCalls<Details = unknown, Type extends string = Call['type']>
     this.#isFlushPending = false;
     const types = new Map<Type, Call<Details>[]>();
     for (const call of this.#queued) {
+      if (this.#refuseIfMemoryFull(call)) continue;
       const type = this.taker.typeOf(call);
       const calls = types.get(type);
       if (calls === undefined) types.set(type, [call]);
       else calls.push(call);
     }
     this.#queued = [];
+    this.#isThrottled = false;
     for (const [type, calls] of types) {
       if (!mayBegin(type)) {
         this.#queued.push(...calls);
         continue;
       }
-      for (const batch of this.#splitIntoBatches(calls)) this.#startBatch(type, batch);
+      for (const batch of this.#splitIntoBatches(calls))
+        if (this.#bytesInFlight >= MAX_REMOTE_BYTES_IN_FLIGHT && batch[0]?.memoryCheck?.replicas.areAllRemote()) {
+          this.#isThrottled = true;
+          this.#queued.push(...batch);
+        } else this.#startBatch(type, batch);
     }
+  }
+
+  /**
+   * Withdraws a batch that the protocol has not sent, if the memory of a replica is full and the batch may grow the state. Returns true in
+   * that case: the protocol must drop the batch, and its calls are refused or batched again.
+   */
+  withdrawIfMemoryFull(batch: CallBatch): boolean {
+    for (let number = batch.first; number < batch.first + batch.size; number++) {
+      const call = this.#inFlight.get(number)?.call;
+      if (call === undefined || fullNodesFor(call) === undefined) continue;
+      this.#requeueOrRefuse(batch);
+      return true;
+    }
+    return false;
   }
 
   /**
@@ -142,6 +172,7 @@ export class BatchedCalls<Details = unknown, Type extends string = Call['type']>
     // Answer the retry with "unknown" if the original command is no longer tracked, or if another caller is already waiting for it.
     if (inFlight === undefined || inFlight.call !== undefined) return this.#settle(call, { outcome: 'unknown', number });
     inFlight.call = call;
+    this.#countInFlight(call);
     this.#armTimer(call.deadline);
   }
 
@@ -166,7 +197,7 @@ export class BatchedCalls<Details = unknown, Type extends string = Call['type']>
       const inFlight = this.#inFlight.get(first + i);
       if (inFlight === undefined) continue;
       this.#inFlight.delete(first + i);
-      if (inFlight.call !== undefined) this.#settle(inFlight.call, outcome);
+      if (inFlight.call !== undefined) this.#settle(this.#release(inFlight.call), outcome);
       else this.#unclaimed.set(first + i, outcome);
     }
     for (const number of this.#unclaimed.keys()) {
@@ -180,7 +211,7 @@ export class BatchedCalls<Details = unknown, Type extends string = Call['type']>
     for (let number = first; number < first + size; number++) {
       const call = this.#inFlight.get(number)?.call;
       this.#inFlight.delete(number);
-      if (call !== undefined) this.#settle(call, { outcome: 'unknown', number });
+      if (call !== undefined) this.#settle(this.#release(call), { outcome: 'unknown', number });
     }
   }
 
@@ -215,8 +246,28 @@ export class BatchedCalls<Details = unknown, Type extends string = Call['type']>
 
   #startBatch(type: Type, calls: readonly Call<Details>[]): void {
     const batch = { first: this.#lastNumber + 1, size: calls.length };
-    for (const call of calls) this.#inFlight.set(++this.#lastNumber, { batch, call });
+    for (const call of calls) {
+      this.#inFlight.set(++this.#lastNumber, { batch, call });
+      this.#countInFlight(call);
+    }
     this.taker.begin(type, batch, calls);
+  }
+
+  #countInFlight({ type, payload }: Call<Details>): void {
+    if (type === 'command') this.#bytesInFlight += payload.length;
+  }
+
+  /** Reverses `#countInFlight`, and returns the call. */
+  #release(call: Call<Details>): Call<Details> {
+    if (call.type === 'command') this.#bytesInFlight -= call.payload.length;
+    if (this.#isThrottled) this.flushSoon();
+    return call;
+  }
+
+  #refuseIfMemoryFull(call: Call<Details>): boolean {
+    const fullNodes = fullNodesFor(call);
+    if (fullNodes !== undefined) this.#settle(call, { outcome: 'overloaded', fullNodes });
+    return fullNodes !== undefined;
   }
 
   #expireCalls(number: number, inFlight: InFlightCall<Details>, call: Call<Details>): void {
@@ -227,7 +278,7 @@ export class BatchedCalls<Details = unknown, Type extends string = Call['type']>
     // Spec rule "tell: it never happens only if it was not sent, or is too late"
     if (this.taker.giveUp?.(batch)) return this.#requeueOrRefuse(batch);
     inFlight.call = undefined;
-    this.#settle(call, { outcome: 'unknown', number });
+    this.#settle(this.#release(call), { outcome: 'unknown', number });
   }
 
   /** Handles a batch that will never take effect: refuses the calls that have timed out, and queues the others for a new batch. */
@@ -239,7 +290,7 @@ export class BatchedCalls<Details = unknown, Type extends string = Call['type']>
       if (call === undefined || call.deadline <= this.context.now()) this.settleCalls(number, [TOO_LATE]);
       else {
         this.#inFlight.delete(number);
-        this.#queued.push(call);
+        this.#queued.push(this.#release(call));
       }
     }
     this.flushSoon();
@@ -255,5 +306,11 @@ export class BatchedCalls<Details = unknown, Type extends string = Call['type']>
     this.effects.send(this.context.address('client'), { kind: 'settled', call, answer });
   }
 }
+
+/** Returns the replicas whose full memory forbids sending this call; undefined if it may be sent. */
+const fullNodesFor = ({ memoryCheck, payload }: Pick<Call, 'memoryCheck' | 'payload'>): readonly string[] | undefined => {
+  const nodes = memoryCheck?.replicas.fullNodes();
+  return nodes !== undefined && nodes.length > 0 && memoryCheck?.refuses(payload) ? nodes : undefined;
+};
 
 const TOO_LATE = failedOutcome('refused', 'no answer in time');

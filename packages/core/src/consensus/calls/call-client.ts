@@ -1,5 +1,5 @@
 import { firstValueFrom, type Observable } from 'rxjs';
-import { errorFrom } from '../../errors.js';
+import { errorFrom, MemoryFullError } from '../../errors.js';
 import type { QueryOptions, ReplicatedClient, SubmitOptions } from '../../replication/client-types-and-errors.js';
 import type { StateMachineCodecs } from '../../replication/state-machine.js';
 import { commandThrewError } from '../../replication/thrown-errors.js';
@@ -10,6 +10,7 @@ import { StopErrors } from '../stop-errors.js';
 import { encodeWithinLimit, errorOf, outcome$, resolveAs, resolveWith, type Settle } from './call-completion.js';
 import type { Call, CallAnswer, CallSettled, LocalRead, RetryCall, SubmitCall } from './call-messages.js';
 import { losslessResultOf } from './lossless-outcome.js';
+import { ReplicaMemoryCheck } from './replica-memory-check.js';
 import { type InDoubtOperation, unknownOutcome } from './unknown-outcome.js';
 
 const utf8 = new TextDecoder();
@@ -18,7 +19,7 @@ const utf8 = new TextDecoder();
 const EVICTED_CALL_NUMBER = 0;
 
 /** The node interface that a `CallClient` needs. */
-export interface NodePort<Details> extends Pick<ClientPort, 'now' | 'soon' | 'obstacle' | 'failure' | 'meter'> {
+export interface NodePort<Details> extends Pick<ClientPort, 'now' | 'soon' | 'obstacle' | 'failure' | 'meter' | 'replicas'> {
   send(message: SubmitCall<Details> | RetryCall<Details> | LocalRead<Details>): void;
 }
 
@@ -47,12 +48,15 @@ type Message<Details> = SubmitCall<Details> | RetryCall<Details> | LocalRead<Det
  */
 export class CallClient<Details = undefined> implements ReplicatedClient {
   readonly #waiting = new Set<Call<Details>>();
+  readonly #memoryCheck: ReplicaMemoryCheck | undefined;
 
   constructor(
     private readonly port: NodePort<Details>,
     private readonly codecs: StateMachineCodecs,
     private readonly rules: CallRules<Details>,
-  ) {}
+  ) {
+    this.#memoryCheck = port.replicas && new ReplicaMemoryCheck(port.replicas, codecs.command, (command) => rules.validate(command));
+  }
 
   /** @internal */
   get pendingCalls(): number {
@@ -124,6 +128,7 @@ export class CallClient<Details = undefined> implements ReplicatedClient {
     const call: Call<Details> = {
       ...callContent,
       deadline,
+      memoryCheck: isQuery ? undefined : this.#memoryCheck,
       settle: (answer) => {
         if (this.#isTooNew(callContent, answer)) this.#resendInLegacyEncoding(callContent, settle, deadline);
         else this.#settle(callContent, answer, settle);
@@ -169,6 +174,7 @@ export class CallClient<Details = undefined> implements ReplicatedClient {
   }
 
   #settle(callContent: CallContent<Details>, answer: CallAnswer, settle: Settle): void {
+    if (answer.outcome === 'overloaded' && answer.fullNodes !== undefined) return settle.reject(new MemoryFullError(answer.fullNodes));
     if (answer.outcome === 'overloaded') return settle.reject(errorOf('overloaded', 'too many calls are pending on this node', this.port));
     if (answer.outcome === 'unknown') return settle.reject(this.#unknownOutcomeError(callContent, answer.number));
     const { outcome, value } = answer;

@@ -1,5 +1,6 @@
 import * as fields from '../../encoding/field-codecs.js';
 import { indexesThatFit } from '../../replication/select-by-size.js';
+import type { ReplicaMemoryCheck } from './replica-memory-check.js';
 
 /** The final outcome of a command or query. */
 export interface CallOutcome {
@@ -54,7 +55,8 @@ const WITHHELD = failedOutcome('withheld', 'executed, but the result is too larg
 /** What the client gets back for a call from the protocol's local actor: a final outcome, a refusal due to overload, or "unknown". */
 export type CallAnswer =
   | CallOutcome
-  | { readonly outcome: 'overloaded' }
+  /** `fullNodes` are the replicas whose full memory is the reason. Without them, too many calls are pending. */
+  | { readonly outcome: 'overloaded'; readonly fullNodes?: readonly string[] }
   /** The call may have taken effect, or may still do so. A retry passes `number` in `RetryCall` to get the outcome. */
   | { readonly outcome: 'unknown'; readonly number: number };
 
@@ -67,6 +69,8 @@ export interface Call<Details = unknown> {
   readonly details: Details;
   /** When the call times out, in ms on this node's clock. */
   readonly deadline: number;
+  /** @internal Set for a command. */
+  readonly memoryCheck?: ReplicaMemoryCheck | undefined;
   settle(answer: CallAnswer): void;
   /** Fails the call because the node has stopped or failed. */
   stopped(): void;

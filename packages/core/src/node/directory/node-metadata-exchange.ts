@@ -5,6 +5,8 @@ import type { ActorSystem } from '../../actor/actor-system.js';
 import type { Address } from '../../actor/address.js';
 import type { Effects } from '../../actor/effect.js';
 import { type Role, react } from '../../actor/role-to-actor.js';
+import { FULL_PEER_POLL_INTERVAL_MS } from '../memory/full-peers.js';
+import type { NodeMemory } from '../memory/node-memory.js';
 import {
   type MetadataMessage,
   type MetadataRequest,
@@ -12,6 +14,7 @@ import {
   NODE_METADATA,
   type PublishAdminAddress,
   type RefreshMetadata,
+  type ReportMemory,
 } from './node-metadata-messages.js';
 
 /** The last metadata string (the `remark` option) received from each node. */
@@ -29,7 +32,7 @@ type Replies = ReadonlyMap<string, MetadataResponse>;
 
 const NONE: Replies = new Map();
 
-/** Exchanges node metadata: serves this node's `remark` string to other nodes, and caches their latest replies. */
+/** Exchanges node metadata: serves this node's `remark` string and memory reports to other nodes, and caches their latest replies. */
 class NodeMetadataExchange implements Role<MetadataMessage> {
   #adminAddress: string | undefined;
 
@@ -37,6 +40,7 @@ class NodeMetadataExchange implements Role<MetadataMessage> {
     private readonly context: ActorContext,
     private readonly effects: Effects<MetadataMessage>,
     private readonly ownRemark: string,
+    private readonly memory: NodeMemory,
   ) {}
 
   start(): void {}
@@ -50,11 +54,13 @@ class NodeMetadataExchange implements Role<MetadataMessage> {
   }
 
   metadataRequest({ wantsAdminAddress }: MetadataRequest, from: Address): void {
-    this.effects.send(from, {
-      kind: 'metadataResponse',
-      text: this.ownRemark,
-      adminAddress: wantsAdminAddress ? this.#adminAddress : undefined,
-    });
+    this.effects.send(from, this.#response(wantsAdminAddress ? this.#adminAddress : undefined));
+  }
+
+  reportMemory({ nodes }: ReportMemory): void {
+    // A peer that has just asked for the address takes the report for the reply.
+    const report = this.#response(this.#adminAddress);
+    for (const node of nodes) this.effects.send(this.context.address(NODE_METADATA, node), report);
   }
 
   metadataResponse(reply: MetadataResponse, { node }: Address): void {
@@ -62,6 +68,24 @@ class NodeMetadataExchange implements Role<MetadataMessage> {
     // A reply that carries only the remark must not erase the address.
     const adminAddress = reply.adminAddress ?? replies.get(node)?.adminAddress;
     this.context.gauges.heard = new Map([...replies, [node, { ...reply, adminAddress }]]);
+    const { fullPeers } = this.memory;
+    if (reply.isMemoryFull && fullPeers.isEmpty) this.#startFullPeerTimer();
+    fullPeers.record(node, reply.isMemoryFull === true);
+  }
+
+  fullPeerTimer(): void {
+    const nodes = this.memory.fullPeers.startPoll();
+    for (const node of nodes) this.effects.send(this.context.address(NODE_METADATA, node), { kind: 'metadataRequest' });
+    if (nodes.length > 0) this.#startFullPeerTimer();
+  }
+
+  #startFullPeerTimer(): void {
+    this.effects.startTimer('fullPeers', FULL_PEER_POLL_INTERVAL_MS, { kind: 'fullPeerTimer' });
+  }
+
+  #response(adminAddress: string | undefined): MetadataResponse {
+    const isMemoryFull = this.memory.isShort(this.context.now()) || undefined;
+    return { kind: 'metadataResponse', text: this.ownRemark, adminAddress, isMemoryFull };
   }
 }
 
@@ -71,8 +95,8 @@ const repliesIn = (gauges: Readonly<Record<string, unknown>>): Replies => (gauge
  * Adds the actor that exchanges metadata strings with other nodes. `ownRemark` is the string that this node publishes (its `remark`
  * option).
  */
-export const addNodeMetadata = (system: ActorSystem, address: Address, ownRemark: string): void => {
-  const actor = react<MetadataMessage>((context, effects) => new NodeMetadataExchange(context, effects, ownRemark));
+export const addNodeMetadata = (system: ActorSystem, address: Address, ownRemark: string, memory: NodeMemory): void => {
+  const actor = react<MetadataMessage>((context, effects) => new NodeMetadataExchange(context, effects, ownRemark, memory));
   system.add(address, actor as Parameters<ActorSystem['add']>[1]);
 };
 

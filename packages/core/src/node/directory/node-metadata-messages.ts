@@ -14,12 +14,14 @@ export interface MetadataRequest {
   readonly wantsAdminAddress?: boolean | undefined;
 }
 
-/** The reply to `MetadataRequest`. */
+/** The reply to `MetadataRequest`. It also serves as a memory report, because releases up to 0.9 would warn about a new kind of message. */
 export interface MetadataResponse {
   readonly kind: 'metadataResponse';
   readonly text: string;
   /** The address of the sender's operator port. Absent if it has none, or runs a release up to 0.7. */
   readonly adminAddress?: string | undefined;
+  /** Absent if the sender has room, or runs a release up to 0.9. */
+  readonly isMemoryFull?: boolean | undefined;
 }
 
 /** A node-local message that makes the metadata role ask these nodes for their metadata (`remark`) again. */
@@ -35,7 +37,18 @@ export interface PublishAdminAddress {
   readonly adminAddress: string | undefined;
 }
 
-export type MetadataMessage = PublishAdminAddress | MetadataRequest | MetadataResponse | RefreshMetadata;
+/** A node-local message that makes the metadata role report this node's memory to these nodes. */
+export interface ReportMemory {
+  readonly kind: 'reportMemory';
+  readonly nodes: readonly string[];
+}
+
+/** Timer: ask the peers that have reported full memory whether it still is. */
+interface FullPeerTimer {
+  readonly kind: 'fullPeerTimer';
+}
+
+export type MetadataMessage = PublishAdminAddress | MetadataRequest | MetadataResponse | RefreshMetadata | ReportMemory | FullPeerTimer;
 
 /**
  * Codecs of the request and reply that fetch a node's metadata string (its `remark` option). Nodes of older releases drop these messages.
@@ -49,9 +62,9 @@ export const metadataWire: Readonly<Record<'metadataRequest' | 'metadataResponse
     since: 2,
   },
   metadataResponse: {
-    ...withLater<MetadataResponse, Pick<MetadataResponse, 'adminAddress'>>(
-      message<Omit<MetadataResponse, 'adminAddress'>>('metadataResponse', { text }),
-      { adminAddress: text },
+    ...withLater<MetadataResponse, Pick<MetadataResponse, 'adminAddress' | 'isMemoryFull'>>(
+      message<Omit<MetadataResponse, 'adminAddress' | 'isMemoryFull'>>('metadataResponse', { text }),
+      { adminAddress: text, isMemoryFull: flag },
     ),
     since: 2,
   },

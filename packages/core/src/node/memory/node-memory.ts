@@ -2,6 +2,7 @@ import type { SchedulerLike } from 'rxjs';
 import type { MemoryShare } from '../../actor/actor.js';
 import type { Memory } from '../../wiring/injection-tokens.js';
 import type { MemoryStatus } from '../node-status-type.js';
+import { FullPeers } from './full-peers.js';
 import { MemoryBudget, type ThreadUsage } from './memory-budget.js';
 
 /** Min interval in ms at which the worker threads are sent the node's memory usage. */
@@ -19,6 +20,10 @@ export class NodeMemory implements Memory {
   threads: ThreadMemory | undefined;
   /** Undefined if the program bound a monitor of its own, or if memory cannot be measured. */
   readonly budget: MemoryBudget | undefined;
+  readonly fullPeers = new FullPeers();
+  /** Called when `isShort` finds that memory has become full, or has room again. */
+  onChange: (isFull: boolean) => void = () => {};
+  #isFull = false;
   #sharedAt = Number.NEGATIVE_INFINITY;
 
   constructor(
@@ -34,7 +39,12 @@ export class NodeMemory implements Memory {
       this.#sharedAt = now;
       budget.otherThreads = threads.exchangeMemoryUsage(budget.thisThread);
     }
-    return this.monitor.isShort(now) || (threads?.isShortOfMemory ?? false);
+    const isFull = this.monitor.isShort(now) || (threads?.isShortOfMemory ?? false);
+    if (isFull !== this.#isFull) {
+      this.#isFull = isFull;
+      this.onChange(isFull);
+    }
+    return isFull;
   }
 
   status(): MemoryStatus | undefined {

@@ -1,4 +1,4 @@
-import { RefusedError } from '../../../errors.js';
+import { MemoryFullError, RefusedError } from '../../../errors.js';
 import type { Outcome } from '../../../replication/log/batch-encoding.js';
 import { commandThrewError } from '../../../replication/thrown-errors.js';
 import type { ClientPort } from '../../../wiring/protocol.js';
@@ -32,6 +32,8 @@ export const refusalError = (
         'NO_ROOM',
         `the disks of ${failedSettlement.nodes.join(', ')} are nearly full, so new commands are refused; reads still work. Free disk space there, then try again. Nothing happened`,
       );
+    case 'memory full':
+      return new MemoryFullError(failedSettlement.nodes);
     case 'beyond the log':
       return new RefusedError(
         'BEYOND_THE_LOG',

@@ -11,7 +11,7 @@ export const logStatus = (gauges: Gauges, leaderlessReason: string): Readonly<Re
   // A node that keeps no replica reports none, like a client.
   const learner = isDormant ? {} : replica;
   const { whyStays: ___, ...leader } = gauges.leader ?? {};
-  const { underWay: _, ...proposerGauges } = proposer;
+  const { underWay: _, memberRoles: _roles, ...proposerGauges } = proposer;
   const digests = (learner.digests as (() => unknown) | undefined)?.();
   return {
     ...acceptor,
