@@ -142,14 +142,6 @@ test('a node that listens on port 0 reports the port that it got', async () => {
   await dial(at);
 });
 
-test('connections above maxConnections are refused', async () => {
-  const peers = await freePeers();
-  const a = await started('a', { listen: peers.a, peers, maxConnections: 1 });
-  await dial(peers.a);
-  await closed(await dial(peers.a));
-  await refused(a, /above the limit of 1 \(maxConnections\)/);
-});
-
 test('start fails with BIND_FAILED if the port is in use, and the first node keeps working', async () => {
   const peers = await freePeers();
   const a = await started('a', { listen: peers.a, peers });

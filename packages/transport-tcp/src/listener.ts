@@ -4,6 +4,7 @@ import { SynodError } from '@synod/core';
 import type { ConnectionDiagnosis, Diagnosed } from '@synod/core/text';
 import type { CertificateReloader } from './certificate-reloader.js';
 import { type Endpoint, formatEndpoint } from './endpoint.js';
+import { connectionKeyOf, HandshakeLimiter } from './handshake-limiter.js';
 import { describeTlsError, isPlaintextPeerError, TLS_MISMATCH_ADVICE } from './tls-errors.js';
 
 const REMEDIES: Readonly<Record<string, string>> = {
@@ -13,11 +14,13 @@ const REMEDIES: Readonly<Record<string, string>> = {
 };
 
 export interface ListenerOptions {
-  readonly maxConnections: number;
+  /** Max number of connections that have not been admitted yet. */
+  readonly maxHandshakes: number;
   readonly certificates: CertificateReloader | undefined;
   /** TLS handshake timeout in ms. */
   readonly patience: number;
-  readonly accept: (socket: Socket) => void;
+  /** Called with each new connection, after its TLS handshake. The socket may be evicted until `admit` is called. */
+  readonly accept: (socket: Socket, admit: () => void) => void;
   /** Called with the reason whenever a connection is refused. */
   readonly refused: (reason: string, diagnosis?: ConnectionDiagnosis) => void;
 }
@@ -40,10 +43,16 @@ export class Listener {
 
   /** Starts listening. On failure, rejects with `SynodError` `BIND_FAILED` and leaves nothing open. */
   static async open(endpoint: Endpoint, options: ListenerOptions): Promise<Listener> {
-    const { maxConnections, certificates, accept, refused } = options;
-    const server = certificates === undefined ? createServer({ noDelay: true }, accept) : secureServer(certificates, options);
-    server.maxConnections = maxConnections;
-    server.on('drop', () => refused(`a connection above the limit of ${maxConnections} (maxConnections)`));
+    const { maxHandshakes, certificates, refused } = options;
+    const handshaking = new Set<string>();
+    const limiter = new HandshakeLimiter(maxHandshakes, (key, address) => {
+      handshaking.delete(key);
+      refused(`from ${address}: its handshake was the oldest of ${maxHandshakes} unfinished ones`);
+    });
+    const accept = (socket: Socket): void => options.accept(socket, () => limiter.release(socket));
+    const server =
+      certificates === undefined ? createServer({ noDelay: true }, accept) : secureServer(certificates, options, handshaking, accept);
+    server.prependListener('connection', (socket: Socket) => limiter.add(socket));
     const port = new Listener(server);
     const { host, port: number } = endpoint;
     await new Promise<void>((bound, failed) => {
@@ -72,10 +81,13 @@ const handshakeFailure = (error: Error): Diagnosed<ConnectionDiagnosis> =>
     ? { text: `it does not use TLS, but this node does: ${TLS_MISMATCH_ADVICE}`, diagnosis: { code: 'TLS_MISMATCH' } }
     : { text: `the TLS handshake failed: ${describeTlsError(error)}`, diagnosis: { code: 'TLS_UNTRUSTED' } };
 
-const secureServer = (certificates: CertificateReloader, { patience, accept, refused }: ListenerOptions): Server => {
-  /** Remote addresses with a TLS handshake in progress. They are tracked here because a closed TLS socket does not report its address. */
-  const handshaking = new Set<string>();
-  const remoteKeyOf = ({ remoteAddress, remotePort }: Socket): string => `${remoteAddress} ${remotePort}`;
+/** `handshaking` holds the keys of the connections in a TLS handshake, because a closed TLS socket does not report its address. */
+const secureServer = (
+  certificates: CertificateReloader,
+  { patience, refused }: ListenerOptions,
+  handshaking: Set<string>,
+  accept: (socket: Socket) => void,
+): Server => {
   const refuse = (socket: TLSSocket, { text, diagnosis }: Diagnosed<ConnectionDiagnosis>): void => {
     refused(`from ${socket.remoteAddress}: ${text}`, diagnosis);
     socket.destroy();
@@ -85,7 +97,7 @@ const secureServer = (certificates: CertificateReloader, { patience, accept, ref
     // Verify client certificates in the callback below, because Node would reject unauthorized clients without reporting their address.
     { ...active, noDelay: true, requestCert: true, rejectUnauthorized: false, minVersion: 'TLSv1.3', handshakeTimeout: patience },
     (socket) => {
-      handshaking.delete(remoteKeyOf(socket));
+      handshaking.delete(connectionKeyOf(socket));
       if (socket.authorized) accept(socket);
       else refuse(socket, { text: `no trusted certificate: ${socket.authorizationError}`, diagnosis: { code: 'TLS_UNTRUSTED' } });
     },
@@ -95,15 +107,14 @@ const secureServer = (certificates: CertificateReloader, { patience, accept, ref
     const current = certificates.current();
     if (current !== active) server.setSecureContext({ ...current, minVersion: 'TLSv1.3' });
     active = current;
-    const [remoteKey, { remoteAddress = 'an unknown address' }] = [remoteKeyOf(socket), socket];
-    handshaking.add(remoteKey);
+    const [key, { remoteAddress = 'an unknown address' }] = [connectionKeyOf(socket), socket];
+    handshaking.add(key);
     socket.once('close', () => {
-      if (handshaking.delete(remoteKey) && server.listening)
-        refused(`from ${remoteAddress}: it closed the connection during the TLS handshake`);
+      if (handshaking.delete(key) && server.listening) refused(`from ${remoteAddress}: it closed the connection during the TLS handshake`);
     });
   });
   server.on('tlsClientError', (error, socket) => {
-    if (handshaking.delete(remoteKeyOf(socket))) refuse(socket, handshakeFailure(error));
+    if (handshaking.delete(connectionKeyOf(socket))) refuse(socket, handshakeFailure(error));
   });
   return server;
 };

@@ -13,7 +13,7 @@ export interface TcpLimits {
   readonly queueFrames?: number;
   /** Max bytes of frames queued for one node or client. Must be at least `maxFrameBytes`. Default: 64 MiB. */
   readonly queueBytes?: number;
-  /** Max number of inbound connections, from nodes and clients combined. Default: 1,024. */
+  /** Max number of connected clients. Members and joining nodes do not count, and are admitted at the limit too. Default: 1,024. */
   readonly maxConnections?: number;
   /**
    * Heartbeat interval in ms. A connection that is silent for five intervals is considered dead. Use the same value on all nodes. Default:

@@ -9,6 +9,8 @@ import { type Frame, WireError } from './wire.js';
 /** Initial reconnect delay in ms. It doubles with each attempt, up to `MAX_RECONNECT_DELAY_MS`. */
 const MIN_RECONNECT_DELAY_MS = 20;
 const MAX_RECONNECT_DELAY_MS = 1_000;
+/** Max reconnect delay in ms of a client that a node refuses at its limit. That delay starts at `MAX_RECONNECT_DELAY_MS`. */
+const MAX_SURPLUS_DELAY_MS = 5_000;
 /** Max frames queued for a disconnected node: enough to cover connection setup, and few enough not to go stale. */
 const MAX_DISCONNECTED_FRAMES = 64;
 /**
@@ -44,6 +46,8 @@ export class Peer {
   /** The time of the last connection failure with a definite cause, such as finding a different node at the peer's address. */
   #definiteFailureAt = Number.NEGATIVE_INFINITY;
   #closed = false;
+  /** The node's reason, if it refused the last connection because it has too many clients. */
+  limitReason: string | undefined;
 
   constructor(
     private readonly node: string,
@@ -102,6 +106,7 @@ export class Peer {
 
   #onConnected(connection: Connection): void {
     this.#connection = connection;
+    this.limitReason = undefined;
     this.#reconnectDelayMs = MIN_RECONNECT_DELAY_MS;
     this.#failingSince = undefined;
     this.#reportedReason = undefined;
@@ -116,6 +121,7 @@ export class Peer {
     const wasConnected = this.connected;
     this.#dialled = undefined;
     this.#connection = undefined;
+    this.limitReason = cause instanceof WireError && cause.diagnosis?.code === 'TOO_MANY_CLIENTS' ? cause.message : undefined;
     if (wasConnected)
       this.events.status({
         status: 'disconnected',
@@ -130,9 +136,12 @@ export class Peer {
           secure: this.tcpTransportContext.options.certificates !== undefined,
         }),
       );
+    const [minDelayMs, maxDelayMs] =
+      this.limitReason === undefined ? [0, MAX_RECONNECT_DELAY_MS] : [MAX_RECONNECT_DELAY_MS, MAX_SURPLUS_DELAY_MS];
+    const delayMs = Math.min(Math.max(this.#reconnectDelayMs, minDelayMs), maxDelayMs);
     // Add jitter, so that the peers of a failed node do not all reconnect at once.
-    this.#redialTimer = setTimeout(() => this.dial(), this.#reconnectDelayMs * (0.5 + Math.random() / 2));
-    this.#reconnectDelayMs = Math.min(2 * this.#reconnectDelayMs, MAX_RECONNECT_DELAY_MS);
+    this.#redialTimer = setTimeout(() => this.dial(), delayMs * (0.5 + Math.random() / 2));
+    this.#reconnectDelayMs = 2 * delayMs;
   }
 
   /**

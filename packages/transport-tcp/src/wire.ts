@@ -70,21 +70,25 @@ export const prefixed = (frame: Uint8Array): Buffer => {
  */
 const REFUSAL_PREFIX = `${VERSION} refused: `;
 
-/** The diagnosis of the only refusal that is sent to the peer. */
-export type RefusalDiagnosis = Extract<ConnectionDiagnosis, { code: 'DUPLICATE_NODE' }>;
+/** The diagnoses of the refusals that are sent to the peer. */
+export type RefusalDiagnosis = Extract<ConnectionDiagnosis, { code: 'DUPLICATE_NODE' | 'TOO_MANY_CLIENTS' }>;
 
 /** The diagnosis at the end of a refusal. Releases up to 0.8 send none, and print it as a part of the reason. */
-const REFUSAL_SUFFIX = / \[DUPLICATE_NODE (\S+) (\S+)\]$/;
+const REFUSAL_SUFFIX = / \[(DUPLICATE_NODE \S+ \S+|TOO_MANY_CLIENTS)\]$/;
 
-export const writeRefusal = (reason: string, { code, node, at }: RefusalDiagnosis): Buffer =>
-  prefixed(Buffer.from(`${REFUSAL_PREFIX}${reason} [${code} ${node} ${at}]`));
+export const writeRefusal = (reason: string, diagnosis: RefusalDiagnosis): Buffer => {
+  const details = diagnosis.code === 'DUPLICATE_NODE' ? ` ${diagnosis.node} ${diagnosis.at}` : '';
+  return prefixed(Buffer.from(`${REFUSAL_PREFIX}${reason} [${diagnosis.code}${details}]`));
+};
 
 /** Throws `WireError` with the remote end's reason if the frame is a refusal message. */
 export const checkRefusal = (frame: Uint8Array): void => {
   if (frame[0] !== REFUSAL_PREFIX.charCodeAt(0) || frame.length > MAX_HELLO_BYTES) return;
   const text = Buffer.from(frame).toString();
   if (!text.startsWith(REFUSAL_PREFIX)) return;
-  const [reason = '', node, at] = text.slice(REFUSAL_PREFIX.length).split(REFUSAL_SUFFIX);
+  const [reason = '', suffix = ''] = text.slice(REFUSAL_PREFIX.length).split(REFUSAL_SUFFIX);
+  const [code, node, at] = suffix.split(' ');
+  if (code === 'TOO_MANY_CLIENTS') throw new WireError(reason, { code });
   throw new WireError(reason, node === undefined || at === undefined ? undefined : { code: 'DUPLICATE_NODE', node, at });
 };
 
@@ -97,19 +101,27 @@ export interface Hello {
   readonly takesParts?: boolean;
   /** True if the sender accepts a client's `instance`. */
   readonly supportsInstances?: boolean;
+  /** True if the sender understands a refusal in place of the hello. Releases up to 0.9 take it for another protocol. */
+  readonly readsRefusals?: boolean;
   /** The name of this process among the clients that share the certificate of `node`. */
   readonly instance?: string | undefined;
 }
 
 const FRAGMENTS_CAPABILITY = 'parts';
 const INSTANCES_CAPABILITY = 'instances';
+const REFUSALS_CAPABILITY = 'refusals';
 
 /**
  * Encodes the handshake message: one line each for the protocol version, the node name and its kind (node or client), then the cluster
  * name. Later versions may append words to the kind line.
  */
-export const writeHello = ({ node, kind, takesParts, supportsInstances, instance }: Hello, cluster: string): Uint8Array => {
-  const words = [kind, takesParts && FRAGMENTS_CAPABILITY, supportsInstances && INSTANCES_CAPABILITY, instance].filter(Boolean);
+export const writeHello = ({ node, kind, takesParts, supportsInstances, readsRefusals, instance }: Hello, cluster: string): Uint8Array => {
+  const capabilities = [
+    takesParts && FRAGMENTS_CAPABILITY,
+    supportsInstances && INSTANCES_CAPABILITY,
+    readsRefusals && REFUSALS_CAPABILITY,
+  ];
+  const words = [kind, ...capabilities, instance].filter(Boolean);
   const hello = Buffer.from(`${VERSION}\n${node}\n${words.join(' ')}\n${cluster}`);
   if (hello.length > MAX_HELLO_BYTES)
     throw new ConfigurationError(
@@ -123,15 +135,21 @@ export const writeHello = ({ node, kind, takesParts, supportsInstances, instance
 export const readHello = (hello: Uint8Array, cluster: string): Hello => {
   const [version, node = '', kind = '', ...name] = Buffer.from(hello).toString().split('\n');
   if (version !== VERSION) throw unknownProtocol();
-  if (name.join('\n') !== cluster) throw new WireError('it is a member of another cluster', { code: 'OTHER_CLUSTER' });
-  if (!isPlainName(node)) throw new WireError('it has no valid node id');
   const [what, ...more] = kind.split(' ');
+  const role = what === 'client' ? 'client' : 'member';
+  const theirs = name.join('\n');
+  if (theirs !== cluster)
+    throw new WireError(`it is a ${role} of another cluster, named ${JSON.stringify(theirs)} instead of ${JSON.stringify(cluster)}`, {
+      code: 'OTHER_CLUSTER',
+    });
+  if (!isPlainName(node)) throw new WireError('it has no valid node id');
   const instance = what === 'client' ? more.find((word) => sharedNameOf(word) === node) : undefined;
   return {
     node,
     kind: what === 'client' ? 'client' : 'node',
     ...(more.includes(FRAGMENTS_CAPABILITY) && { takesParts: true }),
     ...(more.includes(INSTANCES_CAPABILITY) && { supportsInstances: true }),
+    ...(more.includes(REFUSALS_CAPABILITY) && { readsRefusals: true }),
     ...(instance !== undefined && { instance }),
   };
 };
