@@ -1,7 +1,22 @@
+import { ControlFrames } from '@synod/core/transport';
 import { filter, firstValueFrom } from 'rxjs';
 import { expect, onTestFinished, test } from 'vitest';
 import { Dealer } from 'zeromq';
-import { bytes, connected, frames, freeEndpoints, freePeers, type Probe, received, reported, resendUntil, started } from './support.js';
+import {
+  bytes,
+  connected,
+  frames,
+  freeEndpoints,
+  freePeers,
+  NODES,
+  type Probe,
+  probe,
+  received,
+  refusals,
+  reported,
+  resendUntil,
+  started,
+} from './support.js';
 
 /** Starts a node with a client endpoint, which echoes every frame to the client `shop`. */
 const echoing = async () => {
@@ -160,4 +175,43 @@ test('a client cannot use the name of the node that it connects to', async () =>
   expect((await reported(a, 'refused')).reason).toContain('listed node a');
   await a.transport.stop();
   expect(await frames(a)).toEqual([]);
+});
+
+/** Returns a frame with a valid header, for node a. */
+const frameFrom = (sender: string): Uint8Array => Buffer.concat([new ControlFrames(sender, 'test').write('', 'a'), bytes('messages')]);
+
+test('frames in the name of a member or a joining node are refused, and a client’s own are delivered', async () => {
+  const { a, door } = await echoing();
+  const [bind] = (await freeEndpoints(1)) as [string];
+  const joiner = await started('d', { bind }, ['d']);
+  expect(await joiner.transport.whoIs(a.transport.reachedAt as string)).toBe('a');
+  const shop = rawClient(door, 'shop');
+  for (const node of ['a', 'b', 'd']) {
+    await shop.send(frameFrom(node));
+    await shop.send(new ControlFrames(node, 'test').write('!', 'a'));
+  }
+  await shop.send(frameFrom('shop'));
+  expect(await frames(a)).toEqual([frameFrom('shop')]);
+  for (const node of ['a', 'b', 'd']) await refusals(a, new RegExp(`a frame in the name of node ${node}`), 2);
+  joiner.transport.reach('a', a.transport.reachedAt as string);
+  await resendUntil(() => joiner.transport.send('a', frameFrom('d')), received(a, Buffer.from(frameFrom('d')).toString()));
+});
+
+test('a client cannot announce an endpoint, which would displace those of joining nodes', async () => {
+  const { a, door } = await echoing();
+  const [endpoint] = (await freeEndpoints(1)) as [string];
+  const shop = rawClient(door, 'shop');
+  await shop.send(new ControlFrames('d', 'test').write('@', 'a', endpoint));
+  await shop.send(new ControlFrames('d', 'test').write('*', '', `1 ${endpoint}`));
+  await refusals(a, /a frame that announces a node's endpoint/, 2);
+  expect(a.transport.send('d', bytes('hello'))).toBe(false);
+});
+
+test('a client with another cluster name learns the name of the node’s cluster, also from a probe', async () => {
+  const { door } = await echoing();
+  const shop = probe('shop', { doors: { a: door } }, NODES, 'old name');
+  await shop.transport.start();
+  const reason = 'it is a member of another cluster, named "test" instead of "old name"';
+  expect(await reported(shop, 'disconnected')).toMatchObject({ node: 'a', reason, diagnosis: { code: 'OTHER_CLUSTER' } });
+  await expect(shop.transport.whoIs(door)).rejects.toThrow(reason);
 });

@@ -1,5 +1,10 @@
-import { DROP_REASONS, type DropCounter, isPlainName } from '@synod/core/transport';
+import type { NodeIdentity } from '@synod/core';
+import { ControlFrames, DROP_REASONS, type DropCounter, isPlainName, senderOf } from '@synod/core/transport';
 import type { Router } from 'zeromq';
+import { ANNOUNCE_ENDPOINT, CLUSTER_NAME, IDENTITY_REQUEST } from './control-frames.js';
+
+/** The max length of a control frame's text. */
+const MAX_NAME_CHARACTERS = 180;
 
 /**
  * Routes frames to the clients connected to this node's `clientBind` endpoint. A client is registered when a frame from it arrives,
@@ -12,8 +17,18 @@ export class ClientRouter {
   /** Returns true if the name belongs to a cluster node. A client that uses such a name is refused, because nodes connect to `bind`. */
   readonly #isNode: (name: string) => boolean;
   readonly #dropCounter: DropCounter;
+  readonly #controlFrames: ControlFrames;
+  readonly #clusterName: string;
 
-  constructor(socket: Router, maxClients: number, isNode: (name: string) => boolean, dropCounter: DropCounter) {
+  constructor(
+    socket: Router,
+    { self, cluster }: Pick<NodeIdentity, 'self' | 'cluster'>,
+    maxClients: number,
+    isNode: (name: string) => boolean,
+    dropCounter: DropCounter,
+  ) {
+    this.#controlFrames = new ControlFrames(self, cluster);
+    this.#clusterName = cluster.replace(/[^ -~]/g, '?').slice(0, MAX_NAME_CHARACTERS);
     this.#socket = socket;
     this.#maxClients = maxClients;
     this.#isNode = isNode;
@@ -34,7 +49,7 @@ export class ClientRouter {
       this.#clients.delete(client);
       this.#clients.set(client, id!);
       if (this.#clients.size > this.#maxClients) this.#clients.delete(this.#clients.keys().next().value!);
-      if (frame.length > 0) return frame;
+      if (frame.length > 0 && this.#checkSender(client, frame)) return frame;
     }
     return undefined;
   }
@@ -62,6 +77,23 @@ export class ClientRouter {
   close(): void {
     this.#clients.clear();
     this.#socket.close();
+  }
+
+  /** Returns false for a frame that only a node may send. Also answers a control frame of another cluster with this cluster's name. */
+  #checkSender(client: string, frame: Uint8Array): boolean {
+    const sender = senderOf(frame);
+    // A frame without a sender is discarded by the node.
+    if (sender === undefined || sender === client) return true;
+    const { from = sender, sign, text = '' } = this.#controlFrames.read(frame) ?? {};
+    const hasEndpoint = sign === ANNOUNCE_ENDPOINT || (sign === IDENTITY_REQUEST && text.includes(' '));
+    if (this.#isNode(from)) this.#dropCounter.refused(`at the client endpoint: a frame in the name of node ${from}`);
+    else if (hasEndpoint) this.#dropCounter.refused("at the client endpoint: a frame that announces a node's endpoint");
+    else {
+      const reply = this.#controlFrames.writeToOtherCluster(frame, CLUSTER_NAME, this.#clusterName);
+      if (reply !== undefined) this.send(client, reply);
+      return true;
+    }
+    return false;
   }
 
   #onSendFailed(client: string, code: string | undefined): void {

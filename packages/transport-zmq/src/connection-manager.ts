@@ -3,8 +3,8 @@ import { ControlFrames, DROP_REASONS, type DropCounter, noResponseError, type Si
 import { endpointIn } from './address.js';
 import type { ClientRouter } from './client-router.js';
 import type { Connection } from './connection.js';
-import { ANNOUNCE_ENDPOINT, IDENTITY_REQUEST, IDENTITY_RESPONSE, PING, PONG } from './control-frames.js';
-import type { Dialer } from './dialer.js';
+import { ANNOUNCE_ENDPOINT, CLUSTER_NAME, IDENTITY_REQUEST, IDENTITY_RESPONSE, PING, PONG } from './control-frames.js';
+import type { Dialer, ReplySource } from './dialer.js';
 import { isConnectable } from './endpoint.js';
 import { IdentityProbe } from './identity-probe.js';
 import type { ZmqOptions } from './options.js';
@@ -29,6 +29,7 @@ export interface ConnectionServices {
 export class ConnectionManager {
   readonly peers: Peers;
   readonly #self: string;
+  readonly #cluster: string;
   readonly #callerKind: 'node' | 'client';
   readonly #dropCounter: DropCounter;
   readonly #controlFrames: ControlFrames;
@@ -38,6 +39,7 @@ export class ConnectionManager {
   constructor({ self, cluster }: NodeIdentity, options: ZmqOptions, dropCounter: DropCounter, report: (status: TransportStatus) => void) {
     const { [self]: _, ...others } = options.doors ?? options.peers ?? {};
     this.#self = self;
+    this.#cluster = cluster;
     this.#callerKind = options.bind === undefined ? 'client' : 'node';
     this.#dropCounter = dropCounter;
     this.#controlFrames = new ControlFrames(self, cluster);
@@ -48,6 +50,11 @@ export class ConnectionManager {
   open(services: ConnectionServices): void {
     this.#connectionServices = services;
     this.peers.open(services.dialer.toPeer);
+  }
+
+  /** True for this node, its peers, and the joining nodes that have announced their endpoints. */
+  isNode(name: string): boolean {
+    return name === this.#self || this.peers.has(name) || this.#connectionServices?.callers.has(name) === true;
   }
 
   /** Sends a frame to a node or client. Returns false if it was dropped. */
@@ -87,8 +94,8 @@ export class ConnectionManager {
   }
 
   /** Handles a control frame. Returns false if the frame is an ordinary one, to be delivered to the node. */
-  handleControlFrame(frame: Uint8Array, controlFrames = this.#controlFrames): boolean {
-    const signal = controlFrames.read(frame);
+  handleControlFrame(frame: Uint8Array, source?: ReplySource): boolean {
+    const signal = (source?.signals ?? this.#controlFrames).read(frame);
     if (signal === undefined) return false;
     const { sign, from, text } = signal;
     if (sign === PING) this.#sendPong(from);
@@ -96,6 +103,7 @@ export class ConnectionManager {
     else if (sign === IDENTITY_RESPONSE) this.#identityProbe.onResponse(text, from);
     else if (sign === ANNOUNCE_ENDPOINT) this.#onEndpointAnnounced(from, text);
     else if (sign === IDENTITY_REQUEST) this.#answerIdentityRequest(signal);
+    else if (sign === CLUSTER_NAME) source?.connection.onOtherCluster(text ?? '', this.#cluster);
     return true;
   }
 

@@ -126,6 +126,14 @@ export class Connection {
     this.#deps.pulse.onPong(this.outbox.bytesSent);
   }
 
+  /** Reports the node as unreachable, because its cluster is named `theirs`. It sends that name in place of each ping reply. */
+  onOtherCluster(theirs: string, ours: string): void {
+    if (this.#closed) return;
+    this.onPong();
+    const reason = `it is a member of another cluster, named ${JSON.stringify(theirs)} instead of ${JSON.stringify(ours)}`;
+    this.#reportUnreachable(reason, { code: 'OTHER_CLUSTER' });
+  }
+
   /** Handles the socket's monitor events. */
   readonly on = (event: Event): void => {
     if (this.#closed) return;

@@ -13,3 +13,5 @@ export const ANNOUNCE_ENDPOINT = '@';
 export const IDENTITY_REQUEST = '*';
 /** The reply to `IDENTITY_REQUEST`. Its payload is the request number; the answering node's name is in the frame's sender field. */
 export const IDENTITY_RESPONSE = '=';
+/** A node's reply to a control frame of a client with another cluster name. Its payload is the node's cluster name, in printable ASCII. */
+export const CLUSTER_NAME = '#';

@@ -10,6 +10,12 @@ import { Outbox } from './outbox.js';
 import type { RefusalLog } from './refusal-log.js';
 import { dealerSocket, pushSocket, type SocketSettings } from './socket-factory.js';
 
+/** A client's connection on which a frame arrived, with the decoder of its control frames. */
+export interface ReplySource {
+  readonly connection: Connection;
+  readonly signals: ControlFrames;
+}
+
 export interface DialerDependencies {
   readonly shared: SocketSettings;
   readonly self: string;
@@ -22,8 +28,8 @@ export interface DialerDependencies {
   readonly refusals: RefusalLog;
   readonly logger: Logger;
   readonly report: (status: TransportStatus) => void;
-  /** Starts receiving the frames that a node sends to this client over the `dealer` socket. `signals` decodes the control frames. */
-  readonly read: (dealer: Dealer, signals: ControlFrames) => void;
+  /** Starts receiving the frames that a node sends to this client over the `dealer` socket. */
+  readonly read: (dealer: Dealer, source: ReplySource) => void;
 }
 
 /** Opens connections to other nodes, each with its own socket and queue. */
@@ -110,7 +116,7 @@ export class Dialer {
     });
     sockets.watch(socket, connection.on);
     connection.connect();
-    if (dealer !== undefined) read(dealer, signals);
+    if (dealer !== undefined) read(dealer, { connection, signals });
     return connection;
   }
 }

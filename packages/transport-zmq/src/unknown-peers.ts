@@ -32,6 +32,10 @@ export class UnknownPeers {
     if (this.#peers.size > MAX_UNKNOWN_PEERS) this.forget(this.#peers.keys().next().value!);
   }
 
+  has(node: string): boolean {
+    return this.#peers.has(node);
+  }
+
   /** Returns the connection to the node, if one is open. */
   get(node: string): Connection | undefined {
     return this.#peers.get(node)?.connection;

@@ -1,4 +1,4 @@
-import { ByteWriter, sameBytes, sizeOfAscii } from '../encoding/byte-reader-writer.js';
+import { ByteReader, ByteWriter, sameBytes, sizeOfAscii } from '../encoding/byte-reader-writer.js';
 import { hash32 } from '../encoding/hash32.js';
 import { FIXED_HEADER_BYTES, headerSize, writeHeader } from './frame-codec.js';
 
@@ -8,6 +8,9 @@ export interface Signal {
   readonly from: string;
   readonly text?: string;
 }
+
+/** Returns the last field of a frame's fixed header. */
+const clusterHashOf = (frame: Uint8Array): number => new ByteReader(frame.subarray(FIXED_HEADER_BYTES - 4)).u32();
 
 /**
  * Encodes and decodes control frames (signals), which transports exchange alongside regular frames. A signal is a frame without messages,
@@ -43,9 +46,18 @@ export class ControlFrames {
     return { sign: sender.slice(0, 1), from, ...(words.length > 0 && { text: words.join(' ') }) };
   }
 
-  #frame(sender: string, to: string): Uint8Array {
+  /**
+   * @internal Encodes a control frame that the sender of `frame` can read although its cluster has another name. Returns undefined if it has
+   * the same name. `frame` must have a valid header.
+   */
+  writeToOtherCluster(frame: Uint8Array, sign: string, text: string): Uint8Array | undefined {
+    const cluster = clusterHashOf(frame);
+    return cluster === this.#cluster ? undefined : this.#frame(`${sign}${this.#self} ${text}`, '', cluster);
+  }
+
+  #frame(sender: string, to: string, cluster = this.#cluster): Uint8Array {
     const writer = new ByteWriter(headerSize(sender, to), true);
-    writeHeader(writer, this.#cluster, sender, to);
+    writeHeader(writer, cluster, sender, to);
     return writer.bytes;
   }
 }
