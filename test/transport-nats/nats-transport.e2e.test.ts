@@ -263,7 +263,7 @@ test('whoIs reports why a node does not answer', async () => {
   stranger.subscribe('synod.test.old.here');
   await stranger.flush();
   const [absent, silent, address] = await Promise.all(['a', 'old', server.url].map((at) => d.transport.whoIs(at).catch(why)));
-  expect(absent).toBe('NOBODY_ANSWERS: cannot identify the node at a: no node a of this cluster is connected to the NATS servers');
+  expect(absent).toMatch(/^NOBODY_ANSWERS: cannot identify the node at a: no node a of this cluster is connected to the NATS servers: /);
   expect(silent).toMatch(/^NOBODY_ANSWERS: .*the node is connected to NATS but does not answer/);
   expect(address).toMatch(/^BAD_ADDRESS: "nats:.*expected the name of a node; NATS servers belong in the option servers/);
   expect(() => d.transport.reach('a', 'b')).toThrow(/"b" is not a node address; expected "a": over NATS a node is reached by its name/);

@@ -5,10 +5,10 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { randomBelow, SynodError, systemRandom } from '@synod/core';
 import { DnsResolver, describeDnsError } from '@synod/core/transport';
 import { connect } from 'nats';
-import { abandon, isTlsFailure, isUnauthorized, type NatsConnection } from './nats-client-api.js';
+import { abandon, isConnectionLimit, isTlsFailure, isUnauthorized, type NatsConnection } from './nats-client-api.js';
 import type { ServerAccess } from './options.js';
 import { hostAndPort } from './server-addresses.js';
-import { offersTls, probe } from './server-probe.js';
+import { offersTls, probe, readRefusal } from './server-probe.js';
 import { tlsFor } from './tls.js';
 
 /** Max time in ms to connect to one server, allowing for TLS and a slow network. */
@@ -18,6 +18,8 @@ const HEAD_START_MS = 250;
 /** Backoff in ms between rounds over all servers. It doubles from the min to the max, with jitter between half and the full value. */
 const MIN_BACKOFF_MS = 20;
 const MAX_BACKOFF_MS = 1_000;
+/** The backoff in ms of a client after a server was full. It is longer, so that members have a better chance at a free connection. */
+const SURPLUS_BACKOFF_MS = 5_000;
 
 const hostNames = new DnsResolver(async (host) => (await lookup(host, { all: true })).map(({ address }) => address));
 
@@ -31,6 +33,13 @@ interface Target {
 export interface Failure {
   readonly server: string;
   readonly error: Error;
+}
+
+/** A server has refused the connection, because it or this user's account has too many. */
+export class ConnectionLimitError extends Error {
+  constructor() {
+    super('the server or the account is at its connection limit (max_connections)');
+  }
 }
 
 /** Returns the configuration error that caused a failure, or undefined if retrying may help. */
@@ -57,6 +66,7 @@ export const permanentErrorOf = ({ server, error }: Failure): SynodError | undef
 export class Dialer {
   readonly #serverAccess: ServerAccess;
   readonly #name: string;
+  readonly #isClient: boolean;
   readonly #random = systemRandom();
   /** Servers advertised by the most recently connected server. */
   #advertisedServers: readonly string[] = [];
@@ -67,7 +77,8 @@ export class Dialer {
   #rounds = 0;
 
   /** `name` is the connection name that the server displays. */
-  constructor(serverAccess: ServerAccess, name: string) {
+  constructor(serverAccess: ServerAccess, name: string, isClient = false) {
+    this.#isClient = isClient;
     this.#serverAccess = serverAccess;
     this.#name = name;
   }
@@ -87,11 +98,13 @@ export class Dialer {
    * each round in which all servers failed, and may throw.
    */
   async dial(signal: AbortSignal, onRoundFailed: (failures: readonly Failure[]) => void): Promise<NatsConnection | undefined> {
+    let isSurplus = false;
     while (!signal.aborted) {
-      await this.#backOff(signal);
+      await this.#backOff(signal, isSurplus);
       const failures: Failure[] = [];
       const found = await this.#race(this.#candidates(), signal, failures);
       if (found !== undefined) return found;
+      isSurplus = this.#isClient && failures.some(({ error }) => error instanceof ConnectionLimitError);
       if (!signal.aborted) onRoundFailed(failures);
     }
     return undefined;
@@ -157,7 +170,9 @@ export class Dialer {
     const at = endpointOf(target);
     const aliases = this.#aliasesOf(target.server);
     const tlsOptions = tls === null ? null : await tlsFor(tls ?? {}, host, target.address, aliases);
-    const greeting = await probe(at, tlsOptions?.handshakeFirst === true ? tlsOptions : undefined, CONNECT_TIMEOUT_MS, signal);
+    const greeting = await probe(at, tlsOptions?.handshakeFirst === true ? tlsOptions : undefined, CONNECT_TIMEOUT_MS, signal).catch(
+      (error: unknown) => (isTlsFailure(error) ? throwExplained(error, at, signal) : Promise.reject(error)),
+    );
     onGreeting();
     // The client is given only an IP address, so it also needs the host name if TLS is the server's choice.
     const secure = tls !== undefined || (offersTls(greeting) && tlsOptions?.servername !== undefined) ? { tls: tlsOptions } : {};
@@ -169,7 +184,7 @@ export class Dialer {
       noEcho: true,
       reconnect: false,
       timeout: CONNECT_TIMEOUT_MS,
-    });
+    }).catch((error: unknown) => throwExplained(error, at, signal));
   }
 
   /** Servers advertise IP addresses, which certificates rarely list. Such a server may present a configured host name instead. */
@@ -216,12 +231,18 @@ export class Dialer {
     return order;
   }
 
-  async #backOff(signal: AbortSignal): Promise<void> {
+  async #backOff(signal: AbortSignal, isSurplus: boolean): Promise<void> {
     if (this.#rounds++ === 0) return;
-    const maxDelayMs = Math.min(MAX_BACKOFF_MS, MIN_BACKOFF_MS * 2 ** Math.min(this.#rounds - 2, 10));
+    const maxDelayMs = isSurplus ? SURPLUS_BACKOFF_MS : Math.min(MAX_BACKOFF_MS, MIN_BACKOFF_MS * 2 ** Math.min(this.#rounds - 2, 10));
     await delay(maxDelayMs / 2 + randomBelow(this.#random, maxDelayMs / 2), undefined, { signal }).catch(() => {});
   }
 }
+
+/** Throws `ConnectionLimitError` if that is why the server at `at` has ended a handshake, and otherwise `error`. */
+const throwExplained = async (error: unknown, at: string, signal: AbortSignal): Promise<never> => {
+  if (isUnauthorized(error)) throw error;
+  throw isConnectionLimit(error) || isConnectionLimit(new Error(await readRefusal(at, signal))) ? new ConnectionLimitError() : error;
+};
 
 const endpointOf = ({ server, address }: Required<Target>): string =>
   `${isIP(address) === 6 ? `[${address}]` : address}:${hostAndPort(server).port}`;

@@ -1,5 +1,5 @@
 import { SynodError, silentLogger } from '@synod/core';
-import { Dialer, type Failure, permanentErrorOf } from './dialer.js';
+import { ConnectionLimitError, Dialer, type Failure, permanentErrorOf } from './dialer.js';
 import { abandon, type NatsConnection } from './nats-client-api.js';
 import { NodeConnection } from './node-connection.js';
 import type { ServerAccess } from './options.js';
@@ -54,7 +54,7 @@ export class ManagedUplink implements Uplink {
     private readonly open: (link: NodeConnection, phase: Time) => Promise<void> = (link, phase) => openForNode(context, link, phase),
   ) {
     this.#context = context;
-    this.#dialer = new Dialer(serverAccess, name);
+    this.#dialer = new Dialer(serverAccess, name, context.isClient);
   }
 
   /**
@@ -144,7 +144,9 @@ export class ManagedUplink implements Uplink {
     if (phase === 'first') for (const failure of failures) throwIfAny(permanentErrorOf(failure));
     const reasons = failures.map(({ server, error }) => `${server}: ${describeError(error)}`).sort();
     const [at, reason] = [this.#dialer.servers, [...new Set(reasons)].join('; ')];
-    this.#reportUnreachable(at, reason, `waiting for a NATS server: ${reason}. Start one, or correct the option servers, which is ${at}`);
+    const isFull = failures.some(({ error }) => error instanceof ConnectionLimitError);
+    const advice = isFull ? 'Run fewer clients, or raise the limit' : `Start one, or correct the option servers, which is ${at}`;
+    this.#reportUnreachable(at, reason, `waiting for a NATS server: ${reason}. ${advice}`);
   }
 
   #reportUnreachable(at: string, reason: string, problem = `reconnecting, after using ${at}: ${reason}`): void {

@@ -3,6 +3,8 @@ import { type ConnectionOptions, connect as connectTls } from 'node:tls';
 import { hostAndPort } from './server-addresses.js';
 
 const MAX_GREETING_LENGTH = 64 * 1024;
+/** Max time in ms to wait for a server's refusal, which it sends unprompted. */
+const REFUSAL_TIMEOUT_MS = 250;
 
 /**
  * Checks that a NATS server is responsive, and resolves to its first line. This check keeps the NATS client away from a stalled server,
@@ -29,6 +31,28 @@ export const probe = (server: string, tls: ConnectionOptions | undefined, timeou
     socket.on('error', end).once('close', () => end(new Error('the connection was closed')));
     signal.addEventListener('abort', onAbort);
     if (signal.aborted) onAbort();
+  });
+
+/**
+ * Resolves to the text with which a server refuses a new connection, or to '' if it keeps the connection. A full server sends that in plain
+ * text and closes at once, so the NATS client reports only a broken pipe or a failed TLS handshake.
+ */
+export const readRefusal = (server: string, signal: AbortSignal): Promise<string> =>
+  new Promise((resolve) => {
+    let text = '';
+    const socket = connect(hostAndPort(server));
+    const end = (): void => void socket.destroy();
+    const timer = setTimeout(end, REFUSAL_TIMEOUT_MS);
+    signal.addEventListener('abort', end);
+    socket.on('data', (bytes) => {
+      text = (text + bytes).slice(-MAX_GREETING_LENGTH);
+    });
+    socket.on('error', end).once('close', () => {
+      clearTimeout(timer);
+      signal.removeEventListener('abort', end);
+      resolve(/^-ERR (.*)/m.exec(text)?.[1] ?? '');
+    });
+    if (signal.aborted) end();
   });
 
 /** True if a server's first line makes the NATS client start TLS. */

@@ -20,6 +20,7 @@ export interface Uplink {
 /** What the transport provides to the `Uplink` that maintains its NATS connection. */
 export interface UplinkContext extends LinkContext {
   readonly self: string;
+  readonly isClient: boolean;
   readonly logger: Logger;
   reportStatus(status: TransportStatus): void;
   /** Returns the other members if none of them answers, and otherwise an empty list. */
