@@ -17,6 +17,7 @@ const MAX_LISTED_GROUPS = 5;
  */
 export const whyNotReady = (node: Pick<NodeStatus, 'state' | 'groups' | 'identity'>): string | undefined => {
   const { state, groups, addition, joinWaitReason } = node as NodeStatus;
+  if (state === 'starting' && joinWaitReason !== undefined) return oneLine(`the node is starting: ${joinWaitReason}`);
   if (state !== 'running') return `the node is ${state}`;
   const { transportSwap } = node as NodeStatus;
   if (transportSwap?.waiting !== undefined) return transportSwap.waiting;

@@ -43,7 +43,7 @@ export interface NodeStatus {
    */
   readonly isAddingItself?: boolean;
   /**
-   * The reason why the change that `autoJoin` makes is not complete.
+   * The reason why the change that `autoJoin` makes is not complete, or why a starting client has not found its cluster.
    * @internal
    */
   readonly joinWaitReason?: string;

@@ -10,6 +10,7 @@ import { ClusterWait } from './client/cluster-wait.js';
 import { waitingClient } from './client/waiting-client.js';
 import { compose, type JoinOptions, type NodeOptions } from './create-node.js';
 import type { Node, RunningNode } from './node.js';
+import type { NodeStatus } from './node-status-type.js';
 import { nodeScopeOf } from './startup/load-deployment.js';
 import { isActorPart } from './user-actors/actor-part.js';
 
@@ -37,8 +38,13 @@ export const startClient = async (
   const scheduler = container.get(SCHEDULER);
   const wait = new ClusterWait(options.name ?? 'synod', scheduler);
   let stopped: Promise<void> | undefined;
+  const statusOf = node.status.bind(node);
   const client = Object.assign(node, {
     clusterWait: wait,
+    status: (): NodeStatus => {
+      const status = statusOf();
+      return status.state === 'starting' && wait.reasons.length > 0 ? { ...status, joinWaitReason: wait.summary } : status;
+    },
     of: clientsOf(node, wait, container.isBound(GROUP) ? container.getAll(GROUP) : []),
     stop: (): Promise<void> => (stopped ??= lastValueFrom(node.stopGracefully$(), { defaultValue: undefined })),
   });

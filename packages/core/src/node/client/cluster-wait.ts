@@ -36,6 +36,12 @@ export class ClusterWait {
     return this.#outcome !== undefined && this.#outcome.error === undefined;
   }
 
+  /** Describes the wait, for errors and readiness checks. */
+  get summary(): string {
+    const reasons = this.reasons.length === 0 ? '' : ` (${this.reasons.join('; ')})`;
+    return `no node of cluster ${JSON.stringify(this.cluster)} has answered yet${reasons}`;
+  }
+
   /** Starts the waiting calls in their order, or fails them with `error`. */
   end(error?: Error): void {
     this.#outcome ??= { error };
@@ -88,10 +94,9 @@ export class ClusterWait {
   }
 
   #unavailableError(): RefusedError {
-    const reasons = this.reasons.length === 0 ? '' : ` (${this.reasons.join('; ')})`;
     return new RefusedError(
       'UNAVAILABLE',
-      `no node of cluster ${JSON.stringify(this.cluster)} has answered yet${reasons}; nothing was sent. Check that the nodes are running, and that this client has their addresses`,
+      `${this.summary}; nothing was sent. Check that the nodes are running, and that this client has their addresses and their cluster's name, which a restore changes`,
     );
   }
 }

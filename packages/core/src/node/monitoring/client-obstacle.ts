@@ -5,6 +5,7 @@ import { isCurrent, memberReportsOf } from '../directory/service-probe.js';
 import type { ResolvedGroup } from '../startup/resolved-group.js';
 import type { GroupStatusInputs } from './group-status-inputs.js';
 import { hasRole } from './group-verdict.js';
+import { notConnectedReason } from './unavailable-reason.js';
 
 /** Returns why no member can serve a group to this client. Undefined if one can, if nothing is known yet, or if this node is no client. */
 export const clientObstacle = (resolved: ResolvedGroup, brief: BriefStatus, inputs: GroupStatusInputs): string | undefined => {
@@ -20,8 +21,15 @@ export const clientObstacle = (resolved: ResolvedGroup, brief: BriefStatus, inpu
       known.length > 0 ||
       members.every(isDisconnected) ||
       (leader === undefined && members.every((node) => directory?.silent.includes(node)));
-    const cause = traffic.refusal === undefined ? '' : `; this node refuses frames: ${traffic.refusal}`;
-    return isSilent ? `no member answers (${members.join(', ')})${cause}` : undefined;
+    if (!isSilent) return undefined;
+    const disconnected = members.filter(isDisconnected);
+    const causes = [
+      ...(disconnected.length > 0 ? [notConnectedReason(disconnected, traffic, true)] : []),
+      ...(traffic.refusal === undefined ? [] : [`this node refuses frames: ${traffic.refusal}`]),
+    ];
+    // Some transports cannot distinguish a member with another cluster name from a silent one.
+    const advice = `check that they run, and that their cluster is named ${JSON.stringify(identity.cluster)}: a restore renames it`;
+    return `no member answers (${members.join(', ')}); ${causes.join('; ') || advice}`;
   }
   // A witness or a read replica does not notice the loss of a quorum.
   const candidates = current.filter(([node]) => hasRole(resolved, node, 'leader', inputs));
