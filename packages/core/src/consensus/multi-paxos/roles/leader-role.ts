@@ -1,0 +1,151 @@
+import type { ActorContext } from '../../../actor/actor.js';
+import type { Address } from '../../../actor/address.js';
+import type { Effects } from '../../../actor/effect.js';
+import type { Role } from '../../../actor/role-to-actor.js';
+import { addRoutedMethods, COMPONENTS } from '../../../actor/routes.js';
+import type { ConnectionLost, NodeHeartbeatTimeout, ResyncLogTime, TransferLeadership } from '../../../wiring/protocol.js';
+import type { Ballot } from '../../ballot.js';
+import type { DataDirectoryRecorded } from '../../enrolment/messages.js';
+import type { GroupMigrationResponse } from '../../membership/dependent-groups.js';
+import type { LeaderPart, LeaderPartClass } from '../leader/parts.js';
+import type { LeaderStrategies } from '../leader/strategies.js';
+import type * as M from '../messages.js';
+import { MembershipView } from '../shared/membership-view.js';
+import type { MultiPaxosOptions } from '../shared/options.js';
+import type { Placement } from '../shared/role-placement.js';
+import { LeaderComponents } from './leader-components.js';
+import { LEADER_ROUTES } from './leader-routes.js';
+
+/**
+ * The Multi-Paxos leader role, exported as `Leader`: monitors the active leader, campaigns when that leader is silent, and then leads until
+ * a higher ballot appears. `LEADER_ROUTES` gives it one method per message `kind`. (Paxos Made Moderately Complex §2.2 and §3)
+ */
+// biome-ignore lint/suspicious/noUnsafeDeclarationMerging: `addRoutedMethods` adds the methods.
+export class LeaderRole implements Role<M.LeaderMessage> {
+  /** @internal */
+  readonly [COMPONENTS]: LeaderComponents;
+  readonly #membershipView: MembershipView;
+
+  constructor(
+    context: ActorContext,
+    effects: Effects<M.MultiPaxosMessage>,
+    placement: Placement,
+    options: MultiPaxosOptions,
+    strategies: LeaderStrategies = {},
+  ) {
+    this.#membershipView = MembershipView.of(placement);
+    this[COMPONENTS] = new LeaderComponents(context, effects, this.#membershipView, options, strategies, {
+      membershipView: () => this.roster,
+      campaignAgain: (reason) => this.standAgain(reason),
+      transferLeadership: (request) => this.handOver(request),
+      cancelBatch: (request) => this.cancelBatch(request),
+      leadingBallot: () => this.leads,
+      componentOf: (kind) => this.part(kind),
+    });
+  }
+
+  start(): void {
+    this[COMPONENTS].leader.start();
+  }
+
+  /** The ballot that this node leads under. */
+  get leads(): Ballot | undefined {
+    return this[COMPONENTS].activeLeader?.ballot;
+  }
+
+  /** The timestamp that this node would give a new entry now (log time), if it leads. */
+  get time(): number | undefined {
+    return this[COMPONENTS].activeLeader?.logTime.stamp();
+  }
+
+  /** If this node leads, steps down and immediately campaigns with a higher ballot, by default in the same configuration (`era`). */
+  standAgain(reason: string, era?: number): void {
+    this[COMPONENTS].leader.campaignAgain(reason, era);
+  }
+
+  /** Notifies `proposer` if disks are full. Called in Fast Paxos, where a proposer sends its entries directly to the other nodes. */
+  goesElsewhere(proposer: string): void {
+    this[COMPONENTS].disks?.notifyIfFull(proposer);
+  }
+
+  /**
+   * The membership. An override affects only enrolment retries, join announcements, requests for the initial state and, through one call
+   * from the constructor, divergence detection.
+   */
+  protected get roster(): MembershipView {
+    return this.#membershipView;
+  }
+
+  /** Returns the leader's component of this class, while this node leads. */
+  protected part<Part extends LeaderPart>(kind: LeaderPartClass<Part>): Part | undefined {
+    return this[COMPONENTS].activeLeader?.componentOf(kind);
+  }
+}
+
+addRoutedMethods(LeaderRole, LEADER_ROUTES);
+Object.defineProperty(LeaderRole, 'name', { value: 'Leader' });
+
+// The signatures of the routed methods are written out, because a subclass cannot override a member of a mapped type.
+// Tag a new one as internal, so that the API reference omits it.
+export interface LeaderRole {
+  accepted(message: M.Accepted, from: Address): void;
+  announceCommit(): void;
+  believeClocks(message: ResyncLogTime): void;
+  canExecute(message: M.VersionSupported, from: Address): void;
+  cancelBatch(message: M.WriteSkipMark): void;
+  changeMembers(message: M.ChangeMembers): void;
+  checkpointed(): void;
+  commitTimer(): void;
+  electionTimer(): void;
+  enrolTimer(): void;
+  enrolled(message: DataDirectoryRecorded, from: Address): void;
+  extendLog(message: M.NoopFillRequest): void;
+  flush(): void;
+  goesOn(message: M.SuspectedLearnerResumed, from: Address): void;
+  handOver(message: TransferLeadership): void;
+  heard(message: M.HeartbeatAck, from: Address): void;
+  heartbeatTimer(): void;
+  /** @internal */
+  lagPermit(message: M.FollowerPermitsLag, from: Address): void;
+  /** @internal */
+  leadershipRequest(message: M.LeadershipRequest, from: Address): void;
+  /** @internal */
+  leadershipRequestTimer(): void;
+  leading(message: M.LeaderHeartbeat): void;
+  learnerState(message: M.LearnerState): void;
+  leaseGranted(message: M.LeaseGranted, from: Address): void;
+  logTime(message: M.LogTime): void;
+  members(message: M.MembershipUpdate, from: Address): void;
+  nack(message: M.Nack): void;
+  needsInitialState(message: M.InitialStateRequest, from: Address): void;
+  newcomer(message: M.NonMemberAvailable, from: Address): void;
+  noRoom(message: M.DiskFull, from: Address): void;
+  nodeLost(message: ConnectionLost): void;
+  nodeSilent(message: NodeHeartbeatTimeout): void;
+  passOver(message: M.SkipThrowingCommandsRequest, from: Address): void;
+  probed(message: M.PreVoteResponse, from: Address): void;
+  progress(message: M.ProgressReport, from: Address): void;
+  promise(message: M.Promise1b, from: Address): void;
+  read(message: M.ReadIndexRequest): void;
+  reignIs(message: M.LeaderTimeInOffice): void;
+  repaired(): void;
+  replicaAwaited(message: M.FollowerMustKeepUp, from: Address): void;
+  request(message: M.Request): void;
+  scoutTimer(): void;
+  slower(message: M.ThrottleForSnapshotTransfer): void;
+  /** @internal */
+  snapshotRefused(message: M.LocalLearnerRequestsReproposal): void;
+  spareTimer(): void;
+  statesTaken(message: GroupMigrationResponse): void;
+  /** @internal */
+  suspendPreference(message: M.SuspendPreference): void;
+  switchFormat(message: M.SwitchFormat): void;
+  takeOver(message: M.TimeoutNow): void;
+  tellNode(message: M.NodeInfoResponse, from: Address): void;
+  tickTimer(): void;
+  timeReckoned(message: M.LogTimeEstimateReport, from: Address): void;
+  timeVoted(message: M.VotedTimeResponse): void;
+  truncated(message: M.LegacyAcceptRejected): void;
+  wake(): void;
+  wantsTick(message: M.NextDeadlineReport): void;
+}
