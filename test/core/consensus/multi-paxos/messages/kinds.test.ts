@@ -27,10 +27,12 @@ test('the constant of each message is named after its type', () => {
 test.each([
   ['leader', LEADER_ROUTES],
   ['learner', LEARNER_ROUTES],
-])('each handler of the %s is named after its message', (_, table) => {
-  const routes = Object.entries(table).flatMap(([kind, route]) => [route].flat().map((each) => ({ kind, route: each })));
-  expect(routes.length).toBeGreaterThan(50);
-  expect(routes.filter(({ kind, route }) => !route.endsWith(`.on${NAMES.get(kind)}`))).toEqual([]);
+])('each route of the %s calls only handlers that are named after its message', (_, table) => {
+  const calls = Object.entries(table).flatMap(([kind, route]) =>
+    [...String(route).matchAll(/\.(\w+)\(/g)].map(([, name]) => ({ kind, name })),
+  );
+  expect(calls.length).toBeGreaterThan(50);
+  expect(calls.filter(({ kind, name }) => name !== `on${NAMES.get(kind)}`)).toEqual([]);
 });
 
 test.each(['acceptor/acceptor.ts', 'proposer/proposer.ts'])('each handler in %s is declared under the name of its message', (file) => {

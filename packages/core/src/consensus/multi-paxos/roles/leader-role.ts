@@ -50,12 +50,12 @@ export class LeaderRole implements Role<M.LeaderMessage> {
 
   /** The ballot that this node leads under. */
   get leads(): Ballot | undefined {
-    return this[COMPONENTS].activeLeader?.ballot;
+    return this[COMPONENTS].leader.activeLeader?.ballot;
   }
 
   /** The timestamp that this node would give a new entry now (log time), if it leads. */
   get time(): number | undefined {
-    return this[COMPONENTS].activeLeader?.logTime.stamp();
+    return this[COMPONENTS].leader.activeLeader?.logTime.stamp();
   }
 
   /** If this node leads, steps down and immediately campaigns with a higher ballot, by default in the same configuration (`era`). */
@@ -78,7 +78,7 @@ export class LeaderRole implements Role<M.LeaderMessage> {
 
   /** Returns the leader's component of this class, while this node leads. */
   protected part<Part extends LeaderPart>(kind: LeaderPartClass<Part>): Part | undefined {
-    return this[COMPONENTS].activeLeader?.componentOf(kind);
+    return this[COMPONENTS].leader.activeLeader?.componentOf(kind);
   }
 }
 
