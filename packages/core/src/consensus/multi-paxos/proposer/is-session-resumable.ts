@@ -1,12 +1,12 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { MembershipView } from '../shared/membership-view.js';
-import { isNodeAlive } from '../shared/peer-liveness.js';
+import { isNodeAlive, lastHeartbeatOf } from '../shared/peer-liveness.js';
 import { ReplicaProbes } from '../shared/replica-probes.js';
 
 /** A heartbeat stays valid for a while, so one from before a lost connection does not count. */
 const isReachable = (context: ActorContext, node: string): boolean => {
   const lostAt = context.lostAt?.(node);
-  return isNodeAlive(context, node) && (lostAt === undefined || lostAt < (context.pulseOf?.(node)?.at ?? lostAt));
+  return isNodeAlive(context, node) && (lostAt === undefined || lostAt < (lastHeartbeatOf(context, node)?.at ?? lostAt));
 };
 
 /**

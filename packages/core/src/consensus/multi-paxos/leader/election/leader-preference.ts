@@ -1,7 +1,7 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import type { LeadershipRequest, SuspendPreference } from '../../messages.js';
 import type { MembershipView } from '../../shared/membership-view.js';
-import { isNodeAlive } from '../../shared/peer-liveness.js';
+import { isNodeAlive, lastHeartbeatOf } from '../../shared/peer-liveness.js';
 import type { ActiveLeader } from '../active-leader.js';
 
 /** Time for which a preferred node must have been ready before a busy leader yields to it. */
@@ -85,7 +85,7 @@ export class LeaderPreference {
   grantsAcrossCut(request: LeadershipRequest, leading: ActiveLeader): boolean {
     const { node, isCutOff } = request;
     const { context } = this;
-    const silenceMs = context.now() - (context.pulseOf?.(node)?.at ?? leading.since);
+    const silenceMs = context.now() - (lastHeartbeatOf(context, node)?.at ?? leading.since);
     if (!isCutOff && silenceMs < CUT_PROBATION_MS) return false;
     // Only the side with the best node gains leaders, or the two sides could swap their groups.
     const best = this.order().find((each) => each === node || isNodeAlive(context, each));

@@ -1,6 +1,6 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import type { MultiPaxosOptions } from '../../shared/options.js';
-import { isNodeAlive } from '../../shared/peer-liveness.js';
+import { hasNodeHeartbeats, isNodeAlive } from '../../shared/peer-liveness.js';
 import type { Placement } from '../../shared/role-placement.js';
 
 /** Number of heartbeat intervals without activity after which a leader may stop sending heartbeats (quiesce). */
@@ -110,7 +110,7 @@ export class Quiescence {
   #mayQuiesce(isResponsive: (node: string) => boolean): boolean {
     const { acceptors, leaders, learners } = this.placement;
     // A leader without a local learner cannot quiesce, because it must monitor the learners of other nodes.
-    if (this.context.pulseOf === undefined || !learners.includes(this.context.self.node)) return false;
+    if (!hasNodeHeartbeats(this.context) || !learners.includes(this.context.self.node)) return false;
     // Check the liveness of every node, without stopping early, because node-level heartbeats are sent only to nodes that were checked.
     return [...acceptors, ...leaders].filter((node) => !isNodeAlive(this.context, node) && isResponsive(node)).length === 0;
   }

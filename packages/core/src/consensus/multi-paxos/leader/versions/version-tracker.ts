@@ -1,5 +1,5 @@
-import type { ActorContext } from '../../../../actor/actor.js';
 import type { VersionSupported } from '../../messages.js';
+import { type HeartbeatContext, lastHeartbeatOf } from '../../shared/peer-liveness.js';
 import type { Placement } from '../../shared/role-placement.js';
 import type { PeerTable } from '../peers/peer-table.js';
 
@@ -12,7 +12,7 @@ const ANNOUNCEMENT_TTL_MS = 10_000;
 /** Tracks which state machine versions the learners' programs support, while some support a version that is not active yet. */
 export class VersionTracker {
   constructor(
-    private readonly context: Pick<ActorContext, 'now' | 'pulseOf'>,
+    private readonly context: HeartbeatContext,
     private readonly membershipView: Pick<Placement, 'learners'>,
     private readonly peers: PeerTable,
   ) {}
@@ -38,7 +38,7 @@ export class VersionTracker {
 
   /** Returns the node's incarnation. A node that has restarted may run an older program. */
   #incarnationOf(node: string): number | undefined {
-    return this.context.pulseOf?.(node)?.life;
+    return lastHeartbeatOf(this.context, node)?.life;
   }
 
   get #supportedVersions(): readonly number[] {

@@ -3,6 +3,7 @@ import type { Finding } from '../../../../replication/health/health-transition.j
 import { Kind } from '../../messages/kinds.js';
 import type { ThrowReport } from '../../messages.js';
 import { availableMajority, vote } from '../../shared/majority.js';
+import { lastHeartbeatOf } from '../../shared/peer-liveness.js';
 import type { HealthContext } from '../health/health-context.js';
 import { Poll } from '../health/poll.js';
 
@@ -125,7 +126,7 @@ export class MajorityPoll extends Poll<Pick<ThrowReport, 'found'> & Partial<Thro
     if (this.ageMs >= retryMs) for (const node of silent) timedOutAt.set(node, now);
     const isAbsent = (node: string): boolean => {
       const at = timedOutAt.get(node);
-      return at !== undefined && (now - at < ABSENT_FOR_MS || (context.pulseOf?.(node)?.at ?? now) < at);
+      return at !== undefined && (now - at < ABSENT_FOR_MS || (lastHeartbeatOf(context, node)?.at ?? now) < at);
     };
     return silent.every(isAbsent) ? silent : undefined;
   }
