@@ -10,9 +10,9 @@ const ACCEPTOR = 'packages/core/src/consensus/multi-paxos/acceptor';
 /** Simulated commands are far smaller than the size from which acceptors defer a checkpoint, so these histories lower it. */
 const ALWAYS_DEFER: Mutant = {
   name: 'always-defer',
-  file: `${ACCEPTOR}/voting-state.ts`,
-  find: 'this.log.bytes >= MIN_DEFERRED_VOTE_BYTES',
-  replace: 'this.log.bytes > 0',
+  file: `${ACCEPTOR}/log-compactor.ts`,
+  find: 'this.voting.log.bytes >= MIN_DEFERRED_VOTE_BYTES',
+  replace: 'this.voting.log.bytes > 0',
   breaks: 'nothing',
 };
 

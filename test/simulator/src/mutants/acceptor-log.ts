@@ -57,8 +57,8 @@ export const acceptorLogMutants: readonly Mutant[] = [
   },
   {
     name: 'forgets-by-leave-of-an-earlier-leader',
-    file: 'packages/core/src/consensus/multi-paxos/acceptor/voting-state.ts',
-    find: 'if (sameBallot(ballot, this.promised))',
+    file: 'packages/core/src/consensus/multi-paxos/acceptor/log-compactor.ts',
+    find: 'if (sameBallot(ballot, this.voting.promised))',
     replace: 'if (true)',
     breaks: 'an acceptor performs a deferred truncation only while it follows the leader that allowed it',
   },

@@ -6,7 +6,7 @@ import {
   recoverAcceptor,
 } from '../../../../../packages/core/src/consensus/multi-paxos/acceptor/acceptor-log.js';
 import { DeferredCheckpoint } from '../../../../../packages/core/src/consensus/multi-paxos/acceptor/deferred-checkpoint.js';
-import { MIN_DEFERRED_VOTE_BYTES } from '../../../../../packages/core/src/consensus/multi-paxos/acceptor/voting-state.js';
+import { MIN_DEFERRED_VOTE_BYTES } from '../../../../../packages/core/src/consensus/multi-paxos/acceptor/log-compactor.js';
 import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/shared/options.js';
 import type { Membership } from '../../../../../packages/core/src/replication/log/membership.js';
 import { AcceptorBench } from '../../acceptor-bench.js';
