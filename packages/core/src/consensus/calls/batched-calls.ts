@@ -277,8 +277,9 @@ export class BatchedCalls<Details = unknown, Type extends string = Call['type']>
     // Report "no effect" to the caller only if the protocol guarantees that the batch will never execute. Otherwise the outcome is unknown.
     // Spec rule "tell: it never happens only if it was not sent, or is too late"
     if (this.taker.giveUp?.(batch)) return this.#requeueOrRefuse(batch);
+    this.#release(call);
     inFlight.call = undefined;
-    this.#settle(this.#release(call), { outcome: 'unknown', number });
+    this.#settle(call, { outcome: 'unknown', number });
   }
 
   /** Handles a batch that will never take effect: refuses the calls that have timed out, and queues the others for a new batch. */
