@@ -23,3 +23,20 @@ test('the digest ignores the order of properties, map entries and set items, and
 test('the stored digests do not change', () => {
   expect(keyWith(VALUES)).toEqual({ id: 'V32XDfASZ936Wcx456Yy9s', argsDigest: 'wOuCUKiSFRbUJuoATY2S5f' });
 });
+
+/** Returns an array that contains another one twice at each level, beside a `Map`, which rules out JSON. */
+const sharedTree = (levels: number): unknown[] => {
+  let tree: unknown = 7;
+  for (let i = 0; i < levels; i++) tree = [tree, tree];
+  return [new Map(), tree];
+};
+
+test('a shared object has the digest of its copies, up to a limit on their size', () => {
+  expect(keyWith(sharedTree(5))).toEqual(keyWith([new Map(), JSON.parse(JSON.stringify(sharedTree(5)[1]))]));
+  const repeated = [new Map(), ...Array(2000).fill({ text: 'x'.repeat(100_000) })];
+  expect(() => keyWith(repeated)).toThrow(expect.objectContaining({ code: 'TOO_LARGE' }));
+});
+
+test('encoding visits a shared object only once', () => {
+  expect(encodeValue('arguments', sharedTree(60)).length).toBeLessThan(1000);
+});

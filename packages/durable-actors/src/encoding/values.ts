@@ -45,7 +45,7 @@ const encodeLosslessly = (subject: keyof typeof CODECS, value: unknown): Encoded
   } catch (thrown) {
     throw thrown instanceof RefusedError ? markPermanent(thrown) : thrown;
   }
-  const problem = findFunctionOrInstance(value);
+  const problem = findFunctionOrInstance(value, new Set());
   if (problem === undefined) return LOSSLESS_PREFIX + Buffer.from(bytes).toString('base64');
   const remedy = 'Use plain objects, arrays, Map, Set and Date';
   throw markPermanent(new RefusedError('NOT_PLAIN_DATA', `${subject}${problem}, which cannot be stored. ${remedy}`));
@@ -113,15 +113,16 @@ const minJsonSize = (value: unknown, depth: number): number => {
 };
 
 /** Describes the first function or class instance in an acyclic value, with its path. The codec would silently drop their behaviour. */
-const findFunctionOrInstance = (value: unknown): string | undefined => {
+const findFunctionOrInstance = (value: unknown, seen: Set<object>): string | undefined => {
   if (typeof value === 'function') return ' is a function';
-  if (typeof value !== 'object' || value === null) return undefined;
+  if (typeof value !== 'object' || value === null || seen.has(value)) return undefined;
+  seen.add(value);
   const local = inThisRealm(value);
-  if (local instanceof Map || local instanceof Set) return findFunctionOrInstance([...local]);
+  if (local instanceof Map || local instanceof Set) return findFunctionOrInstance([...local], seen);
   if (local instanceof Date || local instanceof ArrayBuffer || ArrayBuffer.isView(value)) return undefined;
   if (!Array.isArray(value) && !isPlainObject(value)) return ` is an instance of ${value.constructor?.name || 'a class'}`;
   for (const [key, item] of Object.entries(value)) {
-    const problem = findFunctionOrInstance(item);
+    const problem = findFunctionOrInstance(item, seen);
     if (problem !== undefined) return (Array.isArray(value) ? `[${key}]` : `.${key}`) + problem;
   }
   return undefined;
