@@ -33,6 +33,9 @@ export const checkKey = (subject: string, key: unknown, maxCharacters = MAX_KEY_
   throw markPermanent(new RefusedError('TOO_LARGE', `${problem}. Use a hash of it`));
 };
 
+export const noSuchMethod = (className: string, method: unknown): RefusedError =>
+  new RefusedError('NO_SUCH_METHOD', `${className} has no method ${JSON.stringify(method)}. Call a method that its class declares`);
+
 export const checkName = (subject: string, name: unknown): string => checkKey(subject, name, MAX_NAME_CHARACTERS);
 
 function expireHistory(this: DurableActor, name: unknown): void {
