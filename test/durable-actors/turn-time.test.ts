@@ -1,6 +1,6 @@
 import { between, calm } from '@synod/core/simulation';
 import { actorContext, DurableActor, durableActors } from '@synod/durable-actors';
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { EPOCH_MS } from '../support/virtual-cluster.js';
 import { ActorCluster } from './actor-cluster.js';
 
@@ -87,4 +87,61 @@ test('a turn that is claimed only after its start does not pass a wrong clock on
   cluster.clockOffsetsMs.set(cluster.follower(), HOUR_MS);
   await callAll('postPromise');
   for (const time of await callAll('readAsync')) expect(time).toBeLessThan(EPOCH_MS + cluster.scheduler.now() + 1000);
+});
+
+describe('a timer sees at least the ctx.now of its turn plus its delay', () => {
+  const HOLD_MS = 2000;
+  let pause: (ms: number) => Promise<unknown>;
+
+  class Seat extends DurableActor {
+    state = { heldUntil: 0, lateByMs: [] as number[] };
+    readonly ctx = actorContext(this);
+
+    hold(isAsync: boolean) {
+      this.state.heldUntil = this.ctx.now + HOLD_MS;
+      this.after(HOLD_MS).release(this.state.heldUntil);
+      return isAsync ? pause(2) : undefined;
+    }
+    async holdAsync() {
+      await this.hold(true);
+    }
+    release(deadline: number) {
+      this.state.lateByMs.push(this.ctx.now - deadline);
+    }
+  }
+
+  const startSeats = async () => {
+    const cluster = new ActorCluster(() => durableActors({ actors: { Seat } }));
+    pause = (ms) => cluster.sleep(ms);
+    const { Seat: seats } = cluster.actors('a');
+    for (const key of KEYS) await seats(key, LONG).hold(false);
+    await cluster.sleep(2 * HOLD_MS);
+    const expectTimers = async (count: number): Promise<void> => {
+      for (const key of KEYS) {
+        const { lateByMs = [] } = (await seats.state(key, LONG)) ?? {};
+        expect([lateByMs.length, lateByMs.filter((ms) => ms < 0)]).toEqual([count, []]);
+      }
+    };
+    return { cluster, seats, expectTimers };
+  };
+
+  test('under a kept claim, while log time runs slowly', async () => {
+    const { cluster, seats, expectTimers } = await startSeats();
+    for (const id of cluster.running) cluster.clockOffsetsMs.set(id, -20_000);
+    await cluster.sleep(15_000);
+    for (const waitMs of [0, 0, 90, 0]) {
+      await Promise.all(KEYS.map((key) => seats(key, LONG).holdAsync()));
+      await cluster.sleep(waitMs);
+    }
+    await cluster.sleep(2 * HOLD_MS);
+    await expectTimers(5);
+  });
+
+  test('if the turn is claimed only after its start, on a host whose clock has jumped ahead', async () => {
+    const { cluster, seats, expectTimers } = await startSeats();
+    cluster.clockOffsetsMs.set(cluster.follower(), 3000);
+    await Promise.all(KEYS.map((key) => seats(key, LONG).hold(true)));
+    await cluster.sleep(3000 + 2 * HOLD_MS);
+    await expectTimers(2);
+  });
 });
