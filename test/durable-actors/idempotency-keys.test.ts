@@ -130,6 +130,16 @@ test('after an hour, a key starts a new turn, whose messages, timers and tasks h
   expect([results, new Set(runs).size, new Set(followers).size]).toEqual([[1, 1, 2], 2, 6]);
 });
 
+test('a key can be kept for 30 days', async () => {
+  const { actors, advance } = await testActors(partOf({ idempotencyRetention: 720 * HOUR_MS }));
+  const results = [];
+  for (const waitMs of [720 * HOUR_MS - 1, 1, 0]) {
+    results.push(await actors.Account('ada', KEYED).add(3));
+    await advance(waitMs);
+  }
+  expect(results).toEqual([3, 3, 6]);
+});
+
 test('a full budget refuses only new keys, before their methods run, until keys expire', async () => {
   const { actors, advance } = await testActors(partOf({ maxIdempotencyBytes: 700, idempotencyRetention: 60_000 }));
   const call = (idempotencyKey?: string) => outcomeOf(actors.Account('ada', { idempotencyKey }).add(1));

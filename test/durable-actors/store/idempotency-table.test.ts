@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ActorStore } from '../../../packages/durable-actors/src/store/actor-store.js';
-import { type KeyRecord, sizeOfKeyRecord } from '../../../packages/durable-actors/src/store/idempotency-table.js';
+import { IdempotencyTable, type KeyRecord, sizeOfKeyRecord } from '../../../packages/durable-actors/src/store/idempotency-table.js';
 
 const step = fc.record({ key: fc.nat(9), keptMs: fc.nat(60), outcome: fc.string(), waitMs: fc.nat(5), restores: fc.nat(9) });
 
@@ -26,4 +26,22 @@ test('records expire exactly on time, whatever their retentions are and whenever
     }
   });
   fc.assert(property, { numRuns: 30 });
+});
+
+test.each([3, 30, 90, 100])('the expiry of %d%% of a large table keeps the other records in their order', (percent) => {
+  const table = new IdempotencyTable();
+  const records = Array.from({ length: 1000 }, (_, i) => ({
+    id: `k${i}`,
+    argsDigest: 'a',
+    expiresAt: 1 + ((i * 37) % 100),
+    outcome: `r${i}`,
+  }));
+  for (const record of records) table.set({ ...record, expiresAt: 50 });
+  for (const record of records) table.set(record);
+  for (const time of [percent, percent + 1]) {
+    table.expire(time);
+    const kept = records.filter(({ expiresAt }) => expiresAt > time);
+    const bytes = kept.reduce((sum, each) => sum + sizeOfKeyRecord(each), 0);
+    expect([table.all(), table.bytes, table.nextExpiry]).toEqual([kept, bytes, Math.min(...kept.map(({ expiresAt }) => expiresAt))]);
+  }
 });

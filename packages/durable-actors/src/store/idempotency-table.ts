@@ -16,6 +16,8 @@ export interface KeyRecord extends IdempotencyKey {
 export const KEY_RECORD_BYTES = 300;
 /** The factor by which the heap may outgrow the table, before it is rebuilt without the records that were replaced. */
 const MAX_HEAP_GROWTH = 1.5;
+/** The fraction of the records whose removal from the heap costs about as much as a pass over all of them. */
+const MAX_POPPED_FRACTION = 1 / 32;
 
 export const sizeOfKeyRecord = ({ outcome = '' }: KeyRecord): number => KEY_RECORD_BYTES + outcome.length;
 
@@ -52,12 +54,28 @@ export class IdempotencyTable {
   }
 
   expire(time: number): void {
-    while (this.nextExpiry <= time) {
+    const maxPops = MAX_POPPED_FRACTION * this.size;
+    for (let pops = 0; this.nextExpiry <= time; pops++) {
+      if (pops > maxPops) return this.#sweep(time);
       const record = this.#heap.pop() as KeyRecord;
       this.#records.delete(record.id);
       this.bytes -= sizeOfKeyRecord(record);
       this.#updateNextExpiry();
     }
+  }
+
+  /** Removes the expired records in one pass over the table. */
+  #sweep(time: number): void {
+    const [kept, expired]: [KeyRecord[], KeyRecord[]] = [[], []];
+    for (const record of this.#records.values()) (record.expiresAt > time ? kept : expired).push(record);
+    for (const record of expired) this.bytes -= sizeOfKeyRecord(record);
+    if (kept.length > expired.length) for (const { id } of expired) this.#records.delete(id);
+    else {
+      this.#records.clear();
+      for (const record of kept) this.#records.set(record.id, record);
+    }
+    this.#heap = new TinyQueue(kept, byExpiry);
+    this.#updateNextExpiry();
   }
 
   /** Skips the records that were replaced, which a replica that has restored a snapshot does not have. */
