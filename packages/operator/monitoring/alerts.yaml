@@ -206,7 +206,7 @@ groups:
             reads still work.
 
       - alert: SynodMemoryNearlyFull
-        expr: synod_memory_used_bytes / synod_memory_limit_bytes > 0.9
+        expr: synod_memory_used_bytes / synod_memory_limit_bytes >= 0.8
         for: 5m
         labels:
           severity: warning
@@ -339,3 +339,35 @@ groups:
           description: >-
             The durable actors have reached maxStoredBytes, so turns that need more room cannot commit. Delete actors, trim histories, or
             raise the limit on every node.
+
+      - alert: SynodActorStoreNearlyFull
+        expr: max by (namespace, job, group) (synod_actors_stored_bytes / synod_actors_stored_limit_bytes) >= 0.8
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: The actors of group {{ $labels.group }} use {{ $value | humanizePercentage }} of maxStoredBytes
+          description: >-
+            At 100%, calls that add data fail with STORE_FULL. Delete actors, trim histories, or raise the limit on every member.
+
+      - alert: SynodActorKeysNearlyFull
+        expr: max by (namespace, job, group) (synod_actors_idempotency_bytes / synod_actors_idempotency_limit_bytes) >= 0.8
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: The idempotency keys of group {{ $labels.group }} use {{ $value | humanizePercentage }} of maxIdempotencyBytes
+          description: >-
+            At 100%, calls with a new key fail with IDEMPOTENCY_KEYS_FULL. Raise the limit on every member. A shorter
+            idempotencyRetention helps only once the stored keys have expired.
+
+      - alert: SynodActorInboxNearlyFull
+        expr: max by (namespace, job, group) (synod_actors_largest_inbox_messages / synod_actors_inbox_limit_messages) >= 0.8
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: An inbox of group {{ $labels.group }} uses {{ $value | humanizePercentage }} of maxInboxMessages
+          description: >-
+            At 100%, calls that send to its actor fail with INBOX_FULL. Run "synod actors" to see the oldest messages. Fix failing or
+            slow methods, spread the work over more actors, or raise the limit.

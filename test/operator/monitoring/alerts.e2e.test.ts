@@ -44,7 +44,7 @@ const CASES: readonly (readonly [alert: string, series: readonly Series[]])[] = 
   ['SynodDiskNearlyFull', series('synod_disk_free_bytes', '50000000000x240', '500000000x240', '')],
   [
     'SynodMemoryNearlyFull',
-    [...series('synod_memory_used_bytes', '800x240', '950x240', ''), ...series('synod_memory_limit_bytes', '1000x240', '1000x240', '')],
+    [...series('synod_memory_used_bytes', '790x240', '810x240', ''), ...series('synod_memory_limit_bytes', '1000x240', '1000x240', '')],
   ],
   ['SynodCertificateRunsOut', series('synod_certificate_warning', '0x240', '1x240', ',certificate="node"')],
   ['SynodClockOff', series('synod_clock_timestamp_seconds', '0+30x240', '86400+30x240', '')],
@@ -63,6 +63,9 @@ const CASES: readonly (readonly [alert: string, series: readonly Series[]])[] = 
   ['SynodActorBacklogGrows', series('synod_actors_inbox_messages', '0+20x240')],
   ['SynodActorFileDamaged', series('synod_actors_file_damaged', '1x240')],
   ['SynodActorStoreFull', series('synod_actors_messages_waiting_for_room', '3x240')],
+  ['SynodActorStoreNearlyFull', series('synod_actors_stored_bytes', '810x240')],
+  ['SynodActorKeysNearlyFull', series('synod_actors_idempotency_limit_bytes', '1000x240', '900x240')],
+  ['SynodActorInboxNearlyFull', series('synod_actors_largest_inbox_messages', '810x240')],
 ];
 
 const HEALTHY = [
@@ -72,6 +75,10 @@ const HEALTHY = [
   ...series('synod_group_blocked', '0x240'),
   ...['running', 'quorum', 'replica', 'memory'].flatMap((name) => check(name, '1x240')),
   ...series('synod_group_members', '3x240'),
+  ...['stored_bytes', 'idempotency_bytes', 'largest_inbox_messages'].flatMap((name) => series(`synod_actors_${name}`, '790x240')),
+  ...['stored_limit_bytes', 'idempotency_limit_bytes', 'inbox_limit_messages'].flatMap((name) =>
+    series(`synod_actors_${name}`, '1000x240'),
+  ),
   // One slow turn, and one burst of messages that drains.
   ...series('synod_actors_stuck_turns', '0x240', '0x58 1 0x180'),
   ...series('synod_actors_inbox_messages', '5x50 9000-500x17 5x170'),

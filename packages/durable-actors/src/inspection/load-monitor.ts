@@ -2,6 +2,7 @@ import type { RuntimeContext } from '../context/runtime-context.js';
 import { type ActorId, isTask } from '../encoding/actor-id.js';
 import type { Activation } from '../hosting/activation.js';
 import type { FileStatus } from '../store/file/disk-state.js';
+import { BudgetMonitor } from './budget-monitor.js';
 import { addressOf } from './describe-stored.js';
 import type { TurnReport } from './reports.js';
 
@@ -19,6 +20,12 @@ export interface LoadStatus extends FileStatus {
   readonly idempotencyBytes?: number;
   /** The size at which this node refuses new keys. */
   readonly maxIdempotencyBytes?: number;
+  /** The smallest `maxStoredBytes` among the members. Release 0.9 reports neither this nor the next two fields. */
+  readonly maxStoredBytes?: number;
+  /** The number of messages in the fullest inbox. */
+  readonly largestInbox?: number;
+  /** The size of an inbox at which this node refuses calls that send to it. */
+  readonly maxInboxMessages?: number;
   /** The growth of `messages` in the last minute, or 0 unless it has grown in both halves of that minute. */
   readonly backlogGrowth: number;
   /** The number of turns on this node that have run for more than half of `turnTimeout`. Tasks are not counted. */
@@ -35,11 +42,14 @@ const SAMPLE_INTERVAL_MS = 5000;
 export class LoadMonitor {
   /** The last number of messages in each interval that had a tick, oldest first. The inboxes grow only while the runtime ticks. */
   readonly #samples: { readonly since: number; messages: number }[] = [];
+  readonly #budgets: BudgetMonitor;
 
   constructor(
     private readonly context: RuntimeContext,
     private readonly host: { readonly activations: ReadonlyMap<ActorId, Activation> },
-  ) {}
+  ) {
+    this.#budgets = new BudgetMonitor(context);
+  }
 
   get status(): LoadStatus {
     const { replica, options, store } = this.context;
@@ -48,8 +58,8 @@ export class LoadMonitor {
     let [stuckTurns, longestTurnMs] = [0, 0];
     for (const { actor, turn } of this.host.activations.values()) {
       if (turn === undefined || isTask(actor)) continue;
-      longestTurnMs = Math.max(longestTurnMs, now - turn.now);
-      if (now - turn.now > STUCK_TIMEOUT_FRACTION * options.turnTimeout) stuckTurns++;
+      longestTurnMs = Math.max(longestTurnMs, now - turn.startedAt);
+      if (now - turn.startedAt > STUCK_TIMEOUT_FRACTION * options.turnTimeout) stuckTurns++;
     }
     const { failing: failingMessages, waitingForRoom } = queues.inboxes;
     return {
@@ -60,6 +70,9 @@ export class LoadMonitor {
       idempotencyKeys: idempotency.size,
       idempotencyBytes: idempotency.bytes,
       maxIdempotencyBytes: options.maxIdempotencyBytes,
+      maxStoredBytes: store.maxStoredBytes,
+      largestInbox: queues.inboxes.largestInbox,
+      maxInboxMessages: options.maxInboxMessages,
       backlogGrowth: this.#backlogGrowth,
       stuckTurns,
       longestTurnMs,
@@ -73,12 +86,13 @@ export class LoadMonitor {
     const turns = [...this.host.activations.values()].flatMap(({ actor, turn }): TurnReport[] => {
       if (turn === undefined) return [];
       const { id, method } = turn.invocation;
-      return [{ ...addressOf(actor), id, node, method, isTask: isTask(actor), runningMs: Math.max(0, now - turn.now) }];
+      return [{ ...addressOf(actor), id, node, method, isTask: isTask(actor), runningMs: Math.max(0, now - turn.startedAt) }];
     });
     return turns.sort((a, b) => b.runningMs - a.runningMs);
   }
 
   tick(): void {
+    this.#budgets.tick();
     const now = this.context.scheduler.now();
     const messages = this.context.replica.tables.queues.inboxes.size;
     const last = this.#samples.at(-1);

@@ -63,6 +63,13 @@ const withActors = (node: string, changed: object, versions = {}): StatusResult 
 test.each([
   ['DEAD_LETTERS', { deadLetters: 1 }, true],
   ['ACTOR_STORE_FULL', { messages: 2, waitingForRoom: 2 }, true],
+  ['ACTOR_STORE_FULL', { bytes: 9950, maxStoredBytes: 10_000 }, true],
+  ['ACTOR_STORE_FULL', { bytes: 9950, maxStoredBytes: 10_000, waitingForRoom: 2 }, true],
+  ['ACTOR_STORE_NEARLY_FULL', { bytes: 8000, maxStoredBytes: 10_000 }, true],
+  ['IDEMPOTENCY_KEYS_FULL', { idempotencyBytes: 9701, maxIdempotencyBytes: 10_000 }, true],
+  ['IDEMPOTENCY_KEYS_NEARLY_FULL', { idempotencyBytes: 8000, maxIdempotencyBytes: 10_000 }, true],
+  ['INBOX_FULL', { largestInbox: 50, maxInboxMessages: 50 }, true],
+  ['INBOX_NEARLY_FULL', { largestInbox: 40, maxInboxMessages: 50 }, true],
   ['DAMAGED_ACTOR_FILE', { damagedFiles: 1 }, true],
   ['STUCK_TURNS', { stuckTurns: 1, longestTurnMs: 20_000 }, true],
   ['GROWING_BACKLOG', { messages: 5000, backlogGrowth: 100 }, true],
@@ -72,6 +79,18 @@ test.each([
   const findings = foundIn(withActors('a', changed), withActors('b', {}), withActors('c', {}));
   expect(findings).toMatchObject([{ code, groups: ['actors'] }]);
   expect(hasProblems(findings)).toBe(isProblem);
+});
+
+test('a budget of durable actors is reported from 80% of the smallest limit among the nodes', () => {
+  const withLimits = (...limits: number[]) =>
+    foundIn(...NODES.map((node, i) => withActors(node, { idempotencyBytes: 790_000, maxIdempotencyBytes: limits[i] })));
+  expect(withLimits(2e6, 1e6, 2e6)).toEqual([]);
+  expect(withLimits(2e6, 9e5, 2e6)).toMatchObject([{ weight: 'may soon', text: expect.stringContaining('87% of maxIdempotencyBytes') }]);
+});
+
+test('memory is reported from 80% of its budget', () => {
+  const using = (node: string, usedBytes: number) => answer(node, { memory: { isFull: false, usedBytes, limitBytes: 1e9 } });
+  expect(foundIn(using('a', 7.9e8), using('b', 8e8), answer('c'))).toMatchObject([{ code: 'MEMORY_NEARLY_FULL', nodes: ['b'] }]);
 });
 
 test('an actor store of version 1 is explained once, with the nodes of release 0.6', () => {

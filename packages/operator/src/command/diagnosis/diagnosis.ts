@@ -1,4 +1,5 @@
 import type { ClusterView } from '../cluster/cluster-view.js';
+import { actorBudgets, nearlyFullMemory } from './budgets.js';
 import { divergedReplicas } from './divergence.js';
 import { duplicateNodes } from './duplicate-nodes.js';
 import { actorProblems } from './durable-actors.js';
@@ -29,6 +30,7 @@ const CHECKS: readonly Check[] = [
   foundingWaits,
   groupOutages,
   lowDiskSpace,
+  nearlyFullMemory,
   divergedReplicas,
   hungNodes,
   duplicateNodes,
@@ -46,6 +48,7 @@ const CHECKS: readonly Check[] = [
   overloadedNodes,
   laggingNodes,
   longWriteTurns,
+  actorBudgets,
   actorProblems,
   frequentElections,
   refusals,
