@@ -2,7 +2,6 @@ import { type SchedulerLike, type Subscription, timer } from 'rxjs';
 import type { Verdict } from '../../text/verdict.js';
 import type { BriefStatus } from '../../wiring/protocol.js';
 import type { ResolvedGroup } from '../startup/resolved-group.js';
-import type { CertificateMonitor } from './certificate-monitor.js';
 import type { EventReporter } from './event-reporter.js';
 import type { MetricsRegistry } from './metrics-registry.js';
 
@@ -22,7 +21,7 @@ const CHECKS_UNTIL_STALLED = 5;
 
 /**
  * The health monitor of a running node. Measures event-loop lag, and polls for each group's verdict, stalled replicas, membership
- * changes and expiring certificates.
+ * changes, expiring certificates and nearly full memory.
  */
 export class HealthMonitor {
   #lag = 0;
@@ -36,7 +35,7 @@ export class HealthMonitor {
     private readonly scheduler: SchedulerLike,
     private readonly eventReporter: EventReporter,
     private readonly metricsRegistry: MetricsRegistry,
-    private readonly certificates: Pick<CertificateMonitor, 'check'>,
+    private readonly monitors: readonly { check(now: number): void }[],
     private readonly statusOf: (group: ResolvedGroup) => BriefStatus & { readonly verdict: Verdict },
     /** Called periodically while any group is unavailable, and once more when all are available again. */
     private readonly onUnavailable: (groups: readonly string[]) => void,
@@ -62,7 +61,7 @@ export class HealthMonitor {
       this.metricsRegistry.duration('lag', this.#lag);
       due = now + LAG_SAMPLE_INTERVAL_MS;
       if (count % SAMPLES_PER_CHECK !== 0) return;
-      this.certificates.check(now);
+      for (const monitor of this.monitors) monitor.check(now);
       this.#checkGroups(groups, now);
     });
   }
