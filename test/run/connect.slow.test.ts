@@ -17,6 +17,7 @@ import { whyNotReady } from '@synod/operator';
 import { connect } from '@synod/run';
 import { firstValueFrom, lastValueFrom, toArray } from 'rxjs';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { ignoredRejections } from '../support/ignored-rejections.js';
 import { part } from '../support/part.js';
 import { VirtualCluster, type VirtualClusterOptions } from '../support/virtual-cluster.js';
 import { counters, locks, shop } from './shop.js';
@@ -91,6 +92,20 @@ describe('while the cluster is down', () => {
     await expect(call).rejects.toMatchObject({ code: 'UNAVAILABLE' });
     expect(node.status().state).toBe('running');
     expect(cluster.scheduler.now() - start).toBeCloseTo(30_000, -1);
+  });
+
+  test('a probe of a client causes no unhandled rejection, before or after the cluster answers', async () => {
+    const { cluster, node, startServers } = await connectEarly([settings], { parts: [settings] });
+    const client = node.of(settings) as unknown as Record<string, (argument: unknown) => unknown>;
+    expect([client.getter, client.setter, client.onModuleInit, client.then, client.toJSON]).toEqual(Array(5).fill(undefined));
+    const { unhandled, warnings } = await ignoredRejections(async () => {
+      client.asymmetricMatch?.(7);
+      await cluster.sleep(6000);
+      client.inspect?.(2);
+      startServers();
+      await cluster.sleep(6000);
+    });
+    expect([unhandled, warnings]).toEqual([[], [expect.stringContaining('asymmetricMatch'), expect.stringContaining('inspect')]]);
   });
 
   test('a stop fails the calls and completes the streams', async () => {
