@@ -1,7 +1,8 @@
 import { once } from 'node:events';
 import type { Socket } from 'node:net';
 import { buffer } from 'node:stream/consumers';
-import type { TcpOptions } from '@synod/transport-tcp';
+import { connect } from 'node:tls';
+import type { TcpOptions, TcpTls } from '@synod/transport-tcp';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { HandshakeLimiter } from '../../packages/transport-tcp/src/handshake-limiter.js';
 import { authority } from '../support/certificates.js';
@@ -91,6 +92,18 @@ test('a surplus client of 0.9 receives no hello, which would reset its backoff, 
   await received(a, 'last');
   a.frames$.subscribe((frame) => delivered.push(Buffer.from(frame).toString()));
   expect(delivered).toEqual(['from the first', 'last']);
+});
+
+test('with TLS, the connection of a surplus client of 0.9 stays open and silent, to delay its next handshake', async () => {
+  const { a, peers, tlsOf } = await fullNode(true);
+  const { key, cert, ca } = (await tlsOf('old')).tls as TcpTls;
+  const old = connect({ host: '127.0.0.1', port: Number(peers.a.split(':')[1]), key, cert, ca, checkServerIdentity: () => undefined });
+  onTestFinished(() => void old.destroy());
+  const events: string[] = [];
+  for (const event of ['data', 'end', 'error']) old.on(event, () => events.push(event));
+  old.write(framed('synod-tcp/2\nold\nclient parts\ntest'));
+  await refused(a, LIMIT);
+  expect(events).toEqual([]);
 });
 
 test('a surplus client backs off up to five seconds, even if a hello precedes the refusal', async () => {

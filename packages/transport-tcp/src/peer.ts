@@ -9,8 +9,11 @@ import { type Frame, WireError } from './wire.js';
 /** Initial reconnect delay in ms. It doubles with each attempt, up to `MAX_RECONNECT_DELAY_MS`. */
 const MIN_RECONNECT_DELAY_MS = 20;
 const MAX_RECONNECT_DELAY_MS = 1_000;
-/** Max reconnect delay in ms of a client that a node refuses at its limit. That delay starts at `MAX_RECONNECT_DELAY_MS`. */
-const MAX_SURPLUS_DELAY_MS = 5_000;
+/**
+ * Max reconnect delay in ms of a client that a node refuses at its limit. That delay starts at `MAX_RECONNECT_DELAY_MS`. With TLS, each
+ * attempt costs the node milliseconds of CPU.
+ */
+const MAX_SURPLUS_DELAY_MS = { plain: 5_000, tls: 20_000 };
 /** Max frames queued for a disconnected node: enough to cover connection setup, and few enough not to go stale. */
 const MAX_DISCONNECTED_FRAMES = 64;
 /**
@@ -136,8 +139,9 @@ export class Peer {
           secure: this.tcpTransportContext.options.certificates !== undefined,
         }),
       );
+    const maxSurplusDelayMs = MAX_SURPLUS_DELAY_MS[this.tcpTransportContext.options.certificates === undefined ? 'plain' : 'tls'];
     const [minDelayMs, maxDelayMs] =
-      this.limitReason === undefined ? [0, MAX_RECONNECT_DELAY_MS] : [MAX_RECONNECT_DELAY_MS, MAX_SURPLUS_DELAY_MS];
+      this.limitReason === undefined ? [0, MAX_RECONNECT_DELAY_MS] : [MAX_RECONNECT_DELAY_MS, maxSurplusDelayMs];
     const delayMs = Math.min(Math.max(this.#reconnectDelayMs, minDelayMs), maxDelayMs);
     // Add jitter, so that the peers of a failed node do not all reconnect at once.
     this.#redialTimer = setTimeout(() => this.dial(), delayMs * (0.5 + Math.random() / 2));
