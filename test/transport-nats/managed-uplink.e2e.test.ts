@@ -235,7 +235,7 @@ test('stop during a reconnect closes the new connection', async () => {
   const { limits, access } = checkOptions({ servers: (await runningNatsServer()).url });
   const stopping = new AbortController();
   const context = {
-    ...{ self: 'a', incarnation: 'one', limits, logger: silentLogger, signal: stopping.signal },
+    ...{ self: 'a', isClient: false, incarnation: 'one', limits, logger: silentLogger, signal: stopping.signal },
     subjects: new Subjects({ self: 'a', cluster: 'test', topology: colocated(['a']) }),
     tally: new DropCounter(() => {}),
     deliver: () => {},
