@@ -29,7 +29,8 @@ These variables also apply with --config and --join:
                    true if the node, while it leads, refuses new nodes that add themselves
   SYNOD_SEEDS      addresses of nodes that were added later: kv-d:7101,kv-e:7101. A node without data asks them for its store
   SYNOD_FOUND_WITH   every node that may hold data: a,b,c,d=kv-d:7101. A store is founded only once all are empty. none forbids an empty store
-  SYNOD_RESTORE    like --restore, on the first initial node, for a backup file or the newest *.backup in a directory
+  SYNOD_RESTORE    like --restore, on the first initial node, for backup files, directories of them, and data directories, with commas
+  SYNOD_RESTORE_CONFIRM   the new store's name, to accept that those data directories may lack acknowledged writes
 
 Secrets can be stored in files: add _FILE to the name, as in SYNOD_TOKEN_FILE, and give the path.`;
 

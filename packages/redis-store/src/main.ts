@@ -214,7 +214,7 @@ const run = async (config: KvConfig, self: NodeConfig, json: boolean): Promise<v
 const restoreFromVariable = (config: KvConfig, self: NodeConfig): Promise<boolean> => {
   const initialNodes = config.join === undefined ? config.nodes.map(({ id }) => id) : [];
   const node = { self: self.id, cluster: config.cluster, directory: dataDirectoryOf(config, self), initialNodes };
-  return restoreIfRequested(process.env, node, (backup) => restore(config, self, [backup]));
+  return restoreIfRequested(process.env, node, (...from) => restore(config, self, from, process.env));
 };
 
 /**

@@ -1,10 +1,70 @@
 import { createReadStream } from 'node:fs';
-import { backupCopy, type Part, type Topology } from '@synod/core';
-import { STORAGE } from '@synod/core/storage';
+import { backupCopy, type Part, StorageError } from '@synod/core';
+import { type DataCopy, STORAGE } from '@synod/core/storage';
+import { fileCopy } from '@synod/storage-file';
 import { Container } from 'inversify';
 import { defaultStorage } from './default-parts.js';
-import type { NodeSettings } from './node-settings.js';
-import { restoreData } from './restore.js';
+import type { Deployment } from './node-settings.js';
+import { restoreData, restoreIfRequested } from './restore.js';
+import { canHoldRestore, type PeersProblem, peersProblemOf, type RestoredMembers } from './restore-peers.js';
+import { isBackup, isLevelDirectory } from './restore-sources.js';
+import { ConfigError } from './settings/config-error.js';
+import type { Environment } from './settings/variables.js';
+
+/** Implements SYNOD_RESTORE for a program with these parts. Returns false if the variable is not set. */
+export const restoreProgramIfRequested = (deployment: Deployment, env: Environment, parts: readonly Part[]): Promise<boolean> => {
+  const { settings, topology, placement } = deployment;
+  // A node that was added never passes the check of SYNOD_PEERS, but gets a value with which it can restore its own disk.
+  const initialNodes = placement.isJoining ? [settings.self] : topology.nodes.filter((node) => canHoldRestore(deployment, node));
+  return restoreIfRequested(env, { ...settings, initialNodes }, (...from) => restoreProgram(deployment, env, parts, from));
+};
+
+/** Restores into the storage that the program would start with. */
+const restoreProgram = async (deployment: Deployment, env: Environment, parts: readonly Part[], from: readonly string[]): Promise<void> => {
+  const { self, cluster: name, directory } = deployment.settings;
+  const storage = parts[(await Promise.all(parts.map(bindsStorage))).indexOf(true)];
+  const hasOnlyBackups = from.every(isBackup);
+  let isRead = false;
+  let problem: PeersProblem | undefined;
+  const checkMembers = (members: RestoredMembers): void => {
+    isRead = true;
+    problem = peersProblemOf(deployment, members);
+    if (problem === undefined) return;
+    // Jobs restore backups with a shorter SYNOD_PEERS, and let the other initial members join.
+    if (!(problem.isRestorable && hasOnlyBackups)) throw new ConfigError(...problem.lines, 'Nothing was written');
+    console.warn(`warning: ${problem.lines.join('\n')}`);
+  };
+  await restoreData({
+    options: { self, name, cluster: deployment.topology, checkMembers },
+    from,
+    open: openCopy,
+    storage: storage ?? defaultStorage(directory),
+    target: storage === undefined ? directory : 'the storage',
+    parts: parts.filter((part) => part !== storage),
+    env,
+  }).catch((error) => {
+    throw error instanceof StorageError && !isRead && !hasOnlyBackups ? unreadableCopyError(error) : error;
+  });
+  if (problem !== undefined) console.log('\nCorrect SYNOD_PEERS as the warning above shows: a group waits for all of its initial members.');
+  console.log('\nNow start all nodes without SYNOD_RESTORE. The data of the other nodes must be empty: they catch up from this one.');
+  console.log(`Restart the clients with SYNOD_CLUSTER=${name}.`);
+  console.log(`Keep the ${hasOnlyBackups ? 'backup' : 'copies'} until "synod status" shows that no node is behind.`);
+};
+
+const FROM_CODE = 'SYNOD_RESTORE reads only unencrypted directories of the file storage. Call restoreNode (docs/backup.md) with';
+
+const openCopy = (path: string): DataCopy => {
+  if (isBackup(path)) return backupCopy(path, () => createReadStream(path));
+  if (isLevelDirectory(path)) throw new ConfigError(`SYNOD_RESTORE: ${path} was written by LevelDB. ${FROM_CODE} levelCopy({ directory })`);
+  return fileCopy({ directory: path });
+};
+
+const unreadableCopyError = ({ code, message }: StorageError): ConfigError =>
+  new ConfigError(
+    code === 'ENCRYPTED'
+      ? `SYNOD_RESTORE: ENCRYPTED: a directory is encrypted. ${FROM_CODE} decryptedCopy(fileCopy({ directory }), keys)`
+      : `SYNOD_RESTORE: ${code}: ${message}`,
+  );
 
 const bindsStorage = async (part: Part): Promise<boolean> => {
   const container = new Container();
@@ -14,24 +74,4 @@ const bindsStorage = async (part: Part): Promise<boolean> => {
     // The part needs other parts, or is invalid. The restore loads it again, and reports that.
   }
   return container.isBound(STORAGE);
-};
-
-/** Restores a backup for a program with these parts, into the storage that the program would start with. */
-export const restoreProgram = async (
-  { self, cluster: name, directory }: NodeSettings,
-  cluster: Topology,
-  parts: readonly Part[],
-  backup: string,
-): Promise<void> => {
-  const storage = parts[(await Promise.all(parts.map(bindsStorage))).indexOf(true)];
-  await restoreData({
-    options: { self, name, cluster },
-    from: [backup],
-    open: (path) => backupCopy(path, () => createReadStream(path)),
-    storage: storage ?? defaultStorage(directory),
-    target: storage === undefined ? directory : 'the storage',
-    parts: parts.filter((part) => part !== storage),
-  });
-  console.log('\nNow start all nodes without SYNOD_RESTORE. The data of the other nodes must be empty: they catch up from this one.');
-  console.log('Keep the backup until "synod status" shows that no node is behind.');
 };

@@ -1,5 +1,6 @@
 import { ConfigurationError, StorageError } from '@synod/core';
 import { restoreData } from '@synod/run';
+import type { Environment } from '@synod/run/settings';
 import { ConfigError, dataDirectoryOf, type KvConfig, type NodeConfig } from '../config.js';
 import { storageIn } from '../node-components.js';
 import { startFailure, textOf } from '../operator/start-failure.js';
@@ -8,9 +9,9 @@ import { openDataCopy } from './open-data-copy.js';
 
 /**
  * Implements `--restore` and SYNOD_RESTORE: creates the data of this node, the first of a new cluster, from a backup or from copies of an old cluster's data,
- * and reports what they contained.
+ * and reports what they contained. `env` is given for SYNOD_RESTORE.
  */
-export const restore = async (config: KvConfig, self: NodeConfig, from: readonly string[]): Promise<void> => {
+export const restore = async (config: KvConfig, self: NodeConfig, from: readonly string[], env?: Environment): Promise<void> => {
   if (config.storage === 'memory') throw new ConfigError(`${config.file}: storage: found "memory", which keeps nothing to restore into`);
   const { protocol, reads, changedReplay } = config;
   if (protocol === 'epaxos')
@@ -25,6 +26,7 @@ export const restore = async (config: KvConfig, self: NodeConfig, from: readonly
     storage: storageIn(config.storage, target),
     target,
     parts: [storeGroup({ protocol, reads, changedReplay })],
+    env,
   }).catch((error) => {
     throw restoreFailure(error, config, self);
   });
