@@ -13,13 +13,20 @@ For the Redis-compatible store, use --restore:
 
   redis-store node --node a --config kv.json --restore shop.backup
 
-Then start that node, and the others with empty data: they catch up from it. See docs/backup.md.`;
+Then start that node, and the others with empty data: they catch up from it. Restart the clients with the new name. See docs/backup.md.`;
 
 const LOST_MAJORITY_HELP = `While a majority of the voting nodes can come back with their newest data, there is nothing to recover: start them, and run
 "synod members replace NODE" for each that lost its data.
 
 If a majority is permanently lost, the remaining data becomes a new cluster. Stop all nodes, choose a new cluster name, and restore its first
-node with the nodes' program, from the newest backup and the remaining directories ("synod log FOLDER" shows their contents):
+node with the nodes' program, from the newest backup and the remaining directories ("synod log FOLDER" shows their contents).
+
+With runNode, give all nodes a new SYNOD_CLUSTER and an empty SYNOD_DATA. Run the first node of SYNOD_PEERS once with:
+
+  SYNOD_RESTORE=shop.backup,old/c
+
+The backup is optional. If writes may be missing, also set SYNOD_RESTORE_CONFIRM to the new name. Then start all nodes without SYNOD_RESTORE.
+With startNode, or with a storage other than unencrypted files, run this once:
 
   const copies = [backupCopy('shop.backup', () => createReadStream('shop.backup')), fileCopy({ directory: './old/c' })];
   await restoreNode({ self: 'a', name: 'shop-2', cluster }, copies, fileStorage({ directory: './data/a' }), ...groups);
@@ -28,7 +35,7 @@ For the Redis-compatible store, use --restore:
 
   redis-store node --node a --config kv.json --restore shop.backup old/c
 
-The restore reports what may be missing. See docs/backup.md.`;
+The restore reports what may be missing. Restart the clients with the new cluster name. See docs/backup.md.`;
 
 /**
  * Creates a command that only prints instructions, because the operation needs the deployment's group definitions, which the CLI does not

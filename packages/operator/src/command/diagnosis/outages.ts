@@ -98,15 +98,19 @@ const lostQuorums: Explainer = (outages, view) => {
   });
 };
 
+/** It follows the advice to bring the old data back, because an unmounted volume looks like a lost disk. */
+const RECOVERY_STEPS =
+  'stop all nodes, and give them a new SYNOD_CLUSTER and an empty SYNOD_DATA. Run the first node once with SYNOD_RESTORE set to the surviving data directories and the newest backup, and then start all nodes and clients. For details and other programs, see "synod recover".';
+
 const quorumAdvice = (view: ClusterView, code: LostQuorum['code'], unreachable: readonly string[]): string => {
   const RESUMES = 'the group resumes once a majority of the voting nodes is connected';
   if (code === 'VOTERS_LOST_DATA')
-    return 'Restore the previous data of these nodes. If it is permanently lost, the cluster has lost its majority: see "synod recover".';
+    return `Restore the previous data of these nodes: check that their volumes are mounted. If it is permanently lost, the cluster has lost its majority: ${RECOVERY_STEPS}`;
   if (haveSeveralTransports(view.nodes)) return 'See below: the nodes use different transports.';
   if (unreachable.length > 0)
     return awaitsBootstrap(view)
       ? `${restartAdvice(view, unreachable)}. No data is lost: nothing has been written yet.`
-      : `${restartAdvice(view, unreachable)}: ${RESUMES}. If their disks are permanently lost, see "synod recover".`;
+      : `${restartAdvice(view, unreachable)}: ${RESUMES}. If their disks are permanently lost, ${RECOVERY_STEPS}`;
   const starting = view.nodes.filter(isWarmingUp).map(({ name }) => name);
   if (starting.length > 0) return `Wait: ${formatList(starting)} ${starting.length === 1 ? 'is' : 'are'} starting.`;
   const unsynced = view.nodes.filter(({ status }) => (status?.unsynced ?? 0) > 0).map(({ name }) => name);
