@@ -1,29 +1,30 @@
 import { COLLISIONS_REASON, CollisionRate } from './collision-rate.js';
 import { ContentionDetector } from './contention-detector.js';
 import type { FastOptions } from './options.js';
+import type { QuorumLatency } from './quorum-timer.js';
+import { SlowQuorumDetector } from './slow-quorum-detector.js';
 
-/**
- * A fast quorum is slow if its latency exceeds that of a classic quorum by both the ratio and the margin. With callers on three nodes, the
- * paths break even at a ratio between 1 and about 2, depending on the link that the leader cannot measure. The margin ignores local noise.
- */
-const LIMIT_TO_CLOSE = { ratio: 1.5, marginMs: 5 };
-const LIMIT_TO_REOPEN = { ratio: 1.35, marginMs: 3 };
-/** The min length of a window of latency samples. */
-const WINDOW_MS = 2000;
-const WINDOW_SAMPLES = 8;
 /** How long a large batch keeps the fast path closed. */
 const LARGE_BATCH_HOLD_MS = 10_000;
+/** The weight of the latest recovery in `#timeoutShare`. */
+const RECOVERY_WEIGHT = 1 / 4;
+const TIMEOUTS_REASON = 'too many fast rounds time out';
 
 /**
- * The default `FastMode`. It closes the fast path while too many commands collide, the fast quorum is slow, or batches are large.
+ * The default `FastMode`. It closes the fast path while too many slots need recovery, the fast quorum is slow, or batches are large.
  */
 export class DefaultFastMode extends CollisionRate {
   readonly #options: Required<FastOptions>;
   readonly #contention: ContentionDetector;
+  /** Heartbeats show a slow link even in an idle group, but only votes wait for a disk. */
+  readonly #heartbeats = new SlowQuorumDetector();
+  readonly #votes = new SlowQuorumDetector();
+  #classicQuorumMs = 0;
   #fastQuorumMs = 0;
   #largeBatchAt = Number.NEGATIVE_INFINITY;
-  #isQuorumSlow = false;
-  #window: { readonly startedAt: number; samples: number; slowSamples: number } | undefined;
+  /** The share of recent recoveries in which no other entry competed for the slot, so that votes were late or missing. */
+  #timeoutShare = 0;
+  #wasClosedBySlowVotes = false;
 
   constructor(options: Required<FastOptions>) {
     super(options);
@@ -33,25 +34,39 @@ export class DefaultFastMode extends CollisionRate {
 
   override reasonToClose(now: number): string | undefined {
     if (now - this.#largeBatchAt < LARGE_BATCH_HOLD_MS) return 'batches are large';
-    if (this.#isQuorumSlow) return 'the fast quorum is slow';
-    return this.#contention.isContended(now) ? COLLISIONS_REASON : super.reasonToClose(now);
+    if (this.#heartbeats.isSlow || this.#votes.isSlow) return 'the fast quorum is slow';
+    if (this.#contention.isContended(now)) return COLLISIONS_REASON;
+    const reason = super.reasonToClose(now);
+    // If a proposer cannot reach an acceptor, classic votes are quick again, and only the backoff keeps the path closed.
+    const followsRecoveries = reason === COLLISIONS_REASON || (reason !== undefined && this.#wasClosedBySlowVotes);
+    return followsRecoveries && this.#timeoutShare > 0.5 ? TIMEOUTS_REASON : reason;
   }
 
   override decided(how: 'fast' | 'after a collision', losers = 0): void {
     super.decided(how);
     this.#contention.recordLosers(losers);
+    if (how !== 'fast') this.#timeoutShare += RECOVERY_WEIGHT * (Number(losers === 0) - this.#timeoutShare);
+  }
+
+  override closed(now: number): void {
+    super.closed(now);
+    this.#wasClosedBySlowVotes = this.#votes.isSlow;
   }
 
   recordQuorumLatency(now: number, classicMs: number, fastMs: number): void {
+    this.#classicQuorumMs = classicMs;
     this.#fastQuorumMs = fastMs;
-    const { ratio, marginMs } = this.#isQuorumSlow ? LIMIT_TO_REOPEN : LIMIT_TO_CLOSE;
-    const window = (this.#window ??= { startedAt: now, samples: 0, slowSamples: 0 });
-    window.samples++;
-    if (fastMs > Math.max(ratio * classicMs, classicMs + marginMs)) window.slowSamples++;
-    if (window.samples < WINDOW_SAMPLES || now - window.startedAt < WINDOW_MS) return;
-    // Closing costs a new ballot, so every sample must be slow. To reopen, most must be below the lower limit.
-    this.#isQuorumSlow = window.slowSamples >= (this.#isQuorumSlow ? window.samples / 2 : window.samples);
-    this.#window = undefined;
+    this.#heartbeats.record(now, classicMs, fastMs);
+  }
+
+  recordVoteLatency(now: number, { firstMs, classicMs, fastMs }: QuorumLatency): void {
+    // Votes for a direct proposal have a head start, as the proposer's own node needs no round trip. Through the leader, the slot would
+    // take at least a heartbeat's round trip and one sync, for which the first vote stands.
+    this.#votes.record(now, Math.max(classicMs, this.#classicQuorumMs + firstMs), fastMs);
+  }
+
+  get awaitsVotes(): boolean {
+    return this.#votes.isSlow && !this.#heartbeats.isSlow;
   }
 
   recordBatch(now: number, bytes: number, origin: string): void {
