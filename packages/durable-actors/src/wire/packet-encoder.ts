@@ -1,6 +1,7 @@
 import { batchesOf } from '../encoding/batches.js';
 import { type StoreVersion, versionOf } from '../encoding/format.js';
 import { itemField, jsonPacketCodec, packetCodec } from './packet-codec.js';
+import { checkPacket } from './packet-validation.js';
 import { type Packet, sizeOfItem } from './packets.js';
 
 const MAX_BINARY_PEERS = 1_000;
@@ -24,6 +25,7 @@ export class PacketEncoder {
   /** `storeVersion` is that of this node's replica. Throws if the bytes are not a packet. */
   decode(from: string, bytes: Uint8Array, storeVersion: StoreVersion): Packet {
     const packet = packetCodec.decode(bytes);
+    checkPacket(packet);
     // Client nodes come and go. Those that are forgotten get JSON until their next packet.
     if (this.#binaryPeers.size >= MAX_BINARY_PEERS) this.#binaryPeers.clear();
     if (packet.header.code !== undefined && (storeVersion > 1 || versionOf(bytes) > 1)) this.#binaryPeers.add(from);
