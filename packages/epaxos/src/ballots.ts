@@ -11,3 +11,7 @@ export const ownBallotAbove = (seen: number, self: number, members: number): num
   const next = Math.max(seen, OWNERS_BALLOT) + 1;
   return next + ((((self - next) % members) + members) % members);
 };
+
+/** Returns the index of the only member that uses `ballot` in `instance`. */
+export const ballotOwnerOf = (instance: number, ballot: number, members: number): number =>
+  (ballot === OWNERS_BALLOT ? instance : ballot) % members;

@@ -1,4 +1,4 @@
-import { ConfigurationError, RefusedError } from '@synod/core';
+import { type Codec, ConfigurationError, RefusedError } from '@synod/core';
 import type { ServiceIdentifier } from 'inversify';
 
 /** Marks an operation that may touch any key. It interferes with every other operation, unless both are queries. */
@@ -70,6 +70,15 @@ export const touchedBy = (kind: 'command' | 'query', keys: Keys, operation: unkn
       `epaxos: keys.${kind} returned ${Array.isArray(touched) ? 'a list that is empty or contains a non-string' : typeof touched}; it must return a string key, a list of them, or EVERY_KEY. Nothing was sent`,
     );
   return classesOf(touched as TouchedKeys);
+};
+
+/** Returns the key classes of an encoded command. One that is damaged, so that they cannot be computed, interferes with everything. */
+export const touchedByPayload = (keys: Keys, codec: Codec<unknown>, payload: Uint8Array): readonly number[] => {
+  try {
+    return touchedBy('command', keys, codec.decode(payload));
+  } catch {
+    return [WILDCARD_CLASS];
+  }
 };
 
 /** Returns true if the key classes of two operations overlap. */

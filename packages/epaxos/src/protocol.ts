@@ -12,17 +12,18 @@ import {
   supportedFormatWire,
 } from '@synod/core/consensus';
 import { Acceptor } from './acceptor/acceptor.js';
-import { checkKeys, KEYS, type Keys, touchedBy } from './conflict-keys.js';
+import { checkKeys, classesOf, KEYS, type Keys, touchedBy, touchedByPayload } from './conflict-keys.js';
 import { Leader } from './leader/leader.js';
 import { Learner } from './learner/learner.js';
 import type { AcceptorMessage, Settled } from './messages.js';
 import { type EPaxosSettings, fitToFrameSize, withDefaults } from './options.js';
 import { checkRoles, placementOf } from './placement.js';
 import { StateSalvage } from './state-salvage.js';
-import { acceptorWire, laterLeaderWire, leaderWire, learnerWire } from './wire.js';
+import { acceptorWire, laterLeaderWire, leaderWire, learnerWire, senders } from './wire.js';
 
 /** The default key functions: every operation touches the same key. */
 const ONE_KEY: Keys = { command: () => '', query: () => '' };
+const ONE_CLASS = classesOf('');
 
 /**
  * Egalitarian Paxos (Moraru, Andersen and Kaminsky, There Is More Consensus in Egalitarian Parliaments): leaderless state machine
@@ -52,7 +53,12 @@ export function epaxos(...given: readonly unknown[]): ProtocolPart<unknown> {
     placement: placementOf,
     options: (maxFrameBytes: number) => fitToFrameSize(checked, maxFrameBytes),
     roles: {
-      leader: (context, effects, placement, options) => new Leader(context, effects, placement, options),
+      leader: (context, effects, placement, options, replicated) => {
+        const { command } = codecsOf(replicated);
+        return new Leader(context, effects, placement, options, (payload) =>
+          keys === undefined ? ONE_CLASS : touchedByPayload(keys, command, payload),
+        );
+      },
       acceptor: (context, effects, placement, options, replicated) =>
         admitted<AcceptorMessage>(
           new Acceptor(context, effects, placement, options, isReplicatedValue(replicated), () =>
@@ -68,9 +74,16 @@ export function epaxos(...given: readonly unknown[]): ProtocolPart<unknown> {
         name: 'epaxos/1',
         entry: 'leader',
         roles: [
-          { name: 'leader', messages: leaderWire, later: laterLeaderWire, onClients: true, actor: actors.leader },
-          { name: 'acceptor', messages: acceptorWire, later: supportedFormatWire, onClients: false, actor: actors.acceptor },
-          { name: 'learner', messages: learnerWire, onClients: false, savesState: true, actor: actors.learner },
+          { name: 'leader', messages: leaderWire, senders: senders.leader, later: laterLeaderWire, onClients: true, actor: actors.leader },
+          {
+            name: 'acceptor',
+            messages: acceptorWire,
+            senders: senders.acceptor,
+            later: supportedFormatWire,
+            onClients: false,
+            actor: actors.acceptor,
+          },
+          { name: 'learner', messages: learnerWire, senders: senders.learner, onClients: false, savesState: true, actor: actors.learner },
         ],
         validate: checkRoles,
         fingerprint: () => `epaxos ${quorum.fingerprint}`,

@@ -35,6 +35,9 @@ export const prefixesField = fields.list(fields.index, 8);
 const decision = { instance: fields.index, command: commandField, dependencies: prefixesField };
 const reads = { life: fields.index, call: fields.index };
 const carry = { life: fields.index, guest: fields.index, floor: fields.index, command: commandField };
+/** No-ops and upgrades come only from a member's acceptor. */
+const isValidFrom = (_: string, { command }: Pick<ForwardCommand, 'command'>): boolean =>
+  command.type !== 'no-op' && command.type !== 'upgrade';
 const proposal = { ...instanceAndBallot, command: commandField, dependencies: prefixesField };
 
 /**
@@ -78,7 +81,7 @@ export const leaderWire: WireMessages<
   surveyed: fields.message<DependencyReply>('surveyed', { ...reads, dependencies: prefixesField }),
   greet: fields.message<ForwardHello>('greet', {}),
   greeted: fields.message<ForwardHelloReply>('greeted', { life: fields.index, guest: fields.index }),
-  carry: fields.message<Omit<ForwardCommand, 'until'>>('carry', carry),
+  carry: { ...fields.message<Omit<ForwardCommand, 'until'>>('carry', carry), isValidFrom },
   carried: fields.message<ForwardResult>('carried', {
     life: fields.index,
     guest: fields.index,
@@ -101,8 +104,25 @@ export const laterLeaderWire = {
   clockIs: fields.since(7, fields.message<ClockReading>('clockIs', { life: fields.index, clock: fields.index })),
   carry: fields.since(
     7,
-    fields.newForm(fields.message<ForwardCommand>('carry', { ...carry, until: fields.orNone(fields.index) }), 'until'),
+    fields.newForm<ForwardCommand>(
+      { ...fields.message<ForwardCommand>('carry', { ...carry, until: fields.orNone(fields.index) }), isValidFrom },
+      'until',
+    ),
   ),
 } satisfies WireMessages<ClockReading | ForwardCommand>;
 
 export const learnerWire = stateTransferWire;
+
+/** The roles that may send each kind, by receiving role. */
+export const senders = {
+  leader: {
+    '*': ['leader'],
+    preAccepted: ['acceptor'],
+    accepted: ['acceptor'],
+    promised: ['acceptor'],
+    refused: ['acceptor'],
+    surveyed: ['acceptor'],
+  },
+  acceptor: { '*': ['acceptor'], preAccept: ['leader'], accept: ['leader'], prepare: ['leader'], survey: ['leader'] },
+  learner: { '*': ['learner'] },
+};

@@ -14,7 +14,7 @@ import type { AcceptorMessage } from './messages.js';
 import { fitToFrameSize, type SpeculativePaxosSettings, withDefaults } from './options.js';
 import { Proposer } from './proposer/proposer.js';
 import { checkRoles, type Placement, placementOf } from './view-quorums.js';
-import { acceptorWire, laterWire, proposerWire } from './wire.js';
+import { acceptorWire, laterWire, proposerWire, senders } from './wire.js';
 
 /**
  * Speculative Paxos (Ports, Li, Liu, Sharma and Krishnamurthy, Designing Distributed Systems Using Approximate Synchrony in Data Center
@@ -53,10 +53,18 @@ export const speculativePaxos = <Command, Result, Query, Answer>(
         name: 'speculative-paxos/1',
         entry: 'proposer',
         roles: [
-          { name: 'proposer', messages: proposerWire, later: laterWire.proposer, onClients: true, actor: actors.proposer },
+          {
+            name: 'proposer',
+            messages: proposerWire,
+            senders: senders.proposer,
+            later: laterWire.proposer,
+            onClients: true,
+            actor: actors.proposer,
+          },
           {
             name: 'acceptor',
             messages: acceptorWire,
+            senders: senders.acceptor,
             later: laterWire.acceptor,
             onClients: false,
             hearsBroadcasts: true,

@@ -112,3 +112,9 @@ export const laterWire = {
     timeIs: fields.since(7, fields.message<ClockReading>('timeIs', { time: fields.index })),
   } satisfies WireMessages<BroadcastProbeReply | ClockReading>,
 };
+
+/** The roles that may send each kind, by receiving role. */
+export const senders = {
+  proposer: { '*': ['acceptor'] },
+  acceptor: { '*': ['acceptor'], request: ['proposer'], hello: ['proposer'], probe: ['proposer'], deliver: ['proposer', 'acceptor'] },
+};

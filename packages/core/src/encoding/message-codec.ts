@@ -31,6 +31,8 @@ export interface MessageCodec<M extends Message = Message> {
    * their cluster yet.
    */
   readonly forStrangers?: true;
+  /** @internal Returns false if `role` may send this kind, but not with this content. The message is then dropped. */
+  isValidFrom?(role: string, message: M): boolean;
   /** @internal The names and types of the fields, if `fields` built this codec. Optional trailing fields only append to it. */
   readonly layout?: string;
 }

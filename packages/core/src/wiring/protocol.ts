@@ -9,6 +9,7 @@ import type { PluginCodec } from '../encoding/plugin-codec.js';
 import type { ReplicaHealthStatus } from '../replication/health/health-transition.js';
 import type { NoVoteDiagnosis, ObstacleDiagnosis } from '../text/diagnosis-codes.js';
 import type { Verdict, VerdictEvidence } from '../text/verdict.js';
+import type { Senders } from '../transport/frame-codec.js';
 import type { AcceptorChangeCheck } from './dependent-group.js';
 import type { QuarantinedBatch } from './quarantined-batch.js';
 import type { Purpose, Salvage } from './salvage-interfaces.js';
@@ -102,6 +103,8 @@ export interface RoleDefinition {
    * (`MessageCodec.needed`). An older node drops only these messages, not their whole frame. Their order is part of the wire format.
    */
   readonly later?: Readonly<Record<string, MessageCodec>>;
+  /** @internal The roles that may send each kind. A node drops the messages of other roles before it decodes them. */
+  readonly senders?: Senders;
   /** @internal The codec for the messages of rolling plug-ins, if the protocol can have any. */
   readonly plugins?: PluginCodec;
   /** True if nodes outside the topology also run the role, which is how clients reach the group. */

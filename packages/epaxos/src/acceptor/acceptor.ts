@@ -8,7 +8,7 @@ import {
   tracesAt,
   UpgradingAdmission,
 } from '@synod/core/consensus';
-import { NO_BALLOT, OWNERS_BALLOT, ownBallotAbove } from '../ballots.js';
+import { ballotOwnerOf, NO_BALLOT, OWNERS_BALLOT, ownBallotAbove } from '../ballots.js';
 import { type Command, sameCommand, UPGRADE, withCopiedPayloads } from '../command.js';
 import { covers, isWithin, ownerOf, type Prefixes, union } from '../instance-numbering.js';
 import type {
@@ -264,6 +264,9 @@ export class Acceptor implements Admitting<AcceptorMessage> {
    * decision or the higher promise if there is one.
    */
   #checkBallot(instance: number, ballot: number, leader: Address): InstanceState | undefined {
+    // Clients have the role `leader` too, but own no ballot.
+    const { members } = this.placement;
+    if (members[ballotOwnerOf(instance, ballot, members.length)] !== leader.node) return undefined;
     if (!this.admission.mayVote || isWithin(instance, this.#table.compacted)) return undefined;
     const state = this.#table.get(instance);
     const { promised, status, command, dependencies } = state;

@@ -1,5 +1,6 @@
 import type { ActorContext, Address, CallOutcome, CallTooLate, Effects, Role } from '@synod/core/consensus';
 import type { Command } from '../command.js';
+import { union } from '../conflict-keys.js';
 import { isWithin } from '../instance-numbering.js';
 import type {
   Accepted,
@@ -58,6 +59,7 @@ export class Leader implements Role<LeaderMessage> {
     private readonly effects: Effects<EPaxosMessage>,
     placement: Placement,
     private readonly options: EPaxosOptions,
+    classesOf: (payload: Uint8Array) => readonly number[] = () => [],
   ) {
     const { members } = placement;
     this.#isMember = members.includes(context.self.node);
@@ -72,7 +74,10 @@ export class Leader implements Role<LeaderMessage> {
     };
     this.#calls = new CallBatcher(context, effects, options, this.#incarnation, route);
     this.#commandForwarder = new CommandForwarder(context, effects, members, this.#calls);
-    this.#forwardedCommands = new ForwardedCommandHandler(context, effects, this.#incarnation, options.commandBytes, (command) => {
+    this.#forwardedCommands = new ForwardedCommandHandler(context, effects, this.#incarnation, options.commandBytes, (given) => {
+      // Replicas would diverge if a damaged command touched keys outside its classes.
+      const command =
+        given.type === 'command' ? { ...given, classes: union([...given.classes, ...given.payloads.flatMap(classesOf)]) } : given;
       if (context.tracing) effects.trace({ event: 'carry', command });
       this.#proposeOrForward(command);
     });

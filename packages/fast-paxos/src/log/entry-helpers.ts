@@ -51,3 +51,18 @@ export const entryOf = (
 
 /** Returns a map key made of a batch's session and sequence number. */
 export const keyOf = ({ session, seq }: Pick<Entry, 'session' | 'seq'>): string => `${session}:${seq}`;
+
+/** Returns true if `entryOf` can have produced the entry. */
+export const isRequestEntry = (entry: Entry): boolean => hasWaitingProposer(entry) && Number.isSafeInteger(entry.time);
+
+/** A proposer's timestamps follow the leader's, to within the difference of their clocks' rates. */
+const MAX_TIME_LEAD_MS = 60_000;
+
+/**
+ * Returns true if a timestamp is implausibly far after `logTime`. Log time never goes back, so a damaged one would expire every lease and
+ * timer for good. Ignoring a correct proposal is harmless, because its proposer retries through the leader.
+ */
+export const hasFutureTime = (entries: readonly Entry[], logTime: number): boolean => {
+  for (let i = 0; i < entries.length; i++) if ((entries[i] as Entry).time > logTime + MAX_TIME_LEAD_MS) return true;
+  return false;
+};

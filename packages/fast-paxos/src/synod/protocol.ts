@@ -9,7 +9,7 @@ import type { AcceptorMessage, CoordinatorMessage } from './messages.js';
 import { check, type FastSynodSettings, withDefaults } from './options.js';
 import { checkRoles, NAME, placementOf } from './placement.js';
 import { Proposer } from './proposer.js';
-import { acceptorWire, coordinatorWire, learnerWire, proposerWire } from './wire.js';
+import { acceptorWire, coordinatorWire, learnerWire, proposerWire, senders } from './wire.js';
 
 /**
  * Single-decree Fast Paxos: a group that decides one value, once and irrevocably. It takes two message delays unless a different value is
@@ -37,10 +37,10 @@ export const fastSynod = <Value>(settings: FastSynodSettings<Value> = {}): Proto
         name: NAME,
         entry: 'proposer',
         roles: [
-          { name: 'coordinator', messages: coordinatorWire, onClients: false, actor: actors.coordinator },
-          { name: 'acceptor', messages: acceptorWire, onClients: false, actor: actors.acceptor },
-          { name: 'learner', messages: learnerWire, onClients: true, actor: actors.learner },
-          { name: 'proposer', messages: proposerWire, onClients: true, actor: actors.proposer },
+          { name: 'coordinator', messages: coordinatorWire, senders: senders.coordinator, onClients: false, actor: actors.coordinator },
+          { name: 'acceptor', messages: acceptorWire, senders: senders.acceptor, onClients: false, actor: actors.acceptor },
+          { name: 'learner', messages: learnerWire, senders: senders.learner, onClients: true, actor: actors.learner },
+          { name: 'proposer', messages: proposerWire, senders: senders.proposer, onClients: true, actor: actors.proposer },
         ],
         validate: checkRoles,
         fingerprint: () => `${quorum.fingerprint} uncoordinated(${options.uncoordinated})`,

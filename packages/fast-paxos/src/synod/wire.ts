@@ -53,3 +53,18 @@ export const coordinatorWire: WireMessages<
 export const learnerWire: WireMessages<M.Accepted | synod.Chosen> = { accepted, chosen };
 
 export const proposerWire: WireMessages<synod.ProposerRedirect> = { leaderIs };
+
+/** The roles that may send each kind, by receiving role. */
+export const senders = {
+  coordinator: { '*': ['acceptor'], request: ['learner', 'proposer', 'coordinator'] },
+  acceptor: {
+    '*': ['coordinator'],
+    proposal: ['proposer', 'coordinator'],
+    accepted: ['acceptor'],
+    ask: ['learner', 'coordinator'],
+    enrol: ['acceptor', 'coordinator'],
+    enrolled: ['acceptor'],
+  },
+  learner: { accepted: ['acceptor'], chosen: ['coordinator'] },
+  proposer: { leaderIs: ['coordinator'] },
+};

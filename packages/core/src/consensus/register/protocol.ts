@@ -14,7 +14,7 @@ import { BUILT_IN, BUILT_IN_CHANGES, type NamedChange, type NamedQuery, versione
 import { fitToFrameSize, type RegisterOptions, type RegisterSettings, withDefaults } from './options.js';
 import { placementOf } from './placement.js';
 import { type Lookup, Proposer } from './proposer/proposer.js';
-import { acceptorWire, callerWire, laterWire, proposerWire } from './wire.js';
+import { acceptorWire, callerWire, laterWire, proposerWire, senders } from './wire.js';
 
 /** Options of a register group, and the named functions that it offers. */
 export interface RegisterParts<State> extends RegisterSettings {
@@ -59,16 +59,24 @@ export const register = <State>(parts: RegisterParts<State> = {}): ProtocolPart<
       name: 'register/1',
       entry: 'caller',
       roles: [
-        { name: 'caller', messages: callerWire, later: laterWire.caller, onClients: true, actor: actors.caller },
+        { name: 'caller', messages: callerWire, senders: senders.caller, later: laterWire.caller, onClients: true, actor: actors.caller },
         {
           name: 'proposer',
           messages: proposerWire,
+          senders: senders.proposer,
           later: laterWire.proposer,
           onClients: false,
           withCallers: true,
           actor: actors.proposer,
         },
-        { name: 'acceptor', messages: acceptorWire, later: laterWire.acceptor, onClients: false, actor: actors.acceptor },
+        {
+          name: 'acceptor',
+          messages: acceptorWire,
+          senders: senders.acceptor,
+          later: laterWire.acceptor,
+          onClients: false,
+          actor: actors.acceptor,
+        },
       ],
       follows: { group: membersOf, refuses: (acceptors, stay) => acceptorChangeRefusal(quorumsOf, acceptors, stay) },
       validate: (topology) => needRoles(topology, ['proposer', 'acceptor'], 'a register'),

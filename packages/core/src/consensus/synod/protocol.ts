@@ -12,7 +12,7 @@ import type { AcceptorMessage } from './messages.js';
 import { checkedCodec, checkedLearning, fitted, type SynodSettings, withDefaults } from './options.js';
 import { checkRoles, placementOf } from './placement.js';
 import { enrolledProposer } from './proposer/durable-proposer.js';
-import { acceptorWire, laterWire, learnerWire, proposerWire } from './wire.js';
+import { acceptorWire, laterWire, learnerWire, proposerWire, senders } from './wire.js';
 
 /** Options of `synod()`. */
 export type SynodParts<Value> = SynodSettings<Value> & {
@@ -49,9 +49,29 @@ export const synod = <Value>(parts: SynodParts<Value> = {}): ProtocolPart<SynodC
       // Client calls go to the learner, not the proposer: every caller wants to learn the decision, and client-only nodes run no proposer.
       entry: 'learner',
       roles: [
-        { name: 'proposer', messages: proposerWire, later: laterWire.proposer, onClients: false, actor: actors.proposer },
-        { name: 'acceptor', messages: acceptorWire, later: laterWire.acceptor, onClients: false, actor: actors.acceptor },
-        { name: 'learner', messages: learnerWire, onClients: true, actor: actors.learner },
+        {
+          name: 'proposer',
+          messages: proposerWire,
+          senders: senders.proposer,
+          later: laterWire.proposer,
+          onClients: false,
+          actor: actors.proposer,
+        },
+        {
+          name: 'acceptor',
+          messages: acceptorWire,
+          senders: senders.acceptor,
+          later: laterWire.acceptor,
+          onClients: false,
+          actor: actors.acceptor,
+        },
+        {
+          name: 'learner',
+          messages: learnerWire,
+          senders: learning === 'all' ? senders.learner : senders.relayingLearner,
+          onClients: true,
+          actor: actors.learner,
+        },
       ],
       follows: { group: membersOf, refuses: (acceptors, stay) => acceptorChangeRefusal(quorumsOf, acceptors, stay) },
       validate: (topology) => checkRoles(topology, learning),

@@ -54,3 +54,12 @@ export const laterWire = {
     members: message<MembershipUpdate>('members', { membership: membershipField }),
   },
 };
+
+/** The roles that may send each kind, by receiving role. */
+export const senders = {
+  proposer: { '*': ['acceptor'], request: ['learner', 'proposer'], members: ['acceptor', 'proposer'] },
+  acceptor: { '*': ['proposer'], ask: ['learner', 'proposer'], enrol: ['acceptor', 'proposer'], enrolled: ['acceptor'] },
+  learner: { '*': ['proposer'], accepted: ['acceptor'] },
+  /** With distinguished learners, which pass the decision on. */
+  relayingLearner: { '*': ['proposer'], accepted: ['acceptor'], chosen: ['learner', 'proposer'] },
+};

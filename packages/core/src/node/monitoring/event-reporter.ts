@@ -15,6 +15,9 @@ const INITIAL_REPORT_INTERVAL_MS = 30_000;
 const MAX_REPORT_INTERVAL_MS = 600_000;
 /** Max number of log lines about unavailable groups that one periodic health check writes. */
 const MAX_LINES_PER_CHECK = 5;
+/** Max number of refused frames that are reported per `REFUSAL_WINDOW_MS`. The counters include the others. */
+const MAX_REFUSALS_PER_WINDOW = 10;
+const REFUSAL_WINDOW_MS = 60_000;
 
 interface Outage {
   readonly since: number;
@@ -29,6 +32,8 @@ interface Outage {
 export class EventReporter {
   readonly #events$ = new Subject<NodeEvent>();
   readonly #reportedReasons = new Set<string>();
+  readonly #reportedRefusals = new Set<string>();
+  #refusalWindow = { end: Number.NEGATIVE_INFINITY, count: 0 };
   readonly #outages = new Map<string, Outage>();
   readonly #lines: string[] = [];
   /** Earliest time for the next log line about an unresponsive leader. */
@@ -53,6 +58,17 @@ export class EventReporter {
     if (!this.#isNew(reason)) return;
     this.#events$.next({ event, reason });
     this.logger.warn(`${event}: ${reason}`);
+  }
+
+  /** Like `warnOnce`, for a refused frame. A faulty peer produces endless reasons, so these have a rate limit and a table of their own. */
+  warnOfRefusal(reason: string, now: number): void {
+    if (this.#reportedRefusals.has(reason)) return;
+    if (now >= this.#refusalWindow.end) this.#refusalWindow = { end: now + REFUSAL_WINDOW_MS, count: 0 };
+    if (++this.#refusalWindow.count > MAX_REFUSALS_PER_WINDOW) return;
+    if (this.#reportedRefusals.size >= MAX_REPORTED_REASONS) this.#reportedRefusals.clear();
+    this.#reportedRefusals.add(reason);
+    this.#events$.next({ event: 'frame refused', reason });
+    this.logger.warn(`frame refused: ${reason}`);
   }
 
   /** Emits a role's event. If many roles and groups report the same problem at once, it is logged only once. */
