@@ -14,12 +14,13 @@ import {
   type Part,
   type Quorums,
   quorums,
+  SynodError,
   silentLogger,
   tracing,
   weighted,
 } from '@synod/core';
 import { TRANSPORT, type Transport } from '@synod/core/transport';
-import { EMPTY, NEVER, VirtualTimeScheduler } from 'rxjs';
+import { EMPTY, NEVER, throwError, VirtualTimeScheduler } from 'rxjs';
 import { describe, expect, test } from 'vitest';
 import { fetchTopology$ } from '../../../../packages/core/src/node/directory/fetch-initial-topology.js';
 import { MemoryTransport } from '../../../../packages/core/src/transport/memory-transport.js';
@@ -400,11 +401,28 @@ test('a node whose join request gets no answer soon reports that it is waiting',
   const scheduler = new VirtualTimeScheduler();
   const seen: string[] = [];
   const logger = { ...silentLogger, warn: (message: string) => void seen.push(`${scheduler.now()} ms: ${message}`) };
-  const transport = { start: () => EMPTY, whoIs: () => NEVER } as unknown as Transport;
+  const transport = { start: () => EMPTY, status$: NEVER, whoIs: () => NEVER } as unknown as Transport;
   const identity = { self: 'd', cluster: 'shop', join: ['10.0.0.1:7101'] } as unknown as NodeIdentity;
   const asking = fetchTopology$({ identity, transport, scheduler, logger }).subscribe();
   scheduler.maxFrames = 10_000;
   scheduler.flush();
   asking.unsubscribe();
   expect(seen).toEqual(['2000 ms: node d is trying to join through 10.0.0.1:7101, and has no response yet']);
+});
+
+test.each([
+  ['is refused at a connection limit keeps trying', { code: 'TOO_MANY_CLIENTS' } as const, []],
+  ['gets no answer fails', undefined, ['CANNOT_JOIN']],
+])('after the join timeout, a client that %s', (_, diagnosis, expected) => {
+  const scheduler = new VirtualTimeScheduler(undefined, 100_000);
+  const whoIs = () => throwError(() => new SynodError('NOBODY_ANSWERS', 'refused', { diagnosis }));
+  const transport = { start: () => EMPTY, status$: NEVER, whoIs } as unknown as Transport;
+  const identity = { self: 'web', cluster: 'shop', join: ['10.0.0.1:7101'] } as unknown as NodeIdentity;
+  const codes: string[] = [];
+  const asking = fetchTopology$({ identity, transport, scheduler, logger: silentLogger }).subscribe({
+    error: ({ code }) => codes.push(code),
+  });
+  scheduler.flush();
+  asking.unsubscribe();
+  expect(codes).toEqual(expected);
 });
