@@ -12,13 +12,14 @@ import {
   register,
   restoreNode,
 } from '@synod/core';
-import { ACCEPTOR, type RoleActor } from '@synod/core/multi-paxos';
+import { type Address, type Effect, fields, type Message } from '@synod/core/consensus';
+import { ACCEPTOR, plugin, type RoleActor, type RoleContext } from '@synod/core/multi-paxos';
 import { always, calm } from '@synod/core/simulation';
 import { DurableActor, durableActors } from '@synod/durable-actors';
 import { epaxos } from '@synod/epaxos';
 import { fastPaxos, twoThirds } from '@synod/fast-paxos';
 import { sqliteDatabase } from '@synod/sqlite';
-import { from, lastValueFrom, toArray } from 'rxjs';
+import { from, lastValueFrom, map, merge, timer, toArray } from 'rxjs';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { textOf } from '../docs/blocks.js';
 import { buildDriver } from '../sqlite/driver.js';
@@ -123,6 +124,29 @@ describe.each(Object.entries(PRODUCTS))('%s', (name, create) => {
     cluster.stop('a', 'b', 'c');
     const changed = cluster.startAsync('a', { parts: [create(multiPaxos()).part] });
     await expect(cluster.settle(changed)).rejects.toMatchObject({ code: 'CHANGED_ACCEPTORS' });
+  });
+
+  test.each([
+    ['Multi-Paxos', multiPaxos],
+    ['Fast Paxos', fastPaxos],
+  ])('runs a plug-in under %s', async (_, protocol) => {
+    const greeters = new Set<string>();
+    const acceptor: RoleActor = (mailbox$, context, builtIn) => {
+      const greeting: Effect = { effect: 'send', to: context.address('leader', 'a'), message: { kind: 'hello' } };
+      return merge(builtIn(mailbox$, context), timer(1000, context.scheduler).pipe(map(() => greeting)));
+    };
+    class Leader {
+      hello(_message: Message, { node }: Address, { context }: RoleContext): void {
+        greeters.add(`${node}>${context.self.node}`);
+      }
+    }
+    const messages = { leader: { hello: fields.message<Message>('hello', {}) } };
+    const product = create(protocol(), plugin({ name: 'hello/1', messages, roles: { acceptor, leader: Leader } }));
+    const cluster = await start(product);
+    await cluster.settle(product.write(cluster.node('b'), 'key'));
+    expect([...greeters].sort()).toEqual(['a>a', 'b>a', 'c>a']);
+    expect(cluster.log).toEqual([]);
+    cluster.stop('a', 'b', 'c');
   });
 
   test('is refused with a protocol that has no log, and with a value that is no protocol', () => {

@@ -2,7 +2,7 @@ import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { threadId } from 'node:worker_threads';
 import { group, multiPaxos, parentContainer, STATE_DIRECTORY, stateMachine } from '@synod/core';
-import { ACCEPTOR, VotingState } from '@synod/core/multi-paxos';
+import { ACCEPTOR, plugin, VotingState } from '@synod/core/multi-paxos';
 import { Container, ContainerModule, decorate, inject } from 'inversify';
 
 const app = new Container();
@@ -38,4 +38,7 @@ const acceptorWith = (note) => ({
 });
 const acceptor = new ContainerModule(({ bind }) => void bind(ACCEPTOR).toResolvedValue(acceptorWith, ['journal', 'fee']));
 
-export const payments = group('payments', multiPaxos(), stateMachine(Payment), journal, acceptor);
+const greeter = (note) => ({ start: () => note('plug-in started') });
+const greeting = plugin({ name: 'greeting/1', roles: { acceptor: { inject: ['journal', 'fee'], create: greeter } } });
+
+export const payments = group('payments', multiPaxos(), stateMachine(Payment), journal, acceptor, greeting);

@@ -53,7 +53,7 @@ test('a thread injects async services and roles, is the only one to open the dir
   const { stdout } = await promisify(execFile)(process.execPath, [program], { env, timeout: 120_000 });
   expect(stdout).toBe('9\n');
   expect(await readFile(join(folder, 'journal'), 'utf8')).toBe(
-    'promised 0 in thread\nopened in thread\ndeactivated in thread\ndeactivated in main\n',
+    'promised 0 in thread\nplug-in started in thread\nopened in thread\ndeactivated in thread\ndeactivated in main\n',
   );
 });
 

@@ -11,7 +11,7 @@ import { type Steps, step } from './setup-steps.js';
 export function* loadParts(scope: ContainerScope, owner: string, parts: readonly unknown[]): Steps<void> {
   const partLabel = (i: number): string => `part ${i + 1} of ${owner}`;
   // Report values that are not parts before anything is created.
-  for (const [i, part] of parts.entries()) if (!isPart(part)) refuse(`${partLabel(i)} is not a part: found ${describeNonPart(part)}`);
+  checkParts(owner, parts);
   for (const [i, part] of parts.entries())
     try {
       const loading = scope.load(part as ContainerModule);
@@ -27,6 +27,12 @@ export function* loadParts(scope: ContainerScope, owner: string, parts: readonly
       refuse(`${partLabel(i)} cannot be loaded: ${formatThrown(cause)}`, cause);
     }
 }
+
+/** Throws `ConfigurationError` (`BAD_PART`) for the first value that is not a part. */
+export const checkParts = (owner: string, parts: readonly unknown[]): void => {
+  for (const [i, part] of parts.entries())
+    if (!isPart(part)) refuse(`part ${i + 1} of ${owner} is not a part: found ${describeNonPart(part)}`);
+};
 
 const refuse = (message: string, cause?: Error): never => {
   throw new ConfigurationError('BAD_PART', message, { cause });

@@ -1,5 +1,8 @@
+import type { Effects } from '../../actor/effect.js';
 import { PluginCodec } from '../../encoding/plugin-codec.js';
 import { ConfigurationError } from '../../errors.js';
+import { pluginTimerName } from './injection/plugin-stack.js';
+import type { PluginWire } from './injection/plugin-tokens.js';
 import type { LogProtocol } from './log-protocol-interface.js';
 import { Kind } from './messages/kinds.js';
 import { laterWire } from './messages.js';
@@ -25,4 +28,26 @@ export const withRollingPlugin = (base: LogProtocol, name: string, wire: Partial
     plugins[role] = new PluginCodec([...(plugins[role]?.messages ?? []), ...added]);
   }
   return { ...base, name: `${base.name}+${name}`, wireName: base.wireName ?? base.name, plugins };
+};
+
+/** Cache of `withPlugin`. Thousands of groups may have the same protocol and plug-ins, and then share their codecs. */
+const combined = new WeakMap<LogProtocol, WeakMap<PluginWire, LogProtocol>>();
+
+/** Adds the name and the messages of a `plugin(…)` part to `base`. Throws `ConfigurationError` (`OVERLAPPING_PARTS`, `BAD_OPTION`). */
+export const withPlugin = (base: LogProtocol, plugin: PluginWire): LogProtocol => {
+  const { name, messages } = plugin;
+  if (`${base.name}+`.includes(`+${name}+`))
+    throw new ConfigurationError('OVERLAPPING_PARTS', `a group has two plug-ins named ${name}. Remove one, or give each its own name`);
+  const byPlugin = combined.get(base) ?? new WeakMap<PluginWire, LogProtocol>();
+  const protocol = byPlugin.get(plugin) ?? withRollingPlugin(base, name, messages, {});
+  combined.set(base, byPlugin.set(plugin, protocol));
+  return protocol;
+};
+
+/** Returns the effects for the handlers of a rolling variant, whose timers must not replace those of the role or of other variants. */
+export const withOwnTimers = (effects: Effects, plugin: string): Effects => {
+  const own: Effects = Object.create(effects);
+  own.startTimer = (name, delay, message) => effects.startTimer(pluginTimerName(plugin, name), delay, message);
+  own.stopTimer = (name) => effects.stopTimer(pluginTimerName(plugin, name));
+  return own;
 };

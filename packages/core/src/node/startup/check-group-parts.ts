@@ -1,4 +1,5 @@
 import type { Container, ServiceIdentifier } from 'inversify';
+import { PLUGIN } from '../../consensus/multi-paxos/injection/plugin-tokens.js';
 import { ROLE_TOKENS } from '../../consensus/multi-paxos/injection/role-tokens.js';
 import { strategyTokens } from '../../consensus/multi-paxos/leader/strategies.js';
 import { TAKES_NO_STATE_MACHINE } from '../../consensus/protocol-part-builder.js';
@@ -46,8 +47,19 @@ const NODE_PARTS: readonly NamedToken[] = [
 /** Returns true if the group's protocol was built by `replicatedLog`, and so takes injected roles and strategies. */
 const isReplicatedLog = ({ protocol }: WiredGroup): boolean => protocol.roles.some(({ isInjectable }) => isInjectable);
 
-/** Throws `ConfigurationError` (`BAD_PART`, `UNKNOWN_ROLE`) if a role is bound where no protocol would use it. */
+/** Throws `ConfigurationError` (`BAD_PART`, `UNKNOWN_ROLE`) if a plug-in or a role is bound where no protocol would use it. */
 export const checkInjectedRoles = (node: Container, groups: readonly WiredGroup[]): void => {
+  if (node.isBound(PLUGIN))
+    throw new ConfigurationError(
+      'BAD_PART',
+      `plug-in ${node.getAll(PLUGIN)[0]?.name} is a part of the node. Pass it to the group that it extends`,
+    );
+  for (const wired of groups)
+    if (!isReplicatedLog(wired) && wired.container.isCurrentBound(PLUGIN))
+      throw new ConfigurationError(
+        'UNKNOWN_ROLE',
+        `group ${wired.group.name} has the plug-in ${wired.container.getAll(PLUGIN)[0]?.name}, but ${wired.protocol.name} lacks the roles that plug-ins extend. Use multiPaxos() or fastPaxos(), or remove the plug-in`,
+      );
   for (const [role, token] of Object.entries(ROLE_TOKENS)) {
     const name = role.toUpperCase();
     if (node.isBound(token))

@@ -1,11 +1,11 @@
-import type { ServiceIdentifier } from 'inversify';
+import type { Newable, ServiceIdentifier } from 'inversify';
 import type { Observable } from 'rxjs';
 import type { Actor, NodeActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { Effect, Effects } from '../../../actor/effect.js';
 import type { Envelope, Message } from '../../../actor/envelope.js';
 
-/** The third argument of each handler of an injected role, and the argument of its `start` method. */
+/** The third argument of each handler of a plug-in or an injected role, and the argument of its `start` method. */
 export interface RoleContext {
   readonly context: NodeActorContext;
   /** The role's effects. It cannot persist, because the built-in role reads all of its records at the next start. */
@@ -14,11 +14,11 @@ export interface RoleContext {
     /** Delivers `message` to this role after `delay` ms. Replaces this role's own timer of the same name, and no built-in one. */
     startTimer<Out extends Message>(name: string, delay: number, message: Out): void;
   };
-  /** Passes a message to the protocol's built-in role, which has handled it when this function returns. */
+  /** Passes a message to the earlier plug-ins and the built-in role, which handle it before this function returns, unless one delays it. */
   delegate<In extends Message>(message: In, from: Address): void;
 }
 
-/** An injected role in the form of an RxJS actor. `builtIn` is the protocol's own actor for that role. */
+/** A role in the form of an RxJS actor. `builtIn` is the protocol's own actor for that role, with the earlier plug-ins. */
 export type RoleActor = (mailbox$: Observable<Envelope>, context: NodeActorContext, builtIn: Actor) => Observable<Effect>;
 
 /**
@@ -41,3 +41,6 @@ export const LEARNER = token('learner');
 export const ROLE_TOKENS = { proposer: PROPOSER, leader: LEADER, acceptor: ACCEPTOR, learner: LEARNER } as const;
 
 export type RoleName = keyof typeof ROLE_TOKENS;
+
+/** Distinguishes a class from an actor, which is a function too. */
+export const isClass = (value: unknown): value is Newable<object> => typeof value === 'function' && /^class\b/.test(String(value));

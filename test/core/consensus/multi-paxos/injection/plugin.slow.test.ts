@@ -1,0 +1,452 @@
+import { colocated, decorate, group, multiPaxos, type Part, quorums, type RunningNode, register } from '@synod/core';
+import { type Address, type Envelope, fields, type Message } from '@synod/core/consensus';
+import {
+  ACCEPTOR,
+  election,
+  Kind,
+  type LogVariant,
+  type PluginOptions,
+  plugin,
+  type RoleActor,
+  type RoleContext,
+  replicatedLog,
+  VotingState,
+} from '@synod/core/multi-paxos';
+import { epaxos } from '@synod/epaxos';
+import { fastPaxos, fastPaxosLog, mostVotes, recovery, twoThirds } from '@synod/fast-paxos';
+import { decorate as annotate, ContainerModule, inject, preDestroy } from 'inversify';
+import { filter, map, merge, NEVER, of, tap } from 'rxjs';
+import { beforeEach, describe, expect, test } from 'vitest';
+import { counter } from '../../../../support/counters.js';
+import { constantPart } from '../../../../support/part.js';
+import { startSingleNode, VirtualCluster } from '../../../../support/virtual-cluster.js';
+import { FakeWorker } from '../../../node/threads/fake-worker.js';
+
+interface Ping {
+  readonly kind: 'ping';
+  readonly x: number;
+}
+
+const ping = fields.message<Ping>('ping', { x: fields.u32 });
+const NODES = ['a', 'b', 'c'];
+
+/** The observations of the plug-ins. */
+const seen: string[] = [];
+beforeEach(() => void (seen.length = 0));
+const distinct = (): string[] => [...new Set(seen)].sort();
+
+const countersWith = (protocol = multiPaxos(), ...parts: Part[]) => group('counters', protocol, counter, ...parts);
+
+/** Checks that the group executes commands and reads, before and after all nodes restart. */
+const expectToServe = (counters: ReturnType<typeof countersWith>, ...parts: Part[]): VirtualCluster => {
+  const cluster = new VirtualCluster({ parts: [counters, ...parts] }).startAll();
+  expect(cluster.outcome(cluster.node('a').of(counters).submit$({ add: 2 }))).toBe(2);
+  cluster.crash(...NODES).startAll();
+  expect(cluster.outcome(cluster.node('b').of(counters).submit$({ add: 3 }))).toBe(5);
+  expect(cluster.outcome(cluster.node('c').of(counters).query$('total'))).toBe(5);
+  expect(cluster.log).toEqual([]);
+  return cluster;
+};
+
+/** Each form of a role, as an observer that records `label` for each message of `kind` and passes it on. It may start a timer of that kind. */
+const FORMS = {
+  class: (label: string, kind: string, timer?: Message) =>
+    class {
+      start({ effects }: RoleContext): void {
+        if (timer !== undefined) effects.startTimer('election', 700, timer);
+      }
+
+      [kind](message: Message, from: Address, { delegate }: RoleContext): void {
+        seen.push(label);
+        delegate(message, from);
+      }
+    },
+  actor:
+    (label: string, kind: string, timer?: Message): RoleActor =>
+    (mailbox$, context, builtIn) =>
+      merge(
+        builtIn(mailbox$.pipe(tap(({ message }) => message.kind === kind && seen.push(label))), context),
+        timer === undefined ? NEVER : of({ effect: 'startTimer', name: 'election', delay: 700, message: timer } as const),
+      ),
+};
+const PAIRS = [
+  ['class', 'class'],
+  ['class', 'actor'],
+  ['actor', 'class'],
+  ['actor', 'actor'],
+] as const;
+
+/** Sends a ping to `role` on the other nodes twice a second, and records the pings that arrive. */
+const pinger = (role: string) =>
+  class {
+    start({ context: { self, address }, effects }: RoleContext): void {
+      for (const node of NODES) if (node !== self.node) effects.send(address(role, node), { kind: 'ping', x: 7 });
+      effects.startTimer('ping', 500, { kind: 'pingDue' });
+    }
+
+    pingDue(_message: Message, _from: Address, role: RoleContext): void {
+      this.start(role);
+    }
+
+    ping({ x }: Ping, { node }: Address, { context }: RoleContext): void {
+      seen.push(`${node}>${context.self.node} ${x}`);
+    }
+  };
+const pings = (name = 'pings/1', codec = ping) =>
+  plugin({ name, messages: { learner: { ping: codec } }, roles: { learner: pinger('learner') } });
+
+/** The equivalent of `pings()` as a rolling variant. */
+const pingsVariant = (base?: LogVariant): LogVariant => ({
+  ...{ name: 'pings/1', base, rolling: true, wire: { learner: { ping } } },
+  besides: {
+    learner: (_, context, effects) => {
+      const [handlers, role] = [new (pinger('learner'))(), { context, effects } as unknown as RoleContext];
+      const start = () => handlers.start(role);
+      return { start, pingDue: start, ping: (message: Ping, from: Address) => handlers.ping(message, from, role) };
+    },
+  },
+});
+
+describe.each([
+  ['Multi-Paxos', multiPaxos, undefined],
+  ['Fast Paxos', fastPaxos, fastPaxosLog()],
+])('under %s', (_, protocol, base) => {
+  test.each(['class', 'actor'] as const)('the %s form observes and delegates the built-in messages of each role', (form) => {
+    const observer = FORMS[form];
+    const roles = {
+      proposer: observer('proposer', Kind.reply),
+      leader: observer('leader', Kind.promise),
+      acceptor: observer('acceptor', Kind.prepare),
+      learner: observer('learner', Kind.query),
+    };
+    expectToServe(countersWith(protocol(), plugin({ name: 'observer/1', roles })));
+    expect(distinct()).toEqual(['acceptor', 'leader', 'learner', 'proposer']);
+  });
+
+  test('a plug-in is installed, upgraded and removed node by node, while a client without it writes', async () => {
+    const plain = countersWith(protocol());
+    const cluster = new VirtualCluster({ parts: [plain] });
+    const nodes = await cluster.settle(Promise.all(NODES.map((id) => cluster.startAsync(id))));
+    const client = cluster.run(2000).start('client');
+    const appended = fields.withLater<Ping, { y: number }>(ping, { y: fields.u32 });
+    let total = 0;
+    // The numbers of links that carry pings after each restart.
+    for (const [parts, links] of [
+      [[pings()], [0, 2, 6]],
+      [[pings('pings/1', appended)], [6, 6, 6]],
+      [[pings('pings/2')], [2, 2, 6]],
+      [[], [2, 0, 0]],
+    ] as const) {
+      const counters = countersWith(protocol(), ...parts);
+      for (const [i, id] of NODES.entries()) {
+        await cluster.settle((nodes[i] as RunningNode).stop());
+        const node = (nodes[i] = await cluster.settle(cluster.startAsync(id, { parts: [counters] })));
+        for (const caller of [node.of(counters), client.of(plain)])
+          expect(cluster.run(600).outcome(caller.submit$({ add: 1 }))).toBe(++total);
+        seen.length = 0;
+        cluster.run(600);
+        expect(distinct()).toHaveLength(links[i] as number);
+      }
+    }
+    expect(cluster.log).toEqual([]);
+  });
+
+  test('a plug-in exchanges messages with the rolling variant of the same name', () => {
+    const parts = { a: countersWith(replicatedLog(pingsVariant(base))), b: countersWith(protocol(), pings()), c: countersWith(protocol()) };
+    const cluster = new VirtualCluster({ parts: (id) => [parts[id as 'a']] }).startAll();
+    expect(distinct()).toEqual(['a>b 7', 'b>a 7']);
+    const [a, b, c] = NODES.map((id) => cluster.node(id).status().groups.counters?.protocol);
+    expect([a, b]).toEqual([`${c}+pings/1`, `${c}+pings/1`]);
+  });
+
+  test('a client runs only the proposer of a plug-in, which sends messages to the other roles', () => {
+    const counters = countersWith(
+      protocol(),
+      plugin({ name: 'pings/1', messages: { learner: { ping } }, roles: { proposer: pinger('learner'), learner: pinger('learner') } }),
+    );
+    const cluster = new VirtualCluster({ parts: [counters] }).startAll();
+    expect(cluster.outcome(cluster.start('client').of(counters).submit$({ add: 2 }))).toBe(2);
+    cluster.run(1000);
+    expect(distinct().filter((link) => link.includes('client'))).toEqual(['client>a 7', 'client>b 7', 'client>c 7']);
+  });
+
+  test('plug-ins in worker threads exchange messages, and a node without them drops those', async () => {
+    const cluster = new VirtualCluster();
+    const clients = [];
+    for (const id of NODES) {
+      const observer = plugin({ name: 'observer/1', roles: { learner: FORMS.actor('never', 'ping') } });
+      const counters = countersWith(protocol(), ...(id === 'c' ? [] : [pings(), observer]));
+      const node = await cluster.settle(cluster.startAsync(id, { parts: [counters, new FakeWorker({ counters }).part] }));
+      clients.push(node.of(counters));
+    }
+    cluster.run(2000);
+    for (const [i, client] of clients.entries()) expect(await cluster.settle(client.submit({ add: 1 }))).toBe(i + 1);
+    expect(distinct()).toEqual(['a>b 7', 'b>a 7']);
+    expect(cluster.log).toEqual([]);
+  });
+
+  test.each(['election', 'heartbeat'])('the timer "%s" of a rolling variant does not replace the built-in one', (timer) => {
+    const variant = (name: string, inner?: LogVariant): LogVariant => ({
+      ...{ name, base: inner, rolling: true },
+      besides: {
+        leader: (_, { self }, effects) => ({
+          start(): void {
+            effects.startTimer(timer, 1500, { kind: name });
+          },
+          [name]: () => seen.push(`${name} ${self.node}`),
+        }),
+      },
+    });
+    expectToServe(countersWith(replicatedLog(variant('q/1', variant('p/1', base)))));
+    expect(seen).toHaveLength(12);
+  });
+});
+
+describe.each(PAIRS)('with the forms %s and %s', (first, second) => {
+  test('a message passes the decorators, the plug-ins from last to first, and then a bound role', () => {
+    const counters = countersWith(
+      multiPaxos(),
+      plugin({ name: 'first/1', roles: { acceptor: FORMS[first]('first', Kind.prepare) } }),
+      decorate('acceptor', (inner) => (mailbox$, context) => FORMS.actor('decorator', Kind.prepare)(mailbox$, context, inner)),
+      plugin({ name: 'second/1', roles: { acceptor: FORMS[second]('second', Kind.prepare) } }),
+      constantPart(ACCEPTOR, first === 'class' ? FORMS.actor('bound', Kind.prepare) : new (FORMS.class('bound', Kind.prepare))()),
+    );
+    expectToServe(counters);
+    expect(seen.slice(0, 4)).toEqual(['decorator', 'second', 'first', 'bound']);
+  });
+
+  // The last two kinds are those of a built-in timer and of a common handler.
+  test.each(['due', Kind.promise, Kind.electionTimer, Kind.nodeInfoRequest])(
+    'each receives only its own timer, although both have the name "election" and the message %s',
+    (kind) => {
+      const message = { kind };
+      const counters = countersWith(
+        multiPaxos(),
+        plugin({ name: 'first/1', roles: { leader: FORMS[first]('first', kind, message) } }),
+        plugin({ name: 'second/1', roles: { leader: FORMS[second]('second', kind, message) } }),
+      );
+      const cluster = new VirtualCluster({ parts: [counters] }).startAll();
+      expect(cluster.outcome(cluster.node('a').of(counters).submit$({ add: 2 }))).toBe(2);
+      expect(seen.sort()).toEqual(['first', 'first', 'first', 'second', 'second', 'second']);
+    },
+  );
+});
+
+describe('a plug-in', () => {
+  test.each(['class', 'actor'] as const)('in the %s form receives neither the messages of other plug-ins, nor foreign timers', (form) => {
+    const spies = ['ping', 'pingDue', Kind.electionTimer, 'enrol'].map((kind) => {
+      const spy = FORMS[form]('spy', kind);
+      return plugin({ name: `${kind}/1`, roles: { learner: spy, leader: spy, acceptor: spy } });
+    });
+    expectToServe(countersWith(multiPaxos(), pings(), ...spies));
+    expect(distinct()).toEqual(['a>b 7', 'a>c 7', 'b>a 7', 'b>c 7', 'c>a 7', 'c>b 7']);
+  });
+
+  test('does not receive the timer of a rolling variant', () => {
+    const spy = plugin({ name: 'spy/1', roles: { learner: FORMS.class('spy', 'pingDue') } });
+    new VirtualCluster({ parts: [countersWith(replicatedLog(pingsVariant()), spy)] }).startAll();
+    expect(seen).not.toContain('spy');
+    expect(seen.length).toBeGreaterThan(6);
+  });
+
+  test('stops only its own timer', () => {
+    const stopper = plugin({
+      name: 'stopper/1',
+      roles: { leader: { start: ({ effects }: RoleContext) => effects.stopTimer('election') } },
+    });
+    expectToServe(
+      countersWith(multiPaxos(), plugin({ name: 'p/1', roles: { leader: FORMS.class('fired', 'due', { kind: 'due' }) } }), stopper),
+    );
+    expect(seen).toHaveLength(6);
+  });
+
+  test('as an actor receives its own messages, which never reach the built-in role, and may copy the effects of that role', () => {
+    const learner: RoleActor = (mailbox$, context, builtIn) =>
+      FORMS.actor(`at ${context.self.node}`, 'ping')(mailbox$, context, builtIn).pipe(map((effect) => ({ ...effect })));
+    const roles = { acceptor: pinger('learner'), learner, leader: learner };
+    expectToServe(countersWith(multiPaxos(), plugin({ name: 'p/1', messages: { learner: { ping } }, roles })));
+    expect(distinct()).toEqual(['at a', 'at b', 'at c']);
+  });
+
+  test('without a role for its message drops that message', () => {
+    expectToServe(
+      countersWith(multiPaxos(), plugin({ name: 'p/1', messages: { learner: { ping } }, roles: { leader: pinger('learner') } })),
+    );
+    expect(seen).toEqual([]);
+  });
+
+  test.each([
+    ['class', { [Kind.prepare]: () => {} }],
+    ['actor', ((mailbox$, context, builtIn) => builtIn(mailbox$.pipe(filter(isNoPrepare)), context)) as RoleActor],
+  ])('in the %s form drops a message that it does not delegate', (_, acceptor) => {
+    const cluster = new VirtualCluster({ parts: [countersWith(multiPaxos(), plugin({ name: 'p/1', roles: { acceptor } }))] }).startAll();
+    expect(() => cluster.leader()).toThrow('no node is the leader');
+  });
+
+  test('injects services into a class and an actor, also async ones that it binds itself, and is deactivated with its node', async () => {
+    class Learner {
+      constructor(private readonly name: string) {}
+      start(): void {
+        seen.push(`class with ${this.name}`);
+      }
+      close(): void {
+        seen.push('closed');
+      }
+    }
+    annotate(inject('own'), Learner, 0);
+    annotate(preDestroy(), Learner, 'close');
+    const create =
+      (own: unknown, ofNode: unknown): RoleActor =>
+      (mailbox$, context, builtIn) => {
+        seen.push(`actor with ${own} and ${ofNode}`);
+        return builtIn(mailbox$, context);
+      };
+    const services = new ContainerModule(async ({ bind }) => {
+      await Promise.resolve();
+      bind('own')
+        .toDynamicValue(async () => 'loaded')
+        .inSingletonScope();
+    });
+    const part = plugin({ name: 'p/1', roles: { learner: Learner, leader: { inject: ['own', 'ofNode'], create } } }, services);
+    await (await startSingleNode(countersWith(multiPaxos(), part), constantPart('ofNode', 7))).stop();
+    expect(seen).toEqual(['actor with loaded and 7', 'class with loaded', 'closed']);
+  });
+
+  test('has an instance of its class in each group on each node', () => {
+    const instances = new Set<object>();
+    class Leader {
+      start(): void {
+        instances.add(this);
+      }
+    }
+    const [protocol, part] = [multiPaxos(), plugin({ name: 'p/1', roles: { leader: Leader } })];
+    new VirtualCluster({ parts: ['x', 'y'].map((name) => group(name, protocol, counter, part)) }).startAll();
+    expect(instances.size).toBe(6);
+  });
+
+  test('as a class has no effect that persists', () => {
+    const acceptor = { start: ({ effects }: RoleContext) => void seen.push(...Object.keys(effects)) };
+    new VirtualCluster({ parts: [countersWith(multiPaxos(), plugin({ name: 'p/1', roles: { acceptor } }))] }).start('a');
+    expect(distinct()).toEqual(['notify', 'send', 'startTimer', 'stopTimer', 'trace']);
+  });
+
+  test('fails its node if a handler throws', () => {
+    const acceptor = { [Kind.prepare]: () => expect.unreachable('broken') };
+    const parts = [countersWith(multiPaxos(), plugin({ name: 'p/1', roles: { acceptor } }), pings())];
+    const { failures } = new VirtualCluster({ parts, mayFail: true }).startAll();
+    expect(failures[0]).toMatchObject({ code: 'ACTOR_FAILED', role: 'acceptor', message: expect.stringContaining('broken') });
+  });
+
+  test.each(NODES)('carries a strategy, which makes %s the leader', (node) => {
+    const preferring = plugin(
+      { name: 'p/1' },
+      election(() => [node]),
+    );
+    expect(expectToServe(countersWith(fastPaxos(), preferring)).leader()).toBe(node);
+  });
+
+  test('carries quorums, which the stored votes and the other nodes must match', () => {
+    const acceptor = { start: ({ context }: RoleContext) => void VotingState.of(context) };
+    const five = ['a', 'b', 'c', 'd', 'e'];
+    const counters = countersWith(fastPaxos(), plugin({ name: 'p/1', roles: { acceptor } }, quorums(twoThirds)));
+    const cluster = new VirtualCluster({ topology: colocated(five), parts: [countersWith(fastPaxos())] }).startAll();
+    expect(() => cluster.restart('a', { parts: [counters] })).toThrow(expect.objectContaining({ code: 'CHANGED_ACCEPTORS' }));
+    cluster
+      .start('client', { parts: [counters] })
+      .of(counters)
+      .submit$({ add: 1 })
+      .subscribe({ error() {} });
+    expect(cluster.run(2000).node('b').status().refusal).toContain('another protocol');
+  });
+});
+
+const isNoPrepare = ({ message }: Envelope): boolean => message.kind !== Kind.prepare;
+
+describe('a node refuses to start with', () => {
+  const declaring = (role: string, kind: string, name = 'p/1') => plugin({ name, messages: { [role]: { [kind]: ping } } });
+  const withRoles = (roles: PluginOptions['roles'] = {}) => countersWith(fastPaxos(), plugin({ name: 'p/1', roles }));
+  const twice: RoleActor = (mailbox$, context, builtIn) => merge(builtIn(mailbox$, context), builtIn(mailbox$, context));
+  const recovering = (name: string) => plugin({ name }, recovery(mostVotes));
+  const lacking = plugin({ name: 'p/1', messages: { leader: { ping } }, roles: { leader: { start() {} } as never } });
+
+  test.each<[string, Part[], string, string]>([
+    [
+      'a repeated name',
+      [countersWith(fastPaxos(), plugin({ name: 'pings/1' }), pings())],
+      'OVERLAPPING_PARTS',
+      'two plug-ins named pings/1',
+    ],
+    ['the name of a rolling variant', [countersWith(replicatedLog(pingsVariant()), pings())], 'OVERLAPPING_PARTS', 'named pings/1'],
+    ['a built-in kind', [countersWith(multiPaxos(), declaring('leader', Kind.prepare))], 'BAD_OPTION', 'already uses the kind "prepare"'],
+    ['a kind of Fast Paxos', [countersWith(fastPaxos(), declaring('acceptor', 'any'))], 'BAD_OPTION', 'already uses the kind "any"'],
+    ['a local kind', [countersWith(replicatedLog(pingsVariant()), declaring('learner', 'pingDue'))], 'BAD_OPTION', 'the kind "pingDue"'],
+    ["another plug-in's kind", [countersWith(fastPaxos(), pings(), declaring('learner', 'ping'))], 'BAD_OPTION', 'the kind "ping"'],
+    ['a register', [group('keys', register(), pings())], 'UNKNOWN_ROLE', 'has the plug-in pings/1'],
+    ['EPaxos', [group('counters', epaxos(counter), pings())], 'UNKNOWN_ROLE', 'has the plug-in pings/1'],
+    ['a plug-in outside a group', [countersWith(), pings()], 'BAD_PART', 'plug-in pings/1 is a part of the node'],
+    ['a strategy of another protocol', [countersWith(multiPaxos(), recovering('p/1'))], 'OVERLAPPING_PARTS', 'does not accept recovery'],
+    ['one strategy in two plug-ins', [countersWith(fastPaxos(), recovering('p/1'), recovering('q/1'))], 'OVERLAPPING_PARTS', 'recovery'],
+    ['a message without its method', [countersWith(fastPaxos(), lacking)], 'BAD_PART', 'plug-in p/1 in group counters has no method ping'],
+    ['a class without a handler', [withRoles({ acceptor: class {} })], 'BAD_PART', 'handles none of its messages'],
+    ['an async handler', [withRoles({ acceptor: { async prepare() {} } })], 'BAD_PART', 'has an async method prepare'],
+    ['an actor that never runs the built-in role', [withRoles({ leader: () => NEVER })], 'BAD_PART', 'does not subscribe to builtIn'],
+    ['an actor that runs it twice', [withRoles({ leader: twice })], 'LATE_ACTOR', 'plug-in p/1 subscribed twice'],
+    ['a missing service', [withRoles({ leader: { inject: ['audit'] as never, create: () => twice } })], 'MISSING_PART', 'audit'],
+    [
+      'a provider without a result',
+      [withRoles({ leader: { inject: [], create: () => undefined as never } })],
+      'BAD_PART',
+      'returned undefined',
+    ],
+  ])('%s', async (_, parts, code, text) => {
+    await expect(startSingleNode(...parts)).rejects.toMatchObject({ code, message: expect.stringContaining(text) });
+  });
+});
+
+test.each<[string, unknown, ...unknown[]]>([
+  ['has no name', undefined],
+  ['has no name', { name: '' }],
+  ['wire is not an option', { name: 'p/1', wire: {} }],
+  ['roles is null', { name: 'p/1', roles: null }],
+  ['roles names the unknown role voter', { name: 'p/1', roles: { voter: {} } }],
+  ['messages names the unknown role ping', { name: 'p/1', messages: { ping } }],
+  ['messages.leader.ping is not a codec', { name: 'p/1', messages: { leader: { ping: { x: fields.u32 } } } }],
+  ['roles.leader is not a role', { name: 'p/1', roles: { leader: 5 } }],
+  ['roles.leader is not a role', { name: 'p/1', roles: { leader: { inject: [] } } }],
+  ['part 1 of plug-in p/1 is not a part', { name: 'p/1' }, mostVotes],
+])('plugin(…) throws: %s', (text, options, ...parts) => {
+  expect(() => plugin(options as never, ...(parts as never[]))).toThrow(text);
+});
+
+test('the types check each handler against its message, and each provider against its services', () => {
+  class Audit {
+    readonly kinds: string[] = [];
+  }
+  class OtherPing {
+    ping(_message: { kind: 'ping'; x: string }): void {}
+  }
+  const [name, messages] = ['p/1', { leader: { ping } }];
+  const plugins = [
+    plugin({ name, messages, roles: { leader: { ping: ({ x }, { node }, { context }) => void (context.gauges[node] = x.toFixed()) } } }),
+    plugin({
+      name,
+      roles: {
+        leader: (mailbox$, context, builtIn) => builtIn(mailbox$, context),
+        acceptor: {
+          inject: [Audit],
+          create: (audit) => (mailbox$, context, builtIn) =>
+            builtIn(mailbox$.pipe(tap(({ message }) => audit.kinds.push(message.kind))), context),
+        },
+      },
+    }),
+    // @ts-expect-error The class lacks the method `ping`.
+    plugin({ name, messages, roles: { leader: Audit } }),
+    // @ts-expect-error The method expects another message.
+    plugin({ name, messages, roles: { leader: OtherPing } }),
+    // @ts-expect-error `create` expects another service.
+    plugin({ name, roles: { leader: { inject: [Audit], create: (other: OtherPing) => other } } }),
+    // @ts-expect-error An actor returns effects.
+    plugin({ name, roles: { leader: () => 5 } }),
+  ];
+  expect(plugins.map((each) => each.name)).toEqual(Array(6).fill(name));
+});
