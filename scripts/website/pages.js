@@ -49,7 +49,7 @@ const NAVIGATION = {
     ...packages('run', 'operator', 'encryption'),
   ],
   Extend: [
-    ...docs('write-an-actor', 'decorate', 'replace-a-role', 'write-a-transport', 'write-a-storage', 'write-a-protocol', 'simulation'),
+    ...docs('write-an-actor', 'decorate', 'plugins', 'write-a-transport', 'write-a-storage', 'write-a-protocol', 'simulation'),
     ...docs('state-machines-on-disk', 'contributing', 'host-the-playground'),
     ...packages('playground'),
   ],
@@ -59,7 +59,7 @@ const NAVIGATION = {
     ...docs('architecture', 'correctness'),
   ],
   Reference: [
-    ...docs('README', 'options', 'errors', 'cli', 'metrics', 'redis-compatibility'),
+    ...docs('README', 'options', 'errors', 'cli', 'metrics', 'replace-a-role', 'redis-compatibility'),
     ...packages('core', 'transport-tcp', 'transport-zmq', 'transport-nats', 'storage-file', 'storage-level'),
     ...docs('benchmarks', 'glossary', 'licences'),
   ],

@@ -1,7 +1,9 @@
 import { colocated, Group, type Part } from '@synod/core';
+import { plugin, type RoleActor } from '@synod/core/multi-paxos';
 import { allFaults, rough, simulate } from '@synod/core/simulation';
 import { expect, test } from 'vitest';
 import { Audit, auditedAcceptor } from '../../examples/dependency-injection/dist/audited-acceptor.js';
+import { lagReports } from '../../examples/fast-paxos-plugin/dist/lag-reports.js';
 import { fastListOn } from '../simulator/src/subjects/fast-lists.js';
 import { listOn } from '../simulator/src/subjects/lists.js';
 import { injectedRoles } from '../simulator/src/subjects/log-kits.js';
@@ -15,22 +17,25 @@ const SUBJECTS = [
   ['Fast Paxos', fastListOn],
 ] as const;
 
-// So the campaigns of each protocol and product also cover injected roles.
-test.each(SUBJECTS)('four injected roles that only delegate leave a history of %s unchanged', (_, subjectOn) => {
+const actor: RoleActor = (mailbox$, context, builtIn) => builtIn(mailbox$, context);
+const delegating = plugin({ name: 'delegating/1', roles: { proposer: actor, leader: actor, acceptor: actor, learner: actor } });
+
+// So the campaigns of each protocol and product also cover injected roles and plug-ins.
+test.each(SUBJECTS)('injected roles and a plug-in that only delegate leave a history of %s unchanged', (_, subjectOn) => {
   const hashWith = (seed: number, ...parts: Part[]): string => {
     const subject = subjectOn(topology);
     const group: typeof subject.group = (life) => new Group('list', [...subject.group(life).parts, ...parts]);
     return simulate({ ...subject, group, seed, duration: 2000, faults: allFaults, network: rough }).hash;
   };
-  for (const seed of seeds(1, 10)) expect(hashWith(seed, injectedRoles)).toBe(hashWith(seed));
+  for (const seed of seeds(1, 10)) expect(hashWith(seed, injectedRoles, delegating)).toBe(hashWith(seed));
 });
 
-test.each(SUBJECTS)("the example's acceptor holds every invariant of %s under all faults, and reports its promises", (_, subjectOn) => {
+test.each(SUBJECTS)("the examples' plug-ins hold every invariant of %s under all faults, and report promises", (_, subjectOn) => {
   for (const seed of seeds(1, 20)) {
     const [subject, audit] = [subjectOn(topology), new Audit()];
     const { verdict } = simulate({
       ...subject,
-      group: (life) => new Group('list', [...subject.group(life).parts, auditedAcceptor]),
+      group: (life) => new Group('list', [...subject.group(life).parts, lagReports, auditedAcceptor]),
       besides: () => [constantPart(Audit, audit)],
       ...{ seed, duration: 4000, faults: allFaults, network: rough },
     });

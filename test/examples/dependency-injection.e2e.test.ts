@@ -10,5 +10,5 @@ test('the example prints the output that its pages show, and exits', async () =>
 
 test('the audited acceptor runs under both protocols, as its page shows', async () => {
   const stdout = await outputOf('dependency-injection/audit.js');
-  expect(blocksOf('docs/replace-a-role.md').map(({ code }) => code)).toContain(stdout);
+  expect(blocksOf('examples/dependency-injection/README.md').map(({ code }) => code)).toContain(stdout);
 });

@@ -1,6 +1,6 @@
-import { ContainerModule, inject, injectable } from 'inversify';
+import { inject, injectable } from 'inversify';
 import { type Address, formatBallot, sameBallot } from 'synod/core/consensus';
-import { ACCEPTOR, Kind, type Prepare, type RoleContext, VotingState } from 'synod/core/multi-paxos';
+import { Kind, type Prepare, plugin, type RoleContext, VotingState } from 'synod/core/multi-paxos';
 
 @injectable()
 export class Audit {
@@ -24,6 +24,4 @@ export class AuditedAcceptor {
   }
 }
 
-export const auditedAcceptor = new ContainerModule(({ bind }) => {
-  bind(ACCEPTOR).to(AuditedAcceptor);
-});
+export const auditedAcceptor = plugin({ name: 'audit/1', roles: { acceptor: AuditedAcceptor } });

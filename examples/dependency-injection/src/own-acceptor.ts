@@ -1,6 +1,5 @@
-import { ContainerModule } from 'inversify';
 import type { Address } from 'synod/core/consensus';
-import { ACCEPTOR, type Accept, Kind, type Prepare, type RoleContext, VotingState } from 'synod/core/multi-paxos';
+import { type Accept, Kind, type Prepare, plugin, type RoleContext, VotingState } from 'synod/core/multi-paxos';
 
 class OwnAcceptor {
   [Kind.prepare](message: Prepare, from: Address, { context }: RoleContext): void {
@@ -19,6 +18,4 @@ class OwnAcceptor {
   }
 }
 
-export const ownAcceptor = new ContainerModule(({ bind }) => {
-  bind(ACCEPTOR).to(OwnAcceptor);
-});
+export const ownAcceptor = plugin({ name: 'own-acceptor/1', roles: { acceptor: OwnAcceptor } });

@@ -1,4 +1,5 @@
 import { quorums } from 'synod';
+import { type Plugin, plugin } from 'synod/core/multi-paxos';
 import { type FastQuorums, fastMajority, type RecoveryRule, recovery } from 'synod/fast-paxos';
 
 /** The nodes of the home site are the fast quorum, so an uncontended command does not wait for a remote site. */
@@ -25,5 +26,6 @@ export const roundRobin: RecoveryRule = ({ slot, votes }) => {
   return votes.find(({ value }) => value.origin === origins[slot % origins.length]);
 };
 
-/** The plug-in: parts for a group that runs `fastPaxos()`. */
-export const homeSite = (home: readonly string[]): ReturnType<typeof quorums>[] => [quorums(homeQuorums(home)), recovery(roundRobin)];
+/** The plug-in: one part for a group that runs `fastPaxos()`. */
+export const homeSite = (home: readonly string[]): Plugin =>
+  plugin({ name: 'home-site/1' }, quorums(homeQuorums(home)), recovery(roundRobin));

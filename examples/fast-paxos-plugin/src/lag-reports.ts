@@ -1,34 +1,36 @@
-import { type Address, fields } from 'synod/core/consensus';
-import { type LogVariant, VotingState } from 'synod/core/multi-paxos';
+import { filter, interval, map, merge } from 'rxjs';
+import { type Address, type Effect, fields } from 'synod/core/consensus';
+import { plugin, type RoleActor, type RoleContext, VotingState } from 'synod/core/multi-paxos';
 
 interface LagReport {
   readonly kind: 'lagReport';
   readonly ms: number;
 }
 
-/** Each acceptor reports its processing lag once a second, and the leader shows it in its status. */
-export const lagReports = (base?: LogVariant): LogVariant => ({
-  base,
-  name: 'lag-reports/1',
-  rolling: true,
-  wire: { leader: { lagReport: fields.message<LagReport>('lagReport', { ms: fields.u32 }) } },
-  besides: {
-    acceptor: (_acceptor, context, effects) => {
-      const schedule = () => effects.startTimer('lag-reports', 1000, { kind: 'lagReportDue' });
-      return {
-        start: schedule,
-        lagReportDue() {
-          const { round, node } = VotingState.of(context).promised;
-          const report: LagReport = { kind: 'lagReport', ms: Math.round(context.lag?.() ?? 0) };
-          if (round > 0) effects.send(context.address('leader', node), report);
-          schedule();
-        },
-      };
-    },
-    leader: (_leader, { gauges }) => ({
-      lagReport({ ms }: LagReport, { node }: Address) {
-        gauges[`lag of ${node}`] = ms;
-      },
+const lagReport = fields.message<LagReport>('lagReport', { ms: fields.u32 });
+
+/** An RxJS pipeline: runs the built-in acceptor, and reports the node's lag to the leader once a second. */
+const lagSender: RoleActor = (mailbox$, context, builtIn) => {
+  const reports$ = interval(1000, context.scheduler).pipe(
+    map(() => VotingState.of(context).promised),
+    filter(({ round }) => round > 0),
+    map(({ node }): Effect<LagReport> => {
+      const ms = Math.round(context.lag?.() ?? 0);
+      return { effect: 'send', to: context.address('leader', node), message: { kind: 'lagReport', ms } };
     }),
-  },
+  );
+  return merge(builtIn(mailbox$, context), reports$);
+};
+
+/** A class: shows each report in the leader's status. The built-in leader handles all other messages. */
+class LagGauge {
+  lagReport({ ms }: LagReport, { node }: Address, { context }: RoleContext): void {
+    context.gauges[`lag of ${node}`] = ms;
+  }
+}
+
+export const lagReports = plugin({
+  name: 'lag-reports/1',
+  messages: { leader: { lagReport } },
+  roles: { acceptor: lagSender, leader: LagGauge },
 });

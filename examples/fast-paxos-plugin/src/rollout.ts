@@ -1,13 +1,16 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { colocated, MemoryNetwork, MemoryStorage, memoryStorage, memoryTransport, replicated, startNode } from 'synod';
-import { replicatedLog } from 'synod/core/multi-paxos';
-import { fastPaxos, fastPaxosLog } from 'synod/fast-paxos';
+import type { Plugin } from 'synod/core/multi-paxos';
+import { fastPaxos } from 'synod/fast-paxos';
 import { lagReports } from './lag-reports.js';
 
-const countersOn = (protocol: ReturnType<typeof fastPaxos>) =>
-  replicated({ name: 'counters', protocol, initial: { total: 0 }, commands: { add: (value, by: number) => (value.total += by) } });
-const plain = countersOn(fastPaxos());
-const withPlugin = countersOn(replicatedLog(lagReports(fastPaxosLog())));
+const countersWith = (...plugins: Plugin[]) =>
+  replicated(
+    { name: 'counters', protocol: fastPaxos(), initial: { total: 0 }, commands: { add: (value, by: number) => (value.total += by) } },
+    ...plugins,
+  );
+const plain = countersWith();
+const withPlugin = countersWith(lagReports);
 
 const cluster = colocated(['a', 'b', 'c']);
 const network = new MemoryNetwork();

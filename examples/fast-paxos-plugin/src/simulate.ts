@@ -19,7 +19,7 @@ for (let seed = 1; seed <= 5; seed++) {
     topology,
     group: ({ recorder }) => {
       const list = stateMachine(() => new RecordingMachine(recorder));
-      return group('list', fastPaxos(settings), list, ...homeSite(home));
+      return group('list', fastPaxos(settings), list, homeSite(home));
     },
     storage: ({ disk }) => logStorage({ disk, segmentBytes: 65_536 }),
     workload: listWorkload(),

@@ -70,21 +70,10 @@ await node.stop();`,
       expected: true,
     },
   ],
-  'docs/replace-a-role.md': [
+  'docs/plugins.md': [
     { file: 'examples/dependency-injection/src/audited-acceptor.ts' },
-    { file: 'examples/dependency-injection/src/audit.ts' },
     {
-      replace: {
-        ...AUDITED_ACCEPTOR,
-        "'./conversation.js'": "'../../../examples/chat/src/conversation.js'",
-        "'./mock-model.js'": "'../../../examples/chat/src/mock-model.js'",
-        'console.log(': 'const printed = Array.of<unknown>(',
-      },
-      after: 'export const observed = [printed[0], printed[1], app.get(Audit).promises.length >= 2];',
-      expected: ['1 2 3', 'fast-paxos/1', true],
-    },
-    {
-      before: [DECORATING, COUNTER, ALONE].join('\n'),
+      before: [DECORATING, "import { ContainerModule } from 'inversify';", COUNTER, ALONE].join('\n'),
       replace: AUDITED_ACCEPTOR,
       after: `const audit = new Audit();
 const counters = group('counters', multiPaxos(), counter, auditedActor);
@@ -92,8 +81,8 @@ ${commandWith('new ContainerModule(({ bind }) => void bind(Audit).toConstantValu
 export const observed = audit.promises[0];`,
       expected: { group: 'counters', node: 'a', ballot: '1.a' },
     },
-    { file: 'examples/dependency-injection/src/own-acceptor.ts' },
   ],
+  'docs/replace-a-role.md': [{ file: 'examples/dependency-injection/src/own-acceptor.ts' }],
   'docs/write-a-transport.md': [
     { excerptOf: 'examples/custom-transport/src/web-socket-transport.ts' },
     {
@@ -156,15 +145,6 @@ const it = (name: string) => void cases.push(name);`,
   'docs/write-a-protocol.md': [
     { excerptOf: 'test/simulator/src/subjects/replaced-parts.ts' },
     { excerptOf: 'examples/ring-paxos/src/ring-paxos.ts' },
-    {
-      before: [DECORATING, COUNTER, ALONE].join('\n'),
-      after: `const counters = group('counters', reportingFastPaxos(), counter);
-const node = await startNode({ self: 'a', cluster }, memoryTransport(network), memoryStorage(), counters);
-const total = await node.of(counters).submit({ add: 2 }, { deadline: 60_000 });
-export const observed = [total, typeof node.status().groups.counters?.['lag of a']];
-await node.stop();`,
-      expected: [2, 'number'],
-    },
     {
       before: [
         ...[CORE, FILE, ZMQ, REGISTER, TEST_PLACES, COUNTERS],

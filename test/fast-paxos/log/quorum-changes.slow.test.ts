@@ -13,7 +13,7 @@ import { VirtualCluster } from '../../support/virtual-cluster.js';
 const ABC = ['a', 'b', 'c'];
 const topology = colocated([...ABC, 'd', 'e']);
 const counters = group('counters', fastPaxos(), counter);
-const atHome = group('counters', fastPaxos(), counter, ...homeSite(ABC));
+const atHome = group('counters', fastPaxos(), counter, homeSite(ABC));
 const withoutRules = group('counters', replicatedLog({ ...fastPaxosLog(), addedRules: {} }), counter);
 
 const change = (cluster: VirtualCluster, changes: MemberChanges, at = 'a'): string => {
